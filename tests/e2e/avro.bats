@@ -76,8 +76,9 @@ send() {
 
   # One that is registered a moment after its first orders, or known to another replica, is waited for.
   send "$((second + 2))" e
+  assigned=$(logged partition.assigned | wc -l) # twice if the tracker was stopped for longer than its session
   start_tracker
-  wait_for has_logged partition.assigned 3
+  wait_for has_logged partition.assigned $((assigned + 1))
   sleep 1 # the registry is asked ten times, once a second
   kill -STOP "$tracker"
   [ "$(sed -n '1s/"Order"/"Order4"/p' "$samples" | register orders4-value)" -eq "$((second + 2))" ]
