@@ -54,6 +54,7 @@ is_group() { # PID
 type_command() {
   local command=$1 log=$BATS_TEST_TMPDIR/output.${#endless[@]}
   command=${command//HOST:PORT/$KAFKA_BROKER}
+  command=${command//KAFKA_TOPIC=NAME/KAFKA_TOPIC=$KAFKA_TOPIC}
   command=${command//9464/$free_port}
   command=${command//yesterday +/today +}
   [[ $command != *ORDER_ID* ]] || command=${command//ORDER_ID/$(refused_order)}
