@@ -53,8 +53,10 @@ struct kafka_member {
     uint64_t id;          /* hash of the member id with which it got its partitions */
     const char *outdated; /* why a new member is needed, or NULL; then all partitions are lost */
     int32_t revoked_in;   /* the generation of the last SOURCE_REVOKED; 0 after an assignment */
-    int64_t failing_since_ms; /* since when offset queries fail, 0: they do not */
-    bool is_counting;         /* the last offset query is for kafka_member_count_unassigned */
+    int64_t failing_since_ms;                  /* since when offset queries fail, 0: they do not */
+    const struct assigned_partition *answered; /* the rest of the last answer, to be reported */
+    size_t answered_count;
+    bool is_counting; /* the last offset query is for kafka_member_count_unassigned */
     /* Members of the group, as logged since our partitions changed. */
     char others[KAFKA_MEMBERS_SIZE];
     struct kafka_commits commits;

@@ -1,5 +1,6 @@
 #include "flow/consume_internal.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -73,42 +74,59 @@ static void write_start_line(struct consume *c, struct lane *lane, const struct 
 
 /* ---- lanes ---- */
 
-/* Returns the index of the partition's lane, or lane_count. */
-static size_t index_of(const struct consume *c, int32_t partition)
+static struct lane *lane_of(const struct consume *c, int32_t partition)
 {
-    size_t i = 0;
-
-    while (i < c->lane_count && c->lanes[i]->partition != partition)
-        i++;
-    return i;
+    return (size_t)partition < c->partition_end ? c->lane_of[partition] : NULL;
 }
 
-struct lane *rebalance_add_lane(struct consume *c, int32_t partition)
+static struct lane *add_lane(struct consume *c, int32_t partition)
 {
-    size_t i = index_of(c, partition);
-    const struct lane *before = i < c->lane_count ? c->lanes[i] : NULL;
     struct lane *lane = mem_alloc(sizeof(*lane));
 
+    assert(!lane_of(c, partition));
     lane_init(lane, partition, ++c->last_epoch);
-    lane->came_later = before ? before->came_later : c->has_begun;
-    if (before) {
-        lane->placement = before->placement;
-        lane->log = log_check_begin(&before->log);
-        rebalance_remove_lane(c, i);
-    }
+    lane->came_later = c->has_begun;
     c->lanes = mem_realloc_array(c->lanes, c->lane_count + 1, sizeof(struct lane *));
-    c->lanes[c->lane_count++] = lane;
-    return lane;
+    while (c->partition_end <= (size_t)partition) {
+        c->lane_of = mem_realloc_array(c->lane_of, c->partition_end + 1, sizeof(struct lane *));
+        c->lane_of[c->partition_end++] = NULL;
+    }
+    return c->lanes[c->lane_count++] = c->lane_of[partition] = lane;
 }
 
-void rebalance_remove_lane(struct consume *c, size_t i)
+static void remove_lane(struct consume *c, size_t i)
 {
     struct lane *lane = c->lanes[i];
 
     memmove(&c->lanes[i], &c->lanes[i + 1], (--c->lane_count - i) * sizeof(struct lane *));
+    c->lane_of[lane->partition] = NULL;
     lane_abandon(lane, &c->env);
     lane_release(lane);
     free(lane);
+}
+
+void rebalance_remove_lanes(struct consume *c, bool are_all)
+{
+    for (size_t i = c->lane_count; i-- > 0;)
+        if (are_all || c->lanes[i]->is_revoked)
+            remove_lane(c, i);
+}
+
+/* Replaces a lane by a new one, which keeps only what is known about Kafka's log. */
+static struct lane *renew_lane(struct consume *c, const struct lane *old)
+{
+    const struct lane before = *old;
+    struct lane *lane;
+    size_t i = 0;
+
+    while (c->lanes[i] != old) /* near the front: those that were renewed are at the end */
+        i++;
+    remove_lane(c, i);
+    lane = add_lane(c, before.partition);
+    lane->came_later = before.came_later;
+    lane->placement = before.placement;
+    lane->log = log_check_begin(&before.log);
+    return lane;
 }
 
 /* ---- assignment ---- */
@@ -249,47 +267,43 @@ static void place_lane(struct consume *c, struct lane *lane, const struct assign
     }
 }
 
-/* A partition that was being read has to start again: its records were deleted, or the topic was
- * recreated. Those in progress get their lines first, since nobody may be able to read them again.
- * Returns true until then; the source reports the partition again. */
-static bool finish_lane(const struct consume *c, int32_t partition)
-{
-    const struct source *s = c->ports.source;
-    size_t i = index_of(c, partition);
-    struct lane *lane = i < c->lane_count ? c->lanes[i] : NULL;
-    struct record_mark newest;
-
-    if (!lane || lane->is_revoked || lane_is_idle(lane))
-        return false;
-    lane->is_ending = true;
-    newest = message_mark(&slots_at(&lane->slots, lane->slots.count - 1)->message);
-    s->check(s->self, lane->partition, &newest);
-    return true;
-}
-
 void rebalance_assign(struct consume *c, const struct source_event *ev)
 {
     c->was_assigned = true;
     c->assigned_ms = c->env.now_ms;
-    for (size_t i = 0; i < ev->count; i++) {
-        const struct assigned_partition *a = &ev->assigned[i];
-
-        if (!finish_lane(c, a->partition))
-            place_lane(c, rebalance_add_lane(c, a->partition), a);
-    }
+    for (size_t i = 0; i < ev->count; i++)
+        place_lane(c, add_lane(c, ev->assigned[i].partition), &ev->assigned[i]);
     c->has_begun = true;
+}
+
+void rebalance_stop(struct consume *c, const struct assigned_partition *a)
+{
+    lane_of(c, a->partition)->is_ending = true;
+    rebalance_answer(c, a);
+}
+
+void rebalance_answer(struct consume *c, const struct assigned_partition *a)
+{
+    struct lane *lane = lane_of(c, a->partition);
+    struct record_mark newest;
+
+    assert(lane && !lane->is_revoked && (lane->position < 0 || lane->is_ending));
+    if (lane_is_idle(lane)) {
+        place_lane(c, lane->is_ending ? renew_lane(c, lane) : lane, a);
+        return;
+    }
+    /* The records in progress get their lines first: nobody may be able to read them again. */
+    newest = message_mark(&slots_at(&lane->slots, lane->slots.count - 1)->message);
+    c->ports.source->check(c->ports.source->self, lane->partition, &newest);
 }
 
 /* ---- revocation ---- */
 
 void rebalance_revoke(struct consume *c, const struct source_event *ev)
 {
-    for (size_t i = 0; i < ev->count; i++) {
-        size_t k = index_of(c, ev->revoked[i]);
-
-        if (k < c->lane_count)
-            c->lanes[k]->is_revoked = true;
-    }
+    for (size_t i = 0; i < ev->count; i++)
+        if (lane_of(c, ev->revoked[i]))
+            lane_of(c, ev->revoked[i])->is_revoked = true;
     c->is_revoking = true;
     c->is_lost = ev->is_lost;
     c->revoke_deadline_ms = c->env.now_ms + REVOKE_MS;
@@ -316,9 +330,7 @@ void rebalance_release(struct consume *c)
         c->ports.journal->flush_soon(c->ports.journal->self);
         return;
     }
-    for (size_t i = c->lane_count; i-- > 0;)
-        if (c->lanes[i]->is_revoked)
-            rebalance_remove_lane(c, i);
+    rebalance_remove_lanes(c, false);
     if (c->lane_count == 0)
         c->was_assigned = false; /* not the end of --drain: more partitions may be assigned */
     c->is_revoking = false;

@@ -131,13 +131,11 @@ static struct assigned_partition *read_commit(struct kafka_member *m,
     return p;
 }
 
-/* With `is_again`, the flow knows already which partitions have no leader: they are left out. */
-static int report_assigned(struct kafka_member *m, const struct offset_answer *answer,
-                           bool is_again, struct source_event *ev)
+/* Adds to the broker's answer what the member knows about the partitions. */
+static void complete_answer(struct kafka_member *m, const struct offset_answer *answer)
 {
     int32_t generation = generation_of(m);
 
-    *ev = (struct source_event){.kind = SOURCE_ASSIGNED, .assigned = answer->partitions};
     *m->others = '\0';
     for (size_t i = 0; i < answer->count; i++) {
         struct assigned_partition *p = read_commit(m, answer, i);
@@ -156,10 +154,7 @@ static int report_assigned(struct kafka_member *m, const struct offset_answer *a
             p->initial = p->low;
         else if (m->reset == RD_KAFKA_OFFSET_END)
             p->initial = p->added >= 0 ? p->added : p->readable_end;
-        if (p->high >= 0 || !is_again)
-            answer->partitions[ev->count++] = *p;
     }
-    return 1;
 }
 
 /* A warning only after three seconds: an outage is logged by kafka_client, and after it, or when a
@@ -242,18 +237,42 @@ static int next_assigned(struct kafka_member *m, struct source_event *ev)
     for (size_t i = 0; i < answer->count; i++)
         kafka_consumer_add(&m->consumer, answer->partitions[i].partition);
     m->rebalance.step = REBALANCE_ASSIGN_REPORTED;
-    return report_assigned(m, answer, false, ev);
+    complete_answer(m, answer);
+    *ev = (struct source_event){
+        .kind = SOURCE_ASSIGNED, .assigned = answer->partitions, .count = answer->count};
+    return 1;
 }
 
-/* Partitions that we have and that must start (again): one had no leader when it was assigned,
- * retention deleted records before they were read, or the topic was recreated. They are reported
- * like newly assigned ones, and the flow chooses where they start. */
+/* Reports the next partition of the answer about those that wait, if it has a leader. */
+static int next_answered(struct kafka_member *m, struct source_event *ev)
+{
+    while (m->answered_count > 0) {
+        const struct assigned_partition *a = m->answered++;
+        const struct kafka_partition *p = kafka_consumer_find(&m->consumer, a->partition);
+        bool is_new_stop = p->next >= 0 && p->check.offset < 0; /* it was read, and nobody asked */
+
+        m->answered_count--;
+        *ev = (struct source_event){
+            .kind = is_new_stop ? SOURCE_STOPPED : SOURCE_ANSWERED, .assigned = a, .count = 1};
+        if (a->high >= 0)
+            return 1;
+    }
+    return 0;
+}
+
+/* Asks for the partitions that we have and that must start (again): one had no leader when it was
+ * assigned, retention deleted records before they were read, or the topic was recreated. */
 static int next_waiting(struct kafka_member *m, struct source_event *ev)
 {
     LOCAL_LIST *list = kafka_consumer_waiting(&m->consumer);
     const struct offset_answer *answer = list ? query_offsets(m, list) : NULL;
 
-    return answer ? report_assigned(m, answer, true, ev) : 0;
+    if (!answer)
+        return 0;
+    complete_answer(m, answer);
+    m->answered = answer->partitions;
+    m->answered_count = answer->count;
+    return next_answered(m, ev);
 }
 
 static int next_revoked(struct kafka_member *m, struct source_event *ev)
@@ -331,8 +350,7 @@ static void end_assign(struct kafka_member *m)
     clear_rebalance(m);
 }
 
-/* Returns 1 with the next SOURCE_ASSIGNED or SOURCE_REVOKED in `ev`, else 0. Assigned partitions
- * are reported once the broker has answered for their offsets. */
+/* Returns 1 with the next event in `ev`, else 0. An assignment waits for the broker's answer. */
 static int next_change(struct kafka_member *m, struct source_event *ev)
 {
     if (m->outdated)
@@ -552,6 +570,8 @@ static bool finish_commits(struct kafka_member *m, int64_t deadline)
 
 int kafka_member_next_event(struct kafka_member *m, struct source_event *ev, struct err *e)
 {
+    if (next_answered(m, ev)) /* first: serving may revoke partitions, or ask again */
+        return 1;
     if (m->rebalance.step == REBALANCE_ASSIGN_REPORTED)
         end_assign(m);
     if (kafka_consumer_serve(&m->consumer, e) < 0)

@@ -20,6 +20,7 @@ TEST(records_come_in_order_up_to_the_end_and_stored_offsets_are_committed)
     group_write(f, 2, 0, 3);
     member_open(f, m);
     member_join(m);
+    assert_int_equal(m->reported_by[1], SOURCE_ASSIGNED);
     assert_int_equal(m->assigned[1].committed, -1);
     assert_int_equal(m->assigned[1].low, 0);
     assert_int_equal(m->assigned[1].high, 20);
@@ -145,6 +146,7 @@ TEST(an_offset_that_goes_back_is_committed_until_it_is_acknowledged)
     MOCK_WAIT(member_count(&f->b) == GROUP_PARTITIONS,
               for (int32_t p = 1; p < GROUP_PARTITIONS; p++) member_take(&f->b, p));
     assert_int_equal(f->b.assigned[0].committed, 2);
+    assert_int_equal(f->b.reported_by[0], SOURCE_ANSWERED);
     assert_int_equal(mock_kafka_committed(&f->kafka, GROUP_TOPIC, 0), 2);
     assert_int_equal(f->b.acknowledged[0], 2);
     f->b.port.store(f->b.port.self, 0, 4, NULL);
@@ -286,6 +288,7 @@ TEST(after_an_error_the_log_is_compared_before_it_is_read_on)
     m->port.log_checked(m->port.self, 0, false);
     MOCK_WAIT(m->is_ours[0], member_serve(m));
     assert_int_equal(m->assigned[0].doubt, LOG_REPLACED);
+    assert_int_equal(m->reported_by[0], SOURCE_STOPPED);
 }
 
 TEST(however_much_memory_is_allowed_it_opens)

@@ -50,6 +50,7 @@ static void read_with_a_partition_without_a_leader(struct group *f)
     rd_kafka_mock_partition_set_leader(f->kafka.cluster, GROUP_TOPIC, 2, 1);
     group_write(f, 2, 5, 7);
     MOCK_WAIT(taken[2] == 7, take_all(m, taken));
+    assert_int_equal(m->reported_by[2], SOURCE_ANSWERED);
     for (int32_t p = 0; p < GROUP_PARTITIONS; p++)
         group_write(f, p, (int)m->position[p], 10);
     MOCK_WAIT(taken[0] == 10 && taken[1] == 10 && taken[2] == 10 && taken[3] == 10,

@@ -224,6 +224,11 @@ static void check(void *self, int32_t partition, const struct record_mark *last)
 static void report_assigned(struct fake_source *s, const struct fake_source_event *e,
                             struct source_event *ev)
 {
+    enum source_event_kind kind = e->doubt                                     ? SOURCE_STOPPED
+                                  : partition_of(s, e->partitions[0])->is_ours ? SOURCE_ANSWERED
+                                                                               : SOURCE_ASSIGNED;
+
+    assert_true(kind == SOURCE_ASSIGNED || e->count == 1);
     for (size_t i = 0; i < e->count; i++) {
         struct fake_partition *p = partition_of(s, e->partitions[i]);
 
@@ -239,8 +244,7 @@ static void report_assigned(struct fake_source *s, const struct fake_source_even
                                                                                : LOG_TRUSTED};
         fill(p, &s->assigned[i], e->is_check ? p->check_at : -1);
     }
-    *ev =
-        (struct source_event){.kind = SOURCE_ASSIGNED, .assigned = s->assigned, .count = e->count};
+    *ev = (struct source_event){.kind = kind, .assigned = s->assigned, .count = e->count};
 }
 
 static void report_revoked(struct fake_source *s, struct fake_source_event *e,

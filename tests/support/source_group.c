@@ -31,8 +31,12 @@ static void take_event(struct member *m, const struct source_event *ev)
 {
     switch (ev->kind) {
     case SOURCE_ASSIGNED:
-        for (size_t i = 0; i < ev->count; i++)
+    case SOURCE_STOPPED:
+    case SOURCE_ANSWERED:
+        for (size_t i = 0; i < ev->count; i++) {
+            m->reported_by[ev->assigned[i].partition] = ev->kind;
             begin(m, &ev->assigned[i]);
+        }
         break;
     case SOURCE_REVOKED:
         m->revocations++;

@@ -20,6 +20,7 @@ struct member {
     int wake_fd;
     bool is_ours[GROUP_PARTITIONS];
     struct assigned_partition assigned[GROUP_PARTITIONS]; /* the last report for each partition */
+    enum source_event_kind reported_by[GROUP_PARTITIONS]; /* and its kind */
     int64_t start
         [GROUP_PARTITIONS]; /* start offset to request; GROUP_START_COMMITTED: the committed one */
     int64_t position[GROUP_PARTITIONS]; /* next offset to fetch */
