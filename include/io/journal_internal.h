@@ -34,6 +34,7 @@ struct journal {
     pthread_t thread;
     uint64_t last_batch;         /* number of the last batch of lines submitted, from 1 */
     struct checkpoint submitted; /* up to which offset each partition is journaled by then */
+    bool has_topic;              /* by then at least one partition of the topic is */
 
     /* Shared. `lock` guards all of it except the atomic members. */
     pthread_mutex_t lock;

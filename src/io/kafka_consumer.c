@@ -545,7 +545,7 @@ bool kafka_consumer_close(struct kafka_consumer *c)
     if (!offset_query_free(c->query))
         return false;
     while (c->partition_count)
-        kafka_consumer_remove(c, c->partitions[0].partition);
+        kafka_consumer_remove(c, c->partitions[c->partition_count - 1].partition);
     if (!async_call_end(kafka_destroy(c->client.rk, -1), CLOSE_MS))
         return false;
     free(c->headers);

@@ -290,15 +290,14 @@ static int next_revoked(struct kafka_member *m, struct source_event *ev)
     return 1;
 }
 
-/* Adds all our partitions to the list: an eager protocol revokes them together. */
-static void revoke_all(struct kafka_member *m)
+/* For an eager protocol, which revokes all our partitions together. */
+static rd_kafka_topic_partition_list_t *list_all(const struct kafka_consumer *c)
 {
-    const struct kafka_consumer *c = &m->consumer;
-    rd_kafka_topic_partition_list_t *list = m->rebalance.list;
+    rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
 
     for (size_t i = 0; i < c->partition_count; i++)
-        if (!rd_kafka_topic_partition_list_find(list, c->topic, c->partitions[i].partition))
-            rd_kafka_topic_partition_list_add(list, c->topic, c->partitions[i].partition);
+        rd_kafka_topic_partition_list_add(list, c->topic, c->partitions[i].partition);
+    return list;
 }
 
 /* If the topic grows during a rebalance, librdkafka (up to 2.16) begins another one at once. With
@@ -338,9 +337,8 @@ static void on_rebalance(rd_kafka_t *rk, rd_kafka_resp_err_t err,
         note_overtaking(m, is_assign);
     clear_rebalance(m);
     m->rebalance.step = is_assign ? REBALANCE_ASSIGN : REBALANCE_REVOKE;
-    m->rebalance.list = rd_kafka_topic_partition_list_copy(list);
-    if (!is_assign && !is_cooperative(m))
-        revoke_all(m);
+    m->rebalance.list = is_assign || is_cooperative(m) ? rd_kafka_topic_partition_list_copy(list)
+                                                       : list_all(&m->consumer);
 }
 
 /* The flow has chosen where the assigned partitions start: begins to fetch them. */
@@ -377,7 +375,7 @@ static void end_release(struct kafka_member *m)
     if (!is_revoking(m))
         return;
     kafka_consumer_unassign(&m->consumer, m->rebalance.list, is_cooperative(m));
-    for (int i = 0; i < m->rebalance.list->cnt; i++)
+    for (int i = m->rebalance.list->cnt; i-- > 0;) /* from the end: the others need not move */
         kafka_consumer_remove(&m->consumer, m->rebalance.list->elems[i].partition);
     clear_rebalance(m);
 }
@@ -390,7 +388,7 @@ static void refuse(struct kafka_member *m)
 
     if (m->rebalance.step == REBALANCE_ASSIGN || m->rebalance.step == REBALANCE_ASSIGN_REPORTED) {
         while (c->partition_count > 0 && !is_cooperative(m))
-            kafka_consumer_remove(c, c->partitions[0].partition);
+            kafka_consumer_remove(c, c->partitions[c->partition_count - 1].partition);
         end_assign(m);
     }
     end_release(m);
@@ -460,19 +458,17 @@ static void on_answer(rd_kafka_t *rk, rd_kafka_resp_err_t err,
 
 static bool is_due(const struct kafka_partition *p)
 {
-    return p->stored >= 0 && p->stored != p->committed;
+    return p && p->stored >= 0 && p->stored != p->committed;
 }
 
 /* Whether an offset of the partitions in `list` (NULL: of all) is not committed yet. */
-static bool is_any_due(const struct kafka_member *m, rd_kafka_topic_partition_list_t *list)
+static bool is_any_due(const struct kafka_member *m, const rd_kafka_topic_partition_list_t *list)
 {
-    for (size_t i = 0; i < m->consumer.partition_count; i++) {
-        const struct kafka_partition *p = &m->consumer.partitions[i];
+    const struct kafka_consumer *c = &m->consumer;
 
-        if (is_due(p) &&
-            (!list || rd_kafka_topic_partition_list_find(list, m->consumer.topic, p->partition)))
+    for (size_t i = 0; i < (list ? (size_t)list->cnt : c->partition_count); i++)
+        if (is_due(list ? kafka_consumer_find(c, list->elems[i].partition) : &c->partitions[i]))
             return true;
-    }
     return false;
 }
 

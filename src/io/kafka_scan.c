@@ -51,9 +51,12 @@ static rd_kafka_resp_err_t begin(struct kafka_scan *s, int timeout_ms,
 static rd_kafka_resp_err_t take_message(struct kafka_scan *s, rd_kafka_message_t *m)
 {
     bool is_read = !m->err || m->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
-    rd_kafka_topic_partition_t *at =
-        is_read ? rd_kafka_topic_partition_list_find(s->position, s->topic, m->partition) : NULL;
+    rd_kafka_topic_partition_t *at = NULL;
 
+    if (is_read && s->newest) /* only a sample lacks some partitions */
+        at = rd_kafka_topic_partition_list_find(s->position, s->topic, m->partition);
+    else if (is_read && m->partition < s->position->cnt)
+        at = &s->position->elems[m->partition];
     if (at)
         at->offset = m->offset + !m->err;
     if (at && !m->err) {

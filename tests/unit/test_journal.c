@@ -787,6 +787,22 @@ TEST(a_noted_commit_is_void_once_the_line_of_a_rewind_is_written)
 }
 
 /* Otherwise a restart would take the lower offsets for a damaged journal. */
+TEST(a_partition_has_siblings_when_another_one_of_this_cluster_has_lines)
+{
+    struct fixture *f = *state;
+
+    open_journal(f);
+    journal_set_cluster(f->journal, "one");
+    assert_false(f->port.position(f->journal, 7).has_siblings);
+    submit(f, 5);
+    assert_true(f->port.position(f->journal, 7).has_siblings);
+    close_journal(f);
+    open_journal(f);
+    assert_true(f->port.position(f->journal, 7).has_siblings);
+    journal_set_cluster(f->journal, "another");
+    assert_false(f->port.position(f->journal, 7).has_siblings);
+}
+
 TEST(the_state_file_says_that_the_cluster_is_another_before_its_first_line)
 {
     struct fixture *f = *state;
