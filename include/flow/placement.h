@@ -69,7 +69,7 @@ struct placement {
     int64_t grown_since_ms;  /* since when the end is higher than that; -1: it is not */
     int64_t reported_ms;     /* when the caller logged it last, 0 for never */
     bool is_decided;         /* `start` and `run` are valid */
-    bool has_last;           /* `last` is set: by log_check.c, before the first call */
+    bool has_last;           /* `last` is set: by same_log.c, before the first call */
     struct record_mark last; /* a journaled record that Kafka no longer holds at its offset */
     struct start start;
     uint64_t run; /* see run_new */

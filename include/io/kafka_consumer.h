@@ -25,8 +25,8 @@ struct kafka_consumer {
     bool (*is_ready)(void *ctx, struct message *m);
     void *ready_ctx;
     bool was_missing; /* the topic was, and may have been recreated: new partitions are doubtful */
-    atomic_uint changes;  /* how often Kafka may have replaced a log, see on_request */
-    int64_t log_watch_ms; /* the last call of kafka_consumer_must_check_log, 0: none */
+    atomic_uint changes;    /* how often Kafka may have replaced a log, see on_request */
+    int64_t check_asked_ms; /* the last call of kafka_consumer_must_check_log, 0: none */
     struct offset_query *query;
     struct kafka_partition *partitions; /* sorted by number */
     size_t partition_count;
@@ -46,8 +46,8 @@ struct kafka_consumer {
     bool must_switch;       /* the group does not accept this one */
 };
 
-/* When the log of a partition has to be checked, see flow/log_check.h. */
-struct log_watch {
+/* When the log of a partition has to be checked, see flow/same_log.h. */
+struct check_times {
     unsigned checked;     /* consumer.changes at the last check */
     unsigned checking;    /* likewise when this one began */
     int64_t began_ms;     /* when the check in progress began, 0: there is none */
@@ -61,12 +61,12 @@ struct kafka_partition {
     bool is_assigned;        /* librdkafka fetches it */
     bool has_answered;       /* something came since it was assigned last */
     struct message waiting;  /* fetched and not ready yet; no handle: none */
-    enum log_doubt doubt;    /* until it begins again */
+    enum doubt doubt;        /* until it begins again */
     bool must_assign;        /* librdkafka must read it from `next` on, and does not yet */
     int64_t next;            /* offset of the next record to read, -1: its start is not known yet */
     int64_t refused;         /* where reading stopped: the broker could not read this offset, or the
                               * topic was missing; -1: it did not stop */
-    struct log_watch log;
+    struct check_times times;
     struct record_mark check;       /* to be checked before it begins; offset -1: none */
     uint64_t run;                   /* for the texts of its commits, see struct commit_text */
     int64_t short_id_end;           /* likewise */
@@ -107,7 +107,7 @@ rd_kafka_topic_partition_list_t *kafka_consumer_waiting(const struct kafka_consu
  * `changes`), every two seconds on average at most; and after 10 s in any case, if something was
  * read since. */
 bool kafka_consumer_must_check_log(struct kafka_consumer *c, int32_t partition);
-void kafka_consumer_log_checked(struct kafka_partition *p, bool is_same);
+void kafka_consumer_set_same_log(struct kafka_partition *p, bool is_same);
 
 /* The partition was not fetched for a while, so a change would not have caused an error. */
 void kafka_consumer_suspect(struct kafka_consumer *c, struct kafka_partition *p);

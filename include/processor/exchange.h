@@ -19,8 +19,8 @@ struct exchange_answer {
     uint64_t id;        /* its record_id_hash, 0 if it has none */
     uint64_t broken_id; /* likewise, if the text is no JSON after it */
     struct scan_value result;
-    bool has_verdict; /* false if `result` is missing or is not ok, retry or reject */
-    enum attempt_verdict verdict;
+    bool has_kind; /* false if `result` is missing or is not ok, retry or reject */
+    enum result_kind kind;
     int64_t retry_after_ms; /* 0 if missing */
     struct scan_value error;
     struct scan_value receipt;

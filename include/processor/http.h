@@ -27,7 +27,7 @@ struct http *http_open(const struct processor_options *options, struct processor
 /* Cancels the attempts in progress and frees `h`, which may be NULL. */
 void http_close(struct http *h);
 
-/* ---- what is sent, and the verdict that follows from the answer: http_message.c ---- */
+/* ---- what is sent, and the result that follows from the answer: http_message.c ---- */
 
 #define HTTP_OTHERS            "order-header-" /* begins the names of the record's other headers */
 #define HTTP_OTHERS_MAX_BYTES  4096

@@ -32,7 +32,7 @@ static bool is_confirmed(const struct placement_facts *k)
 
 static bool was_short(const struct placement_facts *k)
 {
-    return k->seen->lowest_high < k->wanted || k->kafka->doubt == LOG_REFUSED;
+    return k->seen->lowest_high < k->wanted || k->kafka->doubt == DOUBT_REFUSED;
 }
 
 /* True if all records in Kafka are newer than the last journaled one, although retention should not

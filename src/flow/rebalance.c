@@ -125,7 +125,7 @@ static struct lane *renew_lane(struct consume *c, const struct lane *old)
     lane = add_lane(c, before.partition);
     lane->came_later = before.came_later;
     lane->placement = before.placement;
-    lane->log = log_check_begin(&before.log);
+    lane->same_log = same_log_begin(&before.same_log);
     return lane;
 }
 
@@ -185,13 +185,13 @@ static void start_lane(struct consume *c, struct lane *lane, const struct placem
     s->set_start(s->self, a->partition, start.offset, lane->watermark.mark.run,
                  lane->watermark.mark.short_id_end);
     if (start.kind == START_NORMAL && lane->placement.has_last)
-        lane->log.last = lane->placement.last;
+        lane->same_log.last = lane->placement.last;
     /* Nobody else had it, so the last record may be of another log that we have not noticed. After
-     * LOG_REPLACED compaction has removed it, and the next check has to know that one. */
-    if (start.kind == START_NORMAL && start.offset == f->journal.next && a->doubt != LOG_REPLACED &&
-        (a->author == COMMIT_BY_US || a->committed < 0) &&
+     * DOUBT_REPLACED compaction has removed it, and the next check has to know that one. */
+    if (start.kind == START_NORMAL && start.offset == f->journal.next &&
+        a->doubt != DOUBT_REPLACED && (a->author == COMMIT_BY_US || a->committed < 0) &&
         record_mark_is_known(&f->journal.checked))
-        lane->log.last = f->journal.checked;
+        lane->same_log.last = f->journal.checked;
     lane->placement = (struct placement){0};
     lane->position = lane->expected = start.offset;
     lane->elsewhere = processed_elsewhere(f, &start);

@@ -54,14 +54,15 @@ void kafka_consumer_add(struct kafka_consumer *c, int32_t partition)
     c->partitions = mem_realloc_array(c->partitions, c->partition_count, sizeof(*c->partitions));
     for (; i > 0 && c->partitions[i - 1].partition > partition; i--)
         c->partitions[i] = c->partitions[i - 1];
-    c->partitions[i] = (struct kafka_partition){.partition = partition,
-                                                .doubt = c->was_missing ? LOG_REFUSED : LOG_TRUSTED,
-                                                .next = -1,
-                                                .refused = -1,
-                                                .check = {.offset = -1},
-                                                .stored = -1,
-                                                .asked = -1,
-                                                .committed = -1};
+    c->partitions[i] =
+        (struct kafka_partition){.partition = partition,
+                                 .doubt = c->was_missing ? DOUBT_REFUSED : DOUBT_NONE,
+                                 .next = -1,
+                                 .refused = -1,
+                                 .check = {.offset = -1},
+                                 .stored = -1,
+                                 .asked = -1,
+                                 .committed = -1};
     c->client.error_code = RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
@@ -108,11 +109,11 @@ void kafka_consumer_begin(struct kafka_consumer *c, int32_t partition, int64_t n
     struct kafka_partition *p = kafka_consumer_find(c, partition);
 
     /* If its log was replaced, the choice of its start included a check. */
-    p->log.checked = atomic_load(&c->changes);
-    if (p->doubt != LOG_REPLACED)
+    p->times.checked = atomic_load(&c->changes);
+    if (p->doubt != DOUBT_REPLACED)
         kafka_consumer_suspect(c, p);
-    p->doubt = LOG_TRUSTED;
-    p->log.began_ms = 0;
+    p->doubt = DOUBT_NONE;
+    p->times.began_ms = 0;
     kafka_consumer_release(c, &p->waiting);
     p->next = next;
     p->must_assign = true;
@@ -149,16 +150,16 @@ static rd_kafka_resp_err_t on_new(rd_kafka_t *rk, const rd_kafka_conf_t *conf, v
 /* After a pause of the process, the log may have changed without an error: nothing was sent. */
 static void note_pause(struct kafka_consumer *c, int64_t now)
 {
-    if (c->log_watch_ms > 0 && now - c->log_watch_ms >= PAUSE_MS)
+    if (c->check_asked_ms > 0 && now - c->check_asked_ms >= PAUSE_MS)
         atomic_fetch_add(&c->changes, 1);
-    c->log_watch_ms = now;
+    c->check_asked_ms = now;
 }
 
 static bool is_check_due(const struct kafka_consumer *c, const struct kafka_partition *p)
 {
-    if (p->log.checked != atomic_load(&c->changes))
-        return c->log_watch_ms >= p->log.due_ms;
-    return p->next != p->log.checked_next && c->log_watch_ms - p->log.due_ms >= CHECK_MAX_MS;
+    if (p->times.checked != atomic_load(&c->changes))
+        return c->check_asked_ms >= p->times.due_ms;
+    return p->next != p->times.checked_next && c->check_asked_ms - p->times.due_ms >= CHECK_MAX_MS;
 }
 
 bool kafka_consumer_must_check_log(struct kafka_consumer *c, int32_t partition)
@@ -168,27 +169,27 @@ bool kafka_consumer_must_check_log(struct kafka_consumer *c, int32_t partition)
     if (!c->probe || !p || !p->queue || p->refused >= 0)
         return false;
     note_pause(c, kafka_now_ms());
-    if (!p->log.began_ms && is_check_due(c, p) && rd_kafka_queue_length(p->queue) > 0) {
-        p->log.began_ms = c->log_watch_ms;
-        p->log.checking = atomic_load(&c->changes);
+    if (!p->times.began_ms && is_check_due(c, p) && rd_kafka_queue_length(p->queue) > 0) {
+        p->times.began_ms = c->check_asked_ms;
+        p->times.checking = atomic_load(&c->changes);
     }
-    if (p->log.began_ms && offset_probe_pauses(c->probe, partition))
-        p->log.began_ms = 0;
-    return p->log.began_ms > 0;
+    if (p->times.began_ms && offset_probe_pauses(c->probe, partition))
+        p->times.began_ms = 0;
+    return p->times.began_ms > 0;
 }
 
 void kafka_consumer_suspect(struct kafka_consumer *c, struct kafka_partition *p)
 {
-    p->log.checked = atomic_load(&c->changes) - 1;
+    p->times.checked = atomic_load(&c->changes) - 1;
 }
 
-void kafka_consumer_log_checked(struct kafka_partition *p, bool is_same)
+void kafka_consumer_set_same_log(struct kafka_partition *p, bool is_same)
 {
-    struct log_watch *w = &p->log;
+    struct check_times *w = &p->times;
     int64_t earliest = kafka_now_ms() - CHECK_MIN_MS;
 
     if (!is_same) {
-        p->doubt = LOG_REPLACED;
+        p->doubt = DOUBT_REPLACED;
         p->refused = p->next; /* it is reported again */
         return;
     }
@@ -346,8 +347,8 @@ static void handle_partition_error(struct kafka_consumer *c, struct kafka_partit
         p->refused = m->offset < 0 ? p->next : m->offset;
         /* Only if it is exactly `next`, the partition may no longer reach as far as it was read:
          * another offset may come from an earlier assignment, or follow compacted records. */
-        if (p->doubt == LOG_TRUSTED && p->next >= 0 && p->refused == p->next)
-            p->doubt = LOG_REFUSED;
+        if (p->doubt == DOUBT_NONE && p->next >= 0 && p->refused == p->next)
+            p->doubt = DOUBT_REFUSED;
     } else if (c->is_final(m->err)) {
         err_set(&c->failure, ERR_RUNTIME, "%s/%" PRId32 ": %s", c->topic, m->partition,
                 rd_kafka_message_errstr(m));
@@ -419,7 +420,7 @@ static void stop_reading(struct kafka_consumer *c)
         return;
     c->was_missing = true;
     for (size_t i = 0; i < c->partition_count; i++) {
-        c->partitions[i].doubt = LOG_REFUSED;
+        c->partitions[i].doubt = DOUBT_REFUSED;
         c->partitions[i].refused = c->partitions[i].next;
     }
 }

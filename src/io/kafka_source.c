@@ -372,9 +372,9 @@ static bool must_check_log(void *self, int32_t partition)
            kafka_consumer_must_check_log(&s->member->consumer, partition);
 }
 
-static void log_checked(void *self, int32_t partition, bool is_same)
+static void set_same_log(void *self, int32_t partition, bool is_same)
 {
-    kafka_consumer_log_checked(find(self, partition), is_same);
+    kafka_consumer_set_same_log(find(self, partition), is_same);
 }
 
 static int64_t high_watermark(void *self, int32_t partition)
@@ -413,7 +413,7 @@ static enum probe_result probe(void *self, int32_t partition, int64_t offset,
 {
     struct kafka_source *s = self;
     struct probe_answer answer =
-        offset_probe_ask(s->probe, partition, offset, find(s, partition)->log.began_ms);
+        offset_probe_ask(s->probe, partition, offset, find(s, partition)->times.began_ms);
 
     *found = answer.found;
     return answer.result;
@@ -428,7 +428,7 @@ struct source kafka_source_port(struct kafka_source *s)
         .replace_commit = replace_commit,
         .check = check,
         .must_check_log = must_check_log,
-        .log_checked = log_checked,
+        .set_same_log = set_same_log,
         .fetch = fetch,
         .release = kafka_consumer_release,
         .headers = headers,

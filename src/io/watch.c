@@ -77,9 +77,9 @@ static void take_letter(void *ctx, struct message *m)
     if (dead_letter_read(m->headers, m->header_count, w->cfg->kafka.topic, w->cfg->watched, &o))
         r = find_answer(w, o.partition, o.offset);
     w->has_strange_letters |= !dead_letter_has_origin(m->headers, m->header_count);
-    if (!r || r->verdict == ATTEMPT_REJECT)
+    if (!r || r->kind == ATTEMPT_REJECT)
         return;
-    *r = (struct attempt_result){.verdict = ATTEMPT_REJECT,
+    *r = (struct attempt_result){.kind = ATTEMPT_REJECT,
                                  .reason = o.reason,
                                  .dlq_partition = m->partition,
                                  .dlq_offset = m->offset};
@@ -243,17 +243,17 @@ static bool take_answer(struct watch *w, const struct message *m, struct attempt
     part->was_by_tracker = is_by_tracker;
     *r = *answer;
     /* A range without a record is only the end of a transaction. */
-    if (r->verdict == ATTEMPT_OK && m->offset >= part->lost_from && m->offset < part->lost_to) {
+    if (r->kind == ATTEMPT_OK && m->offset >= part->lost_from && m->offset < part->lost_to) {
         if (part->logged_to != part->lost_to)
             log_with(w->log, EVENT_OFFSETS_EXPIRED, NULL, LOG_INT("partition", m->partition),
                      LOG_INT("from", part->lost_from), LOG_INT("to", part->lost_to));
         part->logged_to = part->lost_to;
-        *r = (struct attempt_result){.verdict = ATTEMPT_REJECT,
+        *r = (struct attempt_result){.kind = ATTEMPT_REJECT,
                                      .reason = RECORD_TIMEOUT,
                                      .text = "Kafka deleted it before the group took it",
                                      .dlq_offset = -1};
     }
-    r->is_taken = r->verdict == ATTEMPT_OK && !is_by_tracker;
+    r->is_taken = r->kind == ATTEMPT_OK && !is_by_tracker;
     return true;
 }
 
@@ -277,7 +277,7 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
         w->oldest_ms = a->message->timestamp_ms;
     if (!w->why)
         return ATTEMPT_FULL;
-    *r = (struct attempt_result){.tag = a->tag, .verdict = ATTEMPT_UNAVAILABLE};
+    *r = (struct attempt_result){.tag = a->tag, .kind = ATTEMPT_UNAVAILABLE};
     snprintf(r->text, sizeof(r->text), "%s (consumer group %s)", w->why, w->cfg->watched);
     return ATTEMPT_ANSWERED;
 }

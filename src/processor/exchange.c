@@ -120,8 +120,8 @@ static void read_result(struct exchange_answer *answer, const struct scan_value 
     answer->result = *value;
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         if (scan_is(value, names[i])) {
-            answer->has_verdict = true;
-            answer->verdict = (enum attempt_verdict)i;
+            answer->has_kind = true;
+            answer->kind = (enum result_kind)i;
         }
     }
 }

@@ -24,16 +24,16 @@ static double draw(const struct message *m, uint64_t salt)
 static void decide(const struct simulate *s, const struct attempt *a, struct attempt_result *r)
 {
     *r = (struct attempt_result){.tag = a->tag,
-                                 .verdict = ATTEMPT_OK,
+                                 .kind = ATTEMPT_OK,
                                  .reason = RECORD_PROCESS,
                                  .handler_ms = s->settings.latency_ms};
     if (s->settings.only_partition >= 0 && a->message->partition != s->settings.only_partition)
         return;
     if (draw(a->message, 0) < s->settings.permanent_rate) {
-        r->verdict = ATTEMPT_REJECT;
+        r->kind = ATTEMPT_REJECT;
         snprintf(r->text, sizeof(r->text), "simulated permanent failure");
     } else if (draw(a->message, (uint64_t)a->number) < s->settings.transient_rate) {
-        r->verdict = ATTEMPT_RETRY;
+        r->kind = ATTEMPT_RETRY;
         snprintf(r->text, sizeof(r->text), "simulated transient failure (attempt %d)", a->number);
     }
 }

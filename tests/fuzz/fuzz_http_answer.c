@@ -36,7 +36,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     answer.end = HTTP_ANSWERED;
     answer.status = size ? INTERIM_MAX + data[size - 1] * 2 : 0;
     http_answer_judge(&answer, &result);
-    EXPECT(result.verdict == ATTEMPT_OK || *result.text);
+    EXPECT(result.kind == ATTEMPT_OK || *result.text);
     EXPECT(utf8_valid(result.text, strlen(result.text), NULL));
     strbuf_release(&answer.head);
     strbuf_release(&answer.body);

@@ -157,7 +157,7 @@ TEST(an_error_outside_of_its_queue_is_of_its_partition)
         f->kafka.cluster, MOCK_FETCH, 3, RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE,
         RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE, RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE);
     MOCK_WAIT(kafka_consumer_find(&f->consumer, 0)->refused >= 0, read_records(f));
-    assert_int_equal(kafka_consumer_find(&f->consumer, 0)->doubt, LOG_REFUSED);
+    assert_int_equal(kafka_consumer_find(&f->consumer, 0)->doubt, DOUBT_REFUSED);
     waiting = kafka_consumer_waiting(&f->consumer);
     assert_int_equal(waiting->cnt, 1);
     rd_kafka_topic_partition_list_destroy(waiting);
@@ -175,7 +175,7 @@ TEST(a_topic_that_was_missing_is_not_read_until_its_partitions_begin_again)
     write_records(f, 0, 5);
     begin_at(f, 0);
     MOCK_WAIT(f->next == 5, read_records(f));
-    assert_int_equal(kafka_consumer_find(&f->consumer, 0)->doubt, LOG_TRUSTED);
+    assert_int_equal(kafka_consumer_find(&f->consumer, 0)->doubt, DOUBT_NONE);
     rd_kafka_mock_topic_set_error(f->kafka.cluster, TOPIC, RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
     MOCK_WAIT(f->consumer.was_missing, read_records(f));
     rd_kafka_mock_topic_set_error(f->kafka.cluster, TOPIC, RD_KAFKA_RESP_ERR_NO_ERROR);
@@ -184,9 +184,9 @@ TEST(a_topic_that_was_missing_is_not_read_until_its_partitions_begin_again)
     while (kafka_now_ms() < until_ms)
         read_records(f);
     assert_int_equal(f->next, 5);
-    assert_int_equal(kafka_consumer_find(&f->consumer, 0)->doubt, LOG_REFUSED);
+    assert_int_equal(kafka_consumer_find(&f->consumer, 0)->doubt, DOUBT_REFUSED);
     kafka_consumer_add(&f->consumer, 1);
-    assert_int_equal(kafka_consumer_find(&f->consumer, 1)->doubt, LOG_REFUSED);
+    assert_int_equal(kafka_consumer_find(&f->consumer, 1)->doubt, DOUBT_REFUSED);
     MOCK_WAIT(f->next == 9, {
         if (kafka_consumer_find(&f->consumer, 0)->doubt)
             kafka_consumer_begin(&f->consumer, 0, f->next);

@@ -181,7 +181,7 @@ TEST(nor_is_one_of_a_partition_that_has_to_start_again)
     member_open(f, m);
     MOCK_WAIT(m->end[0] >= 0 && m->end[1] >= 0 && m->end[2] >= 0 && m->end[3] >= 0,
               for (int32_t p = 0; p < GROUP_PARTITIONS; p++) member_take(m, p));
-    m->port.log_checked(m->port.self, 0, false);
+    m->port.set_same_log(m->port.self, 0, false);
     m->port.store(m->port.self, 0, 9, NULL);
     m->port.store(m->port.self, 1, 3, NULL);
     MOCK_WAIT(m->acknowledged[1] == 3, member_serve(m));
@@ -282,12 +282,12 @@ TEST(after_an_error_the_log_is_compared_before_it_is_read_on)
         found = await_probe(m, 0, last.offset, PROBE_RECORD);
         assert_true(record_mark_is_same(&found, &last));
         if (i == 0)
-            m->port.log_checked(m->port.self, 0, true);
+            m->port.set_same_log(m->port.self, 0, true);
     }
     m->is_ours[0] = false;
-    m->port.log_checked(m->port.self, 0, false);
+    m->port.set_same_log(m->port.self, 0, false);
     MOCK_WAIT(m->is_ours[0], member_serve(m));
-    assert_int_equal(m->assigned[0].doubt, LOG_REPLACED);
+    assert_int_equal(m->assigned[0].doubt, DOUBT_REPLACED);
     assert_int_equal(m->reported_by[0], SOURCE_STOPPED);
 }
 

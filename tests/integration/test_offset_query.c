@@ -432,7 +432,7 @@ TEST(a_partition_without_a_leader_does_not_stop_the_watch_of_the_others)
 
     commit(f, 1);
     rd_kafka_mock_partition_set_leader(f->kafka.cluster, TOPIC, 2, -1);
-    assert_int_equal(watched(&port, 0).verdict, ATTEMPT_OK);
+    assert_int_equal(watched(&port, 0).kind, ATTEMPT_OK);
     watch_close(w);
 }
 
@@ -445,13 +445,13 @@ TEST(deleted_offsets_are_lost_orders_only_if_they_had_records)
     struct watch *w = watch(f, &port);
 
     commit(f, 1);
-    assert_int_equal(watched(&port, 0).verdict, ATTEMPT_OK);
+    assert_int_equal(watched(&port, 0).kind, ATTEMPT_OK);
     for (int i = 0; i < 9; i++) /* the cluster keeps 5 MiB */
         mock_kafka_write(&f->kafka, TOPIC, 0, NULL, value, sizeof(value), NULL, 0);
     commit(f, 9);
-    assert_int_equal(watched(&port, 8).verdict, ATTEMPT_OK);
+    assert_int_equal(watched(&port, 8).kind, ATTEMPT_OK);
     assert_int_equal(fake_log_count(&f->log, EVENT_OFFSETS_EXPIRED), 0);
-    assert_int_equal(watched(&port, 1).verdict, ATTEMPT_REJECT);
+    assert_int_equal(watched(&port, 1).kind, ATTEMPT_REJECT);
     assert_int_equal(fake_log_count(&f->log, EVENT_OFFSETS_EXPIRED), 1);
     watch_close(w);
 }

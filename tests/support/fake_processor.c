@@ -17,16 +17,16 @@ static struct fake_answer met_by(const struct fake_processor *p, const struct at
 static void fill_result(const struct attempt *a, const struct fake_answer *answer,
                         struct attempt_result *r)
 {
-    enum attempt_verdict verdict = answer->verdict;
+    enum result_kind kind = answer->kind;
 
     *r = (struct attempt_result){.tag = a->tag,
-                                 .verdict = verdict,
+                                 .kind = kind,
                                  .retry_after_ms = answer->retry_after_ms,
                                  .is_alone = answer->is_alone,
                                  .status = answer->status};
-    if (verdict == ATTEMPT_OK)
+    if (kind == ATTEMPT_OK)
         return;
-    if (verdict != ATTEMPT_UNAVAILABLE)
+    if (kind != ATTEMPT_UNAVAILABLE)
         r->reason = answer->reason ? answer->reason : RECORD_PROCESS;
     if (answer->text)
         snprintf(r->text, sizeof(r->text), "%s", answer->text);
@@ -111,28 +111,27 @@ struct processor fake_processor_port(struct fake_processor *p)
                               .cancel = cancel};
 }
 
-static void answer(struct fake_processor *p, int64_t offset, enum attempt_verdict verdict)
+static void answer(struct fake_processor *p, int64_t offset, enum result_kind kind)
 {
     for (size_t i = 0; i < p->pending_count; i++) {
         if (p->pending[i].due_ms != INT64_MAX ||
             (offset >= 0 && p->pending[i].attempt.message->offset != offset))
             continue;
-        p->pending[i].answer.verdict = verdict;
+        p->pending[i].answer.kind = kind;
         p->pending[i].due_ms = INT64_MIN;
         return;
     }
     fail_msg("no attempt is under way");
 }
 
-void fake_processor_answer(struct fake_processor *p, enum attempt_verdict verdict)
+void fake_processor_answer(struct fake_processor *p, enum result_kind kind)
 {
-    answer(p, -1, verdict);
+    answer(p, -1, kind);
 }
 
-void fake_processor_answer_at(struct fake_processor *p, int64_t offset,
-                              enum attempt_verdict verdict)
+void fake_processor_answer_at(struct fake_processor *p, int64_t offset, enum result_kind kind)
 {
-    answer(p, offset, verdict);
+    answer(p, offset, kind);
 }
 
 void fake_processor_release(struct fake_processor *p)

@@ -10,7 +10,7 @@
 
 /* The answer to one attempt. Zeroed: it succeeds immediately. */
 struct fake_answer {
-    enum attempt_verdict verdict;
+    enum result_kind kind;
     bool later;       /* answered by next_result after `after_ms`; */
     int64_t after_ms; /* if < 0: only when the test calls fake_processor_answer */
     bool is_full;     /* the attempt is not accepted */
@@ -48,8 +48,7 @@ struct processor fake_processor_port(struct fake_processor *p);
 
 /* The next call of next_result answers the oldest attempt that waits for the test; the second
  * function: that for the record at `offset`. */
-void fake_processor_answer(struct fake_processor *p, enum attempt_verdict verdict);
-void fake_processor_answer_at(struct fake_processor *p, int64_t offset,
-                              enum attempt_verdict verdict);
+void fake_processor_answer(struct fake_processor *p, enum result_kind kind);
+void fake_processor_answer_at(struct fake_processor *p, int64_t offset, enum result_kind kind);
 
 void fake_processor_release(struct fake_processor *p);

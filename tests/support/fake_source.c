@@ -94,7 +94,7 @@ void fake_source_recreate(struct fake_source *s, int32_t partition)
     p->low = p->end = p->committed = p->acknowledged = 0;
     p->age_ms += 1000000;
     add_event(s, partition, partition, true, false);
-    s->events[s->event_first + s->event_count - 1].doubt = LOG_REFUSED;
+    s->events[s->event_first + s->event_count - 1].doubt = DOUBT_REFUSED;
 }
 
 void fake_source_replace(struct fake_source *s, int32_t partition, int64_t end, int64_t age_ms)
@@ -234,14 +234,14 @@ static void report_assigned(struct fake_source *s, const struct fake_source_even
 
         assert_true(p->is_ours == (e->doubt || e->is_check || p->was_unknown));
         p->is_ours = p->was_unknown = true;
-        p->is_beyond |= e->doubt == LOG_REFUSED;
+        p->is_beyond |= e->doubt == DOUBT_REFUSED;
         p->is_lost = p->has_reported_end = false;
         p->start = -1;
         p->acknowledged = p->committed;
         s->assigned[i] = (struct assigned_partition){.partition = e->partitions[i],
-                                                     .doubt = p->is_beyond     ? LOG_REFUSED
-                                                              : p->is_replaced ? LOG_REPLACED
-                                                                               : LOG_TRUSTED};
+                                                     .doubt = p->is_beyond     ? DOUBT_REFUSED
+                                                              : p->is_replaced ? DOUBT_REPLACED
+                                                                               : DOUBT_NONE};
         fill(p, &s->assigned[i], e->is_check ? p->check_at : -1);
     }
     *ev = (struct source_event){.kind = kind, .assigned = s->assigned, .count = e->count};
@@ -439,7 +439,7 @@ static bool must_check_log(void *self, int32_t partition)
     return p->is_replaced && !p->was_unknown;
 }
 
-static void log_checked(void *self, int32_t partition, bool is_same)
+static void set_same_log(void *self, int32_t partition, bool is_same)
 {
     struct fake_source *s = self;
     struct fake_partition *p = partition_of(s, partition);
@@ -450,7 +450,7 @@ static void log_checked(void *self, int32_t partition, bool is_same)
         return;
     }
     add_event(s, partition, partition, true, false);
-    s->events[s->event_first + s->event_count - 1].doubt = LOG_REPLACED;
+    s->events[s->event_first + s->event_count - 1].doubt = DOUBT_REPLACED;
 }
 
 static enum probe_result probe(void *self, int32_t partition, int64_t offset,
@@ -486,7 +486,7 @@ struct source fake_source_port(struct fake_source *s)
         .high_watermark = high_watermark,
         .retention_ms = retention_ms,
         .must_check_log = must_check_log,
-        .log_checked = log_checked,
+        .set_same_log = set_same_log,
         .probe = probe,
     };
 }

@@ -43,8 +43,8 @@ struct fake_partition {
     bool is_unknown;     /* its offsets are unknown; afterwards the test assigns it again */
     bool has_no_initial; /* like auto.offset.reset=error */
     bool was_unknown;    /* assigned, but `begin` was not called yet */
-    bool is_beyond;      /* LOG_REFUSED is reported until `begin` is called */
-    bool is_replaced;    /* must_check_log, until `log_checked` or set_start */
+    bool is_beyond;      /* DOUBT_REFUSED is reported until `begin` is called */
+    bool is_replaced;    /* must_check_log, until `set_same_log` or set_start */
     bool is_silent;      /* `probe` has no answer then */
     size_t compares;     /* calls of `probe` */
     int64_t check_at;
@@ -72,7 +72,7 @@ struct fake_source {
         size_t count;
         bool is_assign;
         bool lost;
-        enum log_doubt doubt;
+        enum doubt doubt;
         bool is_check; /* the answer to a call of `check` */
     } events[FAKE_EVENTS];
     struct fake_source_event current;

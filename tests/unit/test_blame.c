@@ -43,21 +43,21 @@ static struct fake_answer be_down(void *ctx, const struct attempt *a)
 {
     (void)ctx;
     (void)a;
-    return (struct fake_answer){.verdict = ATTEMPT_UNAVAILABLE, .text = "connection refused"};
+    return (struct fake_answer){.kind = ATTEMPT_UNAVAILABLE, .text = "connection refused"};
 }
 
 static struct fake_answer fail_all(void *ctx, const struct attempt *a)
 {
     (void)ctx;
     (void)a;
-    return (struct fake_answer){.verdict = ATTEMPT_RETRY, .text = "answered 502"};
+    return (struct fake_answer){.kind = ATTEMPT_RETRY, .text = "answered 502"};
 }
 
 static struct fake_answer refuse(void *ctx, const struct attempt *a)
 {
     (void)ctx;
     (void)a;
-    return (struct fake_answer){.verdict = ATTEMPT_REJECT, .text = "answered 422"};
+    return (struct fake_answer){.kind = ATTEMPT_REJECT, .text = "answered 422"};
 }
 
 /* Orders with this value fail however often they are tried. */
@@ -69,15 +69,15 @@ static struct fake_answer fail_some(void *ctx, const struct attempt *a)
 
     (void)ctx;
     return (struct fake_answer){
-        .verdict = fails ? ATTEMPT_RETRY : ATTEMPT_OK, .text = "answered 500", .later = true};
+        .kind = fails ? ATTEMPT_RETRY : ATTEMPT_OK, .text = "answered 500", .later = true};
 }
 
 static struct fake_answer forbid_some(void *ctx, const struct attempt *a)
 {
     struct fake_answer answer = fail_some(ctx, a);
 
-    if (answer.verdict == ATTEMPT_RETRY)
-        answer.verdict = ATTEMPT_UNAVAILABLE;
+    if (answer.kind == ATTEMPT_RETRY)
+        answer.kind = ATTEMPT_UNAVAILABLE;
     answer.is_alone = true;
     return answer;
 }
@@ -88,7 +88,7 @@ static struct fake_answer work_for_some(void *ctx, const struct attempt *a)
     struct fake_answer answer = fail_all(ctx, a);
 
     if ((*left)-- > 0)
-        answer.verdict = ATTEMPT_OK;
+        answer.kind = ATTEMPT_OK;
     return answer;
 }
 
@@ -166,7 +166,7 @@ static struct fake_answer fail_by_chance(void *ctx, const struct attempt *a)
     struct fake_answer answer = fail_all(NULL, a);
 
     if (rng_range(ctx, 0, 1))
-        answer.verdict = ATTEMPT_OK;
+        answer.kind = ATTEMPT_OK;
     answer.later = true;
     return answer;
 }
@@ -176,7 +176,7 @@ static struct fake_answer fail_from_the_second(void *ctx, const struct attempt *
 {
     struct fake_answer answer = fail_some(ctx, a);
 
-    answer.after_ms = answer.verdict == ATTEMPT_OK ? 2000 : 1;
+    answer.after_ms = answer.kind == ATTEMPT_OK ? 2000 : 1;
     return answer;
 }
 
@@ -315,7 +315,7 @@ static struct fake_answer fail_once_more(void *ctx, const struct attempt *a)
     struct fake_answer answer = fail_all(NULL, a);
 
     if (*is_repaired && (a->number > 1 || strcmp(a->message->value, FAILS) != 0))
-        answer.verdict = ATTEMPT_OK;
+        answer.kind = ATTEMPT_OK;
     return answer;
 }
 
@@ -425,7 +425,7 @@ static struct fake_answer be_busy(void *ctx, const struct attempt *a)
 {
     struct fake_answer answer = fail_some(ctx, a);
 
-    answer.status = answer.verdict == ATTEMPT_RETRY ? 503 : 204;
+    answer.status = answer.kind == ATTEMPT_RETRY ? 503 : 204;
     return answer;
 }
 
@@ -459,7 +459,7 @@ static struct fake_answer limit_rate(void *ctx, const struct attempt *a)
     if (!is_early)
         l->due_ms = (l->due_ms > l->clock->mono ? l->due_ms : l->clock->mono) + 50;
     l->refused += is_early;
-    return (struct fake_answer){.verdict = is_early ? ATTEMPT_RETRY : ATTEMPT_OK,
+    return (struct fake_answer){.kind = is_early ? ATTEMPT_RETRY : ATTEMPT_OK,
                                 .status = is_early ? 503 : 204,
                                 .text = is_early ? "answered 503" : "",
                                 .later = true,
@@ -523,7 +523,7 @@ TEST(a_rate_limit_of_one_customer_holds_up_the_others_only_for_a_while)
 static struct fake_answer have_it(void *ctx, const struct attempt *a)
 {
     (void)ctx;
-    return (struct fake_answer){.verdict = ATTEMPT_RETRY,
+    return (struct fake_answer){.kind = ATTEMPT_RETRY,
                                 .later = true,
                                 .status = a->number > 1        ? 409
                                           : a->message->offset ? 504
@@ -567,7 +567,7 @@ static struct fake_answer forbid_from_the_second(void *ctx, const struct attempt
 {
     struct fake_answer answer = forbid_some(ctx, a);
 
-    answer.after_ms = answer.verdict == ATTEMPT_OK ? 50 : 1;
+    answer.after_ms = answer.kind == ATTEMPT_OK ? 50 : 1;
     return answer;
 }
 
@@ -660,8 +660,8 @@ static struct fake_answer forbid_some_and_fail(void *ctx, const struct attempt *
 {
     struct fake_answer answer = forbid_some(ctx, a);
 
-    if (answer.verdict == ATTEMPT_OK && a->number == 1 && a->message->offset % 3 == 0)
-        answer.verdict = ATTEMPT_RETRY;
+    if (answer.kind == ATTEMPT_OK && a->number == 1 && a->message->offset % 3 == 0)
+        answer.kind = ATTEMPT_RETRY;
     return answer;
 }
 

@@ -161,13 +161,13 @@ static void wait_log(struct fixture *f, enum log_event_id event)
     }
 }
 
-static void assert_answer(struct fixture *f, int64_t offset, enum attempt_verdict verdict)
+static void assert_answer(struct fixture *f, int64_t offset, enum result_kind kind)
 {
     struct attempt_result r;
 
     wait_result(f, &r);
     assert_int_equal(r.tag, offset + 1);
-    assert_int_equal(r.verdict, verdict);
+    assert_int_equal(r.kind, kind);
 }
 
 EACH_TEST(set_up, tear_down)
@@ -195,7 +195,7 @@ TEST(a_receipt_an_error_and_a_delay_come_with_the_answer)
                     "\"retry_after_ms\":70,\"receipt\":\"inv-\\u00e9\"}'; cat >/dev/null");
     ask(f, 7);
     wait_result(f, &r);
-    assert_int_equal(r.verdict, ATTEMPT_RETRY);
+    assert_int_equal(r.kind, ATTEMPT_RETRY);
     assert_int_equal(r.reason, RECORD_PROCESS);
     assert_string_equal(r.text, "a\nb");
     assert_int_equal(r.retry_after_ms, 70);
@@ -211,7 +211,7 @@ TEST(a_receipt_may_be_a_number_and_the_last_line_may_lack_its_end)
     open_command(f, "read -r l; printf '{\"id\":\"orders/0/7\",\"result\":\"ok\",\"receipt\":77}'");
     ask(f, 7);
     wait_result(f, &r);
-    assert_int_equal(r.verdict, ATTEMPT_OK);
+    assert_int_equal(r.kind, ATTEMPT_OK);
     assert_string_equal(r.receipt, "77");
 }
 
@@ -375,7 +375,7 @@ TEST(an_error_without_a_result_is_a_retry_when_the_time_is_over)
     for (uint64_t tag = 1; tag <= 2; tag++) {
         assert_int_equal(f->port.next_result(f->port.self, now(), &r), 1);
         assert_int_equal(r.tag, tag);
-        assert_int_equal(r.verdict, ATTEMPT_RETRY);
+        assert_int_equal(r.kind, ATTEMPT_RETRY);
         assert_int_equal(r.reason, RECORD_PROCESS);
     }
     ask(f, 2);
@@ -396,7 +396,7 @@ TEST(an_answer_that_is_no_json_ends_no_worker)
         assert_int_equal(f->port.next_result(f->port.self, now(), &r), 0);
     ahead_ms += PATIENCE_MS;
     assert_int_equal(f->port.next_result(f->port.self, now(), &r), 1);
-    assert_int_equal(r.verdict, ATTEMPT_RETRY);
+    assert_int_equal(r.kind, ATTEMPT_RETRY);
     assert_int_equal(r.reason, RECORD_PROCESS);
     assert_non_null(strstr(r.text, "processor.answer_ignored"));
     assert_int_equal(fake_log_count(&f->log, EVENT_PROCESSOR_ENDED), 0);
@@ -410,7 +410,7 @@ TEST(a_result_that_is_unknown_is_tried_again)
     open_command(f, EACH "echo \"{\\\"id\\\":\\\"$id\\\",\\\"result\\\":\\\"fine\\\"}\"; " DONE);
     ask(f, 0);
     wait_result(f, &r);
-    assert_int_equal(r.verdict, ATTEMPT_RETRY);
+    assert_int_equal(r.kind, ATTEMPT_RETRY);
     assert_string_equal(r.text, "the answer's result is \"fine\" and not ok, retry or reject");
 }
 
@@ -521,9 +521,9 @@ TEST(the_end_of_a_command_is_no_fault_of_its_orders)
     /* A second later: so that one turn reads the answer and notices the end. */
     ahead_ms += 1000;
     assert_int_equal(f->port.next_result(f->port.self, now(), &r), 1);
-    assert_int_equal(r.verdict, ATTEMPT_OK);
+    assert_int_equal(r.kind, ATTEMPT_OK);
     wait_result(f, &r);
-    assert_int_equal(r.verdict, ATTEMPT_UNAVAILABLE);
+    assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
     assert_string_equal(r.text, "command ended with exit status 3: no disk");
     assert_answer(f, 2, ATTEMPT_UNAVAILABLE);
     assert_non_null(strstr(fake_log_last(&f->log, EVENT_PROCESSOR_ENDED)->fields,
@@ -597,9 +597,9 @@ TEST(a_command_that_cannot_run_is_started_again_with_backoff)
     while (fake_log_count(&f->log, EVENT_PROCESSOR_ENDED) < 3) {
         assert_true(real_now() < until);
         if (start_keyed(f, 0, "key", &r) == ATTEMPT_ANSWERED)
-            assert_int_equal(r.verdict, ATTEMPT_UNAVAILABLE);
+            assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
         while (f->port.next_result(f->port.self, now(), &r))
-            assert_int_equal(r.verdict, ATTEMPT_UNAVAILABLE);
+            assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
         poll(NULL, 0, 5);
     }
     assert_non_null(strstr(fake_log_last(&f->log, EVENT_PROCESSOR_ENDED)->fields, "delay_ms=400"));
@@ -630,10 +630,10 @@ TEST(an_order_that_ends_a_command_that_had_answered_may_be_at_fault)
         ask(f, i);
     assert_answer(f, 0, ATTEMPT_OK);
     wait_result(f, &r);
-    assert_int_equal(r.verdict, ATTEMPT_UNAVAILABLE);
+    assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
     assert_true(r.is_alone);
     wait_result(f, &r);
-    assert_int_equal(r.verdict, ATTEMPT_UNAVAILABLE);
+    assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
     assert_false(r.is_alone);
 }
 
@@ -729,7 +729,7 @@ TEST(a_command_that_closes_its_output_is_killed)
     open_command(f, "exec >&-; exec sleep 1000");
     ask(f, 0);
     wait_result(f, &r);
-    assert_int_equal(r.verdict, ATTEMPT_UNAVAILABLE);
+    assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
     assert_string_equal(r.text, "command closed its standard output, so the tracker killed it");
 }
 
@@ -762,7 +762,7 @@ TEST(a_command_that_closes_its_input_is_killed)
         f->port.flush(f->port.self);
         poll(NULL, 0, 5);
     }
-    assert_int_equal(r.verdict, ATTEMPT_UNAVAILABLE);
+    assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
     assert_string_equal(r.text, "command closed its standard input, so the tracker killed it");
 }
 
@@ -851,7 +851,7 @@ TEST(no_answer_in_time_ends_the_command_and_only_the_first_is_at_fault)
     ahead_ms += PATIENCE_MS;
     wait_result(f, &r);
     assert_int_equal(r.tag, 2);
-    assert_int_equal(r.verdict, ATTEMPT_RETRY);
+    assert_int_equal(r.kind, ATTEMPT_RETRY);
     assert_int_equal(r.reason, RECORD_TIMEOUT);
     assert_string_equal(r.text, "no answer in 3600000 ms");
     assert_answer(f, 2, ATTEMPT_UNAVAILABLE);
@@ -882,7 +882,7 @@ TEST(answers_that_wait_to_be_read_are_in_time)
     for (uint64_t tag = 1; tag <= 2; tag++) {
         assert_int_equal(f->port.next_result(f->port.self, late, &r), 1);
         assert_int_equal(r.tag, tag);
-        assert_int_equal(r.verdict, ATTEMPT_OK);
+        assert_int_equal(r.kind, ATTEMPT_OK);
     }
     /* The time limit of the third order starts now, when it is the oldest. */
     assert_int_equal(f->port.next_result(f->port.self, late + PATIENCE_MS - 1, &r), 0);
@@ -904,7 +904,7 @@ TEST(a_command_that_babbles_without_end_holds_no_turn_up_and_has_no_more_time)
     }
     ahead_ms += PATIENCE_MS;
     wait_result(f, &r);
-    assert_int_equal(r.verdict, ATTEMPT_RETRY);
+    assert_int_equal(r.kind, ATTEMPT_RETRY);
     assert_int_equal(r.reason, RECORD_TIMEOUT);
     assert_true((int64_t)fake_log_count(&f->log, EVENT_PROCESSOR_ANSWER_IGNORED) <
                 f->port.load(f->port.self).answers_ignored / 10);

@@ -53,7 +53,7 @@ TEST(an_offset_is_stored_when_its_batch_is_durable_and_not_before)
 
 TEST(a_record_that_waits_is_not_stored_over)
 {
-    static const struct fake_answer steps[] = {{0}, {.verdict = ATTEMPT_RETRY}};
+    static const struct fake_answer steps[] = {{0}, {.kind = ATTEMPT_RETRY}};
     struct world *w = *state;
 
     w->processor.steps = steps;
@@ -284,7 +284,7 @@ TEST(a_retry_that_ends_in_a_halt_stops_the_tracker_too)
 
     w->policy.lane.dlq_topic = NULL;
     w->policy.lane.halts = true;
-    w->processor.otherwise.verdict = ATTEMPT_RETRY;
+    w->processor.otherwise.kind = ATTEMPT_RETRY;
     world_add_orders(w, 0, 3);
     world_begin(w);
     fake_source_assign(&w->source, 0, 0);
@@ -298,8 +298,7 @@ static struct fake_answer reject_in_partition_0(void *ctx, const struct attempt 
     (void)ctx;
     return (struct fake_answer){.later = true,
                                 .after_ms = 10,
-                                .verdict =
-                                    a->message->partition == 0 ? ATTEMPT_REJECT : ATTEMPT_OK};
+                                .kind = a->message->partition == 0 ? ATTEMPT_REJECT : ATTEMPT_OK};
 }
 
 TEST(what_was_answered_in_the_turn_of_a_halt_has_its_line)

@@ -204,7 +204,7 @@ static struct fake_answer never_in_partition_0(void *ctx, const struct attempt *
 {
     (void)ctx;
     return (struct fake_answer){
-        .verdict = ATTEMPT_OK, .later = true, .after_ms = a->message->partition == 0 ? -1 : 10};
+        .kind = ATTEMPT_OK, .later = true, .after_ms = a->message->partition == 0 ? -1 : 10};
 }
 
 /* Partition 0 has orders that are never answered; those up to `last` are empty. */

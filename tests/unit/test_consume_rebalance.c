@@ -101,7 +101,7 @@ TEST(a_retry_that_waits_is_abandoned_at_once_when_its_partition_is_revoked)
 {
     struct world *w = *state;
 
-    w->processor.otherwise.verdict = ATTEMPT_RETRY;
+    w->processor.otherwise.kind = ATTEMPT_RETRY;
     w->policy.lane.retry.max_attempts = 2;
     world_add_orders(w, 0, 5);
     world_begin(w);

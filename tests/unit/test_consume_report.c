@@ -114,7 +114,7 @@ static struct fake_answer unavailable_if(void *ctx, const struct attempt *a)
     const bool *is_down = ctx;
 
     (void)a;
-    return (struct fake_answer){.verdict = *is_down ? ATTEMPT_UNAVAILABLE : ATTEMPT_OK};
+    return (struct fake_answer){.kind = *is_down ? ATTEMPT_UNAVAILABLE : ATTEMPT_OK};
 }
 
 TEST(an_unavailable_processor_is_reported_once_and_so_is_its_return)
@@ -159,7 +159,7 @@ static struct fake_answer given(void *ctx, const struct attempt *a)
 
 TEST(a_processor_is_available_again_when_it_answers_not_when_it_is_silent)
 {
-    struct fake_answer answer = {.verdict = ATTEMPT_UNAVAILABLE};
+    struct fake_answer answer = {.kind = ATTEMPT_UNAVAILABLE};
     struct world *w = *state;
 
     w->processor.decide = given;
@@ -168,11 +168,11 @@ TEST(a_processor_is_available_again_when_it_answers_not_when_it_is_silent)
     world_begin(w);
     fake_source_assign(&w->source, 0, 0);
     world_run_for(w, 60000);
-    answer = (struct fake_answer){.verdict = ATTEMPT_RETRY, .reason = RECORD_TIMEOUT};
+    answer = (struct fake_answer){.kind = ATTEMPT_RETRY, .reason = RECORD_TIMEOUT};
     world_run_for(w, 60000);
     assert_int_equal(fake_log_count(&w->log, EVENT_PROCESSOR_UNAVAILABLE), 1);
     assert_int_equal(fake_log_count(&w->log, EVENT_PROCESSOR_AVAILABLE), 0);
-    answer = (struct fake_answer){.verdict = ATTEMPT_OK};
+    answer = (struct fake_answer){.kind = ATTEMPT_OK};
     world_add_orders(w, 0, 1);
     world_run_for(w, 60000);
     assert_int_equal(fake_log_count(&w->log, EVENT_PROCESSOR_AVAILABLE), 1);
@@ -183,7 +183,7 @@ static struct fake_answer unavailable_because(void *ctx, const struct attempt *a
     const char *const *why = ctx;
 
     (void)a;
-    return (struct fake_answer){.verdict = ATTEMPT_UNAVAILABLE, .text = *why};
+    return (struct fake_answer){.kind = ATTEMPT_UNAVAILABLE, .text = *why};
 }
 
 TEST(another_reason_why_the_processor_is_unavailable_is_reported)

@@ -50,13 +50,13 @@ TEST(a_line_says_how_many_offsets_before_it_held_no_record)
     world_begin(w);
     fake_source_assign(&w->source, 0, 0);
     world_settle(w);
-    w->processor.otherwise.verdict = ATTEMPT_RETRY;
+    w->processor.otherwise.kind = ATTEMPT_RETRY;
     fake_source_skip(&w->source, 0, 1);
     world_add_orders(w, 0, 1); /* offset 11 */
     world_settle(w);
     fake_source_revoke(&w->source, 0, 0, false);
     world_settle(w);
-    w->processor.otherwise.verdict = ATTEMPT_OK;
+    w->processor.otherwise.kind = ATTEMPT_OK;
     fake_source_assign(&w->source, 0, 0);
     world_settle(w);
     assert_int_equal(w->lines, 3);

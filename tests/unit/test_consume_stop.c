@@ -78,7 +78,7 @@ TEST(at_a_stop_a_retry_has_one_more_attempt_at_once_and_is_abandoned)
     for (size_t i = 0; i < 3; i++) {
         struct world *w = *state;
 
-        w->processor.otherwise.verdict = ATTEMPT_RETRY;
+        w->processor.otherwise.kind = ATTEMPT_RETRY;
         w->policy.lane.retry.max_attempts = max_attempts[i];
         w->policy.lane.retry.max_elapsed_ms = i == 2 ? 1001 : 0;
         world_add_orders(w, 0, 5);
@@ -101,7 +101,7 @@ TEST(at_a_stop_a_retry_has_one_more_attempt_at_once_and_is_abandoned)
 
 TEST(at_a_stop_a_retry_that_succeeds_lets_the_rest_be_handled)
 {
-    static const struct fake_answer steps[] = {{.verdict = ATTEMPT_RETRY}};
+    static const struct fake_answer steps[] = {{.kind = ATTEMPT_RETRY}};
     struct world *w = *state;
 
     w->processor.steps = steps;
@@ -121,7 +121,7 @@ static struct fake_answer be_down(void *ctx, const struct attempt *a)
     const bool *is_down = ctx;
 
     (void)a;
-    return (struct fake_answer){.verdict = *is_down ? ATTEMPT_UNAVAILABLE : ATTEMPT_OK};
+    return (struct fake_answer){.kind = *is_down ? ATTEMPT_UNAVAILABLE : ATTEMPT_OK};
 }
 
 TEST(at_a_stop_an_unavailable_processor_has_one_more_attempt_at_once)
@@ -152,13 +152,13 @@ TEST(at_a_stop_an_unavailable_processor_has_one_more_attempt_at_once)
 
 TEST(a_later_answer_to_the_last_attempt_does_not_make_a_dead_letter)
 {
-    static const struct fake_answer steps[] = {{.verdict = ATTEMPT_RETRY}};
+    static const struct fake_answer steps[] = {{.kind = ATTEMPT_RETRY}};
     struct world *w = *state;
 
     w->processor.steps = steps;
     w->processor.step_count = 1;
     w->processor.otherwise =
-        (struct fake_answer){.verdict = ATTEMPT_RETRY, .later = true, .after_ms = 50};
+        (struct fake_answer){.kind = ATTEMPT_RETRY, .later = true, .after_ms = 50};
     w->policy.lane.retry.max_attempts = 2;
     world_add_orders(w, 0, 5);
     world_begin(w);
@@ -436,7 +436,7 @@ TEST(a_drain_keeps_the_backoff_and_may_make_dead_letters)
     struct world *w = *state;
 
     w->policy.lane.is_drain = true;
-    w->processor.otherwise.verdict = ATTEMPT_RETRY;
+    w->processor.otherwise.kind = ATTEMPT_RETRY;
     world_add_orders(w, 0, 1);
     world_begin(w);
     fake_source_assign(&w->source, 0, 0);

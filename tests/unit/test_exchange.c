@@ -93,8 +93,8 @@ TEST(answers_are_read)
     static const struct {
         const char *text;
         bool has_id;
-        bool has_verdict;
-        enum attempt_verdict verdict;
+        bool has_kind;
+        enum result_kind kind;
         int64_t retry_after_ms;
     } cases[] = {
         {"{\"id\":\"orders/3/17\",\"result\":\"ok\"}", true, true, ATTEMPT_OK, 0},
@@ -132,8 +132,8 @@ TEST(answers_are_read)
             continue;
         }
         assert_true(a.id == record_id_hash("orders/3/17", 11));
-        assert_int_equal(a.has_verdict, cases[i].has_verdict);
-        assert_int_equal(a.verdict, cases[i].verdict);
+        assert_int_equal(a.has_kind, cases[i].has_kind);
+        assert_int_equal(a.kind, cases[i].kind);
         assert_int_equal(a.retry_after_ms, cases[i].retry_after_ms);
     }
 }

@@ -221,14 +221,14 @@ static void wait_result(struct fixture *f, struct attempt_result *r)
 }
 
 /* Returns the text of the answer. */
-static const char *assert_answer(struct fixture *f, uint64_t tag, enum attempt_verdict verdict,
+static const char *assert_answer(struct fixture *f, uint64_t tag, enum result_kind kind,
                                  enum record_reason reason)
 {
     static struct attempt_result r;
 
     wait_result(f, &r);
     assert_int_equal(r.tag, tag);
-    assert_int_equal(r.verdict, verdict);
+    assert_int_equal(r.kind, kind);
     assert_int_equal(r.reason, reason);
     return r.text;
 }
@@ -249,7 +249,7 @@ TEST(each_attempt_is_answered)
         ask(f, tag);
     for (int i = 0; i < 64; i++) {
         wait_result(f, &r);
-        assert_int_equal(r.verdict, ATTEMPT_OK);
+        assert_int_equal(r.kind, ATTEMPT_OK);
         assert_int_equal(r.status, 200);
         assert_int_equal(r.receipt_len, 6);
         assert_memory_equal(r.receipt, "inv-77", 6);
@@ -277,7 +277,7 @@ TEST(a_percent_sign_in_a_login_may_be_a_code_or_itself)
             struct attempt_result r;
 
             wait_result(f, &r);
-            assert_int_equal(r.verdict, ATTEMPT_OK);
+            assert_int_equal(r.kind, ATTEMPT_OK);
         }
         http_close(f->http);
         f->http = NULL;

@@ -19,12 +19,12 @@ static void release(struct http_answer *a)
     strbuf_release(&a->body);
 }
 
-TEST(each_answer_has_its_verdict)
+TEST(each_answer_has_its_result)
 {
     static const struct {
         int status;
         const char *head;
-        enum attempt_verdict verdict;
+        enum result_kind kind;
     } cases[] = {
         {200, NULL, ATTEMPT_OK},
         {201, NULL, ATTEMPT_OK},
@@ -80,14 +80,14 @@ TEST(each_answer_has_its_verdict)
 
         add_head(&a, cases[i].head);
         http_answer_judge(&a, &r);
-        if (r.verdict != cases[i].verdict)
-            fail_msg("%d %s: verdict %d", cases[i].status, cases[i].head ? cases[i].head : "",
-                     (int)r.verdict);
+        if (r.kind != cases[i].kind)
+            fail_msg("%d %s: kind %d", cases[i].status, cases[i].head ? cases[i].head : "",
+                     (int)r.kind);
         assert_int_equal(r.tag, 7);
         assert_int_equal(r.status, cases[i].status);
-        assert_int_equal(r.reason, r.verdict == ATTEMPT_OK ? RECORD_REASON_NONE : RECORD_PROCESS);
-        assert_int_equal(r.is_alone, r.verdict == ATTEMPT_UNAVAILABLE);
-        assert_int_equal(*r.text == '\0', r.verdict == ATTEMPT_OK);
+        assert_int_equal(r.reason, r.kind == ATTEMPT_OK ? RECORD_REASON_NONE : RECORD_PROCESS);
+        assert_int_equal(r.is_alone, r.kind == ATTEMPT_UNAVAILABLE);
+        assert_int_equal(*r.text == '\0', r.kind == ATTEMPT_OK);
         release(&a);
     }
 }
@@ -99,7 +99,7 @@ TEST(an_order_is_too_large_unless_it_may_come_later)
 
     (void)state;
     http_answer_judge(&a, &r);
-    assert_int_equal(r.verdict, ATTEMPT_RETRY);
+    assert_int_equal(r.kind, ATTEMPT_RETRY);
     release(&a);
 }
 
@@ -107,7 +107,7 @@ TEST(a_400_about_the_connection_is_not_about_the_order)
 {
     static const struct {
         const char *body;
-        enum attempt_verdict verdict;
+        enum result_kind kind;
     } cases[] = {
         {"<center>The plain HTTP request was sent to HTTPS port</center>", ATTEMPT_UNAVAILABLE},
         {"<center>No required SSL certificate was sent</center>", ATTEMPT_UNAVAILABLE},
@@ -123,7 +123,7 @@ TEST(a_400_about_the_connection_is_not_about_the_order)
 
         strbuf_adds(&a.body, cases[i].body);
         http_answer_judge(&a, &r);
-        assert_int_equal(r.verdict, cases[i].verdict);
+        assert_int_equal(r.kind, cases[i].kind);
         release(&a);
     }
 }
@@ -133,7 +133,7 @@ TEST(a_page_or_an_error_is_doubtful_and_a_login_is_no_answer)
     static const struct {
         const char *head;
         const char *body;
-        enum attempt_verdict verdict;
+        enum result_kind kind;
         bool has_text;
     } cases[] = {
         {NULL, "\r\n<!DOCTYPE html><input TYPE='Password'>", ATTEMPT_UNAVAILABLE, true},
@@ -161,7 +161,7 @@ TEST(a_page_or_an_error_is_doubtful_and_a_login_is_no_answer)
         add_head(&a, cases[i].head);
         strbuf_adds(&a.body, cases[i].body);
         http_answer_judge(&a, &r);
-        assert_int_equal(r.verdict, cases[i].verdict);
+        assert_int_equal(r.kind, cases[i].kind);
         assert_int_equal(*r.text != '\0', cases[i].has_text);
         release(&a);
     }
@@ -213,11 +213,11 @@ TEST(a_key_is_hidden_without_a_host_too_and_nothing_else_is)
     }
 }
 
-TEST(no_answer_has_its_verdict_too)
+TEST(no_answer_has_its_result_too)
 {
     static const struct {
         enum http_end end;
-        enum attempt_verdict verdict;
+        enum result_kind kind;
         enum record_reason reason;
     } cases[] = {
         {HTTP_TIMED_OUT, ATTEMPT_RETRY, RECORD_TIMEOUT},
@@ -234,7 +234,7 @@ TEST(no_answer_has_its_verdict_too)
         add_head(&a, "order-result: ok");
         add_head(&a, "order-receipt: 7");
         http_answer_judge(&a, &r);
-        assert_int_equal(r.verdict, cases[i].verdict);
+        assert_int_equal(r.kind, cases[i].kind);
         assert_int_equal(r.reason, cases[i].reason);
         assert_int_equal(r.status, 0);
         assert_null(r.receipt);
@@ -337,7 +337,7 @@ TEST(the_receipt_is_that_of_the_last_head)
     add_head(&a, "");
     a.status = 201;
     http_answer_judge(&a, &r);
-    assert_int_equal(r.verdict, ATTEMPT_OK);
+    assert_int_equal(r.kind, ATTEMPT_OK);
     assert_int_equal(r.receipt_len, 6);
     assert_memory_equal(r.receipt, "inv 77", 6);
     release(&a);

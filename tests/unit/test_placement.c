@@ -189,9 +189,9 @@ static struct placement_facts facts_of(const struct known *k, const struct answe
                                        struct assigned_partition *kafka)
 {
     *kafka = (struct assigned_partition){.committed = k->committed,
-                                         .doubt = k->was_beyond    ? LOG_REFUSED
-                                                  : k->was_changed ? LOG_REPLACED
-                                                                   : LOG_TRUSTED,
+                                         .doubt = k->was_beyond    ? DOUBT_REFUSED
+                                                  : k->was_changed ? DOUBT_REPLACED
+                                                                   : DOUBT_NONE,
                                          .newer = a->newer ? a->newer : NOTHING,
                                          .has_newer = a->has_newer || a->first.timestamp_ms > T,
                                          .is_checked = true,

@@ -29,7 +29,7 @@ struct tracker {
     int64_t rewind_end;
     uint64_t run;
     int version; /* of the log, when that was compared last */
-    enum log_doubt doubt;
+    enum doubt doubt;
     int64_t check_at; /* -1: nothing is to be checked */
 };
 
@@ -258,7 +258,7 @@ static void begin_at(struct scene *s, struct tracker *t, const struct assigned_p
     t->rewind_end = start.kind == START_REWIND ? start.to : is_other_log ? -1 : j->rewind_end;
     t->position = start.offset;
     t->version = s->version - 1;
-    t->doubt = LOG_TRUSTED;
+    t->doubt = DOUBT_NONE;
     t->stored = -1;
     t->stored_last = t->last;
     if ((start.kind == START_NORMAL && start.offset > a->committed) ||
@@ -299,7 +299,7 @@ static bool is_compacted(struct tracker *t, struct record_mark taken, struct rec
     return is_known;
 }
 
-/* As log_check.c. Returns false if the partition has to start again. */
+/* As same_log.c. Returns false if the partition has to start again. */
 static bool is_same_log(struct scene *s, struct tracker *t)
 {
     struct record_mark *const marks[] = {&t->proven, &t->last};
@@ -311,7 +311,7 @@ static bool is_same_log(struct scene *s, struct tracker *t)
             marks[i]->offset >= s->high || record_mark_is_same(marks[i], &found) ||
             (found.offset != marks[i]->offset && is_compacted(t, *marks[i], found)))
             continue;
-        t->doubt = LOG_REPLACED;
+        t->doubt = DOUBT_REPLACED;
         look_for_start(t, (struct placement){.has_last = true, .last = *marks[i]});
         return false;
     }
@@ -327,7 +327,7 @@ static void read_record(struct scene *s, struct tracker *t)
     struct record_mark found;
 
     if (t->position < s->low || t->position > s->high) {
-        t->doubt = LOG_REFUSED;
+        t->doubt = DOUBT_REFUSED;
         look_for_start(t, (struct placement){0});
         return;
     }
@@ -364,7 +364,7 @@ static void join(struct scene *s)
         return;
     s->owner = (int)rng_range(&s->rng, 0, 1);
     s->generation++;
-    s->trackers[s->owner].doubt = LOG_TRUSTED;
+    s->trackers[s->owner].doubt = DOUBT_NONE;
     look_for_start(&s->trackers[s->owner], (struct placement){0});
 }
 

@@ -10,16 +10,16 @@
  *
  * 1. The source knows when: source->must_check_log is true after a connection, new metadata or a
  *    pause. Until the check is done, nothing is fetched from the partition.
- * 2. log_check_is_same asks source->probe for the record that Kafka holds at that offset, in each
- *    turn until the answer is there, and gives the result to source->log_checked.
+ * 2. same_log_check asks source->probe for the record that Kafka holds at that offset, in each
+ *    turn until the answer is there, and gives the result to source->set_same_log.
  * 3. If the log was replaced, all records in progress get their lines. Then the source reports the
- *    partition with LOG_REPLACED, and placement.h decides where it starts again. */
+ *    partition with DOUBT_REPLACED, and placement.h decides where it starts again. */
 
 struct lane;
 struct lane_env;
 
 /* What is known of a lane's log. */
-struct log_check {
+struct same_log {
     struct record_mark last; /* the newest record at the last check; offset -1: none */
     bool is_last_there;      /* this check has found it; the newest one follows */
     bool is_replaced;        /* the lane begins again when it is idle */
@@ -33,7 +33,7 @@ struct log_check {
 };
 
 /* The check of a lane that begins. `before` is that of the partition's last lane, or zeroed. */
-struct log_check log_check_begin(const struct log_check *before);
+struct same_log same_log_begin(const struct same_log *before);
 
 /* Returns false if the lane must not be read now: see above. Call it before each reading. */
-bool log_check_is_same(struct lane *lane, const struct lane_env *env, const struct journal_port *j);
+bool same_log_check(struct lane *lane, const struct lane_env *env, const struct journal_port *j);
