@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/duration.h"
+#include "base/list.h"
 #include "base/mem.h"
 #include "io/kafka_conf.h"
 #include "model/tracker_paths.h"

@@ -3,10 +3,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/base64.h"
 #include "base/rfc3339.h"
 #include "base/strbuf.h"
 #include "base/rng.h"
+#include "base/uuid.h"
 #include "flow/produce.h"
 #include "model/order.h"
 #include "model/outcome.h"

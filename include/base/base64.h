@@ -10,8 +10,3 @@ void base64_encode(struct strbuf *out, const char *bytes, size_t len);
 /* Decodes base64url without padding (section 5) and appends the bytes. Returns 0, or -1 when the
  * text is not valid; some bytes may have been appended then. */
 int base64_decode_url(struct strbuf *out, const char *text, size_t len);
-
-#define UUID_SIZE 37 /* with its NUL */
-
-/* Writes 16 bytes as the text of a UUID (RFC 9562). */
-void uuid_text(const void *bytes, char out[UUID_SIZE]);

@@ -46,17 +46,3 @@ int base64_decode_url(struct strbuf *out, const char *text, size_t len)
     }
     return 0;
 }
-
-void uuid_text(const void *bytes, char out[UUID_SIZE])
-{
-    static const char digits[] = "0123456789abcdef";
-    const unsigned char *b = bytes;
-
-    for (int i = 0; i < 16; i++) {
-        if (i >= 4 && i <= 10 && i % 2 == 0)
-            *out++ = '-';
-        *out++ = digits[b[i] >> 4];
-        *out++ = digits[b[i] & 15];
-    }
-    *out = '\0';
-}

@@ -30,34 +30,7 @@ int duration_read(const char *text, size_t len, int64_t *ms)
     return 0;
 }
 
-bool list_next(const char **rest, const char **item, size_t *len)
-{
-    const char *end;
-
-    if (!*rest || !**rest)
-        return false;
-    *item = *rest + strspn(*rest, " ");
-    end = *item + strcspn(*item, ",;|");
-    *rest = *end ? end + 1 : end;
-    while (end > *item && end[-1] == ' ')
-        end--;
-    *len = (size_t)(end - *item);
-    return true;
-}
-
-bool list_has(const char *list, const char *name)
-{
-    size_t name_len = strlen(name);
-    const char *item;
-    size_t len;
-
-    while (list_next(&list, &item, &len))
-        if (len == name_len && memcmp(item, name, len) == 0)
-            return true;
-    return false;
-}
-
-int list_read_duration(const char *item, size_t len, size_t *name_len, int64_t *ms)
+int duration_read_named(const char *item, size_t len, size_t *name_len, int64_t *ms)
 {
     const char *blank = memrchr(item, ' ', len);
     size_t begin = blank ? (size_t)(blank - item) + 1 : 0;

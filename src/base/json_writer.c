@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/base64.h"
-#include "base/duration.h"
+#include "base/list.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
 

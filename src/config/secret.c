@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "base/duration.h"
+#include "base/list.h"
 #include "base/mem.h"
 #include "base/url.h"
 #include "config/config.h"

@@ -10,6 +10,7 @@
 
 #include "base/duration.h"
 #include "base/json_path.h"
+#include "base/list.h"
 #include "base/regex.h"
 #include "base/strbuf.h"
 #include "base/url.h"
@@ -264,7 +265,7 @@ int value_check_durations(const char *text, struct err *e)
     for (const char *rest = text; list_next(&rest, &item, &len);) {
         LOCAL_STRBUF shown = {0};
 
-        if (list_read_duration(item, len, &name_len, &ms) == 0)
+        if (duration_read_named(item, len, &name_len, &ms) == 0)
             continue;
         strbuf_add(&shown, item, len);
         return err_set(e, ERR_USAGE,

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/duration.h"
+#include "base/list.h"
 #include "base/regex.h"
 
 /* ---- the table ---- */

@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "base/async_call.h"
-#include "base/base64.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/stop.h"
+#include "base/uuid.h"
 #include "io/kafka_internal.h"
 #include "model/log_event.h"
 #include "model/order_format.h"

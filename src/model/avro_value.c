@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/base64.h"
 #include "base/json_writer.h"
 #include "base/utf8.h"
+#include "base/uuid.h"
 #include "model/avro_schema.h"
 
 #define DEPTH_MAX         200 /* as order_format.c accepts */

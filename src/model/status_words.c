@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/duration.h"
+#include "base/list.h"
 #include "base/utf8.h"
 
 static bool is_capital(uint32_t c)
@@ -138,7 +139,7 @@ bool status_is_listed(const char *list, const char *label)
     int64_t ms;
 
     while (list_next(&list, &name, &len)) {
-        status_label(name, list_read_duration(name, len, &name_len, &ms) < 0 ? len : name_len,
+        status_label(name, duration_read_named(name, len, &name_len, &ms) < 0 ? len : name_len,
                      other);
         if (*other && status_is_same(other, label))
             return true;

@@ -1,6 +1,7 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/list.h"
 #include "base/utf8.h"
 #include "view/lives.h"
 
@@ -22,7 +23,7 @@ static bool next_limit(const char **rest, char label[STATUS_SIZE], int64_t *ms)
     size_t len, name_len;
 
     while (list_next(rest, &item, &len)) {
-        if (list_read_duration(item, len, &name_len, ms) < 0)
+        if (duration_read_named(item, len, &name_len, ms) < 0)
             continue;
         status_label(item, name_len, label);
         return true;

@@ -6,6 +6,7 @@
 #include "base/arena.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
+#include "base/uuid.h"
 #include "model/json_reader.h"
 #include "producer/order_gen.h"
 #include "model/order.h"

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/list.h"
 #include "config/suggest.h"
 #include "config/value.h"
 #include "support/test.h"
@@ -254,11 +255,11 @@ TEST(a_duration_may_have_a_name_before_it)
     int64_t ms;
 
     assert_true(list_next(&rest, &item, &len));
-    assert_int_equal(list_read_duration(item, len, &name_len, &ms), 0);
+    assert_int_equal(duration_read_named(item, len, &name_len, &ms), 0);
     assert_int_equal(name_len, strlen("payment received"));
     assert_int_equal(ms, 36 * 3600 * 1000);
     assert_true(list_next(&rest, &item, &len));
-    assert_int_equal(list_read_duration(item, len, &name_len, &ms), 0);
+    assert_int_equal(duration_read_named(item, len, &name_len, &ms), 0);
     assert_int_equal(name_len, 0);
     assert_int_equal(ms, 2 * 3600 * 1000);
     assert_false(list_next(&rest, &item, &len));
