@@ -45,7 +45,7 @@ ALL_CFLAGS = -std=c11 -D_GNU_SOURCE $(LFS_CFLAGS) -Iinclude $(WARNINGS) $(HARDEN
 	$(CORE_CFLAGS) -MMD -MP
 ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN_FLAGS) $(LDFLAGS)
 
-NEEDS_CURL := src/processor/http.c src/processor/http_client.c src/io/schema_fetch.c
+NEEDS_CURL := src/base/web.c src/processor/http.c src/processor/http_client.c src/io/schema_fetch.c
 WITHOUT_CURL := src/processor/http_absent.c src/io/schema_absent.c
 CORE_SOURCES := $(filter-out $(if $(WITH_CURL),$(WITHOUT_CURL),$(NEEDS_CURL)),$(sort $(wildcard src/*/*.c)))
 CORE_OBJECTS := $(CORE_SOURCES:%.c=$(OUT)/%.o)
@@ -131,7 +131,7 @@ FUZZERS := $(FUZZ_SOURCES:tests/fuzz/fuzz_%.c=%)
 FUZZ_CFLAGS := -std=c11 -D_GNU_SOURCE -Iinclude -O2 -g -fsanitize=fuzzer-no-link,address,undefined \
 	-fno-sanitize=alignment,null,object-size,pointer-overflow -fno-sanitize-recover=all \
 	$(CORE_CFLAGS) $(TEST_CFLAGS) -Itests -MMD -MP
-FUZZ_OBJECTS := $(patsubst %.c,build/fuzz/%.o,$(sort $(wildcard $(addprefix src/,base/*.c config/*.c model/*.c view/*.c flow/message.c processor/http_message.c))))
+FUZZ_OBJECTS := $(patsubst %.c,build/fuzz/%.o,$(filter $(addprefix src/,base/% config/% model/% view/% flow/message.c processor/http_message.c),$(CORE_SOURCES)))
 
 .PHONY: fuzz $(FUZZERS:%=fuzz-%)
 fuzz: $(FUZZERS:%=fuzz-%) ## each fuzz target for FUZZ_SECONDS=60, with clang
@@ -253,7 +253,7 @@ $(OUT)/cmd/monitor/term.o: EXTRA_CFLAGS = $(CURSES_CFLAGS)
 $(OUT)/cmd/monitor/httpd.o: EXTRA_CFLAGS = $(HTTPD_CFLAGS)
 $(OUT)/cmd/monitor/httpd.o: $(OUT)/features
 $(OUT)/cmd/monitor/page.o: $(wildcard cmd/monitor/page/*)
-$(OUT)/src/processor/http%.o: EXTRA_CFLAGS = $(CURL_CFLAGS)
+$(NEEDS_CURL:%.c=$(OUT)/%.o): EXTRA_CFLAGS = $(CURL_CFLAGS)
 $(OUT)/tests/%.o: EXTRA_CFLAGS = $(TEST_CFLAGS) -Itests -Icmd -O0
 
 define program_rule

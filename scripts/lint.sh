@@ -62,8 +62,7 @@ check_includes() {
       # The only file that may include the library; a slash at the end means a folder.
       place["yaml.h"] = "src/config/load.c"
       place["cjson/"] = "src/model/"
-      place["curl/"] = "include/processor/http_internal.h"
-      also["curl/"] = "src/io/schema_fetch.c"
+      place["curl/"] = "include/base/web.h"
       place["librdkafka/"] = "include/io/kafka_internal.h"
       place["curses.h"] = place["ncurses.h"] = "cmd/monitor/term.c"
       place["ncursesw/"] = "cmd/monitor/term.c"
@@ -90,7 +89,7 @@ check_includes() {
         next
       }
       key = (name in place) ? name : (has_folder && (folder "/") in place) ? folder "/" : ""
-      if (key != "" && FILENAME != place[key] && FILENAME != also[key] && !(place[key] ~ /\/$/ && index(FILENAME, place[key]) == 1))
+      if (key != "" && FILENAME != place[key] && !(place[key] ~ /\/$/ && index(FILENAME, place[key]) == 1))
         print FILENAME ":" FNR ": <" name "> may be included in " place[key] " only"
     }'
 }

@@ -6,9 +6,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <curl/curl.h>
-
 #include "base/strbuf.h"
+#include "base/web.h"
 #include "flow/port.h"
 #include "processor/http.h"
 

@@ -1,6 +1,5 @@
 #include "io/schema_fetch.h"
 
-#include <curl/curl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -8,6 +7,7 @@
 #include "base/mem.h"
 #include "base/strbuf.h"
 #include "base/url.h"
+#include "base/web.h"
 #include "model/scan.h"
 
 #define CONNECT_MS    3000L
@@ -242,20 +242,16 @@ static enum schema_answer fetch(const struct schema_server *server, const char *
 {
     struct curl_slist *lines =
         curl_slist_append(NULL, "accept: application/vnd.schemaregistry.v1+json, application/json");
-    struct fetch f = {.easy = curl_easy_init(), .url = server->urls, .schema = schema, .e = e};
+    struct fetch f = {.url = server->urls, .schema = schema, .e = e};
     LOCAL_STRBUF body = {0};
     enum schema_answer answer;
 
+    f.easy = web_open(CONNECT_MS, ANSWER_MS, server->ca_file);
     curl_easy_setopt(f.easy, CURLOPT_HTTPHEADER, lines);
-    curl_easy_setopt(f.easy, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(f.easy, CURLOPT_CONNECTTIMEOUT_MS, CONNECT_MS);
-    curl_easy_setopt(f.easy, CURLOPT_TIMEOUT_MS, ANSWER_MS);
     curl_easy_setopt(f.easy, CURLOPT_ACCEPT_ENCODING, "");
     curl_easy_setopt(f.easy, CURLOPT_FOLLOWLOCATION, 1L);
     curl_easy_setopt(f.easy, CURLOPT_MAXREDIRS, REDIRECTS_MAX);
     curl_easy_setopt(f.easy, CURLOPT_WRITEFUNCTION, on_body);
-    if (*server->ca_file)
-        curl_easy_setopt(f.easy, CURLOPT_CAINFO, server->ca_file);
     set_proxy_exceptions(f.easy);
     answer = ask(&f, path, &body);
     if (answer == SCHEMA_FOUND && schema)

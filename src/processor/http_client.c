@@ -103,21 +103,16 @@ static int on_connected(void *ctx, char *ip, char *local_ip, int port, int local
 static void open_easy(struct http_call *c, struct http_endpoint *ep)
 {
     const struct processor_settings *s = ep->o->settings;
-    CURL *easy = curl_easy_init();
+    CURL *easy = web_open((long)s->connect_timeout_ms, (long)s->timeout_ms, s->ca_file);
 
-    if (!easy)
-        mem_die();
     c->endpoint = ep;
     c->easy = easy;
     if (ep->socket)
         curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, ep->socket);
     curl_easy_setopt(easy, CURLOPT_PRIVATE, c);
     curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, c->error);
-    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore http_proxy and the like */
     curl_easy_setopt(easy, CURLOPT_POST, 1L);
-    curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)s->connect_timeout_ms);
-    curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)s->timeout_ms);
     curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_head);
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, c);
@@ -127,19 +122,13 @@ static void open_easy(struct http_call *c, struct http_endpoint *ep)
     curl_easy_setopt(easy, CURLOPT_WRITEDATA, c);
     curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, on_connected);
     curl_easy_setopt(easy, CURLOPT_PREREQDATA, c);
-#if LIBCURL_VERSION_NUM >= 0x075700
-    curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* do not wait for a resolver that hangs */
-    curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* the file may be renewed */
-#endif
     if (is_https(ep)) {
         curl_easy_setopt(easy, CURLOPT_DEBUGFUNCTION, on_debug);
         curl_easy_setopt(easy, CURLOPT_DEBUGDATA, c);
         curl_easy_setopt(easy, CURLOPT_VERBOSE, 1L);
     }
-    if (*s->ca_file) {
-        curl_easy_setopt(easy, CURLOPT_CAINFO, s->ca_file);
+    if (*s->ca_file) /* and none of the system */
         curl_easy_setopt(easy, CURLOPT_CAPATH, (char *)NULL);
-    }
     if (*s->cert_file)
         curl_easy_setopt(easy, CURLOPT_SSLCERT, s->cert_file);
     if (*s->key_file)
@@ -524,7 +513,8 @@ int http_client_open(struct http *h)
 {
     struct epoll_event event = {.events = EPOLLIN};
 
-    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK || !(h->multi = curl_multi_init()))
+    web_init();
+    if (!(h->multi = curl_multi_init()))
         mem_die();
     curl_multi_setopt(h->multi, CURLMOPT_MAXCONNECTS, (long)h->o.settings->max_in_flight);
     /* With HTTP/2 each call gets a connection of its own, as with HTTP/1.1. When calls share one,
@@ -548,5 +538,4 @@ void http_client_close(struct http *h)
     curl_multi_cleanup(h->multi);
     close(h->epoll_fd);
     close(h->asked_fd);
-    curl_global_cleanup();
 }

@@ -1,0 +1,37 @@
+#include "base/web.h"
+
+#include <pthread.h>
+
+#include "base/mem.h"
+
+static void init(void)
+{
+    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
+        mem_die();
+}
+
+void web_init(void)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+
+    pthread_once(&once, init);
+}
+
+CURL *web_open(long connect_ms, long timeout_ms, const char *ca_file)
+{
+    CURL *easy;
+
+    web_init();
+    if (!(easy = curl_easy_init()))
+        mem_die();
+    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, connect_ms);
+    curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, timeout_ms);
+#if LIBCURL_VERSION_NUM >= 0x075700
+    curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* do not wait for a resolver that hangs */
+    curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* the file may be renewed */
+#endif
+    if (*ca_file)
+        curl_easy_setopt(easy, CURLOPT_CAINFO, ca_file);
+    return easy;
+}
