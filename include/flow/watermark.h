@@ -27,7 +27,7 @@ struct watermark {
 void watermark_init(struct watermark *w);
 void watermark_release(struct watermark *w);
 
-/* All lines so far were handed over in `batch`, or earlier. */
+/* The lines of `mark`, which has some, were handed over in `batch`. */
 void watermark_hand_over(struct watermark *w, uint64_t batch);
 
 /* `next` may be stored once `batch` is durable. */

@@ -1,9 +1,6 @@
 #include "flow/placement.h"
 
-static int64_t later(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
+#include <sys/param.h>
 
 /* ---- is it the log that was journaled? ---- */
 
@@ -130,9 +127,8 @@ static int64_t cut_of(const struct placement_facts *k)
 static struct start start_in_new_log(const struct placement_facts *k)
 {
     int64_t cut = cut_of(k);
-    struct start s = {.kind = START_RECREATED,
-                      .offset = k->kafka->low,
-                      .to = later(k->wanted, k->last.offset + 1)};
+    struct start s = {
+        .kind = START_RECREATED, .offset = k->kafka->low, .to = MAX(k->wanted, k->last.offset + 1)};
 
     if (has_new_commit(k, cut >= 0 ? cut : k->kafka->high)) /* 10 */
         s.offset = k->kafka->committed;
@@ -174,9 +170,9 @@ static enum start_kind skip_of(const struct placement_facts *k)
     const struct checkpoint_entry *j = &k->journal;
     bool is_of_others = j->next < 0 && (j->rewind_end >= 0 || j->other_next > 0);
 
-    if (k->kafka->committed <= later(j->next, j->committed) || is_of_others)
+    if (k->kafka->committed <= MAX(j->next, j->committed) || is_of_others)
         return START_NORMAL;
-    if (k->kafka->author == COMMIT_BY_US && k->kafka->commit.last.offset >= later(j->next, 0))
+    if (k->kafka->author == COMMIT_BY_US && k->kafka->commit.last.offset >= MAX(j->next, 0))
         return START_SET_BACK;
     if (k->kafka->author == COMMIT_BY_OTHERS && (j->has_marks || j->run) &&
         (j->next >= 0 || j->committed >= 0 ||
@@ -189,16 +185,16 @@ static struct start start_in_same_log(const struct placement_facts *k)
 {
     const struct checkpoint_entry *j = &k->journal;
     int64_t low = k->kafka->low;
-    int64_t again = later(k->kafka->committed, low);
+    int64_t again = MAX(k->kafka->committed, low);
     int64_t offset = k->wanted >= 0 ? k->wanted : k->kafka->initial;
     /* The journal may have lines of another group or cluster: its readers must know that these are
      * not the offsets of the lines before. */
     bool has_no_line = offset >= 0 && j->next < 0;
-    int64_t known = later(j->next, j->committed);
+    int64_t known = MAX(j->next, j->committed);
     enum start_kind skip = skip_of(k);
 
     if (was_rewound(k, again)) /* 13; if another rewind is in progress, the higher end counts */
-        return (struct start){START_REWIND, again, again, later(j->next, j->rewind_end)};
+        return (struct start){START_REWIND, again, again, MAX(j->next, j->rewind_end)};
     if (skip != START_NORMAL) /* 14 */
         return (struct start){skip, again, known >= 0 ? known : low, again};
     if (k->wanted >= 0 && k->wanted < low) /* 15 */
@@ -265,7 +261,7 @@ enum placement_step placement_next(struct placement *p, const struct placement_f
     }
     k.seen = p;
     k.last = placement_last(p, &f->journal);
-    k.wanted = later(f->journal.next, kafka->committed);
+    k.wanted = MAX(f->journal.next, kafka->committed);
 
     if (kafka->high < 0)
         return PLACEMENT_WAIT;

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "flow/placement.h"
@@ -135,7 +136,7 @@ static struct lane *renew_lane(struct consume *c, const struct lane *old)
  * Returns how many offsets it has processed since. */
 static int64_t processed_elsewhere(const struct placement_facts *f, const struct start *start)
 {
-    int64_t from = f->journal.next > f->journal.committed ? f->journal.next : f->journal.committed;
+    int64_t from = MAX(f->journal.next, f->journal.committed);
 
     if (start->kind != START_NORMAL || f->journal.next < 0 || start->offset <= from)
         return 0;
@@ -248,8 +249,7 @@ static void place_lane(struct consume *c, struct lane *lane, const struct assign
         /* fall through */
     case PLACEMENT_ASK:
         last = placement_last(&lane->placement, &f.journal);
-        if (last.offset < 0)
-            last.offset = 0;
+        last.offset = MAX(last.offset, 0);
         s->check(s->self, a->partition, &last);
         log_uncertain_start(c, lane, &f);
         break;

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "base/utf8.h"
@@ -72,8 +73,8 @@ static void add_range(struct redrive_progress *p, int64_t first, int64_t last)
     size_t end = i;
 
     for (; end < p->left_count && p->left[end].first <= last + 1; end++) {
-        first = p->left[end].first < first ? p->left[end].first : first;
-        last = p->left[end].last > last ? p->left[end].last : last;
+        first = MIN(p->left[end].first, first);
+        last = MAX(p->left[end].last, last);
     }
     p->left = mem_realloc_array(p->left, p->left_count + 1, sizeof(*p->left));
     memmove(&p->left[i + 1], &p->left[end], (p->left_count - end) * sizeof(*p->left));
@@ -106,9 +107,8 @@ int64_t redrive_progress_first(const struct redrive_progress *p)
     int64_t first = p->next;
 
     for (size_t i = 0; i < p->rule_count; i++)
-        if (p->rules[i].from < first)
-            first = p->rules[i].from;
-    return p->left_count && p->left[0].first < first ? p->left[0].first : first;
+        first = MIN(first, p->rules[i].from);
+    return p->left_count ? MIN(p->left[0].first, first) : first;
 }
 
 /* ---- as text ---- */
@@ -226,15 +226,15 @@ static void add_part(struct redrive_progress *out, const struct redrive_progress
                      int64_t begin, int64_t end)
 {
     for (size_t i = 0; i < from->left_count; i++) {
-        int64_t first = from->left[i].first > begin ? from->left[i].first : begin;
-        int64_t last = from->left[i].last < end - 1 ? from->left[i].last : end - 1;
+        int64_t first = MAX(from->left[i].first, begin);
+        int64_t last = MIN(from->left[i].last, end - 1);
 
         if (first <= last)
             add_range(out, first, last);
     }
     for (size_t i = 0; i < from->rule_count; i++) {
         const struct redrive_rule *rule = &from->rules[i];
-        int64_t first = rule->from > begin ? rule->from : begin;
+        int64_t first = MAX(rule->from, begin);
 
         if (first < end)
             redrive_progress_keep_all_open(out, rule->kind, &rule->traits, first);
@@ -244,7 +244,7 @@ static void add_part(struct redrive_progress *out, const struct redrive_progress
 void redrive_partition_describe(const struct redrive_partition *p, int64_t upto, struct strbuf *out,
                                 int64_t *first)
 {
-    struct redrive_progress joined = {.next = upto > p->before.next ? upto : p->before.next};
+    struct redrive_progress joined = {.next = MAX(upto, p->before.next)};
 
     add_part(&joined, &p->now, 0, upto);
     add_part(&joined, &p->before, upto, joined.next);
@@ -287,7 +287,7 @@ void redrive_partition_leave_all(struct redrive_partition *p, int64_t offset,
 void redrive_partition_advance(struct redrive_partition *p, int64_t next)
 {
     if (next > p->next)
-        p->next = next < p->end ? next : p->end;
+        p->next = MIN(next, p->end);
     if (next >= p->end)
         p->is_read = true;
 }
@@ -299,8 +299,7 @@ static void take_over(struct redrive_progress *before, const struct dead_letter_
 {
     before->next = d->low;
     for (int i = 0; i < RECORD_REASON_COUNT; i++)
-        if (d->by_reason[i] > before->next)
-            before->next = d->by_reason[i];
+        before->next = MAX(before->next, d->by_reason[i]);
     for (int i = 0; i < RECORD_REASON_COUNT; i++) {
         struct redrive_traits traits = {.reason = (enum record_reason)i};
         int64_t from = d->by_reason[i] < 0 ? d->low : d->by_reason[i];

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 
@@ -183,8 +184,7 @@ void slots_pop(struct slots *s, struct slot_pool *pool)
 void slots_drop_newest(struct slots *s, struct slot_pool *pool)
 {
     drop(s, pool, slots_at(s, s->count - 1));
-    if (s->ready_from > s->count)
-        s->ready_from = s->count;
+    s->ready_from = MIN(s->ready_from, s->count);
 }
 
 void slots_set(struct slots *s, struct slot *slot, enum slot_state state)
@@ -192,12 +192,8 @@ void slots_set(struct slots *s, struct slot *slot, enum slot_state state)
     s->counts[slot->state]--;
     s->counts[state]++;
     slot->state = state;
-    if (state == SLOT_READY) {
-        size_t i = index_of(s, slot->serial);
-
-        if (i < s->ready_from)
-            s->ready_from = i;
-    }
+    if (state == SLOT_READY)
+        s->ready_from = MIN(s->ready_from, index_of(s, slot->serial));
 }
 
 /* ---- keys ---- */

@@ -29,8 +29,6 @@ void watermark_add(struct watermark *w, uint64_t batch, int64_t next)
 
 void watermark_hand_over(struct watermark *w, uint64_t batch)
 {
-    if (w->mark.next < 0)
-        return;
     watermark_add(w, batch, w->mark.next);
     w->batches[w->batch_count - 1].last = (struct record_mark){
         .offset = w->mark.next - 1, .timestamp_ms = w->mark.timestamp_ms, .hash = w->mark.hash};

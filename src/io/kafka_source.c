@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "base/mem.h"
@@ -58,22 +59,15 @@ static const char *choose_assignor(bool is_other)
     return (rd_kafka_version() < 0x020601ff) != is_other ? "range" : "cooperative-sticky";
 }
 
-static size_t within(size_t n, size_t min, size_t max)
-{
-    size_t bounded = n < max ? n : max;
-
-    return bounded > min ? bounded : min;
-}
-
 /* librdkafka sends another fetch request while a partition's queue is not full. So one half of
  * partition_bytes is for the queue, the other for the answer, which is compressed. Batches come
  * whole, however large, and may exceed this: kafka_prefetch limits the total. */
 static rd_kafka_conf_t *make_conf(const struct kafka_source_options *o, size_t partition_bytes,
                                   const char *assignor, struct err *e)
 {
-    size_t kbytes = within(partition_bytes / 2 / 1024, 1, QUEUE_KBYTES_MAX);
-    size_t records = within(kbytes * 1024 / SMALL_BYTES, 1, QUEUE_RECORDS_MAX);
-    size_t answer = within(partition_bytes / 2 / ZSTD_RATIO, ANSWER_BYTES_MIN, ANSWER_BYTES_MAX);
+    size_t kbytes = MAX(MIN(partition_bytes / 2 / 1024, QUEUE_KBYTES_MAX), 1);
+    size_t records = MIN(kbytes * 1024 / SMALL_BYTES, QUEUE_RECORDS_MAX);
+    size_t answer = MAX(MIN(partition_bytes / 2 / ZSTD_RATIO, ANSWER_BYTES_MAX), ANSWER_BYTES_MIN);
     char queue_kbytes[32];
     char queue_records[32];
     char answer_bytes[32];
@@ -127,9 +121,7 @@ int kafka_source_check(const struct config *cfg, struct err *e)
 
 static size_t partition_share(const struct kafka_source *s, size_t partitions)
 {
-    size_t share = s->options.fetch_bytes / (partitions > 0 ? partitions : 1);
-
-    return share > FETCH_MIN ? share : FETCH_MIN;
+    return MAX(s->options.fetch_bytes / MAX(partitions, 1), FETCH_MIN);
 }
 
 static int open_member(struct kafka_source *s, struct err *e)
