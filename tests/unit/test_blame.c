@@ -640,6 +640,36 @@ TEST(more_orders_that_are_refused_than_a_window_holds_do_not_hold_up_the_others)
     assert_int_equal(w->dead_lettered, 30);
 }
 
+/* The good ones of a window began before the refusal, so only one more order can prove anything. */
+TEST(refused_orders_do_not_stop_a_partition_whose_memory_is_full)
+{
+    struct world *w = *state;
+
+    w->processor.decide = forbid_from_the_second;
+    w->policy.max_buffered_bytes = 2000000;
+    for (int i = 0; i < 20; i++) {
+        add(w, 0, i % 3 + 1, FAILS);
+        add(w, 0, 49, GOOD);
+    }
+    begin(w, 1);
+    world_run_for(w, 600000);
+    assert_int_equal(w->processed, 980);
+    assert_int_equal(w->dead_lettered, 39);
+}
+
+TEST(if_all_are_refused_a_window_takes_twice_its_memory_at_most)
+{
+    struct world *w = *state;
+
+    w->processor.decide = forbid_some;
+    w->policy.max_buffered_bytes = 400000;
+    add(w, 0, 1000, FAILS);
+    begin(w, 2);
+    world_run_for(w, 3600000);
+    assert_int_equal(w->dead_lettered, 0);
+    assert_in_range(w->c.lanes[0]->slots.held_bytes, 50000, 100000 + 20000);
+}
+
 TEST(an_order_that_is_refused_in_a_quiet_hour_keeps_no_other_one_waiting)
 {
     struct world *w = *state;
