@@ -113,7 +113,10 @@ TEST(a_400_about_the_connection_is_not_about_the_order)
         {"<center>No required SSL certificate was sent</center>", ATTEMPT_UNAVAILABLE},
         {"Reason: You're speaking plain HTTP to an SSL-enabled server port.", ATTEMPT_UNAVAILABLE},
         {"Client sent an HTTP request to an HTTPS server.\n", ATTEMPT_UNAVAILABLE},
+        {"<center>The SSL certificate error</center>", ATTEMPT_UNAVAILABLE},
         {"quantity is below 1", ATTEMPT_REJECT},
+        {"unknown product: Wildcard SSL certificate 1 year", ATTEMPT_REJECT},
+        {"unknown product: router with HTTPS port", ATTEMPT_REJECT},
     };
 
     (void)state;
