@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "base/mem.h"
@@ -15,8 +16,8 @@
 #define ROUND_MS  300 /* between two questions to Kafka */
 #define ASK_MS    5000
 #define CLOSE_MS  1000
-#define GROUP_MS  15000  /* between two questions who is in the group, */
-#define MEMBER_MS 1000   /* which may take so long while a broker is down */
+#define GROUP_MS  15000  /* between two questions who is in the group */
+#define BRIEF_MS  1000   /* for what may be left out while a broker is down */
 #define SILENT_MS 20000  /* so long after the last answer, it is asked whether the group works */
 #define CLOCKS_MS 60000  /* by which the clocks of two machines may differ */
 #define ANSWERS   100000 /* kept, of all partitions together */
@@ -24,7 +25,7 @@
 struct part {
     int64_t first;       /* the first record whose answer is kept */
     bool was_by_tracker; /* the commit by which the last record was answered */
-    int64_t committed;   /* by the group, at the last question */
+    int64_t next;        /* after the last record that was answered */
     int64_t lost_from;   /* records that Kafka deleted before the group took them */
     int64_t lost_to;     /* the first one after them */
     int64_t logged_to;   /* the same, of those in the log */
@@ -88,23 +89,22 @@ static void take_letter(void *ctx, struct message *m)
     utf8_trim(r->text);
 }
 
-/* If the first record that is left comes after the last commit, the group lost those between.
- * `first` has the partitions that can be asked. */
-static rd_kafka_resp_err_t find_lost(struct watch *w, rd_kafka_topic_partition_list_t *first)
+/* `first` has the first records of partitions, as they were before the commits were asked for: so
+ * what is deleted right after its commit is not lost. */
+static void note_lost(struct watch *w, const rd_kafka_topic_partition_list_t *first)
 {
-    rd_kafka_resp_err_t err =
-        kafka_find_offsets(w->scan.rk, first, RD_KAFKA_OFFSET_BEGINNING, ASK_MS);
-
-    for (int i = 0; !err && i < first->cnt; i++) {
+    for (int i = 0; i < first->cnt; i++) {
         struct part *p = &w->parts[first->elems[i].partition];
+        int64_t committed = w->commits->elems[first->elems[i].partition].offset;
+        int64_t low = first->elems[i].offset;
 
-        if (p->committed > 0 && p->committed < first->elems[i].offset) {
-            p->lost_from = p->committed;
-            p->lost_to = first->elems[i].offset;
+        if (low < p->lost_to) /* the topic was created again */
+            p->lost_to = p->logged_to = 0;
+        if (committed >= 0 && committed < low) {
+            p->lost_from = committed;
+            p->lost_to = low;
         }
-        p->committed = w->commits->elems[first->elems[i].partition].offset;
     }
-    return err;
 }
 
 static bool has_committed(const struct watch *w)
@@ -146,7 +146,7 @@ static bool is_new_group_empty(const struct watch *w)
 static const char *ask_group(struct watch *w)
 {
     const struct rd_kafka_group_list *list =
-        kafka_ask_group(w->scan.rk, w->cfg->watched, w->is_silent ? ASK_MS : MEMBER_MS);
+        kafka_ask_group(w->scan.rk, w->cfg->watched, w->is_silent ? ASK_MS : BRIEF_MS);
     const char *why = has_committed(w) ? NULL : "the group has committed nothing of this topic";
     const struct rd_kafka_group_info *group = list && list->group_cnt > 0 ? list->groups : NULL;
 
@@ -172,6 +172,7 @@ static void ask(void *self)
     struct watch *w = self;
     const char *topic = w->cfg->kafka.topic;
     LOCAL_LIST *led = NULL;
+    bool has_first = false;
     int partitions;
     rd_kafka_resp_err_t err;
 
@@ -179,6 +180,8 @@ static void ask(void *self)
     err = kafka_ask_topic(w->scan.rk, topic, ASK_MS, &partitions, &led);
     kafka_drop_list(&w->commits);
     if (!err) {
+        has_first = !kafka_find_offsets(w->scan.rk, led, RD_KAFKA_OFFSET_BEGINNING,
+                                        w->is_silent ? ASK_MS : BRIEF_MS);
         w->commits = rd_kafka_topic_partition_list_new(partitions);
         rd_kafka_topic_partition_list_add_range(w->commits, topic, 0, partitions - 1);
         err = kafka_read_commits(w->scan.rk, w->commits, ASK_MS);
@@ -195,8 +198,8 @@ static void ask(void *self)
         kafka_drop_list(&w->scan.position);
         w->must_begin = false;
     }
-    if (!err)
-        err = find_lost(w, led);
+    if (!err && has_first)
+        note_lost(w, led);
     if (!err && w->cfg->dlq.enabled) {
         err = kafka_scan(&w->scan, ASK_MS);
         if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
@@ -223,7 +226,7 @@ static bool take_answer(struct watch *w, const struct message *m, struct attempt
     const struct attempt_result *answer;
     struct part *part;
     struct commit_text here, text;
-    bool is_by_tracker;
+    bool is_by_tracker, is_lost;
 
     if (!w->commits || m->partition >= w->commits->cnt)
         return false;
@@ -233,8 +236,23 @@ static bool take_answer(struct watch *w, const struct message *m, struct attempt
     if (!answer)
         part->first = m->offset;
     w->must_begin |= !answer || m->timestamp_ms < w->scan.since_ms;
-    if (w->must_begin || m->offset >= commit->offset)
+    if (m->offset < part->next) { /* the topic may be another one */
+        w->must_begin = true;
+        part->next = 0;
+    }
+    if (w->must_begin)
         return false;
+    /* Only a record shows a loss: a range without one is the end of a transaction. */
+    is_lost = m->offset >= part->lost_from && m->offset < part->lost_to;
+    if (is_lost && m->offset >= part->logged_to) {
+        log_with(w->log, EVENT_OFFSETS_EXPIRED, NULL, LOG_INT("partition", m->partition),
+                 LOG_INT("from", MAX(part->lost_from, part->logged_to)),
+                 LOG_INT("to", part->lost_to));
+        part->logged_to = part->lost_to;
+    }
+    if (m->offset >= commit->offset)
+        return false;
+    part->next = m->offset + 1;
     here = (struct commit_text){.offset = commit->offset};
     is_by_tracker = offset_query_read(commit, &here, &text) != COMMIT_BY_OTHERS;
     if (part->was_by_tracker && !is_by_tracker) /* somebody has moved the group forward */
@@ -242,17 +260,11 @@ static bool take_answer(struct watch *w, const struct message *m, struct attempt
                  LOG_INT("from", m->offset), LOG_INT("to", commit->offset));
     part->was_by_tracker = is_by_tracker;
     *r = *answer;
-    /* A range without a record is only the end of a transaction. */
-    if (r->kind == ATTEMPT_OK && m->offset >= part->lost_from && m->offset < part->lost_to) {
-        if (part->logged_to != part->lost_to)
-            log_with(w->log, EVENT_OFFSETS_EXPIRED, NULL, LOG_INT("partition", m->partition),
-                     LOG_INT("from", part->lost_from), LOG_INT("to", part->lost_to));
-        part->logged_to = part->lost_to;
+    if (r->kind == ATTEMPT_OK && is_lost)
         *r = (struct attempt_result){.kind = ATTEMPT_REJECT,
                                      .reason = RECORD_TIMEOUT,
                                      .text = "Kafka deleted it before the group took it",
                                      .dlq_offset = -1};
-    }
     r->is_taken = r->kind == ATTEMPT_OK && !is_by_tracker;
     return true;
 }

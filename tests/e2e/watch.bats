@@ -127,10 +127,22 @@ places() {
   produce -n 10
   wait_for says_why 'the group has no members'
   "$ROOT/build/kafka-topic" cut "$KAFKA_TOPIC" 0 17
+  wait_for has_logged offsets.expired
   start_in_background consumer.out kcat -b "$KAFKA_BROKER" -X auto.offset.reset=earliest -G "$KAFKA_CONSUMER_GROUP" "$KAFKA_TOPIC"
   wait_for has_lines desk/tracker.events 20
   [ "$(jq -c 'select(.outcome == "dropped") | [.kafka_offset, .error]' desk/tracker.events)" = \
     "$(for i in {10..16}; do echo "[$i,\"Kafka deleted it before the group took it\"]"; done)" ]
   run "$ROOT/bin/monitor" --check --events desk/tracker.events --log desk/tracker.log
   [[ $output == *"Records have been lost or left out since "*" (7 of them)"* ]]
+
+  # The same offsets of another topic are not lost.
+  kill -TERM "$started_pid"
+  wait_for is_gone "$started_pid"
+  "$ROOT/build/kafka-topic" delete "$KAFKA_TOPIC"
+  wait_for create_topic "$KAFKA_TOPIC" 1
+  produce -n 25
+  kcat -b "$KAFKA_BROKER" -X auto.offset.reset=earliest -G "$KAFKA_CONSUMER_GROUP" "$KAFKA_TOPIC" -c 25 >/dev/null
+  journal=desk/tracker.events
+  wait_for has_lines "$journal" 46 # one is about the new topic
+  [ "$(count_where '.outcome == "dropped"')" -eq 7 ]
 }

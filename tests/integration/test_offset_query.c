@@ -436,23 +436,65 @@ TEST(a_partition_without_a_leader_does_not_stop_the_watch_of_the_others)
     watch_close(w);
 }
 
-/* The marker at the end of a transaction has an offset, too. */
-TEST(deleted_offsets_are_lost_orders_only_if_they_had_records)
+/* The cluster keeps 5 MiB. */
+static void delete_first_records(struct fixture *f)
 {
     static const char value[900000];
+
+    for (int i = 0; i < 9; i++)
+        mock_kafka_write(&f->kafka, TOPIC, 0, NULL, value, sizeof(value), NULL, 0);
+}
+
+TEST(a_record_is_lost_if_it_is_deleted_before_the_group_has_committed_it)
+{
+    const struct attempt second = {.message = &(struct message){.topic = TOPIC, .offset = 1}};
+    struct attempt_result r;
     struct fixture *f = *state;
     struct processor port;
     struct watch *w = watch(f, &port);
 
     commit(f, 1);
     assert_int_equal(watched(&port, 0).kind, ATTEMPT_OK);
-    for (int i = 0; i < 9; i++) /* the cluster keeps 5 MiB */
-        mock_kafka_write(&f->kafka, TOPIC, 0, NULL, value, sizeof(value), NULL, 0);
+    delete_first_records(f);
+    MOCK_WAIT(fake_log_count(&f->log, EVENT_OFFSETS_EXPIRED) > 0,
+              port.start(port.self, &second, kafka_now_ms(), &r);
+              port.next_result(port.self, kafka_now_ms(), &r));
+    commit(f, 9);
+    assert_int_equal(watched(&port, 1).kind, ATTEMPT_REJECT);
+    assert_int_equal(watched(&port, 8).kind, ATTEMPT_OK);
+    assert_int_equal(fake_log_count(&f->log, EVENT_OFFSETS_EXPIRED), 1);
+    watch_close(w);
+}
+
+/* The marker at the end of a transaction has an offset, too. */
+TEST(deleted_offsets_are_lost_orders_only_if_they_had_records)
+{
+    struct fixture *f = *state;
+    struct processor port;
+    struct watch *w = watch(f, &port);
+
+    commit(f, 1);
+    delete_first_records(f);
+    assert_int_equal(watched(&port, 0).kind, ATTEMPT_OK);
     commit(f, 9);
     assert_int_equal(watched(&port, 8).kind, ATTEMPT_OK);
     assert_int_equal(fake_log_count(&f->log, EVENT_OFFSETS_EXPIRED), 0);
     assert_int_equal(watched(&port, 1).kind, ATTEMPT_REJECT);
-    assert_int_equal(fake_log_count(&f->log, EVENT_OFFSETS_EXPIRED), 1);
+    watch_close(w);
+}
+
+TEST(a_record_that_is_deleted_right_after_its_commit_is_not_lost)
+{
+    struct fixture *f = *state;
+    struct processor port;
+    struct watch *w = watch(f, &port);
+
+    commit(f, 1);
+    assert_int_equal(watched(&port, 0).kind, ATTEMPT_OK);
+    commit(f, 9);
+    delete_first_records(f);
+    assert_int_equal(watched(&port, 1).kind, ATTEMPT_OK);
+    assert_int_equal(fake_log_count(&f->log, EVENT_OFFSETS_EXPIRED), 0);
     watch_close(w);
 }
 
