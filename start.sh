@@ -108,6 +108,7 @@ watch_group() {
   case $kafka in docker | java | embedded) usage "--watch needs a Kafka that runs already: --kafka HOST:PORT" ;; esac
   no_producer="since it only watches"
   watching=(--watch "$watch" --kafka "$kafka" ${KAFKA_TOPIC:+"KAFKA_TOPIC=$KAFKA_TOPIC"} ${DLQ_TOPIC:+"DLQ_TOPIC=$DLQ_TOPIC"})
+  [ "$may_install" = yes ] || watching+=(--no-install)
   export PROCESSOR_KIND=watch KAFKA_CONSUMER_GROUP=$watch KAFKA_CREATE_TOPICS=false
   export TRACKER_EVENTS_FILE=$files.events TRACKER_LOG_FILE=$files.log
 }
