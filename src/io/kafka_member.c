@@ -335,6 +335,8 @@ static void on_rebalance(rd_kafka_t *rk, rd_kafka_resp_err_t err,
     }
     if (!kafka_has_new_protocol(m->consumer.client.cfg))
         note_overtaking(m, is_assign);
+    else if (is_assign && is_revoking(m)) /* the flow would release partitions that stay ours */
+        m->outdated = "it got partitions before it had released others";
     clear_rebalance(m);
     m->rebalance.step = is_assign ? REBALANCE_ASSIGN : REBALANCE_REVOKE;
     m->rebalance.list = is_assign || is_cooperative(m) ? rd_kafka_topic_partition_list_copy(list)
