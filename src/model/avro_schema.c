@@ -31,16 +31,6 @@ static struct avro_node *refuse(const struct scope *s, const char *what, const c
     return NULL;
 }
 
-static const cJSON *get(const cJSON *object, const char *key)
-{
-    return cJSON_GetObjectItemCaseSensitive(object, key);
-}
-
-static const char *text_of(const cJSON *object, const char *key)
-{
-    return cJSON_GetStringValue(get(object, key));
-}
-
 /* ---- names ---- */
 
 /* Names become keys and values of JSON as they are. Java allows the letters of all languages. */
@@ -79,8 +69,8 @@ static const char *define(const struct scope *s, const cJSON *json, struct avro_
 {
     struct avro_schema *schema = s->schema;
     struct avro_name *new = arena_alloc(&schema->arena, sizeof(*new));
-    const char *name = text_of(json, "name");
-    const char *space = text_of(json, "namespace");
+    const char *name = json_doc_text(json, "name");
+    const char *space = json_doc_text(json, "namespace");
     const char *dot;
 
     if (!is_name(name)) {
@@ -141,7 +131,7 @@ static struct avro_node *read_items(const struct scope *s, const cJSON *json, en
 {
     struct avro_node *n = new_node(s, type, 1);
 
-    n->children[0] = read_type(s, get(json, type == AVRO_ARRAY ? "items" : "values"));
+    n->children[0] = read_type(s, json_doc_get(json, type == AVRO_ARRAY ? "items" : "values"));
     return n->children[0] ? n : NULL;
 }
 
@@ -159,7 +149,7 @@ static const char *quote(const struct scope *s, const char *before, const char *
 static struct avro_node *read_members(const struct scope *s, const cJSON *json, enum avro_type type)
 {
     bool is_record = type == AVRO_RECORD;
-    const cJSON *members = get(json, is_record ? "fields" : "symbols");
+    const cJSON *members = json_doc_get(json, is_record ? "fields" : "symbols");
     struct avro_node *n = new_node(s, type, (size_t)cJSON_GetArraySize(members));
     struct scope inner = *s;
     const cJSON *member;
@@ -169,17 +159,17 @@ static struct avro_node *read_members(const struct scope *s, const cJSON *json, 
     if (!inner.space)
         return NULL;
     if (is_record && !cJSON_IsArray(members))
-        return refuse(s, "a record without fields", text_of(json, "name"));
+        return refuse(s, "a record without fields", json_doc_text(json, "name"));
     cJSON_ArrayForEach(member, members)
     {
-        const char *name = is_record ? text_of(member, "name") : cJSON_GetStringValue(member);
+        const char *name = is_record ? json_doc_text(member, "name") : cJSON_GetStringValue(member);
 
         if (!is_name(name))
             return refuse(
                 s, is_record ? "a field without a valid name" : "a symbol without a valid name",
                 name);
         n->texts[i] = is_record ? quote(s, i ? "," : "{", name, ":") : quote(s, "", name, "");
-        if (is_record && !(n->children[i] = read_type(&inner, get(member, "type"))))
+        if (is_record && !(n->children[i] = read_type(&inner, json_doc_get(member, "type"))))
             return NULL;
         i++;
     }
@@ -189,12 +179,12 @@ static struct avro_node *read_members(const struct scope *s, const cJSON *json, 
 static struct avro_node *read_fixed(const struct scope *s, const cJSON *json)
 {
     struct avro_node *n = new_node(s, AVRO_FIXED, 0);
-    int64_t size = json_doc_integer(get(json, "size"), -1);
+    int64_t size = json_doc_integer(json_doc_get(json, "size"), -1);
 
     if (!define(s, json, n))
         return NULL;
     if (size < 0 || size > INT32_MAX)
-        return refuse(s, "a fixed type without a size", text_of(json, "name"));
+        return refuse(s, "a fixed type without a size", json_doc_text(json, "name"));
     n->size = (size_t)size;
     return n;
 }
@@ -202,8 +192,8 @@ static struct avro_node *read_fixed(const struct scope *s, const cJSON *json)
 /* A decimal that breaks a rule of the specification is plain bytes for its writer, too. */
 static bool is_decimal(const struct avro_node *n, const cJSON *json)
 {
-    const cJSON *scale = get(json, "scale");
-    int64_t precision = json_doc_integer(get(json, "precision"), 0);
+    const cJSON *scale = json_doc_get(json, "scale");
+    int64_t precision = json_doc_integer(json_doc_get(json, "precision"), 0);
     int64_t decimals = scale ? json_doc_integer(scale, -1) : 0;
     double digits = n->type == AVRO_FIXED ? floor(log10(2) * (8 * (double)n->size - 1)) : INFINITY;
 
@@ -215,7 +205,7 @@ static bool is_decimal(const struct avro_node *n, const cJSON *json)
 static struct avro_node *add_logical(struct avro_node *n, const cJSON *json)
 {
     static const char *const no_times[] = {"local-timestamp-", "time-", "date"};
-    const char *logical = text_of(json, "logicalType");
+    const char *logical = json_doc_text(json, "logicalType");
 
     for (size_t i = 0; i < 3 && n && logical && (n->type == AVRO_INT || n->type == AVRO_LONG); i++)
         if (strncmp(logical, no_times[i], strlen(no_times[i])) == 0)
@@ -224,7 +214,7 @@ static struct avro_node *add_logical(struct avro_node *n, const cJSON *json)
         return n;
     if (strcmp(logical, "decimal") == 0 && is_decimal(n, json)) {
         n->logical = AVRO_DECIMAL;
-        n->scale = (int)json_doc_integer(get(json, "scale"), 0);
+        n->scale = (int)json_doc_integer(json_doc_get(json, "scale"), 0);
     } else if (strcmp(logical, "big-decimal") == 0 && n->type == AVRO_BYTES) {
         n->logical = AVRO_BIG_DECIMAL;
     } else if (strcmp(logical, "uuid") == 0 && n->size == 16) {
@@ -235,7 +225,7 @@ static struct avro_node *add_logical(struct avro_node *n, const cJSON *json)
 
 static struct avro_node *read_object(const struct scope *s, const cJSON *json)
 {
-    const cJSON *type = get(json, "type");
+    const cJSON *type = json_doc_get(json, "type");
     const char *name = cJSON_GetStringValue(type);
     struct avro_node *n;
 

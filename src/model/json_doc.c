@@ -20,6 +20,16 @@ struct cJSON *json_doc_read(const char *text, size_t len)
     return NULL;
 }
 
+const struct cJSON *json_doc_get(const struct cJSON *object, const char *name)
+{
+    return cJSON_GetObjectItemCaseSensitive(object, name);
+}
+
+const char *json_doc_text(const struct cJSON *object, const char *name)
+{
+    return cJSON_GetStringValue(json_doc_get(object, name));
+}
+
 int64_t json_doc_integer(const struct cJSON *item, int64_t otherwise)
 {
     double n = cJSON_IsNumber(item) ? item->valuedouble : NAN;

@@ -21,15 +21,10 @@ static const struct {
     {"lag", "lag"},
 };
 
-static const cJSON *find(const cJSON *object, const char *name)
-{
-    return cJSON_GetObjectItemCaseSensitive(object, name);
-}
-
 /* Returns "" if the member is missing or not a string. */
 static const char *find_text(const cJSON *object, const char *name)
 {
-    const char *text = cJSON_GetStringValue(find(object, name));
+    const char *text = json_doc_text(object, name);
 
     return text ? text : "";
 }
@@ -37,7 +32,7 @@ static const char *find_text(const cJSON *object, const char *name)
 /* The number rounded to an integer; -1 if it is missing or negative. */
 static int64_t rounded_or_unknown(const cJSON *object, const char *name)
 {
-    const cJSON *item = find(object, name);
+    const cJSON *item = json_doc_get(object, name);
     double n = cJSON_IsNumber(item) ? item->valuedouble : -1;
 
     return n >= 0 && n <= 9e15 ? (int64_t)(n + 0.5) : -1;
@@ -57,15 +52,15 @@ static int read_members(struct log_line *line)
 {
     const char *timestamp = find_text(line->doc, "timestamp");
     const char *event = find_text(line->doc, "event");
-    const cJSON *metadata = find(line->doc, "metadata");
+    const cJSON *metadata = json_doc_get(line->doc, "metadata");
     int64_t to;
 
-    line->message = cJSON_GetStringValue(find(line->doc, "message"));
+    line->message = json_doc_text(line->doc, "message");
     if (!line->message || rfc3339_parse(timestamp, strlen(timestamp), &line->timestamp_ms) < 0)
         return -1;
     read_level(line, find_text(line->doc, "level"));
-    line->event = find(line->doc, "event") ? log_event_find(event, strlen(event))
-                                           : log_event_find_earlier(line->message);
+    line->event = json_doc_get(line->doc, "event") ? log_event_find(event, strlen(event))
+                                                   : log_event_find_earlier(line->message);
     line->error = find_text(line->doc, "error");
     line->metadata = cJSON_IsObject(metadata) ? metadata : NULL;
     line->remedy = find_text(line->metadata, "remedy");
@@ -107,13 +102,14 @@ static void read_partition(struct log_metrics *m, const cJSON *object)
 
 bool log_line_is_count(const struct log_line *line)
 {
-    return find(line->metadata, "similar_lines_omitted") || find(line->metadata, "repeated");
+    return json_doc_get(line->metadata, "similar_lines_omitted") ||
+           json_doc_get(line->metadata, "repeated");
 }
 
 void log_line_metrics(const struct log_line *line, struct log_metrics *m)
 {
-    const cJSON *partitions = find(line->metadata, "partitions");
-    const cJSON *times = find(line->metadata, "processor_ms");
+    const cJSON *partitions = json_doc_get(line->metadata, "partitions");
+    const cJSON *times = json_doc_get(line->metadata, "processor_ms");
     const cJSON *partition;
 
     m->partition_count = 0;
@@ -128,7 +124,7 @@ void log_line_metrics(const struct log_line *line, struct log_metrics *m)
     m->processor.waiting = rounded_or_unknown(line->metadata, "processor_waiting");
     m->processor.workers = rounded_or_unknown(line->metadata, "processor_workers");
     m->processor.workers_busy = rounded_or_unknown(line->metadata, "processor_workers_busy");
-    m->processor.handler_ms = cJSON_GetNumberValue(find(line->metadata, "handler_ms"));
+    m->processor.handler_ms = cJSON_GetNumberValue(json_doc_get(line->metadata, "handler_ms"));
     m->processor.head_ms = rounded_or_unknown(line->metadata, "head_of_line_ms");
     m->processor.head_partition = rounded_or_unknown(line->metadata, "head_of_line_partition");
     m->processor.head_offset = rounded_or_unknown(line->metadata, "head_of_line_offset");
@@ -136,7 +132,8 @@ void log_line_metrics(const struct log_line *line, struct log_metrics *m)
               find_text(line->metadata, "head_of_line_order"));
     m->processor.p50 = rounded_or_unknown(times, "p50");
     m->processor.p99 = rounded_or_unknown(times, "p99");
-    m->processor.is_unavailable = cJSON_IsTrue(find(line->metadata, "processor_unavailable"));
+    m->processor.is_unavailable =
+        cJSON_IsTrue(json_doc_get(line->metadata, "processor_unavailable"));
     m->has_no_partition = cJSON_IsArray(partitions) && !partitions->child;
     m->assigned = cJSON_GetArraySize(partitions);
     m->topic_partitions = rounded_or_unknown(line->metadata, "topic_partitions");

@@ -25,8 +25,8 @@ static void take_claims(struct oauth_token *t)
 
     if (second && base64_decode_url(&text, first + 1, (size_t)(second - first - 1)) == 0)
         claims = json_doc_read(strbuf_text(&text), text.len);
-    exp = cJSON_GetObjectItemCaseSensitive(claims, "exp");
-    sub = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(claims, "sub"));
+    exp = json_doc_get(claims, "exp");
+    sub = json_doc_text(claims, "sub");
     if (cJSON_IsNumber(exp) && exp->valuedouble > 0 && exp->valuedouble < SECONDS_MAX)
         t->expires_ms = (int64_t)(exp->valuedouble * 1000);
     t->principal = mem_strdup(sub && *sub ? sub : "unknown");
