@@ -234,7 +234,7 @@ static bool give_to_tmux(const char *bytes, size_t len)
 
 const char *term_copy(const char *bytes, size_t len)
 {
-    struct strbuf out = {0};
+    LOCAL_STRBUF out = {0};
 
     if (give_to_tmux(bytes, len))
         return "copied to tmux: its paste buffer, and the clipboard if the terminal allows it";
@@ -242,7 +242,6 @@ const char *term_copy(const char *bytes, size_t len)
     base64_encode(&out, bytes, len < COPY_MAX ? len : COPY_MAX);
     strbuf_adds(&out, "\a");
     send(strbuf_text(&out));
-    strbuf_release(&out);
     return len > COPY_MAX
                ? "the first 100,000 bytes were sent to the terminal; not every one has a "
                  "clipboard (OSC 52)"

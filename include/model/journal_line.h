@@ -14,7 +14,6 @@
 struct journal_line {
     enum journal_kind kind;
     int64_t timestamp_ms; /* when the line was written */
-    struct scan_value event_type;
     struct scan_value topic;
     int32_t partition;
     int64_t offset;

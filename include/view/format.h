@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stddef.h>
 #include <stdint.h>
 
 /* Numbers for people. An unknown one (negative, or NAN) gives "-". The functions return a struct,

@@ -9,7 +9,6 @@
 #include "base/url.h"
 #include "config/config.h"
 #include "config/reference.h"
-#include "config/value.h"
 
 /* Prefixes of librdkafka properties, none of which is secret. */
 static const char *const public_prefixes[] = {

@@ -1,11 +1,8 @@
 #include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/json_writer.h"
-#include "base/utf8.h"
 #include "base/uuid.h"
 #include "model/avro_schema.h"
 

@@ -123,7 +123,6 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
         rfc3339_parse(time->text, time->len, &line->timestamp_ms) < 0)
         return -1;
     line->kind = kind_of(type);
-    line->event_type = *type;
     line->topic = found[JOURNAL_KEY_TOPIC];
     line->kafka_timestamp_ms = int_or(&found[JOURNAL_KEY_KAFKA_TIMESTAMP], -1);
     line->first_timestamp_ms = int_or(&found[JOURNAL_KEY_FIRST_TIMESTAMP], -1);

@@ -81,8 +81,7 @@ char *tracker_path_log(const char *events, const char *path, const char *log)
         return mem_strdup(log);
     for (; *log; log++) {
         if ((*log == '*' || *log == '?') && at < WILDCARDS) {
-            if (captures[at].len)
-                strbuf_add(&out, captures[at].text, captures[at].len);
+            strbuf_add(&out, captures[at].text, captures[at].len);
             at++;
         } else {
             strbuf_addc(&out, *log);
