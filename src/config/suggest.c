@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 enum {
     LONGEST = 64,  /* only so many letters of a word are compared */
@@ -12,11 +13,6 @@ enum {
 static bool same(char a, char b)
 {
     return tolower((unsigned char)a) == tolower((unsigned char)b);
-}
-
-static size_t min_of(size_t a, size_t b)
-{
-    return a < b ? a : b;
 }
 
 /* The optimal string alignment distance. */
@@ -29,10 +25,10 @@ static size_t distance(const char *a, size_t a_len, const char *b, size_t b_len)
             d[i][j] = i + j;
             if (i == 0 || j == 0)
                 continue;
-            d[i][j] = min_of(min_of(d[i - 1][j], d[i][j - 1]) + 1,
-                             d[i - 1][j - 1] + !same(a[i - 1], b[j - 1]));
+            d[i][j] = MIN(d[i - 1][j], d[i][j - 1]) + 1;
+            d[i][j] = MIN(d[i][j], d[i - 1][j - 1] + !same(a[i - 1], b[j - 1]));
             if (i > 1 && j > 1 && same(a[i - 1], b[j - 2]) && same(a[i - 2], b[j - 1]))
-                d[i][j] = min_of(d[i][j], d[i - 2][j - 2] + 1);
+                d[i][j] = MIN(d[i][j], d[i - 2][j - 2] + 1);
         }
     }
     return d[a_len][b_len];
@@ -41,7 +37,7 @@ static size_t distance(const char *a, size_t a_len, const char *b, size_t b_len)
 void suggest_consider(struct suggestion *s, const char *known, size_t len)
 {
     size_t asked_len = strnlen(s->asked, LONGEST);
-    size_t d = distance(s->asked, asked_len, known, min_of(len, LONGEST));
+    size_t d = distance(s->asked, asked_len, known, MIN(len, LONGEST));
 
     if (d > 1 && asked_len >= BEGINNING && asked_len < len &&
         strncasecmp(s->asked, known, asked_len) == 0)
@@ -57,7 +53,7 @@ bool suggest_is_near(const struct suggestion *s)
 {
     size_t limit = strnlen(s->asked, LONGEST) / 3;
 
-    return s->word && s->distance <= (limit > 1 ? limit : 1);
+    return s->word && s->distance <= MAX(limit, 1);
 }
 
 int suggest_refuse(const struct suggestion *s, const char *what, const char *prefix, struct err *e)

@@ -2,6 +2,7 @@
 
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define EVENT_FRESH_MS 60000
 #define MOVED_MS       2000
@@ -144,7 +145,7 @@ static void take_log(struct figures *f, const struct dash_log *log)
 static void take_failing(struct figures *f, const struct dash *d)
 {
     const struct spell *retries = &d->log.retries;
-    int64_t since_ms = retries->first_ms > d->processed_ms ? retries->first_ms : d->processed_ms;
+    int64_t since_ms = MAX(retries->first_ms, d->processed_ms);
     bool is_failing =
         retries->last_ms > d->processed_ms && f->now_ms - retries->last_ms < DASH_SPELL_MS;
 
@@ -187,8 +188,8 @@ static void take_lag_of_all(struct figures *f)
             sum->max_messages = lag->max_messages;
             sum->max_partition = lag->max_partition;
         }
-        sum->age_ms = lag->age_ms > sum->age_ms ? lag->age_ms : sum->age_ms;
-        sum->trend = lag->trend > sum->trend ? lag->trend : sum->trend;
+        sum->age_ms = MAX(sum->age_ms, lag->age_ms);
+        sum->trend = MAX(sum->trend, lag->trend);
         sum->is_frozen |= lag->is_frozen;
         if (isfinite(lag->clear_seconds) && !(sum->clear_seconds > lag->clear_seconds))
             sum->clear_seconds = lag->clear_seconds;
@@ -204,8 +205,7 @@ static void add_tracker(struct figures *f, const struct figures *t)
     add_known(&f->rewinds, t->rewinds);
     f->is_rewound |= t->is_rewound;
     f->log_age_ms = figures_min_known(f->log_age_ms, t->log_age_ms);
-    if (t->log_interval_ms > f->log_interval_ms)
-        f->log_interval_ms = t->log_interval_ms;
+    f->log_interval_ms = MAX(f->log_interval_ms, t->log_interval_ms);
     f->start_age_ms = figures_min_known(f->start_age_ms, t->start_age_ms);
     f->stop_age_ms = figures_min_known(f->stop_age_ms, t->stop_age_ms);
     f->gone_age_ms = figures_min_known(f->gone_age_ms, t->gone_age_ms);
@@ -230,8 +230,7 @@ static void add_tracker(struct figures *f, const struct figures *t)
         f->processor.head_offset = t->processor.head_offset;
         memcpy(f->processor.head_order, t->processor.head_order, sizeof(f->processor.head_order));
     }
-    if (t->processor_down_ms > f->processor_down_ms)
-        f->processor_down_ms = t->processor_down_ms;
+    f->processor_down_ms = MAX(f->processor_down_ms, t->processor_down_ms);
 }
 
 /* ---- does the tracker live? ---- */

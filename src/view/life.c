@@ -2,16 +2,12 @@
 
 #include <assert.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/rng.h"
 
 #define YEAR_2001_MS INT64_C(978307200000) /* an earlier record has no real time */
 #define ARRIVAL_MS   2000                  /* within this time, the order of arrival decides */
-
-static int64_t smaller(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
-}
 
 struct life_event life_event_of(const struct journal_line *line, const struct journal_order *order,
                                 uint8_t status)
@@ -20,11 +16,11 @@ struct life_event life_event_of(const struct journal_line *line, const struct jo
     int64_t record_ms = is_redriven ? line->first_timestamp_ms : line->kafka_timestamp_ms;
     int64_t at_ms = line->timestamp_ms - line->latency_ms;
 
-    record_ms = smaller(record_ms < YEAR_2001_MS ? INT64_MAX : record_ms, line->timestamp_ms);
-    at_ms = smaller(at_ms < 0 ? 0 : at_ms, record_ms);
+    record_ms = MIN(record_ms < YEAR_2001_MS ? INT64_MAX : record_ms, line->timestamp_ms);
+    at_ms = MIN(MAX(at_ms, 0), record_ms);
     return (struct life_event){
         .at_ms = at_ms,
-        .delay_ms = (uint32_t)smaller(record_ms - at_ms, UINT32_MAX),
+        .delay_ms = (uint32_t)MIN(record_ms - at_ms, UINT32_MAX),
         .offset = (uint32_t)line->offset,
         .partition_hash =
             (uint16_t)rng_hash((uint64_t)line->partition + 1, line->topic.text, line->topic.len),

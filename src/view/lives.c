@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "base/rng.h"
@@ -228,8 +229,7 @@ static void make_room(struct lives *l, bool is_full)
     }
     free(all);
     life_store_tidy(&l->orders);
-    if (l->room < bytes_of(l) / 15 * 16) /* long ids: then only the number is limited */
-        l->room = bytes_of(l) / 15 * 16;
+    l->room = MAX(l->room, bytes_of(l) / 15 * 16); /* long ids: then only the number is limited */
 }
 
 /* Finds the order. It is one order, wherever its events come from. But if two topics name two
@@ -404,8 +404,7 @@ size_t lives_list(const struct lives *l, int status, size_t max, struct lives_or
     int64_t until_ms = INT64_MAX; /* so old are the first `max` at least */
     size_t count = 0;
 
-    if (max > l->orders.count)
-        max = l->orders.count;
+    max = MIN(max, l->orders.count);
     *orders = mem_alloc_array(2 * max + 1, sizeof(**orders));
     for (const struct life *o = NULL; max > 0 && (o = life_next(&l->orders, o));) {
         struct life_stay stay = stay_of(o);
@@ -421,5 +420,5 @@ size_t lives_list(const struct lives *l, int status, size_t max, struct lives_or
         until_ms = (*orders)[max - 1].since_ms;
     }
     qsort(*orders, count, sizeof(**orders), compare_orders);
-    return count < max ? count : max;
+    return MIN(count, max);
 }

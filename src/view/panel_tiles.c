@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* A row of a tile. Its value has parts, the most important first, which ", " separates. Where there
  * is no room, parts are left out from the end on, and rows with the least weight. */
@@ -68,9 +69,8 @@ static void put_fields(struct screen *s, struct rect r, struct tile *t)
     for (int i = 0; i < t->count; i++) {
         int width = text_width(t->fields[i].label, strlen(t->fields[i].label), s->ascii) + 2;
 
-        label_width = width > label_width ? width : label_width;
+        label_width = MAX(label_width, MIN(width, LABEL_WIDTH + 2));
     }
-    label_width = label_width < LABEL_WIDTH + 2 ? label_width : LABEL_WIDTH + 2;
     for (int i = 0; i < t->count; i++) {
         const struct field *f = &t->fields[i];
         int room = r.width - label_width;
@@ -216,7 +216,7 @@ static void put_column(struct screen *s, int x, struct rect r, double height)
     if (height > 0 && eighths == 0)
         eighths = 1;
     for (int y = r.y + r.height - 1; y >= r.y && eighths > 0; y--, eighths -= 8)
-        screen_put(s, x, y, 1, STYLE_CHART, blocks[eighths >= 8 ? 8 : eighths]);
+        screen_put(s, x, y, 1, STYLE_CHART, blocks[MIN(eighths, 8)]);
 }
 
 /* Charts the throughput of the last seconds, one per column, without a scale. */

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "base/utf8.h"
@@ -148,8 +149,7 @@ static void move(struct ui *ui, const struct dash *d, int step)
     if (!has_table(ui) && !list->held)
         hold(list, d, ui->panel == PANEL_LOGS);
     rows = has_table(ui) ? ui->row_count : collect(ui, d, ui->panel == PANEL_LOGS, 0, NULL, to + 1);
-    to = to < rows ? to : rows - 1;
-    list->cursor = to > 0 ? to : 0;
+    list->cursor = MAX(MIN(to, rows - 1), 0);
 }
 
 /* Chooses no row, and lets the list follow the newest line again, unless it is paused. */
@@ -252,7 +252,7 @@ static bool scroll(int *at, int key, int page)
 {
     int step = key == ' ' ? page : step_of(key, page);
 
-    *at = *at + step < 0 ? 0 : *at + step;
+    *at = MAX(*at + step, 0);
     return step != 0;
 }
 
@@ -308,8 +308,7 @@ void ui_show_story(struct ui *ui, const char *lines)
 static void begin_filter(struct ui *ui)
 {
     for (int i = 0; i < PANEL_COUNT; i++)
-        if (ui->lists[i].cursor > 0)
-            ui->lists[i].cursor = 0;
+        ui->lists[i].cursor = MIN(ui->lists[i].cursor, 0);
 }
 
 static void press_in_lists(struct ui *ui, const struct dash *d, int key, int page)
@@ -372,7 +371,7 @@ static void press_in_lists(struct ui *ui, const struct dash *d, int key, int pag
 static enum ui_action open_order(struct ui *ui, const struct dash *d)
 {
     struct ui_list *list = &ui->lists[PANEL_ORDERS];
-    int row = list->cursor > 0 ? list->cursor : 0;
+    int row = MAX(list->cursor, 0);
 
     if (ui->status >= 0)
         return UI_STORY;
@@ -418,7 +417,7 @@ int ui_rows(const struct ui *ui, const struct dash *d, bool is_log, const struct
     int first = cursor >= height ? cursor - height + 1 : 0;
     int count = collect(ui, d, is_log, first, rows, height);
 
-    *chosen = cursor < 0 || count == 0 ? -1 : cursor - first < count ? cursor - first : count - 1;
+    *chosen = cursor < 0 || count == 0 ? -1 : MIN(cursor - first, count - 1);
     return count;
 }
 
@@ -470,8 +469,8 @@ struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum pane
     } else if (panel == PANEL_TRACKERS) {
         add_items(&t, f->trackers, f->tracker_count, sizeof(*f->trackers));
     } else if (ui->status >= 0) {
-        count = (int)lives_list(f->dash->lives, ui->status,
-                                (size_t)(cursor > 0 ? cursor : 0) + MORE_ROWS, &t.orders);
+        count = (int)lives_list(f->dash->lives, ui->status, (size_t)MAX(cursor, 0) + MORE_ROWS,
+                                &t.orders);
         add_items(&t, t.orders, count, sizeof(*t.orders));
     } else {
         for (int i = 0; f->lives && i < f->lives->shown_count; i++)
@@ -488,10 +487,9 @@ void ui_table_release(struct ui_table *t)
 
 const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t)
 {
-    int row = ui->lists[ui->panel].cursor;
+    int row = MIN(ui->lists[ui->panel].cursor, t->count - 1);
 
-    row = row < t->count ? row : t->count - 1;
-    return t->count ? t->rows[row < 0 ? 0 : row] : NULL;
+    return t->count ? t->rows[MAX(row, 0)] : NULL;
 }
 
 static void name_row(const struct ui *ui, const void *row, char name[ORDER_ID_SIZE])
