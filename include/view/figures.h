@@ -231,6 +231,13 @@ static inline int figures_offset(const struct figures *f, int64_t ms)
     return f->settings->offset_at ? f->settings->offset_at(ms) : 0;
 }
 
+/* The local time of day, with the date if that is far from now: see format_moment. */
+static inline struct text_buffer figures_moment(const struct figures *f, int64_t ms,
+                                                enum precision to)
+{
+    return format_moment(ms, to, f->now_ms, figures_offset(f, ms));
+}
+
 /* Milliseconds from `at_ms` to `now_ms`; 0 if `at_ms` is in the future. */
 static inline int64_t figures_age(int64_t now_ms, int64_t at_ms)
 {

@@ -22,7 +22,8 @@ struct text_buffer format_percent(double share);   /* "99.82 %"; rounded down: 1
 struct text_buffer format_percent_number(double share); /* "99.82" */
 struct text_buffer format_duration(int64_t ms);         /* "0.4 s", "95 s", "3h12m04s" */
 struct text_buffer format_latency(int64_t ms);          /* the same, but "34 ms" below a second */
-struct text_buffer format_age(int64_t ms); /* "0s", "11m", "3h", "2d": at most 4 columns */
+struct text_buffer format_age(int64_t ms);  /* "0s", "11m", "3h", "2d": at most 4 columns */
+struct text_buffer format_wait(int64_t ms); /* of an order: "41 min", "5 h 12 min" */
 
 /* The time of day "17:04:31" in a time zone `offset_s` seconds ahead of UTC. */
 struct text_buffer format_time(int64_t ms, int offset_s);

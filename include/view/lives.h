@@ -122,9 +122,6 @@ void lives_report_finish(struct lives_report *r);
 /* The sum in the currency that most orders have, and how many others there are: "18.2 k EUR +2". */
 struct text_buffer lives_money(const struct lives_report *r, const double *value);
 
-/* How long an order waits: "41 min", "5 h 12 min"; "-" if `ms` is negative. */
-struct text_buffer lives_wait(int64_t ms);
-
 /* Writes "3 orders wait too long: SO-000118, payment received 5 h 12 min ago". */
 void lives_first_overdue(const struct lives_report *r, int64_t now_ms, char *out, size_t size);
 

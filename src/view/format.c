@@ -5,7 +5,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <time.h>
 
 #include "base/rfc3339.h"
@@ -45,10 +44,8 @@ struct text_buffer format_short(int64_t n)
     const char *letter = "kMG";
     double scaled = (double)n / 1000;
 
-    if (n < 0)
-        return unknown;
     if (n < 1000)
-        return format_text("%" PRId64, n);
+        return format_count(n);
     for (; scaled >= 1000 && letter[1]; letter++)
         scaled /= 1000;
     return format_text("%.*f%c", scaled < 9.95 ? 1 : 0, scaled, *letter);
@@ -89,22 +86,19 @@ struct text_buffer format_bytes(double bytes)
     return format_text("%.*f %s", decimals, bytes, units[unit]);
 }
 
-struct text_buffer format_percent(double share)
+struct text_buffer format_percent_number(double share)
 {
     int64_t hundredths;
 
     if (!isfinite(share))
         return unknown;
     hundredths = (int64_t)floor(share * 10000.0 + 1e-8);
-    return format_text("%" PRId64 ".%02" PRId64 " %%", hundredths / 100, hundredths % 100);
+    return format_text("%" PRId64 ".%02" PRId64, hundredths / 100, hundredths % 100);
 }
 
-struct text_buffer format_percent_number(double share)
+struct text_buffer format_percent(double share)
 {
-    struct text_buffer b = format_percent(share);
-
-    b.text[strcspn(b.text, " ")] = '\0';
-    return b;
+    return isfinite(share) ? format_text("%s %%", format_percent_number(share).text) : unknown;
 }
 
 struct text_buffer format_duration(int64_t ms)
@@ -143,6 +137,21 @@ struct text_buffer format_age(int64_t ms)
     if (s < INT64_C(360000))
         return format_text("%" PRId64 "h", s / 3600);
     return format_text("%" PRId64 "d", s / 86400);
+}
+
+struct text_buffer format_wait(int64_t ms)
+{
+    int minutes = (int)((ms + 30000) / 60000);
+
+    if (ms < 0)
+        return unknown;
+    if (ms < 60000)
+        return format_text("%d s", (int)(ms / 1000));
+    if (minutes < 60)
+        return format_text("%d min", minutes);
+    if (minutes < 48 * 60)
+        return format_text("%d h %d min", minutes / 60, minutes % 60);
+    return format_text("%d days", minutes / 1440);
 }
 
 struct text_buffer format_time(int64_t ms, int offset_s)

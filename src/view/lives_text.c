@@ -42,21 +42,6 @@ struct text_buffer lives_money(const struct lives_report *r, const double *value
     return others > 0 ? format_text("%s +%d", text.text, others) : text;
 }
 
-struct text_buffer lives_wait(int64_t ms)
-{
-    int minutes = (int)((ms + 30000) / 60000);
-
-    if (ms < 0)
-        return format_text("-");
-    if (ms < 60000)
-        return format_text("%d s", (int)(ms / 1000));
-    if (minutes < 60)
-        return format_text("%d min", minutes);
-    if (minutes < 48 * 60)
-        return format_text("%d h %d min", minutes / 60, minutes % 60);
-    return format_text("%d days", minutes / 1440);
-}
-
 void lives_first_overdue(const struct lives_report *r, int64_t now_ms, char *out, size_t size)
 {
     const struct lives_status *first = r->statuses;
@@ -66,7 +51,7 @@ void lives_first_overdue(const struct lives_report *r, int64_t now_ms, char *out
             first = s;
     snprintf(out, size, "%s order%s too long: %s, %s %s ago", format_count(r->overdue).text,
              r->overdue == 1 ? " waits" : "s wait", first->oldest_id, first->label,
-             lives_wait(now_ms - first->oldest_since_ms).text);
+             format_wait(now_ms - first->oldest_since_ms).text);
     utf8_trim(out);
 }
 
@@ -86,9 +71,9 @@ void lives_put_status(struct screen *s, int x, int y, const struct lives_report 
     screen_put_right(s, x + 41, y, 14, STYLE_TEXT, lives_money(r, of->value).text);
     if (of->is_final)
         return;
-    screen_put_right(s, x + 53, y, 12, STYLE_TEXT, lives_wait(of->median_ms).text);
+    screen_put_right(s, x + 53, y, 12, STYLE_TEXT, format_wait(of->median_ms).text);
     screen_put_right(s, x + 66, y, 13, style,
-                     lives_wait(of->oldest_since_ms ? now_ms - of->oldest_since_ms : -1).text);
+                     format_wait(of->oldest_since_ms ? now_ms - of->oldest_since_ms : -1).text);
     screen_put_right(s, x + 75, y, 9, style, format_count(of->overdue).text);
 }
 
@@ -200,7 +185,7 @@ void lives_put_order(struct screen *s, int x, int y, int room, const struct live
     screen_put(s, x + 20 - id_room, y, id_room, STYLE_TEXT, order->id);
     if (text_width(order->id, strlen(order->id), s->ascii) > id_room)
         screen_put(s, x + 19, y, 1, STYLE_TEXT, "…");
-    screen_put_right(s, x + 33, y, 12, style, lives_wait(now_ms - order->since_ms).text);
+    screen_put_right(s, x + 33, y, 12, style, format_wait(now_ms - order->since_ms).text);
     screen_put(s, x + 35, y, 13, STYLE_TEXT,
                format_moment(order->since_ms, TO_SECONDS, now_ms, utc_offset_s).text);
     if (isfinite(order->total)) {
@@ -221,9 +206,9 @@ void lives_add_order(const struct lives_order *order, int64_t now_ms, int utc_of
 
     strbuf_addf(&line, "%s  %s  since %s (%s", order->id, order->status->label,
                 format_minute(order->since_ms, utc_offset_s).text,
-                lives_wait(now_ms - order->since_ms).text);
+                format_wait(now_ms - order->since_ms).text);
     if (order->status->median_ms >= 0)
-        strbuf_addf(&line, ", usual %s", lives_wait(order->status->median_ms).text);
+        strbuf_addf(&line, ", usual %s", format_wait(order->status->median_ms).text);
     strbuf_addc(&line, ')');
     if (isfinite(order->total))
         strbuf_addf(&line, "   %s", format_amount(order->total, order->currency).text);

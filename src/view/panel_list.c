@@ -278,10 +278,7 @@ static void add_cells(const struct view *v, const struct row *row, bool is_log, 
     const char *id = row->order_id;
 
     if (width >= 50) {
-        strbuf_addf(out, "%s\t",
-                    format_moment(row->at_ms, TO_SECONDS, v->figures->now_ms,
-                                  figures_offset(v->figures, row->at_ms))
-                        .text);
+        strbuf_addf(out, "%s\t", figures_moment(v->figures, row->at_ms, TO_SECONDS).text);
         if (v->figures->tracker_count > 1)
             strbuf_addf(out, "%s\t",
                         panel_name(v->figures->trackers[row->place.tracker].name, NAME_WIDTH).text);
@@ -377,10 +374,7 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
     else if (panel == PANEL_ORDERS && l && l->not_followed)
         strbuf_addf(out, "%s more not followed", format_count(l->not_followed).text);
     else if (panel == PANEL_ORDERS && l)
-        strbuf_addf(out, "since %s",
-                    format_moment(l->since_ms, TO_SECONDS, v->figures->now_ms,
-                                  figures_offset(v->figures, l->since_ms))
-                        .text);
+        strbuf_addf(out, "since %s", figures_moment(v->figures, l->since_ms, TO_SECONDS).text);
     else if (panel <= PANEL_LOGS)
         strbuf_addf(out, "%s%s",
                     !ui->only_failures ? ""

@@ -280,7 +280,7 @@ static void add_statuses(struct tile *t, const struct lives_report *l, int64_t n
             row->style = STYLE_WARN;
             add_part(row, "%s overdue", format_count(of->overdue).text);
         }
-        add_part(row, "oldest %s", lives_wait(now_ms - of->oldest_since_ms).text);
+        add_part(row, "oldest %s", format_wait(now_ms - of->oldest_since_ms).text);
     }
     done = add_field(t, 11, "today");
     for (int i = 0; i < l->shown_count; i++) {

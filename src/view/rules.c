@@ -30,12 +30,6 @@ __attribute__((format(printf, 2, 3))) static struct health_finding finding(enum 
     return f;
 }
 
-/* "17:04", or "Nov 20 17:04". */
-static struct text_buffer minute_of(const struct figures *f, int64_t ms)
-{
-    return format_moment(ms, TO_MINUTES, f->now_ms, figures_offset(f, ms));
-}
-
 /* For who does not know the program: what is wrong since when, how many wait, why, what to do. */
 __attribute__((format(printf, 6, 7))) static struct health_finding alarm(const struct figures *f,
                                                                          enum level level,
@@ -51,7 +45,7 @@ __attribute__((format(printf, 6, 7))) static struct health_finding alarm(const s
     va_list ap;
 
     len = (size_t)snprintf(found.text, sizeof(found.text), "%.300s since %s", what,
-                           minute_of(f, found.since_ms).text);
+                           figures_moment(f, found.since_ms, TO_MINUTES).text);
     if (waits && f->lag.messages > 0)
         len += (size_t)snprintf(found.text + len, sizeof(found.text) - len, ", %s%s order%s%s",
                                 f->state >= FLOW_STOPPED && !f->is_part ? "at least " : "",
@@ -444,8 +438,8 @@ static struct health_finding judge_dlq(const struct figures *f)
     bool is_minute = f->minute.dlq >= BURST_MIN && /* one refused order is no alarm */
                      (double)f->minute.dlq * 100 > limit * (double)f->minute.received;
     const struct spell *refused = &f->dash->refused;
-    struct text_buffer first = minute_of(f, refused->first_ms);
-    struct text_buffer last = minute_of(f, refused->last_ms);
+    struct text_buffer first = figures_moment(f, refused->first_ms, TO_MINUTES);
+    struct text_buffer last = figures_moment(f, refused->last_ms, TO_MINUTES);
     bool is_moment = strcmp(first.text, last.text) == 0;
     bool has_burst = is_burst(f->last_10s.dlq, f->last_10s.received, limit / 100);
     bool is_over;
@@ -545,8 +539,9 @@ static struct health_finding judge_latency(const struct figures *f)
         !is_recent(f, o) || o->last_ms - o->first_ms < DASH_OUTAGE_MS ||
         late->last_ms < o->first_ms)
         return found;
-    found = symptom(finding(LEVEL_WARN, "%s %s-%s%s", what, minute_of(f, o->first_ms).text,
-                            minute_of(f, o->last_ms).text,
+    found = symptom(finding(LEVEL_WARN, "%s %s-%s%s", what,
+                            figures_moment(f, o->first_ms, TO_MINUTES).text,
+                            figures_moment(f, o->last_ms, TO_MINUTES).text,
                             is_caught_up(f) ? "; all orders are caught up" : ""));
     found.since_ms = o->first_ms;
     return found;
