@@ -31,7 +31,6 @@ struct follow {
      * the rotated files, only for what happens to the orders. */
     struct journal_files older;
     const struct trackers *all;
-    int number;                 /* index in the monitor's list of trackers, for struct place */
     uint64_t rotations_noticed; /* rotations of the journal that the screen has announced */
     uint64_t truncations_noticed;
 };

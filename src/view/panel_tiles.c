@@ -222,18 +222,14 @@ static void put_column(struct screen *s, int x, struct rect r, double height)
 /* Charts the throughput of the last seconds, one per column, without a scale. */
 static void put_chart(struct screen *s, const struct view *v, struct rect r)
 {
-    int64_t newest = v->tiles->now_ms / 1000 - 1;
-    uint64_t top = 0;
+    const struct window *w = &v->figures->dash->window;
+    double peak = (double)window_sum(w, v->tiles->now_ms, r.width).peak;
 
-    for (int pass = 0; pass < 2; pass++) {
-        for (int i = 0; i < r.width; i++) {
-            const struct window_second *at = window_at(&v->figures->dash->window, newest - i);
+    for (int i = 1; i <= r.width; i++) {
+        const struct window_second *at = window_at(w, v->tiles->now_ms / 1000 - i);
 
-            if (at && pass)
-                put_column(s, r.x + r.width - 1 - i, r, (double)at->records.received / (double)top);
-            else if (at && at->records.received > top)
-                top = at->records.received;
-        }
+        if (at)
+            put_column(s, r.x + r.width - i, r, (double)at->records.received / peak);
     }
 }
 
