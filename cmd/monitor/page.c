@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/rng.h"
 #include "base/stop.h"
 #include "config/reference.h"
-#include "model/checkpoint.h"
 #include "view/health.h"
 #include "view/report.h"
 
@@ -34,19 +34,16 @@ struct search {
 struct page {
     struct monitor *m;
     char *key; /* of monitor.page_key; NULL: there is no page */
-    /* A browser sends the cookies of a host to all its ports, and behind a proxy or in a container
-     * several monitors may have one port. So the name is made of the key. */
-    char cookie[40];
     struct search *searches;
 };
 
 /* ---- the files of the page ---- */
 
 /* NOLINTBEGIN(bugprone-macro-parentheses): a name cannot have them */
-#define FILE_OF_PAGE(name, path)                                                         \
-    extern const char name[], name##_end[];                                              \
-    __asm__(".section .rodata\n" #name ": .incbin \"cmd/monitor/page/" path "\"\n" #name \
-            "_end: .byte 0\n.previous\n")
+#define FILE_OF_PAGE(name, path)                                            \
+    extern const char name[];                                               \
+    __asm__(".section .rodata\n" #name ": .incbin \"cmd/monitor/page/" path \
+            "\"\n.byte 0\n.previous\n")
 /* NOLINTEND(bugprone-macro-parentheses) */
 
 FILE_OF_PAGE(page_html, "index.html");
@@ -54,11 +51,11 @@ FILE_OF_PAGE(page_css, "page.css");
 FILE_OF_PAGE(page_js, "page.js");
 
 static const struct {
-    const char *path, *type, *text, *end;
+    const char *path, *type, *text;
 } files[] = {
-    {"/", "text/html; charset=utf-8", page_html, page_html_end},
-    {"/page.css", "text/css; charset=utf-8", page_css, page_css_end},
-    {"/page.js", "text/javascript; charset=utf-8", page_js, page_js_end},
+    {"/", "text/html; charset=utf-8", page_html},
+    {"/page.css", "text/css; charset=utf-8", page_css},
+    {"/page.js", "text/javascript; charset=utf-8", page_js},
 };
 
 /* ---- the key ---- */
@@ -113,18 +110,14 @@ static int open_page(struct page *p, const struct endpoint *at, struct err *e)
     uint64_t random[2];
     char host[260];
 
-    if (!*setting && !isatty(STDERR_FILENO))
-        return 0;
-    if (*setting && take_key(p, setting, e) < 0)
-        return -1;
-    if (!*setting && getentropy(random, sizeof(random)) < 0)
-        return err_set(e, ERR_RUNTIME, "no random key for the page");
-    if (!*setting && asprintf(&p->key, "%016" PRIx64 "%016" PRIx64, random[0], random[1]) < 0)
-        mem_die();
-    snprintf(p->cookie, sizeof(p->cookie), COOKIE "%016" PRIx64,
-             checkpoint_hash(p->key, strlen(p->key)));
     if (*setting)
+        return take_key(p, setting, e);
+    if (!isatty(STDERR_FILENO))
         return 0;
+    if (getentropy(random, sizeof(random)) < 0)
+        return err_set(e, ERR_RUNTIME, "no random key for the page");
+    if (asprintf(&p->key, "%016" PRIx64 "%016" PRIx64, random[0], random[1]) < 0)
+        mem_die();
     snprintf(host, sizeof(host), strchr(at->host, ':') ? "[%s]" : "%s", at->host);
     if (strcmp(host, "0.0.0.0") == 0 || strcmp(host, "[::]") == 0) /* all addresses: our name */
         gethostname(host, sizeof(host) - 1);
@@ -253,7 +246,10 @@ static void answer_key(const struct page *p, const struct httpd_request *r,
     const char *order = httpd_argument(r, "order");
 
     answer->status = 303;
-    strbuf_addf(&answer->cookie, "%s=%s; Path=/; HttpOnly; SameSite=Strict", p->cookie, p->key);
+    /* A browser sends the cookies of a host to all its ports, and behind a proxy or in a container
+     * several monitors may have one port. So the name is made of the key. */
+    strbuf_addf(&answer->cookie, COOKIE "%016" PRIx64 "=%s; Path=/; HttpOnly; SameSite=Strict",
+                rng_hash(0, p->key, strlen(p->key)), p->key);
     strbuf_adds(&answer->location, order && *order                ? "./?order="
                                    : httpd_argument(r, "refused") ? "./?refused"
                                                                   : "./");
@@ -305,7 +301,7 @@ static bool answer_file(const struct page *p, const struct httpd_request *r,
         }
         answer->status = i == 0 && key ? 401 : 200;
         answer->type = files[i].type;
-        strbuf_add(&answer->body, files[i].text, (size_t)(files[i].end - files[i].text));
+        strbuf_adds(&answer->body, files[i].text);
         return true;
     }
     return false;
