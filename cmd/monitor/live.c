@@ -114,15 +114,13 @@ static uint64_t count_rows(const struct monitor *m)
 static void draw(struct monitor *m, struct loop *l)
 {
     struct screen s = {0};
-    int width;
-    int height;
+    struct rect size = term_size();
 
-    term_size(&width, &height);
     update_story(m);
     monitor_take(m);
     measure_reading(m);
     ui_keep_row(&m->ui, &m->figures);
-    screen_init(&s, width, height, m->ascii);
+    screen_init(&s, size.width, size.height, m->ascii);
     paint(&s, &m->view);
     term_draw(&s, m->options->sync);
     screen_release(&s);
@@ -277,12 +275,10 @@ static void write_snapshot(struct monitor *m)
     int64_t until = now_ms + SHORT_MS;
     time_t now = (time_t)(now_ms / 1000);
     struct tm local;
-    int width;
-    int height;
+    struct rect size = term_size();
     int fd;
 
-    term_size(&width, &height);
-    monitor_screen_text(m, width, height, &text);
+    monitor_screen_text(m, size.width, size.height, &text);
     localtime_r(&now, &local);
     strftime(name, sizeof(name), "monitor-%Y%m%d-%H%M%S.txt", &local);
     fd = open(name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
@@ -338,20 +334,20 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
 
 static bool take_keys(struct monitor *m, struct loop *l)
 {
-    int width;
-    int height;
     int key;
 
     if (m->ui.notice_until_ms <= clock_wall_ms(m->clock))
         m->ui.notice_until_ms = 0; /* expired: Escape has no notice to dismiss */
     while ((key = term_key()) != TERM_NO_KEY) {
+        struct rect size = term_size();
+        int page = paint_page(size.width, size.height, &m->ui);
+
         l->has_key = true;
-        term_size(&width, &height);
         if (key == TERM_RESIZE)
             term_redraw();
-        else if (!act(m, l, ui_press(&m->ui, m->dash, key, paint_page(width, height, &m->ui))))
+        else if (!act(m, l, ui_press(&m->ui, m->dash, key, page)))
             return false;
-        paint_limit_detail(width, height, m->ascii, &m->ui);
+        paint_limit_detail(size.width, size.height, m->ascii, &m->ui);
     }
     return true;
 }

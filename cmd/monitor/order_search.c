@@ -60,15 +60,8 @@ int order_search_begin(struct order_search *s, const struct trackers *t, const c
     return open_files(s, e);
 }
 
-static void drop_similar(struct order_search *s)
-{
-    while (s->similar_count)
-        free(s->similar[--s->similar_count].id);
-}
-
 void order_search_release(struct order_search *s)
 {
-    drop_similar(s);
     journal_files_release(&s->files);
     story_release(&s->story);
     story_release(&s->customer);
@@ -100,14 +93,14 @@ static void add_similar(struct order_search *s, const char *id, bool is_customer
     if (meaning == 0 || meaning < s->meaning)
         return;
     if (meaning > s->meaning)
-        drop_similar(s);
+        s->similar_count = 0;
     s->meaning = meaning;
     for (int i = 0; i < s->similar_count; i++)
         if (strcmp(s->similar[i].id, id) == 0)
             return;
     if (s->similar_count == ORDER_SEARCH_SIMILAR)
         return;
-    s->similar[s->similar_count].id = mem_strdup(id);
+    utf8_copy(s->similar[s->similar_count].id, ORDER_ID_SIZE, id);
     s->similar[s->similar_count++].is_customer = is_customer;
 }
 
@@ -141,18 +134,15 @@ static bool search_again(struct order_search *s)
     const struct trackers *t = s->trackers;
     int64_t since_ms = s->story.since_ms;
     struct err e = {0};
-    char *id;
-    int rc;
+    char id[ORDER_ID_SIZE];
 
     if (s->passes++ == 0 && (s->customer.count || !s->story.count) && !s->customer.is_full)
         return open_files(s, &e) == 0;
     if (has_found(s) || !s->takes_similar || s->similar_count != 1)
         return false;
-    id = mem_strdup(s->similar[0].id);
+    memcpy(id, s->similar[0].id, sizeof(id));
     order_search_release(s);
-    rc = order_search_begin(s, t, id, since_ms, &e);
-    free(id);
-    return rc == 0;
+    return order_search_begin(s, t, id, since_ms, &e) == 0;
 }
 
 bool order_search_turn(struct order_search *s)

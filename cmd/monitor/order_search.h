@@ -22,7 +22,7 @@ struct order_search {
      * that of the only one, if `takes_similar`. */
     bool takes_similar;
     struct {
-        char *id;
+        char id[ORDER_ID_SIZE];
         bool is_customer;
     } similar[ORDER_SEARCH_SIMILAR];
     int similar_count;

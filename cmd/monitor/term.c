@@ -152,10 +152,9 @@ void term_close(void)
     is_guarded = 0;
 }
 
-void term_size(int *width, int *height)
+struct rect term_size(void)
 {
-    *width = COLS;
-    *height = LINES;
+    return (struct rect){.width = COLS, .height = LINES};
 }
 
 static void put_cell(int x, int y, const struct cell *c)

@@ -15,7 +15,7 @@ int term_open(bool color, struct err *e);
 void term_close(void);
 
 /* In columns and rows. */
-void term_size(int *width, int *height);
+struct rect term_size(void);
 
 /* Shows the screen; sends only the cells that changed. With `sync` the terminal shows them all at
  * once, if it supports synchronized updates. */
