@@ -1,7 +1,6 @@
 #include "view/panel.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 /* ---- empty lists say why ---- */
@@ -31,33 +30,27 @@ static void say_hidden(const struct ui *ui, bool is_log, size_t rows, struct str
     strbuf_adds(out, "   Esc shows all");
 }
 
-static void say_empty(const struct view *v, enum panel panel, struct strbuf *out)
+static void put_empty(struct screen *s, const struct view *v, struct rect r, enum panel panel)
 {
     const struct figures *f = v->figures;
     bool is_log = panel == PANEL_LOGS;
-    size_t rows = is_log || panel == PANEL_EVENTS ? dash_ring(v->figures->dash, is_log)->count : 0;
-
-    if (panel == PANEL_ORDERS)
-        strbuf_adds(out,
-                    v->ui->status < 0 ? "no order has a status" : "no open order has this status");
-    else if (panel == PANEL_ERRORS && v->figures->dash->errors.count)
-        strbuf_addf(out, "no cause with \"%s\"   Esc shows all", v->ui->filter);
-    else if (panel == PANEL_ERRORS && f->total.received > 0)
-        strbuf_addf(out, "no failure %sin %s events", f->totals_complete ? "" : "so far ",
-                    format_count(f->total.received).text);
-    else if (rows && v->ui->lists[panel].held && !v->ui->lists[panel].held_count)
-        strbuf_adds(out, "paused before anything came   Space resumes");
-    else if (rows)
-        say_hidden(v->ui, is_log, rows, out);
-    else
-        say_unread(is_log ? &f->log_reader : &f->events_reader, is_log ? "line" : "event", out);
-}
-
-static void put_empty(struct screen *s, const struct view *v, struct rect r, enum panel panel)
-{
+    size_t rows = is_log || panel == PANEL_EVENTS ? dash_ring(f->dash, is_log)->count : 0;
     LOCAL_STRBUF text = {0};
 
-    say_empty(v, panel, &text);
+    if (panel == PANEL_ORDERS)
+        strbuf_adds(&text,
+                    v->ui->status < 0 ? "no order has a status" : "no open order has this status");
+    else if (panel == PANEL_ERRORS && f->dash->errors.count)
+        strbuf_addf(&text, "no cause with \"%s\"   Esc shows all", v->ui->filter);
+    else if (panel == PANEL_ERRORS && f->total.received > 0)
+        strbuf_addf(&text, "no failure %sin %s events", f->totals_complete ? "" : "so far ",
+                    format_count(f->total.received).text);
+    else if (rows && v->ui->lists[panel].held && !v->ui->lists[panel].held_count)
+        strbuf_adds(&text, "paused before anything came   Space resumes");
+    else if (rows)
+        say_hidden(v->ui, is_log, rows, &text);
+    else
+        say_unread(is_log ? &f->log_reader : &f->events_reader, is_log ? "line" : "event", &text);
     panel_text(s, r, STYLE_TEXT, strbuf_text(&text), 0);
 }
 
@@ -96,24 +89,21 @@ static void put_tracker(struct screen *s, const struct view *v, struct rect r, c
     const enum level level = f->health.level;
     struct panel_mark mark = panel_mark(f, level);
     struct text_buffer health = format_text("%s %s", mark.symbol, mark.name);
-    LOCAL_STRBUF why = {0};
+    struct text_buffer passed =
+        format_text("%d of %d rules passed", f->health.passed, HEALTH_RULES);
 
     if (!row) {
         screen_putf(s, r.x, r.y, r.width, STYLE_TITLE, "%-*s " TRACKER_COLUMNS, NAME_WIDTH,
                     "TRACKER", "HEALTH", "STATE", "PER S", "OK %", "WAITING", "LAST", "WHY");
         return;
     }
-    if (level == LEVEL_OK)
-        strbuf_addf(&why, "%d of %d rules passed", f->health.passed, HEALTH_RULES);
-    else
-        strbuf_adds(&why, f->health.findings[f->health.reason].text);
     screen_put(s, r.x, r.y, NAME_WIDTH, STYLE_TEXT, panel_name(f->name, NAME_WIDTH).text);
     screen_putf(s, r.x + NAME_WIDTH + 1, r.y, r.width - NAME_WIDTH - 1,
                 level > LEVEL_OK ? mark.style : STYLE_TEXT, TRACKER_COLUMNS, health.text,
                 flow_state_names[f->state], format_rate(f->rate_10s).text,
                 format_percent_number(f->minute.success).text,
                 format_short_or_na(f->lag.messages).text, format_age(f->event_age_ms).text,
-                why.data);
+                level == LEVEL_OK ? passed.text : f->health.findings[f->health.reason].text);
 }
 
 /* ---- partitions ---- */
@@ -297,17 +287,17 @@ static void add_cells(const struct view *v, const struct row *row, bool is_log, 
 /* Puts the rest of an event's row, as far as there is room. */
 static void put_remarks(struct screen *s, struct rect r, enum style style, const struct row *row)
 {
-    char text[160] = "";
-    size_t len = 0;
+    LOCAL_STRBUF text = {0};
 
     if (row->attempts > 1)
-        len += (size_t)snprintf(text, sizeof(text), "%d attempts  ", row->attempts);
+        strbuf_addf(&text, "%d attempts  ", row->attempts);
     if (row->has_latency)
-        len += (size_t)snprintf(text + len, sizeof(text) - len, "%s  ",
-                                format_latency(row->latency_ms).text);
-    snprintf(text + len, sizeof(text) - len, row->partition < 0 ? "%s" : "%sp%d@%" PRId64,
-             kinds[row->kind].remark, row->partition, row->offset);
-    screen_put_bytes(s, r.x, r.y, r.width, style, text, text_parts(text, r.width, s->ascii));
+        strbuf_addf(&text, "%s  ", format_latency(row->latency_ms).text);
+    strbuf_adds(&text, kinds[row->kind].remark);
+    if (row->partition >= 0)
+        strbuf_addf(&text, "p%d@%" PRId64, row->partition, row->offset);
+    screen_put_bytes(s, r.x, r.y, r.width, style, text.data,
+                     text_parts(text.data, r.width, s->ascii));
 }
 
 static void put_lines(struct screen *s, const struct view *v, struct rect r, bool is_log)

@@ -1,6 +1,5 @@
 #include "view/panel.h"
 
-#include <stdio.h>
 #include <string.h>
 
 /* When the bar shows a key. */
@@ -135,21 +134,17 @@ static const char words[] =
     "LAST         time since the last event, or the last failure with this cause\n"
     "OFFSET       of the last record with a line in the journal\n";
 
-static void add_help(struct strbuf *out)
-{
-    for (size_t i = 0; i < KEYS; i++) {
-        if (key_bar[i].help)
-            strbuf_addf(out, "%-7s %s\n", key_bar[i].key, key_bar[i].help);
-    }
-    strbuf_adds(out, words);
-}
-
 /* The page's text; `help` must be released. */
 static const char *page_text(const struct ui *ui, struct strbuf *help)
 {
-    if (ui->shows_help)
-        add_help(help);
-    return strbuf_text(ui->shows_help ? help : &ui->detail);
+    if (!ui->shows_help)
+        return strbuf_text(&ui->detail);
+    for (size_t i = 0; i < KEYS; i++) {
+        if (key_bar[i].help)
+            strbuf_addf(help, "%-7s %s\n", key_bar[i].key, key_bar[i].help);
+    }
+    strbuf_adds(help, words);
+    return strbuf_text(help);
 }
 
 int panel_page_end(struct screen *s, const struct ui *ui, struct rect r)
@@ -168,17 +163,17 @@ void panel_page(struct screen *s, const struct view *v, struct rect r)
     LOCAL_STRBUF help = {0};
     int end = panel_page_end(s, ui, r);
     int first = ui->shows_help ? ui->help_scroll : ui->detail_scroll;
-    char note[96] = "";
+    struct text_buffer note = {""};
 
     first = first < end ? first : end;
     if (end)
-        snprintf(note, sizeof(note), "%d-%d of %d", first + 1, first + panel_inside(s, r).height,
-                 end + panel_inside(s, r).height);
+        note = format_text("%d-%d of %d", first + 1, first + panel_inside(s, r).height,
+                           end + panel_inside(s, r).height);
     r = panel_frame(s, r, STYLE_FRAME,
                     ui->shows_help    ? "Help"
                     : ui->shows_story ? "Order"
                                       : "Detail",
-                    note);
+                    note.text);
     panel_text(s, r, STYLE_TEXT, page_text(ui, &help), first);
 }
 
@@ -200,7 +195,7 @@ static void add_file(struct strbuf *out, const struct reader *r)
 void panel_waiting(struct screen *s, const struct view *v, struct rect r)
 {
     LOCAL_STRBUF text = {0};
-    struct text_buffer waited = format_duration(v->waited_ms);
+    struct text_buffer note = format_text("for %s", format_duration(v->waited_ms).text);
     const struct figures *t;
 
     for (int i = 0; (t = figures_tracker(v->figures, i)); i++) {
@@ -210,7 +205,6 @@ void panel_waiting(struct screen *s, const struct view *v, struct rect r)
     strbuf_adds(&text,
                 "\nThe journal has no line yet. Start the tracker, or give the monitor other "
                 "files:  monitor --events PATH --log PATH");
-    r = panel_frame(s, r, STYLE_FRAME, "Waiting for files",
-                    format_text("for %s", waited.text).text);
+    r = panel_frame(s, r, STYLE_FRAME, "Waiting for files", note.text);
     panel_text(s, r, STYLE_TEXT, strbuf_text(&text), 0);
 }
