@@ -83,44 +83,39 @@ static int64_t add_clamped(int64_t a, int64_t b)
     return sum;
 }
 
-static int check_item(const struct order_item *it, size_t i, struct err *e)
+static int check_item(const struct order_item *it, struct err *e)
 {
     int64_t product;
 
-    if (!it->item_id || is_blank(it->item_id))
-        return err_set(e, ERR_RUNTIME, "items[%zu].item_id is %s", i,
-                       it->item_id ? "empty" : "missing");
-    if (!it->item_name || is_blank(it->item_name))
-        return err_set(e, ERR_RUNTIME, "items[%zu].item_name is %s", i,
-                       it->item_name ? "empty" : "missing");
+    if (check_text("item_id", it->item_id, e) < 0 || check_text("item_name", it->item_name, e) < 0)
+        return -1;
     if (!it->has_quantity)
-        return err_set(e, ERR_RUNTIME, "items[%zu].quantity is missing", i);
+        return err_set(e, ERR_RUNTIME, "quantity is missing");
     if (it->quantity < 1)
-        return err_set(e, ERR_RUNTIME, "items[%zu].quantity %" PRId64 " is less than 1", i,
-                       it->quantity);
+        return err_set(e, ERR_RUNTIME, "quantity %" PRId64 " is less than 1", it->quantity);
     if (!it->has_unit_price)
-        return err_set(e, ERR_RUNTIME, "items[%zu].unit_price is missing", i);
+        return err_set(e, ERR_RUNTIME, "unit_price is missing");
     if (it->unit_price <= 0)
-        return err_set(e, ERR_RUNTIME, "items[%zu].unit_price %.2f is not above 0", i,
-                       units(it->unit_price));
+        return err_set(e, ERR_RUNTIME, "unit_price %.2f is not above 0", units(it->unit_price));
     if (!it->has_total_price)
-        return err_set(e, ERR_RUNTIME, "items[%zu].total_price is missing", i);
+        return err_set(e, ERR_RUNTIME, "total_price is missing");
     if (__builtin_mul_overflow(it->quantity, it->unit_price, &product) ||
         !agrees(it->total_price, product))
         return err_set(e, ERR_RUNTIME,
-                       "items[%zu].total_price %.2f does not equal quantity %" PRId64
-                       " x unit_price %.2f",
-                       i, units(it->total_price), it->quantity, units(it->unit_price));
+                       "total_price %.2f does not equal quantity %" PRId64 " x unit_price %.2f",
+                       units(it->total_price), it->quantity, units(it->unit_price));
     return 0;
 }
 
 static int check_items(const struct order *o, int64_t *sum, struct err *e)
 {
+    struct err why;
+
     if (o->item_count == 0)
         return err_set(e, ERR_RUNTIME, "items is missing or empty");
     for (size_t i = 0; i < o->item_count; i++) {
-        if (check_item(&o->items[i], i, e) < 0)
-            return -1;
+        if (check_item(&o->items[i], &why) < 0)
+            return err_set(e, ERR_RUNTIME, "items[%zu].%s", i, why.text);
         *sum = add_clamped(*sum, o->items[i].total_price);
     }
     return 0;

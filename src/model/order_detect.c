@@ -486,9 +486,11 @@ static void add_places(const struct order_detect *d, const char *format, struct 
     }
 }
 
-/* Returns false if the records have no id: then the settings are a comment. */
-static bool report_objects(const struct order_detect *d, const char *registry_url,
-                           const char *registry_ca_file, struct strbuf *yaml, struct strbuf *places)
+/* If the records have no id, the settings are a comment. */
+static enum order_detect_result report_objects(const struct order_detect *d,
+                                               const char *registry_url,
+                                               const char *registry_ca_file, struct strbuf *yaml,
+                                               struct strbuf *places)
 {
     bool is_avro = d->avros * 2 > d->objects;
     LOCAL_STRBUF section = {0};
@@ -512,10 +514,10 @@ static bool report_objects(const struct order_detect *d, const char *registry_ur
     for (char *rest = section.data, *line; (line = strsep(&rest, "\n")) && rest;)
         strbuf_addf(yaml, "%s%s\n", d->id ? "" : "# ", line);
     if (d->id)
-        return true;
+        return ORDER_DETECT_PROPOSAL;
     add_places(d, is_avro ? "avro" : "json", places);
     strbuf_addf(yaml, "# %s\n", places->data);
-    return false;
+    return ORDER_DETECT_NO_ID;
 }
 
 /* For values that are no JSON: what can be done. */
@@ -561,9 +563,7 @@ enum order_detect_result order_detect_report(struct order_detect *d, const char 
     }
     d->id = find_id(d);
     if (d->objects * 2 >= values)
-        return report_objects(d, registry_url, registry_ca_file, yaml, places)
-                   ? ORDER_DETECT_PROPOSAL
-                   : ORDER_DETECT_NO_ID;
+        return report_objects(d, registry_url, registry_ca_file, yaml, places);
     report_bytes(d, yaml);
     return ORDER_DETECT_PROPOSAL;
 }

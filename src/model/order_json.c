@@ -298,16 +298,14 @@ enum record_reason order_read_builtin(const struct order_format *f, const struct
     return order_check(o, e) < 0 ? RECORD_VALIDATE : RECORD_REASON_NONE;
 }
 
-static void write_object(struct json_writer *w, const struct field *form, const void *base);
+static void write_object(struct json_writer *w, const char *key, const struct field *form,
+                         const void *base);
 
 static void write_items(struct json_writer *w, const struct field *f, const struct order *o)
 {
     json_begin_array(w, f->name);
-    for (size_t i = 0; i < o->item_count; i++) {
-        json_begin_object(w, NULL);
-        write_object(w, f->form, &o->items[i]);
-        json_end_object(w);
-    }
+    for (size_t i = 0; i < o->item_count; i++)
+        write_object(w, NULL, f->form, &o->items[i]);
     json_end_array(w);
 }
 
@@ -334,9 +332,7 @@ static void write_field(struct json_writer *w, const struct field *f, const void
         json_bool(w, f->name, *(const bool *)value);
         break;
     case OBJECT:
-        json_begin_object(w, f->name);
-        write_object(w, f->form, value);
-        json_end_object(w);
+        write_object(w, f->name, f->form, value);
         break;
     case ITEMS:
         write_items(w, f, base);
@@ -344,19 +340,20 @@ static void write_field(struct json_writer *w, const struct field *f, const void
     }
 }
 
-static void write_object(struct json_writer *w, const struct field *form, const void *base)
+static void write_object(struct json_writer *w, const char *key, const struct field *form,
+                         const void *base)
 {
+    json_begin_object(w, key);
     for (const struct field *f = form; f->name; f++) {
         if (!f->has || *(const bool *)((const char *)base + f->has))
             write_field(w, f, base);
     }
+    json_end_object(w);
 }
 
 void order_encode(const struct order *o, struct strbuf *out)
 {
     struct json_writer w = json_writer_on(out);
 
-    json_begin_object(&w, NULL);
-    write_object(&w, order_form, o);
-    json_end_object(&w);
+    write_object(&w, NULL, order_form, o);
 }
