@@ -51,7 +51,7 @@ static int add_credential(const char *name, struct strbuf *out, struct err *e)
     return reference_read_file(strbuf_text(&path), out, e);
 }
 
-static const struct {
+static const struct kind {
     const char *begin;
     int (*add)(const char *name, struct strbuf *out, struct err *e);
 } kinds[] = {
@@ -60,28 +60,25 @@ static const struct {
     {"${credential:", add_credential},
 };
 
-/* Returns the length of the reference at the start of `text`, or 0. `*kind` is its row. */
-static size_t find_reference(const char *text, size_t *kind)
+/* Returns the kind of the reference at the start of `text`, or NULL. It ends at the first }. */
+static const struct kind *find_reference(const char *text)
 {
     const char *end = strchr(text, '}');
 
-    for (*kind = 0; end && *kind < sizeof(kinds) / sizeof(kinds[0]); ++*kind) {
-        size_t len = strlen(kinds[*kind].begin);
+    for (size_t i = 0; end && i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+        size_t len = strlen(kinds[i].begin);
 
-        if (strncmp(text, kinds[*kind].begin, len) == 0 && end > text + len)
-            return (size_t)(end - text) + 1;
+        if (strncmp(text, kinds[i].begin, len) == 0 && end > text + len)
+            return &kinds[i];
     }
-    return 0;
+    return NULL;
 }
 
 /* Returns true if an @ follows before the path of a URL. */
 static bool precedes_host(const char *text)
 {
-    size_t kind;
-    size_t len;
-
-    for (; *text && !strchr("/?#,@", *text); text += len ? len : 1)
-        len = find_reference(text, &kind);
+    while (*text && !strchr("/?#,@", *text))
+        text = find_reference(text) ? strchr(text, '}') + 1 : text + 1;
     return *text == '@';
 }
 
@@ -116,19 +113,19 @@ int reference_expand(const char *text, bool is_url, struct strbuf *out, struct e
     const char *login = NULL; /* after the scheme of a URL */
 
     while (*text) {
+        const struct kind *kind = find_reference(text);
         size_t before = out->len;
-        size_t kind;
-        size_t len;
 
         if (strncmp(text, "$${", 3) == 0) {
             strbuf_adds(out, "${");
             text += 3;
-        } else if ((len = find_reference(text, &kind)) > 0) {
-            size_t begin = strlen(kinds[kind].begin);
+        } else if (kind) {
+            size_t len = strcspn(text, "}") + 1;
+            size_t begin = strlen(kind->begin);
             LOCAL_STRBUF name = {0};
 
             strbuf_add(&name, text + begin, len - begin - 1);
-            if (kinds[kind].add(name.data, out, e) < 0)
+            if (kind->add(name.data, out, e) < 0)
                 return -1;
             if (login && out->len > before && precedes_host(text) &&
                 !is_encoded(out->data + before))
@@ -145,18 +142,13 @@ int reference_expand(const char *text, bool is_url, struct strbuf *out, struct e
 
 bool reference_is_misspelt(const char *text)
 {
-    size_t kind;
-
     for (const char *at = text; (at = strstr(at, "${")); at += 2)
-        if ((at == text || at[-1] != '$') && find_reference(at, &kind) == 0)
+        if ((at == text || at[-1] != '$') && !find_reference(at))
             return true;
     return false;
 }
 
 bool reference_is_whole(const char *text)
 {
-    size_t kind;
-    size_t len = find_reference(text, &kind);
-
-    return len > 0 && text[len] == '\0';
+    return find_reference(text) && strcmp(strchr(text, '}'), "}") == 0;
 }

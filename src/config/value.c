@@ -171,42 +171,33 @@ int value_check_topic(const char *text, struct err *e)
                    value_quote(text).text, TOPIC_LONGEST);
 }
 
-/* Returns true if the `len` bytes are [protocol://]host[:port], with a protocol of Kafka. An IPv6
+/* Returns true if the text is [protocol://]host[:port], with a protocol of Kafka. An IPv6
  * address is in brackets; no other host contains a colon. */
-static bool is_broker(const char *text, size_t len)
+static bool is_broker(const char *text)
 {
     static const char form[] = "^((sasl_)?(plaintext|ssl)://)?"
                                "(\\[[^][:space:]]+\\]|[^:[[:space:]][^:[:space:]]*)"
                                "(:([1-9][0-9]{0,4}))?$";
-    LOCAL_STRBUF broker = {0};
     regmatch_t parts[7];
 
-    strbuf_add(&broker, text, len);
-    return regex_matches(broker.data, form, parts, 7) &&
-           (parts[6].rm_so < 0 || atoi(broker.data + parts[6].rm_so) <= PORT_MAX);
+    return regex_matches(text, form, parts, 7) &&
+           (parts[6].rm_so < 0 || atoi(text + parts[6].rm_so) <= PORT_MAX);
 }
 
 int value_check_brokers(const char *text, struct err *e)
 {
-    const char *s = text;
+    LOCAL_STRBUF list = {0};
 
     if (value_check_text(text, 1, BROKERS_LONGEST, e) < 0)
         return -1;
-    for (;;) {
-        size_t len;
-
-        s += strspn(s, " ");
-        len = strcspn(s, ",");
-        if (!is_broker(s, len))
+    strbuf_adds(&list, text);
+    for (char *rest = list.data, *broker; (broker = strsep(&rest, ","));)
+        if (!is_broker(broker + strspn(broker, " ")))
             return err_set(e, ERR_USAGE,
                            "%s is not a list of brokers (allowed: host:port without kafka://, "
-                           "comma-separated, "
-                           "port 1 to %d)",
+                           "comma-separated, port 1 to %d)",
                            value_quote(text).text, PORT_MAX);
-        if (s[len] == '\0')
-            return 0;
-        s += len + 1;
-    }
+    return 0;
 }
 
 /* The path of a socket has at most 107 bytes, for struct sockaddr_un. */
