@@ -1,6 +1,5 @@
 #include "config/value.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -73,22 +72,13 @@ static int refuse(const char *text, const char *why, int64_t min, int64_t max, s
 
 /* ---- Numbers ---- */
 
-/* Returns the end of the whole number at `s`, or NULL if there is none or it has a leading zero. */
-static const char *skip_whole(const char *s)
-{
-    size_t len;
-
-    s += *s == '-';
-    len = strspn(s, "0123456789");
-    return len == 0 || (len > 1 && *s == '0') ? NULL : s + len;
-}
+#define WHOLE "-?(0|[1-9][0-9]*)" /* no leading zero */
 
 int value_read_int(const char *text, int64_t min, int64_t max, int64_t *out, struct err *e)
 {
-    const char *end = skip_whole(text);
     intmax_t n;
 
-    if (!end || *end)
+    if (!regex_matches(text, "^" WHOLE "$", NULL, 0))
         return refuse(text, "is not a whole number", min, max, e);
     errno = 0;
     n = strtoimax(text, NULL, 10);
@@ -100,13 +90,9 @@ int value_read_int(const char *text, int64_t min, int64_t max, int64_t *out, str
 
 int value_read_number(const char *text, int64_t min, int64_t max, double *out, struct err *e)
 {
-    const char *fraction = skip_whole(text);
-    char *end;
-    double n = strtod(text, &end); /* no program sets the locale of numbers */
+    double n = strtod(text, NULL); /* no program sets the locale of numbers */
 
-    /* strtod also reads "0x1F" and "1." */
-    if (!fraction || *end || strpbrk(text, "xX") ||
-        (*fraction == '.' && !isdigit((unsigned char)fraction[1])))
+    if (!regex_matches(text, "^" WHOLE "([.][0-9]+)?(e[-+]?[0-9]+)?$", NULL, 0))
         return refuse(text, "is not a number", min, max, e);
     if (!(n >= (double)min && n <= (double)max))
         return refuse(text, "is out of range", min, max, e);
