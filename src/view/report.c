@@ -70,11 +70,11 @@ static void text_flow(const struct figures *f, struct strbuf *out)
 
 static void text_errors(const struct figures *f, struct strbuf *out)
 {
-    int order[ERROR_GROUPS_MAX];
-    int count = error_groups_rank(&f->dash->errors, f->now_ms, order);
+    const struct error_group *ranked[ERROR_GROUPS_MAX];
+    int count = error_groups_rank(&f->dash->errors, f->now_ms, ranked);
 
     for (int i = 0; i < count && i < LISTED_MAX; i++) {
-        const struct error_group *g = &f->dash->errors.items[order[i]];
+        const struct error_group *g = ranked[i];
 
         line(out, i ? "" : "top errors:", "%s (60 s: %u, all: %" PRIu64 ", last p%d@%" PRId64 ")",
              g->text, error_group_last_minute(g, f->now_ms), g->total, g->partition, g->offset);
@@ -368,27 +368,25 @@ static void add_lives(struct json_writer *w, const char *key, const struct lives
     json_end_object(w);
 }
 
-static void add_error(struct json_writer *w, const struct error_group *g, int64_t now_ms)
-{
-    json_begin_object(w, NULL);
-    json_text(w, "cause", g->text);
-    json_int(w, "count", error_group_last_minute(g, now_ms));
-    json_int(w, "count_15m", error_group_last_quarter(g, now_ms));
-    json_int(w, "total", (int64_t)g->total);
-    json_known_time(w, "first_at", g->first_ms);
-    json_known_time(w, "last_at", g->last_ms);
-    json_string(w, "example", format_text("%d@%" PRId64, g->partition, g->offset).text);
-    json_end_object(w);
-}
-
 static void add_errors(struct json_writer *w, const struct figures *f)
 {
-    int order[ERROR_GROUPS_MAX];
-    int count = error_groups_rank(&f->dash->errors, f->now_ms, order);
+    const struct error_group *ranked[ERROR_GROUPS_MAX];
+    int count = error_groups_rank(&f->dash->errors, f->now_ms, ranked);
 
     json_begin_array(w, "errors_60s");
-    for (int i = 0; i < count; i++)
-        add_error(w, &f->dash->errors.items[order[i]], f->now_ms);
+    for (int i = 0; i < count; i++) {
+        const struct error_group *g = ranked[i];
+
+        json_begin_object(w, NULL);
+        json_text(w, "cause", g->text);
+        json_int(w, "count", error_group_last_minute(g, f->now_ms));
+        json_int(w, "count_15m", error_group_last_quarter(g, f->now_ms));
+        json_int(w, "total", (int64_t)g->total);
+        json_known_time(w, "first_at", g->first_ms);
+        json_known_time(w, "last_at", g->last_ms);
+        json_string(w, "example", format_text("%d@%" PRId64, g->partition, g->offset).text);
+        json_end_object(w);
+    }
     json_end_array(w);
 }
 

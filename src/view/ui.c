@@ -455,14 +455,14 @@ struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum pane
     const struct error_groups *errors = &f->dash->errors;
     int cursor = ui->lists[panel].cursor;
     struct ui_table t = {0};
-    int order[ERROR_GROUPS_MAX];
+    const struct error_group *ranked[ERROR_GROUPS_MAX];
     int count;
 
     if (panel == PANEL_ERRORS) {
-        count = error_groups_rank(errors, f->now_ms, order);
+        count = error_groups_rank(errors, f->now_ms, ranked);
         for (int i = 0; i < count; i++)
-            if (strcasestr(errors->items[order[i]].text, ui->filter))
-                add_items(&t, &errors->items[order[i]], 1, 0);
+            if (strcasestr(ranked[i]->text, ui->filter))
+                add_items(&t, ranked[i], 1, 0);
     } else if (panel == PANEL_PARTITIONS) {
         add_items(&t, f->partitions, f->partition_count, sizeof(*f->partitions));
         qsort_r(t.rows, (size_t)t.count, sizeof(*t.rows), compare, (void *)(uintptr_t)ui);
