@@ -21,7 +21,7 @@ void refused_add(struct refused *r, const struct journal_line *line);
 void refused_keep_orders(struct refused *r);
 
 /* How many orders were refused, and how many still are. An order may have several events. */
-size_t refused_orders(const struct refused *r, size_t *still);
+int64_t refused_orders(const struct refused *r, int64_t *still);
 
 /* Appends the orders, the latest refusal first: as a JSON object for each, or for people, whose
  * clock is `offset_at` seconds ahead of UTC. An order without an id is named by its place. */

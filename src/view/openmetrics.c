@@ -244,27 +244,27 @@ static void write_logged(struct writer *w)
 static void write_orders(struct writer *w)
 {
     const struct lives_report *r = w->all->lives;
-    int count = r && !*r->lacks ? r->shown_count : 0;
+    const struct lives_status *open[LIVES_STATUSES];
+    int count = 0;
 
+    for (int i = 0; r && !*r->lacks && i < r->shown_count; i++)
+        if (!r->statuses[r->shown[i]].is_final)
+            open[count++] = &r->statuses[r->shown[i]];
     begin(w, "open_orders", "gauge", "Orders that are not done, by their status.");
     for (int i = 0; i < count; i++)
-        if (!r->statuses[r->shown[i]].is_final)
-            add_labelled(w, "status", r->statuses[r->shown[i]].name,
-                         r->statuses[r->shown[i]].orders);
+        add_labelled(w, "status", open[i]->name, open[i]->orders);
     begin(w, "overdue_orders", "gauge", "Open orders that wait too long.");
     for (int i = 0; i < count; i++)
-        if (!r->statuses[r->shown[i]].is_final)
-            add_labelled(w, "status", r->statuses[r->shown[i]].name,
-                         r->statuses[r->shown[i]].overdue);
+        add_labelled(w, "status", open[i]->name, open[i]->overdue);
     begin(w, "open_orders_value", "gauge", "Value of the open orders.");
-    for (int i = 0; r && i < count * r->currency_count; i++) {
-        const struct lives_status *s = &r->statuses[r->shown[i % count]];
-
-        if (s->is_final || s->value[i / count] == 0)
-            continue;
-        add_label(w, "status", s->name);
-        add_label(w, "currency", r->currencies[i / count]);
-        add_sample(w, true, format_text("%.2f", s->value[i / count]));
+    for (int k = 0; r && k < r->currency_count; k++) {
+        for (int i = 0; i < count; i++) {
+            if (open[i]->value[k] == 0)
+                continue;
+            add_label(w, "status", open[i]->name);
+            add_label(w, "currency", r->currencies[k]);
+            add_sample(w, true, format_text("%.2f", open[i]->value[k]));
+        }
     }
 }
 

@@ -153,7 +153,7 @@ void panel_header(struct screen *s, const struct view *v)
     int x;
 
     snprintf(text, sizeof(text), "%s  %s", verdict.text,
-             format_time(f->now_ms, figures_offset(v->figures, f->now_ms)).text);
+             figures_moment(f, f->now_ms, TO_SECONDS).text);
     text[text_parts(text, s->width, s->ascii)] = '\0';
     if (!*text)
         snprintf(text, sizeof(text), "%s", mark.symbol);

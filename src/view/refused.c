@@ -30,7 +30,7 @@ struct refused {
     void *tree; /* of tsearch, by id and status */
     struct refusal **items;
     size_t count;
-    size_t orders;
+    int64_t orders;
     uint64_t marks[1024]; /* a bit for each id, by its hash: most orders are not in the tree */
 };
 
@@ -143,7 +143,7 @@ static bool is_processed(const struct refusal *item)
 
 struct open_count {
     const char *last_id;
-    size_t orders;
+    int64_t orders;
 };
 
 /* The tree has the events of an order one after the other. */
@@ -159,7 +159,7 @@ static void count_open(const void *node, VISIT visit, void *ctx)
     open->orders++;
 }
 
-size_t refused_orders(const struct refused *r, size_t *still)
+int64_t refused_orders(const struct refused *r, int64_t *still)
 {
     struct open_count open = {0};
 
@@ -187,8 +187,8 @@ static void add_json(const struct refusal *item, struct strbuf *out)
 void refused_list(const struct refused *r, int (*offset_at)(int64_t ms), bool as_json,
                   struct strbuf *out)
 {
-    size_t still;
-    size_t orders = refused_orders(r, &still);
+    int64_t still;
+    int64_t orders = refused_orders(r, &still);
 
     if (r->count)
         qsort(r->items, r->count, sizeof(*r->items), by_time);
@@ -211,6 +211,6 @@ void refused_list(const struct refused *r, int (*offset_at)(int64_t ms), bool as
         }
     }
     if (!as_json)
-        strbuf_addf(out, "%zu order%s refused, %zu of them processed in the end\n", orders,
-                    orders == 1 ? "" : "s", orders - still);
+        strbuf_addf(out, "%" PRId64 " order%s refused, %" PRId64 " of them processed in the end\n",
+                    orders, orders == 1 ? "" : "s", orders - still);
 }

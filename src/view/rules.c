@@ -209,16 +209,14 @@ static struct text_buffer handler_note(const struct figures *f)
 {
     /* Twice as many as new orders need: those that wait have to be done, too. */
     double needed = ceil(2 * f->arriving * f->processor.handler_ms / 1000);
-    struct text_buffer note = {"; all workers are busy: raise processor.workers"};
 
     if (!f->needs_workers)
-        *note.text = '\0';
-    else if (needed > (double)f->processor.workers)
-        snprintf(note.text, sizeof(note.text),
-                 "; it needs about %.0f workers and has %" PRId64
-                 ": set processor.workers, restart",
-                 needed, f->processor.workers);
-    return note;
+        return (struct text_buffer){""};
+    if (needed > (double)f->processor.workers)
+        return format_text("; it needs about %.0f workers and has %" PRId64
+                           ": set processor.workers, restart",
+                           needed, f->processor.workers);
+    return format_text("; all workers are busy: raise processor.workers");
 }
 
 /* Somebody may begin to watch a group because it has done nothing since the night. */
@@ -343,14 +341,11 @@ static bool is_burst(int64_t bad, int64_t received, double limit)
 static int64_t refused_lately(const struct figures *f, int64_t *still)
 {
     const struct dash *d = f->dash;
-    size_t open = 0;
-    int64_t orders = *still = d->refused.count;
 
-    if (d->refused_orders && d->refused.count <= DASH_REFUSED) {
-        orders = (int64_t)refused_orders(d->refused_orders, &open);
-        *still = (int64_t)open;
-    }
-    return orders;
+    if (d->refused_orders && d->refused.count <= DASH_REFUSED)
+        return refused_orders(d->refused_orders, still);
+    *still = d->refused.count;
+    return d->refused.count;
 }
 
 static struct health_finding judge_success(const struct figures *f)
