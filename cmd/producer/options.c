@@ -61,8 +61,8 @@ static int check_options(const struct options *o, const struct config *cfg, stru
     return 0;
 }
 
-static enum args_result read_all(struct options *o, int argc, char **argv, struct config *cfg,
-                                 struct err *e)
+enum args_result options_read(int argc, char **argv, struct options *o, struct config *cfg,
+                              struct err *e)
 {
     const struct arg args[] = {
         arg_int('n', "count", "N", 0, INT64_MAX, &o->count,
@@ -106,17 +106,10 @@ static enum args_result read_all(struct options *o, int argc, char **argv, struc
         .args = args,
         .arg_count = sizeof(args) / sizeof(args[0]),
     };
-
-    return args_load(&program, argc, argv, kafka_library_version(), cfg, e);
-}
-
-enum args_result options_read(int argc, char **argv, struct options *o, struct config *cfg,
-                              struct err *e)
-{
     enum args_result result;
 
     *o = (struct options){.count = -1, .seed = -1, .timeout_ms = -1};
-    result = read_all(o, argc, argv, cfg, e);
+    result = args_load(&program, argc, argv, kafka_library_version(), cfg, e);
     if (result != ARGS_RUN)
         return result;
     if (check_options(o, cfg, e) < 0)

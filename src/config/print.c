@@ -1,6 +1,7 @@
 #include <string.h>
 
 #include "base/json_writer.h"
+#include "base/list.h"
 #include "config/config.h"
 #include "config/key.h"
 #include "config/value.h"
@@ -97,31 +98,27 @@ static void add_setting(const struct key *key, struct strbuf *out)
 
 /* ---- Which program reads what ---- */
 
-/* Sections and single settings; each list ends with NULL. */
+/* Sections and single settings. */
 static const struct {
     const char *program;
-    const char *settings[9];
+    const char *settings;
 } readers[] = {
-    {"producer",
-     {"app", "kafka", "order.format", "order.id_path", "order.time_path", "producer", "dlq.enabled",
-      "dlq.topic"}},
-    {"tracker", {"app", "kafka", "order", "tracker", "retry", "dlq", "processor", "simulate"}},
-    {"monitor",
-     {"kafka.topic", "kafka.consumer_group", "order.final_statuses", "order.overdue_after",
-      "tracker.events_file", "tracker.log_file", "monitor"}},
+    {"producer", "app, kafka, order.format, order.id_path, order.time_path, producer, dlq.enabled, "
+                 "dlq.topic"},
+    {"tracker", "app, kafka, order, tracker, retry, dlq, processor, simulate"},
+    {"monitor", "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
+                "tracker.events_file, tracker.log_file, monitor"},
 };
 
 static bool is_read_by(const struct key *key, const char *program)
 {
-    for (size_t i = 0; i < sizeof(readers) / sizeof(readers[0]); i++) {
-        for (const char *const *s = readers[i].settings; *s; s++) {
-            size_t len = strlen(*s);
+    LOCAL_STRBUF section = {0};
 
-            if (strcmp(readers[i].program, program) == 0 && strncmp(key->name, *s, len) == 0 &&
-                (key->name[len] == '.' || key->name[len] == '\0'))
-                return true;
-        }
-    }
+    strbuf_add(&section, key->name, key_section_len(key));
+    for (size_t i = 0; i < sizeof(readers) / sizeof(readers[0]); i++)
+        if (strcmp(readers[i].program, program) == 0)
+            return list_has(readers[i].settings, section.data) ||
+                   list_has(readers[i].settings, key->name);
     return false;
 }
 
