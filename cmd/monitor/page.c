@@ -61,12 +61,11 @@ static const struct {
 /* ---- the key ---- */
 
 /* The time it takes says nothing about the key but its length. */
-static bool is_key(const struct page *p, const char *given)
+static bool is_key(const struct page *p, const char *given, size_t len)
 {
-    size_t len = strlen(p->key);
     int differs = 0;
 
-    if (!given || strlen(given) != len)
+    if (len != strlen(p->key))
         return false;
     for (size_t i = 0; i < len; i++)
         differs |= given[i] ^ p->key[i];
@@ -78,14 +77,11 @@ static bool is_key(const struct page *p, const char *given)
 static bool has_key(const struct page *p, const struct httpd_request *r)
 {
     const char *at = r->cookie;
-    bool has = is_key(p, httpd_argument(r, "key"));
+    const char *key = httpd_argument(r, "key");
+    bool has = key && is_key(p, key, strlen(key));
 
-    while (!has && at && (at = strstr(at, COOKIE)) && (at = strchr(at, '='))) {
-        char *value = mem_strndup(at + 1, strcspn(at + 1, "; "));
-
-        has = is_key(p, value);
-        free(value);
-    }
+    while (!has && at && (at = strstr(at, COOKIE)) && (at = strchr(at, '=')))
+        has = is_key(p, at + 1, strcspn(at + 1, "; "));
     return has;
 }
 
@@ -295,7 +291,7 @@ static bool answer_file(const struct page *p, const struct httpd_request *r,
     for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
         if (strcmp(r->path, files[i].path) != 0)
             continue;
-        if (i == 0 && is_key(p, key)) {
+        if (i == 0 && key && is_key(p, key, strlen(key))) {
             answer_key(p, r, answer);
             return true;
         }
