@@ -228,10 +228,9 @@ bool journal_files_poll(struct journal_files *f, const struct clock *clock,
                         const struct tail_sink *sink)
 {
     int64_t until = clock_mono_ms(clock) + SLICE_MS;
-    bool more;
 
-    do {
-        more = journal_files_read(f, sink);
-    } while (more && clock_mono_ms(clock) <= until);
-    return more;
+    while (journal_files_read(f, sink))
+        if (clock_mono_ms(clock) > until)
+            return true;
+    return false;
 }

@@ -25,7 +25,8 @@ struct scope {
 
 static struct avro_node *read_type(const struct scope *s, const cJSON *json);
 
-static struct avro_node *refuse(const struct scope *s, const char *what, const char *name)
+/* Fills the error. Always returns NULL, for `return refuse(...)`. */
+static void *refuse(const struct scope *s, const char *what, const char *name)
 {
     err_set(s->e, ERR_RUNTIME, "Avro schema: %s%s%.100s", what, name ? ": " : "", name ? name : "");
     return NULL;
@@ -73,10 +74,8 @@ static const char *define(const struct scope *s, const cJSON *json, struct avro_
     const char *space = json_doc_text(json, "namespace");
     const char *dot;
 
-    if (!is_name(name)) {
-        refuse(s, "a type without a valid name", name);
-        return NULL;
-    }
+    if (!is_name(name))
+        return refuse(s, "a type without a valid name", name);
     *new = (struct avro_name){full_name(s, name, space ? space : s->space), node, schema->names};
     schema->names = new;
     dot = strrchr(new->full, '.');

@@ -175,9 +175,8 @@ static void add_totals(struct tile *t, const struct view *v)
     const struct figures *f = v->figures;
     const struct error_group *failed = error_groups_latest(&f->dash->errors);
     int64_t refused_ms = f->dash->refused.last_ms;
-    struct field *row;
+    struct field *row = add_field(t, 9, "in all");
 
-    row = add_field(t, 9, "in all");
     add_part(row, "%s%6s events",
              f->totals_complete ? "" : ">= ", format_count(f->total.received).text);
     add_outcomes(row, &f->total);
