@@ -77,13 +77,14 @@ static int check_bytes(struct file *f)
     if (!utf8_valid(strbuf_text(&f->text), f->text.len, &at)) {
         err_set(f->e, ERR_USAGE, "not valid UTF-8");
     } else {
+        const char *text = f->text.data;
+
         while (at < f->text.len &&
-               (memchr("\t\n", f->text.data[at], 2) || !iscntrl((unsigned char)f->text.data[at])))
+               (text[at] == '\t' || text[at] == '\n' || !iscntrl((unsigned char)text[at])))
             at++;
         if (at == f->text.len)
             return 0;
-        err_set(f->e, ERR_USAGE, "a control character (byte 0x%02x) is not allowed here",
-                f->text.data[at]);
+        err_set(f->e, ERR_USAGE, "a control character (byte 0x%02x) is not allowed here", text[at]);
     }
     f->line = line_at(f, at);
     return refuse(f);

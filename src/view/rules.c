@@ -175,7 +175,7 @@ static struct health_finding judge_signs(const struct figures *f)
                      ", and whether some wait is unknown");
     case FLOW_STUCK:
         if (f->dash->is_watched) /* some programs commit every few minutes only */
-            return alarm(f, age_ms < 5 * MINUTE_MS ? LEVEL_WARN : level,
+            return alarm(f, age_ms / MINUTE_MS < 5 ? LEVEL_WARN : level,
                          "The group has committed nothing", age_ms, true, "%s%s",
                          title_of_others(f), f->dash->log.others);
         return alarm(f, level, "No order has been done", age_ms, true, "%s%s",
