@@ -71,7 +71,8 @@ static void init(struct command_line *cl, const struct arg_program *program, int
     *cl = (struct command_line){.program = program, .argc = argc, .argv = argv, .next = 1};
     cl->settings = mem_alloc_array((size_t)argc, sizeof(*cl->settings));
     assert(program->arg_count + COMMON <= ARGS_MAX);
-    memcpy(cl->args, program->args, (size_t)program->arg_count * sizeof(*program->args));
+    for (int i = 0; i < program->arg_count; i++)
+        cl->args[i] = program->args[i];
     memcpy(&cl->args[program->arg_count], common, sizeof(common));
 }
 
