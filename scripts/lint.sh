@@ -84,6 +84,8 @@ check_includes() {
           print FILENAME ":" FNR ": includes \"" name "\", which is in no room"
         else if (has_folder && index(allowed[room], " " folder " ") == 0)
           print FILENAME ":" FNR ": " room " may not include " folder " (\"" name "\")"
+        else if (room == "processor" && folder == "flow" && name != "flow/port.h")
+          print FILENAME ":" FNR ": processor may include only the ports of flow (\"" name "\")"
         else if (!has_folder && room != "cmd")
           print FILENAME ":" FNR ": \"" name "\" has no room before it"
         next

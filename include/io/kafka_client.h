@@ -4,6 +4,8 @@
 #include "io/kafka_reason.h"
 #include "model/log_event.h"
 
+/* One client of librdkafka, and whether it reaches Kafka. */
+
 #define KAFKA_LEADERS_WATCHED 16
 
 /* A broker that leads partitions and cannot be reached, while other brokers can. */

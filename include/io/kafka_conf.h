@@ -5,6 +5,8 @@
 #include "base/log.h"
 #include "config/config.h"
 
+/* The user's librdkafka properties, and the library's version. */
+
 /* Logs which settings file shows a secret to all users, and which of the user's librdkafka
  * properties probably do not do what was meant. Removes those that variables KAFKA_PROPERTIES_*
  * have set and that are not for us: such a variable may belong to another program. Call it once,

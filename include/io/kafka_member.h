@@ -7,6 +7,8 @@
 #include "flow/port.h"
 #include "io/kafka_consumer.h"
 
+/* A consumer as a member of its group: rebalances and commits. */
+
 /* SOURCE_COMMITTED events, one for each acknowledged commit. Begin with a zeroed struct. */
 struct kafka_acks {
     struct source_event *list;
@@ -42,7 +44,7 @@ struct kafka_rebalance {
     int64_t released_ms;                   /* when REBALANCE_RELEASE began */
 };
 
-/* A client as a member of the consumer group, from joining to leaving. A kafka_source has one. */
+/* From joining the group to leaving it. A kafka_source has one. */
 struct kafka_member {
     struct kafka_consumer consumer; /* first: the callbacks take its address for the member's */
     /* Where a partition starts when neither journal nor group has an offset (auto.offset.reset):

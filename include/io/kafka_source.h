@@ -8,6 +8,8 @@
 #include "config/config.h"
 #include "flow/port.h"
 
+/* The flow's source of records (flow/port.h), on Kafka. */
+
 /* All pointers are borrowed. `cfg` and `log` must outlive the source. */
 struct kafka_source_options {
     const struct config *cfg;
@@ -24,7 +26,7 @@ struct kafka_source_options {
     const struct log *log;
 };
 
-/* The flow's source: a member of the consumer group that reads each partition from a separate queue
+/* A member of the consumer group that reads each partition from a separate queue
  * and commits stored offsets in the background. When librdkafka gives the client up, for instance
  * because another program uses the same group.instance.id, a new client joins: the partitions count
  * as lost, and their uncommitted records are processed again. */

@@ -3,6 +3,8 @@
 #include "base/err.h"
 #include "model/avro_schema.h"
 
+/* Asks a schema registry for a schema, and for those that it refers to. */
+
 enum schema_answer {
     SCHEMA_FOUND,
     SCHEMA_MISSING,     /* the registry has none with this id, or it is not Avro */

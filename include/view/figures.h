@@ -84,8 +84,9 @@ enum flow_state {
 };
 
 struct figure_window {
-    int64_t received, failed, retried, dlq;
-    double success; /* a share from 0 to 1 */
+    int64_t received, failed, dlq; /* records */
+    int64_t retried;               /* attempts after the first one */
+    double success;                /* a share from 0 to 1 */
 };
 
 struct figure_latency {

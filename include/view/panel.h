@@ -9,6 +9,8 @@
 #include "view/screen.h"
 #include "view/ui.h"
 
+/* The parts of the screen, each of which paints itself into a rectangle. Pure. */
+
 /* Everything that the screen shows; all pointers are borrowed. */
 struct view {
     const struct figures *figures;

@@ -6,6 +6,8 @@
 
 #include "base/strbuf.h"
 
+/* A picture of the terminal as a value: cells with a character and a style. Pure. */
+
 /* Makes text of unknown origin safe for a terminal, character by character. Control characters,
  * invisible ones (bidi overrides, joiners) and invalid UTF-8 become visible. */
 

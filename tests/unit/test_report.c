@@ -274,12 +274,9 @@ TEST(the_line_for_nagios_has_each_alarm_that_repeats_no_other)
 
     (void)state;
     settings.contact = "Ada | 4711";
-    f.health = (struct health){.level = LEVEL_CRIT,
-                               .reason = HEALTH_DLQ,
-                               .ranking = {HEALTH_DLQ, HEALTH_ERRORS, HEALTH_DISK, HEALTH_FRESHNESS,
-                                           HEALTH_PROCESSOR, HEALTH_PROGRESS, HEALTH_SUCCESS,
-                                           HEALTH_LATENCY, HEALTH_INTEGRITY, HEALTH_OVERDUE,
-                                           HEALTH_READER}};
+    f.health = (struct health){.level = LEVEL_CRIT, .reason = HEALTH_DLQ};
+    for (int i = 0; i < HEALTH_RULES; i++) /* each rule once, beginning with the reason */
+        f.health.ranking[i] = (HEALTH_DLQ + i) % HEALTH_RULES;
     f.health.findings[HEALTH_DISK] = (struct health_finding){.level = LEVEL_WARN, .text = "a|b"};
     f.health.findings[HEALTH_DLQ] = (struct health_finding){.level = LEVEL_CRIT, .text = "c"};
     f.health.findings[HEALTH_ERRORS] =
