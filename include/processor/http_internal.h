@@ -59,6 +59,31 @@ struct http_queue {
     struct http_call *last;  /* valid unless it is empty */
 };
 
+static inline void http_put(struct http_queue *q, struct http_call *c)
+{
+    c->next = NULL;
+    pthread_mutex_lock(&q->lock);
+    if (q->first)
+        q->last->next = c;
+    else
+        q->first = c;
+    q->last = c;
+    pthread_mutex_unlock(&q->lock);
+}
+
+/* Returns the oldest call, or NULL. */
+static inline struct http_call *http_take(struct http_queue *q)
+{
+    struct http_call *c;
+
+    pthread_mutex_lock(&q->lock);
+    c = q->first;
+    if (c)
+        q->first = c->next;
+    pthread_mutex_unlock(&q->lock);
+    return c;
+}
+
 struct http {
     struct processor_options o;
     pthread_t thread;
@@ -80,12 +105,7 @@ struct http {
     struct http_call *spare;  /* calls that can be used again */
 };
 
-void http_put(struct http_queue *q, struct http_call *c);
-
-/* Returns the oldest call, or NULL. */
-struct http_call *http_take(struct http_queue *q);
-
-/* Sets up libcurl. Returns 0, or -1 with errno. Close in both cases, when the thread has ended. */
+/* Returns 0, or -1 with errno. Close in both cases, when the thread has ended. */
 int http_client_open(struct http *h);
 void http_client_close(struct http *h);
 

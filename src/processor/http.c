@@ -13,32 +13,6 @@
 
 #define SPARE_BYTES ((size_t)64 << 10) /* a larger body buffer is not kept for later calls */
 
-/* ---- the queues ---- */
-
-void http_put(struct http_queue *q, struct http_call *c)
-{
-    c->next = NULL;
-    pthread_mutex_lock(&q->lock);
-    if (q->first)
-        q->last->next = c;
-    else
-        q->first = c;
-    q->last = c;
-    pthread_mutex_unlock(&q->lock);
-}
-
-struct http_call *http_take(struct http_queue *q)
-{
-    struct http_call *c;
-
-    pthread_mutex_lock(&q->lock);
-    c = q->first;
-    if (c)
-        q->first = c->next;
-    pthread_mutex_unlock(&q->lock);
-    return c;
-}
-
 /* ---- the port ---- */
 
 static struct http_call *take_spare(struct http *h)
