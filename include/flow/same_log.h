@@ -36,4 +36,4 @@ struct same_log {
 struct same_log same_log_begin(const struct same_log *before);
 
 /* Returns false if the lane must not be read now: see above. Call it before each reading. */
-bool same_log_check(struct lane *lane, const struct lane_env *env, const struct journal_port *j);
+bool same_log_check(struct lane *lane, struct lane_env *env, const struct journal_port *j);

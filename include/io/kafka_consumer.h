@@ -62,6 +62,7 @@ struct kafka_partition {
     bool has_answered;       /* something came since it was assigned last */
     struct message waiting;  /* fetched and not ready yet; no handle: none */
     enum doubt doubt;        /* until it begins again */
+    bool is_missing;         /* likewise: its topic was */
     bool must_assign;        /* librdkafka must read it from `next` on, and does not yet */
     int64_t next;            /* offset of the next record to read, -1: its start is not known yet */
     int64_t refused;         /* where reading stopped: the broker could not read this offset, or the

@@ -11,6 +11,7 @@
 #include "model/log_event.h"
 
 #define REVOKE_MS       2000  /* max. time for the records in progress of revoked partitions */
+#define ENDING_MS       30000 /* more, for those that nobody can read again */
 #define DOUBT_REPORT_MS 60000 /* between two log lines about the same doubt */
 
 /* How a start is logged and journaled. */
@@ -101,6 +102,10 @@ static void remove_lane(struct consume *c, size_t i)
 
     memmove(&c->lanes[i], &c->lanes[i + 1], (--c->lane_count - i) * sizeof(struct lane *));
     c->lane_of[lane->partition] = NULL;
+    if (lane->is_ending && !lane_is_idle(lane))
+        log_with(c->ports.log, EVENT_PARTITION_ABANDONED, NULL,
+                 LOG_INT("partition", lane->partition), LOG_INT("from", lane->expected),
+                 LOG_INT("to", lane->position));
     lane_abandon(lane, &c->env);
     lane_release(lane);
     free(lane);
@@ -278,7 +283,7 @@ void rebalance_assign(struct consume *c, const struct source_event *ev)
 
 void rebalance_stop(struct consume *c, const struct assigned_partition *a)
 {
-    lane_of(c, a->partition)->is_ending = true;
+    lane_end(lane_of(c, a->partition), &c->env);
     rebalance_answer(c, a);
 }
 
@@ -301,9 +306,14 @@ void rebalance_answer(struct consume *c, const struct assigned_partition *a)
 
 void rebalance_revoke(struct consume *c, const struct source_event *ev)
 {
-    for (size_t i = 0; i < ev->count; i++)
-        if (lane_of(c, ev->revoked[i]))
-            lane_of(c, ev->revoked[i])->is_revoked = true;
+    for (size_t i = 0; i < ev->count; i++) {
+        struct lane *lane = lane_of(c, ev->revoked[i]);
+
+        if (lane)
+            lane->is_revoked = true;
+        if (lane && ev->is_deleted)
+            lane_end(lane, &c->env);
+    }
     c->is_revoking = true;
     c->is_lost = ev->is_lost;
     c->revoke_deadline_ms = c->env.now_ms + REVOKE_MS;
@@ -323,7 +333,10 @@ void rebalance_release(struct consume *c)
 
         if (!lane->is_revoked)
             continue;
-        lane_cut_waiting(lane, &c->env);
+        if (lane_is_leaving(lane))
+            lane_cut_waiting(lane, &c->env);
+        else if (!lane_is_idle(lane) && c->env.now_ms < c->revoke_deadline_ms + ENDING_MS)
+            return;
         is_waiting |= !lane_is_idle(lane) || !watermark_is_durable(&lane->watermark);
     }
     if (!is_late && is_waiting) {

@@ -111,17 +111,17 @@ static enum finding look_for_both(struct lane *lane, const struct lane_env *env,
 }
 
 /* All records that were taken get their lines first: nobody can read those of the old log again. */
-static void begin_again(const struct source *s, struct lane *lane)
+static void begin_again(struct lane *lane, struct lane_env *env)
 {
-    lane->is_ending = true;
+    lane_end(lane, env);
     if (!lane_is_idle(lane))
         return;
     lane->placement.last = lane->same_log.lost;
     lane->placement.has_last = true;
-    s->set_same_log(s->self, lane->partition, false);
+    env->source->set_same_log(env->source->self, lane->partition, false);
 }
 
-bool same_log_check(struct lane *lane, const struct lane_env *env, const struct journal_port *j)
+bool same_log_check(struct lane *lane, struct lane_env *env, const struct journal_port *j)
 {
     const struct source *s = env->source;
     struct same_log *check = &lane->same_log;
@@ -143,7 +143,7 @@ bool same_log_check(struct lane *lane, const struct lane_env *env, const struct 
     case FOUND_NONE:
     case FOUND_OTHER:
         check->is_replaced = true;
-        begin_again(s, lane);
+        begin_again(lane, env);
         break;
     }
     return false;

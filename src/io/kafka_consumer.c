@@ -113,6 +113,7 @@ void kafka_consumer_begin(struct kafka_consumer *c, int32_t partition, int64_t n
     if (p->doubt != DOUBT_REPLACED)
         kafka_consumer_suspect(c, p);
     p->doubt = DOUBT_NONE;
+    p->is_missing = false;
     p->times.began_ms = 0;
     kafka_consumer_release(c, &p->waiting);
     p->next = next;
@@ -391,6 +392,8 @@ static int handle_event(struct kafka_consumer *c, const rd_kafka_message_t *m, s
         return err_set(e, ERR_RUNTIME, "Kafka consumer is dead: %s: %s", rd_kafka_err2name(cause),
                        why);
     }
+    /* As it says so, librdkafka begins to revoke the partitions. */
+    c->client.topic_was_missing |= m->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
     if (m->rkt && m->partition >= 0) {
         handle_stray(c, m);
         return 0;
@@ -420,6 +423,7 @@ static void stop_reading(struct kafka_consumer *c)
         return;
     c->was_missing = true;
     for (size_t i = 0; i < c->partition_count; i++) {
+        c->partitions[i].is_missing = true;
         c->partitions[i].doubt = DOUBT_REFUSED;
         c->partitions[i].refused = c->partitions[i].next;
     }

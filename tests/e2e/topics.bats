@@ -51,6 +51,20 @@ journals_the_new_topic() {
   journals_the_new_topic
 }
 
+@test "orders that wait for their next attempt when the topic is deleted get their lines" {
+  make_topics 1
+  produce -n 5
+  echo retry >result
+  start_tracker -X topic.metadata.refresh.interval.ms=500 -X topic.metadata.propagation.max.ms=500 \
+    -s processor.kind=command -s retry.max_attempts=100 -s retry.max_delay_ms=1000 \
+    -s "processor.command=while read -r line; do echo \"\$line\" | jq -c --arg result \"\$(cat result)\" '{id, \$result}'; done"
+  wait_for has_logged record.retried
+  "$ROOT/build/kafka-topic" delete "$KAFKA_TOPIC"
+  wait_for grep -qE '"partition.(revoked|lost)"' "$log"
+  echo ok >result
+  wait_for has_lines_of message.received 5
+}
+
 # recreated_at_once TIMESTAMP [COMMAND]: a topic is deleted, created again and filled within a moment, while the tracker reads
 # it. All records have the timestamp, unless it is 0. The tracker pauses meanwhile, so that it sees no error. COMMAND
 # loads a librdkafka.

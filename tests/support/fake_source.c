@@ -257,8 +257,11 @@ static void report_revoked(struct fake_source *s, struct fake_source_event *e,
         p->is_revoked = true;
         p->is_lost = e->lost;
     }
-    *ev = (struct source_event){
-        .kind = SOURCE_REVOKED, .revoked = e->partitions, .count = e->count, .is_lost = e->lost};
+    *ev = (struct source_event){.kind = SOURCE_REVOKED,
+                                .revoked = e->partitions,
+                                .count = e->count,
+                                .is_lost = e->lost,
+                                .is_deleted = s->is_deleted};
 }
 
 static bool is_revoking(const struct fake_source *s)

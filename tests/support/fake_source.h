@@ -85,6 +85,7 @@ struct fake_source {
     bool has_reported;    /* an event was reported in this turn; the next waits for the next turn */
     size_t fail_serve_at; /* the n-th turn fails for good; 0: none does */
     size_t releases;      /* calls of release_partitions */
+    bool is_deleted;      /* the topic, as SOURCE_REVOKED says */
     bool hides_watermarks;
     int64_t retention_ms;         /* 0: not known yet */
     const struct header *headers; /* for each record without headers of its own */

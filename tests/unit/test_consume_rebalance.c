@@ -36,6 +36,65 @@ TEST(partitions_are_released_when_what_was_journaled_is_durable_and_stored)
     assert_int_equal(world_committed(w, 1), 10);
 }
 
+/* Three orders have failed once when their topic is deleted. */
+static void delete_the_topic(struct world *w, bool is_lost)
+{
+    w->policy.lane.window = 10;
+    w->policy.lane.ordering = LANE_ORDER_NONE;
+    w->processor.decide = world_fail_in_partition_0;
+    world_add_orders(w, 0, 3);
+    world_begin(w);
+    fake_source_assign(&w->source, 0, 0);
+    world_run_for(w, 100);
+    w->source.is_deleted = true;
+    fake_source_revoke(&w->source, 0, 0, is_lost);
+}
+
+TEST(orders_of_a_deleted_topic_have_all_their_attempts_and_a_line)
+{
+    struct world *w = *state;
+
+    delete_the_topic(w, true);
+    world_run_for(w, 5000);
+    assert_int_equal(w->processor.starts, 9);
+    assert_int_equal(w->dead_lettered, 3);
+    assert_int_equal(w->source.releases, 1);
+    assert_int_equal(fake_log_count(&w->log, EVENT_PARTITION_ABANDONED), 0);
+}
+
+TEST(those_that_need_more_than_half_a_minute_are_logged_as_lost)
+{
+    struct world *w = *state;
+
+    w->policy.lane.retry.max_attempts = 100;
+    delete_the_topic(w, false);
+    world_run_for(w, 30000);
+    assert_int_equal(w->source.releases, 0);
+    world_run_for(w, 3000);
+    assert_int_equal(w->source.releases, 1);
+    assert_int_equal(fake_log_count(&w->log, EVENT_PARTITION_ABANDONED), 1);
+}
+
+TEST(a_watch_does_not_wait_for_commits_of_a_topic_that_was_recreated)
+{
+    struct world *w = *state;
+
+    w->policy.lane.watches = true;
+    w->processor.otherwise.is_full = true; /* the group has not committed it */
+    world_add_orders(w, 0, 1);
+    world_begin(w);
+    fake_source_assign(&w->source, 0, 0);
+    world_run_for(w, 100);
+    fake_source_recreate(&w->source, 0);
+    world_run_for(w, 100);
+    w->processor.otherwise.is_full = false;
+    world_run_for(w, 1000);
+    assert_int_equal(w->lines, 0);
+    world_add_orders(w, 0, 2);
+    world_run_for(w, 1000);
+    assert_int_equal(w->lines, 2);
+}
+
 TEST(a_disk_that_does_not_answer_holds_partitions_for_two_seconds_at_most)
 {
     struct world *w = *state;
