@@ -657,6 +657,45 @@ TEST(refused_orders_do_not_stop_a_partition_whose_memory_is_full)
     assert_int_equal(w->dead_lettered, 39);
 }
 
+/* Each fifth of the good ones needs a second attempt, and so proves nothing. */
+static struct fake_answer forbid_some_and_stumble(void *ctx, const struct attempt *a)
+{
+    struct fake_answer answer = forbid_some(ctx, a);
+    uint64_t chance = rng_mix((uint64_t)(a->message->offset * 8 + a->message->partition));
+
+    answer.after_ms = 1 + (int64_t)(chance >> 20) % 20;
+    if (answer.kind == ATTEMPT_OK && a->number == 1 && chance % 5 == 0)
+        answer.kind = ATTEMPT_RETRY;
+    return answer;
+}
+
+TEST(nor_do_they_if_good_orders_need_retries)
+{
+    for (int world = 0; world < 8; world++) {
+        int32_t partitions = world & 1 ? 8 : 1;
+        uint64_t good = 0;
+        struct world *w;
+        struct rng rng;
+
+        world_tear_down(state);
+        set_up(state);
+        w = *state;
+        w->processor.decide = forbid_some_and_stumble;
+        w->policy.lane.max_in_flight = 64;
+        w->policy.max_buffered_bytes = world & 2 ? 2000000 : 64000000;
+        rng_seed(&rng, (uint64_t)world);
+        for (int i = 0; i < 2000; i++) {
+            bool fails = rng_unit(&rng) < (world & 4 ? 0.2 : 0.05);
+
+            good += !fails;
+            add(w, i % partitions, 1, fails ? FAILS : GOOD);
+        }
+        begin(w, partitions);
+        world_run_for(w, 1800000);
+        assert_int_equal(w->c.env.blame.processed, good);
+    }
+}
+
 TEST(if_all_are_refused_a_window_takes_twice_its_memory_at_most)
 {
     struct world *w = *state;
