@@ -23,7 +23,7 @@ struct log_line {
     const char *group;     /* of a tracker that started, like the next two */
     const char *processor; /* its processor.kind */
     const char *topic;
-    int64_t records;              /* how many the line is about; 0: unknown */
+    int64_t partition, from, to;  /* the offsets that the line is about; -1: unknown */
     const struct cJSON *metadata; /* an object, or NULL */
     struct cJSON *doc;            /* owns the texts above and the metadata */
 };

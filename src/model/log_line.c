@@ -53,7 +53,6 @@ static int read_members(struct log_line *line)
     const char *timestamp = find_text(line->doc, "timestamp");
     const char *event = find_text(line->doc, "event");
     const cJSON *metadata = json_doc_get(line->doc, "metadata");
-    int64_t to;
 
     line->message = json_doc_text(line->doc, "message");
     if (!line->message || rfc3339_parse(timestamp, strlen(timestamp), &line->timestamp_ms) < 0)
@@ -64,12 +63,13 @@ static int read_members(struct log_line *line)
     line->error = find_text(line->doc, "error");
     line->metadata = cJSON_IsObject(metadata) ? metadata : NULL;
     line->remedy = find_text(line->metadata, "remedy");
-    to = rounded_or_unknown(line->metadata, "to");
     line->group = find_text(line->metadata, "group");
     line->processor = find_text(line->metadata, "processor");
     line->topic = find_text(line->metadata, "topic");
     line->others = find_text(line->metadata, "others");
-    line->records = to < 0 ? 0 : to - rounded_or_unknown(line->metadata, "from");
+    line->partition = rounded_or_unknown(line->metadata, "partition");
+    line->from = rounded_or_unknown(line->metadata, "from");
+    line->to = rounded_or_unknown(line->metadata, "to");
     return 0;
 }
 
