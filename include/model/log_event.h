@@ -72,7 +72,7 @@
     ROW(EVENT_PARTITION_ASSIGNED, "partition.assigned", LOG_INFO, "partition assigned") \
     ROW(EVENT_PARTITION_REVOKED, "partition.revoked", LOG_INFO, "partitions revoked") \
     ROW(EVENT_PARTITION_ABANDONED, "partition.abandoned", LOG_ERROR, \
-        "records that Kafka has deleted were not finished in time, they get no journal line") \
+        "records were not finished in time; if Kafka has deleted them, they get no journal line") \
     ROW(EVENT_PARTITION_LOST, "partition.lost", LOG_WARN, \
         "the tracker lost its partitions, uncommitted records are read again") \
     ROW(EVENT_PARTITION_LEADERLESS, "partition.leaderless", LOG_INFO, \

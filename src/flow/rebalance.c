@@ -102,10 +102,6 @@ static void remove_lane(struct consume *c, size_t i)
 
     memmove(&c->lanes[i], &c->lanes[i + 1], (--c->lane_count - i) * sizeof(struct lane *));
     c->lane_of[lane->partition] = NULL;
-    if (lane->is_ending && !lane_is_idle(lane))
-        log_with(c->ports.log, EVENT_PARTITION_ABANDONED, NULL,
-                 LOG_INT("partition", lane->partition), LOG_INT("from", lane->expected),
-                 LOG_INT("to", lane->position));
     lane_abandon(lane, &c->env);
     lane_release(lane);
     free(lane);

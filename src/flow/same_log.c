@@ -117,7 +117,8 @@ static void begin_again(struct lane *lane, struct lane_env *env)
     if (!lane_is_idle(lane))
         return;
     lane->placement.last = lane->same_log.lost;
-    lane->placement.has_last = true;
+    /* A watch has abandoned its window, and must not continue after a record of it. */
+    lane->placement.has_last = !env->policy->watches || lane->same_log.lost.offset < lane->position;
     env->source->set_same_log(env->source->self, lane->partition, false);
 }
 

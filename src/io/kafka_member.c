@@ -287,8 +287,9 @@ static int next_revoked(struct kafka_member *m, struct source_event *ev)
     *m->others = '\0';
     *ev = (struct source_event){
         .kind = SOURCE_REVOKED, .revoked = r->revoked, .count = count, .is_lost = is_lost(m)};
+    ev->is_deleted = true;
     for (size_t i = 0; i < m->consumer.partition_count; i++)
-        ev->is_deleted |= m->consumer.partitions[i].is_missing;
+        ev->is_deleted &= m->consumer.partitions[i].is_missing;
     return 1;
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "base/mem.h"
@@ -162,8 +163,7 @@ static rd_kafka_resp_err_t query_begin(struct offset_query *q, int64_t deadline,
         if (here.offset < 0)
             continue;
         offset_query_read(&all->elems[i], &here, &text);
-        if (run_began_ms(text.run) < *began_ms)
-            *began_ms = run_began_ms(text.run);
+        *began_ms = MIN(*began_ms, run_began_ms(text.run));
     }
     return err;
 }
@@ -304,8 +304,7 @@ static bool serve_check(const struct offset_query *q, struct assigned_partition 
             return false;
         if (answer.result == PROBE_RECORD)
             *(c->has_first ? &a->at : &a->first) = answer.found;
-        if (answer.high > a->high)
-            a->high = answer.high;
+        a->high = MAX(a->high, answer.high);
         c->is_over = c->has_first || answer.result == PROBE_NO_ANSWER;
         a->is_checked = c->has_first && answer.result != PROBE_NO_ANSWER && q->has_all_newer;
         c->has_first = true;

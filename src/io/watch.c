@@ -285,8 +285,7 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     }
     if (w->waits_ms == 0)
         w->waits_ms = now_ms;
-    if (a->message->timestamp_ms < w->oldest_ms)
-        w->oldest_ms = a->message->timestamp_ms;
+    w->oldest_ms = MIN(w->oldest_ms, a->message->timestamp_ms);
     if (!w->why)
         return ATTEMPT_FULL;
     *r = (struct attempt_result){.tag = a->tag, .kind = ATTEMPT_UNAVAILABLE};

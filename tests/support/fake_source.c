@@ -176,6 +176,9 @@ static void fill(const struct fake_partition *p, struct assigned_partition *a, i
     if (a->is_checked) {
         a->first = first_record(p, p->low, end);
         a->at = first_record(p, check_at, end);
+        for (size_t i = p->count; p->finds_newer && i-- > 0;)
+            if (p->records[i].timestamp_ms > p->check_ms)
+                a->newer = p->records[i].offset;
         for (size_t i = 0; i < p->count; i++)
             a->has_newer |= p->records[i].offset < end && p->check_ms >= 0 &&
                             p->records[i].timestamp_ms > p->check_ms;

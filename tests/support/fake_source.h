@@ -57,6 +57,7 @@ struct fake_partition {
     bool is_stale; /* reports `stale_end` as the end, although it delivers the records after it */
     int64_t stale_end;
     bool has_forgotten_commit;
+    bool finds_newer;       /* a check fills `newer` */
     int64_t in_transaction; /* records of open transactions, after the end */
 };
 

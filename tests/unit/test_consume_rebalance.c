@@ -75,6 +75,38 @@ TEST(those_that_need_more_than_half_a_minute_are_logged_as_lost)
     assert_int_equal(fake_log_count(&w->log, EVENT_PARTITION_ABANDONED), 1);
 }
 
+TEST(so_are_those_that_a_stop_leaves)
+{
+    struct world *w = *state;
+
+    w->policy.lane.retry.max_attempts = 100;
+    delete_the_topic(w, false);
+    world_run_for(w, 100);
+    consume_stop(&w->c);
+    world_run_to_end(w, 20000);
+    assert_int_equal(fake_log_count(&w->log, EVENT_PARTITION_ABANDONED), 1);
+}
+
+TEST(a_watch_reads_again_what_remains_of_a_truncated_log)
+{
+    struct world *w = *state;
+
+    w->policy.lane.watches = true;
+    w->policy.lane.window = 100;
+    w->policy.lane.ordering = LANE_ORDER_NONE;
+    w->source.partitions[0].finds_newer = true;
+    world_begin_with_orders(w, 5);
+    w->processor.otherwise.is_full = true; /* the group has not committed them */
+    world_add_orders(w, 0, 15);
+    world_run_for(w, 1000);
+    fake_source_replace(&w->source, 0, 15, 5000);
+    world_add_orders(w, 0, 10);
+    world_run_for(w, 1000);
+    w->processor.otherwise.is_full = false;
+    world_run_for(w, PLACEMENT_CONFIRM_MS + 1000);
+    assert_int_equal(w->lines, 25);
+}
+
 TEST(a_watch_does_not_wait_for_commits_of_a_topic_that_was_recreated)
 {
     struct world *w = *state;
