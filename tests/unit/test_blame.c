@@ -584,6 +584,25 @@ TEST(orders_that_were_in_progress_when_the_login_ended_prove_nothing)
     assert_int_equal(w->dead_lettered, 0);
 }
 
+/* No connection, then 500, and at the next attempt the login has ended. */
+TEST(an_earlier_outage_does_not_make_an_order_guilty_of_a_refused_login)
+{
+    static const struct fake_answer steps[] = {
+        {.kind = ATTEMPT_UNAVAILABLE}, {.kind = ATTEMPT_RETRY}, {.kind = ATTEMPT_OK}};
+    struct world *w = *state;
+
+    w->processor.steps = steps;
+    w->processor.step_count = 3;
+    w->processor.otherwise = (struct fake_answer){.kind = ATTEMPT_UNAVAILABLE, .is_alone = true};
+    add(w, 0, 1, GOOD);
+    begin(w, 1);
+    world_run_for(w, 500);
+    add(w, 0, 1, GOOD);
+    world_run_for(w, 600000);
+    assert_int_equal(w->c.env.blame.processed, 1);
+    assert_int_equal(w->dead_lettered, 0);
+}
+
 TEST(one_processed_order_is_enough_to_blame_the_one_that_is_refused)
 {
     struct world *w = *state;
