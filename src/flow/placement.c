@@ -69,10 +69,16 @@ static bool is_short_and_new(const struct placement_facts *k)
 /* The log may have been too short when it was searched, and have grown since. */
 static bool is_uncertain(const struct placement_facts *k)
 {
-    const struct record_mark *at = &k->kafka->at;
-    bool is_outdated = at->offset >= 0 && at->offset < k->last.offset;
+    bool is_outdated = k->kafka->at.offset >= 0 && k->kafka->at.offset < k->last.offset;
 
     return is_outdated || (was_short(k) && !is_confirmed(k));
+}
+
+/* The log has grown after it was searched for newer records, before the one at `at` was read. */
+static bool is_search_too_early(const struct placement_facts *k)
+{
+    return k->kafka->newer < 0 && k->kafka->at.offset >= k->kafka->readable_end &&
+           k->last.timestamp_ms >= 0 && k->kafka->at.timestamp_ms > k->last.timestamp_ms;
 }
 
 enum which_log {
@@ -90,7 +96,7 @@ static enum which_log judge(const struct placement_facts *k)
     if (is_beyond_doubt(k)) /* 1 */
         return SAME_LOG;
     /* 2: only the readable end is known, and an open transaction lowers it. */
-    if (!k->kafka->is_checked)
+    if (!k->kafka->is_checked || is_search_too_early(k))
         return ASK_AGAIN;
     if (is_short_and_new(k)) /* 3 */
         return NEW_LOG;

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -47,14 +48,12 @@ static size_t on_body(char *bytes, size_t size, size_t count, void *ctx)
 {
     struct http_call *c = ctx;
     size_t allowed = (size_t)c->endpoint->o->settings->max_answer_bytes - c->received;
-    size_t room = BODY_KEPT - c->answer.body.len;
+    size_t room = MIN(BODY_KEPT - c->answer.body.len, allowed);
     size_t len = size * count;
 
-    if (room > allowed)
-        room = allowed;
     c->is_cut = len > allowed;
     c->received += len;
-    strbuf_add(&c->answer.body, bytes, len < room ? len : room);
+    strbuf_add(&c->answer.body, bytes, MIN(len, room));
     return c->is_cut ? 0 : len;
 }
 

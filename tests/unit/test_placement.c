@@ -198,6 +198,7 @@ static struct placement_facts facts_of(const struct known *k, const struct answe
                                          .first = a->first,
                                          .at = a->at,
                                          .low = a->low,
+                                         .readable_end = a->high,
                                          .high = a->high};
     return (struct placement_facts){.kafka = kafka,
                                     .journal = {.next = k->journal_next,
@@ -242,6 +243,24 @@ TEST(nothing_is_decided_before_the_first_check)
     kafka.is_checked = false;
     assert_int_equal(placement_next(&p, &facts), PLACEMENT_ASK);
     assert_false(p.is_doubtful);
+}
+
+/* A broker comes back with an earlier disk, and the producers fill it during the check. */
+TEST(a_log_that_grows_during_its_check_is_searched_again_for_where_it_was_cut)
+{
+    const struct known known = CHANGED;
+    const struct answer answer = {0, 0, 900, OLD, {499, T + 500, HASH + 1}};
+    struct assigned_partition kafka;
+    const struct placement_facts facts = facts_of(&known, &answer, &kafka);
+    struct placement p = {0};
+
+    (void)state;
+    kafka.readable_end = 300;
+    assert_int_equal(placement_next(&p, &facts), PLACEMENT_ASK);
+    kafka.readable_end = 900;
+    kafka.newer = 300;
+    assert_int_equal(placement_next(&p, &facts), PLACEMENT_REPLACE_COMMIT);
+    assert_start("cut", &p.start, &(struct start){START_CUT, 300, 300, 500});
 }
 
 /* After a kill -9 a tracker knows no hash of the record before its commit. */
