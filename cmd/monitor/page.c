@@ -10,7 +10,6 @@
 #include "base/rng.h"
 #include "base/stop.h"
 #include "config/reference.h"
-#include "view/health.h"
 #include "view/report.h"
 
 #define COOKIE       "order-monitor-" /* the beginning of its name */

@@ -1,6 +1,5 @@
 #include "config/key.h"
 
-#include <stddef.h>
 #include <string.h>
 #include <sys/stat.h>
 

@@ -1,11 +1,9 @@
 #include "io/kafka_client.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#include "base/mem.h"
 #include "base/stop.h"
 #include "base/wake.h"
 #include "io/kafka_topic_id.h"

@@ -1,6 +1,5 @@
 #include "model/status_words.h"
 
-#include <stddef.h>
 #include <stdint.h>
 #include <string.h>
 #include <strings.h>
