@@ -28,7 +28,8 @@ struct life_store {
     uint64_t *words;
     size_t used, capacity; /* of the words */
     size_t left;           /* of the used ones, by orders that have left their place */
-    uint32_t *slots;       /* by a hash of the id: 1 + the first word of an order; 0: none */
+    uint32_t *slots;       /* by a hash of the id: the first word of an order */
+    uint8_t *tags;         /* a byte of each slot's hash, 0: free. They fit in the CPU's cache. */
     size_t slot_count;     /* a power of two, at least twice `count` */
 };
 

@@ -1,5 +1,6 @@
 #include "model/order_text.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -118,9 +119,11 @@ int64_t order_time_read(const char *text, size_t len)
 
 int currency_decimals(const char *currency)
 {
-    if (strlen(currency) != 3)
-        return 2;
-    if (strcasestr("BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF", currency))
+    char code[] = "---"; /* in capitals: strcasestr is too slow for each line of a journal */
+
+    for (size_t i = 0; strlen(currency) == 3 && i < 3; i++)
+        code[i] = (char)toupper((unsigned char)currency[i]);
+    if (strstr("BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF", code))
         return 0;
-    return strcasestr("BHD IQD JOD KWD LYD OMR TND", currency) ? 3 : 2;
+    return strstr("BHD IQD JOD KWD LYD OMR TND", code) ? 3 : 2;
 }

@@ -33,41 +33,49 @@ struct life *life_next(const struct life_store *s, const struct life *o)
 
 /* ---- by id ---- */
 
-/* Returns the n-th slot, counted from 0, that may be the order's. */
-static uint32_t *slot_of(const struct life_store *s, const char *id, size_t n)
+/* Returns the first slot that may be the order's; the following ones may be, too. */
+static size_t first_slot(const struct life_store *s, const char *id, uint8_t *tag)
 {
-    return &s->slots[(rng_hash(0, id, strlen(id)) + n) & (s->slot_count - 1)];
+    uint64_t hash = rng_hash(0, id, strlen(id));
+
+    *tag = (uint8_t)(hash >> 56) | 1;
+    return hash & (s->slot_count - 1);
 }
 
 struct life *life_find(const struct life_store *s, const char *id, const char *customer)
 {
-    for (size_t n = 0; s->count > 0 && *slot_of(s, id, n); n++) {
-        struct life *o = life_at(s, *slot_of(s, id, n) - 1);
+    uint8_t tag;
 
-        if (strcmp(life_id(o), id) == 0 && o->is_second == (customer != NULL) &&
+    for (size_t i = first_slot(s, id, &tag); s->tags && s->tags[i &= s->slot_count - 1]; i++) {
+        struct life *o = s->tags[i] == tag ? life_at(s, s->slots[i]) : NULL;
+
+        if (o && strcmp(life_id(o), id) == 0 && o->is_second == (customer != NULL) &&
             (!customer || strcasecmp(life_customer(o), customer) == 0))
             return o;
     }
     return NULL;
 }
 
-/* Writes where the order is. `before` is what its slot says until then. */
-static void set_slot(struct life_store *s, const struct life *o, uint32_t before)
+/* Writes where the order is. `before` is what its slot says until then, or -1 if it has none. */
+static void set_slot(struct life_store *s, const struct life *o, ptrdiff_t before)
 {
-    size_t n = 0;
+    uint8_t tag;
+    size_t i = first_slot(s, life_id(o), &tag);
 
-    while (*slot_of(s, life_id(o), n) != before)
-        n++;
-    *slot_of(s, life_id(o), n) = (uint32_t)((const uint64_t *)o - s->words) + 1;
+    while (s->tags[i] && (before < 0 || s->slots[i] != (size_t)before))
+        i = (i + 1) & (s->slot_count - 1);
+    s->tags[i] = tag;
+    s->slots[i] = (uint32_t)((const uint64_t *)o - s->words);
 }
 
 static void fill_slots(struct life_store *s, size_t slot_count)
 {
     free(s->slots);
-    s->slots = mem_alloc_array(slot_count, sizeof(*s->slots));
+    s->slots = mem_alloc_array(slot_count, sizeof(*s->slots) + sizeof(*s->tags));
+    s->tags = (uint8_t *)&s->slots[slot_count];
     s->slot_count = slot_count;
     for (const struct life *o = NULL; (o = life_next(s, o));)
-        set_slot(s, o, 0);
+        set_slot(s, o, -1);
 }
 
 /* ---- places ---- */
@@ -105,7 +113,7 @@ void life_put(struct life_store *s, struct life *old, const struct life *head,
 {
     size_t bytes = head->count * sizeof(*events);
     size_t words = (sizeof(*head) + bytes + strlen(id) + strlen(customer) + 2 + 7) / 8;
-    uint32_t before = old ? (uint32_t)((uint64_t *)old - s->words) + 1 : 0;
+    ptrdiff_t before = old ? (uint64_t *)old - s->words : -1;
     struct life *o = old;
 
     if (old && words <= old->words) {

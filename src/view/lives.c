@@ -41,15 +41,14 @@ struct step_count {
 static void count_step(void *self, const struct life_stay *from, const struct life_stay *to)
 {
     const struct step_count *c = self;
-    struct lives_status *left = &c->report->statuses[from->status];
-    struct lives_status *reached = &c->report->statuses[to->status];
+    struct lives_status *statuses = c->report->statuses;
 
-    reached->visits += c->by;
-    reached->steps_before += (int64_t)c->by * (c->before + to->steps);
+    statuses[to->status].visits += c->by;
+    statuses[to->status].steps_before += (int64_t)c->by * (c->before + to->steps);
     if (!from->is_there)
         return;
     c->report->steps[from->status][to->status] += c->by;
-    histogram_change(&left->stays, to->since_ms - from->since_ms, c->by);
+    histogram_change(&statuses[from->status].stays, to->since_ms - from->since_ms, c->by);
 }
 
 /* Counts the steps, or takes them out. Returns where the order is. */
@@ -330,11 +329,10 @@ void lives_set_lacks(struct lives *l, const char *lacks)
 const struct lives_report *lives_take(struct lives *l, int64_t now_ms, int64_t midnight_ms)
 {
     struct lives_report *r = &l->report;
-    int64_t age_ms = now_ms - l->taken_ms;
+    bool has_late = false;
 
-    if (age_ms >= 0 &&
-        age_ms < (int64_t)l->orders.count / 500) /* many take a few percent of the time */
-        return r;
+    if (now_ms >= l->taken_ms && now_ms - l->taken_ms < (int64_t)l->orders.count / 500)
+        return r; /* so that many orders take only a few percent of the time */
     l->taken_ms = now_ms;
     *r = l->known;
     for (const struct life *o = NULL; (o = life_next(&l->orders, o));) {
@@ -345,7 +343,9 @@ const struct lives_report *lives_take(struct lives *l, int64_t now_ms, int64_t m
             histogram_add(&r->statuses[stay.status].waits, now_ms - stay.since_ms);
     }
     lives_report_finish(r);
-    for (const struct life *o = NULL; (o = life_next(&l->orders, o));) { /* the limits are known */
+    for (const struct lives_status *s = r->statuses; s < r->statuses + LIVES_STATUSES; s++)
+        has_late |= s->orders && !s->is_final && lives_is_too_long(s, now_ms - s->oldest_since_ms);
+    for (const struct life *o = NULL; has_late && (o = life_next(&l->orders, o));) {
         struct life_stay stay = stay_of(o);
         bool is_late = is_overdue(l, &stay);
 

@@ -245,7 +245,7 @@ ROWS = [  # figure, title, digits, limit for our monitor
     ("open_full_s", "big journal: screen full after s", 2, 1),
     ("open_complete_s", "big journal: read whole after s", 2, 5),
     ("open_cpu_s", "big journal: CPU s", 2, None),
-    ("open_peak_mb", "big journal: peak MB", 0, 96),
+    ("open_peak_mb", "big journal: peak MB", 0, 64),
 ]
 
 
