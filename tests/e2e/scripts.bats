@@ -64,7 +64,8 @@ as_nobody() { # COMMAND...
   let_others_read
   start --kafka embedded
   succeeded
-  chown -R nobody "$checkout"
+  # The tracker's temporary files come and go.
+  find "$checkout" -ignore_readdir_race ! -name '*.tmp' -exec chown -h nobody {} +
   as_nobody "$checkout/stop.sh"
   failed_with 1
   says "producer: pid $(pid_of producer) belongs to root; left alone"
