@@ -51,8 +51,8 @@ wanted() {
 # c_items STAGE: prints the selected programs, the slowest first. The unit tests include the fuzz targets, which run
 # their corpora.
 c_items() {
-  local source name sources=(tests/"$1"/test_{kafka_source*,flow,kafka_sink,recovery}.c
-    tests/"$1"/test_!(kafka_source*|flow|kafka_sink|recovery).c)
+  local source name sources=(tests/"$1"/test_{kafka_source*,flow,kafka_sink,recovery,command,blame,lives,redrive}.c
+    tests/"$1"/test_!(kafka_source*|flow|kafka_sink|recovery|command|blame|lives|redrive).c)
   [ "$1" != unit ] || sources+=(tests/fuzz/fuzz_*.c)
   for source in "${sources[@]}"; do
     name=$(basename "$source" .c)
@@ -63,8 +63,9 @@ c_items() {
 # e2e_items: prints the selected files, the slowest first, so that none of them runs alone at the end. The two files with
 # three brokers each do not start together.
 e2e_items() {
-  local name longest=(lifecycle soak tracker scripts faults brokers topics connect redrive security dead_letters avro released package
-    membership http page processing producer monitor watch monitor_live unavailable documents image)
+  local name longest=(lifecycle soak tracker scripts faults brokers topics connect redrive security watch dead_letters http
+    membership avro package producer processing released monitor monitor_live page documents image orders unavailable versions
+    formats leader settings listen prometheus retry)
   { printf '%s\n' "${longest[@]}" && basename -s .bats tests/e2e/*.bats; } | awk '!seen[$0]++' |
     while read -r name; do
       ! wanted "$name" || { [ "$short" ] && ! grep -q '^# bats .*_tags=.*short' "tests/e2e/$name.bats"; } || echo "e2e/$name"
