@@ -45,6 +45,14 @@ shop() {
   event 30 SO-long "$(head -c 10000 /dev/zero | tr '\0' x)"
 }
 
+# Puts the browser where it is about noon, since the page adds the date to yesterday's times. This is never the time of
+# Kolkata. Sets `at` to the time of the last event there.
+read_at_noon() {
+  TZ=$(printf 'Etc/GMT%+d' $(($(date -u +%-H) - 12)))
+  export TZ
+  at=$(date -d "$(tail -n 1 tracker.events | jq -r .timestamp)" +%H:%M)
+}
+
 listen() {
   MONITOR_PAGE_KEY=$KEY start_in_background out "$ROOT/bin/monitor" --listen "127.0.0.1:$port" "$@"
   listener=$started_pid
@@ -218,12 +226,11 @@ show() {
     done
   }
   : >tracker.events
-  TZ=Asia/Tokyo MONITOR_CONTACT='Ada, 4711' listen # the browser has another time
+  TZ=Asia/Kolkata MONITOR_CONTACT='Ada, 4711' listen # the browser has another time
   has SO-2 'No order is done yet'
   shop
   event 5 SO-2 packed "no VAT number"
-  export TZ=UTC
-  at=$(tail -n 1 tracker.events | jq -r '.timestamp[11:16]')
+  read_at_noon
   has SO-2 'Not up to date since' 'Refused at ' ': no VAT number. Last accepted step: created since' "1 order was refused at $at: no VAT number. <" \
     'Who helps: Ada, 4711'
   event 4 SO-3 packed "no stock"
@@ -258,9 +265,10 @@ show() {
   event 1 SO-8 paid
   mv tracker.events other
   event 5 SO-9 paid "no stock"
-  TZ=Asia/Tokyo listen --events tracker.events --events other/tracker.events
-  TZ=UTC show "/?key=0123456789abcdef%2B/%3D" >page.html
-  grep -q ": 1 order was refused at $(jq -r '.timestamp[11:16]' tracker.events): no stock" page.html || fail "$(cat page.html)"
+  TZ=Asia/Kolkata listen --events tracker.events --events other/tracker.events
+  read_at_noon
+  show "/?key=0123456789abcdef%2B/%3D" >page.html
+  grep -q ": 1 order was refused at $at: no stock" page.html || fail "$(cat page.html)"
 }
 
 @test "while the monitor does not answer, the page keeps its answer and says so; an answer can be closed" {
