@@ -29,7 +29,7 @@ struct life_store {
     size_t used, capacity; /* of the words */
     size_t left;           /* of the used ones, by orders that have left their place */
     uint32_t *slots;       /* by a hash of the id: the first word of an order */
-    uint8_t *tags;         /* a byte of each slot's hash, 0: free. They fit in the CPU's cache. */
+    uint8_t *tags;         /* in the memory of `slots`: a byte of each one's hash; 0: it is free */
     size_t slot_count;     /* a power of two, at least twice `count` */
 };
 

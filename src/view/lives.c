@@ -329,7 +329,7 @@ void lives_set_lacks(struct lives *l, const char *lacks)
 const struct lives_report *lives_take(struct lives *l, int64_t now_ms, int64_t midnight_ms)
 {
     struct lives_report *r = &l->report;
-    bool has_late = false;
+    bool has_late = false; /* only then are the orders read again, when the limits are known */
 
     if (now_ms >= l->taken_ms && now_ms - l->taken_ms < (int64_t)l->orders.count / 500)
         return r; /* so that many orders take only a few percent of the time */
