@@ -269,7 +269,7 @@ names_it() {
   # The broker is advertised as 127.0.0.1, so the name localhost causes a second connection.
   export KAFKA_BROKER=localhost:$PORT_FAR_HERE
   timeout "$WAIT_SECONDS" "$ROOT/bin/producer" --init "${TLS_LOGIN[@]}"
-  produce -n 5 --invalid-rate 1 "${TLS_LOGIN[@]}"
+  produce -n 5 --invalid-rate 1 --seed 4 "${TLS_LOGIN[@]}"
   drain "${TLS_LOGIN[@]}"
   [ "$(line_count "$journal")" -eq 5 ]
   [ "$(count_where '.outcome == "dead_lettered"')" -eq 5 ]
