@@ -46,6 +46,11 @@ refused_order() {
     select(.reason == "VALIDATE" and .order_full.order_id == .order_id).order_id' | tail -n 1
 }
 
+# a_customer: from all files of the journal, since the newest may still be empty.
+a_customer() {
+  ./bin/monitor --merge tracker.events | jq -r '.order_customer // empty' | tail -n 1
+}
+
 is_group() { # PID
   kill -0 -- "-$1" 2>/dev/null
 }
@@ -58,7 +63,7 @@ type_command() {
   command=${command//9464/$free_port}
   command=${command//yesterday +/today +}
   [[ $command != *ORDER_ID* ]] || command=${command//ORDER_ID/$(refused_order)}
-  [[ $command != *CUSTOMER_ID* ]] || command=${command//CUSTOMER_ID/$(jq -r '.order_customer // empty' tracker.events | tail -n 1)}
+  [[ $command != *CUSTOMER_ID* ]] || command=${command//CUSTOMER_ID/$(a_customer)}
   case ${command%%  *} in # without its comment
   sudo* | *'&& sudo '* | docker* | 'make test' | 'make deb') ;; # package.bats, install.bats and image.bats have these
   *'tail -f '* | *' --listen '* | *bin/tracker | *bin/producer)
