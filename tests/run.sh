@@ -253,7 +253,7 @@ else
   echo "running, after $SECONDS s"
   # The files and the integration tests mostly wait, so more of them run than there are cores, and the unit tests are
   # built meanwhile.
-  side_by_side $((3 * CORES + 1)) "${files[@]}" &
+  side_by_side $((4 * CORES)) "${files[@]}" &
   side_by_side $((4 * CORES)) "${waiting[@]}" &
   if build_units >"$LOGS/build-units.log" 2>&1; then
     side_by_side "$CORES" "${units[@]}" &

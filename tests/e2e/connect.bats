@@ -51,6 +51,7 @@ begin_case() {
   echo "$reason" >"$name/expected"
   export KAFKA_BROKER=$address TRACKER_LOG_FILE=$PWD/$name/tracker.log TRACKER_EVENTS_FILE=$PWD/$name/tracker.events
   start_in_background "$name/tracker.out" "$ROOT/bin/tracker" -q "$@"
+  echo "$started_pid" >"$name/tracker.pid"
   start_in_background "$name/init.out" "$ROOT/bin/producer" --init --timeout-ms 300000 "$@"
   echo "$started_pid" >"$name/init.pid"
 }
@@ -92,45 +93,55 @@ scram_reason() { # what this version of librdkafka reports when Kafka 4 refuses 
   done
 }
 
+# end_cases NAME...: their programs report the reason, and are ended.
+end_cases() {
+  local name reason
+  for name; do
+    reason=$(cat "$name/expected")
+    wait_for has_reason "$name/tracker.out" "$reason"
+    wait_for has_reason "$name/init.out" "$reason"
+    is_logged_with "$name" "$reason" || fail "$name: $(cat "$name/tracker.log")"
+    wait_for verdict_names_it "$name"
+    kill -TERM "$(cat "$name/tracker.pid")" "$(cat "$name/init.pid")"
+    ends_with 1 "$(cat "$name/init.pid")"
+    grep -q "stopped: no answer from Kafka: .*; [a-z]" "$name/init.out" || fail "$(cat "$name/init.out")"
+  done
+}
+
+# try_case REASON NAME ADDRESS [OPTION]...
+try_case() {
+  begin_case "$@"
+  end_cases "$2"
+}
+
+# One at a time, since each TLS handshake that is tried again takes Kafka's time, and a late answer gives another reason.
+# Only those that never get an answer run meanwhile.
 fail_in_every_way() {
-  local folder
   start_servers
-  # First and alone: on a busy machine Kafka may answer late, and another reason would be reported.
-  begin_case sasl_required no-login "127.0.0.1:$PORT_LOGIN"
-  wait_for has_reason no-login/tracker.out sasl_required
-  wait_for has_reason no-login/init.out sasl_required
-  begin_case wrong_password password "127.0.0.1:$PORT_LOGIN" "${LOGIN[@]}" -X sasl.password=wrong
-  begin_case tls_required plain-on-tls "127.0.0.1:$PORT_TLS"
-  begin_case tls_required login-on-tls "127.0.0.1:$PORT_TLS_LOGIN" "${LOGIN[@]}" -X sasl.password=admin-secret
-  begin_case tls_not_offered tls-on-plain "127.0.0.1:$PORT_PLAIN" "${TLS[@]}"
-  begin_case tls_not_offered tls-on-login "127.0.0.1:$PORT_LOGIN" "${TLS_LOGIN[@]}"
-  begin_case certificate_untrusted untrusted "localhost:$PORT_TLS" -X security.protocol=ssl \
-    -X "ssl.ca.location=$CERTIFICATES/stranger.pem"
-  begin_case certificate_other_name name "localhost:$PORT_OTHER_NAME" "${TLS[@]}"
-  begin_case certificate_other_name address "127.0.0.1:$PORT_OTHER_NAME" "${TLS[@]}"
-  begin_case certificate_expired expired "localhost:$PORT_EXPIRED" "${TLS[@]}"
-  begin_case client_certificate_required no-certificate "localhost:$PORT_MUTUAL" "${TLS[@]}"
-  begin_case client_certificate_rejected imposter "localhost:$PORT_MUTUAL" "${TLS[@]}" \
-    -X "ssl.certificate.location=$CERTIFICATES/imposter.crt" -X "ssl.key.location=$CERTIFICATES/imposter.key"
-  begin_case mechanism_not_offered mechanism "127.0.0.1:$PORT_SCRAM" "${LOGIN[@]}" -X sasl.password=admin-secret
-  begin_case "$(scram_reason)" scram "127.0.0.1:$PORT_SCRAM" "${LOGIN[@]}" -X sasl.mechanism=SCRAM-SHA-256 \
-    -X sasl.password=admin-secret
-  begin_case sasl_not_offered login-on-plain "127.0.0.1:$PORT_PLAIN" "${LOGIN[@]}" -X sasl.password=admin-secret
-  begin_case not_kafka http "127.0.0.1:$http"
   begin_case no_answer silent "127.0.0.1:$silent"
   begin_case no_answer silent-tls "127.0.0.1:$silent" "${TLS[@]}"
   begin_case address_unresolved no-name no-such-host.invalid:9092
-  begin_case connection_refused refused "127.0.0.1:$PORT_NOBODY"
-  for folder in */expected; do
-    folder=${folder%/expected}
-    wait_for has_reason "$folder/tracker.out" "$(cat "$folder/expected")"
-    wait_for has_reason "$folder/init.out" "$(cat "$folder/expected")"
-    is_logged_with "$folder" "$(cat "$folder/expected")" || fail "$folder: $(cat "$folder/tracker.log")"
-    wait_for verdict_names_it "$folder"
-    kill -TERM "$(cat "$folder/init.pid")"
-    ends_with 1 "$(cat "$folder/init.pid")"
-    grep -q "stopped: no answer from Kafka: .*; [a-z]" "$folder/init.out" || fail "$(cat "$folder/init.out")"
-  done
+  try_case sasl_required no-login "127.0.0.1:$PORT_LOGIN"
+  try_case wrong_password password "127.0.0.1:$PORT_LOGIN" "${LOGIN[@]}" -X sasl.password=wrong
+  try_case tls_required plain-on-tls "127.0.0.1:$PORT_TLS"
+  try_case tls_required login-on-tls "127.0.0.1:$PORT_TLS_LOGIN" "${LOGIN[@]}" -X sasl.password=admin-secret
+  try_case tls_not_offered tls-on-plain "127.0.0.1:$PORT_PLAIN" "${TLS[@]}"
+  try_case tls_not_offered tls-on-login "127.0.0.1:$PORT_LOGIN" "${TLS_LOGIN[@]}"
+  try_case certificate_untrusted untrusted "localhost:$PORT_TLS" -X security.protocol=ssl \
+    -X "ssl.ca.location=$CERTIFICATES/stranger.pem"
+  try_case certificate_other_name name "localhost:$PORT_OTHER_NAME" "${TLS[@]}"
+  try_case certificate_other_name address "127.0.0.1:$PORT_OTHER_NAME" "${TLS[@]}"
+  try_case certificate_expired expired "localhost:$PORT_EXPIRED" "${TLS[@]}"
+  try_case client_certificate_required no-certificate "localhost:$PORT_MUTUAL" "${TLS[@]}"
+  try_case client_certificate_rejected imposter "localhost:$PORT_MUTUAL" "${TLS[@]}" \
+    -X "ssl.certificate.location=$CERTIFICATES/imposter.crt" -X "ssl.key.location=$CERTIFICATES/imposter.key"
+  try_case mechanism_not_offered mechanism "127.0.0.1:$PORT_SCRAM" "${LOGIN[@]}" -X sasl.password=admin-secret
+  try_case "$(scram_reason)" scram "127.0.0.1:$PORT_SCRAM" "${LOGIN[@]}" -X sasl.mechanism=SCRAM-SHA-256 \
+    -X sasl.password=admin-secret
+  try_case sasl_not_offered login-on-plain "127.0.0.1:$PORT_PLAIN" "${LOGIN[@]}" -X sasl.password=admin-secret
+  try_case not_kafka http "127.0.0.1:$http"
+  try_case connection_refused refused "127.0.0.1:$PORT_NOBODY"
+  end_cases silent silent-tls no-name
 }
 
 @test "a reason that is over is replaced, also by a guess: a port that was closed speaks TLS" {

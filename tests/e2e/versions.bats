@@ -38,7 +38,7 @@ setup() {
 # share_the_group FIRST SECOND: each tracker has partitions; FIRST and SECOND are commands that load a librdkafka.
 share_the_group() {
   make_topics 4
-  start_producer -q --interval-ms 2
+  start_producer -q --interval-ms 2 -X linger.ms=50
   # shellcheck disable=SC2086
   $1 start_tracker
   first=$tracker

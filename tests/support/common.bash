@@ -13,7 +13,8 @@ export LC_ALL=C.UTF-8
 unset KAFKA_BROKER CONFIG_FILE START_KAFKA START_KAFKA_PORT LOG_LEVEL "${!KAFKA_@}" "${!PRODUCER_@}" \
   "${!TRACKER_@}" "${!RETRY_@}" "${!DLQ_@}" "${!SIMULATE_@}" "${!PROCESSOR_@}" "${!MONITOR_@}" "${!APP_@}"
 # Java lives only for a minute here; the optimizing compiler would take half of that time.
-export KAFKA_HEAP_OPTS="-Xms128m -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
+LIGHT_JAVA=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+export KAFKA_HEAP_OPTS="-Xms128m -Xmx1g ${LIGHT_JAVA[*]}"
 
 . "$ROOT/scripts/lib/process.sh"
 . "$ROOT/scripts/lib/net.sh"

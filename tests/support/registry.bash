@@ -26,7 +26,7 @@ fetch_registry() (
 start_registry() {
   local folder port=${1:-$(random_free_port)}
   folder=$(fetch_registry) || fail "the schema registry cannot be fetched"
-  start_in_background "$BATS_TEST_TMPDIR/registry.out" java -Xmx512m -Dquarkus.http.host=127.0.0.1 \
+  start_in_background "$BATS_TEST_TMPDIR/registry.out" java "${LIGHT_JAVA[@]}" -Xmx512m -Dquarkus.http.host=127.0.0.1 \
     -Dquarkus.http.port="$port" -jar "$folder/apicurio-registry-app-$REGISTRY_VERSION-runner.jar"
   registry=$started_pid
   registry_url=http://127.0.0.1:$port/apis/ccompat/v6
