@@ -81,7 +81,7 @@ test test-all test-unit test-integration test-e2e perf-check: | $(filter build,$
 test: ## two minutes: unit, integration, and a selection of e2e on a real Kafka; T=NAME runs one program or file
 	@SAN='$(SAN)' T='$(T)' tests/run.sh --short unit integration e2e
 
-test-all: ## everything, in a quarter of an hour: unit, integration, perf, e2e; T=NAME
+test-all: ## everything, in about ten minutes: unit, integration, perf, e2e; T=NAME
 	@SAN='$(SAN)' T='$(T)' tests/run.sh
 
 .PHONY: perf-check
