@@ -222,8 +222,7 @@ int redrive_run(const struct config *cfg, const struct options *o, const struct 
     if (!reader)
         goto out;
     letters = kafka_reader_port(reader);
-    redrive_init(&run.redrive, &policy, &letters, kafka ? &sink : NULL, log,
-                 clock_mono_ms(clock_system()));
+    redrive_init(&run.redrive, &policy, &letters, kafka ? &sink : NULL, log, clock_now_ms());
     rc = run_all(&run, reader, e);
     if (rc == 0 || run.redrive.counts.sent > 0)
         status = report(&run, e);

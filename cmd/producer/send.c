@@ -146,7 +146,7 @@ static int report(const struct run *run)
     if (run->shows_progress)
         fputs("\r\033[K", stderr);
     if (!run->options->quiet) {
-        print_counts(run, clock_mono_ms(clock_system()), stdout);
+        print_counts(run, clock_now_ms(), stdout);
         puts("");
     }
     if (lost > 0)
@@ -235,7 +235,7 @@ int send_run(const struct config *cfg, const struct options *o, const struct log
     if (!run.kafka)
         goto out;
     sink = kafka_sink_port(run.kafka);
-    run.began_ms = clock_mono_ms(clock_system());
+    run.began_ms = clock_now_ms();
     produce_init(&run.produce, &policy, &input, &sink, run.began_ms);
     *e = (struct err){0};
     send_all(&run, e);

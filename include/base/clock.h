@@ -16,6 +16,7 @@ const struct clock *clock_system(void);
 
 int64_t clock_wall_ms(const struct clock *c);
 int64_t clock_mono_ms(const struct clock *c);
+int64_t clock_now_ms(void); /* clock_mono_ms of the system */
 
 /* How many seconds the local time was ahead of UTC at that time. */
 int clock_utc_offset(int64_t wall_ms);

@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 #include "base/async_call.h"
+#include "base/clock.h"
 #include "base/err.h"
 #include "config/config.h"
 #include "flow/message.h"
@@ -80,9 +81,6 @@ rd_kafka_error_t *kafka_wake_brokers(rd_kafka_t *rk);
 void kafka_wake_on(rd_kafka_queue_t *queue, int wake_fd);
 
 /* ---- questions: kafka_ask.c ---- */
-
-/* The monotonic clock. */
-int64_t kafka_now_ms(void);
 
 /* Milliseconds until `deadline` on the monotonic clock, at least 1. */
 int kafka_left_ms(int64_t deadline);

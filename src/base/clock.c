@@ -39,6 +39,11 @@ int64_t clock_mono_ms(const struct clock *c)
     return c->mono_ms(c->self);
 }
 
+int64_t clock_now_ms(void)
+{
+    return clock_mono_ms(clock_system());
+}
+
 int clock_utc_offset(int64_t wall_ms)
 {
     time_t at = (time_t)(wall_ms / 1000);

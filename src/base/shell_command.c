@@ -19,7 +19,7 @@
 
 static int64_t now_ms(void)
 {
-    return clock_mono_ms(clock_system());
+    return clock_now_ms();
 }
 
 /* ---- starting ---- */

@@ -53,9 +53,9 @@ static void ask(const struct config *cfg, struct group_past *past)
 {
     rd_kafka_t *rk = kafka_guest_new(cfg, cfg->kafka.consumer_group, NULL);
     struct offset_query *query = rk ? offset_query_new(rk, NULL, cfg->kafka.topic, NULL, -1) : NULL;
-    int64_t deadline = kafka_now_ms() + READ_MS;
+    int64_t deadline = clock_now_ms() + READ_MS;
 
-    while (rk && kafka_now_ms() < deadline && stop_count() == 0) {
+    while (rk && clock_now_ms() < deadline && stop_count() == 0) {
         const struct offset_answer *answer = offset_query_turn(query, NULL);
 
         if (answer && answer->count > answer->unknown_count) {

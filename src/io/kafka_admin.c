@@ -64,22 +64,22 @@ static void ask_leaders(void *self)
 /* Serves the callbacks until `request` is answered (true) or `wait_ms` is over (false). */
 static bool await_answer(struct kafka_admin *a, void (*request)(void *self), int wait_ms)
 {
-    int64_t deadline = kafka_now_ms() + wait_ms;
+    int64_t deadline = clock_now_ms() + wait_ms;
     int serve_ms = wait_ms < SERVE_MS ? wait_ms : SERVE_MS;
 
     if (a->asked_ms == 0)
-        a->asked_ms = kafka_now_ms();
+        a->asked_ms = clock_now_ms();
     do {
         if (!a->client.is_down)
-            a->up_ms = kafka_now_ms();
+            a->up_ms = clock_now_ms();
         rd_kafka_poll(a->client.rk, a->call ? 0 : serve_ms);
-        if (kafka_now_ms() - a->asked_ms >= SURE_MS)
+        if (clock_now_ms() - a->asked_ms >= SURE_MS)
             kafka_client_delayed(&a->client);
         if (a->call && async_call_is_over(&a->call, serve_ms))
             return true;
-        if (!a->call && kafka_now_ms() >= a->not_before_ms)
+        if (!a->call && clock_now_ms() >= a->not_before_ms)
             a->call = async_call_begin(request, a, -1);
-    } while (kafka_now_ms() < deadline && stop_count() == 0);
+    } while (clock_now_ms() < deadline && stop_count() == 0);
     return false;
 }
 
@@ -94,10 +94,10 @@ static enum kafka_admin_result ask(struct kafka_admin *a, void (*request)(void *
         return KAFKA_ADMIN_GOOD;
     }
     if (is_answered)
-        a->not_before_ms = kafka_now_ms() + PAUSE_MS;
+        a->not_before_ms = clock_now_ms() + PAUSE_MS;
     kafka_client_explain(&a->client, "no answer from Kafka", e);
     /* The first failure proves little: a host name may have several addresses. */
-    return kafka_now_ms() - a->up_ms >= SURE_MS ? KAFKA_ADMIN_UNAVAILABLE : KAFKA_ADMIN_WAITING;
+    return clock_now_ms() - a->up_ms >= SURE_MS ? KAFKA_ADMIN_UNAVAILABLE : KAFKA_ADMIN_WAITING;
 }
 
 static enum kafka_admin_result read_topics(struct kafka_admin *a, int wait_ms,
@@ -120,7 +120,7 @@ static rd_kafka_resp_err_t create_topic(struct kafka_admin *a, const char *topic
 {
     char why[512];
     rd_kafka_resp_err_t err = kafka_client_create_topic(
-        &a->client, topic, false, kafka_now_ms() + CREATE_TIMEOUT_MS, why, sizeof(why));
+        &a->client, topic, false, clock_now_ms() + CREATE_TIMEOUT_MS, why, sizeof(why));
     bool is_local = err < RD_KAFKA_RESP_ERR__END; /* it did not come from the broker */
 
     if (!*why && stop_count() > 0) {
@@ -142,11 +142,11 @@ static rd_kafka_resp_err_t create_topic(struct kafka_admin *a, const char *topic
 static void wait_until_known(struct kafka_admin *a, struct kafka_cluster *cluster,
                              struct kafka_topic_state *t)
 {
-    int64_t deadline = kafka_now_ms() + CREATE_TIMEOUT_MS;
+    int64_t deadline = clock_now_ms() + CREATE_TIMEOUT_MS;
     struct err ignored;
 
-    while (t->partitions == 0 && kafka_now_ms() < deadline && stop_count() == 0) {
-        a->not_before_ms = kafka_now_ms() + PAUSE_MS;
+    while (t->partitions == 0 && clock_now_ms() < deadline && stop_count() == 0) {
+        a->not_before_ms = clock_now_ms() + PAUSE_MS;
         read_topics(a, TURN_MS, cluster, &ignored);
     }
     if (t->partitions > 0)
@@ -184,7 +184,7 @@ static enum kafka_admin_result create_missing(struct kafka_admin *a, struct kafk
         if (!a->is_refusal_logged && stop_count() == 0)
             log_plain(a->client.log, EVENT_TOPIC_UNAVAILABLE, e->text);
         a->is_refusal_logged = true;
-        a->not_before_ms = kafka_now_ms() + PAUSE_MS;
+        a->not_before_ms = clock_now_ms() + PAUSE_MS;
         return KAFKA_ADMIN_WAITING;
     }
     return KAFKA_ADMIN_GOOD;
@@ -222,7 +222,7 @@ enum kafka_admin_result kafka_admin_turn(struct kafka_admin *a, int wait_ms,
 int kafka_admin_reach(struct kafka_admin *a, int64_t timeout_ms, bool fails_early,
                       struct kafka_cluster *cluster, struct err *e)
 {
-    int64_t deadline = kafka_now_ms() + timeout_ms;
+    int64_t deadline = clock_now_ms() + timeout_ms;
     enum kafka_admin_result result = KAFKA_ADMIN_WAITING;
     bool is_known = false;
 
@@ -234,7 +234,7 @@ int kafka_admin_reach(struct kafka_admin *a, int64_t timeout_ms, bool fails_earl
         if (result == KAFKA_ADMIN_GOOD && is_known)
             return 0;
         is_known |= result == KAFKA_ADMIN_GOOD;
-    } while (kafka_now_ms() < deadline && stop_count() == 0 &&
+    } while (clock_now_ms() < deadline && stop_count() == 0 &&
              !(fails_early && result == KAFKA_ADMIN_UNAVAILABLE));
     if (result == KAFKA_ADMIN_GOOD)
         err_set(e, ERR_RUNTIME, "no answer from the brokers that lead the partitions");

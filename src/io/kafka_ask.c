@@ -2,7 +2,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/clock.h"
 #include "io/kafka_internal.h"
 #include "io/kafka_topic_id.h"
 
@@ -10,14 +9,9 @@
 
 #define RETENTION_MS 10000
 
-int64_t kafka_now_ms(void)
-{
-    return clock_mono_ms(clock_system());
-}
-
 int kafka_left_ms(int64_t deadline)
 {
-    int64_t left = deadline - kafka_now_ms();
+    int64_t left = deadline - clock_now_ms();
 
     return left > 1 ? (int)left : 1;
 }

@@ -26,7 +26,7 @@ static bool has_exact_reason(const struct kafka_client *c)
  * port is closed, which is the exact reason. */
 static bool is_early(const struct kafka_client *c)
 {
-    return !has_exact_reason(c) && c->down_ms > 0 && kafka_now_ms() - c->down_ms < EXACT_MS;
+    return !has_exact_reason(c) && c->down_ms > 0 && clock_now_ms() - c->down_ms < EXACT_MS;
 }
 
 static void log_reason(const struct kafka_client *c, enum log_event_id event)
@@ -77,7 +77,7 @@ void kafka_client_good(struct kafka_client *c)
 static void note_down(struct kafka_client *c)
 {
     if (!c->is_down)
-        c->down_ms = kafka_now_ms();
+        c->down_ms = clock_now_ms();
     c->is_down = true;
     if (has_exact_reason(c))
         log_down(c);
@@ -91,7 +91,7 @@ void kafka_client_delayed(struct kafka_client *c)
 
 static void note_reason(struct kafka_client *c, const char *text)
 {
-    int64_t now = kafka_now_ms();
+    int64_t now = clock_now_ms();
     /* The broker is reached after all, and closes the connection: probably a setting is wrong. At
      * first it may only mean that it starts: a container's port is open before the Kafka in it. */
     bool is_over = !c->was_up && has_exact_reason(c) && now - c->reason_ms >= CHANGED_MS;
@@ -122,12 +122,12 @@ static void log_token_failure(const struct kafka_client *c)
 rd_kafka_event_t *kafka_client_await(struct kafka_client *c, rd_kafka_queue_t *queue,
                                      int64_t deadline)
 {
-    int64_t delayed_ms = kafka_now_ms() + DELAYED_MS;
+    int64_t delayed_ms = clock_now_ms() + DELAYED_MS;
     rd_kafka_event_t *event = NULL;
 
-    while (!event && kafka_now_ms() < deadline && stop_count() == 0) {
+    while (!event && clock_now_ms() < deadline && stop_count() == 0) {
         rd_kafka_poll(c->rk, 0);
-        if (kafka_now_ms() >= delayed_ms)
+        if (clock_now_ms() >= delayed_ms)
             kafka_client_delayed(c);
         event = rd_kafka_queue_poll(queue, SERVE_MS);
     }

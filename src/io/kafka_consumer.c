@@ -169,7 +169,7 @@ bool kafka_consumer_must_check_log(struct kafka_consumer *c, int32_t partition)
 
     if (!c->probe || !p || !p->queue || p->refused >= 0)
         return false;
-    note_pause(c, kafka_now_ms());
+    note_pause(c, clock_now_ms());
     if (!p->times.began_ms && is_check_due(c, p) && rd_kafka_queue_length(p->queue) > 0) {
         p->times.began_ms = c->check_asked_ms;
         p->times.checking = atomic_load(&c->changes);
@@ -187,7 +187,7 @@ void kafka_consumer_suspect(struct kafka_consumer *c, struct kafka_partition *p)
 void kafka_consumer_set_same_log(struct kafka_partition *p, bool is_same)
 {
     struct check_times *w = &p->times;
-    int64_t earliest = kafka_now_ms() - CHECK_MIN_MS;
+    int64_t earliest = clock_now_ms() - CHECK_MIN_MS;
 
     if (!is_same) {
         p->doubt = DOUBT_REPLACED;
@@ -259,7 +259,7 @@ void kafka_consumer_assign(struct kafka_consumer *c, bool is_cooperative)
     rd_kafka_error_t *error;
     rd_kafka_resp_err_t err;
 
-    c->assigned_ms = kafka_now_ms();
+    c->assigned_ms = clock_now_ms();
     if (is_cooperative)
         unassign_changed(c);
     for (size_t i = 0; i < c->partition_count; i++) {
@@ -312,7 +312,7 @@ void kafka_consumer_unassign(struct kafka_consumer *c, const rd_kafka_topic_part
  * have fetch.queue.backoff.ms for this. */
 static void wake_fetchers(struct kafka_consumer *c)
 {
-    int64_t now = kafka_now_ms();
+    int64_t now = clock_now_ms();
     rd_kafka_error_t *error;
 
     if (!c->must_wake || now - c->woken_ms < WAKE_MS)

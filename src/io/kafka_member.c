@@ -162,7 +162,7 @@ static void complete_answer(struct kafka_member *m, const struct offset_answer *
 static void log_query_failure(struct kafka_member *m, const char *why)
 {
     const struct kafka_client *client = &m->consumer.client;
-    int64_t now = kafka_now_ms();
+    int64_t now = clock_now_ms();
 
     if (client->is_down || !m->failing_since_ms)
         m->failing_since_ms = now;
@@ -193,7 +193,7 @@ static const struct offset_answer *query_offsets(struct kafka_member *m,
         m->failing_since_ms = 0;
     }
     is_late = list == m->rebalance.list && m->failing_since_ms &&
-              kafka_now_ms() - m->failing_since_ms >= ELECTION_MS;
+              clock_now_ms() - m->failing_since_ms >= ELECTION_MS;
     return answer && answer->count > (is_late ? 0 : answer->unknown_count) ? answer : NULL;
 }
 
@@ -501,7 +501,7 @@ static void commit(struct kafka_member *m)
         entry->metadata_size = metadata.len;
         entry->metadata = strbuf_take(&metadata); /* the list frees it */
     }
-    m->commits.asked_ms = kafka_now_ms();
+    m->commits.asked_ms = clock_now_ms();
     m->commits.is_asked = true;
     m->commits.is_urgent = false;
     err = rd_kafka_commit_queue(m->consumer.client.rk, list, m->commits.answers, on_answer, m);
@@ -515,12 +515,12 @@ static bool is_time(const struct kafka_member *m)
 
     if (m->commits.is_urgent && (interval_ms <= 0 || interval_ms > URGENT_MS))
         interval_ms = URGENT_MS;
-    return interval_ms > 0 && kafka_now_ms() - m->commits.asked_ms >= interval_ms;
+    return interval_ms > 0 && clock_now_ms() - m->commits.asked_ms >= interval_ms;
 }
 
 static bool is_starting(const struct kafka_consumer *c)
 {
-    if (kafka_now_ms() - c->assigned_ms >= START_MS)
+    if (clock_now_ms() - c->assigned_ms >= START_MS)
         return false;
     for (size_t i = 0; i < c->partition_count; i++)
         if (c->partitions[i].is_assigned && !c->partitions[i].has_answered)
@@ -534,7 +534,7 @@ static bool is_starting(const struct kafka_consumer *c)
 static bool finish_turn(struct kafka_member *m, rd_kafka_topic_partition_list_t *list,
                         int64_t since_ms, int64_t deadline)
 {
-    if (is_lost(m) || kafka_now_ms() >= deadline)
+    if (is_lost(m) || clock_now_ms() >= deadline)
         return false;
     if (m->commits.is_asked)
         return true;
@@ -560,7 +560,7 @@ static void serve_release(struct kafka_member *m)
 /* Commits all last offsets. Returns false when some may not be committed. */
 static bool finish_commits(struct kafka_member *m, int64_t deadline)
 {
-    int64_t since_ms = kafka_now_ms();
+    int64_t since_ms = clock_now_ms();
 
     while (finish_turn(m, NULL, since_ms, deadline))
         rd_kafka_queue_poll_callback(m->commits.answers, LEAVE_POLL_MS);
@@ -593,7 +593,7 @@ void kafka_member_release_partitions(struct kafka_member *m)
     if (!is_revoking(m))
         return;
     m->rebalance.step = REBALANCE_RELEASE;
-    m->rebalance.released_ms = kafka_now_ms();
+    m->rebalance.released_ms = clock_now_ms();
     serve_release(m);
 }
 
@@ -677,7 +677,7 @@ static bool serve_leaving(struct kafka_member *m, int64_t deadline)
 
     if (message)
         rd_kafka_message_destroy(message);
-    return kafka_now_ms() < deadline;
+    return clock_now_ms() < deadline;
 }
 
 /* The broker answers the first request to join when the group is complete, usually after some
@@ -719,7 +719,7 @@ static void leave_group(void *self)
     bool refused =
         kafka_client_log_error(&m->consumer.client, EVENT_KAFKA_CONSUMER_NOT_CLOSED, error);
 
-    while (!refused && !rd_kafka_consumer_closed(rk) && kafka_now_ms() < m->leave_until_ms) {
+    while (!refused && !rd_kafka_consumer_closed(rk) && clock_now_ms() < m->leave_until_ms) {
         rd_kafka_queue_poll_callback(queue, LEAVE_POLL_MS);
         refuse(m);
     }
@@ -750,7 +750,7 @@ int kafka_member_close(struct kafka_member *m, int timeout_ms)
     }
     if (m->consumer.client.is_down && timeout_ms > DOWN_MS)
         timeout_ms = DOWN_MS;
-    deadline = kafka_now_ms() + timeout_ms;
+    deadline = clock_now_ms() + timeout_ms;
     is_committed =
         finish_commits(m, deadline - (timeout_ms < 2 * LEAVE_MS ? timeout_ms / 2 : LEAVE_MS));
     refuse(m);

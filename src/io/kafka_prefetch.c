@@ -125,7 +125,7 @@ static void resume_some(struct kafka_consumer *c, const struct room *room)
 
 void kafka_prefetch_serve(struct kafka_consumer *c)
 {
-    int64_t now = kafka_now_ms();
+    int64_t now = clock_now_ms();
     struct room room;
 
     if (c->room_bytes == 0 || now - c->room_checked_ms < CHECK_MS)

@@ -62,7 +62,7 @@ static void report_permission(const struct preflight *p, const char *operation,
 
 static bool has_time(const struct preflight *p)
 {
-    return kafka_now_ms() < p->deadline && stop_count() == 0;
+    return clock_now_ms() < p->deadline && stop_count() == 0;
 }
 
 /* Errors of a cluster that is starting, or is moving a leader or coordinator. */
@@ -89,7 +89,7 @@ static rd_kafka_resp_err_t ask(struct preflight *p,
 {
     rd_kafka_resp_err_t err;
 
-    p->deadline = kafka_now_ms() + p->client.cfg->kafka.connect_timeout_ms;
+    p->deadline = clock_now_ms() + p->client.cfg->kafka.connect_timeout_ms;
     while (is_temporary(err = request(p, arg)) && has_time(p))
         rd_kafka_poll(p->client.rk, PAUSE_MS);
     return err;

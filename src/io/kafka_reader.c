@@ -88,7 +88,7 @@ static bool is_answered(struct kafka_reader *r, const char *name)
 {
     if (r->call)
         return async_call_is_over(&r->call, 0) && strcmp(r->asked, name) == 0;
-    if (kafka_now_ms() < r->not_before_ms)
+    if (clock_now_ms() < r->not_before_ms)
         return false;
     mem_replace(&r->asked, name);
     r->call = async_call_begin(ask_topic_exists, r, r->consumer.client.wake_fd);
@@ -106,7 +106,7 @@ static int find_topic(void *self, const char *name, struct err *e)
         return 1;
     if (is_final(r->answer))
         return err_set(e, ERR_RUNTIME, "%s", rd_kafka_err2str(r->answer));
-    r->not_before_ms = kafka_now_ms() + TOPIC_PAUSE_MS;
+    r->not_before_ms = clock_now_ms() + TOPIC_PAUSE_MS;
     return 0;
 }
 
@@ -143,7 +143,7 @@ static void ask_earlier(struct earlier_group *g, int64_t deadline)
     do
         g->error = kafka_read_commits(g->rk, g->found, kafka_left_ms(deadline));
     while (g->error && g->error != RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED &&
-           kafka_now_ms() + GROUP_PAUSE_MS < deadline && poll(NULL, 0, GROUP_PAUSE_MS) == 0);
+           clock_now_ms() + GROUP_PAUSE_MS < deadline && poll(NULL, 0, GROUP_PAUSE_MS) == 0);
     rd_kafka_destroy_flags(g->rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
 }
 
@@ -151,7 +151,7 @@ static void ask_earlier(struct earlier_group *g, int64_t deadline)
 static void ask_all_earlier(void *self)
 {
     struct kafka_reader *r = self;
-    int64_t deadline = kafka_now_ms() + r->timeout_ms;
+    int64_t deadline = clock_now_ms() + r->timeout_ms;
 
     for (int i = 0; i < RECORD_REASON_COUNT; i++) {
         struct earlier_group *g = &r->earlier[i];
@@ -215,7 +215,7 @@ static int serve_start(struct kafka_reader *r, struct err *e)
     if (is_final(r->error))
         return err_set(e, ERR_RUNTIME, "topic %s: %s", r->consumer.topic,
                        rd_kafka_err2str(r->error));
-    if (kafka_now_ms() - r->opened_ms >= r->timeout_ms)
+    if (clock_now_ms() - r->opened_ms >= r->timeout_ms)
         return err_set(e, ERR_RUNTIME, "no answer from Kafka within %d ms%s%s", r->timeout_ms,
                        r->error ? ": " : "", r->error ? rd_kafka_err2str(r->error) : "");
     return 0;
@@ -281,7 +281,7 @@ static void begin_commit(struct progress *p)
     kafka_drop_list(&p->next);
     p->next = rd_kafka_topic_partition_list_copy(p->wanted);
     p->has_news = false;
-    p->due_ms = kafka_now_ms() + COMMIT_MS;
+    p->due_ms = clock_now_ms() + COMMIT_MS;
     p->call = async_call_begin(check_and_commit, p, p->client->wake_fd);
 }
 
@@ -300,7 +300,7 @@ static int serve_progress(struct progress *p, struct err *e)
         p->has_news |= p->failure || p->is_overtaken;
         if (p->failure)
             log_plain(p->client->log, EVENT_OFFSETS_COMMIT_FAILED, rd_kafka_err2str(p->failure));
-    } else if (!p->call && !p->is_overtaken && p->has_news && kafka_now_ms() >= p->due_ms) {
+    } else if (!p->call && !p->is_overtaken && p->has_news && clock_now_ms() >= p->due_ms) {
         begin_commit(p);
     }
     if (p->call)
@@ -319,7 +319,7 @@ static int finish_progress(struct progress *p, int64_t deadline, struct err *e)
 {
     p->failure = RD_KAFKA_RESP_ERR_NO_ERROR;
     p->due_ms = 0;
-    while ((p->call || p->has_news) && kafka_now_ms() < deadline && stop_count() < 2) {
+    while ((p->call || p->has_news) && clock_now_ms() < deadline && stop_count() < 2) {
         if (serve_progress(p, e) < 0)
             return -1;
         poll(NULL, 0, TURN_MS);
@@ -431,13 +431,13 @@ struct kafka_reader *kafka_reader_open(const struct config *cfg, const char *top
     }
     r->progress = (struct progress){.client = &r->consumer.client, .group = group};
     r->timeout_ms = timeout_ms;
-    r->opened_ms = kafka_now_ms();
+    r->opened_ms = clock_now_ms();
     return r;
 }
 
 int kafka_reader_close(struct kafka_reader *r, int timeout_ms, struct err *e)
 {
-    int64_t deadline = kafka_now_ms() + timeout_ms;
+    int64_t deadline = clock_now_ms() + timeout_ms;
     struct progress *p;
     int rc = 0;
 
@@ -447,7 +447,7 @@ int kafka_reader_close(struct kafka_reader *r, int timeout_ms, struct err *e)
     if (p->wanted)
         rc = finish_progress(p, deadline, e);
     /* Destroying a client whose broker does not answer may take long. Its memory stays in use. */
-    if ((rc < 0 && kafka_now_ms() >= deadline) || (r->call && !async_call_end(r->call, 0)) ||
+    if ((rc < 0 && clock_now_ms() >= deadline) || (r->call && !async_call_end(r->call, 0)) ||
         (p->call && !async_call_end(p->call, 0)))
         return rc;
     kafka_drop_list(&p->wanted);

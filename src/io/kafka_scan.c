@@ -77,7 +77,7 @@ rd_kafka_resp_err_t kafka_scan(struct kafka_scan *s, int timeout_ms)
 {
     LOCAL_LIST *ends = NULL;
     rd_kafka_resp_err_t err = find_ends(s, timeout_ms, &ends);
-    int64_t deadline = kafka_now_ms() + timeout_ms;
+    int64_t deadline = clock_now_ms() + timeout_ms;
 
     /* The topic ends before what was read, since it was created again, or has grown. */
     for (int i = 0; !err && s->position && i < ends->cnt; i++)
@@ -90,14 +90,14 @@ rd_kafka_resp_err_t kafka_scan(struct kafka_scan *s, int timeout_ms)
 
         if (s->position->elems[i].offset >= ends->elems[i].offset)
             i++;
-        else if (kafka_now_ms() >= deadline || stop_count() > 0)
+        else if (clock_now_ms() >= deadline || stop_count() > 0)
             err = RD_KAFKA_RESP_ERR__TIMED_OUT;
         else
             m = rd_kafka_consumer_poll(s->rk, POLL_MS);
         if (!m)
             continue;
         if (!m->err)
-            deadline = kafka_now_ms() + timeout_ms;
+            deadline = clock_now_ms() + timeout_ms;
         err = take_message(s, m);
         rd_kafka_message_destroy(m);
     }

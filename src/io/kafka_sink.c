@@ -354,7 +354,7 @@ int kafka_sink_check(const struct config *cfg, struct err *e)
 
 static void back_off(struct kafka_sink *s)
 {
-    s->retry_at_ms = kafka_now_ms() + backoff_next(&s->retry);
+    s->retry_at_ms = clock_now_ms() + backoff_next(&s->retry);
 }
 
 /* After a fatal error an idempotent producer sends nothing more: the next one sends its records.
@@ -436,7 +436,7 @@ static void recreate(struct kafka_sink *s)
         }
     }
     is_needed = s->is_wanted || !TAILQ_EMPTY(&s->in_flight) || !TAILQ_EMPTY(&s->refused);
-    if (is_needed && kafka_now_ms() >= s->retry_at_ms)
+    if (is_needed && clock_now_ms() >= s->retry_at_ms)
         open_next(s);
 }
 

@@ -139,7 +139,7 @@ static int open_member(struct kafka_source *s, struct err *e)
         s->switches < SWITCHES_MAX &&
         !kafka_has_property(s->options.cfg, "partition.assignment.strategy");
     s->is_replaced = false;
-    s->opened_ms = kafka_now_ms();
+    s->opened_ms = clock_now_ms();
     return 0;
 }
 
@@ -151,7 +151,7 @@ static int replace(struct kafka_source *s, struct source_event *ev)
     bool is_outdated = s->member->outdated && c->partition_count > 0;
     int32_t **revoked = &s->member->rebalance.revoked;
 
-    if (!c->is_fatal || kafka_now_ms() - s->opened_ms >= LASTING_MS)
+    if (!c->is_fatal || clock_now_ms() - s->opened_ms >= LASTING_MS)
         s->pause.ms = 0;
     if (c->is_fatal)
         backoff_next(&s->pause);
@@ -205,7 +205,7 @@ static int check_group(struct kafka_source *s, struct source_event *ev)
     const struct kafka_consumer *c = &s->member->consumer;
     bool is_responsible = c->partition_count == 0 || c->partitions[0].partition == 0;
     bool must_ask = is_responsible || s->options.cfg->processor.kind == PROCESSOR_SIMULATE;
-    int64_t now = kafka_now_ms();
+    int64_t now = clock_now_ms();
     int partitions;
     int unassigned;
 
@@ -262,7 +262,7 @@ static int next_event(void *self, struct source_event *ev, struct err *e)
 
     if (s->member && !s->is_replaced)
         rc = next_of_member(s, ev, e);
-    else if (!s->member && kafka_now_ms() >= s->reopen_at_ms)
+    else if (!s->member && clock_now_ms() >= s->reopen_at_ms)
         rc = open_member(s, e);
     return rc != 0 ? rc : next_ack(&s->acks, ev);
 }
@@ -353,7 +353,7 @@ static void release_partitions(void *self)
         s->switches = 0;
     kafka_member_close(s->member, CLOSE_MS);
     s->member = NULL;
-    s->reopen_at_ms = kafka_now_ms() + s->pause.ms;
+    s->reopen_at_ms = clock_now_ms() + s->pause.ms;
 }
 
 static bool must_check_log(void *self, int32_t partition)

@@ -39,7 +39,7 @@ static void on_throttle(rd_kafka_t *rk, const char *broker, int32_t id, int dela
     struct offset_probe *p = opaque;
 
     (void)rk, (void)broker, (void)id;
-    p->paused_ms = kafka_now_ms() + INT64_C(10) * delay_ms;
+    p->paused_ms = clock_now_ms() + INT64_C(10) * delay_ms;
 }
 
 /* One record is needed of each partition. The broker sends at least the whole batch that has it;
@@ -66,7 +66,7 @@ static void open_client(struct offset_probe *p)
         rd_kafka_conf_set_opaque(conf, p);
         rd_kafka_conf_set_throttle_cb(conf, on_throttle);
     }
-    p->connect_ms = kafka_now_ms() + ANSWER_MS;
+    p->connect_ms = clock_now_ms() + ANSWER_MS;
     p->rk = kafka_helper_new(conf, &e);
     if (p->rk)
         p->topic = rd_kafka_topic_new(p->rk, p->cfg->kafka.topic, NULL);
@@ -100,7 +100,7 @@ static void disconnect(struct offset_probe *p, int timeout_ms)
 
 static void start(struct offset_probe *p, struct question *q)
 {
-    if (!p->rk && kafka_now_ms() >= p->connect_ms)
+    if (!p->rk && clock_now_ms() >= p->connect_ms)
         open_client(p);
     if (!p->rk)
         return;
@@ -114,9 +114,9 @@ static void start(struct offset_probe *p, struct question *q)
  * is too early to wake it: another thread of librdkafka has to take the question first. */
 static void wake_brokers(struct offset_probe *p)
 {
-    if (kafka_now_ms() - p->woken_ms < WAKE_MS)
+    if (clock_now_ms() - p->woken_ms < WAKE_MS)
         return;
-    p->woken_ms = kafka_now_ms();
+    p->woken_ms = clock_now_ms();
     rd_kafka_error_destroy(kafka_wake_brokers(p->rk));
 }
 
@@ -141,7 +141,7 @@ bool offset_probe_pauses(struct offset_probe *p, int32_t partition)
 {
     if (p->rk)
         rd_kafka_poll(p->rk, 0);
-    if (kafka_now_ms() >= p->paused_ms)
+    if (clock_now_ms() >= p->paused_ms)
         return false;
     drop_question(p, find_question(p, partition));
     return true;
@@ -191,10 +191,10 @@ struct probe_answer offset_probe_ask(struct offset_probe *p, int32_t partition, 
     if (q->offset != offset || q->asked_ms < since_ms) {
         stop(p, q);
         q->offset = offset;
-        q->asked_ms = kafka_now_ms();
+        q->asked_ms = clock_now_ms();
     }
     take_answer(p, q, &a);
-    if (a.result == PROBE_OPEN && kafka_now_ms() - q->asked_ms >= ANSWER_MS) {
+    if (a.result == PROBE_OPEN && clock_now_ms() - q->asked_ms >= ANSWER_MS) {
         /* Since 2.1 librdkafka knows the leader epochs of a deleted topic, and reads nothing of the
          * one created again, whose are lower: a new client does. */
         disconnect(p, 0);

@@ -126,7 +126,7 @@ static void ask_each_leader(struct offset_query *q)
 
         for (int i = all->cnt - 1; i >= 0; i--)
             rd_kafka_topic_partition_list_del_by_idx(all->elems[i].opaque == leader ? all : its, i);
-        if (!query_ends(q, its, kafka_now_ms() + LEADER_MS))
+        if (!query_ends(q, its, clock_now_ms() + LEADER_MS))
             for (int i = 0; i < its->cnt; i++)
                 rd_kafka_topic_partition_list_add(q->led, q->topic, its->elems[i].partition);
     }
@@ -239,7 +239,7 @@ static bool query_newer(struct offset_query *q, int64_t deadline)
 
 static rd_kafka_resp_err_t query_all(struct offset_query *q)
 {
-    int64_t deadline = kafka_now_ms() + ASK_MS;
+    int64_t deadline = clock_now_ms() + ASK_MS;
     rd_kafka_resp_err_t err = query_leaders(q, deadline);
 
     if (!err)
@@ -250,9 +250,9 @@ static rd_kafka_resp_err_t query_all(struct offset_query *q)
     if (err)
         ask_each_leader(q);
     if (q->led->cnt > 0) /* with new time: a silent leader has used up the first */
-        err = query_added(q, kafka_now_ms() + ASK_MS);
+        err = query_added(q, clock_now_ms() + ASK_MS);
     if (!err && q->has_checks)
-        q->has_all_newer = query_newer(q, kafka_now_ms() + ASK_MS);
+        q->has_all_newer = query_newer(q, clock_now_ms() + ASK_MS);
     return err;
 }
 
@@ -345,7 +345,7 @@ static void note_checks(struct offset_query *q)
 
 static void begin_query(struct offset_query *q, const rd_kafka_topic_partition_list_t *partitions)
 {
-    if (kafka_now_ms() < q->not_before_ms)
+    if (clock_now_ms() < q->not_before_ms)
         return;
     free_lists(q);
     if (partitions) {
@@ -373,7 +373,7 @@ struct offset_answer *offset_query_turn(struct offset_query *q,
     if (q->call) {
         if (!async_call_is_over(&q->call, 0))
             return NULL;
-        q->checked_ms = kafka_now_ms();
+        q->checked_ms = clock_now_ms();
     } else if (!q->checked_ms) {
         begin_query(q, partitions);
         return NULL;
@@ -383,7 +383,7 @@ struct offset_answer *offset_query_turn(struct offset_query *q,
         return NULL;
     q->checked_ms = 0;
     if (q->answer.err || q->has_checks)
-        q->not_before_ms = kafka_now_ms() + PAUSE_MS;
+        q->not_before_ms = clock_now_ms() + PAUSE_MS;
     return q->is_dropped ? NULL : &q->answer;
 }
 

@@ -116,7 +116,7 @@ static void note_answer(struct schema_registry *r, int64_t now)
 
 static void note_end_of_outage(struct schema_registry *r)
 {
-    int64_t now = clock_mono_ms(clock_system());
+    int64_t now = clock_now_ms();
 
     for (size_t i = 0; i < r->entry_count; i++)
         if (r->entries[i]->delay.ms > 0 && now - r->entries[i]->needed_ms < WAITING_MS)
@@ -133,7 +133,7 @@ static bool is_settled(struct schema_registry *r, struct entry *entry)
 
     if (!r->call && entry->answer == SCHEMA_FOUND)
         return true;
-    now = entry->needed_ms = clock_mono_ms(clock_system());
+    now = entry->needed_ms = clock_now_ms();
     if (r->call && async_call_is_over(&r->call, 0))
         note_answer(r, now);
     if (!r->call && entry->answer != SCHEMA_FOUND && now >= entry->ask_ms) {
@@ -242,9 +242,9 @@ void schema_registry_renew(struct schema_registry *r)
 
 void schema_registry_await(struct schema_registry *r, struct message *m, int timeout_ms)
 {
-    int64_t until = clock_mono_ms(clock_system()) + timeout_ms;
+    int64_t until = clock_now_ms() + timeout_ms;
 
-    while (!schema_registry_is_ready(r, m) && r->call && clock_mono_ms(clock_system()) < until &&
+    while (!schema_registry_is_ready(r, m) && r->call && clock_now_ms() < until &&
            stop_count() == 0)
         poll(NULL, 0, AWAIT_TURN_MS);
 }

@@ -208,11 +208,11 @@ static void ask(void *self)
     if (err) {
         w->why = w->is_silent ? rd_kafka_err2str(err) : NULL;
         kafka_drop_list(&w->commits);
-    } else if (w->is_silent || kafka_now_ms() - w->group_ms >= GROUP_MS) {
+    } else if (w->is_silent || clock_now_ms() - w->group_ms >= GROUP_MS) {
         const char *why = ask_group(w);
 
         w->why = w->is_silent ? why : NULL;
-        w->group_ms = kafka_now_ms();
+        w->group_ms = clock_now_ms();
     }
 }
 

@@ -130,11 +130,11 @@ TEST(without_an_answer_the_topic_is_asked_for_again)
 TEST(nobody_there_is_reported_in_time)
 {
     struct fixture *f = *state;
-    int64_t began = clock_mono_ms(clock_system());
+    int64_t began = clock_now_ms();
 
     rd_kafka_mock_broker_set_down(f->kafka.cluster, 1);
     assert_int_equal(prepare(f, 3000), KAFKA_ADMIN_UNAVAILABLE);
-    assert_true(clock_mono_ms(clock_system()) - began < MOCK_PATIENCE_MS / 4);
+    assert_true(clock_now_ms() - began < MOCK_PATIENCE_MS / 4);
     assert_non_null(strstr(f->e.text, "the connection is refused"));
     assert_int_equal(f->cluster.topics[0].partitions, 0);
 }
@@ -149,12 +149,12 @@ TEST(an_outage_that_has_just_begun_proves_little)
 
     mock_kafka_answer(&f->kafka, false);
     assert_int_equal(kafka_admin_turn(admin, 1500, &f->cluster, &f->e), KAFKA_ADMIN_WAITING);
-    began_ms = clock_mono_ms(clock_system());
+    began_ms = clock_now_ms();
     rd_kafka_mock_broker_set_down(f->kafka.cluster, 1);
     MOCK_WAIT(result != KAFKA_ADMIN_WAITING,
               result = kafka_admin_turn(admin, 100, &f->cluster, &f->e));
     assert_int_equal(result, KAFKA_ADMIN_UNAVAILABLE);
-    assert_in_range(clock_mono_ms(clock_system()) - began_ms, 1000, MOCK_PATIENCE_MS);
+    assert_in_range(clock_now_ms() - began_ms, 1000, MOCK_PATIENCE_MS);
     kafka_admin_close(admin);
 }
 
@@ -216,8 +216,8 @@ TEST(a_stop_ends_the_wait_for_a_topic)
     stop_begin();
     stop_install();
     assert_int_equal(kill(getpid(), SIGTERM), 0);
-    began = clock_mono_ms(clock_system());
+    began = clock_now_ms();
     assert_int_equal(prepare(f, MOCK_PATIENCE_MS), KAFKA_ADMIN_WAITING);
-    assert_in_range(clock_mono_ms(clock_system()) - began, 0, 5000);
+    assert_in_range(clock_now_ms() - began, 0, 5000);
     assert_true(stop_count() > 0);
 }

@@ -180,8 +180,8 @@ TEST(a_topic_that_was_missing_is_not_read_until_its_partitions_begin_again)
     MOCK_WAIT(f->consumer.was_missing, read_records(f));
     rd_kafka_mock_topic_set_error(f->kafka.cluster, TOPIC, RD_KAFKA_RESP_ERR_NO_ERROR);
     write_records(f, 5, 9);
-    until_ms = kafka_now_ms() + STILL_MS;
-    while (kafka_now_ms() < until_ms)
+    until_ms = clock_now_ms() + STILL_MS;
+    while (clock_now_ms() < until_ms)
         read_records(f);
     assert_int_equal(f->next, 5);
     assert_int_equal(kafka_consumer_find(&f->consumer, 0)->doubt, DOUBT_REFUSED);
@@ -212,8 +212,8 @@ TEST(a_record_that_is_not_ready_holds_those_after_it)
     write_records(f, 0, 5);
     begin_at(f, 0);
     MOCK_WAIT(f->next == 2, read_records(f));
-    until_ms = kafka_now_ms() + STILL_MS;
-    while (kafka_now_ms() < until_ms)
+    until_ms = clock_now_ms() + STILL_MS;
+    while (clock_now_ms() < until_ms)
         read_records(f);
     assert_int_equal(f->next, 2);
     end = 4;

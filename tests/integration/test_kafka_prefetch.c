@@ -196,8 +196,8 @@ TEST(a_partition_is_not_fetched_while_too_much_of_all_is_queued)
     await_full_queues(f);
     take(f, 0, RECORDS);
     assert_in_range(f->next[0], 1, BATCH);
-    until_ms = kafka_now_ms() + STILL_MS;
-    while (kafka_now_ms() < until_ms)
+    until_ms = clock_now_ms() + STILL_MS;
+    while (clock_now_ms() < until_ms)
         assert_int_equal(take(f, 0, 1), 0);
     for (int32_t p = 1; p < PARTITIONS; p++)
         take(f, p, BATCH);

@@ -57,9 +57,9 @@ static int tear_down(void **state)
 
 static int serve(struct fixture *f, struct err *e)
 {
-    int64_t began_ms = clock_mono_ms(clock_system());
+    int64_t began_ms = clock_now_ms();
     int rc = f->port.serve(f->port.self, e);
-    int64_t took_ms = clock_mono_ms(clock_system()) - began_ms;
+    int64_t took_ms = clock_now_ms() - began_ms;
 
     f->longest_ms = took_ms > f->longest_ms ? took_ms : f->longest_ms;
     return rc;
@@ -192,8 +192,7 @@ TEST(what_is_stored_while_a_commit_is_on_its_way_is_committed_too)
     mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 300, RD_KAFKA_RESP_ERR_NO_ERROR);
     mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 0, RD_KAFKA_RESP_ERR_INVALID_GROUP_ID);
     f->port.store(f->port.self, 0, 1, "one");
-    for (int64_t until = clock_mono_ms(clock_system()) + 200; clock_mono_ms(clock_system()) < until;
-         usleep(2000))
+    for (int64_t until = clock_now_ms() + 200; clock_now_ms() < until; usleep(2000))
         serve_well(f);
     f->port.store(f->port.self, 0, 1, "two");
     wait_for_failures(f, 1);
@@ -275,8 +274,7 @@ TEST(a_commit_without_an_answer_holds_up_no_turn)
     begin_reader(f);
     mock_kafka_ignore(&f->kafka, MOCK_OFFSET_COMMIT, 1);
     f->port.store(f->port.self, 0, 1, "one");
-    for (int64_t until = clock_mono_ms(clock_system()) + 700; clock_mono_ms(clock_system()) < until;
-         usleep(2000))
+    for (int64_t until = clock_now_ms() + 700; clock_now_ms() < until; usleep(2000))
         serve_well(f);
     f->port.store(f->port.self, 0, 2, "two");
     close_reader(f);
@@ -381,9 +379,9 @@ static void give_up(struct fixture *f)
     open_reader(f, TOPIC, 1500);
     MOCK_WAIT(serve(f, &e) < 0, assert_false(is_known(f)));
     assert_non_null(strstr(e.text, "no answer from Kafka within 1500 ms"));
-    began_ms = clock_mono_ms(clock_system());
+    began_ms = clock_now_ms();
     close_reader(f);
-    assert_in_range(clock_mono_ms(clock_system()) - began_ms, 0, 10 * MOCK_TURN_MS);
+    assert_in_range(clock_now_ms() - began_ms, 0, 10 * MOCK_TURN_MS);
     assert_in_range(f->longest_ms, 0, MOCK_TURN_MS);
 }
 
@@ -448,9 +446,9 @@ TEST(what_is_not_committed_at_the_close_is_reported_in_time)
     begin_reader(f);
     mock_kafka_answer(&f->kafka, false);
     f->port.store(f->port.self, 0, 2, "");
-    began_ms = clock_mono_ms(clock_system());
+    began_ms = clock_now_ms();
     assert_int_equal(kafka_reader_close(f->reader, 1000, &e), -1);
-    assert_in_range(clock_mono_ms(clock_system()) - began_ms, 0, 10 * MOCK_TURN_MS);
+    assert_in_range(clock_now_ms() - began_ms, 0, 10 * MOCK_TURN_MS);
     assert_non_null(strstr(e.text, "not committed"));
     f->reader = NULL;
 }

@@ -87,9 +87,9 @@ static void send_tagged(struct fixture *f, const struct message *o, uint64_t tag
 
 static int next_report(struct fixture *f, struct sink_report *r)
 {
-    int64_t began_ms = clock_mono_ms(clock_system());
+    int64_t began_ms = clock_now_ms();
     int came = f->port.next_report(f->port.self, r);
-    int64_t took_ms = clock_mono_ms(clock_system()) - began_ms;
+    int64_t took_ms = clock_now_ms() - began_ms;
 
     f->longest_ms = took_ms > f->longest_ms ? took_ms : f->longest_ms;
     return came;
@@ -400,9 +400,9 @@ TEST(a_producer_that_ends_at_once_is_recreated_only_for_a_record_and_not_at_once
     }
     assert_int_equal(fake_log_count(&f->log, recreated), 1);
     /* Now there is a record to send. The producer is recreated after 200, 400 and 800 ms. */
-    began_ms = clock_mono_ms(clock_system());
+    began_ms = clock_now_ms();
     MOCK_WAIT(fake_log_count(&f->log, recreated) >= 5, send_while_denied(f));
-    took_ms = clock_mono_ms(clock_system()) - began_ms;
+    took_ms = clock_now_ms() - began_ms;
     assert_true(took_ms >= 200 + 400 + 800);
     assert_false(kafka_sink_take_denial(f->sink, &denial));
     MOCK_WAIT(f->port.in_flight(f->port.self) == 0, next_report(f, &r));
@@ -746,10 +746,10 @@ TEST(a_broker_that_does_not_answer_does_not_hold_the_close_up)
     assert_int_equal(wait_for_report(f).status, SINK_OK);
     mock_kafka_answer(&f->kafka, false);
     send_tagged(f, &o, 2);
-    began_ms = clock_mono_ms(clock_system());
+    began_ms = clock_now_ms();
     kafka_sink_close(f->sink);
     f->sink = NULL;
-    assert_in_range(clock_mono_ms(clock_system()) - began_ms, 0, 10000);
+    assert_in_range(clock_now_ms() - began_ms, 0, 10000);
     mock_kafka_answer(&f->kafka, true);
 }
 

@@ -163,11 +163,11 @@ TEST(a_broker_that_does_not_answer_does_not_hold_the_close_up)
     read_five(f, m);
     mock_kafka_answer(&f->kafka, false);
     m->port.store(m->port.self, 0, 5, NULL);
-    began = clock_mono_ms(clock_system());
+    began = clock_now_ms();
     assert_int_equal(kafka_source_leave(m->source, 1000), -1);
     kafka_source_free(m->source);
     m->source = NULL;
-    assert_true(clock_mono_ms(clock_system()) - began < MOCK_PATIENCE_MS / 4);
+    assert_true(clock_now_ms() - began < MOCK_PATIENCE_MS / 4);
     mock_kafka_answer(&f->kafka, true);
 }
 

@@ -27,8 +27,8 @@ static void join_without_answer(struct group *f, struct member *m)
     config_set_property(&f->kafka.cfg, "socket.timeout.ms", "8000", "test");
     member_open(f, m);
     MOCK_WAIT(fake_log_count(&m->log, EVENT_OFFSETS_QUERY_FAILED), serve_without_answer(f, m));
-    until_ms = clock_mono_ms(clock_system()) + 1000;
-    MOCK_WAIT(clock_mono_ms(clock_system()) > until_ms, member_serve(m));
+    until_ms = clock_now_ms() + 1000;
+    MOCK_WAIT(clock_now_ms() > until_ms, member_serve(m));
     assert_int_equal(member_count(m), 0);
 }
 
@@ -58,11 +58,11 @@ TEST(a_stop_while_a_question_is_open_ends_in_time)
 
         config_set_property(&f->kafka.cfg, "partition.assignment.strategy", assignors[i], "test");
         join_without_answer(f, m);
-        began_ms = clock_mono_ms(clock_system());
+        began_ms = clock_now_ms();
         assert_int_equal(kafka_source_leave(m->source, 2000), 0);
         kafka_source_free(m->source);
         m->source = NULL;
-        assert_in_range(clock_mono_ms(clock_system()) - began_ms, 0, 20000);
+        assert_in_range(clock_now_ms() - began_ms, 0, 20000);
         assert_in_range(m->longest_ms, 0, MOCK_TURN_MS);
         member_release(m);
     }

@@ -240,11 +240,11 @@ TEST(an_answer_that_was_asked_for_too_early_does_not_count)
 {
     struct fixture *f = *state;
     struct probe_answer answer = {0};
-    int64_t until_ms = kafka_now_ms() + 500;
+    int64_t until_ms = clock_now_ms() + 500;
 
     mock_kafka_write(&f->kafka, TOPIC, 0, "key", "value", 5, NULL, 0);
     offset_probe_ask(f->probe, 0, 1, 0);
-    MOCK_WAIT(kafka_now_ms() > until_ms, );
+    MOCK_WAIT(clock_now_ms() > until_ms, );
     mock_kafka_write(&f->kafka, TOPIC, 0, "key", "value", 5, NULL, 0);
     MOCK_WAIT(answer.result != PROBE_OPEN, answer = offset_probe_ask(f->probe, 0, 1, until_ms));
     assert_int_equal(answer.result, PROBE_RECORD);
@@ -254,11 +254,11 @@ TEST(an_answer_that_was_asked_for_too_early_does_not_count)
 TEST(an_answer_does_not_wait_for_a_thread_that_sleeps)
 {
     struct fixture *f = *state;
-    int64_t began_ms = kafka_now_ms();
+    int64_t began_ms = clock_now_ms();
 
     for (int i = 0; i < 10; i++)
         MOCK_WAIT(offset_probe_ask(f->probe, 0, 0, 0).result == PROBE_END, );
-    assert_in_range(kafka_now_ms() - began_ms, 0, 5000);
+    assert_in_range(clock_now_ms() - began_ms, 0, 5000);
 }
 
 /* ---- the members of the group ---- */
@@ -420,8 +420,8 @@ static struct attempt_result watched(const struct processor *port, int64_t offse
     const struct attempt attempt = {.message = &m};
     struct attempt_result r = {0};
 
-    MOCK_WAIT(port->start(port->self, &attempt, kafka_now_ms(), &r) == ATTEMPT_ANSWERED,
-              port->next_result(port->self, kafka_now_ms(), &r));
+    MOCK_WAIT(port->start(port->self, &attempt, clock_now_ms(), &r) == ATTEMPT_ANSWERED,
+              port->next_result(port->self, clock_now_ms(), &r));
     return r;
 }
 
@@ -458,8 +458,8 @@ TEST(a_record_is_lost_if_it_is_deleted_before_the_group_has_committed_it)
     assert_int_equal(watched(&port, 0).kind, ATTEMPT_OK);
     delete_first_records(f);
     MOCK_WAIT(fake_log_count(&f->log, EVENT_OFFSETS_EXPIRED) > 0,
-              port.start(port.self, &second, kafka_now_ms(), &r);
-              port.next_result(port.self, kafka_now_ms(), &r));
+              port.start(port.self, &second, clock_now_ms(), &r);
+              port.next_result(port.self, clock_now_ms(), &r));
     commit(f, 9);
     assert_int_equal(watched(&port, 1).kind, ATTEMPT_REJECT);
     assert_int_equal(watched(&port, 8).kind, ATTEMPT_OK);
@@ -513,12 +513,12 @@ void rd_kafka_conf_set_throttle_cb(rd_kafka_conf_t *conf,
 TEST(a_quota_stops_the_questions_for_ten_times_its_delay)
 {
     struct fixture *f = *state;
-    int64_t began_ms = kafka_now_ms();
+    int64_t began_ms = clock_now_ms();
 
     offset_probe_ask(f->probe, 0, 0, 0);
     assert_false(offset_probe_pauses(f->probe, 0));
     on_throttle(NULL, "broker", 1, 30, f->probe);
     assert_true(offset_probe_pauses(f->probe, 0));
     MOCK_WAIT(!offset_probe_pauses(f->probe, 0), );
-    assert_true(kafka_now_ms() - began_ms >= 300);
+    assert_true(clock_now_ms() - began_ms >= 300);
 }

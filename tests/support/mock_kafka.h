@@ -34,15 +34,15 @@ struct mock_kafka {
 #define MOCK_PATIENCE_MS 120000 /* limit for what happens soon, even on the slowest machine */
 
 /* Repeats `step` until `condition` is true. Fails the test after MOCK_PATIENCE_MS. */
-#define MOCK_WAIT(condition, step)                                              \
-    do {                                                                        \
-        int64_t give_up_ms_ = clock_mono_ms(clock_system()) + MOCK_PATIENCE_MS; \
-        while (!(condition)) {                                                  \
-            if (clock_mono_ms(clock_system()) > give_up_ms_)                    \
-                fail_msg("timed out: %s", #condition);                          \
-            step;                                                               \
-            usleep(2000);                                                       \
-        }                                                                       \
+#define MOCK_WAIT(condition, step)                               \
+    do {                                                         \
+        int64_t give_up_ms_ = clock_now_ms() + MOCK_PATIENCE_MS; \
+        while (!(condition)) {                                   \
+            if (clock_now_ms() > give_up_ms_)                    \
+                fail_msg("timed out: %s", #condition);           \
+            step;                                                \
+            usleep(2000);                                        \
+        }                                                        \
     } while (0)
 
 void mock_kafka_open(struct mock_kafka *m);

@@ -57,11 +57,11 @@ int member_serve_once(struct member *m, struct err *e)
     int rc;
 
     do {
-        int64_t began_ms = clock_mono_ms(clock_system());
+        int64_t began_ms = clock_now_ms();
         int64_t took_ms;
 
         rc = m->port.next_event(m->port.self, &ev, e);
-        took_ms = clock_mono_ms(clock_system()) - began_ms;
+        took_ms = clock_now_ms() - began_ms;
         m->longest_ms = took_ms > m->longest_ms ? took_ms : m->longest_ms;
         if (rc > 0)
             take_event(m, &ev);

@@ -44,7 +44,7 @@ struct fixture {
 
 static int64_t real_now(void)
 {
-    return clock_mono_ms(clock_system());
+    return clock_now_ms();
 }
 
 static int64_t mono_ms(void *self)

@@ -211,11 +211,11 @@ static void ask(struct fixture *f, uint64_t tag)
 
 static void wait_result(struct fixture *f, struct attempt_result *r)
 {
-    int64_t until = clock_mono_ms(clock_system()) + PATIENCE_MS;
+    int64_t until = clock_now_ms() + PATIENCE_MS;
 
     f->port.flush(f->port.self);
     while (!f->port.next_result(f->port.self, 0, r)) {
-        assert_true(clock_mono_ms(clock_system()) < until);
+        assert_true(clock_now_ms() < until);
         stop_wait(f->options.wake_fd, -1, 1000);
     }
 }
@@ -603,8 +603,8 @@ TEST(a_close_does_not_wait_for_answers)
     f->port.flush(f->port.self);
     ask(f, 65);
     stop_wait(f->options.wake_fd, -1, 100);
-    began_ms = clock_mono_ms(clock_system());
+    began_ms = clock_now_ms();
     http_close(f->http);
     f->http = NULL;
-    assert_true(clock_mono_ms(clock_system()) - began_ms < PATIENCE_MS / 2);
+    assert_true(clock_now_ms() - began_ms < PATIENCE_MS / 2);
 }

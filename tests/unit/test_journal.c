@@ -53,7 +53,7 @@ int __wrap_pthread_cond_timedwait(pthread_cond_t *cond, pthread_mutex_t *lock,
 int __wrap_pthread_cond_timedwait(pthread_cond_t *cond, pthread_mutex_t *lock,
                                   const struct timespec *at)
 {
-    const int64_t soon_ms = clock_mono_ms(clock_system()) + 1;
+    const int64_t soon_ms = clock_now_ms() + 1;
     const struct timespec soon = {.tv_sec = soon_ms / 1000, .tv_nsec = soon_ms % 1000 * 1000000L};
 
     (void)at;
@@ -289,15 +289,15 @@ static int64_t file_size(const char *path)
 }
 
 /* Advances the clock until `condition` is true. */
-#define WAIT_UNTIL(condition)                                             \
-    do {                                                                  \
-        int64_t give_up_ms = clock_mono_ms(clock_system()) + PATIENCE_MS; \
-        while (!(condition)) {                                            \
-            if (clock_mono_ms(clock_system()) > give_up_ms)               \
-                fail_msg("timed out: %s", #condition);                    \
-            usleep(500);                                                  \
-            atomic_fetch_add(&now_ms, 20);                                \
-        }                                                                 \
+#define WAIT_UNTIL(condition)                              \
+    do {                                                   \
+        int64_t give_up_ms = clock_now_ms() + PATIENCE_MS; \
+        while (!(condition)) {                             \
+            if (clock_now_ms() > give_up_ms)               \
+                fail_msg("timed out: %s", #condition);     \
+            usleep(500);                                   \
+            atomic_fetch_add(&now_ms, 20);                 \
+        }                                                  \
     } while (0)
 
 static uint64_t durable(struct fixture *f)

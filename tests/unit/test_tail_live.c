@@ -30,7 +30,7 @@ static int64_t ahead_ms;
 static int64_t mono_ms(void *self)
 {
     (void)self;
-    return clock_mono_ms(clock_system()) + ahead_ms;
+    return clock_now_ms() + ahead_ms;
 }
 
 static const struct clock fast_clock = {.mono_ms = mono_ms};
@@ -182,7 +182,7 @@ static int64_t run(const char *folder, void (*writer)(const char *path), int64_t
                    struct result *r, int64_t until)
 {
     const struct tail_sink sink = {.line = on_line, .self = r};
-    int64_t give_up = clock_mono_ms(clock_system()) + DEADLINE_MS;
+    int64_t give_up = clock_now_ms() + DEADLINE_MS;
     struct reader reader = {0};
     bool is_writing = true;
     bool more;
@@ -202,7 +202,7 @@ static int64_t run(const char *folder, void (*writer)(const char *path), int64_t
         writer(path);
         _exit(0);
     }
-    while (r->expected < until && clock_mono_ms(clock_system()) < give_up) {
+    while (r->expected < until && clock_now_ms() < give_up) {
         is_writing = is_writing && waitpid(pid, &status, WNOHANG) == 0;
         more = tail_poll(tail, &fast_clock, &sink) == 1;
         atomic_store(truncations_seen, (int)reader.truncations);
