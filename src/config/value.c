@@ -78,6 +78,8 @@ int value_read_int(const char *text, int64_t min, int64_t max, int64_t *out, str
 {
     intmax_t n;
 
+    if (regex_matches(text, "^(\\+|-?0)[0-9]+$", NULL, 0))
+        return refuse(text, "has a + or a 0 before its digits", min, max, e);
     if (!regex_matches(text, "^" WHOLE "$", NULL, 0))
         return refuse(text, "is not a whole number", min, max, e);
     errno = 0;
@@ -180,9 +182,10 @@ int value_check_brokers(const char *text, struct err *e)
     for (char *rest = list.data, *broker; (broker = strsep(&rest, ","));)
         if (!is_broker(broker + strspn(broker, " ")))
             return err_set(e, ERR_USAGE,
-                           "%s is not a list of brokers (allowed: host:port without kafka://, "
-                           "comma-separated, port 1 to %d)",
-                           value_quote(text).text, PORT_MAX);
+                           "%s %s (allowed: host:port without kafka://, comma-separated, port 1 "
+                           "to %d)",
+                           value_quote(text).text,
+                           *broker ? "is not a list of brokers" : "has a comma too many", PORT_MAX);
     return 0;
 }
 

@@ -176,6 +176,13 @@ TEST(a_wrong_setting_is_refused_with_what_is_allowed)
         {"kafka.properties", "3", "kafka.properties: cannot be set with -s; use -X name=value"},
         {"retry.max_attempts", "three",
          "retry.max_attempts: \"three\" is not a whole number (allowed: 1 to 100)"},
+        {"retry.max_attempts", "007",
+         "retry.max_attempts: \"007\" has a + or a 0 before its digits (allowed: 1 to 100)"},
+        {"retry.max_attempts", "+5",
+         "retry.max_attempts: \"+5\" has a + or a 0 before its digits (allowed: 1 to 100)"},
+        {"kafka.broker", "a:9092,",
+         "kafka.broker: \"a:9092,\" has a comma too many (allowed: host:port without kafka://, "
+         "comma-separated, port 1 to 65535)"},
         {"retry.max_attempts", "0",
          "retry.max_attempts: \"0\" is out of range (allowed: 1 to 100)"},
         {"retry.multiplier", "0.5",
