@@ -14,6 +14,7 @@ which scripts/local_kafka.sh downloads.
 """
 
 import asyncio
+import contextlib
 import os
 import random
 import signal
@@ -50,6 +51,7 @@ PROPERTIES = {
 READY_SECONDS = 120
 CHUNK_BYTES = 1 << 16
 CHUNKS_HELD = 64  # per direction of a connection; after that the sender waits
+CLOSED_PORT = 1
 
 
 class NotInTime(TimeoutError):
@@ -73,15 +75,18 @@ def wait_for(seconds, what, condition, step=0.1):
 
 
 def free_port():
-    """Returns a port below the range of outgoing connections, so that a killed node finds it free when it restarts."""
+    """Returns a port that nobody else gets while this program runs, also before its server starts and while that is
+    killed: a socket stays bound to it. That one does not listen, so a server with SO_REUSEADDR can. The range is between
+    that of scripts/lib/net.sh, which does not see such sockets, and that of outgoing connections."""
+    holder = socket.socket()
     while True:
-        port = random.randrange(10000, 30000)
-        with socket.socket() as s:
-            try:
-                s.bind(("127.0.0.1", port))
-                return port
-            except OSError:
-                continue
+        port = random.randrange(30100, 32768)
+        with contextlib.suppress(OSError):
+            holder.bind(("127.0.0.1", port))
+            break
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    holder.detach()
+    return port
 
 
 class Loop:
@@ -132,7 +137,7 @@ class Proxy:
 
     def refuse(self):
         """Closes all connections, and each new one. Returns the argument for accept()."""
-        target, self.target = self.target, free_port()
+        target, self.target = self.target, CLOSED_PORT
         self.cut()
         return target
 
