@@ -17,11 +17,6 @@
 #define POLL_MS     10 /* between two checks for its end, once its output is closed */
 #define MAX_BYTES   65536
 
-static int64_t now_ms(void)
-{
-    return clock_now_ms();
-}
-
 /* ---- starting ---- */
 
 /* The program has threads, so the child may only make async-signal-safe calls. */
@@ -61,14 +56,14 @@ static void read_output(int fd, int64_t deadline, struct strbuf *out)
     int64_t left;
     ssize_t n;
 
-    while (out->len <= MAX_BYTES && (left = deadline - now_ms()) > 0 &&
+    while (out->len <= MAX_BYTES && (left = deadline - clock_now_ms()) > 0 &&
            poll(&p, 1, (int)left) > 0 && (n = read(fd, block, sizeof(block))) > 0)
         strbuf_add(out, block, (size_t)n);
 }
 
 int shell_command_output(const char *command, struct strbuf *out, struct err *e)
 {
-    int64_t deadline = now_ms() + DEADLINE_MS;
+    int64_t deadline = clock_now_ms() + DEADLINE_MS;
     int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
     int fds[2] = {-1, -1};
     int status = 0;
@@ -86,7 +81,7 @@ int shell_command_output(const char *command, struct strbuf *out, struct err *e)
     if (pid < 0)
         return -1;
     while (out->len <= MAX_BYTES && (ended = waitpid(pid, &status, WNOHANG)) == 0 &&
-           now_ms() < deadline)
+           clock_now_ms() < deadline)
         poll(NULL, 0, POLL_MS);
     if (ended != 0) {
         if (WIFSIGNALED(status))

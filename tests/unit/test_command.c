@@ -42,16 +42,11 @@ struct fixture {
     bool is_redriven;     /* each record was at offset 10 less the first time */
 };
 
-static int64_t real_now(void)
-{
-    return clock_now_ms();
-}
-
 static int64_t mono_ms(void *self)
 {
     (void)self;
     ahead_ms += step_ms;
-    return real_now() + ahead_ms;
+    return clock_now_ms() + ahead_ms;
 }
 
 static int64_t now(void)
@@ -129,10 +124,10 @@ static enum attempt_start start_keyed(struct fixture *f, int64_t offset, const c
 static void ask(struct fixture *f, int64_t offset)
 {
     struct attempt_result r;
-    int64_t until = real_now() + WAIT_MS;
+    int64_t until = clock_now_ms() + WAIT_MS;
 
     while (start_keyed(f, offset, "key", &r) != ATTEMPT_TAKEN) {
-        assert_true(real_now() < until);
+        assert_true(clock_now_ms() < until);
         assert_int_equal(f->port.next_result(f->port.self, now(), &r), 0);
         poll(NULL, 0, 5);
     }
@@ -140,22 +135,22 @@ static void ask(struct fixture *f, int64_t offset)
 
 static void wait_result(struct fixture *f, struct attempt_result *r)
 {
-    int64_t until = real_now() + WAIT_MS;
+    int64_t until = clock_now_ms() + WAIT_MS;
     struct pollfd fd = {.fd = command_wake_fd(f->command), .events = POLLIN};
 
     while (!f->port.next_result(f->port.self, now(), r)) {
-        assert_true(real_now() < until);
+        assert_true(clock_now_ms() < until);
         poll(&fd, 1, 20);
     }
 }
 
 static void wait_log(struct fixture *f, enum log_event_id event)
 {
-    int64_t until = real_now() + WAIT_MS;
+    int64_t until = clock_now_ms() + WAIT_MS;
     struct attempt_result r;
 
     while (fake_log_count(&f->log, event) == 0) {
-        assert_true(real_now() < until);
+        assert_true(clock_now_ms() < until);
         assert_int_equal(f->port.next_result(f->port.self, now(), &r), 0);
         poll(NULL, 0, 5);
     }
@@ -591,11 +586,11 @@ TEST(a_command_that_cannot_run_is_started_again_with_backoff)
 {
     struct fixture *f = *state;
     struct attempt_result r;
-    int64_t until = real_now() + WAIT_MS;
+    int64_t until = clock_now_ms() + WAIT_MS;
 
     open_command(f, "exit 1");
     while (fake_log_count(&f->log, EVENT_PROCESSOR_ENDED) < 3) {
-        assert_true(real_now() < until);
+        assert_true(clock_now_ms() < until);
         if (start_keyed(f, 0, "key", &r) == ATTEMPT_ANSWERED)
             assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
         while (f->port.next_result(f->port.self, now(), &r))
@@ -750,14 +745,14 @@ TEST(a_command_that_closes_its_input_is_killed)
 {
     struct fixture *f = *state;
     struct attempt_result r = {0};
-    int64_t until = real_now() + WAIT_MS;
+    int64_t until = clock_now_ms() + WAIT_MS;
 
     step_ms = 100;
     open_command(f, "exec <&-; exec sleep 1000");
     for (int64_t i = 0; f->port.next_result(f->port.self, now(), &r) == 0; i++) {
         struct attempt_result none;
 
-        assert_true(real_now() < until);
+        assert_true(clock_now_ms() < until);
         start_keyed(f, i, "key", &none);
         f->port.flush(f->port.self);
         poll(NULL, 0, 5);
@@ -776,7 +771,7 @@ TEST(what_a_process_has_taken_is_not_kept)
     int epoll_fd = epoll_create1(EPOLL_CLOEXEC);
     struct worker w;
     struct err e = {0};
-    int64_t until = real_now() + WAIT_MS;
+    int64_t until = clock_now_ms() + WAIT_MS;
 
     (void)state;
     worker_init(&w, &settings, epoll_fd);
@@ -785,7 +780,7 @@ TEST(what_a_process_has_taken_is_not_kept)
     memset(w.out.data, 'x', size);
     w.out.len = size;
     while (w.out.len > size - taken) {
-        assert_true(real_now() < until);
+        assert_true(clock_now_ms() < until);
         worker_flush(&w);
         poll(NULL, 0, 1);
     }
@@ -894,12 +889,12 @@ TEST(a_command_that_babbles_without_end_holds_no_turn_up_and_has_no_more_time)
 {
     struct fixture *f = *state;
     struct attempt_result r;
-    int64_t until = real_now() + WAIT_MS;
+    int64_t until = clock_now_ms() + WAIT_MS;
 
     open_command(f, "exec yes");
     ask(f, 0);
     while (f->port.load(f->port.self).answers_ignored < 100000) {
-        assert_true(real_now() < until);
+        assert_true(clock_now_ms() < until);
         assert_int_equal(f->port.next_result(f->port.self, now(), &r), 0);
     }
     ahead_ms += PATIENCE_MS;
@@ -969,7 +964,7 @@ TEST(one_that_ignores_it_is_ended_with_all_that_it_started)
 {
     struct fixture *f = *state;
     struct attempt_result r;
-    int64_t until = real_now() + WAIT_MS;
+    int64_t until = clock_now_ms() + WAIT_MS;
     pid_t child;
 
     prctl(PR_SET_CHILD_SUBREAPER, 1); /* so that this process can wait for the command's child */
@@ -987,7 +982,7 @@ TEST(one_that_ignores_it_is_ended_with_all_that_it_started)
     f->command = NULL;
     /* It is our child once its parent has ended, unless that one has seen its end. */
     while (kill(child, 0) == 0) {
-        assert_true(real_now() < until);
+        assert_true(clock_now_ms() < until);
         waitpid(child, NULL, WNOHANG);
         poll(NULL, 0, 5);
     }
