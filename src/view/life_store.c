@@ -42,11 +42,16 @@ static size_t first_slot(const struct life_store *s, const char *id, uint8_t *ta
     return hash & (s->slot_count - 1);
 }
 
+static size_t next_slot(const struct life_store *s, size_t i)
+{
+    return (i + 1) & (s->slot_count - 1);
+}
+
 struct life *life_find(const struct life_store *s, const char *id, const char *customer)
 {
     uint8_t tag;
 
-    for (size_t i = first_slot(s, id, &tag); s->tags && s->tags[i]; i = (i + 1) % s->slot_count) {
+    for (size_t i = first_slot(s, id, &tag); s->tags && s->tags[i]; i = next_slot(s, i)) {
         struct life *o = s->tags[i] == tag ? life_at(s, s->slots[i]) : NULL;
 
         if (o && strcmp(life_id(o), id) == 0 && o->is_second == (customer != NULL) &&
@@ -63,7 +68,7 @@ static void set_slot(struct life_store *s, const struct life *o, ptrdiff_t befor
     size_t i = first_slot(s, life_id(o), &tag);
 
     while (s->tags[i] && (before < 0 || s->slots[i] != (size_t)before))
-        i = (i + 1) % s->slot_count;
+        i = next_slot(s, i);
     s->tags[i] = tag;
     s->slots[i] = (uint32_t)((const uint64_t *)o - s->words);
 }
