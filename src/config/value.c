@@ -78,10 +78,10 @@ int value_read_int(const char *text, int64_t min, int64_t max, int64_t *out, str
 {
     intmax_t n;
 
-    if (regex_matches(text, "^(\\+|-?0)[0-9]+$", NULL, 0))
-        return refuse(text, "has a + or a 0 before its digits", min, max, e);
     if (!regex_matches(text, "^" WHOLE "$", NULL, 0))
-        return refuse(text, "is not a whole number", min, max, e);
+        return regex_matches(text, "^(\\+|-?0)[0-9]+$", NULL, 0)
+                   ? refuse(text, "has a + or a 0 before its digits", min, max, e)
+                   : refuse(text, "is not a whole number", min, max, e);
     errno = 0;
     n = strtoimax(text, NULL, 10);
     if (errno == ERANGE || n < min || n > max)
