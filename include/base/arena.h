@@ -16,7 +16,7 @@ char *arena_strndup(struct arena *a, const char *bytes, size_t len);
 /* Returns how many bytes the arena takes, used or not. */
 size_t arena_size(const struct arena *a);
 
-/* Empties the arena and keeps its first block for the next use. */
+/* Empties the arena and keeps its first block for the next use, unless that is a large one. */
 void arena_reset(struct arena *a);
 
 /* Frees all memory; the arena is empty and usable again. */

@@ -31,9 +31,8 @@ struct dead_letter_facts {
 };
 
 /* Fills `out` for `topic`. Headers and texts live in `arena`; key and value are borrowed from `m`.
- * `original` are the headers of the record. Those with names of ours are replaced. */
-void dead_letter_build(const struct message *m, const struct header *original,
-                       size_t original_count, const struct dead_letter_facts *facts,
+ * Those of its headers that have names of ours are replaced. */
+void dead_letter_build(const struct message *m, const struct dead_letter_facts *facts,
                        const char *topic, struct arena *arena, struct message *out);
 
 /* The record that a dead letter is about. */

@@ -44,11 +44,11 @@ struct record_id {
 /* The header in which dead letters and redriven records carry the id of the first time. */
 #define RECORD_ID_HEADER "dlq.first-id"
 
-/* `headers` are those of the record. Pure. */
-struct record_id record_id_of(const struct message *m, const struct header *headers, size_t count);
+/* The headers of the record must have been read. Pure. */
+struct record_id record_id_of(const struct message *m);
 
 /* Returns the timestamp that a redriven record had the first time; 0 for others. Pure. */
-int64_t record_first_timestamp(const struct message *m, const struct header *headers, size_t count);
+int64_t record_first_timestamp(const struct message *m);
 
 /* A hash for comparing ids. */
 uint64_t record_id_hash(const char *id, size_t len);

@@ -40,8 +40,7 @@ void redrive_record_judge(const struct redrive_record_policy *policy, const stru
  * partition. Of the dead letter's own headers it keeps `dlq.id`, `dlq.first-id` and
  * `dlq.first-failure-ms`, and adds 1 to `dlq.replay-count`. Headers: `arena`; the rest: `m`. */
 void redrive_record_build(const struct redrive_record *r, const struct message *m,
-                          const struct header *headers, size_t count, struct arena *arena,
-                          struct message *out);
+                          struct arena *arena, struct message *out);
 
 /* Reads the name of a reason. Returns 0, or -1 with `e`, which lists all names. */
 int redrive_reason_read(const char *text, enum record_reason *reason, struct err *e);

@@ -34,16 +34,15 @@ struct kafka_consumer {
     bool must_wake;      /* the fetch threads, as there is room in the queues */
     int64_t woken_ms;
     int64_t room_checked_ms;
-    bool room_is_full;      /* by the last check */
-    size_t room_next;       /* the partition to be resumed next */
-    size_t room_largest;    /* bytes of the largest queue seen */
-    struct header *headers; /* of one message at a time */
-    struct err failure;     /* of a partition; the next kafka_consumer_serve returns it */
-    bool is_denied;         /* a permission to read the topic or the group was missing */
-    bool is_fatal;          /* librdkafka has given this client up; a new one may work */
-    bool is_fenced;         /* because another member has joined with its group.instance.id */
-    bool can_switch;        /* the client may be replaced by one with another assignor */
-    bool must_switch;       /* the group does not accept this one */
+    bool room_is_full;   /* by the last check */
+    size_t room_next;    /* the partition to be resumed next */
+    size_t room_largest; /* bytes of the largest queue seen */
+    struct err failure;  /* of a partition; the next kafka_consumer_serve returns it */
+    bool is_denied;      /* a permission to read the topic or the group was missing */
+    bool is_fatal;       /* librdkafka has given this client up; a new one may work */
+    bool is_fenced;      /* because another member has joined with its group.instance.id */
+    bool can_switch;     /* the client may be replaced by one with another assignor */
+    bool must_switch;    /* the group does not accept this one */
 };
 
 /* When the log of a partition has to be checked, see flow/same_log.h. */
@@ -131,10 +130,10 @@ void kafka_consumer_assign(struct kafka_consumer *c, bool is_cooperative);
 void kafka_consumer_unassign(struct kafka_consumer *c, const rd_kafka_topic_partition_list_t *list,
                              bool is_cooperative);
 
-/* See the members of `struct source` with the same names (flow/port.h). `self` is the consumer. */
+/* As in `struct source` (flow/port.h). `self` is the consumer; only the first one uses it. */
 enum fetch_result kafka_consumer_fetch(void *self, int32_t partition, struct message *m);
 void kafka_consumer_release(void *self, struct message *m);
-size_t kafka_consumer_headers(void *self, const struct message *m, const struct header **headers);
+void kafka_consumer_read_headers(void *self, struct message *m, struct arena *arena);
 
 /* Destroys the client and frees all but `c` itself. Returns false when an offset query is open or
  * librdkafka needs more than a second, see async_call.h. */

@@ -153,7 +153,7 @@ struct kafka_scan {
     void (*take)(void *ctx, struct message *m);
     void *ctx;
     rd_kafka_topic_partition_list_t *position; /* after what was read; NULL: it begins */
-    struct header *headers;
+    struct arena arena;                        /* for the headers of one record */
 };
 
 /* Passes each record to `take`, from where the last call came to, up to the end that the topic has
@@ -168,6 +168,5 @@ void kafka_scan_release(struct kafka_scan *s);
 /* Returns the record in `m`, which is its handle and owns its bytes. */
 struct message kafka_message(const char *topic, rd_kafka_message_t *m);
 
-/* Fills the array `*headers`, which grows and is the caller's, with the headers of a record. They
- * borrow from it. Returns how many there are. */
-size_t kafka_headers(const rd_kafka_message_t *m, struct header **headers);
+/* Gives such a record its `headers`, with the array in the arena. */
+void kafka_read_headers(struct message *m, struct arena *arena);

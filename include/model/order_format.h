@@ -32,7 +32,7 @@ struct message {
     /* What a schema registry knows of value and key; NULL: they name no schema. */
     const struct avro_schema *schema;
     const struct avro_schema *key_schema;
-    const struct header *headers; /* for a format that reads them; else NULL */
+    const struct header *headers; /* of a fetched record: none before source->read_headers */
     size_t header_count;
     bool has_short_id; /* see struct record_id */
     void *handle;      /* for the source only */

@@ -64,11 +64,10 @@ size_t arena_size(const struct arena *a)
 
 void arena_reset(struct arena *a)
 {
-    if (!a->newest)
-        return;
-    while (a->newest->older)
+    while (a->newest && (a->newest->older || a->newest->size > ARENA_BLOCK_BYTES))
         free_newest(a);
-    a->newest->used = 0;
+    if (a->newest)
+        a->newest->used = 0;
 }
 
 void arena_release(struct arena *a)

@@ -209,12 +209,11 @@ bool dead_letter_is_partial(const struct header *headers, size_t count)
     return false;
 }
 
-void dead_letter_build(const struct message *m, const struct header *original,
-                       size_t original_count, const struct dead_letter_facts *facts,
+void dead_letter_build(const struct message *m, const struct dead_letter_facts *facts,
                        const char *topic, struct arena *arena, struct message *out)
 {
     struct header_list own = {.arena = arena};
-    struct header *all = arena_alloc(arena, (original_count + OWN_HEADERS_MAX) * sizeof(*all));
+    struct header *all = arena_alloc(arena, (m->header_count + OWN_HEADERS_MAX) * sizeof(*all));
 
     *out = *m;
     out->topic = topic;
@@ -223,11 +222,11 @@ void dead_letter_build(const struct message *m, const struct header *original,
     out->header_count = 0;
     add_facts(&own, m, facts);
     if (facts->form == DEAD_LETTER_WHOLE) /* the others cannot be redriven */
-        add_text(&own, RECORD_ID_HEADER, record_id_of(m, original, original_count).text);
-    keep_first_failure(&own, original, original_count);
-    for (size_t i = 0; i < original_count; i++)
-        if (!dead_letter_writes(original[i].name))
-            all[out->header_count++] = original[i];
+        add_text(&own, RECORD_ID_HEADER, record_id_of(m).text);
+    keep_first_failure(&own, m->headers, m->header_count);
+    for (size_t i = 0; i < m->header_count; i++)
+        if (!dead_letter_writes(m->headers[i].name))
+            all[out->header_count++] = m->headers[i];
     omit_parts(&own, m, facts->form, out);
     memcpy(all + out->header_count, own.items, own.count * sizeof(*own.items));
     out->header_count += own.count;

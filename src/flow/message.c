@@ -82,33 +82,32 @@ static bool copy_id(struct record_id *id, const char *text, size_t len)
 
 /* Returns true with the id of the first time if the record was redriven. A redrive sends to the
  * same topic: elsewhere, a program has passed its headers on. */
-static bool find_first(struct record_id *id, const struct message *m, const struct header *headers,
-                       size_t count)
+static bool find_first(struct record_id *id, const struct message *m)
 {
-    const struct header *first = header_find(headers, count, RECORD_ID_HEADER);
+    const struct header *first = header_find(m->headers, m->header_count, RECORD_ID_HEADER);
     size_t topic_len = strlen(m->topic);
 
-    return first && header_find(headers, count, "dlq.replay-count") &&
+    return first && header_find(m->headers, m->header_count, "dlq.replay-count") &&
            copy_id(id, first->value, first->value_len) &&
            strncmp(id->text, m->topic, topic_len) == 0 && id->text[topic_len] == '/' &&
            id->text[record_id_place_len(id->text)] == '/';
 }
 
-int64_t record_first_timestamp(const struct message *m, const struct header *headers, size_t count)
+int64_t record_first_timestamp(const struct message *m)
 {
     struct record_id id;
 
-    if (!find_first(&id, m, headers, count))
+    if (!find_first(&id, m))
         return 0;
     return strtoll(id.text + record_id_place_len(id.text) + 1, NULL, 10);
 }
 
-struct record_id record_id_of(const struct message *m, const struct header *headers, size_t count)
+struct record_id record_id_of(const struct message *m)
 {
     struct record_id id;
     uint64_t hash;
 
-    id.is_redriven = !m->has_short_id && find_first(&id, m, headers, count);
+    id.is_redriven = !m->has_short_id && find_first(&id, m);
     if (id.is_redriven)
         return id;
     if (m->has_short_id) {

@@ -139,14 +139,11 @@ static void count_letter(struct redrive *r, enum redrive_fate fate)
 static bool is_of_order(struct redrive *r, const struct message *m)
 {
     const struct order_format *format = &r->policy.format;
-    struct message value = *m;
     struct order_facts facts;
     const char *id;
 
-    if (format->reads_headers)
-        value.header_count = r->letters->headers(r->letters->self, m, &value.headers);
-    format->read(format, &value, &r->arena, &facts, NULL);
-    id = facts.id ? facts.id : order_key_id(&value, &r->arena);
+    format->read(format, m, &r->arena, &facts, NULL);
+    id = facts.id ? facts.id : order_key_id(m, &r->arena);
     return id && strcmp(id, r->policy.order) == 0;
 }
 
@@ -184,18 +181,17 @@ static bool settle_open(struct redrive *r, struct redrive_partition *p, const st
 static void take_message(struct redrive *r, size_t partition, struct message *m)
 {
     struct redrive_partition *p = &r->partitions[partition];
-    const struct header *headers;
-    size_t count = r->letters->headers(r->letters->self, m, &headers);
 
     arena_reset(&r->arena);
-    redrive_record_judge(&r->policy.record, headers, count, &r->arena, &r->record);
+    r->letters->read_headers(r->letters->self, m, &r->arena);
+    redrive_record_judge(&r->policy.record, m->headers, m->header_count, &r->arena, &r->record);
     if (!redrive_progress_is_open(&p->before, m->offset, &r->record.traits) ||
         settle_open(r, p, m)) {
         redrive_partition_advance(p, m->offset + 1);
         r->letters->release(r->letters->self, m);
         return;
     }
-    redrive_record_build(&r->record, m, headers, count, &r->arena, &r->held);
+    redrive_record_build(&r->record, m, &r->arena, &r->held);
     r->held_as = (struct redrive_sent){
         .partition = partition, .topic = topic_of(r, r->record.traits.topic), .offset = m->offset};
 }

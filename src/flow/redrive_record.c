@@ -59,20 +59,20 @@ void redrive_record_judge(const struct redrive_record_policy *policy, const stru
 }
 
 void redrive_record_build(const struct redrive_record *r, const struct message *m,
-                          const struct header *headers, size_t count, struct arena *arena,
-                          struct message *out)
+                          struct arena *arena, struct message *out)
 {
     const char *const kept[] = {ID, RECORD_ID_HEADER, FIRST_FAILURE};
-    struct header *all = arena_alloc(arena, (count + 4) * sizeof(*all));
+    struct header *all = arena_alloc(arena, (m->header_count + 4) * sizeof(*all));
     size_t n = 0;
     char replays[32];
     size_t len = (size_t)snprintf(replays, sizeof(replays), "%" PRId64, r->traits.replays + 1);
 
-    for (size_t i = 0; i < count; i++)
-        if (!dead_letter_writes(headers[i].name) && strcmp(headers[i].name, REPLAY_COUNT) != 0)
-            all[n++] = headers[i];
+    for (size_t i = 0; i < m->header_count; i++)
+        if (!dead_letter_writes(m->headers[i].name) &&
+            strcmp(m->headers[i].name, REPLAY_COUNT) != 0)
+            all[n++] = m->headers[i];
     for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++) {
-        const struct header *h = header_find(headers, count, kept[i]);
+        const struct header *h = header_find(m->headers, m->header_count, kept[i]);
 
         if (h)
             all[n++] = *h;

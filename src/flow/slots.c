@@ -156,9 +156,10 @@ void slots_count_order(struct slots *s, struct slot_pool *pool, struct slot *slo
 
 void slots_forget_order(struct slots *s, struct slot_pool *pool, struct slot *slot)
 {
-    const struct message *m = &slot->message;
+    struct message *m = &slot->message;
 
     arena_release(&slot->arena);
+    m->header_count = 0;
     slot->is_forgotten = true;
     if (slot->counted_bytes > 0)
         count_bytes(s, pool, slot, sizeof(*slot) + m->key_len + m->value_len);

@@ -506,30 +506,26 @@ void kafka_consumer_release(void *self, struct message *m)
     m->handle = NULL;
 }
 
-size_t kafka_headers(const rd_kafka_message_t *m, struct header **headers)
+void kafka_read_headers(struct message *m, struct arena *arena)
 {
     rd_kafka_headers_t *list;
+    struct header *headers;
     const void *value;
-    size_t count;
 
-    if (rd_kafka_message_headers(m, &list))
-        return 0;
-    count = rd_kafka_header_cnt(list);
-    *headers = mem_realloc_array(*headers, count, sizeof(**headers));
-    for (size_t i = 0; i < count; i++) {
-        rd_kafka_header_get_all(list, i, &(*headers)[i].name, &value, &(*headers)[i].value_len);
-        (*headers)[i].value = value;
+    if (rd_kafka_message_headers(m->handle, &list))
+        return;
+    m->header_count = rd_kafka_header_cnt(list);
+    m->headers = headers = arena_alloc(arena, m->header_count * sizeof(*headers));
+    for (size_t i = 0; i < m->header_count; i++) {
+        rd_kafka_header_get_all(list, i, &headers[i].name, &value, &headers[i].value_len);
+        headers[i].value = value;
     }
-    return count;
 }
 
-size_t kafka_consumer_headers(void *self, const struct message *m, const struct header **headers)
+void kafka_consumer_read_headers(void *self, struct message *m, struct arena *arena)
 {
-    struct kafka_consumer *c = self;
-    size_t count = kafka_headers(m->handle, &c->headers);
-
-    *headers = c->headers;
-    return count;
+    (void)self;
+    kafka_read_headers(m, arena);
 }
 
 /* ---- life ---- */
@@ -553,7 +549,6 @@ bool kafka_consumer_close(struct kafka_consumer *c)
         kafka_consumer_remove(c, c->partitions[c->partition_count - 1].partition);
     if (!async_call_end(kafka_destroy(c->client.rk, -1), CLOSE_MS))
         return false;
-    free(c->headers);
     free(c->partitions);
     return true;
 }

@@ -386,7 +386,7 @@ struct dead_letters kafka_reader_port(struct kafka_reader *r)
         .begin = begin,
         .fetch = kafka_consumer_fetch,
         .release = kafka_consumer_release,
-        .headers = kafka_consumer_headers,
+        .read_headers = kafka_consumer_read_headers,
         .store = store,
         .find_topic = find_topic,
     };

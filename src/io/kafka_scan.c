@@ -62,8 +62,8 @@ static rd_kafka_resp_err_t take_message(struct kafka_scan *s, rd_kafka_message_t
     if (at && !m->err) {
         struct message record = kafka_message(s->topic, m);
 
-        record.header_count = kafka_headers(m, &s->headers);
-        record.headers = s->headers;
+        arena_reset(&s->arena);
+        kafka_read_headers(&record, &s->arena);
         s->take(s->ctx, &record);
     }
     return m->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ||
@@ -107,7 +107,7 @@ rd_kafka_resp_err_t kafka_scan(struct kafka_scan *s, int timeout_ms)
 void kafka_scan_release(struct kafka_scan *s)
 {
     kafka_drop_list(&s->position);
-    free(s->headers);
+    arena_release(&s->arena);
     if (s->rk)
         rd_kafka_destroy_flags(s->rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
 }

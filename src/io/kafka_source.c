@@ -305,13 +305,6 @@ static enum fetch_result fetch(void *self, int32_t partition, struct message *m)
     return kafka_consumer_fetch(&s->member->consumer, partition, m);
 }
 
-static size_t headers(void *self, const struct message *m, const struct header **list)
-{
-    struct kafka_source *s = self;
-
-    return kafka_consumer_headers(&s->member->consumer, m, list);
-}
-
 /* A partition that has to start again may have another log now, for which the offset must not be
  * committed. If it has not, the next start commits it. */
 static void store(void *self, int32_t partition, int64_t next, const struct record_mark *last)
@@ -423,7 +416,7 @@ struct source kafka_source_port(struct kafka_source *s)
         .set_same_log = set_same_log,
         .fetch = fetch,
         .release = kafka_consumer_release,
-        .headers = headers,
+        .read_headers = kafka_consumer_read_headers,
         .store = store,
         .release_partitions = release_partitions,
         .high_watermark = high_watermark,

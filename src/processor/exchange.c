@@ -104,7 +104,7 @@ void exchange_write(const struct attempt *a, const struct record_id *id, int64_t
     json_int(&w, "offset", m->offset);
     json_known(&w, "timestamp_ms", m->timestamp_ms);
     write_bytes(&w, "key", "key_base64", m->key, m->key_len);
-    write_headers(&w, a->headers, a->header_count);
+    write_headers(&w, m->headers, m->header_count);
     write_order(&w, a->order);
     json_end_object(&w);
     strbuf_addc(out, '\n');

@@ -69,7 +69,7 @@ TEST(what_a_record_holds_arrives_as_it_was)
     struct group *f = *state;
     struct member *m = &f->a;
     struct message message;
-    const struct header *list;
+    struct arena arena = {0};
 
     mock_kafka_write(&f->kafka, GROUP_TOPIC, 0, "key", "\xff\0{", 3, headers, 4);
     mock_kafka_write(&f->kafka, GROUP_TOPIC, 0, NULL, NULL, 0, NULL, 0);
@@ -82,19 +82,22 @@ TEST(what_a_record_holds_arrives_as_it_was)
     assert_int_equal(message.value_len, 3);
     assert_memory_equal(message.value, "\xff\0{", 3);
     assert_true(message.timestamp_ms > INT64_C(1600000000000));
-    assert_int_equal(m->port.headers(m->port.self, &message, &list), 4);
+    m->port.read_headers(m->port.self, &message, &arena);
+    assert_int_equal(message.header_count, 4);
     for (size_t i = 0; i < 4; i++) {
-        assert_string_equal(list[i].name, headers[i].name);
-        assert_int_equal(list[i].value_len, headers[i].value_len);
-        assert_int_equal(list[i].value != NULL, headers[i].value != NULL);
-        if (list[i].value_len)
-            assert_memory_equal(list[i].value, headers[i].value, headers[i].value_len);
+        assert_string_equal(message.headers[i].name, headers[i].name);
+        assert_int_equal(message.headers[i].value_len, headers[i].value_len);
+        assert_int_equal(message.headers[i].value != NULL, headers[i].value != NULL);
+        if (message.headers[i].value_len)
+            assert_memory_equal(message.headers[i].value, headers[i].value, headers[i].value_len);
     }
     m->port.release(m->port.self, &message);
     MOCK_WAIT(m->port.fetch(m->port.self, 0, &message) == FETCH_MESSAGE, member_serve(m));
     assert_null(message.key);
     assert_null(message.value);
-    assert_int_equal(m->port.headers(m->port.self, &message, &list), 0);
+    m->port.read_headers(m->port.self, &message, &arena);
+    assert_int_equal(message.header_count, 0);
+    arena_release(&arena);
     m->port.release(m->port.self, &message);
     MOCK_WAIT(m->port.fetch(m->port.self, 0, &message) == FETCH_MESSAGE, member_serve(m));
     assert_non_null(message.value);

@@ -377,13 +377,17 @@ static void release(void *self, struct message *m)
     s->outstanding--;
 }
 
-static size_t headers(void *self, const struct message *m, const struct header **out)
+static void read_headers(void *self, struct message *m, struct arena *arena)
 {
-    struct fake_source *s = self;
+    const struct fake_source *s = self;
     const struct fake_record *r = m->handle;
+    size_t count = r->headers ? r->header_count : s->header_count;
+    struct header *copy = arena_alloc(arena, count * sizeof(*copy));
 
-    *out = r->headers ? r->headers : s->headers;
-    return r->headers ? r->header_count : s->header_count;
+    for (size_t i = 0; i < count; i++)
+        copy[i] = (r->headers ? r->headers : s->headers)[i];
+    m->headers = copy;
+    m->header_count = count;
 }
 
 void fake_source_commit(struct fake_source *s, int32_t partition, int64_t next)
@@ -486,7 +490,7 @@ struct source fake_source_port(struct fake_source *s)
         .check = check,
         .fetch = fetch,
         .release = release,
-        .headers = headers,
+        .read_headers = read_headers,
         .store = store,
         .release_partitions = release_partitions,
         .high_watermark = high_watermark,

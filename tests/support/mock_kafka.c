@@ -179,6 +179,5 @@ void mock_kafka_close_consumer(struct kafka_consumer *c)
         kafka_consumer_remove(c, c->partitions[0].partition);
     assert_true(offset_query_free(c->query));
     assert_true(async_call_end(kafka_destroy(c->client.rk, -1), MOCK_PATIENCE_MS));
-    free(c->headers);
     free(c->partitions);
 }

@@ -59,6 +59,17 @@ TEST(an_arena_serves_small_and_large_pieces_and_starts_over)
     arena_release(&a);
 }
 
+/* Many arenas wait for their next order, and a record may begin with megabytes of headers. */
+TEST(an_empty_arena_keeps_no_large_block)
+{
+    struct arena a = {0};
+
+    (void)state;
+    arena_alloc(&a, (size_t)1 << 20);
+    arena_reset(&a);
+    assert_int_equal(arena_size(&a), 0);
+}
+
 TEST(times_are_written_and_read_by_rfc3339)
 {
     static const struct {

@@ -95,25 +95,23 @@ static int tear_down(void **state)
 static enum attempt_start start_keyed(struct fixture *f, int64_t offset, const char *key,
                                       struct attempt_result *r)
 {
+    char first_id[64];
+    int len = snprintf(first_id, sizeof(first_id), "orders/0/%d/5/6", (int)offset - 10);
+    const struct header headers[] = {{"dlq.replay-count", "1", 1},
+                                     {"dlq.first-id", first_id, (size_t)len}};
     struct message m = {.topic = "orders",
                         .offset = offset,
                         .timestamp_ms = f->timestamp_ms,
                         .key = key,
                         .key_len = key ? strlen(key) : 0,
                         .value = "{}",
-                        .value_len = 2};
+                        .value_len = 2,
+                        .headers = headers,
+                        .header_count = f->is_redriven ? 2 : 0};
     const struct order_facts order = {
         .is_json = true, .is_compact = true, .body = "{}", .body_len = 2};
-    char first_id[64];
-    int len = snprintf(first_id, sizeof(first_id), "orders/0/%d/5/6", (int)offset - 10);
-    const struct header headers[] = {{"dlq.replay-count", "1", 1},
-                                     {"dlq.first-id", first_id, (size_t)len}};
-    const struct attempt a = {.tag = (uint64_t)offset + 1,
-                              .message = &m,
-                              .order = &order,
-                              .number = 1,
-                              .headers = headers,
-                              .header_count = f->is_redriven ? 2 : 0};
+    const struct attempt a = {
+        .tag = (uint64_t)offset + 1, .message = &m, .order = &order, .number = 1};
     enum attempt_start started = f->port.start(f->port.self, &a, now(), r);
 
     f->port.flush(f->port.self);

@@ -47,7 +47,9 @@ static int tear_down(void **state)
 
 static void build(struct fixture *f, const struct header *original, size_t count)
 {
-    dead_letter_build(&f->message, original, count, &f->facts, "orders-dlq", &f->arena, &f->out);
+    f->message.headers = original;
+    f->message.header_count = count;
+    dead_letter_build(&f->message, &f->facts, "orders-dlq", &f->arena, &f->out);
 }
 
 /* `expected` is name, value, name, value, ..., NULL. The value "\x01NULL" means a null value. */

@@ -7,15 +7,17 @@
 #include "processor/exchange.h"
 #include "support/test.h"
 
-static const char *request(struct strbuf *out, const struct message *m, bool is_compact,
+static const char *request(struct strbuf *out, const struct message *record, bool is_compact,
                            const struct header *headers, size_t count)
 {
+    struct message m = *record;
     const struct order_facts order = {
-        .is_json = true, .is_compact = is_compact, .body = m->value, .body_len = m->value_len};
-    const struct attempt a = {
-        .message = m, .order = &order, .number = 2, .headers = headers, .header_count = count};
+        .is_json = true, .is_compact = is_compact, .body = m.value, .body_len = m.value_len};
+    const struct attempt a = {.message = &m, .order = &order, .number = 2};
     const struct record_id id = {.text = "the/id"};
 
+    m.headers = headers;
+    m.header_count = count;
     strbuf_reset(out);
     exchange_write(&a, &id, 5000, out);
     return strbuf_text(out);

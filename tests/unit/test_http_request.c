@@ -19,10 +19,13 @@
 static void assert_lines(const struct order_facts *order, int64_t timestamp_ms,
                          const struct header *headers, size_t count, const char *expected)
 {
-    const struct message m = {
-        .topic = "orders", .partition = 3, .offset = 17, .timestamp_ms = timestamp_ms};
-    const struct attempt a = {
-        .message = &m, .order = order, .number = 2, .headers = headers, .header_count = count};
+    const struct message m = {.topic = "orders",
+                              .partition = 3,
+                              .offset = 17,
+                              .timestamp_ms = timestamp_ms,
+                              .headers = headers,
+                              .header_count = count};
+    const struct attempt a = {.message = &m, .order = order, .number = 2};
     struct strbuf lines = {0};
 
     http_request_headers(&a, &lines);
@@ -81,8 +84,8 @@ TEST(a_record_has_its_own_content_type)
         {"text/plain\r\nx: y", "application/octet-stream"},
         {"", "application/octet-stream"}};
     const struct order_facts order = {.is_json = false};
-    const struct message m = {.topic = "orders", .timestamp_ms = 1};
-    struct attempt a = {.message = &m, .order = &order, .number = 1, .header_count = 1};
+    struct message m = {.topic = "orders", .timestamp_ms = 1, .header_count = 1};
+    const struct attempt a = {.message = &m, .order = &order, .number = 1};
 
     (void)state;
     for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
@@ -90,7 +93,7 @@ TEST(a_record_has_its_own_content_type)
         struct strbuf lines = {0};
         const char *line;
 
-        a.headers = &own;
+        m.headers = &own;
         http_request_headers(&a, &lines);
         line = memmem(lines.data, lines.len, "content-type: ", strlen("content-type: "));
         assert_non_null(line);
@@ -135,13 +138,13 @@ TEST(key_and_headers_of_the_record_arrive_and_replace_no_other)
                                      {"tracestate", "a=1, b=2", 8},  {"tenant", "us", 2},
                                      {"host", "x\r\ny: z", 7},       {"none", NULL, 0},
                                      {"x_\xc3\xa9:", "\xff", 1},     {"tenant", "eu", 2}};
-    const struct message m = {
-        .topic = "orders", .timestamp_ms = -1, .key = "{\"id\": 7}", .key_len = 9};
-    const struct attempt a = {.message = &m,
-                              .order = &order,
-                              .number = 1,
+    const struct message m = {.topic = "orders",
+                              .timestamp_ms = -1,
+                              .key = "{\"id\": 7}",
+                              .key_len = 9,
                               .headers = headers,
                               .header_count = sizeof(headers) / sizeof(headers[0])};
+    const struct attempt a = {.message = &m, .order = &order, .number = 1};
     struct strbuf lines = {0};
     size_t begin;
 
@@ -168,9 +171,13 @@ TEST(a_request_has_no_more_lines_than_there_is_room_for)
     static struct header headers[COUNT + 6] = {{"ce_type", "t", 1},      {"ce_source", "s", 1},
                                                {"ce_id", "x", 1},        {"ce_subject", "y", 1},
                                                {"traceparent", "00", 2}, {"tracestate", "a=1", 3}};
-    const struct message m = {.topic = "orders", .timestamp_ms = 1, .key = "k", .key_len = 1};
-    struct attempt a = {
-        .message = &m, .order = &order, .number = 1, .headers = headers, .header_count = COUNT + 6};
+    struct message m = {.topic = "orders",
+                        .timestamp_ms = 1,
+                        .key = "k",
+                        .key_len = 1,
+                        .headers = headers,
+                        .header_count = COUNT + 6};
+    const struct attempt a = {.message = &m, .order = &order, .number = 1};
     struct strbuf lines = {0};
     size_t count = 0;
 
@@ -186,7 +193,7 @@ TEST(a_request_has_no_more_lines_than_there_is_room_for)
     assert_in_range(count, 100, HTTP_REQUEST_MAX_LINES);
     assert_in_range(lines.len, 4096, 5120);
     lines.len = count = 0;
-    a.header_count = 6;
+    m.header_count = 6;
     http_request_headers(&a, &lines);
     for (size_t i = 0; i < lines.len; i++)
         count += lines.data[i] == '\0';

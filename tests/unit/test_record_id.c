@@ -20,7 +20,11 @@ static const struct message message = {.topic = "orders",
 
 static void assert_id(const struct header *headers, size_t count, const char *expected)
 {
-    assert_string_equal(record_id_of(&message, headers, count).text, expected);
+    struct message m = message;
+
+    m.headers = headers;
+    m.header_count = count;
+    assert_string_equal(record_id_of(&m).text, expected);
 }
 
 /* Receivers keep ids for months: an id must not change with a version. */
@@ -52,8 +56,7 @@ TEST(another_record_at_the_same_place_has_another_id)
     others[4].key_len = 0;
     for (size_t i = 0; i < 5; i++)
         for (size_t k = 0; k < i; k++)
-            assert_string_not_equal(record_id_of(&others[i], NULL, 0).text,
-                                    record_id_of(&others[k], NULL, 0).text);
+            assert_string_not_equal(record_id_of(&others[i]).text, record_id_of(&others[k]).text);
 }
 
 TEST(a_redriven_record_has_the_id_of_its_first_time)
@@ -61,13 +64,13 @@ TEST(a_redriven_record_has_the_id_of_its_first_time)
     static const struct header headers[] = {TEXT("dlq.replay-count", "2"),
                                             TEXT("dlq.id", "orders/0/9/group"),
                                             TEXT("dlq.first-id", "orders/0/4/5/6")};
-
-    const struct message m = {.topic = "orders"};
+    struct message m = {.topic = "orders", .headers = headers, .header_count = 3};
 
     (void)state;
     assert_id(headers, 3, "orders/0/4/5/6");
-    assert_int_equal(record_first_timestamp(&m, headers, 3), 5);
-    assert_int_equal(record_first_timestamp(&m, headers, 2), 0);
+    assert_int_equal(record_first_timestamp(&m), 5);
+    m.header_count = 2;
+    assert_int_equal(record_first_timestamp(&m), 0);
 }
 
 /* Where the topic was recreated, an order that is done may have the short id of a dead letter. */
@@ -90,7 +93,9 @@ TEST(a_short_id_says_where_the_record_is_also_if_it_was_redriven)
 
     (void)state;
     m.has_short_id = true;
-    assert_string_equal(record_id_of(&m, headers, 2).text, "orders/3/17");
+    m.headers = headers;
+    m.header_count = 2;
+    assert_string_equal(record_id_of(&m).text, "orders/3/17");
 }
 
 TEST(a_header_that_is_no_id_is_not_believed)

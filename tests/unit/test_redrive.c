@@ -141,7 +141,7 @@ static size_t add_header(struct fixture *f, size_t count, const char *name, cons
     return count + 1;
 }
 
-static size_t headers(void *self, const struct message *m, const struct header **out)
+static void read_headers(void *self, struct message *m, struct arena *arena)
 {
     struct fixture *f = self;
     const struct letter *l = &f->partitions[m->partition].letters[m->offset];
@@ -155,8 +155,8 @@ static size_t headers(void *self, const struct message *m, const struct header *
     n = add_header(f, n, "dlq.replay-count", l->replays);
     n = add_header(f, n, "__dlq.errors.group", l->group);
     n = add_header(f, n, "dlq.value-omitted", l->is_incomplete ? "true" : NULL);
-    *out = f->headers;
-    return n;
+    m->headers = memcpy(arena_alloc(arena, sizeof(f->headers)), f->headers, sizeof(f->headers));
+    m->header_count = n;
 }
 
 static void store(void *self, int32_t partition, int64_t offset, const char *description)
@@ -206,7 +206,7 @@ static int set_up(void **state)
                                     .begin = begin_reading,
                                     .fetch = fetch,
                                     .release = release,
-                                    .headers = headers,
+                                    .read_headers = read_headers,
                                     .store = store,
                                     .find_topic = find_topic};
     empty_topic(f);

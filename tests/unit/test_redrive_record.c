@@ -54,7 +54,9 @@ static void build(struct fixture *f, const struct header *headers, size_t count)
 {
     judge(f, headers, count);
     assert_int_equal(f->record.fate, REDRIVE_SEND);
-    redrive_record_build(&f->record, &f->message, headers, count, &f->arena, &f->out);
+    f->message.headers = headers;
+    f->message.header_count = count;
+    redrive_record_build(&f->record, &f->message, &f->arena, &f->out);
 }
 
 static void assert_header(const struct message *o, size_t i, const char *name, const char *value,
@@ -70,7 +72,7 @@ static void assert_header(const struct message *o, size_t i, const char *name, c
 }
 
 /* Builds the tracker's dead letter of a record with these headers. */
-static void dead_letter_of(struct fixture *f, const struct message *m, const struct header *headers,
+static void dead_letter_of(struct fixture *f, struct message *m, const struct header *headers,
                            size_t count)
 {
     const struct dead_letter_facts facts = {.group = "group",
@@ -80,7 +82,9 @@ static void dead_letter_of(struct fixture *f, const struct message *m, const str
                                             .first_failure_ms = 1000,
                                             .last_failure_ms = 2000};
 
-    dead_letter_build(m, headers, count, &facts, "orders-dlq", &f->arena, &f->out);
+    m->headers = headers;
+    m->header_count = count;
+    dead_letter_build(m, &facts, "orders-dlq", &f->arena, &f->out);
 }
 
 EACH_TEST(set_up, tear_down)
@@ -117,7 +121,7 @@ TEST(a_dead_letter_becomes_what_it_was)
     assert_header(&f->out, 4, "dlq.not-ours", "stays", 5);
     assert_header(&f->out, 5, "dlq.id", "orders/5/7/group", 16);
     assert_string_equal(f->out.headers[6].name, "dlq.first-id");
-    assert_string_equal(f->out.headers[6].value, record_id_of(&m, original, 5).text);
+    assert_string_equal(f->out.headers[6].value, record_id_of(&m).text);
     assert_header(&f->out, 7, "dlq.first-failure-ms", "1000", 4);
     assert_header(&f->out, 8, "dlq.replay-count", "1", 1);
 }
