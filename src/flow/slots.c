@@ -230,12 +230,3 @@ bool slots_hold_by_key(struct slots *s)
     }
     return false;
 }
-
-void slots_settle(struct slots *s, struct slot *slot)
-{
-    struct slot *follower = slot->has_follower ? slots_find(s, slot->follower) : NULL;
-
-    slots_set(s, slot, SLOT_SETTLED);
-    if (follower && follower->state == SLOT_HELD)
-        slots_set(s, follower, SLOT_READY);
-}

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/rng.h"
-#include "flow/fate.h"
+#include "flow/retry.h"
 #include "support/test.h"
 
 #define DRAWS 20000
