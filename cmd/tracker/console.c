@@ -123,8 +123,9 @@ void console_tick(struct console *c, int64_t wall_ms)
     c->second = wall_ms / 1000;
 }
 
-void console_settled(struct console *c, const struct record_line *r)
+void console_settled(void *console, const struct record_line *r)
 {
+    struct console *c = console;
     const struct order_facts *o = r->order;
 
     console_tick(c, r->timestamp_ms);

@@ -17,8 +17,8 @@ struct console {
     int64_t outcomes[RECORD_OUTCOME_COUNT]; /* since the start */
 };
 
-/* Shows or counts one settled record. */
-void console_settled(struct console *c, const struct record_line *r);
+/* Shows or counts one settled record: `observe` of struct consume_ports. */
+void console_settled(void *console, const struct record_line *r);
 
 /* Writes the line with counters if a second is over. To be called in each turn. */
 void console_tick(struct console *c, int64_t wall_ms);

@@ -68,10 +68,6 @@ struct journal {
     struct err unsaved_why; /* why that failed the last time; ERR_NONE if it did not */
 };
 
-/* Sets the positions that the marks of a batch give. */
-void journal_apply_marks(const struct journal *j, struct checkpoint *positions,
-                         const struct journal_mark *marks, size_t count);
-
 void journal_batch_free(struct journal_batch *b);
 
 /* The journal's thread. Runs until the journal is closing and all is written, or has failed. */

@@ -33,6 +33,7 @@ void watermark_hand_over(struct watermark *w, uint64_t batch)
     w->batches[w->batch_count - 1].last = (struct record_mark){
         .offset = w->mark.next - 1, .timestamp_ms = w->mark.timestamp_ms, .hash = w->mark.hash};
     w->mark.next = -1;
+    w->mark.processor = NULL;
     w->mark.begins_again = false;
 }
 

@@ -283,7 +283,7 @@ static int write_batch(struct journal *j, const struct journal_batch *b)
     assert(b->number == j->last_written + 1);
     j->last_written = b->number;
     pthread_mutex_lock(&j->lock);
-    journal_apply_marks(j, &j->written, b->marks, b->mark_count);
+    checkpoint_advance(&j->written, j->options.topic, b->marks, b->mark_count);
     j->is_unsaved = true;
     pthread_mutex_unlock(&j->lock);
     return 0;
