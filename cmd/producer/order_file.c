@@ -10,12 +10,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/json_reader.h"
 #include "base/mem.h"
+#include "base/scan.h"
 #include "base/stop.h"
 #include "base/utf8.h"
 #include "io/disk.h"
-#include "model/json_reader.h"
-#include "model/scan.h"
 
 /* `prepare` finds out what the text is and reads a file to its end, so that no order is sent if a
  * later one has an error. Then `next` reads it again and gives the orders to the producer. */

@@ -4,8 +4,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/scan.h"
 #include "model/journal_line_write.h"
-#include "model/scan.h"
 #include "model/status_words.h"
 
 /* The reader of journal lines (tracker.events), for the monitor and for the recovery of a tracker.

@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 /* Reads JSON documents with cJSON. Orders and journal lines do not use this, because cJSON is too
- * slow for them: see model/json_reader.h. Other rooms only pass a `struct cJSON *` on. */
+ * slow for them: see base/json_reader.h. Other rooms only pass a `struct cJSON *` on. */
 
 struct cJSON;
 

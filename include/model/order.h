@@ -106,14 +106,6 @@ void order_encode(const struct order *o, struct strbuf *out);
  *   subtotal + tax + shipping_fee. Each may differ by one cent. */
 int order_check(const struct order *o, struct err *e);
 
-#define TRACEPARENT_SIZE 56
-
-/* Writes a traceparent header (W3C Trace Context: version, trace id, parent id, flags) for the
- * correlation id of an order, a UUID. The trace id is its 32 hex digits, the parent id the last 16
- * of them. Returns false if `uuid` is not a UUID in lower case, or ends in 16 zeros, which the
- * standard forbids. Pure. */
-bool order_traceparent(const char *uuid, char out[TRACEPARENT_SIZE]);
-
 /* What is known of an order. Texts are NULL if absent, else in the arena or in the record. */
 struct order_facts {
     enum order_kind kind;

@@ -4,13 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Reads numbers, times and amounts, given the text of a JSON string or number. Pure. */
-
-/* Reads a decimal number as an integer without converting it to a double: `value` is the number
- * times 10^scale, rounded half away from zero. `text` must begin with a valid JSON number (RFC
- * 8259), followed by a byte that cannot continue it. `exact` is false if digits were rounded off.
- * Returns false if the result does not fit into 64 bits. */
-bool decimal_read(const char *text, int scale, int64_t *value, bool *exact);
+/* Reads times and amounts, given the text of a JSON string or number. Pure. */
 
 /* Returns a time in milliseconds since 1970, or -1 if the text is none. It is one that
  * rfc3339_parse reads, or a count of seconds, milliseconds, microseconds or nanoseconds since 1970,

@@ -4,8 +4,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/histogram.h"
 #include "base/strbuf.h"
-#include "model/histogram.h"
 #include "model/journal_line.h"
 #include "view/format.h"
 #include "view/life.h"

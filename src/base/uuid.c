@@ -1,5 +1,7 @@
 #include "base/uuid.h"
 
+#include <string.h>
+
 void uuid_text(const void *bytes, char out[UUID_SIZE])
 {
     static const char digits[] = "0123456789abcdef";
@@ -12,4 +14,25 @@ void uuid_text(const void *bytes, char out[UUID_SIZE])
         *out++ = digits[b[i] & 15];
     }
     *out = '\0';
+}
+
+bool uuid_traceparent(const char *uuid, char out[TRACEPARENT_SIZE])
+{
+    static const char form[] = "00-tttttttttttttttttttttttttttttttt-pppppppppppppppp-01";
+    char *trace_id = out + 3;
+    char *parent_id = trace_id + 33;
+    size_t n = 0;
+
+    memcpy(out, form, TRACEPARENT_SIZE);
+    for (const char *c = uuid; *c && n < 32; c++) {
+        if (*c == '-')
+            continue;
+        if (!((*c >= '0' && *c <= '9') || (*c >= 'a' && *c <= 'f')))
+            return false;
+        trace_id[n++] = *c;
+    }
+    if (n != 32)
+        return false;
+    memcpy(parent_id, trace_id + 16, 16);
+    return memcmp(parent_id, "0000000000000000", 16) != 0;
 }

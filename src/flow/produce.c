@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/uuid.h"
 #include "model/order.h"
 
 #define MAX_SLEEP_MS   200
@@ -85,7 +86,7 @@ static enum send_result send_item(struct produce *p, struct sink_report *failure
         snprintf(id, sizeof(id), "%.*s/%.*s", (int)item->key_len, item->key, MAX_ID_BYTES, type);
         headers[2] = (struct header){"ce_id", id, strlen(id)};
     }
-    if (item->correlation_id && order_traceparent(item->correlation_id, trace))
+    if (item->correlation_id && uuid_traceparent(item->correlation_id, trace))
         headers[out.header_count++] = (struct header){"traceparent", trace, TRACEPARENT_SIZE - 1};
     return p->sink->send(p->sink->self, &out, item->position, failure);
 }

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/scan.h"
 #include "flow/dead_letter.h"
-#include "model/scan.h"
 
 #define TOPIC_MAX_BYTES 249 /* Kafka's limit */
 

@@ -5,10 +5,10 @@
 #include <strings.h>
 
 #include "base/mem.h"
+#include "base/scan.h"
 #include "base/strbuf.h"
 #include "base/url.h"
 #include "base/web.h"
-#include "model/scan.h"
 
 #define CONNECT_MS    3000L
 #define ANSWER_MS     10000L

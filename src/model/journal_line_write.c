@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/json_reader.h"
 #include "base/json_writer.h"
-#include "model/json_reader.h"
 
 /* Usually enough for all members of a line except the payloads. */
 #define MEMBERS_ROOM 768

@@ -160,24 +160,3 @@ int order_check(const struct order *o, struct err *e)
         return err_set(e, ERR_RUNTIME, "customer_info.email is not local@domain.tld");
     return check_items(o, &items, e) < 0 ? -1 : check_sums(o, items, e);
 }
-
-bool order_traceparent(const char *uuid, char out[TRACEPARENT_SIZE])
-{
-    static const char form[] = "00-tttttttttttttttttttttttttttttttt-pppppppppppppppp-01";
-    char *trace_id = out + 3;
-    char *parent_id = trace_id + 33;
-    size_t n = 0;
-
-    memcpy(out, form, TRACEPARENT_SIZE);
-    for (const char *c = uuid; *c && n < 32; c++) {
-        if (*c == '-')
-            continue;
-        if (!((*c >= '0' && *c <= '9') || (*c >= 'a' && *c <= 'f')))
-            return false;
-        trace_id[n++] = *c;
-    }
-    if (n != 32)
-        return false;
-    memcpy(parent_id, trace_id + 16, 16);
-    return memcmp(parent_id, "0000000000000000", 16) != 0;
-}

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_reader.h"
 #include "base/json_writer.h"
 #include "base/mem.h"
 #include "base/rng.h"
 #include "base/utf8.h"
-#include "model/json_reader.h"
 #include "model/order_text.h"
 
 /* Scores every place in the orders for each path, by name and values, and proposes the best. */

@@ -6,9 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/decimal.h"
+#include "base/json_reader.h"
 #include "base/json_writer.h"
 #include "base/utf8.h"
-#include "model/json_reader.h"
 #include "model/order_text.h"
 
 /* Deeper than any order, and less than SCAN_MAX_DEPTH, which bounds the lines of the journal. */

@@ -5,11 +5,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/decimal.h"
+#include "base/json_reader.h"
 #include "base/json_writer.h"
 #include "base/rfc3339.h"
-#include "model/json_reader.h"
 #include "model/order_format.h"
-#include "model/order_text.h"
 
 /* The JSON format of an order as tables, for reading and writing, in the members' order. */
 

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_reader.h"
 #include "base/json_writer.h"
 #include "base/mem.h"
 #include "base/utf8.h"
-#include "model/json_reader.h"
 
 #define MEMBERS_ROOM 512 /* usually enough for all members but key, headers and order */
 

@@ -7,8 +7,8 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "base/json_reader.h"
 #include "model/avro_schema.h"
-#include "model/json_reader.h"
 
 #include "expect.h"
 

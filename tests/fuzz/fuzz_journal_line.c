@@ -10,9 +10,9 @@
 #include <string.h>
 #include <cjson/cJSON.h>
 
+#include "base/scan.h"
 #include "base/utf8.h"
 #include "model/journal_line.h"
-#include "model/scan.h"
 
 #include "expect.h"
 

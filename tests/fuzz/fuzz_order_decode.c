@@ -14,11 +14,11 @@
 #include <cjson/cJSON.h>
 
 #include "base/arena.h"
+#include "base/json_reader.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
 #include "model/journal_line.h"
 #include "model/journal_line_write.h"
-#include "model/json_reader.h"
 #include "model/order.h"
 #include "support/cjson_agrees.h"
 

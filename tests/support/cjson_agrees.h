@@ -5,7 +5,7 @@
 #include <string.h>
 #include <cjson/cJSON.h>
 
-#include "model/json_reader.h"
+#include "base/json_reader.h"
 
 /* cJSON refuses longer numbers. */
 #define CJSON_NUMBER_MAX 63

@@ -1,7 +1,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "model/order_text.h"
+#include "base/decimal.h"
 #include "support/test.h"
 
 struct number_case {

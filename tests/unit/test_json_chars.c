@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "model/json_reader.h"
+#include "base/json_reader.h"
 #include "support/test.h"
 
 /* Reads the text as a JSON value. Returns the offset of the error, SIZE_MAX if there is none. */

@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/arena.h"
+#include "base/json_reader.h"
 #include "base/rng.h"
-#include "model/json_reader.h"
 #include "support/cjson_agrees.h"
 #include "support/test.h"
 

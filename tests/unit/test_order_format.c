@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/json_reader.h"
 #include "base/rfc3339.h"
-#include "model/json_reader.h"
 #include "model/order_format.h"
 #include "model/order_text.h"
 #include "support/test.h"

@@ -4,12 +4,12 @@
 #include <string.h>
 
 #include "base/arena.h"
+#include "base/json_reader.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
 #include "base/uuid.h"
-#include "model/json_reader.h"
-#include "producer/order_gen.h"
 #include "model/order.h"
+#include "producer/order_gen.h"
 #include "support/test.h"
 
 #define NOW_MS INT64_C(1795367071402) /* 2026-11-22T17:04:31.402Z */

@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/arena.h"
+#include "base/json_reader.h"
 #include "base/strbuf.h"
-#include "model/json_reader.h"
 #include "model/order.h"
 #include "support/test.h"
 

@@ -6,7 +6,7 @@
 #include <cjson/cJSON.h>
 
 #include "base/rng.h"
-#include "model/scan.h"
+#include "base/scan.h"
 #include "support/test.h"
 
 static int members(const char *text)

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/histogram.h"
 #include "base/mem.h"
 #include "base/rng.h"
-#include "model/histogram.h"
 #include "support/test.h"
 #include "view/counts.h"
 

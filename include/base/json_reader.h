@@ -8,7 +8,7 @@
 #include "base/json_path.h"
 #include "base/strbuf.h"
 
-/* The JSON reader for orders and journal lines. */
+/* A JSON reader for what must be fast: orders and journal lines. See also json_writer.h. */
 
 /* What it accepts. */
 enum json_rules {

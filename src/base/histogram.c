@@ -1,4 +1,4 @@
-#include "model/histogram.h"
+#include "base/histogram.h"
 
 #include <math.h>
 

@@ -1,4 +1,4 @@
-#include "model/json_reader.h"
+#include "base/json_reader.h"
 
 #include <ctype.h>
 #include <endian.h>

@@ -1,4 +1,4 @@
-#include "model/scan.h"
+#include "base/scan.h"
 
 #include <errno.h>
 #include <math.h>

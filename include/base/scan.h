@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "model/json_reader.h"
+#include "base/json_reader.h"
 
 /* An iterator over the members of a JSON object or the elements of an array, which builds no tree.
  * It uses the lenient mode of json_reader.h. All values point into the text. Pure. */
