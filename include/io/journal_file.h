@@ -25,15 +25,6 @@ struct journal_file {
 int journal_file_open(struct journal_file *f, const char *path, const struct clock *clock,
                       struct err *e);
 
-/* Appends the whole lines in `bytes`, except for the first `*done` bytes, and adds what it writes
- * to `*done`. Returns 1 when all are written; 0 with `e` when the disk is full: then the file ends
- * in a whole line: try again later; -1 with `e` when the file cannot be trusted. */
-int journal_file_append(struct journal_file *f, const char *bytes, size_t len, size_t *done,
-                        struct err *e);
-
-/* Makes all appended lines durable. Returns 0, or -1 with `e`: then it is unknown which are. */
-int journal_file_sync(const struct journal_file *f, struct err *e);
-
 /* Switches to the file that the path names now, and creates it if there is none. A torn line at its
  * end is moved to another file, whose name is appended to `moved_to`. `lines` is NULL unless the
  * old file was deleted or replaced: then the lines that the new one lacks are appended to it, and

@@ -49,21 +49,33 @@ static bool wait_blocked(struct journal *j, const struct err *why)
 
 /* ---- the file ---- */
 
-static int fail(struct journal *j, const struct err *e)
+/* Describes the error in errno. */
+static struct err file_error(const struct journal *j, const char *doing)
 {
-    set_state(j, JOURNAL_FAILED, e);
+    struct err e;
+
+    err_set(&e, ERR_RUNTIME, "%s %s: %s", doing, j->file.path, strerror(errno));
+    return e;
+}
+
+/* The file can no longer be trusted. Returns -1. */
+static int fail(struct journal *j, const char *doing)
+{
+    struct err e = file_error(j, doing);
+
+    set_state(j, JOURNAL_FAILED, &e);
     return -1;
 }
 
 static int sync_lines(struct journal *j)
 {
     int64_t began = now_ms(j);
-    struct err e = {0};
 
     if (!j->is_unsynced)
         return 0;
-    if (j->options.fsync != JOURNAL_FSYNC_NEVER && journal_file_sync(&j->file, &e) < 0)
-        return fail(j, &e);
+    /* No second try: the kernel may have dropped the pages that it could not write. */
+    if (j->options.fsync != JOURNAL_FSYNC_NEVER && fdatasync(j->file.fd) < 0)
+        return fail(j, "fdatasync");
     if (now_ms(j) - began > j->fsync_ms_max)
         j->fsync_ms_max = now_ms(j) - began;
     j->buffered_bytes -= j->unsynced_bytes;
@@ -236,23 +248,37 @@ static int check_file(struct journal *j)
 
 /* ---- the thread's steps ---- */
 
+/* Cuts off the part of a line that was written before the disk was full. Whole lines stay, because
+ * a reader may have read them. Returns 0 with the bytes that remain in `done`, or -1 with errno. */
+static int cut_torn_line(int fd, const char *bytes, size_t *done)
+{
+    const char *newline = *done ? memrchr(bytes, '\n', *done) : NULL;
+    size_t torn = *done - (newline ? (size_t)(newline - bytes) + 1 : 0);
+    struct stat st;
+
+    *done -= torn;
+    return torn > 0 && (fstat(fd, &st) < 0 || ftruncate(fd, st.st_size - (off_t)torn) < 0) ? -1 : 0;
+}
+
 /* Writes whole lines. While the disk is full it waits; meanwhile a rotation or deletion may make
  * room, and a batch continues in the next file. Returns 0, or -1 when the journal failed or is
  * closing. */
 static int write_lines(struct journal *j, const char *bytes, size_t len, bool is_batch)
 {
-    struct err e = {0};
+    struct err e;
     size_t done = 0;
     size_t noted = 0;
 
     for (;;) {
-        int rc = journal_file_append(&j->file, bytes, len, &done, &e);
-
+        done += disk_write(j->file.fd, bytes + done, len - done);
         j->is_unsynced = true;
-        if (rc < 0)
-            return fail(j, &e);
-        if (rc > 0)
+        if (done == len)
             return 0;
+        if (!disk_is_full(errno))
+            return fail(j, "write");
+        e = file_error(j, "write");
+        if (cut_torn_line(j->file.fd, bytes, &done) < 0)
+            return fail(j, "cut");
         if (is_batch)
             note_written_lines(j, bytes + noted, done - noted);
         noted = done;
