@@ -102,6 +102,11 @@ enum journal_kind {
 /* The event_type of a line. Not for JOURNAL_MESSAGE, where it depends on the outcome. */
 const char *journal_kind_name(enum journal_kind kind);
 
+/* The `event_type` of a record that failed for this reason, or did not fail. */
+const char *record_event_type(enum record_reason reason);
+
+const char *record_outcome_name(enum record_outcome outcome);
+
 /* A line about the offsets [from, to) of a partition. */
 struct range_line {
     enum journal_kind kind; /* not JOURNAL_MESSAGE */

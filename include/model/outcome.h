@@ -18,11 +18,7 @@ enum record_reason {
 };
 #define RECORD_REASON_COUNT (RECORD_TIMEOUT + 1)
 
-const char *record_outcome_name(enum record_outcome outcome);
 const char *record_reason_name(enum record_reason reason);
-
-/* The `event_type` of a record that failed for this reason, or did not fail. */
-const char *record_event_type(enum record_reason reason);
 
 /* The reason with this name, or RECORD_REASON_NONE if there is none. */
 enum record_reason record_reason_find(const char *name, size_t len);

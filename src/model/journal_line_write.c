@@ -33,6 +33,35 @@ const char *journal_kind_name(enum journal_kind kind)
     return names[kind];
 }
 
+const char *record_outcome_name(enum record_outcome outcome)
+{
+    static const char *const names[RECORD_OUTCOME_COUNT] = {
+        [RECORD_PROCESSED] = "processed",
+        [RECORD_DEAD_LETTERED] = "dead_lettered",
+        [RECORD_DROPPED] = "dropped",
+    };
+
+    return names[outcome];
+}
+
+const char *record_event_type(enum record_reason reason)
+{
+    switch (reason) {
+    case RECORD_REASON_NONE:
+        break;
+    case RECORD_DESERIALIZE:
+    case RECORD_NULL_VALUE:
+    case RECORD_TOO_LARGE:
+        return "message.received.deserialization_error";
+    case RECORD_VALIDATE:
+        return "message.received.validation_error";
+    case RECORD_PROCESS:
+    case RECORD_TIMEOUT:
+        return "message.received.processing_error";
+    }
+    return "message.received";
+}
+
 /* ---- Lines ---- */
 
 static void write_received(struct json_writer *w, const struct record_line *r)
