@@ -37,17 +37,6 @@ void http_close(struct http *h);
  * HTTP_REQUEST_MAX_LINES. docs/processing.md lists them. Pure. */
 void http_request_headers(const struct attempt *a, struct strbuf *out);
 
-/* A bearer token in a file that may be replaced. Begin with the path, the rest zeroed. */
-struct token {
-    const char *path;   /* borrowed; "" if there is no token */
-    struct strbuf text; /* the caller releases it; if it is empty, the file is read again */
-    struct stat file;   /* the state of the file when `text` was read */
-};
-
-/* Reads the file if it has changed since the last call. Returns 0 with the token in `text`, or -1
- * with ERR_USAGE if the file cannot be read or holds no valid token. */
-int token_refresh(struct token *t, struct err *e);
-
 enum http_end {
     HTTP_ANSWERED,
     HTTP_TIMED_OUT,   /* the request was sent, but no answer came in time */
@@ -68,3 +57,16 @@ struct http_answer {
 
 /* Fills all of `r` except the tag. r->receipt borrows from `a`. */
 void http_answer_judge(const struct http_answer *a, struct attempt_result *r);
+
+/* ---- processor.token_file: http_token.c ---- */
+
+/* A bearer token in a file that may be replaced. Begin with the path, the rest zeroed. */
+struct token {
+    const char *path;   /* borrowed */
+    struct strbuf text; /* the caller releases it; if it is empty, the file is read again */
+    struct stat file;   /* the state of the file when `text` was read */
+};
+
+/* Reads the file if it has changed since the last call. Returns 0 with the token in `text`, or -1
+ * with ERR_USAGE if the file cannot be read or holds no valid token. */
+int token_refresh(struct token *t, struct err *e);

@@ -149,7 +149,7 @@ int http_check(const struct processor_options *o, struct err *e)
     if (rc == 0 && (check_file("processor.ca_file", s->ca_file, e) < 0 ||
                     check_file("processor.cert_file", s->cert_file, e) < 0 ||
                     check_file("processor.key_file", s->key_file, e) < 0 ||
-                    token_refresh(&endpoint.token, e) < 0))
+                    (*s->token_file && token_refresh(&endpoint.token, e) < 0)))
         rc = -1;
     release_endpoint(&endpoint);
     return rc;

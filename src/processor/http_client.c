@@ -449,7 +449,7 @@ static bool begin_asked(struct http *h)
     struct err e = {0};
     struct http_call *c = next_asked(h);
     bool is_any = c;
-    bool is_ready = !c || token_refresh(&h->endpoint.token, &e) == 0;
+    bool is_ready = !c || !*h->o.settings->token_file || token_refresh(&h->endpoint.token, &e) == 0;
 
     for (; c; c = next_asked(h)) {
         if (c->is_cancelled) {
