@@ -15,9 +15,6 @@ const struct header *header_find(const struct header *headers, size_t count, con
 /* True if the header, which may be NULL, has this value. */
 bool header_is(const struct header *h, const char *text);
 
-/* Returns a hash of the key, never 0. The record must have a key. */
-uint64_t message_key_hash(const struct message *m);
-
 struct record_mark message_mark(const struct message *m);
 
 /* False if there is nothing by which the record can be recognized. */

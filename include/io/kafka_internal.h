@@ -85,9 +85,6 @@ void kafka_wake_on(rd_kafka_queue_t *queue, int wake_fd);
 /* Milliseconds until `deadline` on the monotonic clock, at least 1. */
 int kafka_left_ms(int64_t deadline);
 
-/* For bsearch in an array of structs that begin with the number of a partition, an int32_t. */
-int kafka_compare_partition(const void *partition, const void *p);
-
 /* Makes a consumer for a few questions, of any thread. It logs nothing: only the flow thread may
  * write to the log. Takes `conf`, which may be NULL with `e`. Returns NULL with `e` on an error. */
 rd_kafka_t *kafka_helper_new(rd_kafka_conf_t *conf, struct err *e);
@@ -163,7 +160,10 @@ rd_kafka_resp_err_t kafka_scan(struct kafka_scan *s, int timeout_ms);
 /* Frees all, also `rk`. */
 void kafka_scan_release(struct kafka_scan *s);
 
-/* ---- one record: kafka_consumer.c ---- */
+/* ---- partitions and records: kafka_consumer.c ---- */
+
+/* For bsearch in an array of structs that begin with the number of a partition, an int32_t. */
+int kafka_compare_partition(const void *partition, const void *p);
 
 /* Returns the record in `m`, which is its handle and owns its bytes. */
 struct message kafka_message(const char *topic, rd_kafka_message_t *m);

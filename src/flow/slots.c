@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/rng.h"
 
 #define SPARE_MAX     256             /* slots */
 #define ARENA_USUAL   ((size_t)16384) /* bytes of a slot's arena for an order of usual size */
@@ -80,29 +81,12 @@ static size_t place(const struct slots *s, size_t i)
     return (s->first + i) & (s->size - 1);
 }
 
-struct slot *slots_at(const struct slots *s, size_t i)
-{
-    return s->ring[place(s, i)];
-}
-
-static size_t index_of(const struct slots *s, uint32_t serial)
-{
-    return (uint32_t)(serial - s->first_serial);
-}
-
 struct slot *slots_first(const struct slots *s, enum slot_state state)
 {
     for (size_t i = 0; s->counts[state] > 0 && i < s->count; i++)
         if (slots_at(s, i)->state == state)
             return slots_at(s, i);
     return NULL;
-}
-
-struct slot *slots_find(const struct slots *s, uint32_t serial)
-{
-    size_t i = index_of(s, serial);
-
-    return i < s->count ? slots_at(s, i) : NULL;
 }
 
 static void grow(struct slots *s)
@@ -188,15 +172,6 @@ void slots_drop_newest(struct slots *s, struct slot_pool *pool)
     s->ready_from = MIN(s->ready_from, s->count);
 }
 
-void slots_set(struct slots *s, struct slot *slot, enum slot_state state)
-{
-    s->counts[slot->state]--;
-    s->counts[state]++;
-    slot->state = state;
-    if (state == SLOT_READY)
-        s->ready_from = MIN(s->ready_from, index_of(s, slot->serial));
-}
-
 /* ---- keys ---- */
 
 /* Looks for the last earlier record with the key only: others before it make that one wait. If two
@@ -204,16 +179,13 @@ void slots_set(struct slots *s, struct slot *slot, enum slot_state state)
 bool slots_hold_by_key(struct slots *s)
 {
     struct slot *newest = slots_at(s, s->count - 1);
-    struct message m = newest->message;
+    const char *id = newest->message.key_len == 0 ? newest->order.id : NULL;
+    const char *key = id ? id : newest->message.key;
     uint64_t hash;
 
-    if (m.key_len == 0 && newest->order.id) {
-        m.key = newest->order.id;
-        m.key_len = strlen(m.key);
-    }
-    if (!m.key)
+    if (!key)
         return false;
-    hash = message_key_hash(&m);
+    hash = rng_hash(1, key, id ? strlen(id) : newest->message.key_len) | 1;
     s->keys[place(s, s->count - 1)] = hash;
     for (size_t i = s->count - 1; i-- > 0;) {
         struct slot *earlier;

@@ -23,14 +23,6 @@ void kafka_drop_list(rd_kafka_topic_partition_list_t **list)
     *list = NULL;
 }
 
-int kafka_compare_partition(const void *partition, const void *p)
-{
-    int32_t a = *(const int32_t *)partition;
-    int32_t b = *(const int32_t *)p;
-
-    return (a > b) - (a < b);
-}
-
 /* ---- who asks ---- */
 
 static void read_log(const rd_kafka_t *rk, int level, const char *facility, const char *text)

@@ -40,6 +40,14 @@ struct message kafka_message(const char *topic, rd_kafka_message_t *m)
 
 /* ---- partitions ---- */
 
+int kafka_compare_partition(const void *partition, const void *p)
+{
+    int32_t a = *(const int32_t *)partition;
+    int32_t b = *(const int32_t *)p;
+
+    return (a > b) - (a < b);
+}
+
 struct kafka_partition *kafka_consumer_find(const struct kafka_consumer *c, int32_t partition)
 {
     return c->partition_count ? bsearch(&partition, c->partitions, c->partition_count,
