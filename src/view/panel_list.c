@@ -266,6 +266,7 @@ static void add_cells(const struct view *v, const struct row *row, bool is_log, 
                       struct strbuf *out)
 {
     const char *id = row->order_id;
+    char text[ROW_TEXT_SIZE];
 
     if (width >= 50) {
         strbuf_addf(out, "%s\t", figures_moment(v->figures, row->at_ms, TO_SECONDS).text);
@@ -281,7 +282,7 @@ static void add_cells(const struct view *v, const struct row *row, bool is_log, 
         strbuf_adds(out, short_id(id).text);
     else /* whole, since that is what one searches for */
         strbuf_adds(out, id);
-    strbuf_addf(out, row->kind == ROW_FAILED ? "\tFAILED: %s  " : "\t%s\t", row->text);
+    strbuf_addf(out, row->kind == ROW_FAILED ? "\tFAILED: %s  " : "\t%s\t", row_text(row, text));
 }
 
 /* Puts the rest of an event's row, as far as there is room. */

@@ -56,14 +56,16 @@ static bool has_table(const struct ui *ui)
 
 static bool wants_event(const struct ui *ui, const struct row *row)
 {
-    char head[64];
+    char head[64], text[ROW_TEXT_SIZE];
 
     if (ui->only_failures && (row->kind == ROW_OK || row->kind == ROW_REPLAY))
         return false;
+    if (!*ui->filter)
+        return true;
     snprintf(head, sizeof(head), "p%1$d @%2$lld p%1$d@%2$lld ", row->partition,
              (long long)row->offset);
     /* A mere number is that of an order. "@17" finds an offset. */
-    return strcasestr(row->text, ui->filter) || strcasestr(row->order_id, ui->filter) ||
+    return strcasestr(row_text(row, text), ui->filter) || strcasestr(row->order_id, ui->filter) ||
            (strpbrk(ui->filter, "pP@") && strcasestr(head, ui->filter));
 }
 
