@@ -139,7 +139,7 @@
     ROW(EVENT_PROCESSOR_ANSWER_IGNORED, "processor.answer_ignored", LOG_WARN, \
         "ignored what the command wrote: it needs the id of an order that waits, and a result") \
     ROW(EVENT_CIRCUIT_BREAKER_OPENED, "circuit_breaker.opened", LOG_ERROR, \
-        "too many orders in a row have failed, the next ones wait") \
+        "failed orders wait until another one is processed") \
     ROW(EVENT_CIRCUIT_BREAKER_CLOSED, "circuit_breaker.closed", LOG_INFO, \
         "no failed order waits any longer") \
     ROW(EVENT_DEAD_LETTER_REFUSED, "dead_letter.refused", LOG_ERROR, \

@@ -74,14 +74,20 @@ static int refuse(const char *text, const char *why, int64_t min, int64_t max, s
 
 #define WHOLE "-?(0|[1-9][0-9]*)" /* no leading zero */
 
+/* Refuses a text that is no number of the wanted form. 007 and +5 look like one. */
+static int refuse_number(const char *text, const char *why, int64_t min, int64_t max, struct err *e)
+{
+    bool has_prefix = regex_matches(text, "^(\\+|-?0)[0-9]+([.][0-9]+)?$", NULL, 0);
+
+    return refuse(text, has_prefix ? "has a + or a 0 before its digits" : why, min, max, e);
+}
+
 int value_read_int(const char *text, int64_t min, int64_t max, int64_t *out, struct err *e)
 {
     intmax_t n;
 
     if (!regex_matches(text, "^" WHOLE "$", NULL, 0))
-        return regex_matches(text, "^(\\+|-?0)[0-9]+$", NULL, 0)
-                   ? refuse(text, "has a + or a 0 before its digits", min, max, e)
-                   : refuse(text, "is not a whole number", min, max, e);
+        return refuse_number(text, "is not a whole number", min, max, e);
     errno = 0;
     n = strtoimax(text, NULL, 10);
     if (errno == ERANGE || n < min || n > max)
@@ -95,7 +101,7 @@ int value_read_number(const char *text, int64_t min, int64_t max, double *out, s
     double n = strtod(text, NULL); /* no program sets the locale of numbers */
 
     if (!regex_matches(text, "^" WHOLE "([.][0-9]+)?(e[-+]?[0-9]+)?$", NULL, 0))
-        return refuse(text, "is not a number", min, max, e);
+        return refuse_number(text, "is not a number", min, max, e);
     if (!(n >= (double)min && n <= (double)max))
         return refuse(text, "is out of range", min, max, e);
     *out = n;
@@ -179,13 +185,17 @@ int value_check_brokers(const char *text, struct err *e)
     if (value_check_text(text, 1, BROKERS_LONGEST, e) < 0)
         return -1;
     strbuf_adds(&list, text);
-    for (char *rest = list.data, *broker; (broker = strsep(&rest, ","));)
-        if (!is_broker(broker + strspn(broker, " ")))
+    for (char *rest = list.data, *broker; (broker = strsep(&rest, ","));) {
+        broker += strspn(broker, " ");
+        if (!is_broker(broker))
             return err_set(e, ERR_USAGE,
                            "%s %s (allowed: host:port without kafka://, comma-separated, port 1 "
                            "to %d)",
                            value_quote(text).text,
-                           *broker ? "is not a list of brokers" : "has a comma too many", PORT_MAX);
+                           *broker || !strchr(text, ',') ? "is not a list of brokers"
+                                                         : "has a comma too many",
+                           PORT_MAX);
+    }
     return 0;
 }
 
