@@ -124,6 +124,7 @@ int __wrap_ftruncate(int fd, off_t len)
 /* ---- a journal in a folder of its own ---- */
 
 struct fixture {
+    const char *processor; /* for the marks */
     char folder[64];
     char path[80];
     char other[80];
@@ -243,6 +244,7 @@ static uint64_t submit(struct fixture *f, int count)
             (long long)f->offset, (int)(f->offset % 50), 0);
     strbuf_add(&f->expected, lines.data, lines.len);
     mark.next = f->offset;
+    mark.processor = f->processor;
     batch = f->port.submit(f->journal, &lines, &mark, 1);
     assert_int_equal(lines.len, 0);
     strbuf_release(&lines);
@@ -517,6 +519,27 @@ TEST(closing_on_a_full_disk_leaves_whole_lines)
 }
 
 /* ---- the state file ---- */
+
+/* Else a start that forgets the settings of the code would simulate the orders after them. */
+TEST(the_state_file_names_the_code_before_its_first_line)
+{
+    struct fixture *f = *state;
+    struct err e = {0};
+
+    open_journal(f);
+    journal_note_simulation(f->journal);
+    close_journal(f);
+    open_journal(f);
+    assert_string_equal(journal_notes(f->journal)->processor, CHECKPOINT_SIMULATE);
+    atomic_store(&disk_room, 250);
+    f->processor = "command";
+    submit(f, 10);
+    WAIT_UNTIL(journal_is(f, &e) == JOURNAL_BLOCKED);
+    close_journal(f);
+    atomic_store(&disk_room, ENDLESS);
+    open_journal(f);
+    assert_string_equal(journal_notes(f->journal)->processor, "command");
+}
 
 /* Offsets are stored when lines are durable: after a loss of power only those count that the state
  * file covers. */
