@@ -57,10 +57,11 @@ static const char *or_dash(const char *text)
 
 static void show_record(struct console *c, const struct record_line *r)
 {
-    static const char *const words[RECORD_OUTCOME_COUNT] = {[RECORD_PROCESSED] = "processed",
-                                                            [RECORD_DEAD_LETTERED] =
-                                                                "dead-lettered",
-                                                            [RECORD_DROPPED] = "dropped"};
+    static const char *const words[RECORD_OUTCOME_COUNT] = {
+        [RECORD_PROCESSED] = "processed",
+        [RECORD_DEAD_LETTERED] = "dead-lettered",
+        [RECORD_DROPPED] = "dropped",
+    };
     char now[RFC3339_SIZE];
     char attempts[40] = "";
     char dead_letter[320] = "";

@@ -7,6 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/arena.h"
 #include "base/async_call.h"
 #include "base/clock.h"
 #include "base/err.h"

@@ -62,7 +62,7 @@ void http_answer_judge(const struct http_answer *a, struct attempt_result *r);
 
 /* A bearer token in a file that may be replaced. Begin with the path, the rest zeroed. */
 struct token {
-    const char *path;   /* borrowed */
+    const char *path;   /* borrowed; without a file, do not refresh */
     struct strbuf text; /* the caller releases it; if it is empty, the file is read again */
     struct stat file;   /* the state of the file when `text` was read */
 };

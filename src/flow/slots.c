@@ -143,6 +143,7 @@ void slots_forget_order(struct slots *s, struct slot_pool *pool, struct slot *sl
     struct message *m = &slot->message;
 
     arena_release(&slot->arena);
+    m->headers = NULL;
     m->header_count = 0;
     slot->is_forgotten = true;
     if (slot->counted_bytes > 0)
@@ -185,7 +186,7 @@ bool slots_hold_by_key(struct slots *s)
 
     if (!key)
         return false;
-    hash = rng_hash(1, key, id ? strlen(id) : newest->message.key_len) | 1;
+    hash = rng_hash(1, key, id ? strlen(id) : newest->message.key_len) | 1; /* 0: no key */
     s->keys[place(s, s->count - 1)] = hash;
     for (size_t i = s->count - 1; i-- > 0;) {
         struct slot *earlier;

@@ -1,6 +1,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -256,8 +257,12 @@ static int cut_torn_line(int fd, const char *bytes, size_t *done)
     size_t torn = *done - (newline ? (size_t)(newline - bytes) + 1 : 0);
     struct stat st;
 
+    if (torn == 0)
+        return 0;
+    if (fstat(fd, &st) < 0 || ftruncate(fd, st.st_size - (off_t)torn) < 0)
+        return -1;
     *done -= torn;
-    return torn > 0 && (fstat(fd, &st) < 0 || ftruncate(fd, st.st_size - (off_t)torn) < 0) ? -1 : 0;
+    return 0;
 }
 
 /* Writes whole lines. While the disk is full it waits; meanwhile a rotation or deletion may make

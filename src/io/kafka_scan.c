@@ -1,5 +1,3 @@
-#include <stdlib.h>
-
 #include "base/stop.h"
 #include "io/kafka_internal.h"
 
