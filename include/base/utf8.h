@@ -39,6 +39,9 @@ bool utf8_is_ascii(const char *bytes, size_t len);
 /* True if all is valid UTF-8. Else `bad_at`, unless NULL, gets the offset of the first bad byte. */
 bool utf8_valid(const char *bytes, size_t len, size_t *bad_at);
 
+/* Returns the length of the byte order mark with which a text in UTF-8 begins, or 0. */
+size_t utf8_mark_len(const char *bytes, size_t len);
+
 /* Returns how many bytes the units of a text have: 2 or 4 for UTF-16 and UTF-32, which their byte
  * order mark shows. `begins_ascii`: so do the zeros of the first character if there is no mark. */
 size_t utf8_unit(const char *bytes, size_t len, bool begins_ascii);

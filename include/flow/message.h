@@ -35,6 +35,7 @@ bool record_mark_is_same(const struct record_mark *a, const struct record_mark *
  * not a short one: that has only three parts, as in 0.1.0, and another record may have it, too. */
 struct record_id {
     char text[RECORD_ID_SIZE];
+    size_t place_len; /* of the first three parts: all of a short id */
     bool is_redriven; /* it does not begin with the place of this record */
 };
 
@@ -46,9 +47,3 @@ struct record_id record_id_of(const struct message *m);
 
 /* Returns the timestamp that a redriven record had the first time; 0 for others. Pure. */
 int64_t record_first_timestamp(const struct message *m);
-
-/* A hash for comparing ids. */
-uint64_t record_id_hash(const char *id, size_t len);
-
-/* Returns the length of the first three parts: all of a short id. */
-size_t record_id_place_len(const char *id);

@@ -11,12 +11,15 @@
 /* The lines that tracker and command exchange: a request for each attempt and an answer to each
  * request, one JSON object per line. docs/processing.md describes their members. Pure. */
 
+/* By this hash of its id an answer is matched with its request. */
+uint64_t exchange_id_hash(const char *id, size_t len);
+
 /* Appends the request with its newline. `id` is that of the record. */
 void exchange_write(const struct attempt *a, const struct record_id *id, int64_t timeout_ms,
                     struct strbuf *out);
 
 struct exchange_answer {
-    uint64_t id;        /* its record_id_hash, 0 if it has none */
+    uint64_t id;        /* its exchange_id_hash, 0 if it has none */
     uint64_t broken_id; /* likewise, if the text is no JSON after it */
     struct scan_value result;
     bool has_kind; /* false if `result` is missing or is not ok, retry or reject */

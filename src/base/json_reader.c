@@ -403,7 +403,7 @@ bool json_tree_read(struct json_tree *tree, const char *bytes, size_t len, enum 
                             .arena = arena,
                             .e = &why};
     struct json_node *root = arena_alloc(arena, sizeof(*root));
-    bool has_mark = len >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0;
+    bool has_mark = utf8_mark_len(bytes, len) > 0;
     const char *p =
         has_mark ? refuse(&r, bytes, "byte order mark") : json_read_child(&r, bytes, root, false);
 

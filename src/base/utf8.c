@@ -177,6 +177,11 @@ static const struct encoding *encoding_of(const char *bytes, size_t len, bool be
     return NULL;
 }
 
+size_t utf8_mark_len(const char *bytes, size_t len)
+{
+    return len >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+}
+
 size_t utf8_unit(const char *bytes, size_t len, bool begins_ascii)
 {
     size_t mark_len;

@@ -44,12 +44,7 @@ bool record_mark_is_same(const struct record_mark *a, const struct record_mark *
 
 /* ---- the id of a record ---- */
 
-uint64_t record_id_hash(const char *id, size_t len)
-{
-    return rng_hash(0, id, len);
-}
-
-size_t record_id_place_len(const char *id)
+static size_t place_len(const char *id)
 {
     const char *end = id;
 
@@ -83,7 +78,7 @@ static bool find_first(struct record_id *id, const struct message *m)
     return first && header_find(m->headers, m->header_count, "dlq.replay-count") &&
            copy_id(id, first->value, first->value_len) &&
            strncmp(id->text, m->topic, topic_len) == 0 && id->text[topic_len] == '/' &&
-           id->text[record_id_place_len(id->text)] == '/';
+           id->text[place_len(id->text)] == '/';
 }
 
 int64_t record_first_timestamp(const struct message *m)
@@ -92,24 +87,25 @@ int64_t record_first_timestamp(const struct message *m)
 
     if (!find_first(&id, m))
         return 0;
-    return strtoll(id.text + record_id_place_len(id.text) + 1, NULL, 10);
+    return strtoll(id.text + place_len(id.text) + 1, NULL, 10);
+}
+
+static uint32_t content_hash(const struct message *m)
+{
+    return (uint32_t)(rng_hash(rng_hash(0, m->key, m->key_len), m->value, m->value_len) >> 32);
 }
 
 struct record_id record_id_of(const struct message *m)
 {
     struct record_id id;
-    uint64_t hash;
 
     id.is_redriven = !m->has_short_id && find_first(&id, m);
-    if (id.is_redriven)
-        return id;
-    if (m->has_short_id) {
+    if (m->has_short_id)
         snprintf(id.text, sizeof(id.text), "%s/%" PRId32 "/%" PRId64, m->topic, m->partition,
                  m->offset);
-        return id;
-    }
-    hash = rng_hash(rng_hash(0, m->key, m->key_len), m->value, m->value_len);
-    snprintf(id.text, sizeof(id.text), "%s/%" PRId32 "/%" PRId64 "/%" PRId64 "/%08" PRIx32,
-             m->topic, m->partition, m->offset, m->timestamp_ms, (uint32_t)(hash >> 32));
+    else if (!id.is_redriven)
+        snprintf(id.text, sizeof(id.text), "%s/%" PRId32 "/%" PRId64 "/%" PRId64 "/%08" PRIx32,
+                 m->topic, m->partition, m->offset, m->timestamp_ms, content_hash(m));
+    id.place_len = place_len(id.text);
     return id;
 }

@@ -21,10 +21,9 @@
 
 size_t order_json_begin(const char *value, size_t len)
 {
-    static const char mark[] = "\xef\xbb\xbf";
     size_t at = len > ID_BYTES && value[0] == '\0' ? ID_BYTES : 0;
 
-    return len - at >= 3 && memcmp(value + at, mark, 3) == 0 ? at + 3 : at;
+    return at + utf8_mark_len(value + at, len - at);
 }
 
 uint32_t order_schema_id(const char *value)

@@ -6,9 +6,15 @@
 #include "base/json_reader.h"
 #include "base/json_writer.h"
 #include "base/mem.h"
+#include "base/rng.h"
 #include "base/utf8.h"
 
 #define MEMBERS_ROOM 512 /* usually enough for all members but key, headers and order */
+
+uint64_t exchange_id_hash(const char *id, size_t len)
+{
+    return rng_hash(0, id, len);
+}
 
 /* ---- requests ---- */
 
@@ -131,7 +137,7 @@ int exchange_read(struct exchange_answer *answer, const char *text, size_t len)
     struct scan s;
     struct scan_value key;
     struct scan_value value;
-    size_t mark = order_json_begin(text, len); /* .NET writes one before its first line */
+    size_t mark = utf8_mark_len(text, len); /* .NET writes one before its first line */
     char id[RECORD_ID_SIZE];
     size_t id_len = 0;
     double ms;
@@ -154,7 +160,7 @@ int exchange_read(struct exchange_answer *answer, const char *text, size_t len)
             answer->receipt = value;
     }
     if (id_len > 0)
-        *(rc == 0 ? &answer->id : &answer->broken_id) = record_id_hash(id, id_len);
+        *(rc == 0 ? &answer->id : &answer->broken_id) = exchange_id_hash(id, id_len);
     return rc;
 }
 
@@ -171,7 +177,7 @@ static bool is_end(const char *p, const char *end)
 int64_t exchange_object_len(const char *text, size_t len)
 {
     const char *end = text + len;
-    const char *p = text + order_json_begin(text, len);
+    const char *p = text + utf8_mark_len(text, len);
     bool is_in_string = false;
     int open = 0;
 

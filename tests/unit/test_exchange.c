@@ -133,7 +133,7 @@ TEST(answers_are_read)
             assert_int_equal(a.id, 0);
             continue;
         }
-        assert_true(a.id == record_id_hash("orders/3/17", 11));
+        assert_true(a.id == exchange_id_hash("orders/3/17", 11));
         assert_int_equal(a.has_kind, cases[i].has_kind);
         assert_int_equal(a.kind, cases[i].kind);
         assert_int_equal(a.retry_after_ms, cases[i].retry_after_ms);

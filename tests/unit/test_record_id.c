@@ -36,8 +36,7 @@ TEST(the_first_three_parts_say_where_the_record_is)
     (void)state;
     assert_id(NULL, 0, "orders/3/17/1795367071402/7bb16954");
     assert_id(headers, 2, "orders/3/17/1795367071402/7bb16954"); /* it was not redriven */
-    assert_int_equal(record_id_place_len("orders/3/17/1795367071402/x"), 11);
-    assert_int_equal(record_id_place_len("orders/3/17"), 11);
+    assert_int_equal(record_id_of(&message).place_len, 11);
 }
 
 /* As after a topic was recreated, with the timestamps of a business day. */
@@ -96,6 +95,7 @@ TEST(a_short_id_says_where_the_record_is_also_if_it_was_redriven)
     m.headers = headers;
     m.header_count = 2;
     assert_string_equal(record_id_of(&m).text, "orders/3/17");
+    assert_int_equal(record_id_of(&m).place_len, 11);
 }
 
 TEST(a_header_that_is_no_id_is_not_believed)
