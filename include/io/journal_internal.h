@@ -68,6 +68,7 @@ struct journal {
     struct err unsaved_why; /* why that failed the last time; ERR_NONE if it did not */
 };
 
+/* A batch belongs to the journal's thread once it is in the queue. */
 void journal_batch_free(struct journal_batch *b);
 
 /* The journal's thread. Runs until the journal is closing and all is written, or has failed. */

@@ -1,5 +1,6 @@
 #include <assert.h>
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -326,6 +327,12 @@ static int64_t sync_due_ms(const struct journal *j)
 }
 
 /* ---- the thread ---- */
+
+void journal_batch_free(struct journal_batch *b)
+{
+    strbuf_release(&b->lines);
+    free(b);
+}
 
 /* What the thread does next. */
 struct turn {
