@@ -37,6 +37,9 @@ static void apply_line(struct recovery *r, const char *text, size_t len, int64_t
     bool is_read = journal_line_parse(&line, text, len) == 0;
 
     r->report->scanned_lines++;
+    /* A full disk may have taken the first lines of code, and no state file that names it. */
+    if (is_read && line.processor.kind == JSON_STRING && *r->state->processor)
+        scan_text(&line.processor, r->state->processor, sizeof(r->state->processor));
     if (r->end >= 0) {
         r->lines_dropped += is_read;
     } else if (is_read) {

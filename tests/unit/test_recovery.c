@@ -526,6 +526,23 @@ TEST(after_an_upgrade_the_newest_lines_name_the_processor)
     }
 }
 
+/* On a full disk the last block of the journal takes lines, while no state file can be written. */
+TEST(a_line_of_code_after_the_state_file_ends_a_simulation)
+{
+    struct fixture *f = *state;
+
+    append_text(f->path, LINE_BY("command", 1));
+    recover(f);
+    strcpy(f->state.processor, CHECKPOINT_SIMULATE);
+    save(f);
+    append_text(f->path, LINE(0, 2));
+    recover(f);
+    assert_string_equal(f->state.processor, CHECKPOINT_SIMULATE);
+    append_text(f->path, LINE_BY("http", 3));
+    recover(f);
+    assert_string_equal(f->state.processor, "http");
+}
+
 /* People merge all files of a journal, so each line in them must be whole. */
 TEST(the_torn_tail_of_a_renamed_journal_is_moved_aside_too)
 {
