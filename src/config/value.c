@@ -72,22 +72,18 @@ static int refuse(const char *text, const char *why, int64_t min, int64_t max, s
 
 /* ---- Numbers ---- */
 
-#define WHOLE "-?(0|[1-9][0-9]*)" /* no leading zero */
-
-/* Refuses a text that is no number of the wanted form. 007 and +5 look like one. */
-static int refuse_number(const char *text, const char *why, int64_t min, int64_t max, struct err *e)
-{
-    bool has_prefix = regex_matches(text, "^(\\+|-?0)[0-9]+([.][0-9]+)?$", NULL, 0);
-
-    return refuse(text, has_prefix ? "has a + or a 0 before its digits" : why, min, max, e);
-}
+#define WHOLE      "-?(0|[1-9][0-9]*)" /* no leading zero */
+#define PREFIXED   "^(\\+|-?0)[0-9]+"  /* as 007 and +5, which look like numbers */
+#define PREFIX_WHY "has a + or a 0 before its digits"
 
 int value_read_int(const char *text, int64_t min, int64_t max, int64_t *out, struct err *e)
 {
     intmax_t n;
 
     if (!regex_matches(text, "^" WHOLE "$", NULL, 0))
-        return refuse_number(text, "is not a whole number", min, max, e);
+        return refuse(
+            text, regex_matches(text, PREFIXED "$", NULL, 0) ? PREFIX_WHY : "is not a whole number",
+            min, max, e);
     errno = 0;
     n = strtoimax(text, NULL, 10);
     if (errno == ERANGE || n < min || n > max)
@@ -101,7 +97,8 @@ int value_read_number(const char *text, int64_t min, int64_t max, double *out, s
     double n = strtod(text, NULL); /* no program sets the locale of numbers */
 
     if (!regex_matches(text, "^" WHOLE "([.][0-9]+)?(e[-+]?[0-9]+)?$", NULL, 0))
-        return refuse_number(text, "is not a number", min, max, e);
+        return refuse(text, regex_matches(text, PREFIXED, NULL, 0) ? PREFIX_WHY : "is not a number",
+                      min, max, e);
     if (!(n >= (double)min && n <= (double)max))
         return refuse(text, "is out of range", min, max, e);
     *out = n;

@@ -180,6 +180,8 @@ TEST(a_wrong_setting_is_refused_with_what_is_allowed)
          "retry.max_attempts: \"007\" has a + or a 0 before its digits (allowed: 1 to 100)"},
         {"retry.max_attempts", "+5",
          "retry.max_attempts: \"+5\" has a + or a 0 before its digits (allowed: 1 to 100)"},
+        {"retry.max_attempts", "02.5",
+         "retry.max_attempts: \"02.5\" is not a whole number (allowed: 1 to 100)"},
         {"retry.multiplier", "02.5",
          "retry.multiplier: \"02.5\" has a + or a 0 before its digits (allowed: 1 to 100)"},
         {"kafka.broker", "a:9092, ",
