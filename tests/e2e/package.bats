@@ -7,7 +7,7 @@
 bats_require_minimum_version 1.5.0
 load ../support/flow_on_kafka
 
-# `make test` does not install these tools; all other runs do.
+# No test here is short: the packages take a second build of everything.
 has_tools() {
   command -v dh >/dev/null && command -v dpkg-buildpackage >/dev/null
 }
@@ -190,7 +190,6 @@ called_not() { # TEXT
   done <links
 }
 
-# bats test_tags=short
 @test "installed, started as the unit does, under its own user: orders are journaled; purged, journals stay" {
   can_mount || skip "nothing can be mounted here"
   make_topics 1
