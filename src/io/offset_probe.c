@@ -196,8 +196,10 @@ struct probe_answer offset_probe_ask(struct offset_probe *p, int32_t partition, 
     take_answer(p, q, &a);
     if (a.result == PROBE_OPEN && clock_now_ms() - q->asked_ms >= ANSWER_MS) {
         /* Since 2.1 librdkafka knows the leader epochs of a deleted topic, and reads nothing of the
-         * one created again, whose are lower: a new client does. */
-        disconnect(p, 0);
+         * one created again, whose are lower: a new client does. Each client gets the whole
+         * time: questions that time out in turn would end every one before it has connected. */
+        if (clock_now_ms() >= p->connect_ms)
+            disconnect(p, 0);
         a.result = PROBE_NO_ANSWER;
     }
     if (a.result != PROBE_OPEN)

@@ -235,6 +235,37 @@ TEST(each_partition_has_its_answer_as_soon_as_it_comes)
     assert_int_equal(answers[1].result, PROBE_NO_ANSWER);
 }
 
+/* Asks for the partitions 1 and 2, this one from `second_ms` on. True if its time is over. */
+static bool ask_in_vain(struct fixture *f, int64_t second_ms)
+{
+    offset_probe_ask(f->probe, 1, 0, 0);
+    return clock_now_ms() >= second_ms &&
+           offset_probe_ask(f->probe, 2, 0, 0).result == PROBE_NO_ANSWER;
+}
+
+/* If each of them ended the client, every new one would live only for the time between them. */
+TEST(questions_that_time_out_in_turn_leave_the_client_time_to_connect)
+{
+    struct fixture *f = *state;
+    enum probe_result result = PROBE_OPEN;
+    bool is_over = false;
+    int unanswered = 0;
+    int64_t second_ms;
+
+    mock_kafka_write(&f->kafka, TOPIC, 0, NULL, "a", 1, NULL, 0);
+    rd_kafka_mock_partition_set_leader(f->kafka.cluster, TOPIC, 1, -1);
+    rd_kafka_mock_partition_set_leader(f->kafka.cluster, TOPIC, 2, -1);
+    rd_kafka_mock_broker_set_rtt(f->kafka.cluster, 1, 150);
+    second_ms = clock_now_ms() + 200;
+    MOCK_WAIT(is_over, is_over = ask_in_vain(f, second_ms));
+    MOCK_WAIT(result == PROBE_RECORD || unanswered == 3, {
+        ask_in_vain(f, second_ms);
+        result = offset_probe_ask(f->probe, 0, 0, 0).result;
+        unanswered += result == PROBE_NO_ANSWER;
+    });
+    assert_int_equal(result, PROBE_RECORD);
+}
+
 /* The log may have been replaced since. */
 TEST(an_answer_that_was_asked_for_too_early_does_not_count)
 {
