@@ -76,11 +76,6 @@ void slots_release(struct slots *s)
     *s = (struct slots){0};
 }
 
-static size_t place(const struct slots *s, size_t i)
-{
-    return (s->first + i) & (s->size - 1);
-}
-
 struct slot *slots_first(const struct slots *s, enum slot_state state)
 {
     for (size_t i = 0; s->counts[state] > 0 && i < s->count; i++)
@@ -97,7 +92,7 @@ static void grow(struct slots *s)
 
     for (size_t i = 0; i < s->count; i++) {
         ring[i] = slots_at(s, i);
-        keys[i] = s->keys[place(s, i)];
+        keys[i] = s->keys[slots_place(s, i)];
     }
     free(s->ring);
     free(s->keys);
@@ -121,8 +116,8 @@ struct slot *slots_push(struct slots *s, struct slot_pool *pool, const struct me
     slot->message = *m;
     if (s->count > 0)
         count_bytes(s, pool, slot, sizeof(*slot) + ARENA_USUAL + m->key_len + m->value_len);
-    s->ring[place(s, s->count)] = slot;
-    s->keys[place(s, s->count)] = 0;
+    s->ring[slots_place(s, s->count)] = slot;
+    s->keys[slots_place(s, s->count)] = 0;
     s->count++;
     s->counts[SLOT_READY]++;
     return slot;
@@ -161,7 +156,7 @@ static void drop(struct slots *s, struct slot_pool *pool, struct slot *slot)
 void slots_pop(struct slots *s, struct slot_pool *pool)
 {
     drop(s, pool, slots_at(s, 0));
-    s->first = place(s, 1);
+    s->first = slots_place(s, 1);
     s->first_serial++;
     if (s->ready_from > 0)
         s->ready_from--;
@@ -187,11 +182,11 @@ bool slots_hold_by_key(struct slots *s)
     if (!key)
         return false;
     hash = rng_hash(1, key, id ? strlen(id) : newest->message.key_len) | 1; /* 0: no key */
-    s->keys[place(s, s->count - 1)] = hash;
+    s->keys[slots_place(s, s->count - 1)] = hash;
     for (size_t i = s->count - 1; i-- > 0;) {
         struct slot *earlier;
 
-        if (s->keys[place(s, i)] != hash)
+        if (s->keys[slots_place(s, i)] != hash)
             continue;
         earlier = slots_at(s, i);
         if (earlier->state == SLOT_SETTLED)
