@@ -12,9 +12,9 @@
 #include "base/utf8.h"
 #include "model/order_format.h"
 
-#define TOLERANCE_CENTS 1
-
-/* The JSON format of an order as tables, for reading and writing, in the members' order. */
+/* The built-in order. Its JSON format is in the tables below, in the members' order: a new member
+ * is a row there, for reading and writing. order_check has the rules. order_read_builtin, which the
+ * flow calls, reads an order and checks it. */
 
 enum kind { TEXT, OPTIONAL_TEXT, INTEGER, AMOUNT, BOOLEAN, OBJECT, ITEMS };
 
@@ -267,6 +267,8 @@ bool order_decode(const char *bytes, size_t len, struct arena *arena, struct ord
 }
 
 /* ---- the rules ---- */
+
+#define TOLERANCE_CENTS 1
 
 /* Amounts in messages are in whole units. */
 static double units(int64_t cents)
