@@ -51,10 +51,10 @@ int text_width(const char *bytes, size_t len, bool ascii);
 size_t text_parts(const char *text, int room, bool ascii);
 
 /* Line up the cells of several texts, each of which ends in a tab; what follows the last tab is
- * free. text_measure makes `widths` as large as the cells of a text. When it knows all texts,
- * text_align appends them, with blanks for the tabs. */
+ * free. text_measure makes `widths` as large as the cells of a text; one wider than `max` moves
+ * only its own row. When it knows all texts, text_align appends them, with blanks for the tabs. */
 #define TEXT_CELLS 8
-void text_measure(const char *text, int widths[TEXT_CELLS]);
+void text_measure(const char *text, int max, int widths[TEXT_CELLS]);
 void text_align(const char *text, const int widths[TEXT_CELLS], struct strbuf *out);
 
 /* The screen as a grid of cells, which the terminal copies and a test compares. Text is clipped to

@@ -238,14 +238,14 @@ size_t text_parts(const char *text, int room, bool ascii)
     return len;
 }
 
-void text_measure(const char *text, int widths[TEXT_CELLS])
+void text_measure(const char *text, int max, int widths[TEXT_CELLS])
 {
     const char *tab;
 
     for (int i = 0; i < TEXT_CELLS && (tab = strchr(text, '\t')); i++, text = tab + 1) {
         int width = text_width(text, (size_t)(tab - text), false);
 
-        widths[i] = width > widths[i] ? width : widths[i];
+        widths[i] = width > widths[i] && width <= max ? width : widths[i];
     }
 }
 
@@ -255,9 +255,10 @@ void text_align(const char *text, const int widths[TEXT_CELLS], struct strbuf *o
 
     for (int i = 0; i < TEXT_CELLS && (tab = strchr(text, '\t')); i++, text = tab + 1) {
         size_t len = (size_t)(tab - text);
+        int room = widths[i] - text_width(text, len, false);
 
         strbuf_add(out, text, len);
-        strbuf_addf(out, "%*s", widths[i] ? widths[i] + 2 - text_width(text, len, false) : 0, "");
+        strbuf_addf(out, "%*s", room < 0 ? 2 : widths[i] ? room + 2 : 0, "");
     }
     strbuf_adds(out, text);
 }

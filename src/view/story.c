@@ -371,7 +371,7 @@ void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *ou
         for (size_t i = 0; i < p->count; i++) {
             strbuf_reset(&cells);
             add_event(&cells, s, p, i, offset_at);
-            text_measure(strbuf_text(&cells), widths);
+            text_measure(strbuf_text(&cells), CELL_MAX, widths);
         }
     for (const struct part *p = parts; p < parts + count; p++)
         for (size_t i = 0; i < p->count; i++) {

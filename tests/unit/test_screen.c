@@ -203,11 +203,27 @@ TEST(cells_are_below_each_other)
 
     (void)state;
     for (int i = 0; i < 2; i++)
-        text_measure(rows[i], widths);
+        text_measure(rows[i], 40, widths);
     for (int i = 0; i < 2; i++)
         text_align(rows[i], widths, &out);
     assert_string_equal(out.data, "a     long cell  end"
                                   "注文  b          the last one is free");
+}
+
+TEST(a_very_long_cell_moves_only_its_own_row)
+{
+    static const char *const rows[] = {
+        "paid\t5.00\tann", "waits for the answer of the warehouse in Rotterdam\t17.00\tbob"};
+    int widths[TEXT_CELLS] = {0};
+    LOCAL_STRBUF out = {0};
+
+    (void)state;
+    for (int i = 0; i < 2; i++)
+        text_measure(rows[i], 40, widths);
+    for (int i = 0; i < 2; i++)
+        text_align(rows[i], widths, &out);
+    assert_string_equal(out.data, "paid  5.00   ann"
+                                  "waits for the answer of the warehouse in Rotterdam  17.00  bob");
 }
 
 int main(void)
