@@ -228,8 +228,8 @@ static void put_table(struct screen *s, const struct view *v, struct rect r, enu
 
 /* ---- events and log lines ---- */
 
-#define ROWS_MAX   512
-#define CELL_WIDTH 40 /* of the widest column */
+#define ROWS_MAX          512
+#define COLUMN_MAX(width) ((width) < 100 ? 20 : 40) /* in a list of this width */
 
 static const struct {
     const char *remark;
@@ -279,7 +279,7 @@ static void add_cells(const struct view *v, const struct row *row, bool is_log, 
         strbuf_addf(out, "%s\t%s", log_level_names[row->level], row->text);
         return;
     }
-    if (text_width(id, strlen(id), false) > (width < 100 ? CELL_WIDTH / 2 : CELL_WIDTH))
+    if (text_width(id, strlen(id), false) > COLUMN_MAX(width))
         strbuf_adds(out, short_id(id).text);
     else /* whole, since that is what one searches for */
         strbuf_adds(out, id);
@@ -317,7 +317,7 @@ static void put_lines(struct screen *s, const struct view *v, struct rect r, boo
     for (int i = 0; i < count; i++) {
         strbuf_reset(&cells);
         add_cells(v, rows[i], is_log, r.width, &cells);
-        text_measure(strbuf_text(&cells), CELL_WIDTH, widths);
+        text_measure(strbuf_text(&cells), COLUMN_MAX(r.width), widths);
     }
     for (int i = 0; i < count; i++, r.y++) {
         enum style style = is_log ? level_styles[rows[i]->level] : kinds[rows[i]->kind].style;

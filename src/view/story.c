@@ -12,9 +12,10 @@
 #include "view/format.h"
 #include "view/screen.h"
 
-#define CELL_MAX 400 /* bytes of a text from the journal */
-#define GAP      "   "
-#define DAY_MS   INT64_C(86400000)
+#define CELL_MAX   400 /* bytes of a text from the journal */
+#define COLUMN_MAX 60  /* room for a long topic with partition and offset */
+#define GAP        "   "
+#define DAY_MS     INT64_C(86400000)
 
 void story_init(struct story *s, const char *id, struct lives *lives)
 {
@@ -371,7 +372,7 @@ void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *ou
         for (size_t i = 0; i < p->count; i++) {
             strbuf_reset(&cells);
             add_event(&cells, s, p, i, offset_at);
-            text_measure(strbuf_text(&cells), CELL_MAX, widths);
+            text_measure(strbuf_text(&cells), COLUMN_MAX, widths);
         }
     for (const struct part *p = parts; p < parts + count; p++)
         for (size_t i = 0; i < p->count; i++) {

@@ -594,6 +594,34 @@ static void feed_refused(struct stage *s, const char *topic, const char *id)
     feed(s, &r);
 }
 
+TEST(a_long_status_leaves_amount_and_customer_of_the_other_orders)
+{
+    static const char *const statuses[] = {"paid", "waits for the answer of the warehouse"};
+    struct stage s;
+
+    (void)state;
+    stage_init(&s);
+    open_files(&s);
+    for (int i = 0; i < 2; i++) {
+        char order[200];
+        struct order_facts facts;
+        struct record_line r = {.timestamp_ms = NOW - 5000,
+                                .message = {.topic = "orders", .offset = i, .value = order},
+                                .attempts = 1,
+                                .with_order = true};
+
+        r.message.value_len =
+            (size_t)snprintf(order, sizeof(order),
+                             "{\"status\":\"%s\",\"customer_info\":{\"customer_id\":\"client0%d\"},"
+                             "\"total\":5.50,\"currency\":\"EUR\"}",
+                             statuses[i], i);
+        decode_line(&r, &facts, i ? "SO-2026-000002" : "SO-2026-000001");
+        feed(&s, &r);
+    }
+    assert_shows(&s, 80, 24, "5.50 EUR  client00");
+    stage_release(&s);
+}
+
 TEST(a_failed_order_has_its_id_and_its_reason)
 {
     struct stage s;

@@ -114,6 +114,26 @@ TEST(the_orders_of_a_customer_wait_as_all_others_do)
     lives_free(l);
 }
 
+TEST(a_very_long_status_does_not_widen_the_other_rows)
+{
+    static const struct event events[] = {
+        {0, "A", "paid", "C7", "processed"},
+        {1, "A", "waits for the answer of the warehouse in Rotterdam about a pallet", "C7",
+         "processed"},
+    };
+    struct lives *l = lives_new("", "", 100);
+    LOCAL_STRBUF out = {0};
+    struct story s;
+
+    story_init(&s, "A", l);
+    add_all(&s, events, 2);
+    story_text(&s, utc, &out);
+    if (!strstr(out.data, "  paid  read ") || !strstr(out.data, " about a pallet  read "))
+        fail_msg("%s", out.data);
+    story_release(&s);
+    lives_free(l);
+}
+
 TEST(a_deletion_is_named)
 {
     static const char line[] =
