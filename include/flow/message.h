@@ -35,8 +35,9 @@ bool record_mark_is_same(const struct record_mark *a, const struct record_mark *
  * not a short one: that has only three parts, as in 0.1.0, and another record may have it, too. */
 struct record_id {
     char text[RECORD_ID_SIZE];
-    size_t place_len; /* of the first three parts: all of a short id */
-    bool is_redriven; /* it does not begin with the place of this record */
+    size_t place_len;           /* of the first three parts: all of a short id */
+    bool is_redriven;           /* it does not begin with the place of this record */
+    int64_t first_timestamp_ms; /* of a redriven record the first time, also if short; else 0 */
 };
 
 /* The header in which dead letters and redriven records carry the id of the first time. */
@@ -44,6 +45,3 @@ struct record_id {
 
 /* The headers of the record must have been read. Pure. */
 struct record_id record_id_of(const struct message *m);
-
-/* Returns the timestamp that a redriven record had the first time; 0 for others. Pure. */
-int64_t record_first_timestamp(const struct message *m);

@@ -14,9 +14,8 @@
 /* By this hash of its id an answer is matched with its request. */
 uint64_t exchange_id_hash(const char *id, size_t len);
 
-/* Appends the request with its newline. `id` is that of the record. */
-void exchange_write(const struct attempt *a, const struct record_id *id, int64_t timeout_ms,
-                    struct strbuf *out);
+/* Appends the request with its newline. */
+void exchange_write(const struct attempt *a, int64_t timeout_ms, struct strbuf *out);
 
 struct exchange_answer {
     uint64_t id;        /* its exchange_id_hash, 0 if it has none */

@@ -81,15 +81,6 @@ static bool find_first(struct record_id *id, const struct message *m)
            id->text[place_len(id->text)] == '/';
 }
 
-int64_t record_first_timestamp(const struct message *m)
-{
-    struct record_id id;
-
-    if (!find_first(&id, m))
-        return 0;
-    return strtoll(id.text + place_len(id.text) + 1, NULL, 10);
-}
-
 static uint32_t content_hash(const struct message *m)
 {
     return (uint32_t)(rng_hash(rng_hash(0, m->key, m->key_len), m->value, m->value_len) >> 32);
@@ -98,8 +89,10 @@ static uint32_t content_hash(const struct message *m)
 struct record_id record_id_of(const struct message *m)
 {
     struct record_id id;
+    bool has_first = find_first(&id, m);
 
-    id.is_redriven = !m->has_short_id && find_first(&id, m);
+    id.first_timestamp_ms = has_first ? strtoll(id.text + place_len(id.text) + 1, NULL, 10) : 0;
+    id.is_redriven = has_first && !m->has_short_id;
     if (m->has_short_id)
         snprintf(id.text, sizeof(id.text), "%s/%" PRId32 "/%" PRId64, m->topic, m->partition,
                  m->offset);

@@ -138,6 +138,7 @@ void slots_forget_order(struct slots *s, struct slot_pool *pool, struct slot *sl
     struct message *m = &slot->message;
 
     arena_release(&slot->arena);
+    slot->id = NULL;
     m->headers = NULL;
     m->header_count = 0;
     slot->is_forgotten = true;

@@ -94,15 +94,14 @@ static void write_order(struct json_writer *w, const struct order_facts *o)
     }
 }
 
-void exchange_write(const struct attempt *a, const struct record_id *id, int64_t timeout_ms,
-                    struct strbuf *out)
+void exchange_write(const struct attempt *a, int64_t timeout_ms, struct strbuf *out)
 {
     const struct message *m = a->message;
     struct json_writer w = json_writer_on(out);
 
     strbuf_reserve(out, MEMBERS_ROOM + m->key_len + m->value_len);
     json_begin_object(&w, NULL);
-    json_string(&w, "id", id->text);
+    json_string(&w, "id", a->id->text);
     json_int(&w, "attempt", a->number);
     json_int(&w, "timeout_ms", timeout_ms);
     json_string(&w, "topic", m->topic);

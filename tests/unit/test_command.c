@@ -110,8 +110,9 @@ static enum attempt_start start_keyed(struct fixture *f, int64_t offset, const c
                         .header_count = f->is_redriven ? 2 : 0};
     const struct order_facts order = {
         .is_json = true, .is_compact = true, .body = "{}", .body_len = 2};
+    const struct record_id id = record_id_of(&m);
     const struct attempt a = {
-        .tag = (uint64_t)offset + 1, .message = &m, .order = &order, .number = 1};
+        .tag = (uint64_t)offset + 1, .message = &m, .order = &order, .id = &id, .number = 1};
     enum attempt_start started = f->port.start(f->port.self, &a, now(), r);
 
     f->port.flush(f->port.self);

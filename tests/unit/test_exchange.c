@@ -13,13 +13,13 @@ static const char *request(struct strbuf *out, const struct message *record, boo
     struct message m = *record;
     const struct order_facts order = {
         .is_json = true, .is_compact = is_compact, .body = m.value, .body_len = m.value_len};
-    const struct attempt a = {.message = &m, .order = &order, .number = 2};
     const struct record_id id = {.text = "the/id"};
+    const struct attempt a = {.message = &m, .order = &order, .id = &id, .number = 2};
 
     m.headers = headers;
     m.header_count = count;
     strbuf_reset(out);
-    exchange_write(&a, &id, 5000, out);
+    exchange_write(&a, 5000, out);
     return strbuf_text(out);
 }
 

@@ -200,7 +200,8 @@ static void ask(struct fixture *f, uint64_t tag)
                               .headers = &one_header,
                               .header_count = one_header.name ? 1 : 0};
     const struct order_facts order = {.is_json = true, .body = "{}", .body_len = 2};
-    const struct attempt a = {.tag = tag, .message = &m, .order = &order, .number = 1};
+    const struct record_id id = record_id_of(&m);
+    const struct attempt a = {.tag = tag, .message = &m, .order = &order, .id = &id, .number = 1};
     struct attempt_result r;
 
     assert_int_equal(f->port.start(f->port.self, &a, 0, &r), ATTEMPT_TAKEN);

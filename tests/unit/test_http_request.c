@@ -25,7 +25,8 @@ static void assert_lines(const struct order_facts *order, int64_t timestamp_ms,
                               .timestamp_ms = timestamp_ms,
                               .headers = headers,
                               .header_count = count};
-    const struct attempt a = {.message = &m, .order = order, .number = 2};
+    const struct record_id id = record_id_of(&m);
+    const struct attempt a = {.message = &m, .order = order, .id = &id, .number = 2};
     struct strbuf lines = {0};
 
     http_request_headers(&a, &lines);
@@ -85,7 +86,8 @@ TEST(a_record_has_its_own_content_type)
         {"", "application/octet-stream"}};
     const struct order_facts order = {.is_json = false};
     struct message m = {.topic = "orders", .timestamp_ms = 1, .header_count = 1};
-    const struct attempt a = {.message = &m, .order = &order, .number = 1};
+    const struct record_id id = {.text = "the/id"};
+    const struct attempt a = {.message = &m, .order = &order, .id = &id, .number = 1};
 
     (void)state;
     for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
@@ -144,7 +146,8 @@ TEST(key_and_headers_of_the_record_arrive_and_replace_no_other)
                               .key_len = 9,
                               .headers = headers,
                               .header_count = sizeof(headers) / sizeof(headers[0])};
-    const struct attempt a = {.message = &m, .order = &order, .number = 1};
+    const struct record_id id = record_id_of(&m);
+    const struct attempt a = {.message = &m, .order = &order, .id = &id, .number = 1};
     struct strbuf lines = {0};
     size_t begin;
 
@@ -177,7 +180,8 @@ TEST(a_request_has_no_more_lines_than_there_is_room_for)
                         .key_len = 1,
                         .headers = headers,
                         .header_count = COUNT + 6};
-    const struct attempt a = {.message = &m, .order = &order, .number = 1};
+    const struct record_id id = record_id_of(&m);
+    const struct attempt a = {.message = &m, .order = &order, .id = &id, .number = 1};
     struct strbuf lines = {0};
     size_t count = 0;
 

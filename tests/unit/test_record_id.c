@@ -67,9 +67,11 @@ TEST(a_redriven_record_has_the_id_of_its_first_time)
 
     (void)state;
     assert_id(headers, 3, "orders/0/4/5/6");
-    assert_int_equal(record_first_timestamp(&m), 5);
+    assert_int_equal(record_id_of(&m).first_timestamp_ms, 5);
+    m.has_short_id = true;
+    assert_int_equal(record_id_of(&m).first_timestamp_ms, 5);
     m.header_count = 2;
-    assert_int_equal(record_first_timestamp(&m), 0);
+    assert_int_equal(record_id_of(&m).first_timestamp_ms, 0);
 }
 
 /* Where the topic was recreated, an order that is done may have the short id of a dead letter. */
