@@ -195,7 +195,7 @@ void journal_line_order(const struct journal_line *line, struct journal_order *o
 {
     bool is_old = line->end.kind == JSON_NONE && line->order_status.kind == JSON_NONE;
     const struct scan_value *o = &line->order;
-    struct scan_value info = scan_find(o, "customer_info");
+    struct scan_value info = is_old ? scan_find(o, "customer_info") : (struct scan_value){0};
     struct scan_value customer = is_old ? scan_find(&info, "customer_id") : line->order_customer;
     struct scan_value status = is_old ? scan_find(o, "status") : line->order_status;
     struct scan_value currency = is_old ? scan_find(o, "currency") : line->order_currency;
