@@ -15,7 +15,7 @@ settings of librdkafka; each record has a key and seven headers, about 280 bytes
   of ours                msg/s divided by that of the first row
   msg/s after the first  from the first byte in the output file, so without start-up
   CPU                    user and system time of the process, without the broker
-  peak MB                largest resident memory; never below that of the benchmark (20 to 60), which a child inherits
+  peak MB                largest resident memory; never below that of the benchmark at the fork, about 20
   MB written             size of the output file; for senders, of the topic's compressed segments
   p50, p99, ...          from the producer's timestamp to the return of the first fsync that began after the line was
                          written, without the first second of each round

@@ -64,6 +64,8 @@ def last_words(path):
 
 def start(argv, folder, env=None, stdin=subprocess.DEVNULL):
     """Starts a program in `folder`, in its own process group. Its output goes to the file `out` there."""
+    with open("/proc/self/clear_refs", "w") as f:
+        f.write("5")  # forgets our own peak of memory, which the child would report as its own
     with open(os.path.join(folder, "out"), "w") as out:
         return subprocess.Popen(argv, cwd=folder, env=env, stdin=stdin, stdout=out, stderr=out, start_new_session=True)
 

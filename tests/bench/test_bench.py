@@ -82,6 +82,10 @@ class Measure(Folder):
         self.assertEqual(figures["written_bytes"], 2)
         self.assertGreater(figures["peak_bytes"], 0)
 
+    def test_memory_that_the_benchmark_once_had_is_not_the_programs(self):
+        bytearray(b"x") * 200_000_000
+        self.assertLess(self.run_it("true")["peak_bytes"], 100_000_000)
+
     def test_a_bad_status_is_a_failure_in_the_programs_words(self):
         with self.assertRaisesRegex(Failed, "status 3: no such luck"):
             self.run_it("echo no such luck; exit 3")
