@@ -46,6 +46,7 @@ struct http_call {
     int64_t begun_ms;
     bool without_http2;
     bool is_literal;     /* which URL of the endpoint it uses */
+    bool tried_both;     /* of these URLs */
     bool without_others; /* the request is sent without the lines that begin with HTTP_OTHERS */
     bool is_connecting;
     int alert; /* the fatal TLS alert that the endpoint sent, 0 if none */

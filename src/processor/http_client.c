@@ -193,6 +193,7 @@ static void prepare(struct http_call *c, struct http_endpoint *ep)
     curl_easy_setopt(c->easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)c->body.len);
     curl_easy_setopt(c->easy, CURLOPT_POSTFIELDS, strbuf_text(&c->body));
     c->is_literal = ep->is_literal;
+    c->tried_both = false;
     c->without_http2 = ep->without_http2;
     begin(c, false);
 }
@@ -322,9 +323,9 @@ static bool begin_again(struct http_call *c, CURLcode code, long status)
      * answered, all later calls use HTTP/1.1. */
     if ((code == CURLE_HTTP2 || code == CURLE_HTTP2_STREAM) && !c->without_http2)
         is_repeated = c->without_http2 = true;
-    else if (status == 401 && ep->urls[1] && c->is_literal == ep->is_literal) {
+    else if (status == 401 && ep->urls[1] && !c->tried_both) {
         c->is_literal = !c->is_literal;
-        is_repeated = true;
+        is_repeated = c->tried_both = true;
     } else if (status == 431 && !c->without_others) {
         make_list(c, true);
         is_repeated = true;

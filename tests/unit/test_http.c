@@ -32,7 +32,7 @@ struct endpoint {
     char request[4096];      /* the last one */
     const char *answer;      /* NULL: it accepts no connection */
     size_t answer_len;
-    const char *login; /* it refuses requests without this text; NULL: none */
+    const char *_Atomic login; /* it refuses requests without this text; NULL: none */
     pthread_t thread;
 };
 
@@ -76,9 +76,10 @@ static bool read_request(struct endpoint *endpoint, int fd)
     return true;
 }
 
+static const char refusal[] = "HTTP/1.1 401 No\r\ncontent-length: 0\r\n\r\n";
+
 static void *serve(void *ctx)
 {
-    static const char refusal[] = "HTTP/1.1 401 No\r\ncontent-length: 0\r\n\r\n";
     static const char misread[] =
         "HTTP/1.1 400 Bad\r\nConnection: close\r\ncontent-length: 0\r\n\r\n";
     struct endpoint *endpoint = ctx;
@@ -281,6 +282,33 @@ TEST(a_percent_sign_in_a_login_may_be_a_code_or_itself)
         f->http = NULL;
         close_endpoint(f);
     }
+}
+
+TEST(a_login_that_is_refused_late_is_tried_as_the_others_succeeded)
+{
+    struct fixture *f = *state;
+    int held;
+
+    open_endpoint(f, NULL);
+    snprintf(f->url, sizeof(f->url), "http://k:a%%2Fb@127.0.0.1:%d/", f->port_number);
+    open_http(f);
+    ask(f, 1);
+    f->port.flush(f->port.self);
+    held = accept(f->endpoint.fd, NULL, NULL);
+    assert_true(read_request(&f->endpoint, held));
+    f->endpoint.login = "Basic azphJTJGYg==";
+    f->endpoint.answer = OK_ANSWER;
+    f->endpoint.answer_len = strlen(OK_ANSWER);
+    assert_int_equal(pthread_create(&f->endpoint.thread, NULL, serve, &f->endpoint), 0);
+    ask(f, 2);
+    assert_answer(f, 2, ATTEMPT_OK, RECORD_REASON_NONE);
+    assert_int_equal(write(held, refusal, strlen(refusal)), strlen(refusal));
+    close(held);
+    assert_answer(f, 1, ATTEMPT_OK, RECORD_REASON_NONE);
+    /* Each spelling is tried once. */
+    f->endpoint.login = "neither";
+    ask(f, 3);
+    assert_answer(f, 3, ATTEMPT_UNAVAILABLE, RECORD_PROCESS);
 }
 
 /* Newer versions of libcurl take six hours for any longer time. */
