@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/async_call.h"
 #include "base/clock.h"
 #include "base/err.h"
 #include "base/reaper.h"
@@ -83,8 +84,8 @@ static int run(struct config *cfg, const struct options *o, struct err *e)
 
 int main(int argc, char **argv)
 {
+    static struct config cfg; /* never released: a thread that waits for Kafka may still read it */
     struct options o;
-    struct config cfg = {0};
     struct err e = {0};
     enum args_result args;
     int status;
@@ -102,6 +103,5 @@ int main(int argc, char **argv)
         fprintf(stderr, "producer: %s\n", e.text);
         status = err_exit_status(&e);
     }
-    config_release(&cfg);
-    return status;
+    return async_call_exit(status);
 }

@@ -18,3 +18,7 @@ bool async_call_is_over(struct async_call **a, int timeout_ms);
 /* Waits in the same way, but always frees `a`. Returns false when its work continues: all that it
  * uses must stay. Also false for NULL: there was no thread for the work. */
 bool async_call_end(struct async_call *a, int timeout_ms);
+
+/* Ends `main`. Returns `status`, unless async_call_end has returned false: then exits with it at
+ * once. The exit handlers would free OpenSSL's state while the remaining threads use it. */
+int async_call_exit(int status);

@@ -2,9 +2,6 @@
 
 #include <stdint.h>
 
-#include "base/clock.h"
-#include "base/log.h"
-#include "base/settings.h"
 #include "flow/port.h"
 
 /* A processor that sends each order to the user's own program. It runs several workers, that is,

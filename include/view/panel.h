@@ -2,7 +2,6 @@
 
 #include <stdint.h>
 
-#include "view/dash.h"
 #include "view/figures.h"
 #include "view/format.h"
 #include "view/health.h"

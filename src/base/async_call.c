@@ -2,7 +2,9 @@
 
 #include <pthread.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/mem.h"
@@ -17,6 +19,8 @@ struct async_call {
     bool is_done;
     bool is_released; /* by the thread or by async_call_end: the other one frees this struct */
 };
+
+static _Atomic bool is_any_left;
 
 static void release(struct async_call *a)
 {
@@ -52,8 +56,7 @@ struct async_call *async_call_begin(void (*work)(void *arg), void *arg, int wake
 {
     struct async_call *a = mem_alloc(sizeof(*a));
     pthread_t thread;
-    sigset_t all;
-    sigset_t before;
+    sigset_t all, before;
     int error;
 
     a->work = work;
@@ -100,5 +103,14 @@ bool async_call_end(struct async_call *a, int timeout_ms)
         return true;
     if (a)
         release(a);
+    is_any_left = true;
     return false;
+}
+
+int async_call_exit(int status)
+{
+    if (!is_any_left)
+        return status;
+    fflush(NULL);
+    _exit(status);
 }

@@ -300,8 +300,7 @@ static void note_end(struct http_endpoint *ep, const struct http_call *c)
 static bool begin_again(struct http_call *c, CURLcode code, long status)
 {
     const struct http_endpoint *ep = c->endpoint;
-    long connects = 0;
-    long answered = 0;
+    long connects = 0, answered = 0;
     bool was_closed, is_repeated;
 
     curl_easy_getinfo(c->easy, CURLINFO_NUM_CONNECTS, &connects);
@@ -342,8 +341,7 @@ static bool end_call(struct http_call *c, CURLcode code)
     struct http_endpoint *ep = c->endpoint;
     long status = 0;
     curl_off_t retry_after = 0;
-    curl_off_t sent_us = 0;
-    curl_off_t ended_us = 0;
+    curl_off_t sent_us = 0, ended_us = 0;
 
     set_connecting(c, false);
     curl_easy_getinfo(c->easy, CURLINFO_RESPONSE_CODE, &status);

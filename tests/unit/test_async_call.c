@@ -2,6 +2,9 @@
 #include <semaphore.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/async_call.h"
@@ -98,4 +101,34 @@ TEST(abandoned_work_continues_and_wakes_nobody)
     assert_int_equal(w.result, 42);
     assert_false(is_awake(wake_fd, 50));
     close(wake_fd);
+}
+
+static void exit_handler(void)
+{
+    _exit(9);
+}
+
+TEST(no_exit_handler_runs_while_a_call_continues_but_the_output_is_written)
+{
+    char text[8] = "";
+    int fds[2], status;
+    struct work w;
+    pid_t child;
+
+    (void)state;
+    assert_int_equal(pipe(fds), 0);
+    fflush(NULL);
+    if ((child = fork()) == 0) {
+        init(&w);
+        atexit(exit_handler);
+        fputs("done", fdopen(fds[1], "w"));
+        async_call_end(async_call_begin(work, &w, -1), 0);
+        exit(async_call_exit(3));
+    }
+    close(fds[1]);
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_int_equal(status, W_EXITCODE(3, 0));
+    assert_int_equal(read(fds[0], text, sizeof(text) - 1), 4);
+    assert_string_equal(text, "done");
+    close(fds[0]);
 }
