@@ -195,35 +195,33 @@ TEST(a_text_loses_whole_parts)
     }
 }
 
-TEST(cells_are_below_each_other)
+static void assert_aligned(const char *first, const char *second, const char *expected)
 {
-    static const char *const rows[] = {"a\t\tlong cell\tend", "注文\t\tb\tthe last one is free"};
     int widths[TEXT_CELLS] = {0};
     LOCAL_STRBUF out = {0};
 
+    text_measure(first, 40, widths);
+    text_measure(second, 40, widths);
+    text_align(first, widths, &out);
+    text_align(second, widths, &out);
+    assert_string_equal(out.data, expected);
+}
+
+TEST(cells_are_below_each_other)
+{
     (void)state;
-    for (int i = 0; i < 2; i++)
-        text_measure(rows[i], 40, widths);
-    for (int i = 0; i < 2; i++)
-        text_align(rows[i], widths, &out);
-    assert_string_equal(out.data, "a     long cell  end"
-                                  "注文  b          the last one is free");
+    assert_aligned("a\t\tlong cell\tend", "注文\t\tb\tthe last one is free",
+                   "a     long cell  end"
+                   "注文  b          the last one is free");
 }
 
 TEST(a_very_long_cell_moves_only_its_own_row)
 {
-    static const char *const rows[] = {
-        "paid\t5.00\tann", "waits for the answer of the warehouse in Rotterdam\t17.00\tbob"};
-    int widths[TEXT_CELLS] = {0};
-    LOCAL_STRBUF out = {0};
-
     (void)state;
-    for (int i = 0; i < 2; i++)
-        text_measure(rows[i], 40, widths);
-    for (int i = 0; i < 2; i++)
-        text_align(rows[i], widths, &out);
-    assert_string_equal(out.data, "paid  5.00   ann"
-                                  "waits for the answer of the warehouse in Rotterdam  17.00  bob");
+    assert_aligned("paid\t5.00\tann",
+                   "waits for the answer of the warehouse in Rotterdam\t17.00\tbob",
+                   "paid  5.00   ann"
+                   "waits for the answer of the warehouse in Rotterdam  17.00  bob");
 }
 
 int main(void)
