@@ -45,17 +45,17 @@ ALL_CFLAGS = -std=c11 -D_GNU_SOURCE $(LFS_CFLAGS) -Iinclude $(WARNINGS) $(HARDEN
 	$(CORE_CFLAGS) -MMD -MP
 ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN_FLAGS) $(LDFLAGS)
 
-NEEDS_CURL := src/base/web.c src/processor/http.c src/processor/http_client.c src/io/schema_fetch.c
-WITHOUT_CURL := src/processor/http_absent.c src/io/schema_absent.c
-CORE_SOURCES := $(filter-out $(if $(WITH_CURL),$(WITHOUT_CURL),$(NEEDS_CURL)),$(sort $(wildcard src/*/*.c)))
+NEEDS_CURL := src/base/web.c src/processor/http.c src/processor/http_client.c src/kafka/schema_fetch.c
+WITHOUT_CURL := src/processor/http_absent.c src/kafka/schema_absent.c
+CORE_SOURCES := $(filter-out $(if $(WITH_CURL),$(WITHOUT_CURL),$(NEEDS_CURL)),$(sort $(wildcard src/*/*.c src/*/*/*.c)))
 CORE_OBJECTS := $(CORE_SOURCES:%.c=$(OUT)/%.o)
 CORE := $(OUT)/libcore.a
-# The parts of the programs that tests can link: all of cmd/ except main, options and the terminal.
+# The parts of the programs that tests can link: all of cmd/ except main and options.
 PARTS := $(OUT)/libparts.a
-PARTS_OBJECTS := $(patsubst %.c,$(OUT)/%.o,$(filter-out %/main.c %/options.c %/term.c,$(sort $(wildcard cmd/*/*.c))))
+PARTS_OBJECTS := $(patsubst %.c,$(OUT)/%.o,$(filter-out %/main.c %/options.c,$(sort $(wildcard cmd/*/*.c))))
 SUPPORT_OBJECTS := $(patsubst %.c,$(OUT)/%.o,$(sort $(wildcard tests/support/*.c)))
 
-test_programs = $(patsubst %.c,$(OUT)/%,$(sort $(wildcard tests/$(1)/test_*.c)))
+test_programs = $(patsubst %.c,$(OUT)/%,$(sort $(shell find tests/$(1) -name "test_*.c")))
 UNIT_TESTS := $(call test_programs,unit)
 INTEGRATION_TESTS := $(call test_programs,integration)
 FUZZ_SOURCES := $(filter-out $(if $(WITH_CURL),,%/fuzz_registry_answer.c),$(sort $(wildcard tests/fuzz/fuzz_*.c)))
@@ -131,7 +131,9 @@ FUZZERS := $(FUZZ_SOURCES:tests/fuzz/fuzz_%.c=%)
 FUZZ_CFLAGS := -std=c11 -D_GNU_SOURCE -Iinclude -O2 -g -fsanitize=fuzzer-no-link,address,undefined \
 	-fno-sanitize=alignment,null,object-size,pointer-overflow -fno-sanitize-recover=all \
 	$(CORE_CFLAGS) $(TEST_CFLAGS) -Itests -MMD -MP
-FUZZ_OBJECTS := $(patsubst %.c,build/fuzz/%.o,$(filter $(addprefix src/,base/% config/% model/% view/% flow/message.c processor/http_message.c),$(CORE_SOURCES)))
+FUZZ_ROOMS := base/% config/% order/% record/% $(addprefix monitor/,text/% orders/% health/% screen/% report/%) \
+	processor/http_message.c
+FUZZ_OBJECTS := $(patsubst %.c,build/fuzz/%.o,$(filter $(addprefix src/,$(FUZZ_ROOMS)),$(filter-out %/term.c,$(CORE_SOURCES))))
 
 .PHONY: fuzz $(FUZZERS:%=fuzz-%)
 fuzz: $(FUZZERS:%=fuzz-%) ## each fuzz target for FUZZ_SECONDS=60, with clang
@@ -249,9 +251,9 @@ $(OUT)/%.o: %.c $(OUT)/flags
 	$(CC) $(ALL_CFLAGS) $(EXTRA_CFLAGS) -c -o $@ $< \
 		$(if $(MISSING),|| { echo 'Missing packages: $(MISSING)' >&2; exit 1; })
 
-$(OUT)/cmd/monitor/term.o: EXTRA_CFLAGS = $(CURSES_CFLAGS)
-$(OUT)/cmd/monitor/httpd.o: EXTRA_CFLAGS = $(HTTPD_CFLAGS)
-$(OUT)/cmd/monitor/httpd.o: $(OUT)/features
+$(OUT)/src/monitor/screen/term.o: EXTRA_CFLAGS = $(CURSES_CFLAGS)
+$(OUT)/src/monitor/web/httpd.o: EXTRA_CFLAGS = $(HTTPD_CFLAGS)
+$(OUT)/src/monitor/web/httpd.o: $(OUT)/features
 $(OUT)/cmd/monitor/page.o: $(wildcard cmd/monitor/page/*)
 $(NEEDS_CURL:%.c=$(OUT)/%.o): EXTRA_CFLAGS = $(CURL_CFLAGS)
 $(OUT)/tests/%.o: EXTRA_CFLAGS = $(TEST_CFLAGS) -Itests -Icmd -O0
@@ -272,13 +274,13 @@ $(FUZZ_REPLAYS): %: %.o $(OUT)/tests/fuzz/replay.o $(CORE)
 
 # These tests replace functions of the C library, to make them fail.
 # With LFS_CFLAGS some of them have other names.
-$(OUT)/tests/unit/test_journal: TEST_LDFLAGS = -Wl,--wrap=write,--wrap=fdatasync,--wrap=ftruncate$(LFS),--wrap=pthread_cond_timedwait
-$(OUT)/tests/unit/test_recovery: TEST_LDFLAGS = -Wl,--wrap=write
-$(OUT)/tests/unit/test_tail: TEST_LDFLAGS = -Wl,--wrap=pread$(LFS),--wrap=__pread$(LFS)_chk
+$(OUT)/tests/unit/journal/test_journal: TEST_LDFLAGS = -Wl,--wrap=write,--wrap=fdatasync,--wrap=ftruncate$(LFS),--wrap=pthread_cond_timedwait
+$(OUT)/tests/unit/journal/test_recovery: TEST_LDFLAGS = -Wl,--wrap=write
+$(OUT)/tests/unit/monitor/read/test_tail: TEST_LDFLAGS = -Wl,--wrap=pread$(LFS),--wrap=__pread$(LFS)_chk
 ifneq ($(LFS_CFLAGS),)
 LFS := 64
-$(OUT)/tests/unit/test_journal.o: EXTRA_CFLAGS += -D__wrap_ftruncate=__wrap_ftruncate64 -D__real_ftruncate=__real_ftruncate64
-$(OUT)/tests/unit/test_tail.o: EXTRA_CFLAGS += -D__wrap_pread=__wrap_pread64 -D__real_pread=__real_pread64 \
+$(OUT)/tests/unit/journal/test_journal.o: EXTRA_CFLAGS += -D__wrap_ftruncate=__wrap_ftruncate64 -D__real_ftruncate=__real_ftruncate64
+$(OUT)/tests/unit/monitor/read/test_tail.o: EXTRA_CFLAGS += -D__wrap_pread=__wrap_pread64 -D__real_pread=__real_pread64 \
 	-D__wrap___pread_chk=__wrap___pread64_chk -D__real___pread_chk=__real___pread64_chk
 endif
 

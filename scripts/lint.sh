@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # What the compiler does not say. Called by `make lint`; run by hand it takes names of checks:
 #
-#   scripts/lint.sh [CHECK]...      includes headers warnings length width format shell python mutants
+#   scripts/lint.sh [CHECK]...      includes pure headers warnings length width format shell python mutants
 #                                   cppcheck tidy; none = all
 #
 # Prints one line for each finding, FILE:LINE: WHAT, and how many there are. Installs nothing: a tool that is
@@ -50,50 +50,77 @@ library_flags() {
 # shellcheck disable=SC2016 # awk's own variables
 check_includes() {
   files 'src/*.[ch]' 'include/*.[ch]' 'cmd/*.[ch]' | xargs awk '
+    # A room may include itself, base, and the rooms named here.
+    function may(room, others) { allowed[room] = " base " room " " others " " }
     BEGIN {
-      allowed["base"] = " base "
-      allowed["config"] = " base config "
-      allowed["model"] = " base model "
-      allowed["flow"] = " base model flow "
-      allowed["view"] = " base model view "
-      allowed["processor"] = " base model flow processor "
-      allowed["io"] = " base config model flow io "
-      allowed["cmd"] = " base config model flow view processor io "
-      # The only file that may include the library; a slash at the end means a folder.
+      may("base", "")
+      may("config", "")
+      may("order", "")
+      may("record", "order")
+      may("port", "order record")
+      may("consume", "order record port")
+      may("produce", "order record port")
+      may("processor", "order record port")
+      may("journal", "order record port")
+      may("kafka", "config order record port")
+      may("trace", "config order record port")
+      may("monitor/text", "order")
+      may("monitor/orders", "order record monitor/text")
+      may("monitor/health", "order record monitor/text monitor/orders")
+      may("monitor/read", "order record journal monitor/text monitor/orders monitor/health")
+      may("monitor/report", "order record monitor/text monitor/orders monitor/health")
+      may("monitor/screen", "order record monitor/text monitor/orders monitor/health monitor/report")
+      may("monitor/web", "config order record monitor/text monitor/orders monitor/health monitor/read monitor/report")
+      # The only file that may include the library.
       place["yaml.h"] = "src/config/load.c"
-      place["cjson/"] = "src/model/"
+      place["cjson/"] = "include/base/json_doc.h"
       place["curl/"] = "include/base/web.h"
-      place["librdkafka/"] = "include/io/kafka_internal.h"
-      place["curses.h"] = place["ncurses.h"] = "cmd/monitor/term.c"
-      place["ncursesw/"] = "cmd/monitor/term.c"
-      place["zlib.h"] = "src/io/line_file.c"
-      place["microhttpd.h"] = "cmd/monitor/httpd.c"
+      place["librdkafka/"] = "include/kafka/kafka_internal.h"
+      place["curses.h"] = place["ncurses.h"] = place["ncursesw/"] = "src/monitor/screen/term.c"
+      place["zlib.h"] = "src/monitor/read/line_file.c"
+      place["microhttpd.h"] = "src/monitor/web/httpd.c"
     }
     FNR == 1 {
-      split(FILENAME, part, "/")
-      room = part[1] == "cmd" ? "cmd" : part[2]
+      room = FILENAME
+      sub(/\/[^\/]*$/, "", room)
+      if (!sub(/^(src|include)\//, "", room))
+        room = "cmd"
+      else if (!(room in allowed))
+        print FILENAME ":1: is in no room"
     }
     /^[ \t]*#[ \t]*include/ {
       name = $0
       sub(/^[^<"]*[<"]/, "", name)
       sub(/[>"].*/, "", name)
       folder = name
-      has_folder = sub(/\/.*/, "", folder)
+      has_folder = sub(/\/[^\/]*$/, "", folder)
       if ($0 ~ /"/) {
         if (has_folder && !(folder in allowed))
           print FILENAME ":" FNR ": includes \"" name "\", which is in no room"
-        else if (has_folder && index(allowed[room], " " folder " ") == 0)
+        else if (has_folder && room in allowed && index(allowed[room], " " folder " ") == 0)
           print FILENAME ":" FNR ": " room " may not include " folder " (\"" name "\")"
-        else if (room == "processor" && folder == "flow" && name != "flow/port.h")
-          print FILENAME ":" FNR ": processor may include only the ports of flow (\"" name "\")"
         else if (!has_folder && room != "cmd")
           print FILENAME ":" FNR ": \"" name "\" has no room before it"
+        else if (name == "kafka/kafka_internal.h" && room != "kafka")
+          print FILENAME ":" FNR ": only kafka may include librdkafka (\"" name "\")"
         next
       }
       key = (name in place) ? name : (has_folder && (folder "/") in place) ? folder "/" : ""
-      if (key != "" && FILENAME != place[key] && !(place[key] ~ /\/$/ && index(FILENAME, place[key]) == 1))
+      if (key != "" && FILENAME != place[key])
         print FILENAME ":" FNR ": <" name "> may be included in " place[key] " only"
     }'
+}
+
+# ---- the pure rooms open no file, print nothing, and ask no clock of the system
+
+check_pure() {
+  local room patterns=()
+  local calls='f?open|openat|opendir|f?stat|p?read|p?write|f?printf|f?puts|time|clock_gettime|gettimeofday|getenv|sleep|poll'
+  for room in order record port consume monitor/{text,orders,health,report}; do
+    patterns+=("src/$room/*.c" "include/$room/*.h")
+  done
+  files "${patterns[@]}" | xargs grep -nHE "(^|[ (!=])(($calls|clock_system|clock_now_ms)\(|(disk|file_watch)_[a-z_]+\()" |
+    grep -vE '^[^ ]* *(/\*|\* )|__attribute__' | sed -E 's/^([^:]*:[0-9]*): */\1: a pure room may not call this: /'
 }
 
 # ---- each header compiles alone
@@ -217,7 +244,7 @@ check_tidy() {
     sed -n "s:^$PWD/::; s/^\([^ ]*:[0-9]*\):[0-9]*: \(warning\|error\): /\1: /p" | sort -u
 }
 
-ALL=(includes headers warnings length width format shell python mutants cppcheck tidy)
+ALL=(includes pure headers warnings length width format shell python mutants cppcheck tidy)
 checks=("$@")
 [ $# -gt 0 ] || checks=("${ALL[@]}")
 for check in "${checks[@]}"; do

@@ -5,7 +5,7 @@
 #   [T=NAME] [SAN=...] tests/run.sh [--short] [STAGE]...
 #
 # --short leaves out the end-to-end tests without the tag `short`. T selects programs and files and runs all of them
-# (T=order or T=test_order: tests/*/test_order.c; T='avro topics': two files of tests/e2e/; T=perf: the stage perf). SAN
+# (T=order or T=test_order: test_order.c in any folder; T='avro topics': two files of tests/e2e/; T=perf: the stage perf). SAN
 # is that of the Makefile; e2e ignores it, and perf is then skipped. With UPDATE=1 perf writes its budget again. Missing
 # packages are installed by apt-get; with NO_INSTALL=1 they are only listed. The last line is 'N passed, N failed'. The
 # complete output is in build/test-logs/.
@@ -15,7 +15,7 @@ ROOT=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
 # shellcheck source=scripts/lib/shell.sh
 . "$ROOT/scripts/lib/shell.sh"
 set -uo pipefail
-shopt -s extglob
+shopt -s extglob globstar
 
 cd "$ROOT" || exit 1
 export LC_ALL=C.UTF-8
@@ -41,7 +41,7 @@ fail() { # WHAT
   notes+=("FAILED  $1")
 }
 
-# ---- what runs. An item is a test program or file: FOLDER/NAME, as below tests/.
+# ---- what runs. An item is a test program or file: its path below tests/, without the ending.
 
 # wanted NAME: true if T is empty or selects NAME.
 wanted() {
@@ -51,12 +51,13 @@ wanted() {
 # c_items STAGE: prints the selected programs, the slowest first. The unit tests include the fuzz targets, which run
 # their corpora.
 c_items() {
-  local source name sources=(tests/"$1"/test_{kafka_source*,flow,kafka_sink,recovery,command,blame,lives,redrive}.c
-    tests/"$1"/test_!(kafka_source*|flow|kafka_sink|recovery|command|blame|lives|redrive).c)
+  local source slow='kafka_source*|flow|kafka_sink|recovery|command|blame|lives|redrive'
+  # shellcheck disable=SC2206 # a pattern
+  local sources=(tests/"$1"/**/test_@($slow).c tests/"$1"/**/test_!($slow).c)
   [ "$1" != unit ] || sources+=(tests/fuzz/fuzz_*.c)
   for source in "${sources[@]}"; do
-    name=$(basename "$source" .c)
-    [ ! -f "$source" ] || ! wanted "$name" || echo "$(basename "$(dirname "$source")")/$name"
+    source=${source#tests/}
+    [ ! -f "tests/$source" ] || ! wanted "$(basename "$source" .c)" || echo "${source%.c}"
   done
 }
 
@@ -75,20 +76,20 @@ e2e_items() {
 # ---- running
 
 run_item() { # ITEM: its TAP and its exit status go to $LOGS
-  local log=$LOGS/${1/\//-}.tap started=$SECONDS status=0
+  local log=$LOGS/${1//\//-}.tap started=$SECONDS status=0
   case $1 in
   e2e/*) bats --timing --formatter tap ${short:+--filter-tags short} "tests/$1.bats" ;;
   perf/*) timeout -k 5 1800 python3 tests/perf/check.py "$OUT/tests/$1" ${UPDATE:+--update} ;;
   *) CMOCKA_MESSAGE_OUTPUT=tap timeout -k 5 "$TEST_PROGRAM_SECONDS" "$OUT/tests/$1" ;;
   esac </dev/null >"$log" 2>&1 || status=$?
   echo "$status" >"$log.status"
-  printf '  %-36s %4s ok  %3s s\n%s' "$1" "$(grep -c '^ok ' "$log")" "$((SECONDS - started))" "$(remarks "$1" "$status")"
+  printf '  %-44s %4s ok  %3s s\n%s' "$1" "$(grep -c '^ok ' "$log")" "$((SECONDS - started))" "$(remarks "$1" "$status")"
 }
 
 # remarks ITEM STATUS: prints the end of its output if it failed, and what perf says about its budget.
 remarks() {
   [ "$2" -ne 0 ] || [[ $1 == perf/* ]] || return 0
-  sed '/^ok /d; /^1\.\./d; s/^/    /' "$LOGS/${1/\//-}.tap" | tail -n 60 | sed '$a\ '
+  sed '/^ok /d; /^1\.\./d; s/^/    /' "$LOGS/${1//\//-}.tap" | tail -n 60 | sed '$a\ '
 }
 
 # side_by_side LIMIT ITEM...: runs at most LIMIT items at the same time.
@@ -151,7 +152,7 @@ build_units() {
 # add_tap ITEM: counts its results. A test without a result, for instance after a crash, has failed. So has a program
 # that exits with an error although all its tests passed, and one without any test.
 add_tap() {
-  local name=${1#*/} log=$LOGS/${1/\//-}.tap status ok not_ok skip planned text
+  local name=${1##*/} log=$LOGS/${1//\//-}.tap status ok not_ok skip planned text
   status=$(cat "$log.status") || {
     fail "$name: did not run"
     return
@@ -242,7 +243,7 @@ items=("${units[@]}" "${waiting[@]}" "${files[@]}")
 
 mkdir -p "$LOGS"
 for item in "${items[@]}"; do
-  rm -f "$LOGS/${item/\//-}".tap*
+  rm -f "$LOGS/${item//\//-}".tap*
 done
 if ! need_packages "$LOGS/packages.log" "$([ "${NO_INSTALL-}" ] && echo no || echo yes)" "${uses[@]}"; then
   fail "packages: $install_error"

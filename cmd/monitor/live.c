@@ -8,11 +8,11 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/disk.h"
 #include "base/stop.h"
-#include "io/disk.h"
-#include "term.h"
-#include "view/format.h"
-#include "view/health.h"
+#include "monitor/health/health.h"
+#include "monitor/screen/term.h"
+#include "monitor/text/format.h"
 
 #define KEY_MS    100  /* shortest time between two frames when keys are pressed */
 #define IDLE_MS   1000 /* longest time between two frames: the screen shows a clock */

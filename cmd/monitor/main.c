@@ -13,17 +13,17 @@
 #include <wchar.h>
 
 #include "base/clock.h"
+#include "base/disk.h"
 #include "base/err.h"
 #include "base/standard.h"
 #include "base/stop.h"
-#include "io/disk.h"
 #include "monitor.h"
+#include "monitor/health/health.h"
+#include "monitor/read/order_search.h"
+#include "monitor/report/report.h"
+#include "monitor/screen/term.h"
+#include "monitor/text/format.h"
 #include "options.h"
-#include "order_search.h"
-#include "term.h"
-#include "view/format.h"
-#include "view/health.h"
-#include "view/report.h"
 
 /* ---- what the terminal can show ---- */
 

@@ -6,14 +6,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/disk.h"
 #include "base/mem.h"
 #include "base/standard.h"
 #include "base/stop.h"
 #include "base/strbuf.h"
-#include "io/disk.h"
-#include "io/line_file.h"
-#include "model/journal_line.h"
-#include "view/partition.h"
+#include "monitor/health/partition.h"
+#include "monitor/read/line_file.h"
+#include "record/journal_line.h"
 
 /* One line, which is about the offsets [from, to) of a partition. */
 struct merge_entry {

@@ -3,9 +3,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "monitor/read/order_search.h"
+#include "monitor/screen/panel.h"
 #include "options.h"
-#include "order_search.h"
-#include "view/panel.h"
 
 /* The state that screen, reports and HTTP server share. */
 struct monitor {

@@ -10,8 +10,8 @@
 #include "base/duration.h"
 #include "base/list.h"
 #include "base/mem.h"
-#include "io/kafka_conf.h"
-#include "model/tracker_paths.h"
+#include "journal/tracker_paths.h"
+#include "kafka/kafka_conf.h"
 
 /* ---- the table ---- */
 

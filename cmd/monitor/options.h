@@ -4,8 +4,8 @@
 #include <stdint.h>
 
 #include "config/args.h"
-#include "httpd.h"
-#include "trackers.h"
+#include "monitor/read/trackers.h"
+#include "monitor/web/httpd.h"
 
 /* The monitor's command line. Fields are named like options; a text is NULL without its option. */
 

@@ -10,7 +10,7 @@
 #include "base/rng.h"
 #include "base/stop.h"
 #include "config/reference.h"
-#include "view/report.h"
+#include "monitor/report/report.h"
 
 #define COOKIE       "order-monitor-" /* the beginning of its name */
 #define MIN_KEY      16

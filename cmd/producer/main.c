@@ -10,9 +10,9 @@
 #include "base/reaper.h"
 #include "base/standard.h"
 #include "base/stop.h"
-#include "io/kafka_admin.h"
-#include "io/kafka_conf.h"
-#include "io/log_file.h"
+#include "journal/log_file.h"
+#include "kafka/kafka_admin.h"
+#include "kafka/kafka_conf.h"
 #include "options.h"
 
 /* ---- --init ---- */

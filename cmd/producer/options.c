@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "io/kafka_conf.h"
+#include "kafka/kafka_conf.h"
 
 /* Returns true if the key was set by its own option, not by -s. */
 static bool is_set_by(const struct config *cfg, const char *key, const char *origin)

@@ -9,9 +9,9 @@
 #include "base/stop.h"
 #include "base/strbuf.h"
 #include "base/wake.h"
-#include "flow/redrive.h"
-#include "io/kafka_reader.h"
-#include "io/kafka_sink.h"
+#include "kafka/kafka_reader.h"
+#include "kafka/kafka_sink.h"
+#include "produce/redrive.h"
 
 #define DEFAULT_MAX_REPLAYS 3
 #define PROGRESS_MS         200

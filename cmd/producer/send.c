@@ -9,13 +9,13 @@
 #include "base/rng.h"
 #include "base/stop.h"
 #include "base/wake.h"
-#include "flow/produce.h"
-#include "io/kafka_admin.h"
-#include "io/kafka_sink.h"
-#include "model/log_event.h"
+#include "kafka/kafka_admin.h"
+#include "kafka/kafka_sink.h"
 #include "options.h"
-#include "order_file.h"
-#include "order_gen.h"
+#include "produce/order_file.h"
+#include "produce/order_gen.h"
+#include "produce/produce.h"
+#include "record/log_event.h"
 
 #define MAX_ORDER_BYTES ((size_t)64 << 20)
 #define TURN_MS         100

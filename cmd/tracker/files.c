@@ -5,9 +5,9 @@
 
 #include "base/clock.h"
 #include "base/stop.h"
-#include "io/journal_file.h"
-#include "io/recovery.h"
-#include "model/log_event.h"
+#include "journal/journal_file.h"
+#include "journal/recovery.h"
+#include "record/log_event.h"
 
 #define SPACE_RETRY_MS 200
 

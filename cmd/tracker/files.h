@@ -6,8 +6,8 @@
 #include "base/log.h"
 #include "config/config.h"
 #include "console.h"
-#include "io/journal.h"
-#include "io/log_file.h"
+#include "journal/journal.h"
+#include "journal/log_file.h"
 
 /* The log and the journal of the tracker. Events of the journal are logged. */
 struct files {

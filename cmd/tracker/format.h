@@ -1,8 +1,8 @@
 #pragma once
 
 #include "config/config.h"
-#include "io/schema_registry.h"
-#include "model/order_format.h"
+#include "kafka/schema_registry.h"
+#include "order/order_format.h"
 
 /* How the records of the topic are read, by the section `order` of the settings. Begins zeroed. */
 struct format {

@@ -8,22 +8,22 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/disk.h"
 #include "base/standard.h"
 #include "base/stop.h"
 #include "base/strbuf.h"
 #include "config/key.h"
 #include "files.h"
 #include "format.h"
-#include "io/disk.h"
-#include "io/group_guard.h"
-#include "io/kafka_admin.h"
-#include "io/kafka_conf.h"
-#include "io/kafka_preflight.h"
-#include "io/kafka_sink.h"
-#include "io/kafka_source.h"
-#include "io/log_file.h"
-#include "io/schema_fetch.h"
-#include "model/order_detect.h"
+#include "journal/log_file.h"
+#include "kafka/group_guard.h"
+#include "kafka/kafka_admin.h"
+#include "kafka/kafka_conf.h"
+#include "kafka/kafka_preflight.h"
+#include "kafka/kafka_sink.h"
+#include "kafka/kafka_source.h"
+#include "kafka/schema_fetch.h"
+#include "order/order_detect.h"
 
 #define SAMPLE_MAX     1000 /* records */
 #define SCHEMA_WAIT_MS 10000

@@ -4,8 +4,8 @@
 
 #include "base/log.h"
 #include "config/config.h"
-#include "flow/port.h"
-#include "io/watch.h"
+#include "kafka/watch.h"
+#include "port/port.h"
 #include "processor/command.h"
 #include "processor/http.h"
 #include "processor/simulate.h"

@@ -241,16 +241,16 @@ called_by() {
 
 @test "objects are built again for other flags and for a library that is installed later" {
   made() { make -C "$checkout" -q OUT=other "$@"; }
-  make -C "$checkout" OUT=other CFLAGS=-O0 WITH_MICROHTTPD= other/cmd/monitor/httpd.o other/src/base/err.o
-  made CFLAGS=-O0 WITH_MICROHTTPD= other/cmd/monitor/httpd.o other/src/base/err.o
+  make -C "$checkout" OUT=other CFLAGS=-O0 WITH_MICROHTTPD= other/src/monitor/web/httpd.o other/src/base/err.o
+  made CFLAGS=-O0 WITH_MICROHTTPD= other/src/monitor/web/httpd.o other/src/base/err.o
   made CFLAGS=-O0 WITH_MICROHTTPD=yes other/src/base/err.o
-  run -1 made CFLAGS=-O0 WITH_MICROHTTPD=yes other/cmd/monitor/httpd.o
+  run -1 made CFLAGS=-O0 WITH_MICROHTTPD=yes other/src/monitor/web/httpd.o
   run -1 made CFLAGS=-O1 WITH_MICROHTTPD= other/src/base/err.o
 }
 
 @test "a build without a library names its package" {
   fake pkg-config '[[ $* != *zlib* ]] && PATH=${PATH#*:} exec pkg-config "$@"'
-  run -2 make -C "$checkout" OUT=without CC=false without/src/io/line_file.o
+  run -2 make -C "$checkout" OUT=without CC=false without/src/monitor/read/line_file.o
   [[ $output == *'Missing packages: zlib1g-dev'* ]]
 }
 

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "model/checkpoint.h"
+#include "record/checkpoint.h"
 
 #include "expect.h"
 

@@ -12,7 +12,7 @@
 
 #include "base/scan.h"
 #include "base/utf8.h"
-#include "model/journal_line.h"
+#include "record/journal_line.h"
 
 #include "expect.h"
 

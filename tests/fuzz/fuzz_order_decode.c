@@ -17,9 +17,9 @@
 #include "base/json_reader.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
-#include "model/journal_line.h"
-#include "model/journal_line_write.h"
-#include "model/order.h"
+#include "order/order.h"
+#include "record/journal_line.h"
+#include "record/journal_line_write.h"
 #include "support/cjson_agrees.h"
 
 #include "expect.h"

@@ -6,7 +6,7 @@
 
 #include <stdint.h>
 
-#include "../../src/io/schema_fetch.c"
+#include "../../src/kafka/schema_fetch.c"
 
 #include "expect.h"
 

@@ -14,7 +14,7 @@
 #include "base/mem.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
-#include "view/screen.h"
+#include "monitor/screen/screen.h"
 
 #include "expect.h"
 

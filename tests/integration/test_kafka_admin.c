@@ -6,9 +6,9 @@
 
 #include "base/mem.h"
 #include "base/stop.h"
-#include "io/kafka_admin.h"
-#include "io/kafka_internal.h"
-#include "io/kafka_preflight.h"
+#include "kafka/kafka_admin.h"
+#include "kafka/kafka_internal.h"
+#include "kafka/kafka_preflight.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"

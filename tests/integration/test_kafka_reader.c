@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "io/kafka_reader.h"
 #include "base/wake.h"
+#include "kafka/kafka_reader.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "io/offset_probe.h"
-#include "io/offset_query.h"
-#include "io/watch.h"
+#include "kafka/offset_probe.h"
+#include "kafka/offset_query.h"
+#include "kafka/watch.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"

@@ -89,7 +89,7 @@ def functions(profile, messages):
     own = {}
     text = said(["callgrind_annotate", "--auto=no", "--threshold=100", profile])
     for line in text.splitlines():
-        # " 7,219,182 ( 7.33%)  src/model/json_text.c:check_string [/path/to/way]"
+        # " 7,219,182 ( 7.33%)  src/base/json_reader.c:check_string [/path/to/way]"
         found = re.match(r"\s*([\d,]+) +\( *[\d.]+%\) +(.*):(\S+) \[(.*)\]", line)
         if not found:
             continue

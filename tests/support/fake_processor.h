@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "flow/port.h"
+#include "port/port.h"
 
 /* A processor that answers as the test says. */
 

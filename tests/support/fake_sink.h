@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "base/arena.h"
-#include "flow/port.h"
+#include "port/port.h"
 
 /* A sink that keeps copies of the records it was sent. */
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "view/dash.h"
+#include "monitor/health/dash.h"
 
 /* Feeds one line of the tracker's log to the dash. The line has the event with this message, if
  * there is one. `metadata` is JSON. */

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "flow/consume.h"
+#include "consume/consume.h"
 #include "support/fake_clock.h"
 #include "support/fake_journal.h"
 #include "support/fake_log.h"

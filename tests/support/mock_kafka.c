@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "io/kafka_consumer.h"
+#include "kafka/kafka_consumer.h"
 #include "support/test.h"
 
 static rd_kafka_t *client(rd_kafka_type_t type, const char *const *properties)

@@ -1,0 +1,65 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/clock.h"
+#include "base/err.h"
+#include "base/settings.h"
+#include "journal/recovery.h"
+#include "port/port.h"
+#include "record/log_event.h"
+
+/* The audit journal: an append-only file of lines. A thread of its own writes and syncs it, so that
+ * the flow thread never waits for a disk. The state file `<path>.state` says up to which offset
+ * each partition is journaled. */
+struct journal;
+
+/* The texts must stay valid until journal_close. */
+struct journal_options {
+    const char *path;
+    const char *topic; /* the topic of the partitions in the port */
+    const char *group; /* the consumer group whose progress the journal records */
+    enum journal_fsync fsync;
+    int64_t fsync_interval_ms;
+    int wake_fd;           /* an eventfd, for durable lines and a new state; -1: none */
+    const struct log *log; /* the journal's thread writes to it, too */
+    const struct clock *clock;
+};
+
+/* Opens or creates the file, locks it, recovers it (journal/recovery.h), and starts the thread.
+ * Fills `report` (zeroed; the caller releases it) with what recovery found. Returns NULL with `e`
+ * when the file cannot be opened or recovered, is not a regular file, is in use by another tracker
+ * (ERR_IN_USE), or the disk is full (ERR_FULL): then try again later. */
+struct journal *journal_open(const struct journal_options *options, struct recovery_report *report,
+                             struct err *e);
+
+/* Sets the Kafka cluster to which all lines submitted from now on belong. Returns true when the
+ * earlier lines belong to another cluster: then the positions of all partitions are unknown. ""
+ * means that the id is not known, and changes nothing. */
+bool journal_set_cluster(struct journal *j, const char *cluster_id);
+
+/* Returns what the state file says of this tracker, valid until journal_close. By its instance_id,
+ * a random name, the tracker that writes to this journal is the same static member of its consumer
+ * group after a restart. */
+const struct checkpoint *journal_notes(const struct journal *j);
+
+/* Returns true if the journal, or an earlier file of it, has or had a record of the topic. */
+bool journal_had_order(const struct journal *j);
+
+/* Notes that the orders of the group are simulated. Code is noted by the marks of its lines. */
+void journal_note_simulation(struct journal *j);
+
+/* Makes another instance_id, because another tracker uses this one. */
+void journal_renew_instance_id(struct journal *j);
+
+/* The port for the flow thread; valid until journal_close. */
+struct journal_port journal_port(struct journal *j);
+
+/* Opens the path again, then logs `event`, without fields. Unwritten lines go to the new file. */
+void journal_reopen(struct journal *j, enum log_event_id event);
+
+/* Writes and syncs all submitted lines, stops the thread, closes the file and frees. If the disk is
+ * full, the lines that do not fit are dropped: their offsets were not committed, so the records are
+ * read again. NULL is accepted. */
+void journal_close(struct journal *j);

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/err.h"
+#include "base/log.h"
+#include "config/config.h"
+#include "record/message.h"
+
+/* Checks that Kafka has the topics and permissions that a tracker needs. Changes nothing there. */
+
+enum preflight_state {
+    PREFLIGHT_OK,
+    PREFLIGHT_WRONG,
+    PREFLIGHT_UNKNOWN, /* the check got no answer, or would have to write */
+};
+
+/* Begins zeroed. */
+struct preflight_report {
+    bool is_wrong; /* a finding was PREFLIGHT_WRONG */
+    int printed;   /* -1 with `e` if one could not be printed */
+    struct err e;
+};
+
+/* Prints a finding: `what` was checked ("topic orders"), and the result; if wrong, what to do. */
+void preflight_say(struct preflight_report *r, enum preflight_state state, const char *what,
+                   const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+/* Call it when Kafka is available. Each check takes up to kafka.connect_timeout_ms, or until a stop
+ * is requested (base/stop.h). Returns 0 when all was reported, or -1 with ERR_USAGE. */
+int kafka_preflight_run(const struct config *cfg, const struct log *log, struct preflight_report *r,
+                        struct err *e);
+
+/* Reads up to `max` of the newest records of the topic, over all its partitions, and passes each to
+ * `take`. Joins no group, commits nothing and creates no topic. Waits until it has them, but not
+ * longer than kafka.connect_timeout_ms. Returns 0, or -1 with `e` if the topic does not exist or
+ * Kafka does not answer in time. A topic without records is no error. */
+int kafka_sample_read(const struct config *cfg, size_t max,
+                      void (*take)(void *ctx, struct message *m), void *ctx, struct err *e);

@@ -1,0 +1,35 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/log.h"
+#include "config/config.h"
+#include "port/port.h"
+
+/* A second client that reads single records: what does a partition hold at an offset? Only for the
+ * flow thread: nothing waits, except that freeing takes up to a second. */
+struct offset_probe;
+
+struct probe_answer {
+    enum probe_result result;
+    struct record_mark found;
+    int64_t high; /* the high watermark, -1 if unknown */
+};
+
+/* Connects when first needed. Borrows `cfg` and `log`. Answers write to the eventfd `wake_fd`. */
+struct offset_probe *offset_probe_new(const struct config *cfg, int wake_fd, const struct log *log);
+
+/* Asks for the first record of a partition at or after `offset`, also one of an aborted
+ * transaction. While the result is PROBE_OPEN, call it again in each turn. An answer counts if it
+ * was asked for at `since_ms` on the monotonic clock, or later. */
+struct probe_answer offset_probe_ask(struct offset_probe *p, int32_t partition, int64_t offset,
+                                     int64_t since_ms);
+
+/* Returns true while the client should not read more, as a quota of the broker slows it down: it
+ * pauses for ten times the delay, so that the quota remains for the orders. Then the question about
+ * the partition is dropped. */
+bool offset_probe_pauses(struct offset_probe *p, int32_t partition);
+
+/* Accepts NULL. */
+void offset_probe_free(struct offset_probe *p);

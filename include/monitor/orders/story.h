@@ -1,0 +1,57 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/strbuf.h"
+#include "monitor/orders/lives.h"
+#include "record/journal_line.h"
+
+/* What happened to one order: the journal lines about it, in the order in which it happened. Or the
+ * orders of one customer: where each one is. Pure. */
+
+#define STORY_MAX_EVENTS 10000
+
+struct story_event {
+    struct life_event life;
+    char *line; /* as it is in the journal, without newline */
+    size_t len;
+    struct journal_line parsed; /* points into `line` */
+    char *order;                /* its id */
+};
+
+struct story {
+    char *id;                   /* of the order or customer */
+    struct lives *lives;        /* borrowed; knows the statuses */
+    bool is_customer;           /* set by the caller after story_init, as is the next one */
+    int64_t since_ms;           /* older events are ignored */
+    struct story_event *events; /* those of one order are next to each other */
+    size_t count;
+    bool is_sorted;
+    bool is_full; /* there are more than STORY_MAX_EVENTS */
+};
+
+/* Does somebody who typed this mean the id? 2: yes; signs, capitals, invisible characters, zeros
+ * before a number and the words around it do not matter, nor does what the id has before its last
+ * numbers. 1: the id begins with it. 0: no. */
+int story_means(const char *typed, const char *id);
+
+/* Begins the story of the order `id`, which is copied. */
+void story_init(struct story *s, const char *id, struct lives *lives);
+void story_release(struct story *s);
+
+/* Adds the journal line if it is about this order or customer. A line that is there already, as in
+ * a copy of the journal, is ignored. */
+void story_add(struct story *s, const char *line, size_t len);
+
+/* Appends the story for people: the order, then its events. `offset_at` is clock_utc_offset. */
+void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *out);
+
+/* Appends the story as one JSON object without the payload of the records. It says where the order
+ * is, and how long orders usually are there by the last lives_take. `customer` has the same id: if
+ * there are such orders, too, they are a member. */
+void story_object(struct story *s, struct story *customer, int64_t now_ms, struct strbuf *out);
+
+/* Appends the journal lines. */
+void story_json(struct story *s, struct strbuf *out);

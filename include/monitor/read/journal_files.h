@@ -1,0 +1,60 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <sys/stat.h>
+
+#include "base/clock.h"
+#include "base/err.h"
+#include "base/strbuf.h"
+#include "monitor/read/line_file.h"
+#include "monitor/read/tail.h"
+
+/* All files of the journals that the monitor was given: the journals themselves and what rotation
+ * has made of them, also if it was compressed with gzip. */
+
+struct journal_file {
+    char *path;
+    int fd;         /* -1 once it was read */
+    struct stat st; /* when it was opened */
+    bool is_gzip;
+    int64_t end; /* it is read up to here; 0: to its end */
+
+    /* For journal_files_sort. */
+    bool is_journal;
+    int64_t first_ms; /* time of the first line; -1 if unknown */
+    struct strbuf head;
+};
+
+struct journal_files {
+    struct journal_file *items;
+    size_t count;
+    struct strbuf problems; /* for standard error: about files that were left out */
+    size_t at;              /* the file that is being read */
+    struct line_file *text; /* NULL before it is opened */
+    int64_t offset;         /* of the next line in it */
+};
+
+/* Opens the files of one journal and adds them, except those that it has already. Returns 0, or -1
+ * with `e`. The caller releases `f`, which begins zeroed, in any case. */
+int journal_files_add(struct journal_files *f, const char *journal, struct err *e);
+
+/* Adds a file that the caller has opened as the first one. It is read up to `end`. */
+void journal_files_begin_with(struct journal_files *f, const char *path, int fd, int64_t end);
+
+void journal_files_release(struct journal_files *f);
+
+/* Sorts the files by the time of their lines. Removes `journal` itself, copies, and files without
+ * lines since `since_ms`; with NULL none. */
+void journal_files_sort(struct journal_files *f, const char *journal, int64_t since_ms);
+
+/* Reads the next block of at most a megabyte and passes its lines on, which are of the file `at`.
+ * Returns false when all is read. An error is noted in `problems`. */
+bool journal_files_read(struct journal_files *f, const struct tail_sink *sink);
+
+/* The same, for 20 ms. */
+bool journal_files_poll(struct journal_files *f, const struct clock *clock,
+                        const struct tail_sink *sink);
+
+/* How many bytes of the files on disk were read. `size`, which may be NULL, gets that of all. */
+int64_t journal_files_position(const struct journal_files *f, int64_t *size);

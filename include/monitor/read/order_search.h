@@ -1,0 +1,66 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "monitor/orders/refused.h"
+#include "monitor/orders/story.h"
+#include "monitor/read/journal_files.h"
+#include "monitor/read/trackers.h"
+
+/* Searches all files of the journals for the lines about one order, or for the orders that were
+ * refused. A journal may have gigabytes, so the bytes are searched for a part of the id, and only
+ * lines that have it are parsed. */
+
+#define ORDER_SEARCH_SIMILAR 50
+
+struct order_search {
+    struct story story;      /* what was found so far */
+    struct story customer;   /* the orders of the customer with this id */
+    struct refused *refused; /* instead of both: the refused orders; NULL: one is searched for */
+    /* If there is no such id, a second search finds those that the reader may mean. The story is
+     * that of the only one, if `takes_similar`. */
+    bool takes_similar;
+    struct {
+        char id[ORDER_ID_SIZE];
+        bool is_customer;
+    } similar[ORDER_SEARCH_SIMILAR];
+    int similar_count;
+    char example[ORDER_ID_SIZE]; /* a customer, found on the way */
+
+    /* Private. */
+    const struct trackers *trackers;
+    struct journal_files files;
+    int passes;  /* through the files */
+    int meaning; /* of the similar ids, see story_means */
+    char *needle;
+    size_t needle_len;
+};
+
+/* Begins the search in the monitor's journals: for what happened to the order `id` since a time (0:
+ * ever), or with NULL for those that were refused. Returns 0 or -1; release `s` in any case. */
+int order_search_begin(struct order_search *s, const struct trackers *t, const char *id,
+                       int64_t since_ms, struct err *e);
+void order_search_release(struct order_search *s);
+
+/* Searches for 20 ms. Returns true when more remains. A file that cannot be read is noted
+ * in `files.problems`, and the search continues with the next one. */
+bool order_search_turn(struct order_search *s);
+
+/* Takes a new line of a journal, `self` is a search: for the sink of the trackers. So the story
+ * goes on after the search has ended. */
+void order_search_line(void *self, const struct tail_line *line);
+
+/* How much was searched, in percent: 100 only at the end. */
+int order_search_percent(const struct order_search *s);
+
+/* Appends what was found so far, for people. */
+void order_search_text(struct order_search *s, struct strbuf *out);
+
+/* Appends the same as a JSON object, if nothing was found but perhaps similar ids. */
+void order_search_object(struct order_search *s, struct strbuf *out);
+
+/* --order: prints story and customer as text, or one of them as JSON. --refused, with `id` NULL:
+ * prints the refused orders. Returns the exit status, which is 1 if a file was left out, or -1 with
+ * `e`, also when there is no such order. */
+int order_search_run(const struct trackers *t, const char *id, bool as_json, struct err *e);

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/clock.h"
+#include "base/strbuf.h"
+#include "monitor/health/file_state.h"
+
+/* Follows a file of lines to which another program appends, like `tail -F`. The file may not exist
+ * yet, and may be renamed and created again, copied and truncated, or deleted. A line is passed on
+ * once, when its newline has been written. */
+
+struct tail_line {
+    const char *text; /* without newline; borrowed during the call */
+    size_t len;       /* > 0 */
+    uint32_t file;    /* which file it came from, for tail_read_at; 0: not one of a tail */
+    int64_t offset;   /* of its first byte */
+    bool is_torn;     /* the unfinished last line of a file to which nobody writes any more */
+};
+
+struct tail_sink {
+    void (*line)(void *self, const struct tail_line *line);
+    void *self;
+};
+
+struct tail;
+
+/* Follows `path` (copied), which need not exist. Opens nothing before the first tail_poll, which
+ * updates `status`, as all later ones do. `status` must exist as long as the tail. */
+struct tail *tail_new(const char *path, struct reader *status);
+void tail_free(struct tail *t);
+
+/* Reads new lines, at most 16 MiB and for at most 20 ms, and passes them to `sink`. Returns 1 when
+ * more is waiting (call again soon), 0 at the end. Failures are in the status. The path is tried
+ * again every 500 ms. An unreadable file is dropped 12 s after another took its name. */
+int tail_poll(struct tail *t, const struct clock *clock, const struct tail_sink *sink);
+
+/* Begins near the end of a journal or log: all lines since `since_ms`, and at least `rows` lines,
+ * will follow. Call it before the first tail_poll. Returns the offset, 0 in a file of up to 4 MiB,
+ * or if there is none yet. */
+int64_t tail_begin_late(struct tail *t, const struct clock *clock, int64_t since_ms, int rows);
+
+/* Returns another descriptor of the open file, which the caller closes. */
+int tail_dup(const struct tail *t);
+
+/* Appends `len` bytes at `offset` of the file `number` (see struct tail_line) to `out`. Returns 0,
+ * or -1 when that file is no longer open or the bytes are gone. */
+int tail_read_at(const struct tail *t, uint32_t number, int64_t offset, size_t len,
+                 struct strbuf *out);

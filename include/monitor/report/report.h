@@ -1,0 +1,37 @@
+#pragma once
+
+#include "base/strbuf.h"
+#include "monitor/health/figures.h"
+
+/* The figures as text, for use without a screen. All functions append to `out`. */
+
+/* Up to 40 lines "name: value" for people. Safe to print. */
+void report_text(const struct figures *f, struct strbuf *out);
+
+/* One JSON object and a newline: docs/monitor.schema.json. Unknown figures are null. */
+void report_json(const struct figures *f, struct strbuf *out);
+
+/* Appends a line of JSON, which may have texts of strangers, with all that could control a terminal
+ * escaped, and U+FFFD for what is not valid UTF-8. */
+void report_add_line(struct strbuf *out, const struct strbuf *json);
+
+/* What happens to the orders, and those that wait too long, one a line, at most `max`; for
+ * people or as JSON. */
+void report_orders(const struct lives_report *r, int64_t now_ms, bool as_json, struct strbuf *out);
+void report_overdue(const struct lives *l, size_t max, int64_t now_ms, int (*offset_at)(int64_t ms),
+                    bool as_json, struct strbuf *out);
+
+/* One line for Nagios: the level, the worst finding, and after a "|" some figures with their
+ * limits. The exit status that goes with it is in level_statuses. */
+void report_check(const struct figures *f, struct strbuf *out);
+
+/* The classic text format of Prometheus differs from OpenMetrics: the name of a counter's family
+ * ends in "_total", and there are no units and no "# EOF". node_exporter's textfile collector,
+ * Pushgateway and promtool read only the classic format. METRICS_BOTH suits all readers: it is
+ * OpenMetrics without the type of counters, so that their families may have the classic name. */
+enum metrics_format { METRICS_OPENMETRICS, METRICS_CLASSIC, METRICS_BOTH };
+
+/* Appends all metrics whose value is known. With several trackers, the metrics of each have a label
+ * `tracker`. Counters come from the journals: they survive a restart of tracker or monitor, and
+ * begin at 0 with a new journal. */
+void openmetrics_write(const struct figures *f, enum metrics_format format, struct strbuf *out);

@@ -1,0 +1,107 @@
+#pragma once
+
+#include <stdint.h>
+
+#include "monitor/health/figures.h"
+#include "monitor/health/health.h"
+#include "monitor/screen/screen.h"
+#include "monitor/screen/ui.h"
+#include "monitor/text/format.h"
+
+/* The parts of the screen, each of which paints itself into a rectangle. Pure. */
+
+/* Everything that the screen shows; all pointers are borrowed. */
+struct view {
+    const struct figures *figures;
+    const struct figures *tiles; /* those of tiles and charts: see figures_take_at_stop */
+    const struct ui *ui;
+    const struct verdict *verdict;
+    int64_t waited_ms; /* since the monitor started */
+    double read_rate;  /* bytes of history per second; 0: unknown */
+};
+
+/* ---- the whole screen: paint.c ---- */
+
+/* Paints the whole screen in the largest layout that fits. Any size will do. */
+void paint(struct screen *s, const struct view *v);
+
+/* How many rows the active list has on a screen of this size: the `page` of ui_press. */
+int paint_page(int width, int height, const struct ui *ui);
+
+/* Scrolls the detail back to its end on a screen of this size if it is further down. */
+void paint_limit_detail(int width, int height, bool ascii, struct ui *ui);
+
+/* ---- the details of a row: describe.c ---- */
+
+/* Returns the place of the chosen line, or NULL. In a table, appends the details of the chosen
+ * error group, partition or tracker as lines "name: value", and returns the place of the latest
+ * line of the group. The view's figures must be up to date. The text is not safe to print: it has
+ * names and errors as they came. */
+const struct place *describe_chosen(const struct view *v, struct strbuf *out);
+
+/* Appends a line of JSON in a form for people: one member per row as "name: value", nested members
+ * indented. Strings are unescaped, with spaces for line breaks; numbers keep their digits. Appends
+ * the line unchanged if json_tree_read does not accept it, or it is longer than 4 MiB. Pure. */
+void detail_lines(const char *json, size_t len, struct strbuf *out);
+
+/* ---- panels ---- */
+
+/* Each panel paints itself into a rectangle. A new one needs a place in a layout of paint.c. */
+
+void panel_orders(struct screen *s, const struct view *v, struct rect r);
+void panel_flow(struct screen *s, const struct view *v, struct rect r);
+void panel_health(struct screen *s, const struct view *v, struct rect r);
+
+/* A list. `placed` has a bit for each list with a place of its own. PANEL_EVENTS is the place of
+ * all others: it shows the active one, and its title names them. */
+void panel_list(struct screen *s, const struct view *v, struct rect r, enum panel panel,
+                unsigned placed);
+
+void panel_waiting(struct screen *s, const struct view *v, struct rect r);
+
+/* The help or the detail, whichever is open. */
+void panel_page(struct screen *s, const struct view *v, struct rect r);
+
+/* How many rows the page can be scrolled down in such a rectangle. Puts nothing. */
+int panel_page_end(struct screen *s, const struct ui *ui, struct rect r);
+
+/* The first row of the screen. */
+void panel_header(struct screen *s, const struct view *v);
+
+/* Up to `max` rows below the header: what is wrong, and what to do. Returns their number. */
+int panel_notices(struct screen *s, const struct view *v, int max);
+
+/* The keys that have an effect now, in the last row. */
+void panel_keys(struct screen *s, const struct view *v);
+
+/* ---- parts of panels ---- */
+
+/* The area inside the frame of a panel. In a small window there is no frame: a title takes the
+ * first row, if there are more than two. */
+struct rect panel_inside(const struct screen *s, struct rect r);
+
+/* Draws the frame, or the title, and returns the area inside. */
+struct rect panel_frame(struct screen *s, struct rect r, enum style frame, const char *title,
+                        const char *note);
+
+/* Puts lines of text, and continues a line that is too long in the next row. Leaves out the first
+ * `skip` rows and those below the area. Returns the number of all rows. */
+int panel_text(struct screen *s, struct rect r, enum style style, const char *lines, int skip);
+
+/* How the screen shows a level of a tracker, or of all: never by the colour alone. Who stopped a
+ * tracker gets no alarm here, unlike in the reports. */
+struct panel_mark {
+    const char *symbol; /* "X" */
+    const char *name;   /* "CRIT" */
+    enum style style;
+};
+struct panel_mark panel_mark(const struct figures *f, enum level level);
+
+/* The same for the finding of a rule. */
+struct panel_mark panel_mark_finding(const struct view *v, int rule);
+
+/* The same for the verdict. */
+struct panel_mark panel_mark_verdict(const struct view *v);
+
+/* The name, or its end after a "…" if it is wider than that: names mostly differ at the end. */
+struct text_buffer panel_name(const char *name, int columns);

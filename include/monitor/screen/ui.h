@@ -1,0 +1,135 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/strbuf.h"
+#include "monitor/health/dash.h"
+#include "monitor/health/figures.h"
+
+/* What the user has chosen to see. Keys change it, paint shows it. Pure. */
+
+/* The lists, in the order of the key Tab. The first two show lines; where something takes `is_log`,
+ * that is false for PANEL_EVENTS and true for PANEL_LOGS. The others are tables. */
+enum panel {
+    PANEL_EVENTS,
+    PANEL_LOGS,
+    PANEL_ERRORS,
+    PANEL_PARTITIONS,
+    PANEL_TRACKERS,
+    PANEL_ORDERS, /* the statuses, and below each one its orders */
+    PANEL_COUNT,
+};
+
+/* Keys beyond plain characters. */
+enum ui_key {
+    UI_KEY_TAB = '\t',
+    UI_KEY_ENTER = '\n',
+    UI_KEY_ESCAPE = 27,
+    UI_KEY_BACKSPACE = 127,
+    UI_KEY_UP = 0x110000,
+    UI_KEY_DOWN,
+    UI_KEY_PAGE_UP,
+    UI_KEY_PAGE_DOWN,
+    UI_KEY_HOME,
+    UI_KEY_END,
+    UI_KEY_BACK_TAB,
+};
+
+/* What a key makes the caller do. The value is the key. */
+enum ui_action {
+    UI_NOTHING,
+    UI_QUIT = 'q',
+    UI_REDRAW = 'r',
+    UI_DETAIL = UI_KEY_ENTER, /* read the chosen line and call ui_show_detail */
+    UI_STORY = 'h',           /* search for the order of that line and call ui_show_story */
+    UI_COPY = 'y',            /* put the chosen line on the clipboard */
+    UI_SNAPSHOT = 'w',        /* write the screen to a file */
+    UI_MOUSE = 'm',           /* turn the mouse wheel on or off */
+    UI_SKIP_HISTORY = 'b',
+};
+
+#define UI_FILTER_MAX 64
+
+/* The position in a list. While a list of lines is paused or has a cursor, it shows a copy of the
+ * rows, to which no new ones come. */
+struct ui_list {
+    struct row *held; /* the copy, the newest first; NULL: the list follows the newest row */
+    int held_count;
+    uint64_t total; /* how many rows had come by then */
+    int cursor;     /* the chosen row, counted from the first one; -1: none */
+};
+
+enum ui_sort { UI_SORT_NUMBER, UI_SORT_LAG, UI_SORT_RATE, UI_SORT_FAILED, UI_SORT_COUNT };
+
+struct ui {
+    enum panel panel; /* the active list, which gets the keys */
+    struct ui_list lists[PANEL_COUNT];
+    bool is_paused;
+    bool is_zoomed;
+    bool shows_help;
+    int help_scroll;
+    bool only_failures;
+    enum ui_sort sort;
+    char chosen[ORDER_ID_SIZE]; /* what the row of the cursor is about, in a table; "": unknown */
+    int chosen_at;              /* where the cursor was then */
+    int row_count;              /* of the table */
+    int status;                 /* the status whose orders are listed; -1: the statuses are */
+    bool is_typing;             /* the user is entering the filter */
+    char filter[UI_FILTER_MAX];
+    bool shows_detail;
+    bool shows_story;     /* the detail is the story of an order */
+    struct strbuf detail; /* lines of text */
+    int detail_scroll;
+    char notice[160]; /* shown until `notice_until_ms`, or until Escape sets that to 0 */
+    int64_t notice_until_ms;
+};
+
+void ui_init(struct ui *ui);
+void ui_release(struct ui *ui);
+
+/* Handles one key, a character or an ui_key. `page` is how many rows a page key moves: paint_page.
+ * Returns what the caller has to do. */
+enum ui_action ui_press(struct ui *ui, const struct dash *d, int key, int page);
+
+/* The rows of a table change places while it is shown. This moves the cursor to where its row is;
+ * if that has gone, or a key has moved the cursor, another row is chosen. */
+void ui_keep_row(struct ui *ui, const struct figures *f);
+
+/* Shows the lines, which are copied, until Escape. */
+void ui_show_detail(struct ui *ui, const char *lines);
+
+/* Shows the story of an order in the same way. Later calls update it as the search finds more. */
+void ui_show_story(struct ui *ui, const char *lines);
+
+/* Shows a notice until `until_ms`. */
+void ui_notice(struct ui *ui, int64_t until_ms, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+
+/* What the rows of a table are about, in their order. Of a long list of orders these are only the
+ * first ones, up to MORE_ROWS after the cursor. Valid until the next line is counted. */
+struct ui_table {
+    int count;
+    const void **rows; /* error_group, figure_partition, figures, lives_status or lives_order */
+    struct lives_order *orders;
+};
+struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum panel panel);
+void ui_table_release(struct ui_table *t);
+
+/* The row under the cursor, or the first one; NULL if there is none. */
+const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t);
+
+/* False for the trackers if there is only one, and for the orders if they are not followed. */
+bool ui_has_list(const struct dash *d, enum panel panel);
+
+/* The id of the chosen event or order, as ui_keep_row has found it; of a status, the order that
+ * waits longest. Returns false if there is none, or another list is active. */
+bool ui_chosen_order(const struct ui *ui, const struct dash *d, char id[ORDER_ID_SIZE]);
+
+/* Fills `rows` with the rows to show, newest first, at most `height`, and `chosen` with the index
+ * of the chosen one, or -1. Returns their number. */
+int ui_rows(const struct ui *ui, const struct dash *d, bool is_log, const struct row **rows,
+            int height, int *chosen);
+
+/* The place of the chosen line, or else of the newest one; NULL if the list is empty or a table. */
+const struct place *ui_chosen_place(const struct ui *ui, const struct dash *d);

@@ -1,0 +1,89 @@
+#pragma once
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/arena.h"
+#include "base/json_path.h"
+#include "base/settings.h"
+#include "order/avro_schema.h"
+#include "order/order.h"
+#include "order/outcome.h"
+
+/* What the messages of the topic are. The flow decodes them through a struct order_format and knows
+ * no format itself: what journal, processor and console need is in struct order_facts. */
+
+struct header {
+    const char *name;
+    const char *value; /* NULL for a null value */
+    size_t value_len;
+};
+
+/* One record fetched from Kafka. Its bytes are borrowed until source->release. */
+struct message {
+    const char *topic;
+    int32_t partition;
+    int64_t offset;
+    int64_t timestamp_ms; /* -1 if the record has none */
+    const char *key;      /* NULL for a null key */
+    size_t key_len;
+    const char *value; /* NULL for a null value */
+    size_t value_len;
+    /* What a schema registry knows of value and key; NULL: they name no schema. */
+    const struct avro_schema *schema;
+    const struct avro_schema *key_schema;
+    const struct header *headers; /* of a fetched record: none before source->read_headers */
+    size_t header_count;
+    bool has_short_id; /* see struct record_id */
+    void *handle;      /* for the source only */
+};
+
+struct order_format {
+    enum order_kind kind;
+    /* Decodes and validates a value. Returns RECORD_REASON_NONE, or why it can never be processed,
+     * with `e`. Fills `facts` in both cases. Pure. */
+    enum record_reason (*read)(const struct order_format *f, const struct message *v,
+                               struct arena *arena, struct order_facts *facts, struct err *e);
+    struct json_path paths[ORDER_PATH_COUNT]; /* ORDER_JSON, ORDER_AVRO; without steps if unset */
+    const char *id_path;                      /* as the user wrote it */
+    bool reads_headers;                       /* a path names one */
+    bool is_in_cents;                         /* the total; set by the caller */
+};
+
+/* Reads a value as a JSON object, for a format that is ORDER_JSON or ORDER_AVRO. If it reads
+ * headers, these are members, too, as in "header:ce_type". The nodes are in the arena, and `facts`
+ * has the text. Returns NULL with `e` if the value is none. Pure. */
+const struct json_node *order_object(const struct order_format *f, const struct message *v,
+                                     struct arena *arena, struct order_facts *facts, struct err *e);
+
+/* The `read` of ORDER_BUILTIN: order_decode and order_check. */
+enum record_reason order_read_builtin(const struct order_format *f, const struct message *v,
+                                      struct arena *arena, struct order_facts *facts,
+                                      struct err *e);
+
+/* `paths` are texts that json_path_parse accepts, or "". They must outlive the format. */
+struct order_format order_format_make(enum order_kind kind,
+                                      const char *const paths[ORDER_PATH_COUNT]);
+
+/* Returns the id that the key of a record is, in the arena; NULL if it is none. A key that a
+ * serializer wrote as JSON or Avro is the text or number in it: "A-2" is A-2, {"id":7} is 7. An
+ * integer in four or eight bytes is its digits. Pure. */
+const char *order_key_id(const struct message *v, struct arena *arena);
+
+/* What a record tells about its topic. */
+enum order_fit {
+    ORDER_FITS,          /* it is an order of the format, or a broken one */
+    ORDER_IS_FOREIGN,    /* it is something else that a program has written */
+    ORDER_TELLS_NOTHING, /* a null value, noise, or too large to be read */
+};
+
+/* `reason` is what `read` returned. Pure. */
+enum order_fit order_format_fit(const struct order_format *f, const struct message *v,
+                                enum record_reason reason);
+
+/* Returns how many bytes stand before the JSON in a value of ORDER_JSON: a byte order mark, and the
+ * five bytes with which serializers of a schema registry begin (0 and the schema's id). Pure. */
+size_t order_json_begin(const char *value, size_t len);
+
+/* Returns the id of the schema, from the first five bytes of such a value. Pure. */
+uint32_t order_schema_id(const char *value);

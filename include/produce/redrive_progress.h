@@ -1,0 +1,123 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/err.h"
+#include "base/log.h"
+#include "base/strbuf.h"
+#include "order/outcome.h"
+#include "port/port.h"
+
+/* Which dead letters of one partition still have to be redriven: they are open. All from `next` on
+ * are open, since no run has read them. Before `next`, only these are open:
+ * - the offsets in `left`;
+ * - all that a rule covers: from some offset on, all dead letters with the same reason, the same
+ *   original topic or the same number of replays, or all of other consumer groups.
+ *
+ * A run that skips many dead letters for the same cause thus adds one rule, and the text that
+ * redrive_progress_write makes stays short. It becomes the metadata of the committed offset. A
+ * zeroed struct is a partition without any redrive. Pure. */
+
+/* What rules compare. */
+struct redrive_traits {
+    enum record_reason reason;
+    const char *topic;   /* the original topic; NULL if unknown */
+    int64_t replays;     /* how often the dead letter was redriven before */
+    bool is_other_group; /* it is not of the group whose dead letters are redriven */
+};
+
+enum redrive_rule_kind {
+    REDRIVE_BY_REASON,
+    REDRIVE_BY_TOPIC,
+    REDRIVE_BY_REPLAYS,
+    REDRIVE_BY_GROUP, /* all of other groups */
+};
+
+/* From offset `from` on, all dead letters are open that share the trait `kind` with `traits`. */
+struct redrive_rule {
+    enum redrive_rule_kind kind;
+    struct redrive_traits traits; /* `topic` belongs to the rule, NULL unless REDRIVE_BY_TOPIC */
+    int64_t from;
+};
+
+struct redrive_range {
+    int64_t first;
+    int64_t last; /* included */
+};
+
+struct redrive_progress {
+    int64_t next;
+    struct redrive_rule *rules;
+    size_t rule_count;
+    struct redrive_range *left; /* ascending, never adjacent */
+    size_t left_count;
+};
+
+/* The longest text that can be committed: Kafka's default for offset.metadata.max.bytes. */
+#define REDRIVE_PROGRESS_MAX_BYTES 4096
+
+/* True if the dead letter at `offset` is open. */
+bool redrive_progress_is_open(const struct redrive_progress *p, int64_t offset,
+                              const struct redrive_traits *traits);
+
+/* The first offset that may be open. This is the offset to commit. */
+int64_t redrive_progress_first(const struct redrive_progress *p);
+
+/* Leaves one offset open, or adds a rule that leaves all with this trait open from `from` on. */
+void redrive_progress_keep_open(struct redrive_progress *p, int64_t offset);
+void redrive_progress_keep_all_open(struct redrive_progress *p, enum redrive_rule_kind kind,
+                                    const struct redrive_traits *traits, int64_t from);
+
+/* Appends the progress as text without control characters. Its offsets are relative to
+ * redrive_progress_first, so that they are short. */
+void redrive_progress_write(const struct redrive_progress *p, struct strbuf *out);
+
+/* Reads a committed offset, `first`, and its metadata, `text`. An empty text means that everything
+ * before `first` is done. Returns 0, or -1 with an empty `p` if the text is foreign. */
+int redrive_progress_read(struct redrive_progress *p, int64_t first, const char *text, size_t len);
+
+void redrive_progress_release(struct redrive_progress *p);
+
+/* ---- one partition in a run ---- */
+
+/* One partition of the dead letter topic in a redrive: how far it was read, and which dead letters
+ * stay open. Their description is committed with the offset, so its length is limited. */
+struct redrive_partition {
+    int32_t partition;
+    int64_t next;    /* next offset to read */
+    int64_t end;     /* where this run ends */
+    int64_t settled; /* everything before it is settled: nothing of it is in flight */
+    int64_t stored;  /* everything before it was stored, -1: nothing was */
+    bool is_read;    /* nothing more is read from it */
+    size_t in_flight;
+    struct redrive_progress before; /* what earlier runs left open */
+    struct redrive_progress now;    /* what this run leaves open before `next` */
+    size_t bytes_each;              /* max. bytes that one more open offset adds to it */
+};
+
+/* Starts at the first dead letter that may be open, and sets d->start to it. Logs when open ones no
+ * longer exist. Returns 0, or -1 with `e` if another program committed to the group. The caller
+ * calls redrive_partition_release in both cases. */
+int redrive_partition_begin(struct redrive_partition *p, struct dead_letter_partition *d,
+                            const struct log *log, struct err *e);
+
+/* Notes that everything before `next` was read. */
+void redrive_partition_advance(struct redrive_partition *p, int64_t next);
+
+/* Leaves a dead letter open, and with it, if possible, all later ones that have the same trait
+ * `kind`: one rule is shorter than many offsets. It is only that dead letter if an earlier run has
+ * settled some of the later ones. */
+void redrive_partition_leave_all(struct redrive_partition *p, int64_t offset,
+                                 enum redrive_rule_kind kind, const struct redrive_traits *traits);
+
+/* True if the description stays short enough even if all in flight and one more stay open. */
+bool redrive_partition_has_room(const struct redrive_partition *p);
+
+/* Appends what is open if all before `upto` was read and settled: there `now` counts, and `before`
+ * after it. `first` is its first offset. */
+void redrive_partition_describe(const struct redrive_partition *p, int64_t upto, struct strbuf *out,
+                                int64_t *first);
+
+void redrive_partition_release(struct redrive_partition *p);

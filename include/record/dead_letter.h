@@ -1,0 +1,59 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/arena.h"
+#include "record/message.h"
+
+/* A record for the dead letter topic: key, value and headers of the original, byte for byte, and
+ * headers with the reason. Some of these have the names of KIP-1191, `__dlq.errors.*`. */
+
+/* What a dead letter omits when the topic refuses a larger one. Each form also omits what the forms
+ * before it omit, and has headers that say so. With topic and group names of usual length, the last
+ * form is smaller than 4 KiB. */
+enum dead_letter_form {
+    DEAD_LETTER_WHOLE,
+    DEAD_LETTER_WITHOUT_VALUE,
+    DEAD_LETTER_WITHOUT_HEADERS, /* of the original; the error text is shorter, too */
+    DEAD_LETTER_WITHOUT_KEY,
+};
+
+struct dead_letter_facts {
+    const char *group;
+    const char *error; /* written as printable text of 1 KiB at most */
+    enum record_reason reason;
+    int attempts;
+    int64_t first_failure_ms; /* wall clock */
+    int64_t last_failure_ms;
+    enum dead_letter_form form;
+};
+
+/* Fills `out` for `topic`. Headers and texts live in `arena`; key and value are borrowed from `m`.
+ * Those of its headers that have names of ours are replaced. */
+void dead_letter_build(const struct message *m, const struct dead_letter_facts *facts,
+                       const char *topic, struct arena *arena, struct message *out);
+
+/* The record that a dead letter is about. */
+struct dead_letter_origin {
+    int32_t partition;
+    int64_t offset;
+    const struct header *error; /* why it was given up; may be NULL */
+    enum record_reason reason;  /* RECORD_PROCESS unless one of our trackers says another */
+};
+
+/* Reads the headers of a dead letter: of ours, and those of Kafka's share groups (KIP-1191), Spring
+ * and Kafka Connect. Returns false if it is not about a record of `topic`, or says that another
+ * group than `group` gave it up. Pure. */
+bool dead_letter_read(const struct header *headers, size_t count, const char *topic,
+                      const char *group, struct dead_letter_origin *o);
+
+/* False if the dead letter has none of these forms: it may be about any record. */
+bool dead_letter_has_origin(const struct header *headers, size_t count);
+
+/* True if dead_letter_build writes headers of this name. */
+bool dead_letter_writes(const char *name);
+
+/* True if a dead letter with these headers omits a part of the record: it cannot be sent again. */
+bool dead_letter_is_partial(const struct header *headers, size_t count);

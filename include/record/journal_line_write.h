@@ -1,0 +1,126 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/strbuf.h"
+#include "order/order_format.h"
+
+/* The writer of journal lines (tracker.events): one line with the outcome of each record. */
+
+struct record_line {
+    int64_t timestamp_ms; /* of the line */
+    struct message message;
+    const struct order_facts *order;
+    const char *error;          /* NULL if none */
+    int64_t first_timestamp_ms; /* of a redriven record: that of the first one; else 0 */
+    enum record_outcome outcome;
+    enum record_reason reason;
+    int attempts;
+    const char *processor; /* processor.kind; NULL leaves out the member `processor` */
+    bool is_taken;         /* by a group that only commits: nobody says that it was processed */
+    int processor_status;  /* HTTP status of the last answer, 0 if none */
+    int64_t processor_ms;  /* how long the last attempt took; -1: this and the next are not known */
+    int64_t handler_ms;    /* how long the user's code worked on it */
+    const char *receipt;   /* the processor's own name for the result; NULL if none */
+    size_t receipt_len;
+    int64_t latency_ms;
+    const char *dlq_topic; /* NULL unless dead-lettered */
+    int32_t dlq_partition;
+    int64_t dlq_offset;
+    bool replay;       /* the record is reprocessed after a rewind */
+    int64_t skipped;   /* how many offsets right before this one are known to hold no record */
+    int64_t elsewhere; /* how many before those another tracker of the group has processed */
+    bool with_raw;     /* write raw_message */
+    bool with_order;   /* write order_full, if the value is a JSON object */
+};
+
+/* Appends the journal line of a record, with its newline. */
+void journal_line_write(const struct record_line *r, struct strbuf *out);
+
+/* The top-level keys of a journal line, in the order in which they are written, for this writer and
+ * the reader, journal_line.c. docs/formats.md describes them for users. */
+/* clang-format off */
+#define JOURNAL_KEYS(ROW) \
+    ROW(JOURNAL_KEY_TIMESTAMP, "timestamp") \
+    ROW(JOURNAL_KEY_EVENT_TYPE, "event_type") \
+    ROW(JOURNAL_KEY_TOPIC, "kafka_topic") \
+    ROW(JOURNAL_KEY_PARTITION, "kafka_partition") \
+    ROW(JOURNAL_KEY_OFFSET, "kafka_offset") \
+    ROW(JOURNAL_KEY_FROM, "from") \
+    ROW(JOURNAL_KEY_TO, "to") \
+    ROW(JOURNAL_KEY_CAUSE, "cause") \
+    ROW(JOURNAL_KEY_RECREATED, "recreated") \
+    ROW(JOURNAL_KEY_SIZE, "message_size") \
+    ROW(JOURNAL_KEY_DESERIALIZED, "deserialized") \
+    ROW(JOURNAL_KEY_ERROR, "error") \
+    ROW(JOURNAL_KEY_KAFKA_TIMESTAMP, "kafka_timestamp_ms") \
+    ROW(JOURNAL_KEY_FIRST_TIMESTAMP, "first_timestamp_ms") \
+    ROW(JOURNAL_KEY_KEY, "kafka_key") \
+    ROW(JOURNAL_KEY_KEY_ENCODING, "kafka_key_encoding") \
+    ROW(JOURNAL_KEY_OUTCOME, "outcome") \
+    ROW(JOURNAL_KEY_REASON, "reason") \
+    ROW(JOURNAL_KEY_ATTEMPTS, "attempts") \
+    ROW(JOURNAL_KEY_PROCESSOR, "processor") \
+    ROW(JOURNAL_KEY_LATENCY, "latency_ms") \
+    ROW(JOURNAL_KEY_ORDER_ID, "order_id") \
+    ROW(JOURNAL_KEY_ORDER_STATUS, "order_status") \
+    ROW(JOURNAL_KEY_ORDER_CUSTOMER, "order_customer") \
+    ROW(JOURNAL_KEY_ORDER_TOTAL, "order_total") \
+    ROW(JOURNAL_KEY_ORDER_CURRENCY, "order_currency") \
+    ROW(JOURNAL_KEY_DLQ, "dlq") \
+    ROW(JOURNAL_KEY_REPLAY, "replay") \
+    ROW(JOURNAL_KEY_SKIPPED, "offsets_skipped") \
+    ROW(JOURNAL_KEY_ELSEWHERE, "offsets_elsewhere") \
+    ROW(JOURNAL_KEY_RAW, "raw_message") \
+    ROW(JOURNAL_KEY_RAW_ENCODING, "raw_encoding") \
+    ROW(JOURNAL_KEY_ORDER, "order_full") \
+    ROW(JOURNAL_KEY_END, "end")
+
+enum journal_key {
+#define CONSTANT(key, name) key,
+    JOURNAL_KEYS(CONSTANT)
+#undef CONSTANT
+    JOURNAL_KEY_COUNT,
+};
+/* clang-format on */
+
+extern const struct journal_key_name {
+    const char *name;
+    size_t len;
+} journal_keys[JOURNAL_KEY_COUNT];
+
+enum journal_kind {
+    JOURNAL_MESSAGE, /* the outcome of one record */
+    JOURNAL_GAP,     /* offsets that retention deleted before they were read */
+    JOURNAL_SKIP,    /* offsets that hold no record */
+    JOURNAL_REPLAY,  /* offsets come again: after a rewind, or for other records */
+};
+#define JOURNAL_KIND_COUNT (JOURNAL_REPLAY + 1)
+
+/* The event_type of a line. Not for JOURNAL_MESSAGE, where it depends on the outcome. */
+const char *journal_kind_name(enum journal_kind kind);
+
+/* The `event_type` of a record that failed for this reason, or did not fail. */
+const char *record_event_type(enum record_reason reason);
+
+const char *record_outcome_name(enum record_outcome outcome);
+
+/* A line about the offsets [from, to) of a partition. */
+struct range_line {
+    enum journal_kind kind; /* not JOURNAL_MESSAGE */
+    int64_t timestamp_ms;
+    const char *topic;
+    int32_t partition;
+    int64_t from;
+    int64_t to;
+    const char *cause; /* JOURNAL_GAP: NULL for retention */
+    int64_t elsewhere; /* as in record_line */
+    /* JOURNAL_REPLAY: offsets from `from` on mean other records, because the topic was recreated or
+     * truncated, or is in another cluster. Else the group's offset was reset. */
+    bool is_recreated;
+};
+
+/* Appends the line and its newline. */
+void journal_line_write_range(const struct range_line *r, struct strbuf *out);

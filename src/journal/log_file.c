@@ -1,0 +1,377 @@
+#include "journal/log_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/disk.h"
+#include "base/json_writer.h"
+#include "base/mem.h"
+#include "base/rfc3339.h"
+#include "base/utf8.h"
+#include "record/log_event.h"
+
+#define REPEAT_SLOTS     32
+#define REPEAT_WINDOW_MS 10000
+#define EVENT_TEXTS_MAX  20 /* error texts of one event, see is_repeated */
+#define TEXT_MAX_BYTES   4096
+#define READER_MS        1000 /* how long a line waits for a reader who is slow */
+
+/* An entry that was written, and how often it came again. */
+struct repeat {
+    enum log_level level;
+    const struct log_event *event; /* NULL: the slot is free */
+    char *error;                   /* NULL if none */
+    int64_t since_ms;              /* when the entry, or its count, was last written */
+    int64_t count;                 /* since then */
+};
+
+struct log_file {
+    pthread_mutex_t lock; /* the journal's thread writes entries, too */
+    struct log_file_options options;
+    int fd;
+    struct file_watch watch;
+    struct strbuf line;
+    struct repeat repeats[REPEAT_SLOTS];
+    int64_t lost_lines; /* lines that could not be written */
+    bool is_stuck;      /* nobody reads them: a stopped terminal, a pager */
+    bool is_echo_stuck; /* likewise on standard error */
+};
+
+/* ---- lines ---- */
+
+/* Texts may come from brokers and payloads, but JSON must be valid UTF-8. */
+static void write_text(struct json_writer *w, const char *key, const char *text)
+{
+    LOCAL_STRBUF safe = {0};
+
+    printable_add(&safe, text, strlen(text), TEXT_MAX_BYTES);
+    json_string_n(w, key, strbuf_text(&safe), safe.len);
+}
+
+static void write_value(struct json_writer *w, const char *name, const struct log_field *f)
+{
+    switch (f->kind) {
+    case LOG_FIELD_TEXT:
+        write_text(w, name, f->text);
+        break;
+    case LOG_FIELD_INT:
+        json_int(w, name, f->integer);
+        break;
+    case LOG_FIELD_JSON:
+        json_raw(w, name, f->text, strlen(f->text));
+        break;
+    }
+}
+
+static void write_field(struct json_writer *w, const struct log_event *event,
+                        const struct log_field *f)
+{
+    const char *earlier = f->name ? log_event_earlier_field(event, f->name) : NULL;
+
+    if (f->name)
+        write_value(w, f->name, f);
+    else if (strlen(f->text) > 2)
+        json_raw(w, NULL, f->text + 1, strlen(f->text) - 2);
+    if (earlier)
+        write_value(w, earlier, f);
+}
+
+static void format_json(struct log_file *l, const struct log_entry *entry)
+{
+    struct json_writer w = json_writer_on(&l->line);
+    char now[RFC3339_SIZE];
+
+    rfc3339_format(clock_wall_ms(l->options.clock), now);
+    json_begin_object(&w, NULL);
+    json_string(&w, "timestamp", now);
+    json_string(&w, "level", log_level_names[entry->level]);
+    json_string(&w, "event", entry->event->name);
+    write_text(&w, "message", entry->event->message);
+    json_string(&w, "service", l->options.service);
+    if (entry->error)
+        write_text(&w, "error", entry->error);
+    json_begin_object(&w, "metadata");
+    write_text(&w, "env", l->options.env);
+    for (size_t i = 0; i < entry->field_count; i++)
+        write_field(&w, entry->event, &entry->fields[i]);
+    json_end_object(&w);
+    json_end_object(&w);
+    strbuf_addc(&l->line, '\n');
+}
+
+static void format_plain(struct log_file *l, const char *name, const struct log_entry *entry)
+{
+    bool is_first = true;
+
+    if (l->options.clears_line)
+        strbuf_adds(&l->line, "\r\033[K");
+    strbuf_addf(&l->line, "%s: ", name);
+    printable_add(&l->line, entry->event->message, strlen(entry->event->message), TEXT_MAX_BYTES);
+    if (entry->error) {
+        strbuf_adds(&l->line, ": ");
+        printable_add(&l->line, entry->error, strlen(entry->error), TEXT_MAX_BYTES);
+    }
+    for (size_t i = 0; i < entry->field_count; i++) {
+        const struct log_field *f = &entry->fields[i];
+
+        if (!f->name)
+            continue;
+        strbuf_addf(&l->line, "%s%s=", is_first ? " (" : ", ", f->name);
+        is_first = false;
+        if (f->kind == LOG_FIELD_INT)
+            strbuf_addf(&l->line, "%lld", (long long)f->integer);
+        else
+            printable_add(&l->line, f->text, strlen(f->text), TEXT_MAX_BYTES);
+    }
+    strbuf_adds(&l->line, is_first ? "\n" : ")\n");
+}
+
+/* Returns false when the line could not be written. If its part cannot be cut, readers skip it. */
+static bool write_line(struct log_file *l, int fd, bool *is_stuck)
+{
+    struct pollfd p = {.fd = fd, .events = POLLOUT};
+    struct stat st;
+    size_t done;
+
+    *is_stuck = poll(&p, 1, *is_stuck ? 0 : READER_MS) == 0;
+    if (*is_stuck)
+        return false;
+    done = disk_write(fd, l->line.data, l->line.len);
+    if (done == l->line.len)
+        return true;
+    if (done > 0 && fstat(fd, &st) == 0 && S_ISREG(st.st_mode))
+        (void)!ftruncate(fd, st.st_size - (off_t)done);
+    return false;
+}
+
+static void write_entry(struct log_file *l, const struct log_entry *entry)
+{
+    strbuf_reset(&l->line);
+    if (l->options.is_plain)
+        format_plain(l, l->options.service, entry);
+    else
+        format_json(l, entry);
+    if (!write_line(l, l->fd, &l->is_stuck))
+        l->lost_lines++;
+}
+
+static void echo_entry(struct log_file *l, const struct log_entry *entry)
+{
+    bool has_remedy = false;
+
+    for (size_t i = 0; i < entry->field_count; i++)
+        has_remedy |= entry->fields[i].name && strcmp(entry->fields[i].name, "remedy") == 0;
+    if (!l->options.path || !l->options.echo_name || !has_remedy)
+        return;
+    strbuf_reset(&l->line);
+    format_plain(l, l->options.echo_name, entry);
+    write_line(l, STDERR_FILENO, &l->is_echo_stuck);
+}
+
+static void write_count(struct log_file *l, const struct repeat *r, const char *name, int64_t count)
+{
+    const struct log_field field = LOG_INT(name, count);
+
+    write_entry(l, &(struct log_entry){.level = r->level,
+                                       .event = r->event,
+                                       .error = r->error,
+                                       .fields = &field,
+                                       .field_count = 1});
+}
+
+static void write_lost_count(struct log_file *l)
+{
+    const struct log_event *event = &log_events[EVENT_LOG_LINES_LOST];
+    int64_t lost = l->lost_lines;
+
+    if (lost > 0)
+        write_count(l, &(struct repeat){.level = event->level, .event = event}, "lost", lost);
+    if (l->lost_lines == lost)
+        l->lost_lines = 0;
+}
+
+/* ---- repetition ---- */
+
+static void end_repeat(struct log_file *l, struct repeat *r)
+{
+    if (r->count > 0)
+        write_count(l, r, "similar_lines_omitted", r->count);
+    free(r->error);
+    *r = (struct repeat){0};
+}
+
+/* After the end of an outage, a count of its lines would look like another one. */
+static void end_outage(struct log_file *l, const struct log_event *end)
+{
+    static const enum log_event_id outages[][2] = {
+        {EVENT_KAFKA_UNAVAILABLE, EVENT_KAFKA_AVAILABLE},
+        {EVENT_BROKER_UNAVAILABLE, EVENT_BROKER_AVAILABLE},
+        {EVENT_PROCESSOR_UNAVAILABLE, EVENT_PROCESSOR_AVAILABLE},
+        {EVENT_REGISTRY_UNAVAILABLE, EVENT_REGISTRY_AVAILABLE},
+    };
+
+    for (size_t k = 0; k < sizeof(outages) / sizeof(outages[0]); k++)
+        for (int i = 0; end == &log_events[outages[k][1]] && i < REPEAT_SLOTS; i++)
+            if (l->repeats[i].event == &log_events[outages[k][0]])
+                end_repeat(l, &l->repeats[i]);
+}
+
+/* Counts an entry that repeats one, and returns true. Some error texts differ each time, because
+ * they contain an order's number for instance: after EVENT_TEXTS_MAX texts of one event, further
+ * ones are counted with the newest. */
+static bool is_repeated(struct log_file *l, const struct log_entry *entry)
+{
+    struct repeat *same = NULL;
+    struct repeat *oldest = l->repeats;
+    int texts = 0;
+
+    for (struct repeat *r = l->repeats; r < l->repeats + REPEAT_SLOTS; r++) {
+        bool is_event = r->event == entry->event && r->level == entry->level;
+
+        if (is_event && (r->error && entry->error ? strcmp(r->error, entry->error) == 0
+                                                  : r->error == entry->error))
+            return ++r->count;
+        if (is_event && (texts++ == 0 || r->since_ms > same->since_ms))
+            same = r;
+        if (oldest->event && (!r->event || r->since_ms < oldest->since_ms))
+            oldest = r;
+    }
+    if (texts >= EVENT_TEXTS_MAX)
+        return ++same->count;
+    end_repeat(l, oldest);
+    *oldest = (struct repeat){
+        .level = entry->level,
+        .event = entry->event,
+        .error = entry->error ? mem_strdup(entry->error) : NULL,
+        .since_ms = clock_mono_ms(l->options.clock),
+    };
+    return false;
+}
+
+/* ---- life ---- */
+
+static void write_port(void *self, const struct log_entry *entry)
+{
+    struct log_file *l = self;
+
+    pthread_mutex_lock(&l->lock);
+    end_outage(l, entry->event);
+    if (entry->level >= l->options.level && (entry->level < LOG_WARN || !is_repeated(l, entry))) {
+        write_entry(l, entry);
+        echo_entry(l, entry);
+    }
+    pthread_mutex_unlock(&l->lock);
+}
+
+struct log log_file_port(struct log_file *l)
+{
+    return (struct log){.write = write_port, .self = l};
+}
+
+/* O_NONBLOCK: open() of a named pipe that nobody reads would wait, and no signal would end that. */
+static int open_file(const char *path, int former)
+{
+    int fd = disk_open(path, O_WRONLY | O_APPEND, former);
+
+    if (fd >= 0)
+        fcntl(fd, F_SETFL, O_APPEND);
+    return fd;
+}
+
+static void set_fd(struct log_file *l, int fd)
+{
+    l->fd = fd;
+    file_watch_begin(&l->watch, clock_mono_ms(l->options.clock));
+}
+
+struct log_file *log_file_open(const struct log_file_options *options, struct err *e)
+{
+    int fd = options->path ? open_file(options->path, -1) : STDERR_FILENO;
+    struct log_file *l;
+
+    if (fd < 0) {
+        err_set(e, ERR_RUNTIME, "%s: %s", options->path, strerror(errno));
+        return NULL;
+    }
+    l = mem_alloc(sizeof(*l));
+    l->options = *options;
+    pthread_mutex_init(&l->lock, NULL);
+    set_fd(l, fd);
+    return l;
+}
+
+int log_file_reopen(struct log_file *l)
+{
+    struct log port = log_file_port(l);
+    int fd;
+
+    if (!l->options.path)
+        return 0;
+    fd = open_file(l->options.path, l->fd);
+    if (fd < 0) {
+        log_plain(&port, EVENT_LOG_REOPEN_FAILED, strerror(errno));
+        return -1;
+    }
+    pthread_mutex_lock(&l->lock);
+    close(l->fd);
+    set_fd(l, fd);
+    pthread_mutex_unlock(&l->lock);
+    return 0;
+}
+
+static void write_due_counts(struct log_file *l, int64_t now)
+{
+    for (int i = 0; i < REPEAT_SLOTS; i++) {
+        struct repeat *r = &l->repeats[i];
+
+        if (!r->event || now - r->since_ms < REPEAT_WINDOW_MS)
+            continue;
+        r->since_ms = now;
+        if (r->count == 0)
+            end_repeat(l, r);
+        else
+            write_count(l, r, "similar_lines_omitted", r->count);
+        r->count = 0;
+    }
+}
+
+void log_file_tick(struct log_file *l)
+{
+    int64_t now = clock_mono_ms(l->options.clock);
+    struct log port = log_file_port(l);
+    enum file_presence presence =
+        l->options.path ? file_watch_check(&l->watch, l->options.path, l->fd, now) : FILE_IN_PLACE;
+
+    if (presence != FILE_IN_PLACE && log_file_reopen(l) == 0)
+        log_plain(&port, presence == FILE_DELETED ? EVENT_LOG_REPLACED : EVENT_LOG_RENAMED, NULL);
+    pthread_mutex_lock(&l->lock);
+    write_lost_count(l);
+    write_due_counts(l, now);
+    pthread_mutex_unlock(&l->lock);
+}
+
+void log_file_settle(struct log_file *l)
+{
+    pthread_mutex_lock(&l->lock);
+    write_lost_count(l);
+    for (int i = 0; i < REPEAT_SLOTS; i++)
+        end_repeat(l, &l->repeats[i]);
+    pthread_mutex_unlock(&l->lock);
+}
+
+void log_file_close(struct log_file *l)
+{
+    if (!l)
+        return;
+    log_file_settle(l);
+    if (l->options.path)
+        close(l->fd);
+    strbuf_release(&l->line);
+    free(l);
+}

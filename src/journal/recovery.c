@@ -1,0 +1,214 @@
+#include "journal/recovery.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/disk.h"
+#include "base/line_reader.h"
+#include "journal/journal_file.h"
+#include "journal/rotation.h"
+#include "journal/state_file.h"
+#include "record/journal_line.h"
+
+#define BLOCK_BYTES ((size_t)1 << 18)
+#define TOPIC_SIZE  250 /* Kafka allows 249 characters */
+#define TAIL_BYTES  ((int64_t)4 << 20)
+
+struct recovery {
+    const char *path;
+    struct checkpoint *state;
+    struct recovery_report *report;
+
+    /* The file that is being read. */
+    int64_t doubt_from;    /* bytes from here on may not have been synced, see recovery.h */
+    int64_t end;           /* where the trusted part ends; -1: no broken line was found */
+    int64_t lines_dropped; /* readable lines after `end` */
+};
+
+/* ---- reading lines ---- */
+
+static void apply_line(struct recovery *r, const char *text, size_t len, int64_t at)
+{
+    char topic[TOPIC_SIZE];
+    struct journal_line line;
+    bool is_read = journal_line_parse(&line, text, len) == 0;
+
+    r->report->scanned_lines++;
+    /* A full disk may have taken the first lines of code, and no state file that names it. */
+    if (is_read && line.processor.kind == JSON_STRING && *r->state->processor)
+        scan_text(&line.processor, r->state->processor, sizeof(r->state->processor));
+    if (r->end >= 0) {
+        r->lines_dropped += is_read;
+    } else if (is_read) {
+        r->state->had_order |= line.kind == JOURNAL_MESSAGE && !line.is_failed;
+        scan_text(&line.topic, topic, sizeof(topic));
+        checkpoint_apply(checkpoint_find(r->state, topic, line.partition), &line);
+    } else if (at >= r->doubt_from) {
+        r->end = at;
+    } else if (r->report->broken_lines++ == 0) {
+        r->report->first_broken_at = at;
+    }
+}
+
+/* Reads a file of `size` bytes from the offset `from` to its end. Returns the offset after the last
+ * trusted line, or -1 with errno. These lines count as journaled, so they must be durable: they are
+ * synced, and read from the disk and not from the page cache, which after a failed fsync may hold
+ * what the disk never got. */
+static int64_t read_lines(struct recovery *r, int fd, int64_t from, int64_t size, bool is_trusted)
+{
+    struct line_reader block = {0};
+    int64_t at = from;      /* offset of the block */
+    int64_t line_at = from; /* offset of the current line */
+    const char *line;
+    size_t len;
+    ssize_t n;
+
+    if (fsync(fd) < 0)
+        return -1;
+    posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+    r->doubt_from = from > size - RECOVERY_UNSYNCED_BYTES ? from : size - RECOVERY_UNSYNCED_BYTES;
+    r->end = is_trusted ? -1 : from;
+    r->lines_dropped = 0;
+    while ((n = disk_read(fd, at + (int64_t)block.text.len, BLOCK_BYTES, &block.text)) > 0) {
+        r->report->scanned_bytes += n;
+        while (line_reader_next(&block, &line, &len)) {
+            apply_line(r, line, len, line_at);
+            line_at = at + (int64_t)block.taken;
+        }
+        /* No line has a zero byte, but a damaged file system may leave a gigabyte of them. */
+        if (block.text.len > block.taken && block.text.data[block.text.len - 1] == '\0')
+            block.taken = block.text.len - 1;
+        at += (int64_t)block.taken;
+        line_reader_drop(&block);
+    }
+    line_reader_release(&block);
+    if (n < 0)
+        return -1;
+    return r->end >= 0 ? r->end : line_at;
+}
+
+/* ---- the files ---- */
+
+/* Reads the lines from the offset `from` on, and moves aside what is not trusted. */
+static int recover_file(struct recovery *r, int fd, int64_t from, bool is_trusted, struct err *e)
+{
+    struct stat st;
+    int64_t end = fstat(fd, &st) < 0 ? -1 : read_lines(r, fd, from, st.st_size, is_trusted);
+
+    if (end < 0)
+        return err_set(e, ERR_RUNTIME, "%s: %s", r->path, strerror(errno));
+    if (end == st.st_size)
+        return 0;
+    if (journal_file_move_end(r->path, fd, end, st.st_size, &r->report->torn_path, e) < 0)
+        return -1;
+    r->report->torn_bytes += st.st_size - end;
+    r->report->torn_lines += r->lines_dropped;
+    return 0;
+}
+
+/* A rotation has renamed the journal, and the tracker ended before it opened the new file. */
+struct renamed_file {
+    const struct checkpoint *state;
+    int fd; /* -1: not found */
+};
+
+static void consider_file(void *self, const char *path, const char *packing)
+{
+    struct renamed_file *found = self;
+    int fd =
+        found->fd >= 0 || *packing ? -1 : open(path, O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+
+    if (fd >= 0 && state_file_matches(fd, found->state))
+        found->fd = fd;
+    else if (fd >= 0)
+        close(fd);
+}
+
+/* Returns a descriptor of the file that the state file describes, or -1 if it is not there. */
+static int find_renamed(const struct recovery *r)
+{
+    char *path = realpath(r->path, NULL);
+    struct renamed_file found = {.state = r->state, .fd = -1};
+
+    rotation_search(path ? path : r->path, consider_file, &found);
+    free(path);
+    return found.fd;
+}
+
+/* The state files up to 44da7ca1 do not name the processor. The lines do since f785677a, which also
+ * began to write saved_ms. */
+static void find_processor(struct checkpoint *s, int fd)
+{
+    struct line_reader tail = {0};
+    struct journal_line line;
+    const char *text;
+    size_t len;
+
+    if (*s->processor)
+        return;
+    disk_read_range(fd, s->length > TAIL_BYTES ? s->length - TAIL_BYTES : 0, s->length, &tail.text);
+    while (line_reader_next(&tail, &text, &len)) {
+        if (journal_line_parse(&line, text, len) < 0)
+            continue;
+        if (line.processor.kind == JSON_STRING)
+            scan_text(&line.processor, s->processor, sizeof(s->processor));
+        else if (!*s->processor && s->saved_ms && line.has_outcome && !line.is_failed)
+            strcpy(s->processor, CHECKPOINT_SIMULATE);
+    }
+    line_reader_release(&tail);
+}
+
+/* ---- the whole recovery ---- */
+
+/* Reads what follows the state file, which a power loss may have damaged: then all of it is moved
+ * aside, if a file for it can be made. Without a state file of this journal, all of it counts. */
+static int recover(struct recovery *r, int fd, struct err *e)
+{
+    bool is_trusted = !state_file_is_before_boot(r->state) || !disk_folder_allows(r->path, W_OK);
+    LOCAL_FD renamed = -1;
+
+    if (r->report->had_state && state_file_matches(fd, r->state))
+        return recover_file(r, fd, r->state->length, is_trusted, e);
+    renamed = r->report->had_state ? find_renamed(r) : -1;
+    if (renamed < 0)
+        return recover_file(r, fd, 0, true, e);
+    find_processor(r->state, renamed);
+    if (journal_lock_take(renamed) < 0) { /* the tracker still runs, and knows of no rotation */
+        journal_lock_refuse(renamed, e);
+        return err_wrap(e, "the file that was %s until it was renamed", r->path);
+    }
+    if (recover_file(r, renamed, r->state->length, is_trusted, e) < 0)
+        return -1;
+    return recover_file(r, fd, 0, is_trusted, e);
+}
+
+int recovery_run(const char *path, int fd, struct checkpoint *state, struct recovery_report *report,
+                 struct err *e)
+{
+    struct recovery r = {.path = path, .state = state, .report = report};
+    struct err why = {0};
+    int rc = state_file_read(path, state, &why);
+
+    report->had_state = rc > 0;
+    report->was_clean = rc > 0 && state->is_clean;
+    if (rc < 0) {
+        strbuf_adds(&report->state_error, why.text);
+        checkpoint_release(state);
+    }
+    rc = recover(&r, fd, e);
+    if (rc == 0 && state_file_identify(fd, state) < 0)
+        rc = err_set(e, ERR_RUNTIME, "%s: %s", path, strerror(errno));
+    if (rc == 0)
+        find_processor(state, fd);
+    return rc;
+}
+
+void recovery_report_release(struct recovery_report *report)
+{
+    strbuf_release(&report->torn_path);
+    strbuf_release(&report->state_error);
+    *report = (struct recovery_report){0};
+}

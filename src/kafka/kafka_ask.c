@@ -1,0 +1,227 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "kafka/kafka_internal.h"
+#include "kafka/kafka_topic_id.h"
+
+/* Questions to Kafka. Each blocks until there is an answer, or its time is over. */
+
+#define RETENTION_MS 10000
+
+int kafka_left_ms(int64_t deadline)
+{
+    int64_t left = deadline - clock_now_ms();
+
+    return left > 1 ? (int)left : 1;
+}
+
+void kafka_drop_list(rd_kafka_topic_partition_list_t **list)
+{
+    if (*list)
+        rd_kafka_topic_partition_list_destroy(*list);
+    *list = NULL;
+}
+
+/* ---- who asks ---- */
+
+static void read_log(const rd_kafka_t *rk, int level, const char *facility, const char *text)
+{
+    (void)rk, (void)facility;
+    kafka_topic_id_read(level, text);
+}
+
+rd_kafka_t *kafka_helper_new(rd_kafka_conf_t *conf, struct err *e)
+{
+    if (!conf)
+        return NULL;
+    rd_kafka_conf_set_log_cb(conf, read_log);
+    rd_kafka_conf_set(conf, "log.queue", "false", NULL, 0);
+    return kafka_new(RD_KAFKA_CONSUMER, conf, e);
+}
+
+rd_kafka_t *kafka_guest_new(const struct config *cfg, const char *group, struct err *e)
+{
+    const struct kafka_property role[] = {
+        {.name = "group.id", .value = group, .is_own = true},
+        /* A running tracker may use the user's value. */
+        {.name = "group.instance.id", .value = "", .is_own = true},
+        {.name = "enable.auto.commit", .value = "false", .is_own = true},
+        {.name = "enable.partition.eof", .value = "true", .is_own = true},
+        {.name = "auto.offset.reset", .value = "earliest", .is_own = true},
+        {.name = "allow.auto.create.topics", .value = "false", .is_own = true},
+        {.name = "fetch.wait.max.ms", .value = "100"},
+        /* librdkafka keeps a commit for one session while it looks for the coordinator, and
+         * destroying the client waits for that, at full CPU load in 2.0.2. With the new protocol
+         * the table ends here. */
+        {.name = kafka_has_new_protocol(cfg) ? NULL : "session.timeout.ms",
+         .value = "1000",
+         .is_own = true},
+        {.name = "heartbeat.interval.ms", .value = "300", .is_own = true},
+        {0},
+    };
+    rd_kafka_t *rk = kafka_helper_new(kafka_conf_new(cfg, role, e), e);
+
+    if (rk)
+        rd_kafka_poll_set_consumer(rk);
+    return rk;
+}
+
+/* ---- topics and groups ---- */
+
+bool kafka_is_denied(rd_kafka_resp_err_t err)
+{
+    return err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ||
+           err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED ||
+           err == RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED;
+}
+
+rd_kafka_topic_partition_list_t *kafka_led_partitions(const struct rd_kafka_metadata_topic *topic)
+{
+    rd_kafka_topic_partition_list_t *led = rd_kafka_topic_partition_list_new(topic->partition_cnt);
+
+    for (int i = 0; i < topic->partition_cnt; i++)
+        if (topic->partitions[i].leader >= 0)
+            rd_kafka_topic_partition_list_add(led, topic->topic, topic->partitions[i].id)->opaque =
+                (void *)(intptr_t)topic->partitions[i].leader;
+    return led;
+}
+
+rd_kafka_resp_err_t kafka_ask_topic(rd_kafka_t *rk, const char *name, int timeout_ms,
+                                    int *partitions, rd_kafka_topic_partition_list_t **led)
+{
+    rd_kafka_topic_t *topic = rd_kafka_topic_new(rk, name, NULL);
+    const struct rd_kafka_metadata *md;
+    rd_kafka_resp_err_t err;
+
+    if (!topic)
+        return RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION;
+    err = rd_kafka_metadata(rk, 0, topic, &md, timeout_ms);
+    rd_kafka_topic_destroy(topic);
+    if (err)
+        return err;
+    err = md->topic_cnt == 1 ? md->topics[0].err : RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+    if (!err)
+        *partitions = md->topics[0].partition_cnt;
+    if (!err && led)
+        *led = kafka_led_partitions(&md->topics[0]);
+    rd_kafka_metadata_destroy(md);
+    return err;
+}
+
+rd_kafka_resp_err_t kafka_find_offsets(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,
+                                       int64_t ms, int timeout_ms)
+{
+    rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR_NO_ERROR;
+
+    for (int i = 0; i < list->cnt; i++)
+        list->elems[i].offset = ms;
+    if (list->cnt > 0)
+        err = rd_kafka_offsets_for_times(rk, list, timeout_ms);
+    for (int i = 0; i < list->cnt && !err; i++)
+        err = list->elems[i].err;
+    return err;
+}
+
+rd_kafka_resp_err_t kafka_read_commits(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,
+                                       int timeout_ms)
+{
+    rd_kafka_resp_err_t err = rd_kafka_committed(rk, list, timeout_ms);
+
+    for (int i = 0; i < list->cnt && !err; i++) {
+        err = list->elems[i].err;
+        if (list->elems[i].offset < 0)
+            list->elems[i].offset = -1;
+    }
+    return err;
+}
+
+const struct rd_kafka_group_list *kafka_ask_group(rd_kafka_t *rk, const char *group, int timeout_ms)
+{
+    const struct rd_kafka_group_list *list;
+    rd_kafka_resp_err_t err = rd_kafka_list_groups(rk, group, &list, timeout_ms);
+
+    return err && err != RD_KAFKA_RESP_ERR__PARTIAL ? NULL : list;
+}
+
+bool kafka_name_members(const struct rd_kafka_group_list *list, const char *us,
+                        char out[KAFKA_MEMBERS_SIZE])
+{
+    bool is_there = false;
+    const char *end = "";
+    size_t len = 0;
+
+    for (int i = 0; list->group_cnt > 0 && i < list->groups[0].member_cnt; i++) {
+        const struct rd_kafka_group_member_info *m = &list->groups[0].members[i];
+        size_t room = KAFKA_MEMBERS_SIZE - sizeof(", ...") - len;
+        size_t more = (size_t)snprintf(out + len, room, "%s%.40s on %.45s", len > 0 ? ", " : "",
+                                       m->client_id, m->client_host + (*m->client_host == '/'));
+
+        if (us && strcmp(m->member_id, us) == 0)
+            is_there = true;
+        else if (more < room)
+            len += more;
+        else
+            end = ", ...";
+    }
+    memcpy(out + len, end, strlen(end) + 1);
+    return is_there;
+}
+
+void kafka_cluster_id(rd_kafka_t *rk, char *id, size_t size)
+{
+    char *found = rd_kafka_clusterid(rk, 0);
+
+    snprintf(id, size, "%s", found ? found : "");
+    if (found)
+        rd_kafka_mem_free(rk, found);
+}
+
+/* ---- retention ---- */
+
+static int64_t read_settings(const rd_kafka_ConfigResource_t *topic)
+{
+    size_t count;
+    const rd_kafka_ConfigEntry_t **list = rd_kafka_ConfigResource_configs(topic, &count);
+    int64_t ms = -1;
+
+    for (size_t i = 0; i < count; i++) {
+        const char *name = rd_kafka_ConfigEntry_name(list[i]);
+        const char *value = rd_kafka_ConfigEntry_value(list[i]);
+
+        if (value && strcmp(name, "retention.ms") == 0)
+            ms = strtoll(value, NULL, 10);
+        else if (value && strcmp(name, "cleanup.policy") == 0 && !strstr(value, "delete"))
+            return INT64_MAX;
+    }
+    return ms > 0 ? ms : INT64_MAX;
+}
+
+int64_t kafka_read_retention(const struct config *cfg)
+{
+    rd_kafka_t *rk = kafka_guest_new(cfg, cfg->kafka.consumer_group, NULL);
+    const rd_kafka_ConfigResource_t **found;
+    rd_kafka_ConfigResource_t *topic;
+    rd_kafka_queue_t *answers;
+    rd_kafka_event_t *answer;
+    int64_t ms = INT64_MAX;
+    size_t count;
+
+    if (!rk)
+        return ms;
+    topic = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, cfg->kafka.topic);
+    answers = rd_kafka_queue_new(rk);
+    rd_kafka_DescribeConfigs(rk, &topic, 1, NULL, answers);
+    answer = rd_kafka_queue_poll(answers, RETENTION_MS);
+    if (answer && !rd_kafka_event_error(answer)) {
+        found = rd_kafka_DescribeConfigs_result_resources(
+            rd_kafka_event_DescribeConfigs_result(answer), &count);
+        if (!rd_kafka_ConfigResource_error(found[0]))
+            ms = read_settings(found[0]);
+    }
+    rd_kafka_event_destroy(answer);
+    rd_kafka_queue_destroy(answers);
+    rd_kafka_ConfigResource_destroy(topic);
+    rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    return ms;
+}

@@ -1,0 +1,395 @@
+#include "kafka/kafka_preflight.h"
+
+#include <dlfcn.h>
+#include <limits.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "base/standard.h"
+#include "base/stop.h"
+#include "kafka/kafka_client.h"
+#include "kafka/kafka_internal.h"
+
+#define METADATA_MS 5000 /* for one request, which a stop cannot interrupt */
+#define SERVE_MS    50
+#define PAUSE_MS    200 /* before a request is repeated */
+
+struct preflight {
+    struct kafka_client client;
+    struct preflight_report *report;
+    int64_t deadline; /* of the current check */
+};
+
+/* ---- findings ---- */
+
+void preflight_say(struct preflight_report *r, enum preflight_state state, const char *what,
+                   const char *format, ...)
+{
+    static const char *const words[] = {"ok", "wrong", "unknown"};
+    LOCAL_STRBUF line = {0};
+    char text[2048];
+    va_list args;
+
+    va_start(args, format);
+    vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    r->is_wrong |= state == PREFLIGHT_WRONG;
+    strbuf_addf(&line, "%-7s  %s: %s\n", words[state], what, text);
+    if (r->printed >= 0)
+        r->printed = standard_print(&line, &r->e);
+}
+
+/* Reports whether this user is allowed the operation: 0, or an error. `why` says why it cannot be
+ * checked, if the error is about something else. */
+static void report_permission(const struct preflight *p, const char *operation,
+                              const char *resource, rd_kafka_resp_err_t err, const char *why)
+{
+    struct kafka_reason r;
+
+    if (!err) {
+        preflight_say(p->report, PREFLIGHT_OK, resource, "%s is allowed", operation);
+    } else if (kafka_is_denied(err)) {
+        kafka_reason_denied(&r, operation, resource);
+        preflight_say(p->report, PREFLIGHT_WRONG, resource, "no %s permission; %s", operation,
+                      r.remedy);
+    } else {
+        preflight_say(p->report, PREFLIGHT_UNKNOWN, resource, "%s cannot be checked: %s", operation,
+                      why);
+    }
+}
+
+/* ---- requests ---- */
+
+static bool has_time(const struct preflight *p)
+{
+    return clock_now_ms() < p->deadline && stop_count() == 0;
+}
+
+/* Errors of a cluster that is starting, or is moving a leader or coordinator. */
+static bool is_temporary(rd_kafka_resp_err_t err)
+{
+    switch ((int)err) {
+    case RD_KAFKA_RESP_ERR_COORDINATOR_NOT_AVAILABLE:
+    case RD_KAFKA_RESP_ERR_COORDINATOR_LOAD_IN_PROGRESS:
+    case RD_KAFKA_RESP_ERR_NOT_COORDINATOR:
+    case RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE:
+    case RD_KAFKA_RESP_ERR_REQUEST_TIMED_OUT:
+    case RD_KAFKA_RESP_ERR__TRANSPORT:
+    case RD_KAFKA_RESP_ERR__TIMED_OUT:
+    case RD_KAFKA_RESP_ERR__WAIT_COORD:
+        return true;
+    default:
+        return false;
+    }
+}
+
+static rd_kafka_resp_err_t ask(struct preflight *p,
+                               rd_kafka_resp_err_t (*request)(struct preflight *p, void *arg),
+                               void *arg)
+{
+    rd_kafka_resp_err_t err;
+
+    p->deadline = clock_now_ms() + p->client.cfg->kafka.connect_timeout_ms;
+    while (is_temporary(err = request(p, arg)) && has_time(p))
+        rd_kafka_poll(p->client.rk, PAUSE_MS);
+    return err;
+}
+
+/* ---- a topic ---- */
+
+struct topic_check {
+    const char *name;
+    int partitions;
+    char why[1024]; /* the broker's text */
+};
+
+static rd_kafka_resp_err_t ask_metadata(struct preflight *p, void *arg)
+{
+    struct topic_check *t = arg;
+
+    return kafka_ask_topic(p->client.rk, t->name, METADATA_MS, &t->partitions, NULL);
+}
+
+static rd_kafka_resp_err_t ask_creation(struct preflight *p, void *arg)
+{
+    struct topic_check *t = arg;
+
+    return kafka_client_create_topic(&p->client, t->name, true, p->deadline, t->why,
+                                     sizeof(t->why));
+}
+
+static void check_creation(struct preflight *p, struct topic_check *t, const char *resource)
+{
+    rd_kafka_resp_err_t err = ask(p, ask_creation, t);
+
+    if (!err)
+        preflight_say(p->report, PREFLIGHT_OK, resource, "does not exist, CREATE is allowed");
+    else if (kafka_is_denied(err))
+        report_permission(p, "CREATE", resource, err, NULL);
+    else
+        preflight_say(p->report, PREFLIGHT_WRONG, resource,
+                      "does not exist, and cannot be created: %s; see kafka.partitions and "
+                      "kafka.replication_factor",
+                      *t->why ? t->why : rd_kafka_err2str(err));
+}
+
+static void check_topic(struct preflight *p, const char *name, const char *resource)
+{
+    struct topic_check t = {.name = name};
+    rd_kafka_resp_err_t err = ask(p, ask_metadata, &t);
+
+    if (err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED)
+        report_permission(p, "DESCRIBE", resource, err, NULL);
+    else if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && p->client.cfg->kafka.create_topics)
+        check_creation(p, &t, resource);
+    else if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+        preflight_say(
+            p->report, PREFLIGHT_WRONG, resource,
+            "does not exist, and kafka.create_topics is false; create it, or correct its name");
+    else if (err)
+        preflight_say(p->report, PREFLIGHT_WRONG, resource, "%s", rd_kafka_err2str(err));
+    else
+        preflight_say(p->report, PREFLIGHT_OK, resource, "exists, %d partition%s", t.partitions,
+                      t.partitions == 1 ? "" : "s");
+}
+
+/* ---- reading orders ---- */
+
+/* If this user may not look up the coordinator, the error comes in the consumer's queue. */
+static rd_kafka_resp_err_t await_commit(const struct preflight *p, rd_kafka_t *consumer,
+                                        rd_kafka_queue_t *answers)
+{
+    rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR__TIMED_OUT;
+
+    while (err == RD_KAFKA_RESP_ERR__TIMED_OUT && has_time(p)) {
+        rd_kafka_event_t *event = rd_kafka_queue_poll(answers, SERVE_MS);
+        rd_kafka_message_t *m = event ? NULL : rd_kafka_consumer_poll(consumer, 0);
+        const rd_kafka_topic_partition_list_t *list;
+
+        if (event) {
+            list = rd_kafka_event_topic_partition_list(event);
+            err = list && list->cnt == 1 && list->elems[0].err ? list->elems[0].err
+                                                               : rd_kafka_event_error(event);
+            rd_kafka_event_destroy(event);
+        } else if (m) {
+            if (m->err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
+                err = m->err;
+            rd_kafka_message_destroy(m);
+        }
+    }
+    return err;
+}
+
+/* Sends a commit for a partition that no topic can have. The broker checks the permission on the
+ * group, then the one on the topic, and then refuses the commit: nothing is stored, and no member
+ * joins. The admin API is no alternative: librdkafka 2.0.2 may abort, see kafka_reader.c. */
+static rd_kafka_resp_err_t ask_commit(struct preflight *p, void *arg)
+{
+    rd_kafka_t *consumer = arg;
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(consumer);
+    LOCAL_LIST *list = rd_kafka_topic_partition_list_new(1);
+    rd_kafka_resp_err_t err;
+
+    rd_kafka_topic_partition_list_add(list, p->client.cfg->kafka.topic, INT_MAX)->offset = 0;
+    err = rd_kafka_commit_queue(consumer, list, answers, NULL, NULL);
+    if (!err)
+        err = await_commit(p, consumer, answers);
+    rd_kafka_queue_destroy(answers);
+    return err;
+}
+
+static void check_reading(struct preflight *p, const char *topic, const char *group)
+{
+    const struct config *cfg = p->client.cfg;
+    struct err e = {0};
+    rd_kafka_t *consumer = kafka_guest_new(cfg, cfg->kafka.consumer_group, &e);
+    rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR__FAIL;
+    bool is_denied;
+
+    if (consumer) {
+        err = ask(p, ask_commit, consumer);
+        rd_kafka_destroy_flags(consumer, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+        err_set(&e, ERR_RUNTIME, "%s", rd_kafka_err2str(err));
+    }
+    is_denied = err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED;
+    if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+        err = RD_KAFKA_RESP_ERR_NO_ERROR;
+    report_permission(
+        p, "READ", group,
+        err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ? RD_KAFKA_RESP_ERR_NO_ERROR : err,
+        e.text);
+    report_permission(p, "READ", topic, is_denied ? RD_KAFKA_RESP_ERR__FAIL : err,
+                      is_denied ? "that takes READ on the group" : e.text);
+}
+
+/* ---- writing dead letters ---- */
+
+/* DescribeTopics of librdkafka 2.3.0. The program may run with another version. */
+static struct {
+    void *(*TopicCollection_of_topic_names)(const char **names, size_t count);
+    void (*TopicCollection_destroy)(void *topics);
+    rd_kafka_error_t *(*AdminOptions_set_include_authorized_operations)(
+        rd_kafka_AdminOptions_t *options, int is_included);
+    void (*DescribeTopics)(rd_kafka_t *rk, const void *topics,
+                           const rd_kafka_AdminOptions_t *options, rd_kafka_queue_t *answers);
+    const void *(*event_DescribeTopics_result)(rd_kafka_event_t *event);
+    const void **(*DescribeTopics_result_topics)(const void *result, size_t *count);
+    const rd_kafka_error_t *(*TopicDescription_error)(const void *topic);
+    const rd_kafka_AclOperation_t *(*TopicDescription_authorized_operations)(const void *topic,
+                                                                             size_t *count);
+} api;
+
+#define FIND(name) ((*(void **)&api.name = dlsym(RTLD_DEFAULT, "rd_kafka_" #name)) != NULL)
+
+static bool find_api(void)
+{
+    return FIND(TopicCollection_of_topic_names) && FIND(TopicCollection_destroy) &&
+           FIND(AdminOptions_set_include_authorized_operations) && FIND(DescribeTopics) &&
+           FIND(event_DescribeTopics_result) && FIND(DescribeTopics_result_topics) &&
+           FIND(TopicDescription_error) && FIND(TopicDescription_authorized_operations);
+}
+
+static bool may_write(const void *topic)
+{
+    size_t count;
+    const rd_kafka_AclOperation_t *allowed =
+        api.TopicDescription_authorized_operations(topic, &count);
+
+    for (size_t i = 0; i < count; i++)
+        if (allowed[i] == RD_KAFKA_ACL_OPERATION_WRITE)
+            return true;
+    return false;
+}
+
+static rd_kafka_resp_err_t judge_description(rd_kafka_event_t *event)
+{
+    rd_kafka_resp_err_t err = rd_kafka_event_error(event);
+    const void **topics;
+    size_t count;
+
+    if (err)
+        return err;
+    topics = api.DescribeTopics_result_topics(api.event_DescribeTopics_result(event), &count);
+    err = rd_kafka_error_code(api.TopicDescription_error(topics[0]));
+    if (!err && !may_write(topics[0]))
+        err = RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
+    return err;
+}
+
+/* The description of a topic has the operations that this user is allowed. */
+static rd_kafka_resp_err_t ask_writing(struct preflight *p, void *arg)
+{
+    const char *names[] = {p->client.cfg->dlq.topic};
+    void *topics = api.TopicCollection_of_topic_names(names, 1);
+    rd_kafka_AdminOptions_t *options =
+        rd_kafka_AdminOptions_new(p->client.rk, RD_KAFKA_ADMIN_OP_ANY);
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(p->client.rk);
+    rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR__TIMED_OUT;
+    rd_kafka_event_t *event;
+
+    (void)arg;
+    rd_kafka_error_destroy(api.AdminOptions_set_include_authorized_operations(options, 1));
+    api.DescribeTopics(p->client.rk, topics, options, answers);
+    event = kafka_client_await(&p->client, answers, p->deadline);
+    if (event)
+        err = judge_description(event);
+    rd_kafka_event_destroy(event);
+    rd_kafka_queue_destroy(answers);
+    rd_kafka_AdminOptions_destroy(options);
+    api.TopicCollection_destroy(topics);
+    return err;
+}
+
+/* An idempotent producer first requests an id, for which it needs WRITE on at least one topic.
+ * Without an id it may not write to this topic either. */
+static rd_kafka_resp_err_t ask_producer_id(struct preflight *p, void *arg)
+{
+    rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR_NO_ERROR;
+
+    (void)arg;
+    while (!err && !p->client.has_producer_id && has_time(p)) {
+        rd_kafka_poll(p->client.rk, SERVE_MS);
+        err = rd_kafka_fatal_error(p->client.rk, NULL, 0);
+    }
+    if (p->client.has_producer_id)
+        return RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+    return err ? err : RD_KAFKA_RESP_ERR__TIMED_OUT;
+}
+
+static void check_writing(struct preflight *p, const char *resource)
+{
+    bool can_ask = find_api();
+    const char *why = NULL;
+    rd_kafka_resp_err_t err =
+        can_ask ? ask(p, ask_writing, NULL) : RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+
+    if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+        err = ask(p, ask_producer_id, NULL);
+    if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+        why = can_ask ? "the topic does not exist yet"
+                      : "that needs librdkafka 2.3.0 or newer; this user may write to some topic, "
+                        "maybe not to this one";
+    report_permission(p, "WRITE", resource, err, why ? why : rd_kafka_err2str(err));
+}
+
+/* ---- all ---- */
+
+static void check_all(struct preflight *p)
+{
+    const struct config *cfg = p->client.cfg;
+    char topic[300];
+    char letters[300];
+    char group[1000];
+
+    snprintf(topic, sizeof(topic), "topic %s", cfg->kafka.topic);
+    snprintf(letters, sizeof(letters), "topic %s", cfg->dlq.topic);
+    snprintf(group, sizeof(group), "group %s", cfg->kafka.consumer_group);
+    check_topic(p, cfg->kafka.topic, topic);
+    check_reading(p, topic, group);
+    if (cfg->dlq.enabled)
+        check_topic(p, cfg->dlq.topic, letters);
+    if (cfg->dlq.enabled && cfg->processor.kind != PROCESSOR_WATCH)
+        check_writing(p, letters);
+}
+
+int kafka_preflight_run(const struct config *cfg, const struct log *log, struct preflight_report *r,
+                        struct err *e)
+{
+    static const struct kafka_property role[] = {
+        {.name = "enable.idempotence", .value = "true", .is_fixed = true},
+        {.name = "acks", .value = "all", .is_fixed = true},
+        {.name = "allow.auto.create.topics", .value = "false", .is_own = true},
+        /* For client.has_producer_id. */
+        {.name = "statistics.interval.ms", .value = "200", .is_own = true},
+        {0},
+    };
+    struct preflight p = {.client = {.cfg = cfg, .log = log, .wake_fd = -1}, .report = r};
+
+    if (kafka_client_open(&p.client, RD_KAFKA_PRODUCER, kafka_conf_new(cfg, role, e), e) < 0)
+        return -1;
+    check_all(&p);
+    rd_kafka_destroy(p.client.rk);
+    return 0;
+}
+
+/* ---- records ---- */
+
+int kafka_sample_read(const struct config *cfg, size_t max,
+                      void (*take)(void *ctx, struct message *m), void *ctx, struct err *e)
+{
+    struct kafka_scan s = {.topic = cfg->kafka.topic,
+                           .newest = (int64_t)max,
+                           .take = take,
+                           .ctx = ctx,
+                           .rk = kafka_guest_new(cfg, cfg->kafka.consumer_group, e)};
+    rd_kafka_resp_err_t err;
+
+    if (!s.rk)
+        return -1;
+    /* The caller has connected before, and said what failed. */
+    err = kafka_scan(&s, (int)cfg->kafka.connect_timeout_ms);
+    kafka_scan_release(&s);
+    if (!err)
+        return 0;
+    return err_set(e, ERR_RUNTIME, "topic %s: %s", cfg->kafka.topic, rd_kafka_err2str(err));
+}

@@ -1,0 +1,160 @@
+#include "monitor/health/health.h"
+
+#include <stdio.h>
+
+#include "base/utf8.h"
+
+#define MINUTE_MS 60000
+
+const char *const level_names[] = {"OK", "UNKNOWN", "WARN", "CRIT"};
+const char *const level_symbols[] = {"+", "?", "!", "X"};
+const int level_statuses[] = {0, 3, 1, 2};
+
+/* Replaces the finding by that of the worst tracker, and names it, unless all trackers are fine. */
+static void join_trackers(struct health_finding *found, const struct figures *f, int rule)
+{
+    enum level min = rule == HEALTH_FRESHNESS ? LEVEL_UNKNOWN : LEVEL_WARN;
+    const struct figures *worst = NULL;
+
+    for (int i = 0; i < f->tracker_count; i++) {
+        const struct health_finding *own = &f->trackers[i].health.findings[rule];
+
+        if ((own->level < min && !own->is_blind) || own->level < found->level)
+            continue;
+        if (!worst || own->level > worst->health.findings[rule].level)
+            worst = &f->trackers[i];
+    }
+    if (!worst)
+        return;
+    *found = worst->health.findings[rule];
+    found->tracker = worst;
+    snprintf(found->text, sizeof(found->text), "%.100s: %.600s", worst->name,
+             worst->health.findings[rule].text);
+    utf8_trim(found->text);
+}
+
+#define BIT(rule) (1U << HEALTH_##rule)
+#define CAUSES    (BIT(DISK) | BIT(PROCESSOR) | BIT(PROGRESS))
+#define WAITING \
+    (CAUSES | BIT(FRESHNESS) | BIT(ERRORS) | BIT(LATENCY)) /* they say why orders wait */
+
+/* An alarm only repeats one of these that is as bad, a symptom each that says why orders wait. */
+static const unsigned causes[HEALTH_RULES] = {
+    [HEALTH_PROCESSOR] = BIT(DISK),
+    [HEALTH_PROGRESS] = BIT(DISK),
+    [HEALTH_SUCCESS] = CAUSES | BIT(DLQ),
+    [HEALTH_FRESHNESS] = CAUSES,
+    [HEALTH_ERRORS] = CAUSES | BIT(FRESHNESS),
+    [HEALTH_LATENCY] = CAUSES | BIT(FRESHNESS),
+};
+
+static bool repeats(const struct health *h, int rule)
+{
+    const struct health_finding *found = &h->findings[rule];
+    unsigned by = found->is_symptom ? WAITING : causes[rule];
+    enum level min = found->is_symptom ? LEVEL_WARN : found->level;
+
+    for (int i = 0; i < HEALTH_RULES && found->level >= LEVEL_WARN; i++)
+        if ((by >> i & 1) && !h->findings[i].is_symptom && h->findings[i].level >= min)
+            return true;
+    return false;
+}
+
+/* Orders wait since a halt, unless other trackers have taken over the partitions of one that has
+ * ended. Or a backlog is processed, whose last record has waited for more than a minute. */
+static int64_t find_stale_since(const struct health *h, const struct figures *f)
+{
+    int64_t since_ms = INT64_MAX;
+
+    for (int i = 0; i < HEALTH_RULES; i++) {
+        const struct health_finding *found = &h->findings[i];
+        const struct figures *of = found->tracker ? found->tracker : f;
+        bool waits = of->state >= FLOW_STOPPED ? f->state >= FLOW_STOPPED
+                                               : of->lag.messages != 0 || of->kafka_down_ms >= 0;
+
+        if (found->is_halt && i != HEALTH_LATENCY && waits && found->since_ms < since_ms)
+            since_ms = found->since_ms;
+    }
+    for (int i = 0; i < f->partition_count; i++) {
+        const struct partition *p = f->partitions[i].partition;
+
+        if (f->partitions[i].lag > 0 && p->record_ms > 0 && p->record_ms < since_ms &&
+            p->newest_ms > p->record_ms + MINUTE_MS)
+            since_ms = p->record_ms;
+    }
+    return since_ms == INT64_MAX ? 0 : since_ms;
+}
+
+void health_judge(struct health *h, const struct figures *f)
+{
+    h->level = h->at_once = LEVEL_OK;
+    h->passed = 0;
+    for (int i = 0; i < HEALTH_RULES; i++) {
+        struct health_finding *found = &h->findings[i];
+
+        *found = health_rules[i].judge(f);
+        join_trackers(found, f, i);
+        h->passed += found->level == LEVEL_OK;
+        /* In most rules, UNKNOWN leaves the verdict to the other rules. */
+        if (found->level > h->level &&
+            (found->level != LEVEL_UNKNOWN || i == HEALTH_FRESHNESS || found->is_blind))
+            h->level = found->level;
+        if (found->at_once > h->at_once)
+            h->at_once = found->at_once;
+    }
+    for (int i = 0; i < HEALTH_RULES; i++)
+        h->findings[i].is_repeat = repeats(h, i);
+    for (int level = LEVEL_CRIT, n = 0; level >= LEVEL_OK; level--)
+        for (int i = 0; i < HEALTH_RULES; i++)
+            if ((int)h->findings[i].level == level)
+                h->ranking[n++] = i;
+    for (int i = HEALTH_RULES - 1; i >= 0; i--)
+        if (!h->findings[h->ranking[i]].is_repeat)
+            h->reason = h->ranking[i];
+    if (h->level == LEVEL_UNKNOWN)
+        h->reason = h->findings[HEALTH_READER].is_blind ? HEALTH_READER : HEALTH_FRESHNESS;
+    h->stale_since_ms = find_stale_since(h, f);
+}
+
+void health_take(struct figures *f)
+{
+    for (int i = 0; i < f->tracker_count; i++)
+        health_take(&f->trackers[i]);
+    health_judge(&f->health, f);
+}
+
+/* ---- the level that the header shows ---- */
+
+#define DELAY_MS 3000
+
+/* The level closest to `found` that may be shown by now. UNKNOWN is not between OK and WARN. */
+static enum level delayed_level(const struct verdict *v, enum level at_once, int64_t now_ms)
+{
+    bool rises = v->found > v->shown;
+    int level = (int)v->found;
+
+    for (; level != (int)v->shown; level += rises ? -1 : 1) {
+        if ((level != LEVEL_UNKNOWN || v->found == LEVEL_UNKNOWN) &&
+            ((rises && level <= (int)at_once) ||
+             now_ms - v->crossed_ms[level + !rises] >= DELAY_MS))
+            break;
+    }
+    return (enum level)level;
+}
+
+void verdict_update(struct verdict *v, enum level found, enum level at_once, int64_t now_ms)
+{
+    enum level level = found;
+
+    for (int i = LEVEL_OK; i < LEVELS; i++) {
+        if (((int)found >= i) != ((int)v->found >= i))
+            v->crossed_ms[i] = now_ms;
+    }
+    v->found = found;
+    if (v->shown_ms && v->shown != LEVEL_UNKNOWN)
+        level = delayed_level(v, at_once, now_ms);
+    if (v->shown_ms && level == v->shown)
+        return;
+    v->shown = level;
+    v->shown_ms = now_ms;
+}

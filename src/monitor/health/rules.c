@@ -1,0 +1,638 @@
+/* What each rule of the verdict finds, and its words for people. health.c weighs the findings. */
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "monitor/health/health.h"
+#include "monitor/text/format.h"
+
+#define MIN_SAMPLE   20
+#define QUARTER_MS   (INT64_C(15) * 60 * 1000)
+#define MINUTE_MS    60000
+#define READ_LAG_MS  2000
+#define BURST_MIN    5
+#define BURST_SIGMAS 3.0
+
+__attribute__((format(printf, 2, 3))) static struct health_finding finding(enum level level,
+                                                                           const char *fmt, ...)
+{
+    struct health_finding f = {.level = level};
+    va_list ap;
+
+    va_start(ap, fmt);
+    vsnprintf(f.text, sizeof(f.text), fmt, ap);
+    va_end(ap);
+    utf8_trim(f.text);
+    return f;
+}
+
+/* For who does not know the program: what is wrong since when, how many wait, why, what to do. */
+__attribute__((format(printf, 6, 7))) static struct health_finding alarm(const struct figures *f,
+                                                                         enum level level,
+                                                                         const char *what,
+                                                                         int64_t age_ms, bool waits,
+                                                                         const char *fmt, ...)
+{
+    struct health_finding found = {
+        .level = level, .since_ms = f->now_ms - age_ms, .is_halt = waits};
+    const struct dash_log *log = &f->dash->log;
+    bool is_expiring = log->expiring_ms > 0 && log->newest_ms - log->expiring_ms < QUARTER_MS;
+    size_t len;
+    va_list ap;
+
+    len = (size_t)snprintf(found.text, sizeof(found.text), "%.300s since %s", what,
+                           figures_moment(f, found.since_ms, TO_MINUTES).text);
+    if (waits && f->lag.messages > 0)
+        len += (size_t)snprintf(found.text + len, sizeof(found.text) - len, ", %s%s order%s%s",
+                                f->state >= FLOW_STOPPED && !f->is_part ? "at least " : "",
+                                format_count(f->lag.messages).text,
+                                f->lag.messages == 1 ? " waits" : "s wait",
+                                is_expiring ? " (Kafka will soon delete the first: raise "
+                                              "retention.ms)"
+                                            : "");
+    va_start(ap, fmt);
+    vsnprintf(found.text + len, sizeof(found.text) - len, fmt, ap);
+    va_end(ap);
+    utf8_trim(found.text);
+    return found;
+}
+
+static const struct reader *failed_reader(const struct figures *f)
+{
+    if (f->events_reader.error)
+        return &f->events_reader;
+    return f->log_reader.error ? &f->log_reader : NULL;
+}
+
+#define START "; start it again: ./start.sh or its service"
+
+static struct health_finding judge_ended(const struct figures *f)
+{
+    const char *why = f->dash->log.failure;
+    int64_t sign_ms = figures_min_known(f->log_age_ms, f->event_age_ms);
+
+    if (f->state == FLOW_GONE)
+        return alarm(f, LEVEL_CRIT, "The tracker was killed or has crashed and has not run",
+                     f->gone_age_ms > sign_ms ? f->gone_age_ms : sign_ms, true, START);
+    return alarm(f, LEVEL_CRIT,
+                 f->has_failed ? "The tracker has ended with an error and has not run"
+                               : "The tracker was stopped and has not run",
+                 f->stop_age_ms, true, "%s%s" START, *why ? ": " : "", why);
+}
+
+static struct health_finding judge_waiting(const struct figures *f)
+{
+    if (f->events_reader.malformed)
+        return finding(LEVEL_UNKNOWN, "%" PRIu64 " lines read, none is a journal line",
+                       f->events_reader.malformed);
+    if (f->events_reader.state == READER_WAITING)
+        return finding(LEVEL_UNKNOWN, "%.400s not found", f->events_reader.path);
+    /* Nobody writes to files that a rotation has created. */
+    if (f->events_reader.writer != WRITER_THERE && f->events_reader.changed_ms > 0 &&
+        f->now_ms - f->events_reader.changed_ms >= f->settings->stale_ms)
+        return alarm(f, LEVEL_CRIT, "The journal has been empty",
+                     f->now_ms - f->events_reader.changed_ms, true, START);
+    return finding(LEVEL_UNKNOWN, "nothing read yet");
+}
+
+/* Who else is in the group may explain where orders are. Comes before log->others. */
+static const char *title_of_others(const struct figures *f)
+{
+    const struct dash_log *log = &f->dash->log;
+
+    if (!*log->others)
+        return "";
+    if (f->dash->is_watched)
+        return "; in the group: ";
+    return log->metrics.assigned > 0 && log->metrics.assigned == log->metrics.topic_partitions
+               ? "; also in the group, without orders: "
+               : "; also in the group: ";
+}
+
+/* It may be there for the case that another one fails, or somebody has started one too many. */
+static struct health_finding judge_standby(const struct figures *f)
+{
+    const struct dash_log *log = &f->dash->log;
+    struct health_finding found =
+        alarm(f, LEVEL_WARN, "Another tracker of the group has got all orders",
+              f->now_ms - log->revoked_ms, true,
+              "%s%s; if it should not run, end it: pwdx $(pgrep -x tracker) lists the folders of "
+              "those on its machine",
+              *log->others ? ": " : "", log->others);
+
+    if (f->now_ms - log->revoked_ms < QUARTER_MS)
+        return found;
+    found.level = LEVEL_OK; /* its orders are still those of that time: since_ms stays */
+    snprintf(found.text, sizeof(found.text),
+             "stands by: another tracker of the group gets all orders");
+    return found;
+}
+
+static struct health_finding judge_signs(const struct figures *f)
+{
+    int64_t age_ms = f->event_age_ms < 0 ? f->processor.head_ms : f->event_age_ms;
+    enum level level = f->processor_down_ms >= 0 ? LEVEL_WARN : LEVEL_CRIT;
+
+    /* A file that cannot be read hides the state of the tracker, unless other signs show it. */
+    if (failed_reader(f) && f->state != FLOW_LIVE && f->state != FLOW_STOPPED &&
+        f->state != FLOW_GONE)
+        return finding(LEVEL_UNKNOWN, "%.400s cannot be read", failed_reader(f)->path);
+    /* The tracker seems to be alive, but its flow broke off without any log line. */
+    if (f->silence_ms >= 0 && f->state < FLOW_STUCK && !failed_reader(f))
+        return alarm(f, LEVEL_WARN, "No order has been done", f->event_age_ms, true,
+                     "; before, there were %s/s%s", format_rate(f->rate_before_silence).text,
+                     f->writer == WRITER_THERE ? ", and the tracker runs" : "");
+    switch (f->state) {
+    case FLOW_WAITING:
+        return judge_waiting(f);
+    case FLOW_LIVE:
+        if (f->ahead_ms > 0) /* by a minute, the end of the tracker would go unnoticed */
+            return finding(f->ahead_ms > MINUTE_MS ? LEVEL_UNKNOWN : LEVEL_OK,
+                           "clocks disagree: last event %s ahead",
+                           format_duration(f->ahead_ms).text);
+        return finding(LEVEL_OK, "last event %s ago", format_duration(f->event_age_ms).text);
+    case FLOW_IDLE:
+        if (f->lag.messages > 0 && f->event_age_ms >= 0 && f->lag.age_ms > f->event_age_ms)
+            return finding(LEVEL_OK, "last event %s ago; %s ago the lag was %" PRId64,
+                           format_duration(f->event_age_ms).text,
+                           format_duration(f->lag.age_ms).text, f->lag.messages);
+        return finding(LEVEL_OK, f->lag.messages < 0   ? "idle: no partition assigned"
+                                 : f->lag.messages > 0 ? "orders wait, for less than a minute"
+                                                       : "idle: no order waits");
+    case FLOW_QUIET:
+        if (f->log_metrics && f->log_metrics->has_no_partition && f->kafka_down_ms < 0)
+            return judge_standby(f);
+        if (f->event_age_ms < 0)
+            return finding(LEVEL_UNKNOWN, "no event yet, lag unknown");
+        if (f->log_age_ms < 0 || f->log_reader.state == READER_NONE)
+            return finding(f->log_reader.state == READER_WAITING ? LEVEL_UNKNOWN : LEVEL_OK,
+                           "whether orders wait is unknown without a log: name it with --log");
+        return alarm(f, LEVEL_WARN, "No order has been done", f->event_age_ms, true,
+                     ", and whether some wait is unknown");
+    case FLOW_STUCK:
+        if (f->dash->is_watched) /* some programs commit every few minutes only */
+            return alarm(f, age_ms / MINUTE_MS < 5 ? LEVEL_WARN : level,
+                         "The group has committed nothing", age_ms, true, "%s%s",
+                         title_of_others(f), f->dash->log.others);
+        return alarm(f, level, "No order has been done", age_ms, true, "%s%s",
+                     f->errors_60s > 0 ? ": " : "; the log says more: ",
+                     f->errors_60s > 0 ? f->dash->log.error : f->log_reader.path);
+    case FLOW_STOPPED:
+    case FLOW_GONE:
+        return judge_ended(f);
+    case FLOW_STALE:
+        break;
+    }
+    return alarm(f, LEVEL_CRIT, "There has been no sign of the tracker",
+                 figures_min_known(f->log_age_ms, f->event_age_ms), true, START);
+}
+
+static struct health_finding judge_freshness(const struct figures *f)
+{
+    struct health_finding found = judge_signs(f);
+    size_t len = strlen(found.text);
+
+    if (found.level >= LEVEL_WARN) /* a stop is final, and a silence has lasted long enough */
+        found.at_once = found.level;
+    if (found.level == LEVEL_OK)
+        snprintf(found.text + len, sizeof(found.text) - len, "%s%s", title_of_others(f),
+                 f->dash->log.others);
+    return found;
+}
+
+/* Why orders wait, if it is the handler. */
+static struct text_buffer handler_note(const struct figures *f)
+{
+    /* Twice as many as new orders need: those that wait have to be done, too. */
+    double needed = ceil(2 * f->arriving * f->processor.handler_ms / 1000);
+
+    if (!f->needs_workers)
+        return (struct text_buffer){""};
+    if (needed > (double)f->processor.workers)
+        return format_text("; it needs about %.0f workers and has %" PRId64
+                           ": set processor.workers, restart",
+                           needed, f->processor.workers);
+    return format_text("; all workers are busy: raise processor.workers");
+}
+
+/* Somebody may begin to watch a group because it has done nothing since the night. */
+static int64_t down_ms(const struct figures *f)
+{
+    int64_t longest_ms = f->processor_down_ms;
+
+    for (int i = 0; i < f->partition_count && f->dash->is_watched; i++) {
+        const struct partition *p = f->partitions[i].partition;
+        int64_t age_ms = p->record_ms > 0 ? f->now_ms - p->record_ms : 0;
+
+        if (f->partitions[i].lag > 0 && age_ms > longest_ms)
+            longest_ms = age_ms;
+    }
+    return longest_ms;
+}
+
+static struct health_finding judge_processor(const struct figures *f)
+{
+    const struct dash_log *log = &f->dash->log;
+
+    if (f->state == FLOW_GONE)
+        return finding(LEVEL_OK, "not judged: the tracker does not run");
+    if (f->processor_down_ms >= 0)
+        return alarm(f, LEVEL_CRIT, "Orders cannot be processed", down_ms(f), true, ": %s",
+                     *log->processor.why ? log->processor.why : "the handler is unavailable");
+    if (f->failing_ms >= 0)
+        return alarm(
+            f, f->failing_ms > MINUTE_MS / 2 && f->lag.messages > 0 ? LEVEL_CRIT : LEVEL_WARN,
+            "The handler has processed no order", f->failing_ms, true, ": %s", log->retries.why);
+    if (f->processor.in_flight < 0)
+        return finding(LEVEL_UNKNOWN, f->log_reader.state == READER_NONE
+                                          ? "not reported: there is no log"
+                                          : "not reported: no metrics in the log yet");
+    if (f->processor.head_ms >= MINUTE_MS && f->needs_workers) /* it waits in the queue */
+        return alarm(f, LEVEL_WARN, "The handler has been too slow", f->processor.head_ms, true,
+                     ": it takes %s per order%s",
+                     format_latency(llround(f->processor.handler_ms)).text, handler_note(f).text);
+    if (f->processor.head_ms >= MINUTE_MS) /* with none in progress, it waits for something else */
+        return alarm(f, LEVEL_WARN,
+                     f->processor.in_flight > 0 ? "The handler has not answered for an order"
+                                                : "An order has not been done",
+                     f->processor.head_ms, true,
+                     "; it is %s%sat offset %" PRId64 " of partition %" PRId64 "%s%s",
+                     f->processor.head_order, *f->processor.head_order ? " " : "",
+                     f->processor.head_offset, f->processor.head_partition, title_of_others(f),
+                     f->dash->log.others);
+    if (isfinite(f->processor.handler_ms))
+        return finding(LEVEL_OK, "handler %s per order, %" PRId64 " waiting%s",
+                       format_latency(llround(f->processor.handler_ms)).text, f->processor.waiting,
+                       handler_note(f).text);
+    return finding(LEVEL_OK, "%" PRId64 " in progress", f->processor.in_flight);
+}
+
+static struct health_finding symptom(struct health_finding f)
+{
+    f.is_symptom = true;
+    return f;
+}
+
+/* What is over, but matters: WARN for 15 minutes. */
+static bool is_recent(const struct figures *f, const struct spell *s)
+{
+    return s->last_ms > 0 && f->now_ms - s->last_ms < QUARTER_MS;
+}
+
+static struct health_finding judge_progress(const struct figures *f)
+{
+    const struct dash_log *log = &f->dash->log;
+    const struct spell *again = &f->dash->repeated;
+    const struct spell *skips = &log->skips;
+    struct health_finding found;
+    struct text_buffer what;
+
+    if (f->kafka_down_ms >= 0 && f->state != FLOW_GONE) {
+        found = alarm(f, LEVEL_CRIT,
+                      log->is_unassigned ? "Kafka does not allow the tracker to read"
+                                         : "Kafka is unavailable",
+                      f->kafka_down_ms, true, "%s%s", *log->kafka.why ? ": " : "", log->kafka.why);
+        found.at_once = LEVEL_CRIT; /* the log says so: it is no guess from figures */
+        return found;
+    }
+    what = format_text("The group's offsets were reset: %s records have been processed again",
+                       format_count(again->count).text);
+    if (f->is_rewound || is_recent(f, again))
+        return alarm(
+            f, f->is_rewound && f->lag.messages ? LEVEL_CRIT : LEVEL_WARN, what.text,
+            again->count ? f->now_ms - again->first_ms : 0, false,
+            "%s; was anything done twice? jq -r 'select(.replay).order_id' %.400s lists them",
+            f->is_rewound && f->lag.messages ? ", and more follow" : "", f->events_reader.path);
+    if (is_recent(f, skips))
+        return alarm(f, LEVEL_WARN, "Records have been lost or left out",
+                     f->now_ms - skips->first_ms, false, " (%s of them): %s",
+                     format_count(skips->count).text, skips->why);
+    if (f->lag.messages < 0)
+        return finding(LEVEL_UNKNOWN, "lag not reported%s",
+                       f->log_reader.state == READER_NONE ? ": there is no log" : "");
+    if (f->lag.is_frozen)
+        return symptom(finding(LEVEL_CRIT, "%s orders wait, and none is done",
+                               format_count(f->lag.messages).text));
+    if (f->lag.is_outpaced)
+        return symptom(finding(LEVEL_WARN, "More orders come than are done: %s wait%s",
+                               format_count(f->lag.messages).text, handler_note(f).text));
+    return finding(LEVEL_OK, "lag %" PRId64 "%s%s", f->lag.messages, f->lag.trend ? ", " : "",
+                   f->lag.trend ? trend_texts[f->lag.trend] : "");
+}
+
+/* Finds a sudden rise of failures in the last 10 seconds. The last minute reacts late: when 5 %
+ * begin to fail, they stay below 1 % of its orders for 12 s. But 10 seconds have so few orders that
+ * chance alone can exceed a limit. So a burst needs at least 20 orders, 5 bad ones, and more than
+ * three standard deviations above the limit. A slow flow never gets there and is judged by the
+ * minute. A burst lasts longer than the delay of the verdict, which therefore rises at once. */
+static bool is_burst(int64_t bad, int64_t received, double limit)
+{
+    double expected = limit * (double)received;
+
+    return received >= MIN_SAMPLE && bad >= BURST_MIN &&
+           (double)bad > expected + BURST_SIGMAS * sqrt(expected * (1 - limit));
+}
+
+/* How many orders were refused lately, and how many still are. */
+static int64_t refused_lately(const struct figures *f, int64_t *still)
+{
+    const struct dash *d = f->dash;
+
+    if (d->refused_orders && d->refused.count <= DASH_REFUSED)
+        return refused_orders(d->refused_orders, still);
+    *still = d->refused.count;
+    return d->refused.count;
+}
+
+static struct health_finding judge_success(const struct figures *f)
+{
+    const struct figures_settings *limits = f->settings;
+    const struct figure_window *ten = &f->last_10s;
+    bool minute = f->minute.received >= MIN_SAMPLE;
+    double percent = 100.0 * (minute ? f->minute.success : f->success_last);
+    struct text_buffer shown = format_percent(percent / 100.0);
+    double floor = percent < limits->success_crit ? limits->success_crit : limits->success_warn;
+    enum level level = percent < limits->success_crit   ? LEVEL_CRIT
+                       : percent < limits->success_warn ? LEVEL_WARN
+                                                        : LEVEL_OK;
+    enum level burst =
+        is_burst(ten->failed, ten->received, 1 - limits->success_crit / 100)   ? LEVEL_CRIT
+        : is_burst(ten->failed, ten->received, 1 - limits->success_warn / 100) ? LEVEL_WARN
+                                                                               : LEVEL_OK;
+    struct health_finding found;
+    int64_t still;
+
+    if ((level > LEVEL_OK || burst > LEVEL_OK) && is_recent(f, &f->dash->refused) &&
+        refused_lately(f, &still) > 0 && still == 0)
+        found = finding(LEVEL_OK, "all refused orders have been processed since");
+    else if (burst > level)
+        found = finding(burst, "Only %s of the orders have succeeded in 10 s (minimum %g %%)",
+                        format_percent(ten->success).text,
+                        burst == LEVEL_CRIT ? limits->success_crit : limits->success_warn);
+    else if (minute)
+        found = finding(level, "%s%s of the orders have succeeded in 60 s (minimum %g %%)",
+                        level > LEVEL_OK ? "Only " : "", shown.text, floor);
+    else if (f->last_count < MIN_SAMPLE)
+        found = finding(LEVEL_UNKNOWN, "too few records to judge: %d", f->last_count);
+    else
+        found = finding(level, "%s%s of the last %d orders have succeeded (minimum %g %%)",
+                        level > LEVEL_OK ? "Only " : "", shown.text, f->last_count, floor);
+    found.at_once = burst;
+    return found;
+}
+
+static struct health_finding judge_errors(const struct figures *f)
+{
+    const struct dash_log *log = &f->dash->log;
+
+    if (f->errors_60s < 0)
+        return finding(LEVEL_UNKNOWN,
+                       f->log_reader.state == READER_NONE ? "no log to read" : "no log read");
+    if (log->fatal_ms && f->now_ms - log->fatal_ms < MINUTE_MS)
+        return finding(LEVEL_CRIT, "FATAL in the log");
+    if (f->errors_60s > 0 && log->error_outage && !log->error_outage->first_ms && !log->stopped_ms)
+        return finding(LEVEL_OK, "the outage that caused the last error is over");
+    if (f->errors_60s > 0 && log->errors_in_a_row >= 3)
+        return finding(LEVEL_CRIT, "The tracker reports errors: %s", log->error);
+    if (f->errors_60s > 0)
+        return finding(LEVEL_WARN, "The tracker reports an error: %s", log->error);
+    return finding(LEVEL_OK, "no ERROR line in 60 s");
+}
+
+#define DETECT "if their format has changed, ./bin/tracker --detect proposes settings"
+
+/* Why orders were refused, and what to do about it. */
+static void explain_refusal(const struct figures *f, char text[], size_t size)
+{
+    const struct error_group *first = error_groups_first(&f->dash->errors, f->now_ms);
+    /* Dead letters of others have another form, and their consumer may read from another topic. */
+    bool can_resend = !f->dash->is_watched && f->dash->log.dlq_lost_ms < f->dash->refused.first_ms;
+    const char *speaker = "";
+    const char *advice = "./bin/monitor --refused lists them";
+
+    if (first && first->is_by_handler) {
+        speaker = "your software says: ";
+        if (can_resend)
+            advice = "once that is corrected, ./bin/producer --redrive sends them again";
+    } else if (first && first->is_unread) {
+        speaker = "not an order: ";
+        if (2 * f->minute.dlq > f->minute.received)
+            advice = can_resend ? DETECT ", and ./bin/producer --redrive sends them again" : DETECT;
+    }
+    snprintf(text, size, "%s%s; %s", speaker, first ? first->example : "no reason is known",
+             advice);
+}
+
+static struct health_finding judge_dlq(const struct figures *f)
+{
+    double limit = f->settings->dlq_crit;
+    bool is_minute = f->minute.dlq >= BURST_MIN && /* one refused order is no alarm */
+                     (double)f->minute.dlq * 100 > limit * (double)f->minute.received;
+    const struct spell *refused = &f->dash->refused;
+    struct text_buffer first = figures_moment(f, refused->first_ms, TO_MINUTES);
+    struct text_buffer last = figures_moment(f, refused->last_ms, TO_MINUTES);
+    bool is_moment = strcmp(first.text, last.text) == 0;
+    bool has_burst = is_burst(f->last_10s.dlq, f->last_10s.received, limit / 100);
+    bool is_over;
+    struct health_finding found;
+    int64_t orders, still;
+    struct text_buffer what, part;
+    char why[500];
+
+    if (f->minute.dlq < 0)
+        return finding(LEVEL_UNKNOWN, "not known");
+    if (f->minute.dlq == 0 && !is_recent(f, refused))
+        return finding(LEVEL_OK, "none in 15 min");
+    orders = refused_lately(f, &still);
+    is_over = (orders > 0 && still == 0) || f->minute.dlq == 0;
+    what = format_text("%s order%s %s refused", format_count(orders).text, orders == 1 ? "" : "s",
+                       is_over ? (orders == 1 ? "was" : "were")
+                               : (orders == 1 ? "has been" : "have been"));
+    part = format_text(still == 1 ? ", %s still is" : ", %s still are", format_count(still).text);
+    if (still == orders)
+        *part.text = '\0';
+    explain_refusal(f, why, sizeof(why));
+    if (!is_over)
+        found = alarm(f, is_minute || has_burst ? LEVEL_CRIT : LEVEL_WARN, what.text,
+                      f->now_ms - refused->first_ms, false, "%s: %s", part.text, why);
+    else
+        found = finding(LEVEL_WARN, "%s %s %s%s%s%s%s%s", what.text, is_moment ? "at" : "from",
+                        first.text, is_moment ? "" : " to ", is_moment ? "" : last.text,
+                        still ? part.text : ", all processed since", still ? ": " : "",
+                        still ? why : "");
+    found.since_ms = refused->first_ms;
+    found.at_once = has_burst ? LEVEL_CRIT : LEVEL_OK;
+    return found;
+}
+
+#define LATENCY_MS ((FIGURES_MINUTE + 1) * INT64_C(1000)) /* so old is the oldest latency in p99 */
+
+/* After an outage, the late orders stay in the percentiles for a while. The delay is over when
+ * nothing waits any longer, or so many orders in a row are in time that it is no chance. */
+static bool is_delay_over(const struct figures *f)
+{
+    return (f->lag.messages == 0 && f->lag.age_ms < f->event_age_ms) ||
+           (double)f->dash->in_time * f->late_share >= 3;
+}
+
+/* Orders that are older than the tracker's run waited for its start. Their latency says nothing
+ * about the tracker, for instance at its first contact with a topic. */
+static struct health_finding judge_delay(const struct figures *f)
+{
+    const struct figures_settings *limits = f->settings;
+    bool is_minute = f->latency.p99 >= 0;
+    int64_t p99 = is_minute ? f->latency.p99 : f->latency_last;
+    enum level level = p99 > limits->latency_crit_ms   ? LEVEL_CRIT
+                       : p99 > limits->latency_warn_ms ? LEVEL_WARN
+                                                       : LEVEL_OK;
+    const struct spell *late = &f->dash->late;
+
+    if (p99 < 0)
+        return finding(LEVEL_UNKNOWN, "too few orders to judge");
+    if (level > LEVEL_OK && is_minute && f->start_age_ms >= 0 &&
+        (f->is_backlog || f->start_age_ms < LATENCY_MS))
+        return finding(LEVEL_OK, "orders from before the start are processed");
+    if (f->dash->is_watched) /* other programs commit every few seconds */
+        return finding(LEVEL_OK, "orders are committed within %s", format_latency(p99).text);
+    if (level == LEVEL_OK)
+        return finding(level, "orders are done within %s", format_latency(p99).text);
+    if (is_delay_over(f))
+        return finding(LEVEL_OK, "the newest orders are in time");
+    return alarm(f, level, "Orders are delayed", late->count ? f->now_ms - late->first_ms : p99,
+                 true, ": they are done %s after they were made%s%s%s", format_latency(p99).text,
+                 isfinite(f->processor.handler_ms) ? ", the handler takes " : "",
+                 isfinite(f->processor.handler_ms)
+                     ? format_latency(llround(f->processor.handler_ms)).text
+                     : "",
+                 handler_note(f).text);
+}
+
+/* In a steady flow, some orders always wait. */
+static bool is_caught_up(const struct figures *f)
+{
+    return f->lag.messages == 0 ||
+           (f->dash->in_time >= 3 && (double)f->lag.messages <= 2 + 2 * f->rate_10s);
+}
+
+/* What kept orders waiting is named for 15 minutes, for who comes later. */
+static struct health_finding judge_latency(const struct figures *f)
+{
+    struct health_finding found = judge_delay(f);
+    const struct spell *late = &f->dash->late;
+    const struct spell *o = &f->dash->log.outage;
+    const char *what = o->why;
+
+    if (!is_recent(f, o)) { /* a few slow orders are no delay */
+        o = late;
+        what = late->count * 100 > f->quarter.received ? "Orders were delayed" : "";
+    }
+    if (found.level > LEVEL_UNKNOWN || f->tracker_count || f->dash->is_watched || !*what ||
+        !is_recent(f, o) || o->last_ms - o->first_ms < DASH_OUTAGE_MS ||
+        late->last_ms < o->first_ms)
+        return found;
+    found = symptom(finding(LEVEL_WARN, "%s %s-%s%s", what,
+                            figures_moment(f, o->first_ms, TO_MINUTES).text,
+                            figures_moment(f, o->last_ms, TO_MINUTES).text,
+                            is_caught_up(f) ? "; all orders are caught up" : ""));
+    found.since_ms = o->first_ms;
+    return found;
+}
+
+/* Another tracker may have recorded the offsets that are missing in this journal. */
+static struct health_finding judge_integrity(const struct figures *f)
+{
+    if (f->is_part)
+        return finding(LEVEL_OK, "checked over all journals together");
+    if (f->gaps_15m < 0)
+        return finding(LEVEL_UNKNOWN,
+                       f->event_age_ms < 0 ? "nothing read yet" : "known when the history is read");
+    if (f->gaps_15m > 0)
+        return finding(f->has_large_gap ? LEVEL_CRIT : LEVEL_WARN,
+                       "%" PRId64 " records of the last 15 min have no line in the journal",
+                       f->gaps_15m);
+    return finding(LEVEL_OK, "no gap in 15 min");
+}
+
+static struct health_finding judge_reader(const struct figures *f)
+{
+    const struct reader *failed = failed_reader(f);
+    struct health_finding found;
+
+    if (failed) {
+        found =
+            finding(LEVEL_UNKNOWN, "cannot read %.400s: %s", failed->path, strerror(failed->error));
+        found.is_blind = true;
+        return found;
+    }
+    /* A tracker creates its journal before it does anything else. */
+    if (f->events_reader.state == READER_WAITING && f->log_reader.state == READER_OPEN &&
+        f->log_age_ms >= 0 && f->log_age_ms < f->settings->stale_ms)
+        return finding(LEVEL_WARN, "%.400s is missing, although the log is being written",
+                       f->events_reader.path);
+    if (f->is_catching_up)
+        return finding(LEVEL_UNKNOWN, "reading history, %d %% done", (int)(f->read_share * 100));
+    if (f->read_lag_ms > READ_LAG_MS)
+        return finding(LEVEL_WARN, "%.1f s behind: figures are late",
+                       (double)f->read_lag_ms / 1000.0);
+    return finding(LEVEL_OK, "the monitor has read everything");
+}
+
+/* Warns while there is time to make room: when the disk has none for another journal like this. */
+static struct health_finding judge_disk(const struct figures *f)
+{
+    struct text_buffer left = format_bytes((double)f->disk_free);
+    const struct spell *blocked = &f->dash->log.journal;
+
+    if (blocked->first_ms && f->state < FLOW_STOPPED)
+        return alarm(f, LEVEL_CRIT, "No order can be done", f->now_ms - blocked->first_ms, true,
+                     ": %s", blocked->why);
+    if (f->disk_free < 0)
+        return finding(LEVEL_OK, "each tracker has its own, or no journal yet");
+    if (f->disk_free >= f->journal_bytes && f->disk_free >= f->events_reader.disk_size / 50)
+        return finding(LEVEL_OK, "%s free for the journal", left.text);
+    return finding(
+        f->disk_free > 0 ? LEVEL_WARN : LEVEL_CRIT,
+        "The disk is nearly full: %s free for %.400s, which has %s; move or delete old files",
+        left.text, f->events_reader.path, format_bytes((double)f->journal_bytes).text);
+}
+
+/* Only the shop knows which delay is bad: without order.overdue_after there is no alarm. */
+static struct health_finding judge_overdue(const struct figures *f)
+{
+    bool is_set = f->lives && *f->lives->overdue_after;
+    char text[200];
+
+    if (!f->lives || (!is_set && (!f->lives->overdue || *f->lives->lacks)))
+        return finding(LEVEL_OK, "no alarm: order.overdue_after is not set");
+    if (*f->lives->lacks)
+        return finding(LEVEL_OK, "not judged: these journals lack %s", f->lives->lacks);
+    if (!f->lives->overdue && f->lives->not_followed) /* those that wait longest */
+        return finding(LEVEL_WARN, "%s open orders are not followed: raise monitor.max_orders",
+                       format_count(f->lives->not_followed).text);
+    if (!f->lives->overdue && *f->lives->unknown_limit)
+        return finding(LEVEL_OK, "no order was ever \"%s\", as order.overdue_after says",
+                       f->lives->unknown_limit);
+    if (!f->lives->overdue)
+        return finding(LEVEL_OK, "no order waits too long");
+    lives_first_overdue(f->lives, f->now_ms, text, sizeof(text));
+    return is_set ? finding(LEVEL_WARN, "%s", text)
+                  : finding(LEVEL_OK, "%s; no alarm: order.overdue_after is not set", text);
+}
+
+const struct health_rule health_rules[HEALTH_RULES] = {
+    [HEALTH_DISK] = {"disk", judge_disk},
+    [HEALTH_FRESHNESS] = {"freshness", judge_freshness},
+    [HEALTH_PROCESSOR] = {"processor", judge_processor},
+    [HEALTH_PROGRESS] = {"progress", judge_progress},
+    [HEALTH_SUCCESS] = {"success", judge_success},
+    [HEALTH_ERRORS] = {"errors", judge_errors},
+    [HEALTH_DLQ] = {"dlq", judge_dlq},
+    [HEALTH_LATENCY] = {"latency", judge_latency},
+    [HEALTH_INTEGRITY] = {"integrity", judge_integrity},
+    [HEALTH_OVERDUE] = {"overdue", judge_overdue},
+    [HEALTH_READER] = {"reader", judge_reader},
+};

@@ -1,0 +1,424 @@
+#include "monitor/orders/lives.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+#include "base/rng.h"
+#include "base/utf8.h"
+#include "monitor/orders/life_store.h"
+
+#define NOT_TODAY  INT64_MAX /* as midnight: no order came since then */
+#define BYTES_EACH 100       /* so many may an order take on average */
+
+struct lives {
+    struct life_store orders;
+    size_t max;                 /* of them */
+    size_t room;                /* bytes; beyond them, done orders are forgotten */
+    bool is_tight;              /* there is no room for the earlier steps of open orders */
+    struct lives_report known;  /* the statuses, all steps, and the orders that were forgotten */
+    struct lives_report report; /* the same with all orders */
+    int64_t taken_ms;
+};
+
+uint8_t lives_add_status(struct lives *l, const char *name)
+{
+    return lives_report_add_status(&l->known, name);
+}
+
+/* ---- sums ---- */
+
+/* The steps of an order are counted again with each of its events. */
+struct step_count {
+    struct lives_report *report;
+    int before; /* the first one */
+    int by;     /* 1, or -1 to take them out */
+};
+
+static void count_step(void *self, const struct life_stay *from, const struct life_stay *to)
+{
+    const struct step_count *c = self;
+    struct lives_status *statuses = c->report->statuses;
+
+    statuses[to->status].visits += c->by;
+    statuses[to->status].steps_before += (int64_t)c->by * (c->before + to->steps);
+    if (!from->is_there)
+        return;
+    c->report->steps[from->status][to->status] += c->by;
+    histogram_change(&statuses[from->status].stays, to->since_ms - from->since_ms, c->by);
+}
+
+/* Counts the steps, or takes them out. Returns where the order is. */
+static struct life_stay count_steps(struct lives *l, const struct life *o,
+                                    const struct life_event *events, int by)
+{
+    return life_follow(events, o->count, sizeof(*events), count_step,
+                       &(struct step_count){&l->known, o->steps_gone, by});
+}
+
+static struct life_stay stay_of(const struct life *o)
+{
+    return life_follow(o->events, o->count, sizeof(*o->events), NULL, NULL);
+}
+
+static bool is_open(const struct lives *l, const struct life_stay *stay)
+{
+    return stay->is_there && !l->known.statuses[stay->status].is_final;
+}
+
+/* Adds the order to those of its status. */
+static void add_order(struct lives_report *r, const struct life *o, const struct life_stay *stay,
+                      int64_t midnight_ms)
+{
+    struct lives_status *s = &r->statuses[stay->status];
+    int64_t later_ms = stay->since_ms - s->oldest_since_ms;
+
+    if (!stay->is_there)
+        return;
+    r->orders++;
+    r->done += s->is_final;
+    s->today += stay->since_ms >= midnight_ms;
+    if (s->orders++ == 0 || later_ms < 0 ||
+        (later_ms == 0 && strcmp(life_id(o), s->oldest_id) < 0)) {
+        s->oldest_since_ms = stay->since_ms;
+        utf8_copy(s->oldest_id, sizeof(s->oldest_id), life_id(o));
+    }
+    if (!isfinite(o->total))
+        return;
+    s->value[o->currency] += o->total;
+    r->open_value[o->currency] += s->is_final ? 0 : o->total;
+    r->in_currency[o->currency]++;
+}
+
+/* ---- the events of an order ---- */
+
+/* Leaves and returns the event with which the order came into its status. Steps stay counted. */
+static struct life_event shorten(struct life *o, const struct life_event *events)
+{
+    struct life_details details = life_details(events, o->count, sizeof(*events));
+    struct life_stay stay = life_follow(events, o->count, sizeof(*events), NULL, NULL);
+    struct life_event kept = events[stay.event];
+
+    kept.had_one_time = life_has_one_time(events, o->count, sizeof(kept));
+    kept.has_total = details.total >= 0;
+    kept.has_customer = details.customer >= 0;
+    o->steps_gone += stay.steps;
+    o->count = 1;
+    return kept;
+}
+
+static bool is_same(const struct life_event *a, const struct life_event *b)
+{
+    return a->offset == b->offset && a->partition_hash == b->partition_hash &&
+           a->status == b->status && a->at_ms + a->delay_ms == b->at_ms + b->delay_ms;
+}
+
+/* Removes events that change nothing, except the last one. If there are too many, also the second
+ * one: the first says when the order began. Returns the new number. */
+static size_t drop_idle(struct life_event *all, size_t count, struct life_details details)
+{
+    bool is_full = count > LIFE_EVENTS_MAX;
+    size_t kept = 0;
+
+    for (int i = 0; i < (int)count; i++) {
+        bool is_idle = !life_is_step(&all[i]) && i != details.total && i != details.customer;
+
+        if (i == (int)count - 1 || !(is_idle || (is_full && i == 1)))
+            all[kept++] = all[i];
+    }
+    return kept;
+}
+
+/* What an event changes in its order. */
+struct change {
+    size_t count; /* of events */
+    bool total, customer;
+};
+
+/* Adds the event to a list with room for it, unless it is there. */
+static struct change insert(struct life_event *all, size_t count, const struct life_event *e)
+{
+    struct life_details details;
+    int at = 0;
+
+    while (at < (int)count && !is_same(&all[at], e))
+        at++;
+    if (at < (int)count) {
+        all[at].is_refused &= e->is_refused; /* it was reprocessed */
+        return (struct change){.count = count};
+    }
+    all[count++] = *e;
+    life_sort(all, count, sizeof(*all));
+    details = life_details(all, count, sizeof(*all));
+    for (at = 0; !is_same(&all[at], e);)
+        at++;
+    return (struct change){drop_idle(all, count, details), details.total == at,
+                           details.customer == at};
+}
+
+/* ---- room ---- */
+
+struct use {
+    struct life *order;
+    int64_t since_ms;
+    bool is_open;
+};
+
+/* Done orders come first, and those that have been in their status for longest. */
+static int compare_use(const void *a, const void *b)
+{
+    const struct use *x = a;
+    const struct use *y = b;
+
+    if (x->is_open != y->is_open)
+        return x->is_open - y->is_open;
+    return (x->since_ms > y->since_ms) - (x->since_ms < y->since_ms);
+}
+
+static void shorten_in_place(struct lives *l, struct life *o)
+{
+    struct life shorter = *o;
+    struct life_event kept = shorten(&shorter, o->events);
+    char id[ORDER_ID_SIZE];
+    char customer[ORDER_ID_SIZE];
+
+    utf8_copy(id, sizeof(id), life_id(o));
+    utf8_copy(customer, sizeof(customer), life_customer(o));
+    life_put(&l->orders, o, &shorter, &kept, id, customer);
+}
+
+static size_t bytes_of(const struct lives *l)
+{
+    return (l->orders.used - l->orders.left) * sizeof(*l->orders.words);
+}
+
+/* Forgets an eighth of the orders. Open ones only go when there are too many; if they take too much
+ * memory, their earlier steps go. "Done today" stays right, and if older lines are still to be
+ * read, they are hardly about these orders. */
+static void make_room(struct lives *l, bool is_full)
+{
+    struct use *all = mem_alloc_array(l->orders.count, sizeof(*all));
+    size_t most = l->orders.count / 8 + 1;
+    size_t count = 0;
+
+    for (struct life *o = NULL; (o = life_next(&l->orders, o));) {
+        struct life_stay stay = stay_of(o);
+
+        all[count++] = (struct use){o, stay.since_ms, is_open(l, &stay)};
+    }
+    qsort(all, count, sizeof(*all), compare_use);
+    l->is_tight = !is_full && all[most - 1].is_open;
+    for (size_t i = 0; i < count; i++) {
+        struct life *o = all[i].order;
+        struct life_stay stay = stay_of(o);
+
+        if (i >= most || (all[i].is_open && !is_full)) {
+            if (l->is_tight && all[i].is_open && o->count > 1)
+                shorten_in_place(l, o);
+            continue;
+        }
+        if (all[i].is_open)
+            l->known.not_followed++;
+        else
+            add_order(&l->known, o, &stay, NOT_TODAY);
+        o->count = 0;
+    }
+    free(all);
+    life_store_tidy(&l->orders);
+    l->room = MAX(l->room, bytes_of(l) / 15 * 16); /* long ids: then only the number is limited */
+}
+
+/* Finds the order. It is one order, wherever its events come from. But if two topics name two
+ * customers, two shops use the same id. */
+static struct life *find(const struct lives *l, const char *id, const char *customer,
+                         uint16_t topic_hash, bool *is_second)
+{
+    struct life *o = life_find(&l->orders, id, NULL);
+
+    *is_second = o && o->topic_hash != topic_hash && *customer && *life_customer(o) &&
+                 strcasecmp(customer, life_customer(o)) != 0; /* e-mail addresses */
+    return *is_second ? life_find(&l->orders, id, customer) : o;
+}
+
+void lives_add(struct lives *l, const struct journal_line *line, const struct journal_order *order)
+{
+    uint16_t topic_hash = (uint16_t)rng_hash(0, line->topic.text, line->topic.len);
+    struct life_event events[LIFE_EVENTS_MAX + 1];
+    struct life changed = {.total = NAN};
+    char customer[sizeof(order->customer)] = "";
+    char id[ORDER_ID_SIZE];
+    struct life_event e;
+    struct change change;
+    struct life_stay stay;
+    struct life *o;
+    bool is_second;
+
+    if (!l->known.since_ms || line->timestamp_ms < l->known.since_ms)
+        l->known.since_ms = line->timestamp_ms;
+    l->known.had_others |= line->elsewhere > 0;
+    if (line->kind != JOURNAL_MESSAGE || !journal_line_id(line, id))
+        return;
+    if (bytes_of(l) > l->room)
+        make_room(l, false);
+    e = life_event_of(line, order, lives_add_status(l, order->status));
+    o = find(l, id, order->customer, topic_hash, &is_second);
+    if (o) {
+        changed = *o;
+        memcpy(events, o->events, o->count * sizeof(e));
+        utf8_copy(customer, sizeof(customer), life_customer(o));
+    } else if (l->orders.count >= l->max) {
+        make_room(l, true);
+    }
+    count_steps(l, &changed, events, -1);
+    change = insert(events, changed.count, &e);
+    changed.count = (uint8_t)change.count;
+    changed.is_second = is_second;
+    if (change.total) {
+        changed.total = order->total;
+        changed.currency = lives_report_add_currency(&l->known, order->currency) & 127u;
+    }
+    if (change.customer) {
+        changed.topic_hash = topic_hash;
+        utf8_copy(customer, sizeof(customer), order->customer);
+    }
+    stay = count_steps(l, &changed, events, 1);
+    if (l->is_tight && is_open(l, &stay) && change.count > 1 &&
+        is_same(&events[change.count - 1], &e))
+        events[0] = shorten(&changed, events);
+    life_put(&l->orders, o, &changed, events, id, customer);
+}
+
+/* ---- the table ---- */
+
+struct lives *lives_new(const char *final_statuses, const char *overdue_after, int64_t max_orders)
+{
+    struct lives *l = mem_alloc(sizeof(*l));
+
+    lives_report_init(&l->known, final_statuses, overdue_after);
+    l->max = (size_t)max_orders;
+    l->room = (l->max + 1024) * BYTES_EACH;
+    return l;
+}
+
+void lives_free(struct lives *l)
+{
+    if (l)
+        life_store_release(&l->orders);
+    free(l);
+}
+
+bool lives_is_too_long(const struct lives_status *s, int64_t waits_ms)
+{
+    return s->limit_ms > 0 && waits_ms > s->limit_ms;
+}
+
+static bool is_overdue(const struct lives *l, const struct life_stay *stay)
+{
+    return is_open(l, stay) &&
+           lives_is_too_long(&l->report.statuses[stay->status], l->taken_ms - stay->since_ms);
+}
+
+void lives_set_lacks(struct lives *l, const char *lacks)
+{
+    utf8_copy(l->known.lacks, sizeof(l->known.lacks), lacks);
+}
+
+const struct lives_report *lives_take(struct lives *l, int64_t now_ms, int64_t midnight_ms)
+{
+    struct lives_report *r = &l->report;
+    bool has_late = false; /* only then are the orders read again, when the limits are known */
+
+    if (now_ms >= l->taken_ms && now_ms - l->taken_ms < (int64_t)l->orders.count / 500)
+        return r; /* so that many orders take only a few percent of the time */
+    l->taken_ms = now_ms;
+    *r = l->known;
+    for (const struct life *o = NULL; (o = life_next(&l->orders, o));) {
+        struct life_stay stay = stay_of(o);
+
+        add_order(r, o, &stay, midnight_ms);
+        if (is_open(l, &stay))
+            histogram_add(&r->statuses[stay.status].waits, now_ms - stay.since_ms);
+    }
+    lives_report_finish(r);
+    for (const struct lives_status *s = r->statuses; s < r->statuses + LIVES_STATUSES; s++)
+        has_late |= s->orders && !s->is_final && lives_is_too_long(s, now_ms - s->oldest_since_ms);
+    for (const struct life *o = NULL; has_late && (o = life_next(&l->orders, o));) {
+        struct life_stay stay = stay_of(o);
+        bool is_late = is_overdue(l, &stay);
+
+        r->statuses[stay.status].overdue += is_late;
+        r->overdue += is_late;
+    }
+    return r;
+}
+
+const struct lives_status *lives_status(const struct lives *l, const struct life_stay *stay)
+{
+    const struct lives_status *s = &l->report.statuses[stay->status];
+
+    return *s->name ? s : &l->known.statuses[stay->status]; /* it is new */
+}
+
+const struct lives_report *lives_last(const struct lives *l)
+{
+    return &l->report;
+}
+
+static int compare_orders(const void *a, const void *b)
+{
+    const struct lives_order *x = a;
+    const struct lives_order *y = b;
+
+    return x->since_ms != y->since_ms ? (x->since_ms > y->since_ms ? 1 : -1) : strcmp(x->id, y->id);
+}
+
+static struct lives_order order_for(const struct lives *l, const struct life *o,
+                                    const struct life_stay *stay)
+{
+    return (struct lives_order){.status = &l->report.statuses[stay->status],
+                                .since_ms = stay->since_ms,
+                                .is_refused = stay->is_refused,
+                                .is_overdue = is_overdue(l, stay),
+                                .total = o->total,
+                                .currency = l->known.currencies[o->currency],
+                                .id = life_id(o),
+                                .customer = life_customer(o)};
+}
+
+bool lives_find(const struct lives *l, const char *id, struct lives_order *order)
+{
+    const struct life *o = life_find(&l->orders, id, NULL);
+    struct life_stay stay;
+
+    if (!o || !(stay = stay_of(o)).is_there)
+        return false;
+    *order = order_for(l, o, &stay);
+    return true;
+}
+
+size_t lives_list(const struct lives *l, int status, size_t max, struct lives_order **orders)
+{
+    int64_t until_ms = INT64_MAX; /* so old are the first `max` at least */
+    size_t count = 0;
+
+    max = MIN(max, l->orders.count);
+    *orders = mem_alloc_array(2 * max + 1, sizeof(**orders));
+    for (const struct life *o = NULL; max > 0 && (o = life_next(&l->orders, o));) {
+        struct life_stay stay = stay_of(o);
+
+        if (!is_open(l, &stay) || stay.since_ms > until_ms ||
+            (status < 0 ? !is_overdue(l, &stay) : stay.status != status))
+            continue;
+        (*orders)[count++] = order_for(l, o, &stay);
+        if (count < 2 * max)
+            continue;
+        qsort(*orders, count, sizeof(**orders), compare_orders);
+        count = max;
+        until_ms = (*orders)[max - 1].since_ms;
+    }
+    qsort(*orders, count, sizeof(**orders), compare_orders);
+    return MIN(count, max);
+}

@@ -1,0 +1,175 @@
+#include <string.h>
+
+#include "base/duration.h"
+#include "base/list.h"
+#include "base/utf8.h"
+#include "monitor/orders/lives.h"
+
+/* The statuses of a report: their names, limits and order. */
+
+#define FINAL_PLACES 8  /* of LIVES_OTHER, so that done orders are known as such */
+#define USUAL_COUNT  20 /* so many orders must have left a status to know how long is usual */
+#define LOADED_MS    10 /* orders that leave a status faster were loaded from a file */
+
+static bool is_final(const struct lives_report *r, const char *label)
+{
+    return *r->final_statuses ? status_is_listed(r->final_statuses, label) : status_is_final(label);
+}
+
+/* Reads the next limit of order.overdue_after. */
+static bool next_limit(const char **rest, char label[STATUS_SIZE], int64_t *ms)
+{
+    const char *item;
+    size_t len, name_len;
+
+    while (list_next(rest, &item, &len)) {
+        if (duration_read_named(item, len, &name_len, ms) < 0)
+            continue;
+        status_label(item, name_len, label);
+        return true;
+    }
+    return false;
+}
+
+/* A duration without a name is for all statuses that have none of their own. */
+static int64_t limit_of(const struct lives_report *r, const char *label)
+{
+    const char *rest = r->overdue_after;
+    char name[STATUS_SIZE];
+    int64_t ms, limit_ms = 0;
+
+    while (next_limit(&rest, name, &ms)) {
+        if (*name && status_is_same(name, label))
+            return ms;
+        if (!*name)
+            limit_ms = ms;
+    }
+    return limit_ms;
+}
+
+/* Finds the status with this name, or adds it. Of several spellings it has the last one by the
+ * alphabet, which prefers small letters. */
+uint8_t lives_report_add_status(struct lives_report *r, const char *name)
+{
+    struct lives_status *s = r->statuses;
+    struct lives_status *end = s + r->status_count;
+    char label[STATUS_SIZE];
+
+    for (int i = 0; i < r->status_count; i++) /* most names came before */
+        if (strcmp(r->statuses[i].name, name) == 0)
+            return (uint8_t)i;
+    status_label(name, strlen(name), label);
+    if (!*label || list_has("null, none, undefined", label)) /* as programs write "no value" */
+        return LIFE_NO_STATUS;
+    while (s < end && !status_is_same(s->label, label))
+        s++;
+    if (s == end) {
+        if (!is_final(r, label) && !status_is_listed(r->overdue_after, label) &&
+            status_is_event(name))
+            return LIFE_NO_STATUS;
+        if (r->status_count >= LIVES_OTHER - (is_final(r, label) ? 0 : FINAL_PLACES))
+            return LIVES_OTHER;
+        s->is_final = is_final(r, label);
+        s->limit_ms = limit_of(r, label);
+        r->status_count++;
+    }
+    if (strcmp(name, s->name) > 0) {
+        utf8_copy(s->name, sizeof(s->name), name);
+        utf8_copy(s->label, sizeof(s->label), label);
+    }
+    return (uint8_t)(s - r->statuses);
+}
+
+uint8_t lives_report_add_currency(struct lives_report *r, const char *name)
+{
+    int i = 0;
+
+    while (i < r->currency_count && strcasecmp(r->currencies[i], name) != 0)
+        i++;
+    if (i == LIVES_CURRENCIES)
+        return LIVES_CURRENCIES - 1;
+    if (i == r->currency_count)
+        for (char *c = r->currencies[r->currency_count++]; *name; name++)
+            *c++ = *name >= 'a' && *name <= 'z' ? (char)(*name - 'a' + 'A') : *name;
+    return (uint8_t)i;
+}
+
+void lives_report_init(struct lives_report *r, const char *final_statuses,
+                       const char *overdue_after)
+{
+    r->final_statuses = final_statuses ? final_statuses : "";
+    r->overdue_after = overdue_after ? overdue_after : "";
+    for (int i = LIVES_OTHER; i < LIVES_STATUSES; i++) {
+        struct lives_status *s = &r->statuses[i];
+
+        utf8_copy(s->name, sizeof(s->name), i == LIFE_NO_STATUS ? "no status yet" : "other");
+        utf8_copy(s->label, sizeof(s->label), s->name);
+        s->limit_ms = limit_of(r, s->label);
+    }
+}
+
+/* ---- when all orders are in it ---- */
+
+/* A typing error in the setting must not go unnoticed: that order would never be overdue. */
+static void find_unknown_limit(struct lives_report *r)
+{
+    const char *rest = r->overdue_after;
+    char name[STATUS_SIZE];
+    int64_t ms;
+
+    while (!*r->unknown_limit && r->orders && next_limit(&rest, name, &ms)) {
+        int i = 0;
+
+        while (i < LIVES_STATUSES && *name && !status_is_same(r->statuses[i].label, name))
+            i++;
+        if (i == LIVES_STATUSES)
+            utf8_copy(r->unknown_limit, sizeof(r->unknown_limit), name);
+    }
+}
+
+/* A limit needs orders that left the status, and most must leave it. */
+static void fill_status(const struct lives_report *r, struct lives_status *s)
+{
+    s->median_ms = histogram_median(&s->stays);
+    s->p95_ms = histogram_quantile(&s->stays, 0.95);
+    s->is_last = !s->is_final && histogram_share_staying(&s->stays, &s->waits) > 0.5;
+    if (!*r->overdue_after && s->stays.count >= USUAL_COUNT && s->p95_ms >= LOADED_MS &&
+        !s->is_last)
+        s->limit_ms = 3 * s->p95_ms;
+}
+
+/* In the order in which orders reach them, final ones last. */
+static bool comes_before(const struct lives_status *a, const struct lives_status *b)
+{
+    double x = (double)a->steps_before / (double)(a->visits + !a->visits);
+    double y = (double)b->steps_before / (double)(b->visits + !b->visits);
+
+    if (a->is_final != b->is_final)
+        return b->is_final;
+    return x != y ? x < y : strcmp(a->name, b->name) < 0;
+}
+
+static void show(struct lives_report *r, int status)
+{
+    int at = r->shown_count++;
+
+    for (; at > 0 && comes_before(&r->statuses[status], &r->statuses[r->shown[at - 1]]); at--)
+        r->shown[at] = r->shown[at - 1];
+    r->shown[at] = status;
+}
+
+void lives_report_finish(struct lives_report *r)
+{
+    r->open = r->orders - r->done;
+    for (int i = 0; i < LIVES_STATUSES; i++)
+        fill_status(r, &r->statuses[i]);
+    for (int i = 0; i < LIFE_NO_STATUS; i++)
+        if (r->statuses[i].visits || r->statuses[i].orders)
+            show(r, i);
+    if (r->shown_count && r->statuses[LIFE_NO_STATUS].orders)
+        show(r, LIFE_NO_STATUS);
+    for (int i = 0; i < r->currency_count; i++)
+        if (r->in_currency[i] > r->in_currency[r->main_currency])
+            r->main_currency = i;
+    find_unknown_limit(r);
+}

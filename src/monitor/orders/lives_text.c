@@ -1,0 +1,218 @@
+#include "monitor/orders/lives.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "monitor/text/format.h"
+
+#define HOUR_MS 3600000
+
+/* ---- for people ---- */
+
+/* "18.2 k EUR". */
+static struct text_buffer short_amount(double n, const char *currency)
+{
+    double shown = n / (fabs(n) < 1e6 ? 1e3 : 1e6);
+
+    return format_text("%.*f %c%s%.8s", fabs(shown) < 100 ? 1 : 0, shown, fabs(n) < 1e6 ? 'k' : 'M',
+                       *currency ? " " : "", currency);
+}
+
+struct text_buffer lives_money(const struct lives_report *r, const double *value)
+{
+    int shown = r->main_currency;
+    int others = -1;
+    struct text_buffer text;
+
+    for (int i = 0; i < r->currency_count; i++) {
+        others += value[i] != 0;
+        if (value[i] != 0 && value[shown] == 0)
+            shown = i;
+    }
+    if (others < 0)
+        return format_text("-");
+    if (fabs(value[shown]) >= 1000)
+        text = short_amount(value[shown], r->currencies[shown]);
+    else if (others > 0)
+        text = format_text("%.0f %.8s", value[shown], r->currencies[shown]);
+    else
+        text = format_amount(value[shown], r->currencies[shown]);
+    return others > 0 ? format_text("%s +%d", text.text, others) : text;
+}
+
+void lives_first_overdue(const struct lives_report *r, int64_t now_ms, char *out, size_t size)
+{
+    const struct lives_status *first = r->statuses;
+
+    for (const struct lives_status *s = r->statuses; s < r->statuses + LIVES_STATUSES; s++)
+        if (s->overdue && (!first->overdue || s->oldest_since_ms < first->oldest_since_ms))
+            first = s;
+    snprintf(out, size, "%s order%s too long: %s, %s %s ago", format_count(r->overdue).text,
+             r->overdue == 1 ? " waits" : "s wait", first->oldest_id, first->label,
+             format_wait(now_ms - first->oldest_since_ms).text);
+    utf8_trim(out);
+}
+
+void lives_put_status(struct screen *s, int x, int y, const struct lives_report *r,
+                      const struct lives_status *of, int64_t now_ms)
+{
+    enum style style = of && of->overdue ? STYLE_WARN : STYLE_TEXT;
+    struct text_buffer count = format_count(of ? of->orders : 0);
+
+    if (!of) {
+        screen_put(s, x, y, LIVES_COLUMNS, STYLE_TITLE,
+                   "status                 open         value  usual wait       oldest  overdue");
+        return;
+    }
+    screen_put(s, x, y, 26 - (int)strlen(count.text), style, of->label);
+    screen_put_right(s, x + 27, y, 9, style, count.text);
+    screen_put_right(s, x + 41, y, 14, STYLE_TEXT, lives_money(r, of->value).text);
+    if (of->is_final)
+        return;
+    screen_put_right(s, x + 53, y, 12, STYLE_TEXT, format_wait(of->median_ms).text);
+    screen_put_right(s, x + 66, y, 13, style,
+                     format_wait(of->oldest_since_ms ? now_ms - of->oldest_since_ms : -1).text);
+    screen_put_right(s, x + 75, y, 9, style, format_count(of->overdue).text);
+}
+
+/* Names the statuses that orders had the time to leave and did not: they may be final. The setting
+ * replaces the usual words, so the hint names them, too. */
+static void add_never_left(const struct lives_report *r, int64_t now_ms, struct strbuf *out)
+{
+    const char *list = *r->final_statuses ? r->final_statuses : status_final_words;
+    LOCAL_STRBUF last = {0};
+    LOCAL_STRBUF final = {0};
+
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct lives_status *s = &r->statuses[r->shown[i]];
+
+        if (s->is_last && r->shown[i] < LIVES_OTHER && now_ms - s->oldest_since_ms > HOUR_MS)
+            strbuf_addf(&last, "%s, ", s->label);
+        if (s->is_final && !status_is_listed(list, s->label))
+            strbuf_addf(&final, "%s, ", s->label);
+    }
+    if (last.len)
+        strbuf_addf(out,
+                    "most orders never left: %.*s; if that is the end, set order.final_statuses "
+                    "to: %s%s%s\n",
+                    (int)last.len - 2, last.data, last.data, strbuf_text(&final), list);
+}
+
+/* Where orders have one status at most, there is no life cycle. */
+static void add_summary(const struct lives_report *r, int64_t now_ms, struct strbuf *out)
+{
+    const struct lives_status *most = NULL; /* of those with done orders */
+    int64_t orders = r->orders + r->not_followed;
+    LOCAL_STRBUF others = {0};
+
+    if (r->shown_count < 2) {
+        strbuf_addf(out, "%s order%s%s\n", format_count(orders).text, orders == 1 ? "" : "s",
+                    r->shown_count ? "; all have the same status, so there is no life cycle to show"
+                    : r->orders    ? "; none has a status (the setting order.status_path names it)"
+                                   : "");
+        return;
+    }
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct lives_status *s = &r->statuses[r->shown[i]];
+
+        if (s->is_final && (!most || s->today > most->today))
+            most = s;
+    }
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct lives_status *s = &r->statuses[r->shown[i]];
+
+        if (s->is_final && s != most)
+            strbuf_addf(&others, "%s%s %s", others.len ? ", " : " (", format_count(s->today).text,
+                        s->label);
+    }
+    if (most)
+        strbuf_addf(out, "%s %s today%s%s     ", format_count(most->today).text, most->label,
+                    strbuf_text(&others), others.len ? ")" : "");
+    strbuf_addf(out, "not followed: %s%s%s\n", format_count(r->not_followed).text,
+                *r->lacks ? "; lacks " : "", r->lacks);
+    add_never_left(r, now_ms, out);
+}
+
+void lives_text(const struct lives_report *r, int64_t now_ms, struct strbuf *out)
+{
+    struct lives_status open = {.orders = r->open, .overdue = r->overdue, .median_ms = -1};
+    LOCAL_STRBUF summary = {0};
+    struct screen s = {0};
+    int row = 1;
+
+    screen_init(&s, LIVES_COLUMNS, r->shown_count + 2, false);
+    lives_put_status(&s, 0, 0, r, NULL, now_ms);
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct lives_status *of = &r->statuses[r->shown[i]];
+
+        if (of->is_final)
+            continue;
+        lives_put_status(&s, 0, row++, r, of, now_ms);
+        if (of->orders && (open.oldest_since_ms == 0 || of->oldest_since_ms < open.oldest_since_ms))
+            open.oldest_since_ms = of->oldest_since_ms;
+    }
+    strcpy(open.label, "open");
+    memcpy(open.value, r->open_value, sizeof(open.value));
+    lives_put_status(&s, 0, row++, r, &open, now_ms);
+    s.height = row;
+    if (r->shown_count > 1)
+        screen_text(&s, out);
+    screen_release(&s);
+    add_summary(r, now_ms, &summary);
+    for (char *line = summary.data, *end; line && *line; line = end + 1) {
+        end = strchr(line, '\n');
+        printable_add(out, line, (size_t)(end - line), SIZE_MAX);
+        strbuf_addc(out, '\n');
+    }
+}
+
+void lives_put_order(struct screen *s, int x, int y, int room, const struct lives_order *order,
+                     int64_t now_ms, int utc_offset_s)
+{
+    int id_room = room < 76 ? 20 : room > 92 ? 36 : room - 56; /* 36: a UUID */
+    enum style style = order && order->is_overdue ? STYLE_WARN : STYLE_TEXT;
+
+    screen_put(s, x, y, id_room, STYLE_TITLE, order ? "" : "order");
+    x += id_room - 20;
+    room -= id_room + 44;
+    if (!order) {
+        screen_put(s, x + 28, y, room + 36, STYLE_TITLE,
+                   "waits  since                 value  customer");
+        return;
+    }
+    screen_put(s, x + 20 - id_room, y, id_room, STYLE_TEXT, order->id);
+    if (text_width(order->id, strlen(order->id), s->ascii) > id_room)
+        screen_put(s, x + 19, y, 1, STYLE_TEXT, "…");
+    screen_put_right(s, x + 33, y, 12, style, format_wait(now_ms - order->since_ms).text);
+    screen_put(s, x + 35, y, 13, STYLE_TEXT,
+               format_moment(order->since_ms, TO_SECONDS, now_ms, utc_offset_s).text);
+    if (isfinite(order->total)) {
+        struct text_buffer amount = format_amount(order->total, order->currency);
+
+        if (strlen(amount.text) > 14)
+            amount = short_amount(order->total, order->currency);
+        screen_put_right(s, x + 62, y, 14, STYLE_TEXT, amount.text);
+    }
+    screen_put(s, x + 64, y, room, order->is_refused ? STYLE_WARN : STYLE_TEXT,
+               order->is_refused ? "REFUSED" : order->customer);
+}
+
+void lives_add_order(const struct lives_order *order, int64_t now_ms, int utc_offset_s,
+                     struct strbuf *out)
+{
+    LOCAL_STRBUF line = {0};
+
+    strbuf_addf(&line, "%s  %s  since %s (%s", order->id, order->status->label,
+                format_minute(order->since_ms, utc_offset_s).text,
+                format_wait(now_ms - order->since_ms).text);
+    if (order->status->median_ms >= 0)
+        strbuf_addf(&line, ", usual %s", format_wait(order->status->median_ms).text);
+    strbuf_addc(&line, ')');
+    if (isfinite(order->total))
+        strbuf_addf(&line, "   %s", format_amount(order->total, order->currency).text);
+    strbuf_addf(&line, "%s%s%s", *order->customer ? "   " : "", order->customer,
+                order->is_refused ? "   last event refused" : "");
+    printable_add(out, line.data, line.len, SIZE_MAX);
+}

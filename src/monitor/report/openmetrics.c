@@ -1,0 +1,305 @@
+#include "monitor/report/report.h"
+
+#include <inttypes.h>
+#include <stddef.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "base/version.h"
+#include "monitor/health/health.h"
+#include "monitor/text/format.h"
+
+struct writer {
+    struct strbuf *out;
+    enum metrics_format format;
+    const struct figures *all;
+    const struct figures *of; /* what the next sample is about: one tracker, or all */
+    int next_tracker;
+    const char *family; /* without the "_total" of counters */
+    const char *suffix; /* of the sample's name, after the family */
+    bool is_gauge;
+    struct strbuf labels; /* of the next sample: `tracker="a",partition="3"` */
+    size_t tracker_len;   /* length of the label `tracker`, which all samples of a tracker have */
+};
+
+/* ---- families and samples ---- */
+
+static void add_label(struct writer *w, const char *name, const char *value)
+{
+    LOCAL_STRBUF valid = {0};
+
+    utf8_add_valid(&valid, value, strlen(value), "?");
+    strbuf_addf(&w->labels, "%s%s=\"", w->labels.len ? "," : "", name);
+    for (const char *p = strbuf_text(&valid); *p; p++) {
+        if (*p == '"' || *p == '\\' || *p == '\n')
+            strbuf_addc(&w->labels, '\\');
+        strbuf_addc(&w->labels, *p == '\n' ? 'n' : *p);
+    }
+    strbuf_addc(&w->labels, '"');
+}
+
+static void set_subject(struct writer *w, const struct figures *of)
+{
+    w->of = of;
+    strbuf_reset(&w->labels);
+    if (of->is_part && of->name)
+        add_label(w, "tracker", of->name);
+    w->tracker_len = w->labels.len;
+}
+
+/* Begins a family. Its samples are about all trackers together, or next_tracker returns them. */
+static void begin(struct writer *w, const char *family, const char *type, const char *help)
+{
+    bool is_counter = strcmp(type, "counter") == 0;
+    const char *suffix = is_counter && w->format != METRICS_OPENMETRICS ? "_total" : "";
+    const char *unit = strrchr(family, '_');
+
+    w->family = family;
+    w->suffix = is_counter ? "_total" : "";
+    w->is_gauge = strcmp(type, "gauge") == 0;
+    w->next_tracker = 0;
+    set_subject(w, w->all);
+    if (!is_counter || w->format != METRICS_BOTH)
+        strbuf_addf(w->out, "# TYPE order_tracker_%s%s %s\n", family, suffix, type);
+    if (unit && (strcmp(unit, "_seconds") == 0 || strcmp(unit, "_records") == 0) &&
+        w->format != METRICS_CLASSIC)
+        strbuf_addf(w->out, "# UNIT order_tracker_%s %s\n", family, unit + 1);
+    strbuf_addf(w->out, "# HELP order_tracker_%s%s %s\n", family, suffix, help);
+}
+
+static const struct figures *next_tracker(struct writer *w)
+{
+    const struct figures *t = figures_tracker(w->all, w->next_tracker++);
+
+    if (t)
+        set_subject(w, t);
+    return t;
+}
+
+/* Writes a sample unless its value is unknown, as is a sum that lacks some history. Only the label
+ * `tracker` stays for the next one. */
+static void add_sample(struct writer *w, bool is_known, struct text_buffer value)
+{
+    if (is_known && (w->is_gauge || w->of->totals_complete)) {
+        strbuf_addf(w->out, "order_tracker_%s%s", w->family, w->suffix);
+        if (w->labels.len)
+            strbuf_addf(w->out, "{%s}", strbuf_text(&w->labels));
+        strbuf_addf(w->out, " %s\n", value.text);
+    }
+    strbuf_cut(&w->labels, w->tracker_len);
+}
+
+static void add_int(struct writer *w, int64_t n)
+{
+    add_sample(w, n >= 0, format_text("%" PRId64, n));
+}
+
+static void add_seconds(struct writer *w, double ms)
+{
+    add_sample(w, ms >= 0, format_text("%.9g", ms / 1000));
+}
+
+static void add_labelled(struct writer *w, const char *label, const char *value, int64_t n)
+{
+    add_label(w, label, value);
+    add_int(w, n);
+}
+
+/* ---- records ---- */
+
+static void add_outcomes(struct writer *w, const struct figures *t)
+{
+    add_labelled(w, "outcome", "processed", t->ok);
+    if (t->total.dlq < 0) {
+        add_labelled(w, "outcome", "failed", t->total.failed);
+        return;
+    }
+    add_labelled(w, "outcome", "dead_lettered", t->total.dlq);
+    add_labelled(w, "outcome", "dropped", t->total.failed - t->total.dlq);
+}
+
+static void add_failures(struct writer *w, const struct figures *t)
+{
+    const uint64_t *failed_by = t->dash->failed_by;
+
+    if (t->total.received < 0)
+        return;
+    for (int i = RECORD_REASON_NONE + 1; i < RECORD_REASON_COUNT; i++)
+        add_labelled(w, "reason", record_reason_name((enum record_reason)i), (int64_t)failed_by[i]);
+    if (failed_by[RECORD_REASON_NONE] > 0)
+        add_labelled(w, "reason", "UNKNOWN", (int64_t)failed_by[RECORD_REASON_NONE]);
+}
+
+static void add_latency(struct writer *w, const struct figures *t)
+{
+    static const struct {
+        const char *le;
+        int64_t ms;
+    } bounds[] = {{"0.005", 5},    {"0.01", 10},     {"0.025", 25},   {"0.05", 50},
+                  {"0.1", 100},    {"0.25", 250},    {"0.5", 500},    {"1.0", 1000},
+                  {"2.5", 2500},   {"5.0", 5000},    {"10.0", 10000}, {"30.0", 30000},
+                  {"60.0", 60000}, {"300.0", 300000}};
+    const struct histogram *h = &t->dash->latency_total;
+
+    w->suffix = "_bucket";
+    for (size_t i = 0; i < sizeof(bounds) / sizeof(bounds[0]); i++)
+        add_labelled(w, "le", bounds[i].le, (int64_t)histogram_count_to(h, bounds[i].ms));
+    add_labelled(w, "le", "+Inf", (int64_t)h->count);
+    w->suffix = "_count";
+    add_int(w, (int64_t)h->count);
+    w->suffix = "_sum";
+    add_seconds(w, (double)t->dash->latency_total_ms);
+}
+
+static void write_records(struct writer *w)
+{
+    const struct figures *t;
+
+    begin(w, "records", "counter", "Records with a line in the journal.");
+    while ((t = next_tracker(w)))
+        add_outcomes(w, t);
+    begin(w, "failures", "counter", "Records that failed for good.");
+    while ((t = next_tracker(w)))
+        add_failures(w, t);
+    begin(w, "attempts", "counter", "Attempts to process a record.");
+    while ((t = next_tracker(w)))
+        add_int(w, t->total.retried < 0 ? -1 : t->total.received + t->total.retried);
+    begin(w, "latency_seconds", "histogram", "From the order's own timestamp to its journal line.");
+    while ((t = next_tracker(w)))
+        add_latency(w, t);
+}
+
+/* ---- from the logs ---- */
+
+static void write_lag(struct writer *w)
+{
+    const struct figures *f = w->all;
+
+    begin(w, "partition_lag_records", "gauge",
+          "Records from the oldest one without a journal line to the end of the partition.");
+    if (f->state == FLOW_STOPPED || f->state == FLOW_GONE) /* it may have grown since */
+        return;
+    for (int i = 0; i < f->partition_count; i++) {
+        const struct figure_partition *p = &f->partitions[i];
+
+        add_label(w, "topic", p->partition->topic);
+        add_label(w, "partition", format_text("%" PRId32, p->partition->number).text);
+        add_labelled(w, "consumergroup", p->group && *p->group ? p->group : f->settings->group,
+                     p->lag);
+    }
+}
+
+/* Only the log knows of outages. */
+static void add_outage(struct writer *w, const struct figures *t, int64_t ms)
+{
+    add_seconds(w, (double)(t->log_age_ms < 0 ? -1 : ms < 0 ? 0 : ms));
+}
+
+static void write_logged(struct writer *w)
+{
+    const struct figures *t;
+
+    begin(w, "lanes", "gauge", "Partitions that wait for a retry or are blocked.");
+    while ((t = next_tracker(w))) {
+        if (!t->log_metrics)
+            continue;
+        add_labelled(w, "state", "waiting", t->log_metrics->lanes_waiting);
+        add_labelled(w, "state", "blocked", t->log_metrics->lanes_blocked);
+    }
+    begin(w, "dlq_pending_records", "gauge", "Dead letters sent and not acknowledged yet.");
+    while ((t = next_tracker(w)))
+        add_int(w, t->log_metrics ? t->log_metrics->dlq_pending : -1);
+    begin(w, "fsync_seconds_max", "gauge",
+          "Slowest fsync of the journal in the tracker's last metrics interval.");
+    while ((t = next_tracker(w)))
+        add_seconds(w, t->log_metrics ? (double)t->log_metrics->fsync_ms_max : -1);
+    begin(w, "kafka_unavailable_seconds", "gauge",
+          "For how long Kafka has been unavailable or has refused to let the tracker read; "
+          "0 otherwise.");
+    while ((t = next_tracker(w)))
+        add_outage(w, t, t->kafka_down_ms);
+    begin(w, "processor_unavailable_seconds", "gauge",
+          "For how long the processor has been unavailable; 0 otherwise.");
+    while ((t = next_tracker(w)))
+        add_outage(w, t, t->processor_down_ms);
+    begin(w, "handler_seconds", "gauge",
+          "Mean time of the handler for an order, without its time in the queue.");
+    while ((t = next_tracker(w)))
+        add_seconds(w, t->processor.handler_ms);
+    begin(w, "waiting_orders", "gauge", "Orders that wait until the handler is free.");
+    while ((t = next_tracker(w)))
+        add_int(w, t->processor.waiting);
+    begin(w, "workers", "gauge", "Processes of processor.command.");
+    while ((t = next_tracker(w))) {
+        if (t->processor.workers < 0)
+            continue;
+        add_labelled(w, "state", "busy", t->processor.workers_busy);
+        add_labelled(w, "state", "idle", t->processor.workers - t->processor.workers_busy);
+    }
+}
+
+/* ---- orders ---- */
+
+/* The orders of each status but the final ones. */
+static void write_orders(struct writer *w)
+{
+    const struct lives_report *r = w->all->lives;
+    const struct lives_status *open[LIVES_STATUSES];
+    int count = 0;
+
+    for (int i = 0; r && !*r->lacks && i < r->shown_count; i++)
+        if (!r->statuses[r->shown[i]].is_final)
+            open[count++] = &r->statuses[r->shown[i]];
+    begin(w, "open_orders", "gauge", "Orders that are not done, by their status.");
+    for (int i = 0; i < count; i++)
+        add_labelled(w, "status", open[i]->name, open[i]->orders);
+    begin(w, "overdue_orders", "gauge", "Open orders that wait too long.");
+    for (int i = 0; i < count; i++)
+        add_labelled(w, "status", open[i]->name, open[i]->overdue);
+    begin(w, "open_orders_value", "gauge", "Value of the open orders.");
+    for (int k = 0; r && k < r->currency_count; k++) {
+        for (int i = 0; i < count; i++) {
+            if (open[i]->value[k] == 0)
+                continue;
+            add_label(w, "status", open[i]->name);
+            add_label(w, "currency", r->currencies[k]);
+            add_sample(w, true, format_text("%.2f", open[i]->value[k]));
+        }
+    }
+}
+
+/* ---- all ---- */
+
+static bool is_running(const struct figures *t)
+{
+    return t->writer == WRITER_THERE ||
+           (t->writer == WRITER_UNKNOWN && t->state != FLOW_WAITING && t->state < FLOW_STOPPED);
+}
+
+void openmetrics_write(const struct figures *f, enum metrics_format format, struct strbuf *out)
+{
+    struct writer w = {.out = out, .format = format, .all = f};
+    const struct figures *t;
+
+    begin(&w, "build_info", "gauge", "Version of the monitor.");
+    add_labelled(&w, "version", SUITE_VERSION, 1);
+    begin(&w, "up", "gauge", "Whether the tracker runs.");
+    while ((t = next_tracker(&w)))
+        add_int(&w, is_running(t));
+    write_records(&w);
+    write_lag(&w);
+    write_logged(&w);
+    begin(&w, "offset_gaps", "counter", "Offsets of records without a line.");
+    add_int(&w, f->gaps);
+    begin(&w, "duplicates", "counter", "Records with more than one line in the same journal.");
+    add_int(&w, f->dups);
+    begin(&w, "last_record_age_seconds", "gauge", "Age of the newest line.");
+    add_seconds(&w, (double)f->event_age_ms);
+    write_orders(&w);
+    begin(&w, "health", "gauge", "Finding of each rule: 0 ok, 1 warn, 2 crit, 3 unknown.");
+    for (int i = 0; i < HEALTH_RULES; i++)
+        add_labelled(&w, "rule", health_rules[i].name, level_statuses[f->health.findings[i].level]);
+    if (format != METRICS_CLASSIC)
+        strbuf_adds(out, "# EOF\n");
+    strbuf_release(&w.labels);
+}

@@ -1,0 +1,482 @@
+#include "monitor/report/report.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/json_writer.h"
+#include "base/rfc3339.h"
+#include "base/utf8.h"
+#include "monitor/health/figures.h"
+#include "monitor/health/health.h"
+#include "monitor/text/format.h"
+
+#define LISTED_MAX 3 /* rows of a list */
+
+/* ---- text ---- */
+
+__attribute__((format(printf, 3, 4))) static void line(struct strbuf *out, const char *name,
+                                                       const char *fmt, ...)
+{
+    char value[sizeof(((struct health_finding *)0)->text) + 20];
+    va_list ap;
+
+    va_start(ap, fmt);
+    vsnprintf(value, sizeof(value), fmt, ap);
+    va_end(ap);
+    strbuf_addf(out, "%-18s ", name);
+    printable_add(out, value, strlen(value), sizeof(value)); /* may have text from the files */
+    strbuf_addc(out, '\n');
+}
+
+static void text_health(const struct figures *f, struct strbuf *out)
+{
+    char at[RFC3339_SIZE];
+
+    rfc3339_format(f->now_ms, at);
+    line(out, "health:", "%s (%d of %d rules passed)", level_names[f->health.level],
+         f->health.passed, HEALTH_RULES);
+    line(out, "at:", "%s", at);
+    line(out, "state:", "%s%s", flow_state_names[f->state],
+         f->is_simulated ? ", SIMULATED: no code of yours gets the orders" : "");
+    if (f->settings->contact)
+        line(out, "contact:", "%s", f->settings->contact);
+    for (int i = 0; i < HEALTH_RULES; i++) {
+        int rule = f->health.ranking[i];
+        const struct health_finding *found = &f->health.findings[rule];
+
+        if (!found->is_repeat)
+            line(out, "", "%s %-10s %s", level_symbols[found->level], health_rules[rule].name,
+                 found->text);
+    }
+}
+
+static void text_flow(const struct figures *f, struct strbuf *out)
+{
+    line(out, "rate 10 s:", "%s msg/s", format_rate(f->rate_10s).text);
+    line(out, "received:", "%s%s", f->totals_complete || f->total.received < 0 ? "" : ">= ",
+         format_count(f->total.received).text);
+    line(out, "failed:", "%s (60 s: %s)", format_count(f->total.failed).text,
+         format_count(f->minute.failed).text);
+    line(out, "dead-lettered:", "%s (60 s: %s)", format_count_or_na(f->total.dlq).text,
+         format_count_or_na(f->minute.dlq).text);
+    line(out, "lag:", "%s", format_count_or_na(f->lag.messages).text);
+    line(out, "last event:", "%s%s", format_duration(f->event_age_ms).text,
+         f->event_age_ms < 0 ? "" : " ago");
+}
+
+static void text_errors(const struct figures *f, struct strbuf *out)
+{
+    const struct error_group *ranked[ERROR_GROUPS_MAX];
+    int count = error_groups_rank(&f->dash->errors, f->now_ms, ranked);
+
+    for (int i = 0; i < count && i < LISTED_MAX; i++) {
+        const struct error_group *g = ranked[i];
+
+        line(out, i ? "" : "top errors:", "%s (60 s: %u, all: %" PRIu64 ", last p%d@%" PRId64 ")",
+             g->text, error_group_last_minute(g, f->now_ms), g->total, g->partition, g->offset);
+    }
+}
+
+static void text_reader(const struct reader *r, const char *name, struct strbuf *out)
+{
+    static const char *const states[] = {"not found", "open", "cannot be read",
+                                         "goes to standard error"};
+
+    line(out, name, "%s, %s, %s%s%s", r->path, states[r->state],
+         format_bytes(r->state == READER_OPEN ? (double)r->size : NAN).text, r->error ? ", " : "",
+         r->error ? strerror(r->error) : "");
+    if (r->malformed)
+        line(out, "", "%" PRIu64 " lines are no lines of a tracker", r->malformed);
+}
+
+static void text_trackers(const struct figures *f, struct strbuf *out)
+{
+    for (int i = 0; i < f->tracker_count; i++) {
+        const struct figures *t = &f->trackers[i];
+
+        line(out, i ? "" : "trackers:", "%s %-10s %-7s %s msg/s  success %s  lag %s",
+             level_symbols[t->health.level], t->name, flow_state_names[t->state],
+             format_rate(t->rate_10s).text, format_percent(t->minute.success).text,
+             format_count_or_na(t->lag.messages).text);
+    }
+}
+
+void report_text(const struct figures *f, struct strbuf *out)
+{
+    const struct figures *t;
+
+    text_health(f, out);
+    text_trackers(f, out);
+    text_flow(f, out);
+    text_errors(f, out);
+    for (int i = 0; (t = figures_tracker(f, i)); i++) {
+        text_reader(&t->events_reader, "journal:", out);
+        text_reader(&t->log_reader, "log:", out);
+    }
+}
+
+/* ---- Nagios ---- */
+
+/* Adds "name=value[unit];warn;crit;min;max"; `bounds` is all after the value. */
+static void check_number(struct strbuf *out, const char *name, double n, int decimals,
+                         const char *bounds)
+{
+    if (isfinite(n) && n >= 0)
+        strbuf_addf(out, " %s=%.*f%s", name, decimals, n, bounds);
+    else
+        strbuf_addf(out, " %s=U", name);
+}
+
+static void add_reason(struct strbuf *out, const struct health *h, int rule)
+{
+    const char *text = h->findings[rule].text;
+
+    strbuf_addf(out, "%s ", health_rules[rule].name);
+    printable_add(out, text, strlen(text), SIZE_MAX);
+}
+
+/* The reason of the verdict, other alarms, who helps. Replaces "|", which starts the figures. */
+static void add_alarms(struct strbuf *out, const struct figures *f)
+{
+    const struct health *h = &f->health;
+    int first = h->reason;
+    size_t from = out->len;
+
+    add_reason(out, h, first);
+    for (int i = 0; i < HEALTH_RULES; i++) {
+        int rule = h->ranking[i];
+        const struct health_finding *found = &h->findings[rule];
+
+        if (rule == first || found->level < LEVEL_WARN || found->is_repeat)
+            continue;
+        strbuf_addf(out, ". %s ", level_names[found->level]);
+        add_reason(out, h, rule);
+    }
+    if (f->settings->contact) {
+        strbuf_adds(out, ". Who helps: ");
+        printable_add(out, f->settings->contact, strlen(f->settings->contact), SIZE_MAX);
+    }
+    for (size_t i = from; i < out->len; i++)
+        out->data[i] = out->data[i] == '|' ? '/' : out->data[i];
+}
+
+void report_check(const struct figures *f, struct strbuf *out)
+{
+    const struct figures_settings *limits = f->settings;
+    struct text_buffer success =
+        format_text("%%;%g:;%g:;0;100", limits->success_warn, limits->success_crit);
+    struct text_buffer latency = format_text("ms;%" PRId64 ";%" PRId64 ";0",
+                                             limits->latency_warn_ms, limits->latency_crit_ms);
+
+    strbuf_addf(out, "%s ", level_names[f->health.level]);
+    if (f->health.level == LEVEL_OK)
+        strbuf_addf(out, "%d of %d rules passed", f->health.passed, HEALTH_RULES);
+    else
+        add_alarms(out, f);
+    strbuf_adds(out, " |");
+    check_number(out, "rate", f->rate_10s, 1, ";;;0");
+    check_number(out, "success", f->minute.success * 100, 2, success.text);
+    check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
+    check_number(out, "dlq", (double)f->minute.dlq, 0, ";;;0");
+    check_number(out, "p99", (double)f->latency.p99, 0, latency.text);
+    strbuf_addc(out, '\n');
+}
+
+/* ---- JSON ---- */
+
+/* json_string has escaped the characters below U+0020. */
+void report_add_line(struct strbuf *out, const struct strbuf *json)
+{
+    for (size_t at = 0, used; at < json->len; at += used ? used : 1) {
+        uint32_t code = 0;
+
+        used = utf8_decode(json->data + at, json->len - at, &code);
+        if (!used)
+            strbuf_adds(out, UTF8_REPLACEMENT);
+        else if (code >= 0x7f && code < 0x10000 && !printable_is(code))
+            strbuf_addf(out, "\\u%04x", code);
+        else
+            strbuf_add(out, json->data + at, used);
+    }
+    strbuf_addc(out, '\n');
+}
+
+/* `name` has only letters, or is NULL. tolower has another i in a Turkish locale. */
+static void add_lower(struct json_writer *w, const char *key, const char *name)
+{
+    struct text_buffer text = format_text("%s", name ? name : "");
+
+    for (char *p = text.text; *p; p++)
+        *p |= 0x20;
+    json_text(w, key, name ? text.text : NULL);
+}
+
+static void add_number(struct json_writer *w, const struct figure *row, int64_t n)
+{
+    if (row->form == AS_SECONDS)
+        json_number(w, row->name, n < 0 ? NAN : (double)n / 1000.0, 1);
+    else if (row->form == AS_TIME)
+        json_known_time(w, row->name, n);
+    else
+        json_known(w, row->name, n);
+}
+
+static void add_figure(struct json_writer *w, const struct figure *row, const void *at)
+{
+    static const char *const locks[] = {
+        [WRITER_UNKNOWN] = NULL, [WRITER_THERE] = "held", [WRITER_GONE] = "released"};
+    static const char *const trends[] = {"n/a", "steady", "draining", "growing"};
+    static const char *const *const words[] = {[FIGURE_STATE] = flow_state_names,
+                                               [FIGURE_LEVEL] = level_names,
+                                               [FIGURE_TREND] = trends,
+                                               [FIGURE_LOCK] = locks};
+    static const int decimals[] = {[AS_RATE] = 1, [AS_SHARE] = 6, [AS_CHANGE] = 4, [AS_MEAN] = 2};
+
+    switch (row->type) {
+    case FIGURE_INT64:
+        add_number(w, row, *(const int64_t *)at);
+        break;
+    case FIGURE_DOUBLE:
+        json_number(w, row->name, *(const double *)at, decimals[row->form]);
+        break;
+    case FIGURE_BOOL:
+        json_bool(w, row->name, *(const bool *)at);
+        break;
+    case FIGURE_TEXT:
+        json_text(w, row->name, *(const char *const *)at);
+        break;
+    case FIGURE_STATE:
+    case FIGURE_LEVEL:
+    case FIGURE_TREND:
+    case FIGURE_LOCK:
+        add_lower(w, row->name, words[row->type][*(const unsigned *)at]);
+        break;
+    }
+}
+
+static void add_figures(struct json_writer *w, const struct figure *rows, const void *of)
+{
+    for (; rows->name; rows++)
+        add_figure(w, rows, (const char *)of + rows->at);
+}
+
+static void add_object(struct json_writer *w, const char *key, const struct figure *rows,
+                       const void *of)
+{
+    json_begin_object(w, key);
+    add_figures(w, rows, of);
+    json_end_object(w);
+}
+
+static void add_reasons(struct json_writer *w, const struct figures *f)
+{
+    json_begin_array(w, "reasons");
+    for (int i = 0; i < HEALTH_RULES; i++) {
+        int rule = f->health.ranking[i];
+        const struct health_finding *found = &f->health.findings[rule];
+
+        if (found->level == LEVEL_OK)
+            continue;
+        json_begin_object(w, NULL);
+        json_string(w, "rule", health_rules[rule].name);
+        add_lower(w, "level", level_names[found->level]);
+        json_text(w, "tracker", found->tracker ? found->tracker->name : NULL);
+        json_text(w, "text", found->text);
+        json_known_time(w, "since", found->since_ms);
+        json_bool(w, "is_repeat", found->is_repeat);
+        json_end_object(w);
+    }
+    json_end_array(w);
+}
+
+static void add_orders(struct json_writer *w, const struct figures *f)
+{
+    const struct order_report *o = &f->orders;
+
+    json_begin_object(w, "orders_60s");
+    add_figures(w, figures_of_orders, f);
+    json_begin_array(w, "currencies");
+    for (int i = 0; i < o->currency_count; i++) {
+        json_begin_object(w, NULL);
+        json_text(w, "currency", o->currencies[i].name);
+        json_int(w, "n", o->currencies[i].orders);
+        json_number(w, "value", (double)o->currencies[i].cents / 100, 2);
+        json_end_object(w);
+    }
+    json_end_array(w);
+    json_end_object(w);
+}
+
+static void add_status(struct json_writer *w, const struct lives_report *r,
+                       const struct lives_status *s)
+{
+    LOCAL_STRBUF name = {0};
+
+    json_begin_object(w, NULL);
+    json_text(w, "status", s->name);
+    json_int(w, "orders", s->orders);
+    json_bool(w, "is_final", s->is_final);
+    json_begin_object(w, "value");
+    for (int i = 0; i < r->currency_count; i++) {
+        int k = i ? i - (i <= r->main_currency) : r->main_currency; /* the usual one first */
+
+        if (s->value[k] != 0)
+            json_number(w, json_name(r->currencies[k], &name), s->value[k], 2);
+    }
+    json_end_object(w);
+    json_int(w, "today", s->today);
+    json_int(w, "overdue", s->overdue);
+    json_known_time(w, "oldest_since", s->orders ? s->oldest_since_ms : 0);
+    json_text(w, "oldest_id", s->is_final ? "" : s->oldest_id);
+    json_known(w, "median_ms", s->median_ms);
+    json_known(w, "p95_ms", s->p95_ms);
+    json_end_object(w);
+}
+
+static void add_lives(struct json_writer *w, const char *key, const struct lives_report *r)
+{
+    json_begin_object(w, key);
+    json_int(w, "orders", r->orders);
+    json_int(w, "open", r->open);
+    json_int(w, "done", r->done);
+    json_int(w, "overdue", r->overdue);
+    json_int(w, "not_followed", r->not_followed);
+    json_text(w, "lacks", *r->lacks ? r->lacks : NULL);
+    json_known_time(w, "since", r->since_ms);
+    json_begin_array(w, "statuses");
+    for (int i = 0; i < r->shown_count; i++)
+        add_status(w, r, &r->statuses[r->shown[i]]);
+    json_end_array(w);
+    json_begin_array(w, "steps");
+    for (int i = 0; i < r->shown_count * r->shown_count; i++) {
+        int from = r->shown[i / r->shown_count];
+        int to = r->shown[i % r->shown_count];
+
+        if (!r->steps[from][to])
+            continue;
+        json_begin_object(w, NULL);
+        json_text(w, "from", r->statuses[from].name);
+        json_text(w, "to", r->statuses[to].name);
+        json_int(w, "count", r->steps[from][to]);
+        json_end_object(w);
+    }
+    json_end_array(w);
+    json_end_object(w);
+}
+
+static void add_errors(struct json_writer *w, const struct figures *f)
+{
+    const struct error_group *ranked[ERROR_GROUPS_MAX];
+    int count = error_groups_rank(&f->dash->errors, f->now_ms, ranked);
+
+    json_begin_array(w, "errors_60s");
+    for (int i = 0; i < count; i++) {
+        const struct error_group *g = ranked[i];
+
+        json_begin_object(w, NULL);
+        json_text(w, "cause", g->text);
+        json_int(w, "count", error_group_last_minute(g, f->now_ms));
+        json_int(w, "count_15m", error_group_last_quarter(g, f->now_ms));
+        json_int(w, "total", (int64_t)g->total);
+        json_known_time(w, "first_at", g->first_ms);
+        json_known_time(w, "last_at", g->last_ms);
+        json_string(w, "example", format_text("%d@%" PRId64, g->partition, g->offset).text);
+        json_end_object(w);
+    }
+    json_end_array(w);
+}
+
+void report_json(const struct figures *f, struct strbuf *out)
+{
+    LOCAL_STRBUF text = {0};
+    struct json_writer w = json_writer_on(&text);
+    const struct figures *t;
+
+    json_begin_object(&w, NULL);
+    json_int(&w, "schema", 1);
+    json_known_time(&w, "at", f->now_ms);
+    add_lower(&w, "state", flow_state_names[f->state]);
+    add_lower(&w, "health", level_names[f->health.level]);
+    add_reasons(&w, f);
+    json_text(&w, "contact", f->settings->contact);
+    add_figures(&w, figures_of_flow, f);
+    json_begin_object(&w, "windows");
+    add_object(&w, "10s", figures_of_window, &f->last_10s);
+    add_object(&w, "60s", figures_of_window, &f->minute);
+    add_object(&w, "15m", figures_of_window, &f->quarter);
+    add_object(&w, "all", figures_of_window, &f->total);
+    json_end_object(&w);
+    add_object(&w, "latency_ms", figures_of_latency, f);
+    add_object(&w, "lag", figures_of_lag, f);
+    add_object(&w, "processor", figures_of_processor, f);
+    add_orders(&w, f);
+    if (f->lives)
+        add_lives(&w, "orders", f->lives);
+    json_begin_array(&w, "trackers");
+    for (int i = 0; (t = figures_tracker(f, i)); i++)
+        add_object(&w, NULL, figures_of_tracker, t);
+    json_end_array(&w);
+    json_begin_array(&w, "partitions");
+    for (int i = 0; i < f->partition_count; i++)
+        add_object(&w, NULL, figures_of_partition, &f->partitions[i]);
+    json_end_array(&w);
+    add_errors(&w, f);
+    add_object(&w, "reader", figures_of_reader, f);
+    json_end_object(&w);
+    report_add_line(out, &text);
+}
+
+/* ---- overdue orders ---- */
+
+static void overdue_json(const struct lives_order *order, int64_t now_ms, struct json_writer *w)
+{
+    json_begin_object(w, NULL);
+    json_text(w, "id", order->id);
+    json_text(w, "status", order->status->name);
+    json_known_time(w, "since", order->since_ms);
+    json_int(w, "waits_ms", now_ms - order->since_ms);
+    json_known(w, "usual_ms", order->status->median_ms);
+    json_int(w, "limit_ms", order->status->limit_ms);
+    json_text(w, "customer", *order->customer ? order->customer : NULL);
+    json_number(w, "total", order->total, 2);
+    json_text(w, "currency", isfinite(order->total) ? order->currency : NULL);
+    json_bool(w, "refused", order->is_refused);
+    json_end_object(w);
+}
+
+void report_orders(const struct lives_report *r, int64_t now_ms, bool as_json, struct strbuf *out)
+{
+    LOCAL_STRBUF text = {0};
+    struct json_writer w = json_writer_on(&text);
+
+    if (!as_json) {
+        lives_text(r, now_ms, out);
+        return;
+    }
+    add_lives(&w, NULL, r);
+    report_add_line(out, &text);
+}
+
+void report_overdue(const struct lives *l, size_t max, int64_t now_ms, int (*offset_at)(int64_t ms),
+                    bool as_json, struct strbuf *out)
+{
+    struct lives_order *orders;
+    size_t count = lives_list(l, -1, max, &orders);
+    LOCAL_STRBUF text = {0};
+
+    for (size_t i = 0; i < count; i++) {
+        struct json_writer w = json_writer_on(&text);
+
+        strbuf_reset(&text);
+        if (as_json)
+            overdue_json(&orders[i], now_ms, &w);
+        else
+            lives_add_order(&orders[i], now_ms, offset_at(orders[i].since_ms), &text);
+        report_add_line(out, &text);
+    }
+    free(orders);
+}

@@ -1,0 +1,139 @@
+#include "monitor/screen/panel.h"
+
+#include <inttypes.h>
+#include <stdbool.h>
+
+#include "base/json_reader.h"
+#include "monitor/health/figures.h"
+#include "monitor/report/report.h"
+#include "monitor/text/format.h"
+
+static void add_time(const struct view *v, struct strbuf *out, const char *name, int64_t at_ms)
+{
+    strbuf_addf(out, "%s: %s, %s ago\n", name,
+                figures_moment(v->figures, at_ms, TO_MILLISECONDS).text,
+                format_duration(figures_age(v->figures->now_ms, at_ms)).text);
+}
+
+/* Before a total: it is a minimum while history is missing. */
+static const char *at_least(const struct figures *f)
+{
+    return f->totals_complete ? "" : ">= ";
+}
+
+/* Returns the place of the latest line of the group. */
+static const struct place *describe_error(const struct view *v, const struct error_group *g,
+                                          struct strbuf *out)
+{
+    int64_t now = v->figures->now_ms;
+
+    strbuf_addf(out, "cause: %s\n", g->text);
+    strbuf_addf(out, "in 60 s: %u\nin 15 min: %u\n", error_group_last_minute(g, now),
+                error_group_last_quarter(g, now));
+    strbuf_addf(out, "in all: %s%" PRIu64 "\n", at_least(v->figures), g->total);
+    add_time(v, out, "first seen", g->first_ms);
+    add_time(v, out, "last seen", g->last_ms);
+    strbuf_addf(out, "partitions: %s\n", g->on_several ? "several" : "one");
+    strbuf_addf(out, "latest example: p%d@%" PRId64 "\n", g->partition, g->offset);
+    return &g->place;
+}
+
+static void describe_partition(const struct view *v, const struct figure_partition *p,
+                               struct strbuf *out)
+{
+    const struct figures *f = v->figures;
+    const struct partition *of = p->partition;
+
+    strbuf_addf(out, "topic: %s\npartition: %d\n", of->topic, of->number);
+    if (!of->newest_ms) {
+        strbuf_addf(out, "newest line: none yet\nlag: %s\n", format_count_or_na(p->lag).text);
+        return;
+    }
+    if (f->tracker_count)
+        strbuf_addf(out, "newest line written by: %s\n", f->trackers[of->newest_journal].name);
+    strbuf_addf(
+        out, "largest offset: %" PRId64 "\noffsets missing: %" PRId64 "\nduplicates: %" PRId64 "\n",
+        p->offset, p->gaps, p->dups);
+    strbuf_addf(out, "received: %s%" PRIu64 "\n", at_least(f), of->received);
+    strbuf_addf(out, "failed: %s%" PRIu64 "\n", at_least(f), of->failed);
+    strbuf_addf(out, "rewinds: %" PRIu64 "%s\n", of->rewinds,
+                of->is_rewound ? ", one in progress" : "");
+    add_time(v, out, "newest line", of->newest_ms);
+}
+
+const struct place *describe_chosen(const struct view *v, struct strbuf *out)
+{
+    enum panel panel = v->ui->panel;
+    struct ui_table t;
+    const void *row;
+
+    if (panel <= PANEL_LOGS || panel == PANEL_ORDERS)
+        return ui_chosen_place(v->ui, v->figures->dash);
+    t = ui_table(v->ui, v->figures, panel);
+    row = ui_table_chosen(v->ui, &t);
+    ui_table_release(&t);
+    if (!row)
+        return NULL;
+    if (panel == PANEL_ERRORS)
+        return describe_error(v, row, out);
+    if (panel == PANEL_PARTITIONS) {
+        describe_partition(v, row, out);
+    } else {
+        strbuf_addf(out, "tracker: %s\n", ((const struct figures *)row)->name);
+        report_text(row, out);
+    }
+    return NULL;
+}
+
+/* ---- a line of JSON ---- */
+
+#define TEXT_MAX     2000
+#define INDENT       2
+#define MAX_INDENT   64
+#define MAX_DEPTH    1000
+#define MAX_DOCUMENT ((size_t)4 << 20) /* the tree may take 40 times as much memory */
+
+static void add_text(struct strbuf *out, const char *text, size_t len)
+{
+    size_t shown = len > TEXT_MAX ? TEXT_MAX : len;
+
+    while (shown < len && shown > 0 && ((unsigned char)text[shown] & 0xc0) == 0x80)
+        shown--;
+    for (size_t i = 0; i < shown; i++)
+        strbuf_addc(out, text[i] == '\n' || text[i] == '\r' ? ' ' : text[i]);
+    if (shown < len)
+        strbuf_adds(out, "…");
+}
+
+static void add_members(struct strbuf *out, const struct json_node *parent, int depth)
+{
+    int indent = depth * INDENT < MAX_INDENT ? depth * INDENT : MAX_INDENT;
+
+    for (const struct json_node *n = parent->child; n; n = n->next) {
+        bool is_nested = n->kind == JSON_OBJECT || n->kind == JSON_ARRAY;
+
+        strbuf_addf(out, "%*s", indent, "");
+        if (n->name)
+            add_text(out, n->name, n->name_len);
+        strbuf_addc(out, n->name ? ':' : '-');
+        if (!is_nested) {
+            strbuf_addc(out, ' ');
+            add_text(out, n->text, n->text_len);
+        }
+        strbuf_addc(out, '\n');
+        add_members(out, n, depth + 1);
+    }
+}
+
+void detail_lines(const char *json, size_t len, struct strbuf *out)
+{
+    struct arena arena = {0};
+    struct json_tree tree;
+    size_t before = out->len;
+
+    if (len <= MAX_DOCUMENT && json_tree_read(&tree, json, len, JSON_ANY, MAX_DEPTH, &arena, NULL))
+        add_members(out, tree.root, 0);
+    if (out->len == before)
+        strbuf_add(out, json, len);
+    arena_release(&arena);
+}

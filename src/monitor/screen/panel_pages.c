@@ -1,0 +1,210 @@
+#include "monitor/screen/panel.h"
+
+#include <string.h>
+
+/* When the bar shows a key. */
+enum {
+    ON_LISTS = 1,
+    ON_WAITING = 2, /* the page that waits for files */
+    ON_DETAIL = 4,
+    ON_HELP = 8,
+    ON_PAGE = ON_DETAIL | ON_HELP,
+    ON_FILTER = 16, /* the user is entering it */
+
+    /* on the lists, but only while */
+    SEVERAL = 32,  /* there are several trackers */
+    READING = 64,  /* the monitor reads history */
+    RUNNING = 128, /* the lists are not paused */
+    PAUSED = 256,
+    CYCLE = 1024, /* orders have a life cycle */
+    HELD = 512,   /* the active list is neither paused nor follows the newest row */
+};
+
+/* The bar shows as many keys as fit, the most important first. */
+static const struct {
+    const char *key;
+    const char *label;
+    unsigned when;    /* a sum of the values above; 0: only in the help */
+    const char *help; /* NULL: another row has it */
+} key_bar[] = {
+    {"Ctrl+C", "Quit", ON_FILTER, NULL},
+    {"Enter", "Keep the filter", ON_FILTER, NULL},
+    {"Esc", "Clear it", ON_FILTER, NULL},
+    {"q", "Quit", ON_LISTS | ON_WAITING | ON_PAGE, "quit, as does Ctrl+C"},
+    {"Esc", "Close", ON_PAGE, NULL},
+    {"r", "Retry now", ON_WAITING, NULL},
+    {"?", "Help", ON_LISTS | ON_WAITING | ON_PAGE, "this page"},
+    {"j k", "Scroll", ON_PAGE, NULL},
+    {"b", "Skip history", READING, "stop reading the journal's history: totals stay minimums (>=)"},
+    {"G", "Follow", HELD, NULL},
+    {"/", "Search", ON_LISTS, "show only rows with this text; Escape clears it"},
+    {"Enter", "Details", ON_LISTS, "show all details of the row under the cursor"},
+    {"h", "This order", ON_LISTS | ON_DETAIL,
+     "what happened to this row's order, ever; or to the id typed after /"},
+    {"v", "Orders", CYCLE, "orders by status; Enter lists those of one, the oldest first"},
+    {"f", "Failed", ON_LISTS, "show failures only (in the log: WARN and ERROR); again: show all"},
+    {"Space", "Pause", RUNNING, "pause the lists; again: resume"},
+    {"Space", "Resume", PAUSED, NULL},
+    {"Tab", "List", ON_LISTS, "the next list, Shift+Tab the previous one; each has a letter, too"},
+    {"t", "Trackers", SEVERAL, "the trackers, each with its health"},
+    {"j k", "", 0, "move down and up (also arrows, PgDn, PgUp)"},
+    {"g G", "", 0, "g: go to the oldest row; G: go to the newest row and follow"},
+    {"n N", "Next", ON_DETAIL, "next and previous row, within the details too"},
+    {"z", "Zoom", ON_LISTS, "show the list on the whole screen"},
+    {"o", "Sort", ON_LISTS, "change the order of the partitions"},
+    {"w", "Write", ON_LISTS | ON_PAGE, "write the screen into a file"},
+    {"y", "Copy", ON_LISTS | ON_DETAIL, "copy the row to the clipboard"},
+    {"r", "Redraw", ON_LISTS, "look for the files again and redraw (also Ctrl+L)"},
+    {"m", "Mouse", ON_LISTS, "turn the mouse wheel on or off"},
+};
+
+#define KEYS (sizeof(key_bar) / sizeof(key_bar[0]))
+
+static unsigned current(const struct view *v)
+{
+    const struct ui *ui = v->ui;
+    const struct lives_report *lives = v->figures->lives;
+
+    if (ui->is_typing)
+        return ON_FILTER;
+    if (ui->shows_help)
+        return ON_HELP;
+    if (ui->shows_detail)
+        return ON_DETAIL;
+    if (v->figures->state == FLOW_WAITING)
+        return ON_WAITING;
+    return ON_LISTS | (v->figures->tracker_count > 1 ? SEVERAL : 0) |
+           (lives && lives->shown_count > 1 ? CYCLE : 0) |
+           (v->figures->dash->history.is_reading ? READING : 0) |
+           (ui->is_paused ? PAUSED : RUNNING | (ui->lists[ui->panel].held ? HELD : 0));
+}
+
+void panel_keys(struct screen *s, const struct view *v)
+{
+    unsigned now = current(v);
+    int y = s->height - 1;
+    int x = 1;
+
+    for (size_t i = 0; i < KEYS; i++) {
+        const char *label = key_bar[i].label;
+        int width = (int)(strlen(key_bar[i].key) + 1 + strlen(label));
+
+        if (!(key_bar[i].when & now))
+            continue;
+        if (x + width > s->width)
+            break;
+        screen_put(s, x, y, s->width - x, STYLE_KEY, key_bar[i].key);
+        screen_put(s, x + width - (int)strlen(label), y, s->width - x, STYLE_TEXT, label);
+        x += width + 2;
+    }
+    if (x == 1)
+        screen_put(s, 0, y, s->width, STYLE_KEY, "q");
+}
+
+/* ---- the help and the detail ---- */
+
+static const char words[] =
+    "\n"
+    "The first row\n"
+    "OK WARN CRIT the verdict: + fine, ! look at it, X act now, ? UNKNOWN\n"
+    "LIVE         events come. IDLE: none come, and none wait\n"
+    "QUIET        none come; whether some wait is not known. STUCK: some wait\n"
+    "STOPPED      somebody stopped the tracker. GONE: it ended without a word\n"
+    "STALE        no sign of the tracker, and nobody knows why\n"
+    "SIMULATED    no code of yours gets the orders; they count as done\n"
+    "\n"
+    "Flow\n"
+    "events       done per second. Waiting: in Kafka, and not done yet (lag)\n"
+    "handler      your code; its time for an order, without the wait in a queue\n"
+    "done after   from the order's own time to its line in the journal: half of\n"
+    "             the orders within the first time, 99 % within the second one\n"
+    "failed       for good; those with a dead letter are kept in another topic\n"
+    "journal      the file that has a line for each event\n"
+    "\n"
+    "Orders\n"
+    "open         in a status that is not final. Overdue: there longer than usual\n"
+    "REFUSED      its last event became a dead letter\n"
+    "\n"
+    "Lists\n"
+    "following    new rows appear at the top; held: not while the cursor is in it\n"
+    "p3@123       the event's place in Kafka: partition 3, offset 123\n"
+    "redelivered  Kafka sent it again. Reprocessed: again, on purpose\n"
+    "PER S, OK %  events per second, and how many did not fail, both in 60 s\n"
+    "BEHIND       age of the event done last, while others wait behind it\n"
+    "LAST         time since the last event, or the last failure with this cause\n"
+    "OFFSET       of the last record with a line in the journal\n";
+
+/* The page's text; `help` must be released. */
+static const char *page_text(const struct ui *ui, struct strbuf *help)
+{
+    if (!ui->shows_help)
+        return strbuf_text(&ui->detail);
+    for (size_t i = 0; i < KEYS; i++) {
+        if (key_bar[i].help)
+            strbuf_addf(help, "%-7s %s\n", key_bar[i].key, key_bar[i].help);
+    }
+    strbuf_adds(help, words);
+    return strbuf_text(help);
+}
+
+int panel_page_end(struct screen *s, const struct ui *ui, struct rect r)
+{
+    LOCAL_STRBUF help = {0};
+    struct rect inside = panel_inside(s, r);
+    int rows =
+        panel_text(s, (struct rect){.width = inside.width}, STYLE_TEXT, page_text(ui, &help), 0);
+
+    return rows > inside.height ? rows - inside.height : 0;
+}
+
+void panel_page(struct screen *s, const struct view *v, struct rect r)
+{
+    const struct ui *ui = v->ui;
+    LOCAL_STRBUF help = {0};
+    int end = panel_page_end(s, ui, r);
+    int first = ui->shows_help ? ui->help_scroll : ui->detail_scroll;
+    struct text_buffer note = {""};
+
+    first = first < end ? first : end;
+    if (end)
+        note = format_text("%d-%d of %d", first + 1, first + panel_inside(s, r).height,
+                           end + panel_inside(s, r).height);
+    r = panel_frame(s, r, STYLE_FRAME,
+                    ui->shows_help    ? "Help"
+                    : ui->shows_story ? "Order"
+                                      : "Detail",
+                    note.text);
+    panel_text(s, r, STYLE_TEXT, page_text(ui, &help), first);
+}
+
+/* ---- no data yet ---- */
+
+static void add_file(struct strbuf *out, const struct reader *r)
+{
+    static const char *const symbols[] = {"?", "+", "X", "-"};
+
+    strbuf_addf(out, "%s %s   %s\n", symbols[r->state], r->path,
+                r->state == READER_OPEN     ? format_bytes((double)r->size).text
+                : r->state == READER_FAILED ? strerror(r->error)
+                : r->state == READER_NONE   ? "no log: it goes to standard error"
+                : strpbrk(r->path, "*?")    ? "no file matches yet"
+                : r->has_no_directory       ? "not found, and neither is its directory"
+                                            : "not found; its directory exists");
+}
+
+void panel_waiting(struct screen *s, const struct view *v, struct rect r)
+{
+    LOCAL_STRBUF text = {0};
+    struct text_buffer note = format_text("for %s", format_duration(v->waited_ms).text);
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(v->figures, i)); i++) {
+        add_file(&text, &t->events_reader);
+        add_file(&text, &t->log_reader);
+    }
+    strbuf_adds(&text,
+                "\nThe journal has no line yet. Start the tracker, or give the monitor other "
+                "files:  monitor --events PATH --log PATH");
+    r = panel_frame(s, r, STYLE_FRAME, "Waiting for files", note.text);
+    panel_text(s, r, STYLE_TEXT, strbuf_text(&text), 0);
+}

@@ -1,0 +1,558 @@
+#include "monitor/screen/ui.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+#include "base/utf8.h"
+
+/* Keys change struct ui. Paint only reads it, with ui_rows and ui_table for the lists. */
+
+void ui_init(struct ui *ui)
+{
+    *ui = (struct ui){.panel = PANEL_EVENTS, .sort = UI_SORT_LAG, .status = -1};
+    for (int i = 0; i < PANEL_COUNT; i++)
+        ui->lists[i].cursor = -1;
+}
+
+/* Chooses no row, and lets the list follow the newest line. */
+static void release(struct ui_list *list)
+{
+    free(list->held);
+    *list = (struct ui_list){.cursor = -1};
+}
+
+void ui_release(struct ui *ui)
+{
+    for (int i = 0; i < PANEL_COUNT; i++)
+        release(&ui->lists[i]);
+    strbuf_release(&ui->detail);
+}
+
+void ui_notice(struct ui *ui, int64_t until_ms, const char *fmt, ...)
+{
+    va_list ap;
+
+    va_start(ap, fmt);
+    vsnprintf(ui->notice, sizeof(ui->notice), fmt, ap);
+    va_end(ap);
+    utf8_trim(ui->notice);
+    ui->notice_until_ms = until_ms;
+}
+
+static bool has_table(const struct ui *ui)
+{
+    return ui->panel > PANEL_LOGS;
+}
+
+#define TO_THE_END (INT_MAX / 4)
+
+/* ---- which lines a list has ---- */
+
+static bool wants_event(const struct ui *ui, const struct row *row)
+{
+    char head[64], text[ROW_TEXT_SIZE];
+
+    if (ui->only_failures && (row->kind == ROW_OK || row->kind == ROW_REPLAY))
+        return false;
+    if (!*ui->filter)
+        return true;
+    snprintf(head, sizeof(head), "p%1$d @%2$lld p%1$d@%2$lld ", row->partition,
+             (long long)row->offset);
+    /* A mere number is that of an order. "@17" finds an offset. */
+    return strcasestr(row_text(row, text), ui->filter) || strcasestr(row->order_id, ui->filter) ||
+           (strpbrk(ui->filter, "pP@") && strcasestr(head, ui->filter));
+}
+
+static bool wants_log(const struct ui *ui, const struct row *row)
+{
+    if (ui->only_failures && row->level < LOG_WARN)
+        return false;
+    return strcasestr(row->text, ui->filter) || strcasestr(log_level_names[row->level], ui->filter);
+}
+
+/* Fills `rows`, unless it is NULL, with up to `max` matching rows after the first `skip`. */
+static int collect(const struct ui *ui, const struct dash *d, bool is_log, int skip,
+                   const struct row **rows, int max)
+{
+    const struct ui_list *list = &ui->lists[is_log];
+    size_t at = 0;
+    int count = 0;
+
+    for (int i = 0; count < max; i++) {
+        const struct row *row = !list->held            ? dash_next(d, is_log, &at)
+                                : i < list->held_count ? &list->held[i]
+                                                       : NULL;
+
+        if (!row)
+            break;
+        if (!(is_log ? wants_log : wants_event)(ui, row) || skip-- > 0)
+            continue;
+        if (rows)
+            rows[count] = row;
+        count++;
+    }
+    return count;
+}
+
+/* ---- keys ---- */
+
+bool ui_has_list(const struct dash *d, enum panel panel)
+{
+    return panel == PANEL_TRACKERS ? d->part_count > 1 : panel != PANEL_ORDERS || d->lives;
+}
+
+static void choose_panel(struct ui *ui, const struct dash *d, enum panel panel)
+{
+    if (!ui_has_list(d, panel))
+        return;
+    ui->status = -1;
+    if (has_table(ui)) /* only the active table has a cursor */
+        ui->lists[ui->panel].cursor = -1;
+    ui->panel = panel;
+    ui->row_count = TO_THE_END;
+}
+
+static void step_panel(struct ui *ui, const struct dash *d, int step)
+{
+    int to = (int)ui->panel;
+
+    do
+        to = (to + step + PANEL_COUNT) % PANEL_COUNT;
+    while (!ui_has_list(d, (enum panel)to));
+    choose_panel(ui, d, (enum panel)to);
+}
+
+/* Copies the rows of a list of lines. */
+static void hold(struct ui_list *list, const struct dash *d, bool is_log)
+{
+    const struct row *row;
+    size_t at = 0;
+
+    release(list);
+    list->total = dash_ring(d, is_log)->total;
+    list->held = mem_alloc_array(dash_ring(d, is_log)->count + 1, sizeof(*row));
+    while ((row = dash_next(d, is_log, &at)) != NULL)
+        list->held[list->held_count++] = *row;
+}
+
+/* Moves the cursor. The first move stops the list, so that new lines do not move the chosen one. */
+static void move(struct ui *ui, const struct dash *d, int step)
+{
+    struct ui_list *list = &ui->lists[ui->panel];
+    int to = list->cursor + step;
+    int rows;
+
+    if (!has_table(ui) && !list->held)
+        hold(list, d, ui->panel == PANEL_LOGS);
+    rows = has_table(ui) ? ui->row_count : collect(ui, d, ui->panel == PANEL_LOGS, 0, NULL, to + 1);
+    list->cursor = MAX(MIN(to, rows - 1), 0);
+}
+
+/* Chooses no row, and lets the list follow the newest line again, unless it is paused. */
+static void follow(struct ui *ui)
+{
+    struct ui_list *list = &ui->lists[ui->panel];
+
+    if (ui->is_paused && !has_table(ui))
+        list->cursor = 0;
+    else
+        release(list);
+}
+
+static void pause_or_resume(struct ui *ui, const struct dash *d)
+{
+    ui->is_paused = !ui->is_paused;
+    for (int is_log = 0; is_log <= 1; is_log++) {
+        release(&ui->lists[is_log]);
+        if (ui->is_paused)
+            hold(&ui->lists[is_log], d, is_log);
+    }
+}
+
+/* Escape undoes one thing at a time and never quits. */
+static void escape(struct ui *ui)
+{
+    if (ui->notice_until_ms)
+        ui->notice_until_ms = 0;
+    else if (ui->filter[0] || ui->only_failures)
+        ui->filter[0] = '\0', ui->only_failures = false;
+    else if (ui->status >= 0)
+        ui->status = -1, follow(ui);
+    else if (ui->is_zoomed)
+        ui->is_zoomed = false;
+    else
+        follow(ui);
+}
+
+#define CLEAR_LINE 21 /* Ctrl+U */
+
+static void type(struct ui *ui, int key)
+{
+    size_t len = strlen(ui->filter);
+
+    ui->is_typing = key != UI_KEY_ENTER && key != UI_KEY_ESCAPE;
+    if (key == UI_KEY_BACKSPACE || key == '\b') {
+        while (len && ((unsigned char)ui->filter[--len] & 0xc0) == 0x80)
+            ;
+        ui->filter[len] = '\0';
+    } else if (key == UI_KEY_ESCAPE || key == CLEAR_LINE) {
+        ui->filter[0] = '\0';
+    } else if (key >= ' ' && key < 256 && len + 1 < sizeof(ui->filter)) {
+        ui->filter[len] = (char)key;
+        ui->filter[len + 1] = '\0';
+    }
+}
+
+static int step_of(int key, int page)
+{
+    switch (key) {
+    case UI_KEY_UP:
+    case 'k':
+    case 'N':
+        return -1;
+    case UI_KEY_DOWN:
+    case 'j':
+    case 'n': /* the next match, as the lists have only rows that match */
+        return 1;
+    case UI_KEY_PAGE_UP:
+        return -page;
+    case UI_KEY_PAGE_DOWN:
+        return page;
+    case UI_KEY_HOME:
+    case 'g':
+        return -TO_THE_END;
+    case UI_KEY_END:
+    case 'G':
+        return TO_THE_END;
+    default:
+        return 0;
+    }
+}
+
+#define REDRAW 12 /* Ctrl+L */
+
+static enum ui_action action_of(int key)
+{
+    static const int keys[] = {UI_QUIT, UI_REDRAW,   UI_DETAIL, UI_STORY,
+                               UI_COPY, UI_SNAPSHOT, UI_MOUSE,  UI_SKIP_HISTORY};
+
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+        if (key == keys[i])
+            return (enum ui_action)key;
+    return key == REDRAW ? UI_REDRAW : UI_NOTHING;
+}
+
+/* ---- keys in the help and in the detail ---- */
+
+static bool scroll(int *at, int key, int page)
+{
+    int step = key == ' ' ? page : step_of(key, page);
+
+    *at = MAX(*at + step, 0);
+    return step != 0;
+}
+
+/* A key that does not scroll closes the help. Returns false if it has its usual effect too. */
+static bool press_in_help(struct ui *ui, int key, int page)
+{
+    if (scroll(&ui->help_scroll, key, page))
+        return true;
+    ui->shows_help = key == 'w'; /* writes the help into a file */
+    return key == UI_KEY_ESCAPE || key == UI_KEY_ENTER || key == '?';
+}
+
+static enum ui_action press_in_detail(struct ui *ui, const struct dash *d, int key, int page)
+{
+    enum ui_action action = action_of(key);
+    enum ui_action shown = ui->shows_story ? UI_STORY : UI_DETAIL;
+
+    if (key == 'n' || key == 'N') {
+        move(ui, d, key == 'n' ? 1 : -1);
+        ui->shows_story = false; /* the next one begins at its first line */
+        return shown;
+    }
+    if (scroll(&ui->detail_scroll, key, page))
+        return UI_NOTHING;
+    if (key == UI_KEY_ESCAPE || action == shown)
+        ui->shows_detail = ui->shows_story = false;
+    else if (action != UI_MOUSE && action != UI_SKIP_HISTORY)
+        return action;
+    return UI_NOTHING;
+}
+
+void ui_show_detail(struct ui *ui, const char *lines)
+{
+    strbuf_reset(&ui->detail);
+    strbuf_adds(&ui->detail, lines);
+    ui->detail_scroll = 0;
+    ui->shows_detail = true;
+    ui->shows_story = false;
+}
+
+void ui_show_story(struct ui *ui, const char *lines)
+{
+    int scroll_to = ui->shows_story ? ui->detail_scroll : 0;
+
+    ui_show_detail(ui, lines);
+    ui->detail_scroll = scroll_to;
+    ui->shows_story = true;
+}
+
+/* ---- keys in the lists ---- */
+
+/* With another filter, fewer rows than the cursor's may be left. */
+static void begin_filter(struct ui *ui)
+{
+    for (int i = 0; i < PANEL_COUNT; i++)
+        ui->lists[i].cursor = MIN(ui->lists[i].cursor, 0);
+}
+
+static void press_in_lists(struct ui *ui, const struct dash *d, int key, int page)
+{
+    static const char lists[] = "elxptv123456"; /* a letter and a digit for each list */
+    const char *list = key > 0 && key < 128 ? strchr(lists, key) : NULL;
+
+    if (list) {
+        choose_panel(ui, d, (enum panel)((list - lists) % PANEL_COUNT));
+        return;
+    }
+    switch (key) {
+    case UI_KEY_TAB:
+    case UI_KEY_BACK_TAB:
+        step_panel(ui, d, key == UI_KEY_TAB ? 1 : -1);
+        break;
+    case 'g':
+    case UI_KEY_HOME:
+    case 'G':
+    case UI_KEY_END:
+        /* The oldest row is the last one, but the first of the orders that are in a status. */
+        if ((key == 'g' || key == UI_KEY_HOME) == (ui->panel == PANEL_ORDERS && ui->status >= 0))
+            follow(ui);
+        else
+            move(ui, d, TO_THE_END);
+        break;
+    case ' ':
+        pause_or_resume(ui, d);
+        break;
+    case '/':
+        if (ui->panel > PANEL_ERRORS)
+            choose_panel(ui, d, PANEL_EVENTS); /* these tables have no filter */
+        ui->is_typing = true;
+        ui->filter[0] = '\0';
+        begin_filter(ui);
+        break;
+    case 'f':
+        ui->only_failures = ui->panel > PANEL_LOGS || !ui->only_failures;
+        if (ui->panel > PANEL_LOGS)
+            choose_panel(ui, d, PANEL_EVENTS);
+        begin_filter(ui);
+        break;
+    case 'z':
+        ui->is_zoomed = !ui->is_zoomed;
+        break;
+    case 'o':
+        ui->sort = (ui->sort + 1) % UI_SORT_COUNT;
+        break;
+    case UI_KEY_ESCAPE:
+        escape(ui);
+        break;
+    default:
+        if (step_of(key, page))
+            move(ui, d, step_of(key, page));
+        break;
+    }
+}
+
+/* Goes from the statuses to the orders of one, and from there to the story of an order. */
+static enum ui_action open_order(struct ui *ui, const struct dash *d)
+{
+    struct ui_list *list = &ui->lists[PANEL_ORDERS];
+    int row = MAX(list->cursor, 0);
+
+    if (ui->status >= 0)
+        return UI_STORY;
+    if (d->lives && row < lives_last(d->lives)->shown_count)
+        ui->status = lives_last(d->lives)->shown[row];
+    ui->row_count = TO_THE_END;
+    list->cursor = -1;
+    return UI_NOTHING;
+}
+
+enum ui_action ui_press(struct ui *ui, const struct dash *d, int key, int page)
+{
+    enum ui_action action = action_of(key);
+
+    if (key == 3) /* Ctrl+C always quits */
+        return UI_QUIT;
+    if (ui->is_typing) {
+        type(ui, key);
+        return UI_NOTHING;
+    }
+    if (ui->shows_help && press_in_help(ui, key, page))
+        return UI_NOTHING;
+    if (key == '?') {
+        ui->shows_help = true;
+        ui->help_scroll = 0;
+        return UI_NOTHING;
+    }
+    if (ui->shows_detail)
+        return press_in_detail(ui, d, key, page);
+    if (action == UI_DETAIL && ui->panel == PANEL_ORDERS)
+        return open_order(ui, d);
+    if (action == UI_NOTHING)
+        press_in_lists(ui, d, key, page);
+    return action;
+}
+
+/* ---- the rows that the lists show ---- */
+
+int ui_rows(const struct ui *ui, const struct dash *d, bool is_log, const struct row **rows,
+            int height, int *chosen)
+{
+    int cursor = ui->lists[is_log].cursor;
+    int first = cursor >= height ? cursor - height + 1 : 0;
+    int count = collect(ui, d, is_log, first, rows, height);
+
+    *chosen = cursor < 0 || count == 0 ? -1 : MIN(cursor - first, count - 1);
+    return count;
+}
+
+/* ---- the rows of the tables ---- */
+
+#define MORE_ROWS 1000 /* further down, nobody searches for the row of the cursor */
+
+static double sort_key(const struct figure_partition *p, enum ui_sort sort)
+{
+    return sort == UI_SORT_LAG      ? (double)p->lag
+           : sort == UI_SORT_RATE   ? p->per_second
+           : sort == UI_SORT_FAILED ? (double)p->failed
+                                    : 0;
+}
+
+static int compare(const void *a, const void *b, void *ui)
+{
+    const struct figure_partition *p = *(const struct figure_partition *const *)a;
+    const struct figure_partition *q = *(const struct figure_partition *const *)b;
+    double x = sort_key(p, ((const struct ui *)ui)->sort);
+    double y = sort_key(q, ((const struct ui *)ui)->sort);
+
+    return x < y ? 1 : x > y ? -1 : (p > q) - (p < q); /* the array is in order of their numbers */
+}
+
+static void add_items(struct ui_table *t, const void *items, int count, size_t size)
+{
+    t->rows = mem_realloc_array(t->rows, (size_t)(t->count + count) + 1, sizeof(*t->rows));
+    for (int i = 0; i < count; i++)
+        t->rows[t->count++] = (const char *)items + (size_t)i * size;
+}
+
+struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum panel panel)
+{
+    const struct error_groups *errors = &f->dash->errors;
+    int cursor = ui->lists[panel].cursor;
+    struct ui_table t = {0};
+    const struct error_group *ranked[ERROR_GROUPS_MAX];
+    int count;
+
+    if (panel == PANEL_ERRORS) {
+        count = error_groups_rank(errors, f->now_ms, ranked);
+        for (int i = 0; i < count; i++)
+            if (strcasestr(ranked[i]->text, ui->filter))
+                add_items(&t, ranked[i], 1, 0);
+    } else if (panel == PANEL_PARTITIONS) {
+        add_items(&t, f->partitions, f->partition_count, sizeof(*f->partitions));
+        qsort_r(t.rows, (size_t)t.count, sizeof(*t.rows), compare, (void *)(uintptr_t)ui);
+    } else if (panel == PANEL_TRACKERS) {
+        add_items(&t, f->trackers, f->tracker_count, sizeof(*f->trackers));
+    } else if (ui->status >= 0) {
+        count = (int)lives_list(f->dash->lives, ui->status, (size_t)MAX(cursor, 0) + MORE_ROWS,
+                                &t.orders);
+        add_items(&t, t.orders, count, sizeof(*t.orders));
+    } else {
+        for (int i = 0; f->lives && i < f->lives->shown_count; i++)
+            add_items(&t, &f->lives->statuses[f->lives->shown[i]], 1, 0);
+    }
+    return t;
+}
+
+void ui_table_release(struct ui_table *t)
+{
+    free(t->rows);
+    free(t->orders);
+}
+
+const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t)
+{
+    int row = MIN(ui->lists[ui->panel].cursor, t->count - 1);
+
+    return t->count ? t->rows[MAX(row, 0)] : NULL;
+}
+
+static void name_row(const struct ui *ui, const void *row, char name[ORDER_ID_SIZE])
+{
+    const struct figure_partition *p = row;
+
+    if (!row)
+        *name = '\0';
+    else if (ui->panel == PANEL_PARTITIONS)
+        snprintf(name, ORDER_ID_SIZE, "%" PRId64 " %.200s", p->number, p->topic);
+    else
+        utf8_copy(name, ORDER_ID_SIZE,
+                  ui->panel == PANEL_ERRORS     ? ((const struct error_group *)row)->text
+                  : ui->panel == PANEL_TRACKERS ? ((const struct figures *)row)->name
+                  : ui->status < 0              ? ((const struct lives_status *)row)->name
+                                                : ((const struct lives_order *)row)->id);
+}
+
+void ui_keep_row(struct ui *ui, const struct figures *f)
+{
+    int *cursor = &ui->lists[ui->panel].cursor;
+    int was = *cursor; /* a key has moved it if this is another row than before */
+    struct ui_table t = {0};
+    char name[ORDER_ID_SIZE];
+
+    if (has_table(ui))
+        t = ui_table(ui, f, ui->panel);
+    for (int i = 0; i < t.count && was >= 0 && was == ui->chosen_at; i++) {
+        name_row(ui, t.rows[i], name);
+        if (strcmp(name, ui->chosen) == 0)
+            *cursor = i;
+    }
+    if (has_table(ui) && *cursor >= t.count)
+        *cursor = t.count - 1;
+    name_row(ui, ui_table_chosen(ui, &t), ui->chosen);
+    ui->chosen_at = *cursor;
+    ui->row_count = t.count;
+    ui_table_release(&t);
+}
+
+bool ui_chosen_order(const struct ui *ui, const struct dash *d, char id[ORDER_ID_SIZE])
+{
+    const struct lives_report *r = d->lives ? lives_last(d->lives) : NULL;
+    const struct row *event;
+
+    *id = '\0';
+    if (ui->panel == PANEL_EVENTS && ui_rows(ui, d, false, &event, 1, &(int){0}))
+        utf8_copy(id, ORDER_ID_SIZE, event->order_id);
+    if (ui->panel == PANEL_ORDERS && ui->status >= 0) /* it may have left the list by now */
+        utf8_copy(id, ORDER_ID_SIZE, ui->chosen);
+    for (int i = 0; r && ui->panel == PANEL_ORDERS && ui->status < 0 && i < r->shown_count; i++)
+        if (strcmp(r->statuses[r->shown[i]].name, ui->chosen) == 0)
+            utf8_copy(id, ORDER_ID_SIZE, r->statuses[r->shown[i]].oldest_id);
+    return *id;
+}
+
+const struct place *ui_chosen_place(const struct ui *ui, const struct dash *d)
+{
+    const struct row *row;
+    int chosen;
+
+    return !has_table(ui) && ui_rows(ui, d, ui->panel == PANEL_LOGS, &row, 1, &chosen) ? &row->place
+                                                                                       : NULL;
+}

@@ -1,0 +1,231 @@
+#include "monitor/web/httpd.h"
+
+#include <errno.h>
+#include <netdb.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#define BACKLOG 128
+
+/* ---- where to listen ---- */
+
+int endpoint_parse(struct endpoint *p, const char *text)
+{
+    char rest;
+
+    if (sscanf(text, "[%255[^]]]:%5[0-9]%c", p->host, p->port, &rest) != 2 &&
+        sscanf(text, "%255[^][:]:%5[0-9]%c", p->host, p->port, &rest) != 2) {
+        if (sscanf(*text == ':' ? text + 1 : text, "%5[0-9]%c", p->port, &rest) != 1)
+            return -1;
+        snprintf(p->host, sizeof(p->host), "127.0.0.1");
+    }
+    return atoi(p->port) >= 1 && atoi(p->port) <= 65535 ? 0 : -1;
+}
+
+int endpoint_listen(const struct endpoint *p, struct err *e)
+{
+    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
+    const int on = 1; /* for an immediate restart */
+    struct addrinfo *found = NULL;
+    int error = getaddrinfo(p->host, p->port, &hints, &found);
+    int fd = -1;
+
+    if (error)
+        return err_set(e, ERR_RUNTIME, "%s: %s", p->host, gai_strerror(error));
+    for (const struct addrinfo *a = found; a && fd < 0; a = a->ai_next) {
+        fd = socket(a->ai_family, a->ai_socktype | SOCK_CLOEXEC | SOCK_NONBLOCK, a->ai_protocol);
+        if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) == 0 &&
+            bind(fd, a->ai_addr, a->ai_addrlen) == 0 && listen(fd, BACKLOG) == 0)
+            break;
+        err_set(e, ERR_RUNTIME, "%s", strerror(errno));
+        if (fd >= 0)
+            close(fd);
+        fd = -1;
+    }
+    if (fd >= 0)
+        *e = (struct err){0}; /* another address of the host could not be used */
+    freeaddrinfo(found);
+    return fd;
+}
+
+#ifdef HAVE_MICROHTTPD
+
+#include <microhttpd.h>
+#include <poll.h>
+
+#include "base/mem.h"
+
+#define MAX_CLIENTS     512
+#define MAX_OF_ADDRESS  256                 /* so that one machine keeps nobody else out */
+#define CLIENT_MEMORY   ((size_t)80 * 1024) /* for the headers: proxies let 32 kB pass */
+#define REQUEST_MS      60000               /* longest time without a completed request */
+#define SERVED_METHODS  "GET, HEAD"
+#define DEFAULT_CONTENT "text/plain; charset=utf-8"
+
+struct client {
+    int fd;
+    int64_t since_ms; /* when it connected or completed a request; monotonic; 0: unused */
+};
+
+struct httpd {
+    struct MHD_Daemon *daemon;
+    int epoll;
+    const struct clock *clock;
+    httpd_answer_fn *fn;
+    void *self;
+    struct client clients[MAX_CLIENTS];
+};
+
+/* ---- clients ---- */
+
+static void on_connection(void *cls, struct MHD_Connection *connection, void **context,
+                          enum MHD_ConnectionNotificationCode code)
+{
+    struct httpd *h = cls;
+    struct client *c = *context;
+
+    if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
+        c->since_ms = 0;
+        return;
+    }
+    for (c = h->clients; c->since_ms;)
+        c++;
+    c->fd = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+    c->since_ms = clock_mono_ms(h->clock);
+    *context = c;
+}
+
+/* ---- requests ---- */
+
+const char *httpd_argument(const struct httpd_request *r, const char *name)
+{
+    const char *value = NULL;
+    enum MHD_Result is_there = MHD_lookup_connection_value_n(r->connection, MHD_GET_ARGUMENT_KIND,
+                                                             name, strlen(name), &value, NULL);
+
+    return value || !is_there ? value : "";
+}
+
+static enum MHD_Result send_answer(struct MHD_Connection *connection,
+                                   const struct httpd_answer *answer)
+{
+    bool is_refused = answer->status == MHD_HTTP_METHOD_NOT_ALLOWED;
+    const char *const headers[][2] = {
+        {MHD_HTTP_HEADER_CONTENT_TYPE, answer->type ? answer->type : DEFAULT_CONTENT},
+        {is_refused ? MHD_HTTP_HEADER_ALLOW : MHD_HTTP_HEADER_VARY,
+         is_refused ? SERVED_METHODS : MHD_HTTP_HEADER_ACCEPT},
+        {MHD_HTTP_HEADER_LOCATION, answer->location.data},
+        {MHD_HTTP_HEADER_SET_COOKIE, answer->cookie.data},
+        /* A browser stores no answer, and loads nothing from elsewhere. */
+        {"Cache-Control", "no-store"},
+        {"Content-Security-Policy",
+         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "
+         "img-src data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"},
+        {"Referrer-Policy", "no-referrer"},
+        {"X-Content-Type-Options", "nosniff"},
+    };
+    struct MHD_Response *response =
+        MHD_create_response_from_buffer(answer->body.len, answer->body.data, MHD_RESPMEM_MUST_COPY);
+    enum MHD_Result result;
+
+    if (!response)
+        return MHD_NO;
+    for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++)
+        if (headers[i][1])
+            MHD_add_response_header(response, headers[i][0], headers[i][1]);
+    result = MHD_queue_response(connection, (unsigned)answer->status, response);
+    MHD_destroy_response(response);
+    return result;
+}
+
+/* libmicrohttpd calls this with the headers, with each part of the body, and at the end. An answer
+ * to the first call closes the connection: right for refused methods. */
+static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, const char *url,
+                                  const char *method, const char *version, const char *upload,
+                                  size_t *upload_len, void **request)
+{
+    struct httpd *h = cls;
+    struct httpd_answer answer = {.status = MHD_HTTP_OK};
+    enum MHD_Result result;
+
+    (void)version;
+    (void)upload;
+    if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0) {
+        answer.status = MHD_HTTP_METHOD_NOT_ALLOWED;
+        strbuf_adds(&answer.body, "only " SERVED_METHODS "\n");
+    } else if (!*request || *upload_len) {
+        *request = h;
+        *upload_len = 0;
+        return MHD_YES;
+    } else {
+        const struct httpd_request r = {
+            .path = url,
+            .accept = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept"),
+            .cookie = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Cookie"),
+            .connection = connection};
+        struct client *c =
+            MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+
+        c->since_ms = clock_mono_ms(h->clock);
+        h->fn(h->self, &r, &answer);
+    }
+    result = send_answer(connection, &answer);
+    strbuf_release(&answer.body);
+    strbuf_release(&answer.location);
+    strbuf_release(&answer.cookie);
+    return result;
+}
+
+/* ---- the server ---- */
+
+struct httpd *httpd_open(int listening, const struct clock *clock, httpd_answer_fn *fn, void *self,
+                         struct err *e)
+{
+    struct httpd *h = mem_alloc(sizeof(*h));
+
+    *h = (struct httpd){.clock = clock, .fn = fn, .self = self};
+    h->daemon = MHD_start_daemon(
+        MHD_USE_EPOLL, 0, NULL, NULL, on_request, h, MHD_OPTION_LISTEN_SOCKET, listening,
+        MHD_OPTION_CONNECTION_LIMIT, (unsigned)MAX_CLIENTS, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+        CLIENT_MEMORY, MHD_OPTION_PER_IP_CONNECTION_LIMIT, (unsigned)MAX_OF_ADDRESS,
+        MHD_OPTION_NOTIFY_CONNECTION, on_connection, h, MHD_OPTION_END);
+    if (!h->daemon) {
+        err_set(e, ERR_RUNTIME, "the HTTP server cannot be started");
+        close(listening);
+        free(h);
+        return NULL;
+    }
+    h->epoll = MHD_get_daemon_info(h->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
+    return h;
+}
+
+void httpd_close(struct httpd *h)
+{
+    if (!h)
+        return;
+    MHD_stop_daemon(h->daemon);
+    free(h);
+}
+
+void httpd_wait(struct httpd *h, int timeout_ms)
+{
+    struct pollfd ready = {.fd = h->epoll, .events = POLLIN};
+    MHD_UNSIGNED_LONG_LONG own;
+    int64_t now;
+
+    if (MHD_get_timeout(h->daemon, &own) == MHD_YES && own < (unsigned)timeout_ms)
+        timeout_ms = (int)own;
+    poll(&ready, 1, timeout_ms);
+    MHD_run(h->daemon);
+    /* libmicrohttpd's own timeout restarts with each byte received, so it never ends a slow
+     * request. It closes the sockets that are shut down here. */
+    now = clock_mono_ms(h->clock);
+    for (int i = 0; i < MAX_CLIENTS; i++)
+        if (h->clients[i].since_ms && now - h->clients[i].since_ms >= REQUEST_MS)
+            shutdown(h->clients[i].fd, SHUT_RDWR);
+}
+
+#endif

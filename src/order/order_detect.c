@@ -1,0 +1,569 @@
+#include "order/order_detect.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/json_reader.h"
+#include "base/json_writer.h"
+#include "base/mem.h"
+#include "base/rng.h"
+#include "base/utf8.h"
+#include "order/order_text.h"
+
+/* Scores every place in the orders for each path, by name and values, and proposes the best. */
+
+#define FIELDS_MAX  1000
+#define VALUES_MAX  1000 /* records whose values are compared */
+#define PLACES_MAX  5    /* that are named as possible ids */
+#define EXAMPLE_MAX 60   /* bytes */
+#define SIMILAR     12   /* another path whose score is at most this much lower is named too */
+
+/* A place in the orders where texts or numbers were seen. */
+struct field {
+    char *path;                      /* a JSON Pointer, or one of these: */
+    size_t count;                    /* records that have it */
+    size_t seen_in;                  /* the number of the last one */
+    size_t usable[ORDER_PATH_COUNT]; /* among them, those whose value can serve for each path */
+    size_t keys;                     /* and those where it is the key of the record */
+    bool has_fraction;               /* in a number */
+    char *example;
+    uint32_t values[VALUES_MAX]; /* a hash for each record; 0: it lacks the field */
+};
+static const char key_of_record[] = "key";
+static const char whole_value[] = "value";
+
+/* What a value looks like that is no JSON object. */
+enum { LOOK_SCHEMA, LOOK_TEXT, LOOK_BINARY, LOOKS_BY_BEGIN };
+static const struct {
+    const char *what;
+    const char *begin;
+    size_t len;
+} looks[] = {
+    [LOOK_SCHEMA] = {"Avro or Protobuf with the id of a schema in a registry", NULL, 0},
+    [LOOK_TEXT] = {"plain text, no JSON", NULL, 0},
+    [LOOK_BINARY] = {"binary, in a form that is not known here", NULL, 0},
+    [LOOKS_BY_BEGIN] = {"compressed with gzip", "\x1f\x8b", 2},
+    {"compressed with zstd", "\x28\xb5\x2f\xfd", 4},
+    {"text in UTF-16", "\xff\xfe", 2},
+    {"text in UTF-16", "\xfe\xff", 2},
+    {"XML", "<", 1},
+    {"XML", "\xef\xbb\xbf<", 4},
+    {"JSON arrays, not one object each", "[", 1},
+};
+#define LOOK_COUNT (sizeof(looks) / sizeof(looks[0]))
+
+struct order_detect {
+    struct order_format builtin;
+    size_t records;
+    size_t nulls;
+    size_t ours;    /* orders of the built-in format, good or broken */
+    size_t objects; /* JSON objects, and Avro that was read as such */
+    size_t avros;   /* among them */
+    size_t looks[LOOK_COUNT];
+    uint32_t schema_id; /* of the last LOOK_SCHEMA */
+    struct err why;     /* why the last value could not be read as Avro */
+    struct field *fields;
+    size_t field_count;
+    size_t last_noted;      /* its index: members mostly come in the same order */
+    const struct field *id; /* for the report; NULL: none */
+    struct strbuf path;     /* of the value that is looked at */
+    struct arena arena;
+};
+
+struct order_detect *order_detect_new(void)
+{
+    struct order_detect *d = mem_alloc(sizeof(*d));
+
+    *d = (struct order_detect){.builtin = order_format_make(ORDER_BUILTIN, NULL)};
+    return d;
+}
+
+void order_detect_free(struct order_detect *d)
+{
+    if (!d)
+        return;
+    for (size_t i = 0; i < d->field_count; i++) {
+        free(d->fields[i].path);
+        free(d->fields[i].example);
+    }
+    free(d->fields);
+    strbuf_release(&d->path);
+    arena_release(&d->arena);
+    free(d);
+}
+
+/* ---- JSON objects ---- */
+
+static struct field *find_field(const struct order_detect *d, const char *path)
+{
+    for (size_t i = 0; i < d->field_count; i++) {
+        struct field *f = &d->fields[(d->last_noted + i) % d->field_count];
+
+        if (strcmp(f->path, path) == 0)
+            return f;
+    }
+    return NULL;
+}
+
+/* Returns a field, perhaps a new one; NULL if there are too many, as when names are ids. */
+static struct field *make_field(struct order_detect *d, const char *path)
+{
+    struct field *f = find_field(d, path);
+
+    if (f || d->field_count == FIELDS_MAX)
+        return f;
+    d->fields = mem_realloc_array(d->fields, d->field_count + 1, sizeof(*d->fields));
+    d->fields[d->field_count] = (struct field){.path = mem_strdup(path)};
+    return &d->fields[d->field_count++];
+}
+
+static bool is_currency(const struct json_node *n)
+{
+    for (size_t i = 0; i < n->text_len; i++)
+        if ((n->text[i] | 0x20) < 'a' || (n->text[i] | 0x20) > 'z')
+            return false;
+    return n->kind == JSON_STRING && n->text_len == 3;
+}
+
+/* Any text or number can be an id, a customer or a status. */
+static bool can_serve(const struct json_node *n, const struct avro_node *type, enum order_path path)
+{
+    if (path == ORDER_PATH_TIME)
+        return order_time_read(n->text, n->text_len) >= 0 && !avro_schema_is_no_time(type);
+    if (path == ORDER_PATH_TOTAL)
+        return n->kind == JSON_NUMBER || order_amount_is(n->text, n->text_len);
+    return path != ORDER_PATH_CURRENCY || is_currency(n);
+}
+
+/* `key`: the id that the record's key is. `type`: that of the value, if it is Avro. */
+static void note_value(struct order_detect *d, const char *place, const struct json_node *n,
+                       const char *key, const struct avro_node *type)
+{
+    struct field *f = make_field(d, place);
+    struct strbuf example = {0};
+
+    if (!f || f->seen_in == d->records) /* a name may be there twice */
+        return;
+    d->last_noted = (size_t)(f - d->fields);
+    f->seen_in = d->records;
+    f->count++;
+    for (int path = 0; path < ORDER_PATH_COUNT; path++)
+        f->usable[path] += can_serve(n, type, (enum order_path)path);
+    f->keys += key && strlen(key) == n->text_len && memcmp(key, n->text, n->text_len) == 0;
+    f->has_fraction |= f->usable[ORDER_PATH_TOTAL] && memchr(n->text, '.', n->text_len);
+    if (d->records <= VALUES_MAX)
+        f->values[d->records - 1] = (uint32_t)rng_hash(0, n->text, n->text_len) | 1;
+    if (f->example)
+        return;
+    printable_add(&example, n->text, n->text_len, EXAMPLE_MAX);
+    f->example = strbuf_take(&example);
+}
+
+/* Appends a step to a JSON Pointer. */
+static void add_step(struct strbuf *path, const char *name, size_t len)
+{
+    strbuf_addc(path, '/');
+    for (size_t i = 0; i < len; i++)
+        if (name[i] == '~' || name[i] == '/')
+            strbuf_adds(path, name[i] == '~' ? "~0" : "~1");
+        else
+            strbuf_addc(path, name[i]);
+}
+
+/* Recursive, as deep as order_object reads. What is in arrays belongs to the items of an order. */
+static void note_members(struct order_detect *d, const struct json_node *object, const char *key,
+                         const struct avro_node *type)
+{
+    size_t outer = d->path.len;
+
+    for (const struct json_node *n = object->child; n; n = n->next) {
+        const struct avro_node *inner = avro_schema_field(type, n->name, n->name_len);
+
+        add_step(&d->path, n->name, n->name_len);
+        if (n->kind == JSON_ARRAY && n->child && !n->child->next && n->child->kind == JSON_OBJECT) {
+            strbuf_adds(&d->path, "/0"); /* a list of one, as some webhooks send */
+            note_members(d, n->child, key, NULL);
+        } else if (n->kind == JSON_OBJECT)
+            note_members(d, n, key, inner);
+        else if ((n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0)
+            note_value(d, d->path.data, n, key, inner);
+        strbuf_cut(&d->path, outer);
+    }
+}
+
+/* ---- other values ---- */
+
+static bool is_text(const struct message *v)
+{
+    for (size_t i = 0; i < v->value_len; i++)
+        if ((unsigned char)v->value[i] < 0x20 && !strchr("\t\r\n", v->value[i]))
+            return false;
+    return true;
+}
+
+static size_t look_of(const struct message *v)
+{
+    if (v->value_len > 5 && v->value[0] == '\0')
+        return LOOK_SCHEMA;
+    for (size_t i = LOOKS_BY_BEGIN; i < LOOK_COUNT; i++)
+        if (v->value_len >= looks[i].len && memcmp(v->value, looks[i].begin, looks[i].len) == 0)
+            return i;
+    return is_text(v) ? LOOK_TEXT : LOOK_BINARY;
+}
+
+/* ---- one record ---- */
+
+void order_detect_add(struct order_detect *d, const struct message *v)
+{
+    static const struct order_format json = {.kind = ORDER_JSON, .reads_headers = true};
+    static const struct order_format avro = {.kind = ORDER_AVRO, .reads_headers = true};
+    struct json_node whole = {.kind = JSON_OBJECT}, id = {.kind = JSON_STRING};
+    const struct avro_node *type = v->schema ? v->schema->root : NULL;
+    const struct json_node *object = NULL;
+    enum record_reason reason;
+    struct order_facts facts;
+    size_t look;
+
+    d->records++;
+    if (!v->value) {
+        d->nulls++;
+        return;
+    }
+    reason = d->builtin.read(&d->builtin, v, &d->arena, &facts, NULL);
+    d->ours += order_format_fit(&d->builtin, v, reason) == ORDER_FITS;
+    if (v->schema)
+        object = order_object(&avro, v, &d->arena, &facts, &d->why);
+    if (!type)
+        object = order_object(&json, v, &d->arena, &facts, NULL);
+    if (object) {
+        d->objects++;
+        d->avros += type != NULL;
+        whole.text = facts.body;
+        whole.text_len = facts.body_len;
+        note_value(d, whole_value, &whole, NULL, NULL);
+        id.text = order_key_id(v, &d->arena);
+        id.text_len = id.text ? strlen(id.text) : 0;
+        if (id.text_len > 0)
+            note_value(d, key_of_record, &id, id.text, NULL);
+        note_members(d, object, id.text, type);
+    } else {
+        look = look_of(v);
+        d->looks[look]++;
+        if (look == LOOK_SCHEMA)
+            d->schema_id = order_schema_id(v->value);
+    }
+    arena_reset(&d->arena);
+}
+
+/* ---- the choice ---- */
+
+/* Counts the records whose `id` an earlier one has, too, though the whole value is another. If
+ * `changed` is not NULL, only those in which this field is another than before. */
+static size_t count_again(const struct order_detect *d, const struct field *id,
+                          const struct field *changed)
+{
+    const struct field *whole = find_field(d, whole_value);
+    size_t count = 0;
+
+    for (size_t i = 1; i < d->records && i < VALUES_MAX; i++) {
+        size_t end =
+            id->values[i] ? i : 0; /* of the earlier ones; then the last that is the same */
+
+        while (end > 0 &&
+               (id->values[end - 1] != id->values[i] || whole->values[end - 1] == whole->values[i]))
+            end--;
+        count += end > 0 && (!changed || changed->values[end - 1] != changed->values[i]);
+    }
+    return count;
+}
+
+/* True if most values are the key of the record. */
+static bool is_key(const struct order_detect *d, const struct field *f)
+{
+    return f->keys > 0 && f->keys * 10 >= d->objects * 9;
+}
+
+/* False if nearly all records have the same value. */
+static bool can_be_id(const struct order_detect *d, const struct field *f)
+{
+    return count_again(d, f, NULL) * 20 <= 19 * f->count;
+}
+
+/* Returns how well the name fits. What is in the same object as the id needs no other names. */
+static double score_by_name(const struct order_detect *d, const struct field *f,
+                            enum order_path path)
+{
+    const char *end = d->id && path != ORDER_PATH_ID ? strrchr(d->id->path, '/') : NULL;
+    size_t len = end ? (size_t)(end - d->id->path) : 0;
+    double score = order_names_score(path, f->path);
+
+    return score <= 0 && len > 0 && strncmp(f->path, d->id->path, len + 1) == 0
+               ? order_names_score(path, f->path + len)
+               : score;
+}
+
+/* A field that many orders lack is worth less. A value that is the key of the records too is the
+ * id, even without a name that says so, unless it is the customer. The time of an event is not the
+ * same in all events of an order. */
+static double score_of(const struct order_detect *d, const struct field *f, enum order_path path)
+{
+    size_t count = f->usable[path], again;
+    double score = score_by_name(d, f, path);
+
+    if (path == ORDER_PATH_ID && is_key(d, f) && *f->path == '/' &&
+        order_names_score(ORDER_PATH_CUSTOMER, f->path) <= 0)
+        score += score > 0 ? 30 : 60;
+    if (score <= 0 || count * 2 < d->objects || count * 10 < f->count * 9)
+        return 0;
+    if (path == ORDER_PATH_ID && !can_be_id(d, f))
+        return 0;
+    again = path == ORDER_PATH_TIME && d->id ? count_again(d, d->id, NULL) : 0;
+    if (again > 0 ? count_again(d, d->id, f) * 2 < again
+                  : path == ORDER_PATH_TIME && score < ORDER_NAMES_EVENT_TIME)
+        return 0;
+    return score - 40.0 * (double)(d->objects - count) / (double)d->objects;
+}
+
+struct choice {
+    const struct field *best;
+    const struct field *other; /* nearly as good, or NULL */
+    const struct field *unfit; /* no `best`: this one has the right name, but other values */
+};
+
+static struct choice choose(const struct order_detect *d, enum order_path path)
+{
+    struct choice c = {0};
+    double best = 0, other = 0, unfit = 0;
+
+    for (size_t i = 0; i < d->field_count; i++) {
+        const struct field *f = &d->fields[i];
+        double score = score_of(d, f, path);
+        double by_name = order_names_score(path, f->path);
+
+        if (score <= 0 && by_name > unfit && f->count * 2 >= d->objects) {
+            unfit = by_name;
+            c.unfit = f;
+        }
+        if (score > best) {
+            other = best;
+            c.other = c.best;
+            best = score;
+            c.best = f;
+        } else if (score > other) {
+            other = score;
+            c.other = f;
+        }
+    }
+    if (other + SIMILAR < best)
+        c.other = NULL;
+    return c;
+}
+
+/* Returns the field that has the id of an order, or the key of the records if it can be the id. */
+static const struct field *find_id(const struct order_detect *d)
+{
+    const struct field *key = find_field(d, key_of_record);
+    const struct field *id = choose(d, ORDER_PATH_ID).best;
+
+    for (size_t i = 0; i < d->field_count && key && !id; i++)
+        if (is_key(d, &d->fields[i]) && &d->fields[i] != key)
+            return NULL; /* it is the customer's */
+    return id ? id : key && is_key(d, key) && can_be_id(d, key) ? key : NULL;
+}
+
+/* ---- the report ---- */
+
+/* Appends the path as the settings have it: with dots, or as a JSON Pointer if a name needs it. */
+static void add_path(const struct field *f, struct strbuf *out)
+{
+    bool is_pointer = strpbrk(f->path, ".~") || strstr(f->path, "//");
+
+    for (const char *p = f->path + !is_pointer; *p; p++)
+        strbuf_addc(out, *p == '/' && !is_pointer ? '.' : *p);
+}
+
+/* What order.id_path and its like look for. */
+static const char *const names[ORDER_PATH_COUNT] = {
+    [ORDER_PATH_ID] = "id",         [ORDER_PATH_TIME] = "time",
+    [ORDER_PATH_STATUS] = "status", [ORDER_PATH_CUSTOMER] = "customer",
+    [ORDER_PATH_TOTAL] = "total",   [ORDER_PATH_CURRENCY] = "currency",
+};
+
+/* Says what counts instead, and why a value with the right name does not. */
+static void add_missing(enum order_path path, const struct field *unfit, struct strbuf *yaml)
+{
+    static const char *const instead[ORDER_PATH_COUNT] = {
+        [ORDER_PATH_ID] = "; the key of a record is its id",
+        [ORDER_PATH_TIME] = "; the time of the record counts",
+    };
+
+    strbuf_addf(yaml, "  # %s_path: \"\"  no %s was recognized%s", names[path], names[path],
+                instead[path] ? instead[path] : "");
+    if (unfit) {
+        strbuf_adds(yaml, "; ");
+        add_path(unfit, yaml);
+        strbuf_addf(yaml, " (%s) is %s", unfit->example,
+                    path == ORDER_PATH_TOTAL         ? "no plain number"
+                    : path != ORDER_PATH_TIME        ? "something else"
+                    : unfit->usable[ORDER_PATH_TIME] ? "the time of the order, not of its events"
+                                                     : "no time with a zone");
+    }
+    strbuf_addc(yaml, '\n');
+}
+
+/* Says so, too, if another field shows whose format it is: Adyen's, Stripe's, Klarna's. */
+static bool is_in_cents(const struct order_detect *d, const struct field *total)
+{
+    static const char *const siblings[] = {"/pspReference", "/object", "/purchase_currency",
+                                           "/currency_minor_unit", "/divisor"};
+    bool is_known = order_names_is_cents(total->path);
+
+    for (size_t i = 0; i < d->field_count; i++)
+        for (size_t k = 0; k < sizeof(siblings) / sizeof(siblings[0]); k++)
+            is_known |= *d->fields[i].path == '/' &&
+                        strcmp(strrchr(d->fields[i].path, '/'), siblings[k]) == 0;
+    return is_known && !total->has_fraction;
+}
+
+static void add_setting(const struct order_detect *d, enum order_path path, struct strbuf *yaml)
+{
+    struct choice c = choose(d, path);
+    LOCAL_STRBUF text = {0};
+
+    if (!c.best) {
+        add_missing(path, c.unfit, yaml);
+        return;
+    }
+    add_path(c.best, &text);
+    strbuf_addf(yaml, "  %s_path: ", names[path]);
+    yaml_string(yaml, strbuf_text(&text));
+    strbuf_addf(yaml, "  # for example %s", c.best->example);
+    if (c.best->usable[path] < d->objects)
+        strbuf_addf(yaml, "; in %zu of %zu", c.best->usable[path], d->objects);
+    if (c.other) {
+        strbuf_reset(&text);
+        add_path(c.other, &text);
+        strbuf_addf(yaml, "; or %s (%s)", strbuf_text(&text), c.other->example);
+    }
+    strbuf_addc(yaml, '\n');
+    if (path == ORDER_PATH_TOTAL && is_in_cents(d, c.best))
+        strbuf_adds(yaml, "  total_in_cents: true\n");
+}
+
+static void add_text_setting(const char *key, const char *value, struct strbuf *yaml)
+{
+    strbuf_addf(yaml, "  %s: ", key);
+    yaml_string(yaml, value);
+    strbuf_addc(yaml, '\n');
+}
+
+static void add_others(size_t count, const char *what, struct strbuf *yaml)
+{
+    if (count > 0)
+        strbuf_addf(yaml, "# %zu of them are %s; with these settings they become dead letters\n",
+                    count, what);
+}
+
+/* Names fields that could be the id: other texts and numbers that differ from order to order. */
+static void add_places(const struct order_detect *d, const char *format, struct strbuf *out)
+{
+    int places = 0;
+
+    strbuf_addf(out, "no id was recognized; set order.format to %s and order.id_path to its place",
+                format);
+    for (size_t i = 0; i < d->field_count && places < PLACES_MAX; i++) {
+        const struct field *f = &d->fields[i];
+        double other = 0;
+
+        for (int path = ORDER_PATH_ID + 1; path < ORDER_PATH_COUNT; path++)
+            other += order_names_score((enum order_path)path, f->path);
+        if (*f->path != '/' || other > 0 || f->usable[ORDER_PATH_TIME] || f->has_fraction ||
+            count_again(d, f, NULL) * 20 > 17 * f->count)
+            continue;
+        strbuf_adds(out, places++ ? ", " : ", perhaps ");
+        add_path(f, out);
+        strbuf_addf(out, " (%s)", f->example);
+    }
+}
+
+/* If the records have no id, the settings are a comment. */
+static enum order_detect_result report_objects(const struct order_detect *d,
+                                               const char *registry_url,
+                                               const char *registry_ca_file, struct strbuf *yaml,
+                                               struct strbuf *places)
+{
+    bool is_avro = d->avros * 2 > d->objects;
+    LOCAL_STRBUF section = {0};
+
+    strbuf_addf(yaml, "# %zu of them are %s", is_avro ? d->avros : d->objects - d->avros,
+                is_avro ? "Avro records" : "JSON objects");
+    if (d->id)
+        strbuf_addf(yaml, ", %zu with an id", d->id->count);
+    strbuf_addc(yaml, '\n');
+    add_others(is_avro ? d->objects - d->avros : d->avros,
+               is_avro ? "JSON objects" : "Avro records", yaml);
+    for (size_t i = 0; i < LOOK_COUNT; i++)
+        add_others(d->looks[i], looks[i].what, yaml);
+    strbuf_addf(&section, "order:\n  format: %s\n", is_avro ? "avro" : "json");
+    for (int i = d->id ? ORDER_PATH_ID : ORDER_PATH_ID + 1; i < ORDER_PATH_COUNT; i++)
+        add_setting(d, (enum order_path)i, &section);
+    if (is_avro)
+        add_text_setting("registry_url", registry_url, &section);
+    if (is_avro && *registry_ca_file)
+        add_text_setting("registry_ca_file", registry_ca_file, &section);
+    for (char *rest = section.data, *line; (line = strsep(&rest, "\n")) && rest;)
+        strbuf_addf(yaml, "%s%s\n", d->id ? "" : "# ", line);
+    if (d->id)
+        return ORDER_DETECT_PROPOSAL;
+    add_places(d, is_avro ? "avro" : "json", places);
+    strbuf_addf(yaml, "# %s\n", places->data);
+    return ORDER_DETECT_NO_ID;
+}
+
+/* For values that are no JSON: what can be done. */
+static void report_bytes(const struct order_detect *d, struct strbuf *yaml)
+{
+    size_t most = 0;
+
+    for (size_t i = 1; i < LOOK_COUNT; i++)
+        if (d->looks[i] > d->looks[most])
+            most = i;
+    strbuf_addf(yaml, "# %zu of them are %s", d->looks[most], looks[most].what);
+    if (most == LOOK_SCHEMA)
+        strbuf_addf(
+            yaml,
+            " (%u)\n# For Avro, name the registry: tracker --detect -s order.format=avro -s "
+            "order.registry_url=URL",
+            d->schema_id);
+    if (d->why.kind != ERR_NONE)
+        strbuf_addf(yaml, "\n# They cannot be read as Avro: %s", d->why.text);
+    strbuf_adds(yaml,
+                "\n# Your own code gets them as they are, and the key of a record is its id:\n"
+                "order:\n  format: bytes\n");
+}
+
+enum order_detect_result order_detect_report(struct order_detect *d, const char *topic,
+                                             const char *registry_url, const char *registry_ca_file,
+                                             struct strbuf *yaml, struct strbuf *places)
+{
+    size_t values = d->records - d->nulls;
+
+    strbuf_addf(yaml, "# The newest %zu record%s of the topic %s", d->records,
+                d->records == 1 ? "" : "s", topic);
+    if (d->nulls > 0)
+        strbuf_addf(yaml, ", %zu of them with a null value", d->nulls);
+    strbuf_addc(yaml, '\n');
+    if (values == 0)
+        return ORDER_DETECT_NOTHING;
+    if (d->ours * 2 >= values) {
+        strbuf_addf(yaml,
+                    "# %zu of them are orders of the built-in format: order.format is builtin\n",
+                    d->ours);
+        return ORDER_DETECT_BUILTIN;
+    }
+    d->id = find_id(d);
+    if (d->objects * 2 >= values)
+        return report_objects(d, registry_url, registry_ca_file, yaml, places);
+    report_bytes(d, yaml);
+    return ORDER_DETECT_PROPOSAL;
+}

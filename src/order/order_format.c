@@ -1,0 +1,383 @@
+#include "order/order_format.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/decimal.h"
+#include "base/json_reader.h"
+#include "base/json_writer.h"
+#include "base/utf8.h"
+#include "order/order_text.h"
+
+/* Deeper than any order, and less than SCAN_MAX_DEPTH, which bounds the lines of the journal. */
+#define FOREIGN_MAX_DEPTH 200
+#define ID_BYTES          5 /* 0 and the id of a schema */
+#define HEADER            "header:"
+
+/* ---- JSON ---- */
+
+size_t order_json_begin(const char *value, size_t len)
+{
+    size_t at = len > ID_BYTES && value[0] == '\0' ? ID_BYTES : 0;
+
+    return at + utf8_mark_len(value + at, len - at);
+}
+
+uint32_t order_schema_id(const char *value)
+{
+    uint32_t id = 0;
+
+    for (int i = 1; i < 5; i++)
+        id = id << 8 | (unsigned char)value[i];
+    return id;
+}
+
+/* ---- Avro ---- */
+
+static const char *avro_to_json(const struct avro_schema *schema, const char *bytes, size_t len,
+                                struct arena *arena, size_t *json_len, struct err *e)
+{
+    LOCAL_STRBUF json = {0};
+
+    strbuf_reserve(&json, 4 * len); /* as it is for most orders */
+    if (len < schema->head)
+        err_set(e, ERR_RUNTIME, "the value is shorter than the id of a schema");
+    if (len < schema->head ||
+        !avro_value_to_json(schema->root, bytes + schema->head, len - schema->head, &json, e))
+        return NULL;
+    *json_len = json.len;
+    return arena_strndup(arena, json.data, json.len);
+}
+
+static const char *value_to_json(const struct message *v, struct arena *arena, size_t *json_len,
+                                 struct err *e)
+{
+    if (v->schema && v->schema->root)
+        return avro_to_json(v->schema, v->value, v->value_len, arena, json_len, e);
+    if (!v->schema)
+        err_set(e, ERR_RUNTIME, "the value does not begin with the id of a schema");
+    else if (v->schema->head > 0)
+        err_set(e, ERR_RUNTIME, "schema %" PRIu32 ": %s", order_schema_id(v->value),
+                v->schema->error.text);
+    else
+        err_set(e, ERR_RUNTIME, "%s", v->schema->error.text);
+    return NULL;
+}
+
+/* ---- where things are in an order ---- */
+
+/* Returns a copy of the object that also has the headers of the record as members. */
+static const struct json_node *with_headers(const struct json_node *root, const struct message *v,
+                                            struct arena *arena)
+{
+    struct json_node *all = arena_alloc(arena, sizeof(*all));
+
+    *all = *root;
+    for (size_t i = 0; i < v->header_count; i++) {
+        const struct header *h = &v->headers[i];
+        struct json_node *n = arena_alloc(arena, sizeof(*n));
+        char *name = arena_alloc(arena, strlen(HEADER) + strlen(h->name) + 1);
+
+        stpcpy(stpcpy(name, HEADER), h->name);
+        *n = (struct json_node){JSON_STRING,  name, strlen(name), h->value,
+                                h->value_len, NULL, all->child};
+        if (h->value && utf8_valid(h->value, h->value_len, NULL))
+            all->child = n;
+    }
+    return all;
+}
+
+static const struct json_node *find(const struct order_format *f, const struct json_node *root,
+                                    enum order_path path)
+{
+    const struct json_node *n =
+        f->paths[path].count > 0 ? json_tree_find(root, &f->paths[path]) : NULL;
+
+    return n && (n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0 ? n : NULL;
+}
+
+/* An id is the same whether a program writes 1001, 1001.0 or "1001". */
+static const char *id_text(const struct json_node *n, struct arena *arena)
+{
+    double number;
+    char digits[24];
+
+    if (n->kind == JSON_NUMBER && memchr(n->text, '.', n->text_len)) {
+        number = strtod(arena_strndup(arena, n->text, n->text_len), NULL);
+        if (number == floor(number) && fabs(number) < 1e15)
+            return arena_strndup(arena, digits,
+                                 (size_t)snprintf(digits, sizeof(digits), "%.0f", number));
+    }
+    return arena_strndup(arena, n->text, n->text_len);
+}
+
+static const char *text_at(const struct order_format *f, const struct json_node *root,
+                           enum order_path path, struct arena *arena)
+{
+    const struct json_node *n = find(f, root, path);
+
+    if (!n)
+        return NULL;
+    return path == ORDER_PATH_ID ? id_text(n, arena) : arena_strndup(arena, n->text, n->text_len);
+}
+
+/* After a deletion, Debezium's "after" is null, and "before" has what was there. */
+static const char *deleted_id(const struct order_format *f, const struct json_node *root,
+                              struct arena *arena)
+{
+    const char *after = f->id_path ? strstr(f->id_path, "after") : NULL;
+    struct order_format before = {0};
+    LOCAL_STRBUF path = {0};
+
+    if (!after)
+        return NULL;
+    strbuf_addf(&path, "%.*sbefore%s", (int)(after - f->id_path), f->id_path,
+                after + strlen("after"));
+    json_path_parse(&before.paths[ORDER_PATH_ID], path.data);
+    return text_at(&before, root, ORDER_PATH_ID, arena);
+}
+
+/* Returns an amount of cents, or of another smallest unit (ISO 4217), in the currency itself. */
+static const char *from_cents(const char *cents, const char *currency, struct arena *arena)
+{
+    int decimals = currency_decimals(currency ? currency : "");
+    char digits[JSON_DECIMAL_SIZE];
+    int64_t amount;
+    const char *text;
+    bool exact;
+
+    if (decimals == 0 || !decimal_read(cents, 0, &amount, &exact) || !exact)
+        return cents;
+    text = json_decimal(amount, decimals, digits);
+    return arena_strndup(arena, text, strlen(text));
+}
+
+/* Returns the amount as a JSON number, which has no zeros in front. */
+static const char *total_at(const struct order_format *f, const struct json_node *root,
+                            struct arena *arena)
+{
+    const struct json_node *n = find(f, root, ORDER_PATH_TOTAL);
+    char *number;
+    char *from;
+
+    if (!n || (n->kind == JSON_STRING && !order_amount_is(n->text, n->text_len)))
+        return NULL;
+    number = arena_strndup(arena, n->text, n->text_len);
+    from = number + (*number == '-');
+    while (n->kind == JSON_STRING && from[0] == '0' && from[1] >= '0' && from[1] <= '9')
+        memmove(from, from + 1, strlen(from));
+    return number;
+}
+
+/* ---- keys ---- */
+
+/* Returns the text or number that a key consists of, also as the only member of an object, and
+ * where Kafka Connect adds the schema; or NULL. */
+static const struct json_node *key_node(const struct json_node *root)
+{
+    struct json_path payload;
+    const struct json_node *n;
+
+    json_path_parse(&payload, "payload");
+    n = root->kind == JSON_OBJECT ? json_tree_find(root, &payload) : NULL;
+    n = n ? n : root;
+    if (n->kind == JSON_OBJECT && n->child && !n->child->next)
+        n = n->child;
+    return (n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0 ? n : NULL;
+}
+
+static const char *integer_text(const char *bytes, size_t len, struct arena *arena)
+{
+    uint64_t n = 0;
+    char text[24];
+
+    for (size_t i = 0; i < len; i++)
+        n = n << 8 | (unsigned char)bytes[i];
+    return arena_strndup(arena, text, (size_t)snprintf(text, sizeof(text), "%" PRIu64, n));
+}
+
+const char *order_key_id(const struct message *v, struct arena *arena)
+{
+    bool is_avro = v->key_schema && v->key_schema->root;
+    const char *json = v->key;
+    size_t len = v->key_len;
+    const struct json_node *n;
+    struct json_tree tree;
+
+    if (!v->key || len == 0)
+        return NULL;
+    if (is_avro)
+        json = avro_to_json(v->key_schema, v->key, v->key_len, arena, &len, NULL);
+    else if (*json == '\0' && len > ID_BYTES)
+        json += ID_BYTES, len -= ID_BYTES;
+    if (json && (is_avro || *json == '"' || *json == '{') &&
+        json_tree_read(&tree, json, len, JSON_ANY, FOREIGN_MAX_DEPTH, arena, NULL) &&
+        (n = key_node(tree.root)))
+        return id_text(n, arena);
+    if ((unsigned char)*v->key < ' ')
+        return v->key_len == 4 || v->key_len == 8 ? integer_text(v->key, v->key_len, arena) : NULL;
+    return utf8_valid(v->key, v->key_len, NULL) ? arena_strndup(arena, v->key, v->key_len) : NULL;
+}
+
+/* ---- any JSON object ---- */
+
+/* A number can be a time, but not if its schema says that it has no zone. */
+static bool is_no_time(const struct order_format *f, const struct message *v)
+{
+    const struct json_path *path = &f->paths[ORDER_PATH_TIME];
+    const struct avro_node *n = v->schema ? v->schema->root : NULL;
+
+    for (size_t i = 0; n && i < path->count; i++)
+        n = avro_schema_field(n, path->names + path->steps[i].at, path->steps[i].len);
+    return avro_schema_is_no_time(n);
+}
+
+static void add_facts(const struct order_format *f, const struct message *v,
+                      const struct json_node *root, struct arena *arena, struct order_facts *facts)
+{
+    const struct json_node *time = find(f, root, ORDER_PATH_TIME);
+
+    facts->time_ms = time && !is_no_time(f, v) ? order_time_read(time->text, time->text_len) : -1;
+    facts->status = text_at(f, root, ORDER_PATH_STATUS, arena);
+    facts->customer = text_at(f, root, ORDER_PATH_CUSTOMER, arena);
+    facts->currency = text_at(f, root, ORDER_PATH_CURRENCY, arena);
+    facts->total = total_at(f, root, arena);
+    if (facts->total && f->is_in_cents)
+        facts->total = from_cents(facts->total, facts->currency, arena);
+}
+
+const struct json_node *order_object(const struct order_format *f, const struct message *v,
+                                     struct arena *arena, struct order_facts *facts, struct err *e)
+{
+    size_t begin = order_json_begin(v->value, v->value_len);
+    struct json_tree tree;
+
+    facts->body = v->value + begin;
+    facts->body_len = v->value_len - begin;
+    if (f->kind == ORDER_AVRO)
+        facts->body = value_to_json(v, arena, &facts->body_len, e);
+    if (!facts->body ||
+        !json_tree_read(&tree, facts->body, facts->body_len, JSON_ANY, FOREIGN_MAX_DEPTH, arena, e))
+        return NULL;
+    if (tree.root->kind != JSON_OBJECT) {
+        err_set(e, ERR_RUNTIME, "expected a JSON object, got %.20s", json_kind_name(tree.root));
+        return NULL;
+    }
+    facts->is_decoded = true;
+    facts->is_compact = tree.is_compact;
+    return f->reads_headers ? with_headers(tree.root, v, arena) : tree.root;
+}
+
+static enum record_reason read_json(const struct order_format *f, const struct message *v,
+                                    struct arena *arena, struct order_facts *facts, struct err *e)
+{
+    const struct json_node *root;
+
+    *facts = (struct order_facts){.kind = f->kind, .is_json = true, .time_ms = -1};
+    if (!v->value) {
+        facts->is_decoded = facts->is_compact = true;
+        facts->body = "null";
+        facts->body_len = 4;
+        facts->id = order_key_id(v, arena);
+        return RECORD_REASON_NONE;
+    }
+    root = order_object(f, v, arena, facts, e);
+    if (!root)
+        return RECORD_DESERIALIZE;
+    add_facts(f, v, root, arena, facts);
+    facts->id = text_at(f, root, ORDER_PATH_ID, arena);
+    if (!facts->id)
+        facts->id = deleted_id(f, root, arena);
+    if (!facts->id && f->paths[ORDER_PATH_ID].count > 0) {
+        err_set(e, ERR_RUNTIME, "no text or number at order.id_path (%s)", f->id_path);
+        return RECORD_VALIDATE;
+    }
+    if (!facts->id)
+        facts->id = order_key_id(v, arena);
+    return RECORD_REASON_NONE;
+}
+
+/* ---- any bytes ---- */
+
+static enum record_reason read_bytes(const struct order_format *f, const struct message *v,
+                                     struct arena *arena, struct order_facts *facts, struct err *e)
+{
+    (void)e;
+    *facts = (struct order_facts){
+        .kind = f->kind,
+        .is_decoded = true,
+        .body = v->value,
+        .body_len = v->value_len,
+        .id = order_key_id(v, arena),
+        .time_ms = -1,
+    };
+    return RECORD_REASON_NONE;
+}
+
+/* ---- the formats ---- */
+
+struct order_format order_format_make(enum order_kind kind,
+                                      const char *const paths[ORDER_PATH_COUNT])
+{
+    struct order_format f = {.kind = kind, .id_path = paths ? paths[ORDER_PATH_ID] : NULL};
+
+    switch (kind) {
+    case ORDER_BUILTIN:
+        f.read = order_read_builtin;
+        break;
+    case ORDER_JSON:
+    case ORDER_AVRO:
+        f.read = read_json;
+        for (int i = 0; paths && i < ORDER_PATH_COUNT; i++) {
+            if (*paths[i])
+                json_path_parse(&f.paths[i], paths[i]);
+            f.reads_headers |= strncmp(f.paths[i].names, HEADER, strlen(HEADER)) == 0;
+        }
+        break;
+    case ORDER_BYTES:
+        f.read = read_bytes;
+        break;
+    }
+    return f;
+}
+
+static const char *find_name(const struct message *v, size_t len, const char *name)
+{
+    return memmem(v->value, len, name, strlen(name));
+}
+
+/* A broken order of ours has some of these names. Debezium has a "sequence", too, and the order
+ * after "before". */
+static bool has_our_names(const struct message *v)
+{
+    const char *id = find_name(v, v->value_len, "\"order_id\"");
+
+    if (find_name(v, id ? (size_t)(id - v->value) : v->value_len, "\"before\""))
+        return false;
+    return find_name(v, v->value_len, id ? "\"sequence\"" : "\"customer_info\"");
+}
+
+/* True for a value that some program has written on purpose: JSON, XML, gzip, or what follows the
+ * id of a schema. Noise tells nothing about a topic. */
+static bool has_form(const struct message *v)
+{
+    static const char begins[] = "{[<\x1f"; /* and the NUL at its end, before the id of a schema */
+    size_t at = 0;
+
+    while (at < v->value_len && strchr(" \t\r\n", v->value[at]) && v->value[at])
+        at++;
+    return at < v->value_len && memchr(begins, v->value[at], sizeof(begins));
+}
+
+enum order_fit order_format_fit(const struct order_format *f, const struct message *v,
+                                enum record_reason reason)
+{
+    if (reason == RECORD_REASON_NONE)
+        return v->value ? ORDER_FITS : ORDER_TELLS_NOTHING;
+    if ((reason != RECORD_DESERIALIZE && reason != RECORD_VALIDATE) || !has_form(v))
+        return ORDER_TELLS_NOTHING;
+    return f->kind == ORDER_BUILTIN && has_our_names(v) ? ORDER_FITS : ORDER_IS_FOREIGN;
+}

@@ -1,0 +1,188 @@
+#include "order/status_words.h"
+
+#include <stdint.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/duration.h"
+#include "base/list.h"
+#include "base/utf8.h"
+
+static bool is_capital(uint32_t c)
+{
+    return utf8_lower(c) != c;
+}
+
+/* All others belong to words, also those of other scripts. */
+static bool is_separator(uint32_t c)
+{
+    if (c < 0x7f)
+        return (c < '0' || c > '9') && (utf8_lower(c) < 'a' || utf8_lower(c) > 'z');
+    return c == 0xa0 || (c >= 0x2000 && c <= 0x206f); /* blanks and dashes */
+}
+
+/* Returns the character at the start of the text, which moves on, or 0 at its end. */
+static uint32_t take(const char **text, const char *end)
+{
+    uint32_t c = 0;
+    size_t len = *text < end ? utf8_decode(*text, (size_t)(end - *text), &c) : 0;
+
+    if (len == 0 && *text < end)
+        c = 0xfffd;
+    *text += len ? len : *text < end;
+    return c;
+}
+
+/* A word also begins at a capital after a small letter, and at the last one of several. */
+static bool begins_word(uint32_t before, uint32_t c, uint32_t next)
+{
+    return is_capital(c) &&
+           (!is_capital(before) || (next && !is_capital(next) && !is_separator(next)));
+}
+
+static void write_words(const char *name, size_t len, char label[STATUS_SIZE])
+{
+    const char *end = name + len;
+    uint32_t before = 0;
+    uint32_t c = take(&name, end);
+    size_t used = 0;
+
+    while (c && used < STATUS_SIZE - 6) {
+        uint32_t next = take(&name, end);
+        bool is_gap = is_separator(c);
+
+        if ((is_gap || begins_word(before, c, next)) && used > 0 && label[used - 1] != ' ')
+            label[used++] = ' ';
+        if (!is_gap)
+            used += utf8_encode(utf8_lower(c), label + used);
+        before = c;
+        c = next;
+    }
+    while (used > 0 && label[used - 1] == ' ')
+        used--;
+    label[used] = '\0';
+}
+
+/* Returns where a name such as com.example.shop.order.shipped says what happened: at the last part
+ * that begins with "order", or after a domain. */
+static size_t find_event(const char *name, size_t len)
+{
+    const char *domain = memchr(name, '.', len);
+    char top[4] = "";
+
+    for (size_t i = len; i-- > 1;)
+        if (strchr("./:\\", name[i - 1]) && len - i > strlen("orders") &&
+            strncasecmp(name + i, "order", strlen("order")) == 0)
+            return i;
+    if (!domain || domain - name >= (ptrdiff_t)sizeof(top))
+        return 0;
+    memcpy(top, name, (size_t)(domain - name));
+    domain = memchr(domain + 1, '.', len - (size_t)(domain + 1 - name));
+    return domain && list_has("com, org, net, io, eu, de, fr, es, it, nl, uk, ch, at, be, pl", top)
+               ? (size_t)(domain + 1 - name)
+               : 0;
+}
+
+void status_label(const char *name, size_t len, char label[STATUS_SIZE])
+{
+    static const char event[] = " event";
+    /* of ORDER_STATUS_DELIVERED, and of WooCommerce's wc-completed */
+    static const char *const kinds[] = {"orders ", "order ", "status ", "wc "};
+    size_t begin, used, end = len;
+
+    while (end > 2 && name[end - 1] >= '0' && name[end - 1] <= '9')
+        end--;
+    if (end < len && end > 2 && (name[end - 1] | 0x20) == 'v' && strchr("._-/: ", name[end - 2]))
+        len = end - 2; /* a version: shipped.v2 */
+    begin = find_event(name, len);
+    write_words(name + begin, len - begin, label);
+    used = strlen(label);
+    if (used > strlen(event) && strcmp(label + used - strlen(event), event) == 0)
+        label[used - strlen(event)] = '\0';
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+        if (strncmp(label, kinds[i], strlen(kinds[i])) == 0)
+            memmove(label, label + strlen(kinds[i]), strlen(label + strlen(kinds[i])) + 1);
+}
+
+/* ---- what is the same ---- */
+
+/* Returns the next letter of a label without its accents, which many programs leave out. */
+static uint32_t take_letter(const char **label, const char *end)
+{
+    uint32_t c;
+
+    do
+        c = take(label, end);
+    while (c == ' ' || (c >= 0x300 && c < 0x370)); /* an accent on its own */
+    return utf8_without_accent(c);
+}
+
+bool status_is_same(const char *a, const char *b)
+{
+    const char *a_end = a + strlen(a);
+    const char *b_end = b + strlen(b);
+    uint32_t x, y;
+
+    do {
+        x = take_letter(&a, a_end);
+        y = take_letter(&b, b_end);
+    } while (x && x == y);
+    return x == y;
+}
+
+bool status_is_listed(const char *list, const char *label)
+{
+    const char *name;
+    char other[STATUS_SIZE];
+    size_t len, name_len;
+    int64_t ms;
+
+    while (list_next(&list, &name, &len)) {
+        status_label(name, duration_read_named(name, len, &name_len, &ms) < 0 ? len : name_len,
+                     other);
+        if (*other && status_is_same(other, label))
+            return true;
+    }
+    return false;
+}
+
+/* ---- what the words mean ---- */
+
+const char status_final_words[] =
+    "delivered, completed, complete, closed, done, finished, fulfilled, cancelled, canceled, "
+    "refunded, rejected, declined, expired, abandoned, voided, archived";
+
+bool status_is_final(const char *label)
+{
+    static const char others[] =
+        "shipment delivered, parcel delivered, fulfillment delivered, cancelled by customer, "
+        "canceled by customer, cancelled by seller, auto cancelled, fully refunded, zugestellt, "
+        "geliefert, abgeschlossen, komplett abgeschlossen, erledigt, storniert, fertiggestellt, "
+        "geschlossen, rückerstattet, erstattet, livré, livrée, colis livré, commande livrée, "
+        "clôturé, clôturée, terminé, terminée, annulé, annulée, remboursé, remboursée, entregado, "
+        "entregada, completado, completada, cancelado, cancelada, anulado, reembolsado, "
+        "consegnato, consegnata, completato, annullato, annullata, rimborsato, dostarczone, "
+        "dostarczono, doręczone, zrealizowane, anulowane, anulowano, zwrócone, entregue, "
+        "concluído, concluída, afgeleverd, geleverd, bezorgd, voltooid, afgerond, geannuleerd, "
+        "terugbetaald, levererad, slutförd, annullerad, avbeställd, återbetald, färdigbehandlad, "
+        "avbruten, doručeno, dokončeno, vyřízeno, zrušeno, stornováno, доставлено, виконано, "
+        "завершено, скасовано, доставлен, отменен, отменён, отменено, teslim edildi, iptal edildi, "
+        "配達完了, 配達済み, 配送完了, 取引完了, 完了, 返金済み, 注文取消し, キャンセル, "
+        "キャンセル済み, 已签收, 已完成, 已取消, 已退款, 배송완료, 취소, वितरित, रद्द";
+
+    return status_is_listed(status_final_words, label) || status_is_listed(others, label);
+}
+
+bool status_is_event(const char *name)
+{
+    char words[STATUS_SIZE];
+    const char *last;
+
+    write_words(name, strlen(name), words);
+    last = strrchr(words, ' ');
+    if (list_has("updated, update, changed, change, modified, edited, synced",
+                 last ? last + 1 : words))
+        return true;
+    return last && (list_has("added, removed, note, noted, comment, commented, viewed", last + 1) ||
+                    strstr(words, "mail ") || strstr(words, "notification "));
+}

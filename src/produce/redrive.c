@@ -1,0 +1,447 @@
+#include "produce/redrive.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/utf8.h"
+
+#define MAX_SLEEP_MS  200
+#define FULL_SLEEP_MS 10              /* a report wakes the caller earlier */
+#define BURST         500             /* max. steps in a turn */
+#define CATCH_UP_US   INT64_C(200000) /* max. time to catch up with the rate */
+
+void redrive_init(struct redrive *r, const struct redrive_policy *policy,
+                  const struct dead_letters *letters, const struct sink *sink,
+                  const struct log *log, int64_t now_ms)
+{
+    *r = (struct redrive){
+        .policy = *policy, .letters = letters, .sink = sink, .log = log, .due_us = now_ms * 1000};
+}
+
+/* ---- storing ---- */
+
+/* Stores what was settled; at first what was committed before, so that it does not expire. */
+static void store_progress(struct redrive *r)
+{
+    if (!r->has_begun || r->policy.is_dry)
+        return;
+    for (size_t i = 0; i < r->partition_count; i++)
+        r->partitions[i].settled = r->partitions[i].next;
+    for (uint64_t tag = r->next_tag; tag-- > r->first_tag;) { /* the oldest in flight counts */
+        const struct redrive_sent *s = &r->window[tag % REDRIVE_WINDOW];
+
+        if (!s->is_reported)
+            r->partitions[s->partition].settled = s->offset;
+    }
+    for (size_t i = 0; i < r->partition_count; i++) {
+        struct redrive_partition *p = &r->partitions[i];
+        LOCAL_STRBUF text = {0};
+        int64_t first;
+
+        if (p->settled <= p->stored)
+            continue;
+        redrive_partition_describe(p, p->settled, &text, &first);
+        /* A longer description becomes shorter when the records in flight are acknowledged. */
+        if (text.len <= REDRIVE_PROGRESS_MAX_BYTES) {
+            r->letters->store(r->letters->self, p->partition, first, strbuf_text(&text));
+            p->stored = p->settled;
+        }
+    }
+}
+
+/* ---- the start ---- */
+
+static int begin(struct redrive *r, struct err *e)
+{
+    struct dead_letter_partition *list;
+    size_t count = r->has_begun ? 0 : r->letters->partitions(r->letters->self, &list);
+
+    if (count == 0)
+        return 0;
+    r->partitions = mem_alloc_array(count, sizeof(*r->partitions));
+    for (size_t i = 0; i < count; i++)
+        if (redrive_partition_begin(&r->partitions[r->partition_count++], &list[i], r->log, e) < 0)
+            return -1;
+    r->letters->begin(r->letters->self);
+    r->has_begun = true;
+    return 0;
+}
+
+static void count_at(struct redrive_place *place, const struct redrive_partition *p, int64_t offset)
+{
+    if (place->count++ == 0) {
+        place->partition = p->partition;
+        place->offset = offset;
+    }
+}
+
+/* ---- reports ---- */
+
+/* After an error that is not the record's own, nothing more is sent to its topic. */
+static void fail_one(struct redrive *r, const struct redrive_sent *sent,
+                     const struct sink_report *report)
+{
+    struct redrive_partition *p = &r->partitions[sent->partition];
+    struct redrive_topic *t = &r->topics[sent->topic];
+    bool is_topic_error = report->status == SINK_ERROR;
+
+    r->counts.failed++;
+    count_at(&t->failed, p, sent->offset);
+    redrive_progress_keep_open(&p->now, sent->offset);
+    if (t->failed.count == 1 || (is_topic_error && t->state != REDRIVE_TOPIC_UNAVAILABLE))
+        utf8_copy(t->why, sizeof(t->why), report->text);
+    if (is_topic_error)
+        t->state = REDRIVE_TOPIC_UNAVAILABLE;
+}
+
+static void take_reports(struct redrive *r)
+{
+    struct sink_report report;
+
+    while (r->sink && r->sink->next_report(r->sink->self, &report)) {
+        struct redrive_sent *sent = &r->window[report.tag % REDRIVE_WINDOW];
+
+        sent->is_reported = true;
+        r->partitions[sent->partition].in_flight--;
+        if (report.status == SINK_OK)
+            r->counts.acknowledged++;
+        else
+            fail_one(r, sent, &report);
+    }
+    while (r->first_tag < r->next_tag && r->window[r->first_tag % REDRIVE_WINDOW].is_reported)
+        r->first_tag++;
+}
+
+/* ---- reading ---- */
+
+static size_t topic_of(struct redrive *r, const char *name)
+{
+    for (size_t i = 0; i < r->topic_count; i++)
+        if (strcmp(r->topics[i].name, name) == 0)
+            return i;
+    r->topics = mem_realloc_array(r->topics, r->topic_count + 1, sizeof(*r->topics));
+    r->topics[r->topic_count] = (struct redrive_topic){.name = mem_strdup(name)};
+    return r->topic_count++;
+}
+
+static void count_letter(struct redrive *r, enum redrive_fate fate)
+{
+    const struct redrive_traits *t = &r->record.traits;
+    size_t topic = topic_of(r, t->topic ? t->topic : "-"); /* may move the array */
+
+    r->totals[fate]++;
+    r->topics[topic].counts[t->reason][fate]++;
+}
+
+/* Without an id in the value, as in a broken order, the key counts. */
+static bool is_of_order(struct redrive *r, const struct message *m)
+{
+    const struct order_format *format = &r->policy.format;
+    struct order_facts facts;
+    const char *id;
+
+    format->read(format, m, &r->arena, &facts, NULL);
+    id = facts.id ? facts.id : order_key_id(m, &r->arena);
+    return id && strcmp(id, r->policy.order) == 0;
+}
+
+/* Returns false if the open dead letter has to be sent. Otherwise settles it and returns true. */
+static bool settle_open(struct redrive *r, struct redrive_partition *p, const struct message *m)
+{
+    int64_t offset = m->offset;
+    bool is_wanted = !r->policy.order || is_of_order(r, m);
+
+    if (r->record.traits.is_other_group && !r->policy.takes_all_groups) {
+        redrive_partition_leave_all(p, offset, REDRIVE_BY_GROUP, &r->record.traits);
+        if (is_wanted)
+            count_at(&r->other_groups, p, offset);
+        return true;
+    }
+    if (!is_wanted) {
+        redrive_progress_keep_open(&p->now, offset);
+        return true;
+    }
+    if (r->policy.is_one_reason && r->record.traits.reason != r->policy.reason) {
+        redrive_partition_leave_all(p, offset, REDRIVE_BY_REASON, &r->record.traits);
+        return true;
+    }
+    if (r->record.fate == REDRIVE_SEND)
+        return false;
+    if (r->record.fate == REDRIVE_OVER_LIMIT)
+        redrive_partition_leave_all(p, offset, REDRIVE_BY_REPLAYS, &r->record.traits);
+    if (r->record.fate == REDRIVE_NO_VALUE)
+        count_at(&r->incomplete, p, offset);
+    count_letter(r, r->record.fate);
+    return true;
+}
+
+/* Holds a record that has to be sent, and settles all others. */
+static void take_message(struct redrive *r, size_t partition, struct message *m)
+{
+    struct redrive_partition *p = &r->partitions[partition];
+
+    arena_reset(&r->arena);
+    r->letters->read_headers(r->letters->self, m, &r->arena);
+    redrive_record_judge(&r->policy.record, m->headers, m->header_count, &r->arena, &r->record);
+    if (!redrive_progress_is_open(&p->before, m->offset, &r->record.traits) ||
+        settle_open(r, p, m)) {
+        redrive_partition_advance(p, m->offset + 1);
+        r->letters->release(r->letters->self, m);
+        return;
+    }
+    redrive_record_build(&r->record, m, &r->arena, &r->held);
+    r->held_as = (struct redrive_sent){
+        .partition = partition, .topic = topic_of(r, r->record.traits.topic), .offset = m->offset};
+}
+
+static bool read_partition(struct redrive *r, size_t partition)
+{
+    struct redrive_partition *p = &r->partitions[partition];
+    struct message m;
+
+    switch (r->letters->fetch(r->letters->self, p->partition, &m)) {
+    case FETCH_NOTHING:
+        return false;
+    case FETCH_END:
+        /* After compaction this may be beyond our end. If a new leader lags it is before our end,
+         * and the missing records still come. */
+        redrive_partition_advance(p, m.offset);
+        return true;
+    case FETCH_MESSAGE:
+        break;
+    }
+    if (m.offset >= p->next && m.offset < p->end) {
+        take_message(r, partition, &m);
+    } else {
+        redrive_partition_advance(p, m.offset);
+        r->letters->release(r->letters->self, &m);
+    }
+    return true;
+}
+
+/* Returns true if the partition can be read now. It is given up when its description has no room
+ * for another open dead letter: without a description, the next run would send all again. */
+static bool may_read(struct redrive *r, struct redrive_partition *p)
+{
+    if (p->is_read || redrive_partition_has_room(p))
+        return !p->is_read;
+    if (p->in_flight == 0) {
+        p->is_read = true;
+        count_at(&r->full, p, p->next);
+    }
+    return false;
+}
+
+/* Reads one record, from another partition each time. Returns false if no partition has one. */
+static bool read_one(struct redrive *r)
+{
+    for (size_t i = 0; i < r->partition_count; i++) {
+        size_t partition = (r->next_partition + i) % r->partition_count;
+
+        if (may_read(r, &r->partitions[partition]) && read_partition(r, partition)) {
+            r->next_partition = partition + 1;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- sending ---- */
+
+static void drop_held(struct redrive *r)
+{
+    if (r->held.handle)
+        r->letters->release(r->letters->self, &r->held);
+    r->held.handle = NULL;
+}
+
+static void settle_held(struct redrive *r, enum redrive_fate fate)
+{
+    count_letter(r, fate);
+    redrive_partition_advance(&r->partitions[r->held_as.partition], r->held.offset + 1);
+    drop_held(r);
+}
+
+static void note_sent(struct redrive *r)
+{
+    r->window[r->next_tag % REDRIVE_WINDOW] = r->held_as;
+    r->next_tag++;
+    r->partitions[r->held_as.partition].in_flight++;
+    r->counts.sent++;
+    if (r->policy.max > 0 && r->counts.sent >= r->policy.max)
+        r->is_ended = true;
+}
+
+static void use_rate(struct redrive *r, int64_t now_ms)
+{
+    int64_t now_us = now_ms * 1000;
+
+    if (r->policy.rate <= 0)
+        return;
+    if (r->due_us < now_us - CATCH_UP_US)
+        r->due_us = now_us - CATCH_UP_US;
+    r->due_us += 1000000 / r->policy.rate;
+}
+
+/* Returns 0 if the held record was sent or refused, or how many milliseconds it has to wait. */
+static int send_held(struct redrive *r, int64_t now_ms)
+{
+    int64_t wait_ms = (r->due_us - now_ms * 1000 + 999) / 1000;
+    struct sink_report failure;
+
+    if (wait_ms > 0)
+        return wait_ms < MAX_SLEEP_MS ? (int)wait_ms : MAX_SLEEP_MS;
+    switch (r->sink->send(r->sink->self, &r->held, r->next_tag, &failure)) {
+    case SEND_FULL:
+        return FULL_SLEEP_MS;
+    case SEND_TAKEN:
+        note_sent(r);
+        use_rate(r, now_ms);
+        break;
+    case SEND_FAILED:
+        fail_one(r, &r->held_as, &failure);
+        break;
+    }
+    settle_held(r, REDRIVE_SEND);
+    return 0;
+}
+
+static int find_topic(struct redrive *r, struct redrive_topic *t)
+{
+    struct err e = {0};
+    int found = r->letters->find_topic(r->letters->self, t->name, &e);
+
+    if (found == 0)
+        return MAX_SLEEP_MS; /* the answer wakes the caller earlier */
+    t->state = found > 0 ? REDRIVE_TOPIC_THERE : REDRIVE_TOPIC_UNAVAILABLE;
+    if (found < 0)
+        utf8_copy(t->why, sizeof(t->why), e.text);
+    return 0;
+}
+
+static void leave_held(struct redrive *r, struct redrive_topic *t)
+{
+    struct redrive_partition *p = &r->partitions[r->held_as.partition];
+
+    r->counts.failed++;
+    count_at(&t->failed, p, r->held.offset);
+    redrive_partition_leave_all(p, r->held.offset, REDRIVE_BY_TOPIC, &r->record.traits);
+    settle_held(r, REDRIVE_NO_TOPIC);
+}
+
+/* Returns 0 if the held record is settled or the state of its topic has changed, or how many
+ * milliseconds it has to wait. */
+static int serve_held(struct redrive *r, int64_t now_ms)
+{
+    struct redrive_topic *t = &r->topics[r->held_as.topic];
+
+    if (t->state == REDRIVE_TOPIC_UNKNOWN)
+        return find_topic(r, t);
+    if (t->state == REDRIVE_TOPIC_UNAVAILABLE)
+        leave_held(r, t);
+    else if (r->policy.is_dry)
+        settle_held(r, REDRIVE_SEND);
+    else
+        return send_held(r, now_ms);
+    return 0;
+}
+
+/* Sends the held record, or reads the next one. Returns 0, or how many milliseconds to wait. */
+static int step(struct redrive *r, int64_t now_ms)
+{
+    if (r->next_tag - r->first_tag == REDRIVE_WINDOW)
+        return FULL_SLEEP_MS;
+    if (!r->held.handle && !read_one(r))
+        return MAX_SLEEP_MS;
+    return r->held.handle ? serve_held(r, now_ms) : 0;
+}
+
+/* ---- the run ---- */
+
+int redrive_turn(struct redrive *r, int64_t now_ms, struct err *e)
+{
+    int wait_ms = 0;
+
+    if (r->letters->serve(r->letters->self, e) < 0 || begin(r, e) < 0)
+        return -1;
+    take_reports(r);
+    for (int i = 0; i < BURST && wait_ms == 0 && !r->is_ended; i++)
+        wait_ms = step(r, now_ms);
+    store_progress(r);
+    return r->is_ended && wait_ms == 0 ? MAX_SLEEP_MS : wait_ms;
+}
+
+bool redrive_is_done(const struct redrive *r)
+{
+    if (r->held.handle || r->first_tag < r->next_tag)
+        return false;
+    for (size_t i = 0; i < r->partition_count && !r->is_ended; i++)
+        if (!r->partitions[i].is_read)
+            return false;
+    return r->is_ended || r->has_begun;
+}
+
+void redrive_end(struct redrive *r)
+{
+    drop_held(r);
+    for (; r->first_tag < r->next_tag; r->first_tag++) {
+        const struct redrive_sent *s = &r->window[r->first_tag % REDRIVE_WINDOW];
+
+        if (!s->is_reported)
+            redrive_progress_keep_open(&r->partitions[s->partition].now, s->offset);
+    }
+    store_progress(r);
+}
+
+void redrive_stop(struct redrive *r)
+{
+    r->is_ended = true;
+    drop_held(r);
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp(((const struct redrive_topic *)a)->name, ((const struct redrive_topic *)b)->name);
+}
+
+void redrive_write_table(struct redrive *r, struct strbuf *out)
+{
+    static const char *const fates[REDRIVE_FATES] = {
+        [REDRIVE_SEND] = "to send",
+        [REDRIVE_NO_TOPIC] = "undeliverable",
+        [REDRIVE_OVER_LIMIT] = "over --max-replays",
+        [REDRIVE_NO_VALUE] = "incomplete",
+        [REDRIVE_FOREIGN] = "not a dead letter",
+    };
+
+    if (r->topic_count > 0)
+        qsort(r->topics, r->topic_count, sizeof(*r->topics), compare_names);
+    strbuf_addf(out, "%9s  %-11s  %-18s  topic\n", "records", "reason", "");
+    for (int reason = 0; reason < RECORD_REASON_COUNT; reason++)
+        for (size_t i = 0; i < r->topic_count; i++)
+            for (int fate = 0; fate < REDRIVE_FATES; fate++)
+                if (r->topics[i].counts[reason][fate] > 0)
+                    strbuf_addf(out, "%9" PRId64 "  %-11s  %-18s  %s\n",
+                                r->topics[i].counts[reason][fate],
+                                record_reason_name((enum record_reason)reason), fates[fate],
+                                r->topics[i].name);
+}
+
+int64_t redrive_in_flight(const struct redrive *r)
+{
+    return r->sink ? (int64_t)r->sink->in_flight(r->sink->self) : 0;
+}
+
+void redrive_release(struct redrive *r)
+{
+    for (size_t i = 0; i < r->partition_count; i++)
+        redrive_partition_release(&r->partitions[i]);
+    for (size_t i = 0; i < r->topic_count; i++)
+        free(r->topics[i].name);
+    free(r->topics);
+    free(r->partitions);
+    arena_release(&r->arena);
+    *r = (struct redrive){0};
+}

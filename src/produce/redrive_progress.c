@@ -1,0 +1,364 @@
+#include "produce/redrive_progress.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+#include "base/utf8.h"
+#include "record/log_event.h"
+
+#define RULE_BYTES       300 /* the longest rule and the text before it */
+#define SHOWN_TEXT_BYTES 80
+
+/* ---- rules ---- */
+
+static bool matches(const struct redrive_rule *rule, const struct redrive_traits *traits)
+{
+    switch (rule->kind) {
+    case REDRIVE_BY_REASON:
+        return rule->traits.reason == traits->reason;
+    case REDRIVE_BY_TOPIC:
+        return traits->topic && strcmp(rule->traits.topic, traits->topic) == 0;
+    case REDRIVE_BY_REPLAYS:
+        return rule->traits.replays == traits->replays;
+    case REDRIVE_BY_GROUP:
+        return traits->is_other_group;
+    }
+    return false;
+}
+
+static struct redrive_rule *find_rule(const struct redrive_progress *p, enum redrive_rule_kind kind,
+                                      const struct redrive_traits *traits)
+{
+    for (size_t i = 0; i < p->rule_count; i++)
+        if (p->rules[i].kind == kind && matches(&p->rules[i], traits))
+            return &p->rules[i];
+    return NULL;
+}
+
+void redrive_progress_keep_all_open(struct redrive_progress *p, enum redrive_rule_kind kind,
+                                    const struct redrive_traits *traits, int64_t from)
+{
+    struct redrive_rule *rule = find_rule(p, kind, traits);
+
+    if (rule && rule->from <= from)
+        return;
+    if (!rule) {
+        p->rules = mem_realloc_array(p->rules, p->rule_count + 1, sizeof(*p->rules));
+        rule = &p->rules[p->rule_count++];
+        *rule = (struct redrive_rule){.kind = kind, .traits = *traits};
+        rule->traits.topic = kind == REDRIVE_BY_TOPIC ? mem_strdup(traits->topic) : NULL;
+    }
+    rule->from = from;
+}
+
+/* ---- single offsets ---- */
+
+/* The index of the first range that does not end before `offset`. Most are added at the end. */
+static size_t find_range(const struct redrive_progress *p, int64_t offset)
+{
+    size_t i = p->left_count;
+
+    while (i > 0 && p->left[i - 1].last >= offset)
+        i--;
+    return i;
+}
+
+static void add_range(struct redrive_progress *p, int64_t first, int64_t last)
+{
+    size_t i = find_range(p, first - 1);
+    size_t end = i;
+
+    for (; end < p->left_count && p->left[end].first <= last + 1; end++) {
+        first = MIN(p->left[end].first, first);
+        last = MAX(p->left[end].last, last);
+    }
+    p->left = mem_realloc_array(p->left, p->left_count + 1, sizeof(*p->left));
+    memmove(&p->left[i + 1], &p->left[end], (p->left_count - end) * sizeof(*p->left));
+    p->left[i] = (struct redrive_range){.first = first, .last = last};
+    p->left_count = p->left_count - end + i + 1;
+}
+
+void redrive_progress_keep_open(struct redrive_progress *p, int64_t offset)
+{
+    add_range(p, offset, offset);
+}
+
+/* ---- what is open ---- */
+
+bool redrive_progress_is_open(const struct redrive_progress *p, int64_t offset,
+                              const struct redrive_traits *traits)
+{
+    size_t range = find_range(p, offset);
+
+    if (offset >= p->next || (range < p->left_count && p->left[range].first <= offset))
+        return true;
+    for (size_t i = 0; i < p->rule_count; i++)
+        if (offset >= p->rules[i].from && matches(&p->rules[i], traits))
+            return true;
+    return false;
+}
+
+int64_t redrive_progress_first(const struct redrive_progress *p)
+{
+    int64_t first = p->next;
+
+    for (size_t i = 0; i < p->rule_count; i++)
+        first = MIN(first, p->rules[i].from);
+    return p->left_count ? MIN(p->left[0].first, first) : first;
+}
+
+/* ---- as text ---- */
+
+/* Each range is written as its first offset, relative to the end of the range before it, and the
+ * number of offsets that follow it: "3+2" for three offsets. */
+static void write_left(const struct redrive_progress *p, int64_t first, struct strbuf *out)
+{
+    for (size_t i = 0; i < p->left_count; i++) {
+        const struct redrive_range *range = &p->left[i];
+
+        strbuf_addf(out, "%s%" PRId64, i ? "," : " left=", range->first - first);
+        if (range->last > range->first)
+            strbuf_addf(out, "+%" PRId64, range->last - range->first);
+        first = range->last;
+    }
+}
+
+void redrive_progress_write(const struct redrive_progress *p, struct strbuf *out)
+{
+    int64_t first = redrive_progress_first(p);
+
+    strbuf_addf(out, "v1 next=%" PRId64, p->next - first);
+    for (size_t i = 0; i < p->rule_count; i++) {
+        const struct redrive_rule *rule = &p->rules[i];
+
+        switch (rule->kind) {
+        case REDRIVE_BY_REASON:
+            strbuf_addf(out, " reason:%s", record_reason_name(rule->traits.reason));
+            break;
+        case REDRIVE_BY_TOPIC:
+            strbuf_addf(out, " topic:%s", rule->traits.topic);
+            break;
+        case REDRIVE_BY_REPLAYS:
+            strbuf_addf(out, " replays:%" PRId64, rule->traits.replays);
+            break;
+        case REDRIVE_BY_GROUP:
+            strbuf_adds(out, " other-groups");
+            break;
+        }
+        strbuf_addf(out, "=%" PRId64, rule->from - first);
+    }
+    write_left(p, first, out);
+}
+
+/* Offsets are read with 15 digits at most, so that sums do not overflow. */
+
+static void read_left(struct redrive_progress *p, char *text, int64_t first)
+{
+    char *rest;
+
+    for (char *word = strtok_r(text, ",", &rest); word; word = strtok_r(NULL, ",", &rest)) {
+        int64_t distance = 0;
+        int64_t more = 0;
+
+        sscanf(word, "%15" SCNd64 "+%15" SCNd64, &distance, &more);
+        add_range(p, first + distance, first + distance + more);
+        first += distance + more;
+    }
+}
+
+static void read_word(struct redrive_progress *p, char *word, int64_t first)
+{
+    char name[250]; /* Kafka's limit for a topic name, and a NUL */
+    struct redrive_traits traits = {.topic = name, .is_other_group = true};
+    int64_t n;
+
+    if (sscanf(word, "next=%15" SCNd64, &n) == 1)
+        p->next = first + n;
+    else if (sscanf(word, "reason:%249[^=]=%15" SCNd64, name, &n) == 2) {
+        traits.reason = record_reason_find(name, strlen(name));
+        redrive_progress_keep_all_open(p, REDRIVE_BY_REASON, &traits, first + n);
+    } else if (sscanf(word, "topic:%249[^=]=%15" SCNd64, name, &n) == 2)
+        redrive_progress_keep_all_open(p, REDRIVE_BY_TOPIC, &traits, first + n);
+    else if (sscanf(word, "replays:%19" SCNd64 "=%15" SCNd64, &traits.replays, &n) == 2)
+        redrive_progress_keep_all_open(p, REDRIVE_BY_REPLAYS, &traits, first + n);
+    else if (sscanf(word, "other-groups=%15" SCNd64, &n) == 1)
+        redrive_progress_keep_all_open(p, REDRIVE_BY_GROUP, &traits, first + n);
+    else if (strncmp(word, "left=", 5) == 0)
+        read_left(p, word + 5, first);
+}
+
+/* A text is valid if it equals what redrive_progress_write makes of the progress read from it. */
+int redrive_progress_read(struct redrive_progress *p, int64_t first, const char *text, size_t len)
+{
+    char *copy = mem_strndup(text, len);
+    char *rest;
+    LOCAL_STRBUF again = {0};
+    bool is_valid;
+
+    *p = (struct redrive_progress){.next = first};
+    for (char *word = strtok_r(copy, " ", &rest); word; word = strtok_r(NULL, " ", &rest))
+        read_word(p, word, first);
+    redrive_progress_write(p, &again);
+    is_valid = len == 0 || (again.len == len && memcmp(again.data, text, len) == 0);
+    if (!is_valid)
+        redrive_progress_release(p);
+    free(copy);
+    return is_valid ? 0 : -1;
+}
+
+void redrive_progress_release(struct redrive_progress *p)
+{
+    for (size_t i = 0; i < p->rule_count; i++)
+        free((char *)p->rules[i].traits.topic);
+    free(p->rules);
+    free(p->left);
+    *p = (struct redrive_progress){0};
+}
+
+/* ---- one partition in a run ---- */
+
+/* Adds what `from` leaves open between `begin` and `end`. */
+static void add_part(struct redrive_progress *out, const struct redrive_progress *from,
+                     int64_t begin, int64_t end)
+{
+    for (size_t i = 0; i < from->left_count; i++) {
+        int64_t first = MAX(from->left[i].first, begin);
+        int64_t last = MIN(from->left[i].last, end - 1);
+
+        if (first <= last)
+            add_range(out, first, last);
+    }
+    for (size_t i = 0; i < from->rule_count; i++) {
+        const struct redrive_rule *rule = &from->rules[i];
+        int64_t first = MAX(rule->from, begin);
+
+        if (first < end)
+            redrive_progress_keep_all_open(out, rule->kind, &rule->traits, first);
+    }
+}
+
+void redrive_partition_describe(const struct redrive_partition *p, int64_t upto, struct strbuf *out,
+                                int64_t *first)
+{
+    struct redrive_progress joined = {.next = MAX(upto, p->before.next)};
+
+    add_part(&joined, &p->now, 0, upto);
+    add_part(&joined, &p->before, upto, joined.next);
+    redrive_progress_write(&joined, out);
+    *first = redrive_progress_first(&joined);
+    redrive_progress_release(&joined);
+}
+
+bool redrive_partition_has_room(const struct redrive_partition *p)
+{
+    const struct redrive_progress *before = &p->before;
+    /* Dead letters left open earlier need no new rule: at worst each stays open by its offset. */
+    size_t more = (p->in_flight + 1) * p->bytes_each + (p->next < before->next ? 0 : RULE_BYTES);
+    size_t rules = before->rule_count + p->now.rule_count + 1;
+    size_t ranges = before->left_count + p->now.left_count;
+    LOCAL_STRBUF text = {0};
+    int64_t first;
+
+    if (more + rules * RULE_BYTES + 2 * ranges * p->bytes_each <= REDRIVE_PROGRESS_MAX_BYTES)
+        return true; /* it is certainly not longer, and to write it takes a while */
+    redrive_partition_describe(p, p->next, &text, &first);
+    if (p->in_flight == 0 && before->left_count > 0 &&
+        p->next <= before->left[before->left_count - 1].last)
+        more = 0;
+    more += text.len;
+    return more <= REDRIVE_PROGRESS_MAX_BYTES;
+}
+
+void redrive_partition_leave_all(struct redrive_partition *p, int64_t offset,
+                                 enum redrive_rule_kind kind, const struct redrive_traits *traits)
+{
+    const struct redrive_rule *rule = find_rule(&p->before, kind, traits);
+
+    if (offset < p->before.next && (!rule || offset < rule->from))
+        redrive_progress_keep_open(&p->now, offset);
+    else
+        redrive_progress_keep_all_open(&p->now, kind, traits, offset);
+}
+
+void redrive_partition_advance(struct redrive_partition *p, int64_t next)
+{
+    if (next > p->next)
+        p->next = MIN(next, p->end);
+    if (next >= p->end)
+        p->is_read = true;
+}
+
+/* ---- where to begin ---- */
+
+/* Takes over what the redrives of commit 493f350 committed. */
+static void take_over(struct redrive_progress *before, const struct dead_letter_partition *d)
+{
+    before->next = d->low;
+    for (int i = 0; i < RECORD_REASON_COUNT; i++)
+        before->next = MAX(before->next, d->by_reason[i]);
+    for (int i = 0; i < RECORD_REASON_COUNT; i++) {
+        struct redrive_traits traits = {.reason = (enum record_reason)i};
+        int64_t from = d->by_reason[i] < 0 ? d->low : d->by_reason[i];
+
+        if (from < before->next)
+            redrive_progress_keep_all_open(before, REDRIVE_BY_REASON, &traits, from);
+    }
+}
+
+static int fail_foreign(const struct dead_letter_partition *d, struct err *e)
+{
+    LOCAL_STRBUF text = {0};
+
+    printable_add(&text, d->description, d->description_len, SHOWN_TEXT_BYTES);
+    return err_set(
+        e, ERR_RUNTIME,
+        "partition %" PRId32 ": the offset %" PRId64
+        " was committed by another program, with \"%s\": reset the offsets of that group with "
+        "kafka-consumer-groups",
+        d->partition, d->committed, strbuf_text(&text));
+}
+
+/* Returns where to begin. The commit may be of a recreated topic, or of expired records. */
+static int64_t find_start(struct redrive_progress *before, const struct dead_letter_partition *d,
+                          const struct log *log)
+{
+    int64_t first = redrive_progress_first(before);
+
+    if (before->next > d->high) {
+        log_with(log, EVENT_REDRIVE_TOPIC_RECREATED, NULL, LOG_INT("partition", d->partition),
+                 LOG_INT("committed", before->next), LOG_INT("end", d->high));
+        redrive_progress_release(before);
+        before->next = d->low;
+    } else if (first >= d->low) {
+        return first;
+    } else {
+        log_with(log, EVENT_REDRIVE_OFFSETS_EXPIRED, NULL, LOG_INT("partition", d->partition),
+                 LOG_INT("from", first), LOG_INT("to", d->low));
+    }
+    return d->low;
+}
+
+int redrive_partition_begin(struct redrive_partition *p, struct dead_letter_partition *d,
+                            const struct log *log, struct err *e)
+{
+    *p = (struct redrive_partition){.partition = d->partition, .end = d->high, .stored = -1};
+    if (d->committed < 0)
+        take_over(&p->before, d);
+    else if (redrive_progress_read(&p->before, d->committed, d->description, d->description_len) <
+             0)
+        return fail_foreign(d, e);
+    p->next = d->start = find_start(&p->before, d, log);
+    p->is_read = p->next >= p->end;
+    p->bytes_each = (size_t)snprintf(NULL, 0, ",%" PRId64, p->end - p->next);
+    return 0;
+}
+
+void redrive_partition_release(struct redrive_partition *p)
+{
+    redrive_progress_release(&p->before);
+    redrive_progress_release(&p->now);
+}

@@ -1,0 +1,210 @@
+#include "record/journal_line.h"
+
+#include <string.h>
+
+#include "base/rfc3339.h"
+#include "base/utf8.h"
+#include "order/order_format.h"
+
+/* Returns the key of this name, or -1. The search starts at `hint`, the key after the last one that
+ * was found: they mostly come in the same order. */
+static int find_key(const char *name, size_t len, int hint)
+{
+    for (int i = 0; i < JOURNAL_KEY_COUNT; i++) {
+        int k = (hint + i) % JOURNAL_KEY_COUNT;
+
+        if (journal_keys[k].len == len && memcmp(journal_keys[k].name, name, len) == 0)
+            return k;
+    }
+    return -1;
+}
+
+/* Finds the known top-level members. Returns 0, or -1 if the text is not a JSON object. */
+static int collect(struct scan_value found[JOURNAL_KEY_COUNT], const char *text, size_t len)
+{
+    struct scan s;
+    struct scan_value key;
+    struct scan_value value;
+    int hint = 0;
+    int rc;
+
+    if (scan_begin(&s, text, len) < 0)
+        return -1;
+    while ((rc = scan_next(&s, &key, &value)) == 1) {
+        int k = find_key(key.text, key.len, hint);
+
+        if (k < 0)
+            continue;
+        found[k] = value;
+        hint = k + 1;
+    }
+    return rc;
+}
+
+/* 10,000 years, more than any two timestamps differ. A larger number is no latency. */
+#define LATENCY_MAX_MS (INT64_C(10000) * 366 * 86400 * 1000)
+
+static int64_t int_or(const struct scan_value *v, int64_t otherwise)
+{
+    int64_t n;
+
+    return scan_int(v, &n) == 0 ? n : otherwise;
+}
+
+/* Without an outcome, `deserialized` and `error` tell whether the record failed. */
+static void read_outcome(struct journal_line *line, const struct scan_value *outcome)
+{
+    for (int i = 0; i < RECORD_OUTCOME_COUNT; i++) {
+        if (!scan_is(outcome, record_outcome_name((enum record_outcome)i)))
+            continue;
+        line->has_outcome = true;
+        line->outcome = (enum record_outcome)i;
+    }
+    line->is_failed =
+        line->has_outcome
+            ? line->outcome != RECORD_PROCESSED
+            : !line->is_deserialized || (line->error.kind != JSON_NULL && line->error.len > 0);
+}
+
+/* INT64_MAX is refused, so that the offset plus 1 does not overflow. */
+static int scan_offset(const struct scan_value *v, int64_t *offset)
+{
+    return scan_int(v, offset) < 0 || *offset < 0 || *offset == INT64_MAX ? -1 : 0;
+}
+
+/* At offset n, at most n offsets can have been skipped. */
+static int64_t read_skipped(const struct scan_value *v, int64_t offset)
+{
+    int64_t n = int_or(v, 0);
+
+    return n > 0 && n <= offset ? n : 0;
+}
+
+static int read_place(struct journal_line *line, const struct scan_value found[JOURNAL_KEY_COUNT])
+{
+    int64_t partition;
+
+    if (scan_int(&found[JOURNAL_KEY_PARTITION], &partition) < 0 || partition < 0 ||
+        partition > INT32_MAX)
+        return -1;
+    line->partition = (int32_t)partition;
+    if (line->kind == JOURNAL_MESSAGE) {
+        if (scan_offset(&found[JOURNAL_KEY_OFFSET], &line->offset) < 0)
+            return -1;
+        line->skipped = read_skipped(&found[JOURNAL_KEY_SKIPPED], line->offset);
+        line->elsewhere = read_skipped(&found[JOURNAL_KEY_ELSEWHERE], line->offset - line->skipped);
+        return 0;
+    }
+    if (scan_offset(&found[JOURNAL_KEY_FROM], &line->gap_from) < 0)
+        return -1;
+    line->elsewhere = read_skipped(&found[JOURNAL_KEY_ELSEWHERE], line->gap_from);
+    return scan_offset(&found[JOURNAL_KEY_TO], &line->gap_to);
+}
+
+static enum journal_kind kind_of(const struct scan_value *type)
+{
+    for (int kind = JOURNAL_MESSAGE + 1; kind < JOURNAL_KIND_COUNT; kind++)
+        if (scan_is(type, journal_kind_name((enum journal_kind)kind)))
+            return (enum journal_kind)kind;
+    return JOURNAL_MESSAGE;
+}
+
+#define SHORT_KEY 8 /* as base64; it could be taken for the id of another order */
+
+int journal_line_parse(struct journal_line *line, const char *text, size_t len)
+{
+    struct scan_value found[JOURNAL_KEY_COUNT] = {0};
+    const struct scan_value *type = &found[JOURNAL_KEY_EVENT_TYPE];
+    const struct scan_value *time = &found[JOURNAL_KEY_TIMESTAMP];
+    const struct scan_value *processor = &found[JOURNAL_KEY_PROCESSOR];
+
+    *line = (struct journal_line){0};
+    if (collect(found, text, len) < 0 || type->kind != JSON_STRING || time->kind != JSON_STRING ||
+        rfc3339_parse(time->text, time->len, &line->timestamp_ms) < 0)
+        return -1;
+    line->kind = kind_of(type);
+    line->topic = found[JOURNAL_KEY_TOPIC];
+    line->kafka_timestamp_ms = int_or(&found[JOURNAL_KEY_KAFKA_TIMESTAMP], -1);
+    line->first_timestamp_ms = int_or(&found[JOURNAL_KEY_FIRST_TIMESTAMP], -1);
+    line->message_size = int_or(&found[JOURNAL_KEY_SIZE], -1);
+    line->has_null_value = found[JOURNAL_KEY_SIZE].kind == JSON_NULL;
+    line->processor = scan_find(processor, "kind");
+    line->is_watched = scan_is(&line->processor, "watch");
+    line->is_taken = line->is_watched && scan_find(processor, "taken").kind == JSON_TRUE;
+    line->is_deserialized = found[JOURNAL_KEY_DESERIALIZED].kind == JSON_TRUE;
+    line->is_replay = found[JOURNAL_KEY_REPLAY].kind == JSON_TRUE;
+    line->is_recreated = found[JOURNAL_KEY_RECREATED].kind == JSON_TRUE;
+    line->attempts = int_or(&found[JOURNAL_KEY_ATTEMPTS], 0);
+    line->latency_ms = int_or(&found[JOURNAL_KEY_LATENCY], INT64_MIN);
+    line->has_latency = line->latency_ms >= -LATENCY_MAX_MS && line->latency_ms <= LATENCY_MAX_MS;
+    if (!line->has_latency)
+        line->latency_ms = 0;
+    line->error = found[JOURNAL_KEY_ERROR];
+    line->reason = found[JOURNAL_KEY_REASON];
+    line->key = found[JOURNAL_KEY_KEY];
+    line->is_key_base64 = found[JOURNAL_KEY_KEY_ENCODING].kind == JSON_STRING;
+    line->order_id = found[JOURNAL_KEY_ORDER_ID];
+    line->order_status = found[JOURNAL_KEY_ORDER_STATUS];
+    line->order_customer = found[JOURNAL_KEY_ORDER_CUSTOMER];
+    line->order_total = found[JOURNAL_KEY_ORDER_TOTAL];
+    line->order_currency = found[JOURNAL_KEY_ORDER_CURRENCY];
+    line->order = found[JOURNAL_KEY_ORDER];
+    line->end = found[JOURNAL_KEY_END];
+    read_outcome(line, &found[JOURNAL_KEY_OUTCOME]);
+    return read_place(line, found);
+}
+
+void order_id_copy(char id[ORDER_ID_SIZE], const char *text)
+{
+    static const char blanks[] = " \t\r\n";
+    const struct message v = {.key = text, .key_len = strlen(text)};
+    struct arena arena = {0};
+    const char *in_json = *text == '"' || *text == '{' ? order_key_id(&v, &arena) : NULL;
+    size_t len;
+
+    text = in_json ? in_json : text;
+    len = utf8_copy(id, ORDER_ID_SIZE, text + strspn(text, blanks));
+    while (len > 0 && strchr(blanks, id[len - 1]))
+        id[--len] = '\0';
+    arena_release(&arena);
+}
+
+bool journal_line_id(const struct journal_line *line, char id[ORDER_ID_SIZE])
+{
+    bool has_id = line->order_id.kind != JSON_NONE && line->order_id.kind != JSON_NULL;
+    char text[ORDER_ID_SIZE];
+    size_t len = scan_text(has_id ? &line->order_id : &line->key, text, sizeof(text));
+
+    order_id_copy(id, !has_id && line->is_key_base64 && len < SHORT_KEY ? "" : text);
+    return *id;
+}
+
+int64_t journal_line_time(const char *text, size_t len)
+{
+    static const char start[] = "{\"timestamp\":\"";
+    const size_t at = sizeof(start) - 1;
+    const char *end = len > at ? memchr(text + at, '"', len - at) : NULL;
+    int64_t ms;
+
+    if (!end || memcmp(text, start, at) != 0)
+        return -1;
+    return rfc3339_parse(text + at, (size_t)(end - text) - at, &ms) == 0 ? ms : -1;
+}
+
+void journal_line_order(const struct journal_line *line, struct journal_order *order)
+{
+    bool is_old = line->end.kind == JSON_NONE && line->order_status.kind == JSON_NONE;
+    const struct scan_value *o = &line->order;
+    struct scan_value info = is_old ? scan_find(o, "customer_info") : (struct scan_value){0};
+    struct scan_value customer = is_old ? scan_find(&info, "customer_id") : line->order_customer;
+    struct scan_value status = is_old ? scan_find(o, "status") : line->order_status;
+    struct scan_value currency = is_old ? scan_find(o, "currency") : line->order_currency;
+    struct scan_value total = is_old ? scan_find(o, "total") : line->order_total;
+
+    scan_text(&customer, order->customer, sizeof(order->customer));
+    scan_text(&status, order->status, sizeof(order->status));
+    scan_text(&currency, order->currency, sizeof(order->currency));
+    order->has_total = scan_number(&total, &order->total) == 0;
+    if (!order->has_total)
+        order->total = 0;
+}

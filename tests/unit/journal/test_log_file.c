@@ -1,0 +1,642 @@
+#include <errno.h>
+#include <fcntl.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/resource.h>
+#include <signal.h>
+#include <unistd.h>
+#include <cjson/cJSON.h>
+
+#include "base/disk.h"
+#include "base/mem.h"
+#include "base/strbuf.h"
+#include "base/utf8.h"
+#include "journal/log_file.h"
+#include "record/log_event.h"
+#include "support/fake_clock.h"
+#include "support/test.h"
+
+#define MAX_LINES 256
+
+#define note(log, level, message, error) \
+    log_emit((log), (level), event_with(message), (error), NULL, 0)
+#define note_with(log, level, message, error, ...)         \
+    log_emit((log), (level), event_with(message), (error), \
+             (const struct log_field[]){__VA_ARGS__},      \
+             sizeof((const struct log_field[]){__VA_ARGS__}) / sizeof(struct log_field))
+
+struct fixture {
+    char folder[64];
+    char path[80];
+    char other[80];
+    struct fake_clock clock;
+    struct clock clock_port;
+    struct log_file_options options;
+    struct log_file *log;
+    struct log port;
+    cJSON *lines[MAX_LINES]; /* what read_lines read last */
+    size_t line_count;
+};
+
+/* Returns an event with this message, which must live as long as the program. */
+static const struct log_event *event_with(const char *message)
+{
+    static struct log_event events[64];
+    size_t i = 0;
+
+    while (events[i].name && strcmp(events[i].message, message) != 0)
+        i++;
+    assert_true(i < 63);
+    events[i] = (struct log_event){"test.event", LOG_INFO, message};
+    return &events[i];
+}
+
+static void forget_lines(struct fixture *f)
+{
+    while (f->line_count)
+        cJSON_Delete(f->lines[--f->line_count]);
+}
+
+static int set_up(void **state)
+{
+    struct fixture *f = mem_alloc(sizeof(*f));
+    struct err e = {0};
+
+    strcpy(f->folder, "/tmp/test_log_file.XXXXXX");
+    assert_non_null(mkdtemp(f->folder));
+    snprintf(f->path, sizeof(f->path), "%s/log", f->folder);
+    snprintf(f->other, sizeof(f->other), "%s/log.1", f->folder);
+    f->clock = (struct fake_clock){.wall = INT64_C(1795367071402), .mono = 5000};
+    f->clock_port = fake_clock_port(&f->clock);
+    f->options = (struct log_file_options){.path = f->path,
+                                           .service = "order-tracker",
+                                           .env = "test",
+                                           .level = LOG_INFO,
+                                           .clock = &f->clock_port};
+    f->log = log_file_open(&f->options, &e);
+    assert_non_null(f->log);
+    f->port = log_file_port(f->log);
+    *state = f;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct fixture *f = *state;
+    char command[128];
+
+    log_file_close(f->log);
+    forget_lines(f);
+    snprintf(command, sizeof(command), "rm -rf '%s'", f->folder);
+    assert_int_equal(system(command), 0);
+    free(f);
+    return 0;
+}
+
+/* Reads the file and parses every line. */
+static void read_lines(struct fixture *f, const char *path)
+{
+    FILE *file = fopen(path, "re");
+    char *line = NULL;
+    size_t cap = 0;
+    ssize_t len;
+
+    assert_non_null(file);
+    forget_lines(f);
+    while ((len = getline(&line, &cap, file)) > 0) {
+        const char *end;
+
+        assert_true(f->line_count < MAX_LINES);
+        assert_int_equal(line[len - 1], '\n');
+        assert_true(utf8_valid(line, (size_t)len, NULL));
+        f->lines[f->line_count] = cJSON_ParseWithLengthOpts(line, (size_t)len, &end, 0);
+        assert_non_null(f->lines[f->line_count++]);
+        assert_ptr_equal(end, line + len - 1);
+    }
+    free(line);
+    fclose(file);
+}
+
+static const char *text_of(const cJSON *json, const char *key)
+{
+    return cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(json, key));
+}
+
+static const cJSON *metadata(const struct fixture *f, size_t i)
+{
+    return cJSON_GetObjectItemCaseSensitive(f->lines[i], "metadata");
+}
+
+static int64_t field(const struct fixture *f, size_t i, const char *key)
+{
+    const cJSON *item = cJSON_GetObjectItemCaseSensitive(metadata(f, i), key);
+
+    return item ? (int64_t)item->valuedouble : -1;
+}
+
+static void assert_keys(const cJSON *json, const char *const *keys)
+{
+    const cJSON *item = json->child;
+
+    for (; *keys; keys++, item = item->next) {
+        assert_non_null(item);
+        assert_string_equal(item->string, *keys);
+    }
+    assert_null(item);
+}
+
+EACH_TEST(set_up, tear_down)
+
+TEST(a_line_has_its_keys_in_order)
+{
+    static const char *const keys[] = {"timestamp", "level",    "event", "message",
+                                       "service",   "metadata", NULL};
+    static const char *const error_keys[] = {"timestamp", "level", "event",    "message",
+                                             "service",   "error", "metadata", NULL};
+    static const char *const metadata_keys[] = {"env", "partition", "topic", "sum", NULL};
+    struct fixture *f = *state;
+
+    note_with(&f->port, LOG_INFO, "first", NULL, LOG_INT("partition", -3),
+              LOG_TEXT("topic", "orders"), LOG_JSON("sum", "{\"a\":[1,2]}"));
+    note(&f->port, LOG_ERROR, "second", "it broke");
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 2);
+    assert_keys(f->lines[0], keys);
+    assert_keys(metadata(f, 0), metadata_keys);
+    assert_string_equal(text_of(f->lines[0], "timestamp"), "2026-11-22T17:04:31.402Z");
+    assert_string_equal(text_of(f->lines[0], "level"), "INFO");
+    assert_string_equal(text_of(f->lines[0], "event"), "test.event");
+    assert_string_equal(text_of(f->lines[0], "message"), "first");
+    assert_string_equal(text_of(f->lines[0], "service"), "order-tracker");
+    assert_string_equal(text_of(metadata(f, 0), "env"), "test");
+    assert_int_equal(field(f, 0, "partition"), -3);
+    assert_keys(f->lines[1], error_keys);
+    assert_string_equal(text_of(f->lines[1], "error"), "it broke");
+}
+
+/* Programs written for commit 493f350 read the earlier names. */
+TEST(a_renamed_field_is_written_under_both_names)
+{
+    static const char *const stopped[] = {"env", "remaining", "left", NULL};
+    static const char *const opened[] = {"env", "after_clean_stop", "clean", NULL};
+    static const char *const assigned[] = {"env",       "journal_offset",
+                                           "journal",   "committed_offset",
+                                           "committed", "low_watermark",
+                                           "low",       "high_watermark",
+                                           "high",      NULL};
+    struct fixture *f = *state;
+
+    log_with(&f->port, EVENT_TRACKER_STOPPED, NULL, LOG_JSON("remaining", "null"));
+    log_with(&f->port, EVENT_JOURNAL_OPENED, NULL, LOG_JSON("after_clean_stop", "true"));
+    log_with(&f->port, EVENT_PARTITION_ASSIGNED, NULL, LOG_INT("journal_offset", 1),
+             LOG_INT("committed_offset", 2), LOG_INT("low_watermark", 3),
+             LOG_INT("high_watermark", 4));
+    read_lines(f, f->path);
+    assert_keys(metadata(f, 0), stopped);
+    assert_keys(metadata(f, 1), opened);
+    assert_keys(metadata(f, 2), assigned);
+    assert_int_equal(field(f, 2, "high"), 4);
+}
+
+TEST(an_object_without_a_name_becomes_the_metadata)
+{
+    static const char *const keys[] = {"env", "a", "b", "last", NULL};
+    static const char *const none[] = {"env", "last", NULL};
+    struct fixture *f = *state;
+
+    note_with(&f->port, LOG_INFO, "m", NULL, LOG_JSON(NULL, "{\"a\":1,\"b\":2}"),
+              LOG_INT("last", 3));
+    note_with(&f->port, LOG_INFO, "m", NULL, LOG_JSON(NULL, "{}"), LOG_INT("last", 3));
+    read_lines(f, f->path);
+    assert_keys(metadata(f, 0), keys);
+    assert_keys(metadata(f, 1), none);
+}
+
+TEST(levels_below_the_set_one_are_not_written)
+{
+    static const enum log_level levels[] = {LOG_DEBUG, LOG_INFO, LOG_WARN, LOG_ERROR};
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < 4; i++) {
+        struct err e = {0};
+
+        log_file_close(f->log);
+        unlink(f->path);
+        f->options.level = levels[i];
+        f->log = log_file_open(&f->options, &e);
+        f->port = log_file_port(f->log);
+        for (size_t k = 0; k < 4; k++)
+            note(&f->port, levels[k], "m", NULL);
+        read_lines(f, f->path);
+        assert_int_equal(f->line_count, 4 - i);
+    }
+}
+
+TEST(hostile_texts_stay_within_one_line_of_json)
+{
+    static const char *const texts[] = {
+        "a\nb\rc\td",  "\"},{\"x\":\"",        "\\", "\xff\xfe\xc3", "\xed\xa0\x80",
+        "\x1b[2J\x7f", "\xc3\xa9\xe2\x82\xac",
+    };
+    struct fixture *f = *state;
+    static char long_text[100001];
+
+    memset(long_text, 'x', 100000);
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+        note_with(&f->port, LOG_ERROR, texts[i], texts[i], LOG_TEXT("text", texts[i]));
+    note(&f->port, LOG_ERROR, long_text, long_text);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, sizeof(texts) / sizeof(texts[0]) + 1);
+    assert_string_equal(text_of(f->lines[1], "message"), "\"},{\"x\":\"");
+    assert_string_equal(text_of(metadata(f, 6), "text"), "\xc3\xa9\xe2\x82\xac");
+    assert_int_equal(strlen(text_of(f->lines[7], "error")), 4096);
+}
+
+TEST(repeated_errors_are_logged_at_once_and_then_counted)
+{
+    struct fixture *f = *state;
+
+    for (int i = 0; i < 1000; i++)
+        note_with(&f->port, LOG_WARN, "failure", "broken", LOG_INT("offset", i));
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 1);
+    assert_int_equal(field(f, 0, "offset"), 0);
+    fake_clock_advance(&f->clock, 9999);
+    log_file_tick(f->log);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 1);
+    fake_clock_advance(&f->clock, 1);
+    log_file_tick(f->log);
+    log_file_tick(f->log);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 2);
+    assert_string_equal(text_of(f->lines[1], "event"), "test.event");
+    assert_string_equal(text_of(f->lines[1], "message"), "failure");
+    assert_string_equal(text_of(f->lines[1], "error"), "broken");
+    assert_string_equal(text_of(f->lines[1], "level"), "WARN");
+    assert_int_equal(field(f, 1, "similar_lines_omitted"), 999);
+    assert_int_equal(field(f, 1, "repeated"), 999);
+}
+
+TEST(an_error_that_comes_back_later_is_logged_at_once_again)
+{
+    struct fixture *f = *state;
+
+    note(&f->port, LOG_WARN, "failure", NULL);
+    fake_clock_advance(&f->clock, 10000);
+    log_file_tick(f->log);
+    note(&f->port, LOG_WARN, "failure", NULL);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 2);
+    assert_int_equal(field(f, 1, "similar_lines_omitted"), -1);
+}
+
+TEST(what_differs_is_no_repetition)
+{
+    struct fixture *f = *state;
+
+    note(&f->port, LOG_WARN, "a", NULL);
+    note(&f->port, LOG_WARN, "a", "x");
+    note(&f->port, LOG_WARN, "a", "y");
+    note(&f->port, LOG_ERROR, "a", "y");
+    note(&f->port, LOG_WARN, "b", "y");
+    note(&f->port, LOG_INFO, "c", NULL);
+    note(&f->port, LOG_INFO, "c", NULL); /* repeated lines without an error are all logged */
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 7);
+}
+
+/* Memory is limited. The oldest kind of error makes room for a new one, and its count is still
+ * logged. */
+/* Otherwise the count would come later, and look like another outage. */
+TEST(the_end_of_an_outage_comes_after_the_count_of_its_lines)
+{
+    struct fixture *f = *state;
+
+    log_plain(&f->port, EVENT_KAFKA_UNAVAILABLE, "gone");
+    log_plain(&f->port, EVENT_KAFKA_UNAVAILABLE, "gone");
+    log_plain(&f->port, EVENT_KAFKA_AVAILABLE, NULL);
+    log_plain(&f->port, EVENT_KAFKA_UNAVAILABLE, "gone");
+    log_file_settle(f->log);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 4);
+    assert_int_equal(field(f, 1, "similar_lines_omitted"), 1);
+    assert_string_equal(text_of(f->lines[2], "event"), "kafka.available");
+    assert_int_equal(field(f, 3, "similar_lines_omitted"), -1);
+}
+
+TEST(many_kinds_of_errors_are_all_logged_and_all_counted)
+{
+    struct fixture *f = *state;
+    int64_t counted = 0;
+
+    for (int i = 0; i < 100; i++) {
+        char error[16];
+
+        snprintf(error, sizeof(error), "%d", i);
+        note(&f->port, LOG_WARN, "failure", error);
+        note(&f->port, LOG_WARN, "failure", error);
+        fake_clock_advance(&f->clock, 1);
+    }
+    log_file_settle(f->log);
+    read_lines(f, f->path);
+    for (size_t i = 0; i < f->line_count; i++)
+        counted +=
+            field(f, i, "similar_lines_omitted") < 0 ? 1 : field(f, i, "similar_lines_omitted");
+    assert_int_equal(counted, 200);
+}
+
+TEST(an_error_whose_text_differs_each_time_is_no_flood)
+{
+    struct fixture *f = *state;
+
+    for (int i = 0; i < 1000; i++) {
+        char error[64];
+
+        snprintf(error, sizeof(error), "answered 503: request %d", i);
+        note(&f->port, LOG_WARN, "failure", error);
+    }
+    note(&f->port, LOG_ERROR, "failure", "worse");
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 21);
+    assert_string_equal(text_of(f->lines[20], "error"), "worse");
+    log_file_settle(f->log);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 22);
+    assert_int_equal(field(f, 21, "similar_lines_omitted"), 980);
+}
+
+TEST(what_was_settled_leaves_the_last_line_to_the_caller)
+{
+    struct fixture *f = *state;
+
+    note(&f->port, LOG_WARN, "failure", NULL);
+    note(&f->port, LOG_WARN, "failure", NULL);
+    log_file_settle(f->log);
+    note(&f->port, LOG_INFO, "the end", NULL);
+    log_file_close(f->log);
+    f->log = NULL;
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 3);
+    assert_int_equal(field(f, 1, "similar_lines_omitted"), 1);
+    assert_string_equal(text_of(f->lines[2], "message"), "the end");
+}
+
+TEST(closing_logs_the_counts)
+{
+    struct fixture *f = *state;
+
+    note(&f->port, LOG_WARN, "failure", NULL);
+    note(&f->port, LOG_WARN, "failure", NULL);
+    log_file_close(f->log);
+    f->log = NULL;
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 2);
+}
+
+TEST(reopened_it_writes_to_the_new_file)
+{
+    struct fixture *f = *state;
+
+    note(&f->port, LOG_INFO, "old", NULL);
+    assert_int_equal(rename(f->path, f->other), 0);
+    note(&f->port, LOG_INFO, "still old", NULL);
+    assert_int_equal(log_file_reopen(f->log), 0);
+    note(&f->port, LOG_INFO, "new", NULL);
+    read_lines(f, f->other);
+    assert_int_equal(f->line_count, 2);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 1);
+    assert_string_equal(text_of(f->lines[0], "message"), "new");
+}
+
+TEST(when_it_cannot_be_opened_again_the_old_file_stays_in_use)
+{
+    struct fixture *f = *state;
+
+    assert_int_equal(rename(f->path, f->other), 0);
+    assert_int_equal(symlink("/tmp/test_log_file.nowhere/log", f->path), 0);
+    assert_int_equal(log_file_reopen(f->log), -1);
+    note(&f->port, LOG_INFO, "continues", NULL);
+    read_lines(f, f->other);
+    assert_int_equal(f->line_count, 2);
+    assert_string_equal(text_of(f->lines[0], "error"), strerror(ENOENT));
+    assert_string_equal(text_of(f->lines[1], "message"), "continues");
+    unlink(f->path);
+}
+
+TEST(a_path_that_cannot_be_opened_is_an_error)
+{
+    struct fixture *f = *state;
+    struct err e = {0};
+
+    f->options.path = "/tmp/test_log_file.nowhere/log";
+    assert_null(log_file_open(&f->options, &e));
+    assert_non_null(strstr(e.text, "/tmp/test_log_file.nowhere/log: "));
+}
+
+TEST(a_pipe_that_nobody_reads_is_an_error_and_not_waited_for)
+{
+    struct fixture *f = *state;
+    struct err e = {0};
+    char path[128];
+
+    snprintf(path, sizeof(path), "%s/pipe", f->folder);
+    assert_int_equal(mkfifo(path, 0600), 0);
+    f->options.path = path;
+    assert_null(log_file_open(&f->options, &e));
+    unlink(path);
+}
+
+/* A pager, or a terminal after Ctrl+S. */
+TEST(a_reader_who_does_not_read_is_not_waited_for)
+{
+    struct fixture *f = *state;
+    struct err e = {0};
+    struct log_file *log;
+    struct log port;
+    int saved = dup(STDERR_FILENO);
+    int fds[2];
+
+    f->options.echo_name = "tracker";
+    log_file_close(f->log);
+    f->log = log_file_open(&f->options, &e);
+    f->port = log_file_port(f->log);
+    f->options.path = NULL;
+    log = log_file_open(&f->options, &e);
+    port = log_file_port(log);
+    assert_int_equal(pipe2(fds, O_NONBLOCK), 0);
+    while (write(fds[1], "x", 1) == 1)
+        ;
+    fcntl(fds[1], F_SETFL, 0);
+    dup2(fds[1], STDERR_FILENO);
+    alarm(100); /* ends a test that waits */
+    for (int i = 0; i < 200; i++) {
+        note(&port, LOG_INFO, "nobody reads this", NULL);
+        note_with(&f->port, LOG_INFO, "nor its copy", NULL, LOG_TEXT("remedy", "continue"));
+    }
+    alarm(0);
+    dup2(saved, STDERR_FILENO);
+    close(saved);
+    close(fds[0]);
+    close(fds[1]);
+    log_file_close(log);
+}
+
+/* A limit on the file size replaces a full disk. */
+TEST(lines_that_find_no_room_are_counted_and_leave_no_torn_line)
+{
+    struct fixture *f = *state;
+    struct rlimit before, narrow;
+
+    signal(SIGXFSZ, SIG_IGN);
+    note(&f->port, LOG_INFO, "first", NULL);
+    getrlimit(RLIMIT_FSIZE, &before);
+    narrow = before;
+    narrow.rlim_cur = 200; /* reached in the middle of the second line */
+    setrlimit(RLIMIT_FSIZE, &narrow);
+    for (int i = 0; i < 5; i++)
+        note(&f->port, LOG_INFO, "lost", NULL);
+    setrlimit(RLIMIT_FSIZE, &before);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 1);
+    log_file_tick(f->log);
+    log_file_tick(f->log);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 2);
+    assert_int_equal(field(f, 1, "lost"), 5);
+}
+
+/* Reads what the fixture's log writes for people on standard error. */
+static void read_plain(struct fixture *f, bool clears_line, char *text, size_t size)
+{
+    struct log_file_options options = f->options;
+    struct err e = {0};
+    struct log_file *log;
+    struct log port;
+    int saved = dup(STDERR_FILENO);
+    int fd = open(f->other, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+
+    options.path = NULL;
+    options.is_plain = true;
+    options.clears_line = clears_line;
+    options.service = "producer";
+    log = log_file_open(&options, &e);
+    port = log_file_port(log);
+    dup2(fd, STDERR_FILENO);
+    note(&port, LOG_INFO, "plain", NULL);
+    note_with(&port, LOG_WARN, "failure\x1b[31m", "why", LOG_INT("n", 3), LOG_TEXT("t", "x\ny"));
+    note_with(&port, LOG_INFO, "summed", NULL, LOG_JSON(NULL, "{\"a\":1}"), LOG_INT("n", 1));
+    log_file_reopen(log);
+    log_file_close(log);
+    dup2(saved, STDERR_FILENO);
+    close(saved);
+    memset(text, 0, size);
+    assert_true(pread(fd, text, size - 1, 0) > 0);
+    close(fd);
+}
+
+TEST(lines_for_people_are_plain)
+{
+    char text[512];
+
+    read_plain(*state, false, text, sizeof(text));
+    assert_string_equal(text, "producer: plain\n"
+                              "producer: failure?[31m: why (n=3, t=x?y)\n"
+                              "producer: summed (n=1)\n");
+}
+
+TEST(on_a_terminal_they_replace_a_progress_line)
+{
+    char text[512];
+
+    read_plain(*state, true, text, sizeof(text));
+    assert_string_equal(text, "\r\033[Kproducer: plain\n"
+                              "\r\033[Kproducer: failure?[31m: why (n=3, t=x?y)\n"
+                              "\r\033[Kproducer: summed (n=1)\n");
+}
+
+TEST(a_deleted_file_is_opened_again_within_a_second)
+{
+    struct fixture *f = *state;
+
+    note(&f->port, LOG_INFO, "before", NULL);
+    assert_int_equal(unlink(f->path), 0);
+    fake_clock_advance(&f->clock, FILE_WATCH_MS);
+    log_file_tick(f->log);
+    note(&f->port, LOG_INFO, "after", NULL);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 2);
+    assert_string_equal(text_of(f->lines[0], "level"), "ERROR");
+    assert_string_equal(text_of(f->lines[0], "event"), "log.replaced");
+    assert_string_equal(text_of(f->lines[1], "message"), "after");
+}
+
+TEST(a_rotation_that_sends_no_signal_is_followed_after_a_while)
+{
+    struct fixture *f = *state;
+
+    assert_int_equal(rename(f->path, f->other), 0);
+    for (int64_t ms = 0; ms < FILE_RENAMED_MS; ms += FILE_WATCH_MS) {
+        fake_clock_advance(&f->clock, FILE_WATCH_MS);
+        log_file_tick(f->log);
+        assert_int_equal(access(f->path, F_OK), -1);
+    }
+    fake_clock_advance(&f->clock, FILE_WATCH_MS);
+    log_file_tick(f->log);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 1);
+    assert_string_equal(text_of(f->lines[0], "level"), "WARN");
+}
+
+TEST(only_the_user_and_the_group_may_read_it)
+{
+    struct fixture *f = *state;
+    mode_t before = umask(0);
+    struct stat st;
+
+    log_file_close(f->log);
+    assert_int_equal(unlink(f->path), 0);
+    f->log = log_file_open(&f->options, NULL);
+    umask(before);
+    assert_int_equal(stat(f->path, &st), 0);
+    assert_int_equal(st.st_mode & 0777, 0640);
+}
+
+TEST(after_a_rotation_the_same_users_may_read_it)
+{
+    static const gid_t groups[] = {12345, 0};
+    struct fixture *f = *state;
+    struct stat st;
+    struct stat renamed;
+
+    for (size_t i = 0; i < 2; i++) {
+        (void)!chown(f->path, (uid_t)-1, groups[i]); /* only root may */
+        assert_int_equal(chmod(f->path, i == 0 ? 0644 : 0600), 0);
+        assert_int_equal(rename(f->path, f->other), 0);
+        assert_int_equal(log_file_reopen(f->log), 0);
+        assert_int_equal(stat(f->path, &st), 0);
+        assert_int_equal(stat(f->other, &renamed), 0);
+        assert_int_equal(st.st_mode, renamed.st_mode);
+        assert_int_equal(st.st_gid, renamed.st_gid);
+    }
+}
+
+TEST(a_file_that_the_rotation_created_keeps_its_mode)
+{
+    struct fixture *f = *state;
+    struct stat st;
+    int fd;
+
+    assert_int_equal(rename(f->path, f->other), 0);
+    fd = open(f->path, O_WRONLY | O_CREAT, 0600);
+    assert_true(fd >= 0);
+    close(fd);
+    assert_int_equal(log_file_reopen(f->log), 0);
+    assert_int_equal(stat(f->path, &st), 0);
+    assert_int_equal(st.st_mode & 0777, 0600);
+}

@@ -1,0 +1,316 @@
+#include <math.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cjson/cJSON.h>
+
+#include "base/strbuf.h"
+#include "base/utf8.h"
+#include "monitor/health/health.h"
+#include "monitor/report/report.h"
+#include "support/feed_log.h"
+#include "support/test.h"
+#include "support/usual_settings.h"
+
+#define SCHEMA "docs/monitor.schema.json" /* tests run in the root of the repository */
+#define NOW    INT64_C(1795367071402)
+
+static cJSON *read_schema(void)
+{
+    struct strbuf text = {0};
+    FILE *f = fopen(SCHEMA, "re");
+    char block[4096];
+    size_t n;
+    cJSON *schema;
+
+    assert_non_null(f);
+    while ((n = fread(block, 1, sizeof(block), f)) > 0)
+        strbuf_add(&text, block, n);
+    fclose(f);
+    schema = cJSON_ParseWithLength(text.data, text.len);
+    assert_non_null(schema);
+    strbuf_release(&text);
+    return schema;
+}
+
+static const cJSON *member(const cJSON *object, const char *name)
+{
+    return cJSON_GetObjectItemCaseSensitive(object, name);
+}
+
+/* Returns true if the schema allows this type; "type" may be a list. */
+static bool has_type(const cJSON *property, const char *type)
+{
+    const cJSON *types = member(property, "type");
+    const cJSON *one;
+
+    if (cJSON_IsString(types))
+        return strcmp(types->valuestring, type) == 0;
+    cJSON_ArrayForEach(one, types)
+    {
+        if (strcmp(one->valuestring, type) == 0)
+            return true;
+    }
+    return false;
+}
+
+static bool is_in_enum(const cJSON *property, const cJSON *value)
+{
+    const cJSON *one;
+
+    cJSON_ArrayForEach(one, member(property, "enum"))
+    {
+        if (cJSON_Compare(one, value, true))
+            return true;
+    }
+    return false;
+}
+
+static bool fits(const cJSON *property, const cJSON *value)
+{
+    if (member(property, "const"))
+        return cJSON_Compare(member(property, "const"), value, true);
+    if (member(property, "enum"))
+        return is_in_enum(property, value);
+    if (cJSON_IsNumber(value) && value->valuedouble == floor(value->valuedouble) &&
+        has_type(property, "integer"))
+        return true;
+    return has_type(property, cJSON_IsNull(value)     ? "null"
+                              : cJSON_IsBool(value)   ? "boolean"
+                              : cJSON_IsNumber(value) ? "number"
+                              : cJSON_IsString(value) ? "string"
+                              : cJSON_IsArray(value)  ? "array"
+                                                      : "object");
+}
+
+/* Checks the type of a value; and in an object all properties, in the order of the schema. */
+static void assert_fits(const cJSON *schema, const cJSON *property, const cJSON *value)
+{
+    const cJSON *ref = member(property, "$ref");
+    const cJSON *one = value->child;
+    const cJSON *expected;
+
+    if (ref) {
+        assert_memory_equal(ref->valuestring, "#/$defs/", 8);
+        property = member(member(schema, "$defs"), ref->valuestring + 8);
+    }
+    if (!fits(property, value))
+        fail_msg("%s: %s has another type", SCHEMA, value->string ? value->string : "an element");
+    if (cJSON_IsArray(value)) {
+        cJSON_ArrayForEach(one, value) assert_fits(schema, member(property, "items"), one);
+        return;
+    }
+    if (member(property, "additionalProperties") && !member(property, "properties"))
+        return; /* its names are from the data */
+    cJSON_ArrayForEach(expected, member(property, "properties"))
+    {
+        if (!one || strcmp(one->string, expected->string) != 0)
+            fail_msg("%s: %s where the report has %s", SCHEMA, expected->string,
+                     one ? one->string : "nothing");
+        assert_fits(schema, expected, one);
+        one = one->next;
+    }
+    assert_null(one);
+}
+
+static void assert_report_fits(const cJSON *schema, const struct dash *d)
+{
+    struct figures f = {0};
+    struct strbuf out = {0};
+    cJSON *report;
+
+    lives_take(d->lives, NOW, 0);
+    figures_take(&f, d, &usual_settings, NOW);
+    health_take(&f);
+    report_json(&f, &out);
+    report = cJSON_ParseWithLength(out.data, out.len);
+    assert_non_null(report);
+    assert_fits(schema, schema, report);
+    cJSON_Delete(report);
+    strbuf_release(&out);
+    figures_release(&f);
+}
+
+static void feed_event(struct dash *d, const char *text)
+{
+    const struct place place = {0};
+    struct journal_line line;
+
+    assert_int_equal(journal_line_parse(&line, text, strlen(text)), 0);
+    dash_event(d, &line, &place, NOW);
+}
+
+/* First nothing is known, then the journal is, then the log too. */
+TEST(the_report_is_what_its_schema_says)
+{
+    cJSON *schema = read_schema();
+    struct dash *d = dash_new(10, 10);
+
+    (void)state;
+    d->lives = lives_new("", "", 10);
+    d->events_reader.path = d->log_reader.path = "file";
+    assert_report_fits(schema, d);
+    feed_event(d, "{\"timestamp\":\"2026-11-22T17:04:29.402Z\",\"event_type\":\"message.received\","
+                  "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":7,"
+                  "\"message_size\":25,\"deserialized\":true,\"outcome\":\"processed\","
+                  "\"attempts\":1,\"latency_ms\":26,\"order_id\":\"a\",\"order_full\":{"
+                  "\"order_id\":\"a\",\"status\":\"new\",\"total\":9.5,"
+                  "\"currency\":\"EUR\",\"items\":[{\"item_name\":\"Tea\",\"quantity\":2}]}}");
+    feed_event(d, "{\"timestamp\":\"2026-11-22T17:04:30.402Z\",\"event_type\":\"message.received\","
+                  "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":8,"
+                  "\"message_size\":25,\"deserialized\":false,\"error\":\"no JSON\","
+                  "\"outcome\":\"dropped\",\"reason\":\"DESERIALIZE\",\"attempts\":1}");
+    assert_report_fits(schema, d);
+    feed_log(d, NOW - 1000, "INFO", "periodic metrics",
+             "{\"lag\":3,\"processor_in_flight\":7,\"processor_answers_ignored\":0,"
+             "\"processor_ms\":{\"p50\":4,\"p99\":12},\"head_of_line_ms\":20,"
+             "\"head_of_line_partition\":0,\"head_of_line_offset\":9,\"partitions\":"
+             "[{\"partition\":0,\"offset\":9,\"high_watermark\":12,\"lag\":3}]}");
+    assert_report_fits(schema, d);
+    cJSON_Delete(schema);
+    lives_free(d->lives);
+    dash_free(d);
+}
+
+/* A damaged journal, or a program of somebody else, may have such bytes. */
+TEST(bytes_that_are_no_text_do_not_stop_the_report)
+{
+    struct dash *d = dash_new(10, 10);
+    struct strbuf out = {0};
+
+    (void)state;
+    d->lives = lives_new("", "", 10);
+    feed_event(d, "{\"timestamp\":\"2026-11-22T17:04:29.402Z\",\"event_type\":\"message.received\","
+                  "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":7,"
+                  "\"deserialized\":true,\"error\":\"no\xfft\",\"outcome\":\"dead_lettered\","
+                  "\"order_id\":\"a\",\"order_status\":\"new\",\"order_total\":9.5,"
+                  "\"order_currency\":\"E\xff\"}");
+    report_orders(lives_take(d->lives, NOW, 0), NOW, true, &out);
+    refused_list(d->refused_orders, NULL, true, &out);
+    assert_non_null(strstr(strbuf_text(&out), "\"E\uFFFD\":9.50"));
+    assert_non_null(strstr(strbuf_text(&out), "\"error\":\"no\uFFFDt\""));
+    assert_true(utf8_valid(out.data, out.len, NULL));
+    strbuf_release(&out);
+    lives_free(d->lives);
+    dash_free(d);
+}
+
+/* An exporter has no settings: the label is that of the tracker, not of its own default. */
+TEST(the_lag_has_the_group_of_the_tracker)
+{
+    struct dash *d = dash_new(10, 10);
+    struct figures f = {0};
+    struct strbuf out = {0};
+
+    (void)state;
+    feed_event(d, "{\"timestamp\":\"2026-11-22T17:04:29.402Z\",\"event_type\":\"message.received\","
+                  "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":7,"
+                  "\"message_size\":25,\"deserialized\":true,\"outcome\":\"processed\","
+                  "\"attempts\":1,\"latency_ms\":26}");
+    for (int i = 0; i < 2; i++) {
+        feed_log(d, NOW - 2000, "INFO", "tracker started", i ? "{\"group\":\"billing-7\"}" : "{}");
+        feed_log(d, NOW - 1000, "INFO", "periodic metrics",
+                 "{\"partitions\":[{\"partition\":0,\"offset\":9,\"lag\":3}]}");
+        figures_take(&f, d, &usual_settings, NOW);
+        strbuf_reset(&out);
+        openmetrics_write(&f, METRICS_CLASSIC, &out);
+        assert_non_null(strstr(out.data, i ? "consumergroup=\"billing-7\"} 3\n"
+                                           : "consumergroup=\"order-tracker-group\"} 3\n"));
+    }
+    strbuf_release(&out);
+    figures_release(&f);
+    dash_free(d);
+}
+
+static void feed_failure(struct dash *d, const char *error)
+{
+    struct strbuf text = {0};
+
+    strbuf_addf(&text,
+                "{\"timestamp\":\"2026-11-22T17:04:30.402Z\",\"event_type\":\"message.received\","
+                "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":8,"
+                "\"message_size\":25,\"deserialized\":false,\"error\":\"%s\"}",
+                error);
+    feed_event(d, strbuf_text(&text));
+    strbuf_release(&text);
+}
+
+/* Which of several journals is read first differs from run to run. */
+TEST(errors_with_equal_counts_have_the_same_order_in_each_run)
+{
+    static const char *const causes[] = {"no JSON", "a field is missing"};
+
+    (void)state;
+    for (int first = 0; first < 2; first++) {
+        struct dash *whole = dash_new(1, 1);
+        struct dash *parts[] = {dash_new(10, 10), dash_new(10, 10)};
+        struct figures f = {0};
+        struct strbuf out = {0};
+
+        for (int i = 0; i < 2; i++)
+            dash_join(whole, parts[i]);
+        feed_failure(parts[first], causes[first]);
+        feed_failure(parts[!first], causes[!first]);
+        figures_take(&f, whole, &usual_settings, NOW);
+        health_take(&f);
+        report_json(&f, &out);
+        assert_non_null(strstr(strbuf_text(&out), causes[0]));
+        assert_true(strstr(out.data, causes[1]) < strstr(out.data, causes[0]));
+        strbuf_release(&out);
+        figures_release(&f);
+        for (int i = 0; i < 2; i++)
+            dash_free(parts[i]);
+        dash_free(whole);
+    }
+}
+
+TEST(the_line_for_nagios_has_each_alarm_that_repeats_no_other)
+{
+    struct figures_settings settings = usual_settings;
+    struct figures f = {.settings = &settings};
+    struct strbuf out = {0};
+
+    (void)state;
+    settings.contact = "Ada | 4711";
+    f.health = (struct health){.level = LEVEL_CRIT, .reason = HEALTH_DLQ};
+    for (int i = 0; i < HEALTH_RULES; i++) /* each rule once, beginning with the reason */
+        f.health.ranking[i] = (HEALTH_DLQ + i) % HEALTH_RULES;
+    f.health.findings[HEALTH_DISK] = (struct health_finding){.level = LEVEL_WARN, .text = "a|b"};
+    f.health.findings[HEALTH_DLQ] = (struct health_finding){.level = LEVEL_CRIT, .text = "c"};
+    f.health.findings[HEALTH_ERRORS] =
+        (struct health_finding){.level = LEVEL_CRIT, .text = "d", .is_repeat = true};
+    report_check(&f, &out);
+    assert_memory_equal(strbuf_text(&out),
+                        "CRIT dlq c. WARN disk a/b. Who helps: Ada / 4711 | rate=",
+                        strlen("CRIT dlq c. WARN disk a/b. Who helps: Ada / 4711 | rate="));
+    strbuf_release(&out);
+}
+
+TEST(what_is_not_known_is_not_shown_as_a_number)
+{
+    static const char *const lines[] = {
+        "\ndead-lettered:     n/a (60 s: n/a)\n",
+        "\nfailed:            1 204 (60 s: -)\n",
+        "\nrate 10 s:         - msg/s\n",
+        "\nlast event:        -\n",
+    };
+    struct dash *d = dash_new(10, 10);
+    struct figures f = {0};
+    struct strbuf out = {0};
+
+    (void)state;
+    d->events_reader.path = d->log_reader.path = "file";
+    figures_take(&f, d, &usual_settings, NOW);
+    health_take(&f);
+    f.total.failed = 1204;
+    report_text(&f, &out);
+    for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
+        if (!strstr(strbuf_text(&out), lines[i]))
+            fail_msg("%s is not in\n%s", lines[i], strbuf_text(&out));
+    }
+    strbuf_release(&out);
+    figures_release(&f);
+    dash_free(d);
+}

@@ -1,0 +1,479 @@
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "monitor/screen/panel.h"
+#include "monitor/screen/ui.h"
+#include "support/test.h"
+
+#define PAGE 5
+
+static struct dash *dash;
+static struct ui ui;
+
+static int set_up(void **state)
+{
+    (void)state;
+    dash = dash_new(100, 100);
+    ui_init(&ui);
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    (void)state;
+    ui_release(&ui);
+    dash_free(dash);
+    return 0;
+}
+
+/* Feeds lines of partition 0, from offset `from` on. Offsets divisible by ten failed. */
+static void feed(int from, int count)
+{
+    for (int i = from; i < from + count; i++) {
+        char text[256];
+        struct journal_line line;
+        struct place place = {.offset = i * 100, .len = 50};
+        int len = snprintf(text, sizeof(text),
+                           "{\"timestamp\":\"2026-11-22T17:04:31.402Z\",\"event_type\":\"x\","
+                           "\"kafka_partition\":0,\"kafka_offset\":%d,\"deserialized\":%s,"
+                           "\"error\":\"%s\",\"order_id\":\"id-%d\"}",
+                           i, i % 10 ? "true" : "false", i % 10 ? "" : "Broken order", i);
+
+        assert_int_equal(journal_line_parse(&line, text, (size_t)len), 0);
+        dash_event(dash, &line, &place, INT64_C(1795367071402));
+    }
+}
+
+static void press(const char *keys)
+{
+    for (; *keys; keys++)
+        ui_press(&ui, dash, (unsigned char)*keys, PAGE);
+}
+
+/* What each frame does. */
+static void keep_row(void)
+{
+    struct figures f = {.dash = dash, .lives = dash->lives ? lives_last(dash->lives) : NULL};
+
+    ui_keep_row(&ui, &f);
+}
+
+static int64_t newest_shown(void)
+{
+    const struct row *rows[PAGE];
+    int chosen;
+
+    return ui_rows(&ui, dash, false, rows, PAGE, &chosen) ? rows[0]->offset : -1;
+}
+
+static int64_t chosen_offset(void)
+{
+    const struct row *rows[PAGE];
+    int chosen;
+    int count = ui_rows(&ui, dash, false, rows, PAGE, &chosen);
+
+    assert_true(chosen < count);
+    return chosen < 0 ? -1 : rows[chosen]->offset;
+}
+
+EACH_TEST(set_up, tear_down)
+
+TEST(the_list_follows_until_it_is_paused)
+{
+    feed(1, 20);
+    assert_int_equal(newest_shown(), 20);
+    press(" ");
+    feed(21, 7);
+    assert_int_equal(newest_shown(), 20);
+    press(" ");
+    assert_int_equal(newest_shown(), 27);
+}
+
+TEST(an_empty_list_stays_empty_while_it_is_paused)
+{
+    press(" ");
+    feed(1, 20);
+    assert_int_equal(newest_shown(), -1);
+    press("jg");
+    assert_int_equal(newest_shown(), -1);
+    assert_int_equal(chosen_offset(), -1);
+    press(" ");
+    assert_int_equal(newest_shown(), 20);
+}
+
+TEST(the_cursor_pins_the_rows_it_moves_over)
+{
+    feed(1, 20);
+    assert_int_equal(chosen_offset(), -1);
+    press("j");
+    assert_int_equal(chosen_offset(), 20);
+    press("jj");
+    assert_int_equal(chosen_offset(), 18);
+    feed(21, 50);
+    assert_int_equal(chosen_offset(), 18);
+    press("jjjj"); /* beyond the page, so the list scrolls */
+    assert_int_equal(chosen_offset(), 14);
+    ui_press(&ui, dash, UI_KEY_PAGE_DOWN, PAGE);
+    assert_int_equal(chosen_offset(), 9);
+    ui_press(&ui, dash, UI_KEY_PAGE_UP, PAGE);
+    press("k");
+    assert_int_equal(chosen_offset(), 15);
+    press("G");
+    assert_int_equal(newest_shown(), 70);
+    assert_int_equal(chosen_offset(), -1);
+}
+
+TEST(a_held_list_keeps_its_rows_however_many_come)
+{
+    feed(1, 150);
+    press("j");
+    feed(151, 850);
+    assert_int_equal(newest_shown(), 150);
+    press("g");
+    assert_int_equal(chosen_offset(), 51); /* the list keeps 100 rows */
+    press("G");
+    assert_int_equal(newest_shown(), 1000);
+}
+
+TEST(the_cursor_stops_at_the_oldest_row)
+{
+    feed(1, 20);
+    press("g");
+    assert_int_equal(chosen_offset(), 1);
+    press("jjjn");
+    assert_int_equal(chosen_offset(), 1);
+    press("k");
+    assert_int_equal(chosen_offset(), 2);
+    press("f");
+    press("g");
+    assert_int_equal(chosen_offset(), 10);
+    press("G");
+    assert_int_equal(chosen_offset(), -1);
+}
+
+TEST(n_goes_to_the_next_match_within_the_detail_too)
+{
+    const struct place *place;
+
+    (void)state;
+    feed(1, 50);
+    press("/broken\n");
+    press("n");
+    assert_int_equal(chosen_offset(), 50);
+    ui_show_detail(&ui, "a: 1\n");
+    assert_int_equal(ui_press(&ui, dash, 'n', PAGE), UI_DETAIL);
+    place = ui_chosen_place(&ui, dash);
+    assert_int_equal(place->offset, 4000);
+    assert_int_equal(ui_press(&ui, dash, 'N', PAGE), UI_DETAIL);
+    assert_int_equal(ui_chosen_place(&ui, dash)->offset, 5000);
+}
+
+TEST(h_shows_the_story_of_an_order_from_the_lists_and_the_detail)
+{
+    feed(1, 50);
+    assert_int_equal(ui_press(&ui, dash, 'h', PAGE), UI_STORY);
+    ui_show_detail(&ui, "a: 1\n");
+    assert_int_equal(ui_press(&ui, dash, 'h', PAGE), UI_STORY);
+    ui_show_story(&ui, "1\n2\n3\n");
+    press("jj");
+    ui_show_story(&ui, "1\n2\n3\n4\n"); /* the search has found more */
+    assert_int_equal(ui.detail_scroll, 2);
+    assert_int_equal(ui_press(&ui, dash, 'n', PAGE), UI_STORY);
+    ui_show_story(&ui, "1\n");
+    assert_int_equal(ui.detail_scroll, 0);
+    assert_int_equal(ui_press(&ui, dash, UI_KEY_ENTER, PAGE), UI_DETAIL);
+    ui_show_story(&ui, "1\n");
+    press("h");
+    assert_false(ui.shows_detail);
+    assert_false(ui.shows_story);
+}
+
+TEST(f_lists_the_failures_from_any_list)
+{
+    feed(1, 50);
+    press("fpf");
+    assert_int_equal(ui.panel, PANEL_EVENTS);
+    press("jj");
+    assert_int_equal(chosen_offset(), 40);
+}
+
+TEST(the_order_of_a_row_is_known_even_if_its_line_is_gone)
+{
+    char id[ORDER_ID_SIZE];
+
+    feed(1, 3);
+    press("j");
+    assert_true(ui_chosen_order(&ui, dash, id));
+    assert_string_equal(id, "id-3");
+    press("l");
+    assert_false(ui_chosen_order(&ui, dash, id));
+}
+
+TEST(g_goes_to_the_order_that_has_been_in_its_status_for_longest)
+{
+    struct lives *l = dash->lives = lives_new("", "", 100);
+    char id[ORDER_ID_SIZE];
+
+    for (int i = 0; i < 2; i++) {
+        const struct journal_line line = {.timestamp_ms = 1000 + i,
+                                          .offset = i,
+                                          .order_id = {JSON_STRING, i ? "younger" : "older", 5}};
+
+        lives_add(l, &line, &(struct journal_order){.status = "PAID"});
+    }
+    lives_take(l, 5000, 0);
+    press("v\nG");
+    keep_row();
+    assert_true(ui_chosen_order(&ui, dash, id));
+    press("g");
+    keep_row();
+    assert_true(ui_chosen_order(&ui, dash, id));
+    assert_string_equal(id, "older");
+    lives_free(l);
+}
+
+static void add_order(struct lives *l, int64_t at_ms, const char *id, const char *status)
+{
+    static int64_t offset;
+    struct journal_line line = {
+        .timestamp_ms = at_ms, .offset = offset++, .order_id = {JSON_STRING, id, 4}};
+    const struct journal_order order = {.status = "PAID"};
+
+    lives_add(l, &line, *status == 'P' ? &order : &(struct journal_order){.status = "DELIVERED"});
+    lives_take(l, at_ms + 10000, 0);
+}
+
+TEST(the_cursor_stays_on_its_order_while_others_leave_the_list)
+{
+    struct lives *l = dash->lives = lives_new("", "", 100);
+    char id[ORDER_ID_SIZE];
+
+    add_order(l, 1000, "SO-1", "P");
+    add_order(l, 2000, "SO-2", "P");
+    add_order(l, 3000, "SO-3", "P");
+    add_order(l, 4000, "SO-4", "P");
+    press("v\njjj");
+    keep_row();
+    add_order(l, 5000, "SO-1", "D");
+    keep_row();
+    assert_int_equal(ui.lists[PANEL_ORDERS].cursor, 1);
+    assert_true(ui_chosen_order(&ui, dash, id));
+    assert_string_equal(id, "SO-3");
+    add_order(l, 6000, "SO-3", "D");
+    assert_true(ui_chosen_order(&ui, dash, id)); /* what the last picture shows */
+    assert_string_equal(id, "SO-3");
+    keep_row();
+    assert_true(ui_chosen_order(&ui, dash, id));
+    assert_string_equal(id, "SO-4");
+    press("k");
+    keep_row();
+    assert_true(ui_chosen_order(&ui, dash, id));
+    assert_string_equal(id, "SO-2");
+    lives_free(l);
+}
+
+TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
+{
+    struct dash *whole = dash_new(1, 1);
+    struct dash *a = dash_new(1, 1);
+    struct dash *b = dash_new(1, 1);
+
+    (void)state;
+    feed(1, 50);
+    press("x");
+    assert_int_equal(ui.lists[ui.panel].cursor, -1);
+    press("jjj");
+    keep_row();
+    assert_int_equal(ui.lists[ui.panel].cursor, 0); /* there is only one group */
+    press("t");
+    assert_int_equal(ui.panel, PANEL_ERRORS);
+    press("\t\t");
+    assert_int_equal(ui.panel, PANEL_EVENTS);
+    dash_join(whole, a);
+    dash_join(whole, b);
+    ui_press(&ui, whole, 't', PAGE);
+    assert_int_equal(ui.panel, PANEL_TRACKERS);
+    ui_press(&ui, whole, 'g', PAGE);
+    ui_keep_row(&ui, &(struct figures){.dash = whole,
+                                       .trackers = (struct figures[]){{.name = "a"}, {.name = "b"}},
+                                       .tracker_count = 2});
+    assert_int_equal(ui.lists[ui.panel].cursor, 1);
+    ui_press(&ui, whole, UI_KEY_TAB, PAGE);
+    assert_int_equal(ui.panel, PANEL_EVENTS);
+    ui_press(&ui, whole, UI_KEY_BACK_TAB, PAGE);
+    assert_int_equal(ui.panel, PANEL_TRACKERS);
+    dash_free(a);
+    dash_free(b);
+    dash_free(whole);
+}
+
+TEST(a_filter_is_typed_and_cleared)
+{
+    feed(1, 50);
+    press("/broken"); /* ignores case */
+    assert_true(ui.is_typing);
+    assert_int_equal(newest_shown(), 50);
+    press("\n");
+    assert_false(ui.is_typing);
+    press("jj");
+    assert_int_equal(chosen_offset(), 40);
+    press("G\033");
+    assert_string_equal(ui.filter, "");
+    press("/id-17\n");
+    assert_int_equal(newest_shown(), 17);
+    press("/q?\177\177\177");
+    assert_string_equal(ui.filter, "");
+    press("\n/p0 @3\n");
+    assert_int_equal(newest_shown(), 39);
+    press("\033f");
+    assert_int_equal(newest_shown(), 50);
+    press("j");
+    assert_int_equal(chosen_offset(), 50);
+    press("j");
+    assert_int_equal(chosen_offset(), 40);
+}
+
+TEST(a_filter_shows_its_rows_wherever_the_cursor_was)
+{
+    feed(1, 50);
+    press("gf");
+    assert_int_equal(newest_shown(), 50);
+    press("fg/id-17\n");
+    assert_int_equal(newest_shown(), 17);
+}
+
+TEST(a_number_finds_orders_and_no_offset)
+{
+    feed(1, 50);
+    press("/@17\n");
+    assert_int_equal(newest_shown(), 17);
+    press("/17 \n"); /* with the space, it is in no id */
+    assert_int_equal(newest_shown(), -1);
+}
+
+TEST(a_filter_longer_than_there_is_room_ends)
+{
+    press("/");
+    for (int i = 0; i < 200; i++)
+        press("x");
+    assert_int_equal(strlen(ui.filter), UI_FILTER_MAX - 1);
+}
+
+TEST(ctrl_c_quits_anywhere_and_q_only_where_it_is_no_text)
+{
+    assert_int_equal(ui_press(&ui, dash, 'q', PAGE), UI_QUIT);
+    press("/");
+    assert_int_equal(ui_press(&ui, dash, 'q', PAGE), UI_NOTHING);
+    assert_int_equal(ui_press(&ui, dash, 3, PAGE), UI_QUIT);
+    press("\n?");
+    assert_int_equal(ui_press(&ui, dash, 3, PAGE), UI_QUIT);
+    press("\033");
+    ui_show_detail(&ui, "a\nb\n");
+    assert_int_equal(ui_press(&ui, dash, 'q', PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, dash, 3, PAGE), UI_QUIT);
+}
+
+TEST(escape_closes_one_thing_at_a_time_and_never_quits)
+{
+    press("/x\nz");
+    ui_show_detail(&ui, "a\n");
+    press("?");
+    ui.shows_help = true;
+    press("\033");
+    assert_false(ui.shows_help);
+    assert_true(ui.shows_detail);
+    press("\033");
+    assert_false(ui.shows_detail);
+    assert_string_equal(ui.filter, "x");
+    press("\033");
+    assert_string_equal(ui.filter, "");
+    assert_true(ui.is_zoomed);
+    press("\033");
+    assert_false(ui.is_zoomed);
+    assert_int_equal(ui_press(&ui, dash, UI_KEY_ESCAPE, PAGE), UI_NOTHING);
+}
+
+TEST(panels_are_chosen_by_letter_number_and_tab)
+{
+    press("l");
+    assert_int_equal(ui.panel, PANEL_LOGS);
+    press("x");
+    assert_int_equal(ui.panel, PANEL_ERRORS);
+    press("4");
+    assert_int_equal(ui.panel, PANEL_PARTITIONS);
+    press("\t");
+    assert_int_equal(ui.panel, PANEL_EVENTS);
+    ui_press(&ui, dash, UI_KEY_BACK_TAB, PAGE);
+    assert_int_equal(ui.panel, PANEL_PARTITIONS);
+}
+
+TEST(the_chosen_line_is_the_one_under_the_cursor)
+{
+    const struct place *place;
+
+    (void)state;
+    assert_null(ui_chosen_place(&ui, dash));
+    feed(1, 30);
+    place = ui_chosen_place(&ui, dash);
+    assert_int_equal(place->offset, 3000); /* the newest line if none is chosen */
+    press("jjjjjjjjj");
+    place = ui_chosen_place(&ui, dash);
+    assert_false(place->is_log);
+    assert_int_equal(place->offset, chosen_offset() * 100);
+    press("p");
+    assert_null(ui_chosen_place(&ui, dash));
+}
+
+static int count_errors(void)
+{
+    struct ui_table t = ui_table(&ui, &(struct figures){.dash = dash}, PANEL_ERRORS);
+
+    ui_table_release(&t);
+    return t.count;
+}
+
+TEST(the_filter_is_for_what_can_be_searched)
+{
+    feed(0, 20);
+    press("x/BROKEN\n");
+    assert_int_equal(ui.panel, PANEL_ERRORS);
+    assert_int_equal(count_errors(), 1);
+    press("/nothing\n");
+    assert_int_equal(count_errors(), 0);
+    press("p/");
+    assert_int_equal(ui.panel, PANEL_EVENTS);
+    assert_true(ui.is_typing);
+}
+
+TEST(help_scrolls_and_any_other_key_closes_it_and_acts)
+{
+    press("?jjjjk");
+    assert_true(ui.shows_help);
+    assert_int_equal(ui.help_scroll, 3);
+    assert_int_equal(ui.lists[PANEL_EVENTS].cursor, -1); /* the list behind the help did not move */
+    press("?");
+    assert_false(ui.shows_help);
+    press("?l");
+    assert_false(ui.shows_help);
+    assert_int_equal(ui.panel, PANEL_LOGS);
+    press("?");
+    assert_int_equal(ui.help_scroll, 0);
+    assert_int_equal(ui_press(&ui, dash, 'q', PAGE), UI_QUIT);
+}
+
+TEST(a_detail_scrolls_to_its_ends_and_no_further)
+{
+    ui_show_detail(&ui, "a\nb\nc\nd\n"); /* two lines fit into a screen of five rows */
+    press("jjjjjjjj");
+    paint_limit_detail(80, 5, false, &ui);
+    assert_int_equal(ui.detail_scroll, 2);
+    press("k");
+    assert_int_equal(ui.detail_scroll, 1);
+    press("G");
+    paint_limit_detail(80, 5, false, &ui);
+    assert_int_equal(ui.detail_scroll, 2);
+    press("g");
+    assert_int_equal(ui.detail_scroll, 0);
+}
