@@ -5,7 +5,7 @@
 #include "base/log.h"
 #include "config/config.h"
 #include "kafka/watch.h"
-#include "port/port.h"
+#include "port/processor.h"
 #include "processor/command.h"
 #include "processor/http.h"
 #include "processor/simulate.h"

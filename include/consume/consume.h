@@ -6,7 +6,10 @@
 
 #include "base/clock.h"
 #include "consume/lane.h"
-#include "port/port.h"
+#include "port/journal.h"
+#include "port/processor.h"
+#include "port/sink.h"
+#include "port/source.h"
 
 /* The tracker's flow. It reads the lanes, settles their records, hands the lines to the journal,
  * and stores an offset only when the lines before it are durable. It never waits: the caller

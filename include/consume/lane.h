@@ -13,7 +13,9 @@
 #include "consume/same_log.h"
 #include "consume/slots.h"
 #include "consume/watermark.h"
-#include "port/port.h"
+#include "port/processor.h"
+#include "port/sink.h"
+#include "port/source.h"
 
 /* A lane handles one partition: it has a window of records in offset order. Only their processing
  * overlaps. Lines are written, and offsets stored, strictly in order. When the window is full, the

@@ -3,7 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "port/port.h"
+#include "port/source.h"
 
 /* Decides where an assigned partition starts. Pure.
  *

@@ -2,7 +2,8 @@
 
 #include <stdbool.h>
 
-#include "port/port.h"
+#include "port/journal.h"
+#include "port/source.h"
 
 /* Is it still the same log? Kafka may replace the log of a partition while it is read: the topic is
  * recreated, or a broker comes back with another disk. librdkafka then continues at the old offset,

@@ -6,9 +6,9 @@
 
 #include "base/arena.h"
 #include "base/strbuf.h"
-#include "port/port.h"
 #include "record/dead_letter.h"
 #include "record/journal_line_write.h"
+#include "record/message.h"
 
 /* The window of a lane: the records of one partition that were read and have no journal line yet.
  * Each has a slot; the slots are in offset order. */

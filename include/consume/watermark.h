@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "port/port.h"
+#include "record/message.h"
 
 /* How far a partition is journaled: written, handed over in a batch, and durable. Pure. */
 

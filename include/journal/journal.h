@@ -7,7 +7,7 @@
 #include "base/err.h"
 #include "base/settings.h"
 #include "journal/recovery.h"
-#include "port/port.h"
+#include "port/journal.h"
 #include "record/log_event.h"
 
 /* The audit journal: an append-only file of lines. A thread of its own writes and syncs it, so that

@@ -11,7 +11,7 @@
 #include "base/strbuf.h"
 #include "journal/journal.h"
 #include "journal/journal_file.h"
-#include "port/port.h"
+#include "port/journal.h"
 #include "record/checkpoint.h"
 
 /* Shared by journal.c (the flow thread) and journal_writer.c (the journal's own thread). */

@@ -7,7 +7,7 @@
 
 #include "kafka/kafka_client.h"
 #include "kafka/offset_query.h"
-#include "port/port.h"
+#include "port/source.h"
 
 /* A consumer that reads each partition of its topic from a separate queue. Its owner, the struct
  * that begins with it, decides which partitions these are: kafka_member gets them from the group,
@@ -103,7 +103,7 @@ struct kafka_partition *kafka_consumer_find(const struct kafka_consumer *c, int3
  * their checks; the caller destroys it. NULL: there are none. */
 rd_kafka_topic_partition_list_t *kafka_consumer_waiting(const struct kafka_consumer *c);
 
-/* As in `struct source` (port/port.h). A log is checked before it is read on: after a change (see
+/* As in `struct source` (port/source.h). A log is checked before it is read on: after a change (see
  * `changes`), every two seconds on average at most; and after 10 s in any case, if something was
  * read since. */
 bool kafka_consumer_must_check_log(struct kafka_consumer *c, int32_t partition);
@@ -130,7 +130,7 @@ void kafka_consumer_assign(struct kafka_consumer *c, bool is_cooperative);
 void kafka_consumer_unassign(struct kafka_consumer *c, const rd_kafka_topic_partition_list_t *list,
                              bool is_cooperative);
 
-/* As in `struct source` (port/port.h). `self` is the consumer; only the first one uses it. */
+/* As in `struct source` (port/source.h). `self` is the consumer; only the first one uses it. */
 enum fetch_result kafka_consumer_fetch(void *self, int32_t partition, struct message *m);
 void kafka_consumer_release(void *self, struct message *m);
 void kafka_consumer_read_headers(void *self, struct message *m, struct arena *arena);

@@ -5,7 +5,7 @@
 
 #include "base/err.h"
 #include "kafka/kafka_consumer.h"
-#include "port/port.h"
+#include "port/source.h"
 
 /* A consumer as a member of its group: rebalances and commits. */
 

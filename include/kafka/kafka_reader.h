@@ -3,7 +3,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "config/config.h"
-#include "port/port.h"
+#include "port/dead_letters.h"
 
 /* Reads all partitions of the dead letter topic for a redrive. It does not join the group, so it
  * waits for no rebalance; it only commits to the group's offsets. When two readers use the same

@@ -5,7 +5,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "config/config.h"
-#include "port/port.h"
+#include "port/sink.h"
 
 /* The flow's sink: an idempotent producer with acks=all and zstd, and one report per record. It
  * keeps each record that it takes until the report is read; records do not expire while the broker

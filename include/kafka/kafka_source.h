@@ -6,9 +6,9 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "config/config.h"
-#include "port/port.h"
+#include "port/source.h"
 
-/* The flow's source of records (port/port.h), on Kafka. */
+/* The flow's source of records (port/source.h), on Kafka. */
 
 /* All pointers are borrowed. `cfg` and `log` must outlive the source. */
 struct kafka_source_options {

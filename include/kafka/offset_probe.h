@@ -5,7 +5,7 @@
 
 #include "base/log.h"
 #include "config/config.h"
-#include "port/port.h"
+#include "port/source.h"
 
 /* A second client that reads single records: what does a partition hold at an offset? Only for the
  * flow thread: nothing waits, except that freeing takes up to a second. */

@@ -2,7 +2,7 @@
 
 #include "base/log.h"
 #include "config/config.h"
-#include "port/port.h"
+#include "port/processor.h"
 
 /* The processor of a tracker that watches another consumer group: it does nothing with a record but
  * wait until the group has committed it, and then says what became of it. The dead letter topic has

@@ -2,7 +2,7 @@
 
 #include <stdint.h>
 
-#include "port/port.h"
+#include "port/processor.h"
 
 /* A processor that sends each order to the user's own program. It runs several workers, that is,
  * processes of the same command. A worker reads requests from its standard input and writes answers

@@ -6,7 +6,7 @@
 
 #include "base/scan.h"
 #include "base/strbuf.h"
-#include "port/port.h"
+#include "port/processor.h"
 
 /* The lines that tracker and command exchange: a request for each attempt and an answer to each
  * request, one JSON object per line. docs/processing.md describes their members. Pure. */

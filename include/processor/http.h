@@ -5,7 +5,7 @@
 
 #include "base/err.h"
 #include "base/strbuf.h"
-#include "port/port.h"
+#include "port/processor.h"
 
 /* A processor that posts each order to the user's endpoint. libcurl runs on a thread of its own, so
  * that name resolution and TLS handshakes never block the caller. */

@@ -8,7 +8,7 @@
 
 #include "base/strbuf.h"
 #include "base/web.h"
-#include "port/port.h"
+#include "port/processor.h"
 #include "processor/http.h"
 
 /* Shared by http.c (the flow thread) and http_client.c (the thread of libcurl). */

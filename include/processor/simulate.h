@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/settings.h"
-#include "port/port.h"
+#include "port/processor.h"
 
 /* A processor that only simulates work: an attempt takes a fixed time, and a fixed share of them
  * fails. The result depends only on the record's partition and offset and on the number of the

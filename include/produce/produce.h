@@ -7,7 +7,7 @@
 #include "base/err.h"
 #include "base/rfc3339.h"
 #include "base/settings.h"
-#include "port/port.h"
+#include "port/sink.h"
 
 /* The producer's flow: sends the orders of an input at the set rate, and counts the reports. */
 

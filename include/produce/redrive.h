@@ -8,7 +8,8 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "order/order_format.h"
-#include "port/port.h"
+#include "port/dead_letters.h"
+#include "port/sink.h"
 #include "produce/redrive_progress.h"
 #include "produce/redrive_record.h"
 

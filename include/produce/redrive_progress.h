@@ -8,7 +8,7 @@
 #include "base/log.h"
 #include "base/strbuf.h"
 #include "order/outcome.h"
-#include "port/port.h"
+#include "port/dead_letters.h"
 
 /* Which dead letters of one partition still have to be redriven: they are open. All from `next` on
  * are open, since no run has read them. Before `next`, only these are open:

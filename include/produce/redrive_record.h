@@ -4,8 +4,8 @@
 #include <stdint.h>
 
 #include "base/arena.h"
-#include "port/port.h"
 #include "produce/redrive_progress.h"
+#include "record/message.h"
 
 /* One dead letter in a redrive: what its headers say, and the record it was made of. Pure. */
 

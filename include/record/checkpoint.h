@@ -130,7 +130,7 @@ uint64_t run_new(int64_t wall_ms, uint64_t random);
 /* Returns when the run began, in milliseconds since 1970. */
 int64_t run_began_ms(uint64_t run);
 
-/* Who has committed an offset. Ask `author` in struct assigned_partition (port/port.h) for an old
+/* Who has committed an offset. Ask `author` in struct assigned_partition (port/source.h) for an old
  * tracker, and checkpoint_entry for the release that wrote the state file: `run` is 0 up to
  * f785677a, and `has_marks` is false up to bc34e8d. */
 enum commit_author {

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "port/port.h"
+#include "port/journal.h"
 
 /* A journal in memory. All lines are durable immediately, unless the test sets `is_manual`. */
 

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "port/port.h"
+#include "port/processor.h"
 
 /* A processor that answers as the test says. */
 

@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "base/arena.h"
-#include "port/port.h"
+#include "port/sink.h"
 
 /* A sink that keeps copies of the records it was sent. */
 

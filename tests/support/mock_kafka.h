@@ -8,7 +8,7 @@
 
 #include "base/clock.h"
 #include "config/config.h"
-#include "port/port.h"
+#include "record/message.h"
 
 /* Kafka in this process: librdkafka's mock cluster with one broker, and settings that point to it.
  * Each rebalance of a group takes session.timeout.ms - 1000. A partition keeps 5 MiB. */

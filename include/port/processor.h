@@ -1,0 +1,89 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "base/settings.h"
+#include "order/order_format.h"
+#include "order/outcome.h"
+#include "record/message.h"
+
+/* The processor: what is done with an order. A port, which the room `processor` implements, and
+ * tests/support/fake_processor.c in memory. Only the flow thread calls its functions, and none of
+ * them waits. */
+
+enum result_kind {
+    ATTEMPT_OK,
+    ATTEMPT_RETRY,       /* may succeed later */
+    ATTEMPT_REJECT,      /* this order can never succeed */
+    ATTEMPT_UNAVAILABLE, /* the processor is down or refuses our credentials: not counted */
+    ATTEMPT_AGAIN,       /* it ended in order before this attempt, and has started again */
+};
+
+struct attempt {
+    uint64_t tag;
+    const struct message *message;   /* borrowed until `start` returns */
+    const struct order_facts *order; /* likewise */
+    const struct record_id *id;      /* likewise; NULL in a simulation */
+    int number;                      /* counts from 1 */
+};
+
+struct attempt_result {
+    uint64_t tag;
+    enum result_kind kind;
+    enum record_reason reason; /* ATTEMPT_RETRY, ATTEMPT_REJECT: PROCESS or TIMEOUT */
+    int64_t retry_after_ms;    /* ATTEMPT_RETRY: the shortest delay the processor accepts, or 0 */
+    bool is_alone;             /* ATTEMPT_UNAVAILABLE: this may be about the one order only */
+    char text[360];            /* the error; with ATTEMPT_OK why that is doubtful, mostly empty */
+    int64_t handler_ms;        /* how long the user's code took, without the orders before */
+    int status;                /* HTTP status of the answer, 0 if it has none */
+    const char *receipt;       /* the processor's id for the result, or NULL */
+    size_t receipt_len;        /* the receipt is borrowed until the next call of the processor */
+    /* Only with lane_policy.watches. */
+    bool is_taken;         /* ATTEMPT_OK: the group has committed it, and says no more */
+    int32_t dlq_partition; /* ATTEMPT_REJECT: where its dead letter is */
+    int64_t dlq_offset;    /* -1: it has none */
+};
+
+enum attempt_start {
+    ATTEMPT_ANSWERED, /* the answer is in `r` */
+    ATTEMPT_TAKEN,    /* next_result returns the answer later */
+    ATTEMPT_FULL,     /* no room now, nothing was started: try again in a later turn */
+};
+
+/* The processes that run the user's code, each of which takes one order after the other. */
+struct processor_load {
+    int64_t workers;
+    int64_t busy;            /* those that have an order */
+    int64_t answers_ignored; /* they belonged to no attempt */
+};
+
+/* `now_ms` is the monotonic clock. */
+struct processor {
+    void *self;
+    /* Starts an attempt. */
+    enum attempt_start (*start)(void *self, const struct attempt *a, int64_t now_ms,
+                                struct attempt_result *r);
+    /* Called when attempts of a turn have started: they can be sent together. May be NULL. */
+    void (*flush)(void *self);
+    /* Returns 1 with an answer in `r`, or 0 if there is none now. */
+    int (*next_result)(void *self, int64_t now_ms, struct attempt_result *r);
+    /* Returns the latest time for the next call of next_result, or INT64_MAX. NULL if the processor
+     * always wakes the flow thread itself. */
+    int64_t (*deadline_ms)(void *self);
+    /* The answer to an attempt is ignored from here on: it need not begin. May be NULL. */
+    void (*cancel)(void *self, uint64_t tag);
+    /* NULL if there are no workers. */
+    struct processor_load (*load)(void *self);
+};
+
+/* What a processor of the user's own code needs. All is borrowed until it is closed. */
+struct processor_options {
+    const struct processor_settings *settings;
+    const struct clock *clock;
+    const struct log *log;
+    int wake_fd; /* not for a command: an eventfd, written to when there are answers */
+};
