@@ -40,10 +40,10 @@ void monitor_take(struct monitor *m)
     int64_t midnight = now - (now + offset_ms) % DAY_MS;
 
     midnight += offset_ms - INT64_C(1000) * clock_utc_offset(midnight); /* summer time */
-    m->dash = trackers_dash(&m->trackers);
-    if (m->trackers.lives)
-        lives_take(m->trackers.lives, now, midnight);
-    figures_take(&m->figures, m->dash, &m->settings, now);
+    m->activity = trackers_activity(&m->trackers);
+    if (m->trackers.order_table)
+        order_table_take(m->trackers.order_table, now, midnight);
+    figures_take(&m->figures, m->activity, &m->settings, now);
     health_take(&m->figures);
     m->view.waited_ms = clock_mono_ms(m->clock) - m->started_ms;
     m->view.tiles = figures_take_at_stop(&m->at_stop, &m->figures);
@@ -108,7 +108,7 @@ static void update_story(struct monitor *m)
 /* How many lines have come so far. */
 static uint64_t count_rows(const struct monitor *m)
 {
-    return dash_ring(m->dash, false)->total + dash_ring(m->dash, true)->total;
+    return activity_ring(m->activity, false)->total + activity_ring(m->activity, true)->total;
 }
 
 static void draw(struct monitor *m, struct loop *l)
@@ -145,7 +145,7 @@ static bool is_due(const struct monitor *m, const struct loop *l)
 /* Shows a notice until `until` if the journal was rotated or truncated since the last call. */
 static void notice_file(struct monitor *m, struct follow *t, int64_t until)
 {
-    const struct reader *r = &t->dash->events_reader;
+    const struct reader *r = &t->activity->events_reader;
     bool is_truncated = r->truncations > t->truncations_noticed;
 
     if (is_truncated || r->rotations > t->rotations_noticed)
@@ -170,7 +170,7 @@ static void notice_files(struct monitor *m, struct loop *l)
         notice_file(m, m->trackers.items[i], until);
     if (m->trackers.left_out > l->left_out)
         ui_notice(&m->ui, until, "%d journals beyond the first %d are left out   Esc dismisses",
-                  m->trackers.left_out, DASH_PARTS);
+                  m->trackers.left_out, ACTIVITY_PARTS);
     l->left_out = m->trackers.left_out;
 }
 
@@ -234,7 +234,8 @@ static void show_story(struct monitor *m)
 
     order_search_release(&m->search);
     has_row = read_chosen(m, &description, &line) || description.len;
-    if (!line.len && ui_chosen_order(&m->ui, m->dash, id)) /* the line may be in a rotated file */
+    if (!line.len &&
+        ui_chosen_order(&m->ui, m->activity, id)) /* the line may be in a rotated file */
         order_search_begin(&m->search, &m->trackers, id, m->trackers.since_ms, &e);
     else if (has_row)
         search_order_of(m, &line, &e);
@@ -345,7 +346,7 @@ static bool take_keys(struct monitor *m, struct loop *l)
         l->has_key = true;
         if (key == TERM_RESIZE)
             term_redraw();
-        else if (!act(m, l, ui_press(&m->ui, m->dash, key, page)))
+        else if (!act(m, l, ui_press(&m->ui, m->activity, key, page)))
             return false;
         paint_limit_detail(size.width, size.height, m->ascii, &m->ui);
     }
@@ -375,7 +376,7 @@ int live_run(struct monitor *m)
         if (!wait_for_input(loop.wait_ms) || !take_keys(m, &loop))
             break;
         loop.wait_ms = trackers_poll(&m->trackers);
-        m->dash = trackers_dash(&m->trackers);
+        m->activity = trackers_activity(&m->trackers);
         if (search(m)) {
             loop.wait_ms = 0;
             loop.has_key = true; /* the answer to the key is not complete yet */

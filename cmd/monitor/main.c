@@ -69,10 +69,10 @@ static void add_report(const struct monitor *m, const struct options *o, struct 
     else if (o->metrics)
         openmetrics_write(&m->figures, o->output ? METRICS_CLASSIC : METRICS_BOTH, out);
     else if (o->orders)
-        report_orders(m->figures.lives, m->figures.now_ms, o->json, out);
+        report_orders(m->figures.order_table, m->figures.now_ms, o->json, out);
     else if (o->overdue)
-        report_overdue(m->trackers.lives, SIZE_MAX, m->figures.now_ms, clock_utc_offset, o->json,
-                       out);
+        report_overdue(m->trackers.order_table, SIZE_MAX, m->figures.now_ms, clock_utc_offset,
+                       o->json, out);
     else if (o->json)
         report_json(&m->figures, out);
     else if (o->size)
@@ -154,9 +154,9 @@ static void report_waiting(struct monitor *m)
 {
     read_all(m); /* the newest line of the log has the lag */
     monitor_take(m);
-    if (m->options->overdue && m->figures.lives->not_followed)
+    if (m->options->overdue && m->figures.order_table->not_followed)
         fprintf(stderr, "monitor: %s open orders are not followed: raise monitor.max_orders\n",
-                format_count(m->figures.lives->not_followed).text);
+                format_count(m->figures.order_table->not_followed).text);
     if (m->figures.lag.messages > 0 && !(m->figures.lag.messages < m->figures.rate_10s))
         fprintf(stderr,
                 "monitor: %s events are waiting in Kafka: orders may be further than shown\n",
@@ -221,13 +221,13 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     int status;
 
     if (!o->merge && !o->refused && (!o->check || *cfg->order.overdue_after))
-        m.trackers.lives =
-            lives_new(cfg->order.final_statuses, cfg->order.overdue_after, cfg->monitor.max_orders);
+        m.trackers.order_table = order_table_new(cfg->order.final_statuses,
+                                                 cfg->order.overdue_after, cfg->monitor.max_orders);
     trackers_open(&m.trackers);
     if (m.trackers.left_out && !o->merge && !o->order)
         fprintf(stderr, "monitor: %d journals beyond the first %d are left out\n",
-                m.trackers.left_out, DASH_PARTS);
-    m.dash = trackers_dash(&m.trackers);
+                m.trackers.left_out, ACTIVITY_PARTS);
+    m.activity = trackers_activity(&m.trackers);
     ui_init(&m.ui);
     status = o->merge                 ? merge_run(&m.trackers, e)
              : o->order || o->refused ? order_search_run(&m.trackers, o->order, o->json, e)
@@ -241,7 +241,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     figures_release(&m.figures);
     figures_release(&m.at_stop);
     trackers_release(&m.trackers);
-    lives_free(m.trackers.lives);
+    order_table_free(m.trackers.order_table);
     return status;
 }
 

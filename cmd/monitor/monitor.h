@@ -10,7 +10,7 @@
 /* The state that screen, reports and HTTP server share. */
 struct monitor {
     struct trackers trackers;
-    struct dash *dash; /* what is shown: the result of trackers_dash */
+    struct activity *activity; /* what is shown: the result of trackers_activity */
     struct figures figures;
     struct figures at_stop;
     struct figures_settings settings;

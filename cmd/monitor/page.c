@@ -272,7 +272,7 @@ static bool answer_data(struct page *p, const struct httpd_request *r, struct ht
     } else if (is_overdue) {
         answer->type = "application/x-ndjson";
         monitor_take(p->m);
-        report_overdue(p->m->trackers.lives, first ? strtoul(first, NULL, 10) : SIZE_MAX,
+        report_overdue(p->m->trackers.order_table, first ? strtoul(first, NULL, 10) : SIZE_MAX,
                        p->m->figures.now_ms, NULL, true, &answer->body);
     } else {
         answer->type = "application/json";

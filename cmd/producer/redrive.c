@@ -9,7 +9,7 @@
 #include "base/stop.h"
 #include "base/strbuf.h"
 #include "base/wake.h"
-#include "kafka/kafka_reader.h"
+#include "kafka/kafka_dead_letters.h"
 #include "kafka/kafka_sink.h"
 #include "produce/redrive.h"
 
@@ -66,14 +66,14 @@ static int turn_until_done(struct run *run, struct err *e)
     }
 }
 
-static int run_all(struct run *run, struct kafka_reader *reader, struct err *e)
+static int run_all(struct run *run, struct kafka_dead_letters *reader, struct err *e)
 {
     int rc = turn_until_done(run, e);
     int timeout_ms = stop_count() > 1 ? 0 : (int)run->cfg->producer.flush_timeout_ms;
     struct err close_error = {0};
 
     redrive_end(&run->redrive);
-    if (kafka_reader_close(reader, timeout_ms, &close_error) < 0 && rc == 0) {
+    if (kafka_dead_letters_close(reader, timeout_ms, &close_error) < 0 && rc == 0) {
         *e = close_error;
         rc = -1;
     }
@@ -204,7 +204,7 @@ int redrive_run(const struct config *cfg, const struct options *o, const struct 
                       .shows_progress = !o->quiet && !o->dry_run && isatty(STDERR_FILENO)};
     LOCAL_STRBUF group = {0};
     struct kafka_sink *kafka = NULL;
-    struct kafka_reader *reader;
+    struct kafka_dead_letters *reader;
     struct dead_letters letters;
     struct sink sink;
     int status = 0;
@@ -217,11 +217,11 @@ int redrive_run(const struct config *cfg, const struct options *o, const struct 
         goto out;
     if (kafka)
         sink = kafka_sink_port(kafka);
-    reader = kafka_reader_open(cfg, cfg->dlq.topic, strbuf_text(&group), (int)o->timeout_ms,
-                               run.wake_fd, log, e);
+    reader = kafka_dead_letters_open(cfg, cfg->dlq.topic, strbuf_text(&group), (int)o->timeout_ms,
+                                     run.wake_fd, log, e);
     if (!reader)
         goto out;
-    letters = kafka_reader_port(reader);
+    letters = kafka_dead_letters_port(reader);
     redrive_init(&run.redrive, &policy, &letters, kafka ? &sink : NULL, log, clock_now_ms());
     rc = run_all(&run, reader, e);
     if (rc == 0 || run.redrive.counts.sent > 0)

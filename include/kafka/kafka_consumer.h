@@ -11,7 +11,7 @@
 
 /* A consumer that reads each partition of its topic from a separate queue. Its owner, the struct
  * that begins with it, decides which partitions these are: kafka_member gets them from the group,
- * kafka_reader reads all. */
+ * kafka_dead_letters reads all. */
 struct kafka_consumer {
     struct kafka_client client;
     const char *topic;

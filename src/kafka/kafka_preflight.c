@@ -182,7 +182,7 @@ static rd_kafka_resp_err_t await_commit(const struct preflight *p, rd_kafka_t *c
 
 /* Sends a commit for a partition that no topic can have. The broker checks the permission on the
  * group, then the one on the topic, and then refuses the commit: nothing is stored, and no member
- * joins. The admin API is no alternative: librdkafka 2.0.2 may abort, see kafka_reader.c. */
+ * joins. The admin API is no alternative: librdkafka 2.0.2 may abort, see kafka_dead_letters.c. */
 static rd_kafka_resp_err_t ask_commit(struct preflight *p, void *arg)
 {
     rd_kafka_t *consumer = arg;

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "monitor/health/counts.h"
+#include "monitor/health/time_counts.h"
 #include "record/journal_line.h"
 
 /* What journals show of a partition: its counts, and gaps in its offsets. Pure. */

@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
-#include "monitor/orders/lives.h"
+#include "monitor/orders/order_table.h"
 #include "record/journal_line.h"
 
 /* What happened to one order: the journal lines about it, in the order in which it happened. Or the
@@ -22,11 +22,11 @@ struct story_event {
 };
 
 struct story {
-    char *id;                   /* of the order or customer */
-    struct lives *lives;        /* borrowed; knows the statuses */
-    bool is_customer;           /* set by the caller after story_init, as is the next one */
-    int64_t since_ms;           /* older events are ignored */
-    struct story_event *events; /* those of one order are next to each other */
+    char *id;                        /* of the order or customer */
+    struct order_table *order_table; /* borrowed; knows the statuses */
+    bool is_customer;                /* set by the caller after story_init, as is the next one */
+    int64_t since_ms;                /* older events are ignored */
+    struct story_event *events;      /* those of one order are next to each other */
     size_t count;
     bool is_sorted;
     bool is_full; /* there are more than STORY_MAX_EVENTS */
@@ -38,7 +38,7 @@ struct story {
 int story_means(const char *typed, const char *id);
 
 /* Begins the story of the order `id`, which is copied. */
-void story_init(struct story *s, const char *id, struct lives *lives);
+void story_init(struct story *s, const char *id, struct order_table *order_table);
 void story_release(struct story *s);
 
 /* Adds the journal line if it is about this order or customer. A line that is there already, as in
@@ -49,8 +49,8 @@ void story_add(struct story *s, const char *line, size_t len);
 void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *out);
 
 /* Appends the story as one JSON object without the payload of the records. It says where the order
- * is, and how long orders usually are there by the last lives_take. `customer` has the same id: if
- * there are such orders, too, they are a member. */
+ * is, and how long orders usually are there by the last order_table_take. `customer` has the same
+ * id: if there are such orders, too, they are a member. */
 void story_object(struct story *s, struct story *customer, int64_t now_ms, struct strbuf *out);
 
 /* Appends the journal lines. */

@@ -5,7 +5,7 @@
 
 #include "base/clock.h"
 #include "base/err.h"
-#include "monitor/health/dash.h"
+#include "monitor/health/activity.h"
 #include "monitor/read/journal_files.h"
 #include "monitor/read/tail.h"
 
@@ -20,15 +20,15 @@ struct tracker_source {
     const char *log;
 };
 
-/* One tracker: the new lines of its journal and its log are counted in its dash. */
+/* One tracker: the new lines of its journal and its log are counted in its activity. */
 struct follow {
     struct tail *events;
     struct tail *log; /* NULL if the tracker has no log file */
-    char *name;       /* of the tracker; the dash has the path instead if others share it */
-    struct dash *dash;
+    char *name;       /* of the tracker; the activity has the path instead if others share it */
+    struct activity *activity;
     /* What is older than the lines that are read first. With `since_ms` the rotated files, which
-     * are read before the journal; else the history of the dash, a part of the journal, and then
-     * the rotated files, only for what happens to the orders. */
+     * are read before the journal; else the history of the activity, a part of the journal, and
+     * then the rotated files, only for what happens to the orders. */
     struct journal_files older;
     const struct trackers *all;
     uint64_t rotations_noticed; /* rotations of the journal that the screen has announced */
@@ -44,16 +44,16 @@ struct trackers {
     int64_t since_ms;              /* ignore older journal lines (wall clock); 0: none */
     bool needs_older;              /* trackers_take_problems says which rotated files are missing */
     int64_t late_ms;               /* an order that takes longer is delayed */
-    struct lives *lives;           /* what happens to the orders; NULL: nobody asks */
+    struct order_table *order_table; /* what happens to the orders; NULL: nobody asks */
     const struct clock *clock;
     struct tail_sink also; /* gets each new line of a journal, too; may be zeroed */
 
-    struct follow *items[DASH_PARTS];
+    struct follow *items[ACTIVITY_PARTS];
     int count;
     struct follow *placeholder; /* shown while there is no journal; its path is the pattern */
-    struct dash *whole;         /* the sum of several trackers; NULL if there can be only one */
+    struct activity *whole;     /* the sum of several trackers; NULL if there can be only one */
     int64_t next_search_ms;     /* monotonic */
-    int left_out;               /* journals that match, beyond DASH_PARTS */
+    int left_out;               /* journals that match, beyond ACTIVITY_PARTS */
     int search_error;           /* errno of a folder that cannot be searched; 0: none */
 };
 
@@ -61,9 +61,9 @@ struct trackers {
 void trackers_open(struct trackers *t);
 void trackers_release(struct trackers *t);
 
-/* Returns what to show: the dash of the only tracker, or the sum of several. It belongs to `t` and
- * may be another one after the next poll. */
-struct dash *trackers_dash(const struct trackers *t);
+/* Returns what to show: the activity of the only tracker, or the sum of several. It belongs to `t`
+ * and may be another one after the next poll. */
+struct activity *trackers_activity(const struct trackers *t);
 
 #define TRACKERS_IDLE_MS 100
 

@@ -17,9 +17,9 @@ void report_add_line(struct strbuf *out, const struct strbuf *json);
 
 /* What happens to the orders, and those that wait too long, one a line, at most `max`; for
  * people or as JSON. */
-void report_orders(const struct lives_report *r, int64_t now_ms, bool as_json, struct strbuf *out);
-void report_overdue(const struct lives *l, size_t max, int64_t now_ms, int (*offset_at)(int64_t ms),
-                    bool as_json, struct strbuf *out);
+void report_orders(const struct order_summary *r, int64_t now_ms, bool as_json, struct strbuf *out);
+void report_overdue(const struct order_table *l, size_t max, int64_t now_ms,
+                    int (*offset_at)(int64_t ms), bool as_json, struct strbuf *out);
 
 /* One line for Nagios: the level, the worst finding, and after a "|" some figures with their
  * limits. The exit status that goes with it is in level_statuses. */

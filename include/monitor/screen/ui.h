@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
-#include "monitor/health/dash.h"
+#include "monitor/health/activity.h"
 #include "monitor/health/figures.h"
 
 /* What the user has chosen to see. Keys change it, paint shows it. Pure. */
@@ -90,7 +90,7 @@ void ui_release(struct ui *ui);
 
 /* Handles one key, a character or an ui_key. `page` is how many rows a page key moves: paint_page.
  * Returns what the caller has to do. */
-enum ui_action ui_press(struct ui *ui, const struct dash *d, int key, int page);
+enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int page);
 
 /* The rows of a table change places while it is shown. This moves the cursor to where its row is;
  * if that has gone, or a key has moved the cursor, another row is chosen. */
@@ -110,8 +110,9 @@ void ui_notice(struct ui *ui, int64_t until_ms, const char *fmt, ...)
  * first ones, up to MORE_ROWS after the cursor. Valid until the next line is counted. */
 struct ui_table {
     int count;
-    const void **rows; /* error_group, figure_partition, figures, lives_status or lives_order */
-    struct lives_order *orders;
+    const void *
+        *rows; /* error_group, figure_partition, figures, order_table_status or listed_order */
+    struct listed_order *orders;
 };
 struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum panel panel);
 void ui_table_release(struct ui_table *t);
@@ -120,16 +121,16 @@ void ui_table_release(struct ui_table *t);
 const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t);
 
 /* False for the trackers if there is only one, and for the orders if they are not followed. */
-bool ui_has_list(const struct dash *d, enum panel panel);
+bool ui_has_list(const struct activity *d, enum panel panel);
 
 /* The id of the chosen event or order, as ui_keep_row has found it; of a status, the order that
  * waits longest. Returns false if there is none, or another list is active. */
-bool ui_chosen_order(const struct ui *ui, const struct dash *d, char id[ORDER_ID_SIZE]);
+bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDER_ID_SIZE]);
 
 /* Fills `rows` with the rows to show, newest first, at most `height`, and `chosen` with the index
  * of the chosen one, or -1. Returns their number. */
-int ui_rows(const struct ui *ui, const struct dash *d, bool is_log, const struct row **rows,
+int ui_rows(const struct ui *ui, const struct activity *d, bool is_log, const struct row **rows,
             int height, int *chosen);
 
 /* The place of the chosen line, or else of the newest one; NULL if the list is empty or a table. */
-const struct place *ui_chosen_place(const struct ui *ui, const struct dash *d);
+const struct place *ui_chosen_place(const struct ui *ui, const struct activity *d);

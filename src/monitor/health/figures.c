@@ -24,7 +24,7 @@ static double share(uint64_t part, uint64_t whole)
     return whole ? (double)part / (double)whole : NAN;
 }
 
-static struct figure_window window_of(const struct dash *d, const struct record_counts *sum)
+static struct figure_window window_of(const struct activity *d, const struct record_counts *sum)
 {
     return (struct figure_window){
         .received = d->has_event ? (int64_t)sum->received : -1,
@@ -35,7 +35,7 @@ static struct figure_window window_of(const struct dash *d, const struct record_
     };
 }
 
-static void take_rates(struct figures *f, const struct dash *d)
+static void take_rates(struct figures *f, const struct activity *d)
 {
     struct window_sum ten = window_sum(&d->window, f->now_ms, 10);
     struct window_sum minute = window_sum(&d->window, f->now_ms, FIGURES_MINUTE);
@@ -57,7 +57,7 @@ static void take_rates(struct figures *f, const struct dash *d)
 #define COMPARED_MINUTES 5
 
 /* Known only if the journal is read whole and goes back further than the compared minutes. */
-static void take_hour(struct figures *f, const struct dash *d)
+static void take_hour(struct figures *f, const struct activity *d)
 {
     int64_t hour_ago_ms = f->now_ms - 60 * INT64_C(60000);
     struct window_sum recent = window_sum(&d->minutes, f->now_ms / 60, COMPARED_MINUTES);
@@ -81,9 +81,9 @@ static int64_t percentile(const struct histogram *h, double share, uint64_t min_
 }
 
 /* The log of the tracker that was started last. */
-static const struct dash_log *last_started(const struct dash *d)
+static const struct activity_log *last_started(const struct activity *d)
 {
-    const struct dash_log *last = &d->log;
+    const struct activity_log *last = &d->log;
 
     for (int i = 0; i < d->part_count; i++)
         if (d->parts[i]->log.started_ms > last->started_ms)
@@ -98,11 +98,11 @@ static double late_share(const struct figures *f, const struct histogram *h)
 
 /* The last records, for a flow that is too slow to be judged by its last minute. The latency is
  * that of records which did not wait for the start of the tracker. */
-static void take_last(struct figures *f, const struct dash *d)
+static void take_last(struct figures *f, const struct activity *d)
 {
-    int kept = d->live < DASH_LAST ? (int)d->live : DASH_LAST;
+    int kept = d->live < ACTIVITY_LAST ? (int)d->live : ACTIVITY_LAST;
     int64_t start_ms = last_started(d)->started_ms;
-    int newest = (int)((d->live + DASH_LAST - 1) % DASH_LAST);
+    int newest = (int)((d->live + ACTIVITY_LAST - 1) % ACTIVITY_LAST);
     struct histogram latency = {0};
     int failed = 0;
 
@@ -121,7 +121,7 @@ static void take_last(struct figures *f, const struct dash *d)
     f->late_share = late_share(f, &latency);
 }
 
-static void take_totals(struct figures *f, const struct dash *d)
+static void take_totals(struct figures *f, const struct activity *d)
 {
     const char *kind = last_started(d)->kind;
 
@@ -132,14 +132,14 @@ static void take_totals(struct figures *f, const struct dash *d)
     take_last(f, d);
 }
 
-static void take_latency(struct figures *f, const struct dash *d)
+static void take_latency(struct figures *f, const struct activity *d)
 {
     struct histogram sum = {0};
     int64_t now = f->now_ms / 1000;
     struct figure_latency *l = &f->latency;
 
     *l = (struct figure_latency){.max = -1, .resolution = 1};
-    for (int i = 0; i < DASH_LATENCY_SECONDS; i++) {
+    for (int i = 0; i < ACTIVITY_LATENCY_SECONDS; i++) {
         const struct latency_second *s = &d->latency[i];
 
         if (s->second >= now || s->second < now - FIGURES_MINUTE || s->histogram.count == 0)
@@ -157,7 +157,7 @@ static void take_latency(struct figures *f, const struct dash *d)
         l->resolution = 1000;
 }
 
-static void take_orders(struct figures *f, const struct dash *d)
+static void take_orders(struct figures *f, const struct activity *d)
 {
     const struct order_report *o = &f->orders;
 
@@ -167,7 +167,7 @@ static void take_orders(struct figures *f, const struct dash *d)
     f->top_share = share(o->top_quantity, o->quantity);
 }
 
-static void take_readers(struct figures *f, const struct dash *d)
+static void take_readers(struct figures *f, const struct activity *d)
 {
     const struct reader *e = &d->events_reader;
     const struct reader *l = &d->log_reader;
@@ -186,7 +186,7 @@ static void take_readers(struct figures *f, const struct dash *d)
 }
 
 /* Takes lag and high watermark from the last metrics line. False: it lacks the partition. */
-static bool take_reported(struct figure_partition *out, const struct dash *d)
+static bool take_reported(struct figure_partition *out, const struct activity *d)
 {
     const struct log_metrics *m = &d->log.metrics;
 
@@ -207,7 +207,7 @@ static bool take_reported(struct figure_partition *out, const struct dash *d)
 }
 
 static void take_partition(struct figure_partition *out, const struct figures *f,
-                           const struct dash *d, const struct partition *p)
+                           const struct activity *d, const struct partition *p)
 {
     int64_t now = f->now_ms / 1000;
     struct tally_slot sum = tally_sum(&p->seconds, now - FIGURES_MINUTE, now - 1);
@@ -239,7 +239,7 @@ static void take_partition(struct figure_partition *out, const struct figures *f
 }
 
 /* Gaps show only in all journals together, duplicates and rewinds in each: see figures_take_log. */
-static void take_partitions(struct figures *f, const struct dash *d)
+static void take_partitions(struct figures *f, const struct activity *d)
 {
     int64_t since_ms = f->now_ms - INT64_C(1000) * WINDOW_LONGEST;
     uint64_t largest_gap = 0;
@@ -257,7 +257,7 @@ static void take_partitions(struct figures *f, const struct dash *d)
         f->rewinds += (int64_t)p->rewinds;
         f->is_rewound |= p->is_rewound && f->partitions[i].age_ms < REWOUND_MS;
         f->gaps_15m += (int64_t)offset_gaps_missing_since(&p->offsets, since_ms, &largest_gap);
-        f->has_large_gap |= largest_gap > DASH_LARGE_GAP;
+        f->has_large_gap |= largest_gap > ACTIVITY_LARGE_GAP;
     }
     if (d->part_count)
         f->dups = f->rewinds = -1;
@@ -267,7 +267,7 @@ static void take_partitions(struct figures *f, const struct dash *d)
         f->gaps_15m = -1;
 }
 
-static void take_trackers(struct figures *f, const struct dash *d)
+static void take_trackers(struct figures *f, const struct activity *d)
 {
     if (d->part_count > f->tracker_count)
         f->trackers = mem_realloc_array(f->trackers, (size_t)d->part_count, sizeof(*f->trackers));
@@ -277,19 +277,20 @@ static void take_trackers(struct figures *f, const struct dash *d)
         figures_take(&f->trackers[i], d->parts[i], f->settings, f->now_ms);
 }
 
-void figures_take(struct figures *f, const struct dash *d, const struct figures_settings *settings,
-                  int64_t now_ms)
+void figures_take(struct figures *f, const struct activity *d,
+                  const struct figures_settings *settings, int64_t now_ms)
 {
     const bool is_part = d->whole && d->whole->part_count > 1;
 
-    *f = (struct figures){.dash = d,
+    *f = (struct figures){.activity = d,
                           .now_ms = now_ms,
                           .settings = settings,
                           .name = d->name,
                           .since_ms = d->since_ms,
                           .largest_skew_ms = d->largest_skew_ms,
                           .is_part = is_part,
-                          .lives = d->lives && !is_part ? lives_last(d->lives) : NULL,
+                          .order_table =
+                              d->order_table && !is_part ? order_table_last(d->order_table) : NULL,
                           .partitions = f->partitions,
                           .trackers = f->trackers,
                           .tracker_count = f->tracker_count};
@@ -310,7 +311,7 @@ void figures_take(struct figures *f, const struct dash *d, const struct figures_
 
 const struct figures *figures_take_at_stop(struct figures *at_stop, const struct figures *now)
 {
-    const struct dash *d = now->dash;
+    const struct activity *d = now->activity;
     int64_t age_ms = now->state == FLOW_STOPPED ? now->stop_age_ms : now->gone_age_ms;
     int64_t at_ms = now->now_ms - age_ms;
 

@@ -39,7 +39,7 @@ __attribute__((format(printf, 6, 7))) static struct health_finding alarm(const s
 {
     struct health_finding found = {
         .level = level, .since_ms = f->now_ms - age_ms, .is_halt = waits};
-    const struct dash_log *log = &f->dash->log;
+    const struct activity_log *log = &f->activity->log;
     bool is_expiring = log->expiring_ms > 0 && log->newest_ms - log->expiring_ms < QUARTER_MS;
     size_t len;
     va_list ap;
@@ -72,7 +72,7 @@ static const struct reader *failed_reader(const struct figures *f)
 
 static struct health_finding judge_ended(const struct figures *f)
 {
-    const char *why = f->dash->log.failure;
+    const char *why = f->activity->log.failure;
     int64_t sign_ms = figures_min_known(f->log_age_ms, f->event_age_ms);
 
     if (f->state == FLOW_GONE)
@@ -102,11 +102,11 @@ static struct health_finding judge_waiting(const struct figures *f)
 /* Who else is in the group may explain where orders are. Comes before log->others. */
 static const char *title_of_others(const struct figures *f)
 {
-    const struct dash_log *log = &f->dash->log;
+    const struct activity_log *log = &f->activity->log;
 
     if (!*log->others)
         return "";
-    if (f->dash->is_watched)
+    if (f->activity->is_watched)
         return "; in the group: ";
     return log->metrics.assigned > 0 && log->metrics.assigned == log->metrics.topic_partitions
                ? "; also in the group, without orders: "
@@ -116,7 +116,7 @@ static const char *title_of_others(const struct figures *f)
 /* It may be there for the case that another one fails, or somebody has started one too many. */
 static struct health_finding judge_standby(const struct figures *f)
 {
-    const struct dash_log *log = &f->dash->log;
+    const struct activity_log *log = &f->activity->log;
     struct health_finding found =
         alarm(f, LEVEL_WARN, "Another tracker of the group has got all orders",
               f->now_ms - log->revoked_ms, true,
@@ -174,13 +174,13 @@ static struct health_finding judge_signs(const struct figures *f)
         return alarm(f, LEVEL_WARN, "No order has been done", f->event_age_ms, true,
                      ", and whether some wait is unknown");
     case FLOW_STUCK:
-        if (f->dash->is_watched) /* some programs commit every few minutes only */
+        if (f->activity->is_watched) /* some programs commit every few minutes only */
             return alarm(f, age_ms / MINUTE_MS < 5 ? LEVEL_WARN : level,
                          "The group has committed nothing", age_ms, true, "%s%s",
-                         title_of_others(f), f->dash->log.others);
+                         title_of_others(f), f->activity->log.others);
         return alarm(f, level, "No order has been done", age_ms, true, "%s%s",
                      f->errors_60s > 0 ? ": " : "; the log says more: ",
-                     f->errors_60s > 0 ? f->dash->log.error : f->log_reader.path);
+                     f->errors_60s > 0 ? f->activity->log.error : f->log_reader.path);
     case FLOW_STOPPED:
     case FLOW_GONE:
         return judge_ended(f);
@@ -200,7 +200,7 @@ static struct health_finding judge_freshness(const struct figures *f)
         found.at_once = found.level;
     if (found.level == LEVEL_OK)
         snprintf(found.text + len, sizeof(found.text) - len, "%s%s", title_of_others(f),
-                 f->dash->log.others);
+                 f->activity->log.others);
     return found;
 }
 
@@ -224,7 +224,7 @@ static int64_t down_ms(const struct figures *f)
 {
     int64_t longest_ms = f->processor_down_ms;
 
-    for (int i = 0; i < f->partition_count && f->dash->is_watched; i++) {
+    for (int i = 0; i < f->partition_count && f->activity->is_watched; i++) {
         const struct partition *p = f->partitions[i].partition;
         int64_t age_ms = p->record_ms > 0 ? f->now_ms - p->record_ms : 0;
 
@@ -236,7 +236,7 @@ static int64_t down_ms(const struct figures *f)
 
 static struct health_finding judge_processor(const struct figures *f)
 {
-    const struct dash_log *log = &f->dash->log;
+    const struct activity_log *log = &f->activity->log;
 
     if (f->state == FLOW_GONE)
         return finding(LEVEL_OK, "not judged: the tracker does not run");
@@ -263,7 +263,7 @@ static struct health_finding judge_processor(const struct figures *f)
                      "; it is %s%sat offset %" PRId64 " of partition %" PRId64 "%s%s",
                      f->processor.head_order, *f->processor.head_order ? " " : "",
                      f->processor.head_offset, f->processor.head_partition, title_of_others(f),
-                     f->dash->log.others);
+                     f->activity->log.others);
     if (isfinite(f->processor.handler_ms))
         return finding(LEVEL_OK, "handler %s per order, %" PRId64 " waiting%s",
                        format_latency(llround(f->processor.handler_ms)).text, f->processor.waiting,
@@ -285,8 +285,8 @@ static bool is_recent(const struct figures *f, const struct spell *s)
 
 static struct health_finding judge_progress(const struct figures *f)
 {
-    const struct dash_log *log = &f->dash->log;
-    const struct spell *again = &f->dash->repeated;
+    const struct activity_log *log = &f->activity->log;
+    const struct spell *again = &f->activity->repeated;
     const struct spell *skips = &log->skips;
     struct health_finding found;
     struct text_buffer what;
@@ -340,9 +340,9 @@ static bool is_burst(int64_t bad, int64_t received, double limit)
 /* How many orders were refused lately, and how many still are. */
 static int64_t refused_lately(const struct figures *f, int64_t *still)
 {
-    const struct dash *d = f->dash;
+    const struct activity *d = f->activity;
 
-    if (d->refused_orders && d->refused.count <= DASH_REFUSED)
+    if (d->refused_orders && d->refused.count <= ACTIVITY_REFUSED)
         return refused_orders(d->refused_orders, still);
     *still = d->refused.count;
     return d->refused.count;
@@ -366,7 +366,7 @@ static struct health_finding judge_success(const struct figures *f)
     struct health_finding found;
     int64_t still;
 
-    if ((level > LEVEL_OK || burst > LEVEL_OK) && is_recent(f, &f->dash->refused) &&
+    if ((level > LEVEL_OK || burst > LEVEL_OK) && is_recent(f, &f->activity->refused) &&
         refused_lately(f, &still) > 0 && still == 0)
         found = finding(LEVEL_OK, "all refused orders have been processed since");
     else if (burst > level)
@@ -387,7 +387,7 @@ static struct health_finding judge_success(const struct figures *f)
 
 static struct health_finding judge_errors(const struct figures *f)
 {
-    const struct dash_log *log = &f->dash->log;
+    const struct activity_log *log = &f->activity->log;
 
     if (f->errors_60s < 0)
         return finding(LEVEL_UNKNOWN,
@@ -408,9 +408,10 @@ static struct health_finding judge_errors(const struct figures *f)
 /* Why orders were refused, and what to do about it. */
 static void explain_refusal(const struct figures *f, char text[], size_t size)
 {
-    const struct error_group *first = error_groups_first(&f->dash->errors, f->now_ms);
+    const struct error_group *first = error_groups_first(&f->activity->errors, f->now_ms);
     /* Dead letters of others have another form, and their consumer may read from another topic. */
-    bool can_resend = !f->dash->is_watched && f->dash->log.dlq_lost_ms < f->dash->refused.first_ms;
+    bool can_resend =
+        !f->activity->is_watched && f->activity->log.dlq_lost_ms < f->activity->refused.first_ms;
     const char *speaker = "";
     const char *advice = "./bin/monitor --refused lists them";
 
@@ -432,7 +433,7 @@ static struct health_finding judge_dlq(const struct figures *f)
     double limit = f->settings->dlq_crit;
     bool is_minute = f->minute.dlq >= BURST_MIN && /* one refused order is no alarm */
                      (double)f->minute.dlq * 100 > limit * (double)f->minute.received;
-    const struct spell *refused = &f->dash->refused;
+    const struct spell *refused = &f->activity->refused;
     struct text_buffer first = figures_moment(f, refused->first_ms, TO_MINUTES);
     struct text_buffer last = figures_moment(f, refused->last_ms, TO_MINUTES);
     bool is_moment = strcmp(first.text, last.text) == 0;
@@ -476,7 +477,7 @@ static struct health_finding judge_dlq(const struct figures *f)
 static bool is_delay_over(const struct figures *f)
 {
     return (f->lag.messages == 0 && f->lag.age_ms < f->event_age_ms) ||
-           (double)f->dash->in_time * f->late_share >= 3;
+           (double)f->activity->in_time * f->late_share >= 3;
 }
 
 /* Orders that are older than the tracker's run waited for its start. Their latency says nothing
@@ -489,14 +490,14 @@ static struct health_finding judge_delay(const struct figures *f)
     enum level level = p99 > limits->latency_crit_ms   ? LEVEL_CRIT
                        : p99 > limits->latency_warn_ms ? LEVEL_WARN
                                                        : LEVEL_OK;
-    const struct spell *late = &f->dash->late;
+    const struct spell *late = &f->activity->late;
 
     if (p99 < 0)
         return finding(LEVEL_UNKNOWN, "too few orders to judge");
     if (level > LEVEL_OK && is_minute && f->start_age_ms >= 0 &&
         (f->is_backlog || f->start_age_ms < LATENCY_MS))
         return finding(LEVEL_OK, "orders from before the start are processed");
-    if (f->dash->is_watched) /* other programs commit every few seconds */
+    if (f->activity->is_watched) /* other programs commit every few seconds */
         return finding(LEVEL_OK, "orders are committed within %s", format_latency(p99).text);
     if (level == LEVEL_OK)
         return finding(level, "orders are done within %s", format_latency(p99).text);
@@ -515,23 +516,23 @@ static struct health_finding judge_delay(const struct figures *f)
 static bool is_caught_up(const struct figures *f)
 {
     return f->lag.messages == 0 ||
-           (f->dash->in_time >= 3 && (double)f->lag.messages <= 2 + 2 * f->rate_10s);
+           (f->activity->in_time >= 3 && (double)f->lag.messages <= 2 + 2 * f->rate_10s);
 }
 
 /* What kept orders waiting is named for 15 minutes, for who comes later. */
 static struct health_finding judge_latency(const struct figures *f)
 {
     struct health_finding found = judge_delay(f);
-    const struct spell *late = &f->dash->late;
-    const struct spell *o = &f->dash->log.outage;
+    const struct spell *late = &f->activity->late;
+    const struct spell *o = &f->activity->log.outage;
     const char *what = o->why;
 
     if (!is_recent(f, o)) { /* a few slow orders are no delay */
         o = late;
         what = late->count * 100 > f->quarter.received ? "Orders were delayed" : "";
     }
-    if (found.level > LEVEL_UNKNOWN || f->tracker_count || f->dash->is_watched || !*what ||
-        !is_recent(f, o) || o->last_ms - o->first_ms < DASH_OUTAGE_MS ||
+    if (found.level > LEVEL_UNKNOWN || f->tracker_count || f->activity->is_watched || !*what ||
+        !is_recent(f, o) || o->last_ms - o->first_ms < ACTIVITY_OUTAGE_MS ||
         late->last_ms < o->first_ms)
         return found;
     found = symptom(finding(LEVEL_WARN, "%s %s-%s%s", what,
@@ -585,7 +586,7 @@ static struct health_finding judge_reader(const struct figures *f)
 static struct health_finding judge_disk(const struct figures *f)
 {
     struct text_buffer left = format_bytes((double)f->disk_free);
-    const struct spell *blocked = &f->dash->log.journal;
+    const struct spell *blocked = &f->activity->log.journal;
 
     if (blocked->first_ms && f->state < FLOW_STOPPED)
         return alarm(f, LEVEL_CRIT, "No order can be done", f->now_ms - blocked->first_ms, true,
@@ -603,22 +604,22 @@ static struct health_finding judge_disk(const struct figures *f)
 /* Only the shop knows which delay is bad: without order.overdue_after there is no alarm. */
 static struct health_finding judge_overdue(const struct figures *f)
 {
-    bool is_set = f->lives && *f->lives->overdue_after;
+    bool is_set = f->order_table && *f->order_table->overdue_after;
     char text[200];
 
-    if (!f->lives || (!is_set && (!f->lives->overdue || *f->lives->lacks)))
+    if (!f->order_table || (!is_set && (!f->order_table->overdue || *f->order_table->lacks)))
         return finding(LEVEL_OK, "no alarm: order.overdue_after is not set");
-    if (*f->lives->lacks)
-        return finding(LEVEL_OK, "not judged: these journals lack %s", f->lives->lacks);
-    if (!f->lives->overdue && f->lives->not_followed) /* those that wait longest */
+    if (*f->order_table->lacks)
+        return finding(LEVEL_OK, "not judged: these journals lack %s", f->order_table->lacks);
+    if (!f->order_table->overdue && f->order_table->not_followed) /* those that wait longest */
         return finding(LEVEL_WARN, "%s open orders are not followed: raise monitor.max_orders",
-                       format_count(f->lives->not_followed).text);
-    if (!f->lives->overdue && *f->lives->unknown_limit)
+                       format_count(f->order_table->not_followed).text);
+    if (!f->order_table->overdue && *f->order_table->unknown_limit)
         return finding(LEVEL_OK, "no order was ever \"%s\", as order.overdue_after says",
-                       f->lives->unknown_limit);
-    if (!f->lives->overdue)
+                       f->order_table->unknown_limit);
+    if (!f->order_table->overdue)
         return finding(LEVEL_OK, "no order waits too long");
-    lives_first_overdue(f->lives, f->now_ms, text, sizeof(text));
+    order_table_first_overdue(f->order_table, f->now_ms, text, sizeof(text));
     return is_set ? finding(LEVEL_WARN, "%s", text)
                   : finding(LEVEL_OK, "%s; no alarm: order.overdue_after is not set", text);
 }

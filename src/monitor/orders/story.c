@@ -17,12 +17,12 @@
 #define GAP        "   "
 #define DAY_MS     INT64_C(86400000)
 
-void story_init(struct story *s, const char *id, struct lives *lives)
+void story_init(struct story *s, const char *id, struct order_table *order_table)
 {
     char copy[ORDER_ID_SIZE];
 
     order_id_copy(copy, id);
-    *s = (struct story){.id = mem_strdup(copy), .lives = lives};
+    *s = (struct story){.id = mem_strdup(copy), .order_table = order_table};
 }
 
 static void drop_first(struct story *s, size_t count)
@@ -152,7 +152,8 @@ void story_add(struct story *s, const char *line, size_t len)
         !journal_line_id(&event.parsed, id))
         return;
     journal_line_order(&event.parsed, &order);
-    event.life = life_event_of(&event.parsed, &order, lives_add_status(s->lives, order.status));
+    event.life =
+        life_event_of(&event.parsed, &order, order_table_add_status(s->order_table, order.status));
     if (!is_about(s, id, order.customer) || event.life.at_ms < s->since_ms ||
         has_line(s, line, len))
         return;
@@ -312,7 +313,7 @@ static void add_event(struct strbuf *out, const struct story *s, const struct pa
     at_ms += offset_at(at_ms) * INT64_C(1000);
     journal_line_order(line, &order);
     if (s->is_customer && p->stay.is_there)
-        status = lives_status(s->lives, &p->stay)->name;
+        status = order_table_status(s->order_table, &p->stay)->name;
     add_time(out, at_ms, true); /* an order may take weeks */
     strbuf_addc(out, '\t');
     if (s->is_customer)
@@ -354,7 +355,7 @@ static void add_title(struct strbuf *out, const struct story *s, const struct pa
         strbuf_addf(&title, GAP "%s",
                     format_amount(p->with_total.total, p->with_total.currency).text);
     if (!s->is_customer && p->stay.is_there)
-        strbuf_addf(&title, GAP "%s since %s", lives_status(s->lives, &p->stay)->name,
+        strbuf_addf(&title, GAP "%s since %s", order_table_status(s->order_table, &p->stay)->name,
                     format_minute(p->stay.since_ms, offset_at(p->stay.since_ms)).text);
     printable_add(out, title.data, title.len, SIZE_MAX);
     strbuf_addc(out, '\n');
@@ -415,14 +416,14 @@ static void put_value(struct json_writer *w, const char *key, const struct scan_
 static void put_stay(struct json_writer *w, const struct story *s, const struct life_stay *stay,
                      int64_t now_ms)
 {
-    const struct lives_status *status = lives_status(s->lives, stay);
+    const struct status_summary *status = order_table_status(s->order_table, stay);
     bool waits = stay->is_there && !status->is_final;
 
     json_text(w, "status", stay->is_there ? status->name : NULL);
     json_known(w, "waits_ms", waits ? now_ms - stay->since_ms : -1);
     json_known(w, "usual_ms", waits && !status->is_last ? status->median_ms : -1);
     json_bool(w, "is_final", stay->is_there && status->is_final);
-    json_bool(w, "is_overdue", waits && lives_is_too_long(status, now_ms - stay->since_ms));
+    json_bool(w, "is_overdue", waits && order_table_is_too_long(status, now_ms - stay->since_ms));
     json_bool(w, "refused", stay->is_refused);
     json_known_time(w, "since", stay->is_there ? stay->since_ms : 0);
 }

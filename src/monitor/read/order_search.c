@@ -48,8 +48,8 @@ int order_search_begin(struct order_search *s, const struct trackers *t, const c
 {
     *s = (struct order_search){.trackers = t};
     if (id) {
-        story_init(&s->story, id, t->lives);
-        story_init(&s->customer, id, t->lives);
+        story_init(&s->story, id, t->order_table);
+        story_init(&s->customer, id, t->order_table);
         s->needle = make_needle(s->story.id);
         s->needle_len = strlen(s->needle);
         s->customer.is_customer = true;
@@ -213,12 +213,13 @@ void order_search_object(struct order_search *s, struct strbuf *out)
     json_bool(&w, "is_whole", s->similar_count < ORDER_SEARCH_SIMILAR);
     json_begin_array(&w, "similar");
     for (int i = 0; i < s->similar_count; i++) {
-        struct lives_order order;
+        struct listed_order order;
 
         json_begin_object(&w, NULL);
         json_string(&w, "id", s->similar[i].id);
         json_bool(&w, "is_customer", s->similar[i].is_customer);
-        if (!s->similar[i].is_customer && lives_find(s->story.lives, s->similar[i].id, &order)) {
+        if (!s->similar[i].is_customer &&
+            order_table_find(s->story.order_table, s->similar[i].id, &order)) {
             json_string(&w, "status", order.status->name);
             json_time(&w, "since", order.since_ms);
         }

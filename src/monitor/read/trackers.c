@@ -79,13 +79,15 @@ static void find_matches(struct matches *m, const char *pattern)
 
 static const char *path_of(const struct follow *f)
 {
-    return f->dash->events_reader.path;
+    return f->activity->events_reader.path;
 }
 
 static struct place place_of(const struct follow *f, const struct tail_line *line)
 {
-    return (struct place){
-        .file = line->file, .tracker = f->dash->number, .offset = line->offset, .len = line->len};
+    return (struct place){.file = line->file,
+                          .tracker = f->activity->number,
+                          .offset = line->offset,
+                          .len = line->len};
 }
 
 static void on_event(void *self, const struct tail_line *line)
@@ -98,9 +100,9 @@ static void on_event(void *self, const struct tail_line *line)
     if (f->all->also.line)
         f->all->also.line(f->all->also.self, line);
     if (journal_line_parse(&parsed, line->text, line->len) < 0)
-        dash_bad_event(f->dash, line->text, line->len, &place, line->is_torn, now_ms);
-    else if (parsed.timestamp_ms >= f->dash->since_ms)
-        dash_event(f->dash, &parsed, &place, now_ms);
+        activity_bad_event(f->activity, line->text, line->len, &place, line->is_torn, now_ms);
+    else if (parsed.timestamp_ms >= f->activity->since_ms)
+        activity_event(f->activity, &parsed, &place, now_ms);
 }
 
 static void on_log_line(void *self, const struct tail_line *line)
@@ -110,35 +112,35 @@ static void on_log_line(void *self, const struct tail_line *line)
     struct log_line parsed;
 
     if (log_line_parse(&parsed, line->text, line->len) == 0)
-        dash_log_line(f->dash, &parsed, &place);
+        activity_log_line(f->activity, &parsed, &place);
     else
-        dash_bad_log_line(f->dash, line->is_torn);
+        activity_bad_log_line(f->activity, line->is_torn);
     log_line_release(&parsed);
 }
 
 static struct follow *follow(const struct trackers *t, const struct tracker_source *source,
                              const char *path)
 {
-    struct dash *dash = dash_new(t->events_kept, t->logs_kept);
+    struct activity *activity = activity_new(t->events_kept, t->logs_kept);
     struct follow *f = mem_alloc(sizeof(*f));
     char *log = tracker_path_log(source->events, path, source->log);
     struct checkpoint state = {0};
 
-    *f = (struct follow){.dash = dash, .all = t};
-    f->events = tail_new(path, &dash->events_reader);
+    *f = (struct follow){.activity = activity, .all = t};
+    f->events = tail_new(path, &activity->events_reader);
     if (strcmp(log, "-") != 0) {
-        f->log = tail_new(log, &dash->log_reader);
+        f->log = tail_new(log, &activity->log_reader);
     } else {
-        dash->log_reader.path = "-";
-        dash->log_reader.state = READER_NONE;
+        activity->log_reader.path = "-";
+        activity->log_reader.state = READER_NONE;
     }
     if (state_file_read(path, &state, NULL) > 0 && state.group) /* the log may begin later */
-        utf8_copy(dash->log.group, sizeof(dash->log.group), state.group);
+        utf8_copy(activity->log.group, sizeof(activity->log.group), state.group);
     checkpoint_release(&state);
-    dash->name = f->name = tracker_path_name(path);
-    dash->since_ms = t->since_ms;
-    dash->late_ms = t->late_ms;
-    dash->lives = t->lives;
+    activity->name = f->name = tracker_path_name(path);
+    activity->since_ms = t->since_ms;
+    activity->late_ms = t->late_ms;
+    activity->order_table = t->order_table;
     free(log);
     return f;
 }
@@ -150,7 +152,7 @@ static void follow_free(struct follow *f)
     journal_files_release(&f->older);
     tail_free(f->events);
     tail_free(f->log);
-    dash_free(f->dash);
+    activity_free(f->activity);
     free(f->name);
     free(f);
 }
@@ -170,22 +172,22 @@ static void on_old_event(void *self, const struct tail_line *line)
     struct journal_order order = {.has_total = false};
     bool is_valid = journal_line_parse(&parsed, line->text, line->len) == 0;
 
-    if (f->dash->history.is_reading && f->older.at == 0) {
+    if (f->activity->history.is_reading && f->older.at == 0) {
         if (is_valid)
-            dash_event(f->dash, &parsed, NULL, clock_wall_ms(f->all->clock));
-        f->dash->events_reader.malformed += !is_valid;
+            activity_event(f->activity, &parsed, NULL, clock_wall_ms(f->all->clock));
+        f->activity->events_reader.malformed += !is_valid;
     } else if (is_valid) {
         journal_line_order(&parsed, &order);
-        lives_add(f->dash->lives, &parsed, &order);
+        order_table_add(f->activity->order_table, &parsed, &order);
     }
 }
 
 /* Starts near the end of a big journal, so that the monitor can show the present immediately. */
 static void start_near_end(struct follow *f)
 {
-    struct dash_history *h = &f->dash->history;
+    struct activity_history *h = &f->activity->history;
     const struct clock *clock = f->all->clock;
-    int64_t since_ms = f->dash->since_ms;
+    int64_t since_ms = f->activity->since_ms;
 
     h->size =
         tail_begin_late(f->events, clock, since_ms ? since_ms : clock_wall_ms(clock) - RECENT_MS,
@@ -199,11 +201,11 @@ static void start_near_end(struct follow *f)
 static bool read_older(struct follow *f)
 {
     const struct tail_sink sink = {.line = on_old_event, .self = f};
-    struct dash_history *h = &f->dash->history;
-    bool more = !f->dash->since_ms && journal_files_poll(&f->older, f->all->clock, &sink);
+    struct activity_history *h = &f->activity->history;
+    bool more = !f->activity->since_ms && journal_files_poll(&f->older, f->all->clock, &sink);
 
     if (h->is_reading && f->older.at > 0)
-        dash_end_history(f->dash);
+        activity_end_history(f->activity);
     else if (h->is_reading)
         h->position = journal_files_position(&f->older, NULL);
     return more;
@@ -212,10 +214,10 @@ static bool read_older(struct follow *f)
 /* Leaves the rest of the history unread: the totals stay incomplete. */
 static void skip_history(struct follow *f)
 {
-    if (!f->dash->history.is_reading)
+    if (!f->activity->history.is_reading)
         return;
-    f->dash->history.is_skipped = true;
-    dash_end_history(f->dash);
+    f->activity->history.is_skipped = true;
+    activity_end_history(f->activity);
     if (f->older.count == 1) /* else the orders still need it: it is later than the other files */
         journal_files_release(&f->older);
 }
@@ -227,10 +229,10 @@ static bool follow_poll(struct follow *f)
     const struct tail_sink log = {.line = on_log_line, .self = f};
     bool more = f->log && tail_poll(f->log, f->all->clock, &log);
 
-    if (more && !f->dash->log_reader.was_at_end) /* it says which orders waited for the start */
+    if (more && !f->activity->log_reader.was_at_end) /* it says which orders waited for the start */
         return true;
-    if (f->dash->since_ms && journal_files_poll(&f->older, f->all->clock, &events)) {
-        struct reader *r = &f->dash->events_reader;
+    if (f->activity->since_ms && journal_files_poll(&f->older, f->all->clock, &events)) {
+        struct reader *r = &f->activity->events_reader;
         int64_t position = journal_files_position(&f->older, &r->size);
 
         r->state = READER_OPEN;
@@ -263,21 +265,21 @@ static void add(struct trackers *t, const struct tracker_source *source, const c
     struct follow *f;
     struct err e = {0};
 
-    if (t->count == DASH_PARTS) {
+    if (t->count == ACTIVITY_PARTS) {
         t->left_out++;
         return;
     }
     f = follow(t, source, path);
     for (int i = 0; i < t->count; i++) {
         if (strcmp(t->items[i]->name, f->name) == 0) { /* both are shown with their paths instead */
-            t->items[i]->dash->name = path_of(t->items[i]);
-            f->dash->name = path_of(f);
+            t->items[i]->activity->name = path_of(t->items[i]);
+            f->activity->name = path_of(f);
         }
     }
     t->items[t->count++] = f;
     if (t->whole)
-        dash_join(t->whole, f->dash);
-    if (t->since_ms || (t->lives && !t->skips_history)) {
+        activity_join(t->whole, f->activity);
+    if (t->since_ms || (t->order_table && !t->skips_history)) {
         /* The journal's reader reports if there is none. */
         if (journal_files_add(&f->older, path, &e) < 0 && f->older.count > 0)
             strbuf_addf(&f->older.problems, "monitor: %s: %s\n", path, e.text);
@@ -364,10 +366,10 @@ static void search(struct trackers *t)
 void trackers_open(struct trackers *t)
 {
     if (t->source_count > 1 || tracker_path_is_pattern(t->sources[0].events)) {
-        t->whole = dash_new(t->events_kept, t->logs_kept);
+        t->whole = activity_new(t->events_kept, t->logs_kept);
         t->whole->since_ms = t->since_ms;
         t->whole->late_ms = t->late_ms;
-        t->whole->lives = t->lives;
+        t->whole->order_table = t->order_table;
     }
     search(t);
     if (t->count == 0)
@@ -379,14 +381,14 @@ void trackers_release(struct trackers *t)
     for (int i = 0; i < t->count; i++)
         follow_free(t->items[i]);
     follow_free(t->placeholder);
-    dash_free(t->whole);
+    activity_free(t->whole);
 }
 
-struct dash *trackers_dash(const struct trackers *t)
+struct activity *trackers_activity(const struct trackers *t)
 {
     if (t->placeholder)
-        return t->placeholder->dash;
-    return t->count == 1 ? t->items[0]->dash : t->whole;
+        return t->placeholder->activity;
+    return t->count == 1 ? t->items[0]->activity : t->whole;
 }
 
 /* What was not read yet of the orders, or is only in the journals of other trackers. */
@@ -399,7 +401,7 @@ static void find_lacks(const struct trackers *t, char *out, size_t size)
     int64_t all = 0;
 
     for (int i = 0; i < t->count; i++) {
-        const struct dash_log *log = &t->items[i]->dash->log;
+        const struct activity_log *log = &t->items[i]->activity->log;
 
         is_partial |= t->items[i]->older.at < t->items[i]->older.count;
         runs |= !log->stopped_ms;
@@ -411,7 +413,7 @@ static void find_lacks(const struct trackers *t, char *out, size_t size)
         snprintf(out, size, "older lines, which are being read");
     else if (here < all)
         snprintf(out, size, "%" PRId64 " of %" PRId64 " partitions", all - here, all);
-    else if (t->count == 1 && lives_last(t->lives)->had_others)
+    else if (t->count == 1 && order_table_last(t->order_table)->had_others)
         snprintf(out, size, "what other trackers did with these partitions");
 }
 
@@ -426,19 +428,19 @@ int trackers_poll(struct trackers *t)
     if (t->placeholder)
         follow_poll(t->placeholder);
     if (t->placeholder && t->search_error) { /* shown instead of "waiting for a journal" */
-        t->placeholder->dash->events_reader.state = READER_FAILED;
-        t->placeholder->dash->events_reader.error = t->search_error;
+        t->placeholder->activity->events_reader.state = READER_FAILED;
+        t->placeholder->activity->events_reader.error = t->search_error;
     }
     for (int i = 0; i < t->count; i++)
         is_behind |= follow_poll(t->items[i]);
     for (int i = 0; !is_behind && i < t->count; i++)
         has_history |= read_older(t->items[i]);
-    if (t->lives) {
+    if (t->order_table) {
         find_lacks(t, lacks, sizeof(lacks));
-        lives_set_lacks(t->lives, lacks);
+        order_table_set_lacks(t->order_table, lacks);
     }
     if (t->whole)
-        dash_sum_readers(t->whole);
+        activity_sum_readers(t->whole);
     return is_behind ? 0 : has_history ? HISTORY_MS : TRACKERS_IDLE_MS;
 }
 
@@ -463,10 +465,10 @@ int trackers_open_files(const struct trackers *t, const char *purpose, struct jo
     int rc = 0;
 
     if (t->left_out)
-        return err_set(e, ERR_USAGE, "%s: more than %d journals", purpose, DASH_PARTS);
+        return err_set(e, ERR_USAGE, "%s: more than %d journals", purpose, ACTIVITY_PARTS);
     if (t->count == 0)
         return err_set(e, ERR_RUNTIME, "%s: no journal matches", t->sources[0].events);
     for (int i = 0; rc == 0 && i < t->count; i++)
-        rc = journal_files_add(f, t->items[i]->dash->events_reader.path, e);
+        rc = journal_files_add(f, t->items[i]->activity->events_reader.path, e);
     return rc;
 }

@@ -120,7 +120,7 @@ static void add_outcomes(struct writer *w, const struct figures *t)
 
 static void add_failures(struct writer *w, const struct figures *t)
 {
-    const uint64_t *failed_by = t->dash->failed_by;
+    const uint64_t *failed_by = t->activity->failed_by;
 
     if (t->total.received < 0)
         return;
@@ -139,7 +139,7 @@ static void add_latency(struct writer *w, const struct figures *t)
                   {"0.1", 100},    {"0.25", 250},    {"0.5", 500},    {"1.0", 1000},
                   {"2.5", 2500},   {"5.0", 5000},    {"10.0", 10000}, {"30.0", 30000},
                   {"60.0", 60000}, {"300.0", 300000}};
-    const struct histogram *h = &t->dash->latency_total;
+    const struct histogram *h = &t->activity->latency_total;
 
     w->suffix = "_bucket";
     for (size_t i = 0; i < sizeof(bounds) / sizeof(bounds[0]); i++)
@@ -148,7 +148,7 @@ static void add_latency(struct writer *w, const struct figures *t)
     w->suffix = "_count";
     add_int(w, (int64_t)h->count);
     w->suffix = "_sum";
-    add_seconds(w, (double)t->dash->latency_total_ms);
+    add_seconds(w, (double)t->activity->latency_total_ms);
 }
 
 static void write_records(struct writer *w)
@@ -243,8 +243,8 @@ static void write_logged(struct writer *w)
 /* The orders of each status but the final ones. */
 static void write_orders(struct writer *w)
 {
-    const struct lives_report *r = w->all->lives;
-    const struct lives_status *open[LIVES_STATUSES];
+    const struct order_summary *r = w->all->order_table;
+    const struct status_summary *open[ORDER_TABLE_STATUSES];
     int count = 0;
 
     for (int i = 0; r && !*r->lacks && i < r->shown_count; i++)

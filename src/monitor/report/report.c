@@ -71,7 +71,7 @@ static void text_flow(const struct figures *f, struct strbuf *out)
 static void text_errors(const struct figures *f, struct strbuf *out)
 {
     const struct error_group *ranked[ERROR_GROUPS_MAX];
-    int count = error_groups_rank(&f->dash->errors, f->now_ms, ranked);
+    int count = error_groups_rank(&f->activity->errors, f->now_ms, ranked);
 
     for (int i = 0; i < count && i < LISTED_MAX; i++) {
         const struct error_group *g = ranked[i];
@@ -311,8 +311,8 @@ static void add_orders(struct json_writer *w, const struct figures *f)
     json_end_object(w);
 }
 
-static void add_status(struct json_writer *w, const struct lives_report *r,
-                       const struct lives_status *s)
+static void add_status(struct json_writer *w, const struct order_summary *r,
+                       const struct status_summary *s)
 {
     LOCAL_STRBUF name = {0};
 
@@ -337,7 +337,7 @@ static void add_status(struct json_writer *w, const struct lives_report *r,
     json_end_object(w);
 }
 
-static void add_lives(struct json_writer *w, const char *key, const struct lives_report *r)
+static void add_order_summary(struct json_writer *w, const char *key, const struct order_summary *r)
 {
     json_begin_object(w, key);
     json_int(w, "orders", r->orders);
@@ -371,7 +371,7 @@ static void add_lives(struct json_writer *w, const char *key, const struct lives
 static void add_errors(struct json_writer *w, const struct figures *f)
 {
     const struct error_group *ranked[ERROR_GROUPS_MAX];
-    int count = error_groups_rank(&f->dash->errors, f->now_ms, ranked);
+    int count = error_groups_rank(&f->activity->errors, f->now_ms, ranked);
 
     json_begin_array(w, "errors_60s");
     for (int i = 0; i < count; i++) {
@@ -414,8 +414,8 @@ void report_json(const struct figures *f, struct strbuf *out)
     add_object(&w, "lag", figures_of_lag, f);
     add_object(&w, "processor", figures_of_processor, f);
     add_orders(&w, f);
-    if (f->lives)
-        add_lives(&w, "orders", f->lives);
+    if (f->order_table)
+        add_order_summary(&w, "orders", f->order_table);
     json_begin_array(&w, "trackers");
     for (int i = 0; (t = figures_tracker(f, i)); i++)
         add_object(&w, NULL, figures_of_tracker, t);
@@ -432,7 +432,7 @@ void report_json(const struct figures *f, struct strbuf *out)
 
 /* ---- overdue orders ---- */
 
-static void overdue_json(const struct lives_order *order, int64_t now_ms, struct json_writer *w)
+static void overdue_json(const struct listed_order *order, int64_t now_ms, struct json_writer *w)
 {
     json_begin_object(w, NULL);
     json_text(w, "id", order->id);
@@ -448,24 +448,24 @@ static void overdue_json(const struct lives_order *order, int64_t now_ms, struct
     json_end_object(w);
 }
 
-void report_orders(const struct lives_report *r, int64_t now_ms, bool as_json, struct strbuf *out)
+void report_orders(const struct order_summary *r, int64_t now_ms, bool as_json, struct strbuf *out)
 {
     LOCAL_STRBUF text = {0};
     struct json_writer w = json_writer_on(&text);
 
     if (!as_json) {
-        lives_text(r, now_ms, out);
+        order_table_text(r, now_ms, out);
         return;
     }
-    add_lives(&w, NULL, r);
+    add_order_summary(&w, NULL, r);
     report_add_line(out, &text);
 }
 
-void report_overdue(const struct lives *l, size_t max, int64_t now_ms, int (*offset_at)(int64_t ms),
-                    bool as_json, struct strbuf *out)
+void report_overdue(const struct order_table *l, size_t max, int64_t now_ms,
+                    int (*offset_at)(int64_t ms), bool as_json, struct strbuf *out)
 {
-    struct lives_order *orders;
-    size_t count = lives_list(l, -1, max, &orders);
+    struct listed_order *orders;
+    size_t count = order_table_list(l, -1, max, &orders);
     LOCAL_STRBUF text = {0};
 
     for (size_t i = 0; i < count; i++) {
@@ -475,7 +475,7 @@ void report_overdue(const struct lives *l, size_t max, int64_t now_ms, int (*off
         if (as_json)
             overdue_json(&orders[i], now_ms, &w);
         else
-            lives_add_order(&orders[i], now_ms, offset_at(orders[i].since_ms), &text);
+            order_table_add_order(&orders[i], now_ms, offset_at(orders[i].since_ms), &text);
         report_add_line(out, &text);
     }
     free(orders);

@@ -68,7 +68,7 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
     const void *row;
 
     if (panel <= PANEL_LOGS || panel == PANEL_ORDERS)
-        return ui_chosen_place(v->ui, v->figures->dash);
+        return ui_chosen_place(v->ui, v->figures->activity);
     t = ui_table(v->ui, v->figures, panel);
     row = ui_table_chosen(v->ui, &t);
     ui_table_release(&t);

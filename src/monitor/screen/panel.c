@@ -147,7 +147,7 @@ void panel_header(struct screen *s, const struct view *v)
         f->is_catching_up
             ? format_text("[? CATCHING UP %d %%]", (int)(f->read_share * 100))
             : format_text("[%s %s]%s%s", mark.symbol, mark.name, *state ? "  " : "", state);
-    const char *group = *f->dash->log.group ? f->dash->log.group : f->settings->group;
+    const char *group = *f->activity->log.group ? f->activity->log.group : f->settings->group;
     char text[600];
     int room;
     int x;
@@ -160,14 +160,14 @@ void panel_header(struct screen *s, const struct view *v)
     room = s->width - (int)strlen(text);
     screen_put(s, room, 0, s->width, mark.style, text);
     x = 1 + screen_put(s, 1, 0, room - 2, STYLE_TITLE,
-                       *f->dash->topic ? f->dash->topic : f->settings->topic);
+                       *f->activity->topic ? f->activity->topic : f->settings->topic);
     if (f->is_simulated && x + 12 < room)
         x += screen_put(s, x, 0, room, STYLE_NOTE, "  SIMULATED");
     snprintf(text, sizeof(text), "  group %s%s%s  %s  %s", group,
-             !*f->dash->log.others ? ""
-             : f->dash->is_watched ? ", in it: "
-                                   : ", also in it: ",
-             f->dash->log.others, f->events_reader.path, f->log_reader.path);
+             !*f->activity->log.others ? ""
+             : f->activity->is_watched ? ", in it: "
+                                       : ", also in it: ",
+             f->activity->log.others, f->events_reader.path, f->log_reader.path);
     if (f->tracker_count > 1)
         snprintf(text, sizeof(text), "  %d trackers  group %s", f->tracker_count, group);
     screen_put_bytes(s, x, 0, room, STYLE_TEXT, text, text_parts(text, room - x - 1, s->ascii));
@@ -231,7 +231,7 @@ int panel_notices(struct screen *s, const struct view *v, int max)
 
     if (v->ui->notice_until_ms > f->now_ms)
         y += put_notice(s, y, max, STYLE_NOTE, NULL, "i %s", v->ui->notice);
-    if (f->is_catching_up || f->dash->history.is_reading)
+    if (f->is_catching_up || f->activity->history.is_reading)
         y += notice_history(s, v, y, max);
     for (int i = 0; i < HEALTH_RULES && !f->is_catching_up; i++) {
         int rule = f->health.ranking[i];
@@ -243,10 +243,11 @@ int panel_notices(struct screen *s, const struct view *v, int max)
     }
     if (y > 1 && f->settings->contact && f->health.level > LEVEL_UNKNOWN)
         y += put_notice(s, y, max, STYLE_NOTE, NULL, "i Who helps: %s", f->settings->contact);
-    if (f->lives && f->lives->overdue > 0 && !*f->lives->lacks && !is_reason(v, HEALTH_OVERDUE)) {
+    if (f->order_table && f->order_table->overdue > 0 && !*f->order_table->lacks &&
+        !is_reason(v, HEALTH_OVERDUE)) {
         char text[200];
 
-        lives_first_overdue(f->lives, f->now_ms, text, sizeof(text));
+        order_table_first_overdue(f->order_table, f->now_ms, text, sizeof(text));
         y += put_notice(s, y, max, STYLE_NOTE, "; v lists them", "%s", text);
     }
     return y - 1;

@@ -34,13 +34,13 @@ static void put_empty(struct screen *s, const struct view *v, struct rect r, enu
 {
     const struct figures *f = v->figures;
     bool is_log = panel == PANEL_LOGS;
-    size_t rows = is_log || panel == PANEL_EVENTS ? dash_ring(f->dash, is_log)->count : 0;
+    size_t rows = is_log || panel == PANEL_EVENTS ? activity_ring(f->activity, is_log)->count : 0;
     LOCAL_STRBUF text = {0};
 
     if (panel == PANEL_ORDERS)
         strbuf_adds(&text,
                     v->ui->status < 0 ? "no order has a status" : "no open order has this status");
-    else if (panel == PANEL_ERRORS && f->dash->errors.count)
+    else if (panel == PANEL_ERRORS && f->activity->errors.count)
         strbuf_addf(&text, "no cause with \"%s\"   Esc shows all", v->ui->filter);
     else if (panel == PANEL_ERRORS && f->total.received > 0)
         strbuf_addf(&text, "no failure %sin %s events", f->totals_complete ? "" : "so far ",
@@ -191,13 +191,13 @@ static void put_partition(struct screen *s, const struct view *v, struct rect r,
 
 static void put_order(struct screen *s, const struct view *v, struct rect r, const void *row)
 {
-    const struct lives_order *order = row;
+    const struct listed_order *order = row;
 
     if (v->ui->status >= 0)
-        lives_put_order(s, r.x, r.y, r.width, order, v->figures->now_ms,
-                        order ? figures_offset(v->figures, order->since_ms) : 0);
+        order_table_put_order(s, r.x, r.y, r.width, order, v->figures->now_ms,
+                              order ? figures_offset(v->figures, order->since_ms) : 0);
     else
-        lives_put_status(s, r.x, r.y, v->figures->lives, row, v->figures->now_ms);
+        order_table_put_status(s, r.x, r.y, v->figures->order_table, row, v->figures->now_ms);
 }
 
 /* ---- a table ---- */
@@ -309,7 +309,7 @@ static void put_lines(struct screen *s, const struct view *v, struct rect r, boo
     LOCAL_STRBUF cells = {0};
     LOCAL_STRBUF line = {0};
     int chosen;
-    int count = ui_rows(v->ui, v->figures->dash, is_log, rows,
+    int count = ui_rows(v->ui, v->figures->activity, is_log, rows,
                         r.height < ROWS_MAX ? r.height : ROWS_MAX, &chosen);
 
     if (!count)
@@ -340,7 +340,7 @@ static void put_lines(struct screen *s, const struct view *v, struct rect r, boo
 static struct text_buffer position(const struct view *v, bool is_log)
 {
     const struct ui_list *list = &v->ui->lists[is_log];
-    uint64_t fresh = dash_ring(v->figures->dash, is_log)->total - list->total;
+    uint64_t fresh = activity_ring(v->figures->activity, is_log)->total - list->total;
 
     if (!list->held)
         return format_text("following");
@@ -352,7 +352,7 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
 {
     static const char *const sorts[] = {"partition", "waiting", "rate", "failed"};
     const struct ui *ui = v->ui;
-    const struct lives_report *l = v->figures->lives;
+    const struct order_summary *l = v->figures->order_table;
     bool has_filter = panel <= PANEL_ERRORS && (ui->is_typing || ui->filter[0]);
 
     if (has_filter)
@@ -384,7 +384,7 @@ static void add_title(const struct view *v, enum panel panel, unsigned placed, s
     for (int i = 0; i < PANEL_COUNT; i++) {
         bool is_here = panel == PANEL_EVENTS ? !(placed >> i & 1) : i == (int)panel;
 
-        if (is_here && ui_has_list(v->figures->dash, (enum panel)i))
+        if (is_here && ui_has_list(v->figures->activity, (enum panel)i))
             strbuf_addf(out, i == (int)v->ui->panel ? "%s[%s]" : "%s%s", out->len ? "  " : "",
                         names[i] + (i == (int)v->ui->panel ? 2 : 0));
     }

@@ -63,7 +63,7 @@ static const struct {
 static unsigned current(const struct view *v)
 {
     const struct ui *ui = v->ui;
-    const struct lives_report *lives = v->figures->lives;
+    const struct order_summary *order_table = v->figures->order_table;
 
     if (ui->is_typing)
         return ON_FILTER;
@@ -74,8 +74,8 @@ static unsigned current(const struct view *v)
     if (v->figures->state == FLOW_WAITING)
         return ON_WAITING;
     return ON_LISTS | (v->figures->tracker_count > 1 ? SEVERAL : 0) |
-           (lives && lives->shown_count > 1 ? CYCLE : 0) |
-           (v->figures->dash->history.is_reading ? READING : 0) |
+           (order_table && order_table->shown_count > 1 ? CYCLE : 0) |
+           (v->figures->activity->history.is_reading ? READING : 0) |
            (ui->is_paused ? PAUSED : RUNNING | (ui->lists[ui->panel].held ? HELD : 0));
 }
 

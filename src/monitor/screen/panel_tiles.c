@@ -173,8 +173,8 @@ static void add_lag(struct tile *t, const struct view *v)
 static void add_totals(struct tile *t, const struct view *v)
 {
     const struct figures *f = v->figures;
-    const struct error_group *failed = error_groups_latest(&f->dash->errors);
-    int64_t refused_ms = f->dash->refused.last_ms;
+    const struct error_group *failed = error_groups_latest(&f->activity->errors);
+    int64_t refused_ms = f->activity->refused.last_ms;
     struct field *row = add_field(t, 9, "in all");
 
     add_part(row, "%s%6s events",
@@ -221,7 +221,7 @@ static void put_column(struct screen *s, int x, struct rect r, double height)
 /* Charts the throughput of the last seconds, one per column, without a scale. */
 static void put_chart(struct screen *s, const struct view *v, struct rect r)
 {
-    const struct window *w = &v->figures->dash->window;
+    const struct window *w = &v->figures->activity->window;
     double peak = (double)window_sum(w, v->tiles->now_ms, r.width).peak;
 
     for (int i = 1; i <= r.width; i++) {
@@ -259,12 +259,12 @@ void panel_flow(struct screen *s, const struct view *v, struct rect r)
 /* ---- orders ---- */
 
 /* The statuses in which orders are, and how many were done today. */
-static void add_statuses(struct tile *t, const struct lives_report *l, int64_t now_ms)
+static void add_statuses(struct tile *t, const struct order_summary *l, int64_t now_ms)
 {
     struct field *done;
 
     for (int i = 0; i < l->shown_count; i++) {
-        const struct lives_status *of = &l->statuses[l->shown[i]];
+        const struct status_summary *of = &l->statuses[l->shown[i]];
         struct field *row;
 
         if (of->is_final || !of->orders)
@@ -279,7 +279,7 @@ static void add_statuses(struct tile *t, const struct lives_report *l, int64_t n
     }
     done = add_field(t, 11, "today");
     for (int i = 0; i < l->shown_count; i++) {
-        const struct lives_status *of = &l->statuses[l->shown[i]];
+        const struct status_summary *of = &l->statuses[l->shown[i]];
 
         if (of->is_final && of->today)
             add_part(done, "%s %s", format_count(of->today).text, of->label);
@@ -304,13 +304,13 @@ static void add_sales(struct tile *t, const struct order_report *o)
 
 void panel_orders(struct screen *s, const struct view *v, struct rect r)
 {
-    const struct lives_report *l = v->figures->lives;
+    const struct order_summary *l = v->figures->order_table;
     struct tile t = {.count = 0};
     struct text_buffer note = {""};
 
     if (l && l->shown_count > 1) {
         note = format_text("%s open, %s", format_count(l->open).text,
-                           lives_money(l, l->open_value).text);
+                           order_table_money(l, l->open_value).text);
         add_statuses(&t, l, v->figures->now_ms);
     } else if (v->tiles->orders.orders) {
         add_sales(&t, &v->tiles->orders);

@@ -77,7 +77,7 @@ static bool wants_log(const struct ui *ui, const struct row *row)
 }
 
 /* Fills `rows`, unless it is NULL, with up to `max` matching rows after the first `skip`. */
-static int collect(const struct ui *ui, const struct dash *d, bool is_log, int skip,
+static int collect(const struct ui *ui, const struct activity *d, bool is_log, int skip,
                    const struct row **rows, int max)
 {
     const struct ui_list *list = &ui->lists[is_log];
@@ -85,7 +85,7 @@ static int collect(const struct ui *ui, const struct dash *d, bool is_log, int s
     int count = 0;
 
     for (int i = 0; count < max; i++) {
-        const struct row *row = !list->held            ? dash_next(d, is_log, &at)
+        const struct row *row = !list->held            ? activity_next(d, is_log, &at)
                                 : i < list->held_count ? &list->held[i]
                                                        : NULL;
 
@@ -102,12 +102,12 @@ static int collect(const struct ui *ui, const struct dash *d, bool is_log, int s
 
 /* ---- keys ---- */
 
-bool ui_has_list(const struct dash *d, enum panel panel)
+bool ui_has_list(const struct activity *d, enum panel panel)
 {
-    return panel == PANEL_TRACKERS ? d->part_count > 1 : panel != PANEL_ORDERS || d->lives;
+    return panel == PANEL_TRACKERS ? d->part_count > 1 : panel != PANEL_ORDERS || d->order_table;
 }
 
-static void choose_panel(struct ui *ui, const struct dash *d, enum panel panel)
+static void choose_panel(struct ui *ui, const struct activity *d, enum panel panel)
 {
     if (!ui_has_list(d, panel))
         return;
@@ -118,7 +118,7 @@ static void choose_panel(struct ui *ui, const struct dash *d, enum panel panel)
     ui->row_count = TO_THE_END;
 }
 
-static void step_panel(struct ui *ui, const struct dash *d, int step)
+static void step_panel(struct ui *ui, const struct activity *d, int step)
 {
     int to = (int)ui->panel;
 
@@ -129,20 +129,20 @@ static void step_panel(struct ui *ui, const struct dash *d, int step)
 }
 
 /* Copies the rows of a list of lines. */
-static void hold(struct ui_list *list, const struct dash *d, bool is_log)
+static void hold(struct ui_list *list, const struct activity *d, bool is_log)
 {
     const struct row *row;
     size_t at = 0;
 
     release(list);
-    list->total = dash_ring(d, is_log)->total;
-    list->held = mem_alloc_array(dash_ring(d, is_log)->count + 1, sizeof(*row));
-    while ((row = dash_next(d, is_log, &at)) != NULL)
+    list->total = activity_ring(d, is_log)->total;
+    list->held = mem_alloc_array(activity_ring(d, is_log)->count + 1, sizeof(*row));
+    while ((row = activity_next(d, is_log, &at)) != NULL)
         list->held[list->held_count++] = *row;
 }
 
 /* Moves the cursor. The first move stops the list, so that new lines do not move the chosen one. */
-static void move(struct ui *ui, const struct dash *d, int step)
+static void move(struct ui *ui, const struct activity *d, int step)
 {
     struct ui_list *list = &ui->lists[ui->panel];
     int to = list->cursor + step;
@@ -165,7 +165,7 @@ static void follow(struct ui *ui)
         release(list);
 }
 
-static void pause_or_resume(struct ui *ui, const struct dash *d)
+static void pause_or_resume(struct ui *ui, const struct activity *d)
 {
     ui->is_paused = !ui->is_paused;
     for (int is_log = 0; is_log <= 1; is_log++) {
@@ -267,7 +267,7 @@ static bool press_in_help(struct ui *ui, int key, int page)
     return key == UI_KEY_ESCAPE || key == UI_KEY_ENTER || key == '?';
 }
 
-static enum ui_action press_in_detail(struct ui *ui, const struct dash *d, int key, int page)
+static enum ui_action press_in_detail(struct ui *ui, const struct activity *d, int key, int page)
 {
     enum ui_action action = action_of(key);
     enum ui_action shown = ui->shows_story ? UI_STORY : UI_DETAIL;
@@ -313,7 +313,7 @@ static void begin_filter(struct ui *ui)
         ui->lists[i].cursor = MIN(ui->lists[i].cursor, 0);
 }
 
-static void press_in_lists(struct ui *ui, const struct dash *d, int key, int page)
+static void press_in_lists(struct ui *ui, const struct activity *d, int key, int page)
 {
     static const char lists[] = "elxptv123456"; /* a letter and a digit for each list */
     const char *list = key > 0 && key < 128 ? strchr(lists, key) : NULL;
@@ -370,21 +370,21 @@ static void press_in_lists(struct ui *ui, const struct dash *d, int key, int pag
 }
 
 /* Goes from the statuses to the orders of one, and from there to the story of an order. */
-static enum ui_action open_order(struct ui *ui, const struct dash *d)
+static enum ui_action open_order(struct ui *ui, const struct activity *d)
 {
     struct ui_list *list = &ui->lists[PANEL_ORDERS];
     int row = MAX(list->cursor, 0);
 
     if (ui->status >= 0)
         return UI_STORY;
-    if (d->lives && row < lives_last(d->lives)->shown_count)
-        ui->status = lives_last(d->lives)->shown[row];
+    if (d->order_table && row < order_table_last(d->order_table)->shown_count)
+        ui->status = order_table_last(d->order_table)->shown[row];
     ui->row_count = TO_THE_END;
     list->cursor = -1;
     return UI_NOTHING;
 }
 
-enum ui_action ui_press(struct ui *ui, const struct dash *d, int key, int page)
+enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int page)
 {
     enum ui_action action = action_of(key);
 
@@ -412,7 +412,7 @@ enum ui_action ui_press(struct ui *ui, const struct dash *d, int key, int page)
 
 /* ---- the rows that the lists show ---- */
 
-int ui_rows(const struct ui *ui, const struct dash *d, bool is_log, const struct row **rows,
+int ui_rows(const struct ui *ui, const struct activity *d, bool is_log, const struct row **rows,
             int height, int *chosen)
 {
     int cursor = ui->lists[is_log].cursor;
@@ -454,7 +454,7 @@ static void add_items(struct ui_table *t, const void *items, int count, size_t s
 
 struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum panel panel)
 {
-    const struct error_groups *errors = &f->dash->errors;
+    const struct error_groups *errors = &f->activity->errors;
     int cursor = ui->lists[panel].cursor;
     struct ui_table t = {0};
     const struct error_group *ranked[ERROR_GROUPS_MAX];
@@ -471,12 +471,12 @@ struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum pane
     } else if (panel == PANEL_TRACKERS) {
         add_items(&t, f->trackers, f->tracker_count, sizeof(*f->trackers));
     } else if (ui->status >= 0) {
-        count = (int)lives_list(f->dash->lives, ui->status, (size_t)MAX(cursor, 0) + MORE_ROWS,
-                                &t.orders);
+        count = (int)order_table_list(f->activity->order_table, ui->status,
+                                      (size_t)MAX(cursor, 0) + MORE_ROWS, &t.orders);
         add_items(&t, t.orders, count, sizeof(*t.orders));
     } else {
-        for (int i = 0; f->lives && i < f->lives->shown_count; i++)
-            add_items(&t, &f->lives->statuses[f->lives->shown[i]], 1, 0);
+        for (int i = 0; f->order_table && i < f->order_table->shown_count; i++)
+            add_items(&t, &f->order_table->statuses[f->order_table->shown[i]], 1, 0);
     }
     return t;
 }
@@ -506,8 +506,8 @@ static void name_row(const struct ui *ui, const void *row, char name[ORDER_ID_SI
         utf8_copy(name, ORDER_ID_SIZE,
                   ui->panel == PANEL_ERRORS     ? ((const struct error_group *)row)->text
                   : ui->panel == PANEL_TRACKERS ? ((const struct figures *)row)->name
-                  : ui->status < 0              ? ((const struct lives_status *)row)->name
-                                                : ((const struct lives_order *)row)->id);
+                  : ui->status < 0              ? ((const struct status_summary *)row)->name
+                                                : ((const struct listed_order *)row)->id);
 }
 
 void ui_keep_row(struct ui *ui, const struct figures *f)
@@ -532,9 +532,9 @@ void ui_keep_row(struct ui *ui, const struct figures *f)
     ui_table_release(&t);
 }
 
-bool ui_chosen_order(const struct ui *ui, const struct dash *d, char id[ORDER_ID_SIZE])
+bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDER_ID_SIZE])
 {
-    const struct lives_report *r = d->lives ? lives_last(d->lives) : NULL;
+    const struct order_summary *r = d->order_table ? order_table_last(d->order_table) : NULL;
     const struct row *event;
 
     *id = '\0';
@@ -548,7 +548,7 @@ bool ui_chosen_order(const struct ui *ui, const struct dash *d, char id[ORDER_ID
     return *id;
 }
 
-const struct place *ui_chosen_place(const struct ui *ui, const struct dash *d)
+const struct place *ui_chosen_place(const struct ui *ui, const struct activity *d)
 {
     const struct row *row;
     int chosen;

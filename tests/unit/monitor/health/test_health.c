@@ -10,14 +10,14 @@
 #include "support/test.h"
 #include "support/usual_settings.h"
 
-static struct dash dash;
+static struct activity activity;
 
 /* A healthy pipeline. */
 static struct figures healthy(void)
 {
-    dash = (struct dash){0};
+    activity = (struct activity){0};
     return (struct figures){
-        .dash = &dash,
+        .activity = &activity,
         .settings = &usual_settings,
         .now_ms = INT64_C(1795367071402), /* 17:04:31 */
         .state = FLOW_LIVE,
@@ -242,7 +242,7 @@ TEST(processor)
         f.processor.head_partition = 3;
         f.processor.head_offset = 17;
         f.processor_down_ms = cells[i].processor_down_ms;
-        strcpy(dash.log.processor.why, "why");
+        strcpy(activity.log.processor.why, "why");
         judge_one(cells[i].name, HEALTH_PROCESSOR, &f, cells[i].level);
         health_judge(&h, &f);
         assert_string_equal(h.findings[HEALTH_PROCESSOR].text, cells[i].text);
@@ -286,7 +286,7 @@ TEST(an_alarm_that_repeats_its_cause_is_marked)
                         "unavailable");
     assert_int_equal(h.level, LEVEL_CRIT);
     assert_int_equal(h.ranking[0], HEALTH_PROCESSOR);
-    dash.log.newest_ms = dash.log.expiring_ms = f.now_ms;
+    activity.log.newest_ms = activity.log.expiring_ms = f.now_ms;
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_PROCESSOR].text,
                         "Orders cannot be processed since 17:03, 5 orders wait (Kafka will soon "
@@ -314,14 +314,15 @@ TEST(what_is_over_and_matters_is_a_warning_for_15_minutes)
     const int64_t minute_ms = 60000;
     struct figures f = healthy();
 
-    dash.refused = (struct spell){f.now_ms - 20 * minute_ms, f.now_ms - 14 * minute_ms, 3, ""};
+    activity.refused = (struct spell){f.now_ms - 20 * minute_ms, f.now_ms - 14 * minute_ms, 3, ""};
     judge_one("refused", HEALTH_DLQ, &f, LEVEL_WARN);
-    dash.refused.last_ms = f.now_ms - 15 * minute_ms;
+    activity.refused.last_ms = f.now_ms - 15 * minute_ms;
     judge_one("long ago", HEALTH_DLQ, &f, LEVEL_OK);
-    dash.repeated = (struct spell){f.now_ms - 14 * minute_ms, f.now_ms - 14 * minute_ms, 747, ""};
+    activity.repeated =
+        (struct spell){f.now_ms - 14 * minute_ms, f.now_ms - 14 * minute_ms, 747, ""};
     judge_one("offsets reset", HEALTH_PROGRESS, &f, LEVEL_WARN);
-    dash.repeated = (struct spell){0};
-    dash.log.skips = (struct spell){f.now_ms - minute_ms, f.now_ms - minute_ms, 37, ""};
+    activity.repeated = (struct spell){0};
+    activity.log.skips = (struct spell){f.now_ms - minute_ms, f.now_ms - minute_ms, 37, ""};
     judge_one("records lost", HEALTH_PROGRESS, &f, LEVEL_WARN);
 }
 
@@ -421,8 +422,8 @@ TEST(errors)
 
         snprintf(name, sizeof(name), "case %zu", i);
         f.errors_60s = cells[i].in_minute;
-        dash.log.errors_in_a_row = (int)cells[i].in_a_row;
-        dash.log.fatal_ms = cells[i].fatal_age < 0 ? 0 : f.now_ms - cells[i].fatal_age;
+        activity.log.errors_in_a_row = (int)cells[i].in_a_row;
+        activity.log.fatal_ms = cells[i].fatal_age < 0 ? 0 : f.now_ms - cells[i].fatal_age;
         judge_one(name, HEALTH_ERRORS, &f, cells[i].level);
     }
 }
@@ -535,11 +536,11 @@ TEST(a_refused_order_does_not_hide_why_the_others_wait)
 
     (void)state;
     f.minute.dlq = 1;
-    dash.refused = (struct spell){f.now_ms - 1000, f.now_ms - 1000, 1, ""};
+    activity.refused = (struct spell){f.now_ms - 1000, f.now_ms - 1000, 1, ""};
     f.lag.messages = 6;
     f.lag.is_frozen = true;
-    f.errors_60s = dash.log.errors_in_a_row = 3;
-    strcpy(dash.log.error, "dead letter not delivered: Unknown topic");
+    f.errors_60s = activity.log.errors_in_a_row = 3;
+    strcpy(activity.log.error, "dead letter not delivered: Unknown topic");
     health_judge(&h, &f);
     assert_int_equal(h.level, LEVEL_CRIT);
     assert_int_equal(h.reason, HEALTH_ERRORS);
@@ -609,9 +610,9 @@ TEST(a_delay_is_over_when_nothing_waits_or_the_newest_orders_are_in_time)
 
     f.latency.p99 = 71000; /* of the last minute, most of which had an outage */
     f.late_share = 0.9;
-    dash.in_time = 3;
+    activity.in_time = 3;
     judge_one("catching up", HEALTH_LATENCY, &f, LEVEL_CRIT);
-    dash.in_time = 4;
+    activity.in_time = 4;
     judge_one("caught up", HEALTH_LATENCY, &f, LEVEL_OK);
     f.late_share = 0.05;
     judge_one("some are always late", HEALTH_LATENCY, &f, LEVEL_CRIT);
@@ -866,15 +867,15 @@ TEST(orders_that_wait_too_long_are_named_also_without_an_alarm)
         {"", "8 of 12 partitions", LEVEL_OK, "no alarm: order.overdue_after is not set"},
     };
     struct figures f = healthy();
-    struct lives_report lives = {.overdue = 1};
+    struct order_summary order_table = {.overdue = 1};
     struct health h;
 
-    f.lives = &lives;
-    lives.statuses[0] = (struct lives_status){
+    f.order_table = &order_table;
+    order_table.statuses[0] = (struct status_summary){
         .label = "paid", .overdue = 1, .oldest_id = "SO-7", .oldest_since_ms = f.now_ms - 7200000};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        lives.overdue_after = cases[i].setting;
-        snprintf(lives.lacks, sizeof(lives.lacks), "%s", cases[i].lacks);
+        order_table.overdue_after = cases[i].setting;
+        snprintf(order_table.lacks, sizeof(order_table.lacks), "%s", cases[i].lacks);
         health_judge(&h, &f);
         assert_int_equal(h.findings[HEALTH_OVERDUE].level, cases[i].level);
         assert_string_equal(h.findings[HEALTH_OVERDUE].text, cases[i].text);
@@ -887,12 +888,12 @@ TEST(another_member_of_the_group_is_named)
     struct health h;
 
     f.event_age_ms = 2000;
-    snprintf(dash.log.others, sizeof(dash.log.others), "order-tracker on 10.0.0.5");
-    dash.log.metrics = (struct log_metrics){.assigned = 1, .topic_partitions = 2};
+    snprintf(activity.log.others, sizeof(activity.log.others), "order-tracker on 10.0.0.5");
+    activity.log.metrics = (struct log_metrics){.assigned = 1, .topic_partitions = 2};
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_FRESHNESS].text,
                         "last event 2.0 s ago; also in the group: order-tracker on 10.0.0.5");
-    dash.log.metrics.assigned = 2;
+    activity.log.metrics.assigned = 2;
     health_judge(&h, &f);
     assert_string_equal(
         h.findings[HEALTH_FRESHNESS].text,

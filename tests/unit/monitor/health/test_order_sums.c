@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "monitor/health/counts.h"
+#include "monitor/health/time_counts.h"
 #include "record/journal_line.h"
 #include "support/test.h"
 

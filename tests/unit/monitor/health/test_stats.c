@@ -6,7 +6,7 @@
 #include "base/histogram.h"
 #include "base/mem.h"
 #include "base/rng.h"
-#include "monitor/health/counts.h"
+#include "monitor/health/time_counts.h"
 #include "support/test.h"
 
 #define NOW INT64_C(1795367071402)

@@ -90,7 +90,7 @@ TEST(the_orders_of_a_customer_wait_as_all_others_do)
         {30, "A", "paid", "", "processed"}, /* it was paid already */
         {31, "A", "shipped", "C7", "dead_lettered"}, {32, "A", "order.viewed", "C7", "processed"},
     };
-    struct lives *l = lives_new("", "", 100);
+    struct order_table *l = order_table_new("", "", 100);
     struct strbuf out = {0};
     struct story s;
 
@@ -111,7 +111,7 @@ TEST(the_orders_of_a_customer_wait_as_all_others_do)
                         "2026-11-22 17:02:00.000  C  order.delivered  simulated    shop/0 @2\n");
     strbuf_release(&out);
     story_release(&s);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(a_very_long_status_does_not_widen_the_other_rows)
@@ -121,7 +121,7 @@ TEST(a_very_long_status_does_not_widen_the_other_rows)
         {1, "A", "waits for the answer of the warehouse in Rotterdam about a pallet", "C7",
          "processed"},
     };
-    struct lives *l = lives_new("", "", 100);
+    struct order_table *l = order_table_new("", "", 100);
     LOCAL_STRBUF out = {0};
     struct story s;
 
@@ -131,7 +131,7 @@ TEST(a_very_long_status_does_not_widen_the_other_rows)
     if (!strstr(out.data, "  paid  read ") || !strstr(out.data, " about a pallet  read "))
         fail_msg("%s", out.data);
     story_release(&s);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(a_deletion_is_named)
@@ -140,7 +140,7 @@ TEST(a_deletion_is_named)
         "{\"timestamp\":\"2026-11-22T17:00:00.000Z\",\"event_type\":\"message.received\","
         "\"kafka_topic\":\"shop\",\"kafka_partition\":0,\"kafka_offset\":7,\"message_size\":null,"
         "\"deserialized\":true,\"outcome\":\"processed\",\"order_id\":\"A\",\"end\":\"0/7\"}";
-    struct lives *l = lives_new("", "", 100);
+    struct order_table *l = order_table_new("", "", 100);
     struct strbuf out = {0};
     struct story s;
 
@@ -150,12 +150,12 @@ TEST(a_deletion_is_named)
     assert_non_null(strstr(out.data, "  deleted  "));
     strbuf_release(&out);
     story_release(&s);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(a_customer_with_very_many_events_sees_where_the_latest_orders_are)
 {
-    struct lives *l = lives_new("", "", 100);
+    struct order_table *l = order_table_new("", "", 100);
     struct strbuf out = {0};
     struct story s;
     char id[20];
@@ -172,5 +172,5 @@ TEST(a_customer_with_very_many_events_sees_where_the_latest_orders_are)
     assert_non_null(strstr(out.data, "There are more than 10000 events; the oldest"));
     strbuf_release(&out);
     story_release(&s);
-    lives_free(l);
+    order_table_free(l);
 }

@@ -115,13 +115,13 @@ static void assert_fits(const cJSON *schema, const cJSON *property, const cJSON 
     assert_null(one);
 }
 
-static void assert_report_fits(const cJSON *schema, const struct dash *d)
+static void assert_report_fits(const cJSON *schema, const struct activity *d)
 {
     struct figures f = {0};
     struct strbuf out = {0};
     cJSON *report;
 
-    lives_take(d->lives, NOW, 0);
+    order_table_take(d->order_table, NOW, 0);
     figures_take(&f, d, &usual_settings, NOW);
     health_take(&f);
     report_json(&f, &out);
@@ -133,23 +133,23 @@ static void assert_report_fits(const cJSON *schema, const struct dash *d)
     figures_release(&f);
 }
 
-static void feed_event(struct dash *d, const char *text)
+static void feed_event(struct activity *d, const char *text)
 {
     const struct place place = {0};
     struct journal_line line;
 
     assert_int_equal(journal_line_parse(&line, text, strlen(text)), 0);
-    dash_event(d, &line, &place, NOW);
+    activity_event(d, &line, &place, NOW);
 }
 
 /* First nothing is known, then the journal is, then the log too. */
 TEST(the_report_is_what_its_schema_says)
 {
     cJSON *schema = read_schema();
-    struct dash *d = dash_new(10, 10);
+    struct activity *d = activity_new(10, 10);
 
     (void)state;
-    d->lives = lives_new("", "", 10);
+    d->order_table = order_table_new("", "", 10);
     d->events_reader.path = d->log_reader.path = "file";
     assert_report_fits(schema, d);
     feed_event(d, "{\"timestamp\":\"2026-11-22T17:04:29.402Z\",\"event_type\":\"message.received\","
@@ -170,37 +170,37 @@ TEST(the_report_is_what_its_schema_says)
              "[{\"partition\":0,\"offset\":9,\"high_watermark\":12,\"lag\":3}]}");
     assert_report_fits(schema, d);
     cJSON_Delete(schema);
-    lives_free(d->lives);
-    dash_free(d);
+    order_table_free(d->order_table);
+    activity_free(d);
 }
 
 /* A damaged journal, or a program of somebody else, may have such bytes. */
 TEST(bytes_that_are_no_text_do_not_stop_the_report)
 {
-    struct dash *d = dash_new(10, 10);
+    struct activity *d = activity_new(10, 10);
     struct strbuf out = {0};
 
     (void)state;
-    d->lives = lives_new("", "", 10);
+    d->order_table = order_table_new("", "", 10);
     feed_event(d, "{\"timestamp\":\"2026-11-22T17:04:29.402Z\",\"event_type\":\"message.received\","
                   "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":7,"
                   "\"deserialized\":true,\"error\":\"no\xfft\",\"outcome\":\"dead_lettered\","
                   "\"order_id\":\"a\",\"order_status\":\"new\",\"order_total\":9.5,"
                   "\"order_currency\":\"E\xff\"}");
-    report_orders(lives_take(d->lives, NOW, 0), NOW, true, &out);
+    report_orders(order_table_take(d->order_table, NOW, 0), NOW, true, &out);
     refused_list(d->refused_orders, NULL, true, &out);
     assert_non_null(strstr(strbuf_text(&out), "\"E\uFFFD\":9.50"));
     assert_non_null(strstr(strbuf_text(&out), "\"error\":\"no\uFFFDt\""));
     assert_true(utf8_valid(out.data, out.len, NULL));
     strbuf_release(&out);
-    lives_free(d->lives);
-    dash_free(d);
+    order_table_free(d->order_table);
+    activity_free(d);
 }
 
 /* An exporter has no settings: the label is that of the tracker, not of its own default. */
 TEST(the_lag_has_the_group_of_the_tracker)
 {
-    struct dash *d = dash_new(10, 10);
+    struct activity *d = activity_new(10, 10);
     struct figures f = {0};
     struct strbuf out = {0};
 
@@ -221,10 +221,10 @@ TEST(the_lag_has_the_group_of_the_tracker)
     }
     strbuf_release(&out);
     figures_release(&f);
-    dash_free(d);
+    activity_free(d);
 }
 
-static void feed_failure(struct dash *d, const char *error)
+static void feed_failure(struct activity *d, const char *error)
 {
     struct strbuf text = {0};
 
@@ -244,13 +244,13 @@ TEST(errors_with_equal_counts_have_the_same_order_in_each_run)
 
     (void)state;
     for (int first = 0; first < 2; first++) {
-        struct dash *whole = dash_new(1, 1);
-        struct dash *parts[] = {dash_new(10, 10), dash_new(10, 10)};
+        struct activity *whole = activity_new(1, 1);
+        struct activity *parts[] = {activity_new(10, 10), activity_new(10, 10)};
         struct figures f = {0};
         struct strbuf out = {0};
 
         for (int i = 0; i < 2; i++)
-            dash_join(whole, parts[i]);
+            activity_join(whole, parts[i]);
         feed_failure(parts[first], causes[first]);
         feed_failure(parts[!first], causes[!first]);
         figures_take(&f, whole, &usual_settings, NOW);
@@ -261,8 +261,8 @@ TEST(errors_with_equal_counts_have_the_same_order_in_each_run)
         strbuf_release(&out);
         figures_release(&f);
         for (int i = 0; i < 2; i++)
-            dash_free(parts[i]);
-        dash_free(whole);
+            activity_free(parts[i]);
+        activity_free(whole);
     }
 }
 
@@ -296,7 +296,7 @@ TEST(what_is_not_known_is_not_shown_as_a_number)
         "\nrate 10 s:         - msg/s\n",
         "\nlast event:        -\n",
     };
-    struct dash *d = dash_new(10, 10);
+    struct activity *d = activity_new(10, 10);
     struct figures f = {0};
     struct strbuf out = {0};
 
@@ -312,5 +312,5 @@ TEST(what_is_not_known_is_not_shown_as_a_number)
     }
     strbuf_release(&out);
     figures_release(&f);
-    dash_free(d);
+    activity_free(d);
 }

@@ -12,7 +12,7 @@
 #define NOW INT64_C(1795367071402) /* 2026-11-22T17:04:31.402Z */
 
 struct stage {
-    struct dash *whole, *eu, *us;
+    struct activity *whole, *eu, *us;
     struct figures figures;
     struct verdict verdict;
     struct ui ui;
@@ -20,7 +20,7 @@ struct stage {
     const struct place *example; /* of the row described last */
 };
 
-static void feed(struct dash *d, int partition, int offset, const char *error)
+static void feed(struct activity *d, int partition, int offset, const char *error)
 {
     char text[256];
     struct journal_line line;
@@ -32,7 +32,7 @@ static void feed(struct dash *d, int partition, int offset, const char *error)
                        offset, partition, offset, *error ? "false" : "true", error);
 
     assert_int_equal(journal_line_parse(&line, text, (size_t)len), 0);
-    dash_event(d, &line, &place, NOW);
+    activity_event(d, &line, &place, NOW);
 }
 
 static int set_up(void **state)
@@ -40,15 +40,15 @@ static int set_up(void **state)
     struct stage *s = calloc(1, sizeof(*s));
 
     *state = s;
-    s->whole = dash_new(100, 10);
-    s->eu = dash_new(100, 10);
-    s->us = dash_new(100, 10);
+    s->whole = activity_new(100, 10);
+    s->eu = activity_new(100, 10);
+    s->us = activity_new(100, 10);
     s->eu->name = "eu";
     s->us->name = "us";
     s->eu->events_reader.path = s->eu->log_reader.path = "eu/file";
     s->us->events_reader.path = s->us->log_reader.path = "us/file";
-    dash_join(s->whole, s->eu);
-    dash_join(s->whole, s->us);
+    activity_join(s->whole, s->eu);
+    activity_join(s->whole, s->us);
     ui_init(&s->ui);
     s->view = (struct view){.figures = &s->figures, .ui = &s->ui, .verdict = &s->verdict};
     return 0;
@@ -60,9 +60,9 @@ static int tear_down(void **state)
 
     figures_release(&s->figures);
     ui_release(&s->ui);
-    dash_free(s->eu);
-    dash_free(s->us);
-    dash_free(s->whole);
+    activity_free(s->eu);
+    activity_free(s->us);
+    activity_free(s->whole);
     free(s);
     return 0;
 }
@@ -70,7 +70,7 @@ static int tear_down(void **state)
 /* Presses these keys, then describes the chosen row; "" if there is none. */
 static void describe(struct stage *s, const char *keys, struct strbuf *out)
 {
-    dash_sum_readers(s->whole);
+    activity_sum_readers(s->whole);
     figures_take(&s->figures, s->whole, &usual_settings, NOW);
     health_take(&s->figures);
     for (; *keys; keys++)
@@ -148,7 +148,7 @@ TEST(a_partition_whose_first_order_waits_has_the_tracker_that_reads_it_and_no_ne
 
     assert_int_equal(log_line_parse(&line, text, strlen(text)), 0);
     strcpy(s->us->topic, "orders");
-    dash_log_line(s->us, &line, &place);
+    activity_log_line(s->us, &line, &place);
     log_line_release(&line);
     describe(s, "p", &out);
     assert_string_equal(strbuf_text(&out),

@@ -26,7 +26,7 @@
 #define NOW INT64_C(1795367071402) /* 2026-11-22T17:04:31.402Z */
 
 struct stage {
-    struct dash *dash;
+    struct activity *activity;
     struct figures figures;
     struct figures at_stop;
     struct verdict verdict;
@@ -37,10 +37,10 @@ struct stage {
 
 static void stage_init(struct stage *s)
 {
-    *s = (struct stage){.dash = dash_new(1000, 100), .now_ms = NOW};
+    *s = (struct stage){.activity = activity_new(1000, 100), .now_ms = NOW};
     ui_init(&s->ui);
-    s->dash->events_reader.path = "./tracker.events";
-    s->dash->log_reader.path = "./tracker.log";
+    s->activity->events_reader.path = "./tracker.events";
+    s->activity->log_reader.path = "./tracker.log";
 }
 
 static void stage_release(struct stage *s)
@@ -48,26 +48,26 @@ static void stage_release(struct stage *s)
     figures_release(&s->figures);
     figures_release(&s->at_stop);
     ui_release(&s->ui);
-    dash_free(s->dash);
+    activity_free(s->activity);
 }
 
 static void open_files(struct stage *s)
 {
-    s->dash->events_reader.state = s->dash->log_reader.state = READER_OPEN;
-    s->dash->events_reader.was_at_end = s->dash->log_reader.was_at_end = true;
-    s->dash->events_reader.size = INT64_C(29300000000);
-    s->dash->log_reader.size = 18000000;
+    s->activity->events_reader.state = s->activity->log_reader.state = READER_OPEN;
+    s->activity->events_reader.was_at_end = s->activity->log_reader.was_at_end = true;
+    s->activity->events_reader.size = INT64_C(29300000000);
+    s->activity->log_reader.size = 18000000;
 }
 
 static void feed(struct stage *s, const struct record_line *r)
 {
     struct strbuf text = {0};
     struct journal_line line;
-    struct place place = {.tracker = s->dash->number};
+    struct place place = {.tracker = s->activity->number};
 
     journal_line_write(r, &text);
     assert_int_equal(journal_line_parse(&line, text.data, text.len - 1), 0);
-    dash_event(s->dash, &line, &place, s->now_ms);
+    activity_event(s->activity, &line, &place, s->now_ms);
     strbuf_release(&text);
 }
 
@@ -126,7 +126,7 @@ static void feed_traffic(struct stage *s, int64_t quiet_ms, int bad_every)
             count = 0;
         if (back % 30 == 2)
             feed_log(
-                s->dash, second, "INFO", "periodic metrics",
+                s->activity, second, "INFO", "periodic metrics",
                 "{\"messages_received\":2400,\"messages_processed\":2399,\"messages_failed\":1,"
                 "\"lag\":37,\"processor_in_flight\":7,\"processor_ms\":{\"p50\":4,\"p99\":12},"
                 "\"head_of_line_ms\":20,\"head_of_line_partition\":3,"
@@ -137,7 +137,7 @@ static void feed_traffic(struct stage *s, int64_t quiet_ms, int bad_every)
         for (int i = 0; i < count; i++)
             feed_message(s, &rng, second + i * 1000 / 24, number++, bad_every);
     }
-    feed_log(s->dash, (NOW - quiet_ms) / 1000 * 1000 - 1500, "WARN",
+    feed_log(s->activity, (NOW - quiet_ms) / 1000 * 1000 - 1500, "WARN",
              "broker 2 disconnected, reconnecting", "{\"attempt\":1}");
 }
 
@@ -152,7 +152,7 @@ static void paint_text(struct stage *s, int width, int height, bool ascii, struc
         .read_rate = 8e8,
     };
 
-    figures_take(&s->figures, s->dash, &usual_settings, s->now_ms);
+    figures_take(&s->figures, s->activity, &usual_settings, s->now_ms);
     health_take(&s->figures);
     view.tiles = figures_take_at_stop(&s->at_stop, &s->figures);
     verdict_update(&s->verdict, s->figures.health.level, true, s->now_ms);
@@ -252,8 +252,8 @@ TEST(waiting)
 
     (void)state;
     stage_init(&s);
-    s.dash->log_reader.state = READER_OPEN;
-    s.dash->log_reader.was_at_end = true;
+    s.activity->log_reader.state = READER_OPEN;
+    s.activity->log_reader.was_at_end = true;
     compare(&s, "waiting");
     stage_release(&s);
 }
@@ -298,7 +298,7 @@ TEST(stopped)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 389000, 0);
-    feed_log(s.dash, NOW - 388000, "INFO", "tracker stopped", "{\"drained\":true}");
+    feed_log(s.activity, NOW - 388000, "INFO", "tracker stopped", "{\"drained\":true}");
     compare(&s, "stopped");
     stage_release(&s);
 }
@@ -311,8 +311,8 @@ TEST(gone)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 389000, 0);
-    s.dash->events_reader.writer = WRITER_GONE;
-    s.dash->events_reader.writer_gone_ms = 388000;
+    s.activity->events_reader.writer = WRITER_GONE;
+    s.activity->events_reader.writer_gone_ms = 388000;
     compare(&s, "gone");
     stage_release(&s);
 }
@@ -325,7 +325,7 @@ TEST(a_stop_too_long_ago_to_be_counted_is_not_shown_frozen)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 1200000, 0);
-    feed_log(s.dash, NOW - 1199000, "INFO", "tracker stopped", "{\"drained\":true}");
+    feed_log(s.activity, NOW - 1199000, "INFO", "tracker stopped", "{\"drained\":true}");
     paint_text(&s, 80, 24, false, &out);
     assert_non_null(strstr(strbuf_text(&out), "STOPPED"));
     assert_null(strstr(strbuf_text(&out), "frozen"));
@@ -340,9 +340,9 @@ TEST(catching_up)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    s.dash->events_reader.was_at_end = false;
-    s.dash->events_reader.behind = INT64_C(11400000000);
-    s.dash->events_reader.behind_ms = 4200;
+    s.activity->events_reader.was_at_end = false;
+    s.activity->events_reader.behind = INT64_C(11400000000);
+    s.activity->events_reader.behind_ms = 4200;
     compare(&s, "catching_up");
     stage_release(&s);
 }
@@ -354,7 +354,7 @@ TEST(rotated)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    s.dash->events_reader.rotations = 1;
+    s.activity->events_reader.rotations = 1;
     ui_notice(&s.ui, NOW + 30000, "./tracker.events rotated; the old file was read to its end");
     compare(&s, "rotated");
     stage_release(&s);
@@ -368,9 +368,9 @@ TEST(paused)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    ui_press(&s.ui, s.dash, ' ', 8);
-    ui_press(&s.ui, s.dash, 'j', 8);
-    ui_press(&s.ui, s.dash, 'j', 8);
+    ui_press(&s.ui, s.activity, ' ', 8);
+    ui_press(&s.ui, s.activity, 'j', 8);
+    ui_press(&s.ui, s.activity, 'j', 8);
     rng_seed(&rng, 1);
     for (int i = 0; i < 214; i++)
         feed_message(&s, &rng, NOW - 300, 60000 + i, 0);
@@ -387,7 +387,7 @@ TEST(filter)
     stage_init(&s);
     feed_traffic(&s, 0, 15);
     for (const char *k = keys; *k; k++)
-        ui_press(&s.ui, s.dash, *k, 8);
+        ui_press(&s.ui, s.activity, *k, 8);
     compare(&s, "filter");
     stage_release(&s);
 }
@@ -399,7 +399,7 @@ TEST(help)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    ui_press(&s.ui, s.dash, '?', 8);
+    ui_press(&s.ui, s.activity, '?', 8);
     compare(&s, "help");
     stage_release(&s);
 }
@@ -411,7 +411,7 @@ TEST(partitions)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 15);
-    ui_press(&s.ui, s.dash, 'p', 8);
+    ui_press(&s.ui, s.activity, 'p', 8);
     compare(&s, "partitions");
     stage_release(&s);
 }
@@ -423,18 +423,18 @@ TEST(errors)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 15);
-    ui_press(&s.ui, s.dash, 'x', 8);
+    ui_press(&s.ui, s.activity, 'x', 8);
     compare(&s, "errors");
     stage_release(&s);
 }
 
-static struct dash *join(struct stage *s, struct dash *whole, const char *name)
+static struct activity *join(struct stage *s, struct activity *whole, const char *name)
 {
-    struct dash *part = dash_new(1000, 100);
+    struct activity *part = activity_new(1000, 100);
 
     part->name = part->events_reader.path = part->log_reader.path = name;
-    dash_join(whole, part);
-    s->dash = part;
+    activity_join(whole, part);
+    s->activity = part;
     return part;
 }
 
@@ -443,28 +443,28 @@ static struct dash *join(struct stage *s, struct dash *whole, const char *name)
 static void two_trackers(struct stage *s, void (*then)(struct stage *s, const char *name),
                          const char *name)
 {
-    struct dash *whole;
-    struct dash *us;
-    struct dash *eu;
+    struct activity *whole;
+    struct activity *us;
+    struct activity *eu;
 
     stage_init(s);
-    whole = s->dash;
+    whole = s->activity;
     us = join(s, whole, "us");
     feed_traffic(s, 60000, 15);
-    feed_log(s->dash, NOW - 59000, "INFO", "tracker stopped", "{\"drained\":true}");
+    feed_log(s->activity, NOW - 59000, "INFO", "tracker stopped", "{\"drained\":true}");
     eu = join(s, whole, "tracker-eu-west-1");
     feed_traffic(s, 0, 0);
-    dash_sum_readers(whole);
-    s->dash = whole;
+    activity_sum_readers(whole);
+    s->activity = whole;
     then(s, name);
     stage_release(s);
-    dash_free(us);
-    dash_free(eu);
+    activity_free(us);
+    activity_free(eu);
 }
 
 static void press_t_and_compare(struct stage *s, const char *name)
 {
-    ui_press(&s->ui, s->dash, 't', 8);
+    ui_press(&s->ui, s->activity, 't', 8);
     compare(s, name);
 }
 
@@ -509,21 +509,21 @@ TEST(an_empty_list_says_why)
     (void)state;
     stage_init(&s);
     open_files(&s);
-    feed_log(s.dash, NOW - 1000, "INFO", "tracker started", "{}");
-    s.dash->events_reader.state = READER_WAITING;
+    feed_log(s.activity, NOW - 1000, "INFO", "tracker started", "{}");
+    s.activity->events_reader.state = READER_WAITING;
     assert_shows(&s, 80, 24, "./tracker.events: not found");
-    s.dash->events_reader.state = READER_OPEN;
+    s.activity->events_reader.state = READER_OPEN;
     assert_shows(&s, 80, 24, "./tracker.events has no event yet");
-    dash_bad_event(s.dash, "{", 1, &place, false, NOW);
-    ui_press(&s.ui, s.dash, 'x', 8);
+    activity_bad_event(s.activity, "{", 1, &place, false, NOW);
+    ui_press(&s.ui, s.activity, 'x', 8);
     assert_shows(&s, 80, 24, "./tracker.events has no event yet");
-    ui_press(&s.ui, s.dash, 'p', 8);
+    ui_press(&s.ui, s.activity, 'p', 8);
     assert_shows(&s, 80, 24, "./tracker.events has no event yet");
-    ui_press(&s.ui, s.dash, 'l', 8);
-    ui_press(&s.ui, s.dash, 'f', 8);
+    ui_press(&s.ui, s.activity, 'l', 8);
+    ui_press(&s.ui, s.activity, 'f', 8);
     assert_shows(&s, 80, 24, "no WARN or ERROR among 1 line   Esc shows all");
     for (const char *k = "/xyz\n"; *k; k++)
-        ui_press(&s.ui, s.dash, *k, 8);
+        ui_press(&s.ui, s.activity, *k, 8);
     assert_shows(&s, 80, 24, "no WARN or ERROR with \"xyz\"   h searches older ones");
     stage_release(&s);
 }
@@ -642,7 +642,7 @@ TEST(partitions_of_several_topics_name_them)
     (void)state;
     stage_init(&s);
     open_files(&s);
-    ui_press(&s.ui, s.dash, 'p', 8);
+    ui_press(&s.ui, s.activity, 'p', 8);
     feed_refused(&s, "orders", "a");
     assert_shows(&s, 80, 24, "│   1 ");
     feed_refused(&s, "shop.returned-orders", "b");
@@ -659,9 +659,9 @@ TEST(lines_that_could_not_be_read_are_reported)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    dash_bad_event(s.dash, "{", 1, &place, false, NOW);
+    activity_bad_event(s.activity, "{", 1, &place, false, NOW);
     assert_shows(&s, 120, 40, "1 bad line,");
-    dash_bad_log_line(s.dash, true);
+    activity_bad_log_line(s.activity, true);
     assert_shows(&s, 200, 60, "2 bad lines, ");
     stage_release(&s);
 }
@@ -690,12 +690,12 @@ TEST(the_keys_are_those_of_use)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    ui_press(&s.ui, s.dash, 'j', 8);
+    ui_press(&s.ui, s.activity, 'j', 8);
     assert_shows(&s, 80, 24, " G Follow  / Search ");
-    ui_press(&s.ui, s.dash, ' ', 8);
+    ui_press(&s.ui, s.activity, ' ', 8);
     assert_shows(&s, 80, 24, " Space Resume");
-    ui_press(&s.ui, s.dash, ' ', 8);
-    s.dash->history.is_reading = true;
+    ui_press(&s.ui, s.activity, ' ', 8);
+    s.activity->history.is_reading = true;
     assert_shows(&s, 80, 24, " b Skip history ");
     ui_show_detail(&s.ui, "a: 1\n");
     assert_shows(&s, 80, 24, "q Quit  Esc Close  ? Help  j k Scroll ");
@@ -705,8 +705,8 @@ TEST(the_keys_are_those_of_use)
 static void press_help_to_its_end(struct stage *s, const char *name)
 {
     (void)name;
-    ui_press(&s->ui, s->dash, '?', 8);
-    ui_press(&s->ui, s->dash, 'G', 8);
+    ui_press(&s->ui, s->activity, '?', 8);
+    ui_press(&s->ui, s->activity, 'G', 8);
     assert_shows(s, 60, 6, "with a line in the journal");
 }
 
@@ -782,7 +782,7 @@ static void press_any_keys_at_any_size(struct stage *s, const char *name)
         for (int height = 1; height <= 70; height += (int)rng_range(&rng, 1, 9)) {
             int key = keys[rng_range(&rng, 0, (int64_t)(sizeof(keys) / sizeof(keys[0])) - 1)];
 
-            if (ui_press(&s->ui, s->dash, key, paint_page(width, height, &s->ui)) == UI_DETAIL)
+            if (ui_press(&s->ui, s->activity, key, paint_page(width, height, &s->ui)) == UI_DETAIL)
                 ui_show_detail(&s->ui, "a: 1\nb: 2\n");
             strbuf_reset(&out);
             paint_text(s, width, height, height % 5 == 0, &out);
@@ -814,7 +814,7 @@ TEST(the_other_members_of_the_group_are_named_if_there_is_room)
 
     (void)state;
     stage_init(&s);
-    feed_log(s.dash, NOW, "INFO", "other members of the group have changed",
+    feed_log(s.activity, NOW, "INFO", "other members of the group have changed",
              "{\"others\":\"order-tracker on 10.0.0.5\"}");
     paint_text(&s, 120, 40, false, &got);
     assert_non_null(

@@ -9,13 +9,13 @@
 
 #define PAGE 5
 
-static struct dash *dash;
+static struct activity *activity;
 static struct ui ui;
 
 static int set_up(void **state)
 {
     (void)state;
-    dash = dash_new(100, 100);
+    activity = activity_new(100, 100);
     ui_init(&ui);
     return 0;
 }
@@ -24,7 +24,7 @@ static int tear_down(void **state)
 {
     (void)state;
     ui_release(&ui);
-    dash_free(dash);
+    activity_free(activity);
     return 0;
 }
 
@@ -42,20 +42,22 @@ static void feed(int from, int count)
                            i, i % 10 ? "true" : "false", i % 10 ? "" : "Broken order", i);
 
         assert_int_equal(journal_line_parse(&line, text, (size_t)len), 0);
-        dash_event(dash, &line, &place, INT64_C(1795367071402));
+        activity_event(activity, &line, &place, INT64_C(1795367071402));
     }
 }
 
 static void press(const char *keys)
 {
     for (; *keys; keys++)
-        ui_press(&ui, dash, (unsigned char)*keys, PAGE);
+        ui_press(&ui, activity, (unsigned char)*keys, PAGE);
 }
 
 /* What each frame does. */
 static void keep_row(void)
 {
-    struct figures f = {.dash = dash, .lives = dash->lives ? lives_last(dash->lives) : NULL};
+    struct figures f = {.activity = activity,
+                        .order_table =
+                            activity->order_table ? order_table_last(activity->order_table) : NULL};
 
     ui_keep_row(&ui, &f);
 }
@@ -65,14 +67,14 @@ static int64_t newest_shown(void)
     const struct row *rows[PAGE];
     int chosen;
 
-    return ui_rows(&ui, dash, false, rows, PAGE, &chosen) ? rows[0]->offset : -1;
+    return ui_rows(&ui, activity, false, rows, PAGE, &chosen) ? rows[0]->offset : -1;
 }
 
 static int64_t chosen_offset(void)
 {
     const struct row *rows[PAGE];
     int chosen;
-    int count = ui_rows(&ui, dash, false, rows, PAGE, &chosen);
+    int count = ui_rows(&ui, activity, false, rows, PAGE, &chosen);
 
     assert_true(chosen < count);
     return chosen < 0 ? -1 : rows[chosen]->offset;
@@ -115,9 +117,9 @@ TEST(the_cursor_pins_the_rows_it_moves_over)
     assert_int_equal(chosen_offset(), 18);
     press("jjjj"); /* beyond the page, so the list scrolls */
     assert_int_equal(chosen_offset(), 14);
-    ui_press(&ui, dash, UI_KEY_PAGE_DOWN, PAGE);
+    ui_press(&ui, activity, UI_KEY_PAGE_DOWN, PAGE);
     assert_int_equal(chosen_offset(), 9);
-    ui_press(&ui, dash, UI_KEY_PAGE_UP, PAGE);
+    ui_press(&ui, activity, UI_KEY_PAGE_UP, PAGE);
     press("k");
     assert_int_equal(chosen_offset(), 15);
     press("G");
@@ -163,27 +165,27 @@ TEST(n_goes_to_the_next_match_within_the_detail_too)
     press("n");
     assert_int_equal(chosen_offset(), 50);
     ui_show_detail(&ui, "a: 1\n");
-    assert_int_equal(ui_press(&ui, dash, 'n', PAGE), UI_DETAIL);
-    place = ui_chosen_place(&ui, dash);
+    assert_int_equal(ui_press(&ui, activity, 'n', PAGE), UI_DETAIL);
+    place = ui_chosen_place(&ui, activity);
     assert_int_equal(place->offset, 4000);
-    assert_int_equal(ui_press(&ui, dash, 'N', PAGE), UI_DETAIL);
-    assert_int_equal(ui_chosen_place(&ui, dash)->offset, 5000);
+    assert_int_equal(ui_press(&ui, activity, 'N', PAGE), UI_DETAIL);
+    assert_int_equal(ui_chosen_place(&ui, activity)->offset, 5000);
 }
 
 TEST(h_shows_the_story_of_an_order_from_the_lists_and_the_detail)
 {
     feed(1, 50);
-    assert_int_equal(ui_press(&ui, dash, 'h', PAGE), UI_STORY);
+    assert_int_equal(ui_press(&ui, activity, 'h', PAGE), UI_STORY);
     ui_show_detail(&ui, "a: 1\n");
-    assert_int_equal(ui_press(&ui, dash, 'h', PAGE), UI_STORY);
+    assert_int_equal(ui_press(&ui, activity, 'h', PAGE), UI_STORY);
     ui_show_story(&ui, "1\n2\n3\n");
     press("jj");
     ui_show_story(&ui, "1\n2\n3\n4\n"); /* the search has found more */
     assert_int_equal(ui.detail_scroll, 2);
-    assert_int_equal(ui_press(&ui, dash, 'n', PAGE), UI_STORY);
+    assert_int_equal(ui_press(&ui, activity, 'n', PAGE), UI_STORY);
     ui_show_story(&ui, "1\n");
     assert_int_equal(ui.detail_scroll, 0);
-    assert_int_equal(ui_press(&ui, dash, UI_KEY_ENTER, PAGE), UI_DETAIL);
+    assert_int_equal(ui_press(&ui, activity, UI_KEY_ENTER, PAGE), UI_DETAIL);
     ui_show_story(&ui, "1\n");
     press("h");
     assert_false(ui.shows_detail);
@@ -205,15 +207,15 @@ TEST(the_order_of_a_row_is_known_even_if_its_line_is_gone)
 
     feed(1, 3);
     press("j");
-    assert_true(ui_chosen_order(&ui, dash, id));
+    assert_true(ui_chosen_order(&ui, activity, id));
     assert_string_equal(id, "id-3");
     press("l");
-    assert_false(ui_chosen_order(&ui, dash, id));
+    assert_false(ui_chosen_order(&ui, activity, id));
 }
 
 TEST(g_goes_to_the_order_that_has_been_in_its_status_for_longest)
 {
-    struct lives *l = dash->lives = lives_new("", "", 100);
+    struct order_table *l = activity->order_table = order_table_new("", "", 100);
     char id[ORDER_ID_SIZE];
 
     for (int i = 0; i < 2; i++) {
@@ -221,33 +223,34 @@ TEST(g_goes_to_the_order_that_has_been_in_its_status_for_longest)
                                           .offset = i,
                                           .order_id = {JSON_STRING, i ? "younger" : "older", 5}};
 
-        lives_add(l, &line, &(struct journal_order){.status = "PAID"});
+        order_table_add(l, &line, &(struct journal_order){.status = "PAID"});
     }
-    lives_take(l, 5000, 0);
+    order_table_take(l, 5000, 0);
     press("v\nG");
     keep_row();
-    assert_true(ui_chosen_order(&ui, dash, id));
+    assert_true(ui_chosen_order(&ui, activity, id));
     press("g");
     keep_row();
-    assert_true(ui_chosen_order(&ui, dash, id));
+    assert_true(ui_chosen_order(&ui, activity, id));
     assert_string_equal(id, "older");
-    lives_free(l);
+    order_table_free(l);
 }
 
-static void add_order(struct lives *l, int64_t at_ms, const char *id, const char *status)
+static void add_order(struct order_table *l, int64_t at_ms, const char *id, const char *status)
 {
     static int64_t offset;
     struct journal_line line = {
         .timestamp_ms = at_ms, .offset = offset++, .order_id = {JSON_STRING, id, 4}};
     const struct journal_order order = {.status = "PAID"};
 
-    lives_add(l, &line, *status == 'P' ? &order : &(struct journal_order){.status = "DELIVERED"});
-    lives_take(l, at_ms + 10000, 0);
+    order_table_add(l, &line,
+                    *status == 'P' ? &order : &(struct journal_order){.status = "DELIVERED"});
+    order_table_take(l, at_ms + 10000, 0);
 }
 
 TEST(the_cursor_stays_on_its_order_while_others_leave_the_list)
 {
-    struct lives *l = dash->lives = lives_new("", "", 100);
+    struct order_table *l = activity->order_table = order_table_new("", "", 100);
     char id[ORDER_ID_SIZE];
 
     add_order(l, 1000, "SO-1", "P");
@@ -259,26 +262,26 @@ TEST(the_cursor_stays_on_its_order_while_others_leave_the_list)
     add_order(l, 5000, "SO-1", "D");
     keep_row();
     assert_int_equal(ui.lists[PANEL_ORDERS].cursor, 1);
-    assert_true(ui_chosen_order(&ui, dash, id));
+    assert_true(ui_chosen_order(&ui, activity, id));
     assert_string_equal(id, "SO-3");
     add_order(l, 6000, "SO-3", "D");
-    assert_true(ui_chosen_order(&ui, dash, id)); /* what the last picture shows */
+    assert_true(ui_chosen_order(&ui, activity, id)); /* what the last picture shows */
     assert_string_equal(id, "SO-3");
     keep_row();
-    assert_true(ui_chosen_order(&ui, dash, id));
+    assert_true(ui_chosen_order(&ui, activity, id));
     assert_string_equal(id, "SO-4");
     press("k");
     keep_row();
-    assert_true(ui_chosen_order(&ui, dash, id));
+    assert_true(ui_chosen_order(&ui, activity, id));
     assert_string_equal(id, "SO-2");
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
 {
-    struct dash *whole = dash_new(1, 1);
-    struct dash *a = dash_new(1, 1);
-    struct dash *b = dash_new(1, 1);
+    struct activity *whole = activity_new(1, 1);
+    struct activity *a = activity_new(1, 1);
+    struct activity *b = activity_new(1, 1);
 
     (void)state;
     feed(1, 50);
@@ -291,12 +294,12 @@ TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
     assert_int_equal(ui.panel, PANEL_ERRORS);
     press("\t\t");
     assert_int_equal(ui.panel, PANEL_EVENTS);
-    dash_join(whole, a);
-    dash_join(whole, b);
+    activity_join(whole, a);
+    activity_join(whole, b);
     ui_press(&ui, whole, 't', PAGE);
     assert_int_equal(ui.panel, PANEL_TRACKERS);
     ui_press(&ui, whole, 'g', PAGE);
-    ui_keep_row(&ui, &(struct figures){.dash = whole,
+    ui_keep_row(&ui, &(struct figures){.activity = whole,
                                        .trackers = (struct figures[]){{.name = "a"}, {.name = "b"}},
                                        .tracker_count = 2});
     assert_int_equal(ui.lists[ui.panel].cursor, 1);
@@ -304,9 +307,9 @@ TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
     assert_int_equal(ui.panel, PANEL_EVENTS);
     ui_press(&ui, whole, UI_KEY_BACK_TAB, PAGE);
     assert_int_equal(ui.panel, PANEL_TRACKERS);
-    dash_free(a);
-    dash_free(b);
-    dash_free(whole);
+    activity_free(a);
+    activity_free(b);
+    activity_free(whole);
 }
 
 TEST(a_filter_is_typed_and_cleared)
@@ -363,16 +366,16 @@ TEST(a_filter_longer_than_there_is_room_ends)
 
 TEST(ctrl_c_quits_anywhere_and_q_only_where_it_is_no_text)
 {
-    assert_int_equal(ui_press(&ui, dash, 'q', PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, activity, 'q', PAGE), UI_QUIT);
     press("/");
-    assert_int_equal(ui_press(&ui, dash, 'q', PAGE), UI_NOTHING);
-    assert_int_equal(ui_press(&ui, dash, 3, PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, activity, 'q', PAGE), UI_NOTHING);
+    assert_int_equal(ui_press(&ui, activity, 3, PAGE), UI_QUIT);
     press("\n?");
-    assert_int_equal(ui_press(&ui, dash, 3, PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, activity, 3, PAGE), UI_QUIT);
     press("\033");
     ui_show_detail(&ui, "a\nb\n");
-    assert_int_equal(ui_press(&ui, dash, 'q', PAGE), UI_QUIT);
-    assert_int_equal(ui_press(&ui, dash, 3, PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, activity, 'q', PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, activity, 3, PAGE), UI_QUIT);
 }
 
 TEST(escape_closes_one_thing_at_a_time_and_never_quits)
@@ -392,7 +395,7 @@ TEST(escape_closes_one_thing_at_a_time_and_never_quits)
     assert_true(ui.is_zoomed);
     press("\033");
     assert_false(ui.is_zoomed);
-    assert_int_equal(ui_press(&ui, dash, UI_KEY_ESCAPE, PAGE), UI_NOTHING);
+    assert_int_equal(ui_press(&ui, activity, UI_KEY_ESCAPE, PAGE), UI_NOTHING);
 }
 
 TEST(panels_are_chosen_by_letter_number_and_tab)
@@ -405,7 +408,7 @@ TEST(panels_are_chosen_by_letter_number_and_tab)
     assert_int_equal(ui.panel, PANEL_PARTITIONS);
     press("\t");
     assert_int_equal(ui.panel, PANEL_EVENTS);
-    ui_press(&ui, dash, UI_KEY_BACK_TAB, PAGE);
+    ui_press(&ui, activity, UI_KEY_BACK_TAB, PAGE);
     assert_int_equal(ui.panel, PANEL_PARTITIONS);
 }
 
@@ -414,21 +417,21 @@ TEST(the_chosen_line_is_the_one_under_the_cursor)
     const struct place *place;
 
     (void)state;
-    assert_null(ui_chosen_place(&ui, dash));
+    assert_null(ui_chosen_place(&ui, activity));
     feed(1, 30);
-    place = ui_chosen_place(&ui, dash);
+    place = ui_chosen_place(&ui, activity);
     assert_int_equal(place->offset, 3000); /* the newest line if none is chosen */
     press("jjjjjjjjj");
-    place = ui_chosen_place(&ui, dash);
+    place = ui_chosen_place(&ui, activity);
     assert_false(place->is_log);
     assert_int_equal(place->offset, chosen_offset() * 100);
     press("p");
-    assert_null(ui_chosen_place(&ui, dash));
+    assert_null(ui_chosen_place(&ui, activity));
 }
 
 static int count_errors(void)
 {
-    struct ui_table t = ui_table(&ui, &(struct figures){.dash = dash}, PANEL_ERRORS);
+    struct ui_table t = ui_table(&ui, &(struct figures){.activity = activity}, PANEL_ERRORS);
 
     ui_table_release(&t);
     return t.count;
@@ -460,7 +463,7 @@ TEST(help_scrolls_and_any_other_key_closes_it_and_acts)
     assert_int_equal(ui.panel, PANEL_LOGS);
     press("?");
     assert_int_equal(ui.help_scroll, 0);
-    assert_int_equal(ui_press(&ui, dash, 'q', PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, activity, 'q', PAGE), UI_QUIT);
 }
 
 TEST(a_detail_scrolls_to_its_ends_and_no_further)

@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "base/wake.h"
-#include "kafka/kafka_reader.h"
+#include "kafka/kafka_dead_letters.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"
@@ -20,7 +20,7 @@ struct fixture {
     struct fake_log log;
     struct log log_port;
     int wake_fd;
-    struct kafka_reader *reader;
+    struct kafka_dead_letters *reader;
     struct dead_letters port;
     struct dead_letter_partition *partitions; /* borrowed from the reader */
     bool is_at_end[PARTITIONS];
@@ -77,11 +77,11 @@ static void open_reader(struct fixture *f, const char *topic, int timeout_ms)
 {
     struct err e = {0};
 
-    f->reader =
-        kafka_reader_open(&f->kafka.cfg, topic, GROUP, timeout_ms, f->wake_fd, &f->log_port, &e);
+    f->reader = kafka_dead_letters_open(&f->kafka.cfg, topic, GROUP, timeout_ms, f->wake_fd,
+                                        &f->log_port, &e);
     if (!f->reader)
         fail_msg("%s", e.text);
-    f->port = kafka_reader_port(f->reader);
+    f->port = kafka_dead_letters_port(f->reader);
     memset(f->is_at_end, 0, sizeof(f->is_at_end));
 }
 
@@ -119,7 +119,7 @@ static void close_reader(struct fixture *f)
 {
     struct err e = {0};
 
-    if (kafka_reader_close(f->reader, MOCK_PATIENCE_MS, &e) < 0)
+    if (kafka_dead_letters_close(f->reader, MOCK_PATIENCE_MS, &e) < 0)
         fail_msg("%s", e.text);
     f->reader = NULL;
 }
@@ -205,7 +205,7 @@ TEST(what_is_stored_while_a_commit_is_on_its_way_is_committed_too)
 TEST(another_reader_of_the_group_is_noticed_and_not_overwritten)
 {
     struct fixture *f = *state;
-    struct kafka_reader *first;
+    struct kafka_dead_letters *first;
     struct dead_letters first_port;
     struct err e = {0};
 
@@ -219,7 +219,7 @@ TEST(another_reader_of_the_group_is_noticed_and_not_overwritten)
     MOCK_WAIT(first_port.serve(first_port.self, &e) < 0, (void)0);
     assert_string_equal(e.text, "another program changes the offsets of the group " GROUP);
     e = (struct err){0};
-    assert_int_equal(kafka_reader_close(first, MOCK_PATIENCE_MS, &e), -1);
+    assert_int_equal(kafka_dead_letters_close(first, MOCK_PATIENCE_MS, &e), -1);
     assert_non_null(strstr(e.text, "another program"));
     begin_reader(f);
     assert_committed(f, 0, 5, "the second one's");
@@ -294,7 +294,7 @@ TEST(a_text_that_the_broker_finds_too_long_ends_the_close_at_once)
         mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 0,
                          RD_KAFKA_RESP_ERR_OFFSET_METADATA_TOO_LARGE);
     f->port.store(f->port.self, 0, 1, "long");
-    assert_int_equal(kafka_reader_close(f->reader, MOCK_PATIENCE_MS, &e), -1);
+    assert_int_equal(kafka_dead_letters_close(f->reader, MOCK_PATIENCE_MS, &e), -1);
     assert_non_null(strstr(e.text, "not committed"));
     assert_non_null(strstr(e.text, "Offset metadata"));
     f->reader = NULL;
@@ -367,7 +367,8 @@ TEST(a_bad_value_is_refused_even_if_it_is_replaced)
     struct err e = {0};
 
     config_set_property(&f->kafka.cfg, "auto.offset.reset", "earliestt", "test");
-    assert_null(kafka_reader_open(&f->kafka.cfg, TOPIC, GROUP, 1, f->wake_fd, &f->log_port, &e));
+    assert_null(
+        kafka_dead_letters_open(&f->kafka.cfg, TOPIC, GROUP, 1, f->wake_fd, &f->log_port, &e));
     assert_int_equal(err_exit_status(&e), 2);
 }
 
@@ -447,7 +448,7 @@ TEST(what_is_not_committed_at_the_close_is_reported_in_time)
     mock_kafka_answer(&f->kafka, false);
     f->port.store(f->port.self, 0, 2, "");
     began_ms = clock_now_ms();
-    assert_int_equal(kafka_reader_close(f->reader, 1000, &e), -1);
+    assert_int_equal(kafka_dead_letters_close(f->reader, 1000, &e), -1);
     assert_in_range(clock_now_ms() - began_ms, 0, 10 * MOCK_TURN_MS);
     assert_non_null(strstr(e.text, "not committed"));
     f->reader = NULL;

@@ -1,4 +1,4 @@
-#include "monitor/orders/lives.h"
+#include "monitor/orders/order_table.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -14,26 +14,26 @@
 #define NOT_TODAY  INT64_MAX /* as midnight: no order came since then */
 #define BYTES_EACH 100       /* so many may an order take on average */
 
-struct lives {
+struct order_table {
     struct life_store orders;
-    size_t max;                 /* of them */
-    size_t room;                /* bytes; beyond them, done orders are forgotten */
-    bool is_tight;              /* there is no room for the earlier steps of open orders */
-    struct lives_report known;  /* the statuses, all steps, and the orders that were forgotten */
-    struct lives_report report; /* the same with all orders */
+    size_t max;                  /* of them */
+    size_t room;                 /* bytes; beyond them, done orders are forgotten */
+    bool is_tight;               /* there is no room for the earlier steps of open orders */
+    struct order_summary known;  /* the statuses, all steps, and the orders that were forgotten */
+    struct order_summary report; /* the same with all orders */
     int64_t taken_ms;
 };
 
-uint8_t lives_add_status(struct lives *l, const char *name)
+uint8_t order_table_add_status(struct order_table *l, const char *name)
 {
-    return lives_report_add_status(&l->known, name);
+    return order_summary_add_status(&l->known, name);
 }
 
 /* ---- sums ---- */
 
 /* The steps of an order are counted again with each of its events. */
 struct step_count {
-    struct lives_report *report;
+    struct order_summary *report;
     int before; /* the first one */
     int by;     /* 1, or -1 to take them out */
 };
@@ -41,7 +41,7 @@ struct step_count {
 static void count_step(void *self, const struct life_stay *from, const struct life_stay *to)
 {
     const struct step_count *c = self;
-    struct lives_status *statuses = c->report->statuses;
+    struct status_summary *statuses = c->report->statuses;
 
     statuses[to->status].visits += c->by;
     statuses[to->status].steps_before += (int64_t)c->by * (c->before + to->steps);
@@ -52,7 +52,7 @@ static void count_step(void *self, const struct life_stay *from, const struct li
 }
 
 /* Counts the steps, or takes them out. Returns where the order is. */
-static struct life_stay count_steps(struct lives *l, const struct life *o,
+static struct life_stay count_steps(struct order_table *l, const struct life *o,
                                     const struct life_event *events, int by)
 {
     return life_follow(events, o->count, sizeof(*events), count_step,
@@ -64,16 +64,16 @@ static struct life_stay stay_of(const struct life *o)
     return life_follow(o->events, o->count, sizeof(*o->events), NULL, NULL);
 }
 
-static bool is_open(const struct lives *l, const struct life_stay *stay)
+static bool is_open(const struct order_table *l, const struct life_stay *stay)
 {
     return stay->is_there && !l->known.statuses[stay->status].is_final;
 }
 
 /* Adds the order to those of its status. */
-static void add_order(struct lives_report *r, const struct life *o, const struct life_stay *stay,
+static void add_order(struct order_summary *r, const struct life *o, const struct life_stay *stay,
                       int64_t midnight_ms)
 {
-    struct lives_status *s = &r->statuses[stay->status];
+    struct status_summary *s = &r->statuses[stay->status];
     int64_t later_ms = stay->since_ms - s->oldest_since_ms;
 
     if (!stay->is_there)
@@ -178,7 +178,7 @@ static int compare_use(const void *a, const void *b)
     return (x->since_ms > y->since_ms) - (x->since_ms < y->since_ms);
 }
 
-static void shorten_in_place(struct lives *l, struct life *o)
+static void shorten_in_place(struct order_table *l, struct life *o)
 {
     struct life shorter = *o;
     struct life_event kept = shorten(&shorter, o->events);
@@ -190,7 +190,7 @@ static void shorten_in_place(struct lives *l, struct life *o)
     life_put(&l->orders, o, &shorter, &kept, id, customer);
 }
 
-static size_t bytes_of(const struct lives *l)
+static size_t bytes_of(const struct order_table *l)
 {
     return (l->orders.used - l->orders.left) * sizeof(*l->orders.words);
 }
@@ -198,7 +198,7 @@ static size_t bytes_of(const struct lives *l)
 /* Forgets an eighth of the orders. Open ones only go when there are too many; if they take too much
  * memory, their earlier steps go. "Done today" stays right, and if older lines are still to be
  * read, they are hardly about these orders. */
-static void make_room(struct lives *l, bool is_full)
+static void make_room(struct order_table *l, bool is_full)
 {
     struct use *all = mem_alloc_array(l->orders.count, sizeof(*all));
     size_t most = l->orders.count / 8 + 1;
@@ -233,7 +233,7 @@ static void make_room(struct lives *l, bool is_full)
 
 /* Finds the order. It is one order, wherever its events come from. But if two topics name two
  * customers, two shops use the same id. */
-static struct life *find(const struct lives *l, const char *id, const char *customer,
+static struct life *find(const struct order_table *l, const char *id, const char *customer,
                          uint16_t topic_hash, bool *is_second)
 {
     struct life *o = life_find(&l->orders, id, NULL);
@@ -243,7 +243,8 @@ static struct life *find(const struct lives *l, const char *id, const char *cust
     return *is_second ? life_find(&l->orders, id, customer) : o;
 }
 
-void lives_add(struct lives *l, const struct journal_line *line, const struct journal_order *order)
+void order_table_add(struct order_table *l, const struct journal_line *line,
+                     const struct journal_order *order)
 {
     uint16_t topic_hash = (uint16_t)rng_hash(0, line->topic.text, line->topic.len);
     struct life_event events[LIFE_EVENTS_MAX + 1];
@@ -263,7 +264,7 @@ void lives_add(struct lives *l, const struct journal_line *line, const struct jo
         return;
     if (bytes_of(l) > l->room)
         make_room(l, false);
-    e = life_event_of(line, order, lives_add_status(l, order->status));
+    e = life_event_of(line, order, order_table_add_status(l, order->status));
     o = find(l, id, order->customer, topic_hash, &is_second);
     if (o) {
         changed = *o;
@@ -278,7 +279,7 @@ void lives_add(struct lives *l, const struct journal_line *line, const struct jo
     changed.is_second = is_second;
     if (change.total) {
         changed.total = order->total;
-        changed.currency = lives_report_add_currency(&l->known, order->currency) & 127u;
+        changed.currency = order_summary_add_currency(&l->known, order->currency) & 127u;
     }
     if (change.customer) {
         changed.topic_hash = topic_hash;
@@ -293,42 +294,44 @@ void lives_add(struct lives *l, const struct journal_line *line, const struct jo
 
 /* ---- the table ---- */
 
-struct lives *lives_new(const char *final_statuses, const char *overdue_after, int64_t max_orders)
+struct order_table *order_table_new(const char *final_statuses, const char *overdue_after,
+                                    int64_t max_orders)
 {
-    struct lives *l = mem_alloc(sizeof(*l));
+    struct order_table *l = mem_alloc(sizeof(*l));
 
-    lives_report_init(&l->known, final_statuses, overdue_after);
+    order_summary_init(&l->known, final_statuses, overdue_after);
     l->max = (size_t)max_orders;
     l->room = (l->max + 1024) * BYTES_EACH;
     return l;
 }
 
-void lives_free(struct lives *l)
+void order_table_free(struct order_table *l)
 {
     if (l)
         life_store_release(&l->orders);
     free(l);
 }
 
-bool lives_is_too_long(const struct lives_status *s, int64_t waits_ms)
+bool order_table_is_too_long(const struct status_summary *s, int64_t waits_ms)
 {
     return s->limit_ms > 0 && waits_ms > s->limit_ms;
 }
 
-static bool is_overdue(const struct lives *l, const struct life_stay *stay)
+static bool is_overdue(const struct order_table *l, const struct life_stay *stay)
 {
     return is_open(l, stay) &&
-           lives_is_too_long(&l->report.statuses[stay->status], l->taken_ms - stay->since_ms);
+           order_table_is_too_long(&l->report.statuses[stay->status], l->taken_ms - stay->since_ms);
 }
 
-void lives_set_lacks(struct lives *l, const char *lacks)
+void order_table_set_lacks(struct order_table *l, const char *lacks)
 {
     utf8_copy(l->known.lacks, sizeof(l->known.lacks), lacks);
 }
 
-const struct lives_report *lives_take(struct lives *l, int64_t now_ms, int64_t midnight_ms)
+const struct order_summary *order_table_take(struct order_table *l, int64_t now_ms,
+                                             int64_t midnight_ms)
 {
-    struct lives_report *r = &l->report;
+    struct order_summary *r = &l->report;
     bool has_late = false; /* only then are the orders read again, when the limits are known */
 
     if (now_ms >= l->taken_ms && now_ms - l->taken_ms < (int64_t)l->orders.count / 500)
@@ -342,9 +345,10 @@ const struct lives_report *lives_take(struct lives *l, int64_t now_ms, int64_t m
         if (is_open(l, &stay))
             histogram_add(&r->statuses[stay.status].waits, now_ms - stay.since_ms);
     }
-    lives_report_finish(r);
-    for (const struct lives_status *s = r->statuses; s < r->statuses + LIVES_STATUSES; s++)
-        has_late |= s->orders && !s->is_final && lives_is_too_long(s, now_ms - s->oldest_since_ms);
+    order_summary_finish(r);
+    for (const struct status_summary *s = r->statuses; s < r->statuses + ORDER_TABLE_STATUSES; s++)
+        has_late |=
+            s->orders && !s->is_final && order_table_is_too_long(s, now_ms - s->oldest_since_ms);
     for (const struct life *o = NULL; has_late && (o = life_next(&l->orders, o));) {
         struct life_stay stay = stay_of(o);
         bool is_late = is_overdue(l, &stay);
@@ -355,40 +359,41 @@ const struct lives_report *lives_take(struct lives *l, int64_t now_ms, int64_t m
     return r;
 }
 
-const struct lives_status *lives_status(const struct lives *l, const struct life_stay *stay)
+const struct status_summary *order_table_status(const struct order_table *l,
+                                                const struct life_stay *stay)
 {
-    const struct lives_status *s = &l->report.statuses[stay->status];
+    const struct status_summary *s = &l->report.statuses[stay->status];
 
     return *s->name ? s : &l->known.statuses[stay->status]; /* it is new */
 }
 
-const struct lives_report *lives_last(const struct lives *l)
+const struct order_summary *order_table_last(const struct order_table *l)
 {
     return &l->report;
 }
 
 static int compare_orders(const void *a, const void *b)
 {
-    const struct lives_order *x = a;
-    const struct lives_order *y = b;
+    const struct listed_order *x = a;
+    const struct listed_order *y = b;
 
     return x->since_ms != y->since_ms ? (x->since_ms > y->since_ms ? 1 : -1) : strcmp(x->id, y->id);
 }
 
-static struct lives_order order_for(const struct lives *l, const struct life *o,
-                                    const struct life_stay *stay)
+static struct listed_order order_for(const struct order_table *l, const struct life *o,
+                                     const struct life_stay *stay)
 {
-    return (struct lives_order){.status = &l->report.statuses[stay->status],
-                                .since_ms = stay->since_ms,
-                                .is_refused = stay->is_refused,
-                                .is_overdue = is_overdue(l, stay),
-                                .total = o->total,
-                                .currency = l->known.currencies[o->currency],
-                                .id = life_id(o),
-                                .customer = life_customer(o)};
+    return (struct listed_order){.status = &l->report.statuses[stay->status],
+                                 .since_ms = stay->since_ms,
+                                 .is_refused = stay->is_refused,
+                                 .is_overdue = is_overdue(l, stay),
+                                 .total = o->total,
+                                 .currency = l->known.currencies[o->currency],
+                                 .id = life_id(o),
+                                 .customer = life_customer(o)};
 }
 
-bool lives_find(const struct lives *l, const char *id, struct lives_order *order)
+bool order_table_find(const struct order_table *l, const char *id, struct listed_order *order)
 {
     const struct life *o = life_find(&l->orders, id, NULL);
     struct life_stay stay;
@@ -399,7 +404,8 @@ bool lives_find(const struct lives *l, const char *id, struct lives_order *order
     return true;
 }
 
-size_t lives_list(const struct lives *l, int status, size_t max, struct lives_order **orders)
+size_t order_table_list(const struct order_table *l, int status, size_t max,
+                        struct listed_order **orders)
 {
     int64_t until_ms = INT64_MAX; /* so old are the first `max` at least */
     size_t count = 0;

@@ -5,10 +5,10 @@
 #include <stdint.h>
 
 #include "base/histogram.h"
-#include "monitor/health/counts.h"
 #include "monitor/health/file_state.h"
 #include "monitor/health/partition.h"
-#include "monitor/orders/lives.h"
+#include "monitor/health/time_counts.h"
+#include "monitor/orders/order_table.h"
 #include "monitor/orders/refused.h"
 #include "record/journal_line.h"
 #include "record/log_line.h"
@@ -17,9 +17,9 @@
  * figures, health and paint read it. Counters cover all lines, lists keep only the recent ones.
  * Pure: the caller passes the time. All times are wall clock, in milliseconds.
  *
- * With several trackers, each one has a dash of its own, called a part, and one more dash, the
- * whole, covers them all. A line that is given to a part also counts in the whole, which has the
- * lists. */
+ * With several trackers, each one has an activity of its own, called a part, and one more activity,
+ * the whole, covers them all. A line that is given to a part also counts in the whole, which has
+ * the lists. */
 
 enum row_kind {
     ROW_OK,
@@ -56,11 +56,11 @@ struct row {
  * in `buffer`. Few rows are ever shown, so it is not made before. */
 const char *row_text(const struct row *row, char buffer[ROW_TEXT_SIZE]);
 
-#define DASH_PARTS 64
+#define ACTIVITY_PARTS 64
 
 /* The last rows of a list, those of several trackers by time. */
 struct ring {
-    struct row **rows; /* room for those of DASH_PARTS + 1 trackers; */
+    struct row **rows; /* room for those of ACTIVITY_PARTS + 1 trackers; */
     size_t first;      /* the oldest one is here, and the others follow */
     size_t count;
     size_t kept;    /* so many for each tracker */
@@ -69,11 +69,11 @@ struct ring {
 
 void ring_release(struct ring *r);
 
-#define DASH_LATENCY_SECONDS 128
-#define DASH_READINGS        6
-#define DASH_LAST            100
-#define DASH_LARGE_GAP       1000 /* offsets */
-#define DASH_REFUSED         10000
+#define ACTIVITY_LATENCY_SECONDS 128
+#define ACTIVITY_READINGS        6
+#define ACTIVITY_LAST            100
+#define ACTIVITY_LARGE_GAP       1000 /* offsets */
+#define ACTIVITY_REFUSED         10000
 
 struct latency_second {
     int64_t second; /* since 1970 */
@@ -88,8 +88,8 @@ struct lag_reading {
     int64_t offsets; /* sum over the partitions: it grows while the tracker advances */
 };
 
-#define DASH_OUTAGE_MS 10000 /* a shorter one is soon forgotten */
-#define DASH_SPELL_MS  (INT64_C(15) * 60 * 1000)
+#define ACTIVITY_OUTAGE_MS 10000 /* a shorter one is soon forgotten */
+#define ACTIVITY_SPELL_MS  (INT64_C(15) * 60 * 1000)
 
 /* Something that happens again and again. It is over when it has not happened for 15 minutes. */
 struct spell {
@@ -98,7 +98,7 @@ struct spell {
     char why[600]; /* the reason of the last time, and the remedy if there is one, by the log */
 };
 
-struct dash_log {
+struct activity_log {
     int64_t newest_ms;  /* 0: no line so far */
     int64_t started_ms; /* the last start of the tracker; 0: not in the lines read */
     int64_t stopped_ms; /* when the tracker stopped; 0 unless the newest line says so */
@@ -125,7 +125,7 @@ struct dash_log {
     int64_t fatal_ms;                 /* of the last FATAL line; 0: none */
     struct tally errors;              /* ERROR lines per second */
     struct log_metrics metrics;
-    struct lag_reading readings[DASH_READINGS]; /* newest last */
+    struct lag_reading readings[ACTIVITY_READINGS]; /* newest last */
     int reading_count;
     int64_t metrics_ms; /* of the last metrics line; 0: none */
     double arriving;    /* new records per second between the last two; NAN: unknown */
@@ -135,21 +135,22 @@ struct dash_log {
 };
 
 /* The older part of a large journal. It is read after the recent part, for the totals only. */
-struct dash_history {
+struct activity_history {
     bool is_reading;
     bool is_skipped;  /* the user stopped it: the totals stay incomplete */
     int64_t position; /* bytes */
     int64_t size;
 };
 
-struct dash {
-    const char *name;               /* of the tracker; borrowed. NULL for a whole */
-    struct dash *whole;             /* of a part; else NULL */
-    struct dash *parts[DASH_PARTS]; /* of a whole; borrowed */
+struct activity {
+    const char *name;                       /* of the tracker; borrowed. NULL for a whole */
+    struct activity *whole;                 /* of a part; else NULL */
+    struct activity *parts[ACTIVITY_PARTS]; /* of a whole; borrowed */
     int part_count;
-    int number;          /* of a part: its index in `parts` */
-    int64_t since_ms;    /* the caller leaves out earlier lines; 0: none */
-    struct lives *lives; /* of the orders of all trackers; borrowed. NULL: they are not followed */
+    int number;       /* of a part: its index in `parts` */
+    int64_t since_ms; /* the caller leaves out earlier lines; 0: none */
+    struct order_table
+        *order_table; /* of the orders of all trackers; borrowed. NULL: they are not followed */
 
     struct ring events;
     struct ring logs;
@@ -159,7 +160,7 @@ struct dash {
     struct window window;
     struct partition_table partitions;
     struct error_groups errors;
-    struct latency_second *latency; /* DASH_LATENCY_SECONDS of them */
+    struct latency_second *latency; /* ACTIVITY_LATENCY_SECONDS of them */
     struct order_sums orders;
     struct histogram latency_total; /* of all lines, history included */
     int64_t latency_total_ms;       /* the sum of all latencies */
@@ -187,43 +188,45 @@ struct dash {
         int64_t at_ms;
         int64_t latency_ms; /* -1: unknown */
         bool is_failed;
-    } last[DASH_LAST]; /* records, by `live` */
+    } last[ACTIVITY_LAST]; /* records, by `live` */
 
-    struct dash_history history;
-    struct dash_log log;
+    struct activity_history history;
+    struct activity_log log;
     char topic[PARTITION_TOPIC]; /* of the newest event */
 };
 
-/* The lists keep so many rows for each tracker (at least 1). Never NULL; free with dash_free. */
-struct dash *dash_new(size_t events_kept, size_t logs_kept);
-void dash_free(struct dash *d);
+/* The lists keep so many rows for each tracker (at least 1). Never NULL; free with
+ * activity_free. */
+struct activity *activity_new(size_t events_kept, size_t logs_kept);
+void activity_free(struct activity *d);
 
-/* Makes `part` a part of `whole`, which takes at most DASH_PARTS and no lines of its own. Call it
- * before the first line of the part. While lines are counted, both must exist. */
-void dash_join(struct dash *whole, struct dash *part);
+/* Makes `part` a part of `whole`, which takes at most ACTIVITY_PARTS and no lines of its own. Call
+ * it before the first line of the part. While lines are counted, both must exist. */
+void activity_join(struct activity *whole, struct activity *part);
 
 /* Sums the readers and the histories of the parts up in the whole. */
-void dash_sum_readers(struct dash *whole);
+void activity_sum_readers(struct activity *whole);
 
 /* Count a line of the journal, or of the log. Lines of the history have no place: NULL. */
-void dash_event(struct dash *d, const struct journal_line *line, const struct place *place,
-                int64_t now_ms);
-void dash_log_line(struct dash *d, const struct log_line *line, const struct place *place);
+void activity_event(struct activity *d, const struct journal_line *line, const struct place *place,
+                    int64_t now_ms);
+void activity_log_line(struct activity *d, const struct log_line *line, const struct place *place);
 
 /* Ends the history, or gives it up. */
-void dash_end_history(struct dash *d);
+void activity_end_history(struct activity *d);
 
 /* Count a line that could not be parsed. `is_torn`: it is the unfinished end of an old file. */
-void dash_bad_event(struct dash *d, const char *text, size_t len, const struct place *place,
-                    bool is_torn, int64_t now_ms);
-void dash_bad_log_line(struct dash *d, bool is_torn);
+void activity_bad_event(struct activity *d, const char *text, size_t len, const struct place *place,
+                        bool is_torn, int64_t now_ms);
+void activity_bad_log_line(struct activity *d, bool is_torn);
 
 /* Adds a row to the list of the log, or of the journal. */
-struct row *dash_add_row(struct dash *d, bool is_log, int64_t at_ms, const struct place *place);
+struct row *activity_add_row(struct activity *d, bool is_log, int64_t at_ms,
+                             const struct place *place);
 
 /* The list of the log, or of the journal. */
-const struct ring *dash_ring(const struct dash *d, bool is_log);
+const struct ring *activity_ring(const struct activity *d, bool is_log);
 
 /* Goes through the rows of a list, newest first; `at` begins with 0. NULL after the last one.
  * Leaves out a tracker's gap if another one has recorded those offsets. */
-const struct row *dash_next(const struct dash *d, bool is_log, size_t *at);
+const struct row *activity_next(const struct activity *d, bool is_log, size_t *at);

@@ -88,7 +88,7 @@ struct tally_slot tally_sum(const struct tally *t, int64_t first, int64_t last);
 /* Where a line is, so that the detail view can read it again. */
 struct place {
     uint32_t file; /* as in struct tail_line */
-    int tracker;   /* the number of its dash */
+    int tracker;   /* the number of its activity */
     bool is_log;   /* it is in the log, not in the journal */
     int64_t offset;
     size_t len;

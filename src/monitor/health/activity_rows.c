@@ -1,4 +1,4 @@
-#include "monitor/health/dash.h"
+#include "monitor/health/activity.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -37,21 +37,22 @@ void ring_release(struct ring *r)
     free(r->rows);
 }
 
-const struct ring *dash_ring(const struct dash *d, bool is_log)
+const struct ring *activity_ring(const struct activity *d, bool is_log)
 {
     d = d->whole ? d->whole : d;
     return is_log ? &d->logs : &d->events;
 }
 
-struct row *dash_add_row(struct dash *d, bool is_log, int64_t at_ms, const struct place *place)
+struct row *activity_add_row(struct activity *d, bool is_log, int64_t at_ms,
+                             const struct place *place)
 {
-    struct dash *all = d->whole ? d->whole : d;
+    struct activity *all = d->whole ? d->whole : d;
     struct ring *r = is_log ? &all->logs : &all->events;
     size_t i = r->count;
     struct row *row;
 
     if (!r->rows)
-        r->rows = mem_alloc_array(r->kept * (DASH_PARTS + 1), sizeof(*r->rows));
+        r->rows = mem_alloc_array(r->kept * (ACTIVITY_PARTS + 1), sizeof(*r->rows));
     if (r->count < r->kept * (size_t)(all->part_count + !all->part_count)) {
         row = mem_alloc(sizeof(*row));
         r->count++;
@@ -76,7 +77,7 @@ struct row *dash_add_row(struct dash *d, bool is_log, int64_t at_ms, const struc
 }
 
 /* True for a gap of one tracker whose first offset another tracker has recorded. */
-static bool is_recorded_elsewhere(const struct dash *d, const struct row *row)
+static bool is_recorded_elsewhere(const struct activity *d, const struct row *row)
 {
     if (d->part_count == 0 || row->kind != ROW_GAP)
         return false;
@@ -89,9 +90,9 @@ static bool is_recorded_elsewhere(const struct dash *d, const struct row *row)
     return true;
 }
 
-const struct row *dash_next(const struct dash *d, bool is_log, size_t *at)
+const struct row *activity_next(const struct activity *d, bool is_log, size_t *at)
 {
-    const struct ring *r = dash_ring(d, is_log);
+    const struct ring *r = activity_ring(d, is_log);
 
     while (*at < r->count) {
         const struct row *row = *row_at(r, r->count - ++*at);

@@ -1,4 +1,4 @@
-#include "monitor/health/counts.h"
+#include "monitor/health/time_counts.h"
 
 #include <ctype.h>
 #include <math.h>

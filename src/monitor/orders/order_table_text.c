@@ -1,4 +1,4 @@
-#include "monitor/orders/lives.h"
+#include "monitor/orders/order_table.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -20,7 +20,7 @@ static struct text_buffer short_amount(double n, const char *currency)
                        *currency ? " " : "", currency);
 }
 
-struct text_buffer lives_money(const struct lives_report *r, const double *value)
+struct text_buffer order_table_money(const struct order_summary *r, const double *value)
 {
     int shown = r->main_currency;
     int others = -1;
@@ -42,11 +42,12 @@ struct text_buffer lives_money(const struct lives_report *r, const double *value
     return others > 0 ? format_text("%s +%d", text.text, others) : text;
 }
 
-void lives_first_overdue(const struct lives_report *r, int64_t now_ms, char *out, size_t size)
+void order_table_first_overdue(const struct order_summary *r, int64_t now_ms, char *out,
+                               size_t size)
 {
-    const struct lives_status *first = r->statuses;
+    const struct status_summary *first = r->statuses;
 
-    for (const struct lives_status *s = r->statuses; s < r->statuses + LIVES_STATUSES; s++)
+    for (const struct status_summary *s = r->statuses; s < r->statuses + ORDER_TABLE_STATUSES; s++)
         if (s->overdue && (!first->overdue || s->oldest_since_ms < first->oldest_since_ms))
             first = s;
     snprintf(out, size, "%s order%s too long: %s, %s %s ago", format_count(r->overdue).text,
@@ -55,20 +56,20 @@ void lives_first_overdue(const struct lives_report *r, int64_t now_ms, char *out
     utf8_trim(out);
 }
 
-void lives_put_status(struct screen *s, int x, int y, const struct lives_report *r,
-                      const struct lives_status *of, int64_t now_ms)
+void order_table_put_status(struct screen *s, int x, int y, const struct order_summary *r,
+                            const struct status_summary *of, int64_t now_ms)
 {
     enum style style = of && of->overdue ? STYLE_WARN : STYLE_TEXT;
     struct text_buffer count = format_count(of ? of->orders : 0);
 
     if (!of) {
-        screen_put(s, x, y, LIVES_COLUMNS, STYLE_TITLE,
+        screen_put(s, x, y, ORDER_TABLE_COLUMNS, STYLE_TITLE,
                    "status                 open         value  usual wait       oldest  overdue");
         return;
     }
     screen_put(s, x, y, 26 - (int)strlen(count.text), style, of->label);
     screen_put_right(s, x + 27, y, 9, style, count.text);
-    screen_put_right(s, x + 41, y, 14, STYLE_TEXT, lives_money(r, of->value).text);
+    screen_put_right(s, x + 41, y, 14, STYLE_TEXT, order_table_money(r, of->value).text);
     if (of->is_final)
         return;
     screen_put_right(s, x + 53, y, 12, STYLE_TEXT, format_wait(of->median_ms).text);
@@ -79,16 +80,16 @@ void lives_put_status(struct screen *s, int x, int y, const struct lives_report 
 
 /* Names the statuses that orders had the time to leave and did not: they may be final. The setting
  * replaces the usual words, so the hint names them, too. */
-static void add_never_left(const struct lives_report *r, int64_t now_ms, struct strbuf *out)
+static void add_never_left(const struct order_summary *r, int64_t now_ms, struct strbuf *out)
 {
     const char *list = *r->final_statuses ? r->final_statuses : status_final_words;
     LOCAL_STRBUF last = {0};
     LOCAL_STRBUF final = {0};
 
     for (int i = 0; i < r->shown_count; i++) {
-        const struct lives_status *s = &r->statuses[r->shown[i]];
+        const struct status_summary *s = &r->statuses[r->shown[i]];
 
-        if (s->is_last && r->shown[i] < LIVES_OTHER && now_ms - s->oldest_since_ms > HOUR_MS)
+        if (s->is_last && r->shown[i] < ORDER_TABLE_OTHER && now_ms - s->oldest_since_ms > HOUR_MS)
             strbuf_addf(&last, "%s, ", s->label);
         if (s->is_final && !status_is_listed(list, s->label))
             strbuf_addf(&final, "%s, ", s->label);
@@ -101,9 +102,9 @@ static void add_never_left(const struct lives_report *r, int64_t now_ms, struct 
 }
 
 /* Where orders have one status at most, there is no life cycle. */
-static void add_summary(const struct lives_report *r, int64_t now_ms, struct strbuf *out)
+static void add_summary(const struct order_summary *r, int64_t now_ms, struct strbuf *out)
 {
-    const struct lives_status *most = NULL; /* of those with done orders */
+    const struct status_summary *most = NULL; /* of those with done orders */
     int64_t orders = r->orders + r->not_followed;
     LOCAL_STRBUF others = {0};
 
@@ -115,13 +116,13 @@ static void add_summary(const struct lives_report *r, int64_t now_ms, struct str
         return;
     }
     for (int i = 0; i < r->shown_count; i++) {
-        const struct lives_status *s = &r->statuses[r->shown[i]];
+        const struct status_summary *s = &r->statuses[r->shown[i]];
 
         if (s->is_final && (!most || s->today > most->today))
             most = s;
     }
     for (int i = 0; i < r->shown_count; i++) {
-        const struct lives_status *s = &r->statuses[r->shown[i]];
+        const struct status_summary *s = &r->statuses[r->shown[i]];
 
         if (s->is_final && s != most)
             strbuf_addf(&others, "%s%s %s", others.len ? ", " : " (", format_count(s->today).text,
@@ -135,27 +136,27 @@ static void add_summary(const struct lives_report *r, int64_t now_ms, struct str
     add_never_left(r, now_ms, out);
 }
 
-void lives_text(const struct lives_report *r, int64_t now_ms, struct strbuf *out)
+void order_table_text(const struct order_summary *r, int64_t now_ms, struct strbuf *out)
 {
-    struct lives_status open = {.orders = r->open, .overdue = r->overdue, .median_ms = -1};
+    struct status_summary open = {.orders = r->open, .overdue = r->overdue, .median_ms = -1};
     LOCAL_STRBUF summary = {0};
     struct screen s = {0};
     int row = 1;
 
-    screen_init(&s, LIVES_COLUMNS, r->shown_count + 2, false);
-    lives_put_status(&s, 0, 0, r, NULL, now_ms);
+    screen_init(&s, ORDER_TABLE_COLUMNS, r->shown_count + 2, false);
+    order_table_put_status(&s, 0, 0, r, NULL, now_ms);
     for (int i = 0; i < r->shown_count; i++) {
-        const struct lives_status *of = &r->statuses[r->shown[i]];
+        const struct status_summary *of = &r->statuses[r->shown[i]];
 
         if (of->is_final)
             continue;
-        lives_put_status(&s, 0, row++, r, of, now_ms);
+        order_table_put_status(&s, 0, row++, r, of, now_ms);
         if (of->orders && (open.oldest_since_ms == 0 || of->oldest_since_ms < open.oldest_since_ms))
             open.oldest_since_ms = of->oldest_since_ms;
     }
     strcpy(open.label, "open");
     memcpy(open.value, r->open_value, sizeof(open.value));
-    lives_put_status(&s, 0, row++, r, &open, now_ms);
+    order_table_put_status(&s, 0, row++, r, &open, now_ms);
     s.height = row;
     if (r->shown_count > 1)
         screen_text(&s, out);
@@ -168,8 +169,8 @@ void lives_text(const struct lives_report *r, int64_t now_ms, struct strbuf *out
     }
 }
 
-void lives_put_order(struct screen *s, int x, int y, int room, const struct lives_order *order,
-                     int64_t now_ms, int utc_offset_s)
+void order_table_put_order(struct screen *s, int x, int y, int room,
+                           const struct listed_order *order, int64_t now_ms, int utc_offset_s)
 {
     int id_room = room < 76 ? 20 : room > 92 ? 36 : room - 56; /* 36: a UUID */
     enum style style = order && order->is_overdue ? STYLE_WARN : STYLE_TEXT;
@@ -199,8 +200,8 @@ void lives_put_order(struct screen *s, int x, int y, int room, const struct live
                order->is_refused ? "REFUSED" : order->customer);
 }
 
-void lives_add_order(const struct lives_order *order, int64_t now_ms, int utc_offset_s,
-                     struct strbuf *out)
+void order_table_add_order(const struct listed_order *order, int64_t now_ms, int utc_offset_s,
+                           struct strbuf *out)
 {
     LOCAL_STRBUF line = {0};
 

@@ -20,13 +20,13 @@
 
 static int set_up(void **state)
 {
-    *state = dash_new(100, 20);
+    *state = activity_new(100, 20);
     return 0;
 }
 
 static int tear_down(void **state)
 {
-    dash_free(*state);
+    activity_free(*state);
     return 0;
 }
 
@@ -72,26 +72,26 @@ static struct record_line failure(int32_t partition, int64_t offset, int64_t at_
 }
 
 /* The row with this number, counted from 1. */
-static const struct row *event_row(const struct dash *d, uint64_t number)
+static const struct row *event_row(const struct activity *d, uint64_t number)
 {
     const struct row *row = NULL;
     size_t at = 0;
 
     for (uint64_t i = d->events.total; number && i >= number; i--)
-        row = dash_next(d, false, &at);
+        row = activity_next(d, false, &at);
     return row;
 }
 
-static void feed_text(struct dash *d, const char *text, size_t len)
+static void feed_text(struct activity *d, const char *text, size_t len)
 {
     struct journal_line line;
     struct place place = {.tracker = d->number, .len = len};
 
     assert_int_equal(journal_line_parse(&line, text, len), 0);
-    dash_event(d, &line, &place, NOW);
+    activity_event(d, &line, &place, NOW);
 }
 
-static void feed(struct dash *d, struct record_line r)
+static void feed(struct activity *d, struct record_line r)
 {
     struct strbuf line = {0};
 
@@ -100,7 +100,7 @@ static void feed(struct dash *d, struct record_line r)
     strbuf_release(&line);
 }
 
-static struct figures take(const struct dash *d)
+static struct figures take(const struct activity *d)
 {
     struct figures f = {0};
 
@@ -129,7 +129,7 @@ TEST(orders_that_are_sent_again_raise_no_alarm)
 }
 
 /* A minute of orders that waited, until 10 minutes ago, and some that did not. */
-static void feed_delay(struct dash *d)
+static void feed_delay(struct activity *d)
 {
     d->late_ms = 1000;
     for (int i = 0; i < 65; i++) {
@@ -159,7 +159,7 @@ TEST(what_kept_orders_waiting_is_named_after_it)
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct dash *d = dash_new(100, 10);
+        struct activity *d = activity_new(100, 10);
         struct figures f;
         char text[120];
 
@@ -173,7 +173,7 @@ TEST(what_kept_orders_waiting_is_named_after_it)
         snprintf(text, sizeof(text), "%s 16:53-16:54; all orders are caught up", cases[i].text);
         assert_string_equal(f.health.findings[HEALTH_LATENCY].text, text);
         assert_int_equal(f.health.findings[HEALTH_LATENCY].level, LEVEL_WARN);
-        dash_free(d);
+        activity_free(d);
     }
 }
 
@@ -215,7 +215,7 @@ TEST(a_tracker_that_never_had_a_partition_stands_by)
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct dash *d = dash_new(100, 10);
+        struct activity *d = activity_new(100, 10);
         struct figures f;
 
         feed_log(d, NOW - cases[i].age_ms, "INFO", "tracker started", "{\"group\":\"shop\"}");
@@ -226,7 +226,7 @@ TEST(a_tracker_that_never_had_a_partition_stands_by)
         assert_string_equal(f.health.findings[HEALTH_FRESHNESS].text, cases[i].text);
         assert_int_equal(f.health.level, cases[i].level);
         assert_int_equal(f.health.stale_since_ms, NOW - cases[i].age_ms);
-        dash_free(d);
+        activity_free(d);
     }
 }
 
@@ -244,7 +244,7 @@ TEST(the_other_members_are_named_until_the_partitions_of_the_tracker_change)
         {"periodic metrics", "{}", false},
         {"tracker started", "{}", true},
     };
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         feed_log(d, NOW, "INFO", "other members of the group have changed", "{\"others\":\"a\"}");
@@ -257,7 +257,7 @@ TEST(the_other_members_are_named_until_the_partitions_of_the_tracker_change)
 /* Orders may have come since its last metrics. */
 TEST(whether_orders_wait_is_unknown_after_a_crash)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     feed(d, message(0, 1, NOW - 20000));
     feed_log(d, NOW - 19000, "INFO", "periodic metrics",
@@ -301,7 +301,7 @@ TEST(nothing_read_means_nothing_known)
 
 TEST(rates_count_complete_seconds_by_the_lines_own_times)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     feed(d, message(0, 0, NOW - 500 * 1000)); /* long ago: all windows have passed since */
@@ -318,7 +318,7 @@ TEST(rates_count_complete_seconds_by_the_lines_own_times)
 
 TEST(a_short_observation_is_divided_by_its_own_length)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     feed(d, message(0, 0, NOW - 100));
@@ -332,7 +332,7 @@ TEST(a_short_observation_is_divided_by_its_own_length)
 
 TEST(success_is_cut_and_not_rounded)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     for (int i = 0; i < 999; i++)
@@ -349,7 +349,7 @@ TEST(success_is_cut_and_not_rounded)
 
 TEST(a_message_that_was_processed_after_retries_has_not_failed)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct record_line r = message(0, 0, NOW - 5000);
     struct figures f;
 
@@ -363,7 +363,7 @@ TEST(a_message_that_was_processed_after_retries_has_not_failed)
 
 TEST(orders_are_simulated_until_a_processor_has_one)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct record_line r = message(0, 0, NOW);
 
     feed(d, r);
@@ -379,7 +379,7 @@ TEST(orders_are_simulated_until_a_processor_has_one)
 
 TEST(the_last_start_says_whether_orders_are_simulated)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     feed_log(d, NOW - 5000, "INFO", "tracker started", "{\"processor\":\"command\"}");
     feed(d, message(0, 0, NOW - 6000));
@@ -390,7 +390,7 @@ TEST(the_last_start_says_whether_orders_are_simulated)
 
 TEST(the_last_records_are_those_of_a_day_at_most)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     for (int i = 0; i < 60; i++) {
         bool is_old = i < 30;
@@ -406,7 +406,7 @@ TEST(the_last_records_are_those_of_a_day_at_most)
 
 TEST(the_last_latency_is_that_of_orders_since_the_last_start)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     feed_log(d, NOW - 5000, "INFO", "tracker started", "{}");
     for (int i = 0; i < 60; i++) {
@@ -441,7 +441,7 @@ TEST(lines_of_a_writer_without_outcomes_fail_by_flag_or_error)
 
 TEST(gaps_and_duplicates_are_counted_per_partition)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     feed(d, message(3, 10, NOW - 5000));
@@ -470,7 +470,7 @@ static struct record_line after_skipped(struct record_line r, int64_t skipped)
  * is. */
 TEST(offsets_without_a_record_are_not_missing_but_a_line_is)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     feed(d, message(0, 10, NOW - 9000));
@@ -490,7 +490,7 @@ TEST(offsets_without_a_record_are_not_missing_but_a_line_is)
     assert_non_null(strstr(event_row(d, 4)->text, "1 offsets missing, up to @21"));
 }
 
-static void feed_skip(struct dash *d, int64_t from, int64_t to, int64_t elsewhere)
+static void feed_skip(struct activity *d, int64_t from, int64_t to, int64_t elsewhere)
 {
     struct strbuf line = {0};
 
@@ -508,7 +508,7 @@ static void feed_skip(struct dash *d, int64_t from, int64_t to, int64_t elsewher
 /* A line of its own records them, since no record follows yet. */
 TEST(offsets_skipped_at_the_end_are_not_missing_and_no_event)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     feed(d, message(0, 10, NOW - 9000));
@@ -534,7 +534,7 @@ TEST(what_another_tracker_processed_is_not_missing)
         "{\"timestamp\":\"2026-11-22T17:04:00.000Z\",\"event_type\":\"message.received\","
         "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":3000,"
         "\"deserialized\":true,\"offsets_skipped\":2,\"offsets_elsewhere\":2986}";
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     feed(d, message(0, 10, NOW - 9000));
@@ -551,7 +551,7 @@ TEST(what_another_tracker_processed_is_not_missing)
 TEST(what_cannot_be_a_number_of_offsets_explains_no_gap)
 {
     static const char *const said[] = {"-3", "1e99", "\"3\"", "null", "1000", "2.5"};
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     for (size_t i = 0; i < sizeof(said) / sizeof(said[0]); i++) {
@@ -572,7 +572,7 @@ TEST(what_cannot_be_a_number_of_offsets_explains_no_gap)
 
 TEST(a_jump_far_back_is_one_rewind)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     d->events_reader.path = "/srv/shop.events";
@@ -589,7 +589,7 @@ TEST(a_jump_far_back_is_one_rewind)
     assert_false(f.is_rewound);
 }
 
-static void feed_recreated(struct dash *d, int64_t from, int64_t to)
+static void feed_recreated(struct activity *d, int64_t from, int64_t to)
 {
     struct strbuf line = {0};
 
@@ -607,7 +607,7 @@ static void feed_recreated(struct dash *d, int64_t from, int64_t to)
 /* Its offsets start at 0 again: that is neither a rewind nor a duplicate. */
 TEST(a_recreated_topic_starts_over)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     feed(d, message(0, 5000, NOW - 5000));
@@ -624,7 +624,7 @@ TEST(a_recreated_topic_starts_over)
 
 TEST(a_gap_that_the_tracker_journaled_is_counted_once)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct strbuf line = {0};
     struct figures f;
 
@@ -644,7 +644,7 @@ TEST(a_gap_that_the_tracker_journaled_is_counted_once)
 
 TEST(lag_comes_from_the_metrics_and_unknown_is_not_zero)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     feed_log(d, NOW - 2000, "INFO", "periodic metrics", "{\"lag\":null,\"partitions\":[]}");
@@ -667,7 +667,7 @@ TEST(lag_comes_from_the_metrics_and_unknown_is_not_zero)
 TEST(a_partition_with_lag_is_behind_by_the_age_of_its_last_order)
 {
     static const int64_t wanted[] = {-1, 2012, 0};
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f = {0};
 
     for (int p = 0; p < 3; p++)
@@ -684,7 +684,7 @@ TEST(a_partition_with_lag_is_behind_by_the_age_of_its_last_order)
 
 TEST(rows_are_kept_newest_first_and_forgotten_at_the_end)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     for (int i = 0; i < 250; i++) {
         feed(d, message(0, i, NOW - 5000));
@@ -712,14 +712,14 @@ TEST(a_row_has_as_many_decimals_as_the_currency)
     struct journal_line line;
 
     assert_int_equal(journal_line_parse(&line, text, strlen(text)), 0);
-    dash_event(*state, &line, &(struct place){0}, line.timestamp_ms);
+    activity_event(*state, &line, &(struct place){0}, line.timestamp_ms);
     assert_string_equal(row_text(event_row(*state, 1), (char[ROW_TEXT_SIZE]){0}),
                         "paid\t    15000 JPY\t");
 }
 
 TEST(errors_are_grouped_with_their_digits_folded)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     const struct error_group *ranked[ERROR_GROUPS_MAX];
 
     feed(d, failure(0, 0, NOW - 5000, "bad byte 17 at 3"));
@@ -736,7 +736,7 @@ TEST(errors_are_grouped_with_their_digits_folded)
 
 TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     for (int i = 0; i < 6; i++) {
@@ -760,7 +760,7 @@ TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
                         "all refused orders have been processed since");
 }
 
-static void feed_refusal(struct dash *d, int64_t at_ms, const char *error)
+static void feed_refusal(struct activity *d, int64_t at_ms, const char *error)
 {
     struct record_line r = message(0, 0, at_ms);
 
@@ -827,7 +827,7 @@ TEST(after_a_change_of_format_the_dead_letters_of_a_deleted_topic_are_lost_too)
 TEST(a_latency_that_no_time_can_have_is_none)
 {
     static const int64_t cases[] = {INT64_MIN, INT64_MAX};
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     for (size_t i = 0; i < 2; i++) {
@@ -841,20 +841,20 @@ TEST(a_latency_that_no_time_can_have_is_none)
     assert_int_equal(f.latency.count, 0);
 }
 
-static void feed_old(struct dash *d, struct record_line r)
+static void feed_old(struct activity *d, struct record_line r)
 {
     struct strbuf text = {0};
     struct journal_line line;
 
     journal_line_write(&r, &text);
     assert_int_equal(journal_line_parse(&line, text.data, text.len - 1), 0);
-    dash_event(d, &line, NULL, NOW);
+    activity_event(d, &line, NULL, NOW);
     strbuf_release(&text);
 }
 
 TEST(history_adds_to_the_totals_and_joins_the_offsets)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     d->history.is_reading = true;
@@ -870,7 +870,7 @@ TEST(history_adds_to_the_totals_and_joins_the_offsets)
     assert_int_equal(f.minute.received, 3);
     assert_int_equal(f.last_count, 3);
     assert_int_equal(f.gaps, -1); /* unknown until the history is read */
-    dash_end_history(d);
+    activity_end_history(d);
     f = take(d);
     assert_true(f.totals_complete);
     assert_int_equal(f.total.received, 105);
@@ -888,7 +888,7 @@ TEST(history_adds_to_the_totals_and_joins_the_offsets)
 /* The recent part of the journal begins within a replay. */
 TEST(a_replay_that_began_in_the_history_is_no_duplicate)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct record_line r = message(0, 50, NOW - 5000);
 
     d->history.is_reading = true;
@@ -897,7 +897,7 @@ TEST(a_replay_that_began_in_the_history_is_no_duplicate)
     assert_int_equal(take(d).health.findings[HEALTH_PROGRESS].level, LEVEL_CRIT);
     for (int i = 0; i < 100; i++)
         feed_old(d, message(0, i, NOW - 9000000));
-    dash_end_history(d);
+    activity_end_history(d);
     assert_int_equal(take(d).dups, 0);
     assert_int_equal(take(d).gaps, 0);
 }
@@ -905,7 +905,7 @@ TEST(a_replay_that_began_in_the_history_is_no_duplicate)
 /* Another tracker goes on with the partition. */
 TEST(a_replay_that_another_tracker_continues_is_over_here)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct record_line r = message(0, 10, NOW - 70000);
 
     r.replay = true;
@@ -917,7 +917,7 @@ TEST(a_replay_that_another_tracker_continues_is_over_here)
 
 TEST(latencies_count_again_after_the_clock_was_ahead)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     feed(d, message(0, 0, NOW - 5000 + 128000 * INT64_C(100)));
     feed_log(d, NOW + 86400000, "ERROR", "boom", "{}");
@@ -929,7 +929,7 @@ TEST(latencies_count_again_after_the_clock_was_ahead)
 
 TEST(history_that_is_skipped_halfway_leaves_no_gap)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     d->history.is_reading = true;
@@ -937,7 +937,7 @@ TEST(history_that_is_skipped_halfway_leaves_no_gap)
     feed_old(d, message(0, 0, NOW - 9000000));
     feed_old(d, message(1, 0, NOW - 9000000));
     d->history.is_skipped = true;
-    dash_end_history(d);
+    activity_end_history(d);
     feed(d, message(1, 9000, NOW - 2000)); /* the first line that was read after the skipped ones */
     f = take(d);
     assert_int_equal(f.gaps, 0);
@@ -951,7 +951,7 @@ TEST(history_that_is_skipped_halfway_leaves_no_gap)
 TEST(a_topic_recreated_after_the_history_has_no_offsets_in_common_with_it)
 {
     static const int64_t earlier[] = {50, 5000};
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     d->history.is_reading = true;
@@ -960,7 +960,7 @@ TEST(a_topic_recreated_after_the_history_has_no_offsets_in_common_with_it)
     feed(d, message(0, 100, NOW - 4000)); /* offsets 1 to 99 are missing */
     for (size_t i = 0; i < sizeof(earlier) / sizeof(earlier[0]); i++)
         feed_old(d, message(0, earlier[i], NOW - 9000000));
-    dash_end_history(d);
+    activity_end_history(d);
     f = take(d);
     assert_int_equal(f.dups, 0);
     assert_int_equal(f.gaps, 99); /* those of the old topic are not known: it was read later */
@@ -968,13 +968,13 @@ TEST(a_topic_recreated_after_the_history_has_no_offsets_in_common_with_it)
 
 TEST(offsets_without_a_record_between_history_and_now_are_not_missing)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f;
 
     d->history.is_reading = true;
     feed(d, after_skipped(message(0, 105, NOW - 5000), 3)); /* offsets 102 to 104 hold no record */
     feed_old(d, message(0, 99, NOW - 9000000));
-    dash_end_history(d);
+    activity_end_history(d);
     f = take(d);
     assert_int_equal(f.gaps, 2); /* offsets 100 and 101 */
 }
@@ -987,7 +987,7 @@ TEST(while_the_log_says_that_kafka_is_unavailable_the_verdict_is_critical)
 
     (void)state;
     for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
-        struct dash *d = dash_new(10, 10);
+        struct activity *d = activity_new(10, 10);
 
         feed(d, message(0, 1, NOW - 1000));
         feed_log(d, NOW - 9000, "WARN", unavailable, "{}");
@@ -1014,7 +1014,7 @@ TEST(while_the_log_says_that_kafka_is_unavailable_the_verdict_is_critical)
                  "not authorized to read the topic or group, no partition was assigned",
                  "{\"similar_lines_omitted\":8}"); /* a late summary */
         assert_int_equal(take(d).kafka_down_ms, -1);
-        dash_free(d);
+        activity_free(d);
     }
 }
 
@@ -1022,7 +1022,7 @@ TEST(a_loss_that_is_logged_again_counts_once)
 {
     static const char lost[] =
         "retention deleted records before they were read, continuing after them";
-    struct dash *d = dash_new(10, 10);
+    struct activity *d = activity_new(10, 10);
 
     (void)state;
     feed_log(d, NOW - 9000, "WARN", lost, "{\"partition\":0,\"from\":10,\"to\":17}");
@@ -1034,13 +1034,13 @@ TEST(a_loss_that_is_logged_again_counts_once)
     feed_log(d, NOW - 5000, "WARN", lost,
              "{\"partition\":0,\"from\":0,\"to\":5}"); /* a new topic */
     assert_int_equal(d->log.skips.count, 22);
-    dash_free(d);
+    activity_free(d);
 }
 
 TEST(while_the_processor_is_unavailable_the_verdict_is_critical_and_says_why)
 {
     static const char down[] = "processor is unavailable, partitions wait";
-    struct dash *d = dash_new(10, 10);
+    struct activity *d = activity_new(10, 10);
     struct figures f;
 
     (void)state;
@@ -1070,7 +1070,7 @@ TEST(while_the_processor_is_unavailable_the_verdict_is_critical_and_says_why)
     feed_log(d, NOW - 1000, "INFO", "periodic metrics",
              "{\"lag\":0,\"processor_unavailable\":false}");
     assert_int_equal(take(d).processor_down_ms, -1);
-    dash_free(d);
+    activity_free(d);
 }
 
 TEST(an_error_is_over_only_with_its_own_outage)
@@ -1088,20 +1088,20 @@ TEST(an_error_is_over_only_with_its_own_outage)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct dash *d = dash_new(10, 10);
+        struct activity *d = activity_new(10, 10);
 
         feed_log(d, NOW - 9000, "ERROR", cases[i].error, "{}");
         feed_log(d, NOW - 8000, "INFO", cases[i].then, "{\"processor_unavailable\":true}");
         feed_log(d, NOW - 7000, "INFO", cases[i].end, "{}");
         assert_string_equal(take(d).health.findings[HEALTH_ERRORS].text, cases[i].text);
-        dash_free(d);
+        activity_free(d);
     }
 }
 
 TEST(a_late_count_of_failed_attempts_does_not_bring_an_outage_back)
 {
     static const char retried[] = "attempt failed, retrying";
-    struct dash *d = dash_new(10, 10);
+    struct activity *d = activity_new(10, 10);
 
     (void)state;
     feed_log_error(d, NOW - 9000, "WARN", retried, "answered 503", "{}");
@@ -1111,12 +1111,12 @@ TEST(a_late_count_of_failed_attempts_does_not_bring_an_outage_back)
     feed_log_error(d, NOW - 1000, "WARN", retried, "answered 503",
                    "{\"similar_lines_omitted\":21}");
     assert_int_equal(take(d).failing_ms, -1);
-    dash_free(d);
+    activity_free(d);
 }
 
 TEST(answers_that_a_command_gave_to_nothing_are_those_of_the_last_metrics)
 {
-    struct dash *d = dash_new(10, 10);
+    struct activity *d = activity_new(10, 10);
 
     (void)state;
     assert_int_equal(take(d).processor.answers_ignored, -1);
@@ -1125,7 +1125,7 @@ TEST(answers_that_a_command_gave_to_nothing_are_those_of_the_last_metrics)
     feed_log(d, NOW - 1000, "INFO", "periodic metrics",
              "{\"lag\":0,\"processor_answers_ignored\":5}");
     assert_int_equal(take(d).processor.answers_ignored, 5);
-    dash_free(d);
+    activity_free(d);
 }
 
 TEST(all_workers_are_busy_and_orders_wait_is_it_the_handler)
@@ -1141,7 +1141,7 @@ TEST(all_workers_are_busy_and_orders_wait_is_it_the_handler)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct dash *d = dash_new(10, 10);
+        struct activity *d = activity_new(10, 10);
         char text[400];
         struct figures f;
 
@@ -1165,7 +1165,7 @@ TEST(all_workers_are_busy_and_orders_wait_is_it_the_handler)
             assert_string_equal(take(d).health.findings[HEALTH_PROCESSOR].text,
                                 "handler 1.5 s per order, 90 waiting; it needs about 60 workers "
                                 "and has 2: set processor.workers, restart");
-        dash_free(d);
+        activity_free(d);
     }
 }
 
@@ -1177,7 +1177,7 @@ TEST(a_tracker_that_gives_no_sign_of_life_is_stale_as_soon_as_the_limit_says)
                                             .latency_crit_ms = 10000,
                                             .dlq_crit = 1,
                                             .stale_ms = 3000};
-    struct dash *d = dash_new(10, 10);
+    struct activity *d = activity_new(10, 10);
     struct figures f = {0};
 
     (void)state;
@@ -1197,11 +1197,11 @@ TEST(a_tracker_that_gives_no_sign_of_life_is_stale_as_soon_as_the_limit_says)
     assert_int_equal(f.state, FLOW_STALE);
     assert_int_equal(f.health.level, LEVEL_CRIT);
     figures_release(&f);
-    dash_free(d);
+    activity_free(d);
 }
 
 /* Feeds `count` events, spread evenly over `seconds` up to `last_ms`. */
-static void feed_flow(struct dash *d, int count, int seconds, int64_t last_ms)
+static void feed_flow(struct activity *d, int count, int seconds, int64_t last_ms)
 {
     for (int i = 0; i < count; i++)
         feed(d, message(0, i, last_ms - (count - 1 - i) * seconds * INT64_C(1000) / count));
@@ -1228,7 +1228,7 @@ TEST(a_steady_flow_that_ends_without_a_word_is_reported_before_it_is_stale)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct dash *d = dash_new(10, 10);
+        struct activity *d = activity_new(10, 10);
         struct figures f;
 
         feed_flow(d, cases[i].events, cases[i].seconds, NOW - cases[i].event_age);
@@ -1238,13 +1238,13 @@ TEST(a_steady_flow_that_ends_without_a_word_is_reported_before_it_is_stale)
         assert_int_equal(f.state, FLOW_LIVE);
         if ((f.health.findings[HEALTH_FRESHNESS].level == LEVEL_WARN) != cases[i].is_reported)
             fail_msg("%s: %s", cases[i].name, f.health.findings[HEALTH_FRESHNESS].text);
-        dash_free(d);
+        activity_free(d);
     }
 }
 
 TEST(a_tracker_that_is_gone_is_reported_until_it_is_stale)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f = {0};
 
     feed_log(d, NOW, "INFO", "periodic metrics", "{\"lag\":0}");
@@ -1271,7 +1271,7 @@ TEST(silence_says_how_long_and_what_was_before)
 
 TEST(what_is_not_read_yet_is_no_silence)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     feed_flow(d, 2000, 10, NOW - 4200);
     d->events_reader.behind = 1;
@@ -1296,7 +1296,7 @@ TEST(a_flow_that_ends_while_the_tracker_runs_is_no_silence)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct dash *d = dash_new(10, 10);
+        struct activity *d = activity_new(10, 10);
         int64_t log_ms = NOW - cases[i].metrics_age * INT64_C(1000);
         struct figures f;
 
@@ -1311,7 +1311,7 @@ TEST(a_flow_that_ends_while_the_tracker_runs_is_no_silence)
             assert_string_equal(f.health.findings[HEALTH_FRESHNESS].text,
                                 "No order has been done since 17:04; before, there were 200/s, and "
                                 "the tracker runs");
-        dash_free(d);
+        activity_free(d);
     }
 }
 
@@ -1338,7 +1338,7 @@ TEST(a_tracker_that_released_its_journal_is_gone)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct dash *d = dash_new(10, 10);
+        struct activity *d = activity_new(10, 10);
         struct figures f;
 
         feed(d, message(0, 1, NOW - cases[i].event_age * INT64_C(1000)));
@@ -1354,13 +1354,13 @@ TEST(a_tracker_that_released_its_journal_is_gone)
         if (f.state != cases[i].state)
             fail_msg("%s: %s", cases[i].name, flow_state_names[f.state]);
         assert_int_equal(f.health.level == LEVEL_CRIT, cases[i].state != FLOW_LIVE);
-        dash_free(d);
+        activity_free(d);
     }
 }
 
 TEST(a_stop_says_whether_an_error_made_it)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     feed(d, message(0, 1, NOW - 3000));
     feed_log(d, NOW - 2000, "ERROR", "tracker stopped", "{}");
@@ -1375,7 +1375,7 @@ TEST(a_stop_says_whether_an_error_made_it)
 
 TEST(a_tracker_that_is_gone_says_for_how_long)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     feed(d, message(0, 1, NOW - 3000));
     d->events_reader.writer = WRITER_GONE;
@@ -1419,7 +1419,7 @@ TEST(the_state_follows_from_ages_and_lag)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct dash *d = dash_new(10, 10);
+        struct activity *d = activity_new(10, 10);
         char metadata[64];
         struct figures f;
 
@@ -1437,13 +1437,13 @@ TEST(the_state_follows_from_ages_and_lag)
             f.health.findings[HEALTH_FRESHNESS].level != cases[i].freshness)
             fail_msg("case %zu: state %s, %s", i, flow_state_names[f.state],
                      level_names[f.health.findings[HEALTH_FRESHNESS].level]);
-        dash_free(d);
+        activity_free(d);
     }
 }
 
 TEST(who_holds_the_lock_runs_even_if_its_log_is_not_found)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     feed(d, message(0, 1, NOW - 91000));
     assert_int_equal(take(d).state, FLOW_STALE);
@@ -1455,7 +1455,7 @@ TEST(who_holds_the_lock_runs_even_if_its_log_is_not_found)
 
 TEST(an_order_that_is_being_processed_after_a_quiet_time_is_no_standstill)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     feed(d, message(0, 1, NOW - 300000));
     feed_log(d, NOW - 5000, "INFO", "periodic metrics", "{\"lag\":1,\"head_of_line_ms\":2000}");
@@ -1466,7 +1466,7 @@ TEST(an_order_that_is_being_processed_after_a_quiet_time_is_no_standstill)
 
 TEST(a_partition_of_which_no_order_is_done_is_listed_if_orders_wait)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct figures f = {0};
 
     feed_log(d, NOW - 9000, "INFO", "tracker started", "{\"topic\":\"orders\"}");
@@ -1487,7 +1487,7 @@ TEST(the_verdict_on_a_watched_group_names_its_members_and_the_order_that_waits)
         int age_s;
         enum level level;
     } cases[] = {{310, LEVEL_CRIT}, {70, LEVEL_WARN}};
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     for (int i = 0; i < 2; i++) {
         char metrics[200];
@@ -1514,7 +1514,7 @@ TEST(the_verdict_on_a_watched_group_names_its_members_and_the_order_that_waits)
 
 TEST(a_lag_from_before_the_last_event_does_not_say_that_orders_wait)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     feed_log(d, NOW - 80000, "INFO", "periodic metrics", "{\"lag\":7}");
     feed(d, message(0, 1, NOW - 65000));
@@ -1524,7 +1524,7 @@ TEST(a_lag_from_before_the_last_event_does_not_say_that_orders_wait)
 
 TEST(the_rate_is_compared_with_that_of_an_hour_ago)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     int64_t offset = 0;
 
     for (int i = 0; i < 10; i++)
@@ -1556,7 +1556,7 @@ TEST(lag_is_growing_only_when_it_was_there_all_the_time)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct dash *d = dash_new(10, 10);
+        struct activity *d = activity_new(10, 10);
 
         for (int k = 0; k < 6; k++) {
             char metadata[160];
@@ -1568,7 +1568,7 @@ TEST(lag_is_growing_only_when_it_was_there_all_the_time)
             feed_log(d, NOW - (6 - k) * INT64_C(10000), "INFO", "periodic metrics", metadata);
         }
         assert_int_equal(take(d).health.findings[HEALTH_PROGRESS].level, cases[i].level);
-        dash_free(d);
+        activity_free(d);
     }
 }
 
@@ -1587,7 +1587,7 @@ TEST(a_backlog_of_a_slow_handler_is_seen_after_three_lines_of_metrics)
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct dash *d = dash_new(10, 10);
+        struct activity *d = activity_new(10, 10);
 
         for (int k = 0; k < 3; k++) {
             char metadata[200];
@@ -1600,33 +1600,34 @@ TEST(a_backlog_of_a_slow_handler_is_seen_after_three_lines_of_metrics)
         }
         if (take(d).health.findings[HEALTH_PROGRESS].level != cases[i].level)
             fail_msg("%s", cases[i].name);
-        dash_free(d);
+        activity_free(d);
     }
 }
 
 /* ---- several trackers ---- */
 
 struct pair {
-    struct dash *whole, *a, *b;
+    struct activity *whole, *a, *b;
     struct figures f;
 };
 
 static struct pair pair_of_trackers(void)
 {
-    struct pair p = {.whole = dash_new(100, 20), .a = dash_new(100, 20), .b = dash_new(100, 20)};
+    struct pair p = {
+        .whole = activity_new(100, 20), .a = activity_new(100, 20), .b = activity_new(100, 20)};
 
     p.a->name = "a";
     p.b->name = "b";
     p.a->events_reader.state = p.b->events_reader.state = READER_OPEN;
     p.a->events_reader.was_at_end = p.b->events_reader.was_at_end = true;
-    dash_join(p.whole, p.a);
-    dash_join(p.whole, p.b);
+    activity_join(p.whole, p.a);
+    activity_join(p.whole, p.b);
     return p;
 }
 
 static void take_pair(struct pair *p)
 {
-    dash_sum_readers(p->whole);
+    activity_sum_readers(p->whole);
     figures_take(&p->f, p->whole, &usual_settings, NOW);
     health_take(&p->f);
 }
@@ -1634,9 +1635,9 @@ static void take_pair(struct pair *p)
 static void free_pair(struct pair *p)
 {
     figures_release(&p->f);
-    dash_free(p->a);
-    dash_free(p->b);
-    dash_free(p->whole);
+    activity_free(p->a);
+    activity_free(p->b);
+    activity_free(p->whole);
 }
 
 /* An empty list says why it is: "b/tracker.events: Permission denied". */
@@ -1649,7 +1650,7 @@ TEST(of_several_readers_the_sum_names_the_one_that_failed)
     p.b->events_reader.path = "b/tracker.events";
     p.b->events_reader.state = READER_FAILED;
     p.b->events_reader.error = EACCES;
-    dash_sum_readers(p.whole);
+    activity_sum_readers(p.whole);
     assert_int_equal(p.whole->events_reader.error, EACCES);
     assert_string_equal(p.whole->events_reader.path, "b/tracker.events");
     free_pair(&p);
@@ -1683,7 +1684,7 @@ TEST(what_one_tracker_jumps_over_and_another_journals_is_no_gap)
     assert_int_equal(p.f.trackers[0].health.findings[HEALTH_INTEGRITY].level, LEVEL_OK);
     assert_int_equal(p.f.partition_count, 1);
     assert_int_equal(p.f.partitions[0].partition->newest_journal, 0);
-    while ((row = dash_next(p.whole, false, &at)) != NULL)
+    while ((row = activity_next(p.whole, false, &at)) != NULL)
         assert_int_equal(row->kind, ROW_OK);
     feed(p.a, message(0, 2009, NOW - 2000));
     feed(p.b, message(0, 2005, NOW - 2000));
@@ -1729,12 +1730,12 @@ TEST(rows_of_several_trackers_are_merged_by_time)
         feed(p.b, message(1, i, NOW - 8950 + i * 100));
     assert_int_equal(p.whole->events.total, 20);
     for (int i = 19; i >= 0; i--) {
-        const struct row *row = dash_next(p.whole, false, &at);
+        const struct row *row = activity_next(p.whole, false, &at);
 
         assert_int_equal(row->partition, i % 2);
         assert_int_equal(row->offset, i / 2);
     }
-    assert_null(dash_next(p.whole, false, &at));
+    assert_null(activity_next(p.whole, false, &at));
     free_pair(&p);
 }
 
@@ -1848,8 +1849,8 @@ TEST(history_of_several_trackers_adds_up_in_any_order)
         feed(p.b, message(0, i, NOW - 1000));
     for (int64_t i = 0; i < 500; i++)
         feed_old(i % 100 < 50 ? p.a : p.b, message(0, i, NOW - 5000000 + i));
-    dash_end_history(p.a);
-    dash_end_history(p.b);
+    activity_end_history(p.a);
+    activity_end_history(p.b);
     take_pair(&p);
     assert_int_equal(p.f.total.received, 520);
     assert_int_equal(p.f.gaps, 0);
@@ -1867,8 +1868,8 @@ TEST(skipped_history_of_several_trackers_leaves_no_gap)
     feed_old(p.b, message(0, 100, NOW - 9000000)); /* partition 0 moved to a */
     feed_old(p.b, message(1, 0, NOW - 9000000));
     p.a->history.is_skipped = p.b->history.is_skipped = true;
-    dash_end_history(p.a);
-    dash_end_history(p.b);
+    activity_end_history(p.a);
+    activity_end_history(p.b);
     feed(p.b, message(1, 9000, NOW - 2000));
     take_pair(&p);
     assert_int_equal(p.f.gaps, 0);
@@ -1885,7 +1886,7 @@ TEST(unread_history_may_hold_what_another_tracker_lacks)
 
     (void)state;
     p.b->history.is_skipped = true;
-    dash_end_history(p.b);
+    activity_end_history(p.b);
     feed(p.a, message(0, 100, NOW - 7200000));
     feed(p.a, message(0, 9000, NOW - 600000));
     feed(p.b, message(0, 8000, NOW - 650000));
@@ -1960,7 +1961,7 @@ TEST(a_recreated_topic_that_is_found_late_leaves_no_gap)
 /* After a change of kafka.topic the journal has partitions of both. */
 TEST(the_lag_belongs_to_the_topic_that_is_read)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
     struct record_line old = message(0, 5, NOW - 9000);
     struct figures f = {0};
 
@@ -1982,7 +1983,7 @@ TEST(the_lag_belongs_to_the_topic_that_is_read)
 /* Its tracker.metrics_interval_seconds is 300: no line for that long is normal. */
 TEST(a_tracker_that_seldom_logs_is_not_stale)
 {
-    struct dash *d = *state;
+    struct activity *d = *state;
 
     feed(d, message(0, 1, NOW - 900000));
     feed_log(d, NOW - 500000, "INFO", "periodic metrics", "{\"lag\":0}");

@@ -3,15 +3,15 @@
 #include "base/duration.h"
 #include "base/list.h"
 #include "base/utf8.h"
-#include "monitor/orders/lives.h"
+#include "monitor/orders/order_table.h"
 
 /* The statuses of a report: their names, limits and order. */
 
-#define FINAL_PLACES 8  /* of LIVES_OTHER, so that done orders are known as such */
+#define FINAL_PLACES 8  /* of ORDER_TABLE_OTHER, so that done orders are known as such */
 #define USUAL_COUNT  20 /* so many orders must have left a status to know how long is usual */
 #define LOADED_MS    10 /* orders that leave a status faster were loaded from a file */
 
-static bool is_final(const struct lives_report *r, const char *label)
+static bool is_final(const struct order_summary *r, const char *label)
 {
     return *r->final_statuses ? status_is_listed(r->final_statuses, label) : status_is_final(label);
 }
@@ -32,7 +32,7 @@ static bool next_limit(const char **rest, char label[STATUS_SIZE], int64_t *ms)
 }
 
 /* A duration without a name is for all statuses that have none of their own. */
-static int64_t limit_of(const struct lives_report *r, const char *label)
+static int64_t limit_of(const struct order_summary *r, const char *label)
 {
     const char *rest = r->overdue_after;
     char name[STATUS_SIZE];
@@ -49,10 +49,10 @@ static int64_t limit_of(const struct lives_report *r, const char *label)
 
 /* Finds the status with this name, or adds it. Of several spellings it has the last one by the
  * alphabet, which prefers small letters. */
-uint8_t lives_report_add_status(struct lives_report *r, const char *name)
+uint8_t order_summary_add_status(struct order_summary *r, const char *name)
 {
-    struct lives_status *s = r->statuses;
-    struct lives_status *end = s + r->status_count;
+    struct status_summary *s = r->statuses;
+    struct status_summary *end = s + r->status_count;
     char label[STATUS_SIZE];
 
     for (int i = 0; i < r->status_count; i++) /* most names came before */
@@ -67,8 +67,8 @@ uint8_t lives_report_add_status(struct lives_report *r, const char *name)
         if (!is_final(r, label) && !status_is_listed(r->overdue_after, label) &&
             status_is_event(name))
             return LIFE_NO_STATUS;
-        if (r->status_count >= LIVES_OTHER - (is_final(r, label) ? 0 : FINAL_PLACES))
-            return LIVES_OTHER;
+        if (r->status_count >= ORDER_TABLE_OTHER - (is_final(r, label) ? 0 : FINAL_PLACES))
+            return ORDER_TABLE_OTHER;
         s->is_final = is_final(r, label);
         s->limit_ms = limit_of(r, label);
         r->status_count++;
@@ -80,27 +80,27 @@ uint8_t lives_report_add_status(struct lives_report *r, const char *name)
     return (uint8_t)(s - r->statuses);
 }
 
-uint8_t lives_report_add_currency(struct lives_report *r, const char *name)
+uint8_t order_summary_add_currency(struct order_summary *r, const char *name)
 {
     int i = 0;
 
     while (i < r->currency_count && strcasecmp(r->currencies[i], name) != 0)
         i++;
-    if (i == LIVES_CURRENCIES)
-        return LIVES_CURRENCIES - 1;
+    if (i == ORDER_TABLE_CURRENCIES)
+        return ORDER_TABLE_CURRENCIES - 1;
     if (i == r->currency_count)
         for (char *c = r->currencies[r->currency_count++]; *name; name++)
             *c++ = *name >= 'a' && *name <= 'z' ? (char)(*name - 'a' + 'A') : *name;
     return (uint8_t)i;
 }
 
-void lives_report_init(struct lives_report *r, const char *final_statuses,
-                       const char *overdue_after)
+void order_summary_init(struct order_summary *r, const char *final_statuses,
+                        const char *overdue_after)
 {
     r->final_statuses = final_statuses ? final_statuses : "";
     r->overdue_after = overdue_after ? overdue_after : "";
-    for (int i = LIVES_OTHER; i < LIVES_STATUSES; i++) {
-        struct lives_status *s = &r->statuses[i];
+    for (int i = ORDER_TABLE_OTHER; i < ORDER_TABLE_STATUSES; i++) {
+        struct status_summary *s = &r->statuses[i];
 
         utf8_copy(s->name, sizeof(s->name), i == LIFE_NO_STATUS ? "no status yet" : "other");
         utf8_copy(s->label, sizeof(s->label), s->name);
@@ -111,7 +111,7 @@ void lives_report_init(struct lives_report *r, const char *final_statuses,
 /* ---- when all orders are in it ---- */
 
 /* A typing error in the setting must not go unnoticed: that order would never be overdue. */
-static void find_unknown_limit(struct lives_report *r)
+static void find_unknown_limit(struct order_summary *r)
 {
     const char *rest = r->overdue_after;
     char name[STATUS_SIZE];
@@ -120,15 +120,15 @@ static void find_unknown_limit(struct lives_report *r)
     while (!*r->unknown_limit && r->orders && next_limit(&rest, name, &ms)) {
         int i = 0;
 
-        while (i < LIVES_STATUSES && *name && !status_is_same(r->statuses[i].label, name))
+        while (i < ORDER_TABLE_STATUSES && *name && !status_is_same(r->statuses[i].label, name))
             i++;
-        if (i == LIVES_STATUSES)
+        if (i == ORDER_TABLE_STATUSES)
             utf8_copy(r->unknown_limit, sizeof(r->unknown_limit), name);
     }
 }
 
 /* A limit needs orders that left the status, and most must leave it. */
-static void fill_status(const struct lives_report *r, struct lives_status *s)
+static void fill_status(const struct order_summary *r, struct status_summary *s)
 {
     s->median_ms = histogram_median(&s->stays);
     s->p95_ms = histogram_quantile(&s->stays, 0.95);
@@ -139,7 +139,7 @@ static void fill_status(const struct lives_report *r, struct lives_status *s)
 }
 
 /* In the order in which orders reach them, final ones last. */
-static bool comes_before(const struct lives_status *a, const struct lives_status *b)
+static bool comes_before(const struct status_summary *a, const struct status_summary *b)
 {
     double x = (double)a->steps_before / (double)(a->visits + !a->visits);
     double y = (double)b->steps_before / (double)(b->visits + !b->visits);
@@ -149,7 +149,7 @@ static bool comes_before(const struct lives_status *a, const struct lives_status
     return x != y ? x < y : strcmp(a->name, b->name) < 0;
 }
 
-static void show(struct lives_report *r, int status)
+static void show(struct order_summary *r, int status)
 {
     int at = r->shown_count++;
 
@@ -158,10 +158,10 @@ static void show(struct lives_report *r, int status)
     r->shown[at] = status;
 }
 
-void lives_report_finish(struct lives_report *r)
+void order_summary_finish(struct order_summary *r)
 {
     r->open = r->orders - r->done;
-    for (int i = 0; i < LIVES_STATUSES; i++)
+    for (int i = 0; i < ORDER_TABLE_STATUSES; i++)
         fill_status(r, &r->statuses[i]);
     for (int i = 0; i < LIFE_NO_STATUS; i++)
         if (r->statuses[i].visits || r->statuses[i].orders)

@@ -1,4 +1,4 @@
-#include "monitor/health/dash.h"
+#include "monitor/health/activity.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -10,18 +10,18 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 
-struct dash *dash_new(size_t events_kept, size_t logs_kept)
+struct activity *activity_new(size_t events_kept, size_t logs_kept)
 {
-    struct dash *d = mem_alloc(sizeof(*d));
+    struct activity *d = mem_alloc(sizeof(*d));
 
     d->events.kept = events_kept;
     d->logs.kept = logs_kept;
-    d->latency = mem_alloc_array(DASH_LATENCY_SECONDS, sizeof(*d->latency));
+    d->latency = mem_alloc_array(ACTIVITY_LATENCY_SECONDS, sizeof(*d->latency));
     d->events_reader.behind_ms = d->log_reader.behind_ms = -1;
     return d;
 }
 
-void dash_free(struct dash *d)
+void activity_free(struct activity *d)
 {
     if (!d)
         return;
@@ -36,9 +36,9 @@ void dash_free(struct dash *d)
 /* Adds `count` cases that belong to the time `at_ms`. */
 static void spell_add(struct spell *s, int64_t at_ms, int64_t count)
 {
-    if (at_ms > s->last_ms + DASH_SPELL_MS)
+    if (at_ms > s->last_ms + ACTIVITY_SPELL_MS)
         *s = (struct spell){.first_ms = at_ms};
-    if (at_ms <= s->first_ms - DASH_SPELL_MS)
+    if (at_ms <= s->first_ms - ACTIVITY_SPELL_MS)
         return;
     s->first_ms = MIN(s->first_ms, at_ms);
     s->last_ms = MAX(s->last_ms, at_ms);
@@ -47,7 +47,7 @@ static void spell_add(struct spell *s, int64_t at_ms, int64_t count)
 
 /* ---- several trackers ---- */
 
-void dash_join(struct dash *whole, struct dash *part)
+void activity_join(struct activity *whole, struct activity *part)
 {
     part->whole = whole;
     part->number = whole->part_count;
@@ -76,15 +76,15 @@ static void add_reader(struct reader *sum, const struct reader *r)
     sum->torn += r->torn;
 }
 
-void dash_sum_readers(struct dash *whole)
+void activity_sum_readers(struct activity *whole)
 {
-    struct dash_history *h = &whole->history;
+    struct activity_history *h = &whole->history;
 
     whole->events_reader = whole->log_reader =
         (struct reader){.state = READER_NONE, .was_at_end = true, .behind_ms = -1};
-    *h = (struct dash_history){0};
+    *h = (struct activity_history){0};
     for (int i = 0; i < whole->part_count; i++) {
-        const struct dash *part = whole->parts[i];
+        const struct activity *part = whole->parts[i];
 
         add_reader(&whole->events_reader, &part->events_reader);
         add_reader(&whole->log_reader, &part->log_reader);
@@ -97,10 +97,10 @@ void dash_sum_readers(struct dash *whole)
 
 /* ---- the rows of recent events ---- */
 
-static void add_gap_row(struct dash *d, const struct journal_line *line, int64_t from, int64_t to,
-                        const struct place *place)
+static void add_gap_row(struct activity *d, const struct journal_line *line, int64_t from,
+                        int64_t to, const struct place *place)
 {
-    struct row *row = dash_add_row(d, false, line->timestamp_ms, place);
+    struct row *row = activity_add_row(d, false, line->timestamp_ms, place);
 
     row->kind = line->kind == JOURNAL_REPLAY ? ROW_REPLAY : ROW_GAP;
     row->partition = line->partition;
@@ -112,11 +112,11 @@ static void add_gap_row(struct dash *d, const struct journal_line *line, int64_t
                  row->kind == ROW_GAP ? "missing" : "reprocessed on purpose", to - 1);
 }
 
-static void add_message_row(struct dash *d, const struct journal_line *line,
+static void add_message_row(struct activity *d, const struct journal_line *line,
                             const struct journal_order *order,
                             const struct partition_change *change, const struct place *place)
 {
-    struct row *row = dash_add_row(d, false, line->timestamp_ms, place);
+    struct row *row = activity_add_row(d, false, line->timestamp_ms, place);
     char id[ORDER_ID_SIZE];
 
     row->kind = line->is_failed   ? ROW_FAILED
@@ -151,10 +151,10 @@ static bool has_own_latency(const struct journal_line *line)
     return line->has_latency && line->is_deserialized && line->first_timestamp_ms <= 0 && !is_old;
 }
 
-static void count_latency(struct dash *d, const struct journal_line *line, bool is_in_window)
+static void count_latency(struct activity *d, const struct journal_line *line, bool is_in_window)
 {
     int64_t second = line->timestamp_ms / 1000;
-    struct latency_second *l = &d->latency[(uint64_t)second % DASH_LATENCY_SECONDS];
+    struct latency_second *l = &d->latency[(uint64_t)second % ACTIVITY_LATENCY_SECONDS];
 
     histogram_add(&d->latency_total, line->latency_ms);
     d->latency_total_ms += MAX(line->latency_ms, 0);
@@ -175,22 +175,22 @@ static void count_latency(struct dash *d, const struct journal_line *line, bool 
 #define ORDERS_MS 62000 /* order_sums reports the last 60 complete seconds */
 
 /* Counts a dead letter, and notes what was processed in the end. */
-static void count_refused(struct dash *d, const struct journal_line *line)
+static void count_refused(struct activity *d, const struct journal_line *line)
 {
     bool is_refused = line->has_outcome && line->outcome == RECORD_DEAD_LETTERED;
 
     if (is_refused) {
-        if (line->timestamp_ms > d->refused.last_ms + DASH_SPELL_MS) {
+        if (line->timestamp_ms > d->refused.last_ms + ACTIVITY_SPELL_MS) {
             refused_free(d->refused_orders);
-            d->refused_orders = refused_new(line->timestamp_ms - DASH_SPELL_MS);
+            d->refused_orders = refused_new(line->timestamp_ms - ACTIVITY_SPELL_MS);
         }
         spell_add(&d->refused, line->timestamp_ms, 1);
     }
-    if (d->refused_orders && d->refused.count <= DASH_REFUSED && is_refused == line->is_failed)
+    if (d->refused_orders && d->refused.count <= ACTIVITY_REFUSED && is_refused == line->is_failed)
         refused_add(d->refused_orders, line);
 }
 
-static void count_message(struct dash *d, const struct journal_line *line,
+static void count_message(struct activity *d, const struct journal_line *line,
                           struct window_second *second, const struct place *place, int64_t now_ms)
 {
     struct window_second *minute = window_slot(&d->minutes, line->timestamp_ms / 60, now_ms / 60);
@@ -213,9 +213,9 @@ static void count_message(struct dash *d, const struct journal_line *line,
     if (is_late && line->timestamp_ms - line->latency_ms >= d->log.begin_ms)
         spell_add(&d->late, line->timestamp_ms - line->latency_ms, 1);
     if (place) {
-        d->last[d->live % DASH_LAST].at_ms = line->timestamp_ms;
-        d->last[d->live % DASH_LAST].latency_ms = has_latency ? line->latency_ms : -1;
-        d->last[d->live++ % DASH_LAST].is_failed = line->is_failed;
+        d->last[d->live % ACTIVITY_LAST].at_ms = line->timestamp_ms;
+        d->last[d->live % ACTIVITY_LAST].latency_ms = has_latency ? line->latency_ms : -1;
+        d->last[d->live++ % ACTIVITY_LAST].is_failed = line->is_failed;
         if (d->late_ms && has_latency)
             d->in_time = is_late ? 0 : d->in_time + 1;
         if (line->has_outcome && !line->is_failed)
@@ -227,7 +227,7 @@ static void count_message(struct dash *d, const struct journal_line *line,
 }
 
 /* A time in the future, of a clock that was wrong, counts until the next line only. */
-static void note_time(struct dash *d, int64_t at_ms, int64_t now_ms)
+static void note_time(struct activity *d, int64_t at_ms, int64_t now_ms)
 {
     if (!d->has_event || at_ms < d->first_ms)
         d->first_ms = at_ms;
@@ -244,7 +244,7 @@ static struct partition *partition_of(struct partition_table *t, const struct jo
 }
 
 /* Counts all but the offsets of a line. */
-static void count_line(struct dash *d, const struct journal_line *line,
+static void count_line(struct activity *d, const struct journal_line *line,
                        const struct journal_order *order, const char *topic,
                        const struct place *place, int64_t now_ms)
 {
@@ -264,7 +264,7 @@ static void count_line(struct dash *d, const struct journal_line *line,
     order_sums_items(&d->orders, line->timestamp_ms, &line->order);
 }
 
-static void add_rows(struct dash *d, const struct journal_line *line,
+static void add_rows(struct activity *d, const struct journal_line *line,
                      const struct journal_order *order, const struct partition_change *change,
                      const struct place *place)
 {
@@ -277,7 +277,7 @@ static void add_rows(struct dash *d, const struct journal_line *line,
 }
 
 /* What was not read may hold what seems to be missing, here and in the other journals. */
-static void skip_unread(struct dash *d, struct partition *p)
+static void skip_unread(struct activity *d, struct partition *p)
 {
     partition_skip_unread(p, p->old_end, p->begin);
     if (d->whole) {
@@ -288,8 +288,8 @@ static void skip_unread(struct dash *d, struct partition *p)
     }
 }
 
-void dash_event(struct dash *d, const struct journal_line *line, const struct place *place,
-                int64_t now_ms)
+void activity_event(struct activity *d, const struct journal_line *line, const struct place *place,
+                    int64_t now_ms)
 {
     struct partition *p = partition_of(&d->partitions, line);
     uint64_t dups = p->dups;
@@ -297,10 +297,10 @@ void dash_event(struct dash *d, const struct journal_line *line, const struct pl
     struct partition_change change = partition_count(p, line, d->number, !place, false);
     struct journal_order order = {.has_total = false};
 
-    if (line->kind == JOURNAL_MESSAGE && (d->lives || (place && !line->is_failed)))
+    if (line->kind == JOURNAL_MESSAGE && (d->order_table || (place && !line->is_failed)))
         journal_line_order(line, &order);
-    if (d->lives)
-        lives_add(d->lives, line, &order);
+    if (d->order_table)
+        order_table_add(d->order_table, line, &order);
     count_line(d, line, &order, p->topic, place, now_ms);
     if (line->kind == JOURNAL_MESSAGE && p->is_rewound)
         spell_add(&d->repeated, line->timestamp_ms, 1);
@@ -317,17 +317,17 @@ void dash_event(struct dash *d, const struct journal_line *line, const struct pl
         add_rows(d, line, &order, &change, place);
 }
 
-void dash_end_history(struct dash *d)
+void activity_end_history(struct activity *d)
 {
     d->history.is_reading = false;
     for (size_t i = 0; d->history.is_skipped && i < d->partitions.count; i++)
         skip_unread(d, d->partitions.items[i]);
 }
 
-void dash_bad_event(struct dash *d, const char *text, size_t len, const struct place *place,
-                    bool is_torn, int64_t now_ms)
+void activity_bad_event(struct activity *d, const char *text, size_t len, const struct place *place,
+                        bool is_torn, int64_t now_ms)
 {
-    struct row *row = dash_add_row(d, false, now_ms, place);
+    struct row *row = activity_add_row(d, false, now_ms, place);
     int shown = len < 100 ? (int)len : 100;
 
     d->events_reader.malformed += !is_torn;
@@ -341,13 +341,13 @@ void dash_bad_event(struct dash *d, const char *text, size_t len, const struct p
 
 /* ---- the log ---- */
 
-static void add_reading(struct dash_log *log, int64_t at_ms)
+static void add_reading(struct activity_log *log, int64_t at_ms)
 {
     if (log->metrics.lag < 0)
         return;
-    if (log->reading_count == DASH_READINGS)
+    if (log->reading_count == ACTIVITY_READINGS)
         memmove(&log->readings[0], &log->readings[1],
-                (DASH_READINGS - 1) * sizeof(log->readings[0]));
+                (ACTIVITY_READINGS - 1) * sizeof(log->readings[0]));
     else
         log->reading_count++;
     log->readings[log->reading_count - 1] = (struct lag_reading){
@@ -372,7 +372,7 @@ static double arriving(const struct log_metrics *before, const struct log_metric
 }
 
 /* The line of a stop has the last metrics, unless the tracker never knew its lag. */
-static void take_metrics(struct dash_log *log, const struct log_line *line)
+static void take_metrics(struct activity_log *log, const struct log_line *line)
 {
     struct log_metrics metrics = {0};
 
@@ -385,13 +385,13 @@ static void take_metrics(struct dash_log *log, const struct log_line *line)
     add_reading(log, line->timestamp_ms);
 }
 
-static void remember(struct dash_log *log, const char *what, int64_t first_ms, int64_t last_ms)
+static void remember(struct activity_log *log, const char *what, int64_t first_ms, int64_t last_ms)
 {
     struct spell *o = &log->outage;
 
-    if (strcmp(o->why, what) == 0 && first_ms - o->last_ms < DASH_SPELL_MS / 15)
+    if (strcmp(o->why, what) == 0 && first_ms - o->last_ms < ACTIVITY_SPELL_MS / 15)
         first_ms = o->first_ms;
-    if (last_ms - first_ms < DASH_OUTAGE_MS)
+    if (last_ms - first_ms < ACTIVITY_OUTAGE_MS)
         return;
     *o = (struct spell){.first_ms = first_ms, .last_ms = last_ms};
     utf8_copy(o->why, sizeof(o->why), what);
@@ -412,7 +412,7 @@ static void take_why(struct spell *o, const struct log_line *line)
 }
 
 /* `what` is for the time after it. An outage also ends with the tracker. */
-static void take_outage(struct dash_log *log, struct spell *o, const char *what,
+static void take_outage(struct activity_log *log, struct spell *o, const char *what,
                         const struct log_line *line, bool is_over, bool is_out)
 {
     is_over |= line->event == EVENT_TRACKER_STARTED || line->event == EVENT_TRACKER_STOPPED;
@@ -428,7 +428,7 @@ static void take_outage(struct dash_log *log, struct spell *o, const char *what,
         log->error_outage = o;
 }
 
-static void take_kafka(struct dash_log *log, const struct log_line *line)
+static void take_kafka(struct activity_log *log, const struct log_line *line)
 {
     bool is_late = log->is_assigned && log_line_is_count(line); /* see take_processor */
     bool is_denied = line->event == EVENT_KAFKA_READ_DENIED && !is_late;
@@ -444,7 +444,7 @@ static void take_kafka(struct dash_log *log, const struct log_line *line)
 
 /* The log counts repeated lines and writes their number later, when the outage may be over: such a
  * line is ignored. A metrics line has the current state. */
-static void take_processor(struct dash_log *log, const struct log_line *line)
+static void take_processor(struct activity_log *log, const struct log_line *line)
 {
     bool is_metrics = line->event == EVENT_TRACKER_METRICS;
     bool is_registry = line->event == EVENT_REGISTRY_UNAVAILABLE;
@@ -468,7 +468,7 @@ static void take_processor(struct dash_log *log, const struct log_line *line)
     }
 }
 
-static void take_journal(struct dash_log *log, const struct log_line *line)
+static void take_journal(struct activity_log *log, const struct log_line *line)
 {
     bool is_out = (line->event == EVENT_JOURNAL_BLOCKED || line->event == EVENT_JOURNAL_NO_SPACE) &&
                   !log_line_is_count(line);
@@ -480,7 +480,7 @@ static void take_journal(struct dash_log *log, const struct log_line *line)
 }
 
 /* A tracker that watches may log the same loss twice: as that of the group, then as its own. */
-static int64_t count_skipped(struct dash_log *log, const struct log_line *line)
+static int64_t count_skipped(struct activity_log *log, const struct log_line *line)
 {
     int64_t *known = &log->expired_to[(uint64_t)line->partition % LOG_METRICS_PARTITIONS];
     int64_t from = line->from;
@@ -493,7 +493,7 @@ static int64_t count_skipped(struct dash_log *log, const struct log_line *line)
 }
 
 /* What matters for longer than it lasts. */
-static void take_memory(struct dash_log *log, const struct log_line *line)
+static void take_memory(struct activity_log *log, const struct log_line *line)
 {
     bool is_skip =
         line->event == EVENT_OFFSETS_EXPIRED || line->event == EVENT_OFFSETS_SKIPPED ||
@@ -528,7 +528,7 @@ static void take_memory(struct dash_log *log, const struct log_line *line)
 }
 
 /* A partition of which no record is done has no journal line. It may be the one to look at. */
-static void add_waiting(struct dash *d)
+static void add_waiting(struct activity *d)
 {
     const struct log_metrics *m = &d->log.metrics;
     struct partition *p;
@@ -546,10 +546,10 @@ static void add_waiting(struct dash *d)
     }
 }
 
-void dash_log_line(struct dash *d, const struct log_line *line, const struct place *place)
+void activity_log_line(struct activity *d, const struct log_line *line, const struct place *place)
 {
-    struct row *row = dash_add_row(d, true, line->timestamp_ms, place);
-    struct dash_log *log = &d->log;
+    struct row *row = activity_add_row(d, true, line->timestamp_ms, place);
+    struct activity_log *log = &d->log;
     bool is_stop = line->event == EVENT_TRACKER_STOPPED;
 
     row->level = line->level;
@@ -590,7 +590,7 @@ void dash_log_line(struct dash *d, const struct log_line *line, const struct pla
     take_memory(log, line);
 }
 
-void dash_bad_log_line(struct dash *d, bool is_torn)
+void activity_bad_log_line(struct activity *d, bool is_torn)
 {
     d->log_reader.malformed += !is_torn;
     d->log_reader.torn += is_torn;

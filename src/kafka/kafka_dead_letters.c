@@ -1,4 +1,4 @@
-#include "kafka/kafka_reader.h"
+#include "kafka/kafka_dead_letters.h"
 
 #include <poll.h>
 #include <stdbool.h>
@@ -46,7 +46,7 @@ struct progress {
     bool is_overtaken; /* another program has changed the group's offsets */
 };
 
-struct kafka_reader {
+struct kafka_dead_letters {
     struct kafka_consumer consumer; /* first: the port passes the reader's address as its own */
     struct progress progress;
     int timeout_ms;
@@ -77,14 +77,14 @@ static bool is_final(rd_kafka_resp_err_t err)
 /* It never creates a topic. */
 static void ask_topic_exists(void *self)
 {
-    struct kafka_reader *r = self;
+    struct kafka_dead_letters *r = self;
     int ignored;
 
     r->answer = kafka_ask_topic(r->consumer.client.rk, r->asked, ASK_MS, &ignored, NULL);
 }
 
 /* Begins to ask about `name`, or takes the answer. Returns true with the result in `answer`. */
-static bool is_answered(struct kafka_reader *r, const char *name)
+static bool is_answered(struct kafka_dead_letters *r, const char *name)
 {
     if (r->call)
         return async_call_is_over(&r->call, 0) && strcmp(r->asked, name) == 0;
@@ -98,7 +98,7 @@ static bool is_answered(struct kafka_reader *r, const char *name)
 /* A topic without leaders exists. */
 static int find_topic(void *self, const char *name, struct err *e)
 {
-    struct kafka_reader *r = self;
+    struct kafka_dead_letters *r = self;
 
     if (!is_answered(r, name))
         return 0;
@@ -113,7 +113,7 @@ static int find_topic(void *self, const char *name, struct err *e)
 /* ---- before reading starts ---- */
 
 /* Returns true if the group has no commit for some of them. */
-static bool keep_partitions(struct kafka_reader *r, const struct offset_answer *answer)
+static bool keep_partitions(struct kafka_dead_letters *r, const struct offset_answer *answer)
 {
     bool is_new = false;
 
@@ -150,7 +150,7 @@ static void ask_earlier(struct earlier_group *g, int64_t deadline)
 /* An async call. All clients connect at the same time. */
 static void ask_all_earlier(void *self)
 {
-    struct kafka_reader *r = self;
+    struct kafka_dead_letters *r = self;
     int64_t deadline = clock_now_ms() + r->timeout_ms;
 
     for (int i = 0; i < RECORD_REASON_COUNT; i++) {
@@ -169,7 +169,7 @@ static void ask_all_earlier(void *self)
 
 /* Returns -1 with `e` when a group did not answer in time. One that this user may not read was most
  * probably never used: it counts as empty. */
-static int serve_earlier(struct kafka_reader *r, struct err *e)
+static int serve_earlier(struct kafka_dead_letters *r, struct err *e)
 {
     LOCAL_STRBUF denied = {0};
 
@@ -199,7 +199,7 @@ static int serve_earlier(struct kafka_reader *r, struct err *e)
 
 /* Asks for the topic's partitions, their first and last offsets, and the group's commits. Returns
  * -1 with `e` when that failed for good, or had no answer for too long. */
-static int serve_start(struct kafka_reader *r, struct err *e)
+static int serve_start(struct kafka_dead_letters *r, struct err *e)
 {
     const struct offset_answer *answer = offset_query_turn(r->consumer.query, NULL);
 
@@ -334,7 +334,7 @@ static int finish_progress(struct progress *p, int64_t deadline, struct err *e)
 
 static int serve(void *self, struct err *e)
 {
-    struct kafka_reader *r = self;
+    struct kafka_dead_letters *r = self;
 
     if (kafka_consumer_serve(&r->consumer, e) < 0)
         return err_wrap(e, "group %s", r->progress.group);
@@ -349,7 +349,7 @@ static int serve(void *self, struct err *e)
 
 static size_t partitions(void *self, struct dead_letter_partition **list)
 {
-    struct kafka_reader *r = self;
+    struct kafka_dead_letters *r = self;
 
     *list = r->partitions;
     return r->progress.wanted && !r->awaits_earlier ? r->count : 0;
@@ -357,7 +357,7 @@ static size_t partitions(void *self, struct dead_letter_partition **list)
 
 static void begin(void *self)
 {
-    struct kafka_reader *r = self;
+    struct kafka_dead_letters *r = self;
 
     for (size_t i = 0; i < r->count; i++) {
         kafka_consumer_add(&r->consumer, r->partitions[i].partition);
@@ -367,7 +367,7 @@ static void begin(void *self)
 
 static void store(void *self, int32_t partition, int64_t offset, const char *description)
 {
-    struct kafka_reader *r = self;
+    struct kafka_dead_letters *r = self;
     rd_kafka_topic_partition_t *t = &r->progress.wanted->elems[partition];
 
     free(t->metadata);
@@ -377,7 +377,7 @@ static void store(void *self, int32_t partition, int64_t offset, const char *des
     r->progress.has_news = true;
 }
 
-struct dead_letters kafka_reader_port(struct kafka_reader *r)
+struct dead_letters kafka_dead_letters_port(struct kafka_dead_letters *r)
 {
     return (struct dead_letters){
         .self = r,
@@ -416,11 +416,11 @@ static rd_kafka_conf_t *make_conf(const struct config *cfg, const char *group, s
     return kafka_conf_new(cfg, role, e);
 }
 
-struct kafka_reader *kafka_reader_open(const struct config *cfg, const char *topic,
-                                       const char *group, int timeout_ms, int wake_fd,
-                                       const struct log *log, struct err *e)
+struct kafka_dead_letters *kafka_dead_letters_open(const struct config *cfg, const char *topic,
+                                                   const char *group, int timeout_ms, int wake_fd,
+                                                   const struct log *log, struct err *e)
 {
-    struct kafka_reader *r = mem_alloc(sizeof(*r));
+    struct kafka_dead_letters *r = mem_alloc(sizeof(*r));
 
     r->consumer = (struct kafka_consumer){.client = {.cfg = cfg, .log = log, .wake_fd = wake_fd},
                                           .topic = topic,
@@ -435,7 +435,7 @@ struct kafka_reader *kafka_reader_open(const struct config *cfg, const char *top
     return r;
 }
 
-int kafka_reader_close(struct kafka_reader *r, int timeout_ms, struct err *e)
+int kafka_dead_letters_close(struct kafka_dead_letters *r, int timeout_ms, struct err *e)
 {
     int64_t deadline = clock_now_ms() + timeout_ms;
     struct progress *p;

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "base/rng.h"
-#include "monitor/orders/lives.h"
+#include "monitor/orders/order_table.h"
 #include "monitor/report/report.h"
 #include "order/status_words.h"
 #include "support/test.h"
@@ -34,7 +34,7 @@ struct record {
     const char *customer;
 };
 
-static void add(struct lives *l, const struct record *r)
+static void add(struct order_table *l, const struct record *r)
 {
     int64_t written = r->written ? r->written : r->own + 500;
     int64_t at = r->journaled ? r->journaled : written + 500;
@@ -63,10 +63,10 @@ static void add(struct lives *l, const struct record *r)
     snprintf(order.status, sizeof(order.status), "%s", r->status ? r->status : "");
     snprintf(order.customer, sizeof(order.customer), "%s", r->customer ? r->customer : "");
     snprintf(order.currency, sizeof(order.currency), "%s", r->currency ? r->currency : "EUR");
-    lives_add(l, &line, &order);
+    order_table_add(l, &line, &order);
 }
 
-static const struct lives_status *status_of(const struct lives_report *r, const char *name)
+static const struct status_summary *status_of(const struct order_summary *r, const char *name)
 {
     for (int i = 0; i < r->shown_count; i++)
         if (strcmp(r->statuses[r->shown[i]].name, name) == 0)
@@ -74,11 +74,12 @@ static const struct lives_status *status_of(const struct lives_report *r, const 
     return NULL;
 }
 
-static const struct lives_report *take(struct lives *l, const struct record *records, size_t count)
+static const struct order_summary *take(struct order_table *l, const struct record *records,
+                                        size_t count)
 {
     for (size_t i = 0; i < count; i++)
         add(l, &records[i]);
-    return lives_take(l, NOW, NOW - HOUR);
+    return order_table_take(l, NOW, NOW - HOUR);
 }
 
 #pragma GCC diagnostic ignored "-Wmissing-field-initializers"
@@ -88,8 +89,8 @@ static const struct lives_report *take(struct lives *l, const struct record *rec
 
 TEST(an_order_counts_once_in_the_status_of_its_latest_event)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r =
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r =
         TAKE(l, {"a", "CREATED", NOW - 3 * HOUR, 0, 0, 10}, {"a", "PAID", NOW - 2 * HOUR, 0, 1, 12},
              {"b", "CREATED", NOW - HOUR, 0, 2, 5}, {"a", "PAID", NOW - HOUR, 0, 3, 12},
              {"c", "CREATED", NOW - 4 * HOUR, 0, 4, 7}, {"c", "DELIVERED", NOW - MINUTE, 0, 5});
@@ -106,13 +107,13 @@ TEST(an_order_counts_once_in_the_status_of_its_latest_event)
     assert_int_equal(status_of(r, "DELIVERED")->today, 1);
     assert_int_equal(status_of(r, "CREATED")->stays.count, 2);
     assert_int_equal(r->steps[0][1], 1);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(statuses_are_in_the_order_in_which_orders_reach_them_from_the_first_order_on)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r =
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r =
         TAKE(l, {"a", "CREATED", NOW - 9, 0, 0}, {"a", "PAID", NOW - 8, 0, 1},
              {"a", "PACKED", NOW - 7, 0, 2}, {"a", "SHIPPED", NOW - 6, 0, 3},
              {"b", "CREATED", NOW - 5, 0, 4}, {"b", "PAID", NOW - 4, 0, 5},
@@ -122,49 +123,50 @@ TEST(statuses_are_in_the_order_in_which_orders_reach_them_from_the_first_order_o
     (void)state;
     assert_string_equal(r->statuses[r->shown[2]].name, "PACKED");
     assert_string_equal(r->statuses[r->shown[3]].name, "SHIPPED");
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(each_step_of_a_long_life_counts)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r;
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r;
 
     (void)state;
     for (int i = 0; i < 255; i++)
         TAKE(l, {"a", i % 2 ? "HANDED ON" : "ASSESSED", NOW - HOUR + i, 0, i});
-    r = lives_take(l, NOW, NOW - HOUR);
+    r = order_table_take(l, NOW, NOW - HOUR);
     assert_int_equal(r->steps[0][1], 127);
     assert_int_equal(r->steps[1][0], 127);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(a_blank_status_is_none)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r = TAKE(l, {"a", "PAID", NOW - 9, 0, 0}, {"a", "\t\n", NOW, 0, 1});
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r = TAKE(l, {"a", "PAID", NOW - 9, 0, 0}, {"a", "\t\n", NOW, 0, 1});
 
     (void)state;
     assert_int_equal(r->shown_count, 1);
     assert_int_equal(status_of(r, "PAID")->orders, 1);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(an_order_whose_status_is_the_word_null_has_none_yet)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r = TAKE(l, {"a", "PAID", NOW - 9, 0, 0},
-                                        {"b", "null", NOW - 8, 0, 1}, {"c", "None", NOW - 7, 0, 2});
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r =
+        TAKE(l, {"a", "PAID", NOW - 9, 0, 0}, {"b", "null", NOW - 8, 0, 1},
+             {"c", "None", NOW - 7, 0, 2});
 
     (void)state;
     assert_int_equal(status_of(r, "no status yet")->orders, 2);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(the_usual_currency_comes_first_and_does_not_touch_the_count)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r =
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r =
         TAKE(l, {"c", "CREATED", NOW - 9, 0, 0, 12, "EUR"},
              {"a", "CREATED", NOW - 8, 0, 1, 117522.26, "CZK"},
              {"b", "CREATED", NOW - 7, 0, 2, 999.95, "CZK"},
@@ -172,18 +174,18 @@ TEST(the_usual_currency_comes_first_and_does_not_touch_the_count)
     struct strbuf out = {0};
 
     (void)state;
-    lives_text(r, NOW, &out);
+    order_table_text(r, NOW, &out);
     assert_non_null(strstr(strbuf_text(&out), " 4  119 k CZK +2  "));
     report_orders(r, NOW, true, &out);
     assert_non_null(strstr(strbuf_text(&out), "{\"CZK\":118522.21,\"EUR\":12.00,\"USD\":1.00}"));
     strbuf_release(&out);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(json_names_the_oldest_order_of_a_status_unless_it_is_done)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r =
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r =
         TAKE(l, {"a", "PAID", NOW - 9, 0, 0}, {"b", "DELIVERED", NOW - 8, 0, 1});
     struct strbuf out = {0};
 
@@ -192,56 +194,56 @@ TEST(json_names_the_oldest_order_of_a_status_unless_it_is_done)
     assert_non_null(strstr(strbuf_text(&out), "\"oldest_id\":\"a\""));
     assert_non_null(strstr(strbuf_text(&out), "\"oldest_id\":\"\""));
     strbuf_release(&out);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(a_currency_with_quotes_breaks_no_json)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r = TAKE(l, {"a", "PAID", NOW - 9, 0, 0, 12, "\"\\\n"});
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r = TAKE(l, {"a", "PAID", NOW - 9, 0, 0, 12, "\"\\\n"});
     struct strbuf out = {0};
 
     (void)state;
     report_orders(r, NOW, true, &out);
     assert_non_null(strstr(strbuf_text(&out), "{\"\\\"\\\\\\n\":12.00}"));
     strbuf_release(&out);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(long_names_differ_and_the_hint_names_no_status_that_was_reached_a_moment_ago)
 {
-    struct lives *l = lives_new("", "", 100);
+    struct order_table *l = order_table_new("", "", 100);
     struct strbuf out = {0};
 
     (void)state;
     setlocale(LC_CTYPE, "C.UTF-8");
-    lives_text(TAKE(l, {"a", "warten auf zahlungsbestätigung", NOW - 2 * HOUR},
-                    {"b", "warten auf zahlungseingang", NOW - MINUTE, 0, 1}),
-               NOW, &out);
+    order_table_text(TAKE(l, {"a", "warten auf zahlungsbestätigung", NOW - 2 * HOUR},
+                          {"b", "warten auf zahlungseingang", NOW - MINUTE, 0, 1}),
+                     NOW, &out);
     assert_non_null(strstr(strbuf_text(&out), "\nwarten auf zahlungsbestät 1 "));
     assert_non_null(strstr(strbuf_text(&out), "\nwarten auf zahlungseingan 1 "));
     assert_non_null(strstr(strbuf_text(&out), "never left: warten auf zahlungsbestätigung;"));
     strbuf_release(&out);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(an_order_is_listed_within_its_room_and_with_its_whole_id_if_there_is_some)
 {
     static const char id[] = "473462e8-db06-4d61-87e0-9eb607af0927";
-    struct lives *l = lives_new("", "", 100);
+    struct order_table *l = order_table_new("", "", 100);
     struct strbuf out = {0};
-    struct lives_order *orders;
+    struct listed_order *orders;
 
     (void)state;
     setlocale(LC_CTYPE, "C.UTF-8");
     TAKE(l, {id, "CREATED", NOW - HOUR}, {id, "PAID", NOW, 0, 1});
-    assert_int_equal(lives_list(l, 1, 1, &orders), 1);
+    assert_int_equal(order_table_list(l, 1, 1, &orders), 1);
     for (int room = 60; room <= 120; room += 60) {
         struct screen s = {0};
 
         screen_init(&s, 130, 2, false);
-        lives_put_order(&s, 0, 0, room, NULL, NOW, 0);
-        lives_put_order(&s, 0, 1, room, orders, NOW, 0);
+        order_table_put_order(&s, 0, 0, room, NULL, NOW, 0);
+        order_table_put_order(&s, 0, 1, room, orders, NOW, 0);
         screen_text(&s, &out);
         screen_release(&s);
     }
@@ -249,13 +251,13 @@ TEST(an_order_is_listed_within_its_room_and_with_its_whole_id_if_there_is_some)
     assert_non_null(strstr(strbuf_text(&out), id));
     strbuf_release(&out);
     free(orders);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(services_keep_time_but_within_two_seconds_the_later_record_is_the_later_event)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r =
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r =
         TAKE(l, {"a", "PAID", NOW - 3 * HOUR, 0, 1}, {"a", "SHIPPED", NOW - 2 * HOUR, 0, 2},
              {"a", "CREATED", NOW - 4 * HOUR, 0, 9}, /* a redrive */
              {"b", "CREATED", NOW - HOUR, 0, 3}, {"b", "PAID", NOW - HOUR - 1999, 0, 4},
@@ -266,13 +268,13 @@ TEST(services_keep_time_but_within_two_seconds_the_later_record_is_the_later_eve
     assert_int_equal(status_of(r, "PAID")->orders, 1);
     assert_int_equal(status_of(r, "PAID")->oldest_since_ms, NOW - HOUR);
     assert_int_equal(status_of(r, "CREATED")->stays.count, 2);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(a_redriven_record_is_as_old_as_the_first_one)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r =
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r =
         TAKE(l, {"a", "CREATED", NOW - 3 * HOUR, 0, 1},
              {"a", "PAID", NOW - 2 * HOUR, 0, 2, .first = NOW - 2 * HOUR},
              {"a", "SHIPPED", NOW - 2 * HOUR + 1000, 0, 3},
@@ -281,14 +283,14 @@ TEST(a_redriven_record_is_as_old_as_the_first_one)
     (void)state;
     assert_int_equal(status_of(r, "SHIPPED")->orders, 1);
     assert_int_equal(r->steps[1][2], 1);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(an_own_time_after_the_record_or_the_same_in_all_events_is_none)
 {
     const int64_t day = NOW - 30 * HOUR;
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r =
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r =
         TAKE(l, {"a", "PAID", NOW + HOUR, 0, 1, .written = NOW - 2 * HOUR, .journaled = NOW},
              {"a", "SHIPPED", NOW - HOUR, 0, 2, .journaled = NOW},
              {"b", "CREATED", day, 0, 3, .written = NOW - 9 * HOUR},
@@ -298,13 +300,13 @@ TEST(an_own_time_after_the_record_or_the_same_in_all_events_is_none)
     (void)state;
     assert_int_equal(status_of(r, "SHIPPED")->orders, 1);
     assert_int_equal(status_of(r, "PACKED")->oldest_since_ms, NOW - 7 * HOUR);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(an_order_is_one_order_in_all_topics_unless_its_customers_differ)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r =
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r =
         TAKE(l, {"1", "CREATED", NOW - 9, 0, 0, .topic = "created", .customer = "C1"},
              {"1", "PAID", NOW - 8, 0, 0, .topic = "paid"},
              {"1", "PAID", NOW - 7, 0, 1, .topic = "paid", .customer = "C2"},
@@ -316,25 +318,25 @@ TEST(an_order_is_one_order_in_all_topics_unless_its_customers_differ)
     assert_int_equal(r->orders, 3);
     assert_int_equal(status_of(r, "PAID")->orders, 2);
     assert_int_equal(status_of(r, "SHIPPED")->orders, 1);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(an_address_in_capitals_is_no_other_customer)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r =
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r =
         TAKE(l, {"1", "CREATED", NOW - 9, 0, 0, .topic = "created", .customer = "Ada@Example.com"},
              {"1", "PAID", NOW - 8, 0, 0, .topic = "paid", .customer = "ada@example.com"});
 
     (void)state;
     assert_int_equal(r->orders, 1);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(spellings_are_one_status_and_an_order_without_one_has_a_row)
 {
-    struct lives *l = lives_new("", "viewed 3d", 100);
-    const struct lives_report *r =
+    struct order_table *l = order_table_new("", "viewed 3d", 100);
+    const struct order_summary *r =
         TAKE(l, {"a", "EXPÉDIÉE", NOW - 9, 0, 0, 1, "eur"}, {"b", "expédiée", NOW - 8, 0, 1, 1},
              {"c", "EXPEDIEE", NOW - 7, 0, 2, 1}, {"d", NULL, NOW - 6, 0, 3},
              {"e", "order.viewed", NOW - 5, 0, 4}, {"f", "LIVREE", NOW - 5, 0, 5});
@@ -345,13 +347,13 @@ TEST(spellings_are_one_status_and_an_order_without_one_has_a_row)
     assert_int_equal(status_of(r, "no status yet")->orders, 1);
     assert_int_equal(status_of(r, "order.viewed")->orders, 1);
     assert_int_equal(r->done, 1);
-    lives_free(l);
+    order_table_free(l);
 }
 
 /* `leave` of 1,000 orders leave a status after 10 minutes, the others stay for `age`. */
 static int64_t overdue_of(int leave, int64_t age)
 {
-    struct lives *l = lives_new("", "", 1000);
+    struct order_table *l = order_table_new("", "", 1000);
     int64_t overdue;
     char id[8];
 
@@ -361,8 +363,8 @@ static int64_t overdue_of(int leave, int64_t age)
         if (i < leave)
             add(l, &(struct record){id, "RETURNED", NOW - age + 10 * MINUTE, 0, 2 * i + 1});
     }
-    overdue = status_of(lives_take(l, NOW, NOW), "SHIPPED")->overdue;
-    lives_free(l);
+    overdue = status_of(order_table_take(l, NOW, NOW), "SHIPPED")->overdue;
+    order_table_free(l);
     return overdue;
 }
 
@@ -377,9 +379,9 @@ TEST(a_status_that_most_orders_never_leave_has_no_limit_but_an_outage_does_not_l
 
 TEST(a_dead_letter_changes_no_status_and_a_null_value_removes_the_order)
 {
-    struct lives *l = lives_new("", "1s", 100);
-    struct lives_order *orders;
-    const struct lives_report *r = TAKE(
+    struct order_table *l = order_table_new("", "1s", 100);
+    struct listed_order *orders;
+    const struct order_summary *r = TAKE(
         l, {"a", "CREATED", NOW - 3 * HOUR, 0, 1},
         {"a", "PAID", NOW - 2 * HOUR, 0, 2, .reason = RECORD_PROCESS},
         {"b", "CREATED", NOW - HOUR, 0, 3, .reason = RECORD_VALIDATE},
@@ -390,30 +392,30 @@ TEST(a_dead_letter_changes_no_status_and_a_null_value_removes_the_order)
     (void)state;
     assert_int_equal(r->orders, 2);
     assert_int_equal(status_of(r, "CREATED")->orders, 2);
-    assert_int_equal(lives_list(l, -1, SIZE_MAX, &orders), 2);
+    assert_int_equal(order_table_list(l, -1, SIZE_MAX, &orders), 2);
     assert_true(orders[0].is_refused && orders[1].is_refused);
     free(orders);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(a_removed_order_does_not_come_back_because_of_an_earlier_dead_letter)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r =
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r =
         TAKE(l, {"a", "CREATED", NOW - 3 * HOUR, 0, 1},
              {"a", "PAID", NOW - 2 * HOUR, 0, 2, .reason = RECORD_PROCESS},
              {"a", NULL, NOW - HOUR, 0, 3, .reason = RECORD_NULL_VALUE});
 
     (void)state;
     assert_int_equal(r->orders, 0);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(done_orders_make_room_and_stay_in_the_sums)
 {
     enum { COUNT = 5000 };
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r;
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r;
     char id[16];
 
     (void)state;
@@ -423,7 +425,7 @@ TEST(done_orders_make_room_and_stay_in_the_sums)
         if (i % 100)
             add(l, &(struct record){id, "DONE", NOW - HOUR + i + 5, 0, 2 * i + 1});
     }
-    r = lives_take(l, NOW, NOW - HOUR);
+    r = order_table_take(l, NOW, NOW - HOUR);
     assert_int_equal(r->orders, COUNT);
     assert_int_equal(status_of(r, "NEW")->orders, COUNT / 100);
     assert_int_equal(r->not_followed, 0);
@@ -432,10 +434,10 @@ TEST(done_orders_make_room_and_stay_in_the_sums)
         snprintf(id, sizeof(id), "open %d", i);
         add(l, &(struct record){id, "NEW", NOW - 1000 + i, 0, COUNT * 2 + i});
     }
-    r = lives_take(l, NOW + 10000, NOW - HOUR);
+    r = order_table_take(l, NOW + 10000, NOW - HOUR);
     assert_int_equal(r->not_followed + status_of(r, "NEW")->orders, COUNT / 100 + 100);
     assert_true(r->not_followed >= 50);
-    lives_free(l);
+    order_table_free(l);
 }
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
@@ -457,7 +459,7 @@ static int64_t memory_pages(void)
 enum { MANY = 200000 };
 
 /* Adds four events of very many orders. With `has_one_time`, each has the time of its order. */
-static const struct lives_report *add_many(struct lives *l, bool has_one_time)
+static const struct order_summary *add_many(struct order_table *l, bool has_one_time)
 {
     static const char *const names[] = {"CREATED", "PAID", "PACKED", "SHIPPED"};
     char id[40];
@@ -469,10 +471,10 @@ static const struct lives_report *add_many(struct lives *l, bool has_one_time)
         snprintf(id, sizeof(id), "8f3a0000-0000-4000-8000-%012d", i % MANY);
         add(l, &(struct record){id, names[i / MANY], own, 0, i, .written = at});
     }
-    return lives_take(l, NOW, NOW - HOUR);
+    return order_table_take(l, NOW, NOW - HOUR);
 }
 
-static void assert_all_are_shipped(const struct lives_report *r)
+static void assert_all_are_shipped(const struct order_summary *r)
 {
     assert_int_equal(r->open, MANY);
     assert_int_equal(r->not_followed, 0);
@@ -487,35 +489,35 @@ static void assert_all_are_shipped(const struct lives_report *r)
 
 TEST(open_orders_take_at_most_150_bytes_each_and_none_is_forgotten)
 {
-    struct lives *l = lives_new("", "", MANY);
+    struct order_table *l = order_table_new("", "", MANY);
     int64_t before = memory_pages();
-    const struct lives_report *r = add_many(l, false);
+    const struct order_summary *r = add_many(l, false);
 
     (void)state;
     assert_in_range((memory_pages() - before) * sysconf(_SC_PAGESIZE), MANY,
                     BYTES_EACH * MANY + 4e6);
     assert_all_are_shipped(r);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(orders_with_one_time_for_all_events_keep_their_status_where_memory_is_full)
 {
-    struct lives *l = lives_new("", "", MANY);
+    struct order_table *l = order_table_new("", "", MANY);
     char id[] = "8f3a0000-0000-4000-8000-000000000000";
-    struct lives_order order;
+    struct listed_order order;
 
     (void)state;
     assert_all_are_shipped(add_many(l, true));
     add(l, &(struct record){id, "order.viewed", NOW - 30 * HOUR, 0, 4 * MANY, .written = NOW});
-    assert_true(lives_find(l, id, &order));
+    assert_true(order_table_find(l, id, &order));
     assert_int_equal(order.since_ms, NOW - 9 * HOUR + 3 * MANY);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(orders_that_were_done_long_ago_are_forgotten_before_those_of_today)
 {
-    struct lives *l = lives_new("", "", 100);
-    const struct lives_report *r;
+    struct order_table *l = order_table_new("", "", 100);
+    const struct order_summary *r;
     char id[16];
 
     (void)state;
@@ -523,16 +525,16 @@ TEST(orders_that_were_done_long_ago_are_forgotten_before_those_of_today)
         snprintf(id, sizeof(id), "%d", i);
         add(l, &(struct record){id, "DONE", NOW - i * MINUTE, 0, 150 - i});
     }
-    r = lives_take(l, NOW, NOW - HOUR);
+    r = order_table_take(l, NOW, NOW - HOUR);
     assert_int_equal(status_of(r, "DONE")->orders, 150);
     assert_int_equal(status_of(r, "DONE")->today, 61);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(an_event_of_a_known_order_needs_no_room)
 {
-    struct lives *l = lives_new("", "", 10);
-    const struct lives_report *r;
+    struct order_table *l = order_table_new("", "", 10);
+    const struct order_summary *r;
 
     (void)state;
     for (int i = 0; i < 20; i++) {
@@ -540,16 +542,16 @@ TEST(an_event_of_a_known_order_needs_no_room)
 
         add(l, &(struct record){id, i < 10 ? "NEW" : "PAID", NOW - HOUR + i, 0, i});
     }
-    r = lives_take(l, NOW, NOW - HOUR);
+    r = order_table_take(l, NOW, NOW - HOUR);
     assert_int_equal(r->not_followed, 0);
     assert_int_equal(status_of(r, "PAID")->orders, 10);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(beyond_the_limit_of_statuses_orders_are_still_done_or_overdue)
 {
-    struct lives *l = lives_new("", "30m", 1000);
-    const struct lives_report *r;
+    struct order_table *l = order_table_new("", "30m", 1000);
+    const struct order_summary *r;
     char id[16], status[16];
 
     (void)state;
@@ -559,35 +561,36 @@ TEST(beyond_the_limit_of_statuses_orders_are_still_done_or_overdue)
         add(l, &(struct record){id, status, NOW - HOUR, 0, i});
     }
     add(l, &(struct record){"0", "DELIVERED", NOW - MINUTE, 0, 100});
-    r = lives_take(l, NOW, NOW - HOUR);
+    r = order_table_take(l, NOW, NOW - HOUR);
     assert_int_equal(r->done, 1);
     assert_int_equal(r->overdue, 99);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(where_no_open_order_has_a_status_none_is_the_oldest)
 {
-    struct lives *l = lives_new("", "", 100);
+    struct order_table *l = order_table_new("", "", 100);
     struct strbuf out = {0};
 
     (void)state;
-    lives_text(TAKE(l, {"a", "CREATED", NOW - HOUR, 0, 1}, {"a", "DELIVERED", NOW - HOUR, 0, 2},
-                    {"b", "order.updated", NOW - HOUR, 0, 3}),
-               NOW, &out);
+    order_table_text(TAKE(l, {"a", "CREATED", NOW - HOUR, 0, 1},
+                          {"a", "DELIVERED", NOW - HOUR, 0, 2},
+                          {"b", "order.updated", NOW - HOUR, 0, 3}),
+                     NOW, &out);
     assert_null(strstr(strbuf_text(&out), "days"));
     strbuf_release(&out);
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(a_limit_for_a_status_that_no_order_had_is_named)
 {
-    struct lives *l = lives_new("", "payd 2h, shipped 5d, 9d", 100);
+    struct order_table *l = order_table_new("", "payd 2h, shipped 5d, 9d", 100);
 
     assert_string_equal(TAKE(l, {"a", "SHIPPED", NOW - HOUR, 0, 1})->unknown_limit, "payd");
-    lives_free(l);
-    l = lives_new("", "paid 2h", 100);
+    order_table_free(l);
+    l = order_table_new("", "paid 2h", 100);
     assert_string_equal(TAKE(l, {"a", "ORDER_PAID", NOW - HOUR, 0, 1})->unknown_limit, "");
-    lives_free(l);
+    order_table_free(l);
 }
 
 TEST(history_that_was_loaded_at_once_does_not_say_how_long_is_usual)
@@ -596,7 +599,7 @@ TEST(history_that_was_loaded_at_once_does_not_say_how_long_is_usual)
 
     (void)state;
     for (int k = 0; k < 2; k++) {
-        struct lives *l = lives_new("", "", 100);
+        struct order_table *l = order_table_new("", "", 100);
 
         for (int i = 0; i < 21; i++) {
             char id[8];
@@ -606,8 +609,8 @@ TEST(history_that_was_loaded_at_once_does_not_say_how_long_is_usual)
             if (i > 0)
                 TAKE(l, {id, "SHIPPED", NOW - HOUR + stays[k], 0, 2 * i + 1});
         }
-        assert_int_equal(lives_last(l)->overdue, k);
-        lives_free(l);
+        assert_int_equal(order_table_last(l)->overdue, k);
+        order_table_free(l);
     }
 }
 
@@ -714,9 +717,9 @@ static void make_records(struct made *m, struct rng *rng)
     }
 }
 
-static struct lives *begin(void)
+static struct order_table *begin(void)
 {
-    struct lives *l = lives_new("", "30m, shipped 2h", 1000);
+    struct order_table *l = order_table_new("", "30m, shipped 2h", 1000);
 
     /* currencies are listed as they come */
     add(l, &(struct record){.id = "-", .status = "NEW", .own = NOW, .total = 1, .currency = "EUR"});
@@ -726,7 +729,7 @@ static struct lives *begin(void)
 
 /* Gives the records to journals piece by piece, some of them to two, and reads these in any order:
  * each has the records of a partition in their order. */
-static void read_cut(struct lives *l, const struct made *m, struct rng *rng)
+static void read_cut(struct order_table *l, const struct made *m, struct rng *rng)
 {
     static unsigned char in[RECORDS];
     int first = (int)rng_range(rng, 0, JOURNALS - 1);
@@ -754,11 +757,11 @@ static void read_cut(struct lives *l, const struct made *m, struct rng *rng)
     }
 }
 
-static void write_table(struct lives *l, struct strbuf *out)
+static void write_table(struct order_table *l, struct strbuf *out)
 {
-    static struct lives_report r;
+    static struct order_summary r;
 
-    r = *lives_take(l, NOW, NOW - HOUR);
+    r = *order_table_take(l, NOW, NOW - HOUR);
     r.since_ms = 0; /* of the lines, not of the orders */
     report_orders(&r, NOW, true, out);
     report_overdue(l, SIZE_MAX, NOW, NULL, true, out);
@@ -772,14 +775,14 @@ TEST(any_cut_into_journals_in_any_order_gives_the_same_table)
     (void)state;
     for (uint64_t seed = 1; seed <= 100; seed++) {
         struct strbuf expected = {0};
-        struct lives *l = begin();
+        struct order_table *l = begin();
 
         rng_seed(&rng, seed);
         make_records(&m, &rng);
         for (size_t i = 0; i < m.count; i++)
             add(l, &m.records[i]);
         write_table(l, &expected);
-        lives_free(l);
+        order_table_free(l);
         for (int cut = 0; cut < 5; cut++) {
             struct strbuf found = {0};
 
@@ -788,7 +791,7 @@ TEST(any_cut_into_journals_in_any_order_gives_the_same_table)
             write_table(l, &found);
             assert_string_equal(strbuf_text(&found), strbuf_text(&expected));
             strbuf_release(&found);
-            lives_free(l);
+            order_table_free(l);
         }
         strbuf_release(&expected);
     }
