@@ -254,7 +254,7 @@ $(OUT)/%.o: %.c $(OUT)/flags
 $(OUT)/src/monitor/screen/term.o: EXTRA_CFLAGS = $(CURSES_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: EXTRA_CFLAGS = $(HTTPD_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: $(OUT)/features
-$(OUT)/cmd/monitor/page.o: $(wildcard cmd/monitor/page/*)
+$(OUT)/src/monitor/web/routes.o: $(wildcard src/monitor/web/page/*)
 $(NEEDS_CURL:%.c=$(OUT)/%.o): EXTRA_CFLAGS = $(CURL_CFLAGS)
 $(OUT)/tests/%.o: EXTRA_CFLAGS = $(TEST_CFLAGS) -Itests -Icmd -O0
 

@@ -67,7 +67,7 @@ check_includes() {
       may("monitor/text", "order")
       may("monitor/orders", "order record monitor/text")
       may("monitor/health", "order record monitor/text monitor/orders")
-      may("monitor/read", "order record journal monitor/text monitor/orders monitor/health")
+      may("monitor/read", "order record journal monitor/text monitor/orders monitor/health monitor/report")
       may("monitor/report", "order record monitor/text monitor/orders monitor/health")
       may("monitor/screen", "order record monitor/text monitor/orders monitor/health monitor/report")
       may("monitor/web", "config order record monitor/text monitor/orders monitor/health monitor/read monitor/report")

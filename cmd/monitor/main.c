@@ -19,6 +19,7 @@
 #include "base/stop.h"
 #include "monitor.h"
 #include "monitor/health/health.h"
+#include "monitor/read/merge.h"
 #include "monitor/read/order_search.h"
 #include "monitor/report/report.h"
 #include "monitor/screen/term.h"
@@ -232,7 +233,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     status = o->merge                 ? merge_run(&m.trackers, e)
              : o->order || o->refused ? order_search_run(&m.trackers, o->order, o->json, e)
              : is_report              ? run_reports(&m, o, e)
-             : o->listen              ? page_serve(&m, &o->endpoint, e)
+             : o->listen              ? serve_run(&m, &o->endpoint, e)
                                       : run_live(&m, o, e);
     if (o->order || o->orders || o->overdue)
         report_waiting(&m);

@@ -36,20 +36,6 @@ void monitor_screen_text(const struct monitor *m, int width, int height, struct 
 /* Shows the screen, after term_open, until the user quits or a signal comes. Returns the status. */
 int live_run(struct monitor *m);
 
-/* --listen: serves /metrics and /health until a signal stops it, the normal way to stop a server;
- * and for people a page at /, with the JSON that its script asks for. The files of the page are in
- * cmd/monitor/page/ and become a part of the program. Orders are personal data, so each answer that
- * has some needs the key, whatever the address: other users, containers and proxies share the
- * loopback address. Returns 0, or -1 with `e`. */
-int page_serve(struct monitor *m, const struct endpoint *at, struct err *e);
-
-/* --merge: writes the lines of all journals and their rotated files to standard output: one
- * partition after the other, in offset order, each offset once, of several lines the newest. Lines
- * about gaps and skipped offsets are kept, those about rewinds are not. The offsets of a recreated
- * topic follow those of the old topic.
- *
- * Reports on standard error the offsets without a line, the offsets with several lines, and the
- * files that journal_files_add leaves out. Needs 64 bytes of memory per line, and room for the
- * unpacked content of compressed files (disk_temporary). Returns the exit status, which is 1 if a
- * file was left out, or -1 with `e`. */
-int merge_run(const struct trackers *t, struct err *e);
+/* --listen: answers HTTP requests (monitor/web/routes.h) until a signal comes, which is the normal
+ * way to stop a server. Returns 0, or -1 with `e`. */
+int serve_run(struct monitor *m, const struct endpoint *at, struct err *e);

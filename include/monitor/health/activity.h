@@ -5,8 +5,11 @@
 #include <stdint.h>
 
 #include "base/histogram.h"
+#include "monitor/health/activity_log.h"
+#include "monitor/health/activity_rows.h"
 #include "monitor/health/file_state.h"
 #include "monitor/health/partition.h"
+#include "monitor/health/spell.h"
 #include "monitor/health/time_counts.h"
 #include "monitor/orders/order_table.h"
 #include "monitor/orders/refused.h"
@@ -21,56 +24,7 @@
  * the whole, covers them all. A line that is given to a part also counts in the whole, which has
  * the lists. */
 
-enum row_kind {
-    ROW_OK,
-    ROW_FAILED,
-    ROW_DUP,    /* its offset already has a line */
-    ROW_GAP,    /* offsets without a line, before the next row */
-    ROW_REPLAY, /* reprocessed on purpose */
-    ROW_BAD,    /* not a journal line */
-};
-
-#define ROW_TEXT_SIZE 256
-
-struct row {
-    int64_t at_ms;
-    struct place place;
-    union {
-        char text[ROW_TEXT_SIZE];   /* as it came: not safe to print */
-        struct journal_order order; /* instead, with `has_order` */
-    };
-
-    enum log_level level; /* only of a log line; all members below: only of a journal line */
-
-    enum row_kind kind;
-    int32_t partition;
-    int64_t offset;
-    int attempts;
-    bool has_latency;
-    int64_t latency_ms;
-    char order_id[128];
-    bool has_order;
-};
-
-/* Returns the text of a row: for an order its status, value and customer, with tabs between them,
- * in `buffer`. Few rows are ever shown, so it is not made before. */
-const char *row_text(const struct row *row, char buffer[ROW_TEXT_SIZE]);
-
-#define ACTIVITY_PARTS 64
-
-/* The last rows of a list, those of several trackers by time. */
-struct ring {
-    struct row **rows; /* room for those of ACTIVITY_PARTS + 1 trackers; */
-    size_t first;      /* the oldest one is here, and the others follow */
-    size_t count;
-    size_t kept;    /* so many for each tracker */
-    uint64_t total; /* rows so far */
-};
-
-void ring_release(struct ring *r);
-
 #define ACTIVITY_LATENCY_SECONDS 128
-#define ACTIVITY_READINGS        6
 #define ACTIVITY_LAST            100
 #define ACTIVITY_LARGE_GAP       1000 /* offsets */
 #define ACTIVITY_REFUSED         10000
@@ -79,59 +33,6 @@ struct latency_second {
     int64_t second; /* since 1970 */
     int64_t max;
     struct histogram histogram;
-};
-
-/* The lag in one metrics line of the log. */
-struct lag_reading {
-    int64_t at_ms;
-    int64_t lag;
-    int64_t offsets; /* sum over the partitions: it grows while the tracker advances */
-};
-
-#define ACTIVITY_OUTAGE_MS 10000 /* a shorter one is soon forgotten */
-#define ACTIVITY_SPELL_MS  (INT64_C(15) * 60 * 1000)
-
-/* Something that happens again and again. It is over when it has not happened for 15 minutes. */
-struct spell {
-    int64_t first_ms, last_ms; /* 0: never */
-    int64_t count;
-    char why[600]; /* the reason of the last time, and the remedy if there is one, by the log */
-};
-
-struct activity_log {
-    int64_t newest_ms;  /* 0: no line so far */
-    int64_t started_ms; /* the last start of the tracker; 0: not in the lines read */
-    int64_t stopped_ms; /* when the tracker stopped; 0 unless the newest line says so */
-    bool has_failed;    /* it stopped because of an error, */
-    char failure[240];  /* which is this */
-    struct spell kafka; /* since when it is unavailable, and why; this ends with the outage */
-    struct spell processor;
-    struct spell journal;  /* since when it cannot be written, and why */
-    struct spell outage;   /* the last one that is over: `why` is "Kafka was unavailable" */
-    int64_t down_ms;       /* the end of the tracker's last run, while it starts again; else 0 */
-    int64_t revoked_ms;    /* when it last lost partitions, or started without one */
-    int64_t begin_ms;      /* the first start of the tracker; 0: not in the lines read */
-    bool is_registry_down; /* then `processor` is about the schema registry */
-    bool is_unassigned;    /* the outage is a refusal: Kafka does not let the tracker read */
-    bool is_assigned;      /* it got partitions after that */
-    struct spell retries;  /* failed attempts */
-    struct spell skips;    /* records that were not processed, or are again, by the log */
-    int64_t expired_to[LOG_METRICS_PARTITIONS]; /* by partition, modulo their number */
-    int64_t dlq_lost_ms; /* when the dead letter topic was found to be a new one; 0: never */
-    int64_t expiring_ms; /* when retention last came close to orders that wait; 0: never */
-    int errors_in_a_row;
-    char error[240];                  /* the text of the newest ERROR line */
-    const struct spell *error_outage; /* the outage that it reports; NULL: none */
-    int64_t fatal_ms;                 /* of the last FATAL line; 0: none */
-    struct tally errors;              /* ERROR lines per second */
-    struct log_metrics metrics;
-    struct lag_reading readings[ACTIVITY_READINGS]; /* newest last */
-    int reading_count;
-    int64_t metrics_ms; /* of the last metrics line; 0: none */
-    double arriving;    /* new records per second between the last two; NAN: unknown */
-    char group[250];    /* the tracker's consumer group; "": unknown */
-    char kind[16];      /* its processor.kind; "": unknown */
-    char others[120];   /* members of the group, such as "order-tracker on 10.0.0.5"; "": none */
 };
 
 /* The older part of a large journal. It is read after the recent part, for the totals only. */
@@ -219,14 +120,3 @@ void activity_end_history(struct activity *d);
 void activity_bad_event(struct activity *d, const char *text, size_t len, const struct place *place,
                         bool is_torn, int64_t now_ms);
 void activity_bad_log_line(struct activity *d, bool is_torn);
-
-/* Adds a row to the list of the log, or of the journal. */
-struct row *activity_add_row(struct activity *d, bool is_log, int64_t at_ms,
-                             const struct place *place);
-
-/* The list of the log, or of the journal. */
-const struct ring *activity_ring(const struct activity *d, bool is_log);
-
-/* Goes through the rows of a list, newest first; `at` begins with 0. NULL after the last one.
- * Leaves out a tracker's gap if another one has recorded those offsets. */
-const struct row *activity_next(const struct activity *d, bool is_log, size_t *at);

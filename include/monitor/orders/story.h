@@ -4,7 +4,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/strbuf.h"
 #include "monitor/orders/order_table.h"
 #include "record/journal_line.h"
 
@@ -45,13 +44,15 @@ void story_release(struct story *s);
  * a copy of the journal, is ignored. */
 void story_add(struct story *s, const char *line, size_t len);
 
-/* Appends the story for people: the order, then its events. `offset_at` is clock_utc_offset. */
-void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *out);
+/* One order of a story, and where it is. */
+struct story_part {
+    const struct story_event *events; /* to show: of a customer's order only the latest one */
+    size_t count;
+    struct journal_order with_total, with_customer; /* the events that say them; or empty */
+    struct life_stay stay;
+    int64_t at_ms; /* since when it is there */
+};
 
-/* Appends the story as one JSON object without the payload of the records. It says where the order
- * is, and how long orders usually are there by the last order_table_take. `customer` has the same
- * id: if there are such orders, too, they are a member. */
-void story_object(struct story *s, struct story *customer, int64_t now_ms, struct strbuf *out);
-
-/* Appends the journal lines. */
-void story_json(struct story *s, struct strbuf *out);
+/* Sorts the events, and returns the orders by the time of their status. Only the story of a
+ * customer has several. The caller frees the array, which points into `s`. */
+struct story_part *story_parts(struct story *s, size_t *count);

@@ -4,7 +4,7 @@
 
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
-#include "monitor/screen/screen.h"
+#include "monitor/text/screen.h"
 #include "monitor/screen/ui.h"
 #include "monitor/text/format.h"
 

@@ -1,10 +1,11 @@
-#include "monitor/health/activity.h"
+#include "monitor/health/activity_rows.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
+#include "monitor/health/activity.h"
 #include "order/order_text.h"
 #include "order/status_words.h"
 

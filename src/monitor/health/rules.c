@@ -619,7 +619,7 @@ static struct health_finding judge_overdue(const struct figures *f)
                        f->order_table->unknown_limit);
     if (!f->order_table->overdue)
         return finding(LEVEL_OK, "no order waits too long");
-    order_table_first_overdue(f->order_table, f->now_ms, text, sizeof(text));
+    order_summary_first_overdue(f->order_table, f->now_ms, text, sizeof(text));
     return is_set ? finding(LEVEL_WARN, "%s", text)
                   : finding(LEVEL_OK, "%s; no alarm: order.overdue_after is not set", text);
 }

@@ -1,9 +1,11 @@
+#include <stdio.h>
 #include <string.h>
 
 #include "base/duration.h"
 #include "base/list.h"
 #include "base/utf8.h"
-#include "monitor/orders/order_table.h"
+#include "monitor/orders/order_summary.h"
+#include "monitor/text/format.h"
 
 /* The statuses of a report: their names, limits and order. */
 
@@ -172,4 +174,18 @@ void order_summary_finish(struct order_summary *r)
         if (r->in_currency[i] > r->in_currency[r->main_currency])
             r->main_currency = i;
     find_unknown_limit(r);
+}
+
+void order_summary_first_overdue(const struct order_summary *r, int64_t now_ms, char *out,
+                                 size_t size)
+{
+    const struct status_summary *first = r->statuses;
+
+    for (const struct status_summary *s = r->statuses; s < r->statuses + ORDER_TABLE_STATUSES; s++)
+        if (s->overdue && (!first->overdue || s->oldest_since_ms < first->oldest_since_ms))
+            first = s;
+    snprintf(out, size, "%s order%s too long: %s, %s %s ago", format_count(r->overdue).text,
+             r->overdue == 1 ? " waits" : "s wait", first->oldest_id, first->label,
+             format_wait(now_ms - first->oldest_since_ms).text);
+    utf8_trim(out);
 }

@@ -6,23 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/json_writer.h"
 #include "base/mem.h"
 #include "base/rng.h"
-#include "base/utf8.h"
-#include "monitor/report/report.h"
-#include "monitor/text/format.h"
-
-/* An event of an order: that it was shipped may be refused though it was paid. */
-struct refusal {
-    char *id; /* or, without one, the place of the record: "orders/0 @17" */
-    bool has_id;
-    char status[sizeof(((struct journal_order *)0)->status)];
-    char why[200];
-    char *order; /* order_full of the line; NULL: not kept, or none */
-    int64_t refused_ms;
-    int64_t processed_ms; /* 0: never */
-};
 
 struct refused {
     int64_t since_ms;
@@ -135,8 +120,7 @@ void refused_add(struct refused *r, const struct journal_line *line)
     }
 }
 
-/* By the time of the lines, not of the events as in life.h: was it processed after its refusal? */
-static bool is_processed(const struct refusal *item)
+bool refusal_is_processed(const struct refusal *item)
 {
     return item->processed_ms > item->refused_ms;
 }
@@ -152,7 +136,7 @@ static void count_open(const void *node, VISIT visit, void *ctx)
     const struct refusal *item = *(const struct refusal *const *)node;
     struct open_count *open = ctx;
 
-    if ((visit != postorder && visit != leaf) || is_processed(item) ||
+    if ((visit != postorder && visit != leaf) || refusal_is_processed(item) ||
         (open->last_id && strcmp(open->last_id, item->id) == 0))
         return;
     open->last_id = item->id;
@@ -168,49 +152,10 @@ int64_t refused_orders(const struct refused *r, int64_t *still)
     return r->orders;
 }
 
-static void add_json(const struct refusal *item, struct strbuf *out)
+const struct refusal *const *refused_latest_first(const struct refused *r, size_t *count)
 {
-    struct json_writer w = json_writer_on(out);
-
-    json_begin_object(&w, NULL);
-    json_text(&w, "id", item->has_id ? item->id : NULL);
-    json_text(&w, "record", item->has_id ? NULL : item->id);
-    json_string(&w, "status", item->status);
-    json_time(&w, "refused", item->refused_ms);
-    json_string(&w, "error", item->why);
-    json_known_time(&w, "processed", is_processed(item) ? item->processed_ms : 0);
-    if (item->order)
-        json_raw(&w, "order_full", item->order, strlen(item->order));
-    json_end_object(&w);
-}
-
-void refused_list(const struct refused *r, int (*offset_at)(int64_t ms), bool as_json,
-                  struct strbuf *out)
-{
-    int64_t still;
-    int64_t orders = refused_orders(r, &still);
-
     if (r->count)
-        qsort(r->items, r->count, sizeof(*r->items), by_time);
-    for (size_t i = 0; i < r->count; i++) {
-        const struct refusal *item = r->items[i];
-        LOCAL_STRBUF line = {0};
-
-        if (as_json) {
-            add_json(item, &line);
-            report_add_line(out, &line);
-        } else {
-            strbuf_addf(&line, "%s  %s  refused %s: %s  %s", item->id, item->status,
-                        format_minute(item->refused_ms, offset_at(item->refused_ms)).text,
-                        item->why, is_processed(item) ? "processed in the end " : "STILL REFUSED");
-            if (is_processed(item))
-                strbuf_adds(&line,
-                            format_minute(item->processed_ms, offset_at(item->processed_ms)).text);
-            printable_add(out, line.data, line.len, SIZE_MAX);
-            strbuf_addc(out, '\n');
-        }
-    }
-    if (!as_json)
-        strbuf_addf(out, "%" PRId64 " order%s refused, %" PRId64 " of them processed in the end\n",
-                    orders, orders == 1 ? "" : "s", orders - still);
+        qsort(r->items, r->count, sizeof(struct refusal *), by_time);
+    *count = r->count;
+    return (const struct refusal *const *)r->items;
 }

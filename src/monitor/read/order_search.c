@@ -10,6 +10,8 @@
 #include "base/standard.h"
 #include "base/stop.h"
 #include "base/utf8.h"
+#include "monitor/report/refused_list.h"
+#include "monitor/report/story_report.h"
 
 /* ---- what to search for ---- */
 

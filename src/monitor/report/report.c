@@ -12,6 +12,7 @@
 #include "base/utf8.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
+#include "monitor/report/order_table_text.h"
 #include "monitor/text/format.h"
 
 #define LISTED_MAX 3 /* rows of a list */

@@ -247,7 +247,7 @@ int panel_notices(struct screen *s, const struct view *v, int max)
         !is_reason(v, HEALTH_OVERDUE)) {
         char text[200];
 
-        order_table_first_overdue(f->order_table, f->now_ms, text, sizeof(text));
+        order_summary_first_overdue(f->order_table, f->now_ms, text, sizeof(text));
         y += put_notice(s, y, max, STYLE_NOTE, "; v lists them", "%s", text);
     }
     return y - 1;

@@ -3,6 +3,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "monitor/report/order_table_text.h"
+
 /* ---- empty lists say why ---- */
 
 static void say_unread(const struct reader *r, const char *what, struct strbuf *out)

@@ -7,6 +7,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/report/order_table_text.h"
+
 /* A row of a tile. Its value has parts, the most important first, which ", " separates. Where there
  * is no room, parts are left out from the end on, and rows with the least weight. */
 struct field {

@@ -7,6 +7,7 @@
 
 #include "base/rng.h"
 #include "monitor/orders/order_table.h"
+#include "monitor/report/order_table_text.h"
 #include "monitor/report/report.h"
 #include "order/status_words.h"
 #include "support/test.h"

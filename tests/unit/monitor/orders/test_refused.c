@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "monitor/orders/refused.h"
+#include "monitor/report/refused_list.h"
 #include "support/test.h"
 
 static void add(struct refused *r, int minute, const char *id, const char *status,

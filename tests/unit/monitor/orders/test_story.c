@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "monitor/orders/story.h"
+#include "monitor/report/story_report.h"
 #include "support/test.h"
 
 TEST(an_order_is_found_by_its_number_as_people_copy_it)

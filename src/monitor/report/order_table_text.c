@@ -1,4 +1,4 @@
-#include "monitor/orders/order_table.h"
+#include "monitor/report/order_table_text.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -8,8 +8,6 @@
 #include "monitor/text/format.h"
 
 #define HOUR_MS 3600000
-
-/* ---- for people ---- */
 
 /* "18.2 k EUR". */
 static struct text_buffer short_amount(double n, const char *currency)
@@ -40,20 +38,6 @@ struct text_buffer order_table_money(const struct order_summary *r, const double
     else
         text = format_amount(value[shown], r->currencies[shown]);
     return others > 0 ? format_text("%s +%d", text.text, others) : text;
-}
-
-void order_table_first_overdue(const struct order_summary *r, int64_t now_ms, char *out,
-                               size_t size)
-{
-    const struct status_summary *first = r->statuses;
-
-    for (const struct status_summary *s = r->statuses; s < r->statuses + ORDER_TABLE_STATUSES; s++)
-        if (s->overdue && (!first->overdue || s->oldest_since_ms < first->oldest_since_ms))
-            first = s;
-    snprintf(out, size, "%s order%s too long: %s, %s %s ago", format_count(r->overdue).text,
-             r->overdue == 1 ? " waits" : "s wait", first->oldest_id, first->label,
-             format_wait(now_ms - first->oldest_since_ms).text);
-    utf8_trim(out);
 }
 
 void order_table_put_status(struct screen *s, int x, int y, const struct order_summary *r,

@@ -6,7 +6,7 @@
 
 #include "base/rng.h"
 #include "base/utf8.h"
-#include "monitor/screen/screen.h"
+#include "monitor/text/screen.h"
 #include "support/test.h"
 
 static void clear(struct screen *s)

@@ -1,4 +1,4 @@
-#include "monitor/screen/screen.h"
+#include "monitor/text/screen.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,4 +1,8 @@
-#include "monitor.h"
+/* Journals can be larger than the memory, so they are read twice. The first pass notes for each
+ * line which offsets it is about and where it is in its file. These entries are sorted, and the
+ * second pass copies the lines in that order. */
+
+#include "monitor/read/merge.h"
 
 #include <inttypes.h>
 #include <stdio.h>

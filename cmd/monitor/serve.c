@@ -1,0 +1,77 @@
+/* --listen: one loop reads the files, continues the searches and answers the requests, so each
+ * answer covers everything that was read so far. */
+
+#include "monitor.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/stop.h"
+#include "monitor/web/routes.h"
+
+static const struct figures *take_figures(void *self)
+{
+    struct monitor *m = self;
+
+    monitor_take(m);
+    return &m->figures;
+}
+
+static void print_address(const struct endpoint *at, const char *key)
+{
+    char host[260];
+
+    snprintf(host, sizeof(host), strchr(at->host, ':') ? "[%s]" : "%s", at->host);
+    if (strcmp(host, "0.0.0.0") == 0 || strcmp(host, "[::]") == 0) /* all addresses: our name */
+        gethostname(host, sizeof(host) - 1);
+    fprintf(stderr, "monitor: the orders are at http://%s:%s/?key=%s until it ends\n", host,
+            at->port, key);
+}
+
+/* A monitor on a terminal that has no key makes one for this run and prints the address. */
+static int choose_key(struct login *login, const char *setting, const struct endpoint *at,
+                      struct err *e)
+{
+    if (*setting)
+        return login_use_setting(login, setting, e);
+    if (!isatty(STDERR_FILENO))
+        return 0;
+    if (login_use_random(login, e) < 0)
+        return -1;
+    print_address(at, login->key);
+    return 0;
+}
+
+int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
+{
+    struct site site = {.trackers = &m->trackers,
+                        .searches = {.trackers = &m->trackers},
+                        .take = take_figures,
+                        .self = m};
+    int listening = endpoint_listen(at, e);
+    struct httpd *h =
+        listening < 0 ? NULL : httpd_open(listening, m->clock, routes_answer, &site, e);
+    int rc;
+
+    if (!h)
+        return err_wrap(e, "--listen %s:%s", at->host, at->port);
+    while (stop_count() == 0 && trackers_poll(&m->trackers) == 0) {
+        /* the first answer must not be computed from half-read files */
+    }
+    m->trackers.also = (struct tail_sink){.line = searches_line, .self = &site.searches};
+    rc = choose_key(&site.login, m->cfg->monitor.page_key, at, e);
+    if (rc == 0)
+        fprintf(stderr, "monitor: serving %s/metrics and /health on %s port %s\n",
+                site.login.key ? "/, " : "", at->host, at->port);
+    while (rc == 0 && stop_count() == 0) {
+        int wait_ms = trackers_poll(&m->trackers);
+
+        httpd_wait(h, searches_turn(&site.searches) ? 0 : wait_ms);
+    }
+    m->trackers.also = (struct tail_sink){0};
+    httpd_close(h);
+    searches_release(&site.searches);
+    login_release(&site.login);
+    return rc;
+}

@@ -1,0 +1,22 @@
+#pragma once
+
+#include "monitor/health/figures.h"
+#include "monitor/read/trackers.h"
+#include "monitor/web/httpd.h"
+#include "monitor/web/login.h"
+#include "monitor/web/searches.h"
+
+/* What the monitor answers to each HTTP request. */
+
+/* Everything that the answers are made of. */
+struct site {
+    const struct trackers *trackers;
+    struct login login;
+    struct searches searches;
+    /* Computes the figures and the order summary from all lines read so far. */
+    const struct figures *(*take)(void *self);
+    void *self;
+};
+
+/* Answers one request. `self` is a struct site: this is a function for httpd_open. */
+void routes_answer(void *self, const struct httpd_request *r, struct httpd_answer *answer);

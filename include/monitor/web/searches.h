@@ -1,0 +1,43 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/err.h"
+#include "monitor/read/order_search.h"
+#include "monitor/read/trackers.h"
+
+/* The searches that browsers have asked for. A search can take minutes and the server has one
+ * thread, so the searches run in short turns between the requests, and a browser asks again until
+ * its search is done. */
+
+/* The story of one order, or the refused orders of the last day, for all browsers that ask about it
+ * at the same time. */
+struct search {
+    char *id;        /* "": the refused orders */
+    int64_t from_ms; /* monotonic: when it began */
+    int64_t to_ms;   /* and until when it is kept */
+    struct order_search orders;
+    bool is_done;
+    struct err e;        /* why it could not begin */
+    struct search *next; /* those that came later */
+};
+
+struct searches {
+    const struct trackers *trackers; /* set by the caller */
+    struct search *first;
+};
+
+void searches_release(struct searches *all);
+
+/* Returns the search for this order, or with "" for the refused orders, and keeps it for a while.
+ * Begins one if there is none. Returns NULL if there are too many. */
+struct search *searches_ask(struct searches *all, const char *id);
+
+/* Continues the oldest unfinished search for 20 ms, and drops those that no browser asks about any
+ * more. Returns true if more remains to be done. */
+bool searches_turn(struct searches *all);
+
+/* Takes a new line of a journal, so that a story continues while somebody reads it. `self` is a
+ * struct searches: this is a sink for the trackers. */
+void searches_line(void *self, const struct tail_line *line);

@@ -1,0 +1,293 @@
+#include "monitor/report/story_report.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/json_writer.h"
+#include "base/rfc3339.h"
+#include "base/utf8.h"
+#include "monitor/text/format.h"
+#include "monitor/text/screen.h"
+
+#define CELL_MAX   400 /* bytes of a text from the journal */
+#define COLUMN_MAX 60  /* room for a long topic with partition and offset */
+#define GAP        "   "
+#define DAY_MS     INT64_C(86400000)
+
+/* The member of a journal line that struct journal_line does not have. */
+static struct scan_value member(const char *line, size_t len, const char *name)
+{
+    const struct scan_value whole = {.kind = JSON_OBJECT, .text = line, .len = len};
+
+    return scan_find(&whole, name);
+}
+
+/* ---- for people ---- */
+
+static void add_value(struct strbuf *out, const struct scan_value *v)
+{
+    char text[CELL_MAX];
+    size_t len = scan_text(v, text, sizeof(text));
+
+    for (char *p = text; (p = strpbrk(p, "\t\n\r"));)
+        *p = ' ';
+    printable_add(out, text, len, sizeof(text));
+}
+
+static const char *outcome_of(const struct journal_line *line)
+{
+    static const char *const names[] = {[RECORD_PROCESSED] = "processed",
+                                        [RECORD_DEAD_LETTERED] = "dead letter",
+                                        [RECORD_DROPPED] = "dropped"};
+
+    if (line->has_outcome && line->outcome == RECORD_PROCESSED && line->processor.kind == JSON_NONE)
+        return "simulated"; /* no code of the user's got the order */
+    if (line->is_taken && !line->is_failed)
+        return "taken"; /* by a consumer that only commits */
+    return line->has_outcome ? names[line->outcome] : line->is_failed ? "failed" : "processed";
+}
+
+static void add_place(struct strbuf *out, const struct scan_value *topic, int64_t partition,
+                      int64_t offset)
+{
+    add_value(out, topic);
+    strbuf_addf(out, "/%" PRId64 " @%" PRId64, partition, offset);
+}
+
+/* Appends the place of the dead letter in its topic. */
+static void add_dead_letter(struct strbuf *out, const struct story_event *event)
+{
+    struct scan_value dlq = member(event->line, event->len, "dlq");
+    struct scan_value topic = scan_find(&dlq, "topic");
+    struct scan_value partition = scan_find(&dlq, "partition");
+    struct scan_value offset = scan_find(&dlq, "offset");
+    int64_t numbers[2];
+
+    if (scan_int(&partition, &numbers[0]) < 0 || scan_int(&offset, &numbers[1]) < 0)
+        return;
+    add_place(out, &topic, numbers[0], numbers[1]);
+    strbuf_adds(out, GAP);
+}
+
+static void add_error(struct strbuf *out, const struct journal_line *line)
+{
+    bool has_reason = line->reason.kind == JSON_STRING;
+
+    if (!line->is_failed)
+        return;
+    add_value(out, &line->reason);
+    if (has_reason && line->error.kind == JSON_STRING)
+        strbuf_adds(out, ": ");
+    add_value(out, &line->error);
+    strbuf_adds(out, GAP);
+}
+
+static void add_time(struct strbuf *out, int64_t local_ms, bool has_date)
+{
+    char text[RFC3339_SIZE];
+
+    rfc3339_format(local_ms, text); /* 2026-12-31T17:04:31.402Z */
+    text[10] = ' ';
+    strbuf_addf(out, "%.*s%.12s", has_date ? 11 : 0, text, text + 11);
+}
+
+/* Appends the cells of the event for text_align. */
+static void add_event(struct strbuf *out, const struct story *s, const struct story_part *p,
+                      size_t i, int (*offset_at)(int64_t ms))
+{
+    const struct story_event *event = &p->events[i];
+    const struct journal_line *line = &event->parsed;
+    struct scan_value processor = member(event->line, event->len, "processor");
+    struct scan_value receipt = scan_find(&processor, "receipt");
+    int64_t at_ms = s->is_customer ? p->at_ms : life_time(&event->life);
+    int64_t wait_ms = i > 0 ? at_ms - life_time(&event[-1].life) : 0;
+    int64_t read_ms = line->timestamp_ms + offset_at(line->timestamp_ms) * INT64_C(1000);
+    struct journal_order order;
+    const char *status = line->has_null_value ? "deleted" : order.status;
+
+    at_ms += offset_at(at_ms) * INT64_C(1000);
+    journal_line_order(line, &order);
+    if (s->is_customer && p->stay.is_there)
+        status = order_table_status(s->order_table, &p->stay)->name;
+    add_time(out, at_ms, true); /* an order may take weeks */
+    strbuf_addc(out, '\t');
+    if (s->is_customer)
+        printable_add(out, event->order, strlen(event->order), CELL_MAX);
+    else if (wait_ms > 0)
+        strbuf_addf(out, "+%s", format_latency(wait_ms).text);
+    strbuf_addc(out, '\t');
+    printable_add(out, status, strlen(status), CELL_MAX);
+    strbuf_addc(out, '\t');
+    if (!s->is_customer) {
+        strbuf_adds(out, "read ");
+        add_time(out, read_ms, read_ms / DAY_MS != at_ms / DAY_MS);
+    }
+    strbuf_addf(out, "\t%s\t", outcome_of(line));
+    add_place(out, &line->topic, line->partition, line->offset);
+    strbuf_adds(out, "\t ");
+    if (line->attempts > 1)
+        strbuf_addf(out, "%" PRId64 " attempts" GAP, line->attempts);
+    add_error(out, line);
+    add_dead_letter(out, event);
+    if (receipt.kind == JSON_STRING) {
+        strbuf_adds(out, "receipt ");
+        add_value(out, &receipt);
+        strbuf_adds(out, GAP);
+    }
+    if (line->is_replay)
+        strbuf_adds(out, "reprocessed");
+}
+
+static void add_title(struct strbuf *out, const struct story *s, const struct story_part *p,
+                      int (*offset_at)(int64_t ms))
+{
+    LOCAL_STRBUF title = {0};
+
+    strbuf_addf(&title, "%s %s", s->is_customer ? "customer" : "order", s->id);
+    if (!s->is_customer && p->with_customer.customer[0])
+        strbuf_addf(&title, GAP "customer %s", p->with_customer.customer);
+    if (!s->is_customer && p->with_total.has_total)
+        strbuf_addf(&title, GAP "%s",
+                    format_amount(p->with_total.total, p->with_total.currency).text);
+    if (!s->is_customer && p->stay.is_there)
+        strbuf_addf(&title, GAP "%s since %s", order_table_status(s->order_table, &p->stay)->name,
+                    format_minute(p->stay.since_ms, offset_at(p->stay.since_ms)).text);
+    printable_add(out, title.data, title.len, SIZE_MAX);
+    strbuf_addc(out, '\n');
+}
+
+void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    int widths[TEXT_CELLS] = {0};
+    LOCAL_STRBUF cells = {0};
+    size_t count;
+    struct story_part *parts = story_parts(s, &count);
+
+    add_title(out, s, parts, offset_at);
+    for (const struct story_part *p = parts; p < parts + count; p++)
+        for (size_t i = 0; i < p->count; i++) {
+            strbuf_reset(&cells);
+            add_event(&cells, s, p, i, offset_at);
+            text_measure(strbuf_text(&cells), COLUMN_MAX, widths);
+        }
+    for (const struct story_part *p = parts; p < parts + count; p++)
+        for (size_t i = 0; i < p->count; i++) {
+            strbuf_reset(&cells);
+            add_event(&cells, s, p, i, offset_at);
+            text_align(strbuf_text(&cells), widths, out);
+            while (out->data[out->len - 1] == ' ')
+                strbuf_cut(out, out->len - 1);
+            strbuf_addc(out, '\n');
+        }
+    free(parts);
+    if (s->is_full)
+        strbuf_addf(out, "There are more than %d events; the oldest ones are left out.\n",
+                    STORY_MAX_EVENTS);
+}
+
+void story_json(struct story *s, struct strbuf *out)
+{
+    size_t count;
+
+    free(story_parts(s, &count));
+    for (size_t i = 0; i < s->count; i++) {
+        strbuf_add(out, s->events[i].line, s->events[i].len);
+        strbuf_addc(out, '\n');
+    }
+}
+
+/* ---- for the page of the monitor ---- */
+
+/* A text of the journal line, with its quotes, or null. */
+static void put_value(struct json_writer *w, const char *key, const struct scan_value *v)
+{
+    if (v->kind == JSON_STRING)
+        json_raw(w, key, v->text - 1, v->len + 2);
+    else
+        json_null(w, key);
+}
+
+/* Where the order is, and how long orders usually are there. */
+static void put_stay(struct json_writer *w, const struct story *s, const struct life_stay *stay,
+                     int64_t now_ms)
+{
+    const struct status_summary *status = order_table_status(s->order_table, stay);
+    bool waits = stay->is_there && !status->is_final;
+
+    json_text(w, "status", stay->is_there ? status->name : NULL);
+    json_known(w, "waits_ms", waits ? now_ms - stay->since_ms : -1);
+    json_known(w, "usual_ms", waits && !status->is_last ? status->median_ms : -1);
+    json_bool(w, "is_final", stay->is_there && status->is_final);
+    json_bool(w, "is_overdue", waits && order_table_is_too_long(status, now_ms - stay->since_ms));
+    json_bool(w, "refused", stay->is_refused);
+    json_known_time(w, "since", stay->is_there ? stay->since_ms : 0);
+}
+
+static void put_total(struct json_writer *w, const struct journal_order *order)
+{
+    json_number(w, "total", order->has_total ? order->total : (double)NAN, 2);
+    json_string(w, "currency", order->currency);
+}
+
+static void put_event(struct json_writer *w, const struct story *s, const struct story_part *p,
+                      size_t i, int64_t now_ms)
+{
+    const struct story_event *event = &p->events[i];
+    const struct journal_line *line = &event->parsed;
+    struct journal_order order;
+
+    journal_line_order(line, &order);
+    json_begin_object(w, NULL);
+    if (s->is_customer) {
+        json_string(w, "id", event->order);
+        json_begin_object(w, "now");
+        put_stay(w, s, &p->stay, now_ms);
+        json_end_object(w);
+        put_total(w, &p->with_total);
+    }
+    json_time(w, "time", life_time(&event->life));
+    json_string(w, "status", order.status);
+    json_string(w, "outcome",
+                line->has_outcome ? record_outcome_name(line->outcome) : outcome_of(line));
+    if (line->is_taken)
+        json_bool(w, "taken", true);
+    put_value(w, "reason", &line->reason);
+    put_value(w, "error", &line->error);
+    json_int(w, "attempts", line->attempts);
+    json_time(w, "read", line->timestamp_ms);
+    put_value(w, "topic", &line->topic);
+    json_int(w, "partition", line->partition);
+    json_int(w, "offset", line->offset);
+    json_end_object(w);
+}
+
+void story_object(struct story *s, struct story *customer, int64_t now_ms, struct strbuf *out)
+{
+    struct json_writer w = json_writer_on(out);
+    LOCAL_STRBUF orders = {0};
+    size_t count;
+    struct story_part *parts = story_parts(s, &count);
+
+    json_begin_object(&w, NULL);
+    json_string(&w, "id", s->id);
+    if (!s->is_customer) {
+        put_stay(&w, s, &parts->stay, now_ms);
+        json_string(&w, "customer", parts->with_customer.customer);
+        put_total(&w, &parts->with_total);
+    }
+    json_bool(&w, "is_whole", !s->is_full);
+    json_begin_array(&w, "events");
+    for (size_t k = 0; k < count; k++)
+        for (size_t i = 0; i < parts[k].count; i++)
+            put_event(&w, s, &parts[k], i, now_ms);
+    json_end_array(&w);
+    if (s != customer && customer->count) {
+        story_object(customer, customer, now_ms, &orders);
+        json_raw(&w, "same_customer", orders.data, orders.len - 1);
+    }
+    json_end_object(&w);
+    strbuf_addc(out, '\n');
+    free(parts);
+}

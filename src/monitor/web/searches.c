@@ -1,0 +1,91 @@
+#include "monitor/web/searches.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+
+#define MAX_SEARCHES 64
+#define HOUR_MS      INT64_C(3600000)
+#define FORGET_MS    15000 /* an open page asks every five seconds */
+
+/* Takes the search at this place out of the list. */
+static void drop(struct search **at)
+{
+    struct search *s = *at;
+
+    *at = s->next;
+    order_search_release(&s->orders);
+    free(s->id);
+    free(s);
+}
+
+void searches_release(struct searches *all)
+{
+    while (all->first)
+        drop(&all->first);
+}
+
+struct search *searches_ask(struct searches *all, const char *id)
+{
+    int64_t now = clock_mono_ms(all->trackers->clock);
+    struct search **at = &all->first;
+    int count = 0;
+
+    for (; *at && strcmp((*at)->id, id) != 0; at = &(*at)->next)
+        count++;
+    if (!*at) {
+        if (count == MAX_SEARCHES)
+            return NULL;
+        *at = mem_alloc(sizeof(**at));
+        (*at)->id = mem_strdup(id);
+        (*at)->from_ms = now;
+    }
+    /* A search that has failed is dropped, so the next request tries again. */
+    (*at)->to_ms = (*at)->e.kind ? 0 : now + (*id ? FORGET_MS : HOUR_MS);
+    return *at;
+}
+
+static bool continue_search(const struct trackers *t, struct search *s)
+{
+    const char *id = *s->id ? s->id : NULL;
+
+    if (!s->orders.trackers &&
+        order_search_begin(&s->orders, t, id,
+                           id ? t->since_ms : clock_wall_ms(t->clock) - 24 * HOUR_MS, &s->e) < 0)
+        return false;
+    s->orders.takes_similar = true;
+    return order_search_turn(&s->orders);
+}
+
+bool searches_turn(struct searches *all)
+{
+    int64_t now = clock_mono_ms(all->trackers->clock);
+    struct search **at = &all->first;
+
+    while (*at) {
+        struct search *s = *at;
+
+        if (now > s->to_ms || now > s->from_ms + HOUR_MS) { /* the next request gets a new one */
+            drop(at);
+            continue;
+        }
+        if (!s->is_done) {
+            s->is_done = !continue_search(all->trackers, s);
+            if (s->is_done && !*s->id) /* the list itself cannot say what it lacks */
+                fputs(strbuf_text(&s->orders.files.problems), stderr);
+            return true;
+        }
+        at = &s->next;
+    }
+    return false;
+}
+
+void searches_line(void *self, const struct tail_line *line)
+{
+    const struct searches *all = self;
+
+    for (struct search *s = all->first; s; s = s->next)
+        order_search_line(&s->orders, line);
+}
