@@ -46,12 +46,19 @@ struct journal_line {
     struct scan_value order_currency;
     struct scan_value order; /* the decoded order; JSON_NONE if not journaled */
     struct scan_value end;   /* the place of the record again; JSON_NONE for the built-in orders */
-    int64_t gap_from;        /* all kinds but JOURNAL_MESSAGE: offsets [gap_from, gap_to) */
+    int64_t gap_from;        /* of a line about a range: offsets [gap_from, gap_to) */
     int64_t gap_to;
+
+    /* The lines of a trace, which have no outcome and never count as failed: see trace_line.h. */
+    enum trace_kind trace;
+    int32_t epoch;
+    uint64_t value_hash;      /* 0 for a null value */
+    struct scan_value detail; /* the member `copy`, `group` or `topics` */
 };
 
 /* Reads one line, without its newline. All scan_values point into `text`. Returns 0, or -1 if the
- * line is not a JSON object or lacks timestamp, event_type, partition or offsets. Pure. */
+ * line is not a JSON object or lacks timestamp, event_type, or the place that its kind must have.
+ * Pure. */
 int journal_line_parse(struct journal_line *line, const char *text, size_t len);
 
 #define ORDER_ID_SIZE 256 /* longer ones are cut */

@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/json_writer.h"
 #include "base/strbuf.h"
 #include "order/order_format.h"
 
@@ -39,6 +40,11 @@ struct record_line {
 /* Appends the journal line of a record, with its newline. */
 void journal_line_write(const struct record_line *r, struct strbuf *out);
 
+/* Two parts of that line, which the lines of a trace have too: the members `order_*`, and the
+ * payload as `with_raw` and `with_order` say. */
+void journal_line_write_order(struct json_writer *w, const struct order_facts *o);
+void journal_line_write_payload(struct json_writer *w, const struct record_line *r);
+
 /* The top-level keys of a journal line, in the order in which they are written, for this writer and
  * the reader, journal_line.c. docs/formats.md describes them for users. */
 /* clang-format off */
@@ -59,6 +65,8 @@ void journal_line_write(const struct record_line *r, struct strbuf *out);
     ROW(JOURNAL_KEY_FIRST_TIMESTAMP, "first_timestamp_ms") \
     ROW(JOURNAL_KEY_KEY, "kafka_key") \
     ROW(JOURNAL_KEY_KEY_ENCODING, "kafka_key_encoding") \
+    ROW(JOURNAL_KEY_VALUE_HASH, "value_hash") \
+    ROW(JOURNAL_KEY_EPOCH, "epoch") \
     ROW(JOURNAL_KEY_OUTCOME, "outcome") \
     ROW(JOURNAL_KEY_REASON, "reason") \
     ROW(JOURNAL_KEY_ATTEMPTS, "attempts") \
@@ -73,6 +81,9 @@ void journal_line_write(const struct record_line *r, struct strbuf *out);
     ROW(JOURNAL_KEY_REPLAY, "replay") \
     ROW(JOURNAL_KEY_SKIPPED, "offsets_skipped") \
     ROW(JOURNAL_KEY_ELSEWHERE, "offsets_elsewhere") \
+    ROW(JOURNAL_KEY_COPY, "copy") \
+    ROW(JOURNAL_KEY_GROUP, "group") \
+    ROW(JOURNAL_KEY_TOPICS, "topics") \
     ROW(JOURNAL_KEY_RAW, "raw_message") \
     ROW(JOURNAL_KEY_RAW_ENCODING, "raw_encoding") \
     ROW(JOURNAL_KEY_ORDER, "order_full") \
@@ -92,15 +103,21 @@ extern const struct journal_key_name {
 } journal_keys[JOURNAL_KEY_COUNT];
 
 enum journal_kind {
-    JOURNAL_MESSAGE, /* the outcome of one record */
+    JOURNAL_MESSAGE, /* one record: its outcome, or what a trace saw */
     JOURNAL_GAP,     /* offsets that retention deleted before they were read */
     JOURNAL_SKIP,    /* offsets that hold no record */
     JOURNAL_REPLAY,  /* offsets come again: after a rewind, or for other records */
+    JOURNAL_STATE,   /* the groups or topics of a trace: a line without a place */
 };
-#define JOURNAL_KIND_COUNT (JOURNAL_REPLAY + 1)
 
-/* The event_type of a line. Not for JOURNAL_MESSAGE, where it depends on the outcome. */
+/* The event_type of a line about a range of offsets. */
 const char *journal_kind_name(enum journal_kind kind);
+
+/* Which line of a trace it is: see trace_line.h. */
+enum trace_kind { TRACE_NONE, TRACE_RECORD, TRACE_COPY, TRACE_GROUP, TRACE_TOPICS };
+
+/* The event_type of a line of a trace. */
+const char *trace_kind_name(enum trace_kind kind);
 
 /* The `event_type` of a record that failed for this reason, or did not fail. */
 const char *record_event_type(enum record_reason reason);
@@ -109,7 +126,7 @@ const char *record_outcome_name(enum record_outcome outcome);
 
 /* A line about the offsets [from, to) of a partition. */
 struct range_line {
-    enum journal_kind kind; /* not JOURNAL_MESSAGE */
+    enum journal_kind kind; /* JOURNAL_GAP, JOURNAL_SKIP or JOURNAL_REPLAY */
     int64_t timestamp_ms;
     const char *topic;
     int32_t partition;

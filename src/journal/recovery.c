@@ -42,6 +42,8 @@ static void apply_line(struct recovery *r, const char *text, size_t len, int64_t
         scan_text(&line.processor, r->state->processor, sizeof(r->state->processor));
     if (r->end >= 0) {
         r->lines_dropped += is_read;
+    } else if (is_read && line.kind == JOURNAL_STATE) {
+        return; /* it is about no partition */
     } else if (is_read) {
         r->state->had_order |= line.kind == JOURNAL_MESSAGE && !line.is_failed;
         scan_text(&line.topic, topic, sizeof(topic));

@@ -65,6 +65,7 @@ void checkpoint_apply(struct checkpoint_entry *p, const struct journal_line *lin
     if (line->elsewhere > 0 || line->kind == JOURNAL_GAP || line->kind == JOURNAL_REPLAY)
         p->checked.offset = -1;
     switch (line->kind) {
+    case JOURNAL_STATE:
     case JOURNAL_SKIP: /* `next` and timestamp_ms remain those of the last record */
         return;
     case JOURNAL_MESSAGE:

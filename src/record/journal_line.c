@@ -103,10 +103,49 @@ static int read_place(struct journal_line *line, const struct scan_value found[J
 
 static enum journal_kind kind_of(const struct scan_value *type)
 {
-    for (int kind = JOURNAL_MESSAGE + 1; kind < JOURNAL_KIND_COUNT; kind++)
+    for (int kind = JOURNAL_MESSAGE + 1; kind <= JOURNAL_REPLAY; kind++)
         if (scan_is(type, journal_kind_name((enum journal_kind)kind)))
             return (enum journal_kind)kind;
     return JOURNAL_MESSAGE;
+}
+
+static enum trace_kind trace_kind_of(const struct scan_value *type)
+{
+    for (int kind = TRACE_RECORD; kind <= TRACE_TOPICS; kind++)
+        if (scan_is(type, trace_kind_name((enum trace_kind)kind)))
+            return (enum trace_kind)kind;
+    return TRACE_NONE;
+}
+
+/* Returns 0 for anything but the hexadecimal digits that the writer makes. */
+static uint64_t read_hash(const struct scan_value *v)
+{
+    uint64_t hash = 0;
+
+    for (size_t i = 0; v->kind == JSON_STRING && i < v->len; i++) {
+        char c = v->text[i];
+
+        if ((c < '0' || c > '9') && (c < 'a' || c > 'f'))
+            return 0;
+        hash = hash << 4 | (uint64_t)(c <= '9' ? c - '0' : c - 'a' + 10);
+    }
+    return hash;
+}
+
+static int read_trace(struct journal_line *line, const struct scan_value found[JOURNAL_KEY_COUNT])
+{
+    int64_t epoch = int_or(&found[JOURNAL_KEY_EPOCH], 0);
+
+    if (line->trace == TRACE_GROUP || line->trace == TRACE_TOPICS) {
+        line->kind = JOURNAL_STATE;
+        line->detail = found[line->trace == TRACE_GROUP ? JOURNAL_KEY_GROUP : JOURNAL_KEY_TOPICS];
+        return line->detail.kind == (line->trace == TRACE_GROUP ? JSON_OBJECT : JSON_ARRAY) ? 0
+                                                                                            : -1;
+    }
+    line->epoch = epoch > 0 && epoch <= INT32_MAX ? (int32_t)epoch : 0;
+    line->value_hash = read_hash(&found[JOURNAL_KEY_VALUE_HASH]);
+    line->detail = found[JOURNAL_KEY_COPY];
+    return read_place(line, found);
 }
 
 #define SHORT_KEY 8 /* as base64; it could be taken for the id of another order */
@@ -150,6 +189,9 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     line->order_currency = found[JOURNAL_KEY_ORDER_CURRENCY];
     line->order = found[JOURNAL_KEY_ORDER];
     line->end = found[JOURNAL_KEY_END];
+    line->trace = trace_kind_of(type);
+    if (line->trace != TRACE_NONE)
+        return read_trace(line, found);
     read_outcome(line, &found[JOURNAL_KEY_OUTCOME]);
     return read_place(line, found);
 }

@@ -23,13 +23,26 @@ const struct journal_key_name journal_keys[JOURNAL_KEY_COUNT] = {
 
 const char *journal_kind_name(enum journal_kind kind)
 {
-    static const char *const names[JOURNAL_KIND_COUNT] = {
+    static const char *const names[] = {
         [JOURNAL_GAP] = "journal.gap",
         [JOURNAL_SKIP] = "journal.skip",
         [JOURNAL_REPLAY] = "journal.replay",
     };
 
-    assert(kind != JOURNAL_MESSAGE);
+    assert(kind != JOURNAL_MESSAGE && kind != JOURNAL_STATE);
+    return names[kind];
+}
+
+const char *trace_kind_name(enum trace_kind kind)
+{
+    static const char *const names[] = {
+        [TRACE_RECORD] = "trace.record",
+        [TRACE_COPY] = "trace.copy",
+        [TRACE_GROUP] = "trace.group",
+        [TRACE_TOPICS] = "trace.topics",
+    };
+
+    assert(kind != TRACE_NONE);
     return names[kind];
 }
 
@@ -102,7 +115,7 @@ static void write_processor(struct json_writer *w, const struct record_line *r)
 }
 
 /* The texts of a decoded order are valid UTF-8. Its id may come from elsewhere. */
-static void write_order(struct json_writer *w, const struct order_facts *o)
+void journal_line_write_order(struct json_writer *w, const struct order_facts *o)
 {
     if (o->id)
         json_text(w, KEY(ORDER_ID), o->id);
@@ -125,7 +138,7 @@ static void write_result(struct json_writer *w, const struct record_line *r)
     if (r->processor)
         write_processor(w, r);
     json_int(w, KEY(LATENCY), r->latency_ms);
-    write_order(w, r->order);
+    journal_line_write_order(w, r->order);
     if (r->dlq_topic) {
         json_begin_object(w, KEY(DLQ));
         json_text(w, "topic", r->dlq_topic);
@@ -142,7 +155,7 @@ static void write_result(struct json_writer *w, const struct record_line *r)
 }
 
 /* A value that is JSON from its first byte on is valid UTF-8. */
-static void write_payload(struct json_writer *w, const struct record_line *r)
+void journal_line_write_payload(struct json_writer *w, const struct record_line *r)
 {
     const struct order_facts *o = r->order;
 
@@ -185,7 +198,7 @@ void journal_line_write(const struct record_line *r, struct strbuf *out)
     json_begin_object(&w, NULL);
     write_received(&w, r);
     write_result(&w, r);
-    write_payload(&w, r);
+    journal_line_write_payload(&w, r);
     write_end(&w, r);
     json_end_object(&w);
     strbuf_addc(out, '\n');

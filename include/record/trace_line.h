@@ -1,0 +1,127 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/arena.h"
+#include "base/strbuf.h"
+#include "order/order_format.h"
+#include "record/journal_line.h"
+
+/* The lines that a trace writes into its journal, with their writer and their reader. They state
+ * facts and decide nothing, so none of them has an outcome. docs/formats.md describes them.
+ *
+ *   trace.record   a record on a topic with orders
+ *   trace.copy     a record on a retry or dead letter topic
+ *   trace.group    where a consumer group is
+ *   trace.topics   which topics the trace reads, and what they are for
+ *
+ * The last two describe a whole state, and each rotated file begins with them.
+ *
+ * The epoch of a partition counts how often its offsets have begun to mean other records, because
+ * the topic was recreated or truncated. With it, a line can be understood without those before it.
+ *
+ * All functions are pure. */
+
+enum topic_role { TOPIC_ORDERS, TOPIC_RETRY, TOPIC_DEAD_LETTER };
+#define TOPIC_ROLE_COUNT (TOPIC_DEAD_LETTER + 1)
+
+/* Returns "orders", "retry" or "dead_letter". */
+const char *topic_role_name(enum topic_role role);
+
+/* ---- Records and copies ---- */
+
+struct trace_record {
+    int64_t timestamp_ms; /* of the line */
+    struct message message;
+    int32_t epoch;
+    const struct order_facts *order; /* never NULL; zeroed if nothing could be read */
+    const char *step;                /* the status of an order that has none; may be NULL */
+    const char *error;               /* why the value cannot be read, or NULL; not for a copy */
+    int64_t skipped;                 /* how many offsets right before this one hold no record */
+    bool with_raw;                   /* write raw_message */
+    bool with_order;                 /* write order_full, if the value is a JSON object */
+};
+
+/* What a copy is, and what it says about itself. A text that is not known is NULL. */
+struct trace_copy {
+    enum topic_role role; /* of the copy's own topic */
+    const char *source;   /* the topic with orders that the settings give for the copy's topic */
+    const char *service;  /* the group that the settings or the name of the copy's topic give */
+    const char *topic;    /* the original topic, as the copy names it */
+    int32_t partition;    /* likewise; -1 if it names none */
+    int64_t offset;       /* likewise; -1 if it names none */
+    const char *group;    /* likewise; for Kafka Connect, "connect-" and the connector's name */
+    const char *error;
+    const char *error_class; /* the class of the exception's cause */
+    /* For the writer: the original value inside a wrapper, which is hashed instead of the copy's
+     * own value; or NULL. */
+    const char *wrapped;
+    size_t wrapped_len;
+};
+
+/* Each writer appends one line and its newline. */
+void trace_line_write_record(const struct trace_record *r, struct strbuf *out);
+void trace_line_write_copy(const struct trace_record *r, const struct trace_copy *copy,
+                           struct strbuf *out);
+
+/* Reads a line of the kind TRACE_COPY. The texts are in `arena`. */
+void trace_line_read_copy(const struct journal_line *line, struct arena *arena,
+                          struct trace_copy *copy);
+
+/* ---- Groups ---- */
+
+/* An offset that is not known is -1. Ask Kafka for `first` before the commits, and for `end` after
+ * them. Otherwise a busy group seems to have missed records, or to be beyond the end. */
+struct trace_position {
+    int64_t commit;
+    int64_t first;
+    int64_t end;
+    int32_t epoch;
+};
+
+struct trace_group_topic {
+    const char *name;
+    int64_t first_seen_ms;                   /* when the trace first saw the group at this topic */
+    const struct trace_position *partitions; /* all of the topic, by their numbers */
+    size_t partition_count;
+};
+
+struct trace_group {
+    int64_t timestamp_ms;
+    const char *name;
+    int members;   /* -1 if that is not known */
+    bool is_share; /* a share group, whose progress cannot be read */
+    /* The topics of the trace, of any role, at which the group has a commit or an assignment. */
+    const struct trace_group_topic *topics;
+    size_t topic_count;
+};
+
+void trace_line_write_group(const struct trace_group *group, struct strbuf *out);
+
+/* Reads a line of the kind TRACE_GROUP into `arena`. Returns 0, or -1 if it names no group. */
+int trace_line_read_group(const struct journal_line *line, struct arena *arena,
+                          struct trace_group *group);
+
+/* ---- Topics ---- */
+
+struct trace_line_topic {
+    const char *name;
+    enum topic_role role;
+    const char *source;  /* as in struct trace_copy; may be NULL */
+    const char *service; /* likewise */
+    const char *problem; /* why the topic cannot be read, such as "it does not exist"; or NULL */
+};
+
+struct trace_line_topics {
+    int64_t timestamp_ms;
+    const struct trace_line_topic *topics;
+    size_t count;
+};
+
+void trace_line_write_topics(const struct trace_line_topics *topics, struct strbuf *out);
+
+/* Reads a line of the kind TRACE_TOPICS into `arena`. */
+void trace_line_read_topics(const struct journal_line *line, struct arena *arena,
+                            struct trace_line_topics *topics);

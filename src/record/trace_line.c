@@ -1,0 +1,378 @@
+#include "record/trace_line.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/json_writer.h"
+#include "base/rng.h"
+
+/* Usually enough for all members of a line except the payloads. */
+#define MEMBERS_ROOM 512
+
+/* A stack trace may be in an error. Its beginning says enough, and the dead letter has it all. */
+#define ERROR_MAX_BYTES 1000
+
+#define KEY(key) journal_keys[JOURNAL_KEY_##key].name
+
+const char *topic_role_name(enum topic_role role)
+{
+    static const char *const names[TOPIC_ROLE_COUNT] = {
+        [TOPIC_ORDERS] = "orders",
+        [TOPIC_RETRY] = "retry",
+        [TOPIC_DEAD_LETTER] = "dead_letter",
+    };
+
+    return names[role];
+}
+
+/* ---- Writing ---- */
+
+static struct json_writer begin_line(struct strbuf *out, int64_t timestamp_ms, enum trace_kind kind)
+{
+    struct json_writer w = json_writer_on(out);
+
+    json_begin_object(&w, NULL);
+    json_time(&w, KEY(TIMESTAMP), timestamp_ms);
+    json_string(&w, KEY(EVENT_TYPE), trace_kind_name(kind));
+    return w;
+}
+
+static void end_line(struct json_writer *w)
+{
+    json_end_object(w);
+    strbuf_addc(w->out, '\n');
+}
+
+static void write_if_known(struct json_writer *w, const char *key, const char *text)
+{
+    if (text && *text)
+        json_text(w, key, text);
+}
+
+static void write_hash(struct json_writer *w, const char *value, size_t len)
+{
+    uint64_t hash = rng_hash(0, value, len);
+    char digits[16];
+
+    for (size_t i = sizeof(digits); i-- > 0; hash >>= 4)
+        digits[i] = "0123456789abcdef"[hash & 15];
+    json_string_n(w, KEY(VALUE_HASH), digits, sizeof(digits));
+}
+
+static void write_record(struct json_writer *w, const struct trace_record *r,
+                         const struct trace_copy *copy)
+{
+    const struct message *m = &r->message;
+
+    strbuf_reserve(w->out, MEMBERS_ROOM + m->value_len * 5 / 2);
+    json_text(w, KEY(TOPIC), m->topic);
+    json_int(w, KEY(PARTITION), m->partition);
+    json_int(w, KEY(OFFSET), m->offset);
+    json_known(w, KEY(SIZE), m->value ? (int64_t)m->value_len : -1);
+    json_bool(w, KEY(DESERIALIZED), r->order->is_decoded);
+    write_if_known(w, KEY(ERROR), copy ? NULL : r->error);
+    json_known(w, KEY(KAFKA_TIMESTAMP), m->timestamp_ms);
+    if (m->key)
+        json_bytes(w, KEY(KEY), KEY(KEY_ENCODING), m->key, m->key_len);
+    else
+        json_null(w, KEY(KEY));
+    if (copy && copy->wrapped)
+        write_hash(w, copy->wrapped, copy->wrapped_len);
+    else if (m->value)
+        write_hash(w, m->value, m->value_len);
+    if (r->epoch > 0)
+        json_int(w, KEY(EPOCH), r->epoch);
+    journal_line_write_order(w, r->order);
+    if (!r->order->status)
+        write_if_known(w, KEY(ORDER_STATUS), r->step);
+    if (r->skipped > 0)
+        json_int(w, KEY(SKIPPED), r->skipped);
+}
+
+static void end_record(struct json_writer *w, const struct trace_record *r)
+{
+    const struct record_line payload = {
+        .message = r->message,
+        .order = r->order,
+        .with_raw = r->with_raw,
+        .with_order = r->with_order,
+    };
+    char place[40];
+
+    journal_line_write_payload(w, &payload);
+    snprintf(place, sizeof(place), "%" PRId32 "/%" PRId64, r->message.partition, r->message.offset);
+    json_string(w, KEY(END), place);
+    end_line(w);
+}
+
+void trace_line_write_record(const struct trace_record *r, struct strbuf *out)
+{
+    struct json_writer w = begin_line(out, r->timestamp_ms, TRACE_RECORD);
+
+    write_record(&w, r, NULL);
+    end_record(&w, r);
+}
+
+static void write_error(struct json_writer *w, const char *error)
+{
+    size_t len = error ? strnlen(error, ERROR_MAX_BYTES) : 0;
+
+    while (len > 0 && (error[len] & 0xc0) == 0x80) /* not within a character */
+        len--;
+    if (len > 0)
+        json_text_n(w, "error", error, len);
+}
+
+void trace_line_write_copy(const struct trace_record *r, const struct trace_copy *copy,
+                           struct strbuf *out)
+{
+    struct json_writer w = begin_line(out, r->timestamp_ms, TRACE_COPY);
+
+    write_record(&w, r, copy);
+    json_begin_object(&w, KEY(COPY));
+    json_string(&w, "role", topic_role_name(copy->role));
+    write_if_known(&w, "source", copy->source);
+    write_if_known(&w, "service", copy->service);
+    write_if_known(&w, "topic", copy->topic);
+    if (copy->partition >= 0)
+        json_int(&w, "partition", copy->partition);
+    if (copy->offset >= 0)
+        json_int(&w, "offset", copy->offset);
+    write_if_known(&w, "group", copy->group);
+    write_error(&w, copy->error);
+    write_if_known(&w, "error_class", copy->error_class);
+    json_end_object(&w);
+    end_record(&w, r);
+}
+
+/* The offsets of a topic are written as one array for each member of struct trace_position. That
+ * is a third of the size of one object for each partition, in a line that comes every few seconds. */
+static const struct column {
+    const char *key;
+    size_t at;
+} columns[] = {
+    {"commits", offsetof(struct trace_position, commit)},
+    {"first", offsetof(struct trace_position, first)},
+    {"end", offsetof(struct trace_position, end)},
+};
+#define COLUMN_COUNT (sizeof(columns) / sizeof(*columns))
+
+static void write_group_topic(struct json_writer *w, const struct trace_group_topic *t)
+{
+    bool has_epochs = false;
+
+    json_begin_object(w, NULL);
+    json_text(w, "name", t->name);
+    json_int(w, "first_seen_ms", t->first_seen_ms);
+    for (size_t c = 0; c < COLUMN_COUNT; c++) {
+        json_begin_array(w, columns[c].key);
+        for (size_t i = 0; i < t->partition_count; i++) {
+            int64_t offset;
+
+            memcpy(&offset, (const char *)&t->partitions[i] + columns[c].at, sizeof(offset));
+            json_known(w, NULL, offset);
+        }
+        json_end_array(w);
+    }
+    for (size_t i = 0; i < t->partition_count; i++)
+        has_epochs |= t->partitions[i].epoch > 0;
+    if (has_epochs) {
+        json_begin_array(w, "epochs");
+        for (size_t i = 0; i < t->partition_count; i++)
+            json_int(w, NULL, t->partitions[i].epoch);
+        json_end_array(w);
+    }
+    json_end_object(w);
+}
+
+void trace_line_write_group(const struct trace_group *group, struct strbuf *out)
+{
+    struct json_writer w = begin_line(out, group->timestamp_ms, TRACE_GROUP);
+
+    json_begin_object(&w, KEY(GROUP));
+    json_text(&w, "name", group->name);
+    json_known(&w, "members", group->members);
+    if (group->is_share)
+        json_bool(&w, "share", true);
+    json_begin_array(&w, "topics");
+    for (size_t i = 0; i < group->topic_count; i++)
+        write_group_topic(&w, &group->topics[i]);
+    json_end_array(&w);
+    json_end_object(&w);
+    end_line(&w);
+}
+
+void trace_line_write_topics(const struct trace_line_topics *topics, struct strbuf *out)
+{
+    struct json_writer w = begin_line(out, topics->timestamp_ms, TRACE_TOPICS);
+
+    json_begin_array(&w, KEY(TOPICS));
+    for (size_t i = 0; i < topics->count; i++) {
+        const struct trace_line_topic *t = &topics->topics[i];
+
+        json_begin_object(&w, NULL);
+        json_text(&w, "name", t->name);
+        json_string(&w, "role", topic_role_name(t->role));
+        write_if_known(&w, "source", t->source);
+        write_if_known(&w, "service", t->service);
+        write_if_known(&w, "problem", t->problem);
+        json_end_object(&w);
+    }
+    json_end_array(&w);
+    end_line(&w);
+}
+
+/* ---- Reading ---- */
+
+/* Returns the text of a member in the arena, or NULL if it is absent, empty or no string. */
+static const char *text_of(const struct scan_value *object, const char *key, struct arena *arena)
+{
+    struct scan_value v = scan_find(object, key);
+    char *text;
+
+    if (v.kind != JSON_STRING || v.len == 0)
+        return NULL;
+    text = arena_alloc(arena, v.len + 1);
+    scan_text(&v, text, v.len + 1);
+    return text;
+}
+
+/* Returns -1 for anything but an integer from 0 to `max`. */
+static int64_t number_in(const struct scan_value *v, int64_t max)
+{
+    int64_t n;
+
+    return scan_int(v, &n) == 0 && n >= 0 && n <= max ? n : -1;
+}
+
+static int64_t number_of(const struct scan_value *object, const char *key, int64_t max)
+{
+    struct scan_value v = scan_find(object, key);
+
+    return number_in(&v, max);
+}
+
+static enum topic_role role_of(const struct scan_value *object, enum topic_role otherwise)
+{
+    struct scan_value v = scan_find(object, "role");
+
+    for (int role = 0; role < TOPIC_ROLE_COUNT; role++)
+        if (scan_is(&v, topic_role_name((enum topic_role)role)))
+            return (enum topic_role)role;
+    return otherwise;
+}
+
+/* Returns the elements of an array in the arena, and how many they are. */
+static size_t elements_of(struct scan_value array, struct arena *arena, struct scan_value **out)
+{
+    struct scan s;
+    struct scan_value key;
+    struct scan_value value;
+    size_t count = 0;
+
+    *out = NULL;
+    if (array.kind != JSON_ARRAY || scan_begin(&s, array.text, array.len) < 0)
+        return 0;
+    for (struct scan counting = s; scan_next(&counting, &key, &value) == 1;)
+        count++;
+    *out = arena_alloc(arena, (count + 1) * sizeof(**out));
+    for (size_t i = 0; i < count; i++)
+        scan_next(&s, &key, &(*out)[i]);
+    return count;
+}
+
+void trace_line_read_copy(const struct journal_line *line, struct arena *arena,
+                          struct trace_copy *copy)
+{
+    const struct scan_value *v = &line->detail;
+
+    *copy = (struct trace_copy){
+        .role = role_of(v, TOPIC_DEAD_LETTER) == TOPIC_RETRY ? TOPIC_RETRY : TOPIC_DEAD_LETTER,
+        .source = text_of(v, "source", arena),
+        .service = text_of(v, "service", arena),
+        .topic = text_of(v, "topic", arena),
+        .partition = (int32_t)number_of(v, "partition", INT32_MAX),
+        .offset = number_of(v, "offset", INT64_MAX - 1),
+        .group = text_of(v, "group", arena),
+        .error = text_of(v, "error", arena),
+        .error_class = text_of(v, "error_class", arena),
+    };
+}
+
+static void read_group_topic(const struct scan_value *v, struct arena *arena,
+                             struct trace_group_topic *t)
+{
+    struct scan_value *numbers;
+    size_t count = elements_of(scan_find(v, columns[0].key), arena, &numbers);
+    struct trace_position *partitions = arena_alloc(arena, (count + 1) * sizeof(*partitions));
+    size_t known;
+
+    for (size_t c = 0; c < COLUMN_COUNT; c++) {
+        known = elements_of(scan_find(v, columns[c].key), arena, &numbers);
+        for (size_t i = 0; i < count; i++) {
+            int64_t offset = i < known ? number_in(&numbers[i], INT64_MAX - 1) : -1;
+
+            memcpy((char *)&partitions[i] + columns[c].at, &offset, sizeof(offset));
+        }
+    }
+    known = elements_of(scan_find(v, "epochs"), arena, &numbers);
+    for (size_t i = 0; i < count; i++) {
+        int64_t epoch = i < known ? number_in(&numbers[i], INT32_MAX) : 0;
+
+        partitions[i].epoch = epoch > 0 ? (int32_t)epoch : 0;
+    }
+    *t = (struct trace_group_topic){
+        .name = text_of(v, "name", arena),
+        .first_seen_ms = number_of(v, "first_seen_ms", INT64_MAX),
+        .partitions = partitions,
+        .partition_count = count,
+    };
+}
+
+int trace_line_read_group(const struct journal_line *line, struct arena *arena,
+                          struct trace_group *group)
+{
+    const struct scan_value *v = &line->detail;
+    struct scan_value *elements;
+    size_t count = elements_of(scan_find(v, "topics"), arena, &elements);
+    struct trace_group_topic *topics = arena_alloc(arena, (count + 1) * sizeof(*topics));
+
+    *group = (struct trace_group){
+        .timestamp_ms = line->timestamp_ms,
+        .name = text_of(v, "name", arena),
+        .members = (int)number_of(v, "members", INT_MAX),
+        .is_share = scan_find(v, "share").kind == JSON_TRUE,
+        .topics = topics,
+    };
+    for (size_t i = 0; i < count; i++) {
+        struct trace_group_topic *t = &topics[group->topic_count];
+
+        read_group_topic(&elements[i], arena, t);
+        if (t->first_seen_ms < 0)
+            t->first_seen_ms = line->timestamp_ms;
+        group->topic_count += t->name != NULL;
+    }
+    return group->name ? 0 : -1;
+}
+
+void trace_line_read_topics(const struct journal_line *line, struct arena *arena,
+                            struct trace_line_topics *topics)
+{
+    struct scan_value *elements;
+    size_t count = elements_of(line->detail, arena, &elements);
+    struct trace_line_topic *list = arena_alloc(arena, (count + 1) * sizeof(*list));
+
+    *topics = (struct trace_line_topics){.timestamp_ms = line->timestamp_ms, .topics = list};
+    for (size_t i = 0; i < count; i++) {
+        list[topics->count] = (struct trace_line_topic){
+            .name = text_of(&elements[i], "name", arena),
+            .role = role_of(&elements[i], TOPIC_ORDERS),
+            .source = text_of(&elements[i], "source", arena),
+            .service = text_of(&elements[i], "service", arena),
+            .problem = text_of(&elements[i], "problem", arena),
+        };
+        topics->count += list[topics->count].name != NULL;
+    }
+}
