@@ -1,0 +1,42 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/arena.h"
+#include "order/order_format.h"
+
+/* A copy is a record on a retry or dead letter topic. Each framework has a dialect of its own in
+ * which a copy says where it came from and why it failed. All functions here are pure. */
+
+#define DIALECT_TEXT_MAX_BYTES 1024
+
+/* What a copy says about itself. Texts are valid UTF-8, lie in the arena, and are NULL if the copy
+ * does not have them. */
+struct copy_facts {
+    const char *dialect;   /* such as "spring" or "hand-made"; NULL if the copy says nothing */
+    const char *topic;     /* of the original */
+    int32_t partition;     /* -1 unless both partition and offset are known */
+    int64_t offset;        /* the same */
+    const char *group;     /* the consumer group that gave up */
+    const char *error;     /* as the program wrote it; see record/cause.h */
+    const char *exception; /* the class of the exception's cause */
+    int attempts;          /* that have failed; 0 if unknown */
+    const char *wrapped;   /* the bytes of the original value, if the copy's value only wraps it */
+    size_t wrapped_len;
+    const char *wrapped_key; /* the original key, if the wrapper has it */
+};
+
+/* Reads the headers of a copy and, if they are in no known dialect, its value. */
+void dialect_read(const struct message *copy, struct arena *arena, struct copy_facts *facts);
+
+/* Reads the order in a copy, by the format of the topic that the original is on. `original` becomes
+ * the copy with the key and value of the original, as far as they are known. Returns false if no id
+ * can be read; `order` is then empty. */
+bool dialect_read_order(const struct message *copy, const struct copy_facts *facts,
+                        const struct order_format *format, struct arena *arena,
+                        struct message *original, struct order_facts *order);
+
+/* True if a known dialect adds a header of this name when a record fails. */
+bool dialect_is_failure_header(const char *name);

@@ -1,0 +1,117 @@
+#include "record/cause.h"
+
+#include <stdbool.h>
+#include <string.h>
+
+#include "base/strbuf.h"
+#include "base/utf8.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* What frameworks put in front of an error: all from `begin` to the next `end`. */
+static const struct {
+    const char *begin;
+    const char *end;
+} wrappers[] = {
+    {"Listener method '", "' threw exception; "},
+    {"Listener failed", "; "},
+    {"error occurred in message handler [", "]; "},
+    {"", "; nested exception is "},
+};
+
+/* The classes of these wrappers, which say nothing about a failure. */
+static const char *const wrapper_classes[] = {"ListenerExecutionFailedException",
+                                              "MessageHandlingException", "TimestampedException"};
+
+static const char BETWEEN_WORDS[] = " \t()[]{}<>\"'`=;";
+static const char AFTER_WORDS[] = ".,:!?";
+
+/* Returns the length of the wrapper with which the text begins, or 0. */
+static size_t wrapper_len(const char *text, size_t len)
+{
+    for (size_t i = 0; i < COUNT(wrappers); i++) {
+        size_t end_len = strlen(wrappers[i].end);
+        const char *end = strncmp(text, wrappers[i].begin, strlen(wrappers[i].begin)) == 0
+                              ? memmem(text, len, wrappers[i].end, end_len)
+                              : NULL;
+
+        if (end && end + end_len < text + len)
+            return (size_t)(end - text) + end_len;
+    }
+    return 0;
+}
+
+/* Returns the length of the word if the text begins with it, else 0. */
+static size_t prefix_len(const char *text, size_t len, const char *word)
+{
+    return strlen(word) <= len && memcmp(text, word, strlen(word)) == 0 ? strlen(word) : 0;
+}
+
+const char *cause_message(const char *error, size_t *len)
+{
+    const char *text = error ? error + strspn(error, " \t\r\n") : "";
+
+    *len = strcspn(text, "\r\n");
+    for (size_t skip = 1; skip > 0; text += skip, *len -= skip) {
+        skip = wrapper_len(text, *len);
+        if (skip == 0)
+            skip = prefix_len(text, *len, "nested exception is ");
+    }
+    while (*len > 0 && strchr(" \t:", text[*len - 1]))
+        --*len;
+    return text;
+}
+
+/* Returns the name of a class without its package, or "" if it is of no use. */
+static const char *short_class(const char *exception)
+{
+    const char *dot = exception ? strrchr(exception, '.') : NULL;
+    const char *name = dot ? dot + 1 : exception ? exception : "";
+
+    for (size_t i = 0; i < COUNT(wrapper_classes); i++)
+        if (strcmp(name, wrapper_classes[i]) == 0)
+            return "";
+    return name;
+}
+
+static bool is_variable(const char *word, size_t len)
+{
+    for (size_t i = 0; i < len; i++)
+        if ((word[i] >= '0' && word[i] <= '9') || word[i] == '@')
+            return true;
+    return false;
+}
+
+static void add_words(struct strbuf *out, const char *text, size_t len)
+{
+    for (size_t at = 0; at < len && out->len < CAUSE_SIZE;) {
+        size_t word = strcspn(text + at, BETWEEN_WORDS);
+
+        word = word < len - at ? word : len - at;
+        while (word > 0 && strchr(AFTER_WORDS, text[at + word - 1]))
+            word--;
+        if (is_variable(text + at, word))
+            strbuf_addc(out, '#');
+        else
+            printable_add(out, text + at, word ? word : 1, CAUSE_SIZE);
+        at += word ? word : 1;
+    }
+}
+
+void cause_make(char out[CAUSE_SIZE], const char *exception, const char *error)
+{
+    const char *name = short_class(exception);
+    LOCAL_STRBUF text = {0};
+    size_t len;
+    const char *message = cause_message(error, &len);
+    size_t repeated = *name ? prefix_len(message, len, exception) : 0;
+
+    if (repeated > 0 && prefix_len(message + repeated, len - repeated, ": ")) {
+        message += repeated + 2;
+        len -= repeated + 2;
+    }
+    printable_add(&text, name, strlen(name), CAUSE_SIZE / 2);
+    strbuf_adds(&text, *name && len > 0 ? ": " : "");
+    add_words(&text, message, len);
+    utf8_copy(out, CAUSE_SIZE, text.len > 0 ? text.data : "no error text");
+}

@@ -1,0 +1,58 @@
+#include <string.h>
+
+#include "base/utf8.h"
+#include "record/cause.h"
+#include "support/test.h"
+
+TEST(a_cause_is_the_class_and_the_first_line_without_wrapper_and_numbers)
+{
+    static const char *const cases[][3] = {
+        {"java.lang.IllegalStateException",
+         "Listener method 'void shop.App$Dlt.billing(shop.Order)' threw exception; out of stock",
+         "IllegalStateException: out of stock"},
+        {"shop.Late", "Listener failed; no answer in 3001 ms", "Late: no answer in # ms"},
+        {"shop.Late",
+         "Listener method 'a' threw exception; nested exception is shop.Late: order 7; nested "
+         "exception is shop.Late: order 7",
+         "Late: order #"},
+        {"shop.Late", "Listener failed; nested exception is shop.Late: too late", "Late: too late"},
+        {"org.springframework.messaging.MessageHandlingException",
+         "error occurred in message handler [a.B$1@4f]; no stock", "no stock"},
+        {NULL, "address of SO-10608 has no postal code\n\tat a.b",
+         "address of # has no postal code"},
+        {NULL, "parcel (id=12) of 1,030.5 kg at 10:02:11.", "parcel (id=#) of # kg at #."},
+        {NULL, "mailbox ann@example.org is full", "mailbox # is full"},
+        {NULL, "HTTP 500: \x1b[2J", "HTTP #: ?[#"},
+        {"a.Utf8Exception", NULL, "Utf8Exception"},
+        {NULL, "Listener failed; ", "Listener failed;"},
+        {NULL, " \n", "no error text"},
+        {NULL, NULL, "no error text"},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        char cause[CAUSE_SIZE];
+
+        cause_make(cause, cases[i][0], cases[i][1]);
+        assert_string_equal(cause, cases[i][2]);
+    }
+}
+
+TEST(the_message_for_people_keeps_its_numbers)
+{
+    size_t len;
+    const char *message = cause_message("Listener failed; article 7 is gone\nat a.b", &len);
+
+    assert_int_equal(len, strlen("article 7 is gone"));
+    assert_memory_equal(message, "article 7 is gone", len);
+}
+
+TEST(a_long_error_is_cut_between_characters)
+{
+    char error[1000] = "", cause[CAUSE_SIZE];
+
+    for (size_t i = 0; i < 400; i++)
+        memcpy(error + 2 * i, "\xc3\xa9", 2);
+    cause_make(cause, NULL, error);
+    assert_int_equal(strlen(cause), CAUSE_SIZE - 2);
+    assert_true(utf8_valid(cause, strlen(cause), NULL));
+}
