@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/disk.h"
 #include "base/err.h"
+#include "base/file_watch.h"
 #include "base/strbuf.h"
 
 /* The file of the journal. It is locked, so that only one tracker writes to it, and readers only

@@ -8,6 +8,7 @@
 #include "kafka/kafka_client.h"
 #include "kafka/offset_query.h"
 #include "port/source.h"
+#include "record/commit_text.h"
 
 /* A consumer that reads each partition of its topic from a separate queue. Its owner, the struct
  * that begins with it, decides which partitions these are: kafka_member gets them from the group,

@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "config/config.h"
 #include "port/source.h"
+#include "record/commit_text.h"
 
 /* The flow's source of records (port/source.h), on Kafka. */
 

@@ -6,6 +6,7 @@
 #include "kafka/kafka_internal.h"
 #include "kafka/offset_probe.h"
 #include "port/source.h"
+#include "record/commit_text.h"
 
 /* Asks for the offsets of a topic's partitions: what the group has committed, and what the broker
  * holds. In librdkafka 2.0.2 all calls for this block, and a consumer must be polled meanwhile: so

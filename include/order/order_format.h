@@ -56,11 +56,6 @@ struct order_format {
 const struct json_node *order_object(const struct order_format *f, const struct message *v,
                                      struct arena *arena, struct order_facts *facts, struct err *e);
 
-/* The `read` of ORDER_BUILTIN: order_decode and order_check. */
-enum record_reason order_read_builtin(const struct order_format *f, const struct message *v,
-                                      struct arena *arena, struct order_facts *facts,
-                                      struct err *e);
-
 /* `paths` are texts that json_path_parse accepts, or "". They must outlive the format. */
 struct order_format order_format_make(enum order_kind kind,
                                       const char *const paths[ORDER_PATH_COUNT]);

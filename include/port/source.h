@@ -7,6 +7,7 @@
 #include "base/arena.h"
 #include "base/err.h"
 #include "record/checkpoint.h"
+#include "record/commit_text.h"
 #include "record/message.h"
 
 /* The source: where the tracker's records come from, and where it commits them. A port, which

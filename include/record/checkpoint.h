@@ -8,7 +8,8 @@
 #include "base/strbuf.h"
 #include "record/journal_line.h"
 
-/* How far each partition is journaled, as state file and commits say it. Pure. */
+/* How far each partition is journaled, and the JSON in which the state file keeps this. What a
+ * commit says about it is in record/commit_text.h. Pure. */
 
 /* Where a record is, and what identifies it there. */
 struct record_mark {
@@ -88,6 +89,7 @@ bool processor_is_code(const char *processor);
 /* Enough bytes to detect a file that was truncated and has grown past `length` again. */
 #define CHECKPOINT_TAIL_BYTES 256
 
+/* State files and the tracker's group.instance.id hold its results, so it must never change. */
 uint64_t checkpoint_hash(const char *bytes, size_t len);
 
 /* Returns the entry of a partition, perhaps a new one. Valid until another entry is added. */
@@ -120,42 +122,3 @@ void checkpoint_encode(const struct checkpoint *s, struct strbuf *out);
 int checkpoint_decode(struct checkpoint *s, const char *text, size_t len, struct err *e);
 
 void checkpoint_release(struct checkpoint *s);
-
-/* ---- the text of a commit ---- */
-
-/* A run is one reading of a partition. Another one begins when somebody resets the group's offset,
- * or when the log is another one. The number is never 0. Two trackers do not make the same one. */
-uint64_t run_new(int64_t wall_ms, uint64_t random);
-
-/* Returns when the run began, in milliseconds since 1970. */
-int64_t run_began_ms(uint64_t run);
-
-/* Who has committed an offset. Ask `author` in struct assigned_partition (port/source.h) for an old
- * tracker, and checkpoint_entry for the release that wrote the state file: `run` is 0 up to
- * f785677a, and `has_marks` is false up to bc34e8d. */
-enum commit_author {
-    COMMIT_BY_OTHERS,      /* there is no text that fits: another program, or a tracker of 493f350
-                            * or bc34e8d */
-    COMMIT_BY_OLD_TRACKER, /* of f785677a: the text ends after `last` */
-    COMMIT_BY_TRACKER,
-    COMMIT_BY_US, /* by the tracker with this journal, perhaps before a restart */
-};
-
-/* What a tracker writes beside an offset that it commits. */
-struct commit_text {
-    struct record_mark last; /* the last record journaled before it; hash 0: not known */
-    int64_t offset;          /* the one that is committed */
-    uint64_t run;
-    char cluster_id[CHECKPOINT_CLUSTER_SIZE];  /* "" if unknown */
-    char tracker[CHECKPOINT_INSTANCE_SIZE];    /* the instance_id of its checkpoint */
-    int64_t short_id_end;                      /* as in checkpoint_entry */
-    char processor[CHECKPOINT_PROCESSOR_SIZE]; /* as in struct checkpoint */
-};
-
-void commit_text_write(const struct commit_text *c, struct strbuf *out);
-
-/* Fills `c` from the text of a commit. `here` has the committed offset, and the cluster and tracker
- * that read it. Other programs copy offsets with their texts to other clusters and topics: a text
- * that does not fit is none, and `c` is zeroed. */
-enum commit_author commit_text_read(struct commit_text *c, const char *text,
-                                    const struct commit_text *here);

@@ -15,6 +15,10 @@ const struct header *header_find(const struct header *headers, size_t count, con
 /* True if the header, which may be NULL, has this value. */
 bool header_is(const struct header *h, const char *text);
 
+/* The hash by which records with the same key are recognized: they keep their order, and go to the
+ * same worker. */
+uint64_t message_key_hash(const char *key, size_t len);
+
 struct record_mark message_mark(const struct message *m);
 
 /* False if there is nothing by which the record can be recognized. */

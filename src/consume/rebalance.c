@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "consume/placement.h"
+#include "record/commit_text.h"
 #include "record/log_event.h"
 
 #define REVOKE_MS       2000  /* max. time for the records in progress of revoked partitions */

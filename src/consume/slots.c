@@ -6,7 +6,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
-#include "base/rng.h"
+#include "record/message.h"
 
 #define SPARE_MAX     256             /* slots */
 #define ARENA_USUAL   ((size_t)16384) /* bytes of a slot's arena for an order of usual size */
@@ -182,7 +182,7 @@ bool slots_hold_by_key(struct slots *s)
 
     if (!key)
         return false;
-    hash = rng_hash(1, key, id ? strlen(id) : newest->message.key_len) | 1; /* 0: no key */
+    hash = message_key_hash(key, id ? strlen(id) : newest->message.key_len) | 1; /* 0: no key */
     s->keys[slots_place(s, s->count - 1)] = hash;
     for (size_t i = s->count - 1; i-- > 0;) {
         struct slot *earlier;

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/disk.h"
+#include "base/file_watch.h"
 #include "base/wake.h"
 #include "journal/journal_internal.h"
 #include "journal/state_file.h"

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/disk.h"
+#include "base/file_watch.h"
 #include "base/json_writer.h"
 #include "base/mem.h"
 #include "base/rfc3339.h"

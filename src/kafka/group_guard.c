@@ -7,6 +7,7 @@
 #include "base/stop.h"
 #include "kafka/kafka_internal.h"
 #include "kafka/offset_query.h"
+#include "record/commit_text.h"
 
 #define READ_MS 5000 /* after that the tracker joins; each assignment is checked again */
 #define POLL_MS 5

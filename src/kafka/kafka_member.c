@@ -13,6 +13,7 @@
 #include "kafka/kafka_source.h"
 #include "kafka/kafka_topic_id.h"
 #include "record/checkpoint.h"
+#include "record/commit_text.h"
 #include "record/log_event.h"
 
 /* kafka_member_open joins the group. on_rebalance notes which partitions it assigns or revokes, and

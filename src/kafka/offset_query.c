@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "record/commit_text.h"
 
 #define ASK_MS    5000   /* for several requests: a slow connection needs the round trips */
 #define LEADER_MS 2000   /* for one broker alone */

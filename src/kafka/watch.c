@@ -10,6 +10,7 @@
 #include "base/utf8.h"
 #include "kafka/kafka_internal.h"
 #include "kafka/offset_query.h"
+#include "record/commit_text.h"
 #include "record/dead_letter.h"
 #include "record/log_event.h"
 

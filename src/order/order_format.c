@@ -10,6 +10,7 @@
 #include "base/json_reader.h"
 #include "base/json_writer.h"
 #include "base/utf8.h"
+#include "order/order_json.h"
 #include "order/order_text.h"
 
 /* Deeper than any order, and less than SCAN_MAX_DEPTH, which bounds the lines of the journal. */

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "order/order_json.h"
 #include "produce/order_gen.h"
 
 /* A list of texts that ends with NULL. */

@@ -20,6 +20,11 @@ bool header_is(const struct header *h, const char *text)
     return h && h->value_len == strlen(text) && memcmp(h->value, text, h->value_len) == 0;
 }
 
+uint64_t message_key_hash(const char *key, size_t len)
+{
+    return rng_hash(1, key, len);
+}
+
 struct record_mark message_mark(const struct message *m)
 {
     uint64_t h = rng_mix((uint64_t)m->timestamp_ms);

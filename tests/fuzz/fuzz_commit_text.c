@@ -11,6 +11,7 @@
 #include "record/checkpoint.h"
 
 #include "expect.h"
+#include "record/commit_text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/disk.h"
+#include "base/file_watch.h"
 #include "base/mem.h"
 #include "support/test.h"
 

@@ -2,6 +2,7 @@
 #include <stdint.h>
 
 #include "consume/placement.h"
+#include "record/commit_text.h"
 #include "support/test.h"
 
 /* The rows leave out what is 0 or false. */

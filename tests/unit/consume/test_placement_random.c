@@ -4,6 +4,7 @@
 #include "base/rng.h"
 #include "consume/lane.h"
 #include "consume/placement.h"
+#include "record/commit_text.h"
 #include "record/message.h"
 #include "support/test.h"
 

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "journal/state_file.h"
+#include "record/commit_text.h"
 #include "support/test.h"
 
 struct fixture {

@@ -7,6 +7,7 @@
 #include "base/json_reader.h"
 #include "base/strbuf.h"
 #include "order/order.h"
+#include "order/order_json.h"
 #include "support/test.h"
 
 #define COUNT(list) (sizeof(list) / sizeof((list)[0]))

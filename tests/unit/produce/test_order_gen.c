@@ -9,6 +9,7 @@
 #include "base/utf8.h"
 #include "base/uuid.h"
 #include "order/order.h"
+#include "order/order_json.h"
 #include "produce/order_gen.h"
 #include "support/test.h"
 

@@ -1,0 +1,20 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* Guesses why the user's command ended, from the lines that it wrote before. Most languages print
+ * the error and then a stack, so the last line is seldom the cause. The guess is only added to
+ * messages for people: it decides nothing about an order. Pure. */
+
+/* Begin with `= {0}`. */
+struct crash_cause {
+    char text[200];   /* the best line so far, safe to print; "": none */
+    int64_t error_ms; /* when a line last named an error */
+};
+
+/* Takes a line of standard error, or with `is_output` a line of standard output that is no answer.
+ * The latter counts only if it names an error. */
+void crash_cause_note(struct crash_cause *c, const char *line, size_t len, bool is_output,
+                      int64_t now_ms);

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "port/processor.h"
+
+/* The requests that one worker has not answered yet, in the order in which they were sent. An
+ * answer names its request by an id, and answers may come in any order. Pure. */
+
+/* A request that has no answer yet. */
+struct pending {
+    uint64_t tag;
+    uint64_t id;          /* the exchange_id_hash of its id */
+    uint64_t place;       /* likewise, of its short id */
+    uint64_t first_place; /* likewise, of the first three parts of its id */
+    int32_t partition;
+    int64_t offset;
+    int64_t error_ms; /* when a line had its id and an error or no JSON; 0: none had */
+    bool is_late;     /* it timed out, so its worker was killed */
+};
+
+/* Begin with `= {0}`. A request is valid until the next one is added or removed. */
+struct pending_queue {
+    struct pending *items;
+    size_t first; /* index of the oldest request */
+    size_t end;   /* index after the newest request */
+    size_t cap;
+};
+
+void pending_release(struct pending_queue *q);
+
+static inline size_t pending_count(const struct pending_queue *q)
+{
+    return q->end - q->first;
+}
+
+/* Returns NULL if the queue is empty. */
+static inline struct pending *pending_oldest(const struct pending_queue *q)
+{
+    return q->first < q->end ? &q->items[q->first] : NULL;
+}
+
+/* Notes the request that was sent for this attempt. */
+void pending_add(struct pending_queue *q, const struct attempt *a);
+
+/* Returns the request that an answer with this exchange_id_hash belongs to, or NULL. */
+struct pending *pending_find(const struct pending_queue *q, uint64_t id);
+
+void pending_remove(struct pending_queue *q, struct pending *p);

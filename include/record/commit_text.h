@@ -1,0 +1,48 @@
+#pragma once
+
+#include <stdint.h>
+
+#include "base/strbuf.h"
+#include "record/checkpoint.h"
+
+/* The commit metadata: a line of text that a tracker stores in Kafka with each offset that it
+ * commits. From it, the next owner of the partition learns whether a tracker made the commit, which
+ * one, and whether the log still holds the record that was journaled last. Released trackers read
+ * the parts by their place, so a new part goes at the end. Pure. */
+
+/* A run is one reading of a partition. Another one begins when somebody resets the group's offset,
+ * or when the log is another one. The number is never 0. Two trackers do not make the same one. */
+uint64_t run_new(int64_t wall_ms, uint64_t random);
+
+/* Returns when the run began, in milliseconds since 1970. */
+int64_t run_began_ms(uint64_t run);
+
+/* Who has committed an offset. Ask `author` in struct assigned_partition (port/source.h) for an old
+ * tracker, and checkpoint_entry for the release that wrote the state file: `run` is 0 up to
+ * f785677a, and `has_marks` is false up to bc34e8d. */
+enum commit_author {
+    COMMIT_BY_OTHERS,      /* there is no text that fits: another program, or a tracker of 493f350
+                            * or bc34e8d */
+    COMMIT_BY_OLD_TRACKER, /* of f785677a: the text ends after `last` */
+    COMMIT_BY_TRACKER,
+    COMMIT_BY_US, /* by the tracker with this journal, perhaps before a restart */
+};
+
+/* What a tracker writes beside an offset that it commits. */
+struct commit_text {
+    struct record_mark last; /* the last record journaled before it; hash 0: not known */
+    int64_t offset;          /* the one that is committed */
+    uint64_t run;
+    char cluster_id[CHECKPOINT_CLUSTER_SIZE];  /* "" if unknown */
+    char tracker[CHECKPOINT_INSTANCE_SIZE];    /* the instance_id of its checkpoint */
+    int64_t short_id_end;                      /* as in checkpoint_entry */
+    char processor[CHECKPOINT_PROCESSOR_SIZE]; /* as in struct checkpoint */
+};
+
+void commit_text_write(const struct commit_text *c, struct strbuf *out);
+
+/* Fills `c` from the text of a commit. `here` has the committed offset, and the cluster and tracker
+ * that read it. Other programs copy offsets with their texts to other clusters and topics: a text
+ * that does not fit is none, and `c` is zeroed. */
+enum commit_author commit_text_read(struct commit_text *c, const char *text,
+                                    const struct commit_text *here);
