@@ -12,6 +12,7 @@
 #include <cjson/cJSON.h>
 
 #include "base/disk.h"
+#include "base/file_watch.h"
 #include "base/mem.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
