@@ -47,15 +47,15 @@ static void check_file(struct preflight_report *r, const char *key, const char *
     bool exists = access(path, F_OK) == 0;
 
     if (exists ? access(path, W_OK) < 0 : !disk_folder_allows(path, W_OK | X_OK))
-        preflight_say(r, PREFLIGHT_WRONG, key,
+        preflight_say(r, PREFLIGHT_WRONG, "file", key,
                       "%s cannot be written: %s; correct the path or its permissions", path,
                       strerror(errno));
     else if (has_state && !disk_folder_allows(path, W_OK | X_OK))
-        preflight_say(r, PREFLIGHT_WRONG, key,
+        preflight_say(r, PREFLIGHT_WRONG, "file", key,
                       "%s.state cannot be written: %s; correct the permissions of the folder", path,
                       strerror(errno));
     else
-        preflight_say(r, PREFLIGHT_OK, key, "%s can be written", path);
+        preflight_say(r, PREFLIGHT_OK, "file", key, "%s can be written", path);
 }
 
 /* ---- Kafka ---- */
@@ -87,10 +87,10 @@ static int check_connection(struct preflight_report *r, const struct config *cfg
     int rc = reach_kafka(cfg, log, &cluster, &why, e);
 
     if (rc > 0)
-        preflight_say(r, PREFLIGHT_OK, "Kafka", "%s answers, cluster %s", cfg->kafka.broker,
-                      *cluster.id ? cluster.id : "without an id");
+        preflight_say(r, PREFLIGHT_OK, "connection", "Kafka", "%s answers, cluster %s",
+                      cfg->kafka.broker, *cluster.id ? cluster.id : "without an id");
     else if (rc == 0)
-        preflight_say(r, PREFLIGHT_WRONG, "Kafka", "%s", why.text);
+        preflight_say(r, PREFLIGHT_WRONG, "connection", "Kafka", "%s", why.text);
     return rc;
 }
 
@@ -133,19 +133,19 @@ static void check_orders(struct preflight_report *r, const struct config *cfg)
 
     if (cfg->order.format == ORDER_AVRO) {
         is_good = is_good && schema_fetch_check(&l.format.server, &why) != SCHEMA_UNAVAILABLE;
-        preflight_say(r, is_good ? PREFLIGHT_OK : PREFLIGHT_WRONG, "schema registry", "%s",
-                      is_good ? "answers" : why.text);
+        preflight_say(r, is_good ? PREFLIGHT_OK : PREFLIGHT_WRONG, "registry", "schema registry",
+                      "%s", is_good ? "answers" : why.text);
     }
     if (is_good && kafka_sample_read(cfg, SAMPLE_MAX, take_record, &l, NULL) == 0) {
         is_good = l.fitting * 10 >= l.records;
         if (l.read == 0)
-            preflight_say(r, PREFLIGHT_OK, "orders", "the topic has none yet");
+            preflight_say(r, PREFLIGHT_OK, "orders.empty", "orders", "the topic has none yet");
         else if (l.records == 0)
-            preflight_say(r, PREFLIGHT_OK, "orders",
+            preflight_say(r, PREFLIGHT_OK, "orders.fit", "orders",
                           "none among the newest %d records; tracker --detect says what they are",
                           l.read);
         else
-            preflight_say(r, is_good ? PREFLIGHT_OK : PREFLIGHT_WRONG, "orders",
+            preflight_say(r, is_good ? PREFLIGHT_OK : PREFLIGHT_WRONG, "orders.fit", "orders",
                           "%d of the newest %d records fit the section order of the settings%s",
                           l.fitting, l.records,
                           is_good ? "" : "; tracker --detect proposes settings that fit");
@@ -161,9 +161,9 @@ int preflight_check_properties(const struct config *cfg, struct err *e)
     return cfg->dlq.enabled ? kafka_sink_check(cfg, e) : 0;
 }
 
-int preflight_run(struct config *cfg, struct err *e)
+int preflight_run(struct config *cfg, bool is_porcelain, struct err *e)
 {
-    struct preflight_report report = {0};
+    struct preflight_report report = {.is_porcelain = is_porcelain};
     struct log_file *file = open_errors(cfg, e);
     struct log log = log_file_port(file);
     struct err why;
@@ -179,7 +179,7 @@ int preflight_run(struct config *cfg, struct err *e)
     if (rc > 0) {
         rc = kafka_preflight_run(cfg, &log, &report, e);
         if (group_check(cfg, "", &log, &why) < 0)
-            preflight_say(&report, PREFLIGHT_WRONG, "processor", "%s", why.text);
+            preflight_say(&report, PREFLIGHT_WRONG, "processor", "processor", "%s", why.text);
         check_orders(&report, cfg);
     }
     log_file_close(file);

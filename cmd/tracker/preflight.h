@@ -5,7 +5,7 @@
 /* Checks the files, topics and permissions that the tracker needs, and prints one line for each:
  * ok, wrong with the remedy, or unknown if it cannot be checked without writing. Returns 0 if
  * nothing is wrong, 1 if something is, or -1 with `e` if librdkafka refuses the settings. */
-int preflight_run(struct config *cfg, struct err *e);
+int preflight_run(struct config *cfg, bool is_porcelain, struct err *e);
 
 /* Connects, then prints the settings that fit the newest records of the topic, as a section of a
  * config.yaml. Returns 0; 1 if there was nothing to look at; or -1 with `e`. */

@@ -7,7 +7,7 @@
 #include "config/config.h"
 
 /* Reads the command line of a program, which is described by a table. Every program also has the
- * common options (-c, -s, -X, -F, --print-config, -h, -V). */
+ * common options (-c, -s, -X, -F, --print-config, --porcelain, -h, -V). */
 
 enum arg_kind {
     ARG_FLAG,    /* takes no value; sets *flag */
@@ -61,6 +61,8 @@ struct arg_program {
     struct arg_list *operands; /* collects the operands; NULL: operands are an error */
     const char *operand;    /* what --help calls an operand: "JOURNAL"; NULL without `operands` */
     const char *exit_scope; /* follows "Exit status" in --help: " without --check"; or NULL */
+    /* Gets --porcelain, if the program has output for scripts besides --print-config; or NULL. */
+    bool *porcelain;
 };
 
 enum args_result {

@@ -16,16 +16,18 @@ enum preflight_state {
     PREFLIGHT_UNKNOWN, /* the check got no answer, or would have to write */
 };
 
-/* Begins zeroed. */
+/* Begins zeroed, but for `is_porcelain`. */
 struct preflight_report {
-    bool is_wrong; /* a finding was PREFLIGHT_WRONG */
-    int printed;   /* -1 with `e` if one could not be printed */
+    bool is_porcelain; /* print for scripts, see base/porcelain.h */
+    bool is_wrong;     /* a finding was PREFLIGHT_WRONG */
+    int printed;       /* -1 with `e` if one could not be printed */
     struct err e;
 };
 
-/* Prints a finding: `what` was checked ("topic orders"), and the result; if wrong, what to do. */
-void preflight_say(struct preflight_report *r, enum preflight_state state, const char *what,
-                   const char *format, ...) __attribute__((format(printf, 4, 5)));
+/* Prints a finding: `what` was checked ("topic orders"), and the result; if wrong, what to do.
+ * `check` ("topic.exists") is what scripts know the finding by, so it never changes. */
+void preflight_say(struct preflight_report *r, enum preflight_state state, const char *check,
+                   const char *what, const char *format, ...) __attribute__((format(printf, 5, 6)));
 
 /* Call it when Kafka is available. Each check takes up to kafka.connect_timeout_ms, or until a stop
  * is requested (base/stop.h). Returns 0 when all was reported, or -1 with ERR_USAGE. */

@@ -22,7 +22,7 @@
 #define HELP_COLUMN  30
 
 enum {
-    COMMON = 7, /* number of common options */
+    COMMON = 8, /* number of common options */
     ARGS_MAX = 64,
 };
 
@@ -47,7 +47,7 @@ struct command_line {
 
     const char *config_file;
     const char *properties_file;
-    bool wants_print, wants_help, wants_all_help, wants_version;
+    bool wants_print, wants_porcelain, wants_help, wants_all_help, wants_version;
 };
 
 static void init(struct command_line *cl, const struct arg_program *program, int argc, char **argv)
@@ -63,6 +63,8 @@ static void init(struct command_line *cl, const struct arg_program *program, int
                  "read librdkafka properties from a file, one name=value per line"),
         arg_flag(0, "print-config", &cl->wants_print,
                  "print the effective settings and where each comes from, then exit"),
+        arg_flag(0, "porcelain", &cl->wants_porcelain,
+                 "with --print-config or the tracker's --preflight: print columns for scripts"),
         {"help", 'h', ARG_HELP, "[all]",
          .help = "print this, then exit; all = also the settings that only other programs read"},
         arg_flag('V', "version", &cl->wants_version, "print versions, then exit"),
@@ -396,11 +398,17 @@ static int prepare(struct command_line *cl, const char *library_version, struct 
                     library_version, features ? "; features: " : "", features ? features : "");
         return 0;
     }
+    if (cl->program->porcelain)
+        *cl->program->porcelain = cl->wants_porcelain;
+    else if (cl->wants_porcelain && !cl->wants_print)
+        return err_set(e, ERR_USAGE, "--porcelain: needs --print-config");
     if (load_files(cl, cfg, e) < 0 || config_load_environment(cfg, e) < 0 ||
         set_all(cl, cfg, e) < 0 || config_check(cfg, e) < 0)
         return -1;
     warn_of_variables(cl->program->name);
-    if (cl->wants_print)
+    if (cl->wants_print && cl->wants_porcelain)
+        config_print_porcelain(cfg, answer);
+    else if (cl->wants_print)
         config_print(cfg, answer);
     return 0;
 }

@@ -2,6 +2,7 @@
 
 #include "base/json_writer.h"
 #include "base/list.h"
+#include "base/porcelain.h"
 #include "config/config.h"
 #include "config/key.h"
 #include "config/value.h"
@@ -59,6 +60,61 @@ void config_print(const struct config *cfg, struct strbuf *out)
             print_properties(cfg, key, out);
         else
             print_value(cfg, key, out);
+    }
+}
+
+/* ---- Effective settings, for scripts ---- */
+
+/* Takes an element of config.origins apart. Only the origin in a file has a colon. */
+static const char *source_of(const char *origin, const char **place)
+{
+    if (strchr(origin, ':')) {
+        *place = origin;
+        return "file";
+    }
+    if (!strchr(origin, ' ')) {
+        *place = "-";
+        return "default";
+    }
+    *place = strchr(origin, ' ') + 1;
+    return strncmp(origin, "env ", 4) == 0 ? "env" : "flag";
+}
+
+static void add_row(const char *name, const char *origin, const char *value, bool is_secret,
+                    struct strbuf *out)
+{
+    LOCAL_STRBUF shown = {0};
+    const char *place;
+    const char *source = source_of(origin, &place);
+    const char *form;
+
+    secret_mask(&shown, value, is_secret);
+    form = strcmp(strbuf_text(&shown), value) == 0 ? "whole" : "masked";
+    porcelain_add_line(out, (const char *[]){name, source, place, form, strbuf_text(&shown), NULL});
+}
+
+static void add_property_rows(const struct config *cfg, const struct key *key, struct strbuf *out)
+{
+    for (size_t i = 0; i < cfg->kafka.property_count; i++) {
+        const struct config_property *p = &cfg->kafka.properties[i];
+        LOCAL_STRBUF name = {0};
+
+        strbuf_addf(&name, "%s.%s", key->name, p->name);
+        add_row(name.data, p->origin, p->value, secret_is_possible(p->name), out);
+    }
+}
+
+void config_print_porcelain(const struct config *cfg, struct strbuf *out)
+{
+    for (size_t i = 0; i < key_count; i++) {
+        const struct key *key = &key_table[i];
+        LOCAL_STRBUF value = {0};
+
+        key_format(key, cfg, &value);
+        if (key->type == KEY_MAP)
+            add_property_rows(cfg, key, out);
+        else
+            add_row(key->name, cfg->origins[i], strbuf_text(&value), key->is_secret, out);
     }
 }
 

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "base/porcelain.h"
 #include "base/standard.h"
 #include "base/stop.h"
 #include "kafka/kafka_client.h"
@@ -22,8 +23,8 @@ struct preflight {
 
 /* ---- findings ---- */
 
-void preflight_say(struct preflight_report *r, enum preflight_state state, const char *what,
-                   const char *format, ...)
+void preflight_say(struct preflight_report *r, enum preflight_state state, const char *check,
+                   const char *what, const char *format, ...)
 {
     static const char *const words[] = {"ok", "wrong", "unknown"};
     LOCAL_STRBUF line = {0};
@@ -34,27 +35,30 @@ void preflight_say(struct preflight_report *r, enum preflight_state state, const
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
     r->is_wrong |= state == PREFLIGHT_WRONG;
-    strbuf_addf(&line, "%-7s  %s: %s\n", words[state], what, text);
+    if (r->is_porcelain)
+        porcelain_add_line(&line, (const char *[]){words[state], check, what, text, NULL});
+    else
+        strbuf_addf(&line, "%-7s  %s: %s\n", words[state], what, text);
     if (r->printed >= 0)
         r->printed = standard_print(&line, &r->e);
 }
 
 /* Reports whether this user is allowed the operation: 0, or an error. `why` says why it cannot be
  * checked, if the error is about something else. */
-static void report_permission(const struct preflight *p, const char *operation,
+static void report_permission(const struct preflight *p, const char *check, const char *operation,
                               const char *resource, rd_kafka_resp_err_t err, const char *why)
 {
     struct kafka_reason r;
 
     if (!err) {
-        preflight_say(p->report, PREFLIGHT_OK, resource, "%s is allowed", operation);
+        preflight_say(p->report, PREFLIGHT_OK, check, resource, "%s is allowed", operation);
     } else if (kafka_is_denied(err)) {
         kafka_reason_denied(&r, operation, resource);
-        preflight_say(p->report, PREFLIGHT_WRONG, resource, "no %s permission; %s", operation,
-                      r.remedy);
+        preflight_say(p->report, PREFLIGHT_WRONG, check, resource, "no %s permission; %s",
+                      operation, r.remedy);
     } else {
-        preflight_say(p->report, PREFLIGHT_UNKNOWN, resource, "%s cannot be checked: %s", operation,
-                      why);
+        preflight_say(p->report, PREFLIGHT_UNKNOWN, check, resource, "%s cannot be checked: %s",
+                      operation, why);
     }
 }
 
@@ -99,6 +103,7 @@ static rd_kafka_resp_err_t ask(struct preflight *p,
 
 struct topic_check {
     const char *name;
+    const char *exists, *access; /* the names of its checks */
     int partitions;
     char why[1024]; /* the broker's text */
 };
@@ -123,34 +128,36 @@ static void check_creation(struct preflight *p, struct topic_check *t, const cha
     rd_kafka_resp_err_t err = ask(p, ask_creation, t);
 
     if (!err)
-        preflight_say(p->report, PREFLIGHT_OK, resource, "does not exist, CREATE is allowed");
+        preflight_say(p->report, PREFLIGHT_OK, t->exists, resource,
+                      "does not exist, CREATE is allowed");
     else if (kafka_is_denied(err))
-        report_permission(p, "CREATE", resource, err, NULL);
+        report_permission(p, t->exists, "CREATE", resource, err, NULL);
     else
-        preflight_say(p->report, PREFLIGHT_WRONG, resource,
+        preflight_say(p->report, PREFLIGHT_WRONG, t->exists, resource,
                       "does not exist, and cannot be created: %s; see kafka.partitions and "
                       "kafka.replication_factor",
                       *t->why ? t->why : rd_kafka_err2str(err));
 }
 
-static void check_topic(struct preflight *p, const char *name, const char *resource)
+static void check_topic(struct preflight *p, struct topic_check *t, const char *resource)
 {
-    struct topic_check t = {.name = name};
-    rd_kafka_resp_err_t err = ask(p, ask_metadata, &t);
+    rd_kafka_resp_err_t err = ask(p, ask_metadata, t);
 
     if (err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED)
-        report_permission(p, "DESCRIBE", resource, err, NULL);
+        report_permission(p, t->access, "DESCRIBE", resource, err, NULL);
     else if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && p->client.cfg->kafka.create_topics)
-        check_creation(p, &t, resource);
+        check_creation(p, t, resource);
+    else if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && p->client.cfg->watched)
+        preflight_say(p->report, PREFLIGHT_WRONG, t->exists, resource, "does not exist");
     else if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
         preflight_say(
-            p->report, PREFLIGHT_WRONG, resource,
+            p->report, PREFLIGHT_WRONG, t->exists, resource,
             "does not exist, and kafka.create_topics is false; create it, or correct its name");
     else if (err)
-        preflight_say(p->report, PREFLIGHT_WRONG, resource, "%s", rd_kafka_err2str(err));
+        preflight_say(p->report, PREFLIGHT_WRONG, t->access, resource, "%s", rd_kafka_err2str(err));
     else
-        preflight_say(p->report, PREFLIGHT_OK, resource, "exists, %d partition%s", t.partitions,
-                      t.partitions == 1 ? "" : "s");
+        preflight_say(p->report, PREFLIGHT_OK, t->exists, resource, "exists, %d partition%s",
+                      t->partitions, t->partitions == 1 ? "" : "s");
 }
 
 /* ---- reading orders ---- */
@@ -215,10 +222,10 @@ static void check_reading(struct preflight *p, const char *topic, const char *gr
     if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
         err = RD_KAFKA_RESP_ERR_NO_ERROR;
     report_permission(
-        p, "READ", group,
+        p, "group.read", "READ", group,
         err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ? RD_KAFKA_RESP_ERR_NO_ERROR : err,
         e.text);
-    report_permission(p, "READ", topic, is_denied ? RD_KAFKA_RESP_ERR__FAIL : err,
+    report_permission(p, "topic.read", "READ", topic, is_denied ? RD_KAFKA_RESP_ERR__FAIL : err,
                       is_denied ? "that takes READ on the group" : e.text);
 }
 
@@ -329,7 +336,7 @@ static void check_writing(struct preflight *p, const char *resource)
         why = can_ask ? "the topic does not exist yet"
                       : "that needs librdkafka 2.3.0 or newer; this user may write to some topic, "
                         "maybe not to this one";
-    report_permission(p, "WRITE", resource, err, why ? why : rd_kafka_err2str(err));
+    report_permission(p, "dlq.write", "WRITE", resource, err, why ? why : rd_kafka_err2str(err));
 }
 
 /* ---- all ---- */
@@ -337,6 +344,10 @@ static void check_writing(struct preflight *p, const char *resource)
 static void check_all(struct preflight *p)
 {
     const struct config *cfg = p->client.cfg;
+    struct topic_check of_orders = {
+        .name = cfg->kafka.topic, .exists = "topic.exists", .access = "topic.describe"};
+    struct topic_check of_letters = {
+        .name = cfg->dlq.topic, .exists = "dlq.exists", .access = "dlq.describe"};
     char topic[300];
     char letters[300];
     char group[1000];
@@ -344,10 +355,10 @@ static void check_all(struct preflight *p)
     snprintf(topic, sizeof(topic), "topic %s", cfg->kafka.topic);
     snprintf(letters, sizeof(letters), "topic %s", cfg->dlq.topic);
     snprintf(group, sizeof(group), "group %s", cfg->kafka.consumer_group);
-    check_topic(p, cfg->kafka.topic, topic);
+    check_topic(p, &of_orders, topic);
     check_reading(p, topic, group);
     if (cfg->dlq.enabled)
-        check_topic(p, cfg->dlq.topic, letters);
+        check_topic(p, &of_letters, letters);
     if (cfg->dlq.enabled && cfg->processor.kind != PROCESSOR_WATCH)
         check_writing(p, letters);
 }

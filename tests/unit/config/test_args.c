@@ -196,6 +196,7 @@ TEST(a_wrong_command_line_is_refused)
         {{"--cuont=3"}, "--cuont: unknown option (did you mean --count?)"},
         {{"--interval_ms=3"}, "--interval_ms: unknown option (did you mean --interval-ms?)"},
         {{"--print-confg"}, "--print-confg: unknown option (did you mean --print-config?)"},
+        {{"--porcelain"}, "--porcelain: needs --print-config"},
         {{"--coun", "3"}, "--coun: unknown option (did you mean --count?)"},
         {{"--zzz"}, "--zzz: unknown option (the nearest known is --set)"},
         {{"--=3"}, "--: unknown option (the nearest known is --set)"},
@@ -515,6 +516,32 @@ TEST(the_effective_settings_are_printed)
     assert_non_null(strstr(strbuf_text(&out), "\n  topic: t  # env KAFKA_TOPIC\n"));
     assert_non_null(strstr(strbuf_text(&out), "\n    sasl.password: \"********\"  # flag -X\n"));
     assert_null(strstr(strbuf_text(&out), "hunter2"));
+    strbuf_release(&out);
+    config_release(&r.cfg);
+}
+
+TEST(porcelain_has_a_line_for_each_setting_whatever_its_value)
+{
+    static const char *const expected[] = {
+        "\nkafka.topic\tenv\tKAFKA_TOPIC\twhole\tt\n",
+        "\nkafka.consumer_group\tflag\t-s\twhole\ta  # env \"b\" \\\\\n",
+        "\nkafka.properties.sasl.password\tflag\t-X\tmasked\t********\n",
+        "\nkafka.properties.ssl.ca.pem\tflag\t-X\twhole\ta\\tb\\r\\nc\n",
+        "\norder.id_path\tdefault\t-\twhole\t\n",
+    };
+    struct strbuf out = {0};
+    struct run r;
+
+    (void)state;
+    setenv("KAFKA_TOPIC", "t", 1);
+    run_to(&r,
+           (const char *const[]){"--print-config", "--porcelain", "-Xsasl.password=hunter2",
+                                 "-Xssl.ca.pem=a\tb\r\nc",
+                                 "-skafka.consumer_group=a  # env \"b\" \\", NULL},
+           "out", &out);
+    assert_int_equal(r.result, ARGS_DONE);
+    for (size_t i = 0; i < sizeof(expected) / sizeof(expected[0]); i++)
+        assert_non_null(strstr(strbuf_text(&out), expected[i]));
     strbuf_release(&out);
     config_release(&r.cfg);
 }
