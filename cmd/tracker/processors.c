@@ -32,30 +32,46 @@ static void set_locale_of_command(void)
         setenv("LANG", "C.UTF-8", 1);
 }
 
-int processors_check(struct config *cfg, struct err *e)
+/* A tracker that watches writes nothing to Kafka, and reads in a group of its own. */
+static void complete_watch(struct config *cfg)
 {
-    const struct processor_options options = {.settings = &cfg->processor};
     struct strbuf group = {0};
 
-    if (cfg->processor.kind == PROCESSOR_WATCH) { /* it writes nothing, and waits only to read */
-        cfg->watched = cfg->kafka.consumer_group;
-        cfg->kafka.create_topics = false;
-        cfg->processor.ordering = LANE_ORDER_NONE;
-        cfg->processor.max_in_flight = 0;
-        cfg->tracker.drain_timeout_ms = 0;
-        strbuf_addf(&group, "%s-watch", cfg->watched);
-        cfg->kafka.consumer_group = strbuf_take(&group);
-    }
-    if (cfg->processor.kind == PROCESSOR_COMMAND)
-        set_locale_of_command();
-    if (cfg->processor.kind != PROCESSOR_HTTP)
-        return 0;
+    cfg->watched = cfg->kafka.consumer_group;
+    cfg->kafka.create_topics = false;
+    cfg->processor.ordering = LANE_ORDER_NONE;
+    cfg->processor.max_in_flight = 0;
+    cfg->tracker.drain_timeout_ms = 0;
+    strbuf_addf(&group, "%s-watch", cfg->watched);
+    cfg->kafka.consumer_group = strbuf_take(&group);
+}
+
+static int complete_http(struct config *cfg, struct err *e)
+{
     if (resolve("processor.url", &cfg->processor.url, e) < 0 ||
         resolve("processor.token_file", &cfg->processor.token_file, e) < 0 ||
         resolve("processor.ca_file", &cfg->processor.ca_file, e) < 0 ||
         resolve("processor.cert_file", &cfg->processor.cert_file, e) < 0 ||
         resolve("processor.key_file", &cfg->processor.key_file, e) < 0)
         return -1;
+    return 0;
+}
+
+int processors_complete_settings(struct config *cfg, struct err *e)
+{
+    if (cfg->processor.kind == PROCESSOR_WATCH)
+        complete_watch(cfg);
+    if (cfg->processor.kind == PROCESSOR_COMMAND)
+        set_locale_of_command();
+    return cfg->processor.kind == PROCESSOR_HTTP ? complete_http(cfg, e) : 0;
+}
+
+int processors_check(const struct config *cfg, struct err *e)
+{
+    const struct processor_options options = {.settings = &cfg->processor};
+
+    if (cfg->processor.kind != PROCESSOR_HTTP)
+        return 0;
     /* The error of value_check_url could show a secret. */
     if (!*cfg->processor.url || value_check_url(cfg->processor.url, NULL) < 0)
         return err_set(e, ERR_USAGE, "processor.url: what it refers to makes no URL");

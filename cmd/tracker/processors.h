@@ -18,10 +18,15 @@ struct processors {
     struct watch *watch;
 };
 
-/* Checks that this build has the processor and that its settings are usable. Replaces the
- * references (config/reference.h) in the settings of the endpoint. For processor.kind: watch, notes
- * the group to watch, and names another one for the tracker. Returns 0, or -1 with `e`. */
-int processors_check(struct config *cfg, struct err *e);
+/* Changes the settings as the processor needs them; call it once, after they are loaded. For an
+ * endpoint it replaces the references (config/reference.h). For processor.kind: watch it notes the
+ * group to watch, and names another group for the tracker. For a command it puts a UTF-8 locale
+ * into the environment if there is none. Returns 0, or -1 with `e`. */
+int processors_complete_settings(struct config *cfg, struct err *e);
+
+/* Checks that this build has the processor, and that its completed settings are usable. Returns 0,
+ * or -1 with `e`. */
+int processors_check(const struct config *cfg, struct err *e);
 
 /* Opens the processor after processors_check and fills `port`, which is valid until
  * processors_close. `cfg` and `log` must outlive it. When there are results, `wake_fd` or
