@@ -9,34 +9,10 @@
 #include "order/avro_schema.h"
 #include "order/order.h"
 #include "order/outcome.h"
+#include "order/raw_message.h"
 
 /* What the messages of the topic are. The flow decodes them through a struct order_format and knows
  * no format itself: what journal, processor and console need is in struct order_facts. */
-
-struct header {
-    const char *name;
-    const char *value; /* NULL for a null value */
-    size_t value_len;
-};
-
-/* One record fetched from Kafka. Its bytes are borrowed until source->release. */
-struct message {
-    const char *topic;
-    int32_t partition;
-    int64_t offset;
-    int64_t timestamp_ms; /* -1 if the record has none */
-    const char *key;      /* NULL for a null key */
-    size_t key_len;
-    const char *value; /* NULL for a null value */
-    size_t value_len;
-    /* What a schema registry knows of value and key; NULL: they name no schema. */
-    const struct avro_schema *schema;
-    const struct avro_schema *key_schema;
-    const struct header *headers; /* of a fetched record: none before source->read_headers */
-    size_t header_count;
-    bool has_short_id; /* see struct record_id */
-    void *handle;      /* for the source only */
-};
 
 struct order_format {
     enum order_kind kind;

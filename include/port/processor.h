@@ -10,6 +10,7 @@
 #include "order/order_format.h"
 #include "order/outcome.h"
 #include "record/message.h"
+#include "record/record_id.h"
 
 /* The processor: what is done with an order. A port, which the room `processor` implements, and
  * tests/support/fake_processor.c in memory. Only the flow thread calls its functions, and none of

@@ -8,7 +8,7 @@
 #include "base/strbuf.h"
 #include "base/uuid.h"
 #include "order/order.h"
-#include "order/outcome.h"
+#include "produce/order_corruptor.h"
 #include "produce/produce.h"
 
 /* Generates varied, realistic orders of about 1 KB.
@@ -38,19 +38,3 @@ struct order_gen {
  * sequence 1. The item borrows the members above. */
 enum produce_next order_gen_next(void *gen, int64_t now_ms, struct produce_item *item,
                                  struct err *e);
-
-/* A way to make a valid order invalid. */
-struct order_corruptor {
-    const char *name;          /* for test messages */
-    enum record_reason reason; /* why the tracker must refuse the order */
-    int rule;                  /* that it breaks */
-    const char *member;        /* that gets another value, as it is written: "name": */
-    const char *const *texts;  /* to write, one of them; ends with NULL */
-};
-
-extern const struct order_corruptor order_corruptors[];
-extern const size_t order_corruptor_count;
-
-/* Appends the order as JSON, as the corruptor (NULL: none) changes it; nothing for a null value. */
-void order_encode_broken(struct order *o, const struct order_corruptor *c, struct rng *rng,
-                         struct strbuf *out);

@@ -1,16 +1,13 @@
 #include "base/rng.h"
 
 #include <assert.h>
-#include <endian.h>
-#include <string.h>
 #include <sys/random.h>
+
+#include "base/stable_hash.h"
 
 uint64_t rng_mix(uint64_t x)
 {
-    x += UINT64_C(0x9e3779b97f4a7c15);
-    x = (x ^ (x >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
-    x = (x ^ (x >> 27)) * UINT64_C(0x94d049bb133111eb);
-    return x ^ (x >> 31);
+    return stable_hash_number(x);
 }
 
 void rng_seed(struct rng *r, uint64_t seed)
@@ -66,20 +63,4 @@ const char *rng_pick(struct rng *r, const char *const *list)
     while (list[count])
         count++;
     return list[rng_range(r, 0, count - 1)];
-}
-
-uint64_t rng_hash(uint64_t h, const char *bytes, size_t len)
-{
-    uint64_t part;
-    size_t i = 0;
-
-    for (; i + sizeof(part) <= len; i += sizeof(part)) {
-        memcpy(&part, bytes + i, sizeof(part));
-        h = (h ^ le64toh(part)) * UINT64_C(0x9e3779b97f4a7c15);
-        h ^= h >> 32;
-    }
-    part = 0;
-    if (i < len)
-        memcpy(&part, bytes + i, len - i);
-    return rng_mix(h ^ le64toh(part) ^ (uint64_t)len << 56);
 }

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "base/rng.h"
+#include "base/stable_hash.h"
 #include "base/stop.h"
 #include "base/strbuf.h"
 #include "kafka/group_guard.h"
@@ -54,7 +54,7 @@ static bool is_revoking(const struct kafka_member *m)
 static uint64_t id_of(const struct kafka_member *m)
 {
     char *id = rd_kafka_memberid(m->consumer.client.rk);
-    uint64_t hash = id && *id ? rng_hash(0, id, strlen(id)) : 0;
+    uint64_t hash = id && *id ? stable_hash(0, id, strlen(id)) : 0;
 
     rd_kafka_mem_free(m->consumer.client.rk, id);
     return hash;

@@ -6,14 +6,15 @@
 #include "base/json_reader.h"
 #include "base/json_writer.h"
 #include "base/mem.h"
-#include "base/rng.h"
+#include "base/stable_hash.h"
 #include "base/utf8.h"
+#include "record/record_id.h"
 
 #define MEMBERS_ROOM 512 /* usually enough for all members but key, headers and order */
 
 uint64_t exchange_id_hash(const char *id, size_t len)
 {
-    return rng_hash(0, id, len);
+    return stable_hash(0, id, len);
 }
 
 /* ---- requests ---- */

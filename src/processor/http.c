@@ -10,6 +10,7 @@
 #include "base/url.h"
 #include "base/wake.h"
 #include "processor/http_internal.h"
+#include "processor/http_message.h"
 
 #define SPARE_BYTES ((size_t)64 << 10) /* a larger body buffer is not kept for later calls */
 
@@ -149,7 +150,7 @@ int http_check(const struct processor_options *o, struct err *e)
     if (rc == 0 && (check_file("processor.ca_file", s->ca_file, e) < 0 ||
                     check_file("processor.cert_file", s->cert_file, e) < 0 ||
                     check_file("processor.key_file", s->key_file, e) < 0 ||
-                    (*s->token_file && token_refresh(&endpoint.token, e) < 0)))
+                    token_refresh(&endpoint.token, e) < 0))
         rc = -1;
     release_endpoint(&endpoint);
     return rc;

@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "base/wake.h"
+#include "processor/http_message.h"
 
 /* Bytes of an answer. The first is for old versions of libcurl: newer ones stop at 300 KiB, with a
  * text that says so. A login may be far below what the error text shows of the body. */
@@ -448,7 +449,7 @@ static bool begin_asked(struct http *h)
     struct err e = {0};
     struct http_call *c = next_asked(h);
     bool is_any = c;
-    bool is_ready = !c || !*h->o.settings->token_file || token_refresh(&h->endpoint.token, &e) == 0;
+    bool is_ready = !c || token_refresh(&h->endpoint.token, &e) == 0;
 
     for (; c; c = next_asked(h)) {
         if (c->is_cancelled) {

@@ -1,4 +1,4 @@
-#include "processor/http.h"
+#include "processor/http_token.h"
 
 #include <ctype.h>
 
@@ -18,6 +18,8 @@ int token_refresh(struct token *t, struct err *e)
     struct stat st = {0};
     int rc;
 
+    if (!*t->path)
+        return 0;
     if (stat(t->path, &st) == 0 && is_same(t, &st))
         return 0;
     t->file = st;

@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "processor/exchange.h"
+#include "record/record_id.h"
 
 void pending_release(struct pending_queue *q)
 {

@@ -1,7 +1,8 @@
+#include "produce/order_corruptor.h"
+
 #include <string.h>
 
 #include "order/order_json.h"
-#include "produce/order_gen.h"
 
 /* A list of texts that ends with NULL. */
 #define LIST(...) ((const char *const[]){__VA_ARGS__, NULL})

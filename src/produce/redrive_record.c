@@ -7,6 +7,7 @@
 
 #include "base/scan.h"
 #include "record/dead_letter.h"
+#include "record/record_id.h"
 
 #define TOPIC_MAX_BYTES 249 /* Kafka's limit */
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "record/record_id.h"
 
 #define ERROR_MAX_BYTES   1024
 #define ERROR_SHORT_BYTES 128

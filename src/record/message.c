@@ -1,11 +1,8 @@
 #include "record/message.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/rng.h"
+#include "base/stable_hash.h"
 
 const struct header *header_find(const struct header *headers, size_t count, const char *name)
 {
@@ -22,15 +19,15 @@ bool header_is(const struct header *h, const char *text)
 
 uint64_t message_key_hash(const char *key, size_t len)
 {
-    return rng_hash(1, key, len);
+    return stable_hash(1, key, len);
 }
 
 struct record_mark message_mark(const struct message *m)
 {
-    uint64_t h = rng_mix((uint64_t)m->timestamp_ms);
+    uint64_t h = stable_hash_number((uint64_t)m->timestamp_ms);
 
-    h = rng_hash(h, m->key, m->key ? m->key_len : 0);
-    h = rng_hash(h, m->value, m->value ? m->value_len : 0);
+    h = stable_hash(h, m->key, m->key ? m->key_len : 0);
+    h = stable_hash(h, m->value, m->value ? m->value_len : 0);
     return (struct record_mark){
         .offset = m->offset, .timestamp_ms = m->timestamp_ms, .hash = h ? h : 1};
 }
@@ -45,65 +42,4 @@ bool record_mark_is_same(const struct record_mark *a, const struct record_mark *
     if (a->offset != b->offset)
         return false;
     return a->hash && b->hash ? a->hash == b->hash : a->timestamp_ms == b->timestamp_ms;
-}
-
-/* ---- the id of a record ---- */
-
-static size_t place_len(const char *id)
-{
-    const char *end = id;
-
-    for (int slashes = 0; *end; end++)
-        if (*end == '/' && ++slashes == 3)
-            break;
-    return (size_t)(end - id);
-}
-
-/* Copies the first `len` bytes. Returns false if they are no id that this program writes: a header
- * may come from anywhere, and the id becomes a line of an HTTP request. */
-static bool copy_id(struct record_id *id, const char *text, size_t len)
-{
-    static const char allowed[] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-/";
-
-    if (len == 0 || len >= sizeof(id->text))
-        return false;
-    memcpy(id->text, text, len);
-    id->text[len] = '\0';
-    return strspn(id->text, allowed) == len;
-}
-
-/* Returns true with the id of the first time if the record was redriven. A redrive sends to the
- * same topic: elsewhere, a program has passed its headers on. */
-static bool find_first(struct record_id *id, const struct message *m)
-{
-    const struct header *first = header_find(m->headers, m->header_count, RECORD_ID_HEADER);
-    size_t topic_len = strlen(m->topic);
-
-    return first && header_find(m->headers, m->header_count, "dlq.replay-count") &&
-           copy_id(id, first->value, first->value_len) &&
-           strncmp(id->text, m->topic, topic_len) == 0 && id->text[topic_len] == '/' &&
-           id->text[place_len(id->text)] == '/';
-}
-
-static uint32_t content_hash(const struct message *m)
-{
-    return (uint32_t)(rng_hash(rng_hash(0, m->key, m->key_len), m->value, m->value_len) >> 32);
-}
-
-struct record_id record_id_of(const struct message *m)
-{
-    struct record_id id;
-    bool has_first = find_first(&id, m);
-
-    id.first_timestamp_ms = has_first ? strtoll(id.text + place_len(id.text) + 1, NULL, 10) : 0;
-    id.is_redriven = has_first && !m->has_short_id;
-    if (m->has_short_id)
-        snprintf(id.text, sizeof(id.text), "%s/%" PRId32 "/%" PRId64, m->topic, m->partition,
-                 m->offset);
-    else if (!id.is_redriven)
-        snprintf(id.text, sizeof(id.text), "%s/%" PRId32 "/%" PRId64 "/%" PRId64 "/%08" PRIx32,
-                 m->topic, m->partition, m->offset, m->timestamp_ms, content_hash(m));
-    id.place_len = place_len(id.text);
-    return id;
 }

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/json_writer.h"
-#include "base/rng.h"
+#include "base/stable_hash.h"
 
 /* Usually enough for all members of a line except the payloads. */
 #define MEMBERS_ROOM 512
@@ -53,7 +53,7 @@ static void write_if_known(struct json_writer *w, const char *key, const char *t
 
 static void write_hash(struct json_writer *w, const char *value, size_t len)
 {
-    uint64_t hash = rng_hash(0, value, len);
+    uint64_t hash = stable_hash(0, value, len);
     char digits[16];
 
     for (size_t i = sizeof(digits); i-- > 0; hash >>= 4)

@@ -11,6 +11,7 @@
 #include "processor/http.h"
 
 #include "expect.h"
+#include "processor/http_message.h"
 
 #define INTERIM_MAX 200
 

@@ -5,7 +5,7 @@
 #include <strings.h>
 
 #include "base/mem.h"
-#include "base/rng.h"
+#include "base/stable_hash.h"
 
 const char *life_id(const struct life *o)
 {
@@ -36,7 +36,7 @@ struct life *life_next(const struct life_store *s, const struct life *o)
 /* Returns the first slot that may be the order's; the following ones may be, too. */
 static size_t first_slot(const struct life_store *s, const char *id, uint8_t *tag)
 {
-    uint64_t hash = rng_hash(0, id, strlen(id));
+    uint64_t hash = stable_hash(0, id, strlen(id));
 
     *tag = (uint8_t)(hash >> 56) | 1;
     return hash & (s->slot_count - 1);

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "base/rng.h"
+#include "base/stable_hash.h"
 
 struct refused {
     int64_t since_ms;
@@ -98,7 +98,7 @@ void refused_add(struct refused *r, const struct journal_line *line)
         snprintf(id + len, sizeof(id) - len, "/%" PRId32 " @%" PRId64, line->partition,
                  line->offset);
     }
-    hash = rng_hash(0, id, strlen(id));
+    hash = stable_hash(0, id, strlen(id));
     marks = &r->marks[hash / 64 % 1024];
     if (!line->is_failed && !(*marks >> hash % 64 & 1))
         return;

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "base/rng.h"
+#include "base/stable_hash.h"
 #include "config/reference.h"
 
 #define COOKIE  "order-monitor-" /* the beginning of its name */
@@ -75,5 +75,5 @@ bool login_allows(const struct login *l, const struct httpd_request *r)
 void login_add_cookie(const struct login *l, struct strbuf *out)
 {
     strbuf_addf(out, COOKIE "%016" PRIx64 "=%s; Path=/; HttpOnly; SameSite=Strict",
-                rng_hash(0, l->key, strlen(l->key)), l->key);
+                stable_hash(0, l->key, strlen(l->key)), l->key);
 }

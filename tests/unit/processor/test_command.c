@@ -16,6 +16,7 @@
 #include "base/utf8.h"
 #include "processor/command.h"
 #include "processor/worker.h"
+#include "record/record_id.h"
 #include "support/fake_log.h"
 #include "support/test.h"
 

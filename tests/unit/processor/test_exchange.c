@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "processor/exchange.h"
+#include "record/record_id.h"
 #include "support/test.h"
 
 static const char *request(struct strbuf *out, const struct message *record, bool is_compact,

@@ -17,6 +17,7 @@
 #include "base/stop.h"
 #include "base/wake.h"
 #include "processor/http.h"
+#include "record/record_id.h"
 #include "support/test.h"
 
 #define PATIENCE_MS 20000 /* limit for steps that take milliseconds */

@@ -5,6 +5,7 @@
 
 #include "base/utf8.h"
 #include "processor/http.h"
+#include "processor/http_message.h"
 #include "support/test.h"
 
 static void add_head(struct http_answer *a, const char *line)

@@ -5,6 +5,8 @@
 
 #include "base/version.h"
 #include "processor/http.h"
+#include "processor/http_message.h"
+#include "record/record_id.h"
 #include "support/test.h"
 
 /* `time` is the record's timestamp. The last part of the id is the hash of a record without key and

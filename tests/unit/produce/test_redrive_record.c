@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "record/dead_letter.h"
+#include "record/record_id.h"
 #include "support/test.h"
 
 #define TEXT(n, v)                                            \

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "record/record_id.h"
+
 #define TEXT(n, v)                                            \
     {                                                         \
         .name = (n), .value = (v), .value_len = sizeof(v) - 1 \

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "processor/http.h"
+#include "processor/http_token.h"
 #include "support/test.h"
 
 struct fixture {
@@ -109,4 +110,13 @@ TEST(what_is_no_token_is_refused_until_it_is_one)
     assert_refused(f, "No such file or directory");
     write_file(f, "good", 3);
     assert_token(f, "good");
+}
+
+TEST(without_a_path_there_is_no_token_and_no_error)
+{
+    struct token none = {.path = ""};
+    struct err e = {0};
+
+    assert_int_equal(token_refresh(&none, &e), 0);
+    assert_int_equal(none.text.len, 0);
 }

@@ -1,0 +1,33 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "record/message.h"
+
+/* How the user's code recognizes a record that it gets a second time. Users store these ids, so the
+ * id of a record must be the same in every version. */
+
+#define RECORD_ID_SIZE 320 /* a topic's name has at most 249 bytes */
+
+/* The id that the user's code gets for a record. It is the same for every attempt, after every
+ * crash and in every tracker, and another one when the record is another one, also where a topic
+ * was recreated or a second cluster has the same names:
+ *
+ *     orders/0/17/1797818533643/5f0c2a9e     topic, partition, offset, timestamp, hash
+ *
+ * The hash is that of key and value. A record that was redriven has the id of its first time, but
+ * not a short one: that has only three parts, as in 0.1.0, and another record may have it, too. */
+struct record_id {
+    char text[RECORD_ID_SIZE];
+    size_t place_len;           /* of the first three parts: all of a short id */
+    bool is_redriven;           /* it does not begin with the place of this record */
+    int64_t first_timestamp_ms; /* of a redriven record the first time, also if short; else 0 */
+};
+
+/* The header in which dead letters and redriven records carry the id of the first time. */
+#define RECORD_ID_HEADER "dlq.first-id"
+
+/* The headers of the record must have been read. Pure. */
+struct record_id record_id_of(const struct message *m);
