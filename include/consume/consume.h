@@ -67,7 +67,7 @@ struct consume {
     bool is_journal_blocked;
     int64_t down_ms; /* pace.down_ms, and how its reason begins, as last logged */
     char down_why[20];
-    bool is_doubting;         /* records wait until others are processed, as logged */
+    bool has_parked;          /* records wait until others are processed, as logged */
     bool is_dlq_delayed;      /* as last logged */
     int64_t retention_due_ms; /* when it is compared again with the age of the orders that wait */
     struct err failure;       /* why the flow stopped itself, or ERR_NONE */

@@ -13,7 +13,7 @@
  *
  * - An order has used up its attempts. If another one was processed meanwhile, and none needed a
  *   retry, the processor works, and the order is to blame. If not, a few of them become dead
- *   letters, and the next ones wait in SLOT_DOUBTED, while the lane reads on. They begin again when
+ *   letters, and the next ones wait in SLOT_PARKED, while the lane reads on. They begin again when
  *   an order is processed.
  * - The processor is unavailable (consume/pace.h). Only an order that is refused again, although
  *   another one was processed, uses up its attempts.
@@ -34,10 +34,10 @@ void fate_give_up(struct lane *lane, struct slot *slot, struct lane_env *env,
                   enum record_reason reason, const char *why);
 
 /* The record does not fit the settings, but no record of the topic ever did: it waits. */
-void fate_doubt(struct lane *lane, struct slot *slot, struct lane_env *env,
-                enum record_reason reason, const char *why);
+void fate_park_unfit(struct lane *lane, struct slot *slot, struct lane_env *env,
+                     enum record_reason reason, const char *why);
 
-/* True if a record in SLOT_DOUBTED begins again: an order was processed, or its pause is over. */
+/* True if a record in SLOT_PARKED begins again: an order was processed, or its pause is over. */
 bool fate_begins_again(const struct lane *lane, struct slot *slot, const struct lane_env *env);
 
 /* Sends the dead letter of the record, for the first time or again. */

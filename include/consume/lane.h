@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/rng.h"
 #include "base/settings.h"
+#include "consume/breaker.h"
 #include "consume/pace.h"
 #include "consume/placement.h"
 #include "consume/same_log.h"
@@ -21,13 +22,6 @@
  * overlaps. Lines are written, and offsets stored, strictly in order. When the window is full, the
  * lane reads nothing until its oldest record has its line; the other lanes continue. */
 
-struct blame_policy {
-    int64_t in_a_row; /* dead letters without proof; three times as many processed orders in a row
-                         allow them again */
-    int64_t pause_ms; /* before an order that waits is tried again */
-    int64_t max_ms;   /* without a processed order: then those that wait become dead letters */
-};
-
 /* The user's settings. Texts are borrowed. */
 struct lane_policy {
     enum lane_ordering ordering;
@@ -35,7 +29,7 @@ struct lane_policy {
     size_t max_in_flight; /* max. attempts in progress, of all lanes together; 0: no limit */
     int64_t timeout_ms;   /* of an attempt, if they wait for each other in the processor, else 0 */
     struct retry_policy retry;
-    struct blame_policy blame;
+    struct breaker_policy breaker;
     struct order_format format; /* of the records */
     bool is_drain; /* stop at the ends that the partitions have at the start, and wait for nobody */
     size_t max_message_bytes;
@@ -88,7 +82,7 @@ struct lane {
     struct placement placement; /* while there is no position */
     struct same_log same_log;
     struct slots slots;
-    bool is_doubt_logged; /* that there are records in SLOT_DOUBTED */
+    bool is_parking_logged; /* that there are records in SLOT_PARKED */
 };
 
 /* What the tracker counts, for the metrics in the log (consume/report.c). Times are monotonic. */
@@ -113,19 +107,6 @@ struct dlq_end {
 };
 #define DLQ_ENDS 64
 
-/* Of all lanes. Orders are counted from the start, so that a count is also a point in time. */
-struct blame {
-    bool is_new;          /* no record of the topic ever fitted the settings */
-    uint64_t processed;   /* orders */
-    int64_t processed_ms; /* when the last one was */
-    int64_t started_ms;   /* when its attempt began */
-    int64_t doubt_ms;     /* when the processor was last unavailable for one more order; 0: an
-                             order that began later was processed */
-    uint64_t acquitted;   /* the last of them that had failed before */
-    int64_t left;         /* dead letters that need no proof */
-    uint64_t last_busy;   /* tag of the last one for which the processor had too much to do */
-};
-
 /* What all lanes share. Each turn of the loop sets `now_ms` and `wall_ms`. */
 struct lane_env {
     const struct lane_policy *policy;
@@ -137,7 +118,9 @@ struct lane_env {
     struct rng rng;
     int64_t now_ms;  /* monotonic */
     int64_t wall_ms; /* wall clock */
-    struct blame blame;
+    struct breaker breaker;
+    bool is_first_contact; /* no record of the topic ever fitted the settings */
+    uint64_t last_busy;    /* tag of the last order for which the processor had too much to do */
     struct slot_pool pool;
     struct dlq_end dlq_ends[DLQ_ENDS]; /* by partition, modulo their number */
     size_t window_bytes; /* max. bytes of a window, counted as in slot_pool; 0: no limit */

@@ -6,6 +6,7 @@
 
 #include "base/arena.h"
 #include "base/strbuf.h"
+#include "consume/breaker.h"
 #include "record/dead_letter.h"
 #include "record/journal_line_write.h"
 #include "record/message.h"
@@ -16,7 +17,7 @@
 /*  HELD ---> READY ---> ATTEMPTING ---> SETTLED    processed
  *              ^            |
  *              +- WAITING <-+                      a retry
- *              +- DOUBTED <-+                      is it to blame? see consume/fate.h
+ *              +- PARKED <--+                      see consume/breaker.c
  *                           +---> SENDING -----> SETTLED    dead-lettered; BLOCKED: sent again
  *                           +---> SETTLED                   dropped, or HALTED
  * If the processor answers at once, or the record is not a valid order, ATTEMPTING is skipped. */
@@ -25,7 +26,7 @@ enum slot_state {
     SLOT_HELD,       /* waits until an earlier record with the same key is settled */
     SLOT_ATTEMPTING, /* the processor will answer */
     SLOT_WAITING,    /* backoff: the next attempt is at deadline_ms */
-    SLOT_DOUBTED,    /* it failed like all others, and waits for one that is processed */
+    SLOT_PARKED,     /* it failed like all others, and waits for one that is processed */
     SLOT_SENDING,    /* its dead letter is not acknowledged yet */
     SLOT_BLOCKED,    /* its dead letter could not be sent, and is sent again at deadline_ms */
     SLOT_HALTED,     /* it failed, and the user chose to stop at such a record */
@@ -40,7 +41,6 @@ struct slot {
     int64_t taken_ms;          /* monotonic, when it was read */
     int64_t started_ms;        /* monotonic, of the attempt in progress */
     size_t in_flight;          /* attempts, when it began */
-    int64_t failing_since_ms;  /* monotonic, without the time of outages */
     int64_t previous_delay_ms; /* the last backoff */
     int sends;                 /* of the dead letter */
     int64_t sending_since_ms;  /* monotonic, when it was first sent */
@@ -49,12 +49,7 @@ struct slot {
     bool is_forgotten;         /* its order has to be read again */
     int free_attempts;         /* those that do not count */
     int64_t unanswered_ms;     /* when an attempt had no answer from an endpoint, or 0 */
-    bool was_refused;          /* the processor was unavailable, perhaps for it alone */
-    /* Points in the count of processed orders: blame.processed + 1 at that time; 0: never. */
-    uint64_t fails_from; /* it failed for the first time, at fails_ms */
-    int64_t fails_ms;
-    uint64_t waits_from;             /* it began to wait in SLOT_DOUBTED */
-    uint64_t processed_at_start;     /* blame.processed when its last attempt began */
+    struct breaker_order evidence;
     struct record_id *id;            /* for the user's code; NULL in a simulation */
     struct record_line line;         /* its journal line, as far as it is known */
     struct dead_letter_facts letter; /* likewise; `form` is the largest that was not refused yet */

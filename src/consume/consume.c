@@ -409,10 +409,11 @@ void consume_init(struct consume *c, const struct consume_policy *policy,
         .sink = ports->sink,
         .processor = ports->processor,
         .log = ports->log,
-        .blame = {.is_new = policy->is_first_contact, .left = policy->lane.blame.in_a_row},
+        .is_first_contact = policy->is_first_contact,
         .observe = ports->observe,
         .observe_ctx = ports->observe_ctx,
     };
+    breaker_init(&c->env.breaker, &c->policy.lane.breaker);
     pace_init(&c->env.pace, policy->lane.max_in_flight, policy->lane.timeout_ms);
     rng_seed(&c->env.rng, seed);
     read_clock(c);

@@ -40,13 +40,11 @@ static void settle(struct lane *lane, struct slot *slot, enum record_outcome out
         slots_set(&lane->slots, next, SLOT_READY);
 }
 
-/* ---- whose fault is it? ---- */
+/* ---- the circuit breaker ---- */
 
-/* Attempts that had begun before the order failed say nothing: an outage may have begun since. */
-static bool is_proven(const struct slot *slot, const struct blame *b)
+static int64_t up_ms(const struct lane_env *env)
 {
-    return slot->fails_from > 0 && slot->processed_at_start >= slot->fails_from &&
-           b->started_ms >= slot->fails_ms && b->acquitted < slot->fails_from;
+    return pace_clock(&env->pace, env->now_ms);
 }
 
 /* The lane can read no further, so it gets no better proof. It can if its oldest record is settled:
@@ -57,76 +55,27 @@ static bool is_full(const struct lane *lane, const struct lane_env *env)
            slots_at(&lane->slots, 0)->state != SLOT_SETTLED;
 }
 
-/* True if enough orders were processed since this one began to wait. */
-static bool is_last_try(const struct lane *lane, const struct slot *slot,
-                        const struct lane_env *env)
-{
-    const struct blame *b = &env->blame;
-    uint64_t from = b->acquitted >= slot->waits_from ? b->acquitted + 1 : slot->waits_from;
-    uint64_t enough = is_full(lane, env) ? 1 : (uint64_t)env->policy->blame.in_a_row;
-
-    return slot->waits_from > 0 && b->processed + 1 >= from + enough;
-}
-
-/* True if no order was processed for so long that waiting for one does not help. */
-static bool is_hopeless(const struct slot *slot, const struct lane_env *env)
-{
-    int64_t since_ms = pace_clock(&env->pace, env->now_ms) - env->policy->blame.max_ms;
-
-    return slot->failing_since_ms <= since_ms && env->blame.processed_ms <= since_ms;
-}
-
-/* The attempts of the order are used up. Where most orders are bad, so are probably the last ones:
- * each proof allows one without. */
-static bool is_to_blame(const struct lane *lane, const struct slot *slot, struct lane_env *env)
+static bool must_park(const struct lane *lane, const struct slot *slot, struct lane_env *env)
 {
     /* Simulated failures are the order's own. */
-    if (!env->policy->processor || env->policy->is_drain || lane->is_ending)
-        return true;
-    if (is_proven(slot, &env->blame)) {
-        env->blame.left++;
-        return true;
-    }
-    if (is_last_try(lane, slot, env) || is_hopeless(slot, env))
-        return true;
-    return env->blame.left > 0 && env->blame.left-- > 0;
+    if (env->policy->halts || !env->policy->processor || env->policy->is_drain || lane->is_ending)
+        return false;
+    return breaker_decide(&env->breaker, &slot->evidence, is_full(lane, env), up_ms(env)) ==
+           BREAKER_PARK;
 }
 
-/* The record waits until others show whether it is to blame. */
-static void wait_for_others(struct lane *lane, struct slot *slot, struct lane_env *env,
-                            int64_t pause_ms)
+static void park(struct lane *lane, struct slot *slot, struct lane_env *env, int64_t pause_ms)
 {
-    if (slot->waits_from == 0)
-        slot->waits_from = env->blame.processed + 1;
-    slot->fails_from = 0; /* it begins again */
-    wait_for(lane, slot, env, SLOT_DOUBTED, pause_ms);
+    breaker_park(&env->breaker, &slot->evidence);
+    wait_for(lane, slot, env, SLOT_PARKED, pause_ms);
     slots_forget_order(&lane->slots, &env->pool, slot);
-}
-
-/* The record was processed. A null value fits each format, so it shows nothing. */
-static void note_success(const struct slot *slot, struct lane_env *env)
-{
-    struct blame *b = &env->blame;
-    int64_t in_a_row = env->policy->blame.in_a_row;
-
-    if (!slot->message.value)
-        return;
-    b->processed++;
-    b->processed_ms = pace_clock(&env->pace, env->now_ms);
-    if (slot->started_ms >= b->doubt_ms)
-        b->doubt_ms = 0;
-    b->started_ms = slot->started_ms;
-    if (slot->letter.first_failure_ms > 0)
-        b->acquitted = b->processed;
-    else if (b->processed - b->acquitted >= 3 * (uint64_t)in_a_row)
-        b->left = in_a_row;
 }
 
 bool fate_begins_again(const struct lane *lane, struct slot *slot, const struct lane_env *env)
 {
-    if (env->blame.processed > slot->processed_at_start) {
+    if (breaker_releases(&env->breaker, &slot->evidence)) {
         slot->line.attempts = 0; /* it has all its attempts again */
-        slot->failing_since_ms = pace_clock(&env->pace, env->now_ms);
+        slot->evidence.failing_since_up_ms = up_ms(env);
         return true;
     }
     if (env->now_ms < slot->deadline_ms && !lane->is_ending)
@@ -237,14 +186,9 @@ static void note_failure(struct slot *slot, const struct lane_env *env, enum rec
     slot->line.reason = reason;
     utf8_copy(slot->error, sizeof(slot->error), text);
     slot->letter.last_failure_ms = env->wall_ms;
-    if (slot->fails_from == 0) {
-        slot->fails_from = env->blame.processed + 1;
-        slot->fails_ms = env->now_ms;
-    }
-    if (slot->letter.first_failure_ms == 0) {
+    if (slot->letter.first_failure_ms == 0)
         slot->letter.first_failure_ms = env->wall_ms;
-        slot->failing_since_ms = pace_clock(&env->pace, env->now_ms);
-    }
+    breaker_note_failure(&env->breaker, &slot->evidence, env->now_ms, up_ms(env));
 }
 
 /* Invariant 4 of docs/delivery.md: each of these ends with a dead letter that Kafka acknowledges,
@@ -261,11 +205,11 @@ void fate_give_up(struct lane *lane, struct slot *slot, struct lane_env *env,
         settle(lane, slot, RECORD_DROPPED);
 }
 
-void fate_doubt(struct lane *lane, struct slot *slot, struct lane_env *env,
-                enum record_reason reason, const char *why)
+void fate_park_unfit(struct lane *lane, struct slot *slot, struct lane_env *env,
+                     enum record_reason reason, const char *why)
 {
     note_failure(slot, env, reason, why);
-    wait_for_others(lane, slot, env, UNREAD_MS);
+    park(lane, slot, env, UNREAD_MS);
 }
 
 /* The shortest delay that the processor accepts, within a limit. */
@@ -288,14 +232,12 @@ static void end_attempts(struct lane *lane, struct slot *slot, struct lane_env *
 {
     struct slot *next = follower_of(lane, slot);
 
-    if (!env->policy->halts && !is_to_blame(lane, slot, env)) {
-        wait_for_others(lane, slot, env, env->policy->blame.pause_ms);
+    if (must_park(lane, slot, env)) {
+        park(lane, slot, env, env->policy->breaker.pause_ms);
         return;
     }
-    if (next && next->fails_from == 0) { /* it has waited all the time */
-        next->fails_from = slot->fails_from;
-        next->fails_ms = slot->fails_ms;
-    }
+    if (next)
+        breaker_pass_on(&slot->evidence, &next->evidence);
     fate_give_up(lane, slot, env, r->reason, r->text);
 }
 
@@ -308,7 +250,7 @@ static void retry_later(struct lane *lane, struct slot *slot, struct lane_env *e
     int64_t delay;
 
     note_failure(slot, env, r->reason, r->text);
-    elapsed = pace_clock(&env->pace, env->now_ms) - slot->failing_since_ms;
+    elapsed = pace_clock(&env->pace, env->now_ms) - slot->evidence.failing_since_up_ms;
     slot->free_attempts += is_free && elapsed < FREE_MS;
     p.max_attempts += slot->free_attempts;
     delay = retry_delay_ms(&p, slot->line.attempts, elapsed, slot->previous_delay_ms, &env->rng);
@@ -345,12 +287,12 @@ static bool is_known(struct slot *slot, const struct lane_env *env, const struct
 static bool is_overrun(const struct lane *lane, const struct slot *slot, struct lane_env *env,
                        const struct attempt_result *r)
 {
-    uint64_t last = env->blame.last_busy;
+    uint64_t last = env->last_busy;
 
     if (busy_ms(env, r) == 0)
         return false;
-    env->blame.last_busy = lane_tag(lane, slot);
-    return r->retry_after_ms > 0 || (last != env->blame.last_busy && !env->policy->is_drain);
+    env->last_busy = lane_tag(lane, slot);
+    return r->retry_after_ms > 0 || (last != env->last_busy && !env->policy->is_drain);
 }
 
 /* If the endpoint still has the order after a while, it was not refused, but processed. If one is
@@ -360,8 +302,8 @@ static enum result_kind kind_of(const struct slot *slot, const struct lane_env *
 {
     if (is_known && env->now_ms - slot->unanswered_ms >= env->policy->timeout_ms)
         return ATTEMPT_OK;
-    if (r->kind == ATTEMPT_UNAVAILABLE && r->is_alone && slot->was_refused &&
-        env->blame.doubt_ms == 0)
+    if (r->kind == ATTEMPT_UNAVAILABLE && r->is_alone &&
+        breaker_is_singled_out(&env->breaker, &slot->evidence))
         return ATTEMPT_RETRY;
     return r->kind;
 }
@@ -376,13 +318,11 @@ static void wait_for_processor(struct lane *lane, struct slot *slot, struct lane
     utf8_copy(env->unavailable_why, sizeof(env->unavailable_why), r->text);
     if (r->is_alone)
         note_failure(slot, env, r->reason, r->text);
-    if (r->is_alone && slot->was_refused) {
-        wait_for_others(lane, slot, env, env->policy->blame.pause_ms);
+    if (r->is_alone && slot->evidence.was_shut_out) {
+        park(lane, slot, env, env->policy->breaker.pause_ms);
         return;
     }
-    if (!slot->was_refused)
-        env->blame.doubt_ms = env->now_ms;
-    slot->was_refused |= r->is_alone;
+    breaker_note_unavailable(&env->breaker, &slot->evidence, r->is_alone, env->now_ms);
     slot->line.attempts--;
     wait_for(lane, slot, env, SLOT_WAITING, pause_ms);
 }
@@ -411,7 +351,8 @@ void fate_decide(struct lane *lane, struct slot *slot, struct lane_env *env,
                      LOG_INT("offset", slot->message.offset));
         slot->line.reason = RECORD_REASON_NONE;
         slot->error[0] = '\0';
-        note_success(slot, env);
+        if (slot->message.value) /* a tombstone fits each format, so it shows nothing */
+            breaker_note_success(&env->breaker, &slot->evidence, slot->started_ms, up_ms(env));
         settle(lane, slot, RECORD_PROCESSED);
         return;
     case ATTEMPT_RETRY:

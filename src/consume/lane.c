@@ -33,14 +33,14 @@ uint64_t lane_tag(const struct lane *lane, const struct slot *slot)
 bool lane_has_room(const struct lane *lane, const struct lane_env *env)
 {
     const struct slots *s = &lane->slots;
-    bool is_looking = s->counts[SLOT_DOUBTED] > 0; /* for an order that is processed */
+    bool is_looking = s->counts[SLOT_PARKED] > 0; /* for an order that is processed */
     size_t open = is_looking ? s->counts[SLOT_READY] + s->counts[SLOT_ATTEMPTING] +
                                    s->counts[SLOT_WAITING] + s->counts[SLOT_SENDING]
                              : s->count;
 
     if (s->count == 0)
         return true;
-    if (env->policy->ordering == LANE_ORDER_PARTITION && !(is_looking && env->blame.is_new))
+    if (env->policy->ordering == LANE_ORDER_PARTITION && !(is_looking && env->is_first_contact))
         return false;
     /* All wait for an order that is processed. Without room for one more, none would be. */
     if (is_looking && open == 0 && s->held_bytes < 2 * env->window_bytes)
@@ -171,15 +171,15 @@ static bool read_order(struct lane *lane, struct slot *slot, struct lane_env *en
 
     slots_count_order(&lane->slots, &env->pool, slot, env->window_bytes);
     slot->is_forgotten = false;
-    if (env->blame.is_new)
+    if (env->is_first_contact)
         fit = order_format_fit(&env->policy->format, &slot->message, reason);
     if (fit == ORDER_FITS || env->policy->watches)
-        env->blame.is_new = false;
+        env->is_first_contact = false;
     if (reason == RECORD_REASON_NONE || env->policy->watches)
         return true;
     slot->line.attempts = 1;
     if (fit == ORDER_IS_FOREIGN)
-        fate_doubt(lane, slot, env, reason, why.text);
+        fate_park_unfit(lane, slot, env, reason, why.text);
     else
         fate_give_up(lane, slot, env, reason, why.text);
     return false;
@@ -206,7 +206,7 @@ static bool begin_attempt(struct lane *lane, struct slot *slot, struct lane_env 
     if (started == ATTEMPT_FULL)
         return false;
     slot->line.attempts++;
-    slot->processed_at_start = env->blame.processed;
+    breaker_note_attempt(&env->breaker, &slot->evidence);
     if (started == ATTEMPT_ANSWERED) {
         fate_decide(lane, slot, env, &result);
         return true;
@@ -300,15 +300,14 @@ void lane_take(struct lane *lane, struct lane_env *env, const struct message *m)
 
 static bool sleeps(const struct slot *slot)
 {
-    return slot->state == SLOT_WAITING || slot->state == SLOT_DOUBTED ||
-           slot->state == SLOT_BLOCKED;
+    return slot->state == SLOT_WAITING || slot->state == SLOT_PARKED || slot->state == SLOT_BLOCKED;
 }
 
 static bool has_sleepers(const struct lane *lane)
 {
     const size_t *counts = lane->slots.counts;
 
-    return counts[SLOT_WAITING] + counts[SLOT_DOUBTED] + counts[SLOT_BLOCKED] > 0;
+    return counts[SLOT_WAITING] + counts[SLOT_PARKED] + counts[SLOT_BLOCKED] > 0;
 }
 
 int64_t lane_due_ms(const struct lane *lane)
@@ -329,8 +328,8 @@ static void wake_sleepers(struct lane *lane, struct lane_env *env)
     for (size_t i = 0; has_sleepers(lane) && i < lane->slots.count; i++) {
         struct slot *slot = slots_at(&lane->slots, i);
 
-        if (slot->state == SLOT_DOUBTED ? !fate_begins_again(lane, slot, env)
-                                        : !sleeps(slot) || slot->deadline_ms > env->now_ms)
+        if (slot->state == SLOT_PARKED ? !fate_begins_again(lane, slot, env)
+                                       : !sleeps(slot) || slot->deadline_ms > env->now_ms)
             continue;
         if (slot->state == SLOT_BLOCKED)
             fate_send(lane, slot, env);
@@ -395,7 +394,7 @@ static bool is_too_late(const struct lane_env *env, const struct slot *slot)
 {
     if (slot->state == SLOT_READY)
         return env->pace.down_ms > 0 && env->now_ms < env->pace.paused_to_ms;
-    return (slot->state == SLOT_WAITING && slot->had_last_chance) || slot->state == SLOT_DOUBTED;
+    return (slot->state == SLOT_WAITING && slot->had_last_chance) || slot->state == SLOT_PARKED;
 }
 
 void lane_finish(struct lane *lane, struct lane_env *env)

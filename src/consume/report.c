@@ -57,9 +57,9 @@ static void report_outage(struct consume *c)
 /* ---- orders that wait ---- */
 
 /* Says what happens to the orders that wait, and when. */
-static void log_doubted(const struct consume *c, const struct lane *lane, const struct slot *slot)
+static void log_parked(const struct consume *c, const struct lane *lane, const struct slot *slot)
 {
-    const struct blame_policy *p = &c->policy.lane.blame;
+    const struct breaker_policy *p = &c->policy.lane.breaker;
     int64_t max_s = (p->max_ms + 999) / 1000;
     bool is_hours = max_s % 3600 == 0;
     LOCAL_STRBUF remedy = {0};
@@ -68,35 +68,36 @@ static void log_doubted(const struct consume *c, const struct lane *lane, const 
                 "repair what processes the orders, or let it reject bad ones; the others wait, and "
                 "are tried again every %" PRId64 " s and after each order that is processed",
                 (p->pause_ms + 999) / 1000);
-    if (!slot->was_refused)
+    if (!slot->evidence.was_shut_out)
         strbuf_addf(&remedy, "; they become dead letters if none is for %" PRId64 " %s",
                     is_hours ? max_s / 3600 : max_s, is_hours ? "h" : "s");
     log_with(c->ports.log, EVENT_CIRCUIT_BREAKER_OPENED, slot->error,
              LOG_INT("partition", lane->partition), LOG_INT("offset", slot->message.offset),
              LOG_INT("pause_ms", p->pause_ms),
-             LOG_INT("waiting", (int64_t)lane->slots.counts[SLOT_DOUBTED]),
+             LOG_INT("waiting", (int64_t)lane->slots.counts[SLOT_PARKED]),
              LOG_TEXT("remedy", slot->line.reason < RECORD_PROCESS ? UNREAD_REMEDY : remedy.data));
 }
 
 /* Logs for each partition once that records wait, and once that none does any more. */
-static void report_doubted(struct consume *c)
+static void report_parked(struct consume *c)
 {
-    c->is_doubting = false;
+    c->has_parked = false;
     for (size_t i = 0; i < c->lane_count; i++) {
         struct lane *lane = c->lanes[i];
-        const struct slot *slot = slots_first(&lane->slots, SLOT_DOUBTED);
-        bool was_logged = lane->is_doubt_logged;
+        const struct slot *slot = slots_first(&lane->slots, SLOT_PARKED);
+        bool was_logged = lane->is_parking_logged;
 
         if (!slot)
-            lane->is_doubt_logged = false;
-        else if (pace_clock(&c->env.pace, c->env.now_ms) - slot->failing_since_ms >= LOOK_MS)
-            lane->is_doubt_logged = true;
-        if (lane->is_doubt_logged && !was_logged)
-            log_doubted(c, lane, slot);
-        if (!lane->is_doubt_logged && was_logged)
+            lane->is_parking_logged = false;
+        else if (pace_clock(&c->env.pace, c->env.now_ms) - slot->evidence.failing_since_up_ms >=
+                 LOOK_MS)
+            lane->is_parking_logged = true;
+        if (lane->is_parking_logged && !was_logged)
+            log_parked(c, lane, slot);
+        if (!lane->is_parking_logged && was_logged)
             log_with(c->ports.log, EVENT_CIRCUIT_BREAKER_CLOSED, NULL,
                      LOG_INT("partition", lane->partition));
-        c->is_doubting |= lane->is_doubt_logged;
+        c->has_parked |= lane->is_parking_logged;
     }
 }
 
@@ -111,19 +112,19 @@ static void end_if_none_fits(struct consume *c)
 
     if (!c->policy.is_first_contact)
         return;
-    if (!c->env.blame.is_new) {
+    if (!c->env.is_first_contact) {
         c->ports.journal->note_order(c->ports.journal->self);
         c->policy.is_first_contact = false;
     }
-    if (!c->env.blame.is_new || c->phase != CONSUME_RUNNING)
+    if (!c->env.is_first_contact || c->phase != CONSUME_RUNNING)
         return;
     for (size_t i = 0; i < c->lane_count; i++) {
         const struct lane *lane = c->lanes[i];
 
-        waiting += lane->slots.counts[SLOT_DOUBTED];
+        waiting += lane->slots.counts[SLOT_PARKED];
         can_read |= !drain_is_at_end(c, lane) && lane_has_room(lane, &c->env);
         if (!slot)
-            slot = slots_first(&lane->slots, SLOT_DOUBTED);
+            slot = slots_first(&lane->slots, SLOT_PARKED);
     }
     if (!slot || (waiting < FIRST_RECORDS && can_read))
         return;
@@ -228,7 +229,7 @@ static bool is_blocked(const struct consume *c, const struct lane *lane)
 {
     const size_t *counts = lane->slots.counts;
 
-    return counts[SLOT_BLOCKED] + counts[SLOT_DOUBTED] > 0 || lane->placement.is_doubtful ||
+    return counts[SLOT_BLOCKED] + counts[SLOT_PARKED] > 0 || lane->placement.is_doubtful ||
            is_unavailable_for(c, lane) || c->is_journal_blocked;
 }
 
@@ -321,7 +322,7 @@ void consume_write_metrics(const struct consume *c, struct strbuf *out)
     json_int(&w, "dlq_pending", sink ? (int64_t)sink->in_flight(sink->self) : 0);
     json_int(&w, "processor_in_flight", (int64_t)c->env.in_flight);
     write_times(&w, "processor_ms", &c->env.metrics.processor);
-    json_bool(&w, "processor_unavailable", c->env.pace.down_ms > 0 || c->is_doubting);
+    json_bool(&w, "processor_unavailable", c->env.pace.down_ms > 0 || c->has_parked);
     write_handler(&w, c, sum.open);
     json_known(&w, "head_of_line_ms", sum.oldest ? c->env.now_ms - sum.oldest->taken_ms : -1);
     json_known(&w, "head_of_line_partition", sum.oldest ? sum.oldest->message.partition : -1);
@@ -349,7 +350,7 @@ void report_turn(struct consume *c)
 {
     report_delayed(c);
     report_outage(c);
-    report_doubted(c);
+    report_parked(c);
     end_if_none_fits(c);
     report_retention(c);
     report_metrics(c);

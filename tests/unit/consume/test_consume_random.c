@@ -158,8 +158,8 @@ TEST(whatever_happens_the_invariants_hold)
         w->policy.lane.ordering = (enum lane_ordering)rng_range(&rng, 0, 2);
         w->policy.lane.window = (size_t)rng_range(&rng, 1, 20);
         w->policy.lane.max_in_flight = (size_t)rng_range(&rng, 0, 10);
-        w->policy.lane.blame =
-            (struct blame_policy){.in_a_row = 5, .pause_ms = 500, .max_ms = 5000};
+        w->policy.lane.breaker =
+            (struct breaker_policy){.max_in_a_row = 5, .pause_ms = 500, .max_ms = 5000};
         w->sink.decide = random_send;
         w->sink.decide_ctx = &rng;
         w->journal.is_manual = true;

@@ -60,7 +60,7 @@ static int set_up(void **state)
                   .max_delay_ms = 5000,
                   .multiplier = 2,
                   .jitter = RETRY_JITTER_NONE},
-        .blame = {.in_a_row = 10, .pause_ms = 7000, .max_ms = 3600000},
+        .breaker = {.max_in_a_row = 10, .pause_ms = 7000, .max_ms = 3600000},
         .format = order_format_make(ORDER_BUILTIN, NULL),
         .max_message_bytes = 1000,
         .group = "group",
@@ -72,6 +72,7 @@ static int set_up(void **state)
         .sink = &f->sink_port,
         .processor = &f->processor_port,
         .log = &f->log_port,
+        .breaker = {.policy = &f->policy.breaker},
         .now_ms = 5000,
         .wall_ms = WALL_MS,
         .observe = on_settled,
@@ -416,14 +417,14 @@ TEST(too_many_failures_make_a_record_wait_for_one_more_attempt)
 {
     struct fixture *f = *state;
 
-    f->policy.blame.in_a_row = f->env.blame.left = 1;
+    f->policy.breaker.max_in_a_row = f->env.breaker.allowance = 1;
     f->policy.retry.max_attempts = 1;
     f->policy.processor = "command";
     f->processor.otherwise.kind = ATTEMPT_RETRY;
     take(f, VALID_ORDER);
     report(f);
     take(f, VALID_ORDER);
-    assert_int_equal(state_of(f, 0), SLOT_DOUBTED);
+    assert_int_equal(state_of(f, 0), SLOT_PARKED);
     sleep_ms(f, 6999);
     assert_int_equal(f->settled, 1);
     f->processor.otherwise.kind = ATTEMPT_OK;
@@ -449,13 +450,13 @@ TEST(a_redriven_record_that_has_waited_keeps_its_id)
 
     f->source.headers = headers;
     f->source.header_count = 2;
-    f->env.blame.left = 0;
+    f->env.breaker.allowance = 0;
     f->policy.retry.max_attempts = 1;
     f->policy.processor = "command";
     f->processor.decide = note_id;
     f->processor.decide_ctx = &id;
     take(f, VALID_ORDER);
-    assert_int_equal(state_of(f, 0), SLOT_DOUBTED);
+    assert_int_equal(state_of(f, 0), SLOT_PARKED);
     id.text[0] = '\0';
     sleep_to_deadline(f);
     assert_string_equal(id.text, "orders/2/7/1795/6");
@@ -954,7 +955,7 @@ TEST(a_full_window_whose_oldest_record_is_settled_can_wait_for_better_proof)
     fake_processor_answer_at(&f->processor, 2, ATTEMPT_RETRY);
     while (f->processor_port.next_result(&f->processor, f->env.now_ms, &r))
         fate_answered(&f->lane, &f->env, &r);
-    assert_int_equal(state_of(f, 1), SLOT_DOUBTED);
+    assert_int_equal(state_of(f, 1), SLOT_PARKED);
     lane_abandon(&f->lane, &f->env);
 }
 
@@ -1273,7 +1274,7 @@ TEST(a_watching_lane_notes_what_the_group_made_of_each_record)
 
     f->policy.watches = true;
     f->policy.processor = "watch";
-    f->policy.blame.in_a_row = f->env.blame.left = 1;
+    f->policy.breaker.max_in_a_row = f->env.breaker.allowance = 1;
     f->processor.decide = refuse_the_second;
     take(f, "no order");
     assert_int_equal(f->last.outcome, RECORD_PROCESSED);

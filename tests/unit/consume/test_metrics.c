@@ -240,7 +240,7 @@ TEST(lanes_are_counted_by_what_they_wait_for)
         add_lane(f, i);
     f->c.lanes[0]->slots.counts[SLOT_WAITING] = 2;
     f->c.lanes[1]->slots.counts[SLOT_BLOCKED] = 1;
-    f->c.lanes[2]->slots.counts[SLOT_DOUBTED] = 1;
+    f->c.lanes[2]->slots.counts[SLOT_PARKED] = 1;
     f->c.env.pace.down_ms = 1;
     json = summary(f, 1);
     assert_true(number(json, "lanes_waiting") == 1);

@@ -302,7 +302,7 @@ TEST(when_nothing_is_processed_for_a_day_those_that_wait_are_dead_letters)
     w->processor.decide = fail_all;
     add(w, 0, 100, GOOD);
     begin(w, 1);
-    world_run_for(w, w->policy.lane.blame.max_ms - 1000);
+    world_run_for(w, w->policy.lane.breaker.max_ms - 1000);
     assert_int_equal(w->dead_lettered, 10);
     world_run_for(w, 40000);
     assert_int_equal(w->dead_lettered, 100);
@@ -516,7 +516,7 @@ TEST(a_rate_limit_of_one_customer_holds_up_the_others_only_for_a_while)
     add(w, 0, 20, GOOD);
     begin(w, 1);
     world_run_for(w, 120000);
-    assert_int_equal(w->c.env.blame.processed, 20);
+    assert_int_equal(w->c.env.breaker.successes, 20);
 }
 
 /* The first attempt has no answer, or that of a proxy, although the order is booked. */
@@ -599,7 +599,7 @@ TEST(an_earlier_outage_does_not_make_an_order_guilty_of_a_refused_login)
     world_run_for(w, 500);
     add(w, 0, 1, GOOD);
     world_run_for(w, 600000);
-    assert_int_equal(w->c.env.blame.processed, 1);
+    assert_int_equal(w->c.env.breaker.successes, 1);
     assert_int_equal(w->dead_lettered, 0);
 }
 
@@ -711,7 +711,7 @@ TEST(nor_do_they_if_good_orders_need_retries)
         }
         begin(w, partitions);
         world_run_for(w, 1800000);
-        assert_int_equal(w->c.env.blame.processed, good);
+        assert_int_equal(w->c.env.breaker.successes, good);
     }
 }
 
@@ -739,7 +739,7 @@ TEST(an_order_that_is_refused_in_a_quiet_hour_keeps_no_other_one_waiting)
     assert_int_equal(w->dead_lettered, 0);
     add(w, 0, 1, GOOD);
     world_run_for(w, 5000);
-    assert_int_equal(w->c.env.blame.processed, 1);
+    assert_int_equal(w->c.env.breaker.successes, 1);
     assert_int_equal(w->dead_lettered, 1);
 }
 
@@ -819,7 +819,7 @@ TEST(the_log_says_for_each_partition_what_happens_to_the_orders_that_wait)
     struct world *w = *state;
 
     w->processor.decide = fail_all;
-    w->policy.lane.blame.max_ms = 5400000;
+    w->policy.lane.breaker.max_ms = 5400000;
     add(w, 0, 50, GOOD);
     add(w, 1, 50, GOOD);
     begin(w, 2);
@@ -840,7 +840,7 @@ TEST(the_time_of_an_outage_does_not_count_as_time_in_which_orders_wait_for_other
 {
     struct world *w = *state;
 
-    w->policy.lane.blame.in_a_row = 0;
+    w->policy.lane.breaker.max_in_a_row = 0;
     w->policy.lane.retry.max_attempts = 1;
     w->processor.decide = be_down;
     add(w, 0, 1, GOOD);
@@ -849,7 +849,7 @@ TEST(the_time_of_an_outage_does_not_count_as_time_in_which_orders_wait_for_other
     w->processor.decide = fail_all;
     while (w->c.env.pace.down_ms > 0)
         world_run_for(w, 100);
-    assert_int_equal(w->c.lanes[0]->slots.counts[SLOT_DOUBTED], 1);
+    assert_int_equal(w->c.lanes[0]->slots.counts[SLOT_PARKED], 1);
     assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_OPENED), 0);
     world_run_for(w, 1000);
     assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_OPENED), 1);
