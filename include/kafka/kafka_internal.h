@@ -3,6 +3,7 @@
 /* What the Kafka files of this room share. Only this header includes librdkafka. */
 
 #include <librdkafka/rdkafka.h>
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -165,6 +166,10 @@ void kafka_scan_release(struct kafka_scan *s);
 
 /* For bsearch in an array of structs that begin with the number of a partition, an int32_t. */
 int kafka_compare_partition(const void *partition, const void *p);
+
+/* Makes the client add one to `*changes`, from any thread, whenever Kafka may have replaced the log
+ * of a partition: when it connects, or asks for metadata. */
+void kafka_count_changes(rd_kafka_conf_t *conf, atomic_uint *changes);
 
 /* Returns the record in `m`, which is its handle and owns its bytes. */
 struct message kafka_message(const char *topic, rd_kafka_message_t *m);

@@ -6,6 +6,7 @@
 
 #include "base/arena.h"
 #include "base/strbuf.h"
+#include "base/trace_settings.h"
 #include "order/order_format.h"
 #include "record/journal_line.h"
 
@@ -23,9 +24,6 @@
  * the topic was recreated or truncated. With it, a line can be understood without those before it.
  *
  * All functions are pure. */
-
-enum topic_role { TOPIC_ORDERS, TOPIC_RETRY, TOPIC_DEAD_LETTER };
-#define TOPIC_ROLE_COUNT (TOPIC_DEAD_LETTER + 1)
 
 /* Returns "orders", "retry" or "dead_letter". */
 const char *topic_role_name(enum topic_role role);

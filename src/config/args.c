@@ -15,6 +15,7 @@
 #include "base/version.h"
 #include "config/key.h"
 #include "config/suggest.h"
+#include "config/trace_section.h"
 #include "config/value.h"
 
 #define DEFAULT_FILE "config.yaml"
@@ -345,6 +346,8 @@ static void add_settings(const char *program, bool all, struct strbuf *out)
     strbuf_adds(out, "If a setting is given in several places, the program uses the first of: "
                      "option, environment\nvariable, properties file (-F), YAML file.\n");
     key_help(all ? NULL : program, out);
+    if (all || strcmp(program, "tracker") == 0)
+        trace_section_help(out);
 }
 
 static void add_usage(const struct command_line *cl, struct strbuf *out)

@@ -11,6 +11,7 @@
 #include "base/utf8.h"
 #include "config/key.h"
 #include "config/reference.h"
+#include "config/trace_section.h"
 #include "config/value.h"
 
 /* ---- Life ---- */
@@ -49,6 +50,7 @@ void config_release(struct config *cfg)
     for (size_t i = 0; i < cfg->kafka.property_count; i++)
         release_property(&cfg->kafka.properties[i]);
     free(cfg->kafka.properties);
+    trace_settings_release(&cfg->trace);
     *cfg = (struct config){0};
 }
 
@@ -58,6 +60,14 @@ bool config_is_set(const struct config *cfg, const char *name)
 {
     return !cfg->follows[key_find(name) - key_table] &&
            strcmp(config_origin(cfg, name), "default") != 0;
+}
+
+bool config_is_trace(const struct config *cfg)
+{
+    for (size_t i = 0; i < cfg->trace.topic_count; i++)
+        if (cfg->trace.topics[i].role == TOPIC_ORDERS)
+            return true;
+    return false;
 }
 
 const char *config_origin(const struct config *cfg, const char *name)
@@ -71,6 +81,8 @@ int config_set(struct config *cfg, const char *name, const char *value, const ch
     const struct key *key = key_find(name);
     ptrdiff_t i;
 
+    if (strncmp(name, TRACE_SECTION ".", strlen(TRACE_SECTION ".")) == 0)
+        return err_set(e, ERR_USAGE, "%s: can only be set in the YAML file", value_name(name).text);
     if (!key)
         return key_unknown(name, e);
     if (key->type == KEY_MAP)
@@ -351,5 +363,9 @@ static int check_order(const struct config *cfg, struct err *e)
 
 int config_check(const struct config *cfg, struct err *e)
 {
-    return check_pairs(cfg, e) < 0 || check_order(cfg, e) < 0 ? -1 : check_needs(cfg, e);
+    if (check_pairs(cfg, e) < 0)
+        return -1;
+    if ((config_is_trace(cfg) ? trace_section_check(cfg, e) : check_order(cfg, e)) < 0)
+        return -1;
+    return check_needs(cfg, e);
 }

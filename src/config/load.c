@@ -11,10 +11,12 @@
 #include "config/config.h"
 #include "config/key.h"
 #include "config/suggest.h"
+#include "config/trace_section.h"
 #include "config/value.h"
 
 enum {
     FILE_LARGEST = 1024 * 1024,
+    GROUP_LONGEST = 1000,
     PATH_SHOWN = 300, /* bytes from the end of a path */
 };
 
@@ -26,7 +28,9 @@ struct file {
     size_t line;        /* the current one, for errors and origins */
     struct err *e;
     yaml_document_t document;
-    const char *section; /* the current one */
+    const char *section;  /* the current one */
+    const char *within;   /* in the section `trace`: the names down to the current mapping */
+    enum topic_role role; /* of the topics in that mapping */
 };
 
 /* "FILE:LINE" */
@@ -254,6 +258,119 @@ static int each_pair(struct file *f, const char *within, const yaml_node_t *mapp
     return 0;
 }
 
+/* ---- The section of a trace ---- */
+
+/* Calls each_pair for the mapping that is the value of `name` in the current one. */
+static int descend(struct file *f, const char *name, const yaml_node_t *mapping,
+                   int (*take)(struct file *f, const char *name, const yaml_node_t *value))
+{
+    const char *outer = f->within;
+    LOCAL_STRBUF within = {0};
+    int rc;
+
+    strbuf_addf(&within, "%s.%s", outer, name);
+    f->within = within.data;
+    rc = each_pair(f, within.data, mapping, take);
+    f->within = outer;
+    return rc;
+}
+
+/* Adds to the error the key `name` of the current mapping, and the place. Returns -1. */
+static int refuse_trace_key(const struct file *f, const char *name)
+{
+    err_wrap(f->e, "%s.%s", f->within, value_name(name).text);
+    return refuse(f);
+}
+
+static int take_topic_key(struct file *f, const char *name, const yaml_node_t *value)
+{
+    const char *text = NULL;
+
+    if (is_null(value))
+        err_set(f->e, ERR_USAGE, "no value is given (leave the key out for its default)");
+    else
+        text = scalar_text(value, f->e);
+    if (!text || trace_section_set(&f->cfg->trace, name, text, f->e) < 0)
+        return refuse_trace_key(f, name);
+    return 0;
+}
+
+static int take_topic(struct file *f, const char *name, const yaml_node_t *value)
+{
+    if (trace_section_add_topic(&f->cfg->trace, name, f->role, place_of(f).text, f->e) < 0)
+        return refuse_within(f, f->within);
+    return descend(f, name, value, take_topic_key);
+}
+
+/* Takes a YAML list, or one text with commas as other settings have it. Returns 0, or -1 with an
+ * error that lacks its place. */
+static int take_names(struct file *f, const yaml_node_t *list, struct trace_names *names)
+{
+    const char *text, *name;
+    size_t len;
+
+    if (is_null(list))
+        return 0;
+    if (list->type == YAML_MAPPING_NODE)
+        return err_set(f->e, ERR_USAGE, "a list is expected here, with \"- \" before each name");
+    if (list->type == YAML_SCALAR_NODE) {
+        if (!(text = scalar_text(list, f->e)))
+            return -1;
+        while (list_next(&text, &name, &len))
+            if (len > 0)
+                trace_names_add(names, name, len);
+        return 0;
+    }
+    for (const yaml_node_item_t *item = list->data.sequence.items.start;
+         item < list->data.sequence.items.top; item++) {
+        const yaml_node_t *node = yaml_document_get_node(&f->document, *item);
+
+        go_to(f, node);
+        if (!(name = scalar_text(node, f->e)) || value_check_text(name, 1, GROUP_LONGEST, f->e) < 0)
+            return -1;
+        trace_names_add(names, name, strlen(name));
+    }
+    return 0;
+}
+
+static int take_trace_key(struct file *f, const char *name, const yaml_node_t *value)
+{
+    struct trace_part part;
+
+    if (trace_section_part(&f->cfg->trace, name, &part, f->e) < 0)
+        return refuse_trace_key(f, name);
+    if (part.names)
+        return take_names(f, value, part.names) < 0 ? refuse_trace_key(f, name) : 0;
+    if (value->type != YAML_MAPPING_NODE && !is_null(value)) {
+        err_set(f->e, ERR_USAGE, "write each topic as a key, such as \"orders:\", on its own line");
+        return refuse_trace_key(f, name);
+    }
+    f->role = part.role;
+    return descend(f, name, value, take_topic);
+}
+
+static int take_trace(struct file *f, const yaml_node_t *section)
+{
+    static const char *const files[][2] = {{"tracker.events_file", "trace.events"},
+                                           {"tracker.log_file", "trace.log"}};
+    size_t line = f->line;
+
+    f->within = TRACE_SECTION;
+    if (each_pair(f, TRACE_SECTION, section, take_trace_key) < 0)
+        return -1;
+    /* Without this, a file that lost its topics would start a tracker that processes orders. */
+    if (!config_is_trace(f->cfg)) {
+        f->line = line;
+        err_set(f->e, ERR_USAGE, "at least one topic with orders is needed");
+        return refuse_trace_key(f, "topics");
+    }
+    /* A trace may run in the folder of a tracker, so its files have other names. */
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+        if (!config_is_set(f->cfg, files[i][0]))
+            config_set(f->cfg, files[i][0], files[i][1], "default", NULL);
+    return 0;
+}
+
 /* ---- Settings ---- */
 
 static int take_property(struct file *f, const char *name, const yaml_node_t *value)
@@ -317,6 +434,7 @@ static int refuse_section(const struct file *f, const char *name, const yaml_nod
     } else {
         for (size_t i = 0; i < key_count; i++)
             suggest_consider(&s, key_table[i].name, key_section_len(&key_table[i]));
+        suggest_consider(&s, TRACE_SECTION, strlen(TRACE_SECTION));
         suggest_refuse(&s, "unknown section", "", f->e);
         err_wrap(f->e, "%s", value_name(name).text);
     }
@@ -325,6 +443,8 @@ static int refuse_section(const struct file *f, const char *name, const yaml_nod
 
 static int take_section(struct file *f, const char *name, const yaml_node_t *value)
 {
+    if (strcmp(name, TRACE_SECTION) == 0)
+        return take_trace(f, value);
     if (!is_section(name))
         return refuse_section(f, name, value);
     f->section = name;

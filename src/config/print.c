@@ -5,6 +5,7 @@
 #include "base/porcelain.h"
 #include "config/config.h"
 #include "config/key.h"
+#include "config/trace_section.h"
 #include "config/value.h"
 
 /* ---- Effective settings ---- */
@@ -61,6 +62,7 @@ void config_print(const struct config *cfg, struct strbuf *out)
         else
             print_value(cfg, key, out);
     }
+    trace_section_print(&cfg->trace, out);
 }
 
 /* ---- Effective settings, for scripts ---- */

@@ -432,10 +432,11 @@ int kafka_client_open(struct kafka_client *c, rd_kafka_type_t type, rd_kafka_con
     if (!c->rk)
         return -1;
     rd_kafka_set_log_queue(c->rk, NULL);
-    if (type == RD_KAFKA_CONSUMER)
+    queue = rd_kafka_queue_get_consumer(c->rk); /* only a consumer with a group has it */
+    if (queue)
         rd_kafka_poll_set_consumer(c->rk);
-    queue = type == RD_KAFKA_CONSUMER ? rd_kafka_queue_get_consumer(c->rk)
-                                      : rd_kafka_queue_get_main(c->rk);
+    else
+        queue = rd_kafka_queue_get_main(c->rk);
     kafka_wake_on(queue, c->wake_fd);
     wake_up(c->wake_fd); /* librdkafka writes only for events that come into an empty queue */
     rd_kafka_queue_destroy(queue);

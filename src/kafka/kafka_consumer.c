@@ -156,6 +156,11 @@ static rd_kafka_resp_err_t on_new(rd_kafka_t *rk, const rd_kafka_conf_t *conf, v
     return rd_kafka_interceptor_add_on_request_sent(rk, "changes", on_request, changes);
 }
 
+void kafka_count_changes(rd_kafka_conf_t *conf, atomic_uint *changes)
+{
+    rd_kafka_conf_interceptor_add_on_new(conf, "changes", on_new, changes);
+}
+
 /* After a pause of the process, the log may have changed without an error: nothing was sent. */
 static void note_pause(struct kafka_consumer *c, int64_t now)
 {
@@ -541,7 +546,7 @@ void kafka_consumer_read_headers(void *self, struct message *m, struct arena *ar
 int kafka_consumer_open(struct kafka_consumer *c, rd_kafka_conf_t *conf, struct err *e)
 {
     if (conf && c->probe)
-        rd_kafka_conf_interceptor_add_on_new(conf, "changes", on_new, &c->changes);
+        kafka_count_changes(conf, &c->changes);
     if (kafka_client_open(&c->client, RD_KAFKA_CONSUMER, conf, e) < 0)
         return -1;
     c->query = offset_query_new(c->client.rk, c->probe, c->topic,

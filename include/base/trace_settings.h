@@ -1,0 +1,65 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/settings.h"
+
+/* The section `trace` of the settings: the topics that a trace reads, and the groups that it leaves
+ * out or adds. config/trace_section.h reads it. */
+
+enum topic_role {
+    TOPIC_ORDERS,      /* its records are the events of orders */
+    TOPIC_RETRY,       /* its records are copies that a service will try again */
+    TOPIC_DEAD_LETTER, /* its records are copies that a service has refused */
+};
+#define TOPIC_ROLE_COUNT (TOPIC_DEAD_LETTER + 1)
+
+/* A text is "" if it is not set. */
+struct trace_topic {
+    char *name;
+    enum topic_role role;
+    char *origin; /* where the settings name it: "FILE:LINE" */
+
+    /* Of a topic with orders. */
+    enum order_kind format;
+    const char *paths[ORDER_PATH_COUNT];
+    bool total_in_cents;
+    char *status; /* of the records that have none at the path */
+
+    /* Of the other topics. */
+    char *source;  /* the topic with orders whose records are copied to this one */
+    char *service; /* the group that writes the copies */
+};
+
+struct trace_names {
+    char **items;
+    size_t count;
+};
+
+struct trace_settings {
+    struct trace_topic *topics; /* of all roles, in the order of the file */
+    size_t topic_count;
+    struct trace_names ignore_groups; /* patterns with * and ? */
+    struct trace_names groups;        /* asked for by name, even if a pattern ignores them */
+};
+
+/* Adds a topic of JSON whose texts are all "", and returns it. The next call may move it. */
+struct trace_topic *trace_settings_add(struct trace_settings *s, const char *name,
+                                       enum topic_role role, const char *origin);
+
+/* Returns the topic of that name, whatever its role, or NULL. */
+const struct trace_topic *trace_settings_find(const struct trace_settings *s, const char *name);
+
+/* True if `ignore_groups` matches the group and `groups` does not name it. */
+bool trace_settings_ignores(const struct trace_settings *s, const char *group);
+
+/* Frees what the struct owns and zeroes it. Accepts a zeroed struct. */
+void trace_settings_release(struct trace_settings *s);
+
+/* Adds a copy of the `len` bytes at `name`. */
+void trace_names_add(struct trace_names *names, const char *name, size_t len);
+
+bool trace_names_has(const struct trace_names *names, const char *name);
+
+void trace_names_release(struct trace_names *names);

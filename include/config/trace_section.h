@@ -1,0 +1,52 @@
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/err.h"
+#include "base/strbuf.h"
+#include "base/trace_settings.h"
+
+/* The section `trace` of a settings file. Its keys repeat for each topic, so they are not in the
+ * table of key.h, and neither a variable nor an option sets them:
+ *
+ *     trace:
+ *       topics:
+ *         orders: {id_path: orderId, status: created}
+ *       retry_topics:
+ *         orders-retry: {source: orders}
+ *       dead_letter_topics:
+ *         orders-dlt: {source: orders, service: billing}
+ *       ignore_groups: [console-consumer-*]
+ *       groups: [my-streams-app]
+ *
+ * load.c walks the YAML and calls these functions. Those with `e` fail with ERR_USAGE. */
+
+#define TRACE_SECTION "trace"
+
+struct config;
+
+/* What a key directly under `trace` holds. */
+struct trace_part {
+    enum topic_role role;      /* topics of this role, */
+    struct trace_names *names; /* or, unless this is NULL, the names of groups */
+};
+
+/* Returns 0 with the part that `key` names, or -1 if it names none. */
+int trace_section_part(struct trace_settings *s, const char *key, struct trace_part *part,
+                       struct err *e);
+
+/* Adds a topic. Returns 0, or -1 if the name is not allowed or was given before. */
+int trace_section_add_topic(struct trace_settings *s, const char *name, enum topic_role role,
+                            const char *origin, struct err *e);
+
+/* Sets a key of the topic that was added last. Returns 0, or -1 for a wrong key or value. */
+int trace_section_set(struct trace_settings *s, const char *key, const char *text, struct err *e);
+
+/* Checks the topics against each other and against the other sections. Returns 0 or -1. */
+int trace_section_check(const struct config *cfg, struct err *e);
+
+/* Appends the section as YAML for load_file; nothing if it has no topics. */
+void trace_section_print(const struct trace_settings *s, struct strbuf *out);
+
+/* Appends the keys with their meaning, for --help. */
+void trace_section_help(struct strbuf *out);

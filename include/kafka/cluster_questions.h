@@ -1,0 +1,32 @@
+#pragma once
+
+#include "kafka/kafka_internal.h"
+#include "port/cluster.h"
+
+/* The asking half of the port `cluster`, which describes these functions. Their `self` is a struct
+ * cluster_questions. Its client logs nothing, so any thread may ask. */
+struct cluster_questions {
+    const struct config *cfg;
+    rd_kafka_t *rk;
+    const struct rd_kafka_metadata *metadata; /* the last list of topics, for their leaders */
+};
+
+/* Returns 0, or -1 with ERR_USAGE. */
+int cluster_questions_open(struct cluster_questions *q, const struct config *cfg, struct err *e);
+
+/* Frees everything but `rk`, which the caller destroys. */
+void cluster_questions_release(struct cluster_questions *q);
+
+/* In cluster_topics.c. */
+int cluster_list_topics(void *self, struct arena *arena, struct cluster_topic **topics,
+                        size_t *count, int timeout_ms, struct err *e);
+void cluster_find_topic(void *self, struct cluster_topic *topic, int timeout_ms);
+void cluster_read_ranges(void *self, struct cluster_range *ranges, size_t count, int timeout_ms);
+
+/* In cluster_groups.c. */
+int cluster_list_groups(void *self, struct arena *arena, struct cluster_group **groups,
+                        size_t *count, int timeout_ms, struct err *e);
+void cluster_read_commits(void *self, struct arena *arena, struct cluster_group *groups,
+                          size_t count, int timeout_ms);
+void cluster_read_members(void *self, struct arena *arena, struct cluster_group *groups,
+                          size_t count, int timeout_ms);

@@ -1,0 +1,89 @@
+#include "base/trace_settings.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+
+void trace_names_add(struct trace_names *names, const char *name, size_t len)
+{
+    names->items = mem_realloc_array(names->items, names->count + 1, sizeof(*names->items));
+    names->items[names->count++] = mem_strndup(name, len);
+}
+
+bool trace_names_has(const struct trace_names *names, const char *name)
+{
+    for (size_t i = 0; i < names->count; i++)
+        if (strcmp(names->items[i], name) == 0)
+            return true;
+    return false;
+}
+
+void trace_names_release(struct trace_names *names)
+{
+    for (size_t i = 0; i < names->count; i++)
+        free(names->items[i]);
+    free(names->items);
+    *names = (struct trace_names){0};
+}
+
+struct trace_topic *trace_settings_add(struct trace_settings *s, const char *name,
+                                       enum topic_role role, const char *origin)
+{
+    struct trace_topic *t;
+
+    s->topics = mem_realloc_array(s->topics, s->topic_count + 1, sizeof(*s->topics));
+    t = &s->topics[s->topic_count++];
+    *t = (struct trace_topic){
+        .name = mem_strdup(name),
+        .role = role,
+        .origin = mem_strdup(origin),
+        .format = ORDER_JSON,
+        .status = mem_strdup(""),
+        .source = mem_strdup(""),
+        .service = mem_strdup(""),
+    };
+    for (size_t i = 0; i < ORDER_PATH_COUNT; i++)
+        t->paths[i] = mem_strdup("");
+    return t;
+}
+
+const struct trace_topic *trace_settings_find(const struct trace_settings *s, const char *name)
+{
+    for (size_t i = 0; i < s->topic_count; i++)
+        if (strcmp(s->topics[i].name, name) == 0)
+            return &s->topics[i];
+    return NULL;
+}
+
+bool trace_settings_ignores(const struct trace_settings *s, const char *group)
+{
+    const struct trace_names *patterns = &s->ignore_groups;
+
+    if (trace_names_has(&s->groups, group))
+        return false;
+    for (size_t i = 0; i < patterns->count; i++)
+        if (fnmatch(patterns->items[i], group, FNM_NOESCAPE) == 0)
+            return true;
+    return trace_names_has(patterns, group); /* a name with brackets does not match itself */
+}
+
+void trace_settings_release(struct trace_settings *s)
+{
+    for (size_t i = 0; i < s->topic_count; i++) {
+        struct trace_topic *t = &s->topics[i];
+
+        free(t->name);
+        free(t->origin);
+        free(t->status);
+        free(t->source);
+        free(t->service);
+        for (size_t k = 0; k < ORDER_PATH_COUNT; k++)
+            free((char *)t->paths[k]);
+    }
+    free(s->topics);
+    trace_names_release(&s->ignore_groups);
+    trace_names_release(&s->groups);
+    *s = (struct trace_settings){0};
+}

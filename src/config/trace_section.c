@@ -1,0 +1,283 @@
+#include "config/trace_section.h"
+
+#include <stddef.h>
+#include <string.h>
+
+#include "base/json_writer.h"
+#include "base/mem.h"
+#include "config/config.h"
+#include "config/key.h"
+#include "config/suggest.h"
+#include "config/value.h"
+
+#define NAME_LONGEST 249
+
+/* The keys under `trace`. The first three are in the order of enum topic_role. */
+enum { PART_IGNORE_GROUPS = TOPIC_DEAD_LETTER + 1, PART_GROUPS, PART_COUNT };
+static const struct {
+    const char *name;
+    const char *help;
+} parts[PART_COUNT] = {
+    {"topics",
+     "the topics with orders; with at least one, the tracker traces and processes nothing"},
+    {"retry_topics", "topics to which a service copies a record that it will try again"},
+    {"dead_letter_topics", "topics to which a service copies a record that it has refused"},
+    {"ignore_groups", "a list of consumer groups that are no services; * and ? as in the shell"},
+    {"groups", "a list of consumer groups to follow although Kafka does not list them"},
+};
+
+enum value_type { VALUE_FORMAT, VALUE_BOOL, VALUE_PATH, VALUE_TEXT, VALUE_NAME };
+
+/* The keys of one topic. */
+static const struct topic_key {
+    const char *name;
+    bool is_for_orders; /* else for the topics of copies */
+    enum value_type type;
+    size_t offset;
+    const char *help; /* NULL: as the key of that name in the section `order` */
+} topic_keys[] = {
+#define AT(member) offsetof(struct trace_topic, member)
+    {"format", true, VALUE_FORMAT, AT(format), "as order.format, but the default is json"},
+    {"id_path", true, VALUE_PATH, AT(paths[ORDER_PATH_ID]), NULL},
+    {"time_path", true, VALUE_PATH, AT(paths[ORDER_PATH_TIME]), NULL},
+    {"status_path", true, VALUE_PATH, AT(paths[ORDER_PATH_STATUS]), NULL},
+    {"customer_path", true, VALUE_PATH, AT(paths[ORDER_PATH_CUSTOMER]), NULL},
+    {"total_path", true, VALUE_PATH, AT(paths[ORDER_PATH_TOTAL]), NULL},
+    {"currency_path", true, VALUE_PATH, AT(paths[ORDER_PATH_CURRENCY]), NULL},
+    {"total_in_cents", true, VALUE_BOOL, AT(total_in_cents), NULL},
+    {"status", true, VALUE_TEXT, AT(status),
+     "the status of a record that has none at status_path; default: the topic's name"},
+    {"source", false, VALUE_NAME, AT(source),
+     "the topic with orders whose records are copied here; default: any of them"},
+    {"service", false, VALUE_TEXT, AT(service),
+     "the consumer group that writes the copies, for those that do not name it"},
+#undef AT
+};
+#define TOPIC_KEY_COUNT (sizeof(topic_keys) / sizeof(topic_keys[0]))
+
+static const char *const *format_names(void)
+{
+    return key_find("order.format")->choices;
+}
+
+static bool has_key(enum topic_role role, const struct topic_key *key)
+{
+    return key->is_for_orders == (role == TOPIC_ORDERS);
+}
+
+static const char *text_of(const struct trace_topic *t, const struct topic_key *key)
+{
+    return *(char *const *)((const char *)t + key->offset);
+}
+
+/* ---- Reading ---- */
+
+int trace_section_part(struct trace_settings *s, const char *key, struct trace_part *part,
+                       struct err *e)
+{
+    struct suggestion near = {.asked = key};
+
+    for (int i = 0; i < PART_COUNT; i++) {
+        suggest_consider(&near, parts[i].name, strlen(parts[i].name));
+        if (strcmp(parts[i].name, key) != 0)
+            continue;
+        if (i < PART_IGNORE_GROUPS)
+            *part = (struct trace_part){.role = (enum topic_role)i};
+        else
+            *part = (struct trace_part){.names = i == PART_GROUPS ? &s->groups : &s->ignore_groups};
+        return 0;
+    }
+    return suggest_refuse(&near, "unknown key", TRACE_SECTION ".", e);
+}
+
+int trace_section_add_topic(struct trace_settings *s, const char *name, enum topic_role role,
+                            const char *origin, struct err *e)
+{
+    const struct trace_topic *earlier = trace_settings_find(s, name);
+
+    if (value_check_topic(name, e) < 0)
+        return -1;
+    if (earlier)
+        return err_set(e, ERR_USAGE, "%s: given twice, first under %s in %s", name,
+                       parts[earlier->role].name, earlier->origin);
+    trace_settings_add(s, name, role, origin);
+    return 0;
+}
+
+static int store(const struct topic_key *key, struct trace_topic *t, const char *text,
+                 struct err *e)
+{
+    void *place = (char *)t + key->offset;
+    int rc = 0;
+
+    switch (key->type) {
+    case VALUE_FORMAT:
+        return value_read_choice(text, format_names(), place, e);
+    case VALUE_BOOL:
+        return value_read_bool(text, place, e);
+    case VALUE_PATH:
+        rc = value_check_path(text, e);
+        break;
+    case VALUE_TEXT:
+        rc = value_check_text(text, 0, NAME_LONGEST, e);
+        break;
+    case VALUE_NAME:
+        rc = *text ? value_check_topic(text, e) : 0;
+        break;
+    }
+    if (rc == 0)
+        mem_replace(place, text);
+    return rc;
+}
+
+int trace_section_set(struct trace_settings *s, const char *key, const char *text, struct err *e)
+{
+    struct trace_topic *t = &s->topics[s->topic_count - 1];
+    struct suggestion near = {.asked = key};
+
+    for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++) {
+        bool is_named = strcmp(k->name, key) == 0;
+
+        if (is_named && has_key(t->role, k))
+            return store(k, t, text, e);
+        if (is_named)
+            return err_set(e, ERR_USAGE, "only %s has this key",
+                           k->is_for_orders ? "a topic with orders (trace.topics)"
+                                            : "a retry or dead letter topic");
+        if (has_key(t->role, k))
+            suggest_consider(&near, k->name, strlen(k->name));
+    }
+    return suggest_refuse(&near, "unknown key", "", e);
+}
+
+/* ---- Checking ---- */
+
+static int check_format(const struct config *cfg, const struct trace_topic *t, struct err *e)
+{
+    if (t->format == ORDER_AVRO && !*cfg->order.registry_url)
+        return err_set(e, ERR_USAGE, "format: avro needs order.registry_url, which is not set");
+    if (t->format == ORDER_JSON || t->format == ORDER_AVRO)
+        return 0;
+    for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++)
+        if (k->type == VALUE_PATH && *text_of(t, k))
+            return err_set(e, ERR_USAGE, "%s needs format: json or avro, but it is %s", k->name,
+                           format_names()[t->format]);
+    return 0;
+}
+
+static int check_source(const struct trace_settings *s, const struct trace_topic *t, struct err *e)
+{
+    struct suggestion near = {.asked = t->source};
+
+    if (!*t->source)
+        return 0;
+    for (const struct trace_topic *o = s->topics; o < s->topics + s->topic_count; o++) {
+        if (o->role != TOPIC_ORDERS)
+            continue;
+        if (strcmp(o->name, t->source) == 0)
+            return 0;
+        suggest_consider(&near, o->name, strlen(o->name));
+    }
+    suggest_refuse(&near, "is not one of trace.topics", "", e);
+    return err_wrap(e, "source: %s", t->source);
+}
+
+/* A trace would ignore these settings, and whoever wrote them into its file expects something else.
+ * Variables may be meant for other programs on the same machine. */
+static int check_other_sections(const struct config *cfg, struct err *e)
+{
+    for (const struct key *key = key_table; key < key_table + key_count; key++) {
+        const char *origin = config_origin(cfg, key->name);
+        bool is_of_a_topic = key->check == value_check_path ||
+                             strcmp(key->name, "order.format") == 0 ||
+                             strcmp(key->name, "order.total_in_cents") == 0;
+        LOCAL_STRBUF value = {0};
+
+        key_format(key, cfg, &value);
+        if (is_of_a_topic && strcmp(strbuf_text(&value), key->value) != 0 &&
+            strncmp(origin, "env ", strlen("env ")) != 0)
+            return err_set(e, ERR_USAGE,
+                           "%s (from %s): in a trace each topic has its own; write %s under the "
+                           "topic's name in trace.topics",
+                           key->name, origin, key_leaf(key));
+    }
+    if (cfg->processor.kind != PROCESSOR_SIMULATE)
+        return err_set(e, ERR_USAGE,
+                       "processor.kind (from %s): a trace only reads and processes nothing; give "
+                       "the section trace a settings file of its own",
+                       config_origin(cfg, "processor.kind"));
+    return 0;
+}
+
+int trace_section_check(const struct config *cfg, struct err *e)
+{
+    const struct trace_settings *s = &cfg->trace;
+
+    for (const struct trace_topic *t = s->topics; t < s->topics + s->topic_count; t++)
+        if ((t->role == TOPIC_ORDERS ? check_format(cfg, t, e) : check_source(s, t, e)) < 0)
+            return err_wrap(e, "%s: trace.%s.%s", t->origin, parts[t->role].name, t->name);
+    return check_other_sections(cfg, e);
+}
+
+/* ---- Printing ---- */
+
+static void print_topic(const struct trace_topic *t, struct strbuf *out)
+{
+    strbuf_adds(out, "    ");
+    yaml_string(out, t->name);
+    strbuf_addf(out, ":  # %s\n", t->origin);
+    for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++) {
+        if (!has_key(t->role, k))
+            continue;
+        strbuf_addf(out, "      %s: ", k->name);
+        if (k->type == VALUE_FORMAT)
+            strbuf_adds(out, format_names()[t->format]);
+        else if (k->type == VALUE_BOOL)
+            strbuf_adds(out, t->total_in_cents ? "true" : "false");
+        else
+            yaml_string(out, text_of(t, k));
+        strbuf_addc(out, '\n');
+    }
+}
+
+static void print_names(const char *key, const struct trace_names *names, struct strbuf *out)
+{
+    strbuf_addf(out, "  %s:%s\n", key, names->count ? "" : " []");
+    for (size_t i = 0; i < names->count; i++) {
+        strbuf_adds(out, "    - ");
+        yaml_string(out, names->items[i]);
+        strbuf_addc(out, '\n');
+    }
+}
+
+void trace_section_print(const struct trace_settings *s, struct strbuf *out)
+{
+    if (s->topic_count == 0)
+        return;
+    strbuf_adds(out, TRACE_SECTION ":\n");
+    for (enum topic_role role = TOPIC_ORDERS; role <= TOPIC_DEAD_LETTER; role++) {
+        strbuf_addf(out, "  %s:\n", parts[role].name);
+        for (size_t i = 0; i < s->topic_count; i++)
+            if (s->topics[i].role == role)
+                print_topic(&s->topics[i], out);
+    }
+    print_names(parts[PART_IGNORE_GROUPS].name, &s->ignore_groups, out);
+    print_names(parts[PART_GROUPS].name, &s->groups, out);
+}
+
+void trace_section_help(struct strbuf *out)
+{
+    strbuf_adds(out, "\nSettings of a trace, only in the YAML file. tracker --discover proposes "
+                     "them.\n");
+    for (int i = 0; i < PART_COUNT; i++) {
+        strbuf_addf(out, "  trace.%s\n      %s\n", parts[i].name, parts[i].help);
+        if (i == TOPIC_RETRY)
+            strbuf_adds(out, "      NAME: with the keys of a dead letter topic\n");
+        if (i != TOPIC_ORDERS && i != TOPIC_DEAD_LETTER)
+            continue;
+        for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++)
+            if (has_key((enum topic_role)i, k))
+                strbuf_addf(out, "      NAME.%s: %s%s\n", k->name, k->help ? k->help : "as order.",
+                            k->help ? "" : k->name);
+    }
+}

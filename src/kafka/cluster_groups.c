@@ -1,0 +1,253 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "kafka/cluster_questions.h"
+
+/* Questions about consumer groups. librdkafka's admin calls end by themselves when their time is
+ * over, so each one is awaited, and no answer can come to memory that is gone. */
+
+#define GRACE_MS    2000 /* for librdkafka to report that the time is over */
+#define AT_ONCE_MAX 50   /* groups that are asked for at the same time */
+
+/* One kind of question about one group. */
+struct question {
+    void (*send)(rd_kafka_t *rk, const char *group, const rd_kafka_AdminOptions_t *options,
+                 rd_kafka_queue_t *answers);
+    void (*take)(rd_kafka_event_t *answer, struct arena *arena, struct cluster_group *group);
+};
+
+static rd_kafka_AdminOptions_t *new_options(rd_kafka_t *rk, int timeout_ms, void *opaque)
+{
+    rd_kafka_AdminOptions_t *options = rd_kafka_AdminOptions_new(rk, RD_KAFKA_ADMIN_OP_ANY);
+    char why[128];
+
+    rd_kafka_AdminOptions_set_request_timeout(options, timeout_ms, why, sizeof(why));
+    rd_kafka_AdminOptions_set_opaque(options, opaque);
+    return options;
+}
+
+static enum cluster_answer answer_of(rd_kafka_resp_err_t err)
+{
+    return !err ? CLUSTER_OK : kafka_is_denied(err) ? CLUSTER_DENIED : CLUSTER_NO_ANSWER;
+}
+
+static struct cluster_place place_of(const rd_kafka_topic_partition_t *p, int64_t offset,
+                                     struct arena *arena)
+{
+    return (struct cluster_place){arena_strndup(arena, p->topic, strlen(p->topic)), p->partition,
+                                  offset};
+}
+
+/* ---- The list ---- */
+
+static enum cluster_group_state state_of(rd_kafka_consumer_group_state_t state)
+{
+    switch (state) {
+    case RD_KAFKA_CONSUMER_GROUP_STATE_EMPTY:
+    case RD_KAFKA_CONSUMER_GROUP_STATE_DEAD:
+        return CLUSTER_GROUP_EMPTY;
+    case RD_KAFKA_CONSUMER_GROUP_STATE_PREPARING_REBALANCE:
+    case RD_KAFKA_CONSUMER_GROUP_STATE_COMPLETING_REBALANCE:
+    case RD_KAFKA_CONSUMER_GROUP_STATE_STABLE:
+        return CLUSTER_GROUP_ACTIVE;
+    default:
+        return CLUSTER_GROUP_UNKNOWN;
+    }
+}
+
+static int compare_groups(const void *a, const void *b)
+{
+    return strcmp(((const struct cluster_group *)a)->name, ((const struct cluster_group *)b)->name);
+}
+
+/* Returns the number of brokers that did not answer. */
+static size_t take_list(rd_kafka_event_t *answer, struct arena *arena,
+                        struct cluster_group **groups, size_t *count)
+{
+    const rd_kafka_ListConsumerGroups_result_t *result =
+        rd_kafka_event_ListConsumerGroups_result(answer);
+    const rd_kafka_ConsumerGroupListing_t **listed =
+        rd_kafka_ListConsumerGroups_result_valid(result, count);
+    size_t failures = 0;
+
+    *groups = arena_alloc(arena, *count * sizeof(**groups));
+    for (size_t i = 0; i < *count; i++) {
+        const char *name = rd_kafka_ConsumerGroupListing_group_id(listed[i]);
+
+        (*groups)[i] = (struct cluster_group){
+            .name = arena_strndup(arena, name, strlen(name)),
+            .state = state_of(rd_kafka_ConsumerGroupListing_state(listed[i])),
+        };
+    }
+    qsort(*groups, *count, sizeof(**groups), compare_groups);
+    rd_kafka_ListConsumerGroups_result_errors(result, &failures);
+    return failures;
+}
+
+int cluster_list_groups(void *self, struct arena *arena, struct cluster_group **groups,
+                        size_t *count, int timeout_ms, struct err *e)
+{
+    const struct cluster_questions *q = self;
+    rd_kafka_AdminOptions_t *options = new_options(q->rk, timeout_ms, NULL);
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(q->rk);
+    rd_kafka_event_t *answer;
+    int rc;
+
+    rd_kafka_ListConsumerGroups(q->rk, options, answers);
+    answer = rd_kafka_queue_poll(answers, timeout_ms + GRACE_MS);
+    if (!answer || rd_kafka_event_error(answer))
+        rc = err_set(e, ERR_RUNTIME, "Kafka did not list its consumer groups: %s",
+                     answer ? rd_kafka_event_error_string(answer) : "no answer");
+    else
+        rc = take_list(answer, arena, groups, count) > 0;
+    rd_kafka_event_destroy(answer);
+    rd_kafka_queue_destroy(answers);
+    rd_kafka_AdminOptions_destroy(options);
+    return rc;
+}
+
+/* ---- A question for each group ---- */
+
+/* Keeps AT_ONCE_MAX questions in progress. Sends no more after `timeout_ms` without an answer. */
+static void ask_each(rd_kafka_t *rk, const struct question *question, struct arena *arena,
+                     struct cluster_group *groups, size_t count, int timeout_ms)
+{
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(rk);
+    int64_t deadline = clock_now_ms() + timeout_ms;
+    size_t sent = 0;
+
+    for (size_t taken = 0; taken < count; taken++) {
+        rd_kafka_event_t *answer;
+
+        for (; sent < count && sent - taken < AT_ONCE_MAX && clock_now_ms() < deadline; sent++) {
+            rd_kafka_AdminOptions_t *options = new_options(rk, timeout_ms, &groups[sent]);
+
+            question->send(rk, groups[sent].name, options, answers);
+            rd_kafka_AdminOptions_destroy(options);
+        }
+        answer = sent > taken ? rd_kafka_queue_poll(answers, timeout_ms + GRACE_MS) : NULL;
+        if (!answer)
+            break;
+        if (answer_of(rd_kafka_event_error(answer)) != CLUSTER_NO_ANSWER)
+            deadline = clock_now_ms() + timeout_ms;
+        question->take(answer, arena, rd_kafka_event_opaque(answer));
+        rd_kafka_event_destroy(answer);
+    }
+    rd_kafka_queue_destroy(answers);
+}
+
+/* ---- Commits ---- */
+
+static void ask_commits(rd_kafka_t *rk, const char *group, const rd_kafka_AdminOptions_t *options,
+                        rd_kafka_queue_t *answers)
+{
+    rd_kafka_ListConsumerGroupOffsets_t *all = rd_kafka_ListConsumerGroupOffsets_new(group, NULL);
+
+    rd_kafka_ListConsumerGroupOffsets(rk, &all, 1, options, answers);
+    rd_kafka_ListConsumerGroupOffsets_destroy(all);
+}
+
+static void take_commits(rd_kafka_event_t *answer, struct arena *arena, struct cluster_group *group)
+{
+    const rd_kafka_topic_partition_list_t *list;
+    const rd_kafka_group_result_t **results;
+    struct cluster_place *commits;
+    size_t count = 0;
+
+    group->commits_answer = answer_of(rd_kafka_event_error(answer));
+    if (group->commits_answer != CLUSTER_OK)
+        return;
+    results = rd_kafka_ListConsumerGroupOffsets_result_groups(
+        rd_kafka_event_ListConsumerGroupOffsets_result(answer), &count);
+    group->commits_answer =
+        count == 1 ? answer_of(rd_kafka_error_code(rd_kafka_group_result_error(results[0])))
+                   : CLUSTER_NO_ANSWER;
+    list =
+        group->commits_answer == CLUSTER_OK ? rd_kafka_group_result_partitions(results[0]) : NULL;
+    if (!list)
+        return;
+    group->commits = commits = arena_alloc(arena, (size_t)list->cnt * sizeof(*commits));
+    for (const rd_kafka_topic_partition_t *p = list->elems; p < list->elems + list->cnt; p++)
+        if (!p->err && p->offset >= 0)
+            commits[group->commit_count++] = place_of(p, p->offset, arena);
+}
+
+void cluster_read_commits(void *self, struct arena *arena, struct cluster_group *groups,
+                          size_t count, int timeout_ms)
+{
+    static const struct question question = {ask_commits, take_commits};
+    const struct cluster_questions *q = self;
+
+    for (size_t i = 0; i < count; i++) {
+        groups[i].commits_answer = CLUSTER_NO_ANSWER;
+        groups[i].commit_count = 0;
+    }
+    ask_each(q->rk, &question, arena, groups, count, timeout_ms);
+}
+
+/* ---- Members ---- */
+
+static void ask_members(rd_kafka_t *rk, const char *group, const rd_kafka_AdminOptions_t *options,
+                        rd_kafka_queue_t *answers)
+{
+    rd_kafka_DescribeConsumerGroups(rk, &group, 1, options, answers);
+}
+
+/* Returns the partitions of a member, or NULL during a rebalance. */
+static const rd_kafka_topic_partition_list_t *assignment_of(
+    const rd_kafka_ConsumerGroupDescription_t *d, size_t member)
+{
+    return rd_kafka_MemberAssignment_partitions(
+        rd_kafka_MemberDescription_assignment(rd_kafka_ConsumerGroupDescription_member(d, member)));
+}
+
+static void take_assignments(const rd_kafka_ConsumerGroupDescription_t *d, struct arena *arena,
+                             struct cluster_group *group)
+{
+    size_t members = rd_kafka_ConsumerGroupDescription_member_count(d);
+    struct cluster_place *assigned;
+    size_t total = 0;
+
+    for (size_t i = 0; i < members; i++)
+        total += assignment_of(d, i) ? (size_t)assignment_of(d, i)->cnt : 0;
+    group->member_count = (int32_t)members;
+    group->assigned = assigned = arena_alloc(arena, total * sizeof(*assigned));
+    for (size_t i = 0; i < members; i++) {
+        const rd_kafka_topic_partition_list_t *list = assignment_of(d, i);
+
+        for (int k = 0; list && k < list->cnt; k++)
+            assigned[group->assigned_count++] = place_of(&list->elems[k], -1, arena);
+    }
+}
+
+static void take_members(rd_kafka_event_t *answer, struct arena *arena, struct cluster_group *group)
+{
+    const rd_kafka_ConsumerGroupDescription_t **described;
+    size_t count = 0;
+
+    group->members_answer = answer_of(rd_kafka_event_error(answer));
+    if (group->members_answer != CLUSTER_OK)
+        return;
+    described = rd_kafka_DescribeConsumerGroups_result_groups(
+        rd_kafka_event_DescribeConsumerGroups_result(answer), &count);
+    group->members_answer =
+        count == 1
+            ? answer_of(rd_kafka_error_code(rd_kafka_ConsumerGroupDescription_error(described[0])))
+            : CLUSTER_NO_ANSWER;
+    if (group->members_answer == CLUSTER_OK)
+        take_assignments(described[0], arena, group);
+}
+
+void cluster_read_members(void *self, struct arena *arena, struct cluster_group *groups,
+                          size_t count, int timeout_ms)
+{
+    static const struct question question = {ask_members, take_members};
+    const struct cluster_questions *q = self;
+
+    for (size_t i = 0; i < count; i++) {
+        groups[i].members_answer = CLUSTER_NO_ANSWER;
+        groups[i].member_count = 0;
+        groups[i].assigned_count = 0;
+    }
+    ask_each(q->rk, &question, arena, groups, count, timeout_ms);
+}

@@ -1,0 +1,164 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "kafka/cluster_questions.h"
+
+/* The client that asks, and its questions about topics and their offsets. */
+
+#define NO_LEADER (-1)
+
+static const struct kafka_property role[] = {
+    {.name = "allow.auto.create.topics", .value = "false", .is_own = true},
+    /* Groups may commit up to the high watermark, which read_committed would hide. */
+    {.name = "isolation.level", .value = "read_uncommitted", .is_own = true},
+    {.name = "statistics.interval.ms", .value = "0", .is_own = true},
+    {0},
+};
+
+int cluster_questions_open(struct cluster_questions *q, const struct config *cfg, struct err *e)
+{
+    *q = (struct cluster_questions){.cfg = cfg};
+    q->rk = kafka_helper_new(kafka_conf_new(cfg, role, e), e);
+    return q->rk ? 0 : -1;
+}
+
+static void forget_metadata(struct cluster_questions *q)
+{
+    if (q->metadata)
+        rd_kafka_metadata_destroy(q->metadata);
+    q->metadata = NULL;
+}
+
+void cluster_questions_release(struct cluster_questions *q)
+{
+    forget_metadata(q);
+}
+
+/* ---- Topics ---- */
+
+static rd_kafka_resp_err_t ask_metadata(struct cluster_questions *q, int timeout_ms)
+{
+    forget_metadata(q);
+    rd_kafka_poll(q->rk, 0); /* drops the errors, which the reading client logs */
+    kafka_renew_login(q->rk, q->cfg);
+    return rd_kafka_metadata(q->rk, 1, NULL, &q->metadata, timeout_ms);
+}
+
+static enum cluster_answer answer_of(rd_kafka_resp_err_t err)
+{
+    if (!err)
+        return CLUSTER_OK;
+    if (kafka_is_denied(err))
+        return CLUSTER_DENIED;
+    return err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ? CLUSTER_MISSING : CLUSTER_NO_ANSWER;
+}
+
+static int compare_topics(const void *a, const void *b)
+{
+    return strcmp(((const struct cluster_topic *)a)->name, ((const struct cluster_topic *)b)->name);
+}
+
+int cluster_list_topics(void *self, struct arena *arena, struct cluster_topic **topics,
+                        size_t *count, int timeout_ms, struct err *e)
+{
+    struct cluster_questions *q = self;
+    rd_kafka_resp_err_t err = ask_metadata(q, timeout_ms);
+
+    if (err)
+        return err_set(e, ERR_RUNTIME, "Kafka did not list its topics: %s", rd_kafka_err2str(err));
+    *count = (size_t)q->metadata->topic_cnt;
+    *topics = arena_alloc(arena, *count * sizeof(**topics));
+    for (size_t i = 0; i < *count; i++) {
+        const struct rd_kafka_metadata_topic *t = &q->metadata->topics[i];
+
+        (*topics)[i] = (struct cluster_topic){arena_strndup(arena, t->topic, strlen(t->topic)),
+                                              answer_of(t->err), t->partition_cnt};
+    }
+    qsort(*topics, *count, sizeof(**topics), compare_topics);
+    return 0;
+}
+
+void cluster_find_topic(void *self, struct cluster_topic *topic, int timeout_ms)
+{
+    const struct cluster_questions *q = self;
+    int count = 0;
+
+    topic->answer = answer_of(kafka_ask_topic(q->rk, topic->name, timeout_ms, &count, NULL));
+    topic->partition_count = count;
+}
+
+/* ---- Offsets ---- */
+
+/* Returns the broker that leads the partition, or NO_LEADER. Sets the answer if there is no such
+ * partition. `*known` remembers the topic for the next call, which mostly has the same one. */
+static int32_t find_leader(const struct rd_kafka_metadata *md, struct cluster_range *range,
+                           const struct rd_kafka_metadata_topic **known)
+{
+    if (*known && strcmp((*known)->topic, range->topic) != 0)
+        *known = NULL;
+    for (int i = 0; !*known && i < md->topic_cnt; i++)
+        if (strcmp(md->topics[i].topic, range->topic) == 0)
+            *known = &md->topics[i];
+    if (*known && (*known)->err)
+        return NO_LEADER;
+    for (int i = 0; *known && i < (*known)->partition_cnt; i++)
+        if ((*known)->partitions[i].id == range->partition)
+            return (*known)->partitions[i].leader;
+    range->answer = CLUSTER_MISSING;
+    return NO_LEADER;
+}
+
+/* Asks for the ranges that have the same leader as the first, and takes them out of `leaders`.
+ * librdkafka fails a whole question if one broker is silent, so each broker gets its own. */
+static void ask_leader(rd_kafka_t *rk, struct cluster_range *ranges, int32_t *leaders, size_t count,
+                       int timeout_ms)
+{
+    LOCAL_LIST *lows = rd_kafka_topic_partition_list_new(1), *highs = NULL;
+    int32_t leader = leaders[0];
+
+    for (size_t i = 0; i < count; i++) {
+        if (leaders[i] != leader)
+            continue;
+        rd_kafka_topic_partition_list_add(lows, ranges[i].topic, ranges[i].partition)->opaque =
+            &ranges[i];
+        leaders[i] = NO_LEADER;
+    }
+    highs = rd_kafka_topic_partition_list_copy(lows);
+    if (kafka_find_offsets(rk, lows, RD_KAFKA_OFFSET_BEGINNING, timeout_ms) ||
+        kafka_find_offsets(rk, highs, RD_KAFKA_OFFSET_END, timeout_ms))
+        return;
+    for (int i = 0; i < lows->cnt; i++) {
+        struct cluster_range *range = lows->elems[i].opaque;
+
+        if (lows->elems[i].offset < 0 || highs->elems[i].offset < lows->elems[i].offset)
+            continue;
+        range->answer = CLUSTER_OK;
+        range->low = lows->elems[i].offset;
+        range->high = highs->elems[i].offset;
+    }
+}
+
+void cluster_read_ranges(void *self, struct cluster_range *ranges, size_t count, int timeout_ms)
+{
+    struct cluster_questions *q = self;
+    const struct rd_kafka_metadata_topic *known = NULL;
+    int32_t *leaders;
+
+    for (size_t i = 0; i < count; i++) {
+        ranges[i].answer = CLUSTER_NO_ANSWER;
+        ranges[i].low = ranges[i].high = -1;
+    }
+    if (count == 0 || (!q->metadata && ask_metadata(q, timeout_ms)))
+        return;
+    leaders = mem_alloc_array(count, sizeof(*leaders));
+    for (size_t i = 0; i < count; i++)
+        leaders[i] = find_leader(q->metadata, &ranges[i], &known);
+    for (size_t i = 0; i < count; i++)
+        if (leaders[i] != NO_LEADER)
+            ask_leader(q->rk, ranges + i, leaders + i, count - i, timeout_ms);
+    free(leaders);
+    for (size_t i = 0; i < count; i++)
+        if (ranges[i].answer != CLUSTER_OK)
+            forget_metadata(q); /* it may be out of date */
+}
