@@ -1,5 +1,16 @@
 #include "processor/framing.h"
 
+#include <string.h>
+
+/* Programs print their state as indented JSON for debugging, with an id and "result": "pending".
+ * So an object of several lines is an answer only if it has one of our results. */
+static void read_object(struct exchange_answer *answer, const char *text, size_t len)
+{
+    exchange_read(answer, text, len);
+    if (!answer->has_kind && memchr(text, '\n', len))
+        *answer = (struct exchange_answer){0};
+}
+
 int framing_next_answer(struct worker_lines *l, struct exchange_answer *answer, const char **text,
                         size_t *len)
 {
@@ -19,7 +30,7 @@ int framing_next_answer(struct worker_lines *l, struct exchange_answer *answer, 
         *text = r->text.data + begin;
         *len = (size_t)n;
         r->taken = r->searched = begin + *len;
-        exchange_read(answer, *text, *len);
+        read_object(answer, *text, *len);
         return 1;
     }
     if (n < 0 || left > l->max_line)
