@@ -151,6 +151,24 @@ const char *json_name(const char *text, struct strbuf *out)
     return out->data + 1;
 }
 
+/* JSON may contain characters that YAML forbids (U+0080, U+FFFE) or takes for a line end (U+0085,
+ * U+2028). All of them are below U+10000, and both languages have the same escape for these. */
+static void add_yaml_quoted(struct strbuf *out, const char *text, size_t len)
+{
+    LOCAL_STRBUF json = {0};
+
+    add_quoted(&json, text, len);
+    for (size_t at = 0, used; at < json.len; at += used ? used : 1) {
+        uint32_t code = 0;
+
+        used = utf8_decode(json.data + at, json.len - at, &code);
+        if (used && code < 0x10000 && !printable_is(code))
+            strbuf_addf(out, "\\u%04x", code);
+        else
+            strbuf_add(out, json.data + at, used ? used : 1);
+    }
+}
+
 void yaml_string(struct strbuf *out, const char *text)
 {
     static const char plain[] =
@@ -158,7 +176,6 @@ void yaml_string(struct strbuf *out, const char *text)
     static const char words[] =
         "null, Null, NULL, true, True, TRUE, false, False, FALSE, yes, Yes, "
         "YES, no, No, NO, on, On, ON, off, Off, OFF, y, Y, n, N";
-    struct json_writer w = json_writer_on(out);
     size_t len = strlen(text);
     size_t dots = strspn(text, ".");
     bool is_name_or_path = text[dots] == '/' || (dots == 0 && isalpha((unsigned char)*text));
@@ -167,7 +184,7 @@ void yaml_string(struct strbuf *out, const char *text)
         !strstr(text, ": ") && !list_has(words, text))
         strbuf_add(out, text, len);
     else
-        json_string(&w, NULL, text);
+        add_yaml_quoted(out, text, len);
 }
 
 const char *json_decimal(int64_t n, int decimals, char out[JSON_DECIMAL_SIZE])

@@ -415,6 +415,7 @@ TEST(texts_are_quoted_where_yaml_needs_it)
         {"a #b", "\n  env: \"a #b\"  #"},
         {"a\"b\\c", "\n  env: \"a\\\"b\\\\c\"  #"},
         {" a ", "\n  env: \" a \"  #"},
+        {"\xef\xbf\xbe\xe2\x80\xa8", "\n  env: \"\\ufffe\\u2028\"  #"},
         {"\xc3\xa9", "\n  env: \"\xc3\xa9\"  #"},
     };
 
