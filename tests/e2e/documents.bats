@@ -117,3 +117,10 @@ follow() {
   ./bin/monitor --merge tracker.events 2>problems >/dev/null
   [ ! -s problems ] || fail "$(cat problems)" # none was lost or repeated by the compression and the move
 }
+
+@test "the recipe for trying a handler gives each event of an order an id of its own" {
+  echo 'import sys; open("requests", "w").write(sys.stdin.read())' >handler.py
+  jq -nc 'range(3) | {kafka_topic: "t", kafka_partition: 0, kafka_offset: ., order_id: "A", order_full: {}}' >tracker.events
+  eval "$(commands <(sed -n '/^## .* try a new handler/,/^## /p' docs/how-do-i.md))"
+  [ "$(jq -r .id requests | sort -u | wc -l)" -eq 3 ]
+}
