@@ -121,10 +121,21 @@ watch_group() {
   [ "${CONFIG_FILE-}" ] || own_settings=$files.yaml
 }
 
+# recall_arguments: prints the arguments of a last start that has not kept them, as version 0.2.0 did not. Each start
+# writes the settings first, so an older producer.out means that no producer was started then.
+recall_arguments() {
+  if [ -e .kafka/run/tracker.out ] && [ .kafka/run/settings -nt .kafka/run/producer.out ]; then
+    echo --no-producer
+  else
+    printf '%s\n' --kafka auto
+  fi
+}
+
 # repeat_arguments [ARGUMENT]...: keeps them for the next start, or takes those of the last one. "Run ./start.sh again"
 # would otherwise choose another Kafka, or send demonstration orders to a topic that was to get none.
 repeat_arguments() {
   local arguments
+  [ $# -gt 0 ] || [ -s .kafka/arguments ] || recall_arguments >.kafka/arguments
   if [ $# -gt 0 ]; then
     [ -z "$watch" ] || set -- "${watching[@]}"
     running tracker.pid tracker . >/dev/null || printf '%s\n' "$@" >.kafka/arguments # what runs keeps its own
