@@ -13,6 +13,7 @@
 #include "base/stop.h"
 #include "base/strbuf.h"
 #include "config/key.h"
+#include "config/suggest.h"
 #include "files.h"
 #include "format.h"
 #include "journal/log_file.h"
@@ -24,6 +25,7 @@
 #include "kafka/kafka_source.h"
 #include "kafka/schema_fetch.h"
 #include "order/order_detect.h"
+#include "order/path_survey.h"
 
 #define SAMPLE_MAX     1000 /* records */
 #define SCHEMA_WAIT_MS 10000
@@ -100,6 +102,7 @@ static int check_connection(struct preflight_report *r, const struct config *cfg
 struct look {
     struct format format;
     struct order_detect *detect; /* for --detect, else NULL */
+    struct path_survey paths;
     struct arena arena;
     int read;
     int records; /* without null values and noise */
@@ -118,10 +121,41 @@ static void take_record(void *ctx, struct message *m)
     if (l->detect)
         order_detect_add(l->detect, m);
     fit = order_format_fit(f, m, f->read(f, m, &l->arena, &facts, NULL));
+    if (!l->detect)
+        path_survey_add(&l->paths, f, m, &facts, &l->arena);
     l->read++;
     l->records += fit != ORDER_TELLS_NOTHING;
     l->fitting += fit == ORDER_FITS;
     arena_reset(&l->arena);
+}
+
+static void note_path(struct preflight_report *r, const struct config *cfg, const struct look *l,
+                      enum order_path path)
+{
+    static const struct {
+        const char *key, *wanted;
+    } about[ORDER_PATH_COUNT] = {
+        [ORDER_PATH_ID] = {"order.id_path", "an id"},
+        [ORDER_PATH_TIME] = {"order.time_path", "a time with a zone"},
+        [ORDER_PATH_STATUS] = {"order.status_path", "a status"},
+        [ORDER_PATH_CUSTOMER] = {"order.customer_path", "a customer"},
+        [ORDER_PATH_TOTAL] = {"order.total_path", "a plain number"},
+        [ORDER_PATH_CURRENCY] = {"order.currency_path", "a currency"},
+    };
+    LOCAL_STRBUF asked = {0}, advice = {0};
+    struct suggestion s = {0};
+
+    path_survey_spell(&l->format.orders.paths[path], &asked);
+    s.asked = strbuf_text(&asked);
+    for (const char *p = strbuf_text(&l->paths.places); *p; p = strchr(p, '\n') + 1)
+        suggest_consider_path(&s, p, strcspn(p, "\n"));
+    if (s.word && s.word_len == asked.len && memcmp(s.word, s.asked, asked.len) == 0)
+        strbuf_adds(&advice, "; they have something else there");
+    else if (s.word)
+        strbuf_addf(&advice, "; the nearest path in them is %.*s", (int)s.word_len, s.word);
+    preflight_say(r, PREFLIGHT_NOTE, "orders.path", about[path].key,
+                  "none of the newest %zu records has %s at %s%s", l->paths.objects,
+                  about[path].wanted, cfg->order.paths[path], strbuf_text(&advice));
 }
 
 /* Reports how many of the newest records fit the settings, if the topic can be read. */
@@ -149,7 +183,13 @@ static void check_orders(struct preflight_report *r, const struct config *cfg)
                           "%d of the newest %d records fit the section order of the settings%s",
                           l.fitting, l.records,
                           is_good ? "" : "; tracker --detect proposes settings that fit");
+        if (l.read == 0)
+            kafka_preflight_note_similar(cfg, r);
     }
+    for (int path = 0; path < ORDER_PATH_COUNT; path++)
+        if (path_survey_is_unmatched(&l.paths, &l.format.orders, (enum order_path)path))
+            note_path(r, cfg, &l, (enum order_path)path);
+    path_survey_release(&l.paths);
     arena_release(&l.arena);
     format_close(&l.format);
 }
@@ -232,7 +272,7 @@ static int print_proposal(const struct config *cfg, struct order_detect *d, stru
     if (result == ORDER_DETECT_PROPOSAL && place)
         fprintf(stderr, "tracker: %s: there is a section order already; replace it\n", place);
     else if (result == ORDER_DETECT_PROPOSAL && isatty(STDOUT_FILENO))
-        fputs("tracker: to use it: ./bin/tracker --detect >>config.yaml\n", stderr);
+        fprintf(stderr, "tracker: to use it: %s --detect >>config.yaml\n", program_invocation_name);
     return rc;
 }
 

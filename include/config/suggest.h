@@ -24,6 +24,10 @@ struct suggestion {
  * of the word, the distance is 1. */
 void suggest_consider(struct suggestion *s, const char *known, size_t len);
 
+/* The same for paths of names with dots. The right name at another depth is one edit away, since
+ * "status" for "payload.status" is as common as a typing error. */
+void suggest_consider_path(struct suggestion *s, const char *known, size_t len);
+
 /* Returns true if the nearest word is so near that `asked` is probably a typing error. */
 bool suggest_is_near(const struct suggestion *s);
 

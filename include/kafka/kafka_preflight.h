@@ -14,6 +14,7 @@ enum preflight_state {
     PREFLIGHT_OK,
     PREFLIGHT_WRONG,
     PREFLIGHT_UNKNOWN, /* the check got no answer, or would have to write */
+    PREFLIGHT_NOTE,    /* perhaps a mistake; it is for people and changes no exit status */
 };
 
 /* Begins zeroed, but for `is_porcelain`. */
@@ -33,6 +34,10 @@ void preflight_say(struct preflight_report *r, enum preflight_state state, const
  * is requested (base/stop.h). Returns 0 when all was reported, or -1 with ERR_USAGE. */
 int kafka_preflight_run(const struct config *cfg, const struct log *log, struct preflight_report *r,
                         struct err *e);
+
+/* Reports a note if Kafka has a topic whose name is nearly that of kafka.topic. For a topic that
+ * has no records: its name may be a typing error, which creating the topic has only hidden. */
+void kafka_preflight_note_similar(const struct config *cfg, struct preflight_report *r);
 
 /* Reads up to `max` of the newest records of the topic, over all its partitions, and passes each to
  * `take`. Joins no group, commits nothing and creates no topic. Waits until it has them, but not

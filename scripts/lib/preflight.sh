@@ -31,6 +31,7 @@ show_findings() { # STATE: a regular expression
 
 check_orders() {
   run_preflight
+  show_findings note
   ! found wrong orders.fit || propose_settings
 }
 

@@ -34,19 +34,46 @@ static size_t distance(const char *a, size_t a_len, const char *b, size_t b_len)
     return d[a_len][b_len];
 }
 
-void suggest_consider(struct suggestion *s, const char *known, size_t len)
+static size_t edits(const char *asked, const char *known, size_t len)
 {
-    size_t asked_len = strnlen(s->asked, LONGEST);
-    size_t d = distance(s->asked, asked_len, known, MIN(len, LONGEST));
+    size_t asked_len = strnlen(asked, LONGEST);
+    size_t d = distance(asked, asked_len, known, MIN(len, LONGEST));
 
     if (d > 1 && asked_len >= BEGINNING && asked_len < len &&
-        strncasecmp(s->asked, known, asked_len) == 0)
-        d = 1;
+        strncasecmp(asked, known, asked_len) == 0)
+        return 1;
+    return d;
+}
+
+static void keep_if_nearer(struct suggestion *s, const char *known, size_t len, size_t d)
+{
     if (s->word && d >= s->distance)
         return;
     s->word = known;
     s->word_len = len;
     s->distance = d;
+}
+
+void suggest_consider(struct suggestion *s, const char *known, size_t len)
+{
+    keep_if_nearer(s, known, len, edits(s->asked, known, len));
+}
+
+static const char *last_name(const char *path, size_t len)
+{
+    const char *dot = memrchr(path, '.', len);
+
+    return dot ? dot + 1 : path;
+}
+
+void suggest_consider_path(struct suggestion *s, const char *known, size_t len)
+{
+    const char *name = last_name(known, len);
+    size_t by_name =
+        edits(last_name(s->asked, strlen(s->asked)), name, len - (size_t)(name - known));
+
+    suggest_consider(s, known, len);
+    keep_if_nearer(s, known, len, by_name + 1);
 }
 
 bool suggest_is_near(const struct suggestion *s)

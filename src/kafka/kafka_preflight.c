@@ -4,16 +4,19 @@
 #include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/porcelain.h"
 #include "base/standard.h"
 #include "base/stop.h"
+#include "config/suggest.h"
 #include "kafka/kafka_client.h"
 #include "kafka/kafka_internal.h"
 
-#define METADATA_MS 5000 /* for one request, which a stop cannot interrupt */
-#define SERVE_MS    50
-#define PAUSE_MS    200 /* before a request is repeated */
+#define METADATA_MS   5000 /* for one request, which a stop cannot interrupt */
+#define SERVE_MS      50
+#define PAUSE_MS      200 /* before a request is repeated */
+#define TYPING_ERRORS 2   /* more would confuse com.shop.orders with com.shop.offers */
 
 struct preflight {
     struct kafka_client client;
@@ -26,7 +29,7 @@ struct preflight {
 void preflight_say(struct preflight_report *r, enum preflight_state state, const char *check,
                    const char *what, const char *format, ...)
 {
-    static const char *const words[] = {"ok", "wrong", "unknown"};
+    static const char *const words[] = {"ok", "wrong", "unknown", "note"};
     LOCAL_STRBUF line = {0};
     char text[2048];
     va_list args;
@@ -103,7 +106,7 @@ static rd_kafka_resp_err_t ask(struct preflight *p,
 
 struct topic_check {
     const char *name;
-    const char *exists, *access; /* the names of its checks */
+    const char *exists, *access, *similar; /* the names of its checks */
     int partitions;
     char why[1024]; /* the broker's text */
 };
@@ -121,6 +124,38 @@ static rd_kafka_resp_err_t ask_creation(struct preflight *p, void *arg)
 
     return kafka_client_create_topic(&p->client, t->name, true, p->deadline, t->why,
                                      sizeof(t->why));
+}
+
+static void note_similar(rd_kafka_t *rk, const struct config *cfg, const char *name,
+                         const char *check, struct preflight_report *r)
+{
+    const struct rd_kafka_metadata *md;
+    struct suggestion s = {.asked = name};
+    LOCAL_STRBUF resource = {0};
+
+    if (rd_kafka_metadata(rk, 1, NULL, &md, METADATA_MS) != RD_KAFKA_RESP_ERR_NO_ERROR)
+        return; /* the other checks report a Kafka that does not answer */
+    for (int i = 0; i < md->topic_cnt; i++) {
+        const char *other = md->topics[i].topic;
+
+        if (strcmp(other, cfg->kafka.topic) != 0 && strcmp(other, cfg->dlq.topic) != 0)
+            suggest_consider(&s, other, strlen(other));
+    }
+    strbuf_addf(&resource, "topic %s", name);
+    if (suggest_is_near(&s) && s.distance <= TYPING_ERRORS)
+        preflight_say(r, PREFLIGHT_NOTE, check, resource.data,
+                      "there is a topic with a similar name; did you mean %s?", s.word);
+    rd_kafka_metadata_destroy(md);
+}
+
+void kafka_preflight_note_similar(const struct config *cfg, struct preflight_report *r)
+{
+    rd_kafka_t *rk = kafka_guest_new(cfg, cfg->kafka.consumer_group, NULL);
+
+    if (!rk)
+        return;
+    note_similar(rk, cfg, cfg->kafka.topic, "topic.similar", r);
+    rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
 }
 
 static void check_creation(struct preflight *p, struct topic_check *t, const char *resource)
@@ -158,6 +193,8 @@ static void check_topic(struct preflight *p, struct topic_check *t, const char *
     else
         preflight_say(p->report, PREFLIGHT_OK, t->exists, resource, "exists, %d partition%s",
                       t->partitions, t->partitions == 1 ? "" : "s");
+    if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+        note_similar(p->client.rk, p->client.cfg, t->name, t->similar, p->report);
 }
 
 /* ---- reading orders ---- */
@@ -344,10 +381,14 @@ static void check_writing(struct preflight *p, const char *resource)
 static void check_all(struct preflight *p)
 {
     const struct config *cfg = p->client.cfg;
-    struct topic_check of_orders = {
-        .name = cfg->kafka.topic, .exists = "topic.exists", .access = "topic.describe"};
-    struct topic_check of_letters = {
-        .name = cfg->dlq.topic, .exists = "dlq.exists", .access = "dlq.describe"};
+    struct topic_check of_orders = {.name = cfg->kafka.topic,
+                                    .exists = "topic.exists",
+                                    .access = "topic.describe",
+                                    .similar = "topic.similar"};
+    struct topic_check of_letters = {.name = cfg->dlq.topic,
+                                     .exists = "dlq.exists",
+                                     .access = "dlq.describe",
+                                     .similar = "dlq.similar"};
     char topic[300];
     char letters[300];
     char group[1000];

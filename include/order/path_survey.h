@@ -1,0 +1,31 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/strbuf.h"
+#include "order/order_format.h"
+
+/* Finds out from some records which of the configured paths (order.status_path and its like) lead
+ * to nothing, and which places the records have instead. Only a wrong id_path makes an order fail;
+ * a typing error in another path would go unnoticed. Pure. */
+
+/* Begins zeroed. */
+struct path_survey {
+    size_t objects;                   /* records that were read as JSON objects */
+    bool has_value[ORDER_PATH_COUNT]; /* at least one of them had a usable value at this path */
+    struct strbuf places; /* where they had a text or a number: names with dots, a line for each */
+};
+
+/* Looks at one record. `facts` is what `f->read` made of it. */
+void path_survey_add(struct path_survey *s, const struct order_format *f, const struct message *m,
+                     const struct order_facts *facts, struct arena *arena);
+
+/* True if the path is set, there were objects, and none had a usable value there. */
+bool path_survey_is_unmatched(const struct path_survey *s, const struct order_format *f,
+                              enum order_path path);
+
+/* Appends a path as `places` would have it, however the user has written it. */
+void path_survey_spell(const struct json_path *path, struct strbuf *out);
+
+void path_survey_release(struct path_survey *s);
