@@ -19,6 +19,9 @@
 /* Far more than a journal ever writes between two syncs. */
 #define RECOVERY_UNSYNCED_BYTES ((int64_t)64 << 20)
 
+/* A longer line is not kept in memory, and counts as broken. */
+#define RECOVERY_LINE_MAX ((size_t)128 << 20)
+
 struct recovery_report {
     bool had_state; /* there was a valid state file */
     bool was_clean; /* the last run closed the journal in good order */

@@ -80,6 +80,8 @@ static int64_t read_lines(struct recovery *r, int fd, int64_t from, int64_t size
             apply_line(r, line, len, line_at);
             line_at = at + (int64_t)block.taken;
         }
+        if (block.text.len - block.taken > RECOVERY_LINE_MAX)
+            block.text.data[block.text.len - 1] = '\0'; /* so the rest of it cannot be parsed */
         /* No line has a zero byte, but a damaged file system may leave a gigabyte of them. */
         if (block.text.len > block.taken && block.text.data[block.text.len - 1] == '\0')
             block.taken = block.text.len - 1;

@@ -678,6 +678,22 @@ TEST(zeros_in_a_journal_take_no_memory)
     assert_true(peak_memory() - before < hole / 2);
 }
 
+TEST(a_line_beyond_the_limit_is_a_broken_line)
+{
+    static char filler[1 << 20];
+    struct fixture *f = *state;
+
+    memset(filler, ' ', sizeof(filler)); /* its end alone would be a good line */
+    append_text(f->path, LINE(0, 1));
+    for (size_t done = 0; done <= RECOVERY_LINE_MAX; done += sizeof(filler))
+        append(f->path, filler, sizeof(filler));
+    append_text(f->path, LINE(1, 2) LINE(0, 3));
+    recover(f);
+    assert_int_equal(f->report.broken_lines, 1);
+    assert_int_equal(f->report.torn_bytes, 0);
+    assert_int_equal(next_of(f, 0), 4);
+}
+
 /* Puts `broken` between the lines 0, 1 and 4, 5, as a power failure may. Only the first two may
  * count. */
 static void assert_trust_ends(struct fixture *f, const char *broken, size_t len)
