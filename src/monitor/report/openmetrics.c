@@ -24,16 +24,33 @@ struct writer {
 
 /* ---- families and samples ---- */
 
+/* True for a character that acts on a terminal, or turns the direction of the text around. Other
+ * invisible characters belong to the words of some languages, and dashboards select by them. */
+static bool is_control(uint32_t code)
+{
+    return code < 0x20 || (code >= 0x7f && code <= 0x9f) || (code >= 0x2028 && code <= 0x202e) ||
+           (code >= 0x2066 && code <= 0x2069);
+}
+
+/* The format has no escape for control characters, so the label gets the text \u001b instead. With
+ * a ? for each, two labels could become the same, and Prometheus would refuse the samples. */
 static void add_label(struct writer *w, const char *name, const char *value)
 {
-    LOCAL_STRBUF valid = {0};
+    size_t len = strlen(value);
 
-    utf8_add_valid(&valid, value, strlen(value), "?");
     strbuf_addf(&w->labels, "%s%s=\"", w->labels.len ? "," : "", name);
-    for (const char *p = strbuf_text(&valid); *p; p++) {
-        if (*p == '"' || *p == '\\' || *p == '\n')
-            strbuf_addc(&w->labels, '\\');
-        strbuf_addc(&w->labels, *p == '\n' ? 'n' : *p);
+    for (size_t at = 0, used; at < len; at += used ? used : 1) {
+        uint32_t code = 0;
+
+        used = utf8_decode(value + at, len - at, &code);
+        if (!used)
+            strbuf_addc(&w->labels, '?');
+        else if (code == '"' || code == '\\' || code == '\n')
+            strbuf_addf(&w->labels, "\\%c", code == '\n' ? 'n' : value[at]);
+        else if (is_control(code))
+            strbuf_addf(&w->labels, "\\\\u%04" PRIx32, code);
+        else
+            strbuf_add(&w->labels, value + at, used);
     }
     strbuf_addc(&w->labels, '"');
 }

@@ -198,6 +198,26 @@ TEST(bytes_that_are_no_text_do_not_stop_the_report)
     activity_free(d);
 }
 
+TEST(a_label_has_no_character_that_acts_on_a_terminal)
+{
+    struct activity *d = activity_new(10, 10);
+    struct figures f = {0};
+    LOCAL_STRBUF out = {0};
+
+    (void)state;
+    feed_log(d, NOW - 2000, "INFO", "tracker started",
+             "{\"topic\":\"t\",\"group\":\"\\u001b[2J\\r\\u009b\\u202e\\n\\\"é\"}");
+    feed_log(d, NOW - 1000, "INFO", "periodic metrics",
+             "{\"partitions\":[{\"partition\":0,\"offset\":9,\"lag\":3}]}");
+    figures_take(&f, d, &usual_settings, NOW);
+    health_take(&f);
+    openmetrics_write(&f, METRICS_BOTH, &out);
+    assert_non_null(
+        strstr(out.data, "group=\"\\\\u001b[2J\\\\u000d\\\\u009b\\\\u202e\\n\\\"é\"} 3"));
+    figures_release(&f);
+    activity_free(d);
+}
+
 /* An exporter has no settings: the label is that of the tracker, not of its own default. */
 TEST(the_lag_has_the_group_of_the_tracker)
 {
