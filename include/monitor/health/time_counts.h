@@ -140,7 +140,7 @@ int error_groups_rank(const struct error_groups *t, int64_t now_ms,
  * tables are full, further currencies are not counted, and further items only in the quantity.
  * Items are read in at most ORDER_SAMPLE orders per second, since that takes long. */
 
-#define ORDER_CURRENCIES 16
+#define ORDER_CURRENCIES 256
 #define ORDER_ITEMS      128
 #define ORDER_SAMPLE     100
 

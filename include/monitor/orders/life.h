@@ -11,7 +11,9 @@
  *
  * An event happened at the order's own time, or at the time of its record if that is earlier, or
  * if all events of the order have the same own time. In one partition the later record is the
- * later event if less than two seconds are between them. */
+ * later event if less than two seconds are between them. Clocks may differ by more than that, so
+ * in one partition an event takes an order out of a final status only if it is the later record and
+ * its time is not earlier. */
 
 #define LIFE_NO_STATUS 65 /* the numbers of statuses are smaller */
 
@@ -25,6 +27,8 @@ struct life_event {
     bool is_refused : 1;
     bool is_deletion : 1; /* a null value */
     bool is_redriven : 1;
+    bool is_final : 1; /* its status is final */
+    bool is_moved : 1; /* because of a final status: set by life_sort */
     bool has_total : 1;
     bool has_customer : 1;
     bool had_one_time : 1; /* the order had earlier events with the same own time */
@@ -32,7 +36,7 @@ struct life_event {
 
 /* Makes an event of a journal line about a record. `order` is what journal_line_order found. */
 struct life_event life_event_of(const struct journal_line *line, const struct journal_order *order,
-                                uint8_t status);
+                                uint8_t status, bool is_final);
 
 /* False for an event that leaves the order as it is: it can only have a total or a customer. */
 bool life_is_step(const struct life_event *e);
@@ -45,7 +49,9 @@ bool life_has_one_time(const void *items, size_t count, size_t size);
 /* Sorts events, the latest last. An item has `size` bytes and begins with its struct life_event. */
 void life_sort(void *items, size_t count, size_t size);
 
-/* The places, among the sorted events, of the last ones with a total and a customer; -1: none. */
+/* The places, among the sorted events, of the latest ones with a total and a customer; -1: none.
+ * Final statuses do not matter here: the table of orders keeps only the latest total, so a third
+ * event must not change which of two is the later one. */
 struct life_details {
     int total, customer;
 };

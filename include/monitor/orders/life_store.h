@@ -12,13 +12,13 @@
 #define LIFE_EVENTS_MAX 255
 
 struct life {
-    uint16_t words;      /* of 8 bytes, which it takes: set by life_put */
+    unsigned words : 15; /* of 8 bytes, which it takes: set by life_put */
+    bool is_second : 1;  /* another shop has the same id: the customer tells them apart */
     uint16_t steps_gone; /* changes of its status before the first event, which stay counted */
     uint16_t topic_hash; /* of the topic that named the customer */
     uint8_t count;       /* of events; 0: the order has left this place */
-    unsigned currency : 7;
-    bool is_second : 1; /* another shop has the same id: the customer tells them apart */
-    double total;       /* NAN: unknown */
+    uint8_t currency;
+    double total; /* NAN: unknown */
     struct life_event
         events[]; /* the latest is the last one; then id and customer, each with NUL */
 };

@@ -14,7 +14,7 @@
 /* After so many statuses, all others are counted as this one. */
 #define ORDER_TABLE_OTHER      (LIFE_NO_STATUS - 1)
 #define ORDER_TABLE_STATUSES   (LIFE_NO_STATUS + 1)
-#define ORDER_TABLE_CURRENCIES 16 /* further ones count as the last one */
+#define ORDER_TABLE_CURRENCIES 256 /* more than ISO 4217 has */
 
 /* A status, and the orders that are in it. Unknown times are -1. */
 struct status_summary {
@@ -62,9 +62,10 @@ struct order_summary {
 void order_summary_init(struct order_summary *r, const char *final_statuses,
                         const char *overdue_after);
 
-/* Return the number of a status or a currency, which is added if it is new. */
+/* Return the number of a status or a currency, which is added if it is new. For a currency beyond
+ * ORDER_TABLE_CURRENCIES, the number is -1. */
 uint8_t order_summary_add_status(struct order_summary *r, const char *name);
-uint8_t order_summary_add_currency(struct order_summary *r, const char *name);
+int order_summary_add_currency(struct order_summary *r, const char *name);
 
 /* Computes what depends on all orders, after the last one was counted. */
 void order_summary_finish(struct order_summary *r);

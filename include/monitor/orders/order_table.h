@@ -22,8 +22,9 @@ void order_table_free(struct order_table *l);
 void order_table_add(struct order_table *l, const struct journal_line *line,
                      const struct journal_order *order);
 
-/* Returns the number, for struct life_event, of the status with this name, which may be new. */
-uint8_t order_table_add_status(struct order_table *l, const char *name);
+/* Makes the event of a line about a record. Its status is added to the table if it is new. */
+struct life_event order_table_event(struct order_table *l, const struct journal_line *line,
+                                    const struct journal_order *order);
 
 /* Says what is not known of the orders, such as "8 of 12 partitions", which other trackers have:
  * more orders may be done. */

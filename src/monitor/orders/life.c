@@ -10,7 +10,7 @@
 #define ARRIVAL_MS   2000                  /* within this time, the order of arrival decides */
 
 struct life_event life_event_of(const struct journal_line *line, const struct journal_order *order,
-                                uint8_t status)
+                                uint8_t status, bool is_final)
 {
     bool is_redriven = line->first_timestamp_ms > 0;
     int64_t record_ms = is_redriven ? line->first_timestamp_ms : line->kafka_timestamp_ms;
@@ -28,6 +28,7 @@ struct life_event life_event_of(const struct journal_line *line, const struct jo
         .is_refused = line->is_failed && !line->has_null_value,
         .is_deletion = line->has_null_value,
         .is_redriven = is_redriven,
+        .is_final = is_final,
         .has_total = order->has_total,
         .has_customer = *order->customer != '\0',
     };
@@ -74,23 +75,111 @@ bool life_has_one_time(const void *items, size_t count, size_t size)
     return steps > 1 || (first && first->had_one_time);
 }
 
+/* The time of an event before it is compared with others. */
+static int64_t plain_time(const struct life_event *e, bool by_record)
+{
+    return e->at_ms + (by_record ? e->delay_ms : 0);
+}
+
+/* True if the offsets tell which of the two was written first. A redriven record has lost its
+ * place. */
+static bool have_an_order(const struct life_event *a, const struct life_event *b)
+{
+    return a->partition_hash == b->partition_hash && !a->is_redriven && !b->is_redriven;
+}
+
 /* Returns how much later than `e` its partition had an earlier record, within ARRIVAL_MS. */
 static uint32_t overtaken_by(const struct life_event *e, const void *items, size_t count,
                              size_t size, bool by_record)
 {
-    int64_t at_ms = e->at_ms + (by_record ? e->delay_ms : 0);
+    int64_t at_ms = plain_time(e, by_record);
     int64_t latest_ms = at_ms;
 
-    for (size_t i = 0; i < count && !e->is_redriven; i++) {
+    for (size_t i = 0; i < count; i++) {
         const struct life_event *other = item(items, size, i);
-        int64_t ms = other->at_ms + (by_record ? other->delay_ms : 0);
+        int64_t ms = plain_time(other, by_record);
 
-        if (ms > latest_ms && ms < at_ms + ARRIVAL_MS &&
-            other->partition_hash == e->partition_hash && is_later(e->offset, other->offset) &&
-            life_is_step(other) && !other->is_redriven)
+        if (ms > latest_ms && ms < at_ms + ARRIVAL_MS && have_an_order(e, other) &&
+            is_later(e->offset, other->offset) && life_is_step(other))
             latest_ms = ms;
     }
     return (uint32_t)(latest_ms - at_ms);
+}
+
+/* How much later than at its own time the event happened, whatever its status is. */
+static uint32_t plain_shift(const struct life_event *e, const void *items, size_t count,
+                            size_t size, bool by_record)
+{
+    return (by_record ? e->delay_ms : 0) + overtaken_by(e, items, count, size, by_record);
+}
+
+static uint64_t place_of(const struct life_event *e)
+{
+    return (uint64_t)e->partition_hash << 32 | e->offset;
+}
+
+static bool is_open_status(const struct life_event *e)
+{
+    return !e->is_final && e->status != LIFE_NO_STATUS;
+}
+
+static bool reopens(const struct life_event *e, const struct life_event *final, bool by_record)
+{
+    return is_later(e->offset, final->offset) &&
+           plain_time(e, by_record) >= plain_time(final, by_record);
+}
+
+/* Moves `e` behind `other`, unless it is there. At the same time, the later record is behind. */
+static void move_behind(struct life_event *e, const struct life_event *other)
+{
+    int64_t shift_ms = life_time(other) + is_later(other->offset, e->offset) - e->at_ms;
+
+    if (shift_ms <= e->shift_ms)
+        return;
+    e->shift_ms = (uint32_t)MIN(shift_ms, UINT32_MAX);
+    e->is_moved = true;
+}
+
+/* Moves an event with a final status behind the events of its partition that do not reopen the
+ * order, and then those that do behind it. */
+static void place_final(struct life_event *final, void *items, size_t count, size_t size,
+                        bool by_record)
+{
+    for (size_t i = 0; i < count; i++) {
+        const struct life_event *e = item(items, size, i);
+
+        if (is_open_status(e) && have_an_order(e, final) && !reopens(e, final, by_record))
+            move_behind(final, e);
+    }
+    for (size_t i = 0; i < count; i++) {
+        struct life_event *e = item(items, size, i);
+
+        if (is_open_status(e) && have_an_order(e, final) && reopens(e, final, by_record))
+            move_behind(e, final);
+    }
+}
+
+/* Places the events with a final status in the order of their offsets, so that the result does not
+ * depend on the order in which the journals were read. */
+static void place_finals(void *items, size_t count, size_t size, bool by_record)
+{
+    const struct life_event *last = NULL;
+
+    for (;;) {
+        struct life_event *next = NULL;
+
+        for (size_t i = 0; i < count; i++) {
+            struct life_event *e = item(items, size, i);
+
+            if (e->is_final && (!last || place_of(e) > place_of(last)) &&
+                (!next || place_of(e) < place_of(next)))
+                next = e;
+        }
+        if (!next)
+            return;
+        place_final(next, items, count, size, by_record);
+        last = next;
+    }
 }
 
 static bool happened_before(const struct life_event *a, const struct life_event *b)
@@ -113,9 +202,10 @@ void life_sort(void *items, size_t count, size_t size)
     for (size_t i = 0; i < count; i++) {
         struct life_event *e = item(items, size, i);
 
-        e->shift_ms =
-            (by_record ? e->delay_ms : 0) + overtaken_by(e, items, count, size, by_record);
+        e->shift_ms = plain_shift(e, items, count, size, by_record);
+        e->is_moved = false;
     }
+    place_finals(items, count, size, by_record);
     /* They are nearly sorted, and equal ones must keep their order. */
     for (size_t i = 1; i < count; i++) {
         size_t at = i;
@@ -133,12 +223,22 @@ void life_sort(void *items, size_t count, size_t size)
 struct life_details life_details(const void *items, size_t count, size_t size)
 {
     struct life_details at = {-1, -1};
+    struct life_event with_total = {0};
+    struct life_event with_customer = {0};
 
     for (int i = 0; i < (int)count; i++) {
-        const struct life_event *e = item(items, size, (size_t)i);
+        struct life_event e = *item(items, size, (size_t)i);
 
-        at.total = e->has_total ? i : at.total;
-        at.customer = e->has_customer ? i : at.customer;
+        if (e.is_moved)
+            e.shift_ms = plain_shift(&e, items, count, size, life_has_one_time(items, count, size));
+        if (e.has_total && (at.total < 0 || !happened_before(&e, &with_total))) {
+            with_total = e;
+            at.total = i;
+        }
+        if (e.has_customer && (at.customer < 0 || !happened_before(&e, &with_customer))) {
+            with_customer = e;
+            at.customer = i;
+        }
     }
     return at;
 }

@@ -7,6 +7,8 @@
 #include "base/mem.h"
 #include "base/stable_hash.h"
 
+#define WORDS_MASK 0x7fffu /* an order with the most events and longest texts takes 900 */
+
 const char *life_id(const struct life *o)
 {
     return (const char *)&o->events[o->count];
@@ -90,7 +92,7 @@ static void leave(struct life_store *s, struct life *o, size_t words)
 {
     if (words == 0)
         return;
-    o->words = (uint16_t)words;
+    o->words = words & WORDS_MASK;
     o->count = 0;
     s->left += words;
 }
@@ -134,7 +136,7 @@ void life_put(struct life_store *s, struct life *old, const struct life *head,
         s->used += words;
     }
     *o = *head;
-    o->words = (uint16_t)words;
+    o->words = words & WORDS_MASK;
     memcpy(o->events, events, bytes);
     stpcpy(stpcpy((char *)&o->events[o->count], id) + 1, customer);
     s->count += !old;

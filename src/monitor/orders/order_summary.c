@@ -82,18 +82,18 @@ uint8_t order_summary_add_status(struct order_summary *r, const char *name)
     return (uint8_t)(s - r->statuses);
 }
 
-uint8_t order_summary_add_currency(struct order_summary *r, const char *name)
+int order_summary_add_currency(struct order_summary *r, const char *name)
 {
     int i = 0;
 
     while (i < r->currency_count && strcasecmp(r->currencies[i], name) != 0)
         i++;
     if (i == ORDER_TABLE_CURRENCIES)
-        return ORDER_TABLE_CURRENCIES - 1;
+        return -1;
     if (i == r->currency_count)
         for (char *c = r->currencies[r->currency_count++]; *name; name++)
             *c++ = *name >= 'a' && *name <= 'z' ? (char)(*name - 'a' + 'A') : *name;
-    return (uint8_t)i;
+    return i;
 }
 
 void order_summary_init(struct order_summary *r, const char *final_statuses,

@@ -24,9 +24,12 @@ struct order_table {
     int64_t taken_ms;
 };
 
-uint8_t order_table_add_status(struct order_table *l, const char *name)
+struct life_event order_table_event(struct order_table *l, const struct journal_line *line,
+                                    const struct journal_order *order)
 {
-    return order_summary_add_status(&l->known, name);
+    uint8_t status = order_summary_add_status(&l->known, order->status);
+
+    return life_event_of(line, order, status, l->known.statuses[status].is_final);
 }
 
 /* ---- sums ---- */
@@ -264,7 +267,7 @@ void order_table_add(struct order_table *l, const struct journal_line *line,
         return;
     if (bytes_of(l) > l->room)
         make_room(l, false);
-    e = life_event_of(line, order, order_table_add_status(l, order->status));
+    e = order_table_event(l, line, order);
     o = find(l, id, order->customer, topic_hash, &is_second);
     if (o) {
         changed = *o;
@@ -278,8 +281,11 @@ void order_table_add(struct order_table *l, const struct journal_line *line,
     changed.count = (uint8_t)change.count;
     changed.is_second = is_second;
     if (change.total) {
-        changed.total = order->total;
-        changed.currency = order_summary_add_currency(&l->known, order->currency) & 127u;
+        int currency = order_summary_add_currency(&l->known, order->currency);
+
+        /* An amount without its currency would be taken for one in another. */
+        changed.total = currency < 0 ? NAN : order->total;
+        changed.currency = (uint8_t)MAX(currency, 0);
     }
     if (change.customer) {
         changed.topic_hash = topic_hash;

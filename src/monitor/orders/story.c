@@ -133,8 +133,7 @@ void story_add(struct story *s, const char *line, size_t len)
         !journal_line_id(&event.parsed, id))
         return;
     journal_line_order(&event.parsed, &order);
-    event.life =
-        life_event_of(&event.parsed, &order, order_table_add_status(s->order_table, order.status));
+    event.life = order_table_event(s->order_table, &event.parsed, &order);
     if (!is_about(s, id, order.customer) || event.life.at_ms < s->since_ms ||
         has_line(s, line, len))
         return;

@@ -262,13 +262,71 @@ TEST(services_keep_time_but_within_two_seconds_the_later_record_is_the_later_eve
         TAKE(l, {"a", "PAID", NOW - 3 * HOUR, 0, 1}, {"a", "SHIPPED", NOW - 2 * HOUR, 0, 2},
              {"a", "CREATED", NOW - 4 * HOUR, 0, 9}, /* a redrive */
              {"b", "CREATED", NOW - HOUR, 0, 3}, {"b", "PAID", NOW - HOUR - 1999, 0, 4},
-             {"b", "DECLINED", NOW - HOUR - 2001, 0, 5});
+             {"b", "CHECKED", NOW - HOUR - 2001, 0, 5});
 
     (void)state;
     assert_int_equal(status_of(r, "SHIPPED")->orders, 1);
     assert_int_equal(status_of(r, "PAID")->orders, 1);
     assert_int_equal(status_of(r, "PAID")->oldest_since_ms, NOW - HOUR);
     assert_int_equal(status_of(r, "CREATED")->stays.count, 2);
+    order_table_free(l);
+}
+
+/* The events are in the order of their offsets. Their times are seconds after an hour ago. */
+TEST(only_an_event_that_is_later_in_both_ways_reopens_an_order)
+{
+    static const struct {
+        struct {
+            const char *status;
+            int second, partition;
+        } events[3];
+        const char *now;
+    } cases[] = {
+        {{{"created", 5}, {"cancelled", 0}}, "cancelled"},
+        {{{"created", 900}, {"paid", 901}, {"delivered", 0}}, "delivered"},
+        {{{"cancelled", 5}, {"paid", 0}}, "cancelled"},
+        {{{"cancelled", 5}, {"paid", 4}}, "cancelled"},
+        {{{"cancelled", 5}, {"paid", 6}}, "paid"},
+        {{{"created", 10}, {"cancelled", 0}, {"reopened", 3}}, "reopened"},
+        {{{"created", 5}, {"cancelled", 0, 1}}, "created"}, /* the offsets say nothing */
+    };
+
+    (void)state;
+    for (size_t i = 0; i < 2 * sizeof(cases) / sizeof(cases[0]); i++) {
+        struct order_table *l = order_table_new("", "", 100);
+        struct listed_order order;
+
+        for (int k = 0; k < 3; k++) {
+            int at = i % 2 ? 2 - k : k; /* the journals are read in any order */
+
+            if (cases[i / 2].events[at].status)
+                add(l, &(struct record){"a", cases[i / 2].events[at].status,
+                                        NOW - HOUR + cases[i / 2].events[at].second * 1000,
+                                        cases[i / 2].events[at].partition, at,
+                                        .written = NOW - MINUTE + at});
+        }
+        order_table_take(l, NOW, 0);
+        assert_true(order_table_find(l, "a", &order));
+        if (strcmp(order.status->name, cases[i / 2].now) != 0)
+            fail_msg("case %zu: %s", i / 2, order.status->name);
+        order_table_free(l);
+    }
+}
+
+TEST(an_amount_has_its_own_currency_or_is_unknown)
+{
+    struct order_table *l = order_table_new("", "", 1000);
+    struct listed_order order;
+
+    (void)state;
+    for (int i = 0; i < 300; i++) {
+        struct text_buffer name = format_text("C%d", i);
+
+        add(l, &(struct record){name.text, "paid", NOW - HOUR, 0, i, 12.5, name.text});
+        assert_true(order_table_find(l, name.text, &order));
+        if (i < 200 || isfinite(order.total))
+            assert_string_equal(order.currency, name.text);
+    }
     order_table_free(l);
 }
 
