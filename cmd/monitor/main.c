@@ -150,11 +150,22 @@ static int run_reports(struct monitor *m, const struct options *o, struct err *e
     return level_statuses[m->figures.health.level];
 }
 
+/* A table of orders has no place for a note. */
+static void report_unread(const struct figures *f)
+{
+    const struct note *note = notes_find(&f->health.notes, NOTE_UNREAD_LINES);
+
+    if (note)
+        fprintf(stderr, "monitor: %s\n", note->text);
+}
+
 /* What waits in Kafka for more than a second is in no journal: an order may have gone on. */
 static void report_waiting(struct monitor *m)
 {
     read_all(m); /* the newest line of the log has the lag */
     monitor_take(m);
+    if (!m->options->order) /* a search reads the files itself, and reports what it leaves out */
+        report_unread(&m->figures);
     if (m->options->overdue && m->figures.order_table->not_followed)
         fprintf(stderr, "monitor: %s open orders are not followed: raise monitor.max_orders\n",
                 format_count(m->figures.order_table->not_followed).text);
@@ -203,6 +214,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
                      .silence_ms = cfg->monitor.silence_seconds * 1000,
                      .stale_ms = cfg->monitor.stale_seconds * 1000,
                      .topic = cfg->kafka.topic,
+                     .is_topic_set = config_is_set(cfg, "kafka.topic"),
                      .group = cfg->kafka.consumer_group,
                      .contact = *cfg->monitor.contact ? cfg->monitor.contact : NULL,
                      .offset_at = clock_utc_offset},

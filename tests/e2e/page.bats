@@ -241,7 +241,8 @@ show() {
   has SO-99 'Not up to date since' 'No order and no customer SO-99 is known'
   has so '4 orders begin with so' '<a href="?order=SO-1">SO-1</a></td><td>delivered</td>'
   has anna 'No order anna is known' 'Customers are found by their number, as C7, not by name'
-  has 7 'Customer C7: 5 orders'
+  has 7 'No order 7 is known. This is the only similar id' 'Customer C7: 5 orders'
+  has %23so-3 'No order #so-3 is known' 'Order SO-3'
   event 0 SO-2 paid
   has SO-2 'processed in the end'
   [ "$(grep -o '<strong>paid' page.html | wc -l)" -eq 1 ] || fail "a step is shown twice: $(cat page.html)"
@@ -352,15 +353,71 @@ show() {
   [[ $output == *"SO-2  paid  refused "*": no VAT number  processed in the end "*"1 order refused, 1 of them processed"* ]]
 }
 
-@test "an order is found by its number as people copy it; several that may be meant are named" {
+is_unknown() { # ID
+  [ "$(get /order -G -d "id=$1" -b "order-monitor-$port=$KEY" -o story -w '%{http_code}')" = 404 ]
+}
+
+@test "a search for an order from before --since ends, and says why it shows nothing" {
+  shop
+  event 0 SO-9 created
+  listen --since 10m
+  wait_for is_unknown SO-1
+  grep -q 'All events of SO-1 are from before .*, and --since leaves them out' story
+  story_of SO-9
+  run -1 "$ROOT/bin/monitor" --order SO-1 --since 10m
+  [[ $output == *"All events of SO-1 are from before"* ]]
+}
+
+@test "the page does not say that all is well on a topic without records, and says that processing is simulated" {
+  command -v chromium >/dev/null || skip "chromium is not installed"
+  log_with_end() { # OFFSET
+    jq -nc --arg at "$(stamp "$(now_ms 2)")" --argjson high "$1" '{timestamp: $at, level: "INFO", message: "m"}
+      | . + {event: "tracker.started", metadata: {topic: "shop-ordres", processor: "simulate"}},
+        . + {event: "tracker.metrics", metadata: {lag: 0, topic_partitions: 1,
+             partitions: [{partition: 0, offset: $high, high_watermark: $high, lag: 0}]}}' >>tracker.log
+  }
+  : >tracker.events
+  log_with_end 0
+  listen
+  show "/?key=0123456789abcdef%2B/%3D" >page.html
+  grep -q 'The topic shop-ordres has never had a record' page.html || fail "$(cat page.html)"
+  run ! grep -q 'All is well' page.html
+  [ "$(status_of /health)" = 200 ]
+  run -0 "$ROOT/bin/monitor" --check
+  [[ $output == "OK "*"Note: The topic shop-ordres has never had a record"* ]]
+  log_with_end 5
+  show "/?key=0123456789abcdef%2B/%3D" >page.html
+  grep -q 'All is well.*Processing is simulated' page.html || fail "$(cat page.html)"
+}
+
+@test "lines that cannot be read are reported with the orders, and a search finds a last line without a newline" {
+  local option
+  shop
+  head -c -1 tracker.events >cut.events
+  jq -s . tracker.events >array.events
+  for option in --orders --overdue; do
+    run -0 --separate-stderr "$ROOT/bin/monitor" "$option" --json --events cut.events
+    [[ $stderr == *"The last line of cut.events has no newline"* ]]
+  done
+  run -0 "$ROOT/bin/monitor" --order SO-long --events cut.events
+  for option in --orders --overdue --refused --order=SO-1; do
+    run --separate-stderr "$ROOT/bin/monitor" "$option" --json --events array.events
+    [[ $stderr == *" cannot be read, so orders may be missing"* ]] || fail "$option: $stderr"
+  done
+  mv array.events tracker.events.1
+  run -0 --separate-stderr "$ROOT/bin/monitor" --orders
+  [[ $stderr == *" cannot be read, so orders may be missing"* ]]
+}
+
+@test "/order finds exact ids only, and names those that may be meant" {
+  local id
   shop
   listen
-  story_of '%23so-2'
-  jq -e '.id == "SO-2"' story
-  named() {
-    [ "$(get /order -G -d 'id=SO' -b "order-monitor-$port=$KEY" -o story -w '%{http_code}')" = 404 ]
-  }
-  wait_for named
+  for id in '%23so-2' SO-l; do
+    wait_for is_unknown "$id"
+    grep -q 'similar: SO-' story
+  done
+  wait_for is_unknown SO
   grep -q 'similar: SO-1, SO-2, SO-3' story
   run -1 "$ROOT/bin/monitor" --order so-1
   [[ $output == *"similar: SO-1"* ]]

@@ -112,7 +112,7 @@ END
     event 20T22:00:00.000Z 13 '"x"' | sed 's/"kafka_key":"k"/"kafka_key":"1001"/'
     printf '\0\0\0'
     event 20T22:00:00.000Z 14 '"1001"'
-    event 20T22:00:00.000Z 15 '"1001"' | tr -d '\n' # is still being written
+    event 20T22:00:00.000Z 15 '"1001"' | head -c -2 # is still being written
   } >tracker.events
   [ "$(offsets 1001)" = '1 3 10 11 14 ' ]
   [ "$(offsets a/b)" = '4 5 ' ]
@@ -153,6 +153,7 @@ END
   [ "$status" -eq 1 ]
   [ "${#lines[@]}" -eq 2 ]
   diff - <(sort <<<"$stderr") <<'END'
+monitor: at least 1 line cannot be read, so orders may be missing; a journal has one JSON object on each line
 monitor: tracker.events.1.gz: the compressed file is cut off
 monitor: tracker.events.2.xz: is compressed and left out; unpack it first
 END

@@ -7,6 +7,7 @@
 #include "base/histogram.h"
 #include "monitor/health/activity_log.h"
 #include "monitor/health/activity_rows.h"
+#include "monitor/health/delay.h"
 #include "monitor/health/file_state.h"
 #include "monitor/health/partition.h"
 #include "monitor/health/spell.h"
@@ -80,6 +81,7 @@ struct activity {
     struct spell repeated;                   /* records that are processed again after a reset */
     struct spell late;                       /* orders done more than `late_ms` after they were */
     int64_t late_ms;                         /* made, which is the time of the spell; 0: never */
+    struct delays delays;                    /* when more than a few orders were late */
     int64_t in_time;                         /* orders in a row that were not late, up to now */
     bool is_simulated;          /* no code of the user's processed the latest processed order */
     bool is_watched;            /* the tracker watches another consumer group */
@@ -93,7 +95,7 @@ struct activity {
 
     struct activity_history history;
     struct activity_log log;
-    char topic[PARTITION_TOPIC]; /* of the newest event */
+    char topic[PARTITION_TOPIC]; /* of the newest event, or of a later start */
 };
 
 /* The lists keep so many rows for each tracker (at least 1). Never NULL; free with

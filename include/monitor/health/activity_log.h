@@ -52,6 +52,7 @@ struct activity_log {
     int64_t metrics_ms; /* of the last metrics line; 0: none */
     double arriving;    /* new records per second between the last two; NAN: unknown */
     char group[250];    /* the tracker's consumer group; "": unknown */
+    char topic[250];    /* the one that it reads; "": unknown */
     char kind[16];      /* its processor.kind; "": unknown */
     char others[120];   /* members of the group, such as "order-tracker on 10.0.0.5"; "": none */
 };

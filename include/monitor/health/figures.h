@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "monitor/health/activity.h"
+#include "monitor/health/notes.h"
 #include "monitor/text/format.h"
 
 #define FIGURES_MINUTE 60 /* seconds */
@@ -44,6 +45,7 @@ struct figures_settings {
     int64_t stale_ms;   /* neither event nor log line for so long: CRIT */
     const char *topic;  /* as long as the files name none, like the next one */
     const char *group;
+    bool is_topic_set;            /* `topic` is the user's choice, and not the default */
     const char *contact;          /* who helps; NULL: nobody is named */
     int (*offset_at)(int64_t ms); /* seconds from UTC to the local time then; NULL: UTC */
 };
@@ -55,6 +57,7 @@ struct health_finding {
     bool is_halt;       /* since then, orders wait */
     bool is_symptom;    /* it has a cause, which another rule may find */
     bool is_repeat;     /* another finding says it better: screen and page leave this one out */
+    bool is_unjudged;   /* it is OK only because there was nothing to judge by */
     bool is_blind;      /* a file cannot be read: the verdict is at least UNKNOWN */
     const struct figures *tracker; /* of several: the one that `text` names; else NULL */
     char text[720];                /* room for the reason of an outage and its remedy */
@@ -63,11 +66,12 @@ struct health_finding {
 struct health {
     enum level level;       /* the worst finding, without most UNKNOWN ones: see health_judge */
     enum level at_once;     /* the highest one of the findings */
-    int passed;             /* rules that found OK */
+    int passed;             /* rules that were judged and found OK */
     int64_t stale_since_ms; /* what happened to orders since then may be unknown; 0: all is known */
     struct health_finding findings[HEALTH_RULES];
     int ranking[HEALTH_RULES]; /* the rules, worst finding first */
     int reason;                /* the rule that explains `level` */
+    struct notes notes;        /* they do not change `level` */
 };
 
 /* ---- figures ---- */
@@ -107,6 +111,7 @@ struct figure_lag {
     int64_t age_ms;        /* of the metrics line that has the lag */
     enum trend trend;
     double clear_seconds; /* until the lag is 0; NAN while it does not shrink */
+    bool is_outdated;     /* a newer metrics line is overdue, so more records may wait by now */
     bool is_outpaced;     /* it grows although offsets advance: see take_trend */
     bool is_frozen; /* above 0 over ACTIVITY_READINGS metrics lines, while no offset advanced */
 };

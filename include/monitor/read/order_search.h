@@ -19,7 +19,7 @@ struct order_search {
     struct story customer;   /* the orders of the customer with this id */
     struct refused *refused; /* instead of both: the refused orders; NULL: one is searched for */
     /* If there is no such id, a second search finds those that the reader may mean. The story is
-     * that of the only one, if `takes_similar`. */
+     * that of the only one, if `takes_similar`; the text then says that it is another id. */
     bool takes_similar;
     struct {
         char id[ORDER_ID_SIZE];
@@ -31,8 +31,11 @@ struct order_search {
     /* Private. */
     const struct trackers *trackers;
     struct journal_files files;
-    int passes;  /* through the files */
-    int meaning; /* of the similar ids, see story_means */
+    char typed[ORDER_ID_SIZE]; /* what was asked for, if the story is of a similar id; else "" */
+    bool is_older;             /* the id is in the journals, but only before `since_ms` */
+    uint64_t unread, unread_in_pass; /* lines that could not be parsed; not all are tried */
+    int passes;                      /* through the files */
+    int meaning;                     /* of the similar ids, see story_means */
     char *needle;
     size_t needle_len;
 };

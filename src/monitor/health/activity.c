@@ -209,6 +209,9 @@ static void count_message(struct activity *d, const struct journal_line *line,
     count_refused(d, line);
     if (is_late && line->timestamp_ms - line->latency_ms >= d->log.begin_ms)
         spell_add(&d->late, line->timestamp_ms - line->latency_ms, 1);
+    if (has_latency && line->timestamp_ms - line->latency_ms >= d->log.begin_ms)
+        delays_count(&d->delays, line->timestamp_ms - line->latency_ms, line->timestamp_ms,
+                     is_late);
     if (place) {
         d->last[d->live % ACTIVITY_LAST].at_ms = line->timestamp_ms;
         d->last[d->live % ACTIVITY_LAST].latency_ms = has_latency ? line->latency_ms : -1;
@@ -247,7 +250,7 @@ static void count_line(struct activity *d, const struct journal_line *line,
 {
     struct window_second *slot = window_slot(&d->window, line->timestamp_ms, now_ms);
 
-    if (place)
+    if (place && (line->timestamp_ms >= d->log.started_ms || !*d->log.topic))
         memcpy(d->topic, topic, sizeof(d->topic));
     if (place || !d->has_event || line->timestamp_ms < d->newest_ms)
         note_time(d, line->timestamp_ms, !place ? INT64_MAX : now_ms);

@@ -227,6 +227,7 @@ static void take_run(struct activity_log *log, const struct log_line *line)
         log->started_ms = line->timestamp_ms;
         log->begin_ms = log->begin_ms ? log->begin_ms : line->timestamp_ms;
         utf8_copy(log->kind, sizeof(log->kind), line->processor);
+        utf8_copy(log->topic, sizeof(log->topic), line->topic);
     }
     if (*line->group)
         utf8_copy(log->group, sizeof(log->group), line->group);

@@ -137,6 +137,8 @@ static void take_log(struct figures *f, const struct activity_log *log)
                            QUEUE_MS * (double)f->processor.workers;
     f->arriving = m ? log->arriving : NAN;
     take_lag(f, log);
+    f->lag.is_outdated =
+        f->lag.age_ms > (f->log_interval_ms > 0 ? 2 * f->log_interval_ms : f->settings->stale_ms);
     if (f->needs_workers && f->lag.messages > f->processor.waiting) /* some are not read yet */
         f->processor.waiting = f->lag.messages;
 }
@@ -191,6 +193,7 @@ static void take_lag_of_all(struct figures *f)
         sum->age_ms = MAX(sum->age_ms, lag->age_ms);
         sum->trend = MAX(sum->trend, lag->trend);
         sum->is_frozen |= lag->is_frozen;
+        sum->is_outdated |= lag->is_outdated;
         if (isfinite(lag->clear_seconds) && !(sum->clear_seconds > lag->clear_seconds))
             sum->clear_seconds = lag->clear_seconds;
     }

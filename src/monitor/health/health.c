@@ -94,7 +94,7 @@ void health_judge(struct health *h, const struct figures *f)
 
         *found = health_rules[i].judge(f);
         join_trackers(found, f, i);
-        h->passed += found->level == LEVEL_OK;
+        h->passed += found->level == LEVEL_OK && !found->is_unjudged;
         /* In most rules, UNKNOWN leaves the verdict to the other rules. */
         if (found->level > h->level &&
             (found->level != LEVEL_UNKNOWN || i == HEALTH_FRESHNESS || found->is_blind))
@@ -114,6 +114,7 @@ void health_judge(struct health *h, const struct figures *f)
     if (h->level == LEVEL_UNKNOWN)
         h->reason = h->findings[HEALTH_READER].is_blind ? HEALTH_READER : HEALTH_FRESHNESS;
     h->stale_since_ms = find_stale_since(h, f);
+    notes_take(&h->notes, f);
 }
 
 void health_take(struct figures *f)

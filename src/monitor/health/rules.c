@@ -30,6 +30,19 @@ __attribute__((format(printf, 2, 3))) static struct health_finding finding(enum 
     return f;
 }
 
+/* A rule that has nothing to judge by raises no alarm, but it has not passed either. */
+static struct health_finding unjudged(struct health_finding found)
+{
+    found.is_unjudged = true;
+    return found;
+}
+
+/* Orders still arrive while the tracker has ended or cannot write its log. */
+static const char *at_least(const struct figures *f)
+{
+    return f->lag.is_outdated || (f->state >= FLOW_STOPPED && !f->is_part) ? "at least " : "";
+}
+
 /* For who does not know the program: what is wrong since when, how many wait, why, what to do. */
 __attribute__((format(printf, 6, 7))) static struct health_finding alarm(const struct figures *f,
                                                                          enum level level,
@@ -48,8 +61,7 @@ __attribute__((format(printf, 6, 7))) static struct health_finding alarm(const s
                            figures_moment(f, found.since_ms, TO_MINUTES).text);
     if (waits && f->lag.messages > 0)
         len += (size_t)snprintf(found.text + len, sizeof(found.text) - len, ", %s%s order%s%s",
-                                f->state >= FLOW_STOPPED && !f->is_part ? "at least " : "",
-                                format_count(f->lag.messages).text,
+                                at_least(f), format_count(f->lag.messages).text,
                                 f->lag.messages == 1 ? " waits" : "s wait",
                                 is_expiring ? " (Kafka will soon delete the first: raise "
                                               "retention.ms)"
@@ -239,7 +251,7 @@ static struct health_finding judge_processor(const struct figures *f)
     const struct activity_log *log = &f->activity->log;
 
     if (f->state == FLOW_GONE)
-        return finding(LEVEL_OK, "not judged: the tracker does not run");
+        return unjudged(finding(LEVEL_OK, "the tracker does not run"));
     if (f->processor_down_ms >= 0)
         return alarm(f, LEVEL_CRIT, "Orders cannot be processed", down_ms(f), true, ": %s",
                      *log->processor.why ? log->processor.why : "the handler is unavailable");
@@ -315,7 +327,7 @@ static struct health_finding judge_progress(const struct figures *f)
         return finding(LEVEL_UNKNOWN, "lag not reported%s",
                        f->log_reader.state == READER_NONE ? ": there is no log" : "");
     if (f->lag.is_frozen)
-        return symptom(finding(LEVEL_CRIT, "%s orders wait, and none is done",
+        return symptom(finding(LEVEL_CRIT, "%s%s orders wait, and none is done", at_least(f),
                                format_count(f->lag.messages).text));
     if (f->lag.is_outpaced)
         return symptom(finding(LEVEL_WARN, "More orders come than are done: %s wait%s",
@@ -377,7 +389,7 @@ static struct health_finding judge_success(const struct figures *f)
         found = finding(level, "%s%s of the orders have succeeded in 60 s (minimum %g %%)",
                         level > LEVEL_OK ? "Only " : "", shown.text, floor);
     else if (f->last_count < MIN_SAMPLE)
-        found = finding(LEVEL_UNKNOWN, "too few records to judge: %d", f->last_count);
+        found = finding(LEVEL_UNKNOWN, "too few records so far: %d", f->last_count);
     else
         found = finding(level, "%s%s of the last %d orders have succeeded (minimum %g %%)",
                         level > LEVEL_OK ? "Only " : "", shown.text, f->last_count, floor);
@@ -490,10 +502,10 @@ static struct health_finding judge_delay(const struct figures *f)
     enum level level = p99 > limits->latency_crit_ms   ? LEVEL_CRIT
                        : p99 > limits->latency_warn_ms ? LEVEL_WARN
                                                        : LEVEL_OK;
-    const struct spell *late = &f->activity->late;
+    struct delay delay;
 
     if (p99 < 0)
-        return finding(LEVEL_UNKNOWN, "too few orders to judge");
+        return finding(LEVEL_UNKNOWN, "too few orders so far");
     if (level > LEVEL_OK && is_minute && f->start_age_ms >= 0 &&
         (f->is_backlog || f->start_age_ms < LATENCY_MS))
         return finding(LEVEL_OK, "orders from before the start are processed");
@@ -503,7 +515,8 @@ static struct health_finding judge_delay(const struct figures *f)
         return finding(level, "orders are done within %s", format_latency(p99).text);
     if (is_delay_over(f))
         return finding(LEVEL_OK, "the newest orders are in time");
-    return alarm(f, level, "Orders are delayed", late->count ? f->now_ms - late->first_ms : p99,
+    delay = delays_latest(&f->activity->delays, f->now_ms, 0);
+    return alarm(f, level, "Orders are delayed", delay.first_ms ? f->now_ms - delay.first_ms : p99,
                  true, ": they are done %s after they were made%s%s%s", format_latency(p99).text,
                  isfinite(f->processor.handler_ms) ? ", the handler takes " : "",
                  isfinite(f->processor.handler_ms)
@@ -526,6 +539,7 @@ static struct health_finding judge_latency(const struct figures *f)
     const struct spell *late = &f->activity->late;
     const struct spell *o = &f->activity->log.outage;
     const char *what = o->why;
+    struct delay when = {0};
 
     if (!is_recent(f, o)) { /* a few slow orders are no delay */
         o = late;
@@ -535,11 +549,15 @@ static struct health_finding judge_latency(const struct figures *f)
         !is_recent(f, o) || o->last_ms - o->first_ms < ACTIVITY_OUTAGE_MS ||
         late->last_ms < o->first_ms)
         return found;
+    if (o == late)
+        when = delays_latest(&f->activity->delays, f->now_ms, ACTIVITY_OUTAGE_MS);
+    if (when.last_ms < o->first_ms) /* an outage, or late orders that are spread evenly */
+        when = (struct delay){o->first_ms, o->last_ms};
     found = symptom(finding(LEVEL_WARN, "%s %s-%s%s", what,
-                            figures_moment(f, o->first_ms, TO_MINUTES).text,
-                            figures_moment(f, o->last_ms, TO_MINUTES).text,
+                            figures_moment(f, when.first_ms, TO_MINUTES).text,
+                            figures_moment(f, when.last_ms, TO_MINUTES).text,
                             is_caught_up(f) ? "; all orders are caught up" : ""));
-    found.since_ms = o->first_ms;
+    found.since_ms = when.first_ms;
     return found;
 }
 
@@ -610,7 +628,8 @@ static struct health_finding judge_overdue(const struct figures *f)
     if (!f->order_table || (!is_set && (!f->order_table->overdue || *f->order_table->lacks)))
         return finding(LEVEL_OK, "no alarm: order.overdue_after is not set");
     if (*f->order_table->lacks)
-        return finding(LEVEL_OK, "not judged: these journals lack %s", f->order_table->lacks);
+        return unjudged(
+            finding(LEVEL_OK, "unknown, as these journals lack %s", f->order_table->lacks));
     if (!f->order_table->overdue && f->order_table->not_followed) /* those that wait longest */
         return finding(LEVEL_WARN, "%s open orders are not followed: raise monitor.max_orders",
                        format_count(f->order_table->not_followed).text);

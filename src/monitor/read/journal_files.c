@@ -197,6 +197,19 @@ static void pass_lines(struct journal_files *f, const struct tail_sink *sink)
     }
 }
 
+/* An editor may save a file without its last newline. If a tracker is still writing the line, the
+ * sink cannot parse it. */
+static void pass_last_line(const struct journal_files *f, const struct tail_sink *sink)
+{
+    const struct line_reader *r = &f->text->text;
+    struct tail_line line = {.offset = f->offset, .len = r->text.len - r->taken, .is_torn = true};
+
+    if (line.len == 0)
+        return;
+    line.text = r->text.data + r->taken;
+    sink->line(sink->self, &line);
+}
+
 bool journal_files_read(struct journal_files *f, const struct tail_sink *sink)
 {
     struct journal_file *file = &f->items[f->at];
@@ -219,6 +232,8 @@ bool journal_files_read(struct journal_files *f, const struct tail_sink *sink)
         return true;
     if (rc < 0)
         strbuf_addf(&f->problems, "monitor: %s: %s\n", file->path, e.text);
+    else if (!file->end)
+        pass_last_line(f, sink);
     line_file_close(f->text);
     f->text = NULL;
     return ++f->at < f->count;

@@ -1,8 +1,10 @@
 #include "monitor/read/order_search.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "base/json_writer.h"
@@ -12,6 +14,7 @@
 #include "base/utf8.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/story_report.h"
+#include "monitor/text/format.h"
 
 /* ---- what to search for ---- */
 
@@ -39,6 +42,7 @@ static char *make_needle(const char *id)
 static int open_files(struct order_search *s, struct err *e)
 {
     journal_files_release(&s->files);
+    s->unread_in_pass = 0;
     if (trackers_open_files(s->trackers, "search for orders", &s->files, e) < 0)
         return -1;
     journal_files_sort(&s->files, NULL, 0);
@@ -74,15 +78,24 @@ void order_search_release(struct order_search *s)
 
 /* ---- searching ---- */
 
+static bool parse(struct order_search *s, const struct tail_line *line, struct journal_line *parsed)
+{
+    bool is_read = journal_line_parse(parsed, line->text, line->len) == 0;
+
+    s->unread_in_pass += !is_read && !line->is_torn;
+    s->unread = MAX(s->unread, s->unread_in_pass);
+    return is_read;
+}
+
 void order_search_line(void *self, const struct tail_line *line)
 {
     struct order_search *s = self;
     struct journal_line parsed;
     bool has_id = s->needle && memmem(line->text, line->len, s->needle, s->needle_len);
 
-    if (s->refused && journal_line_parse(&parsed, line->text, line->len) == 0)
+    if (s->refused && parse(s, line, &parsed))
         refused_add(s->refused, &parsed);
-    if (has_id)
+    if (has_id && parse(s, line, &parsed))
         story_add(&s->story, line->text, line->len);
     if (has_id || s->customer.count)
         story_add(&s->customer, line->text, line->len);
@@ -92,6 +105,10 @@ static void add_similar(struct order_search *s, const char *id, bool is_customer
 {
     int meaning = story_means(s->story.id, id);
 
+    if (strcmp(id, s->story.id) == 0) { /* the first pass has left its events out */
+        s->is_older = s->story.since_ms > 0;
+        return;
+    }
     if (meaning == 0 || meaning < s->meaning)
         return;
     if (meaning > s->meaning)
@@ -113,7 +130,7 @@ static void on_other_line(void *self, const struct tail_line *line)
     struct journal_order order;
     char id[ORDER_ID_SIZE];
 
-    if (journal_line_parse(&parsed, line->text, line->len) < 0)
+    if (!parse(s, line, &parsed))
         return;
     if (journal_line_id(&parsed, id))
         add_similar(s, id, false);
@@ -128,23 +145,36 @@ static bool has_found(const struct order_search *s)
     return s->refused || s->story.count + s->customer.count > 0;
 }
 
+/* Begins again with the only similar id. The new search takes no further one. */
+static bool take_similar(struct order_search *s)
+{
+    const struct trackers *t = s->trackers;
+    int64_t since_ms = s->story.since_ms;
+    struct err e = {0};
+    char typed[ORDER_ID_SIZE];
+    char id[ORDER_ID_SIZE];
+    int rc;
+
+    utf8_copy(typed, sizeof(typed), s->story.id);
+    memcpy(id, s->similar[0].id, sizeof(id));
+    order_search_release(s);
+    rc = order_search_begin(s, t, id, since_ms, &e);
+    memcpy(s->typed, typed, sizeof(typed));
+    return rc == 0;
+}
+
 /* Returns true if there is something else to search for. What became of refused orders may be in an
  * earlier file. Not all events of a customer's orders name the customer: those before the first one
  * that does are found when all files are read again. If nothing was found, other ids are. */
 static bool search_again(struct order_search *s)
 {
-    const struct trackers *t = s->trackers;
-    int64_t since_ms = s->story.since_ms;
     struct err e = {0};
-    char id[ORDER_ID_SIZE];
 
     if (s->passes++ == 0 && (s->customer.count || !s->story.count) && !s->customer.is_full)
         return open_files(s, &e) == 0;
-    if (has_found(s) || !s->takes_similar || s->similar_count != 1)
-        return false;
-    memcpy(id, s->similar[0].id, sizeof(id));
-    order_search_release(s);
-    return order_search_begin(s, t, id, since_ms, &e) == 0;
+    if (s->is_older) /* it is the id that was meant */
+        s->similar_count = 0;
+    return !has_found(s) && s->takes_similar && s->similar_count == 1 && take_similar(s);
 }
 
 bool order_search_turn(struct order_search *s)
@@ -173,12 +203,26 @@ static void add_similar_ids(const struct order_search *s, struct strbuf *out)
     }
 }
 
+static void add_older(const struct order_search *s, struct strbuf *out)
+{
+    int64_t since_ms = s->story.since_ms;
+
+    strbuf_adds(out, "All events of ");
+    printable_add(out, s->story.id, strlen(s->story.id), SIZE_MAX);
+    strbuf_addf(out, " are from before %s, and --since leaves them out",
+                format_minute(since_ms, clock_utc_offset(since_ms)).text);
+}
+
 /* Who has only a name must not read that there is no such customer. */
 static void add_none(const struct order_search *s, struct strbuf *out)
 {
     bool has_example = !s->similar_count && *s->example;
     bool is_name = has_example && (strchr(s->story.id, '@') || !strpbrk(s->story.id, "0123456789"));
 
+    if (s->is_older) {
+        add_older(s, out);
+        return;
+    }
     strbuf_adds(out, is_name ? "No order " : "No order and no customer ");
     printable_add(out, s->story.id, strlen(s->story.id), SIZE_MAX);
     strbuf_adds(out, " is known");
@@ -192,6 +236,11 @@ static void add_none(const struct order_search *s, struct strbuf *out)
 
 void order_search_text(struct order_search *s, struct strbuf *out)
 {
+    if (*s->typed) {
+        strbuf_adds(out, "No order ");
+        printable_add(out, s->typed, strlen(s->typed), SIZE_MAX);
+        strbuf_adds(out, " is known. This is the only similar id:\n");
+    }
     if (s->story.count)
         story_text(&s->story, clock_utc_offset, out);
     if (s->customer.count)
@@ -254,6 +303,10 @@ static int report_none(const struct order_search *s, const char *id, struct err 
 
     if (s->customer.count > 0)
         return err_set(e, ERR_RUNTIME, "%s is no order, but the id of a customer", id);
+    if (s->is_older) {
+        add_older(s, &files);
+        return err_set(e, ERR_RUNTIME, "%s", strbuf_text(&files));
+    }
     for (size_t i = 0; i < s->files.count; i++)
         strbuf_addf(&files, "%s%s", i ? ", " : "", s->files.items[i].path);
     add_similar_ids(s, &files);
@@ -280,6 +333,12 @@ int order_search_run(const struct trackers *t, const char *id, bool as_json, str
     else if (status == 0)
         status = print(&s, as_json, e);
     fputs(strbuf_text(&s.files.problems), stderr);
+    if (s.unread > 0)
+        fprintf(stderr,
+                "monitor: at least %" PRIu64
+                " line%s cannot be read, so orders may be missing; a journal "
+                "has one JSON object on each line\n",
+                s.unread, s.unread == 1 ? "" : "s");
     if (status == 0 && s.files.problems.len > 0)
         status = 1;
     order_search_release(&s);

@@ -175,11 +175,12 @@ static void on_old_event(void *self, const struct tail_line *line)
     if (f->activity->history.is_reading && f->older.at == 0) {
         if (is_valid)
             activity_event(f->activity, &parsed, NULL, clock_wall_ms(f->all->clock));
-        f->activity->events_reader.malformed += !is_valid;
     } else if (is_valid) {
         journal_line_order(&parsed, &order);
         order_table_add(f->activity->order_table, &parsed, &order);
     }
+    f->activity->events_reader.malformed += !is_valid && !line->is_torn;
+    f->activity->events_reader.torn += !is_valid && line->is_torn;
 }
 
 /* Starts near the end of a big journal, so that the monitor can show the present immediately. */

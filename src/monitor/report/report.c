@@ -53,6 +53,12 @@ static void text_health(const struct figures *f, struct strbuf *out)
             line(out, "", "%s %-10s %s", level_symbols[found->level], health_rules[rule].name,
                  found->text);
     }
+    for (int i = 0; i < f->health.notes.count; i++) {
+        const struct note *note = &f->health.notes.items[i];
+
+        if (!note_rules[note->kind].is_on_screen)
+            line(out, "note:", "%s", note->text);
+    }
 }
 
 static void text_flow(const struct figures *f, struct strbuf *out)
@@ -140,12 +146,11 @@ static void add_reason(struct strbuf *out, const struct health *h, int rule)
     printable_add(out, text, strlen(text), SIZE_MAX);
 }
 
-/* The reason of the verdict, other alarms, who helps. Replaces "|", which starts the figures. */
+/* The reason of the verdict, other alarms, and who helps. */
 static void add_alarms(struct strbuf *out, const struct figures *f)
 {
     const struct health *h = &f->health;
     int first = h->reason;
-    size_t from = out->len;
 
     add_reason(out, h, first);
     for (int i = 0; i < HEALTH_RULES; i++) {
@@ -161,8 +166,37 @@ static void add_alarms(struct strbuf *out, const struct figures *f)
         strbuf_adds(out, ". Who helps: ");
         printable_add(out, f->settings->contact, strlen(f->settings->contact), SIZE_MAX);
     }
-    for (size_t i = from; i < out->len; i++)
-        out->data[i] = out->data[i] == '|' ? '/' : out->data[i];
+}
+
+/* With the level OK, each rule that has not passed had nothing to judge by. */
+static void add_passed(struct strbuf *out, const struct health *h)
+{
+    const char *separator = "; not judged: ";
+
+    strbuf_addf(out, "%d of %d rules passed", h->passed, HEALTH_RULES);
+    for (int rule = 0; rule < HEALTH_RULES; rule++) {
+        const struct health_finding *found = &h->findings[rule];
+
+        if (found->level == LEVEL_OK && !found->is_unjudged)
+            continue;
+        strbuf_addf(out, "%s%s (", separator, health_rules[rule].name);
+        printable_add(out, found->text, strlen(found->text), SIZE_MAX);
+        strbuf_addc(out, ')');
+        separator = ", ";
+    }
+}
+
+/* An alarm goes to a pager, so it has only the notes that may explain it. */
+static void add_notes(struct strbuf *out, const struct health *h)
+{
+    for (int i = 0; i < h->notes.count; i++) {
+        const struct note *note = &h->notes.items[i];
+
+        if (h->level != LEVEL_OK && !note_rules[note->kind].is_doubt)
+            continue;
+        strbuf_adds(out, ". Note: ");
+        printable_add(out, note->text, strlen(note->text), SIZE_MAX);
+    }
 }
 
 void report_check(const struct figures *f, struct strbuf *out)
@@ -172,12 +206,16 @@ void report_check(const struct figures *f, struct strbuf *out)
         format_text("%%;%g:;%g:;0;100", limits->success_warn, limits->success_crit);
     struct text_buffer latency = format_text("ms;%" PRId64 ";%" PRId64 ";0",
                                              limits->latency_warn_ms, limits->latency_crit_ms);
+    size_t from = out->len;
 
     strbuf_addf(out, "%s ", level_names[f->health.level]);
     if (f->health.level == LEVEL_OK)
-        strbuf_addf(out, "%d of %d rules passed", f->health.passed, HEALTH_RULES);
+        add_passed(out, &f->health);
     else
         add_alarms(out, f);
+    add_notes(out, &f->health);
+    for (size_t i = from; i < out->len; i++) /* "|" starts the figures */
+        out->data[i] = out->data[i] == '|' ? '/' : out->data[i];
     strbuf_adds(out, " |");
     check_number(out, "rate", f->rate_10s, 1, ";;;0");
     check_number(out, "success", f->minute.success * 100, 2, success.text);
@@ -294,6 +332,21 @@ static void add_reasons(struct json_writer *w, const struct figures *f)
     json_end_array(w);
 }
 
+static void add_note_objects(struct json_writer *w, const struct notes *notes)
+{
+    json_begin_array(w, "notes");
+    for (int i = 0; i < notes->count; i++) {
+        const struct note *note = &notes->items[i];
+
+        json_begin_object(w, NULL);
+        json_string(w, "note", note_rules[note->kind].name);
+        json_text(w, "text", note->text);
+        json_bool(w, "is_doubt", note_rules[note->kind].is_doubt);
+        json_end_object(w);
+    }
+    json_end_array(w);
+}
+
 static void add_orders(struct json_writer *w, const struct figures *f)
 {
     const struct order_report *o = &f->orders;
@@ -403,6 +456,7 @@ void report_json(const struct figures *f, struct strbuf *out)
     add_lower(&w, "state", flow_state_names[f->state]);
     add_lower(&w, "health", level_names[f->health.level]);
     add_reasons(&w, f);
+    add_note_objects(&w, &f->health.notes);
     json_text(&w, "contact", f->settings->contact);
     add_figures(&w, figures_of_flow, f);
     json_begin_object(&w, "windows");

@@ -224,6 +224,20 @@ static bool is_reason(const struct view *v, int rule)
                      found == LEVEL_UNKNOWN && v->figures->state != FLOW_WAITING;
 }
 
+static int notice_notes(struct screen *s, const struct notes *notes, int y, int max)
+{
+    int rows = 0;
+
+    for (int i = 0; i < notes->count; i++) {
+        const struct note_rule *rule = &note_rules[notes->items[i].kind];
+
+        if (!rule->is_on_screen)
+            rows += put_notice(s, y + rows, max, rule->is_doubt ? STYLE_WARN : STYLE_NOTE, NULL,
+                               "i %s", notes->items[i].text);
+    }
+    return rows;
+}
+
 int panel_notices(struct screen *s, const struct view *v, int max)
 {
     const struct figures *f = v->figures;
@@ -243,6 +257,8 @@ int panel_notices(struct screen *s, const struct view *v, int max)
     }
     if (y > 1 && f->settings->contact && f->health.level > LEVEL_UNKNOWN)
         y += put_notice(s, y, max, STYLE_NOTE, NULL, "i Who helps: %s", f->settings->contact);
+    if (!f->is_catching_up)
+        y += notice_notes(s, &f->health.notes, y, max);
     if (f->order_table && f->order_table->overdue > 0 && !*f->order_table->lacks &&
         !is_reason(v, HEALTH_OVERDUE)) {
         char text[200];

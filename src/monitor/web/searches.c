@@ -55,7 +55,6 @@ static bool continue_search(const struct trackers *t, struct search *s)
         order_search_begin(&s->orders, t, id,
                            id ? t->since_ms : clock_wall_ms(t->clock) - 24 * HOUR_MS, &s->e) < 0)
         return false;
-    s->orders.takes_similar = true;
     return order_search_turn(&s->orders);
 }
 

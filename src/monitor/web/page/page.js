@@ -182,7 +182,7 @@ function headline(report) {
       : element('p', r.level, inReadersWords(r))));
   }
   if (report.health !== 'ok') return [element('p', 'unknown', report.reasons.map((r) => r.text).join('; '))];
-  if (!late) return [element('p', 'ok', 'All is well')];
+  if (!late) return report.notes.some((n) => n.is_doubt) ? [] : [element('p', 'ok', 'All is well')];
   return [element('p', 'warn', `${plural(late, 'order')} ${late === 1 ? 'waits' : 'wait'} too long. `,
     linkTo('#overdue-section', 'Which ones?'))];
 }
@@ -193,6 +193,7 @@ function helper() {
 
 function showVerdict(report) {
   const lines = headline(report);
+  lines.push(...report.notes.map((n) => element('p', n.is_doubt ? 'warn' : 'note', `${n.text}.`)));
   if (report.health !== 'ok') lines.push(...helper());
   show('topic', report.partitions.length ? report.partitions[0].topic : 'Orders');
   show('verdict', ...lines);
@@ -323,10 +324,10 @@ function stepsOf(events) {
   });
 }
 
-function showStory(story) {
+function storyOf(story) {
   const events = stepsOf(story.events);
   const customer = story.same_customer;
-  show('story',
+  return [
     customer ? element('p', 'warn', `There is both an order ${story.id} and a customer ${story.id}.`) : '',
     element('h2', '', `Order ${story.id}`),
     element('p', story.refused || story.is_overdue ? 'crit' : '', stateOf(story, events)),
@@ -334,7 +335,7 @@ function showStory(story) {
     element('p', 'soft', ...(story.customer ? ['customer ', orderLink(story.customer), ', '] : []),
       money(story.total, story.currency)),
     element('ol', '', ...events.map((e, i) => storyEvent(e, events[i - 1]))),
-    ...(customer ? customerTable(customer) : []));
+    ...(customer ? customerTable(customer) : [])];
 }
 
 function statusOf(order) {
@@ -358,18 +359,15 @@ function customerTable({ id, events }) {
 }
 
 // No order and no customer has this id, but perhaps several begin with it.
-function showSimilar({ id, text, similar, is_whole: isWhole }) {
-  if (!similar.length) {
-    show('story', element('p', '', text));
-    return;
-  }
+function similarTable({ id, text, similar, is_whole: isWhole }) {
+  if (!similar.length) return [element('p', '', text)];
   const customers = similar.filter((s) => s.is_customer).length;
   const orders = similar.length - customers;
   const count = [orders && plural(orders, 'order'), customers && plural(customers, 'customer')].filter(Boolean).join(' and ');
   const begin = similar.every((s) => s.id.toLowerCase().startsWith(id.toLowerCase())) ? 'begin with' : 'may be meant by';
-  show('story', element('h2', '', `${isWhole ? '' : 'At least '}${count} ${begin} ${id}`),
+  return [element('h2', '', `${isWhole ? '' : 'At least '}${count} ${begin} ${id}`),
     element('table', 'list', row('', [['Order or customer'], ['Status'], ['Since']], '', 'th'),
-      ...similar.map((s) => row(s.id, [[orderLink(s.id)], [s.status || ''], [s.since ? time(s.since) : '']]))));
+      ...similar.map((s) => row(s.id, [[orderLink(s.id)], [s.status || ''], [s.since ? time(s.since) : '']])))];
 }
 
 // A row for each order, of which several steps may have been refused. The newest comes last: no row moves under the
@@ -397,16 +395,41 @@ function showRefused(text) {
 
 const pause = (ms) => new Promise((done) => { setTimeout(done, ms); });
 
-async function showAnswer(id, answer) {
-  const isJson = answer.headers.get('content-type') === 'application/json';
-  if (id === null && answer.status === 200) showRefused(await answer.text());
-  else if (answer.status === 200) showStory(await answer.json());
-  else if (!isJson) show('story', element('p', '', await answer.text()));
-  else {
-    const found = await answer.json();
-    if (found.similar) showSimilar(found);
-    else show('story', ...customerTable(found));
+const askOrder = (id) => ask(`order?id=${encodeURIComponent(id)}`);
+
+/**
+ * Makes what the page shows for an answer about an order. The route finds exact ids only. If it suggests a single
+ * other one, the page shows that order, and says so.
+ * @param {Response} answer
+ * @param {boolean} followsSimilar
+ * @returns {Promise<?Array<Node|string>>} null while the monitor is still searching
+ */
+async function orderAnswer(answer, followsSimilar) {
+  if (answer.status === 202) return null;
+  if (answer.headers.get('content-type') !== 'application/json') return [element('p', '', await answer.text())];
+  const found = await answer.json();
+  if (answer.status === 200) return storyOf(found);
+  if (!found.similar) return customerTable(found);
+  if (found.similar.length !== 1 || !followsSimilar) return similarTable(found);
+  const other = await orderAnswer(await askOrder(found.similar[0].id), false);
+  return other && [element('p', 'warn', `No order ${found.id} is known. This is the only similar id:`), ...other];
+}
+
+/**
+ * @param {?string} id an order or a customer; null: the refused orders
+ * @param {() => boolean} isWanted false once the reader has asked for something else
+ * @returns {Promise<boolean>} false while the monitor is still searching
+ */
+async function showAnswer(id, isWanted) {
+  const answer = await (id === null ? ask('refused') : askOrder(id));
+  if (id === null && answer.status === 200) {
+    const text = await answer.text();
+    if (isWanted()) showRefused(text);
+    return true;
   }
+  const nodes = await orderAnswer(answer, true);
+  if (nodes && isWanted()) show('story', ...nodes);
+  return nodes !== null;
 }
 
 let question = null; // the one that is answered
@@ -424,10 +447,9 @@ async function follow() {
   while (id !== '' && question === mine) {
     let wait = REFRESH_MS;
     try {
-      const answer = await ask(id === null ? 'refused' : `order?id=${encodeURIComponent(id)}`);
+      const isAnswered = await showAnswer(id, () => question === mine);
       if (question !== mine) return;
-      if (answer.status !== 202) {
-        await showAnswer(id, answer);
+      if (isAnswered) {
         mine.isAnswered = true;
       } else {
         wait = SEARCH_MS;

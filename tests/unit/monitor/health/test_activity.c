@@ -177,6 +177,82 @@ TEST(what_kept_orders_waiting_is_named_after_it)
     }
 }
 
+/* An order each second for half an hour, up to now. `latency_at` gets the seconds until now. */
+static const char *judge_flow(struct activity *d, int64_t (*latency_at)(int ago_s))
+{
+    static struct figures f;
+
+    d->late_ms = 1000;
+    for (int ago_s = 1800; ago_s > 0; ago_s--) {
+        for (int i = 0; i < 3; i++) {
+            struct record_line r = message(0, 3 * (1800 - ago_s) + i, NOW - ago_s * 1000);
+
+            r.latency_ms = i == 0 ? latency_at(ago_s) : 10;
+            r.message.timestamp_ms = r.timestamp_ms - r.latency_ms;
+            feed(d, r);
+        }
+    }
+    feed_log(d, NOW - 30000, "INFO", "periodic metrics", "{\"lag\":0}");
+    f = take(d);
+    return f.health.findings[HEALTH_LATENCY].text;
+}
+
+static int64_t one_late_order_before(int ago_s)
+{
+    return ago_s == 900 || ago_s <= 300 ? 3000 : 10;
+}
+
+static int64_t a_late_order_each_minute(int ago_s)
+{
+    return ago_s % 60 == 0 || ago_s <= 300 ? 3000 : 10;
+}
+
+static int64_t another_slowdown_before(int ago_s)
+{
+    return (ago_s <= 900 && ago_s > 700) || ago_s <= 300 ? 3000 : 10;
+}
+
+TEST(a_slowdown_does_not_begin_with_earlier_late_orders)
+{
+    int64_t (*const flows[])(int) = {one_late_order_before, a_late_order_each_minute,
+                                     another_slowdown_before};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(flows) / sizeof(flows[0]); i++) {
+        struct activity *d = activity_new(100, 10);
+        const char *text = judge_flow(d, flows[i]);
+
+        if (!strstr(text, "Orders are delayed since 16:59"))
+            fail_msg("flow %zu: %s", i, text);
+        activity_free(d);
+    }
+}
+
+static int64_t a_slowdown_between_late_orders(int ago_s)
+{
+    return ago_s == 1200 || (ago_s <= 600 && ago_s > 480) || ago_s == 200 ? 3000 : 10;
+}
+
+TEST(a_slowdown_that_is_over_has_its_own_times)
+{
+    assert_string_equal(judge_flow(*state, a_slowdown_between_late_orders),
+                        "Orders were delayed 16:54-16:56; all orders are caught up");
+}
+
+/* The log is on the full disk, too. */
+TEST(a_count_of_waiting_orders_that_is_out_of_date_is_a_minimum)
+{
+    struct activity *d = *state;
+
+    d->events_reader.writer = WRITER_THERE;
+    feed_log(d, NOW - 45000, "ERROR", "journal cannot be written, all partitions wait", "{}");
+    feed_log(d, NOW - 40000, "INFO", "periodic metrics", "{\"lag\":7}");
+    feed_log(d, NOW - 30000, "INFO", "periodic metrics", "{\"lag\":7}");
+    assert_non_null(strstr(take(d).health.findings[HEALTH_DISK].text, ", at least 7 orders wait"));
+    feed_log(d, NOW - 1000, "INFO", "periodic metrics", "{\"lag\":47}");
+    assert_non_null(strstr(take(d).health.findings[HEALTH_DISK].text, ", 47 orders wait"));
+}
+
 TEST(orders_from_before_the_first_start_were_not_delayed)
 {
     feed_log(*state, NOW - 600000, "INFO", "tracker started", "{}");

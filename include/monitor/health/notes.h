@@ -1,0 +1,50 @@
+#pragma once
+
+#include <stdbool.h>
+
+/* A note is something that the verdict says to people without changing its level: that the topic
+ * has never had a record, or that processing is simulated. The exit status of --check, the status
+ * of /health and the metrics do not depend on notes. --check, --once, the screen, the page and
+ * --json show all of them, so a new note needs only a constant here and a row in notes.c. Pure.
+ *
+ * /health needs no key, so the text of a note names no order and no customer. */
+
+struct figures;
+
+/* In the order in which they are shown. */
+enum note_kind {
+    NOTE_EMPTY_TOPIC,
+    NOTE_OTHER_TOPIC,
+    NOTE_UNREAD_TOPIC,
+    NOTE_UNREAD_LINES,
+    NOTE_UNKNOWN_STATUS,
+    NOTE_SIMULATED,
+    NOTE_KINDS,
+};
+
+struct note {
+    enum note_kind kind;
+    char text[720]; /* whole sentences without the last full stop; not safe to print */
+};
+
+struct note_rule {
+    const char *name; /* for programs */
+    /* Writes the text of the note and returns true, if there is something to say. With several
+     * trackers, `f` are the figures of all together. */
+    bool (*find)(const struct figures *f, struct note *note);
+    bool is_doubt;     /* the rules may pass for the wrong reason: nobody says "All is well" */
+    bool is_on_screen; /* the screen and --once say it in a place of their own */
+};
+extern const struct note_rule note_rules[NOTE_KINDS];
+
+/* There is at most one note of each kind. */
+struct notes {
+    struct note items[NOTE_KINDS];
+    int count;
+};
+
+/* Replaces `notes` by those that apply now. */
+void notes_take(struct notes *notes, const struct figures *f);
+
+/* Returns the note of this kind, or NULL. */
+const struct note *notes_find(const struct notes *notes, enum note_kind kind);

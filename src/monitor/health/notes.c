@@ -1,0 +1,190 @@
+#include "monitor/health/notes.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "monitor/health/figures.h"
+
+/* Writes the text. Returns true, so that a rule can end with it. */
+__attribute__((format(printf, 2, 3))) static bool say(struct note *note, const char *fmt, ...)
+{
+    va_list ap;
+
+    va_start(ap, fmt);
+    vsnprintf(note->text, sizeof(note->text), fmt, ap);
+    va_end(ap);
+    utf8_trim(note->text);
+    return true;
+}
+
+/* ---- is it the right topic? ---- */
+
+/* The topic that a tracker reads, by its log. Returns NULL if that is unknown or it has ended. */
+static const char *topic_of(const struct figures *tracker)
+{
+    const char *topic = tracker->activity->log.topic;
+
+    return *topic && tracker->state < FLOW_STOPPED ? topic : NULL;
+}
+
+/* Returns the partition with the newest journal line, or NULL if there is no line. With a topic,
+ * only its partitions count. */
+static const struct partition *newest_partition(const struct figures *f, const char *topic)
+{
+    const struct partition *newest = NULL;
+
+    for (int i = 0; i < f->partition_count; i++) {
+        const struct partition *p = f->partitions[i].partition;
+
+        if (p->newest_ms > (newest ? newest->newest_ms : 0) && *p->topic &&
+            (!topic || strcmp(p->topic, topic) == 0))
+            newest = p;
+    }
+    return newest;
+}
+
+/* True if the trackers of the topic have all its partitions, and each partition ends at offset 0.
+ * A topic whose records retention has deleted ends at a later offset. */
+static bool has_never_had_a_record(const struct figures *f, const char *topic)
+{
+    const struct partition *newest = newest_partition(f, topic);
+    const struct figures *t;
+    int64_t empty = 0;
+    int64_t all = 1;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++) {
+        const struct activity_log *log = &t->activity->log;
+
+        if (!topic_of(t) || strcmp(topic_of(t), topic) != 0 || log->metrics_ms < log->started_ms)
+            continue;
+        if (newest && newest->newest_ms >= log->metrics_ms) /* the first record has just come */
+            return false;
+        for (int k = 0; k < log->metrics.partition_count; k++)
+            if (log->metrics.partitions[k].high_watermark != 0)
+                return false;
+        empty += log->metrics.assigned;
+        all = log->metrics.topic_partitions > all ? log->metrics.topic_partitions : all;
+    }
+    return empty >= all;
+}
+
+static bool find_empty_topic(const struct figures *f, struct note *note)
+{
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++)
+        if (topic_of(t) && has_never_had_a_record(f, topic_of(t)))
+            return say(note, "The topic %s has never had a record; check kafka.topic", topic_of(t));
+    return false;
+}
+
+/* This note ends with the first record of the new topic, so that a change on purpose is not
+ * reported for ever. */
+static bool find_other_topic(const struct figures *f, struct note *note)
+{
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++) {
+        const struct partition *newest = newest_partition(t, NULL);
+
+        if (topic_of(t) && newest && strcmp(newest->topic, topic_of(t)) != 0)
+            return say(note,
+                       "The tracker reads the topic %s, but the orders in its journal came from "
+                       "%s; check kafka.topic",
+                       topic_of(t), newest->topic);
+    }
+    return false;
+}
+
+/* Somebody has corrected the setting and has not restarted the tracker, or has started the tracker
+ * with other settings than the monitor. */
+static bool find_unread_topic(const struct figures *f, struct note *note)
+{
+    const char *other = NULL;
+    const struct figures *t;
+
+    for (int i = 0; f->settings->is_topic_set && (t = figures_tracker(f, i)); i++) {
+        if (!topic_of(t))
+            continue;
+        if (strcmp(topic_of(t), f->settings->topic) == 0)
+            return false;
+        other = topic_of(t);
+    }
+    return other && say(note, "kafka.topic is %s, but the tracker was started with the topic %s",
+                        f->settings->topic, other);
+}
+
+/* ---- what the figures leave out ---- */
+
+static bool find_unread_lines(const struct figures *f, struct note *note)
+{
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++) {
+        const struct reader *r = &t->events_reader;
+        uint64_t count = r->malformed + r->oversized + r->torn;
+
+        if (count > 0)
+            return say(note,
+                       "%" PRIu64 " line%s of %.400s cannot be read, so orders may be missing; a "
+                       "journal has one JSON object on each line, of at most 16 MiB",
+                       count, count == 1 ? "" : "s", r->path);
+        /* A tracker that runs is about to finish the line. */
+        if (r->unfinished > 0 && r->behind == 0 && r->writer != WRITER_THERE)
+            return say(note, "The last line of %.400s has no newline and is not counted", r->path);
+    }
+    return false;
+}
+
+/* After a typing error in the setting, no order of that status would ever be overdue. */
+static bool find_unknown_status(const struct figures *f, struct note *note)
+{
+    const struct order_summary *orders = f->order_table;
+
+    return orders && *orders->unknown_limit && !*orders->lacks &&
+           say(note, "order.overdue_after names the status \"%s\", which no order has had",
+               orders->unknown_limit);
+}
+
+static bool find_simulated(const struct figures *f, struct note *note)
+{
+    bool is_simulated = f->is_simulated;
+
+    for (int i = 0; i < f->tracker_count; i++)
+        is_simulated |= f->trackers[i].is_simulated && f->trackers[i].state < FLOW_STOPPED;
+    return is_simulated && say(note, "Processing is simulated: no code of yours gets the orders "
+                                     "until processor.kind is set");
+}
+
+/* ---- all notes ---- */
+
+const struct note_rule note_rules[NOTE_KINDS] = {
+    [NOTE_EMPTY_TOPIC] = {"empty_topic", find_empty_topic, .is_doubt = true},
+    [NOTE_OTHER_TOPIC] = {"other_topic", find_other_topic, .is_doubt = true},
+    [NOTE_UNREAD_TOPIC] = {"unread_topic", find_unread_topic, .is_doubt = true},
+    [NOTE_UNREAD_LINES] = {"unread_lines", find_unread_lines, .is_on_screen = true},
+    [NOTE_UNKNOWN_STATUS] = {"unknown_status", find_unknown_status},
+    [NOTE_SIMULATED] = {"simulated", find_simulated, .is_on_screen = true},
+};
+
+void notes_take(struct notes *notes, const struct figures *f)
+{
+    notes->count = 0;
+    for (int kind = 0; kind < NOTE_KINDS; kind++) {
+        struct note *note = &notes->items[notes->count];
+
+        note->kind = (enum note_kind)kind;
+        notes->count += note_rules[kind].find(f, note);
+    }
+}
+
+const struct note *notes_find(const struct notes *notes, enum note_kind kind)
+{
+    for (int i = 0; i < notes->count; i++)
+        if (notes->items[i].kind == kind)
+            return &notes->items[i];
+    return NULL;
+}

@@ -1,0 +1,233 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "monitor/health/health.h"
+#include "monitor/report/report.h"
+#include "monitor/screen/panel.h"
+#include "support/feed_log.h"
+#include "support/test.h"
+#include "support/usual_settings.h"
+
+#define NOW INT64_C(1795367071402) /* 2026-11-22T17:04:31.402Z */
+
+struct fixture {
+    struct activity *d;
+    struct figures_settings settings;
+    struct figures figures;
+    struct strbuf out;
+};
+
+static int set_up(void **state)
+{
+    static struct fixture f;
+
+    f = (struct fixture){.d = activity_new(10, 10), .settings = usual_settings};
+    f.d->events_reader = (struct reader){
+        .path = "tracker.events", .state = READER_OPEN, .was_at_end = true, .writer = WRITER_THERE};
+    f.d->log_reader = (struct reader){.path = "tracker.log", .state = READER_OPEN};
+    *state = &f;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct fixture *f = *state;
+
+    figures_release(&f->figures);
+    strbuf_release(&f->out);
+    order_table_free(f->d->order_table);
+    activity_free(f->d);
+    return 0;
+}
+
+static void start(struct activity *d, const char *topic, const char *processor)
+{
+    feed_log(d, NOW - 20000, "INFO", "tracker started",
+             format_text("{\"topic\":\"%s\",\"processor\":\"%s\"}", topic, processor).text);
+}
+
+/* The tracker has one of so many partitions, and has read all of it. */
+static void metrics(struct activity *d, int partition, int partitions, int end)
+{
+    char json[300];
+
+    snprintf(json, sizeof(json),
+             "{\"lag\":0,\"processor_in_flight\":0,\"topic_partitions\":%d,\"partitions\":[{"
+             "\"partition\":%d,\"offset\":%d,\"high_watermark\":%d,\"lag\":0}]}",
+             partitions, partition, end, end);
+    feed_log(d, NOW - 5000, "INFO", "periodic metrics", json);
+}
+
+static void record(struct activity *d, const char *time, const char *topic)
+{
+    struct journal_line line;
+    char text[400];
+    int len = snprintf(text, sizeof(text),
+                       "{\"timestamp\":\"2026-11-22T%s.000Z\",\"event_type\":\"message.received\","
+                       "\"kafka_topic\":\"%s\",\"kafka_partition\":0,\"kafka_offset\":0,"
+                       "\"deserialized\":true,\"outcome\":\"processed\",\"order_id\":\"1\","
+                       "\"order_status\":\"paid\"}",
+                       time, topic);
+
+    assert_int_equal(journal_line_parse(&line, text, (size_t)len), 0);
+    activity_event(d, &line, &(struct place){.tracker = d->number}, NOW);
+}
+
+/* Returns the names of the notes, each followed by a blank. */
+static const char *take(struct fixture *f)
+{
+    const struct notes *notes = &f->figures.health.notes;
+
+    figures_take(&f->figures, f->d, &f->settings, NOW);
+    health_take(&f->figures);
+    strbuf_reset(&f->out);
+    for (int i = 0; i < notes->count; i++)
+        strbuf_addf(&f->out, "%s ", note_rules[notes->items[i].kind].name);
+    return strbuf_text(&f->out);
+}
+
+static const char *report(struct fixture *f,
+                          void (*write)(const struct figures *f, struct strbuf *out))
+{
+    strbuf_reset(&f->out);
+    write(&f->figures, &f->out);
+    return strbuf_text(&f->out);
+}
+
+static void screen_of(const struct figures *f, struct strbuf *out)
+{
+    struct verdict verdict = {0};
+    struct screen s = {0};
+    struct ui ui;
+
+    ui_init(&ui);
+    screen_init(&s, 100, 30, true);
+    paint(&s, &(struct view){.figures = f, .tiles = f, .ui = &ui, .verdict = &verdict});
+    screen_text(&s, out);
+    screen_release(&s);
+    ui_release(&ui);
+}
+
+EACH_TEST(set_up, tear_down)
+
+TEST(a_note_is_in_each_report_and_leaves_the_level_as_it_is)
+{
+    static const char text[] = "The topic shop-ordres has never had a record; check kafka.topic";
+    struct fixture *f = *state;
+
+    start(f->d, "shop-ordres", "http");
+    metrics(f->d, 0, 1, 0);
+    assert_string_equal(take(f), "empty_topic ");
+    assert_int_equal(f->figures.health.level, LEVEL_OK);
+    assert_non_null(strstr(report(f, report_check), text));
+    assert_non_null(strstr(report(f, report_text), text));
+    assert_non_null(strstr(report(f, screen_of), text));
+    assert_non_null(strstr(report(f, report_json), "kafka.topic\",\"is_doubt\":true}]"));
+}
+
+TEST(a_topic_is_not_called_empty_without_evidence)
+{
+    struct fixture *f = *state;
+
+    metrics(f->d, 0, 1, 0);
+    feed_log(f->d, NOW - 4000, "INFO", "tracker started", "{\"topic\":\"shop\"}");
+    assert_string_equal(take(f), ""); /* those metrics are of the run before */
+    start(f->d, "shop", "http");
+    metrics(f->d, 0, 1, 7); /* retention has deleted its records */
+    assert_string_equal(take(f), "");
+    metrics(f->d, 0, 2, 0); /* a tracker elsewhere has the other partition */
+    assert_string_equal(take(f), "");
+    metrics(f->d, 0, 1, 0);
+    record(f->d, "17:04:30", "shop");
+    assert_string_equal(take(f), "");
+}
+
+TEST(several_trackers_know_together_that_their_topic_is_empty)
+{
+    struct fixture *f = *state;
+    struct activity *parts[2];
+
+    for (int i = 0; i < 2; i++) {
+        parts[i] = activity_new(10, 10);
+        parts[i]->name = "tracker";
+        activity_join(f->d, parts[i]);
+        start(parts[i], "shop", "http");
+        metrics(parts[i], i, 2, 0);
+    }
+    assert_string_equal(take(f), "empty_topic ");
+    metrics(parts[1], 1, 2, 3);
+    assert_string_equal(take(f), "");
+    activity_free(parts[0]);
+    activity_free(parts[1]);
+}
+
+/* The monitor reads the log before the journal. */
+TEST(another_topic_than_that_of_the_journal_is_named_until_its_first_record)
+{
+    struct fixture *f = *state;
+
+    start(f->d, "shop-ordres", "http");
+    metrics(f->d, 0, 1, 4);
+    record(f->d, "16:00:00", "shop-orders");
+    assert_string_equal(take(f), "other_topic ");
+    assert_non_null(strstr(report(f, report_check), "reads the topic shop-ordres, but the orders "
+                                                    "in its journal came from shop-orders"));
+    assert_string_equal(f->d->topic, "shop-ordres");
+    record(f->d, "17:04:30", "shop-ordres");
+    assert_string_equal(take(f), "");
+}
+
+TEST(a_topic_in_the_settings_that_no_tracker_reads_is_named_unless_it_is_the_default)
+{
+    struct fixture *f = *state;
+
+    start(f->d, "shop", "http");
+    assert_string_equal(take(f), "");
+    f->settings.is_topic_set = true;
+    assert_string_equal(take(f), "unread_topic ");
+    f->settings.topic = "shop";
+    assert_string_equal(take(f), "");
+}
+
+TEST(a_simulation_and_a_misspelt_status_are_noted)
+{
+    struct fixture *f = *state;
+
+    f->d->order_table = order_table_new("", "payed 2h", 10);
+    start(f->d, "shop", "simulate");
+    record(f->d, "17:04:30", "shop");
+    order_table_take(f->d->order_table, NOW, 0);
+    assert_string_equal(take(f), "unknown_status simulated ");
+}
+
+TEST(lines_that_were_not_read_are_noted_unless_a_tracker_is_writing_them)
+{
+    struct fixture *f = *state;
+
+    f->d->events_reader.unfinished = 20;
+    assert_string_equal(take(f), "");
+    f->d->events_reader.writer = WRITER_UNKNOWN;
+    assert_string_equal(take(f), "unread_lines ");
+    f->d->events_reader.unfinished = 0;
+    f->d->events_reader.oversized = 1;
+    assert_string_equal(take(f), "unread_lines ");
+}
+
+TEST(the_check_accounts_for_each_rule_that_has_not_passed)
+{
+    static const char line[] =
+        "OK 8 of 11 rules passed; not judged: success (too few records so far: 1), latency (too "
+        "few orders so far), overdue (unknown, as these journals lack 2 of 3 partitions) |";
+    struct fixture *f = *state;
+
+    f->d->order_table = order_table_new("", "2h", 10);
+    start(f->d, "shop", "http");
+    metrics(f->d, 0, 3, 1);
+    record(f->d, "17:04:30", "shop");
+    order_table_set_lacks(f->d->order_table, "2 of 3 partitions");
+    order_table_take(f->d->order_table, NOW, 0);
+    take(f);
+    report(f, report_check);
+    strbuf_cut(&f->out, strcspn(f->out.data, "|") + 1);
+    assert_string_equal(f->out.data, line);
+}
