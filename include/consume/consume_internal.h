@@ -32,9 +32,19 @@ bool drain_is_at_end(const struct consume *c, const struct lane *lane);
 /* Enters the next phase when the current one is over. */
 void drain_serve(struct consume *c);
 
-/* ---- report.c: what the flow logs about itself ---- */
+/* ---- first_contact.c: no record of the topic has fitted the settings yet ---- */
 
-/* At the end of a turn: logs when the processor becomes unavailable or available, when dead letters
- * are delayed or no longer are, and the metrics once per interval. Ends the flow if none of the
- * first records fits the settings. */
-void report_turn(struct consume *c);
+#define FIRST_CONTACT_REMEDY                                                                    \
+    "tracker --detect proposes the order.* settings that fit the newest records; to make dead " \
+    "letters of them after all, set dlq.breaker_consecutive to 1000000000"
+
+/* Ends the flow if none of the first records fits. If one does, notes that for the next run. */
+void first_contact_check(struct consume *c);
+
+/* ---- warnings.c and metrics.c: what the flow logs about itself ---- */
+
+/* Logs the conditions that have begun or ended in this turn. */
+void warnings_log(struct consume *c);
+
+/* Logs the metrics if their interval is over. */
+void metrics_log(struct consume *c);

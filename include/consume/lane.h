@@ -85,7 +85,7 @@ struct lane {
     bool is_parking_logged; /* that there are records in SLOT_PARKED */
 };
 
-/* What the tracker counts, for the metrics in the log (consume/report.c). Times are monotonic. */
+/* What the tracker counts, for the metrics in the log (consume/metrics.c). Times are monotonic. */
 struct metrics {
     int64_t started_ms;
     int64_t received; /* records that have a line */
@@ -159,6 +159,9 @@ bool lane_is_leaving(const struct lane *lane);
 
 /* True if the window is empty. */
 bool lane_is_idle(const struct lane *lane);
+
+/* True if the lane has records, and the processor is unavailable. */
+bool lane_waits_for_processor(const struct lane *lane, const struct lane_env *env);
 
 /* Takes a fetched record and starts with it. The lane must have room. It releases the record to the
  * source when the record has its line or is abandoned. */

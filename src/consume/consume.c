@@ -51,7 +51,9 @@ int consume_turn(struct consume *c, struct err *e)
     store_durable(c); /* only then may their offsets be committed */
     rebalance_release(c);
     drain_serve(c);
-    report_turn(c);
+    warnings_log(c);
+    first_contact_check(c);
+    metrics_log(c);
     return more || c->phase != before ? 0 : sleep_ms(c);
 }
 

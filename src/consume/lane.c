@@ -59,6 +59,11 @@ bool lane_is_idle(const struct lane *lane)
     return lane->slots.count == 0;
 }
 
+bool lane_waits_for_processor(const struct lane *lane, const struct lane_env *env)
+{
+    return env->pace.down_ms > 0 && !lane_is_idle(lane);
+}
+
 /* ---- journal lines ---- */
 
 /* Since the order's own timestamp, or else the record's. 0 if neither is known. */

@@ -1,0 +1,37 @@
+/* The first contact with a topic. Until one of its records has fitted the settings, a record that
+ * does not fit says more about the settings than about the record. So the lanes park such records
+ * instead of making dead letters of them. If the first hundred records are all like that, the
+ * tracker ends without a commit, and the user can correct the settings. */
+
+#include "consume/consume_internal.h"
+
+#define FIRST_RECORDS 100
+
+void first_contact_check(struct consume *c)
+{
+    const struct slot *slot = NULL;
+    bool can_read = false;
+    size_t waiting = 0;
+
+    if (!c->policy.is_first_contact)
+        return;
+    if (!c->env.is_first_contact) {
+        c->ports.journal->note_order(c->ports.journal->self);
+        c->policy.is_first_contact = false;
+    }
+    if (!c->env.is_first_contact || c->phase != CONSUME_RUNNING)
+        return;
+    for (size_t i = 0; i < c->lane_count; i++) {
+        const struct lane *lane = c->lanes[i];
+
+        waiting += lane->slots.counts[SLOT_PARKED];
+        can_read |= !drain_is_at_end(c, lane) && lane_has_room(lane, &c->env);
+        if (!slot)
+            slot = slots_first(&lane->slots, SLOT_PARKED);
+    }
+    if (!slot || (waiting < FIRST_RECORDS && can_read))
+        return;
+    err_set(&c->failure, ERR_USAGE, "none of %zu records fits the settings: %s; %s", waiting,
+            slot->error, FIRST_CONTACT_REMEDY);
+    consume_abort(c);
+}
