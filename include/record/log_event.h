@@ -123,6 +123,8 @@
         "orders of this group were only simulated, your code does not get them") \
     ROW(EVENT_GROUP_MEMBERS, "group.members", LOG_INFO, "other members of the group have changed") \
     ROW(EVENT_RECORD_DUPLICATE, "record.duplicate", LOG_WARN, "duplicate record skipped") \
+    ROW(EVENT_RECORD_WITHOUT_ID, "record.without_id", LOG_WARN, \
+        "the settings find no order id in the records, so their orders cannot be looked up") \
     ROW(EVENT_RECORD_RETRIED, "record.retried", LOG_WARN, "attempt failed, retrying") \
     ROW(EVENT_RECORD_ASSUMED, "record.assumed", LOG_WARN, \
         "the order counts as processed, but check the answer") \

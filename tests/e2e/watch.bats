@@ -95,6 +95,18 @@ places() {
   wait_for says_why "the group has no members (consumer group $KAFKA_CONSUMER_GROUP)"
 }
 
+@test "a watcher whose settings find no id in the records says so, and names --detect" {
+  make_topics 1 1
+  printf '{"orderId":"A%s"}\n' 1 2 | kcat -b "$KAFKA_BROKER" -P -t "$KAFKA_TOPIC"
+  kcat -b "$KAFKA_BROKER" -X auto.offset.reset=earliest -G "$KAFKA_CONSUMER_GROUP" "$KAFKA_TOPIC" -c 2 >/dev/null
+  PROCESSOR_KIND=watch drain 2>said
+  grep 'no order id.*tracker --detect' said
+  has_logged record.without_id
+  PROCESSOR_KIND=watch TRACKER_EVENTS_FILE=fitting.events drain -s order.format=json -s order.id_path=orderId 2>said
+  has_lines fitting.events 2
+  run ! grep 'no order id' said
+}
+
 @test "after the dead letter topic was deleted and created again, its dead letters count as before" {
   make_topics 1 1
   produce -n 4
