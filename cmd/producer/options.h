@@ -32,7 +32,8 @@ struct options {
 enum args_result options_read(int argc, char **argv, struct options *o, struct config *cfg,
                               struct err *e);
 
-/* All but --init. Each function prints the result and returns the exit status, or -1 with `e`. */
+/* What the producer does besides --init. Each function prints the result and returns the exit
+ * status, or -1 with `e`. */
 
 /* Sends orders until the end or a signal. */
 int send_run(const struct config *cfg, const struct options *o, const struct log *log,

@@ -61,7 +61,8 @@ size_t disk_write(int fd, const char *bytes, size_t len);
  * former file can read the new one; without one it gets `mode`. Returns 0, or -1 with errno. */
 int disk_replace(const char *path, const struct strbuf *text, mode_t mode);
 
-/* True if the folder of the file is there and allows this, as in access(2): W_OK to make files. */
+/* True if the folder of the file is there and allows this, as access(2) names it: W_OK for files to
+ * be made there. */
 bool disk_folder_allows(const char *path, int mode);
 
 /* Syncs the folder of the file to which `path` leads, also by symbolic links, so that the name of a

@@ -5,7 +5,8 @@
 
 /* Durations as people write them. Pure. */
 
-/* Reads 90s, 15m or 1d12h. Returns 0, or -1 without a change: no duration, 0, or over 100 years. */
+/* Reads 90s, 15m or 1d12h. Returns 0, or -1 if it is not a duration, is 0 or is over 100 years;
+ * then `*ms` is unchanged. */
 int duration_read(const char *text, size_t len, int64_t *ms);
 
 /* Reads a text such as "payment received 2h": a name, and a duration after its last blank. The

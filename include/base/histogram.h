@@ -34,5 +34,6 @@ int64_t histogram_quantile(const struct histogram *h, double q);
 int64_t histogram_median(const struct histogram *h);
 
 /* The share of things that last, given how long those lasted that have ended, and how old the
- * others are: these count only for as long as they have lasted (Kaplan and Meier). */
+ * others are: these count only for as long as they have lasted (the estimate of Kaplan and
+ * Meier). */
 double histogram_share_staying(const struct histogram *ended, const struct histogram *others);

@@ -83,8 +83,9 @@ bool json_tree_read(struct json_tree *tree, const char *bytes, size_t len, enum 
  * members of that name, the last one counts, as in most JSON libraries. */
 const struct json_node *json_tree_find(const struct json_node *root, const struct json_path *path);
 
-/* Appends a text that json_tree_read accepted, without the white space outside of strings. Half a
- * surrogate pair, as of an emoji that was cut, becomes U+FFFD: many readers refuse it. */
+/* Appends a text that json_tree_read accepted, without the white space outside of strings. Half
+ * a surrogate pair, as it remains of an emoji that was cut, becomes U+FFFD: many readers refuse
+ * it. */
 void json_minify(const char *bytes, size_t len, struct strbuf *out);
 
 /* Copies a text into `out`: at most `cap` - 1 bytes, cut between characters, and a NUL. Replaces

@@ -23,7 +23,8 @@ void stop_defer(void);
 void stop_begin_viewer(void);
 
 /* How often a stop was requested: 0 = continue, 1 = stop in good order, 2 and more = stop at once.
- * SIGHUP only counts as the first one: shell and system may both send it when a terminal closes. */
+ * SIGHUP counts only as the first request, because the shell and the system may both send it when a
+ * terminal is closed. */
 int stop_count(void);
 
 /* The exit status of a program that a signal stopped: 128 plus its number, as in shells. */

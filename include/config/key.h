@@ -57,8 +57,9 @@ struct key_variable {
 };
 struct key_variable key_variable(const struct key *key);
 
-/* True if `name` is one letter off an unset variable of ours, which `meant` gets. More letters
- * prove nothing: Kubernetes sets KAFKA_PORT, Kafka's image KAFKA_OPTS. */
+/* Returns true if `name` is one letter away from a variable of ours that is not set, and fills
+ * `meant` with it. More letters prove nothing: Kubernetes sets KAFKA_PORT, Kafka's image
+ * KAFKA_OPTS. */
 bool key_misspelt_variable(const char *name, struct key_variable *meant);
 
 /* Fills `e` for a name that is not in the table and suggests the nearest key. Returns -1. */

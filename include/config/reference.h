@@ -25,7 +25,8 @@ int reference_expand(const char *text, bool is_url, struct strbuf *out, struct e
 /* Returns true if `text` has a ${ that begins no reference and is not written as $${. */
 bool reference_is_misspelt(const char *text);
 
-/* Appends the file's content without the line ends after it. Returns 0, or -1 with ERR_USAGE. */
+/* Appends the content of the file without line ends after its last line. Returns 0, or -1 with
+ * ERR_USAGE. */
 int reference_read_file(const char *path, struct strbuf *out, struct err *e);
 
 /* Returns true if the whole text is one reference. Such a text is no secret itself. */

@@ -38,7 +38,8 @@ int value_check_url(const char *text, struct err *e);
 /* Accepts an empty text and what json_path_parse accepts. */
 int value_check_path(const char *text, struct err *e);
 
-/* Accepts a list for base/duration.h, or "": of names, or of durations that may follow a name. */
+/* Accepts a list for base/duration.h, or an empty text: of names, or of durations that may have a
+ * name before them. */
 int value_check_names(const char *text, struct err *e);
 int value_check_durations(const char *text, struct err *e);
 

@@ -56,7 +56,8 @@ void journal_renew_instance_id(struct journal *j);
 /* The port for the flow thread; valid until journal_close. */
 struct journal_port journal_port(struct journal *j);
 
-/* Opens the path again, then logs `event`, without fields. Unwritten lines go to the new file. */
+/* Opens the file again by its path, and then logs `event`, without fields. Lines that are not
+ * written yet go to the new one. */
 void journal_reopen(struct journal *j, enum log_event_id event);
 
 /* Writes and syncs all submitted lines, stops the thread, closes the file and frees. If the disk is

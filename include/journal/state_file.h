@@ -20,7 +20,8 @@ int state_file_read(const char *journal, struct checkpoint *s, struct err *e);
  * writes over the file. Returns 0, -1 with `e`, or 1 with `e` if neither is allowed. */
 int state_file_write(const char *journal, const struct checkpoint *s, struct err *e);
 
-/* Fills `device`, `inode`, `length`, `tail_hash` and `boot_id`. Returns 0, or -1 with errno. */
+/* Fills `device`, `inode`, `length` and `tail_hash` from the file, and `boot_id`. Returns 0, or -1
+ * with errno. */
 int state_file_identify(int fd, struct checkpoint *state);
 
 /* True when the state describes this file, or the file of which it is a copy. */

@@ -116,7 +116,8 @@ void kafka_consumer_suspect(struct kafka_consumer *c, struct kafka_partition *p)
 /* The next kafka_consumer_assign reads `partition` from the offset `next` on. */
 void kafka_consumer_begin(struct kafka_consumer *c, int32_t partition, int64_t next);
 
-/* True if kafka_consumer_assign is due: a partition begins, or librdkafka's offset is another. */
+/* Returns true when kafka_consumer_assign is due: a partition begins, or must be read from another
+ * offset than librdkafka's. */
 bool kafka_consumer_must_assign(const struct kafka_consumer *c);
 
 /* Makes librdkafka fetch the partitions that have begun, each from `next` on, and no others. With

@@ -71,7 +71,8 @@ const struct avro_node *avro_schema_field(const struct avro_node *n, const char 
 bool avro_schema_is_no_time(const struct avro_node *n);
 
 /* Appends a value as JSON: a union without the name of its type, a decimal as a number with its
- * digits, dates and times as numbers, an enum as its symbol, a uuid as its text, bytes and fixed as
- * base64. Returns true, or false with `e` if the bytes do not fit the schema. */
+ * digits, dates and times as the numbers that they are, an enum as its symbol, a uuid as its text,
+ * bytes and fixed as base64. Returns true, or false with `e` if the bytes do not fit
+ * the schema. */
 bool avro_value_to_json(const struct avro_node *root, const char *bytes, size_t len,
                         struct strbuf *json, struct err *e);

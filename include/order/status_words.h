@@ -3,7 +3,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* What the names of statuses mean, such as DELIVERED, order.delivered or OrderDelivered. Pure. */
+/* What the names of statuses mean: shops write them as DELIVERED, order.delivered, OrderDelivered
+ * or "delivered". Pure. */
 
 #define STATUS_SIZE 256 /* of a name and of a label */
 

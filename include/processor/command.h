@@ -22,7 +22,8 @@ struct command *command_open(const struct processor_options *options, struct pro
 /* A descriptor that is readable when next_result should be called. It belongs to `c`. */
 int command_wake_fd(const struct command *c);
 
-/* Closes the standard input of all workers. No attempt may start after this. Accepts NULL. */
+/* Closes the standard input of all workers, if `c` is not NULL. No attempt may be started after
+ * this. */
 void command_close_input(struct command *c);
 
 /* Closes the input and waits for all workers to exit, at most until `deadline_ms` (monotonic) or

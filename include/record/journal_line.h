@@ -83,5 +83,6 @@ struct journal_order {
     double total;
 };
 
-/* Fills `order` from the line. Older lines have the members of built-in orders in `order`. Pure. */
+/* Fills `order` from the line's members. Older lines of built-in orders have them only in `order`.
+ * Pure. */
 void journal_line_order(const struct journal_line *line, struct journal_order *order);

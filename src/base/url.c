@@ -24,7 +24,8 @@ bool url_read_login_literally(struct strbuf *url)
 
 /* ---- secrets ---- */
 
-/* The length of the reference (in a command, also a variable) that begins the text, or 0. */
+/* Returns the length of the reference (in a command, also a variable) that begins the text, or
+ * 0. */
 static size_t reference_len(const char *text, size_t len)
 {
     const char *end = len > 2 && memcmp(text, "${", 2) == 0 ? memchr(text, '}', len) : NULL;

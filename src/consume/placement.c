@@ -217,7 +217,8 @@ static bool is_in_new_log(enum start_kind kind)
     return kind == START_RECREATED || kind == START_CUT;
 }
 
-/* A reset or another log begins a new run. Else it is that of the tracker that came further. */
+/* A reset or another log begins another run. Otherwise it is that of the tracker that came
+ * further. */
 static uint64_t run_of(const struct placement_facts *k, enum start_kind kind, uint64_t new_run)
 {
     bool is_new = kind == START_SKIPPED || kind == START_REWIND || is_in_new_log(kind);

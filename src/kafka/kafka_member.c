@@ -402,7 +402,8 @@ static void refuse(struct kafka_member *m)
 
 /* ---- commits ---- */
 
-/* At DEBUG if another line explains the error: Kafka is unavailable, or partitions are lost. */
+/* At level DEBUG if another log line explains the error: Kafka is unavailable, or partitions are
+ * lost. */
 static void log_failure(const struct kafka_member *m, rd_kafka_resp_err_t err, const char *why)
 {
     static const int lost[] = {

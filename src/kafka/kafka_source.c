@@ -53,7 +53,8 @@ struct kafka_source {
 /* ---- the properties of a member ---- */
 
 /* Before librdkafka 2.6.1 cooperative-sticky can rebalance without end (#4800, #4783). A group
- * accepts only members with the same one, so during an upgrade some need the other. */
+ * accepts only members with the same one, so while its trackers are upgraded, some need the other.
+ */
 static const char *choose_assignor(bool is_other)
 {
     return (rd_kafka_version() < 0x020601ff) != is_other ? "range" : "cooperative-sticky";

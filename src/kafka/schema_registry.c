@@ -126,7 +126,8 @@ static void note_end_of_outage(struct schema_registry *r)
         log_plain(r->log, EVENT_REGISTRY_AVAILABLE, NULL);
 }
 
-/* True if the schema is known, or known to be missing. Else it is fetched when no other one is. */
+/* Returns true if the schema is known, or known to be missing. Otherwise it is fetched as soon as
+ * no other one is. */
 static bool is_settled(struct schema_registry *r, struct entry *entry)
 {
     int64_t now;

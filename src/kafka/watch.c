@@ -32,7 +32,8 @@ struct part {
     int64_t logged_to;   /* the same, of those in the log */
 };
 
-/* While a question is in progress, its thread uses the second part, and no record is answered. */
+/* While a question to Kafka is in progress, its thread uses the second part, and no record is
+ * answered. */
 struct watch {
     const struct config *cfg;
     const struct log *log;
@@ -116,7 +117,8 @@ static bool has_committed(const struct watch *w)
     return false;
 }
 
-/* True if a group with Kafka 4's protocol (KIP-848) is empty. rd_kafka_list_groups cannot tell. */
+/* True if a group with the protocol of Kafka 4 (KIP-848) has no members. rd_kafka_list_groups only
+ * knows that there is one. */
 static bool is_new_group_empty(const struct watch *w)
 {
     rd_kafka_queue_t *answers = rd_kafka_queue_new(w->scan.rk);

@@ -141,7 +141,8 @@ static const char *deleted_id(const struct order_format *f, const struct json_no
     return text_at(&before, root, ORDER_PATH_ID, arena);
 }
 
-/* Returns an amount of cents, or of another smallest unit (ISO 4217), in the currency itself. */
+/* Returns an amount of cents, or of what else the smallest unit of the currency is (ISO 4217), in
+ * the currency itself. */
 static const char *from_cents(const char *cents, const char *currency, struct arena *arena)
 {
     int decimals = currency_decimals(currency ? currency : "");

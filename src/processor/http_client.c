@@ -335,7 +335,8 @@ static bool begin_again(struct http_call *c, CURLcode code, long status)
     return is_repeated;
 }
 
-/* libcurl has finished the transfer. False if it must get `easy` again: `answer` is incomplete. */
+/* libcurl has finished the transfer. Returns true if `answer` is complete, or false if libcurl must
+ * get `easy` again. */
 static bool end_call(struct http_call *c, CURLcode code)
 {
     static const char undecoded[] = "(a body whose content-encoding cannot be decoded)";

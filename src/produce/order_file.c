@@ -423,7 +423,8 @@ static int copy(struct order_file *f, struct err *e)
     return 1;
 }
 
-/* Returns 1 if the beginning shows what the text is, 0 if more must be read, or -1 with `e`. */
+/* Looks at the beginning. Returns 1 if it shows what the text is, 0 if more must be read, or -1
+ * with `e`. */
 static int recognize(struct order_file *f, struct err *e)
 {
     struct strbuf *text = &f->reader.text;

@@ -322,7 +322,8 @@ static int fail_foreign(const struct dead_letter_partition *d, struct err *e)
         d->partition, d->committed, strbuf_text(&text));
 }
 
-/* Returns where to begin. The commit may be of a recreated topic, or of expired records. */
+/* Returns where to begin. The commit may belong to a topic that was recreated since, or to records
+ * that have expired. */
 static int64_t find_start(struct redrive_progress *before, const struct dead_letter_partition *d,
                           const struct log *log)
 {

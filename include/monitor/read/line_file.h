@@ -6,7 +6,8 @@
 #include "base/err.h"
 #include "base/line_reader.h"
 
-/* Reads the lines of a file that may be compressed with gzip, as by rotation. */
+/* Reads the lines of a file that may be compressed with gzip, as rotation does it with old
+ * journals. */
 struct line_file {
     struct line_reader text; /* what was read: line_reader_next returns its lines */
     void *gzip;              /* zlib's */

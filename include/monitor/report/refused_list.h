@@ -9,6 +9,7 @@
 /* The list of refused orders, for `monitor --refused` and the page. Pure. */
 
 /* Appends the orders, the latest refusal first: as a JSON object for each, or for people, whose
- * clock is `offset_at` seconds ahead of UTC. An order without an id is named by its place. */
+ * clock is `offset_at` seconds ahead of UTC. What was refused for its missing id is named by the
+ * place of its record. */
 void refused_list(const struct refused *r, int (*offset_at)(int64_t ms), bool as_json,
                   struct strbuf *out);

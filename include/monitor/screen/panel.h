@@ -46,7 +46,8 @@ void detail_lines(const char *json, size_t len, struct strbuf *out);
 
 /* ---- panels ---- */
 
-/* Each panel paints itself into a rectangle. A new one needs a place in a layout of paint.c. */
+/* Each panel paints itself into a rectangle. A new one also needs a place in a layout of
+ * paint.c. */
 
 void panel_orders(struct screen *s, const struct view *v, struct rect r);
 void panel_flow(struct screen *s, const struct view *v, struct rect r);

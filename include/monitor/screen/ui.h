@@ -132,5 +132,6 @@ bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDE
 int ui_rows(const struct ui *ui, const struct activity *d, bool is_log, const struct row **rows,
             int height, int *chosen);
 
-/* The place of the chosen line, or else of the newest one; NULL if the list is empty or a table. */
+/* The place of the chosen line, or of the newest one shown if none is chosen; NULL if the list is
+ * empty or a table. */
 const struct place *ui_chosen_place(const struct ui *ui, const struct activity *d);

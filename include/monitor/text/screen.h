@@ -78,7 +78,8 @@ void screen_release(struct screen *s);
 /* The cell at x, y, which must be within the grid. */
 struct cell *screen_at(const struct screen *s, int x, int y);
 
-/* Puts text at x, y, in at most `room` columns: whole characters only. Returns the columns used. */
+/* Puts text at x, y, in at most `room` columns. Returns the columns used. A wide character that
+ * does not fit is left out. */
 int screen_put(struct screen *s, int x, int y, int room, enum style style, const char *text);
 int screen_put_bytes(struct screen *s, int x, int y, int room, enum style style, const char *text,
                      size_t len);

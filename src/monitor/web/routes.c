@@ -80,7 +80,8 @@ static void answer_search(struct site *site, const char *id, bool wants_json,
     }
 }
 
-/* Keeps the key in a cookie and leads to the address without it, which can be sent to others. */
+/* Keeps the key in a cookie and leads to the same address without it, which can be sent to others:
+ * they are asked for the key. */
 static void answer_key(const struct site *site, const struct httpd_request *r,
                        struct httpd_answer *answer)
 {
