@@ -11,6 +11,8 @@
 #include "base/disk.h"
 #include "base/stop.h"
 #include "monitor/health/health.h"
+#include "monitor/screen/describe.h"
+#include "monitor/screen/paint.h"
 #include "monitor/screen/term.h"
 #include "monitor/text/format.h"
 

@@ -10,6 +10,7 @@
 #include "base/utf8.h"
 #include "config/config.h"
 #include "config/key.h"
+#include "config/secret.h"
 #include "config/suggest.h"
 #include "config/trace_section.h"
 #include "config/value.h"

@@ -5,6 +5,7 @@
 #include "base/porcelain.h"
 #include "config/config.h"
 #include "config/key.h"
+#include "config/secret.h"
 #include "config/trace_section.h"
 #include "config/value.h"
 

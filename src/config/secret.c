@@ -1,4 +1,4 @@
-#include "config/key.h"
+#include "config/secret.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/url.h"
 #include "config/config.h"
+#include "config/key.h"
 #include "config/reference.h"
 
 /* Prefixes of librdkafka properties, none of which is secret. */

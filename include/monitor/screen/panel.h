@@ -20,30 +20,6 @@ struct view {
     double read_rate;  /* bytes of history per second; 0: unknown */
 };
 
-/* ---- the whole screen: paint.c ---- */
-
-/* Paints the whole screen in the largest layout that fits. Any size will do. */
-void paint(struct screen *s, const struct view *v);
-
-/* How many rows the active list has on a screen of this size: the `page` of ui_press. */
-int paint_page(int width, int height, const struct ui *ui);
-
-/* Scrolls the detail back to its end on a screen of this size if it is further down. */
-void paint_limit_detail(int width, int height, bool ascii, struct ui *ui);
-
-/* ---- the details of a row: describe.c ---- */
-
-/* Returns the place of the chosen line, or NULL. In a table, appends the details of the chosen
- * error group, partition or tracker as lines "name: value", and returns the place of the latest
- * line of the group. The view's figures must be up to date. The text is not safe to print: it has
- * names and errors as they came. */
-const struct place *describe_chosen(const struct view *v, struct strbuf *out);
-
-/* Appends a line of JSON in a form for people: one member per row as "name: value", nested members
- * indented. Strings are unescaped, with spaces for line breaks; numbers keep their digits. Appends
- * the line unchanged if json_tree_read does not accept it, or it is longer than 4 MiB. Pure. */
-void detail_lines(const char *json, size_t len, struct strbuf *out);
-
 /* ---- panels ---- */
 
 /* Each panel paints itself into a rectangle. A new one also needs a place in a layout of

@@ -1,4 +1,4 @@
-#include "monitor/screen/panel.h"
+#include "monitor/screen/describe.h"
 
 #include <inttypes.h>
 #include <stdbool.h>

@@ -1,4 +1,4 @@
-#include "monitor/screen/panel.h"
+#include "monitor/screen/paint.h"
 
 /* ---- layouts ---- */
 

@@ -9,6 +9,7 @@
 #include "base/strbuf.h"
 #include "config/config.h"
 #include "config/key.h"
+#include "config/secret.h"
 #include "support/no_settings.h"
 #include "support/test.h"
 

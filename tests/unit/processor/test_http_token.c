@@ -22,7 +22,7 @@ static int set_up(void **state)
     struct fixture *f = test_calloc(1, sizeof(*f));
     int fd;
 
-    snprintf(f->path, sizeof(f->path), "/tmp/test_token.XXXXXX");
+    snprintf(f->path, sizeof(f->path), "/tmp/test_http_token.XXXXXX");
     fd = mkstemp(f->path);
     assert_true(fd >= 0);
     close(fd);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "monitor/health/health.h"
+#include "monitor/screen/describe.h"
 #include "monitor/screen/panel.h"
 #include "support/test.h"
 #include "support/usual_settings.h"

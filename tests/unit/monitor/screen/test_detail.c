@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "base/strbuf.h"
+#include "monitor/screen/describe.h"
 #include "monitor/screen/panel.h"
 #include "support/test.h"
 

@@ -12,6 +12,7 @@
 #include "base/utf8.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
+#include "monitor/screen/paint.h"
 #include "monitor/screen/panel.h"
 #include "record/journal_line_write.h"
 #include "support/facts.h"

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "monitor/screen/paint.h"
 #include "monitor/screen/panel.h"
 #include "monitor/screen/ui.h"
 #include "support/test.h"

@@ -31,7 +31,7 @@ static void make_file(struct file *f, int64_t lines, int longest, uint64_t seed)
     int64_t time = 1000000;
     char text[RFC3339_SIZE];
 
-    *f = (struct file){.path = "/tmp/test_history.XXXXXX", .lines = lines};
+    *f = (struct file){.path = "/tmp/test_tail_source.XXXXXX", .lines = lines};
     f->starts = calloc((size_t)lines, sizeof(*f->starts));
     f->times = calloc((size_t)lines, sizeof(*f->times));
     rng_seed(&rng, seed);

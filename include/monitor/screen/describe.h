@@ -1,0 +1,19 @@
+#pragma once
+
+#include <stddef.h>
+
+#include "base/strbuf.h"
+#include "monitor/screen/panel.h"
+
+/* The details that the screen shows about the chosen row of a list. Pure. */
+
+/* Returns the place of the chosen line, or NULL. In a table, appends the details of the chosen
+ * error group, partition or tracker as lines "name: value", and returns the place of the latest
+ * line of the group. The view's figures must be up to date. The text is not safe to print: it has
+ * names and errors as they came. */
+const struct place *describe_chosen(const struct view *v, struct strbuf *out);
+
+/* Appends a line of JSON in a form for people: one member per row as "name: value", nested members
+ * indented. Strings are unescaped, with spaces for line breaks; numbers keep their digits. Appends
+ * the line unchanged if json_tree_read does not accept it, or it is longer than 4 MiB. Pure. */
+void detail_lines(const char *json, size_t len, struct strbuf *out);

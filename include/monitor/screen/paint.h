@@ -1,0 +1,16 @@
+#pragma once
+
+#include <stdbool.h>
+
+#include "monitor/screen/panel.h"
+
+/* The whole screen: which panel goes where in a terminal of a given size. Pure. */
+
+/* Paints the whole screen in the largest layout that fits. Any size will do. */
+void paint(struct screen *s, const struct view *v);
+
+/* How many rows the active list has on a screen of this size: the `page` of ui_press. */
+int paint_page(int width, int height, const struct ui *ui);
+
+/* Scrolls the detail back to its end on a screen of this size if it is further down. */
+void paint_limit_detail(int width, int height, bool ascii, struct ui *ui);
