@@ -101,7 +101,7 @@ check_includes() {
           print FILENAME ":" FNR ": " room " may not include " folder " (\"" name "\")"
         else if (!has_folder && room != "cmd")
           print FILENAME ":" FNR ": \"" name "\" has no room before it"
-        else if (name == "kafka/kafka_internal.h" && room != "kafka")
+        else if (name ~ /^kafka\/kafka_(internal|login|ask|scan)\.h$/ && room != "kafka")
           print FILENAME ":" FNR ": only kafka may include librdkafka (\"" name "\")"
         next
       }

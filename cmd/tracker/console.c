@@ -57,11 +57,6 @@ static const char *or_dash(const char *text)
 
 static void show_record(struct console *c, const struct record_line *r)
 {
-    static const char *const words[RECORD_OUTCOME_COUNT] = {
-        [RECORD_PROCESSED] = "processed",
-        [RECORD_DEAD_LETTERED] = "dead-lettered",
-        [RECORD_DROPPED] = "dropped",
-    };
     char now[RFC3339_SIZE];
     char attempts[40] = "";
     char dead_letter[320] = "";
@@ -70,8 +65,8 @@ static void show_record(struct console *c, const struct record_line *r)
     if (r->attempts > 1)
         snprintf(attempts, sizeof(attempts), " after %d attempts", r->attempts);
     console_say(c, "%.12s  partition %" PRId32 " offset %" PRId64 "  %s%s, latency %" PRId64 " ms",
-                now + 11, r->message.partition, r->message.offset, words[r->outcome], attempts,
-                r->latency_ms);
+                now + 11, r->message.partition, r->message.offset, record_outcome_word(r->outcome),
+                attempts, r->latency_ms);
     if (r->dlq_topic)
         snprintf(dead_letter, sizeof(dead_letter), " -> %s/%" PRId32 " offset %" PRId64,
                  r->dlq_topic, r->dlq_partition, r->dlq_offset);

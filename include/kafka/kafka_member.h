@@ -4,6 +4,7 @@
 #include <stddef.h>
 
 #include "base/err.h"
+#include "kafka/kafka_ask.h"
 #include "kafka/kafka_consumer.h"
 #include "port/source.h"
 

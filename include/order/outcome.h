@@ -6,6 +6,12 @@
 enum record_outcome { RECORD_PROCESSED, RECORD_DEAD_LETTERED, RECORD_DROPPED };
 #define RECORD_OUTCOME_COUNT (RECORD_DROPPED + 1)
 
+/* The name of an outcome in the journal and in JSON, which must not change: "dead_lettered". */
+const char *record_outcome_name(enum record_outcome outcome);
+
+/* The same for people: "dead-lettered". */
+const char *record_outcome_word(enum record_outcome outcome);
+
 /* Why a record failed. */
 enum record_reason {
     RECORD_REASON_NONE, /* it did not fail, or nobody knows why; its name is OTHER */

@@ -122,8 +122,6 @@ const char *trace_kind_name(enum trace_kind kind);
 /* The `event_type` of a record that failed for this reason, or did not fail. */
 const char *record_event_type(enum record_reason reason);
 
-const char *record_outcome_name(enum record_outcome outcome);
-
 /* A line about the offsets [from, to) of a partition. */
 struct range_line {
     enum journal_kind kind; /* JOURNAL_GAP, JOURNAL_SKIP or JOURNAL_REPLAY */

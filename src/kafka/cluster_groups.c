@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "kafka/cluster_questions.h"
+#include "kafka/kafka_ask.h"
 
 /* Questions about consumer groups. librdkafka's admin calls end by themselves when their time is
  * over, so each one is awaited, and no answer can come to memory that is gone. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "kafka/kafka_login.h"
 
 #define SERVE_MS        50
 #define PAUSE_MS        1000 /* without a call of read, after which fetching may have paused too */

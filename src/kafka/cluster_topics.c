@@ -3,6 +3,8 @@
 
 #include "base/mem.h"
 #include "kafka/cluster_questions.h"
+#include "kafka/kafka_ask.h"
+#include "kafka/kafka_login.h"
 
 /* The client that asks, and its questions about topics and their offsets. */
 

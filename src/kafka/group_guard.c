@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/stop.h"
+#include "kafka/kafka_ask.h"
 #include "kafka/kafka_internal.h"
 #include "kafka/offset_query.h"
 #include "record/commit_text.h"

@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "base/stop.h"
+#include "kafka/kafka_ask.h"
 #include "kafka/kafka_client.h"
 
 #define CREATE_TIMEOUT_MS 10000

@@ -1,8 +1,10 @@
+#include "kafka/kafka_ask.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "kafka/kafka_internal.h"
+#include "kafka/kafka_login.h"
 #include "kafka/kafka_topic_id.h"
 
 /* Questions to Kafka. Each blocks until there is an answer, or its time is over. */

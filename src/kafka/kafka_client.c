@@ -6,6 +6,8 @@
 
 #include "base/stop.h"
 #include "base/wake.h"
+#include "kafka/kafka_ask.h"
+#include "kafka/kafka_login.h"
 #include "kafka/kafka_topic_id.h"
 
 /* librdkafka's errors, log lines and statistics show whether Kafka can be reached, and why not. */

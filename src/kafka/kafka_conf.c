@@ -11,6 +11,7 @@
 #include "config/suggest.h"
 #include "config/value.h"
 #include "kafka/kafka_internal.h"
+#include "kafka/kafka_login.h"
 #include "record/log_event.h"
 
 static const struct kafka_property common[] = {

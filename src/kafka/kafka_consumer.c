@@ -5,7 +5,9 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "kafka/kafka_ask.h"
 #include "kafka/kafka_internal.h"
+#include "kafka/kafka_login.h"
 #include "record/log_event.h"
 
 /* The way of a record: librdkafka fetches each partition into a queue of its own, as

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/stop.h"
+#include "kafka/kafka_ask.h"
 #include "kafka/kafka_consumer.h"
 #include "kafka/kafka_internal.h"
 #include "record/log_event.h"

@@ -1,3 +1,5 @@
+#include "kafka/kafka_login.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -6,7 +8,6 @@
 #include "base/mem.h"
 #include "base/shell_command.h"
 #include "config/reference.h"
-#include "kafka/kafka_internal.h"
 #include "kafka/kafka_topic_id.h"
 #include "kafka/oauth_token.h"
 

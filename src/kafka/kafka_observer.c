@@ -6,6 +6,8 @@
 #include "base/stop.h"
 #include "kafka/cluster_questions.h"
 #include "kafka/cluster_reader.h"
+#include "kafka/kafka_ask.h"
+#include "kafka/kafka_login.h"
 
 #define TRY_MS   1000
 #define PAUSE_MS 100

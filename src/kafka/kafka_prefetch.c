@@ -1,3 +1,4 @@
+#include "kafka/kafka_ask.h"
 #include "kafka/kafka_consumer.h"
 #include "record/log_event.h"
 

@@ -10,8 +10,10 @@
 #include "base/standard.h"
 #include "base/stop.h"
 #include "config/suggest.h"
+#include "kafka/kafka_ask.h"
 #include "kafka/kafka_client.h"
 #include "kafka/kafka_internal.h"
+#include "kafka/kafka_scan.h"
 
 #define METADATA_MS   5000 /* for one request, which a stop cannot interrupt */
 #define SERVE_MS      50

@@ -1,5 +1,7 @@
+#include "kafka/kafka_scan.h"
+
 #include "base/stop.h"
-#include "kafka/kafka_internal.h"
+#include "kafka/kafka_ask.h"
 
 #define POLL_MS 100
 

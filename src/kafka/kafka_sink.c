@@ -7,8 +7,10 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "kafka/kafka_ask.h"
 #include "kafka/kafka_client.h"
 #include "kafka/kafka_internal.h"
+#include "kafka/kafka_login.h"
 #include "record/log_event.h"
 
 /* The way of a record: send_record copies it and gives it to librdkafka, on_report gets the result,

@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "kafka/kafka_ask.h"
 #include "kafka/kafka_member.h"
 #include "kafka/offset_probe.h"
 #include "record/log_event.h"

@@ -3,7 +3,9 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "kafka/kafka_ask.h"
 #include "kafka/kafka_internal.h"
+#include "kafka/kafka_login.h"
 #include "kafka/kafka_topic_id.h"
 #include "record/log_event.h"
 

@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "kafka/kafka_ask.h"
 #include "record/commit_text.h"
 
 #define ASK_MS    5000   /* for several requests: a slow connection needs the round trips */

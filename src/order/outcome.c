@@ -2,6 +2,25 @@
 
 #include <string.h>
 
+static const struct {
+    const char *name;
+    const char *word;
+} outcomes[RECORD_OUTCOME_COUNT] = {
+    [RECORD_PROCESSED] = {"processed", "processed"},
+    [RECORD_DEAD_LETTERED] = {"dead_lettered", "dead-lettered"},
+    [RECORD_DROPPED] = {"dropped", "dropped"},
+};
+
+const char *record_outcome_name(enum record_outcome outcome)
+{
+    return outcomes[outcome].name;
+}
+
+const char *record_outcome_word(enum record_outcome outcome)
+{
+    return outcomes[outcome].word;
+}
+
 static const char *const names[RECORD_REASON_COUNT] = {
     [RECORD_REASON_NONE] = "OTHER",   [RECORD_DESERIALIZE] = "DESERIALIZE",
     [RECORD_VALIDATE] = "VALIDATE",   [RECORD_NULL_VALUE] = "NULL_VALUE",

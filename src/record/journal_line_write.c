@@ -46,17 +46,6 @@ const char *trace_kind_name(enum trace_kind kind)
     return names[kind];
 }
 
-const char *record_outcome_name(enum record_outcome outcome)
-{
-    static const char *const names[RECORD_OUTCOME_COUNT] = {
-        [RECORD_PROCESSED] = "processed",
-        [RECORD_DEAD_LETTERED] = "dead_lettered",
-        [RECORD_DROPPED] = "dropped",
-    };
-
-    return names[outcome];
-}
-
 const char *record_event_type(enum record_reason reason)
 {
     switch (reason) {

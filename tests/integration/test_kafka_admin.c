@@ -8,6 +8,7 @@
 #include "base/stop.h"
 #include "kafka/kafka_admin.h"
 #include "kafka/kafka_internal.h"
+#include "kafka/kafka_login.h"
 #include "kafka/kafka_preflight.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"

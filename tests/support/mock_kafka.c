@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "kafka/kafka_consumer.h"
+#include "kafka/kafka_login.h"
 #include "support/test.h"
 
 static rd_kafka_t *client(rd_kafka_type_t type, const char *const *properties)
