@@ -3,6 +3,7 @@
 
 #include "monitor/health/health.h"
 #include "monitor/report/report.h"
+#include "monitor/screen/paint.h"
 #include "monitor/screen/panel.h"
 #include "support/feed_log.h"
 #include "support/test.h"
