@@ -21,6 +21,7 @@
 #include "monitor/health/health.h"
 #include "monitor/read/merge.h"
 #include "monitor/read/order_search.h"
+#include "monitor/report/openmetrics.h"
 #include "monitor/report/report.h"
 #include "monitor/screen/term.h"
 #include "monitor/text/format.h"

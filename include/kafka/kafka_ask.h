@@ -38,7 +38,8 @@ rd_kafka_resp_err_t kafka_find_offsets(rd_kafka_t *rk, rd_kafka_topic_partition_
 rd_kafka_resp_err_t kafka_read_commits(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,
                                        int timeout_ms);
 
-/* What brokers say about a group in time, or NULL. Free it with rd_kafka_group_list_destroy. */
+/* Returns what the brokers that answer in time say about a group, or NULL. Free it with
+ * rd_kafka_group_list_destroy. */
 const struct rd_kafka_group_list *kafka_ask_group(rd_kafka_t *rk, const char *group,
                                                   int timeout_ms);
 

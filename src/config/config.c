@@ -123,7 +123,8 @@ void config_set_property(struct config *cfg, const char *name, const char *value
 
 /* ---- Environment ---- */
 
-/* Returns the variable, or NULL if it is empty: `NAME= program` is a common way to unset it. */
+/* Returns the variable, or NULL if it is empty, too: `NAME= program` is a common way to unset
+ * it. */
 static const char *variable(const char *name)
 {
     const char *value = name ? getenv(name) : NULL;

@@ -168,7 +168,8 @@ static void find_processor(struct checkpoint *s, int fd)
 /* ---- the whole recovery ---- */
 
 /* Reads what follows the state file, which a power loss may have damaged: then all of it is moved
- * aside, if a file for it can be made. Without a state file of this journal, all of it counts. */
+ * aside, if a file for it can be made. Without a state file, or with one of an unknown file, the
+ * whole journal counts. */
 static int recover(struct recovery *r, int fd, struct err *e)
 {
     bool is_trusted = !state_file_is_before_boot(r->state) || !disk_folder_allows(r->path, W_OK);

@@ -94,8 +94,9 @@ void kafka_client_delayed(struct kafka_client *c)
 static void note_reason(struct kafka_client *c, const char *text)
 {
     int64_t now = clock_now_ms();
-    /* The broker is reached after all, and closes the connection: probably a setting is wrong. At
-     * first it may only mean that it starts: a container's port is open before the Kafka in it. */
+    /* The broker is reached after all, and closes the connection: probably a setting is wrong. For
+     * some time it may only mean that it starts: a container's port is open before the Kafka in it.
+     */
     bool is_over = !c->was_up && has_exact_reason(c) && now - c->reason_ms >= CHANGED_MS;
     struct kafka_reason reason = c->reason;
 

@@ -270,7 +270,8 @@ static void check_reading(struct preflight *p, const char *topic, const char *gr
 
 /* ---- writing dead letters ---- */
 
-/* DescribeTopics of librdkafka 2.3.0. The program may run with another version. */
+/* DescribeTopics of librdkafka 2.3.0. The program may run with another version than it was built
+ * with. */
 static struct {
     void *(*TopicCollection_of_topic_names)(const char **names, size_t count);
     void (*TopicCollection_destroy)(void *topics);

@@ -270,7 +270,8 @@ void figures_take_log(struct figures *f, const struct activity *d);
 extern const char *const flow_state_names[]; /* "LIVE" */
 extern const char *const trend_texts[];      /* "shrinking" */
 
-/* A row per figure: name in --json, place in a struct, format. -1, NAN and NULL mean unknown. */
+/* One row per figure: its name in --json, its place in a struct, its format. -1, NAN and NULL mean
+ * unknown. */
 
 /* The type of the struct member; macros in figures.c derive it. */
 enum figure_type {

@@ -46,7 +46,8 @@ int64_t life_time(const struct life_event *e);
 /* True if the order carries one time for all its events, such as its date. */
 bool life_has_one_time(const void *items, size_t count, size_t size);
 
-/* Sorts events, the latest last. An item has `size` bytes and begins with its struct life_event. */
+/* Sorts the events of an order, the latest last. An item has `size` bytes and begins with its
+ * struct life_event. */
 void life_sort(void *items, size_t count, size_t size);
 
 /* The places, among the sorted events, of the latest ones with a total and a customer; -1: none.

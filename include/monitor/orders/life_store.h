@@ -39,8 +39,9 @@ const char *life_customer(const struct life *o);
 /* Finds an order, or returns NULL. `customer` is NULL for the first shop with this id. */
 struct life *life_find(const struct life_store *s, const char *id, const char *customer);
 
-/* Adds an order, or puts it in place of `old`, which has the same id. Copies events and texts,
- * which must not be in the store. If it takes no more than `old`, no other one moves. */
+/* Adds an order, or puts it in place of `old`, which has the same id. The events and the texts are
+ * copied; they must not be those in the store. If it takes no more than `old`, the others stay
+ * where they are. */
 void life_put(struct life_store *s, struct life *old, const struct life *head,
               const struct life_event *events, const char *id, const char *customer);
 

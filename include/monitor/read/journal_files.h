@@ -56,5 +56,6 @@ bool journal_files_read(struct journal_files *f, const struct tail_sink *sink);
 bool journal_files_poll(struct journal_files *f, const struct clock *clock,
                         const struct tail_sink *sink);
 
-/* How many bytes of the files on disk were read. `size`, which may be NULL, gets that of all. */
+/* How many bytes of the files, as they are on disk, were read. `size`, which may be NULL, gets that
+ * of all. */
 int64_t journal_files_position(const struct journal_files *f, int64_t *size);

@@ -24,14 +24,3 @@ void report_overdue(const struct order_table *l, size_t max, int64_t now_ms,
 /* One line for Nagios: the level, the worst finding, and after a "|" some figures with their
  * limits. The exit status that goes with it is in level_statuses. */
 void report_check(const struct figures *f, struct strbuf *out);
-
-/* The classic text format of Prometheus differs from OpenMetrics: the name of a counter's family
- * ends in "_total", and there are no units and no "# EOF". node_exporter's textfile collector,
- * Pushgateway and promtool read only the classic format. METRICS_BOTH suits all readers: it is
- * OpenMetrics without the type of counters, so that their families may have the classic name. */
-enum metrics_format { METRICS_OPENMETRICS, METRICS_CLASSIC, METRICS_BOTH };
-
-/* Appends all metrics whose value is known. With several trackers, the metrics of each have a label
- * `tracker`. Counters come from the journals: they survive a restart of tracker or monitor, and
- * begin at 0 with a new journal. */
-void openmetrics_write(const struct figures *f, enum metrics_format format, struct strbuf *out);

@@ -38,7 +38,8 @@ static void join_trackers(struct health_finding *found, const struct figures *f,
 #define WAITING \
     (CAUSES | BIT(FRESHNESS) | BIT(ERRORS) | BIT(LATENCY)) /* they say why orders wait */
 
-/* An alarm only repeats one of these that is as bad, a symptom each that says why orders wait. */
+/* An alarm only repeats one of these that is as bad, and a symptom each one that says why orders
+ * wait. */
 static const unsigned causes[HEALTH_RULES] = {
     [HEALTH_PROCESSOR] = BIT(DISK),
     [HEALTH_PROGRESS] = BIT(DISK),
@@ -128,7 +129,8 @@ void health_take(struct figures *f)
 
 #define DELAY_MS 3000
 
-/* The level closest to `found` that may be shown by now. UNKNOWN is not between OK and WARN. */
+/* The level closest to `found` that may be shown by now. Between OK and WARN the verdict does not
+ * pass through UNKNOWN. */
 static enum level delayed_level(const struct verdict *v, enum level at_once, int64_t now_ms)
 {
     bool rises = v->found > v->shown;

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/rng.h"
+#include "base/stable_hash.h"
 
 #define YEAR_2001_MS INT64_C(978307200000) /* an earlier record has no real time */
 #define ARRIVAL_MS   2000                  /* within this time, the order of arrival decides */
@@ -23,7 +23,7 @@ struct life_event life_event_of(const struct journal_line *line, const struct jo
         .delay_ms = (uint32_t)MIN(record_ms - at_ms, UINT32_MAX),
         .offset = (uint32_t)line->offset,
         .partition_hash =
-            (uint16_t)rng_hash((uint64_t)line->partition + 1, line->topic.text, line->topic.len),
+            (uint16_t)stable_hash((uint64_t)line->partition + 1, line->topic.text, line->topic.len),
         .status = status,
         .is_refused = line->is_failed && !line->has_null_value,
         .is_deletion = line->has_null_value,

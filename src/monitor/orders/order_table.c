@@ -7,7 +7,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
-#include "base/rng.h"
+#include "base/stable_hash.h"
 #include "base/utf8.h"
 #include "monitor/orders/life_store.h"
 
@@ -249,7 +249,7 @@ static struct life *find(const struct order_table *l, const char *id, const char
 void order_table_add(struct order_table *l, const struct journal_line *line,
                      const struct journal_order *order)
 {
-    uint16_t topic_hash = (uint16_t)rng_hash(0, line->topic.text, line->topic.len);
+    uint16_t topic_hash = (uint16_t)stable_hash(0, line->topic.text, line->topic.len);
     struct life_event events[LIFE_EVENTS_MAX + 1];
     struct life changed = {.total = NAN};
     char customer[sizeof(order->customer)] = "";

@@ -1,4 +1,4 @@
-#include "monitor/report/report.h"
+#include "monitor/report/openmetrics.h"
 
 #include <inttypes.h>
 #include <stddef.h>

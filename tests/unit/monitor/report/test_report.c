@@ -9,6 +9,7 @@
 #include "base/strbuf.h"
 #include "base/utf8.h"
 #include "monitor/health/health.h"
+#include "monitor/report/openmetrics.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "support/feed_log.h"
