@@ -80,7 +80,8 @@ static const struct reader *failed_reader(const struct figures *f)
     return f->log_reader.error ? &f->log_reader : NULL;
 }
 
-#define START "; start it again: ./start.sh or its service"
+/* Advice names programs without a path: it is also read where they are installed, and on the page. */
+#define START "; start it again"
 
 static struct health_finding judge_ended(const struct figures *f)
 {
@@ -415,7 +416,7 @@ static struct health_finding judge_errors(const struct figures *f)
     return finding(LEVEL_OK, "no ERROR line in 60 s");
 }
 
-#define DETECT "if their format has changed, ./bin/tracker --detect proposes settings"
+#define DETECT "if their format has changed, tracker --detect proposes settings"
 
 /* Why orders were refused, and what to do about it. */
 static void explain_refusal(const struct figures *f, char text[], size_t size)
@@ -425,16 +426,16 @@ static void explain_refusal(const struct figures *f, char text[], size_t size)
     bool can_resend =
         !f->activity->is_watched && f->activity->log.dlq_lost_ms < f->activity->refused.first_ms;
     const char *speaker = "";
-    const char *advice = "./bin/monitor --refused lists them";
+    const char *advice = "monitor --refused lists them";
 
     if (first && first->is_by_handler) {
         speaker = "your software says: ";
         if (can_resend)
-            advice = "once that is corrected, ./bin/producer --redrive sends them again";
+            advice = "once that is corrected, producer --redrive sends them again";
     } else if (first && first->is_unread) {
         speaker = "not an order: ";
         if (2 * f->minute.dlq > f->minute.received)
-            advice = can_resend ? DETECT ", and ./bin/producer --redrive sends them again" : DETECT;
+            advice = can_resend ? DETECT ", and producer --redrive sends them again" : DETECT;
     }
     snprintf(text, size, "%s%s; %s", speaker, first ? first->example : "no reason is known",
              advice);

@@ -826,7 +826,7 @@ TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
     f = take(d);
     assert_string_equal(f.health.findings[HEALTH_DLQ].text,
                         "1 order has been refused since 17:03: address 17 is incomplete; "
-                        "./bin/monitor --refused lists them");
+                        "monitor --refused lists them");
     feed(d, message(0, 6, NOW - 1000));
     f = take(d);
     assert_int_equal(f.health.findings[HEALTH_DLQ].level, LEVEL_WARN);
@@ -852,7 +852,7 @@ TEST(a_refusal_by_the_handler_says_so)
     feed_refusal(*state, NOW - 5000, "unknown product P-1007 (Pen)");
     assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
                         "1 order has been refused since 17:04: your software says: unknown product "
-                        "P-1007 (Pen); once that is corrected, ./bin/producer --redrive sends "
+                        "P-1007 (Pen); once that is corrected, producer --redrive sends "
                         "them again");
 }
 
@@ -880,7 +880,7 @@ TEST(dead_letters_whose_topic_was_deleted_cannot_be_sent_again)
              "lost",
              "{}");
     assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
-                        "1 order was refused at 17:02: your software says: no stock; ./bin/monitor "
+                        "1 order was refused at 17:02: your software says: no stock; monitor "
                         "--refused lists them");
 }
 
@@ -889,15 +889,15 @@ TEST(after_a_change_of_format_the_dead_letters_of_a_deleted_topic_are_lost_too)
     feed(*state, failure(0, 0, NOW - 20000, "no JSON"));
     assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
                         "1 order has been refused since 17:04: not an order: no JSON; if their "
-                        "format has changed, ./bin/tracker --detect proposes settings, and "
-                        "./bin/producer --redrive sends them again");
+                        "format has changed, tracker --detect proposes settings, and "
+                        "producer --redrive sends them again");
     feed_log(*state, NOW - 10000, "WARN",
              "the dead letter topic was deleted and created again, its earlier dead letters are "
              "lost",
              "{}");
     assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
                         "1 order has been refused since 17:04: not an order: no JSON; if their "
-                        "format has changed, ./bin/tracker --detect proposes settings");
+                        "format has changed, tracker --detect proposes settings");
 }
 
 TEST(a_latency_that_no_time_can_have_is_none)
@@ -1442,11 +1442,10 @@ TEST(a_stop_says_whether_an_error_made_it)
     feed_log(d, NOW - 2000, "ERROR", "tracker stopped", "{}");
     assert_string_equal(take(d).health.findings[HEALTH_FRESHNESS].text,
                         "The tracker has ended with an error and has not run since 17:04; start it "
-                        "again: ./start.sh or its service");
+                        "again");
     feed_log(d, NOW - 1000, "INFO", "tracker stopped", "{}");
     assert_string_equal(take(d).health.findings[HEALTH_FRESHNESS].text,
-                        "The tracker was stopped and has not run since 17:04; start it again: "
-                        "./start.sh or its service");
+                        "The tracker was stopped and has not run since 17:04; start it again");
 }
 
 TEST(a_tracker_that_is_gone_says_for_how_long)
@@ -1458,7 +1457,7 @@ TEST(a_tracker_that_is_gone_says_for_how_long)
     d->events_reader.writer_gone_ms = 2300;
     assert_string_equal(take(d).health.findings[HEALTH_FRESHNESS].text,
                         "The tracker was killed or has crashed and has not run since 17:04; start "
-                        "it again: ./start.sh or its service");
+                        "it again");
     assert_int_equal(take(d).health.at_once, LEVEL_CRIT);
 }
 
@@ -1899,7 +1898,7 @@ TEST(of_several_trackers_those_that_are_gone_are_named)
     assert_int_equal(p.f.lag.messages, 7); /* without the lag of a's partitions */
     assert_string_equal(p.f.health.findings[HEALTH_FRESHNESS].text,
                         "a: The tracker was killed or has crashed and has not run since 17:04, 5 "
-                        "orders wait; start it again: ./start.sh or its service");
+                        "orders wait; start it again");
     assert_int_equal(p.f.health.at_once, LEVEL_CRIT);
     p.b->events_reader.writer = WRITER_GONE;
     p.b->events_reader.writer_gone_ms = 2000;
