@@ -18,6 +18,9 @@
 enum {
     FILE_LARGEST = 1024 * 1024,
     GROUP_LONGEST = 1000,
+    DEPTH_MAX = 16,
+    SETTINGS_MAX = 10000,
+    ALIASED_LARGEST = 16 * FILE_LARGEST,
     PATH_SHOWN = 300, /* bytes from the end of a path */
 };
 
@@ -28,6 +31,7 @@ struct file {
     struct strbuf text; /* valid UTF-8; its only control characters are tabs and line ends */
     size_t line;        /* the current one, for errors and origins */
     struct err *e;
+    size_t setting_count; /* of a properties file, so far */
     yaml_document_t document;
     const char *section;  /* the current one */
     const char *within;   /* in the section `trace`: the names down to the current mapping */
@@ -150,6 +154,70 @@ static int refuse_syntax(struct file *f, const yaml_parser_t *parser)
                 parser->problem ? parser->problem : "reason unknown", parser->context ? ", " : "",
                 parser->context ? parser->context : "");
     return refuse(f);
+}
+
+/* ---- Limits ---- */
+
+/* libyaml compares each bracket, anchor and directive with all earlier ones, and we do so with each
+ * key. A file of 1 MiB could take minutes, so its tokens are counted before it is parsed. */
+struct extent {
+    int depth;
+    size_t names; /* keys, anchors and directives */
+    size_t aliases;
+    size_t longest; /* of the values, in bytes; each alias may copy it */
+};
+
+static int refuse_too_many(struct err *e)
+{
+    return err_set(e, ERR_USAGE, "too many settings (allowed: up to %d)", SETTINGS_MAX);
+}
+
+static int count_token(struct extent *x, const yaml_token_t *token, struct err *e)
+{
+    yaml_token_type_t t = token->type;
+
+    x->depth += t == YAML_BLOCK_SEQUENCE_START_TOKEN || t == YAML_BLOCK_MAPPING_START_TOKEN ||
+                t == YAML_FLOW_SEQUENCE_START_TOKEN || t == YAML_FLOW_MAPPING_START_TOKEN;
+    if (x->depth > 0)
+        x->depth -= t == YAML_BLOCK_END_TOKEN || t == YAML_FLOW_SEQUENCE_END_TOKEN ||
+                    t == YAML_FLOW_MAPPING_END_TOKEN;
+    x->names += t == YAML_KEY_TOKEN || t == YAML_ANCHOR_TOKEN || t == YAML_TAG_DIRECTIVE_TOKEN;
+    x->aliases += t == YAML_ALIAS_TOKEN;
+    if (t == YAML_SCALAR_TOKEN && token->data.scalar.length > x->longest)
+        x->longest = token->data.scalar.length;
+    if (x->depth > DEPTH_MAX)
+        return err_set(e, ERR_USAGE, "nested too deeply (allowed: up to %d levels)", DEPTH_MAX);
+    if (x->longest > 0 && x->aliases > ALIASED_LARGEST / x->longest)
+        return err_set(e, ERR_USAGE, "too many aliases for a file with so long a value");
+    return x->names > SETTINGS_MAX || x->aliases > SETTINGS_MAX ? refuse_too_many(e) : 0;
+}
+
+static void begin_parser(const struct file *f, yaml_parser_t *parser)
+{
+    if (!yaml_parser_initialize(parser))
+        mem_die();
+    yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING);
+    yaml_parser_set_input_string(parser, (const unsigned char *)strbuf_text(&f->text), f->text.len);
+}
+
+/* Leaves errors of syntax to the parser, which stops at the same place. */
+static int check_extent(struct file *f)
+{
+    struct extent extent = {0};
+    yaml_parser_t parser;
+    yaml_token_t token;
+    bool is_end = false;
+    int rc = 0;
+
+    begin_parser(f, &parser);
+    while (rc == 0 && !is_end && yaml_parser_scan(&parser, &token)) {
+        is_end = token.type == YAML_STREAM_END_TOKEN;
+        f->line = token.start_mark.line + 1;
+        rc = count_token(&extent, &token, f->e);
+        yaml_token_delete(&token);
+    }
+    yaml_parser_delete(&parser);
+    return rc < 0 ? refuse(f) : 0;
 }
 
 /* ---- Nodes ---- */
@@ -482,12 +550,10 @@ int load_file(struct config *cfg, const char *path, struct err *e)
     yaml_parser_t parser;
     int rc = read_text(&f, path);
 
-    if (rc == 0 && !yaml_parser_initialize(&parser))
-        mem_die();
+    if (rc == 0)
+        rc = check_extent(&f);
     if (rc == 0) {
-        yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
-        yaml_parser_set_input_string(&parser, (const unsigned char *)strbuf_text(&f.text),
-                                     f.text.len);
+        begin_parser(&f, &parser);
         rc = take_documents(&f, &parser);
         yaml_parser_delete(&parser);
     }
@@ -529,6 +595,8 @@ static int take_line(struct file *f, char *line)
         return 0;
     if (!equals || equals == text)
         return err_set(f->e, ERR_USAGE, "expected name=value");
+    if (++f->setting_count > SETTINGS_MAX)
+        return refuse_too_many(f->e);
     *equals = '\0';
     name = trim(text);
     if (strcmp(name, "bootstrap.servers") == 0)

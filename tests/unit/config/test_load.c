@@ -440,6 +440,54 @@ TEST(a_file_that_cannot_be_read_is_an_error)
     }
 }
 
+/* Each of them took minutes, or gigabytes. */
+TEST(a_file_beyond_the_limits_is_refused_before_it_is_parsed)
+{
+    static const struct {
+        const char *begin, *before_number, *after_number, *message;
+    } cases[] = {
+        {"app: ", "[", ",", FILE_NAME ":1: nested too deeply (allowed: up to 16 levels)"},
+        {"app: ", "{a", ": ", FILE_NAME ":1: nested too deeply (allowed: up to 16 levels)"},
+        {"kafka:\n properties:\n", "  p", ": 1\n",
+         FILE_NAME ":10001: too many settings (allowed: up to 10000)"},
+        {"app: [", "&a", " x,", FILE_NAME ":1: too many settings (allowed: up to 10000)"},
+        {"", "%TAG !a", "! b\n", FILE_NAME ":10001: too many settings (allowed: up to 10000)"},
+    };
+    struct strbuf text = {0};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        strbuf_adds(&text, cases[i].begin);
+        for (int n = 0; n < 50000; n++)
+            strbuf_addf(&text, "%s%d%s", cases[i].before_number, n, cases[i].after_number);
+        assert_refused(text.data, cases[i].message);
+        strbuf_reset(&text);
+    }
+    strbuf_addf(&text, "kafka: {properties: {a: &long %0500000d", 0);
+    for (int n = 0; n < 100; n++)
+        strbuf_addf(&text, ", p%d: *long", n);
+    strbuf_adds(&text, "}}");
+    assert_refused(text.data, FILE_NAME ":1: too many aliases for a file with so long a value");
+    strbuf_release(&text);
+}
+
+TEST(a_properties_file_has_the_same_limit)
+{
+    struct strbuf text = {0};
+    struct config cfg;
+    struct err e = {0};
+
+    (void)state;
+    for (int n = 0; n <= 10000; n++)
+        strbuf_adds(&text, "a=1\n");
+    write_bytes(text.data, text.len);
+    config_init(&cfg);
+    assert_int_equal(load_properties(&cfg, FILE_NAME, &e), -1);
+    assert_string_equal(e.text, FILE_NAME ":10001: too many settings (allowed: up to 10000)");
+    config_release(&cfg);
+    strbuf_release(&text);
+}
+
 /* ---- environment ---- */
 
 TEST(a_variable_overrides_the_file)
