@@ -237,14 +237,12 @@ start_tracker() {
   sed -n "${watch:+/^tracker: a topic does not exist/d;}s/^tracker: /     tracker: /p" .kafka/run/tracker.out
 }
 
-# last_message EVENT: prints the message of the last such line that the tracker has logged since this start began.
-last_message() {
-  tail -c "+$((log_begin + 1))" "$log" | grep -F "\"event\":\"$1\"" | tail -n 1 |
-    sed -E 's/.*"message":"(([^"\\]|\\.)*)".*/\1/; s/\\(["\\])/\1/g'
+has_logged() { # EVENT: since this start
+  tail -c "+$((log_begin + 1))" "$log" | grep -F "\"event\":\"$1\"" >/dev/null
 }
 
 start_producer() {
-  local events size reason
+  local events size
   step "6/6  Start the producer"
   if [ "$no_producer" ]; then
     note "left out, $no_producer"
@@ -259,9 +257,10 @@ start_producer() {
   [ "$rung" = given ] || ! is_default producer.life_cycle || export PRODUCER_LIFE_CYCLE=true
   start_program producer bin/producer --quiet
   await_line 30 "$events" "$size" '"outcome":"processed"' tracker producer && return
-  reason=$(last_message processor.unavailable)
-  [ -z "$reason" ] ||
-    die "$reason" "correct the processor.* settings, or repair the command or endpoint, then run ./start.sh again"
+  if has_logged processor.unavailable; then
+    show .kafka/run/tracker.out 3
+    die "the processor is unavailable" "correct the processor.* settings, or repair the command or endpoint, then run ./start.sh again"
+  fi
   note "no order was processed in 30 s; see $log"
 }
 

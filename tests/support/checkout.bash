@@ -7,7 +7,7 @@
 copy_checkout() {
   mkdir -p "$1"
   tar -C "$ROOT" --anchored --exclude=./.git --exclude=./.kafka --exclude='./tracker.*' --exclude='./*.pid' \
-    --exclude=./producer.log --exclude=./config.yaml --exclude='./build/san-*' --exclude=./build/tests \
+    --exclude='./watch-*' --exclude=./producer.log --exclude=./config.yaml --exclude='./build/san-*' --exclude=./build/tests \
     --exclude=./build/test-logs --exclude=./build/fuzz --exclude=./build/librdkafka --exclude=./build/lint \
     --exclude='./build/faults.????????' --ignore-failed-read -cf - . | tar -C "$1" -xf -
 }
