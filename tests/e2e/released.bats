@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # What the releases before this one have stored is opened whole: tests/released/COMMIT has files that their own programs
-# wrote, with the records that they are about.
+# wrote, with the records that they are about. tests/released/record.sh makes such a folder.
 
 # flow.bash sets these variables; jq uses those in single quotes.
 # shellcheck disable=SC2016,SC2154
@@ -8,7 +8,7 @@
 bats_require_minimum_version 1.5.0
 load ../support/flow_on_kafka
 
-RELEASES=(493f350 bc34e8d f785677a)
+RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -98,6 +98,10 @@ redriven_is_the_rest() {
   done
 }
 
+had_short_ids() { # RELEASE
+  [[ $1 == 493f350 || $1 == bc34e8d ]]
+}
+
 # keeps_ids RELEASE: the order that was in progress at the crash, those that follow, and all of them after a reset of the
 # group have the id of their first time: up to 0.1.0 a short one.
 keeps_ids() {
@@ -112,7 +116,7 @@ keeps_ids() {
   jq -r '"\(.partition) \(.offset)"' topic.jsonl | sort >theirs
   [ "$(line_count parts)" -gt 20 ]
   while read -r partition offset count; do
-    if [ "$1" != f785677a ] && grep -qx "$partition $offset" theirs; then
+    if had_short_ids "$1" && grep -qx "$partition $offset" theirs; then
       [ "$count" -eq 3 ]
     else
       [ "$count" -eq 5 ]
@@ -133,19 +137,13 @@ keeps_ids() {
   done
 }
 
-# posted_parts <REQUESTS: path, body and each header of each request to the endpoint, in a line of their own.
-posted_parts() {
-  jq -r '"\(.id) \(.attempt) " as $of | ({path, body: (.body | @json)} + .headers | del(.host, .["user-agent"]) |
-    to_entries[] | $of + .key + ": " + .value)' | LC_ALL=C sort
-}
-
 # `requests` and `posts` are what a program and an endpoint got of their trackers for the records in topic.jsonl. If a
 # later version adds a member to the requests of a program, take it out here before the comparison.
 @test "programs and endpoints that were written for them get the same, byte for byte, but for new headers" {
   local release lost
-  for release in bc34e8d f785677a; do
+  for release in "${RELEASES[@]:1}"; do # the first had no handlers
     use_files "$release" handler
-    [ "$release" = f785677a ] || export PROCESSOR_SHORT_ID=true
+    ! had_short_ids "$release" || export PROCESSOR_SHORT_ID=true
     make_topics 1
     "$ROOT/build/kafka-fill" "$KAFKA_TOPIC" <topic.jsonl
     echo '{id, result: (if .attempt == 1 and .key == "retry" then "retry" else "ok" end)}' >handler.jq
@@ -158,7 +156,7 @@ posted_parts() {
     wait_for test -f posted.port
     KAFKA_CONSUMER_GROUP=$release-http PROCESSOR_KIND=http \
       PROCESSOR_URL=http://127.0.0.1:$(<posted.port)/orders drain
-    lost=$(posted_parts <posted | LC_ALL=C comm -13 - posts)
+    lost=$(jq -r -f "$ROOT/tests/released/posted_parts.jq" posted | LC_ALL=C sort | LC_ALL=C comm -13 - posts)
     [ -z "$lost" ] || fail "$release: $lost"
     unset PROCESSOR_SHORT_ID
   done
