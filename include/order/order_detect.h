@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/json_reader.h"
 #include "base/strbuf.h"
 #include "order/order_format.h"
 
@@ -27,6 +28,29 @@ enum order_detect_result order_detect_report(struct order_detect *d, const char 
                                              const char *registry_url, const char *registry_ca_file,
                                              struct strbuf *yaml, struct strbuf *places);
 
+/* The same findings as values. The texts are borrowed from the detector. */
+struct order_guess {
+    enum order_kind format;
+    const char *paths[ORDER_PATH_COUNT];    /* JSON Pointers, or NULL; the id may be "key" */
+    const char *examples[ORDER_PATH_COUNT]; /* printable values from there */
+    bool is_in_cents;
+};
+
+/* `id` is the place of the id if the caller knows it, or NULL. */
+void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess);
+
+/* Calls `visit` for each text and number in an object of order_object, with its JSON Pointer and
+ * its type if that is Avro. What is in arrays belongs to the items of an order and is left out. */
+typedef void order_visit(void *ctx, const char *pointer, const struct json_node *n,
+                         const struct avro_node *type);
+void order_walk(const struct json_node *object, const struct avro_node *type, order_visit *visit,
+                void *ctx);
+
+/* Appends a JSON Pointer as the settings have it: with dots, unless a name needs the pointer. */
+void order_path_add(struct strbuf *out, const char *pointer);
+
+bool order_path_is_header(const char *pointer);
+
 /* A time whose name has less is often that of the order, the same in all of its events. */
 #define ORDER_NAMES_EVENT_TIME 60
 
@@ -37,3 +61,10 @@ double order_names_score(enum order_path path, const char *pointer);
 
 /* True if the name of an amount says that it is in cents, or in another smallest unit. Pure. */
 bool order_names_is_cents(const char *pointer);
+
+/* True if a word of the path or name means "order", in one of several languages. Pure. */
+bool order_names_has_order_word(const char *text);
+
+/* True if the last noun in the name of a topic means "order": shop.orders.v1 and order-events, but
+ * not order-items. Pure. */
+bool order_names_is_order_topic(const char *name);

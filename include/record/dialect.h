@@ -11,6 +11,8 @@
  * which a copy says where it came from and why it failed. All functions here are pure. */
 
 #define DIALECT_TEXT_MAX_BYTES 1024
+#define DIALECT_HAND_MADE      "hand-made"
+#define DIALECT_SMALLRYE_RETRY "smallrye-retry"
 
 /* What a copy says about itself. Texts are valid UTF-8, lie in the arena, and are NULL if the copy
  * does not have them. */

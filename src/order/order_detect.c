@@ -9,6 +9,7 @@
 #include "base/rng.h"
 #include "base/utf8.h"
 #include "order/order_text.h"
+#include "order/status_words.h"
 
 /* Scores every place in the orders for each path, by name and values, and proposes the best. */
 
@@ -66,7 +67,7 @@ struct order_detect {
     size_t field_count;
     size_t last_noted;      /* its index: members mostly come in the same order */
     const struct field *id; /* for the report; NULL: none */
-    struct strbuf path;     /* of the value that is looked at */
+    const char *key;        /* the id that the key of the current record is, or NULL */
     struct arena arena;
 };
 
@@ -87,7 +88,6 @@ void order_detect_free(struct order_detect *d)
         free(d->fields[i].example);
     }
     free(d->fields);
-    strbuf_release(&d->path);
     arena_release(&d->arena);
     free(d);
 }
@@ -170,25 +170,53 @@ static void add_step(struct strbuf *path, const char *name, size_t len)
             strbuf_addc(path, name[i]);
 }
 
-/* Recursive, as deep as order_object reads. What is in arrays belongs to the items of an order. */
-static void note_members(struct order_detect *d, const struct json_node *object, const char *key,
+struct walk {
+    order_visit *visit;
+    void *ctx;
+    struct strbuf path;
+};
+
+/* Recursive, as deep as order_object reads. */
+static void walk_members(struct walk *w, const struct json_node *object,
                          const struct avro_node *type)
 {
-    size_t outer = d->path.len;
+    size_t outer = w->path.len;
 
     for (const struct json_node *n = object->child; n; n = n->next) {
         const struct avro_node *inner = avro_schema_field(type, n->name, n->name_len);
 
-        add_step(&d->path, n->name, n->name_len);
+        add_step(&w->path, n->name, n->name_len);
         if (n->kind == JSON_ARRAY && n->child && !n->child->next && n->child->kind == JSON_OBJECT) {
-            strbuf_adds(&d->path, "/0"); /* a list of one, as some webhooks send */
-            note_members(d, n->child, key, NULL);
+            strbuf_adds(&w->path, "/0"); /* a list of one, as some webhooks send */
+            walk_members(w, n->child, NULL);
         } else if (n->kind == JSON_OBJECT)
-            note_members(d, n, key, inner);
+            walk_members(w, n, inner);
         else if ((n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0)
-            note_value(d, d->path.data, n, key, inner);
-        strbuf_cut(&d->path, outer);
+            w->visit(w->ctx, w->path.data, n, inner);
+        strbuf_cut(&w->path, outer);
     }
+}
+
+void order_walk(const struct json_node *object, const struct avro_node *type, order_visit *visit,
+                void *ctx)
+{
+    struct walk w = {.visit = visit, .ctx = ctx};
+
+    walk_members(&w, object, type);
+    strbuf_release(&w.path);
+}
+
+bool order_path_is_header(const char *pointer)
+{
+    return strncmp(pointer, "/header:", strlen("/header:")) == 0;
+}
+
+static void note_member(void *ctx, const char *pointer, const struct json_node *n,
+                        const struct avro_node *type)
+{
+    struct order_detect *d = ctx;
+
+    note_value(d, pointer, n, d->key, type);
 }
 
 /* ---- other values ---- */
@@ -245,7 +273,8 @@ void order_detect_add(struct order_detect *d, const struct message *v)
         id.text_len = id.text ? strlen(id.text) : 0;
         if (id.text_len > 0)
             note_value(d, key_of_record, &id, id.text, NULL);
-        note_members(d, object, id.text, type);
+        d->key = id.text;
+        order_walk(object, type, note_member, d);
     } else {
         look = look_of(v);
         d->looks[look]++;
@@ -371,15 +400,84 @@ static const struct field *find_id(const struct order_detect *d)
     return id ? id : key && is_key(d, key) && can_be_id(d, key) ? key : NULL;
 }
 
+/* ---- the guess, for discovery ---- */
+
+/* Says so, too, if another field shows whose format it is: Adyen's, Stripe's, Klarna's. */
+static bool is_in_cents(const struct order_detect *d, const struct field *total)
+{
+    static const char *const siblings[] = {"/pspReference", "/object", "/purchase_currency",
+                                           "/currency_minor_unit", "/divisor"};
+    bool is_known = order_names_is_cents(total->path);
+
+    for (size_t i = 0; i < d->field_count; i++)
+        for (size_t k = 0; k < sizeof(siblings) / sizeof(siblings[0]); k++)
+            is_known |= *d->fields[i].path == '/' &&
+                        strcmp(strrchr(d->fields[i].path, '/'), siblings[k]) == 0;
+    return is_known && !total->has_fraction;
+}
+
+/* Where no name says "status", a value may: reserved, PAYMENT_DECLINED. */
+static const struct field *find_status_by_value(const struct order_detect *d)
+{
+    for (const struct field *f = d->fields; f < d->fields + d->field_count; f++) {
+        char label[STATUS_SIZE];
+        size_t len, again;
+
+        if (*f->path != '/' || order_path_is_header(f->path) || f->count * 10 < d->objects * 9)
+            continue;
+        status_label(f->example, strlen(f->example), label);
+        len = strlen(label);
+        if (!status_is_final(label) && (len < 5 || strcmp(label + len - 2, "ed") != 0))
+            continue;
+        again = count_again(d, f, NULL);
+        if (!strpbrk(label, "0123456789") && (again * 2 >= f->count || f->count < 4))
+            return f;
+    }
+    return NULL;
+}
+
+void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess)
+{
+    size_t values = d->records - d->nulls;
+    const struct field *found[ORDER_PATH_COUNT];
+
+    *guess = (struct order_guess){.format = d->avros * 2 > d->objects ? ORDER_AVRO : ORDER_JSON};
+    if (values > 0 && d->ours * 2 >= values)
+        guess->format = ORDER_BUILTIN;
+    else if (d->objects * 2 < values)
+        guess->format = ORDER_BYTES;
+    d->id = id ? find_field(d, id) : find_id(d);
+    for (int path = 0; path < ORDER_PATH_COUNT; path++)
+        found[path] = path == ORDER_PATH_ID ? d->id : choose(d, (enum order_path)path).best;
+    if (!found[ORDER_PATH_STATUS] || order_path_is_header(found[ORDER_PATH_STATUS]->path)) {
+        const struct field *by_value = find_status_by_value(d);
+
+        found[ORDER_PATH_STATUS] = by_value ? by_value : found[ORDER_PATH_STATUS];
+    }
+    for (int path = 0; path < ORDER_PATH_COUNT; path++) {
+        guess->paths[path] = found[path] ? found[path]->path : NULL;
+        guess->examples[path] = found[path] ? found[path]->example : NULL;
+    }
+    guess->is_in_cents = found[ORDER_PATH_TOTAL] && is_in_cents(d, found[ORDER_PATH_TOTAL]);
+}
+
 /* ---- the report ---- */
 
-/* Appends the path as the settings have it: with dots, or as a JSON Pointer if a name needs it. */
+void order_path_add(struct strbuf *out, const char *pointer)
+{
+    bool is_pointer = strpbrk(pointer, ".~[") || strstr(pointer, "//");
+
+    for (const char *p = pointer + !is_pointer; *p; p++)
+        strbuf_addc(out, *p == '/' && !is_pointer ? '.' : *p);
+}
+
+/* For a comment, which a line break in a name must not end. */
 static void add_path(const struct field *f, struct strbuf *out)
 {
-    bool is_pointer = strpbrk(f->path, ".~") || strstr(f->path, "//");
+    LOCAL_STRBUF path = {0};
 
-    for (const char *p = f->path + !is_pointer; *p; p++)
-        strbuf_addc(out, *p == '/' && !is_pointer ? '.' : *p);
+    order_path_add(&path, f->path);
+    printable_add(out, strbuf_text(&path), path.len, SIZE_MAX);
 }
 
 /* What order.id_path and its like look for. */
@@ -411,20 +509,6 @@ static void add_missing(enum order_path path, const struct field *unfit, struct 
     strbuf_addc(yaml, '\n');
 }
 
-/* Says so, too, if another field shows whose format it is: Adyen's, Stripe's, Klarna's. */
-static bool is_in_cents(const struct order_detect *d, const struct field *total)
-{
-    static const char *const siblings[] = {"/pspReference", "/object", "/purchase_currency",
-                                           "/currency_minor_unit", "/divisor"};
-    bool is_known = order_names_is_cents(total->path);
-
-    for (size_t i = 0; i < d->field_count; i++)
-        for (size_t k = 0; k < sizeof(siblings) / sizeof(siblings[0]); k++)
-            is_known |= *d->fields[i].path == '/' &&
-                        strcmp(strrchr(d->fields[i].path, '/'), siblings[k]) == 0;
-    return is_known && !total->has_fraction;
-}
-
 static void add_setting(const struct order_detect *d, enum order_path path, struct strbuf *yaml)
 {
     struct choice c = choose(d, path);
@@ -434,7 +518,7 @@ static void add_setting(const struct order_detect *d, enum order_path path, stru
         add_missing(path, c.unfit, yaml);
         return;
     }
-    add_path(c.best, &text);
+    order_path_add(&text, c.best->path);
     strbuf_addf(yaml, "  %s_path: ", names[path]);
     yaml_string(yaml, strbuf_text(&text));
     strbuf_addf(yaml, "  # for example %s", c.best->example);

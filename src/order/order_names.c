@@ -89,6 +89,7 @@ static const struct rank statuses[] = {
     {50, "eventtype eventname type event eventcode messagetype typeid"},
     {40, "action update"},
     {30, "op"},
+    {25, "result outcome decision verdict step milestone kind"},
     {0},
 };
 
@@ -196,6 +197,73 @@ static bool find_compound(const struct rank *table, const char *name, double *sc
     return false;
 }
 
+/* Puts the next word of a name into `word`, and returns what follows it; NULL at the end. Words are
+ * separated by a capital letter, or by what is no letter. */
+static const char *next_word(const char *text, struct strbuf *word)
+{
+    size_t len = 1;
+
+    while (*text && (unsigned char)*text < 0x80 && !isalpha((unsigned char)*text))
+        text++;
+    if (!*text)
+        return NULL;
+    while ((isalpha((unsigned char)text[len]) || (unsigned char)text[len] >= 0x80) &&
+           !(islower((unsigned char)text[len - 1]) && isupper((unsigned char)text[len])))
+        len++;
+    strbuf_reset(word);
+    simplify(text, len, word);
+    return text + len;
+}
+
+static bool is_order_word(const struct strbuf *word)
+{
+    static const struct rank plurals[] = {
+        {1, "purchases sales bestellungen auftrage auftraege bestellingen commandes pedidos ordini "
+            "zamowienia encomendas ordenes compras salesorders purchaseorders"},
+        {0},
+    };
+    const char *text = strbuf_text(word);
+    double score;
+
+    return find(orders, text, word->len, &score) || find(plurals, text, word->len, &score);
+}
+
+bool order_names_has_order_word(const char *text)
+{
+    LOCAL_STRBUF word = {0};
+    double score;
+
+    while ((text = next_word(text, &word)))
+        if (is_order_word(&word) || find_compound(ids, strbuf_text(&word), &score))
+            return true;
+    return false;
+}
+
+bool order_names_is_order_topic(const char *name)
+{
+    static const struct rank fillers[] = {
+        {1, "v event events topic stream created placed new incoming raw json avro prod"}, {0}};
+    LOCAL_STRBUF word = {0};
+    bool is_order = false;
+    double score;
+
+    while ((name = next_word(name, &word)))
+        if (!find(fillers, strbuf_text(&word), word.len, &score))
+            is_order = is_order_word(&word);
+    return is_order;
+}
+
+/* shipmentStatus and reservation_state, but not address.state. */
+static bool ends_like_status(const struct strbuf *name)
+{
+    const char *text = strbuf_text(name);
+
+    return (name->len > 6 && strcmp(text + name->len - 6, "status") == 0 &&
+            !strstr(text, "http")) ||
+           (name->len > 5 && strcmp(text + name->len - 5, "state") == 0 && !strchr(text, '.') &&
+            !strstr(text, "ing") && !strstr(text, "address"));
+}
+
 bool order_names_is_cents(const char *pointer)
 {
     const char *last = strrchr(pointer, '/');
@@ -224,7 +292,7 @@ static void cut_unit(struct strbuf *name)
 
 double order_names_score(enum order_path path, const char *pointer)
 {
-    bool is_header = strncmp(pointer, "/header:", 8) == 0;
+    bool is_header = order_path_is_header(pointer);
     LOCAL_STRBUF rest = {0};
     LOCAL_STRBUF name = {0};
     const char *last;
@@ -264,5 +332,7 @@ double order_names_score(enum order_path path, const char *pointer)
                   find(customers, rest.data + 5, rest.len - 5, &score)
             : path != ORDER_PATH_TIME && find_compound(tables[path], last, &score))
         return score + 38 + more;
+    if (path == ORDER_PATH_STATUS && !is_header && ends_like_status(&rest))
+        return 28;
     return path == ORDER_PATH_ID && find(orders, last, strlen(last), &score) ? 55 + more : 0;
 }

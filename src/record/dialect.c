@@ -69,7 +69,7 @@ static const struct dialect dialects[] = {
                 "dead-letter-cause-class-name dead-letter-exception-class-name"},
      .prefixes = "dead-letter-",
      .is_newest_first = true},
-    {.name = "smallrye-retry",
+    {.name = DIALECT_SMALLRYE_RETRY,
      .fields = {"delayed-retry-topic", "delayed-retry-partition", "delayed-retry-offset", NULL,
                 "delayed-retry-reason delayed-retry-cause",
                 "delayed-retry-cause-class-name delayed-retry-exception-class-name",
@@ -201,7 +201,7 @@ static void read_fields(const struct header *const found[COPY_FIELD_COUNT], cons
 
 void dialect_read(const struct message *copy, struct arena *arena, struct copy_facts *facts)
 {
-    static const struct dialect hand_made = {.name = "hand-made"};
+    static const struct dialect hand_made = {.name = DIALECT_HAND_MADE};
     const struct dialect *d = find_dialect(copy);
     const struct header *found[COPY_FIELD_COUNT] = {0};
     struct wrapper w = {0};

@@ -1,0 +1,136 @@
+#include "discover.h"
+
+#include <stdio.h>
+
+#include "base/clock.h"
+#include "base/standard.h"
+#include "base/stop.h"
+#include "base/strbuf.h"
+#include "format.h"
+#include "journal/log_file.h"
+#include "kafka/kafka_observer.h"
+#include "trace/discover.h"
+
+#define SCHEMA_WAIT_MS 10000
+
+struct schemas {
+    struct format format;
+    bool is_unavailable; /* then no further record waits for the registry */
+};
+
+static void find_schemas(void *ctx, struct message *m)
+{
+    struct schemas *s = ctx;
+
+    if (!s->format.registry || schema_registry_is_ready(s->format.registry, m) || s->is_unavailable)
+        return;
+    schema_registry_await(s->format.registry, m, SCHEMA_WAIT_MS);
+    s->is_unavailable = !schema_registry_is_ready(s->format.registry, m);
+    if (s->is_unavailable)
+        fputs("tracker: the schema registry does not answer, so Avro cannot be read; check "
+              "order.registry_url\n",
+              stderr);
+}
+
+static void show_progress(void *ctx, const char *text)
+{
+    (void)ctx;
+    fprintf(stderr, "tracker: %s\n", text);
+}
+
+static bool must_stop(void *ctx)
+{
+    (void)ctx;
+    return stop_count() > 0;
+}
+
+static int explain_failure(const struct discovery *d, const char *topic, struct err *e)
+{
+    const struct found_topic *t = topic ? discovery_find_topic(d, topic) : NULL;
+    LOCAL_STRBUF seen = {0};
+
+    discovery_explain_failure(d, &seen);
+    fprintf(stderr, "tracker: %s", seen.data);
+    if (!topic)
+        return err_set(e, ERR_RUNTIME,
+                       "found no topic with orders; if there is one, name it with "
+                       "KAFKA_TOPIC=NAME");
+    if (!t || t->sample.count == 0)
+        return err_set(e, ERR_RUNTIME, "found no orders in the topic %s (kafka.topic): %s", topic,
+                       !t           ? "it does not exist, or this user may not DESCRIBE it"
+                       : t->problem ? t->problem
+                                    : "it is empty");
+    return err_set(e, ERR_RUNTIME,
+                   "found no id in the records of the topic %s; name its place with "
+                   "ORDER_ID_PATH=PATH",
+                   topic);
+}
+
+static int print_settings(const struct config *cfg, const struct discovery *d, struct err *e)
+{
+    LOCAL_STRBUF yaml = {0}, summary = {0};
+
+    discovery_print(d,
+                    &(struct discovery_context){.broker = cfg->kafka.broker,
+                                                .registry_url = cfg->order.registry_url,
+                                                .registry_ca_file = cfg->order.registry_ca_file},
+                    &yaml);
+    discovery_summarize(d, &summary);
+    show_progress(NULL, summary.data);
+    return standard_print(&yaml, e);
+}
+
+static int discover_in(const struct config *cfg, struct cluster cluster, struct err *e)
+{
+    const char *id_path = cfg->order.paths[ORDER_PATH_ID];
+    struct schemas schemas = {0};
+    const struct discover_options options = {
+        .cluster = &cluster,
+        .clock = clock_system(),
+        .start_topic = config_is_set(cfg, "kafka.topic") ? cfg->kafka.topic : NULL,
+        .id_path = *id_path ? id_path : NULL,
+        .ctx = &schemas,
+        .find_schemas = find_schemas,
+        .progress = show_progress,
+        .must_stop = must_stop,
+    };
+    struct config any_format = *cfg;
+    struct discovery d = {0};
+    int rc;
+
+    /* With a registry, every record that names a schema is read by it, and so is its key. */
+    any_format.order.format = *cfg->order.registry_url ? ORDER_AVRO : ORDER_JSON;
+    any_format.order.paths[ORDER_PATH_ID] = "";
+    rc = format_check(&any_format, e) < 0 ? -1
+                                          : format_open(&schemas.format, &any_format, -1, NULL, e);
+    if (rc == 0)
+        rc = discover(&options, &d, e);
+    if (rc == 0)
+        rc = d.start ? print_settings(cfg, &d, e) : explain_failure(&d, options.start_topic, e);
+    discovery_release(&d);
+    format_close(&schemas.format);
+    return rc;
+}
+
+int discover_run(const struct config *cfg, struct err *e)
+{
+    static struct log log; /* librdkafka's threads may outlive this function */
+    struct log_file *file = log_file_open(&(struct log_file_options){.service = "order-tracker",
+                                                                     .env = cfg->app.env,
+                                                                     .level = LOG_ERROR,
+                                                                     .clock = clock_system()},
+                                          e);
+    struct kafka_observer *observer;
+    int rc;
+
+    if (!file)
+        return -1;
+    log = log_file_port(file);
+    observer = kafka_observer_open(cfg, &log, e);
+    rc = observer ? kafka_observer_reach(observer, cfg->kafka.connect_timeout_ms, e) : -1;
+    if (rc == 0)
+        rc = discover_in(cfg, kafka_observer_port(observer), e);
+    if (kafka_observer_close(observer))
+        log_file_close(file);
+    return rc;
+}

@@ -1,0 +1,75 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/arena.h"
+#include "order/order_format.h"
+
+/* What discovery remembers of some records of one topic. It has to compare hundreds of topics, so
+ * it keeps a code of four bytes for each value, and no text. All functions here are pure. */
+
+#define SAMPLE_KEY "key" /* the path of the record's key; all others are JSON Pointers */
+
+/* Returns the code of a text or number, never 0. An integer of up to nine digits has a code of its
+ * own, and the next integer has the next code. Other texts are hashed. */
+uint32_t sample_code(const char *text, size_t len);
+bool sample_code_is_integer(uint32_t code);
+
+/* A place in the records where texts or numbers were seen. */
+struct sample_field {
+    char *path;
+    bool is_wrapped; /* the path begins at the original value in a wrapper */
+    size_t count;    /* of the records that have it */
+    uint32_t *codes; /* one for each record; 0 if it lacks the field */
+};
+
+struct sample_record {
+    int64_t time_ms;
+    uint32_t value;   /* the code of the whole value; 0 for a null value */
+    uint32_t wrapped; /* that of the original value in a wrapper, or 0 */
+    uint32_t group;   /* that of the group which the record names as a copy, or 0 */
+};
+
+/* Another topic that records name as their origin. */
+struct sample_origin {
+    char *topic;
+    size_t count;
+};
+
+struct sample {
+    struct sample_record *records;
+    size_t count;
+    size_t capacity;
+    bool is_whole; /* the topic has no other records; set by the caller */
+    struct sample_field *fields;
+    size_t field_count;
+    struct sample_origin *origins;
+    size_t origin_count;
+    /* How many records ... */
+    size_t with_origin;       /* name another topic as their origin */
+    size_t with_failure;      /* do so, and have an error or the headers of a framework */
+    size_t with_error_header; /* have an error in a header */
+    size_t with_schema_id;    /* begin like Avro with the id of a schema, but could not be read */
+    const char *dialect;      /* of the last record with an origin */
+    size_t next_field;        /* to try first: members mostly come in the same order */
+};
+
+/* Makes room for `capacity` records. Further ones are left out. */
+void sample_init(struct sample *s, size_t capacity);
+void sample_release(struct sample *s);
+
+/* `scratch` is used and not reset. */
+void sample_add(struct sample *s, const struct message *m, struct arena *scratch);
+
+/* Returns the field, or NULL. */
+const struct sample_field *sample_find(const struct sample *s, const char *path, bool is_wrapped);
+
+/* Returns how many different codes there are, not counting 0. Sorts the codes. */
+size_t sample_count_distinct(uint32_t *codes, size_t count);
+
+/* Returns how many records of `copies` have or wrap a record of `source`: with the same bytes, or
+ * serialized again, perhaps with further members. If the originals may be outside of the sample,
+ * it is enough that the members are the same, and that no status or other word is new. */
+size_t sample_count_repeats(const struct sample *copies, const struct sample *source);

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <stdbool.h>
+
+/* What the name of a topic suggests. Its words are separated by . _ - or a capital letter, and case
+ * does not matter. All functions here are pure. */
+
+enum topic_hint {
+    TOPIC_HINT_NONE,
+    /* These two are only suspicions: payment-failed may be an ordinary topic of events. */
+    TOPIC_HINT_ERROR,
+    TOPIC_HINT_RETRY,
+    TOPIC_HINT_DEAD, /* dlq, dlt, dead letter */
+};
+
+enum topic_hint topic_name_hint(const char *name);
+
+/* True for the topics of Kafka itself, and for those in which Kafka Streams keeps its state. */
+bool topic_name_is_internal(const char *name);
+
+/* True if `other` is in the name as whole words: orders is in error.orders.billing. */
+bool topic_name_mentions(const char *name, const char *other);
+
+/* True if the name mentions the group outside of the name of `source`, which may be NULL. */
+bool topic_name_mentions_group(const char *name, const char *source, const char *group);

@@ -1,0 +1,370 @@
+/* The result of discovery as text. Names of groups and members come from Kafka and may contain
+ * anything: in a value they are quoted, and in a comment they are made printable. */
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/json_writer.h"
+#include "base/utf8.h"
+#include "trace/discovery.h"
+#include "trace/topic_name.h"
+
+#define COMMENT_WIDTH   100
+#define NAME_MAX_BYTES  80
+#define SEEN_TOPICS_MAX 40
+#define SEEN_FIELDS_MAX 6
+#define DAY_MS          INT64_C(86400000)
+
+static const char *plural(size_t count)
+{
+    return count == 1 ? "" : "s";
+}
+
+static void add_name(struct strbuf *out, const char *name)
+{
+    printable_add(out, name, strlen(name), NAME_MAX_BYTES);
+}
+
+/* Appends a text as lines of a comment, broken between words. */
+static void add_comment(struct strbuf *yaml, int indent, const char *text)
+{
+    size_t room = (size_t)(COMMENT_WIDTH - indent - 2);
+
+    while (*text) {
+        size_t len = strlen(text);
+        const char *space = len > room ? memrchr(text, ' ', room + 1) : NULL;
+
+        len = space ? (size_t)(space - text) : len > room ? strcspn(text, " ") : len;
+        strbuf_addf(yaml, "%*s# %.*s\n", indent, "", (int)len, text);
+        text += len + (text[len] == ' ');
+    }
+}
+
+static void add_setting(struct strbuf *yaml, int indent, const char *key, const char *value,
+                        const char *example)
+{
+    strbuf_addf(yaml, "%*s%s: ", indent, "", key);
+    yaml_string(yaml, value);
+    if (example)
+        strbuf_addf(yaml, "  # for example %s", example);
+    strbuf_addc(yaml, '\n');
+}
+
+static void add_topic_key(struct strbuf *yaml, const struct found_topic *t)
+{
+    strbuf_adds(yaml, "    ");
+    yaml_string(yaml, t->name);
+    strbuf_adds(yaml, ":\n");
+}
+
+static void add_place(struct strbuf *out, const struct sample_field *f)
+{
+    LOCAL_STRBUF path = {0};
+
+    if (*f->path == '/')
+        order_path_add(&path, f->path);
+    add_name(out, *f->path == '/' ? strbuf_text(&path) : "the key");
+}
+
+/* ---- topics with orders ---- */
+
+static void add_match(struct strbuf *out, const struct found_topic *t)
+{
+    strbuf_addf(out, "%zu of %zu records have the id of an order at ", t->match.matched,
+                t->sample.count);
+    add_place(out, t->match.field);
+}
+
+static void add_readers(struct strbuf *out, const struct discovery *d, const struct found_topic *t)
+{
+    size_t count = 0;
+
+    for (const struct found_group *g = d->groups; g < d->groups + d->group_count; g++) {
+        if (!discovery_is_service(d, g) || !discovery_group_reads(g->group, t->name))
+            continue;
+        strbuf_adds(out, count++ ? ", " : " Read by ");
+        add_name(out, g->group->name);
+    }
+    strbuf_adds(out, count ? "." : " No group reads it.");
+}
+
+static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
+                              const struct found_topic *t)
+{
+    LOCAL_STRBUF text = {0};
+
+    if (t == d->start) {
+        strbuf_adds(&text, "The search began here: the orders are the ids at ");
+        add_place(&text, t->match.field);
+    } else {
+        add_match(&text, t);
+    }
+    if (t->match.evidence == MATCH_BY_TIME)
+        strbuf_addf(&text,
+                    ". Small numbers can match by chance, but these keep pace with the "
+                    "orders (%+.1f s)",
+                    (double)t->match.delay_ms / 1000);
+    strbuf_addc(&text, '.');
+    add_readers(&text, d, t);
+    if (t->sample.with_schema_id * 2 > t->sample.count)
+        strbuf_adds(&text, " Its values name a schema. If they are Avro, set order.registry_url "
+                           "and run the discovery again.");
+    add_comment(yaml, 4, text.data);
+}
+
+static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
+                            const struct found_topic *t)
+{
+    static const char *const formats[] = {[ORDER_BUILTIN] = "builtin",
+                                          [ORDER_JSON] = "json",
+                                          [ORDER_AVRO] = "avro",
+                                          [ORDER_BYTES] = "bytes"};
+    /* No time_path: the times of Kafka's records are comparable across services. */
+    static const char *const keys[ORDER_PATH_COUNT] = {[ORDER_PATH_ID] = "id_path",
+                                                       [ORDER_PATH_STATUS] = "status_path",
+                                                       [ORDER_PATH_CUSTOMER] = "customer_path",
+                                                       [ORDER_PATH_TOTAL] = "total_path",
+                                                       [ORDER_PATH_CURRENCY] = "currency_path"};
+    const struct order_guess *g = &t->guess;
+    bool has_paths = g->format == ORDER_JSON || g->format == ORDER_AVRO;
+
+    add_order_comment(yaml, d, t);
+    add_topic_key(yaml, t);
+    add_setting(yaml, 6, "format", formats[g->format], NULL);
+    for (int i = 0; i < ORDER_PATH_COUNT && has_paths; i++) {
+        const char *pointer = i == ORDER_PATH_ID ? t->match.field->path : g->paths[i];
+        LOCAL_STRBUF path = {0};
+
+        if (!keys[i] || !pointer || *pointer != '/')
+            continue;
+        order_path_add(&path, pointer);
+        add_setting(yaml, 6, keys[i], strbuf_text(&path), g->examples[i]);
+    }
+    if (has_paths && g->is_in_cents)
+        strbuf_adds(yaml, "      total_in_cents: true\n");
+    if (g->format != ORDER_BUILTIN && (!has_paths || !g->paths[ORDER_PATH_STATUS]))
+        add_comment(yaml, 6,
+                    "No status was recognized, so the step has the name of the topic. "
+                    "\"status: NAME\" gives it another.");
+}
+
+/* ---- topics of copies ---- */
+
+static void add_copy_topic(struct strbuf *yaml, const struct found_topic *t)
+{
+    LOCAL_STRBUF text = {0};
+
+    switch (t->evidence) {
+    case COPY_BY_HEADERS:
+        strbuf_addf(&text, "%zu of %zu records name their origin (%s).", t->sample.with_origin,
+                    t->sample.count, t->sample.dialect);
+        break;
+    case COPY_BY_VALUES:
+        strbuf_addf(&text, "Its records repeat or wrap those of %s.",
+                    t->source ? t->source->name : "several topics");
+        break;
+    case COPY_BY_NAME:
+        strbuf_adds(&text, t->sample.count || t->problem
+                               ? "Only its name says so."
+                               : "It is empty, and only its name says so.");
+        break;
+    }
+    if (t->problem)
+        strbuf_addf(&text, " Note that %s.", t->problem);
+    if (t->service)
+        strbuf_adds(&text, " The service is guessed from its name.");
+    add_comment(yaml, 4, text.data);
+    add_topic_key(yaml, t);
+    if (t->source)
+        add_setting(yaml, 6, "source", t->source->name, NULL);
+    if (t->service)
+        add_setting(yaml, 6, "service", t->service, NULL);
+}
+
+static size_t count_role(const struct discovery *d, enum topic_role role)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < d->topic_count; i++)
+        count += d->topics[i].is_traced && d->topics[i].role == role;
+    return count;
+}
+
+static void add_copy_topics(struct strbuf *yaml, const struct discovery *d, enum topic_role role,
+                            const char *key)
+{
+    if (count_role(d, role) > 0)
+        strbuf_addf(yaml, "  %s:\n", key);
+    for (size_t i = 0; i < d->topic_count; i++)
+        if (d->topics[i].is_traced && d->topics[i].role == role)
+            add_copy_topic(yaml, &d->topics[i]);
+}
+
+/* ---- the rest ---- */
+
+static void add_ignored_group(struct strbuf *yaml, const struct found_group *g)
+{
+    LOCAL_STRBUF pattern = {0};
+
+    for (const char *p = g->group->name; *p; p++) {
+        if (strchr("*?[\\", *p))
+            strbuf_addc(&pattern, '\\');
+        strbuf_addc(&pattern, *p);
+    }
+    strbuf_adds(yaml, "    - ");
+    yaml_string(yaml, strbuf_text(&pattern));
+    strbuf_addf(yaml, "  # it has no members and is %" PRId64 " day%s behind\n",
+                g->behind_ms / DAY_MS, plural((size_t)(g->behind_ms / DAY_MS)));
+}
+
+static void add_groups(struct strbuf *yaml, const struct discovery *d)
+{
+    LOCAL_STRBUF text = {0};
+
+    strbuf_addf(&text,
+                "Every other group that reads one of these topics is a service, also a new one. "
+                "%zu group%s visible%s; Kafka hides those that this user may not DESCRIBE.",
+                d->group_count, d->group_count == 1 ? " was" : "s were",
+                d->lacks_groups ? ", but not every broker answered" : "");
+    add_comment(yaml, 2, text.data);
+    strbuf_adds(yaml, "  ignore_groups:\n");
+    for (const char *const *pattern = discovery_ignored_groups; *pattern; pattern++) {
+        strbuf_adds(yaml, "    - ");
+        yaml_string(yaml, *pattern);
+        strbuf_addc(yaml, '\n');
+    }
+    for (size_t i = 0; i < d->group_count; i++)
+        if (d->groups[i].behind_ms > 0)
+            add_ignored_group(yaml, &d->groups[i]);
+}
+
+/* Appends why a topic is left out. Returns false if there is nothing to say but "no order ids". */
+static bool add_doubt(struct strbuf *out, const struct found_topic *t)
+{
+    if (t->problem) {
+        strbuf_adds(out, t->problem);
+    } else if (t->match.evidence == MATCH_TOO_FEW) {
+        strbuf_adds(out, "only ");
+        add_match(out, t);
+    } else if (t->match.evidence == MATCH_BY_CHANCE) {
+        add_match(out, t);
+        strbuf_adds(out, ", but such small numbers match by chance");
+    } else if (t->sample.with_schema_id * 2 > t->sample.count) {
+        strbuf_adds(out, "its values name a schema; if they are Avro, set order.registry_url");
+    } else if (discovery_start_score(t) > 0) {
+        strbuf_adds(out, "it may have other orders; kafka.topic lets the search begin there");
+    } else {
+        return false;
+    }
+    return true;
+}
+
+static void add_left_out(struct strbuf *yaml, const struct discovery *d)
+{
+    LOCAL_STRBUF doubts = {0}, empty = {0}, others = {0};
+
+    for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        struct strbuf *list = t->sample.count == 0 ? &empty : &others;
+        LOCAL_STRBUF text = {0};
+
+        if (t->is_traced)
+            continue;
+        strbuf_addf(&text, "Left out: %s: ", t->name);
+        if (add_doubt(&text, t)) {
+            strbuf_addc(&text, '.');
+            add_comment(&doubts, 0, text.data);
+        } else if (list->len == 0) {
+            strbuf_addf(list, "Left out, because they %s: %s",
+                        list == &empty ? "are empty" : "have none of these orders", t->name);
+        } else {
+            strbuf_addf(list, ", %s", t->name);
+        }
+    }
+    if (doubts.len + empty.len + others.len > 0)
+        strbuf_addf(yaml, "\n%s", strbuf_text(&doubts));
+    add_comment(yaml, 0, strbuf_text(&empty));
+    add_comment(yaml, 0, strbuf_text(&others));
+}
+
+static void add_context(struct strbuf *yaml, const struct discovery *d,
+                        const struct discovery_context *context)
+{
+    bool has_avro = false;
+
+    for (size_t i = 0; i < d->topic_count; i++)
+        has_avro |= d->topics[i].is_traced && d->topics[i].guess.format == ORDER_AVRO;
+    strbuf_adds(yaml, "kafka:\n");
+    add_setting(yaml, 2, "broker", context->broker, NULL);
+    if (!has_avro)
+        return;
+    strbuf_adds(yaml, "order:\n");
+    add_setting(yaml, 2, "registry_url", context->registry_url, NULL);
+    if (*context->registry_ca_file)
+        add_setting(yaml, 2, "registry_ca_file", context->registry_ca_file, NULL);
+}
+
+void discovery_summarize(const struct discovery *d, struct strbuf *out)
+{
+    size_t orders = count_role(d, TOPIC_ORDERS), retries = count_role(d, TOPIC_RETRY);
+    size_t dead = count_role(d, TOPIC_DEAD_LETTER), services = 0;
+
+    for (size_t i = 0; i < d->group_count; i++)
+        services += discovery_is_service(d, &d->groups[i]);
+    strbuf_addf(out, "%zu topic%s with orders, %zu service%s, ", orders, plural(orders), services,
+                plural(services));
+    if (retries > 0)
+        strbuf_addf(out, "%zu retry topic%s, ", retries, plural(retries));
+    strbuf_addf(out, "%zu dead letter topic%s", dead, plural(dead));
+}
+
+void discovery_print(const struct discovery *d, const struct discovery_context *context,
+                     struct strbuf *yaml)
+{
+    strbuf_adds(yaml, "# ");
+    discovery_summarize(d, yaml);
+    strbuf_adds(yaml, "\n# tracker --discover guessed these settings from the records. Correct "
+                      "what is wrong; docs/trace.md\n# explains them.\n");
+    add_context(yaml, d, context);
+    strbuf_adds(yaml, "trace:\n  topics:\n");
+    add_order_topic(yaml, d, d->start);
+    for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
+        if (t->is_traced && t->role == TOPIC_ORDERS && t != d->start)
+            add_order_topic(yaml, d, t);
+    add_copy_topics(yaml, d, TOPIC_RETRY, "retry_topics");
+    add_copy_topics(yaml, d, TOPIC_DEAD_LETTER, "dead_letter_topics");
+    add_groups(yaml, d);
+    add_left_out(yaml, d);
+}
+
+/* ---- no orders ---- */
+
+static void add_seen(struct strbuf *out, const struct found_topic *t)
+{
+    const struct sample *s = &t->sample;
+
+    strbuf_addf(out, "  %s: ", t->name);
+    if (t->problem || s->count == 0) {
+        strbuf_addf(out, "%s\n", t->problem ? t->problem : "empty");
+        return;
+    }
+    strbuf_addf(out, "%zu record%s read", s->count, plural(s->count));
+    for (size_t i = 0; i < s->field_count && i < SEEN_FIELDS_MAX; i++) {
+        strbuf_adds(out, i ? ", " : ", with ");
+        add_place(out, &s->fields[i]);
+    }
+    if (s->field_count > SEEN_FIELDS_MAX)
+        strbuf_adds(out, ", ...");
+    if (s->with_schema_id * 2 > s->count)
+        strbuf_adds(out, "; the values name a schema: for Avro, set order.registry_url");
+    strbuf_addc(out, '\n');
+}
+
+void discovery_explain_failure(const struct discovery *d, struct strbuf *out)
+{
+    strbuf_addf(out, "%zu topic%s visible; Kafka hides those that this user may not DESCRIBE%s\n",
+                d->topic_count, d->topic_count == 1 ? " is" : "s are", d->topic_count ? ":" : ".");
+    for (size_t i = 0; i < d->topic_count && i < SEEN_TOPICS_MAX; i++)
+        add_seen(out, &d->topics[i]);
+    if (d->topic_count > SEEN_TOPICS_MAX)
+        strbuf_addf(out, "  and %zu more\n", d->topic_count - SEEN_TOPICS_MAX);
+}

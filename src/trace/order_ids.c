@@ -1,0 +1,241 @@
+/* Services name the id of an order as they like: id, orderId, order.id, or only the key. So the
+ * topics are joined by values, not by names. The difficulty is that orders, customers and products
+ * often all count from 1. Where the ids are consecutive integers, a match therefore needs a second
+ * piece of evidence: a name that says "order", or records that keep pace with the orders. */
+
+#include "trace/order_ids.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/stable_hash.h"
+#include "order/order_detect.h"
+
+#define FIRST_CAPACITY 1024
+#define CLOCK_SKEW_MS  1000
+#define FEW_IDS        3 /* fewer may be collisions of hashes */
+#define ENOUGH_IDS     8 /* to judge by times, or to excuse the older records */
+
+struct order_id {
+    uint32_t code; /* 0: the slot is free */
+    int64_t first_ms;
+};
+
+/* ---- the set ---- */
+
+static struct order_id *find_slot(const struct order_ids *ids, uint32_t code)
+{
+    size_t at = (size_t)stable_hash_number(code) & (ids->capacity - 1);
+
+    while (ids->slots[at].code != 0 && ids->slots[at].code != code)
+        at = (at + 1) & (ids->capacity - 1);
+    return &ids->slots[at];
+}
+
+static const struct order_id *find_id(const struct order_ids *ids, uint32_t code)
+{
+    const struct order_id *slot = code != 0 && ids->count > 0 ? find_slot(ids, code) : NULL;
+
+    return slot && slot->code == code ? slot : NULL;
+}
+
+static void grow(struct order_ids *ids)
+{
+    struct order_id *old = ids->slots;
+    size_t old_capacity = ids->capacity;
+
+    ids->capacity = old_capacity ? 2 * old_capacity : FIRST_CAPACITY;
+    ids->slots = mem_alloc_array(ids->capacity, sizeof(*ids->slots));
+    for (size_t i = 0; i < old_capacity; i++)
+        if (old[i].code != 0)
+            *find_slot(ids, old[i].code) = old[i];
+    free(old);
+}
+
+void order_ids_add(struct order_ids *ids, uint32_t code, int64_t time_ms)
+{
+    struct order_id *slot;
+
+    if (code == 0)
+        return;
+    if (ids->count * 2 >= ids->capacity)
+        grow(ids);
+    slot = find_slot(ids, code);
+    ids->count += slot->code == 0;
+    if (slot->code == 0 || time_ms < slot->first_ms)
+        *slot = (struct order_id){code, time_ms};
+}
+
+void order_ids_add_field(struct order_ids *ids, const struct sample *s,
+                         const struct sample_field *f)
+{
+    for (size_t i = 0; i < s->count; i++)
+        order_ids_add(ids, f->codes[i], s->records[i].time_ms);
+}
+
+void order_ids_release(struct order_ids *ids)
+{
+    free(ids->slots);
+    *ids = (struct order_ids){0};
+}
+
+/* ---- one field ---- */
+
+/* What the values of a field have to do with the ids. */
+struct tally {
+    size_t matched;
+    size_t distinct;    /* among the matched */
+    size_t consecutive; /* matched integers whose neighbour is an id, too */
+    size_t unknowable;  /* other records from the time of which not all orders are known */
+    size_t after;       /* matched records that come after their order's first record */
+    size_t before;
+    int64_t first_ms, last_ms; /* of the matched records */
+    int64_t delay_ms, spread_ms;
+};
+
+static int compare_delays(const void *a, const void *b)
+{
+    int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
+
+    return (x > y) - (x < y);
+}
+
+static struct tally count_matches(const struct order_ids *ids, const struct sample *s,
+                                  const struct sample_field *f)
+{
+    struct tally t = {.first_ms = INT64_MAX};
+    uint32_t *codes = mem_alloc_array(s->count, sizeof(*codes));
+    int64_t *delays = mem_alloc_array(s->count, sizeof(*delays));
+
+    for (size_t i = 0; i < s->count; i++) {
+        const struct order_id *id = find_id(ids, f->codes[i]);
+        int64_t time_ms = s->records[i].time_ms;
+
+        t.unknowable += !id && time_ms < ids->complete_from_ms;
+        if (!id)
+            continue;
+        codes[t.matched] = id->code;
+        delays[t.matched++] = time_ms - id->first_ms;
+        t.consecutive += sample_code_is_integer(id->code) &&
+                         (find_id(ids, id->code + 1) || find_id(ids, id->code - 1));
+        t.after += time_ms - id->first_ms >= -CLOCK_SKEW_MS;
+        t.before += time_ms - id->first_ms <= CLOCK_SKEW_MS;
+        t.first_ms = time_ms < t.first_ms ? time_ms : t.first_ms;
+        t.last_ms = time_ms > t.last_ms ? time_ms : t.last_ms;
+    }
+    if (t.matched > 0) {
+        t.distinct = sample_count_distinct(codes, t.matched);
+        qsort(delays, t.matched, sizeof(*delays), compare_delays);
+        t.delay_ms = delays[t.matched / 2];
+        t.spread_ms = delays[t.matched * 3 / 4] - delays[t.matched / 4];
+    }
+    free(codes);
+    free(delays);
+    return t;
+}
+
+/* Two counters that merely run at the same rate drift apart by some per cent of the time. That
+ * is why a topic that seems to come before the orders must keep pace much more closely. */
+static bool keeps_pace(const struct tally *t)
+{
+    int64_t span_ms = t->last_ms - t->first_ms;
+
+    if (t->distinct < ENOUGH_IDS)
+        return false;
+    if (t->after * 10 >= t->matched * 9)
+        return t->spread_ms < span_ms / 10;
+    return t->before * 10 >= t->matched * 9 && t->spread_ms < span_ms / 200;
+}
+
+/* orderId says so; sortOrder and orderCount do not. id in the topic orders does, unless the times
+ * show that these are other orders. */
+static bool is_named_order(const struct tally *t, const char *topic, const struct sample_field *f)
+{
+    if (strcmp(f->path, SAMPLE_KEY) == 0 || strcmp(f->path, "/id") == 0)
+        return order_names_is_order_topic(topic) &&
+               (t->after * 10 >= t->matched * 9 || (t->before * 10 >= t->matched * 9 &&
+                                                    t->spread_ms * 10 <= t->last_ms - t->first_ms));
+    return order_names_has_order_word(f->path) && order_names_score(ORDER_PATH_ID, f->path) > 0;
+}
+
+static enum match_evidence judge(const struct tally *t, const char *topic, const struct sample *s,
+                                 const struct sample_field *f)
+{
+    size_t records = s->count - (t->distinct >= ENOUGH_IDS ? t->unknowable : 0);
+    bool is_consecutive = t->consecutive * 4 > t->matched;
+    bool is_named;
+
+    if (t->matched == 0 || (t->distinct < FEW_IDS && t->matched < f->count) ||
+        (t->distinct * 20 < t->matched && (is_consecutive || t->distinct < ENOUGH_IDS)))
+        return MATCH_NONE;
+    is_named = is_named_order(t, topic, f);
+    /* A topic may have many orders that never reach those in which the ids were found. */
+    if (t->matched * (is_named && f->count * 2 >= s->count ? 10 : 2) < records)
+        return is_consecutive && !is_named ? MATCH_NONE : MATCH_TOO_FEW;
+    if (!is_consecutive)
+        return MATCH_BY_VALUE;
+    if (is_named)
+        return MATCH_BY_NAME;
+    return keeps_pace(t) ? MATCH_BY_TIME : MATCH_BY_CHANCE;
+}
+
+/* ---- the best field ---- */
+
+bool id_match_is_certain(const struct id_match *m)
+{
+    return m->evidence >= MATCH_BY_TIME;
+}
+
+/* Of fields with the same values, a member is the best: a copy may lack key and headers. */
+static int rank_place(const struct sample_field *f)
+{
+    return *f->path != '/' ? 1 : order_path_is_header(f->path) ? 0 : 2;
+}
+
+static bool is_better(const struct id_match *a, const struct id_match *b)
+{
+    if (a->evidence != b->evidence)
+        return a->evidence > b->evidence;
+    if (a->evidence != MATCH_BY_VALUE &&
+        (a->spread_ms * 2 < b->spread_ms || b->spread_ms * 2 < a->spread_ms))
+        return a->spread_ms < b->spread_ms;
+    if (a->matched * 20 < b->matched * 19 || b->matched * 20 < a->matched * 19)
+        return a->matched > b->matched;
+    return rank_place(a->field) > rank_place(b->field);
+}
+
+const struct sample_field *order_ids_widen(const struct sample *s, const struct sample_field *id)
+{
+    const struct sample_field *best = id;
+    size_t with_value = 0;
+
+    for (size_t i = 0; i < s->count; i++)
+        with_value += s->records[i].value != 0; /* a null value takes its id from the key anyway */
+    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
+        size_t equal = 0;
+
+        if (f->is_wrapped || f->count <= best->count || id->count * 20 >= with_value * 19)
+            continue;
+        for (size_t i = 0; i < s->count; i++)
+            equal += id->codes[i] != 0 && f->codes[i] == id->codes[i];
+        if (equal * 50 >= id->count * 49)
+            best = f;
+    }
+    return best;
+}
+
+struct id_match order_ids_match(const struct order_ids *ids, const char *topic,
+                                const struct sample *s)
+{
+    struct id_match best = {0};
+
+    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
+        struct tally t = count_matches(ids, s, f);
+        struct id_match m = {judge(&t, topic, s, f), f, t.matched, t.delay_ms, t.spread_ms};
+
+        if (m.evidence != MATCH_NONE && is_better(&m, &best))
+            best = m;
+    }
+    return best;
+}

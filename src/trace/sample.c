@@ -1,0 +1,274 @@
+#include "trace/sample.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/json_path.h"
+#include "base/json_reader.h"
+#include "base/mem.h"
+#include "base/stable_hash.h"
+#include "base/strbuf.h"
+#include "order/order_detect.h"
+#include "record/dialect.h"
+#include "record/hand_made.h"
+
+#define FIELDS_MAX    200 /* there are more when the names of members are ids */
+#define ORIGINS_MAX   64
+#define DIGITS_MAX    9
+#define PADDED        (UINT32_C(1) << 30) /* an integer with zeros in front is another id */
+#define HASHED        (UINT32_C(1) << 31)
+#define ALIKE_MEMBERS 4  /* with fewer, different events look alike */
+#define FEW_VALUES    12 /* a field with no more than these is a status or the like */
+
+uint32_t sample_code(const char *text, size_t len)
+{
+    uint32_t number = 0;
+    size_t digits = 0;
+
+    if (len > 2 && text[len - 2] == '.' && text[len - 1] == '0')
+        len -= 2; /* an id is the same whether a program writes 1001 or 1001.0 */
+    while (digits < len && digits < DIGITS_MAX && text[digits] >= '0' && text[digits] <= '9')
+        number = number * 10 + (uint32_t)(text[digits++] - '0');
+    if (len == 0 || digits < len)
+        return (uint32_t)(stable_hash(0, text, len) >> 32) | HASHED;
+    return (number + 1) | (len > 1 && *text == '0' ? PADDED : 0);
+}
+
+bool sample_code_is_integer(uint32_t code)
+{
+    return code != 0 && !(code & HASHED);
+}
+
+void sample_init(struct sample *s, size_t capacity)
+{
+    *s = (struct sample){.records = mem_alloc_array(capacity, sizeof(*s->records)),
+                         .capacity = capacity};
+}
+
+void sample_release(struct sample *s)
+{
+    for (size_t i = 0; i < s->field_count; i++) {
+        free(s->fields[i].path);
+        free(s->fields[i].codes);
+    }
+    for (size_t i = 0; i < s->origin_count; i++)
+        free(s->origins[i].topic);
+    free(s->records);
+    free(s->fields);
+    free(s->origins);
+    *s = (struct sample){0};
+}
+
+/* ---- one record ---- */
+
+const struct sample_field *sample_find(const struct sample *s, const char *path, bool is_wrapped)
+{
+    for (size_t i = 0; i < s->field_count; i++) {
+        const struct sample_field *f = &s->fields[(s->next_field + i) % s->field_count];
+
+        if (f->is_wrapped == is_wrapped && strcmp(f->path, path) == 0)
+            return f;
+    }
+    return NULL;
+}
+
+static void note_value(struct sample *s, const char *path, bool is_wrapped, uint32_t code)
+{
+    const struct sample_field *known = sample_find(s, path, is_wrapped);
+    size_t index = known ? (size_t)(known - s->fields) : s->field_count;
+
+    if (index == FIELDS_MAX)
+        return;
+    if (!known) {
+        s->fields = mem_realloc_array(s->fields, ++s->field_count, sizeof(*s->fields));
+        s->fields[index] =
+            (struct sample_field){.path = mem_strdup(path),
+                                  .is_wrapped = is_wrapped,
+                                  .codes = mem_alloc_array(s->capacity, sizeof(uint32_t))};
+    }
+    s->fields[index].count += s->fields[index].codes[s->count] == 0;
+    s->fields[index].codes[s->count] = code;
+    s->next_field = index + 1;
+}
+
+struct walk {
+    struct sample *sample;
+    bool is_wrapped;
+};
+
+static void note_leaf(void *ctx, const char *pointer, const struct json_node *n,
+                      const struct avro_node *type)
+{
+    struct walk *w = ctx;
+
+    (void)type;
+    if (strlen(pointer) <= JSON_PATH_MAX_BYTES)
+        note_value(w->sample, pointer, w->is_wrapped, sample_code(n->text, n->text_len));
+}
+
+/* Returns false if the value is no object. */
+static bool note_object(struct sample *s, const struct message *m, bool is_wrapped,
+                        struct arena *scratch)
+{
+    static const struct order_format json = {.kind = ORDER_JSON, .reads_headers = true};
+    static const struct order_format avro = {.kind = ORDER_AVRO, .reads_headers = true};
+    struct order_facts facts;
+    const struct json_node *object =
+        order_object(m->schema && m->schema->root ? &avro : &json, m, scratch, &facts, NULL);
+
+    if (object)
+        order_walk(object, NULL, note_leaf, &(struct walk){s, is_wrapped});
+    return object != NULL;
+}
+
+static void note_origin(struct sample *s, const struct copy_facts *facts)
+{
+    size_t i = 0;
+
+    s->with_origin++;
+    s->with_failure += facts->error || strcmp(facts->dialect, DIALECT_HAND_MADE) != 0;
+    s->dialect = facts->dialect;
+    while (i < s->origin_count && strcmp(s->origins[i].topic, facts->topic) != 0)
+        i++;
+    if (i == ORIGINS_MAX)
+        return;
+    if (i == s->origin_count) {
+        s->origins = mem_realloc_array(s->origins, ++s->origin_count, sizeof(*s->origins));
+        s->origins[i] = (struct sample_origin){.topic = mem_strdup(facts->topic)};
+    }
+    s->origins[i].count++;
+}
+
+void sample_add(struct sample *s, const struct message *m, struct arena *scratch)
+{
+    const char *key = order_key_id(m, scratch);
+    struct copy_facts facts;
+
+    if (s->count == s->capacity)
+        return;
+    dialect_read(m, scratch, &facts);
+    s->records[s->count] = (struct sample_record){
+        .time_ms = m->timestamp_ms,
+        .value = m->value ? sample_code(m->value, m->value_len) : 0,
+        .wrapped = facts.wrapped ? sample_code(facts.wrapped, facts.wrapped_len) : 0,
+        .group = facts.group ? sample_code(facts.group, strlen(facts.group)) : 0,
+    };
+    if (key)
+        note_value(s, SAMPLE_KEY, false, sample_code(key, strlen(key)));
+    if (m->value && !note_object(s, m, false, scratch))
+        s->with_schema_id += m->value_len > 5 && *m->value == '\0';
+    if (facts.wrapped)
+        note_object(s, &(struct message){.value = facts.wrapped, .value_len = facts.wrapped_len},
+                    true, scratch);
+    if (facts.topic && strcmp(facts.topic, m->topic) != 0)
+        note_origin(s, &facts);
+    s->with_error_header += facts.error && hand_made_find(m->headers, m->header_count, COPY_ERROR);
+    s->count++;
+}
+
+/* ---- comparing ---- */
+
+static int compare_codes(const void *a, const void *b)
+{
+    uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
+
+    return (x > y) - (x < y);
+}
+
+size_t sample_count_distinct(uint32_t *codes, size_t count)
+{
+    size_t distinct = 0;
+
+    qsort(codes, count, sizeof(*codes), compare_codes);
+    for (size_t i = 0; i < count; i++)
+        distinct += codes[i] != 0 && (i == 0 || codes[i] != codes[i - 1]);
+    return distinct;
+}
+
+static bool has_code(const uint32_t *sorted, size_t count, uint32_t code)
+{
+    return code != 0 && bsearch(&code, sorted, count, sizeof(*sorted), compare_codes);
+}
+
+static size_t count_same_bytes(const struct sample *copies, const struct sample *source)
+{
+    uint32_t *values = mem_alloc_array(source->count, sizeof(*values));
+    size_t repeats = 0;
+
+    for (size_t i = 0; i < source->count; i++)
+        values[i] = source->records[i].value;
+    qsort(values, source->count, sizeof(*values), compare_codes);
+    for (size_t i = 0; i < copies->count; i++)
+        repeats += has_code(values, source->count, copies->records[i].value) ||
+                   has_code(values, source->count, copies->records[i].wrapped);
+    free(values);
+    return repeats;
+}
+
+/* True if `theirs` has few values, and most values of `ours` are none of them. */
+static bool has_other_words(const struct sample *copies, const struct sample_field *ours,
+                            const struct sample *source, const struct sample_field *theirs)
+{
+    uint32_t *words = mem_alloc_array(source->count, sizeof(*words));
+    size_t distinct, known = 0;
+
+    memcpy(words, theirs->codes, source->count * sizeof(*words));
+    distinct = sample_count_distinct(words, source->count);
+    for (size_t i = 0; i < copies->count; i++)
+        known += has_code(words, source->count, ours->codes[i]);
+    free(words);
+    return distinct <= FEW_VALUES && known * 2 < ours->count;
+}
+
+/* Mixes the values of a field into a code for each record. */
+static void mix_field(uint32_t *codes, size_t count, const struct sample_field *f)
+{
+    for (size_t i = 0; i < count; i++)
+        codes[i] = (uint32_t)stable_hash_number((uint64_t)codes[i] << 32 | f->codes[i]) | HASHED;
+}
+
+static bool is_usual_member(const struct sample *s, const struct sample_field *f)
+{
+    return *f->path == '/' && !f->is_wrapped && !order_path_is_header(f->path) &&
+           f->count * 10 >= s->count * 9;
+}
+
+static size_t count_same_members(const struct sample *copies, bool is_wrapped,
+                                 const struct sample *source)
+{
+    uint32_t *ours = mem_alloc_array(copies->count, sizeof(*ours));
+    uint32_t *theirs = mem_alloc_array(source->count, sizeof(*theirs));
+    size_t members = 0, repeats = 0, with_all = copies->count;
+    bool is_alike = !source->is_whole;
+
+    for (const struct sample_field *f = source->fields;
+         f < source->fields + source->field_count && with_all > 0; f++) {
+        const struct sample_field *own;
+
+        if (!is_usual_member(source, f))
+            continue;
+        own = sample_find(copies, f->path, is_wrapped);
+        with_all = !own ? 0 : own->count < with_all ? own->count : with_all;
+        if (!own)
+            break;
+        is_alike = is_alike && !has_other_words(copies, own, source, f);
+        mix_field(ours, copies->count, own);
+        mix_field(theirs, source->count, f);
+        members++;
+    }
+    qsort(theirs, source->count, sizeof(*theirs), compare_codes);
+    for (size_t i = 0; i < copies->count && with_all > 0 && members >= 2; i++)
+        repeats += has_code(theirs, source->count, ours[i]);
+    free(ours);
+    free(theirs);
+    return is_alike && members >= ALIKE_MEMBERS ? with_all : repeats;
+}
+
+size_t sample_count_repeats(const struct sample *copies, const struct sample *source)
+{
+    size_t counts[] = {count_same_bytes(copies, source), count_same_members(copies, false, source),
+                       count_same_members(copies, true, source)};
+    size_t most = counts[0] > counts[1] ? counts[0] : counts[1];
+
+    return most > counts[2] ? most : counts[2];
+}

@@ -1,0 +1,443 @@
+/* Discovery in made-up clusters. Each topic has one partition, and each record is read at once. */
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/rng.h"
+#include "support/test.h"
+#include "trace/discover.h"
+
+#define TOPICS_MAX 12
+#define GROUPS_MAX 4
+#define ORDERS     200
+#define MINUTE_MS  INT64_C(60000)
+#define BEGIN_MS   INT64_C(1800000000000)
+
+static struct {
+    struct topic {
+        const char *name;
+        struct message *records;
+        size_t count;
+        int64_t next; /* -1: it is not being read */
+        bool is_denied;
+    } topics[TOPICS_MAX];
+    size_t topic_count;
+    struct cluster_group groups[GROUPS_MAX];
+    struct cluster_place commits[GROUPS_MAX];
+    size_t group_count;
+    struct arena arena;
+    struct rng rng;
+    struct discovery found;
+    struct strbuf yaml;
+} w;
+
+static int list_topics(void *self, struct arena *arena, struct cluster_topic **topics,
+                       size_t *count, int timeout_ms, struct err *e)
+{
+    (void)self, (void)timeout_ms, (void)e;
+    *topics = arena_alloc(arena, TOPICS_MAX * sizeof(**topics));
+    for (*count = 0; *count < w.topic_count; ++*count)
+        (*topics)[*count] = (struct cluster_topic){w.topics[*count].name, CLUSTER_OK, 1};
+    return 0;
+}
+
+static struct topic *topic(const char *name)
+{
+    for (size_t i = 0; i < w.topic_count; i++)
+        if (strcmp(w.topics[i].name, name) == 0)
+            return &w.topics[i];
+    w.topics[w.topic_count] = (struct topic){.name = name, .next = -1};
+    return &w.topics[w.topic_count++];
+}
+
+static void read_ranges(void *self, struct cluster_range *ranges, size_t count, int timeout_ms)
+{
+    (void)self, (void)timeout_ms;
+    for (struct cluster_range *r = ranges; r < ranges + count; r++)
+        *r = (struct cluster_range){r->topic, 0, CLUSTER_OK, 0, (int64_t)topic(r->topic)->count};
+}
+
+static int list_groups(void *self, struct arena *arena, struct cluster_group **groups,
+                       size_t *count, int timeout_ms, struct err *e)
+{
+    (void)self, (void)arena, (void)timeout_ms, (void)e;
+    *groups = w.groups;
+    *count = w.group_count;
+    return 0;
+}
+
+static void read_groups(void *self, struct arena *arena, struct cluster_group *groups, size_t count,
+                        int timeout_ms)
+{
+    (void)self, (void)arena, (void)groups, (void)count, (void)timeout_ms;
+}
+
+static void start(void *self, const char *name, int32_t partition, int64_t offset)
+{
+    (void)self, (void)partition;
+    topic(name)->next = offset;
+}
+
+static void stop(void *self, const char *name, int32_t partition)
+{
+    start(self, name, partition, -1);
+}
+
+static enum cluster_read read_next(void *self, struct message *m, int timeout_ms, struct err *e)
+{
+    (void)self, (void)timeout_ms, (void)e;
+    for (struct topic *t = w.topics; t < w.topics + w.topic_count; t++) {
+        if (t->next < 0)
+            continue;
+        *m = (struct message){.topic = t->name, .offset = t->next};
+        if (t->is_denied || (size_t)t->next >= t->count)
+            return t->is_denied ? CLUSTER_READ_DENIED : CLUSTER_READ_END;
+        *m = t->records[t->next++];
+        return CLUSTER_READ_RECORD;
+    }
+    fail_msg("it waits although no partition is being read");
+    return CLUSTER_READ_NOTHING;
+}
+
+static void ignore_progress(void *ctx, const char *text)
+{
+    (void)ctx, (void)text;
+}
+
+static bool never(void *ctx)
+{
+    (void)ctx;
+    return false;
+}
+
+static int set_up(void **state)
+{
+    (void)state;
+    memset(&w, 0, sizeof(w));
+    rng_seed(&w.rng, 1);
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < w.topic_count; i++)
+        free(w.topics[i].records);
+    discovery_release(&w.found);
+    strbuf_release(&w.yaml);
+    arena_release(&w.arena);
+    return 0;
+}
+
+EACH_TEST(set_up, tear_down)
+
+/* ---- making a world ---- */
+
+static int64_t time_of(int order)
+{
+    return BEGIN_MS + order * MINUTE_MS;
+}
+
+static int any(int max)
+{
+    return (int)rng_range(&w.rng, 1, max);
+}
+
+/* Adds a record. Its value is JSON with ' in place of ". */
+__attribute__((format(printf, 3, 4))) static struct message *add(const char *name, int64_t time_ms,
+                                                                 const char *fmt, ...)
+{
+    struct topic *t = topic(name);
+    char value[400];
+    va_list args;
+
+    va_start(args, fmt);
+    vsnprintf(value, sizeof(value), fmt, args);
+    va_end(args);
+    for (char *p = value; (p = strchr(p, '\''));)
+        *p = '"';
+    t->records = mem_realloc_array(t->records, t->count + 1, sizeof(*t->records));
+    t->records[t->count] = (struct message){.topic = name,
+                                            .offset = (int64_t)t->count,
+                                            .timestamp_ms = time_ms,
+                                            .value = arena_strndup(&w.arena, value, strlen(value)),
+                                            .value_len = strlen(value)};
+    return &t->records[t->count++];
+}
+
+static void set_key(struct message *m, int number)
+{
+    char *key = arena_alloc(&w.arena, 16);
+
+    m->key_len = (size_t)snprintf(key, 16, "%d", number);
+    m->key = key;
+}
+
+static void add_header(struct message *m, const char *name, const char *value)
+{
+    struct header *all = arena_alloc(&w.arena, (m->header_count + 1) * sizeof(*all));
+
+    for (size_t i = 0; i < m->header_count; i++)
+        all[i] = m->headers[i];
+    all[m->header_count++] = (struct header){name, value, strlen(value)};
+    m->headers = all;
+}
+
+#define ORDER "{'orderId':%d,'customerId':%d,'status':'created','total':%d.5}"
+
+static struct message *add_order(const char *name, int n, int64_t delay_ms)
+{
+    return add(name, time_of(n) + delay_ms, ORDER, n, n * 7 % 90 + 1, n % 50);
+}
+
+static void add_orders(int count)
+{
+    for (int n = 1; n <= count; n++)
+        add_order("orders", n, 0);
+}
+
+static void add_group(const char *name, const char *read, int64_t offset,
+                      enum cluster_group_state state)
+{
+    w.commits[w.group_count] = (struct cluster_place){read, 0, offset};
+    w.groups[w.group_count] = (struct cluster_group){
+        .name = name, .state = state, .commits = &w.commits[w.group_count], .commit_count = 1};
+    w.group_count++;
+}
+
+/* ---- looking at the result ---- */
+
+static void run_from(const char *start_topic)
+{
+    const struct cluster cluster = {.list_topics = list_topics,
+                                    .read_ranges = read_ranges,
+                                    .list_groups = list_groups,
+                                    .read_commits = read_groups,
+                                    .read_members = read_groups,
+                                    .start = start,
+                                    .stop = stop,
+                                    .read = read_next};
+    const struct discover_options o = {.cluster = &cluster,
+                                       .clock = clock_system(),
+                                       .start_topic = start_topic,
+                                       .progress = ignore_progress,
+                                       .must_stop = never};
+
+    assert_int_equal(discover(&o, &w.found, NULL), 0);
+    if (w.found.start)
+        discovery_print(&w.found, &(struct discovery_context){"broker:9092", "", ""}, &w.yaml);
+    else
+        discovery_explain_failure(&w.found, &w.yaml);
+}
+
+/* Compares the traced topics: NAME:ID for orders, NAME<SOURCE for dead letters, NAME~SOURCE for
+ * retries. */
+static void assert_flow(const char *expected)
+{
+    LOCAL_STRBUF flow = {0};
+
+    if (!w.found.topics)
+        run_from(NULL);
+    for (const struct found_topic *t = w.found.topics; t < w.found.topics + w.found.topic_count;
+         t++) {
+        if (!t->is_traced)
+            continue;
+        strbuf_addf(&flow, "%s%s", flow.len ? " " : "", t->name);
+        if (t->role == TOPIC_ORDERS)
+            strbuf_addf(&flow, ":%s", t->match.field->path);
+        else
+            strbuf_addf(&flow, "%c%s%s%s", t->role == TOPIC_RETRY ? '~' : '<',
+                        t->source ? t->source->name : "", t->service ? "@" : "",
+                        t->service ? t->service : "");
+    }
+    assert_string_equal(strbuf_text(&flow), expected);
+}
+
+static void assert_says(const char *text)
+{
+    if (!strstr(w.yaml.data, text))
+        fail_msg("'%s' is not in:\n%s", text, w.yaml.data);
+}
+
+/* ---- topics with orders ---- */
+
+TEST(topics_are_joined_by_values_wherever_the_id_is)
+{
+    add_orders(ORDERS);
+    for (int n = 1, payment = 1; n <= ORDERS; n++) {
+        if (n % 20 == 0)
+            continue;
+        add("payments", time_of(n) + any(900), "{'id':%d,'kauf':%d,'ergebnis':'approved'}",
+            payment++, n);
+        set_key(add("parcels", time_of(n) + 5000 + any(900), "{'kg':%d}", any(30)), n);
+        add("invoices", time_of(ORDERS) + any(100000), "{'order':{'id':%d}}", n);
+    }
+    assert_flow("orders:/orderId payments:/kauf parcels:key invoices:/order/id");
+    assert_says("status_path: ergebnis");
+}
+
+TEST(small_numbers_that_match_by_chance_join_nothing)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        set_key(add("customers", time_of(n * 9 - 1500), "{'id':%d,'status':'active'}", n), n);
+        add("logs", time_of(n), "{'thread':%d,'ms':%d}", any(16), any(ORDERS));
+        add("products", time_of(n), "{'sortOrder':%d,'orderCount':%d}", any(ORDERS), any(ORDERS));
+        add("purchase-orders", time_of(n * 3 - 300), "{'id':%d}", n);
+    }
+    assert_flow("orders:/orderId");
+    assert_says("Left out: customers: 200 of 200 records have the id of an order at id, but such");
+}
+
+TEST(ids_that_are_not_consecutive_need_no_other_evidence)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), ORDER, 5000 + 7 * n, n, n);
+        add("returns", time_of(n + any(500)), "{'ref':%d}", 5000 + 7 * n);
+        add("mails", time_of(n), "{'about':%d}", n % 5 ? n : 5000 + 7 * n);
+    }
+    assert_flow("orders:/orderId returns:/ref");
+    assert_says("Left out: mails: only 40 of 200 records");
+}
+
+TEST(the_ids_are_read_further_back_than_the_sample)
+{
+    add_orders(5000);
+    for (int n = 2000; n < 2100; n++)
+        add("slow", time_of(n + 2900), "{'orderId':%d}", n);
+    assert_flow("orders:/orderId slow:/orderId");
+}
+
+TEST(the_search_may_begin_in_the_middle_of_the_flow)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++)
+        if (n % 4 < 1 || n % 8 == 1)
+            add("shipments", time_of(n) + 900, "{'orderId':%d}", n);
+    run_from("shipments");
+    assert_flow("orders:/orderId shipments:/orderId");
+}
+
+TEST(the_id_of_an_event_is_not_taken_for_that_of_its_order)
+{
+    static const char *const steps[] = {"booked", "paid", "done"};
+
+    for (int n = 0; n < 3 * ORDERS; n++)
+        add("trips", time_of(n),
+            "{'id':'e%d','type':'%s','data':{'trip':'T%d','car':'C%d','userId':%d,'total':7}}", n,
+            steps[n % 3], n / 3, n / 3 % 20, n / 3 % 90);
+    assert_flow("trips:/data/trip");
+}
+
+TEST(the_key_is_the_id_if_only_some_events_have_it_in_their_value)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        set_key(add_order("orders", n, 0), n);
+        if (n % 2)
+            set_key(add("orders", time_of(n), "{'status':'paid'}"), n);
+    }
+    assert_flow("orders:key");
+}
+
+/* ---- topics of copies ---- */
+
+TEST(copies_are_known_by_headers_values_or_name)
+{
+    add_orders(ORDERS);
+    for (int n = 10; n <= ORDERS; n += 10) {
+        add_header(add_order("graveyard", n, 9), "kafka_dlt-original-topic", "orders");
+        add_order("orders-retry-5s", n, 9);
+        add("errors", time_of(n), "{'error':'no','payload':" ORDER "}", n, n * 7 % 90 + 1, n % 50);
+        add("billing.failed", time_of(n),
+            "{'tries':3,'total':%d.5,'status':'created','customerId':%d,'orderId':%d}", n % 50,
+            n * 7 % 90 + 1, n);
+        add_header(add("logs-dlq", time_of(n), "%d", n), "kafka_dlt-original-topic", "logs");
+    }
+    topic("error.orders.mail");
+    topic("mail-dlq");
+    topic("other-dlq");
+    add_group("mail", "orders", 5, CLUSTER_GROUP_ACTIVE);
+    assert_flow("orders:/orderId graveyard<orders orders-retry-5s~orders errors<orders "
+                "billing.failed<orders error.orders.mail<orders@mail mail-dlq<@mail");
+}
+
+TEST(events_about_failures_and_resent_records_are_no_copies)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        struct message *m = add(n % 5 ? "payments" : "payment-failed", time_of(n) + 9,
+                                "{'orderId':%d,'amount':%d,'reason':'card'}", n, n);
+
+        if (n % 10 == 1)
+            add_header(m, "kafka_dlt-original-topic", "orders");
+        if (n % 5 == 0 && n % 3 == 0)
+            add_header(add("payment-failed-dlt", time_of(n), "{}"), "original-topic",
+                       "payment-failed");
+        add_header(add_order("mirror", n, 9), "source_topic", "orders");
+    }
+    assert_flow("orders:/orderId payments:/orderId mirror:/orderId payment-failed:/orderId "
+                "payment-failed-dlt<payment-failed");
+}
+
+TEST(a_topic_that_is_read_and_passes_its_copies_on_is_a_retry_topic)
+{
+    add_orders(ORDERS);
+    for (int n = 10; n <= ORDERS; n += 10) {
+        add_header(add_order("orders-again", n, 9), "kafka_original-topic", "orders");
+        if (n % 20 == 0)
+            add_header(add_order("orders-over", n, 99), "kafka_original-topic", "orders");
+    }
+    add_group("stock-again", "orders-again", 5, CLUSTER_GROUP_ACTIVE);
+    add_group("stock-over", "orders-over", 5, CLUSTER_GROUP_ACTIVE);
+    assert_flow("orders:/orderId orders-again~orders orders-over<orders");
+}
+
+/* ---- what is printed ---- */
+
+TEST(a_group_without_members_that_is_days_behind_is_ignored)
+{
+    add_orders(3000);
+    add_group("old*test", "orders", 5, CLUSTER_GROUP_EMPTY);
+    add_group("down", "orders", 2900, CLUSTER_GROUP_EMPTY);
+    add_group("slow", "orders", 5, CLUSTER_GROUP_ACTIVE);
+    add_group("console-consumer-17", "orders", 2900, CLUSTER_GROUP_EMPTY);
+    run_from(NULL);
+    assert_says("- \"old\\\\*test\"  # it has no members and is 2 days behind");
+    assert_says("Read by down, slow.");
+    assert_says("1 topic with orders, 2 services, 0 dead letter topics");
+}
+
+TEST(a_topic_that_may_not_be_read_is_named_and_left_out)
+{
+    add_orders(ORDERS);
+    add_order("secret", 1, 0);
+    topic("secret")->is_denied = true;
+    assert_flow("orders:/orderId");
+    assert_says("Left out: secret: this user may not READ it.");
+}
+
+TEST(without_orders_it_says_what_it_saw)
+{
+    for (int n = 1; n <= ORDERS; n++)
+        add("products", time_of(n), "{'id':%d,'price':3}", n);
+    topic("orders");
+    assert_flow("");
+    assert_says("products: 200 records read, with id, price\n  orders: empty\n");
+}
+
+TEST(text_from_kafka_cannot_add_settings)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), "{'orderId':'A%d\\nevil: 1','status':'x\\u2028evil: 1'}", n);
+        add("true", time_of(n), "{'a\\nevil: #':'A%d\\nevil: 1'}", n);
+    }
+    add_group("g\nevil: 1", "orders", 5, CLUSTER_GROUP_ACTIVE);
+    run_from(NULL);
+    assert_says("    \"true\":\n");
+    assert_says("id_path: \"a\\nevil: #\"");
+    assert_null(strstr(w.yaml.data, "\nevil"));
+    assert_null(strstr(w.yaml.data, "\xe2\x80\xa8"));
+}
