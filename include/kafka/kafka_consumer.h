@@ -75,10 +75,11 @@ struct kafka_partition {
     struct record_mark stored_last; /* the last record before it; hash 0: not known */
     int64_t asked;                  /* offset in the last commit request, -1: none */
     int64_t committed;              /* offset that the broker acknowledged, -1: none */
-    bool is_paused;                 /* by kafka_prefetch */
-    int64_t resumed_ms;             /* when it was resumed, 0: something has come since */
-    int64_t read_ms;                /* when its queue was read last */
-    size_t record_bytes;            /* average size of a record, 0: unknown */
+    int64_t asked_high;  /* its high watermark by the last query about the group; 0: none */
+    bool is_paused;      /* by kafka_prefetch */
+    int64_t resumed_ms;  /* when it was resumed, 0: something has come since */
+    int64_t read_ms;     /* when its queue was read last */
+    size_t record_bytes; /* average size of a record, 0: unknown */
 };
 
 /* Takes `conf`. The caller has set the members down to `was_missing`, with client.log and
@@ -146,6 +147,10 @@ bool kafka_consumer_close(struct kafka_consumer *c);
 /* The queue of `p` was read, and returned `m`, or NULL when it was empty. */
 void kafka_prefetch_note(struct kafka_consumer *c, struct kafka_partition *p,
                          const rd_kafka_message_t *m);
+
+/* True if a partition has records and nobody reads them. librdkafka stops fetching it when its queue
+ * is full, and then no longer learns its high watermark. */
+bool kafka_prefetch_has_backlog(const struct kafka_consumer *c);
 
 /* Pauses and resumes partitions. Checks the queues at most every 10 ms. */
 void kafka_prefetch_serve(struct kafka_consumer *c);

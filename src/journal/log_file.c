@@ -6,7 +6,9 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "base/disk.h"
@@ -21,7 +23,8 @@
 #define REPEAT_WINDOW_MS 10000
 #define EVENT_TEXTS_MAX  20 /* error texts of one event, see is_repeated */
 #define TEXT_MAX_BYTES   4096
-#define READER_MS        1000 /* how long a line waits for a reader who is slow */
+#define READER_MS        1000             /* how long a line waits for a reader who is slow */
+#define RESERVE_BYTES    ((off_t)1 << 20) /* the periodic metrics of two hours or more */
 
 /* An entry that was written, and how often it came again. */
 struct repeat {
@@ -39,9 +42,10 @@ struct log_file {
     struct file_watch watch;
     struct strbuf line;
     struct repeat repeats[REPEAT_SLOTS];
-    int64_t lost_lines; /* lines that could not be written */
-    bool is_stuck;      /* nobody reads them: a stopped terminal, a pager */
-    bool is_echo_stuck; /* likewise on standard error */
+    int64_t until_reserve; /* bytes to be written until room is reserved again */
+    int64_t lost_lines;    /* lines that could not be written */
+    bool is_stuck;         /* nobody reads them: a stopped terminal, a pager */
+    bool is_echo_stuck;    /* likewise on standard error */
 };
 
 /* ---- lines ---- */
@@ -151,6 +155,26 @@ static bool write_line(struct log_file *l, int fd, bool *is_stuck)
     return false;
 }
 
+/* The log is mostly on the disk of the journal. When that is full, only the log can tell the monitor
+ * so, and how many orders wait. So blocks are allocated beyond the end of the file in advance, but
+ * only a small part of what is free. Where the file system cannot do that, lines are lost. */
+static void reserve_room(struct log_file *l)
+{
+    struct statvfs disk;
+    struct stat st;
+    off_t bytes;
+
+    l->until_reserve -= (int64_t)l->line.len;
+    if (!l->options.path || l->until_reserve > 0)
+        return;
+    l->until_reserve = RESERVE_BYTES / 32;
+    if (fstat(l->fd, &st) < 0 || !S_ISREG(st.st_mode) || fstatvfs(l->fd, &disk) < 0)
+        return;
+    bytes = MIN(RESERVE_BYTES, (off_t)(disk.f_bavail * disk.f_frsize / 8));
+    if (bytes > 0)
+        (void)!fallocate(l->fd, FALLOC_FL_KEEP_SIZE, st.st_size, bytes);
+}
+
 static void write_entry(struct log_file *l, const struct log_entry *entry)
 {
     strbuf_reset(&l->line);
@@ -158,6 +182,7 @@ static void write_entry(struct log_file *l, const struct log_entry *entry)
         format_plain(l, l->options.service, entry);
     else
         format_json(l, entry);
+    reserve_room(l);
     if (!write_line(l, l->fd, &l->is_stuck))
         l->lost_lines++;
 }
@@ -288,6 +313,7 @@ static int open_file(const char *path, int former)
 static void set_fd(struct log_file *l, int fd)
 {
     l->fd = fd;
+    l->until_reserve = 0;
     file_watch_begin(&l->watch, clock_mono_ms(l->options.clock));
 }
 

@@ -127,6 +127,7 @@ void kafka_consumer_begin(struct kafka_consumer *c, int32_t partition, int64_t n
     p->times.began_ms = 0;
     kafka_consumer_release(c, &p->waiting);
     p->next = next;
+    p->asked_high = 0; /* it may be that of another log */
     p->must_assign = true;
     p->refused = -1;
     p->check.offset = -1;

@@ -222,9 +222,11 @@ bool kafka_member_count_unassigned(struct kafka_member *m, int *partitions, int 
         return true;
     for (size_t i = 0; i < answer->count; i++) {
         const struct assigned_partition *p = read_commit(m, answer, i);
+        struct kafka_partition *ours = kafka_consumer_find(c, p->partition);
 
-        *unassigned +=
-            p->committed < 0 && p->high > p->low && !kafka_consumer_find(c, p->partition);
+        *unassigned += p->committed < 0 && p->high > p->low && !ours;
+        if (ours && p->high > 0)
+            ours->asked_high = p->high;
     }
     return true;
 }

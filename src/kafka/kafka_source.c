@@ -14,6 +14,7 @@
 #include "record/log_event.h"
 
 #define LASTING_MS 30000 /* a client that lived so long resets the pause */
+#define BACKLOG_MS 1000  /* between two checks for a backlog */
 #define CLOSE_MS   2000
 #define FETCH_MIN  ((size_t)2 << 10) /* fetched ahead, for one partition */
 #define GROUP_MS   INT64_C(30000)    /* until it is checked whether all partitions are assigned */
@@ -201,18 +202,24 @@ static int reduce_fetch(struct kafka_source *s, struct source_event *ev, size_t 
  * that is cut off from its controller does not know new ones. librdkafka may have heard of them
  * before: then it sees no change later (2.0.2 and 2.8: rd_kafka_cgrp_metadata_update_check). When a
  * member leaves, the leader assigns again. The member with partition 0 does that, if there is one.
- * Each that simulates checks, too, whether code has joined its group. */
+ * Each that simulates checks, too, whether code has joined its group. The answer also has the ends
+ * of the partitions, which a member with a backlog needs for its lag. */
 static int check_group(struct kafka_source *s, struct source_event *ev)
 {
     const struct kafka_consumer *c = &s->member->consumer;
     bool is_responsible = c->partition_count == 0 || c->partitions[0].partition == 0;
-    bool must_ask = is_responsible || s->options.cfg->processor.kind == PROCESSOR_SIMULATE;
     int64_t now = clock_now_ms();
     int partitions;
     int unassigned;
 
-    if (!must_ask || now < s->group_check_ms || now < c->assigned_ms + GROUP_MS ||
-        !kafka_member_count_unassigned(s->member, &partitions, &unassigned))
+    if (now < s->group_check_ms || now < c->assigned_ms + GROUP_MS)
+        return 0;
+    if (!is_responsible && s->options.cfg->processor.kind != PROCESSOR_SIMULATE &&
+        !s->member->is_counting && !kafka_prefetch_has_backlog(c)) {
+        s->group_check_ms = now + BACKLOG_MS;
+        return 0;
+    }
+    if (!kafka_member_count_unassigned(s->member, &partitions, &unassigned))
         return 0;
     if (unassigned == 0)
         s->group_pause.ms = 0;
@@ -368,12 +375,13 @@ static int64_t high_watermark(void *self, int32_t partition)
 {
     const struct kafka_source *s = self;
     const struct kafka_consumer *c = s->member ? &s->member->consumer : NULL;
+    const struct kafka_partition *p = find(s, partition);
     int64_t low;
     int64_t high;
 
     if (!c || rd_kafka_get_watermark_offsets(c->client.rk, c->topic, partition, &low, &high))
         return -1;
-    return high < 0 ? -1 : high;
+    return high < 0 ? -1 : MAX(high, p ? p->asked_high : 0);
 }
 
 static void ask_retention(void *self)
