@@ -29,6 +29,7 @@ struct journal_line {
     bool is_recreated; /* JOURNAL_REPLAY: the topic was recreated, its offsets start again */
     bool is_watched;   /* another group has processed it, and this tracker only says so */
     bool is_taken;     /* likewise, but that group has only committed it */
+    bool is_assumed;   /* it counts as processed, but the user's code has never said so */
     bool has_outcome;
     enum record_outcome outcome; /* only with has_outcome */
     int64_t attempts;            /* 0 if unknown */
@@ -36,6 +37,7 @@ struct journal_line {
     int64_t latency_ms; /* from the order's timestamp to the line; negative if clocks disagree */
     struct scan_value error;
     struct scan_value reason;
+    struct scan_value assumed;   /* with is_assumed: why */
     struct scan_value processor; /* its kind; JSON_NONE: simulated, or none had the record */
     struct scan_value key;       /* of the record */
     bool is_key_base64;          /* it is no text */

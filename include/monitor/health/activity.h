@@ -78,6 +78,7 @@ struct activity {
     int64_t processed_ms;                    /* of the latest record that did not fail; 0: none */
     struct spell refused;                    /* dead letters, */
     struct refused *refused_orders;          /* and their orders, unless there are very many */
+    struct spell assumed;                    /* records whose success is only assumed */
     struct spell repeated;                   /* records that are processed again after a reset */
     struct spell late;                       /* orders done more than `late_ms` after they were */
     int64_t late_ms;                         /* made, which is the time of the spell; 0: never */

@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "monitor/orders/order_table.h"
+#include "monitor/orders/unconfirmed.h"
 #include "record/journal_line.h"
 
 /* What happened to one order: the journal lines about it, in the order in which it happened. Or the
@@ -27,6 +28,7 @@ struct story {
     int64_t since_ms;                /* older events are ignored */
     struct story_event *events;      /* those of one order are next to each other */
     size_t count;
+    struct unconfirmed unconfirmed; /* of the events; filled by story_parts */
     bool is_sorted;
     bool is_full; /* there are more than STORY_MAX_EVENTS */
 };

@@ -5,6 +5,7 @@
 
 #include "monitor/orders/refused.h"
 #include "monitor/orders/story.h"
+#include "monitor/orders/unconfirmed.h"
 #include "monitor/read/journal_files.h"
 #include "monitor/read/trackers.h"
 
@@ -18,6 +19,7 @@ struct order_search {
     struct story story;      /* what was found so far */
     struct story customer;   /* the orders of the customer with this id */
     struct refused *refused; /* instead of both: the refused orders; NULL: one is searched for */
+    struct unconfirmed unconfirmed; /* with `refused` */
     /* If there is no such id, a second search finds those that the reader may mean. The story is
      * that of the only one, if `takes_similar`; the text then says that it is another id. */
     bool takes_similar;

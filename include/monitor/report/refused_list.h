@@ -5,6 +5,7 @@
 
 #include "base/strbuf.h"
 #include "monitor/orders/refused.h"
+#include "monitor/orders/unconfirmed.h"
 
 /* The list of refused orders, for `monitor --refused` and the page. Pure. */
 
@@ -13,3 +14,6 @@
  * place of its record. */
 void refused_list(const struct refused *r, int (*offset_at)(int64_t ms), bool as_json,
                   struct strbuf *out);
+
+/* Appends the records whose success is only assumed, for people. Appends nothing without any. */
+void unconfirmed_list(struct unconfirmed *u, int (*offset_at)(int64_t ms), struct strbuf *out);

@@ -119,6 +119,18 @@ static bool find_unread_topic(const struct figures *f, struct note *note)
 
 /* ---- what the figures leave out ---- */
 
+/* Such records count as processed in all figures. */
+static bool find_assumed(const struct figures *f, struct note *note)
+{
+    const struct spell *assumed = &f->activity->assumed;
+
+    return assumed->count > 0 && f->now_ms - assumed->last_ms < ACTIVITY_SPELL_MS &&
+           say(note,
+               "The success of %s order%s was only assumed lately; monitor --refused lists "
+               "those that are unconfirmed",
+               format_count(assumed->count).text, assumed->count == 1 ? "" : "s");
+}
+
 static bool find_unread_lines(const struct figures *f, struct note *note)
 {
     const struct figures *t;
@@ -165,6 +177,7 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_EMPTY_TOPIC] = {"empty_topic", find_empty_topic, .is_doubt = true},
     [NOTE_OTHER_TOPIC] = {"other_topic", find_other_topic, .is_doubt = true},
     [NOTE_UNREAD_TOPIC] = {"unread_topic", find_unread_topic, .is_doubt = true},
+    [NOTE_ASSUMED] = {"assumed", find_assumed},
     [NOTE_UNREAD_LINES] = {"unread_lines", find_unread_lines, .is_on_screen = true},
     [NOTE_UNKNOWN_STATUS] = {"unknown_status", find_unknown_status},
     [NOTE_SIMULATED] = {"simulated", find_simulated, .is_on_screen = true},

@@ -28,6 +28,7 @@ static void drop_first(struct story *s, size_t count)
 void story_release(struct story *s)
 {
     drop_first(s, s->count);
+    unconfirmed_release(&s->unconfirmed);
     free(s->events);
     free(s->id);
     *s = (struct story){0};
@@ -193,6 +194,8 @@ struct story_part *story_parts(struct story *s, size_t *count)
             p->events--;
     }
     qsort(parts, *count, sizeof(*parts), by_time);
+    for (size_t i = 0; !s->is_sorted && i < 2 * s->count; i++)
+        unconfirmed_add(&s->unconfirmed, &s->events[i % s->count].parsed);
     s->is_sorted = true;
     return parts;
 }

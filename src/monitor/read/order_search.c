@@ -62,6 +62,7 @@ int order_search_begin(struct order_search *s, const struct trackers *t, const c
         s->story.since_ms = s->customer.since_ms = since_ms;
     } else {
         s->refused = refused_new(since_ms);
+        s->unconfirmed.since_ms = since_ms;
     }
     return open_files(s, e);
 }
@@ -72,6 +73,7 @@ void order_search_release(struct order_search *s)
     story_release(&s->story);
     story_release(&s->customer);
     refused_free(s->refused);
+    unconfirmed_release(&s->unconfirmed);
     free(s->needle);
     *s = (struct order_search){0};
 }
@@ -93,8 +95,10 @@ void order_search_line(void *self, const struct tail_line *line)
     struct journal_line parsed;
     bool has_id = s->needle && memmem(line->text, line->len, s->needle, s->needle_len);
 
-    if (s->refused && parse(s, line, &parsed))
+    if (s->refused && parse(s, line, &parsed)) {
         refused_add(s->refused, &parsed);
+        unconfirmed_add(&s->unconfirmed, &parsed);
+    }
     if (has_id && parse(s, line, &parsed))
         story_add(&s->story, line->text, line->len);
     if (has_id || s->customer.count)
@@ -293,6 +297,8 @@ static int print(struct order_search *s, bool as_json, struct err *e)
         story_json(&s->story, &out);
     else
         order_search_text(s, &out);
+    if (s->refused && !as_json) /* scripts take each object for a refusal, and send it again */
+        unconfirmed_list(&s->unconfirmed, clock_utc_offset, &out);
     return standard_print(&out, e);
 }
 

@@ -55,3 +55,28 @@ void refused_list(const struct refused *r, int (*offset_at)(int64_t ms), bool as
         strbuf_addf(out, "%" PRId64 " order%s refused, %" PRId64 " of them processed in the end\n",
                     orders, orders == 1 ? "" : "s", orders - still);
 }
+
+void unconfirmed_list(struct unconfirmed *u, int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    size_t count;
+    const struct assumption *const *items = unconfirmed_latest_first(u, &count);
+
+    if (count == 0)
+        return;
+    strbuf_addc(out, '\n');
+    for (size_t i = 0; i < count; i++) {
+        const struct assumption *a = items[i];
+        LOCAL_STRBUF line = {0};
+
+        if (*a->id)
+            strbuf_addf(&line, "%s  %s  ", a->id, a->status);
+        strbuf_addf(&line, "%s/%" PRId32 " @%" PRId64 "  UNCONFIRMED %s: %s", a->topic,
+                    a->partition, a->offset,
+                    format_minute(a->assumed_ms, offset_at(a->assumed_ms)).text, a->why);
+        printable_add(out, line.data, line.len, SIZE_MAX);
+        strbuf_addc(out, '\n');
+    }
+    strbuf_addf(out,
+                "%zu unconfirmed: the success is only assumed; check that your system has %s\n",
+                count, count == 1 ? "this order" : "these orders");
+}

@@ -44,6 +44,8 @@ static const char *outcome_of(const struct journal_line *line)
 
     if (line->has_outcome && line->outcome == RECORD_PROCESSED && line->processor.kind == JSON_NONE)
         return "simulated"; /* no code of the user's got the order */
+    if (line->is_assumed)
+        return "assumed";
     if (line->is_taken && !line->is_failed)
         return "taken"; /* by a consumer that only commits */
     return line->has_outcome ? names[line->outcome] : line->is_failed ? "failed" : "processed";
@@ -129,6 +131,11 @@ static void add_event(struct strbuf *out, const struct story *s, const struct st
     strbuf_adds(out, "\t ");
     if (line->attempts > 1)
         strbuf_addf(out, "%" PRId64 " attempts" GAP, line->attempts);
+    if (line->is_assumed) {
+        strbuf_adds(out, "the success is assumed: ");
+        add_value(out, &line->assumed);
+        strbuf_adds(out, GAP);
+    }
     add_error(out, line);
     add_dead_letter(out, event);
     if (receipt.kind == JSON_STRING) {
@@ -138,6 +145,14 @@ static void add_event(struct strbuf *out, const struct story *s, const struct st
     }
     if (line->is_replay)
         strbuf_adds(out, "reprocessed");
+}
+
+static bool has_unconfirmed(const struct story *s)
+{
+    for (size_t i = 0; i < s->count; i++)
+        if (unconfirmed_has(&s->unconfirmed, &s->events[i].parsed))
+            return true;
+    return false;
 }
 
 static void add_title(struct strbuf *out, const struct story *s, const struct story_part *p,
@@ -154,6 +169,8 @@ static void add_title(struct strbuf *out, const struct story *s, const struct st
     if (!s->is_customer && p->stay.is_there)
         strbuf_addf(&title, GAP "%s since %s", order_table_status(s->order_table, &p->stay)->name,
                     format_minute(p->stay.since_ms, offset_at(p->stay.since_ms)).text);
+    if (!s->is_customer && has_unconfirmed(s))
+        strbuf_adds(&title, GAP "UNCONFIRMED");
     printable_add(out, title.data, title.len, SIZE_MAX);
     strbuf_addc(out, '\n');
 }
@@ -253,6 +270,8 @@ static void put_event(struct json_writer *w, const struct story *s, const struct
                 line->has_outcome ? record_outcome_name(line->outcome) : outcome_of(line));
     if (line->is_taken)
         json_bool(w, "taken", true);
+    if (unconfirmed_has(&s->unconfirmed, line))
+        put_value(w, "assumed", &line->assumed);
     put_value(w, "reason", &line->reason);
     put_value(w, "error", &line->error);
     json_int(w, "attempts", line->attempts);

@@ -153,7 +153,7 @@ function inReadersTime({ since, text }) {
 
 // Commands are for who helps, if that person is named; the list of refused orders is a link.
 function inReadersWords(reason) {
-  const isCommand = report.contact ? /\.\/|^jq | jq / : /monitor --refused/;
+  const isCommand = report.contact ? /^start it again|(monitor|tracker|producer) --|^jq | jq / : /monitor --refused/;
   return inReadersTime(reason).split('; ').filter((part, i) => !i || !isCommand.test(part)).join('; ');
 }
 
@@ -310,6 +310,7 @@ function storyEvent(event, before) {
     element('strong', '', event.status || (event.taken ? 'taken' : event.outcome)), ` ${time(event.time)}`,
     gap >= 1000 ? element('span', 'soft', `, ${duration(gap)} later`) : null,
     isRefused(event) ? element('div', 'crit', `Refused: ${whyRefused(event)}`) : null,
+    event.assumed ? element('div', 'warn', `The success is only assumed: ${event.assumed}`) : null,
     first ? element('div', 'soft', `Refused ${time(first.read)}: ${whyRefused(first)}; processed in the end ${time(event.read)}`) : null,
     event.attempts > 1 ? element('div', 'soft', `${event.attempts} attempts`) : null);
 }
@@ -317,6 +318,8 @@ function storyEvent(event, before) {
 // Each step once: a record that was reprocessed with its last outcome, and a refused one with what became of it later.
 function stepsOf(events) {
   const record = (e) => e && [e.time, e.topic, e.partition, e.offset].join();
+  const assumed = new Map(events.filter((e) => e.assumed).map((e) => [record(e), e.assumed]));
+  for (const e of events) e.assumed = assumed.get(record(e));
   return events.filter((e, i) => record(e) !== record(events[i + 1])).filter((e, i, all) => {
     const done = isRefused(e) && all.find((o) => !isRefused(o) && o.status === e.status && o.read > e.read);
     if (done) done.refusedBefore = e;
@@ -331,6 +334,7 @@ function storyOf(story) {
     customer ? element('p', 'warn', `There is both an order ${story.id} and a customer ${story.id}.`) : '',
     element('h2', '', `Order ${story.id}`),
     element('p', story.refused || story.is_overdue ? 'crit' : '', stateOf(story, events)),
+    story.events.some((e) => e.assumed) ? element('p', 'warn', 'Unconfirmed: check that your system has this order.') : '',
     ...(story.refused || story.is_overdue ? helper() : []),
     element('p', 'soft', ...(story.customer ? ['customer ', orderLink(story.customer), ', '] : []),
       money(story.total, story.currency)),
@@ -340,6 +344,7 @@ function storyOf(story) {
 
 function statusOf(order) {
   if (order.outcome !== 'processed') return [`refused: ${order.error || order.reason || 'no reason is known'}`, 'late'];
+  if (order.assumed) return [`${order.now.status || order.status}, unconfirmed`, 'warn'];
   return [order.now.status || order.status];
 }
 
