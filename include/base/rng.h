@@ -3,8 +3,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/stable_hash.h"
-
 /* A small random generator that gives the same numbers for the same seed on every machine. Not for
  * secrets. xoshiro256** seeded by splitmix64, by Blackman and Vigna (https://prng.di.unimi.it). */
 struct rng {
@@ -29,5 +27,3 @@ const char *rng_pick(struct rng *r, const char *const *list);
 
 /* Turns a number into a random-looking one, the same for the same `x` (a splitmix64 step). */
 uint64_t rng_mix(uint64_t x);
-
-#define rng_hash stable_hash /* its former name */

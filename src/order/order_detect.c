@@ -6,7 +6,7 @@
 #include "base/json_reader.h"
 #include "base/json_writer.h"
 #include "base/mem.h"
-#include "base/rng.h"
+#include "base/stable_hash.h"
 #include "base/utf8.h"
 #include "order/order_text.h"
 #include "order/status_words.h"
@@ -152,7 +152,7 @@ static void note_value(struct order_detect *d, const char *place, const struct j
     f->keys += key && strlen(key) == n->text_len && memcmp(key, n->text, n->text_len) == 0;
     f->has_fraction |= f->usable[ORDER_PATH_TOTAL] && memchr(n->text, '.', n->text_len);
     if (d->records <= VALUES_MAX)
-        f->values[d->records - 1] = (uint32_t)rng_hash(0, n->text, n->text_len) | 1;
+        f->values[d->records - 1] = (uint32_t)stable_hash(0, n->text, n->text_len) | 1;
     if (f->example)
         return;
     printable_add(&example, n->text, n->text_len, EXAMPLE_MAX);
