@@ -1,11 +1,18 @@
 #include "discover.h"
 
 #include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/clock.h"
+#include "base/json_writer.h"
 #include "base/standard.h"
 #include "base/stop.h"
 #include "base/strbuf.h"
+#include "base/utf8.h"
+#include "config/key.h"
+#include "config/secret.h"
 #include "format.h"
 #include "journal/log_file.h"
 #include "kafka/kafka_observer.h"
@@ -66,15 +73,71 @@ static int explain_failure(const struct discovery *d, const char *topic, struct 
                    topic);
 }
 
+/* True if standard output is a file that no other user may read. */
+static bool is_output_private(void)
+{
+    struct stat output;
+
+    return fstat(STDOUT_FILENO, &output) == 0 && S_ISREG(output.st_mode) &&
+           (output.st_mode & (S_IRGRP | S_IROTH)) == 0;
+}
+
+/* A secret goes only from a file into a private file. Only the origin in a file has a colon. */
+static void add_setting(struct strbuf *yaml, int indent, const char *name, const char *value,
+                        const char *origin, bool is_secret)
+{
+    LOCAL_STRBUF shown = {0};
+
+    secret_mask(&shown, value, is_secret);
+    if (strcmp(strbuf_text(&shown), value) != 0 && !(strchr(origin, ':') && is_output_private())) {
+        strbuf_addf(yaml, "%*s# %s has a secret and is not repeated here. It came from ", indent,
+                    "", name);
+        printable_add(yaml, origin, strlen(origin), SIZE_MAX);
+        strbuf_adds(yaml, ".\n");
+        return;
+    }
+    strbuf_addf(yaml, "%*s", indent, "");
+    yaml_string(yaml, name);
+    strbuf_adds(yaml, ": ");
+    yaml_string(yaml, value);
+    strbuf_addc(yaml, '\n');
+}
+
+static void add_key(struct strbuf *yaml, const struct config *cfg, const char *name)
+{
+    const struct key *key = key_find(name);
+
+    if (*key_text(key, cfg))
+        add_setting(yaml, 2, key_leaf(key), key_text(key, cfg), config_origin(cfg, name),
+                    key->is_secret);
+}
+
+/* Repeats how Kafka and the registry were reached, so that the settings work by themselves. */
+static void add_connection(struct strbuf *yaml, const struct config *cfg, bool has_avro)
+{
+    const struct config_property *properties = cfg->kafka.properties;
+
+    strbuf_adds(yaml, "kafka:\n");
+    add_key(yaml, cfg, "kafka.broker");
+    add_key(yaml, cfg, "kafka.oauth_token_file");
+    add_key(yaml, cfg, "kafka.oauth_token_command");
+    strbuf_adds(yaml, cfg->kafka.property_count > 0 ? "  properties:\n" : "");
+    for (const struct config_property *p = properties; p < properties + cfg->kafka.property_count;
+         p++)
+        add_setting(yaml, 4, p->name, p->value, p->origin, secret_is_possible(p->name));
+    if (!has_avro)
+        return;
+    strbuf_adds(yaml, "order:\n");
+    add_key(yaml, cfg, "order.registry_url");
+    add_key(yaml, cfg, "order.registry_ca_file");
+}
+
 static int print_settings(const struct config *cfg, const struct discovery *d, struct err *e)
 {
-    LOCAL_STRBUF yaml = {0}, summary = {0};
+    LOCAL_STRBUF connection = {0}, yaml = {0}, summary = {0};
 
-    discovery_print(d,
-                    &(struct discovery_context){.broker = cfg->kafka.broker,
-                                                .registry_url = cfg->order.registry_url,
-                                                .registry_ca_file = cfg->order.registry_ca_file},
-                    &yaml);
+    add_connection(&connection, cfg, discovery_has_avro(d));
+    discovery_print(d, connection.data, &yaml);
     discovery_summarize(d, &summary);
     show_progress(NULL, summary.data);
     return standard_print(&yaml, e);

@@ -63,6 +63,8 @@ struct arg_program {
     const char *exit_scope; /* follows "Exit status" in --help: " without --check"; or NULL */
     /* Gets --porcelain, if the program has output for scripts besides --print-config; or NULL. */
     bool *porcelain;
+    /* The place of a flag with which the program finds out order.format by itself; or NULL. */
+    const bool *finds_format;
 };
 
 enum args_result {

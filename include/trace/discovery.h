@@ -72,7 +72,9 @@ bool discovery_is_service(const struct discovery *d, const struct found_group *g
 /* Patterns for the groups that are never services; the list ends with NULL. */
 extern const char *const discovery_ignored_groups[];
 
-/* Returns how much the names in a topic speak for orders: 0 if they do not. */
+/* Returns how much the names in a topic speak for orders: 0 if they do not. A weak start counts
+ * only if another topic has its ids. */
+#define DISCOVERY_WEAK_START 1
 int discovery_start_score(const struct found_topic *t);
 
 /* Returns the field that identifies the orders of a topic, or NULL. `by_name` is the field whose
@@ -95,16 +97,11 @@ void discovery_follow_orders(struct discovery *d);
  * The groups must be known. */
 void discovery_explain_copies(struct discovery *d);
 
-/* What the settings repeat, so that they work by themselves. A text is "" if it is not set. */
-struct discovery_context {
-    const char *broker;
-    const char *registry_url;
-    const char *registry_ca_file;
-};
+bool discovery_has_avro(const struct discovery *d);
 
-/* Appends the settings of a trace as YAML, with a comment on each guess. */
-void discovery_print(const struct discovery *d, const struct discovery_context *context,
-                     struct strbuf *yaml);
+/* Appends the settings of a trace as YAML, with a comment on each guess. `connection` is the YAML
+ * of the other sections. */
+void discovery_print(const struct discovery *d, const char *connection, struct strbuf *yaml);
 
 /* Appends a line such as "3 topics with orders, 3 services, 2 dead letter topics". */
 void discovery_summarize(const struct discovery *d, struct strbuf *out);

@@ -405,6 +405,7 @@ static int prepare(struct command_line *cl, const char *library_version, struct 
         *cl->program->porcelain = cl->wants_porcelain;
     else if (cl->wants_porcelain && !cl->wants_print)
         return err_set(e, ERR_USAGE, "--porcelain: needs --print-config");
+    cfg->finds_format = cl->program->finds_format && *cl->program->finds_format;
     if (load_files(cl, cfg, e) < 0 || config_load_environment(cfg, e) < 0 ||
         set_all(cl, cfg, e) < 0 || config_check(cfg, e) < 0)
         return -1;

@@ -347,7 +347,7 @@ static int check_order(const struct config *cfg, struct err *e)
     enum order_kind format = cfg->order.format;
     bool is_asked = strncmp(config_origin(cfg, "order.format"), "flag ", strlen("flag ")) == 0;
 
-    for (size_t i = 0; i < key_count && !is_asked; i++) {
+    for (size_t i = 0; i < key_count && !is_asked && !cfg->finds_format; i++) {
         const struct key *key = &key_table[i];
         bool is_path = key->check == value_check_path;
 

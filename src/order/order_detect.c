@@ -423,7 +423,8 @@ static const struct field *find_status_by_value(const struct order_detect *d)
         char label[STATUS_SIZE];
         size_t len, again;
 
-        if (*f->path != '/' || order_path_is_header(f->path) || f->count * 10 < d->objects * 9)
+        if (*f->path != '/' || order_path_is_header(f->path) || strcasestr(f->path, "reason") ||
+            f->count * 10 < d->objects * 9)
             continue;
         status_label(f->example, strlen(f->example), label);
         len = strlen(label);

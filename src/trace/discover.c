@@ -225,10 +225,10 @@ static int choose_start(struct run *r, struct err *e)
         return -1;
     for (const struct candidate *c = candidates; c < candidates + count; c++) {
         const struct sample_field *id = c->score + JOINS_MAX > best ? find_id(r, c->topic) : NULL;
-        size_t joins = id && count > 1 ? discovery_count_joins(r->d, c->topic, id) : 0;
+        size_t joins = id ? discovery_count_joins(r->d, c->topic, id) : 0;
         int score = c->score + (int)(joins < JOINS_MAX ? joins : JOINS_MAX);
 
-        if (id && score > best) {
+        if (id && score > best && (score > DISCOVERY_WEAK_START || r->o->start_topic)) {
             best = score;
             r->d->start = c->topic;
             start_id = id;

@@ -93,8 +93,11 @@ int discovery_start_score(const struct found_topic *t)
     if (s->count == 0 || may_have_copies(t))
         return 0;
     for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
-        for (int path = 0; path < ORDER_PATH_COUNT && f->count * 2 >= s->count; path++) {
-            bool fits = !f->is_wrapped && order_names_score((enum order_path)path, f->path) > 0;
+        if (*f->path != '/' || f->is_wrapped || f->count * 2 < s->count)
+            continue;
+        for (enum order_path path = 0; path < ORDER_PATH_COUNT; path++) {
+            bool fits = order_names_score(path, f->path) > 0 ||
+                        order_names_score(path, strrchr(f->path, '/')) > 0;
 
             has[path] |= fits;
             names_order |= fits && path == ORDER_PATH_ID && order_names_has_order_word(f->path);
@@ -103,13 +106,14 @@ int discovery_start_score(const struct found_topic *t)
     for (int path = 0; path < ORDER_PATH_COUNT; path++)
         score += has[path];
     if (order_names_is_order_topic(t->name))
-        return score + 4 + 2 * names_order;
+        return score + 5 + 2 * names_order;
     if (names_order || order_names_has_order_word(t->name))
-        return score + 1 + 2 * names_order;
+        return score + 2 + 2 * names_order;
     /* Bookings, rides and tickets are orders, too. A product has a price, but no customer. */
-    return has[ORDER_PATH_CUSTOMER] + has[ORDER_PATH_TOTAL] + has[ORDER_PATH_STATUS] >= 2 &&
-                   (has[ORDER_PATH_TOTAL] && (has[ORDER_PATH_CUSTOMER] || score >= 4))
-               ? score
+    if (has[ORDER_PATH_CUSTOMER] && has[ORDER_PATH_TOTAL])
+        return score;
+    return has[ORDER_PATH_STATUS] && (has[ORDER_PATH_CUSTOMER] || has[ORDER_PATH_TOTAL])
+               ? DISCOVERY_WEAK_START
                : 0;
 }
 

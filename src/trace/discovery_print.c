@@ -251,7 +251,7 @@ static bool add_doubt(struct strbuf *out, const struct found_topic *t)
         strbuf_adds(out, ", but such small numbers match by chance");
     } else if (t->sample.with_schema_id * 2 > t->sample.count) {
         strbuf_adds(out, "its values name a schema; if they are Avro, set order.registry_url");
-    } else if (discovery_start_score(t) > 0) {
+    } else if (discovery_start_score(t) > DISCOVERY_WEAK_START) {
         strbuf_adds(out, "it may have other orders; kafka.topic lets the search begin there");
     } else {
         return false;
@@ -286,21 +286,12 @@ static void add_left_out(struct strbuf *yaml, const struct discovery *d)
     add_comment(yaml, 0, strbuf_text(&others));
 }
 
-static void add_context(struct strbuf *yaml, const struct discovery *d,
-                        const struct discovery_context *context)
+bool discovery_has_avro(const struct discovery *d)
 {
-    bool has_avro = false;
-
     for (size_t i = 0; i < d->topic_count; i++)
-        has_avro |= d->topics[i].is_traced && d->topics[i].guess.format == ORDER_AVRO;
-    strbuf_adds(yaml, "kafka:\n");
-    add_setting(yaml, 2, "broker", context->broker, NULL);
-    if (!has_avro)
-        return;
-    strbuf_adds(yaml, "order:\n");
-    add_setting(yaml, 2, "registry_url", context->registry_url, NULL);
-    if (*context->registry_ca_file)
-        add_setting(yaml, 2, "registry_ca_file", context->registry_ca_file, NULL);
+        if (d->topics[i].is_traced && d->topics[i].guess.format == ORDER_AVRO)
+            return true;
+    return false;
 }
 
 void discovery_summarize(const struct discovery *d, struct strbuf *out)
@@ -317,14 +308,13 @@ void discovery_summarize(const struct discovery *d, struct strbuf *out)
     strbuf_addf(out, "%zu dead letter topic%s", dead, plural(dead));
 }
 
-void discovery_print(const struct discovery *d, const struct discovery_context *context,
-                     struct strbuf *yaml)
+void discovery_print(const struct discovery *d, const char *connection, struct strbuf *yaml)
 {
     strbuf_adds(yaml, "# ");
     discovery_summarize(d, yaml);
     strbuf_adds(yaml, "\n# tracker --discover guessed these settings from the records. Correct "
                       "what is wrong; docs/trace.md\n# explains them.\n");
-    add_context(yaml, d, context);
+    strbuf_adds(yaml, connection);
     strbuf_adds(yaml, "trace:\n  topics:\n");
     add_order_topic(yaml, d, d->start);
     for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)

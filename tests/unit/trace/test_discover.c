@@ -228,7 +228,7 @@ static void run_from(const char *start_topic)
 
     assert_int_equal(discover(&o, &w.found, NULL), 0);
     if (w.found.start)
-        discovery_print(&w.found, &(struct discovery_context){"broker:9092", "", ""}, &w.yaml);
+        discovery_print(&w.found, "", &w.yaml);
     else
         discovery_explain_failure(&w.found, &w.yaml);
 }
@@ -422,10 +422,10 @@ TEST(a_topic_that_may_not_be_read_is_named_and_left_out)
 TEST(without_orders_it_says_what_it_saw)
 {
     for (int n = 1; n <= ORDERS; n++)
-        add("products", time_of(n), "{'id':%d,'price':3}", n);
+        add("products", time_of(n), "{'id':%d,'price':3,'status':'listed'}", n);
     topic("orders");
     assert_flow("");
-    assert_says("products: 200 records read, with id, price\n  orders: empty\n");
+    assert_says("products: 200 records read, with id, price, status\n  orders: empty\n");
 }
 
 TEST(text_from_kafka_cannot_add_settings)
