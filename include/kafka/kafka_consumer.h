@@ -148,8 +148,8 @@ bool kafka_consumer_close(struct kafka_consumer *c);
 void kafka_prefetch_note(struct kafka_consumer *c, struct kafka_partition *p,
                          const rd_kafka_message_t *m);
 
-/* True if a partition has records and nobody reads them. librdkafka stops fetching it when its queue
- * is full, and then no longer learns its high watermark. */
+/* True if a partition has records and nobody reads them. librdkafka stops fetching it when its
+ * queue is full, and then no longer learns its high watermark. */
 bool kafka_prefetch_has_backlog(const struct kafka_consumer *c);
 
 /* Pauses and resumes partitions. Checks the queues at most every 10 ms. */

@@ -155,9 +155,10 @@ static bool write_line(struct log_file *l, int fd, bool *is_stuck)
     return false;
 }
 
-/* The log is mostly on the disk of the journal. When that is full, only the log can tell the monitor
- * so, and how many orders wait. So blocks are allocated beyond the end of the file in advance, but
- * only a small part of what is free. Where the file system cannot do that, lines are lost. */
+/* The log is mostly on the disk of the journal. When that is full, only the log can tell the
+ * monitor so, and how many orders wait. So blocks are allocated beyond the end of the file in
+ * advance, but only a small part of what is free. Where the file system cannot do that, lines are
+ * lost and counted. */
 static void reserve_room(struct log_file *l)
 {
     struct statvfs disk;
