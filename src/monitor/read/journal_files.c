@@ -197,17 +197,19 @@ static void pass_lines(struct journal_files *f, const struct tail_sink *sink)
     }
 }
 
-/* An editor may save a file without its last newline. If a tracker is still writing the line, the
- * sink cannot parse it. */
+/* An editor may save a file without its last newline. A line that a tracker is still writing cannot
+ * be parsed, and is left out. */
 static void pass_last_line(const struct journal_files *f, const struct tail_sink *sink)
 {
     const struct line_reader *r = &f->text->text;
-    struct tail_line line = {.offset = f->offset, .len = r->text.len - r->taken, .is_torn = true};
+    struct tail_line line = {.offset = f->offset, .len = r->text.len - r->taken};
+    struct journal_line parsed;
 
     if (line.len == 0)
         return;
     line.text = r->text.data + r->taken;
-    sink->line(sink->self, &line);
+    if (journal_line_parse(&parsed, line.text, line.len) == 0)
+        sink->line(sink->self, &line);
 }
 
 bool journal_files_read(struct journal_files *f, const struct tail_sink *sink)
