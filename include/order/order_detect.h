@@ -40,7 +40,8 @@ struct order_guess {
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess);
 
 /* Calls `visit` for each text and number in an object of order_object, with its JSON Pointer and
- * its type if that is Avro. What is in arrays belongs to the items of an order and is left out. */
+ * its type if that is Avro. What is in arrays belongs to the items of an order and is left out, as
+ * are places that no path in the settings can name. */
 typedef void order_visit(void *ctx, const char *pointer, const struct json_node *n,
                          const struct avro_node *type);
 void order_walk(const struct json_node *object, const struct avro_node *type, order_visit *visit,

@@ -170,6 +170,18 @@ static void add_step(struct strbuf *path, const char *name, size_t len)
             strbuf_addc(path, name[i]);
 }
 
+/* False if no setting could name this place: it is too long or too deep, has a control character,
+ * or ends in a blank, which json_path_parse takes away. */
+static bool can_be_set(const struct strbuf *pointer)
+{
+    struct json_path path;
+
+    for (size_t i = 0; i < pointer->len; i++)
+        if ((unsigned char)pointer->data[i] < ' ' || pointer->data[i] == 0x7f)
+            return false;
+    return pointer->data[pointer->len - 1] != ' ' && json_path_parse(&path, pointer->data);
+}
+
 struct walk {
     order_visit *visit;
     void *ctx;
@@ -191,7 +203,8 @@ static void walk_members(struct walk *w, const struct json_node *object,
             walk_members(w, n->child, NULL);
         } else if (n->kind == JSON_OBJECT)
             walk_members(w, n, inner);
-        else if ((n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0)
+        else if ((n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0 &&
+                 can_be_set(&w->path))
             w->visit(w->ctx, w->path.data, n, inner);
         strbuf_cut(&w->path, outer);
     }
@@ -466,7 +479,9 @@ void order_detect_guess(struct order_detect *d, const char *id, struct order_gue
 
 void order_path_add(struct strbuf *out, const char *pointer)
 {
-    bool is_pointer = strpbrk(pointer, ".~[") || strstr(pointer, "//");
+    bool is_pointer = strpbrk(pointer, ".~[") || strstr(pointer, "//") ||
+                      pointer[strlen(pointer) - 1] == '/' || strncmp(pointer, "/ ", 2) == 0 ||
+                      strncmp(pointer, "/$/", 3) == 0;
 
     for (const char *p = pointer + !is_pointer; *p; p++)
         strbuf_addc(out, *p == '/' && !is_pointer ? '.' : *p);
@@ -620,8 +635,10 @@ static void report_bytes(const struct order_detect *d, struct strbuf *yaml)
             " (%u)\n# For Avro, name the registry: tracker --detect -s order.format=avro -s "
             "order.registry_url=URL",
             d->schema_id);
-    if (d->why.kind != ERR_NONE)
-        strbuf_addf(yaml, "\n# They cannot be read as Avro: %s", d->why.text);
+    if (d->why.kind != ERR_NONE) {
+        strbuf_adds(yaml, "\n# They cannot be read as Avro: ");
+        printable_add(yaml, d->why.text, strlen(d->why.text), SIZE_MAX);
+    }
     strbuf_adds(yaml,
                 "\n# Your own code gets them as they are, and the key of a record is its id:\n"
                 "order:\n  format: bytes\n");

@@ -554,3 +554,26 @@ TEST(without_values_nothing_is_proposed)
         yaml.data, "# The newest 10 records of the topic shop, 10 of them with a null value\n");
     strbuf_release(&yaml);
 }
+
+/* Whatever names and values the orders have, the proposal is YAML, and its paths lead to them. */
+TEST(a_proposal_can_be_read_as_settings)
+{
+    static const struct {
+        const char *value, *wanted, *unwanted;
+    } cases[] = {
+        {"{\"id\":1,\"customerId\":\"\\ufffe\\uffffC\"}", "for example ??C", "\xef\xbf"},
+        {"{\"id\":1,\"status\\n\":\"new\"}", "no status was recognized", "\n  status_path"},
+        {"{\"id\":1,\"status \":\"new\"}", "no status was recognized", "\n  status_path"},
+        {"{\" id\":1}", "id_path: / id ", "id_path: \" id"},
+        {"{\"$\":{\"orderId\":1}}", "id_path: \"/$/orderId\"", "$.orderId"},
+    };
+    struct strbuf yaml = {0};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        detect(NULL, cases[i].value, strlen(cases[i].value), &yaml);
+        if (!strstr(yaml.data, cases[i].wanted) || strstr(yaml.data, cases[i].unwanted))
+            fail_msg("%s gives\n%s", cases[i].value, yaml.data);
+    }
+    strbuf_release(&yaml);
+}
