@@ -1,6 +1,8 @@
 #include "files.h"
 
+#include <inttypes.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/clock.h"
@@ -18,7 +20,7 @@ bool files_log_is_stderr(const struct config *cfg)
     return strcmp(cfg->tracker.log_file, "-") == 0;
 }
 
-int files_open_log(struct files *f, const struct config *cfg, struct err *e)
+int files_open_log(struct files *f, struct config *cfg, struct err *e)
 {
     bool is_stderr = files_log_is_stderr(cfg);
 
@@ -73,7 +75,7 @@ int files_open_journal(struct files *f, int wake_fd, struct console *console, st
     const struct journal_options options = {
         .path = cfg->tracker.events_file,
         .topic = cfg->kafka.topic,
-        .group = cfg->kafka.consumer_group,
+        .group = config_is_trace(cfg) ? CHECKPOINT_TRACE : cfg->kafka.consumer_group,
         .fsync = cfg->tracker.fsync,
         .fsync_interval_ms = cfg->tracker.fsync_interval_ms,
         .wake_fd = wake_fd,
@@ -109,15 +111,48 @@ int files_open_journal(struct files *f, int wake_fd, struct console *console, st
 
 /* ---- while they are open ---- */
 
-bool files_check(struct files *f)
+/* On failure, the old values stay. */
+static void renew_secrets(struct files *f)
 {
-    bool has_hung_up = stop_take_hangup();
-    bool is_good;
+    struct err why = {0};
+    int rc = config_resolve_properties(f->cfg, &why);
 
-    if (has_hung_up) {
-        is_good = log_file_reopen(f->log_file) == 0;
+    if (rc < 0)
+        log_plain(&f->log, EVENT_SECRETS_KEPT, why.text);
+    else if (rc > 0)
+        log_plain(&f->log, EVENT_SECRETS_RENEWED, NULL);
+}
+
+void files_check(struct files *f)
+{
+    if (stop_take_hangup()) {
+        bool is_good = log_file_reopen(f->log_file) == 0;
+
         journal_reopen(f->journal, is_good ? EVENT_FILES_REOPENED : EVENT_JOURNAL_REOPENED);
+        renew_secrets(f);
     }
     log_file_tick(f->log_file);
-    return has_hung_up;
+}
+
+/* ---- at the end ---- */
+
+void files_log_stop(struct files *f, const struct strbuf *metrics, bool was_drained,
+                    int64_t remaining, const struct err *failure)
+{
+    bool failed = failure->kind != ERR_NONE;
+    char count[24] = "null";
+    struct err why = *failure;
+
+    /* A tracker that holds the journal may use this log: "stopped" would look like its own. */
+    if (failure->kind == ERR_IN_USE && !files_log_is_stderr(f->cfg))
+        return;
+    for (char *end = why.text; (end = strchr(end, '\n'));)
+        *end = ' ';
+    if (remaining >= 0)
+        snprintf(count, sizeof(count), "%" PRId64, remaining);
+    log_file_settle(f->log_file);
+    log_with_level(&f->log, failed ? LOG_ERROR : LOG_INFO, EVENT_TRACKER_STOPPED,
+                   failed ? why.text : NULL, LOG_JSON(NULL, metrics->len ? metrics->data : "{}"),
+                   LOG_JSON("drained", was_drained ? "true" : "false"),
+                   LOG_JSON("remaining", count));
 }

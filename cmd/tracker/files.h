@@ -1,6 +1,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "base/err.h"
 #include "base/log.h"
@@ -11,7 +12,7 @@
 
 /* The log and the journal of the tracker. Events of the journal are logged. */
 struct files {
-    const struct config *cfg;
+    struct config *cfg;
     struct log_file *log_file;
     struct log log; /* writes to `log_file` */
     struct journal *journal;
@@ -21,12 +22,18 @@ struct files {
 bool files_log_is_stderr(const struct config *cfg);
 
 /* Opens the log, unless the path belongs to the journal. Returns 0, or -1 with `e`. */
-int files_open_log(struct files *f, const struct config *cfg, struct err *e);
+int files_open_log(struct files *f, struct config *cfg, struct err *e);
 
 /* Opens the journal and logs what its recovery found. While the disk is full, waits for space and
  * says so on `console`. The journal writes to the eventfd `wake_fd` when it has something new.
  * Returns 1, 0 if a signal ended the wait, or -1 with `e`. */
 int files_open_journal(struct files *f, int wake_fd, struct console *console, struct err *e);
 
-/* In each turn: reopens the files after a SIGHUP, which it returns. */
-bool files_check(struct files *f);
+/* Call it in each turn. After a SIGHUP it reopens the files, and reads the secrets of the
+ * librdkafka properties again. */
+void files_check(struct files *f);
+
+/* Logs that the tracker has stopped, and why if `failure` is an error. `metrics` is a JSON object,
+ * or empty. `remaining` counts the records without a line, and is -1 if that is not known. */
+void files_log_stop(struct files *f, const struct strbuf *metrics, bool was_drained,
+                    int64_t remaining, const struct err *failure);

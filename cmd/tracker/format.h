@@ -1,10 +1,12 @@
 #pragma once
 
 #include "config/config.h"
+#include "kafka/kafka_preflight.h"
 #include "kafka/schema_registry.h"
 #include "order/order_format.h"
 
-/* How the records of the topic are read, by the section `order` of the settings. Begins zeroed. */
+/* How the records of the topic are read, by the section `order` of the settings. A trace has a
+ * format for each topic, and uses only the registry. Begins zeroed. */
 struct format {
     struct order_format orders;
     struct schema_registry *registry; /* order.format: avro */
@@ -17,5 +19,9 @@ int format_check(const struct config *cfg, struct err *e);
 /* `log` is borrowed; NULL: outages of the registry are not logged. Returns 0, or -1 with `e`. */
 int format_open(struct format *f, const struct config *cfg, int wake_fd, const struct log *log,
                 struct err *e);
+
+/* Opens it for --preflight, and reports whether the schema registry answers, if one is needed.
+ * Returns false if records cannot be read; close `f` in either case. */
+bool format_open_checked(struct format *f, const struct config *cfg, struct preflight_report *r);
 
 void format_close(struct format *f);

@@ -23,9 +23,9 @@
 #include "kafka/kafka_preflight.h"
 #include "kafka/kafka_sink.h"
 #include "kafka/kafka_source.h"
-#include "kafka/schema_fetch.h"
 #include "order/order_detect.h"
 #include "order/path_survey.h"
+#include "trace_preflight.h"
 
 #define SAMPLE_MAX     1000 /* records */
 #define SCHEMA_WAIT_MS 10000
@@ -162,14 +162,8 @@ static void note_path(struct preflight_report *r, const struct config *cfg, cons
 static void check_orders(struct preflight_report *r, const struct config *cfg)
 {
     struct look l = {0};
-    struct err why = {0};
-    bool is_good = format_open(&l.format, cfg, -1, NULL, &why) == 0;
+    bool is_good = format_open_checked(&l.format, cfg, r);
 
-    if (cfg->order.format == ORDER_AVRO) {
-        is_good = is_good && schema_fetch_check(&l.format.server, &why) != SCHEMA_UNAVAILABLE;
-        preflight_say(r, is_good ? PREFLIGHT_OK : PREFLIGHT_WRONG, "registry", "schema registry",
-                      "%s", is_good ? "answers" : why.text);
-    }
     if (is_good && kafka_sample_read(cfg, SAMPLE_MAX, take_record, &l, NULL) == 0) {
         is_good = l.fitting * 10 >= l.records;
         if (l.read == 0)
@@ -201,27 +195,36 @@ int preflight_check_properties(const struct config *cfg, struct err *e)
     return cfg->dlq.enabled ? kafka_sink_check(cfg, e) : 0;
 }
 
+static int check_kafka(struct preflight_report *r, const struct config *cfg, const struct log *log,
+                       struct err *e)
+{
+    struct err why;
+    int rc = preflight_check_properties(cfg, e);
+
+    if (rc == 0)
+        rc = check_connection(r, cfg, log, e);
+    if (rc <= 0)
+        return rc;
+    rc = kafka_preflight_run(cfg, log, r, e);
+    if (group_check(cfg, "", log, &why) < 0)
+        preflight_say(r, PREFLIGHT_WRONG, "processor", "processor", "%s", why.text);
+    check_orders(r, cfg);
+    return rc;
+}
+
 int preflight_run(struct config *cfg, bool is_porcelain, struct err *e)
 {
     struct preflight_report report = {.is_porcelain = is_porcelain};
     struct log_file *file = open_errors(cfg, e);
     struct log log = log_file_port(file);
-    struct err why;
     int rc;
 
-    kafka_conf_review(cfg, true, &log);
+    kafka_conf_review(cfg, !config_is_trace(cfg), &log);
     check_file(&report, "tracker.events_file", cfg->tracker.events_file, true);
     if (!files_log_is_stderr(cfg))
         check_file(&report, "tracker.log_file", cfg->tracker.log_file, false);
-    rc = preflight_check_properties(cfg, e);
-    if (rc == 0)
-        rc = check_connection(&report, cfg, &log, e);
-    if (rc > 0) {
-        rc = kafka_preflight_run(cfg, &log, &report, e);
-        if (group_check(cfg, "", &log, &why) < 0)
-            preflight_say(&report, PREFLIGHT_WRONG, "processor", "processor", "%s", why.text);
-        check_orders(&report, cfg);
-    }
+    rc = config_is_trace(cfg) ? trace_preflight_run(cfg, &log, &report, e)
+                              : check_kafka(&report, cfg, &log, e);
     log_file_close(file);
     if (rc >= 0 && report.printed < 0) {
         *e = report.e;

@@ -40,7 +40,8 @@ struct trace_names {
 struct trace_settings {
     struct trace_topic *topics; /* of all roles, in the order of the file */
     size_t topic_count;
-    struct trace_names ignore_groups; /* patterns with * and ? */
+    struct trace_names ignore_topics; /* patterns with * and ?: never taken up */
+    struct trace_names ignore_groups; /* patterns */
     struct trace_names groups;        /* asked for by name, even if a pattern ignores them */
 };
 
@@ -61,5 +62,8 @@ void trace_settings_release(struct trace_settings *s);
 void trace_names_add(struct trace_names *names, const char *name, size_t len);
 
 bool trace_names_has(const struct trace_names *names, const char *name);
+
+/* True if one of the names, taken as a pattern, matches. */
+bool trace_names_match(const struct trace_names *patterns, const char *name);
 
 void trace_names_release(struct trace_names *names);

@@ -16,6 +16,7 @@
  *         orders-retry: {source: orders}
  *       dead_letter_topics:
  *         orders-dlt: {source: orders, service: billing}
+ *       ignore_topics: [orders-retry-requests]
  *       ignore_groups: [console-consumer-*]
  *       groups: [my-streams-app]
  *
@@ -28,7 +29,7 @@ struct config;
 /* What a key directly under `trace` holds. */
 struct trace_part {
     enum topic_role role;      /* topics of this role, */
-    struct trace_names *names; /* or, unless this is NULL, the names of groups */
+    struct trace_names *names; /* or, unless this is NULL, a list of names */
 };
 
 /* Returns 0 with the part that `key` names, or -1 if it names none. */

@@ -57,6 +57,7 @@ struct journal {
     enum journal_state state;      /* set only by the journal's thread */
     struct err why;                /* the reason, unless `state` is JOURNAL_RUNNING */
     atomic_int_least64_t fsync_ms_max;
+    atomic_uint file_number; /* see the port */
 
     /* Used only by the journal's thread. */
     struct journal_file file;

@@ -41,10 +41,12 @@ struct checkpoint_entry {
     /* The newest record at the last check of the log (consume/same_log.h). Those after it may
      * already be of another log. Offset -1: none. */
     struct record_mark checked;
+    int32_t epoch; /* how often the offsets began to mean other records: see trace_line.h */
 };
 
 /* How far a partition is journaled after a batch. */
 struct journal_mark {
+    const char *topic; /* must outlive the journal; NULL: the topic of its options */
     int32_t partition;
     int64_t next;               /* the offset after the last line */
     int64_t timestamp_ms;       /* as in checkpoint_entry */
@@ -53,6 +55,7 @@ struct journal_mark {
     uint64_t run;               /* likewise */
     int64_t short_id_end;       /* likewise */
     struct record_mark checked; /* likewise */
+    int32_t epoch;              /* likewise */
     const char *processor;      /* static, as in struct checkpoint; NULL: no line is of code */
     bool begins_again; /* first lines of a rewind or another log: replace the noted commit */
     int64_t committed; /* with begins_again: by this one, -1: none */
@@ -63,6 +66,7 @@ struct journal_mark {
 #define CHECKPOINT_BOOT_SIZE      37
 #define CHECKPOINT_PROCESSOR_SIZE 16
 #define CHECKPOINT_SIMULATE       "simulate"
+#define CHECKPOINT_TRACE          "(trace)" /* as the group of a trace, which has none */
 
 struct checkpoint {
     char cluster_id[CHECKPOINT_CLUSTER_SIZE];   /* "" if unknown */
@@ -99,7 +103,8 @@ struct checkpoint_entry *checkpoint_find(struct checkpoint *s, const char *topic
 /* Updates the entry of a partition with the next journal line of this partition. */
 void checkpoint_apply(struct checkpoint_entry *p, const struct journal_line *line);
 
-/* Likewise with the marks of the next batch of lines. True if `processor` has changed. */
+/* Likewise with the marks of the next batch of lines; `topic` is for those that name none. True if
+ * `processor` has changed. */
 bool checkpoint_advance(struct checkpoint *s, const char *topic, const struct journal_mark *marks,
                         size_t count);
 

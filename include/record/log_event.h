@@ -163,6 +163,27 @@
     ROW(EVENT_REDRIVE_COMMITS_UNKNOWN, "redrive.commits_unknown", LOG_WARN, \
         "not authorized to read how far redrives of an earlier version came, they may be " \
         "repeated") \
+    ROW(EVENT_TRACE_TOPIC_UNREADABLE, "trace.topic_unreadable", LOG_WARN, \
+        "a topic cannot be read, the trace continues without it") \
+    ROW(EVENT_TRACE_TOPIC_READABLE, "trace.topic_readable", LOG_INFO, \
+        "a topic that was left out can be read now") \
+    ROW(EVENT_TRACE_TOPIC_ADDED, "trace.topic_added", LOG_INFO, \
+        "a retry or dead letter topic was taken up by its name; see trace.ignore_topics") \
+    ROW(EVENT_TRACE_TOPIC_FOUND, "trace.topic_found", LOG_INFO, \
+        "Kafka has a new topic; if it has orders, add it to trace.topics") \
+    ROW(EVENT_TRACE_TRANSACTION_OPEN, "trace.transaction_open", LOG_INFO, \
+        "an open transaction holds back records, they are read when it ends") \
+    ROW(EVENT_TRACE_GROUP_FOUND, "trace.group_found", LOG_INFO, \
+        "a consumer group reads a traced topic") \
+    ROW(EVENT_TRACE_GROUP_DENIED, "trace.group_denied", LOG_WARN, \
+        "not authorized to see where a consumer group is") \
+    ROW(EVENT_TRACE_NO_GROUPS, "trace.no_groups", LOG_INFO, \
+        "no consumer group that this user can see reads the traced topics; tracker --preflight " \
+        "says whether a permission is missing") \
+    ROW(EVENT_TRACE_GROUPS_UNAVAILABLE, "trace.groups_unavailable", LOG_WARN, \
+        "Kafka does not say where some consumer groups are, their last commits are out of date") \
+    ROW(EVENT_TRACE_GROUPS_AVAILABLE, "trace.groups_available", LOG_INFO, \
+        "Kafka says again where all consumer groups are") \
     ROW(EVENT_JOURNAL_OPENED, "journal.opened", LOG_INFO, "journal opened") \
     ROW(EVENT_JOURNAL_REOPENED, "journal.reopened", LOG_INFO, "journal reopened") \
     ROW(EVENT_JOURNAL_REPLACED, "journal.replaced", LOG_ERROR, \

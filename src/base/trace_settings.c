@@ -20,6 +20,14 @@ bool trace_names_has(const struct trace_names *names, const char *name)
     return false;
 }
 
+bool trace_names_match(const struct trace_names *patterns, const char *name)
+{
+    for (size_t i = 0; i < patterns->count; i++)
+        if (fnmatch(patterns->items[i], name, FNM_NOESCAPE) == 0)
+            return true;
+    return trace_names_has(patterns, name); /* a name with brackets does not match itself */
+}
+
 void trace_names_release(struct trace_names *names)
 {
     for (size_t i = 0; i < names->count; i++)
@@ -59,14 +67,7 @@ const struct trace_topic *trace_settings_find(const struct trace_settings *s, co
 
 bool trace_settings_ignores(const struct trace_settings *s, const char *group)
 {
-    const struct trace_names *patterns = &s->ignore_groups;
-
-    if (trace_names_has(&s->groups, group))
-        return false;
-    for (size_t i = 0; i < patterns->count; i++)
-        if (fnmatch(patterns->items[i], group, FNM_NOESCAPE) == 0)
-            return true;
-    return trace_names_has(patterns, group); /* a name with brackets does not match itself */
+    return !trace_names_has(&s->groups, group) && trace_names_match(&s->ignore_groups, group);
 }
 
 void trace_settings_release(struct trace_settings *s)
@@ -83,6 +84,7 @@ void trace_settings_release(struct trace_settings *s)
             free((char *)t->paths[k]);
     }
     free(s->topics);
+    trace_names_release(&s->ignore_topics);
     trace_names_release(&s->ignore_groups);
     trace_names_release(&s->groups);
     *s = (struct trace_settings){0};

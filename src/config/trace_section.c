@@ -13,7 +13,7 @@
 #define NAME_LONGEST 249
 
 /* The keys under `trace`. The first three are in the order of enum topic_role. */
-enum { PART_IGNORE_GROUPS = TOPIC_DEAD_LETTER + 1, PART_GROUPS, PART_COUNT };
+enum { PART_IGNORE_TOPICS = TOPIC_ROLE_COUNT, PART_IGNORE_GROUPS, PART_GROUPS, PART_COUNT };
 static const struct {
     const char *name;
     const char *help;
@@ -22,6 +22,7 @@ static const struct {
      "the topics with orders; with at least one, the tracker traces and processes nothing"},
     {"retry_topics", "topics to which a service copies a record that it will try again"},
     {"dead_letter_topics", "topics to which a service copies a record that it has refused"},
+    {"ignore_topics", "a list of topics that the trace must not take up by their names"},
     {"ignore_groups", "a list of consumer groups that are no services; * and ? as in the shell"},
     {"groups", "a list of consumer groups to follow although Kafka does not list them"},
 };
@@ -75,16 +76,16 @@ static const char *text_of(const struct trace_topic *t, const struct topic_key *
 int trace_section_part(struct trace_settings *s, const char *key, struct trace_part *part,
                        struct err *e)
 {
+    struct trace_names *const lists[PART_COUNT] = {[PART_IGNORE_TOPICS] = &s->ignore_topics,
+                                                   [PART_IGNORE_GROUPS] = &s->ignore_groups,
+                                                   [PART_GROUPS] = &s->groups};
     struct suggestion near = {.asked = key};
 
     for (int i = 0; i < PART_COUNT; i++) {
         suggest_consider(&near, parts[i].name, strlen(parts[i].name));
         if (strcmp(parts[i].name, key) != 0)
             continue;
-        if (i < PART_IGNORE_GROUPS)
-            *part = (struct trace_part){.role = (enum topic_role)i};
-        else
-            *part = (struct trace_part){.names = i == PART_GROUPS ? &s->groups : &s->ignore_groups};
+        *part = (struct trace_part){lists[i] ? TOPIC_ORDERS : (enum topic_role)i, lists[i]};
         return 0;
     }
     return suggest_refuse(&near, "unknown key", TRACE_SECTION ".", e);
@@ -261,6 +262,7 @@ void trace_section_print(const struct trace_settings *s, struct strbuf *out)
             if (s->topics[i].role == role)
                 print_topic(&s->topics[i], out);
     }
+    print_names(parts[PART_IGNORE_TOPICS].name, &s->ignore_topics, out);
     print_names(parts[PART_IGNORE_GROUPS].name, &s->ignore_groups, out);
     print_names(parts[PART_GROUPS].name, &s->groups, out);
 }

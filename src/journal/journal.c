@@ -149,6 +149,13 @@ static void note_order(void *self)
     save_notes(j);
 }
 
+static unsigned file_number(void *self)
+{
+    const struct journal *j = self;
+
+    return j->file_number;
+}
+
 static int64_t take_fsync_ms_max(void *self)
 {
     struct journal *j = self;
@@ -169,6 +176,7 @@ struct journal_port journal_port(struct journal *j)
         .note_commit = note_commit,
         .note_start = note_start,
         .note_order = note_order,
+        .file_number = file_number,
         .take_fsync_ms_max = take_fsync_ms_max,
     };
 }
@@ -237,12 +245,28 @@ static void journal_free(struct journal *j)
     free(j);
 }
 
+/* The lines of a trace have no outcome, and its positions say nothing about a group. */
+static int check_kind(const struct journal *j, const struct checkpoint *found, struct err *e)
+{
+    bool is_trace = strcmp(j->options.group, CHECKPOINT_TRACE) == 0;
+    bool was_trace = found->group && strcmp(found->group, CHECKPOINT_TRACE) == 0;
+
+    if (is_trace == was_trace || !found->group)
+        return 0;
+    return err_set(e, ERR_USAGE,
+                   "%s is the journal of %s; set tracker.events_file and tracker.log_file to "
+                   "other files",
+                   j->options.path,
+                   was_trace ? "a trace, and these settings have no section trace"
+                             : "a tracker that processes orders, and a trace needs its own");
+}
+
 static int begin(struct journal *j, struct recovery_report *report, struct err *e)
 {
     struct checkpoint *found = &j->written;
     int rc;
 
-    if (recovery_run(j->file.path, j->file.fd, found, report, e) < 0)
+    if (recovery_run(j->file.path, j->file.fd, found, report, e) < 0 || check_kind(j, found, e) < 0)
         return -1;
     j->file.saved = found->length; /* without the torn end that was cut off */
     if (!*found->instance_id)

@@ -15,6 +15,7 @@
 
 #define SYNC_BYTES       ((size_t)4 << 20) /* with `fsync: group`, sync at once from this size on */
 #define RETRY_MS         200               /* while the disk is full, or there is no file */
+#define TOPIC_SIZE       250               /* Kafka allows 249 characters */
 #define SAVE_INTERVAL_MS 1000              /* of the state file */
 
 static int64_t now_ms(const struct journal *j)
@@ -95,6 +96,7 @@ static int reopen_file(struct journal *j, struct strbuf *lines, struct err *e)
     struct err torn = {0};
     int rc = journal_file_reopen(&j->file, lines, &moved_to, e);
 
+    j->file_number += rc > 0;
     if (moved_to.len > 0) {
         err_set(&torn, ERR_RUNTIME, "%s: a torn line at its end was moved to %s", j->file.path,
                 moved_to.data);
@@ -133,6 +135,7 @@ static int replace_file(struct journal *j)
 static void note_written_lines(struct journal *j, const char *lines, size_t len)
 {
     const char *end = lines + len;
+    char topic[TOPIC_SIZE];
     struct journal_line line;
 
     pthread_mutex_lock(&j->lock);
@@ -140,8 +143,11 @@ static void note_written_lines(struct journal *j, const char *lines, size_t len)
         const char *newline = memchr(lines, '\n', (size_t)(end - lines));
 
         assert(newline);
-        if (journal_line_parse(&line, lines, (size_t)(newline - lines)) == 0)
-            checkpoint_apply(checkpoint_find(&j->written, j->options.topic, line.partition), &line);
+        if (journal_line_parse(&line, lines, (size_t)(newline - lines)) == 0 &&
+            line.kind != JOURNAL_STATE) {
+            scan_text(&line.topic, topic, sizeof(topic));
+            checkpoint_apply(checkpoint_find(&j->written, topic, line.partition), &line);
+        }
         lines = newline + 1;
     }
     j->is_unsaved = true;

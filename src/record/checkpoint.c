@@ -70,6 +70,7 @@ void checkpoint_apply(struct checkpoint_entry *p, const struct journal_line *lin
         return;
     case JOURNAL_MESSAGE:
         p->next = line->offset + 1;
+        p->epoch = line->epoch;
         break;
     case JOURNAL_GAP:
         p->next = line->gap_to;
@@ -80,6 +81,7 @@ void checkpoint_apply(struct checkpoint_entry *p, const struct journal_line *lin
         p->committed = line->is_recreated || p->committed < 0 ? -1 : line->gap_from;
         p->rewind_end = line->is_recreated ? -1 : line->gap_to;
         p->short_id_end = line->is_recreated ? 0 : p->short_id_end;
+        p->epoch += line->is_recreated && p->epoch < INT32_MAX;
         break;
     }
     p->timestamp_ms = line->kind == JOURNAL_MESSAGE ? line->kafka_timestamp_ms : -1;
@@ -95,7 +97,7 @@ bool checkpoint_advance(struct checkpoint *s, const char *topic, const struct jo
 
     for (size_t i = 0; i < count; i++) {
         const struct journal_mark *m = &marks[i];
-        struct checkpoint_entry *p = checkpoint_find(s, topic, m->partition);
+        struct checkpoint_entry *p = checkpoint_find(s, m->topic ? m->topic : topic, m->partition);
 
         p->next = m->next;
         p->timestamp_ms = m->timestamp_ms;
@@ -104,6 +106,7 @@ bool checkpoint_advance(struct checkpoint *s, const char *topic, const struct jo
         p->run = m->run;
         p->short_id_end = m->short_id_end;
         p->checked = m->checked;
+        p->epoch = m->epoch;
         if (m->begins_again)
             p->committed = m->committed;
         if (m->processor && strcmp(m->processor, s->processor) != 0) {
@@ -204,6 +207,8 @@ static void add_entry(struct json_writer *w, const struct checkpoint_entry *p)
         json_int(w, "short_id_end", p->short_id_end);
     if (p->generation)
         json_int(w, "generation", p->generation);
+    if (p->epoch > 0)
+        json_int(w, "epoch", p->epoch);
     if (p->checked.offset >= 0 && p->checked.hash) {
         json_begin_object(w, "checked");
         json_int(w, "offset", p->checked.offset);
@@ -289,6 +294,7 @@ static int read_entry(struct checkpoint *s, const cJSON *object, struct err *e)
     /* Producers choose it: one in nanoseconds is too large to be exact here, and not needed. */
     p->timestamp_ms = json_doc_integer(json_doc_get(object, "timestamp_ms"), -1);
     p->generation = (int32_t)json_doc_integer(json_doc_get(object, "generation"), 0);
+    p->epoch = (int32_t)json_doc_integer(json_doc_get(object, "epoch"), 0);
     p->checked.timestamp_ms = json_doc_integer(json_doc_get(checked, "timestamp_ms"), -1);
     if (read_int(object, "next", -1, &p->next, e) < 0 ||
         read_int(object, "committed", -1, &p->committed, e) < 0 ||

@@ -34,6 +34,7 @@ struct fake_journal {
     struct record_mark checked[FAKE_JOURNAL_PARTITIONS]; /* hash 0: none */
     int32_t generation[FAKE_JOURNAL_PARTITIONS];
     int64_t fsync_ms_max;
+    unsigned file_number;
     bool had_order;     /* note_order was called, */
     int64_t other_next; /* reported as `other_next` for each partition */
     /* Likewise. */

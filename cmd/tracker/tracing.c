@@ -1,0 +1,237 @@
+#include "tracing.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "base/stop.h"
+#include "base/wake.h"
+#include "console.h"
+#include "files.h"
+#include "format.h"
+#include "kafka/kafka_conf.h"
+#include "kafka/kafka_observer.h"
+#include "kafka/kafka_topic_id.h"
+#include "record/log_event.h"
+#include "restart.h"
+#include "trace/trace.h"
+
+#define REACH_TURN_MS  100
+#define SCHEMA_WAIT_MS 500 /* all topics wait so long; after that, only the record's partition */
+
+/* The parts of a running trace, in the order of their creation. */
+struct tracing {
+    struct config *cfg;
+    struct tracing_options options;
+    int wake_fd;
+    struct console console;
+    struct files files;
+    struct format format;
+    struct kafka_observer *observer;
+    struct cluster cluster;
+    struct journal_port journal;
+    struct trace trace;
+    bool is_tracing; /* `trace` was initialized */
+    bool must_restart;
+};
+
+/* ---- Starting ---- */
+
+/* Returns false if a signal came before Kafka answered. */
+static bool wait_for_kafka(struct tracing *t)
+{
+    bool is_shown = false;
+    struct err why;
+
+    while (kafka_observer_reach(t->observer, REACH_TURN_MS, &why) < 0) {
+        if (stop_count() > 0)
+            return false;
+        if (!is_shown)
+            console_say(&t->console, "waiting for Kafka at %s", t->cfg->kafka.broker);
+        is_shown = true;
+        files_check(&t->files);
+    }
+    return true;
+}
+
+static bool find_schemas(void *registry, struct message *m)
+{
+    schema_registry_await(registry, m, SCHEMA_WAIT_MS);
+    return schema_registry_is_ready(registry, m);
+}
+
+static void start_trace(struct tracing *t)
+{
+    const struct config *cfg = t->cfg;
+    const char *cluster_id = kafka_observer_cluster_id(t->observer);
+
+    if (journal_set_cluster(t->files.journal, cluster_id))
+        log_with(&t->files.log, EVENT_JOURNAL_OTHER_CLUSTER, NULL, LOG_TEXT("cluster", cluster_id));
+    t->cluster = kafka_observer_port(t->observer);
+    t->journal = journal_port(t->files.journal);
+    trace_init(&t->trace,
+               &(struct trace_options){
+                   .settings = &cfg->trace,
+                   .journaled = journal_notes(t->files.journal),
+                   .cluster = &t->cluster,
+                   .journal = &t->journal,
+                   .clock = clock_system(),
+                   .log = &t->files.log,
+                   .recorder = {.payload = cfg->tracker.events_payload,
+                                .max_message_bytes = (size_t)cfg->tracker.max_message_bytes,
+                                .find_schemas = find_schemas,
+                                .schemas_ctx = t->format.registry},
+                   /* The rest is for the records that librdkafka fetches ahead. */
+                   .max_buffered_bytes = (size_t)(cfg->tracker.max_buffered_bytes + 1) / 2,
+                   .metrics_interval_ms = cfg->tracker.metrics_interval_seconds * 1000,
+               });
+    t->is_tracing = true;
+    log_with(&t->files.log, EVENT_TRACKER_STARTED, NULL, LOG_TEXT("broker", cfg->kafka.broker),
+             LOG_INT("topics", (int64_t)cfg->trace.topic_count), LOG_TEXT("cluster", cluster_id),
+             LOG_TEXT("librdkafka", kafka_library_version()), LOG_TEXT("processor", "trace"));
+    console_say(&t->console, "tracker: traces %zu topic%s, broker %s; journal %s, log %s",
+                cfg->trace.topic_count, cfg->trace.topic_count == 1 ? "" : "s", cfg->kafka.broker,
+                cfg->tracker.events_file, cfg->tracker.log_file);
+}
+
+/* ---- Running ---- */
+
+/* Tells people at the terminal what was read. Returns false if no topic with orders can be. */
+static bool report_caught_up(struct tracing *t)
+{
+    const struct traced_topics *topics = &t->trace.topics;
+    bool has_orders = false;
+
+    for (size_t i = 0; i < topics->count; i++) {
+        const struct traced_topic *topic = topics->items[i];
+
+        has_orders |= topic->role == TOPIC_ORDERS && !topic->problem;
+        if (topic->is_held && !files_log_is_stderr(t->cfg))
+            fprintf(stderr,
+                    "tracker: topic %s: an open transaction holds back its newest records\n",
+                    topic->name);
+    }
+    console_say(&t->console, "caught up: %" PRId64 " new record%s, %zu consumer group%s",
+                t->trace.records, t->trace.records == 1 ? "" : "s", t->trace.groups.count,
+                t->trace.groups.count == 1 ? "" : "s");
+    return has_orders;
+}
+
+/* A job that is to end must not wait for ever. */
+static int check_progress(const struct tracing *t, struct err *e)
+{
+    const struct trace *trace = &t->trace;
+    int64_t limit_ms = t->cfg->kafka.connect_timeout_ms + TRACE_PATIENCE_MS;
+
+    if (trace->is_blocked || trace->env.now_ms - trace->progress_ms < limit_ms)
+        return 0;
+    return err_set(e, ERR_RUNTIME, "--drain: %s for %" PRId64 " s; see the log %s",
+                   trace->has_goals ? "no more records could be read"
+                                    : "Kafka has not said where all groups and topics are",
+                   limit_ms / 1000, t->cfg->tracker.log_file);
+}
+
+static int follow(struct tracing *t, struct err *e)
+{
+    bool is_reported = false;
+
+    while (stop_count() == 0) {
+        int sleep_ms = trace_turn(&t->trace, e);
+
+        if (sleep_ms < 0)
+            return -1;
+        files_check(&t->files);
+        schema_registry_renew(t->format.registry);
+        if (t->trace.is_caught_up && !is_reported) {
+            is_reported = true;
+            if (!report_caught_up(t) && t->options.drain)
+                return err_set(e, ERR_RUNTIME, "--drain: no topic with orders can be read");
+            if (t->options.drain)
+                return 0;
+        }
+        if (t->options.drain && check_progress(t, e) < 0)
+            return -1;
+        if (kafka_topic_id_has_changed()) {
+            t->must_restart = true;
+            log_with(&t->files.log, EVENT_TRACKER_RESTARTING, NULL,
+                     LOG_TEXT("librdkafka", kafka_library_version()));
+            return 0;
+        }
+        if (sleep_ms > 0)
+            stop_wait(t->wake_fd, -1, sleep_ms);
+    }
+    return 0;
+}
+
+static int run_parts(struct tracing *t, struct err *e)
+{
+    int ready = files_open_journal(&t->files, t->wake_fd, &t->console, e);
+
+    if (ready <= 0)
+        return ready;
+    if (config_resolve_properties(t->cfg, e) < 0 ||
+        format_open(&t->format, t->cfg, t->wake_fd, &t->files.log, e) < 0)
+        return -1;
+    t->observer = kafka_observer_open(t->cfg, &t->files.log, e);
+    if (!t->observer)
+        return -1;
+    if (!wait_for_kafka(t))
+        return 0;
+    start_trace(t);
+    return follow(t, e);
+}
+
+/* ---- Stopping ---- */
+
+/* Appends the last metrics to `metrics`, if the trace was started. Returns how many offsets remain,
+ * or -1 if that is not known. */
+static int64_t close_parts(struct tracing *t, struct strbuf *metrics)
+{
+    int64_t remaining = t->is_tracing ? trace_lag(&t->trace) : -1;
+
+    if (t->is_tracing)
+        trace_write_metrics(&t->trace, metrics);
+    journal_close(t->files.journal);
+    format_close(&t->format);
+    /* After a topic was replaced, some versions of librdkafka cannot free their memory safely. */
+    if ((!t->is_tracing || trace_release(&t->trace)) && !kafka_topic_id_has_changed())
+        kafka_observer_close(t->observer);
+    return remaining;
+}
+
+static void report_stop(struct tracing *t, const struct strbuf *metrics, int64_t remaining,
+                        const struct err *failure)
+{
+    files_log_stop(&t->files, metrics, t->trace.is_caught_up && remaining == 0, remaining, failure);
+    if (failure->kind == ERR_NONE && t->is_tracing && !t->options.drain)
+        console_say(&t->console, "stopped: %" PRId64 " new record%s", t->trace.records,
+                    t->trace.records == 1 ? "" : "s");
+}
+
+int tracing_run(struct config *cfg, const struct tracing_options *options, struct err *e)
+{
+    /* Static: a round of the survey that still waits for Kafka outlives this function. */
+    static struct tracing t;
+    bool is_silent = options->quiet || files_log_is_stderr(cfg);
+    LOCAL_STRBUF metrics = {0};
+    int rc;
+
+    t = (struct tracing){.cfg = cfg,
+                         .options = *options,
+                         .wake_fd = wake_open(),
+                         .console.fd = is_silent ? -1 : STDOUT_FILENO};
+    rc = files_open_log(&t.files, cfg, e);
+    if (rc == 0) {
+        kafka_conf_review(cfg, false, &t.files.log);
+        rc = run_parts(&t, e);
+        if (rc == 0)
+            *e = (struct err){0}; /* a wait that was stopped has its reason there */
+        report_stop(&t, &metrics, close_parts(&t, &metrics), e);
+        log_file_close(t.files.log_file);
+    }
+    close(t.wake_fd);
+    if (rc == 0 && t.must_restart)
+        return restart_run(cfg, options->argv, e);
+    /* A log on standard error has just printed the error. */
+    return rc < 0 && files_log_is_stderr(cfg) ? err_exit_status(e) : rc;
+}

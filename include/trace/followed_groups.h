@@ -1,0 +1,30 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "trace/survey.h"
+#include "trace/trace_env.h"
+#include "trace/traced_topics.h"
+
+/* The consumer groups that read a traced topic, and the lines that say where they are. A group gets
+ * a line when its commits, its members or the first offsets of its partitions have changed. When
+ * Kafka expires a group's commits, the last known ones stay. */
+
+struct followed_group;
+
+/* Begins zeroed. */
+struct followed_groups {
+    struct followed_group *items;
+    size_t count;
+};
+
+/* Takes the groups of the survey's last round, after the topics have taken it. Appends the lines of
+ * those that have changed. */
+void followed_groups_take_survey(struct followed_groups *all, const struct survey *survey,
+                                 const struct traced_topics *topics, struct trace_env *env);
+
+/* Appends a line for each group, as a new file needs them. */
+void followed_groups_write(struct followed_groups *all, struct trace_env *env);
+
+void followed_groups_release(struct followed_groups *all);

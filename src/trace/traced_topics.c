@@ -1,0 +1,327 @@
+#include "trace/traced_topics.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "record/log_event.h"
+#include "record/trace_line.h"
+#include "trace/topic_name.h"
+
+#define TEXT_SIZE 400 /* a topic's name and a sentence */
+
+/* Spring Cloud Stream calls its dead letter topics error.TOPIC.GROUP. */
+#define CLOUD_STREAM_PREFIX "error."
+
+static const struct {
+    const char *text, *remedy;
+} problems[] = {
+    [TOPIC_READABLE] = {NULL, NULL},
+    [TOPIC_MISSING] = {"it does not exist",
+                       "correct its name in the settings; the trace reads it once it exists"},
+    [TOPIC_HIDDEN] = {"this user has no DESCRIBE and no READ permission on it",
+                      "grant this user READ on the topic (kafka-acls)"},
+    [TOPIC_DENIED] = {"this user has no READ permission on it",
+                      "grant this user READ on the topic (kafka-acls)"},
+};
+
+/* ---- The table ---- */
+
+struct traced_topic *traced_topics_find(const struct traced_topics *all, const char *name)
+{
+    for (size_t i = 0; i < all->count; i++)
+        if (strcmp(all->items[i]->name, name) == 0)
+            return all->items[i];
+    return NULL;
+}
+
+static struct traced_topic *add(struct traced_topics *all, const char *name, enum topic_role role,
+                                struct survey *survey)
+{
+    struct traced_topic *t = mem_alloc(sizeof(*t));
+
+    *t = (struct traced_topic){.name = name, .role = role};
+    all->items = mem_realloc_array(all->items, all->count + 1, sizeof(struct traced_topic *));
+    all->items[all->count++] = t;
+    all->has_changed = true;
+    survey_add_topic(survey, name);
+    return t;
+}
+
+void traced_topics_init(struct traced_topics *all, const struct trace_settings *settings,
+                        const struct checkpoint *journaled, struct survey *survey)
+{
+    *all = (struct traced_topics){.settings = settings};
+    checkpoint_copy(&all->journaled, journaled);
+    for (size_t i = 0; i < settings->topic_count; i++) {
+        const struct trace_topic *set = &settings->topics[i];
+        struct traced_topic *t = add(all, set->name, set->role, survey);
+
+        t->format = order_format_make(set->format, set->paths);
+        t->format.is_in_cents = set->total_in_cents;
+        t->step = *set->status ? set->status : set->name;
+        t->service = *set->service ? set->service : NULL;
+    }
+    for (size_t i = 0; i < settings->topic_count; i++)
+        all->items[i]->source = traced_topics_find(all, settings->topics[i].source);
+}
+
+void traced_topics_release(struct traced_topics *all)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        free(all->items[i]->partitions);
+        free(all->items[i]->goals);
+        free(all->items[i]);
+    }
+    free(all->items);
+    checkpoint_release(&all->journaled);
+    trace_names_release(&all->listed);
+    arena_release(&all->texts);
+    *all = (struct traced_topics){0};
+}
+
+void traced_topics_write(struct traced_topics *all, struct trace_env *env)
+{
+    struct trace_line_topic *list = mem_alloc_array(all->count, sizeof(*list));
+
+    for (size_t i = 0; i < all->count; i++) {
+        const struct traced_topic *t = all->items[i];
+
+        list[i] = (struct trace_line_topic){.name = t->name,
+                                            .role = t->role,
+                                            .source = t->source ? t->source->name : NULL,
+                                            .service = t->service,
+                                            .problem = problems[t->problem].text};
+        /* Refusals may be hidden behind it. Orders that are hidden have reached no service. */
+        if (!list[i].problem && t->is_held && t->role != TOPIC_ORDERS)
+            list[i].problem = "an open transaction holds back its newest records";
+    }
+    trace_line_write_topics(&(struct trace_line_topics){env->wall_ms, list, all->count},
+                            &env->lines);
+    free(list);
+    all->has_changed = false;
+}
+
+/* ---- Problems ---- */
+
+void traced_topics_set_problem(struct traced_topics *all, struct traced_topic *t,
+                               enum topic_problem problem, const struct trace_env *env)
+{
+    char text[TEXT_SIZE];
+
+    if (t->problem == problem)
+        return;
+    t->problem = problem;
+    all->has_changed = true;
+    if (problem == TOPIC_READABLE) {
+        log_with(env->log, EVENT_TRACE_TOPIC_READABLE, NULL, LOG_TEXT("topic", t->name));
+        return;
+    }
+    /* The name is in the error too, since the log omits warnings with the same one. */
+    snprintf(text, sizeof(text), "topic %s: %s", t->name, problems[problem].text);
+    log_with(env->log, EVENT_TRACE_TOPIC_UNREADABLE, text, LOG_TEXT("topic", t->name),
+             LOG_TEXT("remedy", problems[problem].remedy));
+}
+
+void traced_topics_note_held(struct traced_topics *all, const struct trace_env *env)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        struct traced_topic *t = all->items[i];
+        bool is_held = false;
+
+        for (size_t k = 0; k < t->partition_count; k++)
+            is_held |= t->partitions[k].is_held;
+        if (is_held && !t->is_held)
+            log_with(env->log, EVENT_TRACE_TRANSACTION_OPEN, NULL, LOG_TEXT("topic", t->name));
+        all->has_changed |= is_held != t->is_held && t->role != TOPIC_ORDERS;
+        t->is_held = is_held;
+    }
+}
+
+/* ---- Other topics ---- */
+
+/* Returns the topic with orders that the name mentions, or NULL. Of orders and orders-paid, the
+ * name orders-paid-dlt means the longer one. */
+static const struct traced_topic *mentioned_source(const struct traced_topics *all,
+                                                   const char *name)
+{
+    const struct traced_topic *best = NULL;
+
+    for (size_t i = 0; i < all->count; i++) {
+        const struct traced_topic *t = all->items[i];
+
+        if (t->role == TOPIC_ORDERS && topic_name_mentions(name, t->name) &&
+            (!best || strlen(t->name) > strlen(best->name)))
+            best = t;
+    }
+    return best;
+}
+
+/* True if the name mentions another topic of the cluster more exactly than it mentions `source`:
+ * orders-archive-dlt belongs to orders-archive, although the trace only reads orders. */
+static bool is_of_another(const struct survey *survey, const char *name, const char *source)
+{
+    for (size_t i = 0; i < survey->listed_count; i++) {
+        const char *other = survey->listed[i].name;
+
+        if (strlen(other) > strlen(source) && topic_name_hint(other) == TOPIC_HINT_NONE &&
+            topic_name_mentions(other, source) && topic_name_mentions(name, other))
+            return true;
+    }
+    return false;
+}
+
+/* Returns the group in a name of the form error.SOURCE.GROUP, or NULL. */
+static const char *cloud_stream_group(const char *name, const char *source)
+{
+    size_t prefix_len = strlen(CLOUD_STREAM_PREFIX), len = strlen(source);
+
+    if (strncmp(name, CLOUD_STREAM_PREFIX, prefix_len) != 0 ||
+        strncmp(name + prefix_len, source, len) != 0 || name[prefix_len + len] != '.')
+        return NULL;
+    return name[prefix_len + len + 1] ? name + prefix_len + len + 1 : NULL;
+}
+
+/* Returns true if the name says that the topic has copies of a traced one, and it was added. */
+static bool take_up(struct traced_topics *all, const char *name, struct survey *survey,
+                    const struct trace_env *env)
+{
+    enum topic_hint hint = topic_name_hint(name);
+    const struct traced_topic *source = hint ? mentioned_source(all, name) : NULL;
+    struct traced_topic *t;
+
+    if (!source || (hint == TOPIC_HINT_ERROR && !cloud_stream_group(name, source->name)) ||
+        is_of_another(survey, name, source->name))
+        return false;
+    t = add(all, arena_strndup(&all->texts, name, strlen(name)),
+            hint == TOPIC_HINT_RETRY ? TOPIC_RETRY : TOPIC_DEAD_LETTER, survey);
+    t->source = source;
+    t->service = cloud_stream_group(t->name, source->name);
+    log_with(env->log, EVENT_TRACE_TOPIC_ADDED, NULL, LOG_TEXT("topic", name),
+             LOG_TEXT("role", topic_role_name(t->role)), LOG_TEXT("source", source->name));
+    return true;
+}
+
+static int compare_names(const void *name, const void *item)
+{
+    return strcmp(name, *(char *const *)item);
+}
+
+static bool was_listed(const struct traced_topics *all, const char *name)
+{
+    return all->listed.count > 0 &&
+           bsearch(name, all->listed.items, all->listed.count, sizeof(char *), compare_names);
+}
+
+/* Looks at the topics that were not in the last list. Returns true if it took one up. */
+static bool take_list(struct traced_topics *all, struct survey *survey, const struct trace_env *env)
+{
+    struct trace_names listed = {0};
+    size_t count_before = all->count;
+
+    for (size_t i = 0; i < survey->listed_count; i++) {
+        const char *name = survey->listed[i].name;
+
+        trace_names_add(&listed, name, strlen(name));
+        if (was_listed(all, name) || traced_topics_find(all, name) ||
+            topic_name_is_internal(name) || trace_names_match(&all->settings->ignore_topics, name))
+            continue;
+        if (!take_up(all, name, survey, env) && all->has_listed)
+            log_with(env->log, EVENT_TRACE_TOPIC_FOUND, NULL, LOG_TEXT("topic", name));
+    }
+    trace_names_release(&all->listed);
+    all->listed = listed;
+    all->has_listed = true;
+    return all->count > count_before;
+}
+
+/* ---- A round of the survey ---- */
+
+static void set_partition_count(struct traced_topics *all, struct traced_topic *t, size_t count,
+                                struct trace_env *env)
+{
+    if (count > t->reading_count) {
+        t->partitions = mem_realloc_array(t->partitions, count, sizeof(*t->partitions));
+        t->goals = mem_realloc_array(t->goals, count, sizeof(*t->goals));
+    }
+    for (; t->reading_count < count; t->reading_count++) {
+        int32_t partition = (int32_t)t->reading_count;
+
+        t->partitions[partition] =
+            reading_make(t->name, partition, checkpoint_find(&all->journaled, t->name, partition));
+        t->goals[partition] = 0;
+    }
+    for (size_t i = count; i < t->partition_count; i++) {
+        reading_pause(&t->partitions[i], env);
+        t->partitions[i].low = t->partitions[i].high = -1;
+    }
+    t->partition_count = count;
+}
+
+static void take_answer(struct traced_topics *all, struct traced_topic *t,
+                        const struct survey_topic *found, struct trace_env *env)
+{
+    if (found->answer == CLUSTER_NO_ANSWER)
+        return;
+    t->is_known = true;
+    set_partition_count(all, t, found->partition_count, env);
+    if (found->answer != CLUSTER_OK)
+        traced_topics_set_problem(
+            all, t, found->answer == CLUSTER_MISSING ? TOPIC_MISSING : TOPIC_HIDDEN, env);
+    else if (t->problem != TOPIC_DENIED) /* only a fetch shows that this one is over */
+        traced_topics_set_problem(all, t, TOPIC_READABLE, env);
+}
+
+bool traced_topics_take_survey(struct traced_topics *all, struct survey *survey, bool may_start,
+                               struct trace_env *env)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        struct traced_topic *t = all->items[i];
+        const struct survey_topic *found = &survey->topics[i];
+        /* Each refused fetch is a line in the broker's log, so these are tried less often. */
+        bool is_tried = may_start && (t->problem != TOPIC_DENIED || survey->listed);
+
+        take_answer(all, t, found, env);
+        for (size_t k = 0; k < t->partition_count; k++)
+            if (is_tried || t->partitions[k].state != READING_WAITING)
+                reading_place(&t->partitions[k], &found->ranges[k], env);
+    }
+    return survey->listed && take_list(all, survey, env);
+}
+
+/* ---- Catching up ---- */
+
+bool traced_topics_set_goals(struct traced_topics *all)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        struct traced_topic *t = all->items[i];
+
+        if (!t->is_known)
+            return false;
+        for (size_t k = 0; k < t->partition_count && !t->problem; k++) {
+            if (t->partitions[k].high < 0)
+                return false;
+            t->goals[k] = t->partitions[k].high;
+        }
+    }
+    return true;
+}
+
+bool traced_topics_are_at_goals(const struct traced_topics *all)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        const struct traced_topic *t = all->items[i];
+
+        for (size_t k = 0; k < t->partition_count && !t->problem; k++) {
+            const struct reading *r = &t->partitions[k];
+            /* A partition without new records is fetched too: that shows a missing permission. */
+            bool has_answered = r->is_at_end || r->next > t->goals[k];
+
+            if (r->state != READING_RUNNING || !has_answered ||
+                (r->read_to < t->goals[k] && !r->is_held))
+                return false;
+        }
+    }
+    return true;
+}
