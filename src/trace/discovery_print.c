@@ -238,6 +238,34 @@ static void add_groups(struct strbuf *yaml, const struct discovery *d)
             add_ignored_group(yaml, &d->groups[i]);
 }
 
+/* A running trace takes up a topic whose name has a word such as retry and the name of a topic with
+ * orders. It must not do so where the records have shown that they are no copies of orders. */
+static bool has_misleading_name(const struct discovery *d, const struct found_topic *t)
+{
+    if (t->is_traced || t->sample.count == 0 || topic_name_hint(t->name) == TOPIC_HINT_NONE)
+        return false;
+    for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++)
+        if (o->is_traced && o->role == TOPIC_ORDERS && topic_name_mentions(t->name, o->name))
+            return true;
+    return false;
+}
+
+static void add_ignored_topics(struct strbuf *yaml, const struct discovery *d)
+{
+    size_t count = 0;
+
+    for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        if (!has_misleading_name(d, t))
+            continue;
+        if (count++ == 0)
+            strbuf_adds(yaml, "  # In spite of their names, these have no copies of orders.\n"
+                              "  ignore_topics:\n");
+        strbuf_adds(yaml, "    - ");
+        yaml_string(yaml, t->name);
+        strbuf_addc(yaml, '\n');
+    }
+}
+
 /* Appends why a topic is left out. Returns false if there is nothing to say but "no order ids". */
 static bool add_doubt(struct strbuf *out, const struct found_topic *t)
 {
@@ -246,9 +274,6 @@ static bool add_doubt(struct strbuf *out, const struct found_topic *t)
     } else if (t->match.evidence == MATCH_TOO_FEW) {
         strbuf_adds(out, "only ");
         add_match(out, t);
-    } else if (t->match.evidence == MATCH_BY_CHANCE) {
-        add_match(out, t);
-        strbuf_adds(out, ", but such small numbers match by chance");
     } else if (t->sample.with_schema_id * 2 > t->sample.count) {
         strbuf_adds(out, "its values name a schema; if they are Avro, set order.registry_url");
     } else if (discovery_start_score(t) > DISCOVERY_WEAK_START) {
@@ -259,12 +284,38 @@ static bool add_doubt(struct strbuf *out, const struct found_topic *t)
     return true;
 }
 
+/* Topics that are left out for the same reason share a comment. */
+enum left_out { LEFT_BY_CHANCE, LEFT_EMPTY, LEFT_UNRELATED, LEFT_COUNT };
+
+static void add_to_list(struct strbuf lists[LEFT_COUNT], const struct found_topic *t)
+{
+    static const char *const reasons[LEFT_COUNT] = {
+        [LEFT_BY_CHANCE] = "their small numbers seem to match the ids only by chance",
+        [LEFT_EMPTY] = "they are empty",
+        [LEFT_UNRELATED] = "they have none of these orders",
+    };
+    enum left_out why = t->match.evidence == MATCH_BY_CHANCE ? LEFT_BY_CHANCE
+                        : t->sample.count == 0               ? LEFT_EMPTY
+                                                             : LEFT_UNRELATED;
+    struct strbuf *list = &lists[why];
+
+    if (list->len == 0)
+        strbuf_addf(list, "Left out, because %s: %s", reasons[why], t->name);
+    else
+        strbuf_addf(list, ", %s", t->name);
+    if (why != LEFT_BY_CHANCE)
+        return;
+    strbuf_adds(list, " (");
+    add_place(list, t->match.field);
+    strbuf_addc(list, ')');
+}
+
 static void add_left_out(struct strbuf *yaml, const struct discovery *d)
 {
-    LOCAL_STRBUF doubts = {0}, empty = {0}, others = {0};
+    struct strbuf lists[LEFT_COUNT] = {0};
+    LOCAL_STRBUF comments = {0};
 
     for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
-        struct strbuf *list = t->sample.count == 0 ? &empty : &others;
         LOCAL_STRBUF text = {0};
 
         if (t->is_traced)
@@ -272,18 +323,17 @@ static void add_left_out(struct strbuf *yaml, const struct discovery *d)
         strbuf_addf(&text, "Left out: %s: ", t->name);
         if (add_doubt(&text, t)) {
             strbuf_addc(&text, '.');
-            add_comment(&doubts, 0, text.data);
-        } else if (list->len == 0) {
-            strbuf_addf(list, "Left out, because they %s: %s",
-                        list == &empty ? "are empty" : "have none of these orders", t->name);
+            add_comment(&comments, 0, text.data);
         } else {
-            strbuf_addf(list, ", %s", t->name);
+            add_to_list(lists, t);
         }
     }
-    if (doubts.len + empty.len + others.len > 0)
-        strbuf_addf(yaml, "\n%s", strbuf_text(&doubts));
-    add_comment(yaml, 0, strbuf_text(&empty));
-    add_comment(yaml, 0, strbuf_text(&others));
+    for (int i = 0; i < LEFT_COUNT; i++) {
+        add_comment(&comments, 0, strbuf_text(&lists[i]));
+        strbuf_release(&lists[i]);
+    }
+    if (comments.len > 0)
+        strbuf_addf(yaml, "\n%s", comments.data);
 }
 
 bool discovery_has_avro(const struct discovery *d)
@@ -322,6 +372,7 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
             add_order_topic(yaml, d, t);
     add_copy_topics(yaml, d, TOPIC_RETRY, "retry_topics");
     add_copy_topics(yaml, d, TOPIC_DEAD_LETTER, "dead_letter_topics");
+    add_ignored_topics(yaml, d);
     add_groups(yaml, d);
     add_left_out(yaml, d);
 }

@@ -289,7 +289,7 @@ TEST(small_numbers_that_match_by_chance_join_nothing)
         add("purchase-orders", time_of(n * 3 - 300), "{'id':%d}", n);
     }
     assert_flow("orders:/orderId");
-    assert_says("Left out: customers: 200 of 200 records have the id of an order at id, but such");
+    assert_says("only by chance: customers (id),");
 }
 
 TEST(ids_that_are_not_consecutive_need_no_other_evidence)
@@ -380,6 +380,14 @@ TEST(events_about_failures_and_resent_records_are_no_copies)
     }
     assert_flow("orders:/orderId payments:/orderId mirror:/orderId payment-failed:/orderId "
                 "payment-failed-dlt<payment-failed");
+}
+
+TEST(a_running_trace_is_kept_from_a_topic_whose_name_misleads)
+{
+    add_orders(ORDERS);
+    add("orders-retry-settings", time_of(1), "{'seconds':'many'}");
+    assert_flow("orders:/orderId");
+    assert_says("ignore_topics:\n    - orders-retry-settings\n");
 }
 
 TEST(a_topic_that_is_read_and_passes_its_copies_on_is_a_retry_topic)
