@@ -72,6 +72,9 @@ struct simulate_settings {
 
 enum processor_kind { PROCESSOR_SIMULATE, PROCESSOR_COMMAND, PROCESSOR_HTTP, PROCESSOR_WATCH };
 
+/* Which 409 counts as a success after an attempt without an answer. */
+enum assume_success { ASSUME_BARE_409, ASSUME_ANY_409, ASSUME_NEVER };
+
 /* A text is "" if it is not set. */
 struct processor_settings {
     enum processor_kind kind;
@@ -83,6 +86,7 @@ struct processor_settings {
     char *cert_file;
     char *key_file;
     bool short_id;
+    enum assume_success assume_success;
     int64_t connect_timeout_ms;
     int64_t timeout_ms;       /* time limit of an attempt, including the time to connect */
     int64_t max_answer_bytes; /* longer lines are ignored, longer bodies cut */

@@ -3,16 +3,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The circuit breaker: it decides whether a failing order becomes a dead letter or is parked. The
- * top of breaker.c tells the whole rule. Pure.
+/* The circuit breaker: it decides whether a failing order becomes a dead letter or is parked, and
+ * when a parked order is tried again. The top of breaker.c tells the whole rule. Pure.
  *
  * `now_ms` is the monotonic clock. `up_ms` is the same clock without the time in which the handler
- * could not be reached at all (pace_clock). A "mark" is the number of the next success at some
- * moment, so 0 means never. */
+ * could not be reached at all (pace_clock). A "mark" is a moment, counted in successes: it is the
+ * number that the next success will get, so 0 means never. */
 
 struct breaker_policy {
     int64_t max_in_a_row; /* dlq.max_in_a_row: the dead letters that need no evidence */
-    int64_t pause_ms;     /* dlq.breaker_pause_ms: before a parked order is tried again */
+    int64_t pause_ms;     /* dlq.breaker_pause_ms: between two probes */
     int64_t max_ms;       /* dlq.breaker_max_ms: the longest wait for a success */
 };
 
@@ -20,21 +20,37 @@ struct breaker_policy {
 struct breaker {
     const struct breaker_policy *policy;
     uint64_t successes;
-    int64_t success_up_ms;      /* when the last order succeeded */
-    int64_t success_started_ms; /* when its attempt began */
-    uint64_t last_recovery;     /* the last success of an order that had failed before */
-    int64_t allowance;          /* dead letters that may still be written without evidence */
-    int64_t unavailable_ms;     /* when the handler was last unavailable for one more order; 0 if an
-                                   attempt that began later has succeeded */
+    int64_t success_started_ms; /* when the attempt of the last success began */
+    /* What limits the dead letters. */
+    int64_t allowance;      /* those that may still be written without evidence */
+    int64_t refusals;       /* those for doubtful refusals since the last success */
+    uint64_t last_recovery; /* the number of the last success of an order that had failed before */
+    int64_t unavailable_ms; /* when the handler was last unavailable for one more order; 0 if an
+                               attempt that began later has succeeded */
+    /* What releases parked orders. */
+    bool is_open;             /* an order was parked, and none has succeeded since */
+    int64_t opened_up_ms;     /* when that order began to fail */
+    int64_t probe_ms;         /* when the next probe is due */
+    uint64_t since_parking;   /* successes since an order was last parked */
+    uint64_t calm;            /* the latest of them, as far as their orders were never parked */
+    bool has_cleared_suspect; /* one of them was that of a suspect */
+    /* When an order last succeeded that the handler had told to wait. */
+    int64_t wait_paid_up_ms;
 };
 
-/* The evidence about one order. Begins zeroed. */
+/* The evidence about one order. Begins zeroed. A "round" is all attempts of retry.max_attempts. */
 struct breaker_order {
     bool has_failed;
     bool was_shut_out;           /* the handler was unavailable, perhaps for this order alone */
-    int64_t failing_since_up_ms; /* when its present round of attempts first failed */
-    uint64_t failed_mark;        /* likewise, as a mark */
-    int64_t failed_ms;           /* and by the monotonic clock */
+    bool was_told_to_wait;       /* by the handler */
+    bool is_probe;               /* its present attempt is one */
+    int parkings;                /* rounds after which it was parked */
+    int64_t longest_wait_ms;     /* that the handler has asked of it */
+    int64_t first_failure_ms;    /* of all its rounds */
+    int64_t probed_ms;           /* when it was last a probe; 0: never */
+    int64_t failing_since_up_ms; /* when its present round began to fail */
+    uint64_t failed_mark;        /* its first failure since it was last parked */
+    int64_t failed_ms;           /* the same moment by the clock */
     uint64_t parked_mark;        /* when it was first parked */
     uint64_t successes_at_start; /* of other orders, when its last attempt began */
 };
@@ -50,6 +66,9 @@ void breaker_note_failure(const struct breaker *b, struct breaker_order *o, int6
 void breaker_note_success(struct breaker *b, const struct breaker_order *o, int64_t started_ms,
                           int64_t up_ms);
 
+/* The handler has told the order to come again later: after `wait_ms`, or 0 if it names no time. */
+void breaker_note_wait(struct breaker_order *o, int64_t wait_ms);
+
 /* The handler was unavailable for an attempt. `is_alone`: perhaps only for this order. */
 void breaker_note_unavailable(struct breaker *b, struct breaker_order *o, bool is_alone,
                               int64_t now_ms);
@@ -57,19 +76,62 @@ void breaker_note_unavailable(struct breaker *b, struct breaker_order *o, bool i
 /* `next` has waited for `o`, which has the same key and becomes a dead letter. */
 void breaker_pass_on(const struct breaker_order *o, struct breaker_order *next);
 
-/* ---- the decisions ---- */
+/* The tracker no longer has this order: its partition was revoked, or is read again. */
+void breaker_forget(struct breaker *b, const struct breaker_order *o);
+
+/* ---- an attempt has failed ---- */
+
+/* True if an answer that tells the order to wait costs no attempt. */
+bool breaker_waits_for_free(const struct breaker *b, const struct breaker_order *o, int64_t up_ms);
+
+/* Likewise for the answer that the handler is still working on the order. */
+bool breaker_works_for_free(const struct breaker_order *o, int64_t up_ms);
 
 /* True if the handler shuts this order out again although it serves others. */
 bool breaker_is_singled_out(const struct breaker *b, const struct breaker_order *o);
 
+/* ---- an order has no attempt left ---- */
+
 enum breaker_decision { BREAKER_GIVE_UP, BREAKER_PARK };
 
-/* Decides about an order that has used all its attempts. `is_stuck`: its partition can read no
- * further record, so it gets no better evidence. */
+struct breaker_failure {
+    bool is_doubtful_refusal; /* otherwise the order has used all its attempts */
+    bool is_stuck;            /* its partition can read no further, so it gets no better evidence */
+    int64_t up_ms;
+};
+
+/* Decides about the order. After BREAKER_PARK, call breaker_park. */
 enum breaker_decision breaker_decide(struct breaker *b, const struct breaker_order *o,
-                                     bool is_stuck, int64_t up_ms);
+                                     const struct breaker_failure *f);
 
-void breaker_park(const struct breaker *b, struct breaker_order *o);
+void breaker_park(struct breaker *b, struct breaker_order *o, int64_t now_ms);
 
-/* True if an order has succeeded since the last attempt of this parked order began. */
-bool breaker_releases(const struct breaker *b, const struct breaker_order *o);
+/* ---- parked orders ---- */
+
+/* True if the order was parked again although others had succeeded: it may harm the handler. */
+bool breaker_is_suspect(const struct breaker_order *o);
+
+/* True if the order needs one more attempt only to become a dead letter. */
+bool breaker_has_waited_too_long(const struct breaker *b, const struct breaker_order *o,
+                                 int64_t up_ms);
+
+enum breaker_turn {
+    BREAKER_NOT_YET,
+    BREAKER_IN_TURN, /* by breaker_releases_before, as far as breaker_width allows */
+    BREAKER_AT_ONCE, /* it is its last round */
+};
+
+/* Says when the order may have another round. `is_stuck` is as in struct breaker_failure. */
+enum breaker_turn breaker_turn(const struct breaker *b, const struct breaker_order *o,
+                               bool is_stuck);
+
+/* Returns how many released orders may be in progress, together with this one. */
+uint64_t breaker_width(const struct breaker *b, const struct breaker_order *o);
+
+/* True if `a` is released before `b`, or is probed before `b`. */
+bool breaker_releases_before(const struct breaker_order *a, const struct breaker_order *b);
+bool breaker_probes_before(const struct breaker_order *a, const struct breaker_order *b);
+
+/* The order begins another round, or gets a single attempt as a probe. */
+void breaker_release(struct breaker_order *o, int64_t up_ms);
+void breaker_probe(struct breaker *b, struct breaker_order *o, int64_t now_ms);

@@ -135,6 +135,12 @@ struct lane_env {
     void *observe_ctx;
 };
 
+/* Returns the time of this turn without the outages of the processor. */
+static inline int64_t lane_up_ms(const struct lane_env *env)
+{
+    return pace_clock(&env->pace, env->now_ms);
+}
+
 /* Storage is the caller's. `epoch` must differ from that of every earlier lane. */
 void lane_init(struct lane *lane, int32_t partition, uint32_t epoch);
 
@@ -150,6 +156,9 @@ uint64_t lane_take_hash(struct lane *lane, const struct lane_env *env);
 
 /* True if the lane can take one more record. */
 bool lane_has_room(const struct lane *lane, const struct lane_env *env);
+
+/* True if the window has used up its memory, so that the lane can read no further. */
+bool lane_is_stuck(const struct lane *lane, const struct lane_env *env);
 
 /* The records of the window can perhaps not be read again: see `is_ending`. */
 void lane_end(struct lane *lane, struct lane_env *env);

@@ -26,7 +26,7 @@ enum slot_state {
     SLOT_HELD,       /* waits until an earlier record with the same key is settled */
     SLOT_ATTEMPTING, /* the processor will answer */
     SLOT_WAITING,    /* backoff: the next attempt is at deadline_ms */
-    SLOT_PARKED,     /* it failed like all others, and waits for one that is processed */
+    SLOT_PARKED,     /* it failed, and waits for evidence that the processor works */
     SLOT_SENDING,    /* its dead letter is not acknowledged yet */
     SLOT_BLOCKED,    /* its dead letter could not be sent, and is sent again at deadline_ms */
     SLOT_HALTED,     /* it failed, and the user chose to stop at such a record */
@@ -48,7 +48,8 @@ struct slot {
     bool had_last_chance;      /* a stop ended its backoff: it had one more attempt at once */
     bool is_forgotten;         /* its order has to be read again */
     int free_attempts;         /* those that do not count */
-    int64_t unanswered_ms;     /* when an attempt had no answer from an endpoint, or 0 */
+    int64_t unanswered_ms;     /* when an attempt last had no answer, or 0 */
+    const char *may_be_booked; /* why the processor may have done the work; static, or NULL */
     struct breaker_order evidence;
     struct record_id *id;            /* for the user's code; NULL in a simulation */
     struct record_line line;         /* its journal line, as far as it is known */
@@ -60,6 +61,7 @@ struct slot {
     struct slot *next_spare;
     /* The rest is large, and is not zeroed when the slot is used again. */
     char error[512];
+    char parked_id[80]; /* while `is_forgotten`: the beginning of the id of its order, or "" */
     struct strbuf receipt;
     struct message message;
     struct order_facts order;
@@ -125,6 +127,15 @@ static inline void slots_set(struct slots *s, struct slot *slot, enum slot_state
         s->ready_from = i;
 }
 
+/* Sets a state that ends at a deadline. */
+void slots_sleep(struct slots *s, struct slot *slot, enum slot_state state, int64_t deadline_ms);
+
+/* Returns the next record with the same key, which is held until this one is settled, or NULL. */
+struct slot *slots_follower(const struct slots *s, const struct slot *slot);
+
+/* Sets SLOT_SETTLED with this outcome, and makes the follower ready. */
+void slots_settle(struct slots *s, struct slot *slot, enum record_outcome outcome);
+
 /* Returns the oldest slot in this state, or NULL. */
 struct slot *slots_first(const struct slots *s, enum slot_state state);
 
@@ -135,8 +146,9 @@ struct slot *slots_push(struct slots *s, struct slot_pool *pool, const struct me
  * `max` bytes count, so that one record does not stop all partitions; 0: no limit. */
 void slots_count_order(struct slots *s, struct slot_pool *pool, struct slot *slot, size_t max);
 
-/* Frees the memory of the decoded order, the id and the headers, which have to be read again. */
-void slots_forget_order(struct slots *s, struct slot_pool *pool, struct slot *slot);
+/* Sets SLOT_PARKED. Many records may be parked, so this frees the memory of the decoded order, the
+ * id and the headers, which have to be read again. */
+void slots_park(struct slots *s, struct slot_pool *pool, struct slot *slot, int64_t deadline_ms);
 
 /* Removes the oldest slot. Nothing may borrow from it any more. */
 void slots_pop(struct slots *s, struct slot_pool *pool);

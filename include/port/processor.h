@@ -24,6 +24,16 @@ enum result_kind {
     ATTEMPT_AGAIN,       /* it ended in order before this attempt, and has started again */
 };
 
+/* What else the processor knows about a failure. The flow knows no HTTP status, only these. */
+enum result_hint {
+    HINT_NONE,
+    HINT_BUSY,             /* ATTEMPT_RETRY: it has too much to do, and wants fewer orders */
+    HINT_NO_ANSWER,        /* it got the order and may have done the work, but gave no answer */
+    HINT_STILL_RUNNING,    /* ATTEMPT_RETRY: it is working on an earlier request for this order */
+    HINT_HAS_ORDER,        /* ATTEMPT_RETRY: after HINT_NO_ANSWER, this may count as a success */
+    HINT_DOUBTFUL_REFUSAL, /* ATTEMPT_REJECT: the processor may answer this to every order */
+};
+
 struct attempt {
     uint64_t tag;
     const struct message *message;   /* borrowed until `start` returns */
@@ -35,12 +45,15 @@ struct attempt {
 struct attempt_result {
     uint64_t tag;
     enum result_kind kind;
+    enum result_hint hint;
     enum record_reason reason; /* ATTEMPT_RETRY, ATTEMPT_REJECT: PROCESS or TIMEOUT */
     int64_t retry_after_ms;    /* ATTEMPT_RETRY: the shortest delay the processor accepts, or 0 */
     bool is_alone;             /* ATTEMPT_UNAVAILABLE: this may be about the one order only */
     char text[360];            /* the error; with ATTEMPT_OK why that is doubtful, mostly empty */
     int64_t handler_ms;        /* how long the user's code took, without the orders before */
-    int status;                /* HTTP status of the answer, 0 if it has none */
+    int repeats;               /* requests that the processor has sent again within the attempt */
+    bool has_lost_request;     /* one of the requests before them had no answer */
+    int status;                /* for the journal: HTTP status of the answer, 0 if it has none */
     const char *receipt;       /* the processor's id for the result, or NULL */
     size_t receipt_len;        /* the receipt is borrowed until the next call of the processor */
     /* Only with lane_policy.watches. */

@@ -10,7 +10,8 @@
 #include "base/web.h"
 #include "port/processor.h"
 #include "processor/http.h"
-#include "processor/http_message.h"
+#include "processor/http_answer.h"
+#include "processor/http_request.h"
 #include "processor/http_token.h"
 
 /* Shared by http.c (the flow thread) and http_client.c (the thread of libcurl). */

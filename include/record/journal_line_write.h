@@ -19,6 +19,8 @@ struct record_line {
     enum record_outcome outcome;
     enum record_reason reason;
     int attempts;
+    int attempts_total;    /* all requests to the processor; 0 leaves the member out */
+    const char *assumed;   /* why the success is only assumed; NULL if it is confirmed */
     const char *processor; /* processor.kind; NULL leaves out the member `processor` */
     bool is_taken;         /* by a group that only commits: nobody says that it was processed */
     int processor_status;  /* HTTP status of the last answer, 0 if none */
@@ -70,6 +72,8 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_OUTCOME, "outcome") \
     ROW(JOURNAL_KEY_REASON, "reason") \
     ROW(JOURNAL_KEY_ATTEMPTS, "attempts") \
+    ROW(JOURNAL_KEY_ATTEMPTS_TOTAL, "attempts_total") \
+    ROW(JOURNAL_KEY_ASSUMED, "assumed") \
     ROW(JOURNAL_KEY_PROCESSOR, "processor") \
     ROW(JOURNAL_KEY_LATENCY, "latency_ms") \
     ROW(JOURNAL_KEY_ORDER_ID, "order_id") \

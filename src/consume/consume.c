@@ -8,6 +8,8 @@
 #include "base/mem.h"
 #include "consume/consume_internal.h"
 #include "consume/fate.h"
+#include "consume/give_up.h"
+#include "consume/parking.h"
 #include "record/log_event.h"
 
 #define TURN_MAX_SLEEP_MS 200
@@ -150,7 +152,7 @@ static void take_answers(struct consume *c)
             fate_answered(lane, &c->env, &result);
     while (sink && sink->next_report(sink->self, &report))
         if ((lane = find_lane(c, report.tag)))
-            fate_reported(lane, &c->env, &report);
+            give_up_reported(lane, &c->env, &report);
 }
 
 static void flush_orders(const struct consume *c)
@@ -164,6 +166,7 @@ static void run_lanes(struct consume *c)
 {
     size_t first = rng_next(&c->env.rng) >> 32;
 
+    parking_release(c->lanes, c->lane_count, &c->env);
     if (c->lane_count > 0)
         c->env.share = (pace_limit(&c->env.pace) + c->lane_count - 1) / c->lane_count;
     for (size_t i = 0; i < c->lane_count; i++) {
@@ -388,6 +391,8 @@ static int sleep_ms(const struct consume *c)
     }
     if (c->env.pace.paused_to_ms > c->env.now_ms)
         due = MIN(due, c->env.pace.paused_to_ms);
+    if (c->env.breaker.probe_ms > c->env.now_ms)
+        due = MIN(due, c->env.breaker.probe_ms);
     if (c->phase == CONSUME_DRAINING || c->phase == CONSUME_FLUSHING)
         due = MIN(due, c->phase_deadline_ms);
     if (c->is_revoking && c->revoke_deadline_ms > c->env.now_ms)

@@ -1,184 +1,21 @@
 #include "consume/fate.h"
 
-#include <math.h>
-#include <stdio.h>
 #include <sys/param.h>
 
 #include "base/utf8.h"
+#include "consume/give_up.h"
 #include "consume/retry.h"
 #include "record/log_event.h"
 
 #define RETRY_AFTER_MAX_TIMES 10  /* longest retry_after_ms, in multiples of max_delay_ms */
-#define RESEND_FIRST_MS       500 /* dead letters */
-#define RESEND_MAX_MS         10000
-#define UNREAD_MS             100   /* until a record is compared with the settings again */
-#define FREE_MS               60000 /* then each attempt counts */
-#define BUSY_MS               100   /* the pause if a busy processor names none */
+#define UNFIT_MS              100 /* until a record is compared with the settings again */
+#define BUSY_MS               100 /* the pause if a busy processor names none */
 
-/* ---- states of a record ---- */
+#define NO_ANSWER     "; an earlier attempt had no answer, so the order may be booked"
+#define STILL_RUNNING "; the handler said that it was working on the order, so it may be booked"
+#define ASSUMED       "an attempt had no answer, and the endpoint answered the repeats with 409"
 
-static void wait_for(struct lane *lane, struct slot *slot, const struct lane_env *env,
-                     enum slot_state state, int64_t delay_ms)
-{
-    slots_set(&lane->slots, slot, state);
-    slot->deadline_ms = env->now_ms + delay_ms;
-}
-
-/* Returns the next record with the same key, which is held until this one is settled, or NULL. */
-static struct slot *follower_of(const struct lane *lane, const struct slot *slot)
-{
-    return slot->has_follower ? slots_find(&lane->slots, slot->follower) : NULL;
-}
-
-static void settle(struct lane *lane, struct slot *slot, enum record_outcome outcome)
-{
-    struct slot *next = follower_of(lane, slot);
-
-    slot->line.outcome = outcome;
-    slots_set(&lane->slots, slot, SLOT_SETTLED);
-    if (next && next->state == SLOT_HELD)
-        slots_set(&lane->slots, next, SLOT_READY);
-}
-
-/* ---- the circuit breaker ---- */
-
-static int64_t up_ms(const struct lane_env *env)
-{
-    return pace_clock(&env->pace, env->now_ms);
-}
-
-/* The lane can read no further, so it gets no better proof. It can if its oldest record is settled:
- * the line follows in this turn. */
-static bool is_full(const struct lane *lane, const struct lane_env *env)
-{
-    return env->window_bytes > 0 && lane->slots.held_bytes >= env->window_bytes &&
-           slots_at(&lane->slots, 0)->state != SLOT_SETTLED;
-}
-
-static bool must_park(const struct lane *lane, const struct slot *slot, struct lane_env *env)
-{
-    /* Simulated failures are the order's own. */
-    if (env->policy->halts || !env->policy->processor || env->policy->is_drain || lane->is_ending)
-        return false;
-    return breaker_decide(&env->breaker, &slot->evidence, is_full(lane, env), up_ms(env)) ==
-           BREAKER_PARK;
-}
-
-static void park(struct lane *lane, struct slot *slot, struct lane_env *env, int64_t pause_ms)
-{
-    breaker_park(&env->breaker, &slot->evidence);
-    wait_for(lane, slot, env, SLOT_PARKED, pause_ms);
-    slots_forget_order(&lane->slots, &env->pool, slot);
-}
-
-bool fate_begins_again(const struct lane *lane, struct slot *slot, const struct lane_env *env)
-{
-    if (breaker_releases(&env->breaker, &slot->evidence)) {
-        slot->line.attempts = 0; /* it has all its attempts again */
-        slot->evidence.failing_since_up_ms = up_ms(env);
-        return true;
-    }
-    if (env->now_ms < slot->deadline_ms && !lane->is_ending)
-        return false;
-    slot->line.attempts--; /* it has one more */
-    return true;
-}
-
-/* ---- dead letters ---- */
-
-/* The dead letter was not delivered. It is sent again without a limit, until the topic takes it. */
-static void block(struct lane *lane, struct slot *slot, struct lane_env *env, const char *why)
-{
-    log_with(env->log, EVENT_DEAD_LETTER_REFUSED, why, LOG_INT("partition", lane->partition),
-             LOG_INT("offset", slot->message.offset), LOG_TEXT("topic", env->policy->dlq_topic),
-             LOG_INT("sends", slot->sends));
-    wait_for(lane, slot, env, SLOT_BLOCKED,
-             (int64_t)fmin(RESEND_FIRST_MS * pow(2, slot->sends - 1), RESEND_MAX_MS));
-}
-
-/* Sends a dead letter that is too large in the next smaller form. If even the smallest is refused,
- * it waits until somebody raises the limit, and starts again with the whole record. */
-static void take_refusal(struct lane *lane, struct slot *slot, struct lane_env *env,
-                         const struct sink_report *report)
-{
-    char why[512];
-
-    if (report->status != SINK_TOO_LARGE) {
-        block(lane, slot, env, report->text);
-    } else if (slot->letter.form == DEAD_LETTER_WITHOUT_KEY) {
-        snprintf(why, sizeof(why),
-                 "too large even without value, headers and key: raise max.message.bytes of the "
-                 "topic %s, or the property message.max.bytes if it is set",
-                 env->policy->dlq_topic);
-        slot->letter.form = DEAD_LETTER_WHOLE;
-        block(lane, slot, env, why);
-    } else {
-        slot->letter.form++;
-        fate_send(lane, slot, env);
-    }
-}
-
-void fate_send(struct lane *lane, struct slot *slot, struct lane_env *env)
-{
-    struct message original = slot->message;
-    struct message out;
-    struct arena arena = {0};
-    struct sink_report report;
-
-    /* A simulation has not read them. */
-    env->source->read_headers(env->source->self, &original, &arena);
-    slot->letter.group = env->policy->group;
-    slot->letter.error = slot->error;
-    slot->letter.reason = slot->line.reason;
-    slot->letter.attempts = slot->line.attempts;
-    dead_letter_build(&original, &slot->letter, env->policy->dlq_topic, &arena, &out);
-    if (slot->sends++ == 0)
-        slot->sending_since_ms = env->now_ms;
-    switch (env->sink->send(env->sink->self, &out, lane_tag(lane, slot), &report)) {
-    case SEND_TAKEN:
-        slots_set(&lane->slots, slot, SLOT_SENDING);
-        break;
-    case SEND_FULL:
-        wait_for(lane, slot, env, SLOT_BLOCKED, RESEND_FIRST_MS);
-        break;
-    case SEND_FAILED:
-        take_refusal(lane, slot, env, &report);
-        break;
-    }
-    arena_release(&arena);
-}
-
-/* In one partition of the dead letter topic each dead letter has a larger offset than the one
- * before, unless somebody has deleted the topic: it is created again. */
-static void check_dlq(struct lane_env *env, const struct sink_report *r)
-{
-    struct dlq_end *end = &env->dlq_ends[(uint32_t)r->partition % DLQ_ENDS];
-
-    if (end->partition == r->partition && r->offset >= 0 && r->offset < end->next)
-        log_with(env->log, EVENT_DEAD_LETTER_TOPIC_RECREATED, NULL,
-                 LOG_INT("partition", r->partition), LOG_INT("from", 0), LOG_INT("to", end->next),
-                 LOG_TEXT("remedy", "the journal has the orders, unless tracker.events_payload is "
-                                    "none: docs/operations.md"));
-    *end = (struct dlq_end){r->partition, r->offset + 1};
-}
-
-void fate_reported(struct lane *lane, struct lane_env *env, const struct sink_report *r)
-{
-    struct slot *slot = slots_find(&lane->slots, (uint32_t)r->tag);
-
-    if (!slot || slot->state != SLOT_SENDING)
-        return;
-    if (r->status != SINK_OK) {
-        take_refusal(lane, slot, env, r);
-        return;
-    }
-    check_dlq(env, r);
-    slot->line.dlq_partition = r->partition;
-    slot->line.dlq_offset = r->offset;
-    settle(lane, slot, RECORD_DEAD_LETTERED);
-}
-
-/* ---- failures ---- */
+/* ---- the order has no attempt left ---- */
 
 static void note_failure(struct slot *slot, const struct lane_env *env, enum record_reason reason,
                          const char *text)
@@ -188,29 +25,55 @@ static void note_failure(struct slot *slot, const struct lane_env *env, enum rec
     slot->letter.last_failure_ms = env->wall_ms;
     if (slot->letter.first_failure_ms == 0)
         slot->letter.first_failure_ms = env->wall_ms;
-    breaker_note_failure(&env->breaker, &slot->evidence, env->now_ms, up_ms(env));
+    breaker_note_failure(&env->breaker, &slot->evidence, env->now_ms, lane_up_ms(env));
 }
 
-/* Invariant 4 of docs/delivery.md: each of these ends with a dead letter that Kafka acknowledges,
- * with the record's bytes in the journal, or with the tracker. */
-void fate_give_up(struct lane *lane, struct slot *slot, struct lane_env *env,
-                  enum record_reason reason, const char *why)
+void fate_refuse(struct lane *lane, struct slot *slot, struct lane_env *env,
+                 enum record_reason reason, const char *why)
 {
     note_failure(slot, env, reason, why);
-    if (env->policy->halts)
-        slots_set(&lane->slots, slot, SLOT_HALTED);
-    else if (env->policy->dlq_topic)
-        fate_send(lane, slot, env);
-    else
-        settle(lane, slot, RECORD_DROPPED);
+    give_up(lane, slot, env);
 }
 
 void fate_park_unfit(struct lane *lane, struct slot *slot, struct lane_env *env,
                      enum record_reason reason, const char *why)
 {
     note_failure(slot, env, reason, why);
-    park(lane, slot, env, UNREAD_MS);
+    slots_park(&lane->slots, &env->pool, slot, env->now_ms + UNFIT_MS);
 }
+
+/* The order has no deadline: parking.c releases it. */
+static void park(struct lane *lane, struct slot *slot, struct lane_env *env)
+{
+    breaker_park(&env->breaker, &slot->evidence, env->now_ms);
+    slots_park(&lane->slots, &env->pool, slot, INT64_MAX);
+}
+
+/* Simulated failures are the order's own, and the other cases cannot wait for evidence. */
+static bool may_park(const struct lane *lane, const struct lane_policy *policy)
+{
+    return policy->processor && !policy->halts && !policy->is_drain && !lane->is_ending;
+}
+
+static void end_attempts(struct lane *lane, struct slot *slot, struct lane_env *env,
+                         const struct attempt_result *r)
+{
+    struct slot *next = slots_follower(&lane->slots, slot);
+    struct breaker_failure failure = {.is_doubtful_refusal = r->kind == ATTEMPT_REJECT,
+                                      .is_stuck = lane_is_stuck(lane, env),
+                                      .up_ms = lane_up_ms(env)};
+
+    if (may_park(lane, env->policy) &&
+        breaker_decide(&env->breaker, &slot->evidence, &failure) == BREAKER_PARK) {
+        park(lane, slot, env);
+        return;
+    }
+    if (next)
+        breaker_pass_on(&slot->evidence, &next->evidence);
+    give_up(lane, slot, env);
+}
+
+/* ---- the order may have another attempt ---- */
 
 /* The shortest delay that the processor accepts, within a limit. */
 static int64_t asked_ms(const struct lane_env *env, const struct attempt_result *r)
@@ -218,40 +81,51 @@ static int64_t asked_ms(const struct lane_env *env, const struct attempt_result 
     return MIN(r->retry_after_ms, RETRY_AFTER_MAX_TIMES * env->policy->retry.max_delay_ms);
 }
 
-/* If the processor has too much to do, returns how long it wants no orders, else 0. */
-static int64_t busy_ms(const struct lane_env *env, const struct attempt_result *r)
+/* An attempt had no answer, and now the endpoint says that it has the order. */
+static bool has_order(const struct slot *slot, const struct attempt_result *r)
 {
-    if (r->status != 429 && r->status != 503)
-        return 0;
-    return r->retry_after_ms > 0 ? asked_ms(env, r) : BUSY_MS;
+    return r->hint == HINT_HAS_ORDER && slot->unanswered_ms > 0;
 }
 
-/* The attempts are used up. */
-static void end_attempts(struct lane *lane, struct slot *slot, struct lane_env *env,
-                         const struct attempt_result *r)
+/* A processor that names no time tells an order to wait only if it is busy for other orders, too.
+ * Otherwise the answer may be about this one order. */
+static bool tells_to_wait(const struct lane *lane, const struct slot *slot,
+                          const struct lane_env *env, const struct attempt_result *r)
 {
-    struct slot *next = follower_of(lane, slot);
+    if (r->retry_after_ms > 0)
+        return true;
+    return r->hint == HINT_BUSY && env->last_busy != lane_tag(lane, slot) && !env->policy->is_drain;
+}
 
-    if (must_park(lane, slot, env)) {
-        park(lane, slot, env, env->policy->breaker.pause_ms);
-        return;
+/* Raises the number of the order's attempts by one, if this answer costs none. */
+static void refund_attempt(const struct lane *lane, struct slot *slot, struct lane_env *env,
+                           const struct attempt_result *r)
+{
+    struct breaker_order *o = &slot->evidence;
+
+    if (r->hint == HINT_STILL_RUNNING || has_order(slot, r)) {
+        slot->free_attempts += breaker_works_for_free(o, lane_up_ms(env));
+    } else if (tells_to_wait(lane, slot, env, r)) {
+        /* --drain has to end, also if the processor asks for hours. */
+        breaker_note_wait(o, env->policy->is_drain ? asked_ms(env, r) : r->retry_after_ms);
+        slot->free_attempts += breaker_waits_for_free(&env->breaker, o, lane_up_ms(env));
     }
-    if (next)
-        breaker_pass_on(&slot->evidence, &next->evidence);
-    fate_give_up(lane, slot, env, r->reason, r->text);
+    if (r->hint == HINT_BUSY)
+        env->last_busy = lane_tag(lane, slot);
 }
 
-/* Waits for the backoff, or longer if the processor asks for it. `is_free`: it does not count. */
+/* Waits for the backoff, or longer if the processor asks for it. */
 static void retry_later(struct lane *lane, struct slot *slot, struct lane_env *env,
-                        const struct attempt_result *r, int64_t asked, bool is_free)
+                        const struct attempt_result *r)
 {
     struct retry_policy p = env->policy->retry;
+    int64_t asked = has_order(slot, r) ? env->policy->timeout_ms : asked_ms(env, r);
     int64_t elapsed;
     int64_t delay;
 
     note_failure(slot, env, r->reason, r->text);
-    elapsed = pace_clock(&env->pace, env->now_ms) - slot->evidence.failing_since_up_ms;
-    slot->free_attempts += is_free && elapsed < FREE_MS;
+    refund_attempt(lane, slot, env, r);
+    elapsed = lane_up_ms(env) - slot->evidence.failing_since_up_ms;
     p.max_attempts += slot->free_attempts;
     delay = retry_delay_ms(&p, slot->line.attempts, elapsed, slot->previous_delay_ms, &env->rng);
     if (p.max_elapsed_ms > 0 && asked > p.max_elapsed_ms - elapsed)
@@ -263,6 +137,9 @@ static void retry_later(struct lane *lane, struct slot *slot, struct lane_env *e
         end_attempts(lane, slot, env, r);
         return;
     }
+    /* Orders that wait for long all reach the longest delay, and would come again together. */
+    if (slot->free_attempts > 0 && delay == p.max_delay_ms && p.jitter != RETRY_JITTER_NONE)
+        delay = rng_range(&env->rng, delay / 2, delay);
     slot->previous_delay_ms = delay;
     slot->must_wait = delay < asked;
     if (slot->must_wait)
@@ -270,42 +147,7 @@ static void retry_later(struct lane *lane, struct slot *slot, struct lane_env *e
     log_with(env->log, EVENT_RECORD_RETRIED, slot->error, LOG_INT("partition", lane->partition),
              LOG_INT("offset", slot->message.offset), LOG_INT("attempt", slot->line.attempts),
              LOG_INT("delay_ms", delay));
-    wait_for(lane, slot, env, SLOT_WAITING, delay);
-}
-
-/* ---- answers ---- */
-
-/* An attempt had no answer (504: a proxy got none), and now the endpoint has the order (409). */
-static bool is_known(struct slot *slot, const struct lane_env *env, const struct attempt_result *r)
-{
-    if (r->kind == ATTEMPT_RETRY && (r->status == 0 || r->status == 504))
-        slot->unanswered_ms = env->now_ms;
-    return r->kind == ATTEMPT_RETRY && r->status == 409 && slot->unanswered_ms > 0;
-}
-
-/* The processor has too much to do, and that is no matter of this one order. */
-static bool is_overrun(const struct lane *lane, const struct slot *slot, struct lane_env *env,
-                       const struct attempt_result *r)
-{
-    uint64_t last = env->last_busy;
-
-    if (busy_ms(env, r) == 0)
-        return false;
-    env->last_busy = lane_tag(lane, slot);
-    return r->retry_after_ms > 0 || (last != env->last_busy && !env->policy->is_drain);
-}
-
-/* If the endpoint still has the order after a while, it was not refused, but processed. If one is
- * refused like a wrong login, while others are processed, it is a matter of that order. */
-static enum result_kind kind_of(const struct slot *slot, const struct lane_env *env,
-                                const struct attempt_result *r, bool is_known)
-{
-    if (is_known && env->now_ms - slot->unanswered_ms >= env->policy->timeout_ms)
-        return ATTEMPT_OK;
-    if (r->kind == ATTEMPT_UNAVAILABLE && r->is_alone &&
-        breaker_is_singled_out(&env->breaker, &slot->evidence))
-        return ATTEMPT_RETRY;
-    return r->kind;
+    slots_sleep(&lane->slots, slot, SLOT_WAITING, env->now_ms + delay);
 }
 
 /* The processor was unavailable. If it was so again for one order only, and no other one was
@@ -319,55 +161,117 @@ static void wait_for_processor(struct lane *lane, struct slot *slot, struct lane
     if (r->is_alone)
         note_failure(slot, env, r->reason, r->text);
     if (r->is_alone && slot->evidence.was_shut_out) {
-        park(lane, slot, env, env->policy->breaker.pause_ms);
+        park(lane, slot, env);
         return;
     }
     breaker_note_unavailable(&env->breaker, &slot->evidence, r->is_alone, env->now_ms);
     slot->line.attempts--;
-    wait_for(lane, slot, env, SLOT_WAITING, pause_ms);
+    slots_sleep(&lane->slots, slot, SLOT_WAITING, env->now_ms + pause_ms);
+}
+
+/* ---- answers ---- */
+
+static void succeed(struct lane *lane, struct slot *slot, struct lane_env *env,
+                    const struct attempt_result *r)
+{
+    if (*r->text)
+        log_with(env->log, EVENT_RECORD_ASSUMED, r->text, LOG_INT("partition", lane->partition),
+                 LOG_INT("offset", slot->message.offset));
+    slot->line.assumed = r->kind == ATTEMPT_OK ? NULL : ASSUMED;
+    slot->line.reason = RECORD_REASON_NONE;
+    slot->error[0] = '\0';
+    if (slot->message.value) /* a tombstone fits each format, so it shows nothing */
+        breaker_note_success(&env->breaker, &slot->evidence, slot->started_ms, lane_up_ms(env));
+    slots_settle(&lane->slots, slot, RECORD_PROCESSED);
+}
+
+static void reject(struct lane *lane, struct slot *slot, struct lane_env *env,
+                   const struct attempt_result *r)
+{
+    note_failure(slot, env, r->reason, r->text);
+    if (env->policy->watches) { /* the group has made the dead letter */
+        slot->line.dlq_partition = r->dlq_partition;
+        slot->line.dlq_offset = r->dlq_offset;
+        slots_settle(&lane->slots, slot, r->dlq_offset < 0 ? RECORD_DROPPED : RECORD_DEAD_LETTERED);
+    } else if (r->hint == HINT_DOUBTFUL_REFUSAL) {
+        end_attempts(lane, slot, env, r);
+    } else {
+        give_up(lane, slot, env);
+    }
+}
+
+/* Two answers mean something else when they come again. If the endpoint still has the order after
+ * the time limit of an attempt, its success is assumed. If an order is shut out although others are
+ * served, the order is failing. */
+static enum result_kind kind_of(const struct slot *slot, const struct lane_env *env,
+                                const struct attempt_result *r)
+{
+    if (has_order(slot, r) && env->now_ms - slot->unanswered_ms >= env->policy->timeout_ms)
+        return ATTEMPT_OK;
+    if (r->kind == ATTEMPT_UNAVAILABLE && r->is_alone &&
+        breaker_is_singled_out(&env->breaker, &slot->evidence))
+        return ATTEMPT_RETRY;
+    return r->kind;
+}
+
+/* Notes what the attempt may have done at the processor, whatever its answer is. */
+static void note_request(struct slot *slot, const struct lane_env *env,
+                         const struct attempt_result *r)
+{
+    bool has_arrived = r->kind != ATTEMPT_UNAVAILABLE || r->is_alone;
+
+    slot->line.attempts_total += has_arrived + r->repeats;
+    if (slot->unanswered_ms > 0 || r->has_lost_request)
+        slot->may_be_booked = NO_ANSWER;
+    else if (r->hint == HINT_STILL_RUNNING)
+        slot->may_be_booked = STILL_RUNNING;
+    if (r->hint == HINT_NO_ANSWER)
+        slot->unanswered_ms = env->now_ms;
+}
+
+static void adjust_pace(const struct slot *slot, struct lane_env *env,
+                        const struct attempt_result *r)
+{
+    bool is_busy = r->hint == HINT_BUSY;
+    struct pace_answer answer = {
+        .in_flight = slot->in_flight,
+        .started_ms = slot->started_ms,
+        .is_late = r->reason == RECORD_TIMEOUT,
+        .has_failed = env->policy->processor && r->kind == ATTEMPT_RETRY && r->hint == HINT_NONE &&
+                      r->retry_after_ms == 0,
+        .is_pause_cut = asked_ms(env, r) < r->retry_after_ms,
+    };
+
+    if (is_busy)
+        answer.busy_ms = r->retry_after_ms > 0 ? asked_ms(env, r) : BUSY_MS;
+    pace_answered(&env->pace, &answer, env->now_ms);
 }
 
 void fate_decide(struct lane *lane, struct slot *slot, struct lane_env *env,
                  const struct attempt_result *r)
 {
-    bool has_it = is_known(slot, env, r);
-    bool is_busy = is_overrun(lane, slot, env, r);
-    enum result_kind kind = kind_of(slot, env, r, has_it);
+    enum result_kind kind = kind_of(slot, env, r);
 
     if (kind < ATTEMPT_UNAVAILABLE) {
-        pace_answered(&env->pace, slot->in_flight, slot->started_ms, env->now_ms,
-                      r->reason == RECORD_TIMEOUT, busy_ms(env, r));
+        adjust_pace(slot, env, r);
         env->metrics.retried += slot->line.attempts > 1;
     }
     slot->line.is_taken = r->is_taken;
     if (env->policy->watches) {
         slot->line.processor = env->policy->processor;
         slot->line.processor_ms = -1;
+    } else if (env->policy->processor) {
+        note_request(slot, env, r);
     }
     switch (kind) {
     case ATTEMPT_OK:
-        if (*r->text)
-            log_with(env->log, EVENT_RECORD_ASSUMED, r->text, LOG_INT("partition", lane->partition),
-                     LOG_INT("offset", slot->message.offset));
-        slot->line.reason = RECORD_REASON_NONE;
-        slot->error[0] = '\0';
-        if (slot->message.value) /* a tombstone fits each format, so it shows nothing */
-            breaker_note_success(&env->breaker, &slot->evidence, slot->started_ms, up_ms(env));
-        settle(lane, slot, RECORD_PROCESSED);
+        succeed(lane, slot, env, r);
         return;
     case ATTEMPT_RETRY:
-        retry_later(lane, slot, env, r, has_it ? env->policy->timeout_ms : asked_ms(env, r),
-                    has_it || is_busy);
+        retry_later(lane, slot, env, r);
         return;
     case ATTEMPT_REJECT:
-        if (!env->policy->watches) {
-            fate_give_up(lane, slot, env, r->reason, r->text);
-            return;
-        }
-        note_failure(slot, env, r->reason, r->text);
-        slot->line.dlq_partition = r->dlq_partition;
-        slot->line.dlq_offset = r->dlq_offset;
-        settle(lane, slot, r->dlq_offset < 0 ? RECORD_DROPPED : RECORD_DEAD_LETTERED);
+        reject(lane, slot, env, r);
         return;
     case ATTEMPT_UNAVAILABLE:
         wait_for_processor(lane, slot, env, r);

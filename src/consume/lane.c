@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "consume/fate.h"
+#include "consume/give_up.h"
 #include "record/log_event.h"
 
 void lane_init(struct lane *lane, int32_t partition, uint32_t epoch)
@@ -47,6 +48,13 @@ bool lane_has_room(const struct lane *lane, const struct lane_env *env)
         return true;
     return open < env->policy->window &&
            (env->window_bytes == 0 || s->held_bytes < env->window_bytes);
+}
+
+/* If its oldest record is settled, the line follows in this turn and makes room. */
+bool lane_is_stuck(const struct lane *lane, const struct lane_env *env)
+{
+    return env->window_bytes > 0 && lane->slots.held_bytes >= env->window_bytes &&
+           slots_at(&lane->slots, 0)->state != SLOT_SETTLED;
 }
 
 bool lane_is_leaving(const struct lane *lane)
@@ -186,7 +194,7 @@ static bool read_order(struct lane *lane, struct slot *slot, struct lane_env *en
     if (fit == ORDER_IS_FOREIGN)
         fate_park_unfit(lane, slot, env, reason, why.text);
     else
-        fate_give_up(lane, slot, env, reason, why.text);
+        fate_refuse(lane, slot, env, reason, why.text);
     return false;
 }
 
@@ -266,7 +274,7 @@ static void begin_ready(struct lane *lane, struct lane_env *env)
 
     /* The processor may have refused some orders for themselves: they must not hold up others that
      * would show that it is available. */
-    while ((env->pace.down_ms > 0 || env->pace.refused > 1) && has_attempts_left(lane, env)) {
+    while (pace_prefers_untried(&env->pace, env->now_ms) && has_attempts_left(lane, env)) {
         struct slot *slot = least_suspicious(s);
 
         if (!slot || !begin_attempt(lane, slot, env))
@@ -333,11 +341,10 @@ static void wake_sleepers(struct lane *lane, struct lane_env *env)
     for (size_t i = 0; has_sleepers(lane) && i < lane->slots.count; i++) {
         struct slot *slot = slots_at(&lane->slots, i);
 
-        if (slot->state == SLOT_PARKED ? !fate_begins_again(lane, slot, env)
-                                       : !sleeps(slot) || slot->deadline_ms > env->now_ms)
+        if (!sleeps(slot) || slot->deadline_ms > env->now_ms)
             continue;
         if (slot->state == SLOT_BLOCKED)
-            fate_send(lane, slot, env);
+            give_up_send(lane, slot, env);
         else
             slots_set(&lane->slots, slot, SLOT_READY);
     }
@@ -371,6 +378,7 @@ static void abandon_from(struct lane *lane, struct lane_env *env, size_t i)
     while (s->count > i) {
         struct slot *slot = slots_at(s, s->count - 1);
 
+        breaker_forget(&env->breaker, &slot->evidence);
         env->in_flight -= slot->state == SLOT_ATTEMPTING;
         if (slot->state == SLOT_ATTEMPTING && env->processor->cancel)
             env->processor->cancel(env->processor->self, lane_tag(lane, slot));

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/utf8.h"
 #include "record/message.h"
 
 #define SPARE_MAX     256             /* slots */
@@ -76,6 +77,27 @@ void slots_release(struct slots *s)
     *s = (struct slots){0};
 }
 
+void slots_sleep(struct slots *s, struct slot *slot, enum slot_state state, int64_t deadline_ms)
+{
+    slots_set(s, slot, state);
+    slot->deadline_ms = deadline_ms;
+}
+
+struct slot *slots_follower(const struct slots *s, const struct slot *slot)
+{
+    return slot->has_follower ? slots_find(s, slot->follower) : NULL;
+}
+
+void slots_settle(struct slots *s, struct slot *slot, enum record_outcome outcome)
+{
+    struct slot *next = slots_follower(s, slot);
+
+    slot->line.outcome = outcome;
+    slots_set(s, slot, SLOT_SETTLED);
+    if (next && next->state == SLOT_HELD)
+        slots_set(s, next, SLOT_READY);
+}
+
 struct slot *slots_first(const struct slots *s, enum slot_state state)
 {
     for (size_t i = 0; s->counts[state] > 0 && i < s->count; i++)
@@ -133,10 +155,12 @@ void slots_count_order(struct slots *s, struct slot_pool *pool, struct slot *slo
     count_bytes(s, pool, slot, slot->counted_bytes + (max == 0 || bytes < max ? bytes : max));
 }
 
-void slots_forget_order(struct slots *s, struct slot_pool *pool, struct slot *slot)
+void slots_park(struct slots *s, struct slot_pool *pool, struct slot *slot, int64_t deadline_ms)
 {
     struct message *m = &slot->message;
 
+    slots_sleep(s, slot, SLOT_PARKED, deadline_ms);
+    utf8_copy(slot->parked_id, sizeof(slot->parked_id), slot->order.id ? slot->order.id : "");
     arena_release(&slot->arena);
     slot->id = NULL;
     m->headers = NULL;

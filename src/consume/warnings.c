@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "consume/parking.h"
 #include "record/log_event.h"
 
 #define DELAYED_MS   10000  /* a healthy broker acknowledges in milliseconds */
@@ -48,8 +49,9 @@ static void warn_of_outage(struct consume *c)
 
 /* ---- orders that wait ---- */
 
-/* Says what happens to the orders that wait, and when. */
-static void log_parked(const struct consume *c, const struct lane *lane, const struct slot *slot)
+/* Says what happens to the parked orders, and when. */
+static void log_parked(const struct consume *c, const struct lane *lane, const struct slot *slot,
+                       const char *error)
 {
     const struct breaker_policy *p = &c->policy.lane.breaker;
     int64_t max_s = (p->max_ms + 999) / 1000;
@@ -57,13 +59,13 @@ static void log_parked(const struct consume *c, const struct lane *lane, const s
     LOCAL_STRBUF remedy = {0};
 
     strbuf_addf(&remedy,
-                "repair what processes the orders, or let it reject bad ones; the others wait, and "
-                "are tried again every %" PRId64 " s and after each order that is processed",
+                "repair the handler, or let it reject bad orders; the failing orders are parked, "
+                "one of them is tried every %" PRId64 " s, and the others follow when it succeeds",
                 (p->pause_ms + 999) / 1000);
     if (!slot->evidence.was_shut_out)
-        strbuf_addf(&remedy, "; they become dead letters if none is for %" PRId64 " %s",
+        strbuf_addf(&remedy, "; they become dead letters if no order succeeds for %" PRId64 " %s",
                     is_hours ? max_s / 3600 : max_s, is_hours ? "h" : "s");
-    log_with(c->ports.log, EVENT_CIRCUIT_BREAKER_OPENED, slot->error,
+    log_with(c->ports.log, EVENT_CIRCUIT_BREAKER_OPENED, error,
              LOG_INT("partition", lane->partition), LOG_INT("offset", slot->message.offset),
              LOG_INT("pause_ms", p->pause_ms),
              LOG_INT("waiting", (int64_t)lane->slots.counts[SLOT_PARKED]),
@@ -71,27 +73,53 @@ static void log_parked(const struct consume *c, const struct lane *lane, const s
                       slot->line.reason < RECORD_PROCESS ? FIRST_CONTACT_REMEDY : remedy.data));
 }
 
-/* Logs for each partition once that records wait, and once that none does any more. */
+/* Logs once that the partition has parked orders, and once that all of them have ended.
+ * Returns true if it has written a line. */
+static bool warn_of_parked_in(const struct consume *c, struct lane *lane)
+{
+    const struct slot *first = slots_first(&lane->slots, SLOT_PARKED);
+
+    if (lane->is_parking_logged && !parking_is_used(lane))
+        log_with(c->ports.log, EVENT_CIRCUIT_BREAKER_CLOSED, NULL,
+                 LOG_INT("partition", lane->partition));
+    else if (!lane->is_parking_logged && first &&
+             lane_up_ms(&c->env) - first->evidence.failing_since_up_ms >= LOOK_MS)
+        log_parked(c, lane, first, first->error);
+    else
+        return false;
+    lane->is_parking_logged = !lane->is_parking_logged;
+    return true;
+}
+
+/* The monitor's alarm repeats the latest such error, so the error names the order. */
+static void name_suspect(struct consume *c)
+{
+    struct parked worst = parking_worst(c->lanes, c->lane_count);
+    LOCAL_STRBUF error = {0};
+
+    if (!worst.slot || !breaker_is_suspect(&worst.slot->evidence) ||
+        !worst.lane->is_parking_logged || c->named_suspect == lane_tag(worst.lane, worst.slot))
+        return;
+    c->named_suspect = lane_tag(worst.lane, worst.slot);
+    strbuf_addf(&error,
+                "order %s%sat offset %" PRId64 " of partition %" PRId32
+                " keeps failing, also after others have succeeded: %s",
+                worst.slot->parked_id, *worst.slot->parked_id ? " " : "",
+                worst.slot->message.offset, worst.lane->partition, worst.slot->error);
+    log_parked(c, worst.lane, worst.slot, error.data);
+}
+
 static void warn_of_parked(struct consume *c)
 {
     c->has_parked = false;
     for (size_t i = 0; i < c->lane_count; i++) {
-        struct lane *lane = c->lanes[i];
-        const struct slot *slot = slots_first(&lane->slots, SLOT_PARKED);
-        bool was_logged = lane->is_parking_logged;
-
-        if (!slot)
-            lane->is_parking_logged = false;
-        else if (pace_clock(&c->env.pace, c->env.now_ms) - slot->evidence.failing_since_up_ms >=
-                 LOOK_MS)
-            lane->is_parking_logged = true;
-        if (lane->is_parking_logged && !was_logged)
-            log_parked(c, lane, slot);
-        if (!lane->is_parking_logged && was_logged)
-            log_with(c->ports.log, EVENT_CIRCUIT_BREAKER_CLOSED, NULL,
-                     LOG_INT("partition", lane->partition));
-        c->has_parked |= lane->is_parking_logged;
+        if (warn_of_parked_in(c, c->lanes[i]))
+            c->named_suspect = 0; /* another line is now the latest */
+        c->has_parked |= c->lanes[i]->is_parking_logged;
     }
+    /* While orders still succeed, the choice changes from turn to turn. */
+    if (c->has_parked && c->env.breaker.is_open)
+        name_suspect(c);
 }
 
 /* ---- retention ---- */

@@ -10,7 +10,8 @@
 #include "base/url.h"
 #include "base/wake.h"
 #include "processor/http_internal.h"
-#include "processor/http_message.h"
+#include "processor/http_answer.h"
+#include "processor/http_request.h"
 
 #define SPARE_BYTES ((size_t)64 << 10) /* a larger body buffer is not kept for later calls */
 
@@ -80,7 +81,7 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
     if (!c)
         return 0;
     r->tag = c->tag;
-    http_answer_judge(&c->answer, r);
+    http_answer_judge(&c->answer, h->o.settings->assume_success, r);
     return 1;
 }
 

@@ -14,7 +14,8 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "base/wake.h"
-#include "processor/http_message.h"
+#include "processor/http_answer.h"
+#include "processor/http_request.h"
 
 /* Bytes of an answer. The first is for old versions of libcurl: newer ones stop at 300 KiB, with a
  * text that says so. A login may be far below what the error text shows of the body. */
@@ -90,11 +91,14 @@ static void set_connecting(struct http_call *c, bool is_connecting)
 /* Called when the request can be sent, over a new connection or one that was open. */
 static int on_connected(void *ctx, char *ip, char *local_ip, int port, int local_port)
 {
+    struct http_call *c = ctx;
+
     (void)ip;
     (void)local_ip;
     (void)port;
     (void)local_port;
-    set_connecting(ctx, false);
+    set_connecting(c, false);
+    c->answer.requests++;
     return CURL_PREREQFUNC_OK;
 }
 
@@ -195,6 +199,7 @@ static void prepare(struct http_call *c, struct http_endpoint *ep)
     curl_easy_setopt(c->easy, CURLOPT_POSTFIELDS, strbuf_text(&c->body));
     c->is_literal = ep->is_literal;
     c->tried_both = false;
+    c->answer.requests = c->answer.answers = 0;
     c->without_http2 = ep->without_http2;
     begin(c, false);
 }
@@ -330,9 +335,11 @@ static bool begin_again(struct http_call *c, CURLcode code, long status)
         make_list(c, true);
         is_repeated = true;
     }
-    if (is_repeated)
-        begin(c, was_closed);
-    return is_repeated;
+    if (!is_repeated)
+        return false;
+    c->answer.answers += status > 0;
+    begin(c, was_closed);
+    return true;
 }
 
 /* libcurl has finished the transfer. Returns true if `answer` is complete, or false if libcurl must

@@ -124,6 +124,10 @@ static void write_result(struct json_writer *w, const struct record_line *r)
     if (r->reason != RECORD_REASON_NONE)
         json_string(w, KEY(REASON), record_reason_name(r->reason));
     json_int(w, KEY(ATTEMPTS), r->attempts);
+    if (r->attempts_total > 0)
+        json_int(w, KEY(ATTEMPTS_TOTAL), r->attempts_total);
+    if (r->assumed)
+        json_string(w, KEY(ASSUMED), r->assumed);
     if (r->processor)
         write_processor(w, r);
     json_int(w, KEY(LATENCY), r->latency_ms);

@@ -11,7 +11,7 @@
 #include "processor/http.h"
 
 #include "expect.h"
-#include "processor/http_message.h"
+#include "processor/http_answer.h"
 
 #define INTERIM_MAX 200
 
@@ -36,7 +36,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     strbuf_add(&answer.body, p, (size_t)(end - p));
     answer.end = HTTP_ANSWERED;
     answer.status = size ? INTERIM_MAX + data[size - 1] * 2 : 0;
-    http_answer_judge(&answer, &result);
+    http_answer_judge(&answer, ASSUME_BARE_409, &result);
     EXPECT(result.kind == ATTEMPT_OK || *result.text);
     EXPECT(utf8_valid(result.text, strlen(result.text), NULL));
     strbuf_release(&answer.head);

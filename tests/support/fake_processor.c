@@ -23,7 +23,7 @@ static void fill_result(const struct attempt *a, const struct fake_answer *answe
                                  .kind = kind,
                                  .retry_after_ms = answer->retry_after_ms,
                                  .is_alone = answer->is_alone,
-                                 .status = answer->status};
+                                 .hint = answer->hint};
     if (kind == ATTEMPT_OK)
         return;
     if (kind != ATTEMPT_UNAVAILABLE)

@@ -16,7 +16,7 @@ struct fake_answer {
     bool is_full;     /* the attempt is not accepted */
     int64_t retry_after_ms;
     bool is_alone;
-    int status;                /* HTTP */
+    enum result_hint hint;
     enum record_reason reason; /* 0: RECORD_PROCESS */
     const char *text;          /* NULL: "attempt N failed" */
 };

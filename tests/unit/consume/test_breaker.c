@@ -6,7 +6,7 @@
 #include "support/flow_world.h"
 #include "support/test.h"
 
-/* Whose fault is it that an order failed? The table of docs/dead-letters.md. */
+/* Dead letter, or parked? The rule at the top of breaker.c, in the whole flow. */
 
 #define GOOD "{\"id\":1}"
 #define BAD  "{\"number\":1}" /* an order without an id */
@@ -198,7 +198,9 @@ TEST(orders_that_were_in_progress_when_the_endpoint_failed_prove_nothing)
 
 TEST(an_endpoint_that_fails_for_half_of_all_requests_makes_hardly_more)
 {
-    for (uint64_t seed = 1; seed <= 10; seed++) {
+    size_t more = 0; /* by chance, ten orders in a row may succeed */
+
+    for (uint64_t seed = 1; seed <= 20; seed++) {
         struct world *w = *state;
         struct rng rng;
 
@@ -214,10 +216,12 @@ TEST(an_endpoint_that_fails_for_half_of_all_requests_makes_hardly_more)
         w->processor.decide = NULL;
         world_run_for(w, 60000);
         assert_int_equal(w->lines, 1600);
-        assert_in_range(w->dead_lettered, 10, 11);
+        assert_in_range(w->dead_lettered, 10, 12);
+        more += w->dead_lettered - 10;
         world_tear_down(state);
         set_up(state);
     }
+    assert_in_range(more, 0, 10);
 }
 
 TEST(orders_that_fail_hold_up_no_others)
@@ -425,7 +429,7 @@ static struct fake_answer be_busy(void *ctx, const struct attempt *a)
 {
     struct fake_answer answer = fail_some(ctx, a);
 
-    answer.status = answer.kind == ATTEMPT_RETRY ? 503 : 204;
+    answer.hint = answer.kind == ATTEMPT_RETRY ? HINT_BUSY : HINT_NONE;
     return answer;
 }
 
@@ -460,7 +464,7 @@ static struct fake_answer limit_rate(void *ctx, const struct attempt *a)
         l->due_ms = (l->due_ms > l->clock->mono ? l->due_ms : l->clock->mono) + 50;
     l->refused += is_early;
     return (struct fake_answer){.kind = is_early ? ATTEMPT_RETRY : ATTEMPT_OK,
-                                .status = is_early ? 503 : 204,
+                                .hint = is_early ? HINT_BUSY : HINT_NONE,
                                 .text = is_early ? "answered 503" : "",
                                 .later = true,
                                 .after_ms = 1};
@@ -525,9 +529,7 @@ static struct fake_answer have_it(void *ctx, const struct attempt *a)
     (void)ctx;
     return (struct fake_answer){.kind = ATTEMPT_RETRY,
                                 .later = true,
-                                .status = a->number > 1        ? 409
-                                          : a->message->offset ? 504
-                                                               : 0,
+                                .hint = a->number > 1 ? HINT_HAS_ORDER : HINT_NO_ANSWER,
                                 .text = a->number > 1 ? "answered 409" : "no answer"};
 }
 
@@ -828,7 +830,7 @@ TEST(the_log_says_for_each_partition_what_happens_to_the_orders_that_wait)
     line = fake_log_last(&w->log, EVENT_CIRCUIT_BREAKER_OPENED);
     assert_string_equal(line->error, "answered 502");
     assert_non_null(strstr(line->fields, "every 30 s"));
-    assert_non_null(strstr(line->fields, "dead letters if none is for 5400 s"));
+    assert_non_null(strstr(line->fields, "dead letters if no order succeeds for 5400 s"));
     w->processor.decide = NULL;
     world_run_for(w, 30000);
     assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_CLOSED), 2);

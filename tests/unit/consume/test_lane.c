@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "consume/fate.h"
+#include "consume/give_up.h"
+#include "consume/parking.h"
 #include "record/journal_line.h"
 #include "support/fake_clock.h"
 #include "support/fake_log.h"
@@ -127,6 +129,7 @@ static enum slot_state state_of(const struct fixture *f, size_t i)
 
 static void run(struct fixture *f)
 {
+    parking_release(&(struct lane *){&f->lane}, 1, &f->env);
     lane_run(&f->lane, &f->env);
     lane_write_lines(&f->lane, &f->env);
 }
@@ -175,7 +178,7 @@ static void report(struct fixture *f)
     assert_int_equal(state_of(f, 0), SLOT_SENDING);
     assert_int_equal(f->sink_port.next_report(&f->sink, &r), 1);
     assert_int_equal(r.tag, lane_tag(&f->lane, slot_at(f, 0)));
-    fate_reported(&f->lane, &f->env, &r);
+    give_up_reported(&f->lane, &f->env, &r);
     lane_write_lines(&f->lane, &f->env);
 }
 
@@ -458,7 +461,7 @@ TEST(a_redriven_record_that_has_waited_keeps_its_id)
     take(f, VALID_ORDER);
     assert_int_equal(state_of(f, 0), SLOT_PARKED);
     id.text[0] = '\0';
-    sleep_to_deadline(f);
+    sleep_ms(f, f->policy.breaker.pause_ms);
     assert_string_equal(id.text, "orders/2/7/1795/6");
 }
 
@@ -1142,9 +1145,10 @@ TEST(a_line_holds_what_the_processor_answered)
     r.receipt = "inv-\xff";
     r.receipt_len = 5;
     take_answer(f, &r);
-    assert_non_null(strstr(f->line.data, "\"attempts\":1,\"processor\":{\"kind\":\"http\","
-                                         "\"status\":201,\"ms\":12,\"handler_ms\":5,"
-                                         "\"receipt\":\"inv-\xef\xbf\xbd\"},"));
+    assert_non_null(strstr(f->line.data,
+                           "\"attempts\":1,\"attempts_total\":1,\"processor\":{\"kind\":\"http\","
+                           "\"status\":201,\"ms\":12,\"handler_ms\":5,"
+                           "\"receipt\":\"inv-\xef\xbf\xbd\"},"));
     take(f, INVALID_ORDER);
     report(f);
     assert_null(strstr(f->line.data, "\"processor\":"));
@@ -1289,4 +1293,43 @@ TEST(a_watching_lane_notes_what_the_group_made_of_each_record)
     assert_int_equal(f->last.outcome, RECORD_DEAD_LETTERED);
     assert_int_equal(f->sink.count, 0);
     assert_null(f->lane.watermark.mark.processor); /* the group is not that of this tracker */
+}
+
+TEST(the_line_counts_every_request_and_the_attempts_of_the_last_round)
+{
+    static const struct fake_answer steps[] = {
+        {.kind = ATTEMPT_UNAVAILABLE}, /* no connection, so no request */
+        {.kind = ATTEMPT_UNAVAILABLE, .is_alone = true},
+        {.kind = ATTEMPT_RETRY},
+        {.kind = ATTEMPT_RETRY}, /* a probe */
+    };
+    struct fixture *f = *state;
+
+    f->policy.processor = "http";
+    f->policy.retry.max_attempts = 1;
+    f->processor.steps = steps;
+    f->processor.step_count = 4;
+    take(f, VALID_ORDER);
+    for (int i = 0; i < 4; i++)
+        sleep_ms(f, f->policy.breaker.pause_ms);
+    assert_int_equal(f->last.outcome, RECORD_PROCESSED);
+    assert_non_null(strstr(f->line.data, "\"attempts\":1,\"attempts_total\":4,"));
+    assert_null(strstr(f->line.data, "\"assumed\""));
+}
+
+TEST(the_line_says_that_a_success_is_only_assumed)
+{
+    static const struct fake_answer first = {.kind = ATTEMPT_RETRY, .hint = HINT_NO_ANSWER};
+    struct fixture *f = *state;
+
+    f->policy.processor = "http";
+    f->policy.timeout_ms = 5000;
+    f->processor.steps = &first;
+    f->processor.step_count = 1;
+    f->processor.otherwise = (struct fake_answer){.kind = ATTEMPT_RETRY, .hint = HINT_HAS_ORDER};
+    take(f, VALID_ORDER);
+    sleep_to_deadline(f);
+    sleep_to_deadline(f);
+    assert_int_equal(f->last.outcome, RECORD_PROCESSED);
+    assert_non_null(strstr(f->line.data, "\"assumed\":\"an attempt had no answer, and"));
 }

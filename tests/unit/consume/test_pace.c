@@ -54,7 +54,11 @@ static struct run send_orders(struct pace *p, struct endpoint *e, int count)
                 next = i;
         r.ms = ends[next];
         r.late += r.ms - began[next] > TIMEOUT_MS;
-        pace_answered(p, in_flight[next], began[next], r.ms, r.ms - began[next] > TIMEOUT_MS, 0);
+        pace_answered(p,
+                      &(struct pace_answer){.in_flight = in_flight[next],
+                                            .started_ms = began[next],
+                                            .is_late = r.ms - began[next] > TIMEOUT_MS},
+                      r.ms);
         n--;
         in_flight[next] = in_flight[n];
         began[next] = began[n];
@@ -121,12 +125,12 @@ TEST(a_pause_begins_when_the_endpoint_has_too_much_to_do_for_two_orders_in_a_row
 {
     struct pace p = new_pace();
 
-    pace_answered(&p, 2, 0, 10, false, 3000);
+    pace_answered(&p, &(struct pace_answer){.in_flight = 2, .busy_ms = 3000}, 10);
     assert_int_equal(p.paused_to_ms, 0);
-    pace_answered(&p, 2, 0, 20, false, 0);
-    pace_answered(&p, 2, 0, 30, false, 3000);
+    pace_answered(&p, &(struct pace_answer){.in_flight = 2, .busy_ms = 0}, 20);
+    pace_answered(&p, &(struct pace_answer){.in_flight = 2, .busy_ms = 3000}, 30);
     assert_int_equal(p.paused_to_ms, 0);
-    pace_answered(&p, 2, 0, 40, false, 3000);
+    pace_answered(&p, &(struct pace_answer){.in_flight = 2, .busy_ms = 3000}, 40);
     assert_int_equal(p.paused_to_ms, 3040);
 }
 
@@ -157,7 +161,7 @@ TEST(a_processor_without_a_queue_of_its_own_gets_what_the_user_allows)
     struct pace p;
 
     pace_init(&p, 7, 0);
-    pace_answered(&p, 7, 0, 9000, true, 0);
+    pace_answered(&p, &(struct pace_answer){.in_flight = 7, .is_late = true}, 9000);
     assert_int_equal(pace_limit(&p), 7);
     pace_init(&p, 1, TIMEOUT_MS);
     assert_int_equal(pace_limit(&p), 1);

@@ -5,7 +5,7 @@
 
 #include "base/utf8.h"
 #include "processor/http.h"
-#include "processor/http_message.h"
+#include "processor/http_answer.h"
 #include "support/test.h"
 
 static void add_head(struct http_answer *a, const char *line)
@@ -80,7 +80,7 @@ TEST(each_answer_has_its_result)
         struct attempt_result r = {.tag = 7};
 
         add_head(&a, cases[i].head);
-        http_answer_judge(&a, &r);
+        http_answer_judge(&a, ASSUME_BARE_409, &r);
         if (r.kind != cases[i].kind)
             fail_msg("%d %s: kind %d", cases[i].status, cases[i].head ? cases[i].head : "",
                      (int)r.kind);
@@ -99,7 +99,7 @@ TEST(an_order_is_too_large_unless_it_may_come_later)
     struct attempt_result r = {0};
 
     (void)state;
-    http_answer_judge(&a, &r);
+    http_answer_judge(&a, ASSUME_BARE_409, &r);
     assert_int_equal(r.kind, ATTEMPT_RETRY);
     release(&a);
 }
@@ -116,6 +116,7 @@ TEST(a_400_about_the_connection_is_not_about_the_order)
         {"Client sent an HTTP request to an HTTPS server.\n", ATTEMPT_UNAVAILABLE},
         {"<center>The SSL certificate error</center>", ATTEMPT_UNAVAILABLE},
         {"quantity is below 1", ATTEMPT_REJECT},
+        {"{\"note\":\"The SSL certificate error is fixed\"}", ATTEMPT_REJECT},
         {"unknown product: Wildcard SSL certificate 1 year", ATTEMPT_REJECT},
         {"unknown product: router with HTTPS port", ATTEMPT_REJECT},
     };
@@ -126,7 +127,7 @@ TEST(a_400_about_the_connection_is_not_about_the_order)
         struct attempt_result r = {0};
 
         strbuf_adds(&a.body, cases[i].body);
-        http_answer_judge(&a, &r);
+        http_answer_judge(&a, ASSUME_BARE_409, &r);
         assert_int_equal(r.kind, cases[i].kind);
         release(&a);
     }
@@ -147,6 +148,15 @@ TEST(a_page_or_an_error_is_doubtful_and_a_login_is_no_answer)
         {NULL, "ok <html>", ATTEMPT_OK, false},
         {NULL, "<br />\n<b>Fatal error</b>:  Uncaught Error", ATTEMPT_RETRY, true},
         {NULL, "<br />\n<b>Warning</b>:  Undefined array key<br />booked", ATTEMPT_OK, true},
+        {"content-type: text/html", "Thanks<b>Parse error</b>: x", ATTEMPT_RETRY, true},
+        {"content-type: application/json", "<br />\n<b>Fatal error</b>: x", ATTEMPT_RETRY, true},
+        {"content-type: text/html", "{\"a\":<br />\n<b>Fatal error</b>: x", ATTEMPT_RETRY, true},
+        {"content-type: application/json", "{\"note\":\"<b>an error</b>: x\"}", ATTEMPT_OK, false},
+        {"content-type: text/html", "[\"<b>an error</b>: <b>Warning</b>:\"]", ATTEMPT_OK, false},
+        {"content-type: text/plain", "<b>an error</b>: x", ATTEMPT_OK, false},
+        {"content-type: text/xml", "<note><b>an error</b>: x</note>", ATTEMPT_OK, false},
+        {NULL, "<?xml version=\"1.0\"?><b>an error</b>: x", ATTEMPT_OK, false},
+        {NULL, "booked, note: <b>an error</b>: x", ATTEMPT_OK, false},
         {NULL, "{\"page\":\"<html><input type=password>\"}", ATTEMPT_OK, false},
         {NULL, "{\"success\": false, \"code\": 17}", ATTEMPT_OK, true},
         {NULL, "{\"data\": null, \"errors\": [{\"message\": \"no article\"}]}", ATTEMPT_OK, true},
@@ -164,9 +174,54 @@ TEST(a_page_or_an_error_is_doubtful_and_a_login_is_no_answer)
 
         add_head(&a, cases[i].head);
         strbuf_adds(&a.body, cases[i].body);
-        http_answer_judge(&a, &r);
+        http_answer_judge(&a, ASSUME_BARE_409, &r);
         assert_int_equal(r.kind, cases[i].kind);
         assert_int_equal(*r.text != '\0', cases[i].has_text);
+        release(&a);
+    }
+}
+
+TEST(the_hint_says_what_else_a_status_means)
+{
+    static const char problem[] = "Content-Type: Application/Problem+JSON; charset=utf-8";
+    static const struct {
+        int status;
+        const char *head;
+        enum assume_success assume;
+        enum result_hint hint;
+    } cases[] = {
+        {409, NULL, ASSUME_BARE_409, HINT_HAS_ORDER},
+        {409, "content-type: application/json", ASSUME_BARE_409, HINT_HAS_ORDER},
+        {409, problem, ASSUME_BARE_409, HINT_STILL_RUNNING},
+        {409, "retry-after: 0", ASSUME_BARE_409, HINT_STILL_RUNNING},
+        {409, "order-result: retry", ASSUME_BARE_409, HINT_NONE},
+        {409, problem, ASSUME_ANY_409, HINT_HAS_ORDER},
+        {409, NULL, ASSUME_NEVER, HINT_STILL_RUNNING},
+        {429, .hint = HINT_BUSY},
+        {503, .hint = HINT_BUSY},
+        {504, .hint = HINT_NO_ANSWER},
+        {500, .hint = HINT_NONE},
+        {400, .hint = HINT_NONE},
+        {413, .hint = HINT_NONE},
+        {422, .hint = HINT_NONE},
+        {402, .hint = HINT_DOUBTFUL_REFUSAL},
+        {406, .hint = HINT_DOUBTFUL_REFUSAL},
+        {410, .hint = HINT_DOUBTFUL_REFUSAL},
+        {415, .hint = HINT_DOUBTFUL_REFUSAL},
+        {419, .hint = HINT_DOUBTFUL_REFUSAL},
+        {501, .hint = HINT_DOUBTFUL_REFUSAL},
+        {505, .hint = HINT_DOUBTFUL_REFUSAL},
+        {402, "order-result: reject", .hint = HINT_NONE},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct http_answer a = {.status = cases[i].status};
+        struct attempt_result r = {0};
+
+        add_head(&a, cases[i].head);
+        http_answer_judge(&a, cases[i].assume, &r);
+        assert_int_equal(r.hint, cases[i].hint);
         release(&a);
     }
 }
@@ -180,7 +235,7 @@ TEST(a_redirect_names_the_new_address_without_its_key)
     add_head(&a, "Location: https://shop.example/orders/?key=s3cret");
     strbuf_adds(&a.body, "<html><style>p { margin: 0 }</style><p>See "
                          "<a>https://shop.example/orders/?key=s3cret</a>");
-    http_answer_judge(&a, &r);
+    http_answer_judge(&a, ASSUME_BARE_409, &r);
     assert_non_null(strstr(
         r.text, "answered 308, the address is https://shop.example/orders/?key=********: See"));
     assert_null(strstr(r.text, "s3cret"));
@@ -211,7 +266,7 @@ TEST(a_key_is_hidden_without_a_host_too_and_nothing_else_is)
 
         add_head(&a, "Location: /Tk3n55x/orders/?key=s3cret");
         strbuf_adds(&a.body, cases[i].body);
-        http_answer_judge(&a, &r);
+        http_answer_judge(&a, ASSUME_BARE_409, &r);
         assert_string_equal(r.text, cases[i].text);
         release(&a);
     }
@@ -237,7 +292,7 @@ TEST(no_answer_has_its_result_too)
 
         add_head(&a, "order-result: ok");
         add_head(&a, "order-receipt: 7");
-        http_answer_judge(&a, &r);
+        http_answer_judge(&a, ASSUME_BARE_409, &r);
         assert_int_equal(r.kind, cases[i].kind);
         assert_int_equal(r.reason, cases[i].reason);
         assert_int_equal(r.status, 0);
@@ -255,12 +310,12 @@ TEST(the_error_is_the_status_and_the_beginning_of_the_body)
 
     (void)state;
     a.status = 422;
-    http_answer_judge(&a, &r);
+    http_answer_judge(&a, ASSUME_BARE_409, &r);
     assert_string_equal(r.text, "answered 422");
 
     strbuf_add(&a.body, "{\r\n  \"error\": \"no", 17);
     strbuf_add(&a.body, " such item \x1b[31m\"\n}\n", 20);
-    http_answer_judge(&a, &r);
+    http_answer_judge(&a, ASSUME_BARE_409, &r);
     assert_string_equal(r.text, "answered 422: { \"error\": \"no such item ?[31m\" }");
 
     strbuf_reset(&a.body);
@@ -269,7 +324,7 @@ TEST(the_error_is_the_status_and_the_beginning_of_the_body)
     memcpy(body + 254, "\xc3\xa9\xc3\xa9", 4);
     strbuf_add(&a.body, body, sizeof(body));
     strbuf_add(&a.body, body, sizeof(body));
-    http_answer_judge(&a, &r);
+    http_answer_judge(&a, ASSUME_BARE_409, &r);
     assert_memory_equal(r.text, "answered 422 (header order-result: fi?ne): xxx", 46);
     assert_int_equal(strlen(r.text), 43 + 256);
     assert_string_equal(r.text + 43 + 254, "\xc3\xa9");
@@ -286,20 +341,20 @@ TEST(the_error_of_a_page_is_its_text)
 
     (void)state;
     strbuf_adds(&a.body, page);
-    http_answer_judge(&a, &r);
+    http_answer_judge(&a, ASSUME_BARE_409, &r);
     assert_string_equal(r.text,
                         "answered 400: Error response Message: Bad request syntax (a&lt;b).");
     strbuf_reset(&a.body);
     strbuf_adds(&a.body, "<html><script>if (a < b || c > d) f();</script><p>No such item");
-    http_answer_judge(&a, &r);
+    http_answer_judge(&a, ASSUME_BARE_409, &r);
     assert_string_equal(r.text, "answered 400: No such item");
     strbuf_reset(&a.body);
     strbuf_adds(&a.body, "<html>\n<input type=text>");
-    http_answer_judge(&a, &r);
+    http_answer_judge(&a, ASSUME_BARE_409, &r);
     assert_string_equal(r.text, "answered 400: <html> <input type=text>");
     strbuf_reset(&a.body);
     strbuf_adds(&a.body, "quantity <b> > 0");
-    http_answer_judge(&a, &r);
+    http_answer_judge(&a, ASSUME_BARE_409, &r);
     assert_string_equal(r.text, "answered 400: quantity <b> > 0");
     release(&a);
 }
@@ -317,7 +372,7 @@ TEST(a_long_error_is_cut_between_two_characters)
         strbuf_adds(&a.body, "x");
         for (int n = 0; n < 120; n++)
             strbuf_adds(&a.body, "\u00fc");
-        http_answer_judge(&a, &r);
+        http_answer_judge(&a, ASSUME_BARE_409, &r);
         assert_true(strlen(r.text) > sizeof(r.text) - 3);
         assert_true(utf8_valid(r.text, strlen(r.text), NULL));
         strbuf_reset(&a.body);
@@ -340,7 +395,7 @@ TEST(the_receipt_is_that_of_the_last_head)
     add_head(&a, "Order-Receipt:  inv 77\t");
     add_head(&a, "");
     a.status = 201;
-    http_answer_judge(&a, &r);
+    http_answer_judge(&a, ASSUME_BARE_409, &r);
     assert_int_equal(r.kind, ATTEMPT_OK);
     assert_int_equal(r.receipt_len, 6);
     assert_memory_equal(r.receipt, "inv 77", 6);

@@ -5,7 +5,7 @@
 
 #include "base/version.h"
 #include "processor/http.h"
-#include "processor/http_message.h"
+#include "processor/http_request.h"
 #include "record/record_id.h"
 #include "support/test.h"
 

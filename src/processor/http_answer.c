@@ -1,138 +1,19 @@
-#include "processor/http_message.h"
+#include "processor/http_answer.h"
 
 #include <ctype.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
-#include "base/rfc3339.h"
 #include "base/scan.h"
 #include "base/url.h"
 #include "base/utf8.h"
-#include "base/uuid.h"
-#include "base/version.h"
 
-#define OWN_MAX_BYTES 1024 /* longest value that a record or its order can put into a header */
-#define BODY_SHOWN    256  /* in the error text */
-#define VALUE_MAX     64   /* longest order-result */
-#define LOCATION_MAX  200
-
-/* ---- header lines ---- */
-
-/* Returns the record's own header, or NULL if it is missing, empty or too long: libcurl refuses
- * requests with very large headers, so such a record would never be processed. */
-static const struct header *find_own(const struct message *m, const char *name)
-{
-    const struct header *own = header_find(m->headers, m->header_count, name);
-
-    return own && own->value_len > 0 && own->value_len <= OWN_MAX_BYTES ? own : NULL;
-}
-
-/* Adds a line, if possible with the record's own value. It is percent-encoded, as CloudEvents
- * requires. So no value can start a new line. */
-static void add_line(struct strbuf *out, const char *name, const struct header *own,
-                     const char *otherwise)
-{
-    const char *value = own ? own->value : otherwise;
-    size_t len = own ? own->value_len : strlen(otherwise);
-
-    strbuf_adds(out, name);
-    for (size_t from = 0, i = 0; i <= len; i++) {
-        if (i < len && isgraph((unsigned char)value[i]) && value[i] != '"' && value[i] != '%')
-            continue;
-        strbuf_add(out, value + from, i - from);
-        if (i < len)
-            strbuf_addf(out, "%%%02X", (unsigned)(unsigned char)value[i]);
-        from = i + 1;
-    }
-    strbuf_addc(out, '\0');
-}
-
-/* Adds the record's own header as it is. Returns false if there is none, or if it has a character
- * below `lowest` or above ASCII. */
-static bool add_own(struct strbuf *out, const char *name, const struct header *own, char lowest)
-{
-    if (!own)
-        return false;
-    for (size_t i = 0; i < own->value_len; i++)
-        if (own->value[i] < lowest || own->value[i] > '~')
-            return false;
-    strbuf_adds(out, name);
-    strbuf_add(out, own->value, own->value_len);
-    strbuf_addc(out, '\0');
-    return true;
-}
-
-/* Adds the last header of each name that has no line yet. An escaped byte takes up to three. */
-static void add_others(const struct header *headers, size_t count, struct strbuf *out)
-{
-    static const struct header known[] = {
-        {"ce_specversion", "", 0}, {"ce_id", "", 0},       {"ce_source", "", 0},
-        {"ce_type", "", 0},        {"ce_time", "", 0},     {"ce_subject", "", 0},
-        {"content-type", "", 0},   {"traceparent", "", 0}, {"tracestate", "", 0}};
-    size_t end = out->len + HTTP_OTHERS_MAX_BYTES;
-
-    for (size_t i = count; i-- > 0;) {
-        const struct header *h = &headers[i];
-
-        if (h->value_len == 0 ||
-            out->len + sizeof(HTTP_OTHERS) + strlen(h->name) + 3 * h->value_len + 2 > end ||
-            header_find(known, sizeof(known) / sizeof(known[0]), h->name) ||
-            header_find(h + 1, count - i - 1, h->name))
-            continue;
-        strbuf_adds(out, HTTP_OTHERS);
-        for (const char *p = h->name; *p; p++)
-            strbuf_addc(out, isalnum((unsigned char)*p) ? *p : '-');
-        add_line(out, ": ", h, "");
-    }
-}
-
-/* An empty `expect` header stops libcurl from asking the endpoint (100-continue) before it sends a
- * large body. User-Agent is among the lines since CURLOPT_USERAGENT is slower. */
-void http_request_headers(const struct attempt *a, struct strbuf *out)
-{
-    static const char fixed[] =
-        "User-Agent: order-tracker/" SUITE_VERSION "\0expect:\0ce-specversion: 1.0";
-    const struct message *m = a->message;
-    const struct order_facts *o = a->order;
-    const struct header *event_id = find_own(m, "ce_id");
-    const struct header *source = find_own(m, "ce_source");
-    const struct header *subject = find_own(m, "ce_subject");
-    const struct header key = {.value = m->key, .value_len = m->key_len};
-    bool has_type = o->event_type && *o->event_type && strlen(o->event_type) <= OWN_MAX_BYTES;
-    char time[RFC3339_SIZE], traceparent[TRACEPARENT_SIZE];
-
-    strbuf_add(out, fixed, sizeof(fixed));
-    if (o->is_json)
-        add_line(out, "content-type: ", NULL, "application/json");
-    else if (!add_own(out, "content-type: ", find_own(m, "content-type"), ' '))
-        add_line(out, "content-type: ", NULL, "application/octet-stream");
-    add_line(out, "ce-id: ", NULL, a->id->text);
-    add_line(out, source ? "ce-source: " : "ce-source: kafka:", source, m->topic);
-    add_line(out, "ce-type: ", find_own(m, "ce_type"), has_type ? o->event_type : "order");
-    if (m->timestamp_ms >= 0) {
-        rfc3339_format(m->timestamp_ms, time);
-        add_line(out, "ce-time: ", NULL, time);
-    }
-    add_line(out, "idempotency-key: ", NULL, a->id->text);
-    /* An outbox may publish an event twice: then two records have one event id. */
-    if (event_id || (event_id = find_own(m, "id")))
-        add_line(out, "order-event-id: ", event_id, "");
-    strbuf_addf(out, "order-attempt: %d", a->number);
-    strbuf_addc(out, '\0');
-    if (m->key_len > 0 && m->key_len <= OWN_MAX_BYTES)
-        add_line(out, "order-key: ", &key, "");
-    if (subject)
-        add_line(out, "ce-subject: ", subject, "");
-    if (add_own(out, "traceparent: ", find_own(m, "traceparent"), '!'))
-        add_own(out, "tracestate: ", find_own(m, "tracestate"), ' ');
-    else if (o->correlation_id && uuid_traceparent(o->correlation_id, traceparent))
-        add_line(out, "traceparent: ", NULL, traceparent);
-    add_others(m->headers, m->header_count, out);
-}
-
-/* ---- the answer ---- */
+#define BODY_SHOWN   256 /* in the error text */
+#define VALUE_MAX    64  /* longest order-result */
+#define LOCATION_MAX 200
 
 static void trim(struct header *h)
 {
@@ -167,13 +48,55 @@ static struct header find_answered(const struct http_answer *a, const char *name
     return found;
 }
 
-/* A page for people, which older shops answer when they have booked an order. */
+static bool header_has(const struct header *h, const char *word)
+{
+    for (size_t i = 0; i + strlen(word) <= h->value_len; i++)
+        if (strncasecmp(h->value + i, word, strlen(word)) == 0)
+            return true;
+    return false;
+}
+
+/* ---- the body ---- */
+
+/* Skips a byte order mark and white space. */
+static const char *beginning(const struct strbuf *body)
+{
+    return strbuf_text(body) + strspn(strbuf_text(body), "\xef\xbb\xbf \t\r\n");
+}
+
+/* JSON and XML may repeat any text of the order, so no words are looked for in them. */
+static bool is_data(const struct strbuf *body)
+{
+    const char *text = beginning(body);
+
+    return *text == '{' || *text == '[' || *text == '"' || strncmp(text, "<?xml", 5) == 0;
+}
+
+/* The content type alone does not say it: PHP calls all output text/html unless the script objects,
+ * and prints its errors as HTML also after the script has announced JSON. An error in the middle of
+ * JSON is recognized by its line break, which no JSON string can have. */
+static bool is_html(const struct http_answer *a)
+{
+    const struct header type = find_answered(a, "content-type");
+
+    if (is_data(&a->body))
+        return *beginning(&a->body) != '<' && strstr(strbuf_text(&a->body), "<br />\n<b>");
+    if (header_has(&type, "html"))
+        return true;
+    return *beginning(&a->body) == '<' && (type.value_len == 0 || header_has(&type, "json"));
+}
+
+/* A whole page for people, which older shops answer when they have booked an order. */
 static bool is_page(const struct strbuf *body)
 {
-    const char *text = strbuf_text(body);
+    const char *text = beginning(body);
 
-    text += strspn(text, "\xef\xbb\xbf \t\r\n");
     return strncasecmp(text, "<!doctype html", 14) == 0 || strncasecmp(text, "<html", 5) == 0;
+}
+
+static bool has_html(const struct http_answer *a, const char *text)
+{
+    return strstr(strbuf_text(&a->body), text) && is_html(a);
 }
 
 /* A page that asks for a password has booked nothing. */
@@ -190,13 +113,14 @@ static bool is_login(const struct strbuf *body)
 }
 
 /* An API that answers 200 whatever happens says in the body that it refused the order. PHP warns if
- * a script looks for the order in $_POST, where it is not. */
-static bool tells_failure(const struct strbuf *body)
+ * a script looks for the order in $_POST, where it is not. This guess only causes a warning. */
+static bool tells_failure(const struct http_answer *a)
 {
+    const struct strbuf *body = &a->body;
     struct scan s;
     struct scan_value key, v;
 
-    if (strstr(strbuf_text(body), "<b>Warning</b>:"))
+    if (has_html(a, "<b>Warning</b>:"))
         return true;
     if (scan_begin(&s, strbuf_text(body), body->len) < 0)
         return false;
@@ -215,12 +139,14 @@ static bool tells_failure(const struct strbuf *body)
 /* nginx, Apache and Go answer 400 if TLS or a client certificate is missing. */
 static bool is_about_tls(const struct strbuf *body)
 {
-    const char *text = strbuf_text(body);
+    const char *text = is_data(body) ? "" : strbuf_text(body);
 
     return strstr(text, "was sent to HTTPS port") || strstr(text, "SSL-enabled server port") ||
            strstr(text, "request to an HTTPS server") ||
            strstr(text, "No required SSL certificate") || strstr(text, "The SSL certificate error");
 }
+
+/* ---- the status ---- */
 
 /* ATTEMPT_UNAVAILABLE: the answer is about the address, the login or the moment, not the order. */
 static enum result_kind kind_of_status(const struct http_answer *a)
@@ -239,7 +165,7 @@ static enum result_kind kind_of_status(const struct http_answer *a)
         if (exceptions[i].status == a->status)
             return exceptions[i].kind;
     /* PHP answers 200 to an order that ends its script, unless display_errors is off. */
-    if (a->status / 100 == 2 && strstr(strbuf_text(&a->body), " error</b>:"))
+    if (a->status / 100 == 2 && has_html(a, " error</b>:"))
         return ATTEMPT_RETRY;
     if (a->status / 100 == 2)
         return is_login(&a->body) ? ATTEMPT_UNAVAILABLE : ATTEMPT_OK;
@@ -249,6 +175,39 @@ static enum result_kind kind_of_status(const struct http_answer *a)
         return ATTEMPT_RETRY;
     return a->status >= 400 && a->status < 500 ? ATTEMPT_REJECT : ATTEMPT_RETRY;
 }
+
+/* By the draft on the Idempotency-Key header, a 409 with a problem document says that the first
+ * request is still running, and that one may yet fail. Simpler endpoints answer a bare 409 for an
+ * order that they have booked. */
+static enum result_hint hint_of_conflict(const struct http_answer *a, enum assume_success assume)
+{
+    const struct header type = find_answered(a, "content-type");
+    bool is_bare = !header_has(&type, "application/problem+") &&
+                   find_answered(a, "retry-after").value_len == 0;
+
+    if (assume == ASSUME_ANY_409 || (assume == ASSUME_BARE_409 && is_bare))
+        return HINT_HAS_ORDER;
+    return HINT_STILL_RUNNING;
+}
+
+/* `is_explicit`: the header order-result has decided the result. */
+static enum result_hint hint_of_status(const struct http_answer *a, enum result_kind kind,
+                                       bool is_explicit, enum assume_success assume)
+{
+    bool is_about_order = a->status == 400 || a->status == 413 || a->status == 422;
+
+    if (kind == ATTEMPT_REJECT && !is_explicit && !is_about_order)
+        return HINT_DOUBTFUL_REFUSAL;
+    if (kind != ATTEMPT_RETRY)
+        return HINT_NONE;
+    if (a->status == 429 || a->status == 503)
+        return HINT_BUSY;
+    if (a->status == 504) /* a proxy got no answer */
+        return HINT_NO_ANSWER;
+    return a->status == 409 && !is_explicit ? hint_of_conflict(a, assume) : HINT_NONE;
+}
+
+/* ---- the error text ---- */
 
 /* Appends the text as one line: with a space for each run of white space, perhaps also of tags. The
  * content of the tags style and script is left out, too. */
@@ -317,7 +276,10 @@ static void describe(const struct http_answer *a, const struct header *result, c
     utf8_copy(out, size, text.data);
 }
 
-static void judge_answer(const struct http_answer *a, struct attempt_result *r)
+/* ---- the result ---- */
+
+static void judge_answer(const struct http_answer *a, enum assume_success assume,
+                         struct attempt_result *r)
 {
     const struct header result = find_answered(a, "order-result");
     const struct header receipt = find_answered(a, "order-receipt");
@@ -327,27 +289,34 @@ static void judge_answer(const struct http_answer *a, struct attempt_result *r)
               : header_is(&result, "ok")     ? ATTEMPT_OK
               : header_is(&result, "reject") ? ATTEMPT_REJECT
                                              : ATTEMPT_RETRY;
+    r->hint = hint_of_status(a, r->kind, result.value_len > 0, assume);
     if (receipt.value_len > 0) {
         r->receipt = receipt.value;
         r->receipt_len = receipt.value_len;
     }
-    if (r->kind == ATTEMPT_OK &&
-        (result.value_len > 0 || !(is_page(&a->body) || tells_failure(&a->body))))
+    if (r->kind == ATTEMPT_OK && (result.value_len > 0 || !(is_page(&a->body) || tells_failure(a))))
         return;
     describe(a, &result, r->text, sizeof(r->text));
     if (r->kind == ATTEMPT_RETRY)
         r->retry_after_ms = a->retry_after_ms;
 }
 
-void http_answer_judge(const struct http_answer *a, struct attempt_result *r)
+void http_answer_judge(const struct http_answer *a, enum assume_success assume,
+                       struct attempt_result *r)
 {
-    *r = (struct attempt_result){.tag = r->tag, .handler_ms = a->ms};
+    int repeats = MAX(a->requests - (a->end != HTTP_UNREACHABLE), 0);
+
+    *r = (struct attempt_result){.tag = r->tag,
+                                 .handler_ms = a->ms,
+                                 .repeats = repeats,
+                                 .has_lost_request = repeats > a->answers};
     if (a->end == HTTP_ANSWERED) {
         r->status = a->status;
-        judge_answer(a, r);
+        judge_answer(a, assume, r);
         r->is_alone = r->kind == ATTEMPT_UNAVAILABLE;
     } else {
         r->kind = a->end == HTTP_UNREACHABLE ? ATTEMPT_UNAVAILABLE : ATTEMPT_RETRY;
+        r->hint = a->end == HTTP_UNREACHABLE ? HINT_NONE : HINT_NO_ANSWER;
         snprintf(r->text, sizeof(r->text), "%s", a->why);
     }
     if (r->kind != ATTEMPT_OK && a->end != HTTP_UNREACHABLE)

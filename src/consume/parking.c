@@ -1,0 +1,136 @@
+/* The parked orders of all lanes together. They stay in the windows of their lanes, but the handler
+ * is the same for all, so one choice across all lanes says which order goes next. The rule is step
+ * 3 in breaker.c; this file finds the orders and changes their state. */
+
+#include "consume/parking.h"
+
+#include <sys/param.h>
+
+/* What one pass over the windows has found. */
+struct survey {
+    uint64_t in_progress; /* orders that were parked, and now have attempts */
+    bool is_sending;      /* one of them is with the handler, or about to go there */
+    struct parked next;   /* to release */
+    struct parked probe;
+};
+
+/* A record that fits no settings is parked, too, but it waits for no success: see fate.h. */
+static bool is_parked_order(const struct slot *slot)
+{
+    return slot->state == SLOT_PARKED && slot->evidence.parkings > 0;
+}
+
+static bool is_in_progress(const struct slot *slot)
+{
+    return slot->evidence.parkings > 0 &&
+           (slot->state == SLOT_READY || slot->state == SLOT_ATTEMPTING ||
+            slot->state == SLOT_WAITING);
+}
+
+static void begin_round(struct parked p, const struct lane_env *env)
+{
+    breaker_release(&p.slot->evidence, lane_up_ms(env));
+    p.slot->line.attempts = p.slot->free_attempts = 0;
+    slots_set(&p.lane->slots, p.slot, SLOT_READY);
+}
+
+/* The attempt has the number of the last one, so that the order again has none left. */
+static void repeat_last_attempt(struct parked p)
+{
+    p.slot->line.attempts--;
+    slots_set(&p.lane->slots, p.slot, SLOT_READY);
+}
+
+/* Releases an order that need not wait its turn, and compares the others. Of two orders that are
+ * alike, the later one wins: it was sent after the other. */
+static void consider(struct survey *s, struct parked p, const struct lane_env *env)
+{
+    const struct breaker *b = &env->breaker;
+    const struct breaker_order *o = &p.slot->evidence;
+    enum breaker_turn turn = breaker_turn(b, o, lane_is_stuck(p.lane, env));
+
+    if (turn == BREAKER_AT_ONCE) {
+        begin_round(p, env);
+        return;
+    }
+    if (p.lane->is_ending || breaker_has_waited_too_long(b, o, lane_up_ms(env))) {
+        repeat_last_attempt(p);
+        return;
+    }
+    if (turn == BREAKER_IN_TURN &&
+        (!s->next.slot || !breaker_releases_before(&s->next.slot->evidence, o)))
+        s->next = p;
+    if (!s->probe.slot || !breaker_probes_before(&s->probe.slot->evidence, o))
+        s->probe = p;
+}
+
+static struct survey survey_lanes(struct lane *const *lanes, size_t count,
+                                  const struct lane_env *env)
+{
+    struct survey s = {0};
+
+    for (size_t i = 0; i < count; i++) {
+        for (size_t k = 0; !lane_is_leaving(lanes[i]) && k < lanes[i]->slots.count; k++) {
+            struct parked p = {lanes[i], slots_at(&lanes[i]->slots, k)};
+
+            if (is_parked_order(p.slot))
+                consider(&s, p, env);
+            if (!is_in_progress(p.slot))
+                continue;
+            s.in_progress++;
+            s.is_sending |= p.slot->state != SLOT_WAITING;
+        }
+    }
+    return s;
+}
+
+static bool has_parked(struct lane *const *lanes, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (lanes[i]->slots.counts[SLOT_PARKED] > 0)
+            return true;
+    return false;
+}
+
+void parking_release(struct lane *const *lanes, size_t count, struct lane_env *env)
+{
+    struct breaker *b = &env->breaker;
+    uint64_t max = pace_limit(&env->pace) > 0 ? pace_limit(&env->pace) : UINT64_MAX;
+    struct survey s;
+
+    if (!has_parked(lanes, count))
+        return;
+    s = survey_lanes(lanes, count, env);
+    while (s.next.slot && s.in_progress < MIN(breaker_width(b, &s.next.slot->evidence), max)) {
+        begin_round(s.next, env);
+        s = survey_lanes(lanes, count, env);
+    }
+    if (s.probe.slot && !s.is_sending && env->now_ms >= b->probe_ms) {
+        breaker_probe(b, &s.probe.slot->evidence, env->now_ms);
+        repeat_last_attempt(s.probe);
+    }
+}
+
+struct parked parking_worst(struct lane *const *lanes, size_t count)
+{
+    struct parked worst = {0};
+
+    for (size_t i = 0; i < count; i++) {
+        for (size_t k = 0; k < lanes[i]->slots.count; k++) {
+            struct slot *slot = slots_at(&lanes[i]->slots, k);
+
+            if (is_parked_order(slot) &&
+                (!worst.slot || breaker_releases_before(&worst.slot->evidence, &slot->evidence)))
+                worst = (struct parked){lanes[i], slot};
+        }
+    }
+    return worst;
+}
+
+bool parking_is_used(const struct lane *lane)
+{
+    for (size_t i = 0; lane->slots.counts[SLOT_PARKED] == 0 && i < lane->slots.count; i++)
+        if (is_in_progress(slots_at(&lane->slots, i)))
+            return true;
+    return lane->slots.counts[SLOT_PARKED] > 0;
+}
