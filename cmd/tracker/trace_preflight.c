@@ -170,6 +170,9 @@ static void check_group(struct preflight *p, const char *name)
                       name);
     else if (answer == CLUSTER_OK)
         preflight_say(p->report, PREFLIGHT_OK, "group.describe", what, "its commits can be read");
+    else if (answer == CLUSTER_MISSING)
+        preflight_say(p->report, PREFLIGHT_NOTE, "group.describe", what,
+                      "is no consumer group; the progress of a share group cannot be read");
     else
         preflight_say(p->report, PREFLIGHT_UNKNOWN, "group.describe", what, "Kafka did not answer");
 }

@@ -9,10 +9,14 @@ struct cluster_questions {
     const struct config *cfg;
     rd_kafka_t *rk;
     const struct rd_kafka_metadata *metadata; /* the last list of topics, for their leaders */
+    struct strbuf brokers;                    /* as that list last named them: "host:port,..." */
 };
 
 /* Returns 0, or -1 with ERR_USAGE. */
 int cluster_questions_open(struct cluster_questions *q, const struct config *cfg, struct err *e);
+
+/* Replaces `rk` by a new client, which drops all that the old one waits for or remembers. */
+void cluster_questions_renew(struct cluster_questions *q);
 
 /* Frees everything but `rk`, which the caller destroys. */
 void cluster_questions_release(struct cluster_questions *q);

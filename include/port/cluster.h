@@ -19,7 +19,7 @@
 enum cluster_answer {
     CLUSTER_NO_ANSWER, /* in time; it may come when you ask again */
     CLUSTER_OK,
-    CLUSTER_MISSING, /* there is no such topic */
+    CLUSTER_MISSING, /* there is no such topic, or no such consumer group */
     CLUSTER_DENIED,  /* this user lacks the permission */
 };
 

@@ -4,17 +4,23 @@
 #include "kafka/cluster_questions.h"
 #include "kafka/kafka_ask.h"
 
-/* Questions about consumer groups. librdkafka's admin calls end by themselves when their time is
- * over, so each one is awaited, and no answer can come to memory that is gone. */
+/* Questions about consumer groups. librdkafka's admin calls for them do not recover from a broker's
+ * outage, so a question that gets no answer is the last one of its client:
+ *
+ * - If a question times out while its coordinator is unavailable, librdkafka aborts the process
+ *   when the coordinator is back (confluentinc/librdkafka#3663). So its timeout is never reached.
+ * - It remembers a coordinator that has moved, and lists groups at brokers that are gone. */
 
-#define GRACE_MS    2000 /* for librdkafka to report that the time is over */
-#define AT_ONCE_MAX 50   /* groups that are asked for at the same time */
+#define NEVER_MS    3600000 /* the longest timeout that librdkafka accepts */
+#define GRACE_MS    2000    /* for librdkafka to report that the time is over */
+#define AT_ONCE_MAX 50      /* groups that are asked for at the same time */
 
 /* One kind of question about one group. */
 struct question {
     void (*send)(rd_kafka_t *rk, const char *group, const rd_kafka_AdminOptions_t *options,
                  rd_kafka_queue_t *answers);
-    void (*take)(rd_kafka_event_t *answer, struct arena *arena, struct cluster_group *group);
+    enum cluster_answer (*take)(rd_kafka_event_t *answer, struct arena *arena,
+                                struct cluster_group *group);
 };
 
 static rd_kafka_AdminOptions_t *new_options(rd_kafka_t *rk, int timeout_ms, void *opaque)
@@ -29,7 +35,17 @@ static rd_kafka_AdminOptions_t *new_options(rd_kafka_t *rk, int timeout_ms, void
 
 static enum cluster_answer answer_of(rd_kafka_resp_err_t err)
 {
-    return !err ? CLUSTER_OK : kafka_is_denied(err) ? CLUSTER_DENIED : CLUSTER_NO_ANSWER;
+    switch (err) {
+    case RD_KAFKA_RESP_ERR_NO_ERROR:
+        return CLUSTER_OK;
+    case RD_KAFKA_RESP_ERR_GROUP_ID_NOT_FOUND: /* as a consumer group: it may be a share group */
+    case RD_KAFKA_RESP_ERR_INVALID_GROUP_ID:
+    case RD_KAFKA_RESP_ERR__BAD_MSG: /* its members have a format of their own for assignments */
+    case RD_KAFKA_RESP_ERR__UNDERFLOW:
+        return CLUSTER_MISSING;
+    default:
+        return kafka_is_denied(err) ? CLUSTER_DENIED : CLUSTER_NO_ANSWER;
+    }
 }
 
 static struct cluster_place place_of(const rd_kafka_topic_partition_t *p, int64_t offset,
@@ -88,7 +104,7 @@ static size_t take_list(rd_kafka_event_t *answer, struct arena *arena,
 int cluster_list_groups(void *self, struct arena *arena, struct cluster_group **groups,
                         size_t *count, int timeout_ms, struct err *e)
 {
-    const struct cluster_questions *q = self;
+    struct cluster_questions *q = self;
     rd_kafka_AdminOptions_t *options = new_options(q->rk, timeout_ms, NULL);
     rd_kafka_queue_t *answers = rd_kafka_queue_new(q->rk);
     rd_kafka_event_t *answer;
@@ -104,37 +120,40 @@ int cluster_list_groups(void *self, struct arena *arena, struct cluster_group **
     rd_kafka_event_destroy(answer);
     rd_kafka_queue_destroy(answers);
     rd_kafka_AdminOptions_destroy(options);
+    if (rc != 0)
+        cluster_questions_renew(q);
     return rc;
 }
 
 /* ---- A question for each group ---- */
 
-/* Keeps AT_ONCE_MAX questions in progress. Sends no more after `timeout_ms` without an answer. */
-static void ask_each(rd_kafka_t *rk, const struct question *question, struct arena *arena,
-                     struct cluster_group *groups, size_t count, int timeout_ms)
+/* Keeps AT_ONCE_MAX questions in progress, and gives up after `timeout_ms` without an answer. */
+static void ask_each(struct cluster_questions *q, const struct question *question,
+                     struct arena *arena, struct cluster_group *groups, size_t count,
+                     int timeout_ms)
 {
-    rd_kafka_queue_t *answers = rd_kafka_queue_new(rk);
-    int64_t deadline = clock_now_ms() + timeout_ms;
-    size_t sent = 0;
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(q->rk);
+    size_t sent = 0, answered = 0;
 
     for (size_t taken = 0; taken < count; taken++) {
         rd_kafka_event_t *answer;
 
-        for (; sent < count && sent - taken < AT_ONCE_MAX && clock_now_ms() < deadline; sent++) {
-            rd_kafka_AdminOptions_t *options = new_options(rk, timeout_ms, &groups[sent]);
+        for (; sent < count && sent - taken < AT_ONCE_MAX; sent++) {
+            rd_kafka_AdminOptions_t *options = new_options(q->rk, NEVER_MS, &groups[sent]);
 
-            question->send(rk, groups[sent].name, options, answers);
+            question->send(q->rk, groups[sent].name, options, answers);
             rd_kafka_AdminOptions_destroy(options);
         }
-        answer = sent > taken ? rd_kafka_queue_poll(answers, timeout_ms + GRACE_MS) : NULL;
+        answer = rd_kafka_queue_poll(answers, timeout_ms);
         if (!answer)
             break;
-        if (answer_of(rd_kafka_event_error(answer)) != CLUSTER_NO_ANSWER)
-            deadline = clock_now_ms() + timeout_ms;
-        question->take(answer, arena, rd_kafka_event_opaque(answer));
+        answered +=
+            question->take(answer, arena, rd_kafka_event_opaque(answer)) != CLUSTER_NO_ANSWER;
         rd_kafka_event_destroy(answer);
     }
     rd_kafka_queue_destroy(answers);
+    if (answered < count)
+        cluster_questions_renew(q);
 }
 
 /* ---- Commits ---- */
@@ -148,7 +167,8 @@ static void ask_commits(rd_kafka_t *rk, const char *group, const rd_kafka_AdminO
     rd_kafka_ListConsumerGroupOffsets_destroy(all);
 }
 
-static void take_commits(rd_kafka_event_t *answer, struct arena *arena, struct cluster_group *group)
+static enum cluster_answer take_commits(rd_kafka_event_t *answer, struct arena *arena,
+                                        struct cluster_group *group)
 {
     const rd_kafka_topic_partition_list_t *list;
     const rd_kafka_group_result_t **results;
@@ -157,7 +177,7 @@ static void take_commits(rd_kafka_event_t *answer, struct arena *arena, struct c
 
     group->commits_answer = answer_of(rd_kafka_event_error(answer));
     if (group->commits_answer != CLUSTER_OK)
-        return;
+        return group->commits_answer;
     results = rd_kafka_ListConsumerGroupOffsets_result_groups(
         rd_kafka_event_ListConsumerGroupOffsets_result(answer), &count);
     group->commits_answer =
@@ -166,24 +186,25 @@ static void take_commits(rd_kafka_event_t *answer, struct arena *arena, struct c
     list =
         group->commits_answer == CLUSTER_OK ? rd_kafka_group_result_partitions(results[0]) : NULL;
     if (!list)
-        return;
+        return group->commits_answer;
     group->commits = commits = arena_alloc(arena, (size_t)list->cnt * sizeof(*commits));
     for (const rd_kafka_topic_partition_t *p = list->elems; p < list->elems + list->cnt; p++)
         if (!p->err && p->offset >= 0)
             commits[group->commit_count++] = place_of(p, p->offset, arena);
+    return group->commits_answer;
 }
 
 void cluster_read_commits(void *self, struct arena *arena, struct cluster_group *groups,
                           size_t count, int timeout_ms)
 {
     static const struct question question = {ask_commits, take_commits};
-    const struct cluster_questions *q = self;
+    struct cluster_questions *q = self;
 
     for (size_t i = 0; i < count; i++) {
         groups[i].commits_answer = CLUSTER_NO_ANSWER;
         groups[i].commit_count = 0;
     }
-    ask_each(q->rk, &question, arena, groups, count, timeout_ms);
+    ask_each(q, &question, arena, groups, count, timeout_ms);
 }
 
 /* ---- Members ---- */
@@ -221,14 +242,15 @@ static void take_assignments(const rd_kafka_ConsumerGroupDescription_t *d, struc
     }
 }
 
-static void take_members(rd_kafka_event_t *answer, struct arena *arena, struct cluster_group *group)
+static enum cluster_answer take_members(rd_kafka_event_t *answer, struct arena *arena,
+                                        struct cluster_group *group)
 {
     const rd_kafka_ConsumerGroupDescription_t **described;
     size_t count = 0;
 
     group->members_answer = answer_of(rd_kafka_event_error(answer));
     if (group->members_answer != CLUSTER_OK)
-        return;
+        return group->members_answer;
     described = rd_kafka_DescribeConsumerGroups_result_groups(
         rd_kafka_event_DescribeConsumerGroups_result(answer), &count);
     group->members_answer =
@@ -237,18 +259,19 @@ static void take_members(rd_kafka_event_t *answer, struct arena *arena, struct c
             : CLUSTER_NO_ANSWER;
     if (group->members_answer == CLUSTER_OK)
         take_assignments(described[0], arena, group);
+    return group->members_answer;
 }
 
 void cluster_read_members(void *self, struct arena *arena, struct cluster_group *groups,
                           size_t count, int timeout_ms)
 {
     static const struct question question = {ask_members, take_members};
-    const struct cluster_questions *q = self;
+    struct cluster_questions *q = self;
 
     for (size_t i = 0; i < count; i++) {
         groups[i].members_answer = CLUSTER_NO_ANSWER;
         groups[i].member_count = 0;
         groups[i].assigned_count = 0;
     }
-    ask_each(q->rk, &question, arena, groups, count, timeout_ms);
+    ask_each(q, &question, arena, groups, count, timeout_ms);
 }

@@ -9,6 +9,7 @@
 /* The client that asks, and its questions about topics and their offsets. */
 
 #define NO_LEADER (-1)
+#define CLOSE_MS  1000
 
 static const struct kafka_property role[] = {
     {.name = "allow.auto.create.topics", .value = "false", .is_own = true},
@@ -32,19 +33,46 @@ static void forget_metadata(struct cluster_questions *q)
     q->metadata = NULL;
 }
 
+void cluster_questions_renew(struct cluster_questions *q)
+{
+    rd_kafka_t *rk = kafka_helper_new(kafka_conf_new(q->cfg, role, NULL), NULL);
+
+    if (!rk) /* a certificate may be missing for a moment; the next failure tries again */
+        return;
+    if (q->brokers.len > 0) /* kafka.broker may name only the one that is unavailable */
+        rd_kafka_brokers_add(rk, q->brokers.data);
+    forget_metadata(q);
+    async_call_end(kafka_destroy(q->rk, -1), CLOSE_MS);
+    q->rk = rk;
+}
+
 void cluster_questions_release(struct cluster_questions *q)
 {
     forget_metadata(q);
+    strbuf_release(&q->brokers);
 }
 
 /* ---- Topics ---- */
 
 static rd_kafka_resp_err_t ask_metadata(struct cluster_questions *q, int timeout_ms)
 {
+    rd_kafka_resp_err_t err;
+
     forget_metadata(q);
     rd_kafka_poll(q->rk, 0); /* drops the errors, which the reading client logs */
     kafka_renew_login(q->rk, q->cfg);
-    return rd_kafka_metadata(q->rk, 1, NULL, &q->metadata, timeout_ms);
+    err = rd_kafka_metadata(q->rk, 1, NULL, &q->metadata, timeout_ms);
+    if (err)
+        return err;
+    strbuf_reset(&q->brokers);
+    for (int i = 0; i < q->metadata->broker_cnt; i++) {
+        const struct rd_kafka_metadata_broker *b = &q->metadata->brokers[i];
+        bool is_ipv6 = strchr(b->host, ':') != NULL;
+
+        strbuf_addf(&q->brokers, "%s%s%s%s:%d", i > 0 ? "," : "", is_ipv6 ? "[" : "", b->host,
+                    is_ipv6 ? "]" : "", b->port);
+    }
+    return err;
 }
 
 static enum cluster_answer answer_of(rd_kafka_resp_err_t err)

@@ -11,7 +11,7 @@
 #define SURVEYING_MS   10  /* a turn's wait for records while a round may end */
 #define URGENT_MS      200 /* from the beginning of a round to that of an urgent one */
 #define FULL_MS        5   /* to sleep while the journal catches up */
-#define GROUPS_LATE_MS 30000
+#define GROUPS_LATE_MS 20000
 #define RELEASE_MS     300
 #define BATCH_BYTES    ((size_t)256 << 10)
 

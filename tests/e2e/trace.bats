@@ -162,6 +162,27 @@ END
   [[ $output == *"tracker.events is the journal of a tracker that processes orders"* ]]
 }
 
+@test "while Kafka is unavailable the trace says that the commits are out of date, and then continues" {
+  own_kafka
+  create_topic "$orders" 1
+  trace_only "$orders"
+  orders_from 1 5 | send "$orders"
+  admin commit "$group" "$orders" 0 2
+  start_tracker
+  wait_for has_logged tracker.metrics
+  kill_kafka
+  wait_for has_logged trace.groups_unavailable # by now a question about the group has got no answer in time
+  has_logged kafka.unavailable
+  resume_kafka
+  wait_for admin commit "$group" "$orders" 0 4
+  orders_from 6 7 | send "$orders"
+  wait_for group_is "$group" '.topics[0].commits' '[4]'
+  wait_for has_logged trace.groups_available
+  wait_for each_record_once "$orders"
+  kill -TERM "$tracker"
+  ends_with 0 "$tracker"
+}
+
 # feed: until the file `enough` exists, sends orders and copies that all differ.
 feed() {
   local n=0
