@@ -87,7 +87,8 @@ void consume_release(struct consume *c);
  * most; or -1 with `e` if the flow cannot continue: then nothing more may be stored. */
 int consume_turn(struct consume *c, struct err *e);
 
-/* Requests a stop in order: earlier records are still processed, for drain_timeout_ms at most. */
+/* Requests a stop in order: records that were in the partitions before it are still processed, for
+ * drain_timeout_ms at most. */
 void consume_stop(struct consume *c);
 
 /* Processes nothing more, also during a stop in order, and only waits for the journal. */

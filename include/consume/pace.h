@@ -58,5 +58,6 @@ bool pace_prefers_untried(const struct pace *p, int64_t now_ms);
  * Returns how long it waits: then longer than the others, so that another one is tried first. */
 int64_t pace_unavailable(struct pace *p, int64_t started_ms, int64_t now_ms, bool is_alone);
 
-/* Returns `now_ms` without the outages of the endpoint, which take no time from any order. */
+/* Returns `now_ms` without the time in which the endpoint was unavailable: that is not taken from
+ * the time of any order. */
 int64_t pace_clock(const struct pace *p, int64_t now_ms);
