@@ -193,6 +193,9 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     if (line->trace != TRACE_NONE)
         return read_trace(line, found);
     read_outcome(line, &found[JOURNAL_KEY_OUTCOME]);
+    line->assumed = found[JOURNAL_KEY_ASSUMED];
+    line->is_assumed =
+        line->kind == JOURNAL_MESSAGE && !line->is_failed && line->assumed.kind == JSON_STRING;
     return read_place(line, found);
 }
 

@@ -353,6 +353,41 @@ show() {
   [[ $output == *"SO-2  paid  refused "*": no VAT number  processed in the end "*"1 order refused, 1 of them processed"* ]]
 }
 
+@test "an order whose success is only assumed is unconfirmed until the handler confirms the same record" {
+  local journal
+  again() { # FILTER: the first record has one more line
+    head -n 1 tracker.events | jq -c --arg at "$(stamp "$(now_ms)")" ".timestamp = \$at | del(.assumed) | $1" >line
+    cat line >>tracker.events
+  }
+  event 5 SO-1 paid
+  sed -i 's/"attempts":1/&,"processor":{"kind":"http"},"assumed":"status 409 <b>"/' tracker.events
+  event 4 SO-2 paid "no stock"
+  again 'del(.processor)'           # a simulation
+  again '.kafka_offset = 9'         # another record of the order
+  again '.kafka_timestamp_ms += 1' # a record of a recreated topic
+  run -0 "$ROOT/bin/monitor" --refused
+  [[ $output == *"1 order refused"*"SO-1  paid  shop/0 @0  UNCONFIRMED "*": status 409 <b>"*"1 unconfirmed"* ]]
+  [ "$("$ROOT/bin/monitor" --refused --json | jq -r .id)" = SO-2 ]
+  run -0 "$ROOT/bin/monitor" --order SO-1
+  [[ ${lines[0]} == *UNCONFIRMED && $output == *"  assumed  "*"the success is assumed: status 409 <b>"* ]]
+  "$ROOT/bin/monitor" --json | jq -e 'any(.notes[]; .note == "assumed")'
+  listen
+  if command -v chromium >/dev/null; then
+    show "/?key=0123456789abcdef%2B/%3D&order=SO-1" >page.html
+    grep -q 'Unconfirmed: check.*The success is only assumed: status 409 &lt;b&gt;' page.html || fail "$(cat page.html)"
+  fi
+  again .
+  tac tracker.events >reversed.events # of several journals, any may be read first
+  for journal in tracker.events reversed.events; do
+    [[ $("$ROOT/bin/monitor" --refused --events "$journal") != *UNCONFIRMED* ]]
+    [[ $("$ROOT/bin/monitor" --order SO-1 --events "$journal") != *UNCONFIRMED* ]]
+  done
+  is_confirmed() {
+    story_of SO-1 && jq -e 'all(.events[]; .assumed == null)' story
+  }
+  wait_for is_confirmed
+}
+
 is_unknown() { # ID
   [ "$(get /order -G -d "id=$1" -b "order-monitor-$port=$KEY" -o story -w '%{http_code}')" = 404 ]
 }
