@@ -149,7 +149,7 @@ static void note_path(struct preflight_report *r, const struct config *cfg, cons
     s.asked = strbuf_text(&asked);
     for (const char *p = strbuf_text(&l->paths.places); *p; p = strchr(p, '\n') + 1)
         suggest_consider_path(&s, p, strcspn(p, "\n"));
-    if (s.word && s.word_len == asked.len && memcmp(s.word, s.asked, asked.len) == 0)
+    if (l->paths.has_place[path])
         strbuf_adds(&advice, "; they have something else there");
     else if (s.word)
         strbuf_addf(&advice, "; the nearest path in them is %.*s", (int)s.word_len, s.word);

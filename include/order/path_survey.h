@@ -14,7 +14,8 @@
 struct path_survey {
     size_t objects;                   /* records that were read as JSON objects */
     bool has_value[ORDER_PATH_COUNT]; /* at least one of them had a usable value at this path */
-    struct strbuf places; /* where they had a text or a number: names with dots, a line for each */
+    bool has_place[ORDER_PATH_COUNT]; /* or a single value that is of no use, such as null */
+    struct strbuf places;             /* the paths of their texts and numbers, a line for each */
 };
 
 /* Looks at one record. `facts` is what `f->read` made of it. */
@@ -25,7 +26,7 @@ void path_survey_add(struct path_survey *s, const struct order_format *f, const 
 bool path_survey_is_unmatched(const struct path_survey *s, const struct order_format *f,
                               enum order_path path);
 
-/* Appends a path as `places` would have it, however the user has written it. */
+/* Appends a path as names with dots, however the user has written it. */
 void path_survey_spell(const struct json_path *path, struct strbuf *out);
 
 void path_survey_release(struct path_survey *s);

@@ -4,38 +4,38 @@
 
 #include "base/json_reader.h"
 #include "base/utf8.h"
+#include "order/order_detect.h"
 
 #define PLACES_MAX_BYTES 32768 /* there is no end of places when names are ids */
 
-static void note_place(struct path_survey *s, const struct strbuf *place)
+static void note_place(void *survey, const char *pointer, const struct json_node *n,
+                       const struct avro_node *type)
 {
-    const char *line = strbuf_text(&s->places);
+    struct path_survey *s = survey;
+    LOCAL_STRBUF path = {0}, line = {0};
 
-    for (; *line; line = strchr(line, '\n') + 1)
-        if (strncmp(line, place->data, place->len) == 0 && line[place->len] == '\n')
+    (void)n;
+    (void)type;
+    if (s->places.len >= PLACES_MAX_BYTES)
+        return;
+    order_path_add(&path, pointer);
+    printable_add(&line, path.data, path.len, SIZE_MAX);
+    strbuf_addc(&line, '\n');
+    for (const char *p = strbuf_text(&s->places); *p; p = strchr(p, '\n') + 1)
+        if (strncmp(p, line.data, line.len) == 0)
             return;
-    strbuf_addf(&s->places, "%s\n", place->data);
+    strbuf_adds(&s->places, line.data);
 }
 
-/* Recursive, but not deeper than a path can be long. Of an array, the first element is enough. */
-static void note_below(struct path_survey *s, const struct json_node *parent, struct strbuf *place)
+static void note_places(struct path_survey *s, const struct order_format *f,
+                        const struct json_node *root)
 {
-    size_t outer = place->len;
+    for (int path = 0; path < ORDER_PATH_COUNT; path++) {
+        const struct json_node *n = json_tree_find(root, &f->paths[path]);
 
-    for (const struct json_node *n = parent->child; n && s->places.len < PLACES_MAX_BYTES;
-         n = parent->kind == JSON_OBJECT ? n->next : NULL) {
-        strbuf_adds(place, outer > 0 ? "." : "");
-        if (parent->kind == JSON_OBJECT)
-            printable_add(place, n->name, n->name_len, JSON_PATH_MAX_BYTES);
-        else
-            strbuf_addc(place, '0');
-        if (place->len > 0 && place->len <= JSON_PATH_MAX_BYTES) {
-            if ((n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0)
-                note_place(s, place);
-            note_below(s, n, place);
-        }
-        strbuf_cut(place, outer);
+        s->has_place[path] |= n && n->kind != JSON_OBJECT && n->kind != JSON_ARRAY;
     }
+    order_walk(root, NULL, note_place, s);
 }
 
 void path_survey_add(struct path_survey *s, const struct order_format *f, const struct message *m,
@@ -44,7 +44,6 @@ void path_survey_add(struct path_survey *s, const struct order_format *f, const 
     struct order_format with_headers = *f;
     struct order_facts unused;
     const struct json_node *root;
-    LOCAL_STRBUF place = {0};
     bool lacks_any = false;
 
     if ((f->kind != ORDER_JSON && f->kind != ORDER_AVRO) || !m->value || !facts->is_decoded)
@@ -61,7 +60,7 @@ void path_survey_add(struct path_survey *s, const struct order_format *f, const 
     with_headers.reads_headers = true;
     root = lacks_any ? order_object(&with_headers, m, arena, &unused, NULL) : NULL;
     if (root)
-        note_below(s, root, &place);
+        note_places(s, f, root);
 }
 
 bool path_survey_is_unmatched(const struct path_survey *s, const struct order_format *f,
