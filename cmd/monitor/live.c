@@ -46,7 +46,9 @@ void monitor_take(struct monitor *m)
     if (m->trackers.order_table)
         order_table_take(m->trackers.order_table, now, midnight);
     figures_take(&m->figures, m->activity, &m->settings, now);
+    figures_take_services(&m->figures, m->trackers.services);
     health_take(&m->figures);
+    m->ui.is_trace = m->figures.services != NULL;
     m->view.waited_ms = clock_mono_ms(m->clock) - m->started_ms;
     m->view.tiles = figures_take_at_stop(&m->at_stop, &m->figures);
     verdict_update(&m->verdict, m->figures.is_catching_up ? LEVEL_UNKNOWN : m->figures.health.level,
@@ -102,6 +104,9 @@ static void update_story(struct monitor *m)
     strbuf_adds(&lines, strbuf_text(&m->search.files.problems));
     if (percent < 100)
         strbuf_addf(&lines, "searching: %d %%\n", percent);
+    else if (m->figures.services && trackers_percent(&m->trackers) < 100)
+        strbuf_addf(&lines, "reading history, %d %% done: the states may still change\n",
+                    trackers_percent(&m->trackers));
     ui_show_story(&m->ui, strbuf_text(&lines));
 }
 
@@ -118,8 +123,8 @@ static void draw(struct monitor *m, struct loop *l)
     struct screen s = {0};
     struct rect size = term_size();
 
-    update_story(m);
     monitor_take(m);
+    update_story(m);
     measure_reading(m);
     ui_keep_row(&m->ui, &m->figures);
     screen_init(&s, size.width, size.height, m->ascii);

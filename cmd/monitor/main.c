@@ -23,9 +23,12 @@
 #include "monitor/read/order_search.h"
 #include "monitor/report/openmetrics.h"
 #include "monitor/report/report.h"
+#include "monitor/report/services_report.h"
 #include "monitor/screen/term.h"
 #include "monitor/text/format.h"
 #include "options.h"
+
+#define MINUTE_MS 60000
 
 /* ---- what the terminal can show ---- */
 
@@ -75,6 +78,11 @@ static void add_report(const struct monitor *m, const struct options *o, struct 
     else if (o->overdue)
         report_overdue(m->trackers.order_table, SIZE_MAX, m->figures.now_ms, clock_utc_offset,
                        o->json, out);
+    else if (o->services)
+        services_report(services_last(m->trackers.services), m->figures.now_ms, o->json, out);
+    else if (o->refused)
+        services_report_refusals(m->trackers.services, m->trackers.order_table, 0, clock_utc_offset,
+                                 o->json, out);
     else if (o->json)
         report_json(&m->figures, out);
     else if (o->size)
@@ -120,6 +128,19 @@ static void follow_for(struct monitor *m, int64_t seconds)
         poll(NULL, 0, trackers_poll(&m->trackers));
 }
 
+static int report_no_trace(const struct figures *f, struct err *e)
+{
+    const struct reader *r = &f->events_reader;
+
+    if (r->state == READER_WAITING)
+        return err_set(e, ERR_RUNTIME, "%s not found; -c trace.yaml names the files of a trace",
+                       r->path);
+    if (r->error)
+        return err_set(e, ERR_RUNTIME, "%s: %s", r->path, strerror(r->error));
+    return err_set(e, ERR_RUNTIME, "%s has no line of a trace; ./start.sh --trace starts one",
+                   r->path);
+}
+
 static int run_reports(struct monitor *m, const struct options *o, struct err *e)
 {
     LOCAL_STRBUF out = {0};
@@ -135,6 +156,8 @@ static int run_reports(struct monitor *m, const struct options *o, struct err *e
         fputs(strbuf_text(&out), stderr);
         strbuf_reset(&out);
         monitor_take(m);
+        if ((o->services || o->refused) && !m->figures.services)
+            return report_no_trace(&m->figures, e);
         add_report(m, o, &out);
         status = o->output ? replace_file(o->output, &out, e) : standard_print(&out, e);
         status = status == 0 ? stop_exit_status() : status;
@@ -170,7 +193,11 @@ static void report_waiting(struct monitor *m)
     if (m->options->overdue && m->figures.order_table->not_followed)
         fprintf(stderr, "monitor: %s open orders are not followed: raise monitor.max_orders\n",
                 format_count(m->figures.order_table->not_followed).text);
-    if (m->figures.lag.messages > 0 && !(m->figures.lag.messages < m->figures.rate_10s))
+    if (m->figures.services && m->figures.services->known_until_ms < m->figures.now_ms - MINUTE_MS)
+        fprintf(stderr,
+                "monitor: the trace has seen nothing since %s: orders may be further than shown\n",
+                figures_moment(&m->figures, m->figures.services->known_until_ms, TO_MINUTES).text);
+    else if (m->figures.lag.messages > 0 && !(m->figures.lag.messages < m->figures.rate_10s))
         fprintf(stderr,
                 "monitor: %s events are waiting in Kafka: orders may be further than shown\n",
                 format_count(m->figures.lag.messages).text);
@@ -195,11 +222,30 @@ static int run_live(struct monitor *m, const struct options *o, struct err *e)
     return status;
 }
 
+static bool ignores_group(const void *settings, const char *group)
+{
+    return trace_settings_ignores(settings, group);
+}
+
+/* The states in the story of a traced order depend on all lines, not only on those with its id. */
+static int run_search(struct monitor *m, const struct options *o, struct err *e)
+{
+    if (m->trackers.is_trace && !read_all(m))
+        return stop_early_status();
+    if (m->trackers.is_trace)
+        monitor_take(m);
+    return order_search_run(&m->trackers, o->order, o->json, e);
+}
+
 static int run_monitor(const struct config *cfg, const struct options *o, struct err *e)
 {
     const struct clock *clock = choose_clock();
     bool is_report = o->merge || o->order || o->once || o->json || o->check || o->metrics ||
-                     o->orders || o->overdue || o->refused;
+                     o->orders || o->overdue || o->refused || o->services;
+    bool is_trace = trackers_find_trace(o->sources, o->source_count) ||
+                    (config_is_trace(cfg) && !o->events.count);
+    bool is_search = o->order || (o->refused && !is_trace);
+    bool shows_no_totals = o->order || (o->check && !*cfg->order.overdue_after);
     struct monitor m = {
         .view = {.figures = &m.figures, .ui = &m.ui, .verdict = &m.verdict},
         .clock = clock,
@@ -223,18 +269,20 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
                      .source_count = o->source_count,
                      .events_kept = (size_t)cfg->monitor.max_recent_events,
                      .logs_kept = (size_t)cfg->monitor.max_recent_logs,
-                     .starts_near_end = !is_report || o->check || o->no_history || o->order,
-                     /* --check shows no totals */
-                     .skips_history =
-                         o->no_history || o->order || (o->check && !*cfg->order.overdue_after),
+                     .starts_near_end =
+                         !is_report || o->no_history || (!is_trace && (o->check || o->order)),
+                     .skips_history = o->no_history || (shows_no_totals && !is_trace),
+                     .services = services_new(cfg->monitor.max_orders),
+                     .is_trace = is_trace,
                      .since_ms = o->since ? clock_wall_ms(clock) - o->since_ago_ms : 0,
-                     .needs_older = o->since || o->orders || o->overdue,
+                     .needs_older = o->since || o->orders || o->overdue || is_trace,
                      .late_ms = cfg->monitor.latency_warn_ms,
                      .clock = clock},
     };
     int status;
 
-    if (!o->merge && !o->refused && (!o->check || *cfg->order.overdue_after))
+    services_ignore(m.trackers.services, ignores_group, &cfg->trace);
+    if (!o->merge && (is_trace || (!o->refused && (!o->check || *cfg->order.overdue_after))))
         m.trackers.order_table = order_table_new(cfg->order.final_statuses,
                                                  cfg->order.overdue_after, cfg->monitor.max_orders);
     trackers_open(&m.trackers);
@@ -243,12 +291,12 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
                 m.trackers.left_out, ACTIVITY_PARTS);
     m.activity = trackers_activity(&m.trackers);
     ui_init(&m.ui);
-    status = o->merge                 ? merge_run(&m.trackers, e)
-             : o->order || o->refused ? order_search_run(&m.trackers, o->order, o->json, e)
-             : is_report              ? run_reports(&m, o, e)
-             : o->listen              ? serve_run(&m, &o->endpoint, e)
-                                      : run_live(&m, o, e);
-    if (o->order || o->orders || o->overdue)
+    status = o->merge    ? merge_run(&m.trackers, e)
+             : is_search ? run_search(&m, o, e)
+             : is_report ? run_reports(&m, o, e)
+             : o->listen ? serve_run(&m, &o->endpoint, e)
+                         : run_live(&m, o, e);
+    if (o->order || o->orders || o->overdue || o->services || (o->refused && is_trace))
         report_waiting(&m);
     order_search_release(&m.search);
     ui_release(&m.ui);
@@ -256,6 +304,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     figures_release(&m.at_stop);
     trackers_release(&m.trackers);
     order_table_free(m.trackers.order_table);
+    services_free(m.trackers.services);
     return status;
 }
 

@@ -51,6 +51,9 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
         arg_flag(0, "refused", &o->refused,
                  "print the refused orders, and which of them were processed in the end; with "
                  "--json one object each"),
+        arg_flag(
+            0, "services", &o->services,
+            "print the services of a trace, and what waits for each; with --json as one object"),
         arg_text(0, "order", "ID", &o->order,
                  "print what happened to this order, or list the orders of the customer with this "
                  "id, from all JOURNALs and their rotated files; with --json: the journal lines of "
@@ -114,14 +117,14 @@ static int check_files(const struct arg_list *files, const char *option, struct 
 static int check_options(struct options *o, struct err *e)
 {
     bool has_form =
-        o->order || o->orders || o->overdue || o->refused; /* --json is their form, no report */
+        o->order || o->orders || o->overdue || o->refused || o->services; /* --json is their form */
 
     if (o->once + (o->json && !has_form) + o->check + o->metrics + o->merge + (o->order != NULL) +
-            o->orders + o->overdue + o->refused + (o->listen != NULL) >
+            o->orders + o->overdue + o->refused + o->services + (o->listen != NULL) >
         1)
         return err_set(e, ERR_USAGE,
                        "--once, --json, --check, --metrics, --listen, --merge, --order, --orders, "
-                       "--overdue and --refused: only one of them at a time");
+                       "--overdue, --refused and --services: only one of them at a time");
     if (o->output && !o->metrics)
         return err_set(e, ERR_USAGE, "--output needs --metrics");
     if (o->fail_on && !o->check)

@@ -23,6 +23,7 @@ struct options {
     bool orders;
     bool overdue;
     bool refused;
+    bool services;
     const char *order;
     const char *size;
     const char *since;

@@ -57,8 +57,10 @@ struct processor_metrics {
 /* The metrics that the tracker logs. A number is -1 if the line does not have it. */
 struct log_metrics {
     int64_t lag;
-    int64_t offsets;      /* the sum over all partitions */
-    int64_t fsync_ms_max; /* since the previous metrics line */
+    int64_t offsets;       /* the sum over all partitions */
+    int64_t fsync_ms_max;  /* since the previous metrics line */
+    int64_t groups_age_ms; /* of a trace: since all its groups last answered */
+    bool is_catching_up;   /* of a trace: it has not yet read what was there at its start */
     int64_t lanes_waiting;
     int64_t lanes_blocked;
     int64_t dlq_pending;

@@ -89,8 +89,7 @@ struct trace_group_topic {
 struct trace_group {
     int64_t timestamp_ms;
     const char *name;
-    int members;   /* -1 if that is not known */
-    bool is_share; /* a share group, whose progress cannot be read */
+    int members; /* -1 if that is not known */
     /* The topics of the trace, of any role, at which the group has a commit or an assignment. */
     const struct trace_group_topic *topics;
     size_t topic_count;

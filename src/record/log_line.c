@@ -115,6 +115,8 @@ void log_line_metrics(const struct log_line *line, struct log_metrics *m)
     m->offsets = 0;
     m->lag = rounded_or_unknown(line->metadata, "lag");
     m->fsync_ms_max = rounded_or_unknown(line->metadata, "fsync_ms_max");
+    m->groups_age_ms = rounded_or_unknown(line->metadata, "groups_age_ms");
+    m->is_catching_up = cJSON_IsFalse(json_doc_get(line->metadata, "caught_up"));
     m->lanes_waiting = rounded_or_unknown(line->metadata, "lanes_waiting");
     m->lanes_blocked = rounded_or_unknown(line->metadata, "lanes_blocked");
     m->dlq_pending = rounded_or_unknown(line->metadata, "dlq_pending");

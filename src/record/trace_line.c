@@ -147,8 +147,8 @@ void trace_line_write_copy(const struct trace_record *r, const struct trace_copy
     end_record(&w, r);
 }
 
-/* The offsets of a topic are written as one array for each member of struct trace_position. That
- * is a third of the size of one object for each partition, in a line that comes every few seconds. */
+/* The offsets of a topic are written as one array for each member of struct trace_position. That is
+ * a third of the size of one object for each partition, in a line that comes every few seconds. */
 static const struct column {
     const char *key;
     size_t at;
@@ -194,8 +194,6 @@ void trace_line_write_group(const struct trace_group *group, struct strbuf *out)
     json_begin_object(&w, KEY(GROUP));
     json_text(&w, "name", group->name);
     json_known(&w, "members", group->members);
-    if (group->is_share)
-        json_bool(&w, "share", true);
     json_begin_array(&w, "topics");
     for (size_t i = 0; i < group->topic_count; i++)
         write_group_topic(&w, &group->topics[i]);
@@ -343,7 +341,6 @@ int trace_line_read_group(const struct journal_line *line, struct arena *arena,
         .timestamp_ms = line->timestamp_ms,
         .name = text_of(v, "name", arena),
         .members = (int)number_of(v, "members", INT_MAX),
-        .is_share = scan_find(v, "share").kind == JSON_TRUE,
         .topics = topics,
     };
     for (size_t i = 0; i < count; i++) {

@@ -14,6 +14,7 @@
 #include "monitor/health/time_counts.h"
 #include "monitor/orders/order_table.h"
 #include "monitor/orders/refused.h"
+#include "monitor/orders/services.h"
 #include "record/journal_line.h"
 #include "record/log_line.h"
 
@@ -53,6 +54,8 @@ struct activity {
     int64_t since_ms; /* the caller leaves out earlier lines; 0: none */
     struct order_table
         *order_table; /* of the orders of all trackers; borrowed. NULL: they are not followed */
+    const struct services *services; /* of all traces, filled by the caller; may be NULL */
+    bool is_trace;                   /* it has had a line of a trace */
 
     struct ring events;
     struct ring logs;

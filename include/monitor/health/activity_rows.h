@@ -15,10 +15,12 @@ struct activity;
 enum row_kind {
     ROW_OK,
     ROW_FAILED,
-    ROW_DUP,    /* its offset already has a line */
-    ROW_GAP,    /* offsets without a line, before the next row */
-    ROW_REPLAY, /* reprocessed on purpose */
-    ROW_BAD,    /* not a journal line */
+    ROW_DUP,         /* its offset already has a line */
+    ROW_GAP,         /* offsets without a line, before the next row */
+    ROW_REPLAY,      /* reprocessed on purpose */
+    ROW_RETRY,       /* a trace has read a record on a retry topic, */
+    ROW_DEAD_LETTER, /* or on a dead letter topic */
+    ROW_BAD,         /* not a journal line */
 };
 
 #define ROW_TEXT_SIZE 256

@@ -24,6 +24,7 @@ enum {
     HEALTH_FRESHNESS,
     HEALTH_PROCESSOR, /* before the rules that fail because of it */
     HEALTH_PROGRESS,
+    HEALTH_SERVICES,
     HEALTH_SUCCESS,
     HEALTH_ERRORS,
     HEALTH_DLQ,
@@ -58,6 +59,7 @@ struct health_finding {
     bool is_symptom;    /* it has a cause, which another rule may find */
     bool is_repeat;     /* another finding says it better: screen and page leave this one out */
     bool is_unjudged;   /* it is OK only because there was nothing to judge by */
+    bool is_absent;     /* the rule is not for this kind of tracker; then it is a repeat, too */
     bool is_blind;      /* a file cannot be read: the verdict is at least UNKNOWN */
     const struct figures *tracker; /* of several: the one that `text` names; else NULL */
     char text[720];                /* room for the reason of an outage and its remedy */
@@ -66,6 +68,7 @@ struct health_finding {
 struct health {
     enum level level;       /* the worst finding, without most UNKNOWN ones: see health_judge */
     enum level at_once;     /* the highest one of the findings */
+    int absent;             /* rules that are not for this kind of tracker */
     int passed;             /* rules that were judged and found OK */
     int64_t stale_since_ms; /* what happened to orders since then may be unknown; 0: all is known */
     struct health_finding findings[HEALTH_RULES];
@@ -174,6 +177,7 @@ struct figures {
     struct figure_latency latency;
     struct order_report orders;              /* of the last 60 complete seconds */
     const struct order_summary *order_table; /* the last one; NULL: not followed, or this is_part */
+    const struct service_summary *services;  /* NULL unless it is a trace: figures_take_services */
     int64_t order_count;
     double mean_items, top_share; /* items per order; share of the most frequent item */
     double skewed;                /* share of orders with a timestamp later than their line's */
@@ -221,6 +225,10 @@ struct figures {
 void figures_take(struct figures *f, const struct activity *d,
                   const struct figures_settings *settings, int64_t now_ms);
 void figures_release(struct figures *f);
+
+/* Sums up the services of a trace, and adds them to the figures of all trackers and of each. Call
+ * it between figures_take and health_take. Does nothing for a journal that is no trace. */
+void figures_take_services(struct figures *f, struct services *services);
 
 /* Computes the figures as they were when the tracker ended. Tiles and charts show these from then
  * on: a minute later, when somebody comes to look, the current time windows are empty. `now` are

@@ -4,10 +4,11 @@
 
 /* Is the pipeline healthy, and if not, why? Each rule finds a level; the worst counts. Pure. */
 
-/* The rules, by their number: rules.c. */
+/* The rules, by their number: rules.c. A function is NULL where the rule makes no sense. */
 struct health_rule {
     const char *name;
     struct health_finding (*judge)(const struct figures *f);
+    struct health_finding (*judge_trace)(const struct figures *f);
 };
 extern const struct health_rule health_rules[HEALTH_RULES];
 
@@ -17,6 +18,9 @@ void health_judge(struct health *h, const struct figures *f);
 
 /* The same for the health of the figures themselves and of each tracker in them. */
 void health_take(struct figures *f);
+
+/* Returns "9 of 11 rules passed". */
+struct text_buffer health_passed(const struct health *h);
 
 /* By enum level. */
 extern const char *const level_names[];   /* "WARN" */

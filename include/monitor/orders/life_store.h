@@ -39,6 +39,9 @@ const char *life_customer(const struct life *o);
 /* Finds an order, or returns NULL. `customer` is NULL for the first shop with this id. */
 struct life *life_find(const struct life_store *s, const char *id, const char *customer);
 
+/* Finds an order by the lower `bits` of the stable_hash of its id, at least 32; or returns NULL. */
+struct life *life_find_hash(const struct life_store *s, uint64_t hash, int bits);
+
 /* Adds an order, or puts it in place of `old`, which has the same id. The events and the texts are
  * copied; they must not be those in the store. If it takes no more than `old`, the others stay
  * where they are. */

@@ -64,3 +64,7 @@ size_t order_table_list(const struct order_table *l, int status, size_t max,
 
 /* Finds an order, open or done. Returns false if it is not there. */
 bool order_table_find(const struct order_table *l, const char *id, struct listed_order *order);
+
+/* Returns the id of an order by its listed_order_hash, or NULL if the order is not there. The id is
+ * valid until the next line is added. */
+const char *order_table_id_of(const struct order_table *l, uint64_t hash);

@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "monitor/orders/order_table.h"
+#include "monitor/orders/services.h"
 #include "monitor/orders/unconfirmed.h"
 #include "record/journal_line.h"
 
@@ -24,7 +25,8 @@ struct story_event {
 struct story {
     char *id;                        /* of the order or customer */
     struct order_table *order_table; /* borrowed; knows the statuses */
-    bool is_customer;                /* set by the caller after story_init, as is the next one */
+    const struct services *services; /* borrowed, or NULL; knows the states in a trace */
+    bool is_customer;                /* set by the caller after story_init, as are its neighbours */
     int64_t since_ms;                /* older events are ignored */
     struct story_event *events;      /* those of one order are next to each other */
     size_t count;
@@ -50,6 +52,8 @@ void story_add(struct story *s, const char *line, size_t len);
 struct story_part {
     const struct story_event *events; /* to show: of a customer's order only the latest one */
     size_t count;
+    const struct story_event *all; /* of the order; in a trace, its copies are among them */
+    size_t all_count;
     struct journal_order with_total, with_customer; /* the events that say them; or empty */
     struct life_stay stay;
     int64_t at_ms; /* since when it is there */
@@ -58,3 +62,6 @@ struct story_part {
 /* Sorts the events, and returns the orders by the time of their status. Only the story of a
  * customer has several. The caller frees the array, which points into `s`. */
 struct story_part *story_parts(struct story *s, size_t *count);
+
+/* True if the story has a line of a trace, and `services` can explain it. */
+bool story_is_traced(const struct story *s);

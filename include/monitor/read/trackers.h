@@ -45,6 +45,8 @@ struct trackers {
     bool needs_older;              /* trackers_take_problems says which rotated files are missing */
     int64_t late_ms;               /* an order that takes longer is delayed */
     struct order_table *order_table; /* what happens to the orders; NULL: nobody asks */
+    struct services *services;       /* gets the lines of a trace; may be NULL */
+    bool is_trace;                   /* then all lines count: see trackers_find_trace */
     const struct clock *clock;
     struct tail_sink also; /* gets each new line of a journal, too; may be zeroed */
 
@@ -56,6 +58,10 @@ struct trackers {
     int left_out;               /* journals that match, beyond ACTIVITY_PARTS */
     int search_error;           /* errno of a folder that cannot be searched; 0: none */
 };
+
+/* True if one of the journals begins with a line of a trace. What waits for a service may be in any
+ * line of any rotated file, so the caller must not skip the history of such a journal. */
+bool trackers_find_trace(const struct tracker_source *sources, int count);
 
 /* Searches for the journals once. The caller has set the fields above the empty line. */
 void trackers_open(struct trackers *t);
@@ -72,6 +78,9 @@ struct activity *trackers_activity(const struct trackers *t);
  * before the next call: 0 if new lines are waiting, TRACKERS_IDLE_MS if everything is read. */
 int trackers_poll(struct trackers *t);
 void trackers_skip_history(struct trackers *t);
+
+/* Returns how much of the journals and their rotated files was read: 100 only when all is read. */
+int trackers_percent(const struct trackers *t);
 
 /* Moves the messages about rotated files that could not be read to `out`. */
 void trackers_take_problems(struct trackers *t, struct strbuf *out);

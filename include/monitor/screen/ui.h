@@ -17,7 +17,8 @@ enum panel {
     PANEL_ERRORS,
     PANEL_PARTITIONS,
     PANEL_TRACKERS,
-    PANEL_ORDERS, /* the statuses, and below each one its orders */
+    PANEL_ORDERS,   /* the statuses, and below each one its orders */
+    PANEL_SERVICES, /* of a trace */
     PANEL_COUNT,
 };
 
@@ -65,6 +66,7 @@ enum ui_sort { UI_SORT_NUMBER, UI_SORT_LAG, UI_SORT_RATE, UI_SORT_FAILED, UI_SOR
 struct ui {
     enum panel panel; /* the active list, which gets the keys */
     struct ui_list lists[PANEL_COUNT];
+    bool is_trace; /* set by the caller: the layouts and the help are those of a trace */
     bool is_paused;
     bool is_zoomed;
     bool shows_help;
@@ -111,7 +113,7 @@ void ui_notice(struct ui *ui, int64_t until_ms, const char *fmt, ...)
 struct ui_table {
     int count;
     const void *
-        *rows; /* error_group, figure_partition, figures, order_table_status or listed_order */
+        *rows; /* error_group, figure_partition, figures, status_summary, listed_order or service */
     struct listed_order *orders;
 };
 struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum panel panel);
@@ -120,11 +122,13 @@ void ui_table_release(struct ui_table *t);
 /* The row under the cursor, or the first one; NULL if there is none. */
 const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t);
 
-/* False for the trackers if there is only one, and for the orders if they are not followed. */
+/* False for the trackers if there is only one, and for the orders if they are not followed. A trace
+ * has the services instead of the errors. */
 bool ui_has_list(const struct activity *d, enum panel panel);
 
 /* The id of the chosen event or order, as ui_keep_row has found it; of a status, the order that
- * waits longest. Returns false if there is none, or another list is active. */
+ * waits longest; of a service, see service_summary_example. Returns false if there is none, or
+ * another list is active. */
 bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDER_ID_SIZE]);
 
 /* Fills `rows` with the rows to show, newest first, at most `height`, and `chosen` with the index

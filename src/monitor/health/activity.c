@@ -18,6 +18,7 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
+#include "record/cause.h"
 
 struct activity *activity_new(size_t events_kept, size_t logs_kept)
 {
@@ -109,6 +110,26 @@ static void add_gap_row(struct activity *d, const struct journal_line *line, int
                  row->kind == ROW_GAP ? "missing" : "reprocessed on purpose", to - 1);
 }
 
+static void describe_copy(struct row *row, const struct journal_line *line)
+{
+    struct arena arena = {0};
+    struct trace_copy copy;
+    char topic[PARTITION_TOPIC];
+    const char *error;
+    size_t len;
+
+    trace_line_read_copy(line, &arena, &copy);
+    error = cause_message(copy.error, &len);
+    scan_text(&line->topic, topic, sizeof(topic));
+    row->kind = copy.role == TOPIC_RETRY ? ROW_RETRY : ROW_DEAD_LETTER;
+    row->has_order = false;
+    snprintf(row->text, sizeof(row->text), "%s in %.100s%s%.*s",
+             copy.role == TOPIC_RETRY ? "retry" : "REFUSED", topic, len ? ": " : "",
+             (int)MIN(len, 130), error);
+    utf8_trim(row->text);
+    arena_release(&arena);
+}
+
 static void add_message_row(struct activity *d, const struct journal_line *line,
                             const struct journal_order *order,
                             const struct partition_change *change, const struct place *place)
@@ -132,6 +153,10 @@ static void add_message_row(struct activity *d, const struct journal_line *line,
         row->order = *order;
     else if (scan_text(&line->error, row->text, sizeof(row->text)) == 0)
         scan_text(&line->reason, row->text, sizeof(row->text));
+    if (line->trace == TRACE_COPY)
+        describe_copy(row, line);
+    if (line->trace) /* when the trace has read it says nothing about the order */
+        row->at_ms = listed_record_of(line).time_ms;
 }
 
 /* ---- counters ---- */
@@ -259,7 +284,9 @@ static void count_line(struct activity *d, const struct journal_line *line,
     if (line->kind != JOURNAL_MESSAGE)
         return;
     count_message(d, line, slot, place, now_ms);
-    if (line->is_failed || line->timestamp_ms < now_ms - ORDERS_MS)
+    if (line->is_failed || line->timestamp_ms < now_ms - ORDERS_MS ||
+        (line->trace &&
+         (line->trace == TRACE_COPY || line->kafka_timestamp_ms < now_ms - ORDERS_MS)))
         return;
     if (order->has_total)
         order_sums_value(&d->orders, line->timestamp_ms, order->currency, order->total);
@@ -290,8 +317,8 @@ static void skip_unread(struct activity *d, struct partition *p)
     }
 }
 
-void activity_event(struct activity *d, const struct journal_line *line, const struct place *place,
-                    int64_t now_ms)
+static void count_placed(struct activity *d, const struct journal_line *line,
+                         const struct place *place, int64_t now_ms)
 {
     struct partition *p = partition_of(&d->partitions, line);
     uint64_t dups = p->dups;
@@ -317,6 +344,16 @@ void activity_event(struct activity *d, const struct journal_line *line, const s
         skip_unread(d, p);
     if (place)
         add_rows(d, line, &order, &change, place);
+}
+
+void activity_event(struct activity *d, const struct journal_line *line, const struct place *place,
+                    int64_t now_ms)
+{
+    d->is_trace |= line->trace != TRACE_NONE;
+    if (d->whole)
+        d->whole->is_trace |= d->is_trace;
+    if (line->kind != JOURNAL_STATE)
+        count_placed(d, line, place, now_ms);
 }
 
 void activity_end_history(struct activity *d)

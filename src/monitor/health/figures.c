@@ -28,10 +28,10 @@ static struct figure_window window_of(const struct activity *d, const struct rec
 {
     return (struct figure_window){
         .received = d->has_event ? (int64_t)sum->received : -1,
-        .failed = d->has_event ? (int64_t)sum->failed : -1,
+        .failed = d->has_event && !d->is_trace ? (int64_t)sum->failed : -1,
         .retried = d->knows_outcome ? (int64_t)sum->retries : -1,
         .dlq = d->knows_outcome ? (int64_t)sum->dead_lettered : -1,
-        .success = share(sum->received - sum->failed, sum->received),
+        .success = d->is_trace ? NAN : share(sum->received - sum->failed, sum->received),
     };
 }
 
@@ -126,7 +126,7 @@ static void take_totals(struct figures *f, const struct activity *d)
     const char *kind = last_started(d)->kind;
 
     f->total = window_of(d, &d->total);
-    f->ok = d->has_event ? f->total.received - f->total.failed : -1;
+    f->ok = d->has_event && !d->is_trace ? f->total.received - f->total.failed : -1;
     f->span_ms = d->has_event ? d->newest_ms - d->first_ms : -1;
     f->is_simulated = *kind ? strcmp(kind, "simulate") == 0 : d->is_simulated;
     take_last(f, d);
@@ -226,7 +226,8 @@ static void take_partition(struct figure_partition *out, const struct figures *f
         .lag = -1,
         .high_watermark = -1};
     out->per_second = (double)sum.count / (double)f->minute_seconds;
-    out->success = share((uint64_t)(sum.count - sum.amount), (uint64_t)sum.count);
+    out->success =
+        d->is_trace ? NAN : share((uint64_t)(sum.count - sum.amount), (uint64_t)sum.count);
     out->failed = sum.amount;
     out->age_ms = figures_age_or_unknown(f->now_ms, p->newest_ms);
     take_reported(out, d);
@@ -307,6 +308,34 @@ void figures_take(struct figures *f, const struct activity *d,
     figures_take_log(f, d);
 }
 
+#define GROUPS_LATE_MS 15000 /* a trace asks for the commits every few seconds */
+
+/* A trace that has ended, or cannot reach Kafka, would take every service for stuck. */
+static int64_t known_until(const struct figures *f, const struct services *services)
+{
+    int64_t sign_ms = figures_min_known(f->log_age_ms, f->event_age_ms);
+    int64_t groups_ms = services_groups_ms(services);
+
+    if (groups_ms > 0 && groups_ms < last_started(f->activity)->started_ms)
+        return groups_ms; /* this run has not looked at them yet */
+    if (f->kafka_down_ms >= 0)
+        return f->now_ms - f->kafka_down_ms;
+    if (f->log_metrics && f->log_metrics->groups_age_ms > GROUPS_LATE_MS)
+        return f->activity->log.metrics_ms - f->log_metrics->groups_age_ms;
+    if (f->state < FLOW_STOPPED && (f->writer == WRITER_THERE || f->log_age_ms >= 0))
+        return f->now_ms;
+    return MIN(MAX(sign_ms < 0 ? 0 : f->now_ms - sign_ms, groups_ms), f->now_ms);
+}
+
+void figures_take_services(struct figures *f, struct services *services)
+{
+    if (!services_are_traced(services))
+        return;
+    f->services = services_take(services, f->now_ms, known_until(f, services));
+    for (int i = 0; i < f->tracker_count; i++)
+        f->trackers[i].services = f->trackers[i].activity->is_trace ? f->services : NULL;
+}
+
 #define STOPPING_MS 10000
 
 const struct figures *figures_take_at_stop(struct figures *at_stop, const struct figures *now)
@@ -322,6 +351,7 @@ const struct figures *figures_take_at_stop(struct figures *at_stop, const struct
     if (at_ms - d->newest_ms < STOPPING_MS)
         at_ms = d->newest_ms;
     figures_take(at_stop, d, now->settings, (at_ms / 1000 + 1) * 1000);
+    at_stop->services = now->services;
     return at_stop;
 }
 

@@ -86,16 +86,25 @@ static int64_t find_stale_since(const struct health *h, const struct figures *f)
     return since_ms == INT64_MAX ? 0 : since_ms;
 }
 
+static struct health_finding judge(const struct health_rule *rule, const struct figures *f)
+{
+    if (f->services)
+        return rule->judge_trace ? rule->judge_trace(f)
+                                 : (struct health_finding){.is_absent = true};
+    return rule->judge ? rule->judge(f) : (struct health_finding){.is_absent = true};
+}
+
 void health_judge(struct health *h, const struct figures *f)
 {
     h->level = h->at_once = LEVEL_OK;
-    h->passed = 0;
+    h->passed = h->absent = 0;
     for (int i = 0; i < HEALTH_RULES; i++) {
         struct health_finding *found = &h->findings[i];
 
-        *found = health_rules[i].judge(f);
+        *found = judge(&health_rules[i], f);
         join_trackers(found, f, i);
-        h->passed += found->level == LEVEL_OK && !found->is_unjudged;
+        h->passed += found->level == LEVEL_OK && !found->is_unjudged && !found->is_absent;
+        h->absent += found->is_absent;
         /* In most rules, UNKNOWN leaves the verdict to the other rules. */
         if (found->level > h->level &&
             (found->level != LEVEL_UNKNOWN || i == HEALTH_FRESHNESS || found->is_blind))
@@ -104,7 +113,7 @@ void health_judge(struct health *h, const struct figures *f)
             h->at_once = found->at_once;
     }
     for (int i = 0; i < HEALTH_RULES; i++)
-        h->findings[i].is_repeat = repeats(h, i);
+        h->findings[i].is_repeat = h->findings[i].is_absent || repeats(h, i);
     for (int level = LEVEL_CRIT, n = 0; level >= LEVEL_OK; level--)
         for (int i = 0; i < HEALTH_RULES; i++)
             if ((int)h->findings[i].level == level)
@@ -123,6 +132,11 @@ void health_take(struct figures *f)
     for (int i = 0; i < f->tracker_count; i++)
         health_take(&f->trackers[i]);
     health_judge(&f->health, f);
+}
+
+struct text_buffer health_passed(const struct health *h)
+{
+    return format_text("%d of %d rules passed", h->passed, HEALTH_RULES - h->absent);
 }
 
 /* ---- the level that the header shows ---- */

@@ -117,6 +117,95 @@ static bool find_unread_topic(const struct figures *f, struct note *note)
                         f->settings->topic, other);
 }
 
+/* ---- what a trace cannot see ---- */
+
+static bool find_topic_problem(const struct figures *f, struct note *note)
+{
+    const struct known_topic *first = NULL;
+    int others = 0;
+
+    for (size_t i = 0; f->services && i < f->services->topics->count; i++) {
+        const struct known_topic *topic = f->services->topics->items[i];
+
+        others += topic->problem && first;
+        first = topic->problem && !first ? topic : first;
+    }
+    return first && say(note, "The trace cannot read the topic %s%s: %s", first->name,
+                        others ? format_text(" and %d more", others).text : "", first->problem);
+}
+
+static bool find_no_services(const struct figures *f, struct note *note)
+{
+    return f->services && f->services->count == 0 &&
+           say(note,
+               "The trace has seen no consumer group that reads its topics; Kafka hides groups "
+               "from a user without the permission DESCRIBE");
+}
+
+/* The rule dlq has the recent ones. */
+static bool find_open_refusals(const struct figures *f, struct note *note)
+{
+    return f->services && f->services->refused > 0 &&
+           f->health.findings[HEALTH_DLQ].level == LEVEL_OK &&
+           say(note, "%s record%s still refused; monitor --refused lists them",
+               format_count(f->services->refused).text,
+               f->services->refused == 1 ? " is" : "s are");
+}
+
+static bool find_forgotten_refusals(const struct figures *f, struct note *note)
+{
+    return f->services && f->services->forgotten > 0 &&
+           say(note,
+               "The %s oldest dead letters are left out, so their records seem taken; raise "
+               "monitor.max_orders",
+               format_count(f->services->forgotten).text);
+}
+
+#define NAMES_MAX 5
+
+/* Appends the names of the services that `is_meant` picks. Returns false if there is none. */
+static bool add_services(const struct figures *f, bool (*is_meant)(const struct service *v),
+                         struct strbuf *out)
+{
+    int count = 0;
+
+    for (size_t i = 0; f->services && i < f->services->count; i++)
+        if (is_meant(&f->services->services[i]) && count++ < NAMES_MAX)
+            strbuf_addf(out, "%s%.100s", count > 1 ? ", " : "", f->services->services[i].name);
+    if (count > NAMES_MAX)
+        strbuf_addf(out, " and %d more", count - NAMES_MAX);
+    return count > 0;
+}
+
+static bool has_no_commits(const struct service *v)
+{
+    return v->group->line_ms == 0;
+}
+
+static bool find_unread_groups(const struct figures *f, struct note *note)
+{
+    LOCAL_STRBUF names = {0};
+
+    return add_services(f, has_no_commits, &names) &&
+           say(note,
+               "The commits of %s cannot be read, as those of a share group; only the dead letters "
+               "are known",
+               names.data);
+}
+
+static bool has_unknown_refusals(const struct service *v)
+{
+    return !v->knows_refusals && v->refused == 0;
+}
+
+static bool find_unknown_refusals(const struct figures *f, struct note *note)
+{
+    LOCAL_STRBUF names = {0};
+
+    return add_services(f, has_unknown_refusals, &names) &&
+           say(note, "Refusals by %s are unknown without a dead letter topic", names.data);
+}
+
 /* ---- what the figures leave out ---- */
 
 /* Such records count as processed in all figures. */
@@ -177,6 +266,12 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_EMPTY_TOPIC] = {"empty_topic", find_empty_topic, .is_doubt = true},
     [NOTE_OTHER_TOPIC] = {"other_topic", find_other_topic, .is_doubt = true},
     [NOTE_UNREAD_TOPIC] = {"unread_topic", find_unread_topic, .is_doubt = true},
+    [NOTE_TOPIC_PROBLEM] = {"topic_problem", find_topic_problem, .is_doubt = true},
+    [NOTE_NO_SERVICES] = {"no_services", find_no_services, .is_doubt = true},
+    [NOTE_OPEN_REFUSALS] = {"open_refusals", find_open_refusals, .is_doubt = true},
+    [NOTE_FORGOTTEN_REFUSALS] = {"forgotten_refusals", find_forgotten_refusals, .is_doubt = true},
+    [NOTE_UNREAD_GROUPS] = {"unread_groups", find_unread_groups, .is_on_screen = true},
+    [NOTE_UNKNOWN_REFUSALS] = {"unknown_refusals", find_unknown_refusals, .is_on_screen = true},
     [NOTE_ASSUMED] = {"assumed", find_assumed},
     [NOTE_UNREAD_LINES] = {"unread_lines", find_unread_lines, .is_on_screen = true},
     [NOTE_UNKNOWN_STATUS] = {"unknown_status", find_unknown_status},

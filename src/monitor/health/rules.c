@@ -2,12 +2,12 @@
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "base/utf8.h"
+#include "monitor/health/finding.h"
 #include "monitor/health/health.h"
+#include "monitor/health/trace_rules.h"
 #include "monitor/text/format.h"
 
 #define MIN_SAMPLE   20
@@ -17,62 +17,6 @@
 #define BURST_MIN    5
 #define BURST_SIGMAS 3.0
 
-__attribute__((format(printf, 2, 3))) static struct health_finding finding(enum level level,
-                                                                           const char *fmt, ...)
-{
-    struct health_finding f = {.level = level};
-    va_list ap;
-
-    va_start(ap, fmt);
-    vsnprintf(f.text, sizeof(f.text), fmt, ap);
-    va_end(ap);
-    utf8_trim(f.text);
-    return f;
-}
-
-/* A rule that has nothing to judge by raises no alarm, but it has not passed either. */
-static struct health_finding unjudged(struct health_finding found)
-{
-    found.is_unjudged = true;
-    return found;
-}
-
-/* Orders still arrive while the tracker has ended or cannot write its log. */
-static const char *at_least(const struct figures *f)
-{
-    return f->lag.is_outdated || (f->state >= FLOW_STOPPED && !f->is_part) ? "at least " : "";
-}
-
-/* For who does not know the program: what is wrong since when, how many wait, why, what to do. */
-__attribute__((format(printf, 6, 7))) static struct health_finding alarm(const struct figures *f,
-                                                                         enum level level,
-                                                                         const char *what,
-                                                                         int64_t age_ms, bool waits,
-                                                                         const char *fmt, ...)
-{
-    struct health_finding found = {
-        .level = level, .since_ms = f->now_ms - age_ms, .is_halt = waits};
-    const struct activity_log *log = &f->activity->log;
-    bool is_expiring = log->expiring_ms > 0 && log->newest_ms - log->expiring_ms < QUARTER_MS;
-    size_t len;
-    va_list ap;
-
-    len = (size_t)snprintf(found.text, sizeof(found.text), "%.300s since %s", what,
-                           figures_moment(f, found.since_ms, TO_MINUTES).text);
-    if (waits && f->lag.messages > 0)
-        len += (size_t)snprintf(found.text + len, sizeof(found.text) - len, ", %s%s order%s%s",
-                                at_least(f), format_count(f->lag.messages).text,
-                                f->lag.messages == 1 ? " waits" : "s wait",
-                                is_expiring ? " (Kafka will soon delete the first: raise "
-                                              "retention.ms)"
-                                            : "");
-    va_start(ap, fmt);
-    vsnprintf(found.text + len, sizeof(found.text) - len, fmt, ap);
-    va_end(ap);
-    utf8_trim(found.text);
-    return found;
-}
-
 static const struct reader *failed_reader(const struct figures *f)
 {
     if (f->events_reader.error)
@@ -80,7 +24,8 @@ static const struct reader *failed_reader(const struct figures *f)
     return f->log_reader.error ? &f->log_reader : NULL;
 }
 
-/* Advice names programs without a path: it is also read where they are installed, and on the page. */
+/* Advice names programs without a path: it is also read where they are installed, and on the
+ * page. */
 #define START "; start it again"
 
 static struct health_finding judge_ended(const struct figures *f)
@@ -89,27 +34,27 @@ static struct health_finding judge_ended(const struct figures *f)
     int64_t sign_ms = figures_min_known(f->log_age_ms, f->event_age_ms);
 
     if (f->state == FLOW_GONE)
-        return alarm(f, LEVEL_CRIT, "The tracker was killed or has crashed and has not run",
-                     f->gone_age_ms > sign_ms ? f->gone_age_ms : sign_ms, true, START);
-    return alarm(f, LEVEL_CRIT,
-                 f->has_failed ? "The tracker has ended with an error and has not run"
-                               : "The tracker was stopped and has not run",
-                 f->stop_age_ms, true, "%s%s" START, *why ? ": " : "", why);
+        return finding_alarm(f, LEVEL_CRIT, "The tracker was killed or has crashed and has not run",
+                             f->gone_age_ms > sign_ms ? f->gone_age_ms : sign_ms, true, START);
+    return finding_alarm(f, LEVEL_CRIT,
+                         f->has_failed ? "The tracker has ended with an error and has not run"
+                                       : "The tracker was stopped and has not run",
+                         f->stop_age_ms, true, "%s%s" START, *why ? ": " : "", why);
 }
 
 static struct health_finding judge_waiting(const struct figures *f)
 {
     if (f->events_reader.malformed)
-        return finding(LEVEL_UNKNOWN, "%" PRIu64 " lines read, none is a journal line",
-                       f->events_reader.malformed);
+        return finding_make(LEVEL_UNKNOWN, "%" PRIu64 " lines read, none is a journal line",
+                            f->events_reader.malformed);
     if (f->events_reader.state == READER_WAITING)
-        return finding(LEVEL_UNKNOWN, "%.400s not found", f->events_reader.path);
+        return finding_make(LEVEL_UNKNOWN, "%.400s not found", f->events_reader.path);
     /* Nobody writes to files that a rotation has created. */
     if (f->events_reader.writer != WRITER_THERE && f->events_reader.changed_ms > 0 &&
         f->now_ms - f->events_reader.changed_ms >= f->settings->stale_ms)
-        return alarm(f, LEVEL_CRIT, "The journal has been empty",
-                     f->now_ms - f->events_reader.changed_ms, true, START);
-    return finding(LEVEL_UNKNOWN, "nothing read yet");
+        return finding_alarm(f, LEVEL_CRIT, "The journal has been empty",
+                             f->now_ms - f->events_reader.changed_ms, true, START);
+    return finding_make(LEVEL_UNKNOWN, "nothing read yet");
 }
 
 /* Who else is in the group may explain where orders are. Comes before log->others. */
@@ -130,12 +75,12 @@ static const char *title_of_others(const struct figures *f)
 static struct health_finding judge_standby(const struct figures *f)
 {
     const struct activity_log *log = &f->activity->log;
-    struct health_finding found =
-        alarm(f, LEVEL_WARN, "Another tracker of the group has got all orders",
-              f->now_ms - log->revoked_ms, true,
-              "%s%s; if it should not run, end it: pwdx $(pgrep -x tracker) lists the folders of "
-              "those on its machine",
-              *log->others ? ": " : "", log->others);
+    struct health_finding found = finding_alarm(
+        f, LEVEL_WARN, "Another tracker of the group has got all orders",
+        f->now_ms - log->revoked_ms, true,
+        "%s%s; if it should not run, end it: pwdx $(pgrep -x tracker) lists the folders of "
+        "those on its machine",
+        *log->others ? ": " : "", log->others);
 
     if (f->now_ms - log->revoked_ms < QUARTER_MS)
         return found;
@@ -153,55 +98,58 @@ static struct health_finding judge_signs(const struct figures *f)
     /* A file that cannot be read hides the state of the tracker, unless other signs show it. */
     if (failed_reader(f) && f->state != FLOW_LIVE && f->state != FLOW_STOPPED &&
         f->state != FLOW_GONE)
-        return finding(LEVEL_UNKNOWN, "%.400s cannot be read", failed_reader(f)->path);
+        return finding_make(LEVEL_UNKNOWN, "%.400s cannot be read", failed_reader(f)->path);
+    if (f->services && f->state < FLOW_STOPPED)
+        return trace_rules_freshness(f);
     /* The tracker seems to be alive, but its flow broke off without any log line. */
     if (f->silence_ms >= 0 && f->state < FLOW_STUCK && !failed_reader(f))
-        return alarm(f, LEVEL_WARN, "No order has been done", f->event_age_ms, true,
-                     "; before, there were %s/s%s", format_rate(f->rate_before_silence).text,
-                     f->writer == WRITER_THERE ? ", and the tracker runs" : "");
+        return finding_alarm(f, LEVEL_WARN, "No order has been done", f->event_age_ms, true,
+                             "; before, there were %s/s%s",
+                             format_rate(f->rate_before_silence).text,
+                             f->writer == WRITER_THERE ? ", and the tracker runs" : "");
     switch (f->state) {
     case FLOW_WAITING:
         return judge_waiting(f);
     case FLOW_LIVE:
         if (f->ahead_ms > 0) /* by a minute, the end of the tracker would go unnoticed */
-            return finding(f->ahead_ms > MINUTE_MS ? LEVEL_UNKNOWN : LEVEL_OK,
-                           "clocks disagree: last event %s ahead",
-                           format_duration(f->ahead_ms).text);
-        return finding(LEVEL_OK, "last event %s ago", format_duration(f->event_age_ms).text);
+            return finding_make(f->ahead_ms > MINUTE_MS ? LEVEL_UNKNOWN : LEVEL_OK,
+                                "clocks disagree: last event %s ahead",
+                                format_duration(f->ahead_ms).text);
+        return finding_make(LEVEL_OK, "last event %s ago", format_duration(f->event_age_ms).text);
     case FLOW_IDLE:
         if (f->lag.messages > 0 && f->event_age_ms >= 0 && f->lag.age_ms > f->event_age_ms)
-            return finding(LEVEL_OK, "last event %s ago; %s ago the lag was %" PRId64,
-                           format_duration(f->event_age_ms).text,
-                           format_duration(f->lag.age_ms).text, f->lag.messages);
-        return finding(LEVEL_OK, f->lag.messages < 0   ? "idle: no partition assigned"
-                                 : f->lag.messages > 0 ? "orders wait, for less than a minute"
-                                                       : "idle: no order waits");
+            return finding_make(LEVEL_OK, "last event %s ago; %s ago the lag was %" PRId64,
+                                format_duration(f->event_age_ms).text,
+                                format_duration(f->lag.age_ms).text, f->lag.messages);
+        return finding_make(LEVEL_OK, f->lag.messages < 0   ? "idle: no partition assigned"
+                                      : f->lag.messages > 0 ? "orders wait, for less than a minute"
+                                                            : "idle: no order waits");
     case FLOW_QUIET:
         if (f->log_metrics && f->log_metrics->has_no_partition && f->kafka_down_ms < 0)
             return judge_standby(f);
         if (f->event_age_ms < 0)
-            return finding(LEVEL_UNKNOWN, "no event yet, lag unknown");
+            return finding_make(LEVEL_UNKNOWN, "no event yet, lag unknown");
         if (f->log_age_ms < 0 || f->log_reader.state == READER_NONE)
-            return finding(f->log_reader.state == READER_WAITING ? LEVEL_UNKNOWN : LEVEL_OK,
-                           "whether orders wait is unknown without a log: name it with --log");
-        return alarm(f, LEVEL_WARN, "No order has been done", f->event_age_ms, true,
-                     ", and whether some wait is unknown");
+            return finding_make(f->log_reader.state == READER_WAITING ? LEVEL_UNKNOWN : LEVEL_OK,
+                                "whether orders wait is unknown without a log: name it with --log");
+        return finding_alarm(f, LEVEL_WARN, "No order has been done", f->event_age_ms, true,
+                             ", and whether some wait is unknown");
     case FLOW_STUCK:
         if (f->activity->is_watched) /* some programs commit every few minutes only */
-            return alarm(f, age_ms / MINUTE_MS < 5 ? LEVEL_WARN : level,
-                         "The group has committed nothing", age_ms, true, "%s%s",
-                         title_of_others(f), f->activity->log.others);
-        return alarm(f, level, "No order has been done", age_ms, true, "%s%s",
-                     f->errors_60s > 0 ? ": " : "; the log says more: ",
-                     f->errors_60s > 0 ? f->activity->log.error : f->log_reader.path);
+            return finding_alarm(f, age_ms / MINUTE_MS < 5 ? LEVEL_WARN : level,
+                                 "The group has committed nothing", age_ms, true, "%s%s",
+                                 title_of_others(f), f->activity->log.others);
+        return finding_alarm(f, level, "No order has been done", age_ms, true, "%s%s",
+                             f->errors_60s > 0 ? ": " : "; the log says more: ",
+                             f->errors_60s > 0 ? f->activity->log.error : f->log_reader.path);
     case FLOW_STOPPED:
     case FLOW_GONE:
         return judge_ended(f);
     case FLOW_STALE:
         break;
     }
-    return alarm(f, LEVEL_CRIT, "There has been no sign of the tracker",
-                 figures_min_known(f->log_age_ms, f->event_age_ms), true, START);
+    return finding_alarm(f, LEVEL_CRIT, "There has been no sign of the tracker",
+                         figures_min_known(f->log_age_ms, f->event_age_ms), true, START);
 }
 
 static struct health_finding judge_freshness(const struct figures *f)
@@ -252,36 +200,38 @@ static struct health_finding judge_processor(const struct figures *f)
     const struct activity_log *log = &f->activity->log;
 
     if (f->state == FLOW_GONE)
-        return unjudged(finding(LEVEL_OK, "the tracker does not run"));
+        return finding_unjudged(finding_make(LEVEL_OK, "the tracker does not run"));
     if (f->processor_down_ms >= 0)
-        return alarm(f, LEVEL_CRIT, "Orders cannot be processed", down_ms(f), true, ": %s",
-                     *log->processor.why ? log->processor.why : "the handler is unavailable");
+        return finding_alarm(f, LEVEL_CRIT, "Orders cannot be processed", down_ms(f), true, ": %s",
+                             *log->processor.why ? log->processor.why
+                                                 : "the handler is unavailable");
     if (f->failing_ms >= 0)
-        return alarm(
+        return finding_alarm(
             f, f->failing_ms > MINUTE_MS / 2 && f->lag.messages > 0 ? LEVEL_CRIT : LEVEL_WARN,
             "The handler has processed no order", f->failing_ms, true, ": %s", log->retries.why);
     if (f->processor.in_flight < 0)
-        return finding(LEVEL_UNKNOWN, f->log_reader.state == READER_NONE
-                                          ? "not reported: there is no log"
-                                          : "not reported: no metrics in the log yet");
+        return finding_make(LEVEL_UNKNOWN, f->log_reader.state == READER_NONE
+                                               ? "not reported: there is no log"
+                                               : "not reported: no metrics in the log yet");
     if (f->processor.head_ms >= MINUTE_MS && f->needs_workers) /* it waits in the queue */
-        return alarm(f, LEVEL_WARN, "The handler has been too slow", f->processor.head_ms, true,
-                     ": it takes %s per order%s",
-                     format_latency(llround(f->processor.handler_ms)).text, handler_note(f).text);
+        return finding_alarm(f, LEVEL_WARN, "The handler has been too slow", f->processor.head_ms,
+                             true, ": it takes %s per order%s",
+                             format_latency(llround(f->processor.handler_ms)).text,
+                             handler_note(f).text);
     if (f->processor.head_ms >= MINUTE_MS) /* with none in progress, it waits for something else */
-        return alarm(f, LEVEL_WARN,
-                     f->processor.in_flight > 0 ? "The handler has not answered for an order"
-                                                : "An order has not been done",
-                     f->processor.head_ms, true,
-                     "; it is %s%sat offset %" PRId64 " of partition %" PRId64 "%s%s",
-                     f->processor.head_order, *f->processor.head_order ? " " : "",
-                     f->processor.head_offset, f->processor.head_partition, title_of_others(f),
-                     f->activity->log.others);
+        return finding_alarm(
+            f, LEVEL_WARN,
+            f->processor.in_flight > 0 ? "The handler has not answered for an order"
+                                       : "An order has not been done",
+            f->processor.head_ms, true,
+            "; it is %s%sat offset %" PRId64 " of partition %" PRId64 "%s%s",
+            f->processor.head_order, *f->processor.head_order ? " " : "", f->processor.head_offset,
+            f->processor.head_partition, title_of_others(f), f->activity->log.others);
     if (isfinite(f->processor.handler_ms))
-        return finding(LEVEL_OK, "handler %s per order, %" PRId64 " waiting%s",
-                       format_latency(llround(f->processor.handler_ms)).text, f->processor.waiting,
-                       handler_note(f).text);
-    return finding(LEVEL_OK, "%" PRId64 " in progress", f->processor.in_flight);
+        return finding_make(LEVEL_OK, "handler %s per order, %" PRId64 " waiting%s",
+                            format_latency(llround(f->processor.handler_ms)).text,
+                            f->processor.waiting, handler_note(f).text);
+    return finding_make(LEVEL_OK, "%" PRId64 " in progress", f->processor.in_flight);
 }
 
 static struct health_finding symptom(struct health_finding f)
@@ -305,36 +255,39 @@ static struct health_finding judge_progress(const struct figures *f)
     struct text_buffer what;
 
     if (f->kafka_down_ms >= 0 && f->state != FLOW_GONE) {
-        found = alarm(f, LEVEL_CRIT,
-                      log->is_unassigned ? "Kafka does not allow the tracker to read"
-                                         : "Kafka is unavailable",
-                      f->kafka_down_ms, true, "%s%s", *log->kafka.why ? ": " : "", log->kafka.why);
+        found = finding_alarm(f, LEVEL_CRIT,
+                              log->is_unassigned ? "Kafka does not allow the tracker to read"
+                                                 : "Kafka is unavailable",
+                              f->kafka_down_ms, true, "%s%s", *log->kafka.why ? ": " : "",
+                              log->kafka.why);
         found.at_once = LEVEL_CRIT; /* the log says so: it is no guess from figures */
         return found;
     }
+    if (f->services)
+        return trace_rules_progress(f);
     what = format_text("The group's offsets were reset: %s records have been processed again",
                        format_count(again->count).text);
     if (f->is_rewound || is_recent(f, again))
-        return alarm(
+        return finding_alarm(
             f, f->is_rewound && f->lag.messages ? LEVEL_CRIT : LEVEL_WARN, what.text,
             again->count ? f->now_ms - again->first_ms : 0, false,
             "%s; was anything done twice? jq -r 'select(.replay).order_id' %.400s lists them",
             f->is_rewound && f->lag.messages ? ", and more follow" : "", f->events_reader.path);
     if (is_recent(f, skips))
-        return alarm(f, LEVEL_WARN, "Records have been lost or left out",
-                     f->now_ms - skips->first_ms, false, " (%s of them): %s",
-                     format_count(skips->count).text, skips->why);
+        return finding_alarm(f, LEVEL_WARN, "Records have been lost or left out",
+                             f->now_ms - skips->first_ms, false, " (%s of them): %s",
+                             format_count(skips->count).text, skips->why);
     if (f->lag.messages < 0)
-        return finding(LEVEL_UNKNOWN, "lag not reported%s",
-                       f->log_reader.state == READER_NONE ? ": there is no log" : "");
+        return finding_make(LEVEL_UNKNOWN, "lag not reported%s",
+                            f->log_reader.state == READER_NONE ? ": there is no log" : "");
     if (f->lag.is_frozen)
-        return symptom(finding(LEVEL_CRIT, "%s%s orders wait, and none is done", at_least(f),
-                               format_count(f->lag.messages).text));
+        return symptom(finding_make(LEVEL_CRIT, "%s%s orders wait, and none is done",
+                                    finding_at_least(f), format_count(f->lag.messages).text));
     if (f->lag.is_outpaced)
-        return symptom(finding(LEVEL_WARN, "More orders come than are done: %s wait%s",
-                               format_count(f->lag.messages).text, handler_note(f).text));
-    return finding(LEVEL_OK, "lag %" PRId64 "%s%s", f->lag.messages, f->lag.trend ? ", " : "",
-                   f->lag.trend ? trend_texts[f->lag.trend] : "");
+        return symptom(finding_make(LEVEL_WARN, "More orders come than are done: %s wait%s",
+                                    format_count(f->lag.messages).text, handler_note(f).text));
+    return finding_make(LEVEL_OK, "lag %" PRId64 "%s%s", f->lag.messages, f->lag.trend ? ", " : "",
+                        f->lag.trend ? trend_texts[f->lag.trend] : "");
 }
 
 /* Finds a sudden rise of failures in the last 10 seconds. The last minute reacts late: when 5 %
@@ -381,19 +334,19 @@ static struct health_finding judge_success(const struct figures *f)
 
     if ((level > LEVEL_OK || burst > LEVEL_OK) && is_recent(f, &f->activity->refused) &&
         refused_lately(f, &still) > 0 && still == 0)
-        found = finding(LEVEL_OK, "all refused orders have been processed since");
+        found = finding_make(LEVEL_OK, "all refused orders have been processed since");
     else if (burst > level)
-        found = finding(burst, "Only %s of the orders have succeeded in 10 s (minimum %g %%)",
-                        format_percent(ten->success).text,
-                        burst == LEVEL_CRIT ? limits->success_crit : limits->success_warn);
+        found = finding_make(burst, "Only %s of the orders have succeeded in 10 s (minimum %g %%)",
+                             format_percent(ten->success).text,
+                             burst == LEVEL_CRIT ? limits->success_crit : limits->success_warn);
     else if (minute)
-        found = finding(level, "%s%s of the orders have succeeded in 60 s (minimum %g %%)",
-                        level > LEVEL_OK ? "Only " : "", shown.text, floor);
+        found = finding_make(level, "%s%s of the orders have succeeded in 60 s (minimum %g %%)",
+                             level > LEVEL_OK ? "Only " : "", shown.text, floor);
     else if (f->last_count < MIN_SAMPLE)
-        found = finding(LEVEL_UNKNOWN, "too few records so far: %d", f->last_count);
+        found = finding_make(LEVEL_UNKNOWN, "too few records so far: %d", f->last_count);
     else
-        found = finding(level, "%s%s of the last %d orders have succeeded (minimum %g %%)",
-                        level > LEVEL_OK ? "Only " : "", shown.text, f->last_count, floor);
+        found = finding_make(level, "%s%s of the last %d orders have succeeded (minimum %g %%)",
+                             level > LEVEL_OK ? "Only " : "", shown.text, f->last_count, floor);
     found.at_once = burst;
     return found;
 }
@@ -403,17 +356,17 @@ static struct health_finding judge_errors(const struct figures *f)
     const struct activity_log *log = &f->activity->log;
 
     if (f->errors_60s < 0)
-        return finding(LEVEL_UNKNOWN,
-                       f->log_reader.state == READER_NONE ? "no log to read" : "no log read");
+        return finding_make(LEVEL_UNKNOWN,
+                            f->log_reader.state == READER_NONE ? "no log to read" : "no log read");
     if (log->fatal_ms && f->now_ms - log->fatal_ms < MINUTE_MS)
-        return finding(LEVEL_CRIT, "FATAL in the log");
+        return finding_make(LEVEL_CRIT, "FATAL in the log");
     if (f->errors_60s > 0 && log->error_outage && !log->error_outage->first_ms && !log->stopped_ms)
-        return finding(LEVEL_OK, "the outage that caused the last error is over");
+        return finding_make(LEVEL_OK, "the outage that caused the last error is over");
     if (f->errors_60s > 0 && log->errors_in_a_row >= 3)
-        return finding(LEVEL_CRIT, "The tracker reports errors: %s", log->error);
+        return finding_make(LEVEL_CRIT, "The tracker reports errors: %s", log->error);
     if (f->errors_60s > 0)
-        return finding(LEVEL_WARN, "The tracker reports an error: %s", log->error);
-    return finding(LEVEL_OK, "no ERROR line in 60 s");
+        return finding_make(LEVEL_WARN, "The tracker reports an error: %s", log->error);
+    return finding_make(LEVEL_OK, "no ERROR line in 60 s");
 }
 
 #define DETECT "if their format has changed, tracker --detect proposes settings"
@@ -458,9 +411,9 @@ static struct health_finding judge_dlq(const struct figures *f)
     char why[500];
 
     if (f->minute.dlq < 0)
-        return finding(LEVEL_UNKNOWN, "not known");
+        return finding_make(LEVEL_UNKNOWN, "not known");
     if (f->minute.dlq == 0 && !is_recent(f, refused))
-        return finding(LEVEL_OK, "none in 15 min");
+        return finding_make(LEVEL_OK, "none in 15 min");
     orders = refused_lately(f, &still);
     is_over = (orders > 0 && still == 0) || f->minute.dlq == 0;
     what = format_text("%s order%s %s refused", format_count(orders).text, orders == 1 ? "" : "s",
@@ -471,13 +424,13 @@ static struct health_finding judge_dlq(const struct figures *f)
         *part.text = '\0';
     explain_refusal(f, why, sizeof(why));
     if (!is_over)
-        found = alarm(f, is_minute || has_burst ? LEVEL_CRIT : LEVEL_WARN, what.text,
-                      f->now_ms - refused->first_ms, false, "%s: %s", part.text, why);
+        found = finding_alarm(f, is_minute || has_burst ? LEVEL_CRIT : LEVEL_WARN, what.text,
+                              f->now_ms - refused->first_ms, false, "%s: %s", part.text, why);
     else
-        found = finding(LEVEL_WARN, "%s %s %s%s%s%s%s%s", what.text, is_moment ? "at" : "from",
-                        first.text, is_moment ? "" : " to ", is_moment ? "" : last.text,
-                        still ? part.text : ", all processed since", still ? ": " : "",
-                        still ? why : "");
+        found = finding_make(LEVEL_WARN, "%s %s %s%s%s%s%s%s", what.text, is_moment ? "at" : "from",
+                             first.text, is_moment ? "" : " to ", is_moment ? "" : last.text,
+                             still ? part.text : ", all processed since", still ? ": " : "",
+                             still ? why : "");
     found.since_ms = refused->first_ms;
     found.at_once = has_burst ? LEVEL_CRIT : LEVEL_OK;
     return found;
@@ -506,24 +459,24 @@ static struct health_finding judge_delay(const struct figures *f)
     struct delay delay;
 
     if (p99 < 0)
-        return finding(LEVEL_UNKNOWN, "too few orders so far");
+        return finding_make(LEVEL_UNKNOWN, "too few orders so far");
     if (level > LEVEL_OK && is_minute && f->start_age_ms >= 0 &&
         (f->is_backlog || f->start_age_ms < LATENCY_MS))
-        return finding(LEVEL_OK, "orders from before the start are processed");
+        return finding_make(LEVEL_OK, "orders from before the start are processed");
     if (f->activity->is_watched) /* other programs commit every few seconds */
-        return finding(LEVEL_OK, "orders are committed within %s", format_latency(p99).text);
+        return finding_make(LEVEL_OK, "orders are committed within %s", format_latency(p99).text);
     if (level == LEVEL_OK)
-        return finding(level, "orders are done within %s", format_latency(p99).text);
+        return finding_make(level, "orders are done within %s", format_latency(p99).text);
     if (is_delay_over(f))
-        return finding(LEVEL_OK, "the newest orders are in time");
+        return finding_make(LEVEL_OK, "the newest orders are in time");
     delay = delays_latest(&f->activity->delays, f->now_ms, 0);
-    return alarm(f, level, "Orders are delayed", delay.first_ms ? f->now_ms - delay.first_ms : p99,
-                 true, ": they are done %s after they were made%s%s%s", format_latency(p99).text,
-                 isfinite(f->processor.handler_ms) ? ", the handler takes " : "",
-                 isfinite(f->processor.handler_ms)
-                     ? format_latency(llround(f->processor.handler_ms)).text
-                     : "",
-                 handler_note(f).text);
+    return finding_alarm(
+        f, level, "Orders are delayed", delay.first_ms ? f->now_ms - delay.first_ms : p99, true,
+        ": they are done %s after they were made%s%s%s", format_latency(p99).text,
+        isfinite(f->processor.handler_ms) ? ", the handler takes " : "",
+        isfinite(f->processor.handler_ms) ? format_latency(llround(f->processor.handler_ms)).text
+                                          : "",
+        handler_note(f).text);
 }
 
 /* In a steady flow, some orders always wait. */
@@ -554,10 +507,10 @@ static struct health_finding judge_latency(const struct figures *f)
         when = delays_latest(&f->activity->delays, f->now_ms, ACTIVITY_OUTAGE_MS);
     if (when.last_ms < o->first_ms) /* an outage, or late orders that are spread evenly */
         when = (struct delay){o->first_ms, o->last_ms};
-    found = symptom(finding(LEVEL_WARN, "%s %s-%s%s", what,
-                            figures_moment(f, when.first_ms, TO_MINUTES).text,
-                            figures_moment(f, when.last_ms, TO_MINUTES).text,
-                            is_caught_up(f) ? "; all orders are caught up" : ""));
+    found = symptom(finding_make(LEVEL_WARN, "%s %s-%s%s", what,
+                                 figures_moment(f, when.first_ms, TO_MINUTES).text,
+                                 figures_moment(f, when.last_ms, TO_MINUTES).text,
+                                 is_caught_up(f) ? "; all orders are caught up" : ""));
     found.since_ms = when.first_ms;
     return found;
 }
@@ -566,15 +519,15 @@ static struct health_finding judge_latency(const struct figures *f)
 static struct health_finding judge_integrity(const struct figures *f)
 {
     if (f->is_part)
-        return finding(LEVEL_OK, "checked over all journals together");
+        return finding_make(LEVEL_OK, "checked over all journals together");
     if (f->gaps_15m < 0)
-        return finding(LEVEL_UNKNOWN,
-                       f->event_age_ms < 0 ? "nothing read yet" : "known when the history is read");
+        return finding_make(LEVEL_UNKNOWN, f->event_age_ms < 0 ? "nothing read yet"
+                                                               : "known when the history is read");
     if (f->gaps_15m > 0)
-        return finding(f->has_large_gap ? LEVEL_CRIT : LEVEL_WARN,
-                       "%" PRId64 " records of the last 15 min have no line in the journal",
-                       f->gaps_15m);
-    return finding(LEVEL_OK, "no gap in 15 min");
+        return finding_make(f->has_large_gap ? LEVEL_CRIT : LEVEL_WARN,
+                            "%" PRId64 " records of the last 15 min have no line in the journal",
+                            f->gaps_15m);
+    return finding_make(LEVEL_OK, "no gap in 15 min");
 }
 
 static struct health_finding judge_reader(const struct figures *f)
@@ -583,22 +536,23 @@ static struct health_finding judge_reader(const struct figures *f)
     struct health_finding found;
 
     if (failed) {
-        found =
-            finding(LEVEL_UNKNOWN, "cannot read %.400s: %s", failed->path, strerror(failed->error));
+        found = finding_make(LEVEL_UNKNOWN, "cannot read %.400s: %s", failed->path,
+                             strerror(failed->error));
         found.is_blind = true;
         return found;
     }
     /* A tracker creates its journal before it does anything else. */
     if (f->events_reader.state == READER_WAITING && f->log_reader.state == READER_OPEN &&
         f->log_age_ms >= 0 && f->log_age_ms < f->settings->stale_ms)
-        return finding(LEVEL_WARN, "%.400s is missing, although the log is being written",
-                       f->events_reader.path);
+        return finding_make(LEVEL_WARN, "%.400s is missing, although the log is being written",
+                            f->events_reader.path);
     if (f->is_catching_up)
-        return finding(LEVEL_UNKNOWN, "reading history, %d %% done", (int)(f->read_share * 100));
+        return finding_make(LEVEL_UNKNOWN, "reading history, %d %% done",
+                            (int)(f->read_share * 100));
     if (f->read_lag_ms > READ_LAG_MS)
-        return finding(LEVEL_WARN, "%.1f s behind: figures are late",
-                       (double)f->read_lag_ms / 1000.0);
-    return finding(LEVEL_OK, "the monitor has read everything");
+        return finding_make(LEVEL_WARN, "%.1f s behind: figures are late",
+                            (double)f->read_lag_ms / 1000.0);
+    return finding_make(LEVEL_OK, "the monitor has read everything");
 }
 
 /* Warns while there is time to make room: when the disk has none for another journal like this. */
@@ -608,13 +562,14 @@ static struct health_finding judge_disk(const struct figures *f)
     const struct spell *blocked = &f->activity->log.journal;
 
     if (blocked->first_ms && f->state < FLOW_STOPPED)
-        return alarm(f, LEVEL_CRIT, "No order can be done", f->now_ms - blocked->first_ms, true,
-                     ": %s", blocked->why);
+        return finding_alarm(f, LEVEL_CRIT,
+                             f->services ? "The trace can record nothing" : "No order can be done",
+                             f->now_ms - blocked->first_ms, true, ": %s", blocked->why);
     if (f->disk_free < 0)
-        return finding(LEVEL_OK, "each tracker has its own, or no journal yet");
+        return finding_make(LEVEL_OK, "each tracker has its own, or no journal yet");
     if (f->disk_free >= f->journal_bytes && f->disk_free >= f->events_reader.disk_size / 50)
-        return finding(LEVEL_OK, "%s free for the journal", left.text);
-    return finding(
+        return finding_make(LEVEL_OK, "%s free for the journal", left.text);
+    return finding_make(
         f->disk_free > 0 ? LEVEL_WARN : LEVEL_CRIT,
         "The disk is nearly full: %s free for %.400s, which has %s; move or delete old files",
         left.text, f->events_reader.path, format_bytes((double)f->journal_bytes).text);
@@ -627,33 +582,34 @@ static struct health_finding judge_overdue(const struct figures *f)
     char text[200];
 
     if (!f->order_table || (!is_set && (!f->order_table->overdue || *f->order_table->lacks)))
-        return finding(LEVEL_OK, "no alarm: order.overdue_after is not set");
+        return finding_make(LEVEL_OK, "no alarm: order.overdue_after is not set");
     if (*f->order_table->lacks)
-        return unjudged(
-            finding(LEVEL_OK, "unknown, as these journals lack %s", f->order_table->lacks));
+        return finding_unjudged(
+            finding_make(LEVEL_OK, "unknown, as these journals lack %s", f->order_table->lacks));
     if (!f->order_table->overdue && f->order_table->not_followed) /* those that wait longest */
-        return finding(LEVEL_WARN, "%s open orders are not followed: raise monitor.max_orders",
-                       format_count(f->order_table->not_followed).text);
+        return finding_make(LEVEL_WARN, "%s open orders are not followed: raise monitor.max_orders",
+                            format_count(f->order_table->not_followed).text);
     if (!f->order_table->overdue && *f->order_table->unknown_limit)
-        return finding(LEVEL_OK, "no order was ever \"%s\", as order.overdue_after says",
-                       f->order_table->unknown_limit);
+        return finding_make(LEVEL_OK, "no order was ever \"%s\", as order.overdue_after says",
+                            f->order_table->unknown_limit);
     if (!f->order_table->overdue)
-        return finding(LEVEL_OK, "no order waits too long");
+        return finding_make(LEVEL_OK, "no order waits too long");
     order_summary_first_overdue(f->order_table, f->now_ms, text, sizeof(text));
-    return is_set ? finding(LEVEL_WARN, "%s", text)
-                  : finding(LEVEL_OK, "%s; no alarm: order.overdue_after is not set", text);
+    return is_set ? finding_make(LEVEL_WARN, "%s", text)
+                  : finding_make(LEVEL_OK, "%s; no alarm: order.overdue_after is not set", text);
 }
 
 const struct health_rule health_rules[HEALTH_RULES] = {
-    [HEALTH_DISK] = {"disk", judge_disk},
-    [HEALTH_FRESHNESS] = {"freshness", judge_freshness},
-    [HEALTH_PROCESSOR] = {"processor", judge_processor},
-    [HEALTH_PROGRESS] = {"progress", judge_progress},
-    [HEALTH_SUCCESS] = {"success", judge_success},
-    [HEALTH_ERRORS] = {"errors", judge_errors},
-    [HEALTH_DLQ] = {"dlq", judge_dlq},
-    [HEALTH_LATENCY] = {"latency", judge_latency},
-    [HEALTH_INTEGRITY] = {"integrity", judge_integrity},
-    [HEALTH_OVERDUE] = {"overdue", judge_overdue},
-    [HEALTH_READER] = {"reader", judge_reader},
+    [HEALTH_DISK] = {"disk", judge_disk, judge_disk},
+    [HEALTH_FRESHNESS] = {"freshness", judge_freshness, judge_freshness},
+    [HEALTH_PROCESSOR] = {"processor", judge_processor, NULL},
+    [HEALTH_PROGRESS] = {"progress", judge_progress, judge_progress},
+    [HEALTH_SERVICES] = {"services", NULL, trace_rules_services},
+    [HEALTH_SUCCESS] = {"success", judge_success, NULL},
+    [HEALTH_ERRORS] = {"errors", judge_errors, judge_errors},
+    [HEALTH_DLQ] = {"dlq", judge_dlq, trace_rules_refusals},
+    [HEALTH_LATENCY] = {"latency", judge_latency, NULL},
+    [HEALTH_INTEGRITY] = {"integrity", judge_integrity, judge_integrity},
+    [HEALTH_OVERDUE] = {"overdue", judge_overdue, judge_overdue},
+    [HEALTH_READER] = {"reader", judge_reader, judge_reader},
 };

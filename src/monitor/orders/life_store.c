@@ -63,6 +63,17 @@ struct life *life_find(const struct life_store *s, const char *id, const char *c
     return NULL;
 }
 
+struct life *life_find_hash(const struct life_store *s, uint64_t hash, int bits)
+{
+    for (size_t i = hash & (s->slot_count - 1); s->tags && s->tags[i]; i = next_slot(s, i)) {
+        struct life *o = life_at(s, s->slots[i]);
+
+        if ((stable_hash(0, life_id(o), strlen(life_id(o))) ^ hash) << (64 - bits) == 0)
+            return o;
+    }
+    return NULL;
+}
+
 /* Writes where the order is. `before` is what its slot says until then, or -1 if it has none. */
 static void set_slot(struct life_store *s, const struct life *o, ptrdiff_t before)
 {

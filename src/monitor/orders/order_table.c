@@ -10,6 +10,7 @@
 #include "base/stable_hash.h"
 #include "base/utf8.h"
 #include "monitor/orders/life_store.h"
+#include "monitor/orders/record_list.h"
 
 #define NOT_TODAY  INT64_MAX /* as midnight: no order came since then */
 #define BYTES_EACH 100       /* so many may an order take on average */
@@ -263,12 +264,13 @@ void order_table_add(struct order_table *l, const struct journal_line *line,
     if (!l->known.since_ms || line->timestamp_ms < l->known.since_ms)
         l->known.since_ms = line->timestamp_ms;
     l->known.had_others |= line->elsewhere > 0;
-    if (line->kind != JOURNAL_MESSAGE || !journal_line_id(line, id))
+    if (line->kind != JOURNAL_MESSAGE || line->trace == TRACE_COPY || !journal_line_id(line, id))
         return;
     if (bytes_of(l) > l->room)
         make_room(l, false);
     e = order_table_event(l, line, order);
-    o = find(l, id, order->customer, topic_hash, &is_second);
+    /* The topics of a trace belong to one shop, which may write its customers in several ways. */
+    o = find(l, id, line->trace ? "" : order->customer, topic_hash, &is_second);
     if (o) {
         changed = *o;
         memcpy(events, o->events, o->count * sizeof(e));
@@ -408,6 +410,13 @@ bool order_table_find(const struct order_table *l, const char *id, struct listed
         return false;
     *order = order_for(l, o, &stay);
     return true;
+}
+
+const char *order_table_id_of(const struct order_table *l, uint64_t hash)
+{
+    const struct life *o = life_find_hash(&l->orders, hash, RECORD_ORDER_BITS);
+
+    return o ? life_id(o) : NULL;
 }
 
 size_t order_table_list(const struct order_table *l, int status, size_t max,

@@ -134,7 +134,10 @@ void story_add(struct story *s, const char *line, size_t len)
         !journal_line_id(&event.parsed, id))
         return;
     journal_line_order(&event.parsed, &order);
+    if (event.parsed.trace == TRACE_COPY) /* it is no step of the order */
+        order.status[0] = '\0';
     event.life = order_table_event(s->order_table, &event.parsed, &order);
+    event.life.is_deletion &= event.parsed.trace != TRACE_COPY;
     if (!is_about(s, id, order.customer) || event.life.at_ms < s->since_ms ||
         has_line(s, line, len))
         return;
@@ -177,8 +180,8 @@ struct story_part *story_parts(struct story *s, size_t *count)
             end++;
         if (!s->is_sorted)
             life_sort(events, end - from, sizeof(*events));
-        p->events = events;
-        p->count = end - from;
+        p->events = p->all = events;
+        p->count = p->all_count = end - from;
         p->stay = life_follow(events, p->count, sizeof(*events), NULL, NULL);
         p->at_ms = p->stay.is_there ? p->stay.since_ms : life_time(&events[p->count - 1].life);
         at = life_details(events, p->count, sizeof(*events));
@@ -198,4 +201,12 @@ struct story_part *story_parts(struct story *s, size_t *count)
         unconfirmed_add(&s->unconfirmed, &s->events[i % s->count].parsed);
     s->is_sorted = true;
     return parts;
+}
+
+bool story_is_traced(const struct story *s)
+{
+    for (size_t i = 0; s->services && i < s->count; i++)
+        if (s->events[i].parsed.trace != TRACE_NONE)
+            return true;
+    return false;
 }

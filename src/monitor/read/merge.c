@@ -68,7 +68,8 @@ static void add_line(void *self, const struct tail_line *text)
         m->sources[entry.source].malformed++;
         return;
     }
-    if (line.kind == JOURNAL_MESSAGE && line.timestamp_ms < m->since_ms)
+    if (line.kind == JOURNAL_STATE ||
+        (line.kind == JOURNAL_MESSAGE && line.timestamp_ms < m->since_ms))
         return;
     topic_len = line.topic.kind == JSON_STRING ? line.topic.len : 0;
     entry.partition = partition_get(&m->partitions, line.topic.text, topic_len, line.partition);

@@ -59,6 +59,7 @@ int order_search_begin(struct order_search *s, const struct trackers *t, const c
         s->needle = make_needle(s->story.id);
         s->needle_len = strlen(s->needle);
         s->customer.is_customer = true;
+        s->story.services = s->customer.services = t->services;
         s->story.since_ms = s->customer.since_ms = since_ms;
     } else {
         s->refused = refused_new(since_ms);

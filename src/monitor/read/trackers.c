@@ -1,6 +1,7 @@
 #include "monitor/read/trackers.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <glob.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -18,6 +19,7 @@
 #include "record/log_line.h"
 
 #define SEARCH_EVERY_MS 1000
+#define HEAD_BYTES      64 /* of a journal: its first timestamp and event_type */
 #define HISTORY_MS      20 /* pause between two slices of history: limits them to half a core */
 
 /* ---- what a pattern matches ---- */
@@ -75,6 +77,32 @@ static void find_matches(struct matches *m, const char *pattern)
     globfree(&found);
 }
 
+static bool begins_with_trace(const char *path)
+{
+    LOCAL_FD fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    LOCAL_STRBUF head = {0};
+
+    return fd >= 0 && disk_read(fd, 0, HEAD_BYTES, &head) > 0 &&
+           strstr(head.data, "Z\",\"event_type\":\"trace.");
+}
+
+bool trackers_find_trace(const struct tracker_source *sources, int count)
+{
+    bool is_found = false;
+
+    for (int i = 0; i < count; i++) {
+        struct matches m = {0};
+
+        find_matches(&m, sources[i].events);
+        for (size_t k = 0; k < m.count; k++) {
+            is_found |= begins_with_trace(m.paths[k]);
+            free(m.paths[k]);
+        }
+        free(m.paths);
+    }
+    return is_found;
+}
+
 /* ---- one tracker ---- */
 
 static const char *path_of(const struct follow *f)
@@ -99,10 +127,16 @@ static void on_event(void *self, const struct tail_line *line)
 
     if (f->all->also.line)
         f->all->also.line(f->all->also.self, line);
-    if (journal_line_parse(&parsed, line->text, line->len) < 0)
+    if (journal_line_parse(&parsed, line->text, line->len) < 0) {
         activity_bad_event(f->activity, line->text, line->len, &place, line->is_torn, now_ms);
-    else if (parsed.timestamp_ms >= f->activity->since_ms)
-        activity_event(f->activity, &parsed, &place, now_ms);
+        return;
+    }
+    /* A line about a group holds until the next one, however old it is. */
+    if (parsed.timestamp_ms < f->activity->since_ms && parsed.kind != JOURNAL_STATE)
+        return;
+    if (f->all->services)
+        services_add(f->all->services, &parsed);
+    activity_event(f->activity, &parsed, &place, now_ms);
 }
 
 static void on_log_line(void *self, const struct tail_line *line)
@@ -141,6 +175,7 @@ static struct follow *follow(const struct trackers *t, const struct tracker_sour
     activity->since_ms = t->since_ms;
     activity->late_ms = t->late_ms;
     activity->order_table = t->order_table;
+    activity->services = t->services;
     free(log);
     return f;
 }
@@ -172,6 +207,8 @@ static void on_old_event(void *self, const struct tail_line *line)
     struct journal_order order = {.has_total = false};
     bool is_valid = journal_line_parse(&parsed, line->text, line->len) == 0;
 
+    if (is_valid && f->all->services)
+        services_add(f->all->services, &parsed);
     if (f->activity->history.is_reading && f->older.at == 0) {
         if (is_valid)
             activity_event(f->activity, &parsed, NULL, clock_wall_ms(f->all->clock));
@@ -286,7 +323,7 @@ static void add(struct trackers *t, const struct tracker_source *source, const c
             strbuf_addf(&f->older.problems, "monitor: %s: %s\n", path, e.text);
         journal_files_sort(&f->older, path, t->since_ms);
     }
-    if (t->since_ms || t->starts_near_end)
+    if (t->since_ms ? !t->is_trace : t->starts_near_end)
         start_near_end(f);
     if (t->skips_history)
         skip_history(f);
@@ -371,6 +408,7 @@ void trackers_open(struct trackers *t)
         t->whole->since_ms = t->since_ms;
         t->whole->late_ms = t->late_ms;
         t->whole->order_table = t->order_table;
+        t->whole->services = t->services;
     }
     search(t);
     if (t->count == 0)
@@ -396,6 +434,7 @@ struct activity *trackers_activity(const struct trackers *t)
 static void find_lacks(const struct trackers *t, char *out, size_t size)
 {
     bool is_partial = false;
+    bool is_behind = false;
     bool runs = false;
     int64_t here = 0;
     int64_t before = 0; /* what those that have stopped had: it counts only if none runs */
@@ -405,6 +444,7 @@ static void find_lacks(const struct trackers *t, char *out, size_t size)
         const struct activity_log *log = &t->items[i]->activity->log;
 
         is_partial |= t->items[i]->older.at < t->items[i]->older.count;
+        is_behind |= log->metrics.is_catching_up;
         runs |= !log->stopped_ms;
         *(log->stopped_ms ? &before : &here) += log->metrics.assigned;
         all = log->metrics.topic_partitions > all ? log->metrics.topic_partitions : all;
@@ -412,6 +452,8 @@ static void find_lacks(const struct trackers *t, char *out, size_t size)
     here = runs ? here : before;
     if (is_partial)
         snprintf(out, size, "older lines, which are being read");
+    else if (is_behind)
+        snprintf(out, size, "records that the trace is still reading");
     else if (here < all)
         snprintf(out, size, "%" PRId64 " of %" PRId64 " partitions", all - here, all);
     else if (t->count == 1 && order_table_last(t->order_table)->had_others)
@@ -449,6 +491,24 @@ void trackers_skip_history(struct trackers *t)
 {
     for (int i = 0; i < t->count; i++)
         skip_history(t->items[i]);
+}
+
+int trackers_percent(const struct trackers *t)
+{
+    int64_t done = 0;
+    int64_t all = 0;
+    bool is_read = true;
+
+    for (int i = 0; i < t->count; i++) {
+        const struct follow *f = t->items[i];
+        const struct reader *r = &f->activity->events_reader;
+        int64_t size;
+
+        done += journal_files_position(&f->older, &size) + r->size - r->behind;
+        all += size + r->size;
+        is_read &= f->older.at == f->older.count && (r->was_at_end || r->state != READER_OPEN);
+    }
+    return is_read ? 100 : done < all ? (int)(done * 100 / all) : 99;
 }
 
 void trackers_take_problems(struct trackers *t, struct strbuf *out)

@@ -126,6 +126,8 @@ static void add_labelled(struct writer *w, const char *label, const char *value,
 
 static void add_outcomes(struct writer *w, const struct figures *t)
 {
+    if (t->services) /* a trace knows no outcome, and must not add to those of trackers */
+        return;
     add_labelled(w, "outcome", "processed", t->ok);
     if (t->total.dlq < 0) {
         add_labelled(w, "outcome", "failed", t->total.failed);
@@ -139,7 +141,7 @@ static void add_failures(struct writer *w, const struct figures *t)
 {
     const uint64_t *failed_by = t->activity->failed_by;
 
-    if (t->total.received < 0)
+    if (t->total.received < 0 || t->services)
         return;
     for (int i = RECORD_REASON_NONE + 1; i < RECORD_REASON_COUNT; i++)
         add_labelled(w, "reason", record_reason_name((enum record_reason)i), (int64_t)failed_by[i]);
@@ -158,6 +160,8 @@ static void add_latency(struct writer *w, const struct figures *t)
                   {"60.0", 60000}, {"300.0", 300000}};
     const struct histogram *h = &t->activity->latency_total;
 
+    if (t->services)
+        return;
     w->suffix = "_bucket";
     for (size_t i = 0; i < sizeof(bounds) / sizeof(bounds[0]); i++)
         add_labelled(w, "le", bounds[i].le, (int64_t)histogram_count_to(h, bounds[i].ms));
@@ -285,6 +289,88 @@ static void write_orders(struct writer *w)
     }
 }
 
+/* ---- the services of a trace ---- */
+
+/* Each returns -1 if it is not known. */
+static int64_t waiting_of(const struct service *v)
+{
+    return v->topic_count ? v->waiting : -1;
+}
+
+static int64_t waiting_orders_of(const struct service *v)
+{
+    return v->topic_count ? v->waiting_orders : -1;
+}
+
+static int64_t retrying_of(const struct service *v)
+{
+    return v->retrying;
+}
+
+static int64_t refused_of(const struct service *v)
+{
+    return v->knows_refusals || v->refused ? v->refused : -1;
+}
+
+static int64_t missed_of(const struct service *v)
+{
+    return v->topic_count ? v->missed : -1;
+}
+
+static int64_t members_of(const struct service *v)
+{
+    return v->group->pace.members;
+}
+
+static int64_t stuck_of(const struct service *v)
+{
+    return v->topic_count ? v->state == GROUP_STUCK || v->beyond_log : -1;
+}
+
+static const struct {
+    const char *family, *help;
+    int64_t (*value)(const struct service *v);
+} service_gauges[] = {
+    {"service_waiting_records", "Records that the service has not committed.", waiting_of},
+    {"service_waiting_orders", "Orders to which these records belong.", waiting_orders_of},
+    {"service_retrying_records", "Records that wait on a retry topic of the service.", retrying_of},
+    {"service_refused_records", "Dead letters of the service that were not sent again.",
+     refused_of},
+    {"service_missed_records", "Records that Kafka deleted before the service had committed them.",
+     missed_of},
+    {"service_members", "Members of the service's consumer group.", members_of},
+    {"service_stuck", "Whether records have waited for much longer than the service usually needs.",
+     stuck_of},
+};
+
+/* While history is read, the counts are too small, and would look like a recovery. */
+static void write_services(struct writer *w)
+{
+    const struct service_summary *s = w->all->services;
+    size_t count = w->all->totals_complete ? s->count : 0;
+
+    for (size_t k = 0; k < sizeof(service_gauges) / sizeof(*service_gauges); k++) {
+        begin(w, service_gauges[k].family, "gauge", service_gauges[k].help);
+        for (size_t i = 0; i < count; i++)
+            add_labelled(w, "service", s->services[i].name,
+                         service_gauges[k].value(&s->services[i]));
+    }
+    begin(w, "service_oldest_waiting_seconds", "gauge",
+          "Age of the oldest record that the service has not committed; 0 if none waits.");
+    for (const struct service *v = s->services; v < s->services + count; v++) {
+        int64_t age_ms =
+            v->oldest_waiting_ms ? figures_age(s->known_until_ms, v->oldest_waiting_ms) : 0;
+
+        add_label(w, "service", v->name);
+        add_seconds(w, v->topic_count ? (double)age_ms : -1);
+    }
+    begin(w, "trace_refused_records", "gauge",
+          "Dead letters that were not sent again, also those of no known service.");
+    add_int(w, w->all->totals_complete ? s->refused : -1);
+    begin(w, "trace_lag_records", "gauge", "Records that the trace itself has not read yet.");
+    add_int(w, w->all->state < FLOW_STOPPED ? w->all->lag.messages : -1);
+}
+
 /* ---- all ---- */
 
 static bool is_running(const struct figures *t)
@@ -313,9 +399,13 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     begin(&w, "last_record_age_seconds", "gauge", "Age of the newest line.");
     add_seconds(&w, (double)f->event_age_ms);
     write_orders(&w);
+    if (f->services)
+        write_services(&w);
     begin(&w, "health", "gauge", "Finding of each rule: 0 ok, 1 warn, 2 crit, 3 unknown.");
     for (int i = 0; i < HEALTH_RULES; i++)
-        add_labelled(&w, "rule", health_rules[i].name, level_statuses[f->health.findings[i].level]);
+        if (!f->health.findings[i].is_absent)
+            add_labelled(&w, "rule", health_rules[i].name,
+                         level_statuses[f->health.findings[i].level]);
     if (format != METRICS_CLASSIC)
         strbuf_adds(out, "# EOF\n");
     strbuf_release(&w.labels);

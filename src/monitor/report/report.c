@@ -13,6 +13,7 @@
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
 #include "monitor/report/order_table_text.h"
+#include "monitor/report/services_report.h"
 #include "monitor/text/format.h"
 
 #define LISTED_MAX 3 /* rows of a list */
@@ -38,8 +39,7 @@ static void text_health(const struct figures *f, struct strbuf *out)
     char at[RFC3339_SIZE];
 
     rfc3339_format(f->now_ms, at);
-    line(out, "health:", "%s (%d of %d rules passed)", level_names[f->health.level],
-         f->health.passed, HEALTH_RULES);
+    line(out, "health:", "%s (%s)", level_names[f->health.level], health_passed(&f->health).text);
     line(out, "at:", "%s", at);
     line(out, "state:", "%s%s", flow_state_names[f->state],
          f->is_simulated ? ", SIMULATED: no code of yours gets the orders" : "");
@@ -66,10 +66,12 @@ static void text_flow(const struct figures *f, struct strbuf *out)
     line(out, "rate 10 s:", "%s msg/s", format_rate(f->rate_10s).text);
     line(out, "received:", "%s%s", f->totals_complete || f->total.received < 0 ? "" : ">= ",
          format_count(f->total.received).text);
-    line(out, "failed:", "%s (60 s: %s)", format_count(f->total.failed).text,
-         format_count(f->minute.failed).text);
-    line(out, "dead-lettered:", "%s (60 s: %s)", format_count_or_na(f->total.dlq).text,
-         format_count_or_na(f->minute.dlq).text);
+    if (!f->services) {
+        line(out, "failed:", "%s (60 s: %s)", format_count(f->total.failed).text,
+             format_count(f->minute.failed).text);
+        line(out, "dead-lettered:", "%s (60 s: %s)", format_count_or_na(f->total.dlq).text,
+             format_count_or_na(f->minute.dlq).text);
+    }
     line(out, "lag:", "%s", format_count_or_na(f->lag.messages).text);
     line(out, "last event:", "%s%s", format_duration(f->event_age_ms).text,
          f->event_age_ms < 0 ? "" : " ago");
@@ -124,6 +126,10 @@ void report_text(const struct figures *f, struct strbuf *out)
         text_reader(&t->events_reader, "journal:", out);
         text_reader(&t->log_reader, "log:", out);
     }
+    if (f->services) {
+        strbuf_addc(out, '\n');
+        services_report(f->services, f->now_ms, false, out);
+    }
 }
 
 /* ---- Nagios ---- */
@@ -173,7 +179,7 @@ static void add_passed(struct strbuf *out, const struct health *h)
 {
     const char *separator = "; not judged: ";
 
-    strbuf_addf(out, "%d of %d rules passed", h->passed, HEALTH_RULES);
+    strbuf_adds(out, health_passed(h).text);
     for (int rule = 0; rule < HEALTH_RULES; rule++) {
         const struct health_finding *found = &h->findings[rule];
 
@@ -199,6 +205,21 @@ static void add_notes(struct strbuf *out, const struct health *h)
     }
 }
 
+static void check_services(const struct figures *f, struct strbuf *out)
+{
+    int64_t waiting = 0;
+    int64_t retrying = 0;
+
+    for (size_t i = 0; i < f->services->count; i++) {
+        waiting += f->services->services[i].waiting;
+        retrying += f->services->services[i].retrying;
+    }
+    check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
+    check_number(out, "waiting", (double)waiting, 0, ";;;0");
+    check_number(out, "retrying", (double)retrying, 0, ";;;0");
+    check_number(out, "refused", (double)f->services->refused, 0, ";;;0");
+}
+
 void report_check(const struct figures *f, struct strbuf *out)
 {
     const struct figures_settings *limits = f->settings;
@@ -218,10 +239,14 @@ void report_check(const struct figures *f, struct strbuf *out)
         out->data[i] = out->data[i] == '|' ? '/' : out->data[i];
     strbuf_adds(out, " |");
     check_number(out, "rate", f->rate_10s, 1, ";;;0");
-    check_number(out, "success", f->minute.success * 100, 2, success.text);
-    check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
-    check_number(out, "dlq", (double)f->minute.dlq, 0, ";;;0");
-    check_number(out, "p99", (double)f->latency.p99, 0, latency.text);
+    if (f->services) {
+        check_services(f, out);
+    } else {
+        check_number(out, "success", f->minute.success * 100, 2, success.text);
+        check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
+        check_number(out, "dlq", (double)f->minute.dlq, 0, ";;;0");
+        check_number(out, "p99", (double)f->latency.p99, 0, latency.text);
+    }
     strbuf_addc(out, '\n');
 }
 
@@ -471,6 +496,11 @@ void report_json(const struct figures *f, struct strbuf *out)
     add_orders(&w, f);
     if (f->order_table)
         add_order_summary(&w, "orders", f->order_table);
+    if (f->services) {
+        json_begin_object(&w, "trace");
+        services_report_put(&w, f->services, f->now_ms);
+        json_end_object(&w);
+    }
     json_begin_array(&w, "trackers");
     for (int i = 0; (t = figures_tracker(f, i)); i++)
         add_object(&w, NULL, figures_of_tracker, t);

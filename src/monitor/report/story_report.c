@@ -6,8 +6,10 @@
 #include <string.h>
 
 #include "base/json_writer.h"
+#include "base/mem.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
+#include "monitor/report/journey_report.h"
 #include "monitor/text/format.h"
 #include "monitor/text/screen.h"
 
@@ -95,6 +97,17 @@ static void add_time(struct strbuf *out, int64_t local_ms, bool has_date)
     strbuf_addf(out, "%.*s%.12s", has_date ? 11 : 0, text, text + 11);
 }
 
+static void add_headline(struct strbuf *out, const struct story *s, const struct story_part *p)
+{
+    LOCAL_STRBUF headline = {0};
+    struct journey j;
+
+    journey_take(&j, s, p);
+    journey_add_headline(&j, services_last(s->services)->now_ms, &headline);
+    printable_add(out, headline.data, headline.len, CELL_MAX);
+    journey_release(&j);
+}
+
 /* Appends the cells of the event for text_align. */
 static void add_event(struct strbuf *out, const struct story *s, const struct story_part *p,
                       size_t i, int (*offset_at)(int64_t ms))
@@ -122,6 +135,10 @@ static void add_event(struct strbuf *out, const struct story *s, const struct st
     strbuf_addc(out, '\t');
     printable_add(out, status, strlen(status), CELL_MAX);
     strbuf_addc(out, '\t');
+    if (line->trace && s->services) { /* of a customer: an order's story is a journey */
+        add_headline(out, s, p);
+        return;
+    }
     if (!s->is_customer) {
         strbuf_adds(out, "read ");
         add_time(out, read_ms, read_ms / DAY_MS != at_ms / DAY_MS);
@@ -166,7 +183,7 @@ static void add_title(struct strbuf *out, const struct story *s, const struct st
     if (!s->is_customer && p->with_total.has_total)
         strbuf_addf(&title, GAP "%s",
                     format_amount(p->with_total.total, p->with_total.currency).text);
-    if (!s->is_customer && p->stay.is_there)
+    if (!s->is_customer && p->stay.is_there && !story_is_traced(s))
         strbuf_addf(&title, GAP "%s since %s", order_table_status(s->order_table, &p->stay)->name,
                     format_minute(p->stay.since_ms, offset_at(p->stay.since_ms)).text);
     if (!s->is_customer && has_unconfirmed(s))
@@ -175,14 +192,12 @@ static void add_title(struct strbuf *out, const struct story *s, const struct st
     strbuf_addc(out, '\n');
 }
 
-void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+static void add_events(struct strbuf *out, const struct story *s, const struct story_part *parts,
+                       size_t count, int (*offset_at)(int64_t ms))
 {
     int widths[TEXT_CELLS] = {0};
     LOCAL_STRBUF cells = {0};
-    size_t count;
-    struct story_part *parts = story_parts(s, &count);
 
-    add_title(out, s, parts, offset_at);
     for (const struct story_part *p = parts; p < parts + count; p++)
         for (size_t i = 0; i < p->count; i++) {
             strbuf_reset(&cells);
@@ -198,6 +213,22 @@ void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *ou
                 strbuf_cut(out, out->len - 1);
             strbuf_addc(out, '\n');
         }
+}
+
+void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    size_t count;
+    struct story_part *parts = story_parts(s, &count);
+    struct journey j;
+
+    add_title(out, s, parts, offset_at);
+    if (!s->is_customer && story_is_traced(s)) {
+        journey_take(&j, s, parts);
+        journey_text(&j, services_last(s->services)->now_ms, offset_at, out);
+        journey_release(&j);
+    } else {
+        add_events(out, s, parts, count, offset_at);
+    }
     free(parts);
     if (s->is_full)
         strbuf_addf(out, "There are more than %d events; the oldest ones are left out.\n",
@@ -228,7 +259,7 @@ static void put_value(struct json_writer *w, const char *key, const struct scan_
 
 /* Where the order is, and how long orders usually are there. */
 static void put_stay(struct json_writer *w, const struct story *s, const struct life_stay *stay,
-                     int64_t now_ms)
+                     const struct journey *j, int64_t now_ms)
 {
     const struct status_summary *status = order_table_status(s->order_table, stay);
     bool waits = stay->is_there && !status->is_final;
@@ -238,8 +269,10 @@ static void put_stay(struct json_writer *w, const struct story *s, const struct 
     json_known(w, "usual_ms", waits && !status->is_last ? status->median_ms : -1);
     json_bool(w, "is_final", stay->is_there && status->is_final);
     json_bool(w, "is_overdue", waits && order_table_is_too_long(status, now_ms - stay->since_ms));
-    json_bool(w, "refused", stay->is_refused);
+    json_bool(w, "refused", j ? j->holdup == HOLDUP_REFUSED : stay->is_refused);
     json_known_time(w, "since", stay->is_there ? stay->since_ms : 0);
+    if (j)
+        journey_put_order(w, j, now_ms);
 }
 
 static void put_total(struct json_writer *w, const struct journal_order *order)
@@ -249,7 +282,7 @@ static void put_total(struct json_writer *w, const struct journal_order *order)
 }
 
 static void put_event(struct json_writer *w, const struct story *s, const struct story_part *p,
-                      size_t i, int64_t now_ms)
+                      size_t i, const struct journey *j, int64_t now_ms)
 {
     const struct story_event *event = &p->events[i];
     const struct journal_line *line = &event->parsed;
@@ -260,14 +293,17 @@ static void put_event(struct json_writer *w, const struct story *s, const struct
     if (s->is_customer) {
         json_string(w, "id", event->order);
         json_begin_object(w, "now");
-        put_stay(w, s, &p->stay, now_ms);
+        put_stay(w, s, &p->stay, j, now_ms);
         json_end_object(w);
         put_total(w, &p->with_total);
     }
     json_time(w, "time", life_time(&event->life));
     json_string(w, "status", order.status);
-    json_string(w, "outcome",
-                line->has_outcome ? record_outcome_name(line->outcome) : outcome_of(line));
+    if (line->trace)
+        json_null(w, "outcome");
+    else
+        json_string(w, "outcome",
+                    line->has_outcome ? record_outcome_name(line->outcome) : outcome_of(line));
     if (line->is_taken)
         json_bool(w, "taken", true);
     if (unconfirmed_has(&s->unconfirmed, line))
@@ -279,7 +315,19 @@ static void put_event(struct json_writer *w, const struct story *s, const struct
     put_value(w, "topic", &line->topic);
     json_int(w, "partition", line->partition);
     json_int(w, "offset", line->offset);
+    if (j)
+        journey_put_event(w, j, event, now_ms);
     json_end_object(w);
+}
+
+/* `j` is NULL unless the story is traced. Copies are no events, but may stand for a customer's
+ * order. */
+static void put_events(struct json_writer *w, const struct story *s, const struct story_part *p,
+                       const struct journey *j, int64_t now_ms)
+{
+    for (size_t i = 0; i < p->count; i++)
+        if (s->is_customer || p->events[i].parsed.trace != TRACE_COPY)
+            put_event(w, s, p, i, j, now_ms);
 }
 
 void story_object(struct story *s, struct story *customer, int64_t now_ms, struct strbuf *out)
@@ -288,19 +336,22 @@ void story_object(struct story *s, struct story *customer, int64_t now_ms, struc
     LOCAL_STRBUF orders = {0};
     size_t count;
     struct story_part *parts = story_parts(s, &count);
+    struct journey *journeys =
+        story_is_traced(s) ? mem_alloc_array(count, sizeof(*journeys)) : NULL;
 
+    for (size_t k = 0; journeys && k < count; k++)
+        journey_take(&journeys[k], s, &parts[k]);
     json_begin_object(&w, NULL);
     json_string(&w, "id", s->id);
     if (!s->is_customer) {
-        put_stay(&w, s, &parts->stay, now_ms);
+        put_stay(&w, s, &parts->stay, journeys, now_ms);
         json_string(&w, "customer", parts->with_customer.customer);
         put_total(&w, &parts->with_total);
     }
     json_bool(&w, "is_whole", !s->is_full);
     json_begin_array(&w, "events");
     for (size_t k = 0; k < count; k++)
-        for (size_t i = 0; i < parts[k].count; i++)
-            put_event(&w, s, &parts[k], i, now_ms);
+        put_events(&w, s, &parts[k], journeys ? &journeys[k] : NULL, now_ms);
     json_end_array(&w);
     if (s != customer && customer->count) {
         story_object(customer, customer, now_ms, &orders);
@@ -308,5 +359,8 @@ void story_object(struct story *s, struct story *customer, int64_t now_ms, struc
     }
     json_end_object(&w);
     strbuf_addc(out, '\n');
+    for (size_t k = 0; journeys && k < count; k++)
+        journey_release(&journeys[k]);
+    free(journeys);
     free(parts);
 }

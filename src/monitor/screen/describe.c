@@ -6,6 +6,7 @@
 #include "base/json_reader.h"
 #include "monitor/health/figures.h"
 #include "monitor/report/report.h"
+#include "monitor/screen/panel_trace.h"
 #include "monitor/text/format.h"
 
 static void add_time(const struct view *v, struct strbuf *out, const char *name, int64_t at_ms)
@@ -78,6 +79,8 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
         return describe_error(v, row, out);
     if (panel == PANEL_PARTITIONS) {
         describe_partition(v, row, out);
+    } else if (panel == PANEL_SERVICES) {
+        panel_trace_describe(v, row, out);
     } else {
         strbuf_addf(out, "tracker: %s\n", ((const struct figures *)row)->name);
         report_text(row, out);

@@ -41,10 +41,28 @@ static const struct layout {
     {0, 0, {{0, {{TILE(flow)}}}}},
 };
 
-static const struct layout *layout_for(int width, int height)
+/* The screen of a trace shows its services at once. If none of these fits, the others are used. */
+static const struct layout trace_layouts[] = {
+    {180,
+     50,
+     {{13, {{TILE(orders)}, {TILE(flow)}, {TILE(health)}}},
+      {15, {{LIST(SERVICES, 1)}}},
+      {0, {{LIST(EVENTS, 3)}, {LIST(LOGS, 2)}}}}},
+    {76,
+     36,
+     {{9, {{TILE(orders)}, {TILE(flow)}}}, {13, {{LIST(SERVICES, 1)}}}, {0, {{LIST(EVENTS, 1)}}}}},
+    {76,
+     22,
+     {{6, {{TILE(orders)}, {TILE(flow)}}}, {8, {{LIST(SERVICES, 1)}}}, {0, {{LIST(EVENTS, 1)}}}}},
+};
+
+static const struct layout *layout_for(int width, int height, const struct ui *ui)
 {
     const struct layout *l = layouts;
 
+    for (size_t i = 0; ui->is_trace && i < sizeof(trace_layouts) / sizeof(*trace_layouts); i++)
+        if (width >= trace_layouts[i].min_width && height >= trace_layouts[i].min_height)
+            return &trace_layouts[i];
     while (width < l->min_width || height < l->min_height)
         l++;
     return l;
@@ -139,7 +157,7 @@ static int max_notices(const struct screen *s, const struct view *v, const struc
 
 void paint(struct screen *s, const struct view *v)
 {
-    const struct layout *layout = layout_for(s->width, s->height);
+    const struct layout *layout = layout_for(s->width, s->height, v->ui);
     struct rect area;
 
     panel_header(s, v);
@@ -158,7 +176,7 @@ void paint(struct screen *s, const struct view *v)
 
 int paint_page(int width, int height, const struct ui *ui)
 {
-    const struct layout *layout = layout_for(width, height);
+    const struct layout *layout = layout_for(width, height, ui);
     const struct layout_row *row = row_of(layout, ui->panel);
     int rows = ui->is_zoomed || has_page(ui) ? height - 2
                : row && row->height          ? row->height

@@ -160,7 +160,9 @@ void panel_header(struct screen *s, const struct view *v)
     room = s->width - (int)strlen(text);
     screen_put(s, room, 0, s->width, mark.style, text);
     x = 1 + screen_put(s, 1, 0, room - 2, STYLE_TITLE,
-                       *f->activity->topic ? f->activity->topic : f->settings->topic);
+                       f->services           ? "trace"
+                       : *f->activity->topic ? f->activity->topic
+                                             : f->settings->topic);
     if (f->is_simulated && x + 12 < room)
         x += screen_put(s, x, 0, room, STYLE_NOTE, "  SIMULATED");
     snprintf(text, sizeof(text), "  group %s%s%s  %s  %s", group,
@@ -168,7 +170,9 @@ void panel_header(struct screen *s, const struct view *v)
              : f->activity->is_watched ? ", in it: "
                                        : ", also in it: ",
              f->activity->log.others, f->events_reader.path, f->log_reader.path);
-    if (f->tracker_count > 1)
+    if (f->services)
+        snprintf(text, sizeof(text), "  %s  %s", f->events_reader.path, f->log_reader.path);
+    else if (f->tracker_count > 1)
         snprintf(text, sizeof(text), "  %d trackers  group %s", f->tracker_count, group);
     screen_put_bytes(s, x, 0, room, STYLE_TEXT, text, text_parts(text, room - x - 1, s->ascii));
 }

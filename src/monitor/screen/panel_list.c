@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "monitor/report/order_table_text.h"
+#include "monitor/screen/panel_trace.h"
 
 /* ---- empty lists say why ---- */
 
@@ -42,6 +43,8 @@ static void put_empty(struct screen *s, const struct view *v, struct rect r, enu
     if (panel == PANEL_ORDERS)
         strbuf_adds(&text,
                     v->ui->status < 0 ? "no order has a status" : "no open order has this status");
+    else if (panel == PANEL_SERVICES)
+        strbuf_adds(&text, "no consumer group reads the topics of the trace");
     else if (panel == PANEL_ERRORS && f->activity->errors.count)
         strbuf_addf(&text, "no cause with \"%s\"   Esc shows all", v->ui->filter);
     else if (panel == PANEL_ERRORS && f->total.received > 0)
@@ -91,8 +94,7 @@ static void put_tracker(struct screen *s, const struct view *v, struct rect r, c
     const enum level level = f->health.level;
     struct panel_mark mark = panel_mark(f, level);
     struct text_buffer health = format_text("%s %s", mark.symbol, mark.name);
-    struct text_buffer passed =
-        format_text("%d of %d rules passed", f->health.passed, HEALTH_RULES);
+    struct text_buffer passed = health_passed(&f->health);
 
     if (!row) {
         screen_putf(s, r.x, r.y, r.width, STYLE_TITLE, "%-*s " TRACKER_COLUMNS, NAME_WIDTH,
@@ -210,7 +212,8 @@ static void put_table(struct screen *s, const struct view *v, struct rect r, enu
     static put_row *const puts[] = {[PANEL_ERRORS] = put_error,
                                     [PANEL_PARTITIONS] = put_partition,
                                     [PANEL_TRACKERS] = put_tracker,
-                                    [PANEL_ORDERS] = put_order};
+                                    [PANEL_ORDERS] = put_order,
+                                    [PANEL_SERVICES] = panel_trace_put_service};
     struct ui_table t = ui_table(v->ui, v->figures, panel);
     int cursor = v->ui->lists[panel].cursor;
     int first = cursor + 2 > r.height ? cursor + 2 - r.height : 0; /* the titles take a row */
@@ -242,6 +245,8 @@ static const struct {
     [ROW_DUP] = {"redelivered  ", STYLE_NOTE},
     [ROW_GAP] = {"", STYLE_NOTE},
     [ROW_REPLAY] = {"reprocessed  ", STYLE_NOTE},
+    [ROW_RETRY] = {"", STYLE_NOTE},
+    [ROW_DEAD_LETTER] = {"", STYLE_ERROR},
     [ROW_BAD] = {"", STYLE_WARN},
 };
 
@@ -285,7 +290,11 @@ static void add_cells(const struct view *v, const struct row *row, bool is_log, 
         strbuf_adds(out, short_id(id).text);
     else /* whole, since that is what one searches for */
         strbuf_adds(out, id);
-    strbuf_addf(out, row->kind == ROW_FAILED ? "\tFAILED: %s  " : "\t%s\t", row_text(row, text));
+    if (row->kind == ROW_RETRY || row->kind == ROW_DEAD_LETTER)
+        strbuf_addf(out, "\t%s  ", row->text);
+    else
+        strbuf_addf(out, row->kind == ROW_FAILED ? "\tFAILED: %s  " : "\t%s\t",
+                    row_text(row, text));
 }
 
 /* Puts the rest of an event's row, as far as there is room. */
@@ -361,6 +370,8 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
         strbuf_addf(out, "/%s%s  ", ui->filter, ui->is_typing ? "_" : "");
     if (panel == PANEL_PARTITIONS)
         strbuf_addf(out, "by %s", sorts[ui->sort]);
+    else if (panel == PANEL_SERVICES && v->figures->services)
+        strbuf_addf(out, "%zu in all", v->figures->services->count);
     else if (panel == PANEL_ORDERS && l && ui->status >= 0)
         strbuf_adds(out, l->statuses[ui->status].label);
     else if (panel == PANEL_ORDERS && l && *l->lacks)
@@ -380,8 +391,8 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
 /* The lists in this place, each with its key; brackets mark the active one. */
 static void add_title(const struct view *v, enum panel panel, unsigned placed, struct strbuf *out)
 {
-    static const char *const names[] = {"e Events",     "l Log",      "x Errors",
-                                        "p Partitions", "t Trackers", "v Orders"};
+    static const char *const names[] = {"e Events",   "l Log",    "x Errors",  "p Partitions",
+                                        "t Trackers", "v Orders", "s Services"};
 
     for (int i = 0; i < PANEL_COUNT; i++) {
         bool is_here = panel == PANEL_EVENTS ? !(placed >> i & 1) : i == (int)panel;

@@ -17,6 +17,7 @@ enum {
     RUNNING = 128, /* the lists are not paused */
     PAUSED = 256,
     CYCLE = 1024, /* orders have a life cycle */
+    TRACE = 2048, /* the journal is that of a trace */
     HELD = 512,   /* the active list is neither paused nor follows the newest row */
 };
 
@@ -41,6 +42,7 @@ static const struct {
     {"Enter", "Details", ON_LISTS, "show all details of the row under the cursor"},
     {"h", "This order", ON_LISTS | ON_DETAIL,
      "what happened to this row's order, ever; or to the id typed after /"},
+    {"s", "Services", TRACE, "the services; h shows the order that one of them holds up"},
     {"v", "Orders", CYCLE, "orders by status; Enter lists those of one, the oldest first"},
     {"f", "Failed", ON_LISTS, "show failures only (in the log: WARN and ERROR); again: show all"},
     {"Space", "Pause", RUNNING, "pause the lists; again: resume"},
@@ -73,7 +75,7 @@ static unsigned current(const struct view *v)
         return ON_DETAIL;
     if (v->figures->state == FLOW_WAITING)
         return ON_WAITING;
-    return ON_LISTS | (v->figures->tracker_count > 1 ? SEVERAL : 0) |
+    return ON_LISTS | (ui->is_trace ? TRACE : 0) | (v->figures->tracker_count > 1 ? SEVERAL : 0) |
            (order_table && order_table->shown_count > 1 ? CYCLE : 0) |
            (v->figures->activity->history.is_reading ? READING : 0) |
            (ui->is_paused ? PAUSED : RUNNING | (ui->lists[ui->panel].held ? HELD : 0));
@@ -134,16 +136,41 @@ static const char words[] =
     "LAST         time since the last event, or the last failure with this cause\n"
     "OFFSET       of the last record with a line in the journal\n";
 
+static const char trace_words[] =
+    "\n"
+    "The first row\n"
+    "OK WARN CRIT the verdict: + fine, ! look at it, X act now, ? UNKNOWN\n"
+    "LIVE         the trace reads records. IDLE, QUIET: none come\n"
+    "STOPPED      somebody stopped the trace. GONE, STALE: it ended otherwise\n"
+    "\n"
+    "Services\n"
+    "service      a consumer group that reads a topic with orders\n"
+    "waiting      records that it has not committed; they belong to so many orders\n"
+    "longest      the age of the oldest of them\n"
+    "retrying     records that wait on one of its retry topics\n"
+    "refused      its dead letters that were not sent again. Unknown: it has no\n"
+    "             dead letter topic, so it may fail in silence\n"
+    "stuck        records have waited for much longer than it usually needs\n"
+    "missed       Kafka deleted records before the service had committed them\n"
+    "taken        committed. That does not say what the service did with it\n"
+    "\n"
+    "Orders\n"
+    "open         in a status that is not final. Overdue: there longer than usual\n"
+    "\n"
+    "Lists\n"
+    "following    new rows appear at the top; held: not while the cursor is in it\n"
+    "p3@123       the record's place in its topic: partition 3, offset 123\n";
+
 /* The page's text; `help` must be released. */
 static const char *page_text(const struct ui *ui, struct strbuf *help)
 {
     if (!ui->shows_help)
         return strbuf_text(&ui->detail);
     for (size_t i = 0; i < KEYS; i++) {
-        if (key_bar[i].help)
+        if (key_bar[i].help && (key_bar[i].when != TRACE || ui->is_trace))
             strbuf_addf(help, "%-7s %s\n", key_bar[i].key, key_bar[i].help);
     }
-    strbuf_adds(help, words);
+    strbuf_adds(help, ui->is_trace ? trace_words : words);
     return strbuf_text(help);
 }
 

@@ -104,7 +104,8 @@ static void add_rates(struct tile *t, const struct view *v)
     if (isfinite(f->rate_before_silence))
         add_part(row, "%s/s before", format_rate(f->rate_before_silence).text);
     if (f->lag.messages >= 0)
-        add_part(row, "%s waiting", f->lag.messages ? format_count(f->lag.messages).text : "none");
+        add_part(row, f->services ? "%s unread" : "%s waiting",
+                 f->lag.messages ? format_count(f->lag.messages).text : "none");
     if (isfinite(f->arriving))
         add_part(row, "%s/s arriving", format_rate(f->arriving).text);
     add_part(row, "%s/s in 15 min", format_rate(f->rate_15m).text);
@@ -181,8 +182,9 @@ static void add_totals(struct tile *t, const struct view *v)
 
     add_part(row, "%s%6s events",
              f->totals_complete ? "" : ">= ", format_count(f->total.received).text);
-    add_outcomes(row, &f->total);
-    add_part(row, "in %s", format_duration(f->span_ms).text);
+    if (!f->services)
+        add_outcomes(row, &f->total);
+    add_part(row, f->services ? "read in %s" : "in %s", format_duration(f->span_ms).text);
     if (!failed)
         return;
     row = add_field(t, 5, "failed");
@@ -234,20 +236,49 @@ static void put_chart(struct screen *s, const struct view *v, struct rect r)
     }
 }
 
+static void add_processing(struct tile *t, const struct view *v)
+{
+    struct field *row;
+
+    add_handler(t, v);
+    add_latency(t, v);
+    row = add_field(t, 6, "15 min");
+    row->style = v->tiles->quarter.failed > 0 ? STYLE_WARN : STYLE_TEXT;
+    add_outcomes(row, &v->tiles->quarter);
+    add_lag(t, v);
+}
+
+static void add_services(struct tile *t, const struct view *v)
+{
+    const struct service_summary *s = v->figures->services;
+    struct field *row = add_field(t, 8, "services");
+    int64_t stuck = 0;
+
+    for (size_t i = 0; i < s->count; i++)
+        stuck += s->services[i].state != GROUP_KEEPS_UP || s->services[i].beyond_log;
+    row->style = judged(v, HEALTH_SERVICES);
+    add_part(row, "%zu", s->count);
+    add_part(row, "%s stuck", stuck ? format_count(stuck).text : "none");
+    row = add_field(t, 7, "refused");
+    row->style = s->refused ? STYLE_WARN : STYLE_TEXT;
+    add_part(row, "%s",
+             v->figures->health.findings[HEALTH_DLQ].is_unjudged ? "unknown"
+                                                                 : format_count(s->refused).text);
+    if (s->refused_by_nobody)
+        add_part(row, "%s by no known service", format_count(s->refused_by_nobody).text);
+}
+
 void panel_flow(struct screen *s, const struct view *v, struct rect r)
 {
     struct tile t = {.count = 0};
-    struct field *row;
 
     r = panel_frame(s, r, STYLE_FRAME, v->tiles == v->figures ? "Flow" : "Flow at stop",
                     v->tiles == v->figures ? "" : "frozen");
     add_rates(&t, v);
-    add_handler(&t, v);
-    add_latency(&t, v);
-    row = add_field(&t, 6, "15 min");
-    row->style = v->tiles->quarter.failed > 0 ? STYLE_WARN : STYLE_TEXT;
-    add_outcomes(row, &v->tiles->quarter);
-    add_lag(&t, v);
+    if (v->figures->services)
+        add_services(&t, v);
+    else
+        add_processing(&t, v);
     add_journal(&t, v);
     if (r.height > 3) { /* the chart has what the fields leave, and at least a row */
         int rows = t.count < r.height ? t.count : r.height - 1;
@@ -337,8 +368,7 @@ void panel_health(struct screen *s, const struct view *v, struct rect r)
     const struct figures *f = v->figures;
     struct tile t = {.count = 0};
     struct text_buffer note = format_text(
-        "%d of %d rules passed, %s since %s", f->health.passed, HEALTH_RULES,
-        panel_mark_verdict(v).name,
+        "%s, %s since %s", health_passed(&f->health).text, panel_mark_verdict(v).name,
         format_time(v->verdict->shown_ms, figures_offset(v->figures, v->verdict->shown_ms)).text);
     for (int i = 0; i < f->tracker_count; i++) {
         const struct figures *of = &f->trackers[i];

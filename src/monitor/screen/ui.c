@@ -104,6 +104,8 @@ static int collect(const struct ui *ui, const struct activity *d, bool is_log, i
 
 bool ui_has_list(const struct activity *d, enum panel panel)
 {
+    if (panel == PANEL_SERVICES || panel == PANEL_ERRORS)
+        return services_are_traced(d->services) == (panel == PANEL_SERVICES);
     return panel == PANEL_TRACKERS ? d->part_count > 1 : panel != PANEL_ORDERS || d->order_table;
 }
 
@@ -315,7 +317,7 @@ static void begin_filter(struct ui *ui)
 
 static void press_in_lists(struct ui *ui, const struct activity *d, int key, int page)
 {
-    static const char lists[] = "elxptv123456"; /* a letter and a digit for each list */
+    static const char lists[] = "elxptvs1234567"; /* a letter and a digit for each list */
     const char *list = key > 0 && key < 128 ? strchr(lists, key) : NULL;
 
     if (list) {
@@ -470,6 +472,9 @@ struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum pane
         qsort_r(t.rows, (size_t)t.count, sizeof(*t.rows), compare, (void *)(uintptr_t)ui);
     } else if (panel == PANEL_TRACKERS) {
         add_items(&t, f->trackers, f->tracker_count, sizeof(*f->trackers));
+    } else if (panel == PANEL_SERVICES) {
+        if (f->services)
+            add_items(&t, f->services->services, (int)f->services->count, sizeof(struct service));
     } else if (ui->status >= 0) {
         count = (int)order_table_list(f->activity->order_table, ui->status,
                                       (size_t)MAX(cursor, 0) + MORE_ROWS, &t.orders);
@@ -506,6 +511,7 @@ static void name_row(const struct ui *ui, const void *row, char name[ORDER_ID_SI
         utf8_copy(name, ORDER_ID_SIZE,
                   ui->panel == PANEL_ERRORS     ? ((const struct error_group *)row)->text
                   : ui->panel == PANEL_TRACKERS ? ((const struct figures *)row)->name
+                  : ui->panel == PANEL_SERVICES ? ((const struct service *)row)->name
                   : ui->status < 0              ? ((const struct status_summary *)row)->name
                                                 : ((const struct listed_order *)row)->id);
 }
@@ -532,6 +538,17 @@ void ui_keep_row(struct ui *ui, const struct figures *f)
     ui_table_release(&t);
 }
 
+static const char *example_of(const char *service, const struct activity *d)
+{
+    const struct service_summary *s = services_last(d->services);
+    const char *id = NULL;
+
+    for (size_t i = 0; d->order_table && i < s->count; i++)
+        if (strcmp(s->services[i].name, service) == 0)
+            id = order_table_id_of(d->order_table, service_summary_example(s, &s->services[i]));
+    return id ? id : "";
+}
+
 bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDER_ID_SIZE])
 {
     const struct order_summary *r = d->order_table ? order_table_last(d->order_table) : NULL;
@@ -540,6 +557,8 @@ bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDE
     *id = '\0';
     if (ui->panel == PANEL_EVENTS && ui_rows(ui, d, false, &event, 1, &(int){0}))
         utf8_copy(id, ORDER_ID_SIZE, event->order_id);
+    if (ui->panel == PANEL_SERVICES)
+        utf8_copy(id, ORDER_ID_SIZE, example_of(ui->chosen, d));
     if (ui->panel == PANEL_ORDERS && ui->status >= 0) /* it may have left the list by now */
         utf8_copy(id, ORDER_ID_SIZE, ui->chosen);
     for (int i = 0; r && ui->panel == PANEL_ORDERS && ui->status < 0 && i < r->shown_count; i++)

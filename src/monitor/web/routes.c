@@ -3,6 +3,7 @@
  *   /metrics, /health                   for Prometheus and probes; open to all
  *   /, /page.css, /page.js              the page; open to all, since these files hold no data
  *   /json, /overdue, /order, /refused   what the script of the page asks for; these need the key
+ *   /services                           the services of a trace; needs the key, too
  *
  * Without a key there is no page, and only the first two exist. The files of the page are in
  * src/monitor/web/page/, and the assembler makes them a part of the program. */
@@ -15,6 +16,7 @@
 #include "monitor/report/openmetrics.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
+#include "monitor/report/services_report.h"
 #include "monitor/report/story_report.h"
 
 /* ---- the files of the page ---- */
@@ -40,11 +42,51 @@ static const struct {
 
 /* ---- requests ---- */
 
+#define DAY_MS INT64_C(86400000)
+
 static void refuse(struct httpd_answer *answer, int status, const char *why)
 {
     answer->status = status;
     answer->type = NULL;
     strbuf_addf(&answer->body, "%s\n", why);
+}
+
+static void answer_later(struct httpd_answer *answer, int percent)
+{
+    answer->status = 202;
+    strbuf_addf(&answer->body, "{\"percent\":%d}\n", percent);
+}
+
+/* Returns false, with the answer, while a trace's history is read: any line may change a state. */
+static bool knows_services(const struct site *site, struct httpd_answer *answer)
+{
+    int percent = trackers_percent(site->trackers);
+
+    if (percent == 100 || !services_are_traced(site->trackers->services))
+        return true;
+    answer->type = "application/json";
+    answer_later(answer, percent);
+    return false;
+}
+
+static void answer_services(struct site *site, struct httpd_answer *answer)
+{
+    const struct figures *f = site->take(site->self);
+
+    answer->type = "application/json";
+    if (f->services)
+        services_report(f->services, f->now_ms, true, &answer->body);
+    else
+        refuse(answer, 404, "the journal has no line of a trace");
+}
+
+static void answer_refusals(struct site *site, struct httpd_answer *answer)
+{
+    const struct figures *f = site->take(site->self);
+
+    answer->type = "application/x-ndjson";
+    services_report_refusals(site->trackers->services, site->trackers->order_table,
+                             f->now_ms - DAY_MS, NULL, true, &answer->body);
 }
 
 static void answer_search(struct site *site, const char *id, bool wants_json,
@@ -63,9 +105,7 @@ static void answer_search(struct site *site, const char *id, bool wants_json,
     if (s->e.kind) {
         refuse(answer, 503, s->e.text);
     } else if (!s->is_done) {
-        answer->status = 202;
-        strbuf_addf(&answer->body, "{\"percent\":%d}\n",
-                    s->orders.trackers ? order_search_percent(&s->orders) : 0);
+        answer_later(answer, s->orders.trackers ? order_search_percent(&s->orders) : 0);
     } else if (!*id) {
         refused_list(s->orders.refused, NULL, true, &answer->body);
     } else if (found->count && (wants_json || !found->is_customer)) {
@@ -104,15 +144,22 @@ static bool answer_data(struct site *site, const struct httpd_request *r,
     bool is_order = strcmp(r->path, "/order") == 0;
     bool is_overdue = strcmp(r->path, "/overdue") == 0;
     bool is_refused = strcmp(r->path, "/refused") == 0;
+    bool is_services = strcmp(r->path, "/services") == 0;
     const char *first = httpd_argument(r, "first");
     const char *id = is_refused ? "" : httpd_argument(r, "id");
 
-    if (!is_order && !is_overdue && !is_refused && strcmp(r->path, "/json") != 0)
+    if (!is_order && !is_overdue && !is_refused && !is_services && strcmp(r->path, "/json") != 0)
         return false;
     if (!login_allows(&site->login, r)) {
         refuse(answer, 401, "this needs the key of monitor.page_key");
     } else if (is_order && (!id || !*id)) {
         refuse(answer, 400, "name the order: /order?id=ID");
+    } else if ((is_order || is_refused || is_services) && !knows_services(site, answer)) {
+        return true;
+    } else if (is_services) {
+        answer_services(site, answer);
+    } else if (is_refused && services_are_traced(site->trackers->services)) {
+        answer_refusals(site, answer);
     } else if (is_order || is_refused) {
         answer_search(site, id, r->accept && strcmp(r->accept, "application/json") == 0, answer);
     } else if (is_overdue) {

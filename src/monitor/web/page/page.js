@@ -193,9 +193,11 @@ function helper() {
 
 function showVerdict(report) {
   const lines = headline(report);
-  lines.push(...report.notes.map((n) => element('p', n.is_doubt ? 'warn' : 'note', `${n.text}.`)));
+  lines.push(...report.notes.map((n) => (n.note === 'open_refusals'
+    ? element('p', 'warn', `${n.text.split('; ')[0]}. `, linkTo('?refused', 'Which ones?'))
+    : element('p', n.is_doubt ? 'warn' : 'note', `${n.text}.`))));
   if (report.health !== 'ok') lines.push(...helper());
-  show('topic', report.partitions.length ? report.partitions[0].topic : 'Orders');
+  show('topic', report.partitions.length && !report.trace ? report.partitions[0].topic : 'Orders');
   show('verdict', ...lines);
 }
 
@@ -255,6 +257,48 @@ function showOverdue(text) {
   show('overdue-more', more > 0 ? `and ${more.toLocaleString()} more` : '');
 }
 
+// ---- the services of a trace
+
+/**
+ * @typedef {object} Service as in monitor.schema.json
+ * @property {string} name
+ * @property {string[]} topics
+ * @property {'ok'|'silent'|'stuck'|'unknown'} state
+ * @property {number} waiting_orders
+ * @property {?string} oldest_waiting
+ * @property {number} retrying
+ * @property {number} refused
+ * @property {boolean} knows_refusals
+ * @property {string} remark
+ */
+
+/**
+ * @param {Service} service
+ * @returns {HTMLElement} its row in the table
+ */
+function serviceRow(service) {
+  const trouble = { stuck: 'crit', silent: 'warn' }[service.state] || '';
+  const none = service.knows_refusals ? '0' : 'unknown';
+  return row(service.name, [
+    [element('div', trouble, service.name, service.remark && element('div', 'soft', service.remark))],
+    [service.topics.join(', '), 'wide'],
+    [service.state === 'unknown' ? 'unknown' : service.waiting_orders.toLocaleString(), `number ${trouble}`],
+    [service.oldest_waiting ? duration(now() - new Date(service.oldest_waiting)) : '', `number ${trouble}`],
+    [service.retrying.toLocaleString(), 'number wide'],
+    service.refused ? [linkTo('?refused', service.refused.toLocaleString()), 'number late'] : [none, 'number'],
+  ]);
+}
+
+/** @param {{trace?: {services: Service[]}}} report */
+function showServices({ trace }) {
+  const services = trace ? trace.services : [];
+  $('services-section').hidden = !services.length;
+  show('services',
+    row('', [['Service'], ['Reads', 'wide'], ['Orders waiting', 'number wraps'], ['Longest', 'number'],
+      ['Retrying', 'number wide'], ['Refused', 'number']], '', 'th'),
+    ...services.map(serviceRow));
+}
+
 let report = null;
 let isSilent = false; // the monitor did not answer
 
@@ -273,6 +317,7 @@ async function refresh() {
       isSilent = false;
       showAge();
       showVerdict(report);
+      showServices(report);
       showStatuses(report);
       showOverdue(await answers[1].text());
       $('data').hidden = false;
@@ -287,10 +332,34 @@ async function refresh() {
 
 // ---- the story of one order
 
-const isRefused = (event) => event.outcome !== 'processed';
+// The event of a trace has no outcome, but a state at each service.
+const isRefused = (event) => event.outcome !== null && event.outcome !== 'processed';
 const whyRefused = (event) => event.error || event.reason || 'no reason is known';
 
+const isHeldUp = (story) => story.refused || story.is_overdue || ['stuck', 'missed'].includes(story.holdup);
+
+/**
+ * @param {{name: string, state: string, text: string, error: ?string, is_stuck: boolean}} at an event at one service
+ * @returns {HTMLElement}
+ */
+function serviceState(at) {
+  const kind = { refused: 'crit', missed: 'crit', retrying: 'warn', taken: 'soft', resent: 'soft' }[at.state];
+  return element('div', at.is_stuck ? 'crit' : kind, `${at.name}: ${at.text}`,
+    at.error && at.state !== 'taken' ? `: ${at.error}` : '');
+}
+
+/**
+ * @param {{name: ?string, state: string, error: ?string, copy: {time: string}}} letter whose original is not known
+ * @returns {HTMLElement}
+ */
+function strayLetter(letter) {
+  return element('li', '', element('strong', '', 'dead letter'), ` ${time(letter.copy.time)}`,
+    element('div', letter.state === 'refused' ? 'crit' : 'soft',
+      `${letter.name || 'an unknown service'}: ${letter.state}${letter.error ? `: ${letter.error}` : ''}`));
+}
+
 function stateOf(story, events) {
+  if (story.headline) return story.headline;
   if (!story.status) return 'It was deleted, or no event of it was accepted.';
   const since = `${story.status} since ${time(story.since)}`;
   if (story.refused) {
@@ -310,6 +379,7 @@ function storyEvent(event, before) {
     element('strong', '', event.status || (event.taken ? 'taken' : event.outcome)), ` ${time(event.time)}`,
     gap >= 1000 ? element('span', 'soft', `, ${duration(gap)} later`) : null,
     isRefused(event) ? element('div', 'crit', `Refused: ${whyRefused(event)}`) : null,
+    ...(event.services || []).map(serviceState),
     event.assumed ? element('div', 'warn', `The success is only assumed: ${event.assumed}`) : null,
     first ? element('div', 'soft', `Refused ${time(first.read)}: ${whyRefused(first)}; processed in the end ${time(event.read)}`) : null,
     event.attempts > 1 ? element('div', 'soft', `${event.attempts} attempts`) : null);
@@ -333,17 +403,19 @@ function storyOf(story) {
   return [
     customer ? element('p', 'warn', `There is both an order ${story.id} and a customer ${story.id}.`) : '',
     element('h2', '', `Order ${story.id}`),
-    element('p', story.refused || story.is_overdue ? 'crit' : '', stateOf(story, events)),
+    element('p', isHeldUp(story) ? 'crit' : '', stateOf(story, events)),
     story.events.some((e) => e.assumed) ? element('p', 'warn', 'Unconfirmed: check that your system has this order.') : '',
-    ...(story.refused || story.is_overdue ? helper() : []),
+    ...(isHeldUp(story) ? helper() : []),
     element('p', 'soft', ...(story.customer ? ['customer ', orderLink(story.customer), ', '] : []),
       money(story.total, story.currency)),
-    element('ol', '', ...events.map((e, i) => storyEvent(e, events[i - 1]))),
+    element('ol', '', ...(story.dead_letters || []).map(strayLetter),
+      ...events.map((e, i) => storyEvent(e, events[i - 1]))),
     ...(customer ? customerTable(customer) : [])];
 }
 
 function statusOf(order) {
-  if (order.outcome !== 'processed') return [`refused: ${order.error || order.reason || 'no reason is known'}`, 'late'];
+  if (order.now.headline && isHeldUp(order.now)) return [order.now.headline, 'late'];
+  if (isRefused(order)) return [`refused: ${order.error || order.reason || 'no reason is known'}`, 'late'];
   if (order.assumed) return [`${order.now.status || order.status}, unconfirmed`, 'warn'];
   return [order.now.status || order.status];
 }
@@ -383,18 +455,21 @@ function showRefused(text) {
     const key = event.id || event.record;
     orders.set(key, [...(orders.get(key) || []), event]);
   }
-  const open = [...orders].filter(([, steps]) => steps.some((e) => !e.processed));
+  const endOf = (e) => e.processed || e.resent;
+  const why = (e) => (e.refused_by ? `${e.refused_by}: ${e.error || e.cause}` : e.error);
+  const open = [...orders].filter(([, steps]) => !steps.every(endOf));
   const rows = orders.size > ROWS_MAX ? open.slice(-ROWS_MAX) : [...orders];
   const rest = open.length > rows.length ? `, the newest ${ROWS_MAX}` : '';
   const still = `${open.length ? open.length.toLocaleString() : 'none'} still refused${rest}`;
-  show('story', element('h2', '', `Refused in the last 24 hours: ${plural(orders.size, 'order')}, ${still}`),
+  show('story', element('h2', '', `Refused${report.trace ? '' : ' in the last 24 hours'}: ${plural(orders.size, 'order')}, ${still}`),
     element('table', 'list', row('', [['Order'], ['Steps'], ['Refused'], ['Why'], ['Now']], '', 'th'),
       ...rows.map(([key, steps]) => row(key, [
         [steps[0].id ? orderLink(key) : key],
         [steps.map((e) => e.status).join(', ')],
         [time(steps[0].refused)],
-        [(steps.find((e) => !e.processed) || steps[0]).error, 'why'],
-        steps.every((e) => e.processed) ? [`processed ${time(steps.at(-1).processed)}`] : ['still refused', 'late'],
+        [why(steps.find((e) => !endOf(e)) || steps[0]), 'why'],
+        steps.every(endOf) ? [`${report.trace ? 'sent again' : 'processed'} ${time(endOf(steps.at(-1)))}`]
+          : ['still refused', 'late'],
       ]))));
 }
 

@@ -18,6 +18,7 @@
 #include "support/facts.h"
 #include "support/feed_log.h"
 #include "support/test.h"
+#include "support/traced_shop.h"
 #include "support/usual_settings.h"
 
 /* Compares screens with files: tests/golden/NAME.txt has the screens of one situation. After an
@@ -28,6 +29,7 @@
 
 struct stage {
     struct activity *activity;
+    struct services *services; /* of a trace; else NULL */
     struct figures figures;
     struct figures at_stop;
     struct verdict verdict;
@@ -154,6 +156,8 @@ static void paint_text(struct stage *s, int width, int height, bool ascii, struc
     };
 
     figures_take(&s->figures, s->activity, &usual_settings, s->now_ms);
+    figures_take_services(&s->figures, s->services);
+    s->ui.is_trace = s->figures.services != NULL;
     health_take(&s->figures);
     view.tiles = figures_take_at_stop(&s->at_stop, &s->figures);
     verdict_update(&s->verdict, s->figures.health.level, true, s->now_ms);
@@ -231,7 +235,8 @@ static void compare(struct stage *s, const char *name)
     char path[96];
 
     for (size_t i = 0; i < sizeof(sizes) / sizeof(sizes[0]); i++) {
-        if (sizes[i].only_live && strcmp(name, "live") != 0 && strcmp(name, "trackers") != 0)
+        if (sizes[i].only_live && strcmp(name, "live") != 0 && strcmp(name, "trackers") != 0 &&
+            strcmp(name, "trace") != 0)
             continue;
         strbuf_addf(&got, "%s%dx%d%s\n", i ? "\n" : "", sizes[i].width, sizes[i].height,
                     sizes[i].ascii ? " ascii" : "");
@@ -268,6 +273,36 @@ TEST(live)
     feed_traffic(&s, 0, 0);
     compare(&s, "live");
     stage_release(&s);
+}
+
+TEST(trace)
+{
+    struct stage s = {0};
+
+    shop_begin(state);
+    SHOP_TOPICS({.name = "orders"}, {.name = "payments"},
+                {.name = "payments-dlt", TOPIC_DEAD_LETTER, "payments"});
+    for (int i = 0; i < 40; i++) {
+        struct text_buffer id = format_text("%d", 1000 + i);
+        struct shop_record paid;
+
+        RECORD("orders", id.text, "created");
+        shop.now_ms += SECONDS(2);
+        paid = RECORD("payments", id.text, "paid");
+        if (i % 9 == 1)
+            DEAD_LETTER("payments-dlt", paid, .topic = NAMED, .error = "address has no postcode");
+        GROUP("payment", 2, "orders", AT_END);
+        GROUP("mail", i < 12, "orders", i < 12 ? AT_END : 12);
+        GROUP("com.example.logistics.shipping-注文", 1, "payments", i);
+        shop.now_ms += SECONDS(30);
+    }
+    shop_take();
+    s = (struct stage){.activity = shop.activity, .services = shop.services, .now_ms = shop.now_ms};
+    ui_init(&s.ui);
+    compare(&s, "trace");
+    s.activity = NULL;
+    stage_release(&s);
+    shop_end(state);
 }
 
 TEST(warn)

@@ -1,0 +1,98 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "monitor/orders/topic_table.h"
+#include "record/group_pace.h"
+
+/* The consumer groups of a trace, and how far each has come in each log. The newest line about a
+ * group counts, in whatever order the lines are added. Only its habits are learned from lines that
+ * come in the order of their times. Groups keep their addresses. Pure. */
+
+/* The state of a record at a service. The first that applies counts. */
+enum service_state {
+    SERVICE_RESENT,   /* it was refused, and later the same value came again */
+    SERVICE_REFUSED,  /* the newest copy is a dead letter */
+    SERVICE_RETRYING, /* the newest copy waits on a retry topic */
+    SERVICE_UNKNOWN,  /* several services may have refused it, or it is older than the group */
+    SERVICE_MISSED,   /* Kafka deleted it before the group had committed it */
+    SERVICE_WAITING,
+    SERVICE_TAKEN, /* the commit is beyond it, which does not say that it succeeded */
+};
+
+/* Returns "resent", "refused", and so on. */
+const char *service_state_name(enum service_state state);
+
+struct offset_range {
+    int64_t from, to;
+};
+
+/* Where a group is in one log. */
+struct group_position {
+    int64_t commit;                     /* the newest one that is not beyond the end; -1: none */
+    int64_t commit_ms;                  /* of the line that said so */
+    int64_t end;                        /* of the partition, in that line */
+    int64_t since_ms;                   /* when that commit was first seen */
+    int64_t beyond;                     /* the newest commit that was beyond the end; -1: none */
+    int64_t beyond_ms, beyond_since_ms; /* of the latest and the first line that said so */
+    struct offset_range *missed;        /* sorted; they do not touch each other */
+    size_t missed_count;
+    int64_t missed_ms; /* when the trace saw the latest of these records go; 0: before it began */
+};
+
+struct group_topic {
+    struct known_topic *topic;
+    int64_t first_seen_ms;
+    int64_t last_seen_ms;
+    bool has_commit;
+};
+
+struct known_group {
+    char *name;
+    int64_t line_ms;        /* of the newest line; 0: only a dead letter names the group */
+    bool is_ignored;        /* by the settings: its lines are left out */
+    struct group_pace pace; /* has its members, too */
+    struct group_topic *topics;
+    size_t topic_count;
+    struct group_position *positions; /* by the number of the log */
+    size_t position_count;
+};
+
+struct group_table {
+    struct known_group **items;
+    size_t count;
+    bool (*is_ignored)(const void *self, const char *group); /* may be NULL */
+    const void *self;
+};
+
+void group_table_release(struct group_table *g);
+
+/* Returns the group, which is added if it is new. */
+struct known_group *group_table_get(struct group_table *g, const char *name);
+
+/* Takes what a line says. */
+void group_table_add(struct group_table *g, struct topic_table *topics,
+                     const struct trace_group *line);
+
+/* Returns NULL unless the group reads the topic: it has had a commit there, or is assigned now. */
+const struct group_topic *known_group_reads(const struct known_group *g,
+                                            const struct known_topic *topic);
+
+/* Never NULL. */
+const struct group_position *known_group_position(const struct known_group *g,
+                                                  const struct known_log *log);
+
+/* True if the group's present commit lies beyond the end of the partition. */
+bool group_position_is_beyond(const struct group_position *p);
+
+/* The state of a record as far as the commits tell: unknown, missed, waiting or taken. */
+enum service_state known_group_state(const struct known_group *g, const struct known_log *log,
+                                     const struct listed_record *r);
+
+/* The records of the log from this offset on are waiting for the group. */
+int64_t known_group_waits_from(const struct known_group *g, const struct known_log *log);
+
+/* How many records of the log the group has missed. */
+int64_t known_group_missed(const struct known_group *g, const struct known_log *log);

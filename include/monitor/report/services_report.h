@@ -1,0 +1,54 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/json_writer.h"
+#include "base/strbuf.h"
+#include "monitor/orders/order_table.h"
+#include "monitor/orders/services.h"
+
+/* The services of a trace and their refusals, for people and for programs. All functions use the
+ * last services_take. `offset_at` is clock_utc_offset. Pure. */
+
+/* The table of services, whose rows the screen and `monitor --services` share. */
+struct services_table {
+    const struct service_summary *summary;
+    int64_t now_ms;
+    int name_width;
+    int topics_width; /* 0: the column is left out */
+    bool is_narrow;   /* members, orders and retrying are left out */
+    bool cuts_names;  /* else a text that is too wide moves the rest of its own row */
+};
+
+/* Chooses the columns for so many columns of a terminal, with some room left for the remarks. */
+struct services_table services_table_make(const struct service_summary *s, int64_t now_ms,
+                                          int room);
+
+/* Appends the figures of a service, or with NULL the head of the table. Safe to print. */
+void services_table_add_row(const struct services_table *t, const struct service *v,
+                            struct strbuf *out);
+
+/* Appends what is special about a service, such as "no members; no postcode (35)", or nothing. It
+ * has no time of day, and is not safe to print. */
+void services_report_add_remark(const struct service *v, int64_t now_ms, struct strbuf *out);
+
+/* Appends the whole table, or one JSON object. */
+void services_report(const struct service_summary *s, int64_t now_ms, bool as_json,
+                     struct strbuf *out);
+
+/* Writes the members of that object. */
+void services_report_put(struct json_writer *w, const struct service_summary *s, int64_t now_ms);
+
+/* Appends the refusals that are open or have happened since `closed_since_ms`, the latest first:
+ * for people, or as one JSON object each. `orders` knows the ids that dead letters lack. */
+void services_report_refusals(const struct services *s, const struct order_table *orders,
+                              int64_t closed_since_ms, int (*offset_at)(int64_t ms), bool as_json,
+                              struct strbuf *out);
+
+/* Appends "payments-dlt/0 @3". */
+void services_report_add_place(const struct known_log *log, int64_t offset, struct strbuf *out);
+
+/* Writes the place and the time of a copy as an object. */
+void services_report_put_copy(struct json_writer *w, const char *key,
+                              const struct known_copy *copy);

@@ -1,0 +1,237 @@
+#include "monitor/health/trace_rules.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "monitor/health/finding.h"
+
+#define MINUTE_MS    60000
+#define BURST_MIN    5 /* one refused order is no emergency */
+#define OTHERS_NAMED 3
+
+static const char *plural(int64_t count)
+{
+    return count == 1 ? "" : "s";
+}
+
+/* ---- the trace itself ---- */
+
+struct health_finding trace_rules_freshness(const struct figures *f)
+{
+    if (f->event_age_ms < 0)
+        return finding_make(f->state == FLOW_WAITING ? LEVEL_UNKNOWN : LEVEL_OK, "no record yet");
+    if (f->state == FLOW_STUCK)
+        return finding_alarm(f, LEVEL_WARN, "The trace has read nothing", f->event_age_ms, true,
+                             "; the log says more: %s", f->log_reader.path);
+    return finding_make(LEVEL_OK, "last record read %s ago", format_duration(f->event_age_ms).text);
+}
+
+struct health_finding trace_rules_progress(const struct figures *f)
+{
+    const struct activity_log *log = &f->activity->log;
+    int64_t blind_ms = f->now_ms - f->services->known_until_ms;
+
+    if (f->processor_down_ms >= 0 && f->state < FLOW_STOPPED)
+        return finding_alarm(f, LEVEL_CRIT, "The trace cannot read records", f->processor_down_ms,
+                             true, ": %s", log->processor.why);
+    if (blind_ms > MINUTE_MS && f->state < FLOW_STOPPED && f->log_metrics &&
+        (f->start_age_ms < 0 || f->start_age_ms > MINUTE_MS))
+        return finding_alarm(f, LEVEL_WARN, "Kafka has not told where the groups are", blind_ms,
+                             true, "; the log says more: %s", f->log_reader.path);
+    if (log->skips.last_ms > 0 && f->now_ms - log->skips.last_ms < TRACE_RULES_RECENT_MS)
+        return finding_alarm(f, LEVEL_WARN, "Records have been missing from the trace",
+                             f->now_ms - log->skips.first_ms, false, ": %s", log->skips.why);
+    if (f->lag.messages < 0)
+        return finding_make(LEVEL_UNKNOWN, "lag not reported%s",
+                            f->log_reader.state == READER_NONE ? ": there is no log" : "");
+    return finding_make(LEVEL_OK, "%s record%s not read yet", format_count(f->lag.messages).text,
+                        plural(f->lag.messages));
+}
+
+/* ---- do the services keep up? ---- */
+
+static bool has_missed_lately(const struct figures *f, const struct service *v)
+{
+    return v->missed > 0 && v->missed_ms > 0 && f->now_ms - v->missed_ms < TRACE_RULES_RECENT_MS;
+}
+
+static enum level level_of(const struct figures *f, const struct service *v)
+{
+    if (v->beyond_log || v->state == GROUP_STUCK)
+        return LEVEL_CRIT;
+    return v->state == GROUP_SILENT || has_missed_lately(f, v) ? LEVEL_WARN : LEVEL_OK;
+}
+
+/* Of equal levels, the service for which most orders wait is named first. */
+static const struct service *find_worst(const struct figures *f)
+{
+    const struct service *worst = NULL;
+
+    for (size_t i = 0; i < f->services->count; i++) {
+        const struct service *v = &f->services->services[i];
+
+        if (!worst || level_of(f, v) > level_of(f, worst) ||
+            (level_of(f, v) == level_of(f, worst) && v->waiting_orders > worst->waiting_orders))
+            worst = v;
+    }
+    return worst;
+}
+
+static void add_why_stuck(const struct service *v, struct strbuf *out)
+{
+    int64_t usual_ms = group_pace_usual_ms(&v->group->pace);
+
+    if (group_pace_is_deserted(&v->group->pace))
+        strbuf_adds(out, "it has no members");
+    else if (v->keeps_up_elsewhere && v->stuck_partitions == 1)
+        strbuf_addf(out, "it does not get past %s/%" PRId32 " @%" PRId64, v->stuck_log->topic->name,
+                    v->stuck_log->partition, known_group_waits_from(v->group, v->stuck_log));
+    else if (v->keeps_up_elsewhere)
+        strbuf_addf(out, "it commits nothing in %d partitions", v->stuck_partitions);
+    else if (usual_ms >= 0)
+        strbuf_addf(out, "it usually commits within %s", format_wait(usual_ms + 999).text);
+    else
+        strbuf_adds(out, "the trace has not seen it commit");
+}
+
+static void add_others(const struct figures *f, const struct service *worst, struct strbuf *out)
+{
+    int count = 0;
+
+    for (size_t i = 0; i < f->services->count; i++) {
+        const struct service *v = &f->services->services[i];
+
+        if (v != worst && level_of(f, v) > LEVEL_OK && count++ < OTHERS_NAMED)
+            strbuf_addf(out, "%s%s", count == 1 ? "; also in trouble: " : ", ", v->name);
+    }
+    if (count > OTHERS_NAMED)
+        strbuf_addf(out, " and %d more", count - OTHERS_NAMED);
+}
+
+static struct health_finding judge_service(const struct figures *f, const struct service *v)
+{
+    LOCAL_STRBUF what = {0};
+    LOCAL_STRBUF rest = {0};
+    int64_t since_ms = v->stuck_since_ms;
+
+    if (v->beyond_log) {
+        since_ms = known_group_position(v->group, v->beyond_log)->beyond_since_ms;
+        strbuf_addf(&what, "The commit of %s has been beyond the end of %s/%" PRId32, v->name,
+                    v->beyond_log->topic->name, v->beyond_log->partition);
+        strbuf_adds(&rest, ": the service may skip orders; reset its offsets");
+    } else if (v->state == GROUP_KEEPS_UP) {
+        since_ms = v->missed_ms;
+        strbuf_addf(&what, "Kafka has deleted records that %s had not committed", v->name);
+        strbuf_addf(&rest, ": it has missed %s in all; raise retention.ms",
+                    format_count(v->missed).text);
+    } else {
+        strbuf_addf(&what, "The service %s %s stuck", v->name,
+                    v->state == GROUP_STUCK ? "has been" : "seems to have been");
+        strbuf_addf(&rest, ", %s%s order%s for it: ", v->has_more_orders ? "at least " : "",
+                    format_count(v->waiting_orders).text,
+                    v->waiting_orders == 1 ? " waits" : "s wait");
+        add_why_stuck(v, &rest);
+    }
+    add_others(f, v, &rest);
+    return finding_alarm(f, level_of(f, v), what.data, figures_age(f->now_ms, since_ms), false,
+                         "%s", rest.data);
+}
+
+struct health_finding trace_rules_services(const struct figures *f)
+{
+    const struct service *worst = find_worst(f);
+    size_t count = f->services->count;
+    struct health_finding found;
+
+    if (!worst)
+        return finding_unjudged(finding_make(LEVEL_OK, "no service is known"));
+    if (level_of(f, worst) == LEVEL_OK && f->state >= FLOW_STOPPED)
+        return finding_unjudged(finding_make(LEVEL_OK, "the trace does not run"));
+    if (level_of(f, worst) == LEVEL_OK)
+        return finding_make(LEVEL_OK, "none of %zu service%s is stuck", count,
+                            plural((int64_t)count));
+    found = judge_service(f, worst);
+    found.at_once = found.level; /* it has lasted long enough */
+    return found;
+}
+
+/* ---- refusals ---- */
+
+/* The open refusals of the last minutes. */
+struct recent {
+    const struct setback *newest;
+    int64_t alike;     /* with the service and the cause of the newest, */
+    int64_t alike_ms;  /* since when, */
+    int64_t in_minute; /* and by that service in the last minute */
+};
+
+static struct recent find_recent(const struct figures *f)
+{
+    struct recent r = {0};
+
+    for (size_t i = 0; i < f->services->refusal_count; i++) {
+        const struct setback *s = f->services->refusals[i];
+        int64_t age_ms = f->now_ms - s->dead_letter->self.time_ms;
+
+        if (age_ms >= TRACE_RULES_RECENT_MS)
+            break;
+        if (s->state != SERVICE_REFUSED)
+            continue;
+        r.newest = r.newest ? r.newest : s;
+        r.in_minute += s->owner == r.newest->owner && age_ms < MINUTE_MS;
+        if (s->owner != r.newest->owner || strcmp(s->copy->cause, r.newest->copy->cause) != 0)
+            continue;
+        r.alike++;
+        r.alike_ms = s->copy->self.time_ms;
+    }
+    return r;
+}
+
+/* How many records the trace has read from a topic in the last minute; from all without a topic. */
+static double read_in_minute(const struct figures *f, const struct known_topic *topic)
+{
+    double count = 0;
+
+    for (int i = 0; i < f->partition_count && f->minute_seconds > 0; i++)
+        if (!topic || strcmp(f->partitions[i].topic, topic->name) == 0)
+            count += f->partitions[i].per_second * f->minute_seconds;
+    return count;
+}
+
+static bool knows_refusals(const struct service_summary *s)
+{
+    for (size_t i = 0; i < s->topics->count; i++) {
+        const struct known_topic *t = s->topics->items[i];
+
+        if (t->is_read && t->role == TOPIC_DEAD_LETTER && !t->problem)
+            return true;
+    }
+    return s->refusal_count > 0;
+}
+
+struct health_finding trace_rules_refusals(const struct figures *f)
+{
+    struct recent r = find_recent(f);
+    LOCAL_STRBUF what = {0};
+    struct text_buffer others = {""};
+    bool is_flood;
+
+    if (!r.newest && !knows_refusals(f->services))
+        return finding_unjudged(finding_make(LEVEL_OK, "the trace reads no dead letter topic"));
+    if (!r.newest)
+        return finding_make(LEVEL_OK, "no open refusal of the last 15 min");
+    is_flood = r.in_minute >= BURST_MIN &&
+               (double)r.in_minute * 100 >
+                   f->settings->dlq_crit * read_in_minute(f, r.newest->copy->topic);
+    strbuf_addf(&what, "%s record%s been refused", format_count(r.alike).text,
+                r.alike == 1 ? " has" : "s have");
+    if (r.newest->owner)
+        strbuf_addf(&what, " by %s", r.newest->owner->name);
+    if (f->services->refused > r.alike)
+        others = format_text("; %s other%s still refused",
+                             format_count(f->services->refused - r.alike).text,
+                             f->services->refused - r.alike == 1 ? " is" : "s are");
+    return finding_alarm(
+        f, is_flood ? LEVEL_CRIT : LEVEL_WARN, what.data, figures_age(f->now_ms, r.alike_ms), false,
+        ": %s%s; monitor --refused lists them", r.newest->copy->cause, others.text);
+}

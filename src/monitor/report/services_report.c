@@ -1,0 +1,350 @@
+#include "monitor/report/services_report.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/utf8.h"
+#include "monitor/report/report.h"
+#include "monitor/text/format.h"
+#include "monitor/text/screen.h"
+
+#define NAME_MAX_WIDTH 40
+#define FIGURES_WIDTH  57 /* of the columns after the topics */
+#define REMARK_WIDTH   30
+
+void services_report_add_place(const struct known_log *log, int64_t offset, struct strbuf *out)
+{
+    strbuf_addf(out, "%s/%" PRId32 " @%" PRId64, log->topic->name, log->partition, offset);
+}
+
+void services_report_put_copy(struct json_writer *w, const char *key, const struct known_copy *copy)
+{
+    json_begin_object(w, key);
+    json_text(w, "topic", copy->log->topic->name);
+    json_int(w, "partition", copy->log->partition);
+    json_int(w, "offset", copy->self.offset);
+    json_time(w, "time", copy->self.time_ms);
+    json_end_object(w);
+}
+
+static void add_line(struct strbuf *out, const struct strbuf *text)
+{
+    printable_add(out, strbuf_text(text), text->len, SIZE_MAX);
+    strbuf_addc(out, '\n');
+}
+
+/* ---- the table ---- */
+
+static void add_topics(const struct service *v, struct strbuf *out)
+{
+    for (size_t i = 0; i < v->topic_count; i++)
+        strbuf_addf(out, "%s%s", i ? ", " : "", v->topics[i]);
+}
+
+static int width_of(const char *text)
+{
+    return text_width(text, strlen(text), false);
+}
+
+struct services_table services_table_make(const struct service_summary *s, int64_t now_ms, int room)
+{
+    struct services_table t = {s, now_ms, width_of("service"), width_of("reads"), false, false};
+
+    for (size_t i = 0; i < s->count; i++) {
+        LOCAL_STRBUF topics = {0};
+
+        add_topics(&s->services[i], &topics);
+        t.name_width = MAX(t.name_width, MIN(width_of(s->services[i].name), NAME_MAX_WIDTH));
+        t.topics_width = MAX(t.topics_width, MIN(width_of(strbuf_text(&topics)), NAME_MAX_WIDTH));
+    }
+    if (t.name_width + 2 + t.topics_width + FIGURES_WIDTH + REMARK_WIDTH > room)
+        t.topics_width = 0;
+    t.is_narrow = t.name_width + FIGURES_WIDTH + REMARK_WIDTH > room;
+    t.name_width = MIN(t.name_width, MAX(room / 3, width_of("service")));
+    return t;
+}
+
+/* Names mostly differ at the end, so the beginning is cut. */
+static void add_padded(const struct services_table *t, const char *text, int width,
+                       struct strbuf *out)
+{
+    bool is_cut = t->cuts_names && width_of(text) > width;
+    struct cell c;
+
+    while (is_cut && width_of(text) >= width)
+        text += text_next(text, strlen(text), false, &c);
+    strbuf_adds(out, is_cut ? "…" : "");
+    printable_add(out, text, strlen(text), SIZE_MAX);
+    strbuf_addf(out, "%*s", MAX(width - width_of(text) - is_cut, 0), "");
+}
+
+static const struct {
+    const char *title;
+    int width;
+    bool is_essential;
+} columns[] = {
+    {"members", 8, false}, {"waiting", 10, true},  {"orders", 10, false},
+    {"longest", 12, true}, {"retrying", 9, false}, {"refused", 8, true},
+};
+#define COLUMN_COUNT (sizeof(columns) / sizeof(*columns))
+
+static struct text_buffer count_or_unknown(bool is_known, int64_t count)
+{
+    return is_known ? format_count(count) : format_text("unknown");
+}
+
+static void fill_cells(const struct service *v, int64_t now_ms,
+                       struct text_buffer cells[COLUMN_COUNT])
+{
+    const struct text_buffer none = {"-"};
+
+    cells[0] = count_or_unknown(v->group->pace.members >= 0, v->group->pace.members);
+    cells[1] = count_or_unknown(v->topic_count > 0, v->waiting);
+    cells[2] =
+        format_text("%s%s", v->has_more_orders ? ">" : "", format_count(v->waiting_orders).text);
+    cells[2] = v->topic_count > 0 ? cells[2] : none;
+    cells[3] = v->oldest_waiting_ms ? format_wait(MAX(now_ms - v->oldest_waiting_ms, 0)) : none;
+    cells[4] = format_count(v->retrying);
+    cells[5] = count_or_unknown(v->knows_refusals || v->refused > 0, v->refused);
+}
+
+void services_table_add_row(const struct services_table *t, const struct service *v,
+                            struct strbuf *out)
+{
+    struct text_buffer cells[COLUMN_COUNT];
+    LOCAL_STRBUF topics = {0};
+
+    if (v) {
+        add_topics(v, &topics);
+        fill_cells(v, t->now_ms, cells);
+    }
+    add_padded(t, v ? v->name : "service", t->name_width, out);
+    if (t->topics_width) {
+        strbuf_adds(out, "  ");
+        add_padded(t, v ? strbuf_text(&topics) : "reads", t->topics_width, out);
+    }
+    for (size_t i = 0; i < COLUMN_COUNT; i++)
+        if (columns[i].is_essential || !t->is_narrow)
+            strbuf_addf(out, " %*s", columns[i].width - 1, v ? cells[i].text : columns[i].title);
+}
+
+static const char *separator(const struct strbuf *out, size_t from)
+{
+    return out->len > from ? "; " : "";
+}
+
+void services_report_add_remark(const struct service *v, int64_t now_ms, struct strbuf *out)
+{
+    const struct group_pace *pace = &v->group->pace;
+    size_t from = out->len;
+
+    if (v->beyond_log)
+        strbuf_addf(out, "its commit in %s/%" PRId32 " is beyond the end",
+                    v->beyond_log->topic->name, v->beyond_log->partition);
+    else if (v->state != GROUP_KEEPS_UP)
+        strbuf_adds(out, v->state == GROUP_STUCK ? "stuck" : "seems stuck");
+    if (!v->beyond_log && v->keeps_up_elsewhere && v->stuck_partitions == 1)
+        strbuf_addf(out, " in %s/%" PRId32, v->stuck_log->topic->name, v->stuck_log->partition);
+    if (v->group->line_ms == 0)
+        strbuf_addf(out, "%sits commits cannot be read, as those of a share group",
+                    separator(out, from));
+    else if (group_pace_is_deserted(pace) && pace->empty_since_ms)
+        strbuf_addf(out, "%sstopped %s ago", separator(out, from),
+                    format_wait(MAX(now_ms - pace->empty_since_ms, 0)).text);
+    else if (group_pace_is_deserted(pace))
+        strbuf_addf(out, "%sno members", separator(out, from));
+    else if (pace->members == 0)
+        strbuf_addf(out, "%scommits without members", separator(out, from));
+    if (v->missed > 0)
+        strbuf_addf(out, "%s%s missed", separator(out, from), format_count(v->missed).text);
+    if (v->cause)
+        strbuf_addf(out, "%s%s (%s)", separator(out, from), v->cause,
+                    format_count(v->cause_count).text);
+}
+
+static void add_table(const struct service_summary *s, int64_t now_ms, struct strbuf *out)
+{
+    struct services_table t = services_table_make(s, now_ms, INT_MAX);
+
+    services_table_add_row(&t, NULL, out);
+    strbuf_addc(out, '\n');
+    for (size_t i = 0; i < s->count; i++) {
+        LOCAL_STRBUF remark = {0};
+
+        services_table_add_row(&t, &s->services[i], out);
+        services_report_add_remark(&s->services[i], now_ms, &remark);
+        strbuf_adds(out, remark.len ? "   " : "");
+        add_line(out, &remark);
+    }
+    if (s->count == 0)
+        strbuf_adds(out, "The trace has seen no consumer group that reads its topics.\n");
+    if (s->refused_by_nobody > 0)
+        strbuf_addf(out, "%s refused by a service that the dead letter does not name\n",
+                    format_text(s->refused_by_nobody == 1 ? "%s record was" : "%s records were",
+                                format_count(s->refused_by_nobody).text)
+                        .text);
+}
+
+/* ---- JSON ---- */
+
+static void put_service(struct json_writer *w, const struct service *v, int64_t now_ms)
+{
+    static const char *const states[] = {
+        [GROUP_KEEPS_UP] = "ok", [GROUP_SILENT] = "silent", [GROUP_STUCK] = "stuck"};
+    bool knows_progress = v->topic_count > 0;
+    LOCAL_STRBUF remark = {0};
+
+    services_report_add_remark(v, now_ms, &remark);
+    json_begin_object(w, NULL);
+    json_text(w, "name", v->name);
+    json_begin_array(w, "topics");
+    for (size_t i = 0; i < v->topic_count; i++)
+        json_text(w, NULL, v->topics[i]);
+    json_end_array(w);
+    json_known(w, "members", v->group->pace.members);
+    json_int(w, "waiting", v->waiting);
+    json_int(w, "retrying", v->retrying);
+    json_int(w, "refused", v->refused);
+    json_int(w, "missed", v->missed);
+    json_string(w, "state",
+                !knows_progress ? "unknown"
+                : v->beyond_log ? "stuck"
+                                : states[v->state]);
+    json_known_time(w, "stuck_since", v->stuck_since_ms);
+    json_int(w, "waiting_orders", v->waiting_orders);
+    json_known_time(w, "oldest_waiting", v->oldest_waiting_ms);
+    json_known(w, "usual_wait_ms", group_pace_usual_ms(&v->group->pace));
+    json_bool(w, "knows_refusals", v->knows_refusals);
+    json_text(w, "cause", v->cause);
+    json_text(w, "remark", strbuf_text(&remark));
+    json_end_object(w);
+}
+
+void services_report_put(struct json_writer *w, const struct service_summary *s, int64_t now_ms)
+{
+    json_begin_array(w, "services");
+    for (size_t i = 0; i < s->count; i++)
+        put_service(w, &s->services[i], now_ms);
+    json_end_array(w);
+    json_int(w, "refused", s->refused);
+    json_int(w, "refused_by_unknown", s->refused_by_nobody);
+    json_known_time(w, "known_until", s->known_until_ms);
+}
+
+void services_report(const struct service_summary *s, int64_t now_ms, bool as_json,
+                     struct strbuf *out)
+{
+    LOCAL_STRBUF text = {0};
+    struct json_writer w = json_writer_on(&text);
+
+    if (!as_json) {
+        add_table(s, now_ms, out);
+        return;
+    }
+    json_begin_object(&w, NULL);
+    services_report_put(&w, s, now_ms);
+    json_end_object(&w);
+    report_add_line(out, &text);
+}
+
+/* ---- refusals ---- */
+
+/* The original has the last word, since a dead letter may have no value, or another key. */
+static const char *order_of(const struct known_copy *letter, const struct order_table *orders)
+{
+    const char *id = NULL;
+
+    if (letter->original_log && letter->original.order != letter->self.order)
+        id = order_table_id_of(orders, letter->original.order);
+    return id ? id : *letter->id ? letter->id : NULL;
+}
+
+/* A record without an id is named by its place, or by that of its dead letter. */
+static void add_record(const struct known_copy *letter, struct strbuf *out)
+{
+    if (letter->original_log)
+        services_report_add_place(letter->original_log, letter->original.offset, out);
+    else
+        services_report_add_place(letter->log, letter->self.offset, out);
+}
+
+/* A dead letter may also have been sent to a retry topic. */
+static int64_t resent_ms(const struct setback *r)
+{
+    return r->copy == r->dead_letter ? r->copy->resent_ms : r->copy->self.time_ms;
+}
+
+static void add_refusal_json(const struct services *s, const struct setback *r, const char *id,
+                             struct strbuf *out)
+{
+    const struct known_copy *letter = r->dead_letter;
+    LOCAL_STRBUF text = {0};
+    LOCAL_STRBUF record = {0};
+    LOCAL_STRBUF owner = {0};
+    struct json_writer w = json_writer_on(&text);
+
+    add_record(letter, &record);
+    services_add_owner(s, r, &owner);
+    json_begin_object(&w, NULL);
+    json_text(&w, "id", id);
+    json_text(&w, "record", id ? NULL : record.data);
+    json_text(&w, "status", letter->status);
+    json_time(&w, "refused", letter->self.time_ms);
+    json_text(&w, "error", letter->error);
+    json_null(&w, "processed");
+    json_text(&w, "service", r->owner ? r->owner->name : NULL);
+    json_text(&w, "refused_by", owner.data);
+    json_text(&w, "cause", letter->cause);
+    json_known_time(&w, "resent", resent_ms(r));
+    services_report_put_copy(&w, "dead_letter", letter);
+    json_end_object(&w);
+    report_add_line(out, &text);
+}
+
+static void add_refusal_text(const struct services *s, const struct setback *r, const char *id,
+                             int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    const struct known_copy *letter = r->dead_letter;
+    int64_t at_ms = letter->self.time_ms;
+    LOCAL_STRBUF text = {0};
+
+    if (id)
+        strbuf_adds(&text, id);
+    else
+        add_record(letter, &text);
+    strbuf_addf(&text, "  %s%srefused by ", letter->status, *letter->status ? "  " : "");
+    services_add_owner(s, r, &text);
+    strbuf_addf(&text, " %s: %s  ", format_minute(at_ms, offset_at(at_ms)).text,
+                *letter->error ? letter->error : letter->cause);
+    if (resent_ms(r))
+        strbuf_addf(&text, "sent again %s",
+                    format_minute(resent_ms(r), offset_at(resent_ms(r))).text);
+    else
+        strbuf_adds(&text, "STILL REFUSED");
+    add_line(out, &text);
+}
+
+void services_report_refusals(const struct services *s, const struct order_table *orders,
+                              int64_t closed_since_ms, int (*offset_at)(int64_t ms), bool as_json,
+                              struct strbuf *out)
+{
+    const struct service_summary *summary = services_last(s);
+    int64_t count = 0;
+
+    for (size_t i = 0; i < summary->refusal_count; i++) {
+        const struct setback *r = summary->refusals[i];
+
+        if (r->state != SERVICE_REFUSED && r->dead_letter->self.time_ms < closed_since_ms)
+            continue;
+        count++;
+        if (as_json)
+            add_refusal_json(s, r, order_of(r->dead_letter, orders), out);
+        else
+            add_refusal_text(s, r, order_of(r->dead_letter, orders), offset_at, out);
+    }
+    if (!as_json)
+        strbuf_addf(out, "%" PRId64 " refusal%s, %" PRId64 " of them sent again\n", count,
+                    count == 1 ? "" : "s", count - summary->refused);
+}

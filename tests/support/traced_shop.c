@@ -1,0 +1,281 @@
+#include "support/traced_shop.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "monitor/orders/journey.h"
+#include "monitor/report/report.h"
+#include "monitor/report/services_report.h"
+#include "monitor/report/story_report.h"
+#include "support/feed_log.h"
+#include "support/test.h"
+#include "support/usual_settings.h"
+
+struct traced_shop shop;
+
+static int utc(int64_t ms)
+{
+    (void)ms;
+    return 0;
+}
+
+static void forget(void)
+{
+    figures_release(&shop.figures);
+    activity_free(shop.activity);
+    order_table_free(shop.orders);
+    services_free(shop.services);
+}
+
+static void read_lines(const char *text)
+{
+    for (const char *end; (end = strchr(text, '\n')); text = end + 1) {
+        struct journal_line line;
+
+        assert_int_equal(journal_line_parse(&line, text, (size_t)(end - text)), 0);
+        services_add(shop.services, &line);
+        activity_event(shop.activity, &line, &(struct place){0}, shop.now_ms);
+    }
+}
+
+void shop_read(const char *lines, int64_t max_orders)
+{
+    struct activity *d;
+
+    forget();
+    d = shop.activity = activity_new(100, 100);
+    d->services = shop.services = services_new(max_orders);
+    d->order_table = shop.orders = order_table_new(NULL, NULL, max_orders);
+    d->events_reader = (struct reader){.path = "./trace.events",
+                                       .state = READER_OPEN,
+                                       .was_at_end = true,
+                                       .behind_ms = -1,
+                                       .writer = WRITER_THERE};
+    d->log_reader = d->events_reader;
+    d->log_reader.path = "./trace.log";
+    feed_log(d, SHOP_START_MS - HOURS(24), "INFO", log_events[EVENT_TRACKER_STARTED].message,
+             "{\"processor\":\"trace\"}");
+    read_lines(lines);
+}
+
+int shop_begin(void **state)
+{
+    (void)state;
+    shop = (struct traced_shop){.now_ms = SHOP_START_MS};
+    shop_read("", 100000);
+    return 0;
+}
+
+int shop_end(void **state)
+{
+    (void)state;
+    forget();
+    strbuf_release(&shop.journal);
+    strbuf_release(&shop.answer);
+    return 0;
+}
+
+/* ---- writing ---- */
+
+struct shop_topic *shop_topic(const char *name)
+{
+    struct shop_topic *t = shop.topics;
+
+    while (t->name && strcmp(t->name, name) != 0)
+        t++;
+    assert_true(t < shop.topics + sizeof(shop.topics) / sizeof(*t) - 1);
+    t->name = name;
+    return t;
+}
+
+void shop_topics(const struct trace_line_topic *topics)
+{
+    struct trace_line_topics line = {shop.now_ms, topics, 0};
+    size_t from = shop.journal.len;
+
+    while (topics[line.count].name)
+        line.count++;
+    trace_line_write_topics(&line, &shop.journal);
+    read_lines(shop.journal.data + from);
+}
+
+static int64_t write_record(const char *topic, const struct shop_record *r,
+                            const struct trace_copy *copy)
+{
+    struct shop_topic *t = shop_topic(topic);
+    size_t from = shop.journal.len;
+    struct order_facts order = {
+        .kind = ORDER_JSON, .is_decoded = true, .id = r->id, .status = r->status};
+    struct text_buffer value = format_text("%s %s", r->id ? r->id : "", r->status);
+    struct trace_record line = {
+        .timestamp_ms = shop.now_ms,
+        .message = {.topic = topic,
+                    .partition = r->partition,
+                    .offset = t->end[r->partition]++,
+                    .timestamp_ms = shop.now_ms - r->ago_ms,
+                    .key = r->key,
+                    .key_len = r->key ? strlen(r->key) : 0,
+                    .value = r->value ? r->value : value.text},
+        .epoch = t->epoch,
+        .order = &order,
+    };
+
+    line.message.value_len = strlen(line.message.value);
+    if (copy)
+        trace_line_write_copy(&line, copy, &shop.journal);
+    else
+        trace_line_write_record(&line, &shop.journal);
+    read_lines(shop.journal.data + from);
+    return line.message.offset;
+}
+
+struct shop_record shop_record(struct shop_record r)
+{
+    r.status = r.status ? r.status : r.topic;
+    r.offset = write_record(r.topic, &r, NULL);
+    r.ago_ms = 0;
+    return r;
+}
+
+void shop_copy(const char *topic, struct shop_record of, struct trace_copy says)
+{
+    bool names_it = says.topic && strcmp(says.topic, NAMED) == 0;
+
+    says.topic = names_it ? of.topic : says.topic;
+    says.partition = names_it ? of.partition : -1;
+    says.offset = names_it ? of.offset : -1;
+    write_record(topic, &of, &says);
+}
+
+void shop_group(const char *name, int members, const char *topic, const int64_t *commits)
+{
+    const struct shop_topic *t = shop_topic(topic);
+    struct trace_position at[SHOP_PARTITIONS];
+    const struct trace_group_topic read = {topic, shop.now_ms, at, SHOP_PARTITIONS};
+    size_t from = shop.journal.len;
+
+    for (int i = 0; i < SHOP_PARTITIONS; i++)
+        at[i] = (struct trace_position){commits[i] == AT_END ? t->end[i] : commits[i], t->first[i],
+                                        t->end[i], t->epoch};
+    trace_line_write_group(&(struct trace_group){shop.now_ms, name, members, &read, 1},
+                           &shop.journal);
+    read_lines(shop.journal.data + from);
+}
+
+/* ---- asking ---- */
+
+const struct figures *shop_take(void)
+{
+    if (!shop.activity->log.stopped_ms && shop.activity->log.metrics_ms < shop.now_ms)
+        feed_log(shop.activity, shop.now_ms, "INFO", log_events[EVENT_TRACKER_METRICS].message,
+                 "{\"lag\":0,\"caught_up\":true,\"groups_age_ms\":1000}");
+    order_table_take(shop.orders, shop.now_ms, shop.now_ms - shop.now_ms % HOURS(24));
+    figures_take(&shop.figures, shop.activity, &usual_settings, shop.now_ms);
+    figures_take_services(&shop.figures, shop.services);
+    health_take(&shop.figures);
+    strbuf_reset(&shop.answer);
+    return &shop.figures;
+}
+
+const struct service *shop_service(const char *name)
+{
+    const struct service_summary *s = shop_take()->services;
+
+    for (size_t i = 0; i < s->count; i++)
+        if (strcmp(s->services[i].name, name) == 0)
+            return &s->services[i];
+    return NULL;
+}
+
+const char *shop_check(void)
+{
+    report_check(shop_take(), &shop.answer);
+    return shop.answer.data;
+}
+
+static void search(struct story *s, const char *id)
+{
+    shop_take();
+    story_init(s, id, shop.orders);
+    s->services = shop.services;
+    for (const char *text = shop.journal.data, *end; (end = strchr(text, '\n')); text = end + 1)
+        story_add(s, text, (size_t)(end - text));
+}
+
+static const char *ask_journey(const char *id, void (*ask)(const struct journey *j))
+{
+    struct story s;
+    struct journey j;
+    size_t count;
+    struct story_part *parts;
+
+    search(&s, id);
+    parts = story_parts(&s, &count);
+    assert_int_equal(count, 1);
+    journey_take(&j, &s, parts);
+    ask(&j);
+    journey_release(&j);
+    free(parts);
+    story_release(&s);
+    return strbuf_text(&shop.answer);
+}
+
+static void add_states(const struct journey *j)
+{
+    for (const struct journey_step *step = j->steps; step < j->steps + j->count; step++) {
+        strbuf_adds(&shop.answer, step > j->steps ? "; " : "");
+        if (step->stray)
+            strbuf_addf(&shop.answer, "stray %s", service_state_name(step->stray->state));
+        for (size_t i = 0; i < step->visit_count; i++)
+            strbuf_addf(&shop.answer, "%s%s %s", i ? ", " : "", step->visits[i].service->name,
+                        service_state_name(step->visits[i].state));
+    }
+}
+
+const char *shop_states(const char *id)
+{
+    return ask_journey(id, add_states);
+}
+
+static void add_headline(const struct journey *j)
+{
+    journey_add_headline(j, shop.now_ms, &shop.answer);
+}
+
+const char *shop_headline(const char *id)
+{
+    return ask_journey(id, add_headline);
+}
+
+const char *shop_story(const char *id, bool as_json)
+{
+    struct story s;
+
+    search(&s, id);
+    if (as_json)
+        story_object(&s, &(struct story){0}, shop.now_ms, &shop.answer);
+    else
+        story_text(&s, utc, &shop.answer);
+    story_release(&s);
+    return shop.answer.data;
+}
+
+const char *shop_services(bool as_json)
+{
+    services_report(shop_take()->services, shop.now_ms, as_json, &shop.answer);
+    return shop.answer.data;
+}
+
+const char *shop_refusals(bool as_json)
+{
+    shop_take();
+    services_report_refusals(shop.services, shop.orders, 0, utc, as_json, &shop.answer);
+    return strbuf_text(&shop.answer);
+}
+
+void shop_assert_has(const char *text, const char *part, bool is_wanted, int line)
+{
+    if ((strstr(text, part) != NULL) != is_wanted)
+        fail_msg("line %d: \"%s\" %s in: %s", line, part, is_wanted ? "is not" : "is", text);
+}

@@ -1,0 +1,451 @@
+#include "monitor/orders/services.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/rng.h"
+#include "support/test.h"
+#include "support/traced_shop.h"
+
+EACH_TEST(shop_begin, shop_end)
+
+static struct shop_record order(const char *id)
+{
+    shop.now_ms += SECONDS(1);
+    return RECORD("orders", id, "created", .key = id);
+}
+
+static void later(void)
+{
+    shop.now_ms += MINUTES(1);
+}
+
+/* ---- by the commits ---- */
+
+TEST(a_record_is_taken_once_the_commit_is_beyond_it)
+{
+    order("1");
+    order("2");
+    GROUP("payment", 2, "orders", 2);
+    GROUP("mail", 0, "orders", 1);
+    assert_string_equal(shop_states("1"), "mail taken, payment taken");
+    assert_string_equal(shop_states("2"), "mail waiting, payment taken");
+    assert_int_equal(shop_service("mail")->waiting, 1);
+    assert_int_equal(shop_service("payment")->waiting, 0);
+}
+
+TEST(what_waits_is_counted_in_lines_and_in_orders_and_not_in_offsets)
+{
+    for (int i = 0; i < 6; i++) {
+        RECORD("orders", i % 2 ? "1" : "2", .partition = i % 3);
+        shop_topic("orders")->end[i % 3] += 7; /* aborted records and markers */
+    }
+    GROUP("mail", 1, "orders", 0);
+    assert_int_equal(shop_service("mail")->waiting, 6);
+    assert_int_equal(shop_service("mail")->waiting_orders, 2);
+}
+
+TEST(without_a_commit_only_records_that_came_after_the_group_wait_for_it)
+{
+    order("1");
+    later();
+    GROUP("late", 1, "orders", NOWHERE, NOWHERE, NOWHERE);
+    order("2");
+    later();
+    GROUP("late", 1, "orders", NOWHERE, NOWHERE, NOWHERE);
+    assert_string_equal(shop_states("1"), "late unknown");
+    assert_string_equal(shop_states("2"), "late waiting");
+    assert_int_equal(shop_service("late")->waiting, 1);
+}
+
+TEST(a_service_stays_when_kafka_expires_its_offsets)
+{
+    order("1");
+    order("2");
+    GROUP("mail", 0, "orders", 1);
+    later();
+    GROUP("mail", 0, "orders", NOWHERE, NOWHERE, NOWHERE);
+    assert_string_equal(shop_states("1"), "mail taken");
+    assert_string_equal(shop_states("2"), "mail waiting");
+}
+
+TEST(a_deleted_record_stays_missed_when_the_commit_has_jumped_over_it)
+{
+    order("1");
+    order("2");
+    order("3");
+    shop_topic("orders")->first[0] = 2;
+    GROUP("archive", 0, "orders", 1);
+    assert_string_equal(shop_states("2"), "archive missed");
+    assert_int_equal(shop_service("archive")->waiting, 1);
+    later();
+    GROUP("archive", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "archive taken");
+    assert_string_equal(shop_states("2"), "archive missed");
+    assert_string_equal(shop_states("3"), "archive taken");
+    assert_int_equal(shop_service("archive")->missed, 1);
+    assert_has(shop_headline("2"), "Missed by archive");
+}
+
+TEST(commits_and_dead_letters_of_a_recreated_topic_are_about_its_new_records)
+{
+    struct shop_record old = order("1");
+
+    order("2");
+    DEAD_LETTER("dlt", old, .topic = NAMED, .group = "mail");
+    GROUP("mail", 1, "orders", 1);
+    later();
+    *shop_topic("orders") = (struct shop_topic){.name = "orders", .epoch = 1};
+    order("3");
+    order("4");
+    GROUP("mail", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "mail refused");
+    assert_string_equal(shop_states("2"), "mail missed");
+    assert_string_equal(shop_states("3"), "mail taken");
+    assert_int_equal(shop_service("mail")->waiting, 0);
+}
+
+TEST(a_dead_letter_of_a_former_topic_is_not_about_the_record_that_has_its_place_now)
+{
+    DEAD_LETTER("dlt", ((struct shop_record){.topic = "orders", "1", "created"}), .topic = NAMED,
+                .group = "mail");
+    later();
+    order("3");
+    GROUP("mail", 1, "orders", AT_END);
+    assert_string_equal(shop_states("3"), "mail taken");
+    assert_string_equal(shop_states("1"), "stray refused");
+    assert_has(shop_story("1", false), "refused by mail; the original is in no journal");
+}
+
+TEST(a_group_that_reads_only_copies_or_is_ignored_or_reads_a_former_topic_is_no_service)
+{
+    SHOP_TOPICS({.name = "orders"}, {.name = "old"}, {.name = "dlt", TOPIC_DEAD_LETTER, "orders"});
+    GROUP("mail", 1, "orders", 0);
+    GROUP("mail-dlt", 1, "dlt", 0);
+    GROUP("former", 1, "old", 0);
+    later();
+    SHOP_TOPICS({.name = "orders"}, {.name = "dlt", TOPIC_DEAD_LETTER, "orders"});
+    assert_int_equal(shop_take()->services->count, 1);
+}
+
+static bool is_console(const void *self, const char *group)
+{
+    return strcmp(group, self) == 0;
+}
+
+TEST(the_lines_of_an_ignored_group_are_left_out)
+{
+    services_ignore(shop.services, is_console, "console");
+    DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "console");
+    GROUP("console", 0, "orders", 0);
+    assert_int_equal(shop_take()->services->count, 0);
+    assert_int_equal(shop_take()->services->refused, 0);
+}
+
+/* ---- by the copies ---- */
+
+TEST(a_record_is_retried_until_a_group_commits_the_copy_and_then_it_may_be_refused)
+{
+    struct shop_record r = order("1");
+
+    GROUP("stock", 1, "orders", AT_END);
+    RETRY("retry-0", r, .topic = NAMED, .group = "stock", .error = "timeout");
+    GROUP("stock-retry-0", 1, "retry-0", 0);
+    assert_string_equal(shop_states("1"), "stock retrying");
+    assert_int_equal(shop_service("stock")->retrying, 1);
+    later();
+    assert_string_equal(shop_headline("1"),
+                        "Being retried by stock, which failed 1 min ago: timeout");
+    GROUP("stock-retry-0", 1, "retry-0", AT_END);
+    assert_string_equal(shop_states("1"), "stock taken");
+    DEAD_LETTER("dlt", r, .topic = NAMED, .group = "stock-retry-0",
+                .error = "Listener failed; no postcode\n\tat shop.Stock");
+    shop.now_ms += MINUTES(14);
+    assert_string_equal(shop_headline("1"),
+                        "Stuck at stock, which refused it 14 min ago: no postcode");
+    assert_has(shop_story("1", false), "refused after 1 retry");
+    assert_int_equal(shop_take()->services->count, 1);
+}
+
+TEST(a_dead_letter_counts_before_the_commit_and_after_the_group_was_set_back)
+{
+    DEAD_LETTER("dlt", order("1"), .topic = NAMED);
+    GROUP("mail", 1, "orders", 0);
+    assert_string_equal(shop_states("1"), "mail refused");
+    assert_int_equal(shop_service("mail")->waiting, 0);
+}
+
+TEST(what_one_service_refuses_is_not_ended_by_another_that_takes_it)
+{
+    DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "connect-billing");
+    GROUP("connect-billing", 1, "orders", AT_END);
+    GROUP("connect-mail", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "connect-billing refused, connect-mail taken");
+    assert_has(shop_refusals(false), "STILL REFUSED");
+}
+
+TEST(the_same_value_again_ends_a_refusal_and_is_an_event_of_its_own)
+{
+    DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "mail");
+    later();
+    RECORD("orders", "2", .value = "1 created", .key = "2"); /* the id is in the key */
+    GROUP("mail", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "mail refused");
+    order("1");
+    assert_string_equal(shop_states("1"), "mail resent; mail waiting");
+    assert_int_equal(shop_service("mail")->refused, 0);
+    assert_has(shop_refusals(false), "1 refusal, 1 of them sent again");
+}
+
+TEST(a_duplicate_that_came_before_the_dead_letter_ends_no_refusal)
+{
+    struct shop_record r = order("1");
+
+    order("1");
+    later();
+    DEAD_LETTER("dlt", r, .topic = NAMED, .group = "mail");
+    GROUP("mail", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "mail refused; mail taken");
+}
+
+TEST(a_dead_letter_with_the_time_of_its_original_is_not_ended_by_that_original)
+{
+    struct shop_record r = order("1");
+
+    later();
+    r.ago_ms = MINUTES(1);
+    RETRY("retry", r, .topic = NAMED);
+    DEAD_LETTER("dlt", r, .topic = NAMED);
+    GROUP("connect-sink", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "connect-sink refused");
+}
+
+TEST(a_copy_without_headers_is_about_the_latest_earlier_record_with_its_value_and_key)
+{
+    struct shop_record r = RECORD("orders", "1", .value = "same", .key = "1");
+
+    later();
+    RECORD("orders", "1", .value = "same", .key = "1");
+    RECORD("orders", "2", .value = "same", .key = "2");
+    RECORD("orders", "1", .value = "other", .key = "1");
+    later();
+    DEAD_LETTER("dlt", r, .source = "orders");
+    GROUP("mail", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "mail taken; mail refused; mail taken");
+    assert_string_equal(shop_states("2"), "mail taken");
+}
+
+TEST(a_copy_with_another_value_is_about_the_latest_earlier_record_of_its_order_on_its_source)
+{
+    struct shop_record r = order("1");
+
+    later();
+    RECORD("payments", "1");
+    r.value = "a wrapper";
+    DEAD_LETTER("dlt", r, .source = "orders");
+    later();
+    RECORD("orders", "1", "cancelled");
+    GROUP("mail", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "mail refused; ; mail taken");
+}
+
+TEST(a_dead_letter_without_an_id_gets_that_of_its_original)
+{
+    struct shop_record r = order("1");
+
+    r.id = r.key = NULL;
+    DEAD_LETTER("dlt", r, .topic = NAMED, .group = "shared");
+    assert_has(shop_refusals(true), "{\"id\":\"1\",\"record\":null,");
+    assert_string_equal(shop_states("1"), "shared refused");
+}
+
+TEST(a_copy_that_fits_nothing_is_listed_and_one_about_another_topic_is_not)
+{
+    struct shop_record junk = {.topic = "orders", NULL, "", "upstream connect error"};
+
+    order("1");
+    DEAD_LETTER("dlt", junk, .error = "junk");
+    DEAD_LETTER("dlt", junk, .topic = "logs", .error = "foreign");
+    assert_has(shop_refusals(true), "{\"id\":null,\"record\":\"dlt/0 @0\"");
+    assert_lacks(shop_refusals(true), "foreign");
+}
+
+TEST(a_copy_without_a_group_is_of_the_only_service_beyond_the_record_or_of_nobody)
+{
+    DEAD_LETTER("dlt", order("1"), .source = "orders", .error = "no VAT rate");
+    GROUP("billing", 1, "orders", AT_END);
+    GROUP("mail", 1, "orders", 0);
+    assert_string_equal(shop_states("1"), "billing refused, mail waiting");
+    later();
+    GROUP("mail", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "billing unknown, mail unknown");
+    assert_string_equal(shop_headline("1"),
+                        "Stuck at one of billing, mail, which refused it 1 min ago: no VAT rate");
+    assert_has(shop_refusals(true), "\"service\":null,\"refused_by\":\"one of billing, mail\"");
+    assert_int_equal(shop_service("billing")->refused, 0);
+}
+
+TEST(an_order_whose_dead_letter_no_service_has_committed_yet_is_shown_as_refused)
+{
+    DEAD_LETTER("dlt", order("1"), .source = "orders");
+    GROUP("billing", 1, "orders", 0);
+    GROUP("mail", 1, "orders", 0);
+    assert_string_equal(shop_states("1"), "billing waiting, mail waiting");
+    assert_has(shop_headline("1"), "Stuck at one of billing, mail");
+}
+
+TEST(the_settings_name_the_service_unless_the_headers_do)
+{
+    DEAD_LETTER("dlt", order("1"), .topic = NAMED, .service = "mail");
+    DEAD_LETTER("dlt", order("2"), .topic = NAMED, .service = "mail", .group = "billing");
+    GROUP("billing", 1, "orders", AT_END);
+    GROUP("mail", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "billing taken, mail refused");
+    assert_string_equal(shop_states("2"), "billing refused, mail taken");
+}
+
+TEST(an_order_that_does_not_go_on_has_no_culprit)
+{
+    GROUP("payment", 1, "orders", 0);
+    GROUP("mail", 1, "orders", 0);
+    for (int i = 0; i < 30; i++) {
+        struct text_buffer id = format_text("%d", i);
+
+        order(id.text);
+        shop.now_ms += SECONDS(2);
+        if (i != 7)
+            RECORD("payments", id.text, "paid");
+    }
+    GROUP("payment", 1, "orders", AT_END);
+    GROUP("mail", 1, "orders", AT_END);
+    assert_has(shop_headline("7"), "Overdue: created 1 min ago, taken by mail and payment; "
+                                   "paid usually follows within ");
+}
+
+/* ---- in any order, and in any amount ---- */
+
+static void make_random_history(struct rng *rng)
+{
+    static const char *const groups[] = {"billing", "mail", NULL};
+    int64_t commits[2][SHOP_PARTITIONS] = {{0}};
+    struct shop_topic *topic = shop_topic("orders");
+
+    SHOP_TOPICS({.name = "orders"}, {.name = "retry", TOPIC_RETRY, "orders"},
+                {.name = "dlt", TOPIC_DEAD_LETTER, "orders"});
+    for (int i = 0; i < 300; i++) {
+        struct text_buffer id = format_text("%d", (int)(i < 40 ? i : rng_range(rng, 0, 39)));
+        struct shop_record r = RECORD("orders", id.text, rng_range(rng, 0, 1) ? "new" : "paid",
+                                      .partition = (int32_t)rng_range(rng, 0, 2));
+        struct trace_copy says = {.role = rng_range(rng, 0, 1) ? TOPIC_RETRY : TOPIC_DEAD_LETTER,
+                                  .source = "orders",
+                                  .topic = rng_range(rng, 0, 1) ? NAMED : NULL,
+                                  .group = groups[rng_range(rng, 0, 2)]};
+        int64_t g = rng_range(rng, 0, 1);
+
+        shop.now_ms += rng_range(rng, 1, 20000);
+        if (rng_range(rng, 0, 3) == 0)
+            shop_copy(says.role == TOPIC_RETRY ? "retry" : "dlt", r, says);
+        if (rng_range(rng, 0, 40) == 0)
+            topic->first[r.partition] = topic->end[r.partition];
+        if (rng_range(rng, 0, 2) == 0)
+            commits[g][r.partition] = rng_range(rng, 0, topic->end[r.partition]);
+        shop_group(groups[g], 1, "orders", commits[g]);
+        if (rng_range(rng, 0, 20) == 0)
+            GROUP("mail-retry", 1, "retry", AT_END, 0, AT_END);
+        if (i == 200) {
+            *topic = (struct shop_topic){.name = "orders", .epoch = 1};
+            memset(commits, 0, sizeof(commits));
+        }
+    }
+}
+
+static void add_all_states(struct strbuf *out)
+{
+    for (int i = 0; i < 40; i++)
+        strbuf_addf(out, "%d: %s\n", i, shop_states(format_text("%d", i).text));
+    strbuf_adds(out, shop_refusals(true));
+    for (size_t i = 0; i < 2; i++) {
+        const struct service *v = &shop_take()->services->services[i];
+
+        strbuf_addf(out, "%s %d %d %d %d\n", v->name, (int)v->waiting, (int)v->retrying,
+                    (int)v->refused, (int)v->missed);
+    }
+}
+
+/* Some lines come twice. */
+static void shuffle_lines(struct rng *rng, char *text, struct strbuf *out)
+{
+    char *lines[2000];
+    int64_t count = 0;
+
+    for (char *line; (line = strsep(&text, "\n")) && *line;)
+        lines[count++] = line;
+    while (count > 0) {
+        int64_t at = rng_range(rng, 0, count - 1);
+
+        strbuf_addf(out, "%s\n", lines[at]);
+        if (rng_range(rng, 0, 9) > 0)
+            lines[at] = lines[--count];
+    }
+}
+
+static int count_of(const char *text, const char *part)
+{
+    int count = 0;
+
+    for (; (text = strstr(text, part)); text++)
+        count++;
+    return count;
+}
+
+TEST(lines_in_any_order_give_the_same_states_and_the_counts_agree_with_them)
+{
+    for (uint64_t seed = 1; seed <= 10; seed++) {
+        LOCAL_STRBUF in_order = {0};
+        LOCAL_STRBUF shuffled = {0};
+        LOCAL_STRBUF lines = {0};
+        struct rng rng;
+        char *copy;
+
+        rng_seed(&rng, seed);
+        shop_end(state);
+        shop_begin(state);
+        make_random_history(&rng);
+        add_all_states(&in_order);
+        assert_int_equal(shop_service("mail")->waiting, count_of(in_order.data, "mail waiting"));
+        assert_int_equal(shop_service("mail")->missed, count_of(in_order.data, "mail missed"));
+        assert_int_equal(shop_service("mail")->refused, count_of(in_order.data, "mail refused"));
+        assert_int_equal(shop_service("mail")->retrying, count_of(in_order.data, "mail retrying"));
+        copy = mem_strdup(shop.journal.data);
+        shuffle_lines(&rng, copy, &lines);
+        free(copy);
+        shop_read(lines.data, 100000);
+        add_all_states(&shuffled);
+        assert_string_equal(shuffled.data, in_order.data);
+    }
+}
+
+TEST(records_for_which_there_is_no_room_are_still_counted_and_keep_their_refusals)
+{
+    shop_read("", 1000);
+    DEAD_LETTER("dlt", order("first"), .source = "orders", .group = "mail");
+    for (int i = 1; i < 30000; i++)
+        order(format_text("%d", i).text);
+    GROUP("mail", 1, "orders", 100);
+    assert_true(shop_take()->services->topics->record_count <= 13000);
+    assert_int_equal(shop_service("mail")->waiting, 29900);
+    assert_true(shop_service("mail")->has_more_orders);
+    assert_string_equal(shop_states("first"), "mail refused");
+    assert_string_equal(shop_states("99"), "mail taken");
+    assert_string_equal(shop_states("100"), "mail waiting");
+}
+
+TEST(dead_letters_for_which_there_is_no_room_are_named_in_a_note)
+{
+    shop_read("", 1000);
+    for (int i = 0; i < 11000; i++)
+        DEAD_LETTER("dlt", order(format_text("%d", i).text), .topic = NAMED, .group = "mail");
+    assert_int_equal(shop_take()->services->refused + shop.figures.services->forgotten, 11000);
+    assert_has(shop_check(), "raise monitor.max_orders");
+}
