@@ -137,7 +137,7 @@ static int report_no_trace(const struct figures *f, struct err *e)
                        r->path);
     if (r->error)
         return err_set(e, ERR_RUNTIME, "%s: %s", r->path, strerror(r->error));
-    return err_set(e, ERR_RUNTIME, "%s has no line of a trace; ./start.sh --trace starts one",
+    return err_set(e, ERR_RUNTIME, "%s has no line of a trace; tracker --discover sets one up",
                    r->path);
 }
 

@@ -36,7 +36,8 @@ void drain_serve(struct consume *c);
 
 #define FIRST_CONTACT_REMEDY                                                                    \
     "tracker --detect proposes the order.* settings that fit the newest records; to make dead " \
-    "letters of them after all, set dlq.breaker_consecutive to 1000000000"
+    "letters of them after all, run once with -s dlq.breaker_consecutive=1000000000, but do "   \
+    "not keep that setting: it ends the protection against outages"
 
 /* Ends the flow if none of the first records fits. If one does, notes that for the next run. */
 void first_contact_check(struct consume *c);
