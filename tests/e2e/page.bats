@@ -392,6 +392,18 @@ is_unknown() { # ID
   [ "$(get /order -G -d "id=$1" -b "order-monitor-$port=$KEY" -o story -w '%{http_code}')" = 404 ]
 }
 
+@test "a script may ask for one order after the other, however many" {
+  local n
+  shop
+  for n in $(seq 100 170); do
+    event 0 "SO-$n" created
+  done
+  listen
+  for n in $(seq 100 170); do
+    [ "$(status_of "/order?id=SO-$n" -b "order-monitor-$port=$KEY")" != 503 ]
+  done
+}
+
 @test "a search for an order from before --since ends, and says why it shows nothing" {
   shop
   event 0 SO-9 created

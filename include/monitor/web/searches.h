@@ -31,7 +31,7 @@ struct searches {
 void searches_release(struct searches *all);
 
 /* Returns the search for this order, or with "" for the refused orders, and keeps it for a while.
- * Begins one if there is none. Returns NULL if there are too many. */
+ * Begins one if there is none. Returns NULL if too many are still in progress. */
 struct search *searches_ask(struct searches *all, const char *id);
 
 /* Continues the oldest unfinished search for 20 ms, and drops those that no browser asks about any

@@ -27,6 +27,20 @@ void searches_release(struct searches *all)
         drop(&all->first);
 }
 
+/* Drops the finished search for an order that was asked for longest ago. A script that asks for one
+ * order after the other would otherwise fill the list. Returns false if none has finished. */
+static bool make_room(struct searches *all)
+{
+    struct search **oldest = NULL;
+
+    for (struct search **at = &all->first; *at; at = &(*at)->next)
+        if ((*at)->is_done && *(*at)->id && (!oldest || (*at)->to_ms < (*oldest)->to_ms))
+            oldest = at;
+    if (oldest)
+        drop(oldest);
+    return oldest != NULL;
+}
+
 struct search *searches_ask(struct searches *all, const char *id)
 {
     int64_t now = clock_mono_ms(all->trackers->clock);
@@ -35,9 +49,9 @@ struct search *searches_ask(struct searches *all, const char *id)
 
     for (; *at && strcmp((*at)->id, id) != 0; at = &(*at)->next)
         count++;
+    if (!*at && count == MAX_SEARCHES)
+        return make_room(all) ? searches_ask(all, id) : NULL;
     if (!*at) {
-        if (count == MAX_SEARCHES)
-            return NULL;
         *at = mem_alloc(sizeof(**at));
         (*at)->id = mem_strdup(id);
         (*at)->from_ms = now;
