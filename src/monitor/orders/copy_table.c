@@ -297,7 +297,8 @@ static size_t first_from(const struct candidates *c, uint64_t hash, int64_t time
     return low;
 }
 
-/* Returns the latest candidate with this hash up to `until_ms` that can be the original. */
+/* Returns the latest candidate with this hash up to `until_ms` that can be the original. If
+ * the original's topic is not known, the copy's id was read by a format that may be the wrong one. */
 static const struct candidate *latest(const struct candidates *c, uint64_t hash, uint64_t key,
                                       const struct known_copy *copy, int64_t until_ms)
 {
@@ -308,7 +309,7 @@ static const struct candidate *latest(const struct candidates *c, uint64_t hash,
 
         if ((!copy->topic || found->log->topic == copy->topic) &&
             (!key || key == found->record.key) &&
-            may_be_same(found->record.order, copy->self.order))
+            (!copy->topic || may_be_same(found->record.order, copy->self.order)))
             return found;
     }
     return NULL;
@@ -344,6 +345,57 @@ static void find_resent(struct known_copy *copy, const struct candidates *c, uin
             copy->resent_ms = again->record.time_ms;
         return;
     }
+}
+
+static int by_original_and_group(const void *a, const void *b)
+{
+    const struct known_copy *x = *(const struct known_copy *const *)a;
+    const struct known_copy *y = *(const struct known_copy *const *)b;
+
+    if (x->original_log != y->original_log)
+        return COMPARE(x->original_log->number, y->original_log->number);
+    return x->original.offset != y->original.offset
+               ? COMPARE(x->original.offset, y->original.offset)
+               : strcmp(x->group, y->group);
+}
+
+static int by_original_and_age(const void *a, const void *b)
+{
+    int order = by_original_and_group(a, b);
+
+    return order ? order
+                 : COMPARE((*(const struct known_copy *const *)a)->self.time_ms,
+                           (*(const struct known_copy *const *)b)->self.time_ms);
+}
+
+/* @RetryableTopic keeps the origin in the headers of a dead letter that was sent again, so its next
+ * copies still name the first record. But a group that has refused a record is done with it. */
+static void correct_old_origins(const struct copy_table *c, const struct candidates *by_value)
+{
+    struct known_copy **named = mem_alloc_array(c->count, sizeof(struct known_copy *));
+    const struct known_copy *refusal = NULL;
+    size_t count = 0;
+
+    for (size_t i = 0; i < c->count; i++)
+        if (c->items[i]->original_log && *c->items[i]->group && names_place(c->items[i]))
+            named[count++] = c->items[i];
+    qsort(named, count, sizeof(struct known_copy *), by_original_and_age);
+    for (size_t i = 0; i < count; i++) {
+        struct known_copy *copy = named[i];
+        const struct candidate *again;
+
+        if (!refusal || by_original_and_group(&refusal, &copy) != 0) {
+            refusal = copy->is_dead_letter && copy->resent_ms ? copy : NULL;
+            continue;
+        }
+        again = latest(by_value, copy->self.value, 0, copy, copy->self.time_ms);
+        if (!again || again->record.time_ms < refusal->resent_ms)
+            continue;
+        set_original(copy, again->log, &again->record);
+        if (copy->is_dead_letter)
+            find_resent(copy, by_value, copy->self.value);
+    }
+    free(named);
 }
 
 static bool has_forgotten_original(const struct known_copy *copy)
@@ -385,6 +437,7 @@ void copy_table_match(struct copy_table *c, const struct topic_table *topics)
             find_resent(copy, &s.by_value, copy->original.value);
         }
     }
+    correct_old_origins(c, &s.by_value);
     free(s.by_value.filter);
     free(s.by_value.items);
     free(s.by_order.filter);

@@ -198,6 +198,34 @@ TEST(the_same_value_again_ends_a_refusal_and_is_an_event_of_its_own)
     assert_has(shop_refusals(false), "1 refusal, 1 of them sent again");
 }
 
+TEST(a_record_that_was_sent_again_with_its_old_origin_fails_as_itself)
+{
+    struct shop_record first = order("1");
+
+    DEAD_LETTER("dlt", first, .topic = NAMED, .group = "stock");
+    later();
+    order("1");
+    later();
+    RETRY("retry", first, .topic = NAMED, .group = "stock");
+    GROUP("stock", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "stock resent; stock retrying");
+    later();
+    DEAD_LETTER("dlt", first, .topic = NAMED, .group = "stock");
+    assert_string_equal(shop_states("1"), "stock resent; stock refused");
+    assert_int_equal(shop_service("stock")->refused, 1);
+}
+
+TEST(without_a_source_the_value_of_a_copy_counts_more_than_the_id_that_was_guessed)
+{
+    struct shop_record r = RECORD("orders", "1", "created", .value = "{}");
+
+    later();
+    r.id = "of the event";
+    DEAD_LETTER("shared", r, .error = "no");
+    GROUP("stock", 1, "orders", AT_END);
+    assert_string_equal(shop_states("1"), "stock refused");
+}
+
 TEST(a_duplicate_that_came_before_the_dead_letter_ends_no_refusal)
 {
     struct shop_record r = order("1");
