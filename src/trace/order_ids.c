@@ -14,6 +14,7 @@
 
 #define FIRST_CAPACITY 1024
 #define CLOCK_SKEW_MS  1000
+#define AT_ONCE_MS     60000
 #define FEW_IDS        3 /* fewer may be collisions of hashes */
 #define ENOUGH_IDS     8 /* to judge by times, or to excuse the older records */
 
@@ -90,6 +91,7 @@ struct tally {
     size_t unknowable;  /* other records from the time of which not all orders are known */
     size_t after;       /* matched records that come after their order's first record */
     size_t before;
+    uint32_t lowest;           /* of the matched codes */
     int64_t first_ms, last_ms; /* of the matched records */
     int64_t delay_ms, spread_ms;
 };
@@ -126,6 +128,7 @@ static struct tally count_matches(const struct order_ids *ids, const struct samp
     }
     if (t.matched > 0) {
         t.distinct = sample_count_distinct(codes, t.matched);
+        t.lowest = codes[0];
         qsort(delays, t.matched, sizeof(*delays), compare_delays);
         t.delay_ms = delays[t.matched / 2];
         t.spread_ms = delays[t.matched * 3 / 4] - delays[t.matched / 4];
@@ -148,15 +151,26 @@ static bool keeps_pace(const struct tally *t)
     return t->before * 10 >= t->matched * 9 && t->spread_ms < span_ms / 200;
 }
 
-/* orderId says so; sortOrder and orderCount do not. id in the topic orders does, unless the times
- * show that these are other orders. */
+/* Orders that were sent all at once, as in a trial, have no pace. Then it counts that every record
+ * follows its order at once, unless the numbers are those with which any counter begins. */
+static bool follows_at_once(const struct tally *t, const struct sample_field *f)
+{
+    return t->distinct >= FEW_IDS && t->after == f->count && t->lowest > 2 * t->distinct + 100 &&
+           t->delay_ms + t->spread_ms < AT_ONCE_MS;
+}
+
+/* orderId says so; sortOrder and orderCount do not. So do id in the topic orders and the key in the
+ * topic order-paid, unless the times show that these are other orders. */
 static bool is_named_order(const struct tally *t, const char *topic, const struct sample_field *f)
 {
-    if (strcmp(f->path, SAMPLE_KEY) == 0 || strcmp(f->path, "/id") == 0)
-        return order_names_is_order_topic(topic) &&
-               (t->after * 10 >= t->matched * 9 || (t->before * 10 >= t->matched * 9 &&
-                                                    t->spread_ms * 10 <= t->last_ms - t->first_ms));
-    return order_names_has_order_word(f->path) && order_names_score(ORDER_PATH_ID, f->path) > 0;
+    bool is_key = strcmp(f->path, SAMPLE_KEY) == 0;
+
+    if (!is_key && strcmp(f->path, "/id") != 0)
+        return order_names_has_order_word(f->path) && order_names_score(ORDER_PATH_ID, f->path) > 0;
+    if (!(is_key ? order_names_has_order_word(topic) : order_names_is_order_topic(topic)))
+        return false;
+    return t->after * 10 >= t->matched * 9 ||
+           (t->before * 10 >= t->matched * 9 && t->spread_ms * 10 <= t->last_ms - t->first_ms);
 }
 
 static enum match_evidence judge(const struct tally *t, const char *topic, const struct sample *s,
@@ -177,7 +191,7 @@ static enum match_evidence judge(const struct tally *t, const char *topic, const
         return MATCH_BY_VALUE;
     if (is_named)
         return MATCH_BY_NAME;
-    return keeps_pace(t) ? MATCH_BY_TIME : MATCH_BY_CHANCE;
+    return keeps_pace(t) || follows_at_once(t, f) ? MATCH_BY_TIME : MATCH_BY_CHANCE;
 }
 
 /* ---- the best field ---- */

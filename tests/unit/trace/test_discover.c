@@ -292,6 +292,17 @@ TEST(small_numbers_that_match_by_chance_join_nothing)
     assert_says("only by chance: customers (id),");
 }
 
+TEST(orders_that_were_sent_at_once_are_joined_too)
+{
+    for (int n = 1001; n <= 1020; n++) {
+        add("orders", BEGIN_MS, ORDER, n, n, n);
+        set_key(add("parcels", BEGIN_MS + any(9000), "{}"), n);
+        set_key(add("order-paid", time_of(any(90)), "{}"), n);
+        set_key(add("customers", time_of(any(90)), "{}"), n);
+    }
+    assert_flow("orders:/orderId parcels:key order-paid:key");
+}
+
 TEST(ids_that_are_not_consecutive_need_no_other_evidence)
 {
     for (int n = 1; n <= ORDERS; n++) {
