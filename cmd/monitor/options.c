@@ -49,8 +49,8 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
         arg_flag(0, "overdue", &o->overdue,
                  "print the orders that wait too long; with --json one object each"),
         arg_flag(0, "refused", &o->refused,
-                 "print the refused orders, and which of them were processed in the end; with "
-                 "--json one object each"),
+                 "print the refused orders, which of them were processed in the end, and the "
+                 "unconfirmed ones; with --json one object for each refusal"),
         arg_flag(
             0, "services", &o->services,
             "print the services of a trace, and what waits for each; with --json as one object"),

@@ -109,6 +109,13 @@ END
   [ "$(offsets)" = "0@2 0@3 " ]
 }
 
+@test "a whole last line without a newline is merged, and gets one" {
+  lines 0 0 1 | head -c -1 >tracker.events.1
+  lines 0 2 3 >tracker.events
+  merge tracker.events
+  [ "$(offsets)" = "0@0 0@1 0@2 0@3 " ]
+}
+
 @test "files that it cannot unpack and lines that are none are named; a line that is being written is not taken" {
   { lines 0 0 1; echo nonsense; printf '{"timestamp":'; } >tracker.events
   echo packed >tracker.events.3.xz

@@ -204,9 +204,10 @@ static int write_line(const struct merge *m, const struct merge_entry *entry, st
                       struct err *e)
 {
     strbuf_reset(line);
-    if (disk_read(m->sources[entry->source].fd, entry->at, (size_t)entry->len + 1, line) !=
-            (ssize_t)entry->len + 1 ||
-        line->data[entry->len] != '\n')
+    if (disk_read(m->sources[entry->source].fd, entry->at, (size_t)entry->len + 1, line) ==
+        (ssize_t)entry->len)
+        strbuf_addc(line, '\n'); /* the last line of the file has none */
+    if (line->len != (size_t)entry->len + 1 || line->data[entry->len] != '\n')
         return err_set(e, ERR_RUNTIME, "%s: was changed while it was read",
                        m->files.items[entry->source].path);
     if (fwrite(line->data, 1, line->len, stdout) != line->len)

@@ -85,7 +85,7 @@ static bool parse(struct order_search *s, const struct tail_line *line, struct j
 {
     bool is_read = journal_line_parse(parsed, line->text, line->len) == 0;
 
-    s->unread_in_pass += !is_read && !line->is_torn;
+    s->unread_in_pass += !is_read;
     s->unread = MAX(s->unread, s->unread_in_pass);
     return is_read;
 }

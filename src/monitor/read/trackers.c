@@ -216,8 +216,7 @@ static void on_old_event(void *self, const struct tail_line *line)
         journal_line_order(&parsed, &order);
         order_table_add(f->activity->order_table, &parsed, &order);
     }
-    f->activity->events_reader.malformed += !is_valid && !line->is_torn;
-    f->activity->events_reader.torn += !is_valid && line->is_torn;
+    f->activity->events_reader.malformed += !is_valid;
 }
 
 /* Starts near the end of a big journal, so that the monitor can show the present immediately. */
