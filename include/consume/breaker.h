@@ -20,7 +20,8 @@ struct breaker_policy {
 struct breaker {
     const struct breaker_policy *policy;
     uint64_t successes;
-    int64_t success_started_ms; /* when the attempt of the last success began */
+    int64_t success_up_ms;      /* when the last one was */
+    int64_t success_started_ms; /* when its attempt began */
     /* What limits the dead letters. */
     int64_t allowance;      /* those that may still be written without evidence */
     int64_t refusals;       /* those for doubtful refusals since the last success */
@@ -29,11 +30,12 @@ struct breaker {
                                attempt that began later has succeeded */
     /* What releases parked orders. */
     bool is_open;             /* an order was parked, and none has succeeded since */
-    int64_t opened_up_ms;     /* when that order began to fail */
+    int64_t opened_up_ms;     /* since when */
     int64_t probe_ms;         /* when the next probe is due */
     uint64_t since_parking;   /* successes since an order was last parked */
     uint64_t calm;            /* the latest of them, as far as their orders were never parked */
     bool has_cleared_suspect; /* one of them was that of a suspect */
+    uint64_t given_up;        /* orders in their last round, since `last_recovery` */
     /* When an order last succeeded that the handler had told to wait. */
     int64_t wait_paid_up_ms;
 };
@@ -41,13 +43,14 @@ struct breaker {
 /* The evidence about one order. Begins zeroed. A "round" is all attempts of retry.max_attempts. */
 struct breaker_order {
     bool has_failed;
-    bool was_shut_out;           /* the handler was unavailable, perhaps for this order alone */
-    bool was_told_to_wait;       /* by the handler */
-    bool is_probe;               /* its present attempt is one */
-    int parkings;                /* rounds after which it was parked */
-    int64_t longest_wait_ms;     /* that the handler has asked of it */
-    int64_t first_failure_ms;    /* of all its rounds */
-    int64_t probed_ms;           /* when it was last a probe; 0: never */
+    bool was_shut_out;        /* the handler was unavailable, perhaps for this order alone */
+    bool was_told_to_wait;    /* by the handler */
+    bool is_probe;            /* its present attempt is one */
+    int parkings;             /* rounds after which it was parked */
+    int64_t longest_wait_ms;  /* that the handler has asked of it */
+    int64_t running_since_ms; /* the handler has said "still running" since then; 0: it has not */
+    int64_t first_failure_ms; /* of all its rounds */
+    int64_t probed_ms;        /* when it was last a probe; 0: never */
     int64_t failing_since_up_ms; /* when its present round began to fail */
     uint64_t failed_mark;        /* its first failure since it was last parked */
     int64_t failed_ms;           /* the same moment by the clock */
@@ -69,6 +72,9 @@ void breaker_note_success(struct breaker *b, const struct breaker_order *o, int6
 /* The handler has told the order to come again later: after `wait_ms`, or 0 if it names no time. */
 void breaker_note_wait(struct breaker_order *o, int64_t wait_ms);
 
+/* The handler has said that it is working on the order, or a new request had no answer. */
+void breaker_note_running(struct breaker_order *o, bool is_running, int64_t now_ms);
+
 /* The handler was unavailable for an attempt. `is_alone`: perhaps only for this order. */
 void breaker_note_unavailable(struct breaker *b, struct breaker_order *o, bool is_alone,
                               int64_t now_ms);
@@ -76,7 +82,7 @@ void breaker_note_unavailable(struct breaker *b, struct breaker_order *o, bool i
 /* `next` has waited for `o`, which has the same key and becomes a dead letter. */
 void breaker_pass_on(const struct breaker_order *o, struct breaker_order *next);
 
-/* The tracker no longer has this order: its partition was revoked, or is read again. */
+/* The tracker no longer has this order: it was rejected, or its partition is gone. */
 void breaker_forget(struct breaker *b, const struct breaker_order *o);
 
 /* ---- an attempt has failed ---- */
@@ -85,7 +91,7 @@ void breaker_forget(struct breaker *b, const struct breaker_order *o);
 bool breaker_waits_for_free(const struct breaker *b, const struct breaker_order *o, int64_t up_ms);
 
 /* Likewise for the answer that the handler is still working on the order. */
-bool breaker_works_for_free(const struct breaker_order *o, int64_t up_ms);
+bool breaker_works_for_free(const struct breaker_order *o, int64_t now_ms);
 
 /* True if the handler shuts this order out again although it serves others. */
 bool breaker_is_singled_out(const struct breaker *b, const struct breaker_order *o);
@@ -115,22 +121,17 @@ bool breaker_is_suspect(const struct breaker_order *o);
 bool breaker_has_waited_too_long(const struct breaker *b, const struct breaker_order *o,
                                  int64_t up_ms);
 
-enum breaker_turn {
-    BREAKER_NOT_YET,
-    BREAKER_IN_TURN, /* by breaker_releases_before, as far as breaker_width allows */
-    BREAKER_AT_ONCE, /* it is its last round */
-};
+/* Returns how many released orders may be in progress together with this one; 0 if it stays parked.
+ * `is_stuck` is as in struct breaker_failure. */
+uint64_t breaker_width(const struct breaker *b, const struct breaker_order *o, bool is_stuck);
 
-/* Says when the order may have another round. `is_stuck` is as in struct breaker_failure. */
-enum breaker_turn breaker_turn(const struct breaker *b, const struct breaker_order *o,
-                               bool is_stuck);
+/* True if `a` is less likely to harm the handler than `b`. */
+bool breaker_is_less_suspicious(const struct breaker_order *a, const struct breaker_order *b);
 
-/* Returns how many released orders may be in progress, together with this one. */
-uint64_t breaker_width(const struct breaker *b, const struct breaker_order *o);
-
-/* True if `a` is released before `b`, or is probed before `b`. */
-bool breaker_releases_before(const struct breaker_order *a, const struct breaker_order *b);
-bool breaker_probes_before(const struct breaker_order *a, const struct breaker_order *b);
+/* Of two orders, `later` comes later in the windows. True if it is released, or probed, first. */
+bool breaker_releases_before(const struct breaker *b, const struct breaker_order *later,
+                             const struct breaker_order *earlier);
+bool breaker_probes_before(const struct breaker_order *later, const struct breaker_order *earlier);
 
 /* The order begins another round, or gets a single attempt as a probe. */
 void breaker_release(struct breaker_order *o, int64_t up_ms);

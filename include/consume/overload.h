@@ -7,10 +7,10 @@
 /* Does the handler fail only because it gets too many orders at once? A service with five database
  * connections answers the sixth order with an error, and quickly, so its speed does not show it.
  *
- * The tracker finds out by trying. When a quarter or more of the attempts fail, it sends at most
- * half as many at once, and so on. If the failures end, it keeps that ceiling for ten seconds, and
- * then raises it again. If an order fails even alone, the load is not the cause: the ceiling is
- * lifted, and failures are ignored here for ten seconds. Pure. */
+ * The tracker finds out by trying. When four attempts fail with few successes between them, it
+ * sends at most half as many at once, and so on. If the failures end, it keeps that ceiling for ten
+ * seconds, and then raises it again. If an order fails even alone, the load is not the cause: the
+ * ceiling is lifted, and failures are ignored here for ten seconds. Pure. */
 
 /* Begins zeroed. */
 struct overload {

@@ -43,6 +43,7 @@ struct pace_answer {
     size_t in_flight; /* attempts in progress when it began, with itself */
     int64_t started_ms;
     bool is_late;      /* no answer came in time */
+    bool is_served;    /* the order was processed or rejected */
     bool has_failed;   /* with an error that does not say why: the load may be the cause */
     int64_t busy_ms;   /* how long a busy endpoint wants no orders, else 0 */
     bool is_pause_cut; /* it wanted more than that, so it will refuse the next order, too */

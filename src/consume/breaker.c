@@ -8,53 +8,61 @@
  *      ^                                                     |
  *      +------ breaker_release, breaker_probe <--- parked <--+
  *
- * 1. What an answer costs (fate.c applies this)
+ * 1. What an answer costs (fate.c applies this). An order has a round of three attempts.
  *
  *   "reject", 400, 413, 422   The order is a dead letter at once. The breaker is not asked.
- *   402, 410, 501 and others  A doubtful refusal: it may be about the handler. The order has no
- *                             further attempt, and step 2 decides.
- *   "retry", 500, a timeout   One attempt. After the third one, step 2 decides.
- *   "come again later", 429   No attempt, as long as waiting pays: for a minute beyond the wait
- *                             that the handler asked for, and again whenever an order succeeds
- *                             that was told to wait (breaker_waits_for_free).
- *   "still running", 409      No attempt, for a minute (breaker_works_for_free).
- *   401, 403, a crash         No attempt. The second time, the order is parked. Only if the handler
- *                             serves others in between do such answers count like "retry"
- *                             (breaker_is_singled_out).
+ *   402, 410, 501 and others  A doubtful refusal: it may be about the handler. The round ends.
+ *   "retry", 500, no answer   One attempt.
+ *   "come again later"        No attempt, until a minute after the time that the handler named. The
+ *                             minute begins again whenever another order succeeds after such a
+ *                             wait. A 429 or 503 without a time counts as "come again later" only
+ *                             if other orders get it, too.
+ *   "still running", 409      No attempt, for a minute.
+ *   401, 403, a command ends  The order is shut out, which costs no attempt. If it is shut out
+ *                             again, the question is whether another order has succeeded in
+ *                             between. If so, the answer counts as "retry". If not, it is parked.
  *   no connection             No attempt, and never a dead letter. All orders wait (pace.h).
  *
- * 2. Dead letter, or parked? (breaker_decide) The order becomes a dead letter if
+ * 2. The round has ended: dead letter, or parked? (breaker_decide) The order is a dead letter if
  *
- *   - another order has succeeded since this one began to fail, and none needed a retry; or
- *   - it was parked before, and since then 10 orders in a row succeeded without a retry; or
- *   - orders have been parked for a day, and none has succeeded; or
- *   - an allowance is left. It is 10 dead letters, and 30 successes in a row renew it. Doubtful
- *     refusals have an allowance of their own, which each success renews.
+ *   - other orders have succeeded during its round, each of them at its first attempt; or
+ *   - it is in its last round: it was parked, and then 10 orders in a row succeeded at their first
+ *     attempt; or
+ *   - orders have been parked for a day, and no order has succeeded in that time; or
+ *   - an allowance is left. The allowance is 10 dead letters, and 30 successes in a row renew it.
+ *     Doubtful refusals have another allowance of 10, which each success renews.
  *
- *   Otherwise the order is parked, and the tracker reads on to find an order that succeeds.
+ *   Otherwise the order is parked, and the tracker reads on to find an order that succeeds. With
+ *   --drain no further orders come, so the order is always a dead letter. The same holds in a
+ *   simulation, and when Kafka has replaced the log of the partition.
  *
  * 3. Parked orders (parking.c applies this)
  *
- *   - Every 30 seconds one parked order is the probe and has a single attempt. The orders take
+ *   - Every 30 seconds one parked order is the probe: it repeats its last attempt. The orders take
  *     turns, so one bad order cannot hide that the handler is back.
- *   - Successes release the others for a new round of attempts: as many at once as there were
- *     successes since an order was last parked. The order that failed first goes last, since it may
- *     have brought the handler down.
- *   - After 10 successes in a row, all the others have their last round at once.
- *   - An order that is parked again after its release is a suspect. Suspects go one at a time: as a
- *     probe, after another suspect has succeeded, or when 10 new orders have succeeded.
+ *   - When any order succeeds, parked orders are released for a new round. At first one is in
+ *     progress, and each further success allows one more. When an order is parked, that count
+ *     begins again. A last round begins with 30 orders, and if 10 of them fail, all others follow.
+ *   - The order that failed first may have brought the handler down, so the release begins with the
+ *     order that failed last.
+ *   - An order that is parked again after its release is a suspect. Suspects are released one at a
+ *     time, and only when another suspect or 10 new orders have succeeded.
  *
- * A partition whose memory is full of parked orders cannot read on to find evidence. For its orders
- * one success counts as ten, and its suspects are released like other orders.
- *
- * Nothing is parked in a simulation, with dlq.on_disabled: halt, or when the log of the partition
- * is gone. With --drain no further orders come, so step 2 always gives up. */
+ * A partition is stuck when its memory is full. It cannot read on to find more evidence, so its
+ * orders are in their last round after a single success, and none of them is held as a suspect. */
 
 #include "consume/breaker.h"
 
 #include <sys/param.h>
 
 #define FREE_MS 60000
+
+/* Lines are written in the order of the offsets. So orders that succeed before the oldest one stay
+ * in memory, and come again after a stop. After this many successes the oldest orders go first. */
+#define NEWEST_FIRST_MAX 1000
+
+/* A last round lasts only until some order needs a retry, so it begins with several orders. */
+#define LAST_ROUND_WIDTH 30
 
 void breaker_init(struct breaker *b, const struct breaker_policy *policy)
 {
@@ -87,12 +95,15 @@ void breaker_note_success(struct breaker *b, const struct breaker_order *o, int6
 {
     b->successes++;
     b->success_started_ms = started_ms;
+    b->success_up_ms = up_ms;
     b->refusals = 0;
     if (started_ms >= b->unavailable_ms)
         b->unavailable_ms = 0;
-    if (o->has_failed)
+    if (o->has_failed) {
         b->last_recovery = b->successes;
-    else if (b->successes - b->last_recovery >= 3 * (uint64_t)b->policy->max_in_a_row)
+        b->given_up = 0;
+    }
+    if (b->successes - b->last_recovery >= 3 * (uint64_t)b->policy->max_in_a_row)
         b->allowance = b->policy->max_in_a_row;
 
     b->is_open = false;
@@ -107,6 +118,12 @@ void breaker_note_wait(struct breaker_order *o, int64_t wait_ms)
 {
     o->was_told_to_wait = true;
     o->longest_wait_ms = MAX(o->longest_wait_ms, wait_ms);
+}
+
+void breaker_note_running(struct breaker_order *o, bool is_running, int64_t now_ms)
+{
+    if (!is_running || o->running_since_ms == 0)
+        o->running_since_ms = is_running ? now_ms : 0;
 }
 
 void breaker_note_unavailable(struct breaker *b, struct breaker_order *o, bool is_alone,
@@ -125,7 +142,8 @@ void breaker_pass_on(const struct breaker_order *o, struct breaker_order *next)
     next->failed_ms = o->failed_ms;
 }
 
-/* A tracker that gets partitions again after days must not take that time for one of failures. */
+/* Quiet days must not count as days of failures. If other orders are still parked, their next probe
+ * opens the breaker again. */
 void breaker_forget(struct breaker *b, const struct breaker_order *o)
 {
     if (o->parkings > 0)
@@ -144,9 +162,9 @@ bool breaker_waits_for_free(const struct breaker *b, const struct breaker_order 
     return up_ms - since_ms - FREE_MS < o->longest_wait_ms;
 }
 
-bool breaker_works_for_free(const struct breaker_order *o, int64_t up_ms)
+bool breaker_works_for_free(const struct breaker_order *o, int64_t now_ms)
 {
-    return up_ms - o->failing_since_up_ms < FREE_MS;
+    return now_ms - o->running_since_ms < FREE_MS;
 }
 
 bool breaker_is_singled_out(const struct breaker *b, const struct breaker_order *o)
@@ -186,7 +204,11 @@ enum breaker_decision breaker_decide(struct breaker *b, const struct breaker_ord
         b->allowance++; /* where most orders are bad, the last ones probably are, too */
         return BREAKER_GIVE_UP;
     }
-    if (is_last_round(b, o, f->is_stuck) || is_open_too_long(b, f->up_ms))
+    if (is_last_round(b, o, f->is_stuck)) {
+        b->given_up++;
+        return BREAKER_GIVE_UP;
+    }
+    if (is_open_too_long(b, f->up_ms))
         return BREAKER_GIVE_UP;
     if (f->is_doubtful_refusal)
         return b->refusals++ < b->policy->max_in_a_row ? BREAKER_GIVE_UP : BREAKER_PARK;
@@ -199,7 +221,7 @@ enum breaker_decision breaker_decide(struct breaker *b, const struct breaker_ord
 void breaker_park(struct breaker *b, struct breaker_order *o, int64_t now_ms)
 {
     if (!b->is_open)
-        b->opened_up_ms = o->failing_since_up_ms;
+        b->opened_up_ms = MAX(o->failing_since_up_ms, b->success_up_ms);
     b->is_open = true;
     if (b->probe_ms <= now_ms)
         b->probe_ms = now_ms + b->policy->pause_ms;
@@ -227,36 +249,38 @@ bool breaker_has_waited_too_long(const struct breaker *b, const struct breaker_o
     return is_open_too_long(b, up_ms) && !o->was_shut_out;
 }
 
-enum breaker_turn breaker_turn(const struct breaker *b, const struct breaker_order *o,
-                               bool is_stuck)
+uint64_t breaker_width(const struct breaker *b, const struct breaker_order *o, bool is_stuck)
 {
+    uint64_t enough = (uint64_t)b->policy->max_in_a_row;
     bool has_news = b->successes > o->successes_at_start;
-    bool admits_suspects = b->has_cleared_suspect || b->calm >= (uint64_t)b->policy->max_in_a_row;
 
     if (breaker_is_suspect(o) && !is_stuck)
-        return admits_suspects ? BREAKER_IN_TURN : BREAKER_NOT_YET;
-    if (has_news && is_last_round(b, o, is_stuck))
-        return BREAKER_AT_ONCE;
-    return b->since_parking > 0 ? BREAKER_IN_TURN : BREAKER_NOT_YET;
+        return b->has_cleared_suspect || b->calm >= enough ? 1 : 0;
+    if (!has_news || !is_last_round(b, o, is_stuck))
+        return b->since_parking;
+    return b->given_up >= enough ? UINT64_MAX : b->since_parking + LAST_ROUND_WIDTH;
 }
 
-uint64_t breaker_width(const struct breaker *b, const struct breaker_order *o)
-{
-    return breaker_is_suspect(o) ? 1 : b->since_parking;
-}
-
-bool breaker_releases_before(const struct breaker_order *a, const struct breaker_order *b)
+bool breaker_is_less_suspicious(const struct breaker_order *a, const struct breaker_order *b)
 {
     if (a->parkings != b->parkings)
         return a->parkings < b->parkings;
     return a->first_failure_ms > b->first_failure_ms;
 }
 
-bool breaker_probes_before(const struct breaker_order *a, const struct breaker_order *b)
+bool breaker_releases_before(const struct breaker *b, const struct breaker_order *later,
+                             const struct breaker_order *earlier)
 {
-    if (a->probed_ms != b->probed_ms)
-        return a->probed_ms < b->probed_ms;
-    return breaker_releases_before(a, b);
+    if (b->since_parking + b->given_up >= NEWEST_FIRST_MAX && later->parkings == 1)
+        return earlier->parkings > 1 || later->first_failure_ms < earlier->first_failure_ms;
+    return !breaker_is_less_suspicious(earlier, later);
+}
+
+bool breaker_probes_before(const struct breaker_order *later, const struct breaker_order *earlier)
+{
+    if (later->probed_ms != earlier->probed_ms)
+        return later->probed_ms < earlier->probed_ms;
+    return !breaker_is_less_suspicious(earlier, later);
 }
 
 void breaker_release(struct breaker_order *o, int64_t up_ms)

@@ -11,9 +11,10 @@
 #define UNFIT_MS              100 /* until a record is compared with the settings again */
 #define BUSY_MS               100 /* the pause if a busy processor names none */
 
-#define NO_ANSWER     "; an earlier attempt had no answer, so the order may be booked"
-#define STILL_RUNNING "; the handler said that it was working on the order, so it may be booked"
-#define ASSUMED       "an attempt had no answer, and the endpoint answered the repeats with 409"
+#define NO_ANSWER      "; an earlier attempt had no answer, so the order may be booked"
+#define NO_LAST_ANSWER "; the order may be booked"
+#define STILL_RUNNING  "; the handler said that it was working on the order, so it may be booked"
+#define ASSUMED        "an attempt had no answer, and the endpoint answered the repeats with 409"
 
 /* ---- the order has no attempt left ---- */
 
@@ -104,7 +105,8 @@ static void refund_attempt(const struct lane *lane, struct slot *slot, struct la
     struct breaker_order *o = &slot->evidence;
 
     if (r->hint == HINT_STILL_RUNNING || has_order(slot, r)) {
-        slot->free_attempts += breaker_works_for_free(o, lane_up_ms(env));
+        breaker_note_running(o, true, env->now_ms);
+        slot->free_attempts += breaker_works_for_free(o, env->now_ms);
     } else if (tells_to_wait(lane, slot, env, r)) {
         /* --drain has to end, also if the processor asks for hours. */
         breaker_note_wait(o, env->policy->is_drain ? asked_ms(env, r) : r->retry_after_ms);
@@ -196,6 +198,7 @@ static void reject(struct lane *lane, struct slot *slot, struct lane_env *env,
     } else if (r->hint == HINT_DOUBTFUL_REFUSAL) {
         end_attempts(lane, slot, env, r);
     } else {
+        breaker_forget(&env->breaker, &slot->evidence);
         give_up(lane, slot, env);
     }
 }
@@ -218,15 +221,19 @@ static enum result_kind kind_of(const struct slot *slot, const struct lane_env *
 static void note_request(struct slot *slot, const struct lane_env *env,
                          const struct attempt_result *r)
 {
-    bool has_arrived = r->kind != ATTEMPT_UNAVAILABLE || r->is_alone;
+    bool has_arrived = r->kind < ATTEMPT_UNAVAILABLE || r->is_alone;
 
     slot->line.attempts_total += has_arrived + r->repeats;
     if (slot->unanswered_ms > 0 || r->has_lost_request)
         slot->may_be_booked = NO_ANSWER;
     else if (r->hint == HINT_STILL_RUNNING)
         slot->may_be_booked = STILL_RUNNING;
-    if (r->hint == HINT_NO_ANSWER)
-        slot->unanswered_ms = env->now_ms;
+    else if (r->hint == HINT_NO_ANSWER)
+        slot->may_be_booked = NO_LAST_ANSWER;
+    if (r->hint != HINT_NO_ANSWER)
+        return;
+    slot->unanswered_ms = env->now_ms;
+    breaker_note_running(&slot->evidence, false, env->now_ms);
 }
 
 static void adjust_pace(const struct slot *slot, struct lane_env *env,
@@ -237,8 +244,9 @@ static void adjust_pace(const struct slot *slot, struct lane_env *env,
         .in_flight = slot->in_flight,
         .started_ms = slot->started_ms,
         .is_late = r->reason == RECORD_TIMEOUT,
-        .has_failed = env->policy->processor && r->kind == ATTEMPT_RETRY && r->hint == HINT_NONE &&
-                      r->retry_after_ms == 0,
+        .is_served = r->kind == ATTEMPT_OK || r->kind == ATTEMPT_REJECT,
+        .has_failed = env->policy->processor && r->kind == ATTEMPT_RETRY &&
+                      r->retry_after_ms == 0 && (r->hint == HINT_NONE || r->hint == HINT_NO_ANSWER),
         .is_pause_cut = asked_ms(env, r) < r->retry_after_ms,
     };
 

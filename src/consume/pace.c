@@ -68,7 +68,7 @@ void pace_answered(struct pace *p, const struct pace_answer *a, int64_t now_ms)
 
     p->is_silent = a->is_late;
     pause_if_busy(p, a, now_ms);
-    if (!a->is_late && a->busy_ms == 0)
+    if (a->is_served || (a->has_failed && !a->is_late))
         overload_note(&p->overload, a->has_failed, a->in_flight, limit_by_speed(p), now_ms);
     if (a->started_ms < p->lowered_ms)
         return;

@@ -4,13 +4,12 @@
 
 #include "consume/parking.h"
 
-#include <sys/param.h>
-
 /* What one pass over the windows has found. */
 struct survey {
     uint64_t in_progress; /* orders that were parked, and now have attempts */
-    bool is_sending;      /* one of them is with the handler, or about to go there */
-    struct parked next;   /* to release */
+    uint64_t sending;     /* those of them that do not wait for a backoff */
+    struct parked next;   /* to release, */
+    uint64_t width;       /* if fewer than this are in progress */
     struct parked probe;
 };
 
@@ -41,26 +40,22 @@ static void repeat_last_attempt(struct parked p)
     slots_set(&p.lane->slots, p.slot, SLOT_READY);
 }
 
-/* Releases an order that need not wait its turn, and compares the others. Of two orders that are
- * alike, the later one wins: it was sent after the other. */
+/* Compares a parked order with the best ones so far. One that can wait no longer is made ready. */
 static void consider(struct survey *s, struct parked p, const struct lane_env *env)
 {
     const struct breaker *b = &env->breaker;
     const struct breaker_order *o = &p.slot->evidence;
-    enum breaker_turn turn = breaker_turn(b, o, lane_is_stuck(p.lane, env));
+    uint64_t width = breaker_width(b, o, lane_is_stuck(p.lane, env));
 
-    if (turn == BREAKER_AT_ONCE) {
-        begin_round(p, env);
-        return;
-    }
     if (p.lane->is_ending || breaker_has_waited_too_long(b, o, lane_up_ms(env))) {
         repeat_last_attempt(p);
         return;
     }
-    if (turn == BREAKER_IN_TURN &&
-        (!s->next.slot || !breaker_releases_before(&s->next.slot->evidence, o)))
+    if (width > 0 && (!s->next.slot || breaker_releases_before(b, o, &s->next.slot->evidence))) {
         s->next = p;
-    if (!s->probe.slot || !breaker_probes_before(&s->probe.slot->evidence, o))
+        s->width = width;
+    }
+    if (!s->probe.slot || breaker_probes_before(o, &s->probe.slot->evidence))
         s->probe = p;
 }
 
@@ -78,7 +73,7 @@ static struct survey survey_lanes(struct lane *const *lanes, size_t count,
             if (!is_in_progress(p.slot))
                 continue;
             s.in_progress++;
-            s.is_sending |= p.slot->state != SLOT_WAITING;
+            s.sending += p.slot->state != SLOT_WAITING;
         }
     }
     return s;
@@ -101,11 +96,11 @@ void parking_release(struct lane *const *lanes, size_t count, struct lane_env *e
     if (!has_parked(lanes, count))
         return;
     s = survey_lanes(lanes, count, env);
-    while (s.next.slot && s.in_progress < MIN(breaker_width(b, &s.next.slot->evidence), max)) {
+    while (s.next.slot && s.in_progress < s.width && s.sending < max) {
         begin_round(s.next, env);
         s = survey_lanes(lanes, count, env);
     }
-    if (s.probe.slot && !s.is_sending && env->now_ms >= b->probe_ms) {
+    if (s.probe.slot && s.sending == 0 && env->now_ms >= b->probe_ms) {
         breaker_probe(b, &s.probe.slot->evidence, env->now_ms);
         repeat_last_attempt(s.probe);
     }
@@ -120,7 +115,7 @@ struct parked parking_worst(struct lane *const *lanes, size_t count)
             struct slot *slot = slots_at(&lanes[i]->slots, k);
 
             if (is_parked_order(slot) &&
-                (!worst.slot || breaker_releases_before(&worst.slot->evidence, &slot->evidence)))
+                (!worst.slot || breaker_is_less_suspicious(&worst.slot->evidence, &slot->evidence)))
                 worst = (struct parked){lanes[i], slot};
         }
     }

@@ -11,9 +11,10 @@
 #include "base/url.h"
 #include "base/utf8.h"
 
-#define BODY_SHOWN   256 /* in the error text */
-#define VALUE_MAX    64  /* longest order-result */
-#define LOCATION_MAX 200
+#define BODY_SHOWN    256 /* in the error text */
+#define VALUE_MAX     64  /* longest order-result */
+#define PROXY_TIMEOUT 524 /* Cloudflare's status for a service that has not answered in time */
+#define LOCATION_MAX  200
 
 static void trim(struct header *h)
 {
@@ -73,14 +74,16 @@ static bool is_data(const struct strbuf *body)
 }
 
 /* The content type alone does not say it: PHP calls all output text/html unless the script objects,
- * and prints its errors as HTML also after the script has announced JSON. An error in the middle of
- * JSON is recognized by its line break, which no JSON string can have. */
+ * and prints its errors as HTML also after the script has announced another type, or has printed
+ * half of its data. Such an error is recognized by the exact line break with which it begins. */
 static bool is_html(const struct http_answer *a)
 {
     const struct header type = find_answered(a, "content-type");
 
+    if (strstr(strbuf_text(&a->body), "<br />\n<b>"))
+        return true;
     if (is_data(&a->body))
-        return *beginning(&a->body) != '<' && strstr(strbuf_text(&a->body), "<br />\n<b>");
+        return false;
     if (header_has(&type, "html"))
         return true;
     return *beginning(&a->body) == '<' && (type.value_len == 0 || header_has(&type, "json"));
@@ -309,7 +312,8 @@ void http_answer_judge(const struct http_answer *a, enum assume_success assume,
     *r = (struct attempt_result){.tag = r->tag,
                                  .handler_ms = a->ms,
                                  .repeats = repeats,
-                                 .has_lost_request = repeats > a->answers};
+                                 .has_lost_request =
+                                     repeats > a->answers || a->status == PROXY_TIMEOUT};
     if (a->end == HTTP_ANSWERED) {
         r->status = a->status;
         judge_answer(a, assume, r);

@@ -111,6 +111,20 @@ TEST(an_order_that_is_still_running_is_processed_when_the_endpoint_says_so)
     assert_int_equal(fake_log_count(&w->log, EVENT_RECORD_ASSUMED), 0);
 }
 
+TEST(the_minute_of_an_order_that_is_still_running_begins_with_that_answer)
+{
+    struct world *w = *state;
+
+    w->processor.otherwise = answer_after(1, ATTEMPT_RETRY, HINT_BUSY);
+    w->processor.otherwise.retry_after_ms = 50000;
+    add(w, 0, 1, GOOD);
+    begin(w, 1, NULL, NULL);
+    world_run_for(w, 90000);
+    w->processor.otherwise = answer_after(1, ATTEMPT_RETRY, HINT_STILL_RUNNING);
+    world_run_for(w, 60000);
+    assert_int_equal(w->sink.count, 0);
+}
+
 TEST(a_request_of_an_earlier_run_may_still_be_running)
 {
     struct world *w = *state;
@@ -250,7 +264,8 @@ TEST(two_orders_that_are_always_told_to_wait_become_dead_letters_and_a_drain_end
 struct pool {
     const struct fake_clock *clock;
     int size;
-    int64_t free_ms[64]; /* when each connection is free again */
+    enum result_hint hint; /* HINT_NO_ANSWER: it closes the connection */
+    int64_t free_ms[64];   /* when each connection is free again */
 };
 
 static struct fake_answer use_pool(void *ctx, const struct attempt *a)
@@ -264,7 +279,7 @@ static struct fake_answer use_pool(void *ctx, const struct attempt *a)
         p->free_ms[i] = p->clock->mono + 50;
         return answer_after(50, ATTEMPT_OK, HINT_NONE);
     }
-    return answer_after(2, ATTEMPT_RETRY, HINT_NONE);
+    return answer_after(2, ATTEMPT_RETRY, p->hint);
 }
 
 TEST(a_handler_with_few_connections_gets_no_more_orders_at_once_than_it_can_take)
@@ -275,6 +290,7 @@ TEST(a_handler_with_few_connections_gets_no_more_orders_at_once_than_it_can_take
         struct world *w = new_world(state);
         struct pool pool = {.clock = &w->clock, .size = sizes[i / 2]};
 
+        pool.hint = i == 5 ? HINT_NO_ANSWER : HINT_NONE;
         w->policy.lane.timeout_ms = i % 2 ? 5000 : 0;
         for (int32_t p = 0; p < 3; p++)
             add(w, p, 600, GOOD);
@@ -367,6 +383,35 @@ TEST(while_new_orders_come_an_order_that_crashes_the_service_ends_as_a_dead_lett
     assert_in_range(s.crashes, 2, 5);
 }
 
+TEST(a_burst_of_successes_does_not_send_the_culprit_ahead_of_the_valid_orders)
+{
+    struct world *w = *state;
+    struct service s;
+
+    begin_with_a_bad_order(w, &s);
+    world_run_for(w, 15000);
+    w->c.env.breaker.successes += 10; /* other partitions have had them in one turn */
+    w->c.env.breaker.since_parking += 10;
+    world_run_for(w, 120000);
+    assert_in_range(w->sink.count, 0, 1);
+    assert_int_equal(w->c.env.breaker.successes, 800);
+}
+
+TEST(after_a_long_outage_lines_are_written_before_all_parked_orders_are_done)
+{
+    struct world *w = *state;
+
+    w->policy.lane.window = 3000;
+    w->processor.otherwise = answer_after(1, ATTEMPT_RETRY, HINT_NONE);
+    add(w, 0, 2000, GOOD);
+    begin(w, 1, NULL, NULL);
+    world_run_for(w, 20000);
+    w->processor.decide = fail_bad;
+    while (w->c.env.breaker.successes < 1500)
+        world_run_for(w, 50);
+    assert_in_range(w->processed, 300, 1600);
+}
+
 static struct fake_answer note_offset(void *ctx, const struct attempt *a)
 {
     *(int64_t *)ctx = a->message->offset;
@@ -425,5 +470,35 @@ TEST(neither_a_quiet_time_nor_one_without_partitions_counts_as_a_run_of_failures
     world_run_for(w, 2 * HOUR_MS);
     fake_source_assign(&w->source, 0, 0);
     world_run_for(w, 60000);
+    assert_int_equal(w->sink.count, 10);
+}
+
+TEST(the_run_of_failures_ends_when_its_last_parked_order_is_rejected)
+{
+    struct world *w = *state;
+
+    add(w, 0, 11, BAD);
+    begin(w, 1, fail_bad, NULL);
+    world_run_for(w, 10000);
+    w->processor.decide = NULL;
+    w->processor.otherwise = answer_after(1, ATTEMPT_REJECT, HINT_NONE);
+    world_run_for(w, 2 * HOUR_MS);
+    w->processor.decide = fail_bad;
+    add(w, 0, 30, BAD);
+    world_run_for(w, 60000);
+    assert_int_equal(w->sink.count, 11);
+}
+
+TEST(the_longest_wait_begins_again_with_each_success)
+{
+    struct world *w = *state;
+
+    add(w, 0, 11, BAD);
+    begin(w, 1, fail_bad, NULL);
+    for (int i = 0; i < 2; i++) { /* the first success makes a suspect of the parked order */
+        world_run_for(w, i == 0 ? 10000 : HOUR_MS - 60000);
+        add(w, 0, 1, GOOD);
+    }
+    world_run_for(w, HOUR_MS / 2);
     assert_int_equal(w->sink.count, 10);
 }

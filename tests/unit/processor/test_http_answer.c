@@ -153,6 +153,8 @@ TEST(a_page_or_an_error_is_doubtful_and_a_login_is_no_answer)
         {"content-type: text/html", "{\"a\":<br />\n<b>Fatal error</b>: x", ATTEMPT_RETRY, true},
         {"content-type: application/json", "{\"note\":\"<b>an error</b>: x\"}", ATTEMPT_OK, false},
         {"content-type: text/html", "[\"<b>an error</b>: <b>Warning</b>:\"]", ATTEMPT_OK, false},
+        {"content-type: text/plain", "<br />\n<b>Fatal error</b>: x", ATTEMPT_RETRY, true},
+        {NULL, "<?xml version=\"1.0\"?><br />\n<b>Fatal error</b>: x", ATTEMPT_RETRY, true},
         {"content-type: text/plain", "<b>an error</b>: x", ATTEMPT_OK, false},
         {"content-type: text/xml", "<note><b>an error</b>: x</note>", ATTEMPT_OK, false},
         {NULL, "<?xml version=\"1.0\"?><b>an error</b>: x", ATTEMPT_OK, false},
