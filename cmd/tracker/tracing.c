@@ -65,8 +65,6 @@ static void start_trace(struct tracing *t)
     const struct config *cfg = t->cfg;
     const char *cluster_id = kafka_observer_cluster_id(t->observer);
 
-    if (journal_set_cluster(t->files.journal, cluster_id))
-        log_with(&t->files.log, EVENT_JOURNAL_OTHER_CLUSTER, NULL, LOG_TEXT("cluster", cluster_id));
     t->cluster = kafka_observer_port(t->observer);
     t->journal = journal_port(t->files.journal);
     trace_init(&t->trace,

@@ -43,6 +43,8 @@ struct journal_port {
     void (*note_start)(void *self, int32_t partition, int32_t generation);
     /* Notes that a record of the topic has fitted its settings: see consume/fate.h. */
     void (*note_order)(void *self);
+    /* Notes the groups of a trace, as in struct checkpoint. The text is copied. */
+    void (*note_groups)(void *self, const char *lines);
     /* Returns a number that grows whenever the journal has switched to another file. */
     unsigned (*file_number)(void *self);
     /* Returns how long the slowest sync since the last call took, in milliseconds. */

@@ -83,6 +83,7 @@ struct checkpoint {
     /* The processor.kind that has processed orders of the group, "" if unknown. It is
      * CHECKPOINT_SIMULATE only as long as no code has had one. */
     char processor[CHECKPOINT_PROCESSOR_SIZE];
+    char *groups; /* a trace's lines about all its groups, for its next start; or NULL */
     struct checkpoint_entry *entries; /* sorted by partition and topic */
     size_t entry_count;
 };

@@ -9,7 +9,8 @@
 
 /* The consumer groups that read a traced topic, and the lines that say where they are. A group gets
  * a line when its commits, its members or the first offsets of its partitions have changed. When
- * Kafka expires a group's commits, the last known ones stay. */
+ * Kafka expires a group's commits, the last known ones stay for another week. For that, the
+ * journal's state file keeps the groups from one run to the next. */
 
 struct followed_group;
 
@@ -17,7 +18,16 @@ struct followed_group;
 struct followed_groups {
     struct followed_group *items;
     size_t count;
+    bool is_unnoted; /* something has changed since followed_groups_note */
 };
+
+/* Takes the groups of an earlier run from the text of followed_groups_note, and adds them to the
+ * survey. Leaves out what the settings no longer want. */
+void followed_groups_restore(struct followed_groups *all, const char *notes, struct survey *survey,
+                             const struct traced_topics *topics, const struct trace_env *env);
+
+/* Appends all groups, for the state file. */
+void followed_groups_note(struct followed_groups *all, struct strbuf *out);
 
 /* Takes the groups of the survey's last round, after the topics have taken it. Appends the lines of
  * those that have changed. */

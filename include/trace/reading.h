@@ -11,7 +11,7 @@
  *
  * An offset alone does not say where to continue: the topic may have been deleted and created
  * again, and Kafka would hand out its new records from the old offset on. So reading always begins
- * with the last record that has a line, and compares it.
+ * with the last record that has a line, and compares it. That also notices another cluster.
  *
  *   WAITING --reading_place--> CHECKING --the same record--> RUNNING
  *                              CHECKING --another record--> RUNNING from the start, in a new epoch
@@ -39,7 +39,6 @@ struct reading {
     int64_t low, high;      /* as Kafka last gave them; -1 before that */
     uint64_t stopped_round; /* WAITING: the survey's round that was the last one before */
     bool was_refused;       /* WAITING: the broker said that it does not have our offset */
-    int64_t other_next;     /* `next` in the cluster that the journal was written for, or 0 */
     bool is_at_end;         /* nothing has come since the last CLUSTER_READ_END */
     int64_t held_ms;        /* since when the end stays before `high`; 0: it does not */
     bool is_held; /* by an open transaction: the broker has confirmed that end seconds later */

@@ -69,6 +69,9 @@ struct survey {
 /* Adds a topic for the next rounds. All groups are then asked again, as one may read it. */
 void survey_add_topic(struct survey *s, const char *name);
 
+/* Adds a group that read a topic in an earlier run, and that Kafka last listed at `listed_ms`. */
+void survey_add_group(struct survey *s, const char *name, int64_t listed_ms);
+
 /* Makes the next round ask all groups again, because the answers of the last one were not used. */
 void survey_repeat(struct survey *s);
 

@@ -49,9 +49,12 @@ struct trace {
     struct survey survey;
     struct async_call *surveying; /* the round in progress, or NULL */
     int64_t survey_began_ms;
-    bool is_survey_urgent; /* something waits for the next round */
-    int64_t groups_ms;     /* when all groups last answered; 0: never */
-    bool are_groups_late;  /* that was logged */
+    bool is_survey_urgent;  /* something waits for the next round */
+    int64_t groups_wait_ms; /* the groups of the last round wait until then at most; 0: taken */
+    bool has_added_topic;   /* that round has */
+    int64_t groups_ms;      /* when all groups last answered; 0: never */
+    int64_t noted_ms;       /* when the state file last got them */
+    bool are_groups_late;   /* that was logged */
 
     bool has_goals;    /* the ends that the partitions had when all groups first answered */
     bool is_caught_up; /* the goals were reached */

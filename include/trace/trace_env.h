@@ -14,5 +14,5 @@ struct trace_env {
     int64_t now_ms;      /* monotonic */
     int64_t wall_ms;
     uint64_t round;     /* the number of the survey's round that began last, from 1 */
-    bool has_new_epoch; /* a partition has begun again since that round began */
+    bool has_new_epoch; /* a partition has begun again since that round began, or is about to */
 };

@@ -21,6 +21,7 @@ enum topic_problem {
 
 struct traced_topic {
     const char *name;
+    size_t index; /* in the table, and among the survey's topics */
     enum topic_role role;
     struct order_format format;        /* of a topic with orders */
     const char *step;                  /* likewise: the status of a record that has none */
@@ -39,7 +40,7 @@ struct traced_topic {
 struct traced_topics {
     const struct trace_settings *settings;
     struct checkpoint journaled; /* at the start */
-    struct traced_topic **items; /* in the order of the survey's topics */
+    struct traced_topic **items;
     size_t count;
     struct trace_names listed; /* the cluster's topics when they were last listed, sorted */
     bool has_listed;
@@ -65,6 +66,9 @@ void traced_topics_set_problem(struct traced_topics *all, struct traced_topic *t
 
 /* Notes for each topic whether an open transaction holds it back. */
 void traced_topics_note_held(struct traced_topics *all, const struct trace_env *env);
+
+/* True if a partition is about to find out whether its topic was recreated. */
+bool traced_topics_are_checking(const struct traced_topics *all);
 
 /* Makes the present ends of the partitions the goals. Returns false if one is not known. */
 bool traced_topics_set_goals(struct traced_topics *all);

@@ -149,6 +149,17 @@ static void note_order(void *self)
     save_notes(j);
 }
 
+static void note_groups(void *self, const char *lines)
+{
+    struct journal *j = self;
+
+    pthread_mutex_lock(&j->lock);
+    mem_replace(&j->written.groups, lines);
+    j->is_unsaved = true;
+    pthread_cond_signal(&j->changed);
+    pthread_mutex_unlock(&j->lock);
+}
+
 static unsigned file_number(void *self)
 {
     const struct journal *j = self;
@@ -176,6 +187,7 @@ struct journal_port journal_port(struct journal *j)
         .note_commit = note_commit,
         .note_start = note_start,
         .note_order = note_order,
+        .note_groups = note_groups,
         .file_number = file_number,
         .take_fsync_ms_max = take_fsync_ms_max,
     };

@@ -163,6 +163,7 @@ void checkpoint_copy(struct checkpoint *to, const struct checkpoint *from)
 {
     *to = *from;
     to->group = from->group ? mem_strdup(from->group) : NULL;
+    to->groups = from->groups ? mem_strdup(from->groups) : NULL;
     to->entries = mem_alloc_array(from->entry_count, sizeof(*to->entries));
     for (size_t i = 0; i < from->entry_count; i++) {
         to->entries[i] = from->entries[i];
@@ -176,6 +177,7 @@ void checkpoint_release(struct checkpoint *s)
         free(s->entries[i].topic);
     free(s->entries);
     free(s->group);
+    free(s->groups);
     *s = (struct checkpoint){0};
 }
 
@@ -242,6 +244,8 @@ void checkpoint_encode(const struct checkpoint *s, struct strbuf *out)
     json_bool(&w, "had_order", s->had_order);
     if (*s->processor)
         json_string(&w, "processor", s->processor);
+    if (s->groups && *s->groups)
+        json_string(&w, "groups", s->groups);
     json_begin_array(&w, "partitions");
     for (size_t i = 0; i < s->entry_count; i++)
         add_entry(&w, &s->entries[i]);
@@ -327,6 +331,7 @@ static int read_state(struct checkpoint *s, const cJSON *doc, struct err *e)
     read_text(doc, "boot_id", s->boot_id, sizeof(s->boot_id));
     read_text(doc, "processor", s->processor, sizeof(s->processor));
     s->group = group ? mem_strdup(group) : NULL;
+    s->groups = json_doc_text(doc, "groups") ? mem_strdup(json_doc_text(doc, "groups")) : NULL;
     s->is_clean = cJSON_IsTrue(json_doc_get(doc, "clean"));
     s->saved_ms = json_doc_integer(json_doc_get(doc, "saved_ms"), 0);
     if (read_u64(doc, "device", &s->device, e) < 0 || read_u64(doc, "inode", &s->inode, e) < 0 ||

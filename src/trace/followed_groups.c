@@ -12,8 +12,7 @@
 
 /* A topic that a group reads. */
 struct membership {
-    size_t topic; /* its index among the traced topics */
-    const char *name;
+    const struct traced_topic *topic;
     int64_t first_seen_ms;
     struct trace_position *partitions;
     size_t partition_count;
@@ -29,14 +28,15 @@ struct followed_group {
     bool have_ends_grown; /* likewise */
     int64_t written_ms;
     int64_t surveyed_ms;
+    int64_t listed_wall_ms; /* when Kafka last listed it */
 };
 
 /* ---- Lines ---- */
 
-static void write_group(struct followed_group *g, struct trace_env *env)
+static void add_line(const struct followed_group *g, int64_t timestamp_ms, struct strbuf *out)
 {
     struct trace_group_topic *topics = mem_alloc_array(g->topic_count, sizeof(*topics));
-    const struct trace_group line = {.timestamp_ms = env->wall_ms,
+    const struct trace_group line = {.timestamp_ms = timestamp_ms,
                                      .name = g->name,
                                      .members = g->members,
                                      .topics = topics,
@@ -45,12 +45,17 @@ static void write_group(struct followed_group *g, struct trace_env *env)
     for (size_t i = 0; i < g->topic_count; i++) {
         const struct membership *m = &g->topics[i];
 
-        topics[i] = (struct trace_group_topic){m->name, m->first_seen_ms, m->partitions,
+        topics[i] = (struct trace_group_topic){m->topic->name, m->first_seen_ms, m->partitions,
                                                m->partition_count};
     }
     if (g->topic_count > 0)
-        trace_line_write_group(&line, &env->lines);
+        trace_line_write_group(&line, out);
     free(topics);
+}
+
+static void write_group(struct followed_group *g, struct trace_env *env)
+{
+    add_line(g, env->wall_ms, &env->lines);
     g->has_changed = g->have_ends_grown = false;
     g->written_ms = env->now_ms;
 }
@@ -59,6 +64,13 @@ void followed_groups_write(struct followed_groups *all, struct trace_env *env)
 {
     for (size_t i = 0; i < all->count; i++)
         write_group(&all->items[i], env);
+}
+
+void followed_groups_note(struct followed_groups *all, struct strbuf *out)
+{
+    for (size_t i = 0; i < all->count; i++)
+        add_line(&all->items[i], all->items[i].listed_wall_ms, out);
+    all->is_unnoted = false;
 }
 
 /* ---- One group ---- */
@@ -84,9 +96,18 @@ static void release_group(struct followed_group *g)
 static struct membership *find_membership(const struct followed_group *g, const char *topic)
 {
     for (size_t i = 0; i < g->topic_count; i++)
-        if (strcmp(g->topics[i].name, topic) == 0)
+        if (strcmp(g->topics[i].topic->name, topic) == 0)
             return &g->topics[i];
     return NULL;
+}
+
+static struct membership *add_membership(struct followed_group *g, const struct traced_topic *t,
+                                         int64_t first_seen_ms)
+{
+    g->topics = mem_realloc_array(g->topics, g->topic_count + 1, sizeof(*g->topics));
+    g->topics[g->topic_count] = (struct membership){.topic = t, .first_seen_ms = first_seen_ms};
+    g->has_changed = true;
+    return &g->topics[g->topic_count++];
 }
 
 /* Notes that the group reads the traced topics among the places. */
@@ -101,10 +122,7 @@ static void join(struct followed_group *g, const struct cluster_place *places, s
             k++;
         if (k == count || find_membership(g, name))
             continue;
-        g->topics = mem_realloc_array(g->topics, g->topic_count + 1, sizeof(*g->topics));
-        g->topics[g->topic_count++] =
-            (struct membership){.topic = i, .name = name, .first_seen_ms = env->wall_ms};
-        g->has_changed = true;
+        add_membership(g, topics->items[i], env->wall_ms);
         log_with(env->log, EVENT_TRACE_GROUP_FOUND, NULL, LOG_TEXT("name", g->name),
                  LOG_TEXT("topic", name));
     }
@@ -194,11 +212,9 @@ static void take_group(struct followed_group *g, const struct survey_group *foun
     for (size_t i = 0; i < g->topic_count && !g->is_denied; i++) {
         struct membership *m = &g->topics[i];
 
-        take_ranges(g, m, topics->items[m->topic], &survey->topics[m->topic]);
+        take_ranges(g, m, m->topic, &survey->topics[m->topic->index]);
     }
     take_commits(g, a);
-    if (g->has_changed || (g->have_ends_grown && env->now_ms - g->written_ms >= ENDS_MS))
-        write_group(g, env);
 }
 
 /* ---- All groups ---- */
@@ -225,11 +241,65 @@ void followed_groups_take_survey(struct followed_groups *all, const struct surve
         struct followed_group *g = follow(all, found->asked.name);
 
         g->surveyed_ms = env->now_ms;
-        if (found->asked.commits_answer != CLUSTER_NO_ANSWER)
-            take_group(g, found, survey, topics, env);
+        if (found->is_listed || g->listed_wall_ms == 0)
+            g->listed_wall_ms = env->wall_ms;
+        if (found->asked.commits_answer == CLUSTER_NO_ANSWER)
+            continue;
+        take_group(g, found, survey, topics, env);
+        all->is_unnoted |= g->has_changed;
+        if (g->has_changed || (g->have_ends_grown && env->now_ms - g->written_ms >= ENDS_MS))
+            write_group(g, env);
     }
     if (survey->has_all_groups)
         forget_some(all, env->now_ms);
+}
+
+static void restore_group(struct followed_groups *all, const struct trace_group *noted,
+                          const struct traced_topics *topics, const struct trace_env *env)
+{
+    struct followed_group *g = follow(all, noted->name);
+
+    g->surveyed_ms = env->now_ms;
+    g->listed_wall_ms = noted->timestamp_ms;
+    for (size_t i = 0; i < noted->topic_count; i++) {
+        const struct trace_group_topic *from = &noted->topics[i];
+        const struct traced_topic *t = traced_topics_find(topics, from->name);
+        struct membership *m;
+
+        if (!t || find_membership(g, t->name))
+            continue;
+        m = add_membership(g, t, from->first_seen_ms);
+        m->partition_count = from->partition_count;
+        m->partitions = mem_alloc_array(m->partition_count, sizeof(*m->partitions));
+        memcpy(m->partitions, from->partitions, m->partition_count * sizeof(*m->partitions));
+    }
+}
+
+static bool is_wanted(const struct trace_group *noted, const struct traced_topics *topics)
+{
+    for (size_t i = 0; i < noted->topic_count; i++)
+        if (traced_topics_find(topics, noted->topics[i].name))
+            return !trace_settings_ignores(topics->settings, noted->name);
+    return false;
+}
+
+void followed_groups_restore(struct followed_groups *all, const char *notes, struct survey *survey,
+                             const struct traced_topics *topics, const struct trace_env *env)
+{
+    struct arena arena = {0};
+
+    for (const char *end; (end = strchr(notes, '\n')); notes = end + 1) {
+        struct journal_line line;
+        struct trace_group noted;
+
+        if (journal_line_parse(&line, notes, (size_t)(end - notes)) < 0 ||
+            line.trace != TRACE_GROUP || trace_line_read_group(&line, &arena, &noted) < 0 ||
+            !is_wanted(&noted, topics))
+            continue;
+        restore_group(all, &noted, topics, env);
+        survey_add_group(survey, noted.name, env->now_ms - (env->wall_ms - noted.timestamp_ms) - 1);
+    }
+    arena_release(&arena);
 }
 
 void followed_groups_release(struct followed_groups *all)

@@ -14,7 +14,6 @@ struct reading reading_make(const char *topic, int32_t partition,
     r.next = r.read_to = journaled->next;
     r.last = (struct record_mark){r.next - 1, journaled->timestamp_ms, journaled->hash};
     r.epoch = journaled->epoch;
-    r.other_next = journaled->next < 0 ? journaled->other_next : 0;
     return r;
 }
 
@@ -101,10 +100,9 @@ static void note_range(struct reading *r, enum journal_kind kind, int64_t from, 
  * the old topic, so it begins at 0, and Kafka's refusal of that shows if records are gone. */
 static void begin_again(struct reading *r, struct trace_env *env)
 {
-    note_range(r, JOURNAL_REPLAY, 0, r->other_next > 0 ? r->other_next : r->next, env);
+    note_range(r, JOURNAL_REPLAY, 0, r->next, env);
     r->epoch++;
     env->has_new_epoch = true;
-    r->other_next = 0;
     r->low = r->high = -1;
     jump(r, 0, env);
 }
@@ -115,7 +113,7 @@ static void restart(struct reading *r, struct trace_env *env)
      * from has to agree. */
     bool has_shrunk = r->high < r->next && r->was_refused;
 
-    if (r->other_next > 0 || has_shrunk) {
+    if (has_shrunk) {
         begin_again(r, env);
     } else if (r->next < 0) {
         jump(r, r->low, env);

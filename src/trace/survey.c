@@ -151,6 +151,14 @@ static struct known_group *know(struct survey *s, const char *name)
     return &s->known[from];
 }
 
+void survey_add_group(struct survey *s, const char *name, int64_t listed_ms)
+{
+    struct known_group *g = know(s, name);
+
+    g->reads_topic = true;
+    g->listed_ms = listed_ms;
+}
+
 static void set_state(const struct survey *s, struct known_group *g, bool is_listed,
                       enum cluster_group_state state)
 {

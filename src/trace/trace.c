@@ -8,10 +8,12 @@
 #include "record/log_event.h"
 
 #define TURN_MS        100
-#define SURVEYING_MS   10  /* a turn's wait for records while a round may end */
-#define URGENT_MS      200 /* from the beginning of a round to that of an urgent one */
-#define FULL_MS        5   /* to sleep while the journal catches up */
+#define SURVEYING_MS   10   /* a turn's wait for records while a round may end */
+#define URGENT_MS      200  /* from the beginning of a round to that of an urgent one */
+#define CHECK_MS       1500 /* how long the groups of a round wait for checks of partitions */
+#define FULL_MS        5    /* to sleep while the journal catches up */
 #define GROUPS_LATE_MS 20000
+#define NOTES_MS       3600000 /* they also say when Kafka last listed each group */
 #define RELEASE_MS     300
 #define BATCH_BYTES    ((size_t)256 << 10)
 
@@ -21,7 +23,10 @@ void trace_init(struct trace *t, const struct trace_options *options)
 
     *t = (struct trace){
         .options = *options,
-        .env = {.cluster = options->cluster, .log = options->log, .now_ms = now_ms},
+        .env = {.cluster = options->cluster,
+                .log = options->log,
+                .now_ms = now_ms,
+                .wall_ms = clock_wall_ms(options->clock)},
         .survey = {.cluster = options->cluster, .settings = options->settings},
         .survey_began_ms = now_ms - TRACE_SURVEY_MS,
         .file_number = options->journal->file_number(options->journal->self),
@@ -30,6 +35,9 @@ void trace_init(struct trace *t, const struct trace_options *options)
         .metrics_ms = now_ms,
     };
     traced_topics_init(&t->topics, options->settings, options->journaled, &t->survey);
+    if (options->journaled->groups)
+        followed_groups_restore(&t->groups, options->journaled->groups, &t->survey, &t->topics,
+                                &t->env);
 }
 
 bool trace_release(struct trace *t)
@@ -117,6 +125,18 @@ static void write_state(struct trace *t)
         followed_groups_write(&t->groups, &t->env);
 }
 
+static void note_groups(struct trace *t)
+{
+    const struct journal_port *j = t->options.journal;
+    LOCAL_STRBUF notes = {0};
+
+    if (!t->groups.is_unnoted && t->env.now_ms - t->noted_ms < NOTES_MS)
+        return;
+    followed_groups_note(&t->groups, &notes);
+    j->note_groups(j->self, strbuf_text(&notes));
+    t->noted_ms = t->env.now_ms;
+}
+
 /* ---- The survey ---- */
 
 static void note_groups_answered(struct trace *t)
@@ -130,12 +150,17 @@ static void note_groups_answered(struct trace *t)
     t->groups_ms = t->env.now_ms;
 }
 
-static void take_survey(struct trace *t)
+static void take_topics(struct trace *t)
 {
-    bool has_added = traced_topics_take_survey(&t->topics, &t->survey, !t->is_blocked, &t->env);
+    t->has_added_topic = traced_topics_take_survey(&t->topics, &t->survey, !t->is_blocked, &t->env);
+    t->groups_wait_ms = t->env.now_ms + CHECK_MS;
+}
 
+static void take_groups(struct trace *t)
+{
+    t->groups_wait_ms = 0;
     /* With a new epoch, nobody knows whether the commits are about the old or the new records. */
-    if (has_added || t->env.has_new_epoch || t->is_blocked) {
+    if (t->has_added_topic || t->env.has_new_epoch || t->is_blocked) {
         survey_repeat(&t->survey);
         t->has_goals = false;
         t->is_survey_urgent |= !t->is_blocked;
@@ -143,6 +168,7 @@ static void take_survey(struct trace *t)
     }
     write_state(t);
     followed_groups_take_survey(&t->groups, &t->survey, &t->topics, &t->env);
+    note_groups(t);
     if (!t->survey.has_all_groups)
         return;
     note_groups_answered(t);
@@ -164,7 +190,7 @@ static void begin_survey(struct trace *t)
     if (t->surveying)
         return;
     survey_run(&t->survey);
-    take_survey(t);
+    take_topics(t);
 }
 
 static void serve_survey(struct trace *t)
@@ -172,9 +198,14 @@ static void serve_survey(struct trace *t)
     int64_t since_ms = t->env.now_ms - t->survey_began_ms;
 
     if (t->surveying && async_call_is_over(&t->surveying, 0))
-        take_survey(t);
-    if (!t->surveying && since_ms >= (t->is_survey_urgent ? URGENT_MS : TRACE_SURVEY_MS))
+        take_topics(t);
+    else if (!t->surveying && !t->groups_wait_ms &&
+             since_ms >= (t->is_survey_urgent ? URGENT_MS : TRACE_SURVEY_MS))
         begin_survey(t);
+    /* A check that is in progress may still find a new epoch. */
+    if (t->groups_wait_ms &&
+        (t->env.now_ms >= t->groups_wait_ms || !traced_topics_are_checking(&t->topics)))
+        take_groups(t);
     if (!t->are_groups_late && !t->is_blocked &&
         t->env.now_ms - (t->groups_ms ? t->groups_ms : t->started_ms) >= GROUPS_LATE_MS) {
         log_plain(t->env.log, EVENT_TRACE_GROUPS_UNAVAILABLE, NULL);
@@ -215,6 +246,7 @@ static void take_result(struct trace *t, enum cluster_read result, const struct 
     if (result == CLUSTER_READ_FAILED)
         log_with(t->env.log, EVENT_KAFKA_PARTITION_ERROR, why->text, LOG_TEXT("topic", m->topic),
                  LOG_INT("partition", m->partition));
+    t->env.has_new_epoch |= r->was_refused && r->high < r->next; /* the next round will find it */
     t->is_survey_urgent |= r->was_refused || t->env.has_new_epoch;
     t->has_goals &= !t->env.has_new_epoch;
 }

@@ -41,7 +41,7 @@ static struct traced_topic *add(struct traced_topics *all, const char *name, enu
 {
     struct traced_topic *t = mem_alloc(sizeof(*t));
 
-    *t = (struct traced_topic){.name = name, .role = role};
+    *t = (struct traced_topic){.name = name, .index = all->count, .role = role};
     all->items = mem_realloc_array(all->items, all->count + 1, sizeof(struct traced_topic *));
     all->items[all->count++] = t;
     all->has_changed = true;
@@ -288,6 +288,19 @@ bool traced_topics_take_survey(struct traced_topics *all, struct survey *survey,
                 reading_place(&t->partitions[k], &found->ranges[k], env);
     }
     return survey->listed && take_list(all, survey, env);
+}
+
+bool traced_topics_are_checking(const struct traced_topics *all)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        const struct traced_topic *t = all->items[i];
+
+        for (size_t k = 0; k < t->partition_count; k++)
+            if (t->partitions[k].state == READING_CHECKING ||
+                t->partitions[k].state == READING_COMPARING)
+                return true;
+    }
+    return false;
 }
 
 /* ---- Catching up ---- */

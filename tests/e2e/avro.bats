@@ -38,6 +38,13 @@ send() {
   run "$ROOT/bin/tracker" --preflight
   [[ $output == *"ok       schema registry: answers"*"ok       orders: 2 of the newest 2 records fit"* ]]
 
+  # A trace has Avro and JSON side by side.
+  echo '{"number":"J-1"}' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC-json" -P -X allow.auto.create.topics=true
+  printf '%s\n' "order: {registry_url: '$registry_url'}" "trace: {topics: {" \
+    "  $KAFKA_TOPIC: {format: avro, status_path: status}, $KAFKA_TOPIC-json: {id_path: number, status: sent}}}" >trace.yaml
+  drain -c trace.yaml -s tracker.events_file=trace.events -s tracker.log_file=trace.log
+  [ "$(jq -r 'select(.order_id) | "\(.order_id) \(.order_status)"' trace.events | sort | xargs)" = "J-1 sent a NEW a PAID" ]
+
   start_tracker
   wait_for has_lines "$journal" 2
   kill -STOP "$registry"

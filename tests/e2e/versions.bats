@@ -1,9 +1,12 @@
 #!/usr/bin/env bats
 # The programs with newer versions of librdkafka than that of Debian 12. They are built once and load another one.
 
+# shellcheck disable=SC2154 # set by the helpers
+
 bats_require_minimum_version 1.5.0
 load ../support/flow_on_kafka
 load ../support/librdkafka
+load ../support/trace
 
 VERSIONS=(2.8.0 2.16.2)
 BROKER_SETTINGS=(group.consumer.max.session.timeout.ms=900000 group.consumer.session.timeout.ms=600000)
@@ -101,4 +104,24 @@ share_the_group() {
     [ "$(cat other.events "$journal" | jq -r '"\(.kafka_partition) \(.kafka_offset)"' | sort -u | wc -l)" -eq "$(count_records "$KAFKA_TOPIC")" ]
   }
   wait_for all_journaled
+}
+
+@test "a trace follows a group and a recreated topic with each version" {
+  for version in "${VERSIONS[@]}"; do
+    mkdir "$BATS_TEST_TMPDIR/$version"
+    BATS_TEST_TMPDIR=$BATS_TEST_TMPDIR/$version BATS_TEST_NUMBER=$BATS_TEST_NUMBER-$version use_own_trace
+    create_topic "$orders" 1
+    trace_only "$orders"
+    orders_from 1 5 | send "$orders"
+    admin commit "$group" "$orders" 0 2
+    with_librdkafka "$version" start_tracker
+    wait_for group_is "$group" '.topics[0].commits' '[2]'
+    wait_for has_traced 5
+    orders_from 11 13 | "$ROOT/build/kafka-topic" recreate "$orders" 0
+    admin commit "$group" "$orders" 0 1
+    wait_for group_is "$group" '.topics[0] | [.commits, .epochs]' '[[1],[1]]'
+    wait_for each_record_once "$orders"
+    kill -TERM "$tracker"
+    ends_with 0 "$tracker"
+  done
 }

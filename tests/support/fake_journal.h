@@ -35,6 +35,7 @@ struct fake_journal {
     int32_t generation[FAKE_JOURNAL_PARTITIONS];
     int64_t fsync_ms_max;
     unsigned file_number;
+    char *groups;       /* of the last call of note_groups */
     bool had_order;     /* note_order was called, */
     int64_t other_next; /* reported as `other_next` for each partition */
     /* Likewise. */
