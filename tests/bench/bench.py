@@ -3,8 +3,8 @@
 
     bench.py [--rounds N] [--orders N] [--json FILE] [WHAT]...
 
-WHAT: tracker, producer, processing, latency, startup, recovery, memory, idle, monitor; default: all. Starts a Kafka of
-its own and stops it at the end. Contenders take turns, round by round (A B C A B C). Prints tables in Markdown and
+WHAT: tracker, producer, processing, latency, startup, recovery, memory, idle, trace, monitor; default: all. Starts a
+Kafka of its own and stops it at the end. Contenders take turns, round by round (A B C A B C). Prints tables in Markdown and
 writes all rounds to FILE (default: build/bench.json).
 
 The orders are those of `bin/producer --seed 1`, and all consumers find them in memory. All senders use the producer's
@@ -44,6 +44,7 @@ import goals  # noqa: E402
 import machine  # noqa: E402
 import processing  # noqa: E402
 import probes  # noqa: E402
+import tracing  # noqa: E402
 from broker import ROOT, Broker, run  # noqa: E402
 from contenders import CONSUMERS, PRODUCERS, Missing, topic_of  # noqa: E402
 from measure import Failed, count_lines, measure, size_of  # noqa: E402
@@ -207,6 +208,7 @@ BENCHES = {
     "recovery": (probes.recovery, ("restart after kill -9", RECOVERY_COLUMNS, None), True),
     "memory": (probes.memory, ("resident memory", MEMORY_COLUMNS, None), True),
     "idle": (probes.idle, ("idle", IDLE_COLUMNS, None), True),
+    "trace": (tracing.trace, ("catching up", RUN_COLUMNS, tracing.TRACE), True),
     "monitor": (bench_monitor, None, False),
 }
 

@@ -41,9 +41,12 @@ class Broker:
         self.address = None
         self.filled = set()  # names of the topics
 
-    def start(self):
+    def start(self, java_option=None):
+        environment = dict(os.environ)
+        if java_option:
+            environment["JDK_JAVA_OPTIONS"] = java_option
         # In its own session, so that Ctrl+C does not reach it.
-        run([LOCAL_KAFKA, "start", self.folder, "0"], 300, start_new_session=True)
+        run([LOCAL_KAFKA, "start", self.folder, "0"], 300, start_new_session=True, env=environment)
         run([LOCAL_KAFKA, "wait", self.folder, "120"], 150, start_new_session=True)
         self.address = run([LOCAL_KAFKA, "address", self.folder], 10).strip()
 
@@ -55,12 +58,12 @@ class Broker:
         run(program("producer", f"kafka.broker={self.address}", f"kafka.topic={topic}",
                     f"kafka.partitions={partitions}", f"dlq.topic={topic}-dlq") + ["--init"], 60, env=clean_environment())
 
-    def fill(self, topic, partitions, orders):
+    def fill(self, topic, partitions, orders, seed=SEED):
         """Creates the topic with orders and reads it once, so that each contender finds it in memory."""
         self.create(topic, partitions)
         words = program("producer", f"kafka.broker={self.address}", f"kafka.topic={topic}",
                         "producer.flush_timeout_ms=60000", "producer.interval_ms=0")
-        run(words + ["-n", str(orders), "--seed", SEED], 60 + orders // 5000, env=clean_environment())
+        run(words + ["-n", str(orders), "--seed", str(seed)], 60 + orders // 5000, env=clean_environment())
         run(["kcat", "-C", "-b", self.address, "-t", topic, "-o", "beginning", "-e", "-q", "-f", ""],
             60 + orders // 5000)
         self.filled.add(topic)

@@ -1,6 +1,7 @@
 """The goals of the programs, and whether they were reached."""
 
 from report import figures, median, rate, table, Column
+from tracing import FIGURES, TRACE, TRACKER
 
 GO_REFERENCE_RATE = 18600  # the Go reference tracker, on two cores with its broker, without validation and fsync
 FSYNC_INTERVAL_MS = 200  # the default of tracker.fsync_interval_ms
@@ -54,9 +55,9 @@ def cpu(r):
     return r.median("tracker", "tracker", lambda a_round, result: a_round["cpu_seconds"] * 1e6 / result["orders"])
 
 
-def peak(name):
+def peak(name, group="tracker"):
     def largest(r):
-        return max((a_round["peak_bytes"] / MB for a_round in r.rounds("tracker", name)), default=None)
+        return max((a_round["peak_bytes"] / MB for a_round in r.rounds(group, name)), default=None)
 
     return largest
 
@@ -80,6 +81,10 @@ def value(group, name, key):
 
 def against_handler(r):
     return over(r.rate("processing", PYTHON), r.rate("processing", PYTHON_ALONE))
+
+
+def against_tracker(r):
+    return over(r.rate("trace", TRACE), r.rate("trace", TRACKER))
 
 
 def processing_rate(name):
@@ -112,6 +117,13 @@ GOALS = [
     ("restart after kill -9, s to the first new line", value("recovery", "default settings", "seconds"), -1, 1, "{:.2f}"),
     ("the same as a dynamic member of its group", value("recovery", "a dynamic member", "seconds"), -1, 11, "{:.2f}"),
     ("idle tracker, % of a core", value("idle", "tracker, nothing comes", "cpu_percent"), -1, 0.5, "{:.2f}"),
+    ("trace of three topics, times tracker --drain of one", against_tracker, +1, 1, "{:.2f}"),
+    ("trace with ten services, peak MB", peak(TRACE, "trace"), -1, 150, "{:.0f}"),
+    ("monitor of that trace, peak MB", peak("monitor", FIGURES), -1, 250, "{:.0f}"),
+    ("trace, longest s from a record to its line", value(FIGURES, "running", "record_seconds"), -1, 2, "{:.2f}"),
+    ("trace, longest s from a commit to its line", value(FIGURES, "running", "commit_seconds"), -1, 5, "{:.2f}"),
+    ("idle trace, 10 of 200 groups, requests a second", value(FIGURES, "running", "requests_per_second"), -1, 20, "{:.1f}"),
+    ("discovery of 500 topics and 200 groups, s", value(FIGURES, "discovery", "seconds"), -1, 60, "{:.1f}"),
 ]
 
 
