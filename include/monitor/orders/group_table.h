@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "monitor/orders/topic_table.h"
+#include "record/group_commit.h"
 #include "record/group_pace.h"
 
 /* The consumer groups of a trace, and how far each has come in each log. The newest line about a
@@ -31,13 +32,8 @@ struct offset_range {
 
 /* Where a group is in one log. */
 struct group_position {
-    int64_t commit;                     /* the newest one that is not beyond the end; -1: none */
-    int64_t commit_ms;                  /* of the line that said so */
-    int64_t end;                        /* of the partition, in that line */
-    int64_t since_ms;                   /* when that commit was first seen */
-    int64_t beyond;                     /* the newest commit that was beyond the end; -1: none */
-    int64_t beyond_ms, beyond_since_ms; /* of the latest and the first line that said so */
-    struct offset_range *missed;        /* sorted; they do not touch each other */
+    struct group_commit commit;
+    struct offset_range *missed; /* sorted; they do not touch each other */
     size_t missed_count;
     int64_t missed_ms; /* when the trace saw the latest of these records go; 0: before it began */
 };
@@ -83,9 +79,6 @@ const struct group_topic *known_group_reads(const struct known_group *g,
 /* Never NULL. */
 const struct group_position *known_group_position(const struct known_group *g,
                                                   const struct known_log *log);
-
-/* True if the group's present commit lies beyond the end of the partition. */
-bool group_position_is_beyond(const struct group_position *p);
 
 /* The state of a record as far as the commits tell: unknown, missed, waiting or taken. */
 enum service_state known_group_state(const struct known_group *g, const struct known_log *log,

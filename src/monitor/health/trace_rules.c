@@ -115,7 +115,7 @@ static struct health_finding judge_service(const struct figures *f, const struct
     int64_t since_ms = v->stuck_since_ms;
 
     if (v->beyond_log) {
-        since_ms = known_group_position(v->group, v->beyond_log)->beyond_since_ms;
+        since_ms = known_group_position(v->group, v->beyond_log)->commit.beyond_since_ms;
         strbuf_addf(&what, "The commit of %s has been beyond the end of %s/%" PRId32, v->name,
                     v->beyond_log->topic->name, v->beyond_log->partition);
         strbuf_adds(&rest, ": the service may skip orders; reset its offsets");

@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 
-static const struct group_position nowhere = {.commit = -1, .end = -1, .beyond = -1};
+static const struct group_position nowhere = {.commit = GROUP_COMMIT_NONE};
 
 const char *service_state_name(enum service_state state)
 {
@@ -106,57 +106,19 @@ static void note_missed(struct group_position *p, const struct trace_position *n
 
     if (now->commit < 0 || now->commit >= now->first)
         return;
-    if (p->commit >= 0 && at_ms > p->commit_ms && now->first > known)
+    if (p->commit.offset >= 0 && at_ms > p->commit.seen_ms && now->first > known)
         p->missed_ms = at_ms;
     add_missed(p, (struct offset_range){now->commit, now->first});
 }
 
-/* Notes in `look` that the commit advances. */
-static void note_move(struct group_look *look, const struct group_position *p,
-                      const struct known_log *log, const struct trace_position *now)
-{
-    struct listed_record oldest;
-
-    look->has_moved = true;
-    look->to_end |= now->commit == now->end;
-    look->before_end |= now->commit == now->end - 1;
-    /* A group that commits one less had handled the record at its old commit long ago. */
-    if (record_list_first(&log->records, p->commit + (p->commit == p->end - 1), &oldest))
-        look->wait_ms = MAX(look->wait_ms, look->at_ms - MAX(oldest.time_ms, p->since_ms));
-}
-
-static void note_commit(struct group_position *p, const struct known_log *log,
+static void note_commit(struct group_commit *c, const struct known_log *log,
                         const struct trace_position *now, struct group_look *look)
 {
-    /* Such a commit stays wrong when the partition has grown beyond it. */
-    if ((group_position_is_beyond(p) && now->commit == p->beyond) ||
-        (now->end >= 0 && now->commit > now->end)) {
-        if (now->commit == p->beyond)
-            p->beyond_since_ms = MIN(p->beyond_since_ms, look->at_ms);
-        else if (look->at_ms >= p->beyond_ms)
-            p->beyond_since_ms = look->at_ms;
-        if (look->at_ms >= p->beyond_ms) {
-            p->beyond = now->commit;
-            p->beyond_ms = look->at_ms;
-        }
-        if (p->commit == now->commit) {
-            p->commit = -1;
-            p->commit_ms = 0;
-        }
-        return;
-    }
-    if (now->commit == p->commit)
-        p->since_ms = MIN(p->since_ms, look->at_ms);
-    if (look->at_ms < p->commit_ms || (look->at_ms == p->commit_ms && now->commit < p->commit))
-        return;
-    if (p->commit >= 0 && now->commit > p->commit)
-        note_move(look, p, log, now);
-    if (now->commit != p->commit) {
-        p->since_ms = look->at_ms;
-        p->end = now->end;
-    }
-    p->commit = now->commit;
-    p->commit_ms = look->at_ms;
+    struct listed_record oldest;
+    bool has_waited = c->offset >= 0 && now->commit > c->offset &&
+                      record_list_first(&log->records, group_commit_waits_from(c), &oldest);
+
+    group_commit_note(c, now->commit, now->end, has_waited ? oldest.time_ms : -1, look);
 }
 
 static void add_topic(struct known_group *g, struct topic_table *topics,
@@ -175,7 +137,7 @@ static void add_topic(struct known_group *g, struct topic_table *topics,
             continue; /* the last one stays, also when Kafka has expired it */
         t->has_commit = true;
         note_missed(get_position(g, log), now, look->at_ms);
-        note_commit(get_position(g, log), log, now, look);
+        note_commit(&get_position(g, log)->commit, log, now, look);
     }
 }
 
@@ -211,11 +173,6 @@ const struct group_position *known_group_position(const struct known_group *g,
     return log->number < g->position_count ? &g->positions[log->number] : &nowhere;
 }
 
-bool group_position_is_beyond(const struct group_position *p)
-{
-    return p->beyond >= 0 && p->beyond_ms >= p->commit_ms;
-}
-
 /* Returns the first offset that the group has not committed. A group without a commit may have
  * begun at the end, so it owes only the records that came after the trace first saw it. */
 static int64_t owes_from(const struct known_group *g, const struct known_log *log)
@@ -226,8 +183,8 @@ static int64_t owes_from(const struct known_group *g, const struct known_log *lo
     int64_t low = 0;
     int64_t high = INT64_MAX;
 
-    if (p->commit >= 0 || group_position_is_beyond(p))
-        return MAX(p->commit, 0);
+    if (p->commit.offset >= 0 || group_commit_is_beyond(&p->commit))
+        return MAX(p->commit.offset, 0);
     while (t && low < high) {
         int64_t middle = low + (high - low) / 2;
 
@@ -253,7 +210,7 @@ enum service_state known_group_state(const struct known_group *g, const struct k
     for (size_t i = 0; i < p->missed_count; i++)
         if (r->offset >= p->missed[i].from && r->offset < p->missed[i].to)
             return SERVICE_MISSED;
-    if (r->offset < p->commit)
+    if (r->offset < p->commit.offset)
         return SERVICE_TAKEN;
     if (!log->topic->is_read || r->offset < owes_from(g, log))
         return SERVICE_UNKNOWN;

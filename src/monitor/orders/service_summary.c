@@ -95,7 +95,7 @@ static bool is_at_an_end(const struct known_group *g)
     struct log_cursor at = {0};
 
     for (const struct known_log *log; (log = next_log(g, &at));) {
-        int64_t commit = known_group_position(g, log)->commit;
+        int64_t commit = known_group_position(g, log)->commit.offset;
 
         if (!log->is_replaced && record_list_count(&log->records, 0, commit) > 0 &&
             record_list_count(&log->records, commit, INT64_MAX) == 0)
@@ -110,7 +110,7 @@ static bool find_oldest(const struct service *v, const struct known_log *log, bo
 {
     int64_t from = known_group_waits_from(v->group, log);
 
-    if (excuses && from == known_group_position(v->group, log)->commit)
+    if (excuses && from == known_group_position(v->group, log)->commit.offset)
         from++;
     return record_list_first(&log->records, from, r);
 }
@@ -126,7 +126,8 @@ enum group_state service_judge(const struct service *service, const struct known
     if (!topic || !find_oldest(service, log, service->commits_one_less, &oldest))
         return GROUP_KEEPS_UP;
     return group_pace_judge(&g->pace, oldest.time_ms,
-                            p->commit >= 0 ? p->since_ms : topic->first_seen_ms, now_ms);
+                            p->commit.offset >= 0 ? p->commit.since_ms : topic->first_seen_ms,
+                            now_ms);
 }
 
 static void judge_log(struct service *v, const struct known_log *log, int64_t now_ms)
@@ -134,7 +135,7 @@ static void judge_log(struct service *v, const struct known_log *log, int64_t no
     enum group_state state = service_judge(v, log, now_ms);
     struct listed_record oldest;
 
-    if (!log->is_replaced && group_position_is_beyond(known_group_position(v->group, log)))
+    if (!log->is_replaced && group_commit_is_beyond(&known_group_position(v->group, log)->commit))
         v->beyond_log = v->beyond_log ? v->beyond_log : log;
     if (state == GROUP_KEEPS_UP || !find_oldest(v, log, v->commits_one_less, &oldest))
         return;
@@ -148,7 +149,7 @@ static void judge_log(struct service *v, const struct known_log *log, int64_t no
 /* True if the service has committed a record that is younger than the one at which it is stuck. */
 static bool has_passed_younger(const struct service *v, const struct known_log *log, int64_t now_ms)
 {
-    int64_t commit = known_group_position(v->group, log)->commit;
+    int64_t commit = known_group_position(v->group, log)->commit.offset;
     struct listed_record r;
 
     return commit > 0 && service_judge(v, log, now_ms) == GROUP_KEEPS_UP &&

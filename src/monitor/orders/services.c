@@ -179,8 +179,8 @@ static void explain_waiting(struct service_visit *v, const struct known_log *log
 {
     const struct group_position *p = known_group_position(v->service->group, log);
 
-    v->is_beyond = group_position_is_beyond(p);
-    v->is_excused = v->service->excuses_one && offset == p->commit;
+    v->is_beyond = group_commit_is_beyond(&p->commit);
+    v->is_excused = v->service->excuses_one && offset == p->commit.offset;
     v->is_stuck = v->is_beyond ||
                   (!v->is_excused && service_judge(v->service, log, now_ms) != GROUP_KEEPS_UP);
 }

@@ -42,11 +42,11 @@ static void describe_log(const struct view *v, const struct service *service,
     struct listed_record oldest;
 
     strbuf_addf(out, "%s/%" PRId32 ": ", log->topic->name, log->partition);
-    if (group_position_is_beyond(p))
-        strbuf_addf(out, "commit %" PRId64 " is beyond the end", p->beyond);
-    else if (p->commit >= 0)
-        strbuf_addf(out, "commit %" PRId64 " since %s", p->commit,
-                    figures_moment(v->figures, p->since_ms, TO_SECONDS).text);
+    if (group_commit_is_beyond(&p->commit))
+        strbuf_addf(out, "commit %" PRId64 " is beyond the end", p->commit.beyond);
+    else if (p->commit.offset >= 0)
+        strbuf_addf(out, "commit %" PRId64 " since %s", p->commit.offset,
+                    figures_moment(v->figures, p->commit.since_ms, TO_SECONDS).text);
     else
         strbuf_adds(out, "no commit");
     if (record_list_first(&log->records, from, &oldest))
