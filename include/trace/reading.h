@@ -39,6 +39,7 @@ struct reading {
     int64_t low, high;      /* as Kafka last gave them; -1 before that */
     uint64_t stopped_round; /* WAITING: the survey's round that was the last one before */
     bool was_refused;       /* WAITING: the broker said that it does not have our offset */
+    bool has_answered;      /* a fetch has, since the partition was started */
     bool is_at_end;         /* nothing has come since the last CLUSTER_READ_END */
     int64_t held_ms;        /* since when the end stays before `high`; 0: it does not */
     bool is_held; /* by an open transaction: the broker has confirmed that end seconds later */

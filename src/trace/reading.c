@@ -6,6 +6,18 @@
 #include "record/journal_line_write.h"
 #include "record/log_event.h"
 
+/* With timestamp and key, so much of a value is enough to tell a record from another topic's. */
+#define MARK_BYTES 64
+
+static struct record_mark mark_of(const struct message *m)
+{
+    struct message beginning = *m;
+
+    if (beginning.value_len > MARK_BYTES)
+        beginning.value_len = MARK_BYTES;
+    return message_mark(&beginning);
+}
+
 struct reading reading_make(const char *topic, int32_t partition,
                             const struct checkpoint_entry *journaled)
 {
@@ -37,7 +49,7 @@ static void start(struct reading *r, enum reading_state state, int64_t offset,
                   const struct trace_env *env)
 {
     r->state = state;
-    r->was_refused = r->is_at_end = false;
+    r->was_refused = r->has_answered = r->is_at_end = false;
     env->cluster->start(env->cluster->self, r->topic, r->partition, offset);
 }
 
@@ -163,7 +175,7 @@ static void refuse(struct reading *r, struct trace_env *env)
 static void take_checked(struct reading *r, const struct message *m, bool is_end,
                          struct trace_env *env)
 {
-    struct record_mark found = message_mark(m);
+    struct record_mark found = mark_of(m);
 
     if (is_end && m->offset < r->next)
         refuse(r, env);
@@ -203,6 +215,7 @@ bool reading_take(struct reading *r, enum cluster_read result, const struct mess
 
     if (r->state == READING_WAITING)
         return false;
+    r->has_answered = true;
     if (result == CLUSTER_READ_DOUBT)
         check(r, env);
     else if (result == CLUSTER_READ_OUT_OF_RANGE)
@@ -223,7 +236,7 @@ bool reading_take(struct reading *r, enum cluster_read result, const struct mess
 void reading_advance(struct reading *r, const struct message *m)
 {
     r->next = r->read_to = m->offset + 1;
-    r->last = message_mark(m);
+    r->last = mark_of(m);
     r->is_unmarked = true;
     r->is_at_end = false;
     forget_hold(r);

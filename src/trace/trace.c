@@ -16,6 +16,7 @@
 #define NOTES_MS       3600000 /* they also say when Kafka last listed each group */
 #define RELEASE_MS     300
 #define BATCH_BYTES    ((size_t)256 << 10)
+#define BUSY_BYTES     ((size_t)8 << 10)
 
 void trace_init(struct trace *t, const struct trace_options *options)
 {
@@ -266,6 +267,8 @@ static void read_records(struct trace *t)
             read_clock(t);
         timeout_ms = 0;
         take_result(t, result, &m, &why);
+        if (t->env.lines.len >= BUSY_BYTES && t->env.lines.cap < BATCH_BYTES) /* grow only once */
+            strbuf_reserve(&t->env.lines, BATCH_BYTES);
         if (result != CLUSTER_READ_RECORD && result != CLUSTER_READ_END)
             break; /* starting and stopping take time */
     }

@@ -241,6 +241,8 @@ static bool take_list(struct traced_topics *all, struct survey *survey, const st
 static void set_partition_count(struct traced_topics *all, struct traced_topic *t, size_t count,
                                 struct trace_env *env)
 {
+    if (count > t->reading_count && t->role == TOPIC_ORDERS && !t->format.reads_headers)
+        env->cluster->skip_headers(env->cluster->self, t->name);
     if (count > t->reading_count) {
         t->partitions = mem_realloc_array(t->partitions, count, sizeof(*t->partitions));
         t->goals = mem_realloc_array(t->goals, count, sizeof(*t->goals));
@@ -328,10 +330,9 @@ bool traced_topics_are_at_goals(const struct traced_topics *all)
 
         for (size_t k = 0; k < t->partition_count && !t->problem; k++) {
             const struct reading *r = &t->partitions[k];
-            /* A partition without new records is fetched too: that shows a missing permission. */
-            bool has_answered = r->is_at_end || r->next > t->goals[k];
 
-            if (r->state != READING_RUNNING || !has_answered ||
+            /* A partition without new records is fetched too: that shows a missing permission. */
+            if (r->state != READING_RUNNING || !r->has_answered ||
                 (r->read_to < t->goals[k] && !r->is_held))
                 return false;
         }

@@ -370,6 +370,18 @@ TEST(a_record_that_cannot_be_read_gets_its_line_and_a_tombstone_the_id_of_its_ke
     assert_int_equal(lines("\"order_status\":\"orders\""), 4);
 }
 
+TEST(the_id_may_be_in_a_header)
+{
+    static const struct header id[] = {{"order", "a", 1}};
+
+    mem_replace((char **)&w.settings.topics[0].paths[ORDER_PATH_ID], "header:order");
+    send("{}");
+    w.orders->partitions[0].records[0].headers = id;
+    w.orders->partitions[0].records[0].header_count = 1;
+    run(SOON_MS);
+    assert_string_equal(story(), "a");
+}
+
 TEST(an_avro_record_waits_for_its_schema_while_other_topics_are_read)
 {
     struct fake_topic *avro = fake_cluster_topic(&w.kafka, "payments", 1);
