@@ -121,7 +121,7 @@ static int check_progress(const struct tracing *t, struct err *e)
     const struct trace *trace = &t->trace;
     int64_t limit_ms = t->cfg->kafka.connect_timeout_ms + TRACE_PATIENCE_MS;
 
-    if (trace->is_blocked || trace->env.now_ms - trace->progress_ms < limit_ms)
+    if (trace->env.now_ms - trace->progress_ms < limit_ms)
         return 0;
     return err_set(e, ERR_RUNTIME, "--drain: %s for %" PRId64 " s; see the log %s",
                    trace->has_goals ? "no more records could be read"

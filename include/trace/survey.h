@@ -35,7 +35,7 @@ struct survey_topic {
 /* What was found out about a group that reads a traced topic, or once did. */
 struct survey_group {
     struct cluster_group asked; /* with the members only if `members_answer` is CLUSTER_OK */
-    bool is_listed;
+    bool is_listed;             /* false only if a complete list lacks it */
 };
 
 struct known_group;

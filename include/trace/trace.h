@@ -56,13 +56,15 @@ struct trace {
     int64_t noted_ms;       /* when the state file last got them */
     bool are_groups_late;   /* that was logged */
 
-    bool has_goals;    /* the ends that the partitions had when all groups first answered */
-    bool is_caught_up; /* the goals were reached */
-    bool is_blocked;   /* the journal is */
+    bool has_goals;      /* the ends that the partitions had when all groups first answered */
+    uint64_t last_batch; /* that the journal got */
+    uint64_t goal_batch; /* the last one when the goals were reached; 0: they were not */
+    bool is_caught_up;   /* that one is durable */
+    bool is_blocked;     /* the journal is */
     unsigned file_number;
 
     int64_t records;     /* that got a line in this run */
-    int64_t progress_ms; /* when one last did, or the run began */
+    int64_t progress_ms; /* when one last did, the run began, or the journal was blocked */
     int64_t started_ms;
     int64_t metrics_ms;      /* when the metrics were last logged, */
     int64_t metrics_records; /* and `records` then */

@@ -34,7 +34,10 @@ static const struct kafka_property role[] = {
     {.name = "isolation.level", .value = "read_committed", .is_own = true},
     /* A partition that starts waits for the fetch in progress. There are four a second. */
     {.name = "fetch.wait.max.ms", .value = "250"},
-    /* All partitions share the queue, and its limit also limits the size of a fetch. */
+    /* All partitions share the queue. librdkafka exceeds its limits by a whole fetch, which may be
+     * a hundred times as large in memory. It refuses a fetch size below message.max.bytes. */
+    {.name = "fetch.max.bytes", .value = "262144"},
+    {.name = "message.max.bytes", .value = "262144", .is_own = true},
     {.name = "queued.max.messages.kbytes", .value = "4096"},
     {.name = "queued.min.messages", .value = "20000"},
     {.name = "fetch.queue.backoff.ms", .value = "10", .is_optional = true},

@@ -287,7 +287,8 @@ static void ask_groups(struct survey *s)
         schedule(s, g, a);
         s->has_all_groups &= a->commits_answer != CLUSTER_NO_ANSWER;
         if (g->reads_topic || g->is_named)
-            found[s->group_count++] = (struct survey_group){*a, g->is_listed};
+            found[s->group_count++] =
+                (struct survey_group){*a, g->is_listed || !s->has_listed_groups};
     }
 }
 

@@ -8,7 +8,7 @@
 #include "record/log_event.h"
 
 #define TURN_MS        100
-#define SURVEYING_MS   10   /* a turn's wait for records while a round may end */
+#define SHORT_TURN_MS  10   /* while a round may end, or the trace may catch up */
 #define URGENT_MS      200  /* from the beginning of a round to that of an urgent one */
 #define CHECK_MS       1500 /* how long the groups of a round wait for checks of partitions */
 #define FULL_MS        5    /* to sleep while the journal catches up */
@@ -81,7 +81,7 @@ static void submit(struct trace *t)
             topic->partitions[k].is_unmarked = false;
         }
     }
-    j->submit(j->self, &t->env.lines, marks, count);
+    t->last_batch = j->submit(j->self, &t->env.lines, marks, count);
     free(marks);
 }
 
@@ -109,6 +109,8 @@ static int check_journal(struct trace *t, struct err *e)
     if (state == JOURNAL_RUNNING && t->is_blocked)
         log_plain(t->env.log, EVENT_JOURNAL_UNBLOCKED, NULL);
     t->is_blocked = state == JOURNAL_BLOCKED;
+    if (t->is_blocked)
+        t->progress_ms = t->env.now_ms;
     return 0;
 }
 
@@ -256,7 +258,8 @@ static void take_result(struct trace *t, enum cluster_read result, const struct 
 static void read_records(struct trace *t)
 {
     const struct cluster *c = t->env.cluster;
-    int timeout_ms = t->surveying || t->is_survey_urgent ? SURVEYING_MS : TURN_MS;
+    int timeout_ms =
+        t->surveying || t->is_survey_urgent || !t->is_caught_up ? SHORT_TURN_MS : TURN_MS;
     enum cluster_read result;
     struct message m;
     struct err why;
@@ -329,9 +332,23 @@ void trace_write_metrics(const struct trace *t, struct strbuf *out)
     json_end_object(&w);
 }
 
+/* The trace has caught up when it has reached its goals, and their lines are durable. */
+static bool check_goals(struct trace *t)
+{
+    const struct journal_port *j = t->options.journal;
+
+    if (!t->has_goals) {
+        t->goal_batch = 0;
+    } else if (t->goal_batch == 0 && traced_topics_are_at_goals(&t->topics)) {
+        t->goal_batch = t->last_batch;
+        j->flush_soon(j->self);
+    }
+    return t->goal_batch > 0 && j->durable(j->self) >= t->goal_batch;
+}
+
 static void report(struct trace *t)
 {
-    bool has_caught_up = !t->is_caught_up && t->has_goals && traced_topics_are_at_goals(&t->topics);
+    bool has_caught_up = !t->is_caught_up && check_goals(t);
     LOCAL_STRBUF text = {0};
 
     t->is_caught_up |= has_caught_up;

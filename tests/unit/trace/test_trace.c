@@ -348,6 +348,19 @@ TEST(reading_waits_for_a_blocked_or_slow_journal_and_a_failed_one_ends_it)
     assert_int_equal(trace_turn(&w.trace, &e), -1);
 }
 
+TEST(the_trace_has_not_caught_up_before_its_lines_are_durable)
+{
+    w.journal.is_manual = true;
+    send(ORDER("a"));
+    start(false);
+    for (int i = 0; i < 10; i++)
+        trace_turn(&w.trace, NULL);
+    assert_string_equal(story(), "a");
+    assert_false(w.trace.is_caught_up);
+    run(2 * TURN_MS);
+    assert_true(w.trace.is_caught_up);
+}
+
 /* ---- What a line says ---- */
 
 TEST(a_record_that_cannot_be_read_gets_its_line_and_a_tombstone_the_id_of_its_key)
