@@ -123,3 +123,64 @@ groups:
         annotations:
           summary: "The monitor on {{ $labels.instance }} cannot read a journal or log"
           description: "`monitor --check` and /health name the file."
+
+  # The metrics of these alerts exist only for a trace.
+  - name: order-trace
+    rules:
+      - alert: OrderServiceStuck
+        expr: order_tracker_service_waiting_orders and order_tracker_service_stuck == 1
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "The service {{ $labels.service }} is stuck, and {{ $value | humanize }} orders wait for it"
+          description: "It has not committed for much longer than it usually takes. `monitor --services` says whether it has members."
+
+      - alert: OrderServiceBehind
+        expr: |
+          order_tracker_service_oldest_waiting_seconds > 1800
+          and order_tracker_service_waiting_records > 100
+          unless order_tracker_service_stuck == 1
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The service {{ $labels.service }} is {{ $value | humanizeDuration }} behind"
+          description: "It commits, but does not catch up. Give it more members, or make it faster."
+
+      - alert: OrderServiceRetries
+        expr: order_tracker_service_retrying_records > 100
+        for: 30m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $value | humanize }} records wait for a retry at {{ $labels.service }}"
+          description: "Something that the service needs is failing, or nobody reads its retry topics."
+
+      # The second half is for refusals of no known service, and for the first ones of a service.
+      - alert: OrderServiceRefuses
+        expr: |
+          order_tracker_service_refused_records - order_tracker_service_refused_records offset 15m > 0
+          or on (job, instance) order_tracker_trace_refused_records - order_tracker_trace_refused_records offset 15m > 0
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ with $labels.service }}{{ . }}{{ else }}A service{{ end }} has refused {{ $value | humanize }} more records in 15 minutes"
+          description: "`monitor --refused` lists them with their causes."
+
+      - alert: OrderServiceMissesRecords
+        expr: order_tracker_service_missed_records - order_tracker_service_missed_records offset 15m > 0
+        labels:
+          severity: page
+        annotations:
+          summary: "Kafka has deleted {{ $value | humanize }} records that {{ $labels.service }} had not committed"
+          description: "The service will never get these orders. Raise retention.ms until it has caught up."
+
+      - alert: OrderTraceBehind
+        expr: order_tracker_trace_lag_records > 10000
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The trace on {{ $labels.instance }} has {{ $value | humanize }} records left to read"
+          description: "Orders may be further than the monitor shows. The log of the trace has the lag of each topic."

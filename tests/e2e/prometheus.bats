@@ -68,7 +68,9 @@ queries() {
   { queries && cat "$ALERTS" && jq -r '.templating.list[].definition // empty' "$DASHBOARD"; } |
     grep -o 'order_tracker_[a-z_]*' | sed 's/_\(total\|bucket\|sum\|count\)$//' | sort -u >used
   [ "$(wc -l <used)" -ge 12 ]
-  [ -z "$(comm -13 families used)" ] || fail "unknown: $(comm -13 families used)"
+  echo '{"timestamp":"2026-11-22T10:00:00.000Z","event_type":"trace.topics","topics":[]}' >trace.events
+  "$ROOT/bin/monitor" --metrics trace.events | sed -n 's/^# HELP \([a-z_]*\) .*/\1/p' | sort -u - families >known
+  [ -z "$(comm -13 known used)" ] || fail "unknown: $(comm -13 known used)"
   [ "$(comm -23 families used)" = "" ] || fail "on no panel and in no alert: $(comm -23 families used)"
   [ "$(queries | wc -l)" -ge 20 ]
 }

@@ -210,3 +210,98 @@ tests:
             value: 1
           - labels: '{alertname="OrderTrackerJournalUnreadable", severity="ticket", rule="reader"}'
             value: 1
+
+  - name: in a trace, one service is stuck, one is behind, one retries, and one only commits one offset less
+    interval: 1m
+    input_series:
+      - series: order_tracker_service_stuck{job="order-tracker", instance="a", service="mail"}
+        values: 1x60
+      - series: order_tracker_service_waiting_orders{job="order-tracker", instance="a", service="mail"}
+        values: 400x60
+      - series: order_tracker_service_waiting_records{job="order-tracker", instance="a", service="mail"}
+        values: 900x60
+      - series: order_tracker_service_oldest_waiting_seconds{job="order-tracker", instance="a", service="mail"}
+        values: 2000x60
+      - series: order_tracker_service_stuck{job="order-tracker", instance="a", service="slow"}
+        values: 0x60
+      - series: order_tracker_service_waiting_orders{job="order-tracker", instance="a", service="slow"}
+        values: 400x60
+      - series: order_tracker_service_waiting_records{job="order-tracker", instance="a", service="slow"}
+        values: 900x60
+      - series: order_tracker_service_oldest_waiting_seconds{job="order-tracker", instance="a", service="slow"}
+        values: 2000x60
+      - series: order_tracker_service_waiting_records{job="order-tracker", instance="a", service="less"}
+        values: 3x60
+      - series: order_tracker_service_oldest_waiting_seconds{job="order-tracker", instance="a", service="less"}
+        values: 90000x60
+      - series: order_tracker_service_retrying_records{job="order-tracker", instance="a", service="stock"}
+        values: 101x60
+    promql_expr_test:
+      - expr: count by (alertname, severity, service) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname, severity, service) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - labels: '{alertname="OrderServiceStuck", severity="page", service="mail"}'
+            value: 1
+      - expr: count by (alertname, severity, service) (ALERTS{alertstate="firing"})
+        eval_time: 29m
+        exp_samples:
+          - labels: '{alertname="OrderServiceStuck", severity="page", service="mail"}'
+            value: 1
+          - labels: '{alertname="OrderServiceBehind", severity="ticket", service="slow"}'
+            value: 1
+      - expr: count by (alertname, severity, service) (ALERTS{alertstate="firing"})
+        eval_time: 31m
+        exp_samples:
+          - labels: '{alertname="OrderServiceStuck", severity="page", service="mail"}'
+            value: 1
+          - labels: '{alertname="OrderServiceBehind", severity="ticket", service="slow"}'
+            value: 1
+          - labels: '{alertname="OrderServiceRetries", severity="ticket", service="stock"}'
+            value: 1
+
+  - name: new refusals raise an alert, with the service if it is known, and old ones do not
+    interval: 1m
+    input_series:
+      - series: order_tracker_service_refused_records{job="order-tracker", instance="a", service="shipping"}
+        values: 37x20 38x60
+      - series: order_tracker_trace_refused_records{job="order-tracker", instance="a"}
+        values: 40x20 41x29 42x30
+    promql_expr_test:
+      - expr: count by (alertname, severity, service) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count by (alertname, severity, service) (ALERTS{alertstate="firing"})
+        eval_time: 22m
+        exp_samples:
+          - labels: '{alertname="OrderServiceRefuses", severity="ticket", service="shipping"}'
+            value: 1
+      - expr: count by (alertname, severity, service) (ALERTS{alertstate="firing"})
+        eval_time: 45m
+        exp_samples: []
+      - expr: count by (alertname, severity, service) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="OrderServiceRefuses", severity="ticket"}'
+            value: 1
+
+  - name: a service misses records, and the trace is behind
+    interval: 1m
+    input_series:
+      - series: order_tracker_service_missed_records{job="order-tracker", instance="a", service="archive"}
+        values: 5x20 9x40
+      - series: order_tracker_trace_lag_records{job="order-tracker", instance="a"}
+        values: 0x10 20000x50
+    promql_expr_test:
+      - expr: count by (alertname, severity, service) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count by (alertname, severity, service) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - labels: '{alertname="OrderServiceMissesRecords", severity="page", service="archive"}'
+            value: 1
+          - labels: '{alertname="OrderTraceBehind", severity="ticket"}'
+            value: 1

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The records of one partition that a trace has journaled, sorted by offset, in 24 bytes each. They
+/* The records of one partition that a trace has journaled, sorted by offset, in 20 bytes each. They
  * may be added in any order, and twice. The list answers how many records lie between two offsets,
  * which the offsets cannot tell where there are transactions or compaction.
  *
@@ -13,7 +13,7 @@
 /* A hash is 0 if the record has no such part, and keeps only so many of its lower bits. */
 #define RECORD_VALUE_BITS 40
 #define RECORD_ORDER_BITS 44
-#define RECORD_KEY_BITS   16
+#define RECORD_KEY_BITS   10
 
 struct listed_record {
     int64_t offset;

@@ -12,7 +12,7 @@
 /* What the services of a trace have done with the orders. A service is a consumer group that reads
  * a topic with orders. The journal has only facts, and this is where they become states:
  *
- *   trace.record   topic_table   24 bytes for each record, however many services read it
+ *   trace.record   topic_table   20 bytes for each record, however many services read it
  *   trace.group    group_table   one commit for each service and partition
  *   trace.copy     copy_table   matched with their originals, and joined to setbacks
  *

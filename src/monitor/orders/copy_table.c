@@ -297,8 +297,8 @@ static size_t first_from(const struct candidates *c, uint64_t hash, int64_t time
     return low;
 }
 
-/* Returns the latest candidate with this hash up to `until_ms` that can be the original. If
- * the original's topic is not known, the copy's id was read by a format that may be the wrong one. */
+/* Returns the latest candidate with this hash up to `until_ms` that can be the original. If the
+ * original's topic is not known, the copy's id was read by a format that may be the wrong one. */
 static const struct candidate *latest(const struct candidates *c, uint64_t hash, uint64_t key,
                                       const struct known_copy *copy, int64_t until_ms)
 {

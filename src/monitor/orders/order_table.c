@@ -165,10 +165,11 @@ static struct change insert(struct life_event *all, size_t count, const struct l
 
 /* ---- room ---- */
 
+/* There is one for each order, and qsort doubles them, so they decide the monitor's peak memory. */
 struct use {
     struct life *order;
-    int64_t since_ms;
-    bool is_open;
+    int64_t since_ms : 63;
+    uint64_t is_open : 1;
 };
 
 /* Done orders come first, and those that have been in their status for longest. */
@@ -178,7 +179,7 @@ static int compare_use(const void *a, const void *b)
     const struct use *y = b;
 
     if (x->is_open != y->is_open)
-        return x->is_open - y->is_open;
+        return x->is_open ? 1 : -1;
     return (x->since_ms > y->since_ms) - (x->since_ms < y->since_ms);
 }
 
@@ -211,7 +212,7 @@ static void make_room(struct order_table *l, bool is_full)
     for (struct life *o = NULL; (o = life_next(&l->orders, o));) {
         struct life_stay stay = stay_of(o);
 
-        all[count++] = (struct use){o, stay.since_ms, is_open(l, &stay)};
+        all[count++] = (struct use){o, stay.since_ms & (INT64_MAX >> 1), is_open(l, &stay)};
     }
     qsort(all, count, sizeof(*all), compare_use);
     l->is_tight = !is_full && all[most - 1].is_open;

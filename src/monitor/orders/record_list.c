@@ -7,16 +7,18 @@
 #include "base/mem.h"
 
 #define BLOCK_RECORDS 512
-#define OFFSET_BITS   48
-#define TIME_BITS     44 /* until the year 2527 */
+#define OFFSET_BITS   24 /* the offsets of a block differ by less, so the lower bits are enough */
+#define TIME_BITS     42 /* until the year 2109 */
 
 #define MASK(bits) ((UINT64_C(1) << (bits)) - 1)
 
-/* The value's hash is split over the two words that have 20 bits to spare. */
-struct packed_record {
-    uint64_t offset_and_key;
-    uint64_t time_and_value;
-    uint64_t order_and_value;
+/* The order's hash is split over the two members that have 22 bits to spare. */
+#define HALF_BITS (RECORD_ORDER_BITS / 2)
+
+struct __attribute__((packed, aligned(4))) packed_record {
+    uint64_t offset_and_value;
+    uint64_t time_and_order;
+    uint32_t key_and_order;
 };
 
 /* The blocks of a list are sorted and do not overlap. None is empty. */
@@ -32,21 +34,24 @@ static struct packed_record pack(const struct listed_record *r)
     uint64_t time = (uint64_t)MIN(MAX(r->time_ms, 0), (int64_t)MASK(TIME_BITS));
 
     return (struct packed_record){
-        .offset_and_key = (uint64_t)r->offset | r->key << OFFSET_BITS,
-        .time_and_value = time | r->value << TIME_BITS,
-        .order_and_value = r->order | r->value >> (64 - TIME_BITS) << RECORD_ORDER_BITS,
+        .offset_and_value = ((uint64_t)r->offset & MASK(OFFSET_BITS)) | r->value << OFFSET_BITS,
+        .time_and_order = time | r->order << TIME_BITS,
+        .key_and_order = (uint32_t)(r->key | r->order >> HALF_BITS << RECORD_KEY_BITS),
     };
 }
 
-static struct listed_record unpack(const struct packed_record *p)
+static struct listed_record unpack(const struct record_block *b, size_t i)
 {
+    const struct packed_record *p = &b->records[i];
+
     return (struct listed_record){
-        .offset = (int64_t)(p->offset_and_key & MASK(OFFSET_BITS)),
-        .time_ms = (int64_t)(p->time_and_value & MASK(TIME_BITS)),
-        .value = p->time_and_value >> TIME_BITS | p->order_and_value >> RECORD_ORDER_BITS
-                                                                            << (64 - TIME_BITS),
-        .order = p->order_and_value & MASK(RECORD_ORDER_BITS),
-        .key = p->offset_and_key >> OFFSET_BITS,
+        .offset =
+            b->first + (int64_t)((p->offset_and_value - (uint64_t)b->first) & MASK(OFFSET_BITS)),
+        .time_ms = (int64_t)(p->time_and_order & MASK(TIME_BITS)),
+        .value = p->offset_and_value >> OFFSET_BITS,
+        .order = p->time_and_order >> TIME_BITS | (uint64_t)p->key_and_order >> RECORD_KEY_BITS
+                                                                                    << HALF_BITS,
+        .key = p->key_and_order & MASK(RECORD_KEY_BITS),
     };
 }
 
@@ -96,7 +101,7 @@ static size_t count_before(const struct record_block *b, int64_t offset)
     while (low < high) {
         size_t middle = (low + high) / 2;
 
-        if (unpack(&b->records[middle]).offset < offset)
+        if (unpack(b, middle).offset < offset)
             low = middle + 1;
         else
             high = middle;
@@ -123,7 +128,7 @@ bool record_list_first(const struct record_list *l, int64_t from, struct listed_
         return false;
     b = &l->blocks[at];
     if (b->records) {
-        *r = unpack(&b->records[count_before(b, from)]);
+        *r = unpack(b, count_before(b, from));
         return true;
     }
     *r = (struct listed_record){
@@ -142,7 +147,7 @@ bool record_list_each(const struct record_list *l, int64_t from,
 
         is_whole &= b->records != NULL;
         for (size_t k = count_before(b, from); b->records && k < b->count; k++) {
-            struct listed_record r = unpack(&b->records[k]);
+            struct listed_record r = unpack(b, k);
 
             visit(self, &r);
         }
@@ -154,8 +159,8 @@ bool record_list_each(const struct record_list *l, int64_t from,
 
 static void note_ends(struct record_block *b)
 {
-    struct listed_record first = unpack(&b->records[0]);
-    struct listed_record last = unpack(&b->records[b->count - 1]);
+    struct listed_record first = unpack(b, 0);
+    struct listed_record last = unpack(b, b->count - 1);
 
     b->first = first.offset;
     b->first_ms = first.time_ms;
@@ -164,18 +169,20 @@ static void note_ends(struct record_block *b)
 }
 
 /* Inserts an empty block, which the caller must fill. The other blocks may move. */
-static struct record_block *insert_block(struct record_list *l, size_t at)
+static struct record_block *insert_block(struct record_list *l, size_t at, int64_t first)
 {
     l->blocks = mem_realloc_array(l->blocks, l->block_count + 1, sizeof(*l->blocks));
     memmove(&l->blocks[at + 1], &l->blocks[at], (l->block_count++ - at) * sizeof(*l->blocks));
     l->blocks[at] = (struct record_block){
-        .records = mem_realloc_array(NULL, BLOCK_RECORDS, sizeof(struct packed_record))};
+        .records = mem_realloc_array(NULL, BLOCK_RECORDS, sizeof(struct packed_record)),
+        .first = first,
+        .last = first};
     return &l->blocks[at];
 }
 
 static void split_block(struct record_list *l, size_t at)
 {
-    struct record_block *upper = insert_block(l, at + 1);
+    struct record_block *upper = insert_block(l, at + 1, l->blocks[at].first);
     struct record_block *lower = upper - 1;
 
     lower->count = upper->count = BLOCK_RECORDS / 2;
@@ -184,9 +191,9 @@ static void split_block(struct record_list *l, size_t at)
     note_ends(upper);
 }
 
-static bool has_room(const struct record_block *b)
+static bool has_room(const struct record_block *b, int64_t offset)
 {
-    return b->records && b->count < BLOCK_RECORDS;
+    return b->records && b->count < BLOCK_RECORDS && (offset - b->first) >> OFFSET_BITS == 0;
 }
 
 /* Returns a block with room for the offset, or NULL if the record must not be added. A journal has
@@ -197,10 +204,11 @@ static struct record_block *block_for(struct record_list *l, int64_t offset)
     struct listed_record there;
 
     if (at == l->block_count || offset < l->blocks[at].first)
-        return at > 0 && has_room(&l->blocks[at - 1]) ? &l->blocks[at - 1] : insert_block(l, at);
+        return at > 0 && has_room(&l->blocks[at - 1], offset) ? &l->blocks[at - 1]
+                                                              : insert_block(l, at, offset);
     if (record_list_first(l, offset, &there) && there.offset == offset)
         return NULL;
-    if (has_room(&l->blocks[at]))
+    if (has_room(&l->blocks[at], offset))
         return &l->blocks[at];
     split_block(l, at);
     return &l->blocks[offset > l->blocks[at].last ? at + 1 : at];
@@ -208,7 +216,7 @@ static struct record_block *block_for(struct record_list *l, int64_t offset)
 
 bool record_list_add(struct record_list *l, const struct listed_record *r)
 {
-    struct record_block *b = (uint64_t)r->offset >> OFFSET_BITS ? NULL : block_for(l, r->offset);
+    struct record_block *b = block_for(l, r->offset);
     size_t at;
 
     if (!b)

@@ -347,7 +347,9 @@ static const struct {
 static void write_services(struct writer *w)
 {
     const struct service_summary *s = w->all->services;
-    size_t count = w->all->totals_complete ? s->count : 0;
+    bool is_whole =
+        w->all->totals_complete && !(w->all->order_table && *w->all->order_table->lacks);
+    size_t count = is_whole ? s->count : 0;
 
     for (size_t k = 0; k < sizeof(service_gauges) / sizeof(*service_gauges); k++) {
         begin(w, service_gauges[k].family, "gauge", service_gauges[k].help);
@@ -366,7 +368,7 @@ static void write_services(struct writer *w)
     }
     begin(w, "trace_refused_records", "gauge",
           "Dead letters that were not sent again, also those of no known service.");
-    add_int(w, w->all->totals_complete ? s->refused : -1);
+    add_int(w, is_whole ? s->refused : -1);
     begin(w, "trace_lag_records", "gauge", "Records that the trace itself has not read yet.");
     add_int(w, w->all->state < FLOW_STOPPED ? w->all->lag.messages : -1);
 }

@@ -500,6 +500,8 @@ void report_json(const struct figures *f, struct strbuf *out)
         json_begin_object(&w, "trace");
         services_report_put(&w, f->services, f->now_ms);
         json_end_object(&w);
+    } else {
+        json_null(&w, "trace");
     }
     json_begin_array(&w, "trackers");
     for (int i = 0; (t = figures_tracker(f, i)); i++)

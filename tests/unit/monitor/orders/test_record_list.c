@@ -13,7 +13,7 @@ static struct listed_record record_at(int64_t offset)
                                   .time_ms = INT64_C(1795341600000) + offset,
                                   .value = bits >> (64 - RECORD_VALUE_BITS),
                                   .order = rng_mix(bits) >> (64 - RECORD_ORDER_BITS),
-                                  .key = bits & 0xffff};
+                                  .key = bits % (1 << RECORD_KEY_BITS)};
 }
 
 TEST(records_in_any_order_are_counted_once_and_found_as_they_were_added)
@@ -59,5 +59,21 @@ TEST(forgotten_records_keep_their_number_and_are_not_added_again)
     assert_true(record_list_first(&list, 700, &r));
     assert_true(r.is_forgotten);
     assert_false(record_list_add(&list, &r));
+    record_list_release(&list);
+}
+
+TEST(offsets_may_be_far_apart)
+{
+    static const int64_t offsets[] = {5, INT64_MAX - 1, (1 << 24) + 4, (1 << 24) + 5, 1 << 24, 0};
+    struct record_list list = {0};
+    struct listed_record r;
+
+    for (size_t i = 0; i < 6; i++)
+        assert_true(record_list_add(&list, &(struct listed_record){.offset = offsets[i]}));
+    for (size_t i = 0; i < 6; i++) {
+        assert_true(record_list_first(&list, offsets[i], &r));
+        assert_int_equal(r.offset, offsets[i]);
+    }
+    assert_int_equal(record_list_count(&list, 0, INT64_MAX), 6);
     record_list_release(&list);
 }
