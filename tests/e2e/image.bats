@@ -172,7 +172,8 @@ root = sys.argv[1]
 schema = json.load(open(root + "/tests/kubernetes/schema.json"))
 manifests = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/order-tracker.yaml")))
 watch = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/watch.yaml")))
-for m in manifests + watch:
+trace = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/trace.yaml")))
+for m in manifests + watch + trace:
     errors = [e.message for e in Draft202012Validator(schema).iter_errors(m)]
     assert not errors, (m["kind"], errors)
 bad = json.loads(json.dumps(manifests[-1]))
@@ -185,11 +186,12 @@ labels = spec["template"]["metadata"]["labels"]
 for selector in (spec["selector"]["matchLabels"], kinds["Service"]["spec"]["selector"],
                  kinds["PodDisruptionBudget"]["spec"]["selector"]["matchLabels"]):
     assert selector.items() <= labels.items()
-spec = watch[-1]["spec"]
-assert spec["template"]["metadata"]["labels"] == spec["selector"]["matchLabels"] == watch[1]["spec"]["selector"]
-assert spec["replicas"] == 1 and spec["strategy"] == {"type": "Recreate"}
-for c in spec["template"]["spec"]["containers"]:
-    assert {m["name"] for m in c["volumeMounts"]} <= {v["name"] for v in spec["template"]["spec"]["volumes"]}
+for alone in watch, trace:
+    spec = alone[-1]["spec"]
+    assert spec["template"]["metadata"]["labels"] == spec["selector"]["matchLabels"] == alone[1]["spec"]["selector"]
+    assert spec["replicas"] == 1 and spec["strategy"] == {"type": "Recreate"}
+    for c in spec["template"]["spec"]["containers"]:
+        assert {m["name"] for m in c["volumeMounts"]} <= {v["name"] for v in spec["template"]["spec"]["volumes"]}
 spec = kinds["StatefulSet"]["spec"]
 assert pod["securityContext"]["runAsNonRoot"] and pod["terminationGracePeriodSeconds"] > 10
 volumes = {v["name"] for v in pod["volumes"]} | {v["metadata"]["name"] for v in spec["volumeClaimTemplates"]}

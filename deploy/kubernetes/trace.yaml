@@ -1,0 +1,155 @@
+# A trace of the orders through all services (docs/trace.md), and its page for people: where is my order? It only reads
+# from Kafka. Change the image, create the settings and the key of the page (16 characters or more), and install it:
+#
+#   KAFKA_BROKER=HOST:PORT tracker --discover >settings.yaml
+#   kubectl create configmap order-trace --from-file=trace.yaml=settings.yaml
+#   kubectl create secret generic order-trace --from-literal=page_key=...
+#   kubectl apply -f deploy/kubernetes/trace.yaml
+#   kubectl port-forward service/order-trace 9464    # then http://localhost:9464/ with that key
+#
+# kafka.broker in the settings must be an address that the pod can reach. For a password, run kubectl create secret
+# generic order-tracker-kafka --from-literal=password=..., and set sasl.password: ${file:/run/secrets/kafka/password}.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: order-trace
+  labels:
+    app.kubernetes.io/name: order-trace
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 10Gi
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: order-trace
+  labels:
+    app.kubernetes.io/name: order-trace
+spec:
+  selector:
+    app.kubernetes.io/name: order-trace
+  ports:
+    - name: page
+      port: 9464
+      targetPort: page
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: order-trace
+  labels:
+    app.kubernetes.io/name: order-trace
+spec:
+  replicas: 1 # one journal has one writer
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: order-trace
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: order-trace
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "9464"
+    spec:
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: tracker
+          image: order-tracker:0.4.0
+          command: [tracker, --quiet, --config, /etc/order-tracker/trace.yaml]
+          env:
+            - name: TRACKER_EVENTS_PAYLOAD # customers' data: the page needs none of it
+              value: none
+            - name: TRACKER_EVENTS_FILE
+              value: /var/lib/order-tracker/trace.events
+            - name: TRACKER_LOG_FILE
+              value: /var/lib/order-tracker/trace.log
+          securityContext: &least
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          resources:
+            requests:
+              cpu: 50m
+              memory: 64Mi
+            limits:
+              memory: 512Mi
+          volumeMounts:
+            - name: journal
+              mountPath: /var/lib/order-tracker
+            - name: config
+              mountPath: /etc/order-tracker
+              readOnly: true
+            - name: kafka
+              mountPath: /run/secrets/kafka
+              readOnly: true
+        - name: page
+          image: order-tracker:0.4.0
+          command: [monitor, --config, /etc/order-tracker/trace.yaml, --listen, "0.0.0.0:9464"]
+          env:
+            - name: TRACKER_EVENTS_FILE
+              value: /var/lib/order-tracker/trace.events
+            - name: TRACKER_LOG_FILE
+              value: /var/lib/order-tracker/trace.log
+            - name: MONITOR_PAGE_KEY
+              value: ${file:/run/secrets/page/page_key}
+          securityContext: *least
+          ports:
+            - name: page
+              containerPort: 9464
+          startupProbe: # the page answers nothing while it reads the history
+            httpGet:
+              path: /metrics
+              port: page
+            periodSeconds: 10
+            timeoutSeconds: 10
+            failureThreshold: 180
+          livenessProbe:
+            httpGet:
+              path: /metrics
+              port: page
+            periodSeconds: 30
+            timeoutSeconds: 10
+          resources:
+            requests:
+              cpu: 50m
+              memory: 64Mi
+            limits:
+              memory: 512Mi
+          volumeMounts:
+            - name: journal
+              mountPath: /var/lib/order-tracker
+              readOnly: true
+            - name: config
+              mountPath: /etc/order-tracker
+              readOnly: true
+            - name: page
+              mountPath: /run/secrets/page
+              readOnly: true
+      volumes:
+        - name: journal
+          persistentVolumeClaim:
+            claimName: order-trace
+        - name: config
+          configMap:
+            name: order-trace
+        - name: kafka
+          secret:
+            secretName: order-tracker-kafka
+            optional: true
+        - name: page
+          secret:
+            secretName: order-trace

@@ -1,0 +1,73 @@
+#!/usr/bin/env bats
+# A trace of a real Spring consumer with @RetryableTopic: tests/spring/stock/Stock.java.
+
+# shellcheck disable=SC2154 # set by the helpers
+
+bats_require_minimum_version 1.5.0
+load ../support/flow_on_kafka
+load ../support/trace
+
+setup() {
+  use_own_trace
+}
+
+# fetch_spring: prints the folder of Spring's jars, which Maven fetches once into the folder of Kafka's.
+fetch_spring() (
+  local cache folder
+  cache=$(dirname "$("$ROOT/scripts/local_kafka.sh" jars)")
+  folder=$cache/spring-$(cksum <"$ROOT/tests/spring/pom.xml" | cut -d ' ' -f 1)
+  exec 9>"$cache/spring.lock"
+  flock 9
+  if [ ! -d "$folder" ]; then
+    mvn -q -B -f "$ROOT/tests/spring/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:copy-dependencies \
+      -DoutputDirectory="$folder.new" 9>&- >&2 && mv "$folder.new" "$folder" || return 1
+  fi
+  echo "$folder"
+)
+
+start_stock() {
+  local jars
+  jars=$(fetch_spring)
+  javac -cp "$jars/*" -d classes "$ROOT/tests/spring/stock/Stock.java"
+  start_in_background stock.out java "${LIGHT_JAVA[@]}" -Xmx256m -cp "$jars/*:classes" stock.Stock \
+    "--spring.kafka.bootstrap-servers=$KAFKA_BROKER" --spring.kafka.consumer.auto-offset-reset=earliest \
+    --logging.level.org.apache.kafka=WARN "--topic=$orders" "--group=$group"
+}
+
+order() { # DIGIT...: the ids are unlike those of other tests on this Kafka
+  local n
+  for n; do
+    echo "stock-$n:{\"orderId\":\"stock-$n\",\"status\":\"created\"}"
+  done | send "$orders" -K :
+}
+
+counts_are() { # JSON: waiting, retrying and refused of the one service
+  [ "$("$ROOT/bin/monitor" --services --json | jq -c '.services[] | [.waiting, .retrying, .refused]')" = "$1" ]
+}
+
+@test "orders that Spring retries, refuses and gets again have these states in a discovered trace" {
+  create_topic "$orders" 1
+  order 1 2 3 7
+  start_stock
+  wait_for grep -qs 'reserved stock-7' stock.out
+  wait_for grep -q 'Received message in dlt listener' stock.out
+  KAFKA_TOPIC=$orders "$ROOT/bin/tracker" --discover >discovered.yaml
+  mv discovered.yaml trace.yaml
+  grep -q '^# 1 topic with orders, 1 service, 2 retry topics, 1 dead letter topic' trace.yaml
+
+  start_tracker
+  wait_for counts_are '[0,0,1]'
+  run -0 "$ROOT/bin/monitor" --refused --json
+  [ "$(jq -r '"\(.id), \(.service), \(.cause)"' <<<"$output")" = \
+    "stock-3, $group, IllegalStateException: the article of order # is out of stock" ]
+
+  order 9
+  wait_for counts_are '[0,1,1]'
+  touch continue
+  wait_for counts_are '[0,0,1]'
+
+  touch restocked
+  order 3
+  wait_for grep -q 'reserved stock-3' stock.out
+  wait_for counts_are '[0,0,0]'
+}
