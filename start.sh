@@ -2,6 +2,8 @@
 # Starts the whole order flow: Kafka, its topics, the build, the tracker, the producer.
 #
 #   ./start.sh [--kafka auto|docker|java|embedded|HOST:PORT] [--no-producer] [--no-install]
+#   ./start.sh --trace [--kafka HOST:PORT] [KAFKA_TOPIC=NAME]
+#   ./start.sh --shop [--kafka docker|java|HOST:PORT]
 #   ./start.sh --watch GROUP [--kafka HOST:PORT] [KAFKA_TOPIC=NAME] [DLQ_TOPIC=NAME]
 #
 #   --kafka auto       (default) the first of these that works: the broker named by $KAFKA_BROKER or the
@@ -13,6 +15,10 @@
 #           embedded   librdkafka's mock cluster: in memory, for a first look only
 #           HOST:PORT  a Kafka that runs already; the scripts neither start nor stop it
 #   --no-producer      start no producer: the topic gets its orders from elsewhere
+#   --trace            follow the orders through all services of a Kafka that runs already, and write nothing to it.
+#                      The first start searches for the topics, beginning with KAFKA_TOPIC if that is given, and
+#                      writes trace.yaml. Later starts keep that file. See docs/trace.md
+#   --shop             start a Kafka, the three services of examples/shop, and a trace of them
 #   --watch GROUP      process nothing, but show what the consumers of this group do with the orders, on a Kafka that
 #                      runs already. Nothing is written to its topics; the files begin with watch-GROUP. Settings
 #                      that fit the orders go to watch-GROUP.yaml, which then takes the place of config.yaml
@@ -61,12 +67,15 @@ set -uo pipefail
 . "$ROOT/scripts/lib/kafka_choice.sh"
 # shellcheck source=scripts/lib/preflight.sh
 . "$ROOT/scripts/lib/preflight.sh"
+# shellcheck source=scripts/lib/trace.sh
+. "$ROOT/scripts/lib/trace.sh"
 
 kafka=${START_KAFKA:-auto}
 port=${START_KAFKA_PORT:-9092}
 may_install=yes
 no_producer='' # why the producer is left out
 as_asked="as asked by --no-producer"
+trace=''         # "trace" or "shop"
 watch=''         # the group to watch
 watching=()      # the arguments that watch it, with the topics of the environment
 repeats_kafka='' # $kafka is that of the last start
@@ -89,6 +98,7 @@ parse_arguments() {
       ;;
     --kafka=*) kafka=${1#*=} ;;
     --no-producer) no_producer=$as_asked ;;
+    --trace | --shop) trace=${1#--} ;;
     --watch)
       [ "${2-}" ] || usage "--watch needs the name of a consumer group"
       watch=$2
@@ -106,6 +116,11 @@ parse_arguments() {
   auto | docker | java | embedded) ;;
   *) is_address "$kafka" || usage "--kafka $kafka: unknown value (allowed: auto, docker, java, embedded, HOST:PORT)" ;;
   esac
+  case $trace:$kafka in
+  trace:docker | trace:java | trace:embedded) usage "--trace needs a Kafka that runs already: --kafka HOST:PORT" ;;
+  shop:embedded) usage "--shop needs a real Kafka: --kafka docker, java or HOST:PORT" ;;
+  esac
+  [ -z "$trace" ] || [ -z "$watch" ] || usage "--$trace and --watch exclude each other"
   [ -z "$watch" ] || watch_group
   is_address "localhost:$port" || usage "\$START_KAFKA_PORT is no port: '$port'"
 }
@@ -135,6 +150,7 @@ recall_arguments() {
 # would otherwise choose another Kafka, or send demonstration orders to a topic that was to get none.
 repeat_arguments() {
   local arguments
+  [ "$trace" != shop ] || return 0 # it leaves nobody else's Kafka to be chosen by mistake
   [ $# -gt 0 ] || [ -s .kafka/arguments ] || recall_arguments >.kafka/arguments
   if [ $# -gt 0 ]; then
     [ -z "$watch" ] || set -- "${watching[@]}"
@@ -177,6 +193,7 @@ prepare() {
   make_here build-producer build-tracker ||
     die "the programs do not build" "fix the errors above, then run ./start.sh again"
   [ -x bin/producer ] || die "bin/producer: Permission denied" "$ROOT is mounted with noexec: use a checkout elsewhere"
+  [ -z "$trace" ] || return 0
   if [ -e "$own_settings" ]; then
     note "the settings are those of $own_settings$([ ! -e config.yaml ] || echo ', in place of config.yaml')"
     export CONFIG_FILE=$own_settings
@@ -295,6 +312,10 @@ main() {
   trap 'failure="nobody reads what it prints"; exit 141' PIPE
   trap 'exit 143' TERM
   prepare "$@"
+  if [ "$trace" ]; then
+    run_trace
+    return 0
+  fi
   start_kafka
   wait_for_kafka
   create_topics

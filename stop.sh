@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Stops what start.sh started: the producer, then the tracker, which first processes what is in the topic,
-# then Kafka if start.sh started it. Each program gets SIGTERM and 15 seconds, then SIGKILL.
+# then the example shop and the trace, and at last Kafka if start.sh started it.
+# Each program gets SIGTERM and 15 seconds, then SIGKILL.
 #
 #   ./stop.sh [-h|--help]
 #
@@ -29,9 +30,11 @@ esac
 cd "$ROOT" || exit 1
 lock_flow
 echo "Stopping"
-stop_program producer
-producer=$?
-if stop_program tracker && [ "$producer" -eq 0 ]; then
+all_stopped=yes
+for program in producer tracker shop trace; do
+  stop_program "$program" || all_stopped=''
+done
+if [ "$all_stopped" ]; then
   stop_kafka
 else
   note "Kafka: not stopped, since what is named above may still use it"

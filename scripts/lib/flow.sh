@@ -2,6 +2,7 @@
 # What start.sh and stop.sh share. Sourced, not run, after process.sh, in the folder of the checkout.
 #
 #   tracker.pid, producer.pid   the two programs
+#   trace.pid, shop.pid         the tracker of a trace, and the example shop
 #   .kafka/state                which Kafka is used: "rung docker|java|embedded|given", "address HOST:PORT", "watch GROUP"
 #   .kafka/given                the variables of the last start that processed orders
 #   .kafka/arguments            the arguments of the last start
@@ -33,11 +34,15 @@ pid_file() { # PROGRAM
   case $1 in embedded-broker) echo .kafka/embedded/embedded.pid ;; *) echo "$1.pid" ;; esac
 }
 
+process_name() { # PROGRAM
+  case $1 in trace) echo tracker ;; shop) echo shop.py ;; *) echo "$1" ;; esac
+}
+
 # find_program PROGRAM: sets $pid. Returns 1 if it does not run, and then removes a stale pid file; 2 if it is not ours.
 find_program() {
   local file status=0
   file=$(pid_file "$1")
-  pid=$(running "$file" "$1" .) || status=$?
+  pid=$(running "$file" "$(process_name "$1")" .) || status=$?
   if [ "$status" -eq 2 ]; then
     note "$1: pid $pid belongs to $(stat -c %U "/proc/$pid"); left alone"
   elif [ "$status" -eq 1 ] && [ -e "$file" ]; then
@@ -52,7 +57,7 @@ stop_program() {
   local pid status=0 how=stopped
   find_program "$1" || status=$?
   if [ "$status" -eq 1 ]; then
-    [ "$1" = embedded-broker ] || note "$1: not running"
+    case $1 in tracker | producer) note "$1: not running" ;; esac
     return 0
   fi
   [ "$status" -eq 0 ] || return 1

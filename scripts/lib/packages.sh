@@ -17,6 +17,7 @@ build   libncurses-dev        library ncursesw
 build   libmicrohttpd-dev     library libmicrohttpd
 java    default-jre-headless  java    17
 java    maven                 command mvn
+shop    python3-confluent-kafka python confluent_kafka
 unit    libcmocka-dev         library cmocka
 perf    valgrind              command valgrind
 perf    python3               command python3
@@ -37,9 +38,11 @@ e2e     bsdextrautils         command col
 e2e     python3-prometheus-client python prometheus_client
 e2e     curl                  command curl
 e2e     prometheus            command promtool
+all     default-jdk-headless  command javac
 all     dpkg-dev              command dpkg-source
 all     build-essential       file    /usr/share/build-essential
 all     docker.io             file    /usr/sbin/dockerd
+e2e     python3-confluent-kafka python confluent_kafka
 e2e     python3-yaml          python  yaml
 all     python3-seccomp       python  seccomp
 e2e     openssl               command openssl

@@ -58,7 +58,7 @@ await_line() {
   shift 4
   until tail -c "+$from" "$file" 2>/dev/null | grep -F "$text" >/dev/null; do
     for program; do
-      running "$(pid_file "$program")" "$program" . >/dev/null && continue
+      running "$(pid_file "$program")" "$(process_name "$program")" . >/dev/null && continue
       show ".kafka/run/$program.out" 5
       die "the $program ended" "see .kafka/run/$program.out${log:+ and $log}"
     done
@@ -90,7 +90,7 @@ start_program() {
   fi
   started+=("$program")
   start_recorded "$file" ".kafka/run/$program.out" "$@"
-  await_program "$file" "$program" . || [ -s "$file" ] ||
+  await_program "$file" "$(process_name "$program")" . || [ -s "$file" ] ||
     die "$file cannot be written, so the $program was not started" "see the line above"
   note "$program: pid $started_pid"
 }

@@ -66,6 +66,7 @@ type_command() {
   [[ $command != *CUSTOMER_ID* ]] || command=${command//CUSTOMER_ID/$(a_customer)}
   case ${command%%  *} in # without its comment
   sudo* | *'&& sudo '* | docker* | 'make test' | 'make deb') ;; # package.bats, install.bats and image.bats have these
+  *--shop | *--trace* | *' -c shop.yaml'* | *' -c trace.yaml'*) ;;                 # shop.bats and discover.bats have these
   *'tail -f '* | *' --listen '* | *bin/tracker | *bin/producer)
     rm -f "$log" # of the block before
     start_detached "$log" stdbuf -oL bash -c "$command"

@@ -7,7 +7,8 @@
 copy_checkout() {
   mkdir -p "$1"
   tar -C "$ROOT" --anchored --exclude=./.git --exclude=./.kafka --exclude='./tracker.*' --exclude='./*.pid' \
-    --exclude='./watch-*' --exclude=./producer.log --exclude=./config.yaml --exclude='./build/san-*' --exclude=./build/tests \
+    --exclude='./watch-*' --exclude='./trace.*' --exclude='./shop.*' \
+    --exclude=./producer.log --exclude=./config.yaml --exclude='./build/san-*' --exclude=./build/tests \
     --exclude=./build/test-logs --exclude=./build/fuzz --exclude=./build/librdkafka --exclude=./build/lint \
     --exclude='./build/faults.????????' --ignore-failed-read -cf - . | tar -C "$1" -xf -
 }
@@ -103,7 +104,7 @@ nothing_is_left() {
     fail "still running: $left"
     return 1
   }
-  for left in tracker.pid producer.pid .kafka/state .kafka/local/kafka.pid .kafka/embedded/embedded.pid; do
+  for left in tracker.pid producer.pid trace.pid shop.pid .kafka/state .kafka/local/kafka.pid .kafka/embedded/embedded.pid; do
     [ ! -e "$checkout/$left" ] || {
       fail "$left is left"
       return 1

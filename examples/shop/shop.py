@@ -1,0 +1,195 @@
+#!/usr/bin/python3
+"""A small shop for the trace to look at: ./start.sh --shop runs it. It knows nothing of the trace.
+
+    checkout -> shop.orders -+-> payment -> shop.payments -> shipping -> shop.shipments
+                             |     ^  |                         |
+                             |     shop.orders-retry            shop.payments-dlq
+                             +-> mail
+
+Three things go wrong on purpose. The bank sometimes times out, and payment tries again ten seconds
+later. Some addresses have no postcode, and shipping refuses these orders. mail stops for good
+after its first 25 orders.
+
+Usage: shop.py HOST:PORT
+"""
+
+import json
+import random
+import signal
+import sys
+import threading
+import time
+from typing import Any, Callable, Dict, List, Optional, Tuple
+
+from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer, TopicPartition
+from confluent_kafka.admin import AdminClient, NewTopic
+
+ORDERS, PAYMENTS, SHIPMENTS = "shop.orders", "shop.payments", "shop.shipments"
+RETRIES, DEAD_LETTERS = "shop.orders-retry", "shop.payments-dlq"
+FIRST_ID = 1001
+RETRY_SECONDS = 10
+TIMEOUT = 30
+
+Json = Dict[str, Any]
+Headers = List[Tuple[str, str]]
+
+if len(sys.argv) != 2:
+    sys.exit(__doc__)
+client = {"bootstrap.servers": sys.argv[1]}
+producer = Producer(client)
+closing = threading.Event()
+has_refused = threading.Event()
+
+
+def send(topic: str, key: Optional[bytes], value: bytes, headers: Optional[Headers] = None) -> None:
+    """Returns when Kafka has the record, so that the caller may commit."""
+    producer.produce(topic, value, key, headers=headers or [])
+    if producer.flush(TIMEOUT) > 0:
+        raise TimeoutError(f"Kafka has not taken a record for {topic}")
+
+
+def publish(topic: str, order_id: int, event: Json) -> None:
+    send(topic, str(order_id).encode(), json.dumps(event).encode())
+
+
+def give_up(record: Message, topic: str, group: str, error: str) -> None:
+    """Copies a record to a retry or dead letter topic."""
+    headers = [
+        ("original-topic", record.topic()),
+        ("original-partition", str(record.partition())),
+        ("original-offset", str(record.offset())),
+        ("consumer-group", group),
+        ("error", error),
+    ]
+    send(topic, record.key(), record.value(), headers)
+
+
+# ---- the services
+
+
+def charge(order: Json) -> None:
+    event = {"status": "paid", "order": {"id": order["orderId"], "amount": order["total"]}, "shipTo": order["address"]}
+    publish(PAYMENTS, order["orderId"], event)
+
+
+def payment(record: Message) -> None:
+    order = json.loads(record.value())
+    if order["orderId"] % 9 == 5:
+        give_up(record, RETRIES, "payment", f"the bank did not answer in {random.randint(3000, 3100)} ms")
+    else:
+        charge(order)
+
+
+def payment_again(record: Message) -> None:
+    _, failed_ms = record.timestamp()
+    closing.wait(max(0, failed_ms / 1000 + RETRY_SECONDS - time.time()))
+    charge(json.loads(record.value()))
+
+
+def shipping(record: Message) -> None:
+    paid = json.loads(record.value())
+    order_id = paid["order"]["id"]
+    if paid["shipTo"]["postcode"]:
+        publish(SHIPMENTS, order_id, {"status": "delivered", "carrier": random.choice(["DHL", "UPS"])})
+    else:
+        give_up(record, DEAD_LETTERS, "shipping", f"the address of order {order_id} has no postcode")
+        has_refused.set()
+
+
+def mail(record: Message) -> None:
+    """A real one would confirm the order to the customer."""
+
+
+def serve(group: str, topic: str, handle: Callable[[Message], None], limit: Optional[int] = None) -> None:
+    """Consumes a topic until the shop closes, or until it has handled `limit` records."""
+    consumer = Consumer({**client, "group.id": group, "auto.offset.reset": "earliest", "enable.auto.commit": False})
+    consumer.subscribe([topic])
+    handled = 0
+    while not closing.is_set() and handled != limit:
+        record = consumer.poll(0.2)
+        if record is None:
+            continue
+        if record.error():
+            print(f"{group}: {record.error().str()}", file=sys.stderr)
+            continue
+        handle(record)
+        consumer.commit(record, asynchronous=False)
+        handled += 1
+    consumer.close()
+
+
+# ---- the customers
+
+
+def create_topics() -> None:
+    admin = AdminClient(client)
+    topics = [NewTopic(name, 1, -1) for name in (ORDERS, PAYMENTS, SHIPMENTS, RETRIES, DEAD_LETTERS)]
+    for created in admin.create_topics(topics, operation_timeout=TIMEOUT).values():
+        try:
+            created.result()
+        except KafkaException as e:
+            if e.args[0].code() != KafkaError.TOPIC_ALREADY_EXISTS:
+                raise
+
+
+def count_orders() -> int:
+    """The ids continue after those of an earlier run. A new topic needs a moment to answer."""
+    consumer = Consumer({**client, "group.id": "checkout"})
+    deadline = time.monotonic() + TIMEOUT
+    try:
+        while True:
+            try:
+                return consumer.get_watermark_offsets(TopicPartition(ORDERS, 0), TIMEOUT)[1]
+            except KafkaException:
+                if time.monotonic() > deadline:
+                    raise
+                time.sleep(0.2)
+    finally:
+        consumer.close()
+
+
+def checkout() -> None:
+    """Twenty customers are waiting when the shop opens. Then one comes every two seconds."""
+    first = FIRST_ID + count_orders()
+    order_id = first
+    while not closing.wait(2 if order_id >= first + 20 else 0.1):
+        order = {
+            "orderId": order_id,
+            "customerId": f"C-{random.randint(1, 40)}",
+            "status": "created",
+            "total": random.randint(500, 20000) / 100,
+            "currency": "EUR",
+            "address": {"city": "Lyon", "postcode": None if order_id % 20 == 7 else "69001"},
+        }
+        publish(ORDERS, order_id, order)
+        order_id += 1
+
+
+def close_after_error(error: threading.ExceptHookArgs) -> None:
+    print(f"shop.py: {error.exc_value}", file=sys.stderr)
+    closing.set()
+
+
+def main() -> None:
+    for stop in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(stop, lambda *_: closing.set())
+    threading.excepthook = close_after_error
+    create_topics()
+    threads = [
+        threading.Thread(target=checkout),
+        threading.Thread(target=serve, args=("payment", ORDERS, payment)),
+        threading.Thread(target=serve, args=("payment-retry", RETRIES, payment_again)),
+        threading.Thread(target=serve, args=("shipping", PAYMENTS, shipping)),
+        threading.Thread(target=serve, args=("mail", ORDERS, mail, 25)),
+    ]
+    for thread in threads:
+        thread.start()
+    while not closing.is_set() and not has_refused.wait(0.2):
+        pass
+    if has_refused.is_set():
+        print("the shop is open, and shipping has refused an order", flush=True)
+    for thread in threads:
+        thread.join()
+
+
+main()

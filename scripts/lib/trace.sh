@@ -1,0 +1,142 @@
+# shellcheck shell=bash
+# start.sh --trace and --shop. Sourced, not run, after the other parts of start.sh.
+#
+# A trace has files of its own, so it can run beside the demonstration: trace.yaml, trace.events, trace.log and
+# trace.pid. With --shop, the first three begin with "shop", and do not get in the way of a trace of the real thing.
+
+# start.sh sets $trace (trace or shop), $kafka, $repeats_kafka and $may_install;
+# the other parts read what is set here.
+# shellcheck disable=SC2034,SC2154
+
+trace_file='' # the settings
+
+is_trace_file() { # FILE
+  grep -qs '^trace:' "$1"
+}
+
+# use_trace_file: the settings of an earlier start, or those that the caller names, stay as they are.
+use_trace_file() {
+  trace_file=$trace.yaml
+  if [ "$trace" = shop ]; then
+    export CONFIG_FILE=/dev/null # the login in config.yaml is that of another Kafka
+  elif is_trace_file "${CONFIG_FILE-}"; then
+    trace_file=$CONFIG_FILE
+  fi
+  [ ! -s "$trace_file" ] || is_trace_file "$trace_file" ||
+    die "$trace_file has no section trace" "correct it, or remove it: the next start then writes a new one"
+  [ ! -s "$trace_file" ] || export CONFIG_FILE=$trace_file
+  read_settings
+  if running trace.pid tracker . >/dev/null && [ "$(cat .kafka/run/trace.settings)" != "$trace_file" ]; then
+    die "the trace of $(cat .kafka/run/trace.settings) runs here" "./stop.sh first, or use another checkout"
+  fi
+}
+
+choose_traced_kafka() {
+  address=$(setting kafka.broker)
+  [ -z "$repeats_kafka" ] || is_default kafka.broker || kafka=auto # the user may have changed it in the file
+  if [ "$kafka" != auto ]; then
+    [ ! -s "$trace_file" ] || [ "$address" = "$kafka" ] ||
+      note "$trace_file was written for $address; if $kafka is another cluster, move $trace.* away and start again"
+    address=$kafka
+  elif is_default kafka.broker && flow_runs; then
+    address=$(state address)
+  fi
+  rung=given
+  export KAFKA_BROKER=$address
+  note "the Kafka at $address; nothing is written to it"
+}
+
+# The shop creates topics, so it takes no Kafka that merely answers. The embedded broker lists no groups.
+choose_shop_kafka() {
+  if [[ $kafka == *:* ]]; then
+    rung=given address=$kafka
+  elif flow_runs; then
+    if ! kafka_runs || [ "$(state rung)" = embedded ]; then
+      die "the shop needs a real Kafka of its own, and the flow here has none" "./stop.sh first"
+    fi
+    rung=$(state rung) address=$(state address)
+  else
+    [ "$kafka" != auto ] || try_docker || kafka=java
+    [ "$rung" ] || choose_kafka
+    launch_kafka
+    await_kafka
+  fi
+  export KAFKA_BROKER=$address
+}
+
+start_shop() {
+  need_packages .kafka/run/packages.log "$may_install" shop || die "$install_error"
+  choose_shop_kafka
+  start_program shop examples/shop/shop.py "$address" || return 0
+  await_line 60 .kafka/run/shop.out 0 'the shop is open' shop || die "the shop does not open" "see .kafka/run/shop.out"
+}
+
+# discover_flow: the new file is private, since it repeats the login. It appears only when it is complete.
+discover_flow() {
+  local new=.kafka/run/discovered.yaml
+  if [ -s "$trace_file" ]; then
+    note "the settings are those of $trace_file; remove it to search again"
+    return 0
+  fi
+  rm -f "$new"
+  [ "$trace" != shop ] || local -x KAFKA_TOPIC=shop.orders
+  (umask 077 && exec bin/tracker --discover 2>&1 >"$new" 8>&-) | tee .kafka/run/discover.log | sed -u 's/^tracker: //; s/^/     /' ||
+    die "$(tail -n 1 .kafka/run/discover.log | sed 's/^tracker: //')" "follow the lines above, then run ./start.sh again"
+  [ "$trace" != shop ] || printf 'tracker:\n  events_file: shop.events\n  log_file: shop.log\n' >>"$new"
+  mv "$new" "$trace_file" || die "$trace_file cannot be written" "see the line above"
+  note "see $trace_file, and correct it if a guess is wrong"
+  export CONFIG_FILE=$trace_file
+}
+
+# What the trace may not read, it names and leaves out. So only a tracker that ends makes the start fail.
+start_trace() {
+  local seconds=30
+  read_settings
+  log=$(setting tracker.log_file)
+  [ "$log" != - ] || log=.kafka/run/trace.out
+  if ! running trace.pid tracker . >/dev/null; then
+    run_preflight || show .kafka/run/preflight.log
+    show_findings 'wrong|unknown'
+    ! found wrong connection || die "the Kafka at $address does not answer" "follow the line above, then run ./start.sh again"
+  fi
+  log_begin=$(size_of "$log")
+  [ "$log" != .kafka/run/trace.out ] || log_begin=0
+  start_program trace bin/tracker --quiet || return 0
+  echo "$trace_file" >.kafka/run/trace.settings
+  case $(setting app.log_level) in warn | error) seconds=2 ;; esac
+  await_line "$seconds" "$log" "$log_begin" '"event":"tracker.started"' trace || :
+}
+
+tell_how_to_trace() {
+  local monitor id=ID
+  printf -v monitor './bin/monitor -c %q' "$trace_file"
+  [ "$trace" != shop ] || id=1007
+  echo
+  echo "The trace runs on the Kafka at $address."
+  printf '  look    cd %q\n' "$ROOT"
+  printf '          %-48s # %s\n' \
+    "$monitor" "the live screen; ? lists the keys, q quits" \
+    "$monitor --services" "who holds orders up?" \
+    "$monitor --refused" "which orders were refused, and why?" \
+    "$monitor --order $id" "where is this order?" \
+    "$monitor --listen 9464" "the same in a browser"
+  echo "  stop    ./stop.sh"
+}
+
+run_trace() {
+  use_trace_file
+  if [ "$trace" = shop ]; then
+    step "1/4  Start Kafka and the shop"
+    start_shop
+  else
+    step "1/4  Choose Kafka"
+    choose_traced_kafka
+  fi
+  step "2/4  Find the topics with orders"
+  discover_flow
+  step "3/4  Build bin/"
+  make_here build || die "the build failed" "fix the errors above, then run ./start.sh again"
+  step "4/4  Start the trace"
+  start_trace
+  tell_how_to_trace
+}
