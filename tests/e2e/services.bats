@@ -65,7 +65,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   [ "$(jq -c '[.services[] | [.waiting, .refused, .knows_refusals]]' <<<"$output")" = '[[2,0,false],[0,0,false],[0,1,true]]' ]
   run -0 --separate-stderr "$monitor" --order 2
   [[ ${lines[1]} == "Stuck at $group-shipping, which refused it "*" ago: address has no postcode" ]]
-  [[ $output == *"$group-mail "*" waiting for "*"; the service has no members"* ]]
+  [[ $output == *"$group-mail "*" waiting for "*" the service has no members"* ]]
   run -0 --separate-stderr "$monitor" --refused --json
   [ "$(jq -c '[.id, .service, .cause, .resent]' <<<"$output")" = "[\"2\",\"$group-shipping\",\"address has no postcode\",null]" ]
   "$monitor" --json | python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/monitor.schema.json"
@@ -114,7 +114,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   shows() { terminal capture-pane -p | grep -qF -- "$1"; }
   terminal -f /dev/null new-session -d -x 160 -y 40 "$monitor --frames 600"
   wait_for shows "address has no postcode (1)"
-  terminal send-keys s G Enter
+  terminal send-keys s j j j Enter
   wait_for shows "$payments/0: commit 3 since"
   terminal send-keys h
   wait_for shows "Stuck at $group-shipping, which refused it"

@@ -2,16 +2,20 @@
  * dictionary: journal_line.dict.
  *
  * The scanner must accept the same texts as cJSON and read the same values, member by member. All
- * spans must lie within the line. Text must be cut between characters, however small the buffer. */
+ * spans must lie within the line. Text must be cut between characters, however small the buffer.
+ *
+ * An input may also have several lines. Those of a trace must give services with sane counts. */
 
 #include <math.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 #include <cjson/cJSON.h>
 
 #include "base/scan.h"
 #include "base/utf8.h"
+#include "monitor/orders/services.h"
 #include "record/journal_line.h"
 
 #include "expect.h"
@@ -166,6 +170,39 @@ static void expect_line(const struct input *in)
     EXPECT(isfinite(order.total));
 }
 
+static void add_lines(const struct input *in, struct services *s, bool asks)
+{
+    for (size_t at = 0, len; at < in->len; at += len + 1) {
+        const char *end = memchr(in->text + at, '\n', in->len - at);
+        struct journal_line line;
+        size_t count;
+
+        len = end ? (size_t)(end - in->text) - at : in->len - at;
+        if (journal_line_parse(&line, in->text + at, len) < 0)
+            continue;
+        if (asks && line.trace == TRACE_RECORD)
+            free(services_of(s, &line, &count));
+        else if (!asks)
+            services_add(s, &line);
+    }
+}
+
+static void expect_services(const struct input *in)
+{
+    const int64_t now_ms = INT64_C(1795345200000);
+    struct services *s = services_new(0);
+    const struct service_summary *all;
+
+    add_lines(in, s, false);
+    all = services_take(s, now_ms, now_ms);
+    for (const struct service *v = all->services; v < all->services + all->count; v++) {
+        EXPECT(v->waiting >= 0 && v->missed >= 0);
+        EXPECT(v->waiting_orders <= v->waiting && v->refused <= all->refused);
+    }
+    add_lines(in, s, true);
+    services_free(s);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const struct input in = {.text = (const char *)data, .len = size};
@@ -177,5 +214,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         walk(&in, tree->child);
     cJSON_Delete(tree);
     expect_line(&in);
+    expect_services(&in);
     return 0;
 }

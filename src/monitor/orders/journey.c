@@ -225,6 +225,15 @@ static void add_status(const struct journey *j, int64_t now_ms, struct strbuf *o
 
 void journey_add_headline(const struct journey *j, int64_t now_ms, struct strbuf *out)
 {
+    const struct life_stay *stay = &j->part->stay;
+    /* Somebody who reads only "Stuck at mail" would tell the customer that the parcel is late. */
+    bool is_done = j->holdup > HOLDUP_WAITING && stay->is_there &&
+                   order_table_status(j->orders, stay)->is_final;
+    size_t begin;
+
+    if (is_done)
+        strbuf_addf(out, "Done (%s), but ", order_table_status(j->orders, stay)->name);
+    begin = out->len;
     switch (j->holdup) {
     case HOLDUP_REFUSED:
     case HOLDUP_RETRYING:
@@ -244,4 +253,6 @@ void journey_add_headline(const struct journey *j, int64_t now_ms, struct strbuf
         add_status(j, now_ms, out);
         break;
     }
+    if (is_done)
+        out->data[begin] += 'a' - 'A';
 }

@@ -67,20 +67,24 @@ static bool reads_only_copies(const struct known_group *g)
     return g->topic_count > 0;
 }
 
-/* Spring reads each retry topic in a group of its own, such as stock-retry-2000 for stock. */
+/* Spring reads each retry topic in a group of its own, such as stock-retry-2000 for stock. Returns
+ * NULL for such a group if its name does not tell the service. */
 static const struct known_group *service_behind(const struct known_group *named,
                                                 const struct known_copy *copy,
                                                 const struct group_table *all)
 {
-    for (size_t i = 0; i < all->count && !reads_source(named, copy); i++) {
-        const struct known_group *g = all->items[i];
-        size_t len = strlen(g->name);
+    const struct known_group *longest = NULL;
 
-        if (reads_source(g, copy) && strncmp(named->name, g->name, len) == 0 &&
-            named->name[len] != '\0' && strncmp(named->name + len + 1, "retry", 5) == 0)
-            return g;
+    if (!reads_only_copies(named) && (named->line_ms > 0 || !strstr(named->name, "retry")))
+        return named;
+    for (size_t i = 0; i < all->count; i++) {
+        const struct known_group *g = all->items[i];
+
+        if (reads_source(g, copy) && strncmp(named->name, g->name, strlen(g->name)) == 0 &&
+            (!longest || strlen(g->name) > strlen(longest->name)))
+            longest = g;
     }
-    return reads_only_copies(named) ? NULL : named;
+    return longest || reads_only_copies(named) ? longest : named;
 }
 
 static const struct known_group *owner_of(const struct known_copy *copy, struct group_table *all)

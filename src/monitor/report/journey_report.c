@@ -84,6 +84,20 @@ static void add_stray(struct table *t, const struct journey *j, const struct set
     add_copy_row(t, stray, false);
 }
 
+/* What follows a semicolon gets a row of its own, so that the table fits 80 columns. */
+static void add_state(struct table *t, char *state)
+{
+    char *why = strstr(state, "; ");
+
+    if (why)
+        *why = '\0';
+    add_cell(&t->rows, state, '\n');
+    if (!why)
+        return;
+    strbuf_adds(&t->rows, "\t");
+    add_cell(&t->rows, why + 2, '\n');
+}
+
 static void add_step(struct table *t, const struct journey *j, const struct journey_step *step,
                      int64_t now_ms)
 {
@@ -101,7 +115,7 @@ static void add_step(struct table *t, const struct journey *j, const struct jour
         journey_add_visit(j, step, v, now_ms, &state);
         strbuf_adds(&t->rows, i ? "\t\t\t" : "");
         add_cell(&t->rows, v->service->name, '\t');
-        add_cell(&t->rows, state.data, '\n');
+        add_state(t, state.data);
         if (v->setback && v->setback != shown && v->state != SERVICE_TAKEN)
             add_copy_row(t, shown = v->setback, true);
     }

@@ -333,6 +333,27 @@ TEST(the_settings_name_the_service_unless_the_headers_do)
     assert_string_equal(shop_states("2"), "billing refused, mail taken");
 }
 
+TEST(the_group_of_a_retry_topic_stands_for_the_service_with_whose_name_it_begins)
+{
+    DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "stock-eu.again");
+    DEAD_LETTER("dlt", order("2"), .topic = NAMED,
+                .group = "stock-retry-0"); /* has no commit yet */
+    GROUP("stock", 1, "orders", AT_END);
+    GROUP("stock-eu", 1, "orders", AT_END);
+    GROUP("stock-eu.again", 1, "retry", AT_END);
+    assert_string_equal(shop_states("1"), "stock taken, stock-eu refused");
+    assert_string_equal(shop_states("2"), "stock refused, stock-eu taken");
+}
+
+TEST(an_order_that_is_done_says_so_before_what_is_wrong)
+{
+    DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "mail");
+    later();
+    RECORD("shipments", "1", "delivered");
+    assert_string_equal(shop_headline("1"),
+                        "Done (delivered), but stuck at mail, which refused it 1 min ago");
+}
+
 TEST(an_order_that_does_not_go_on_has_no_culprit)
 {
     GROUP("payment", 1, "orders", 0);
