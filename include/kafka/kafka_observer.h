@@ -10,7 +10,7 @@
 
 /* The port `cluster` on a real Kafka. It has two clients, since a broker answers the requests of a
  * connection in order, and a question would wait behind a fetch: cluster_reader.h reads records,
- * and cluster_questions.h asks. Neither has a group, so neither can commit. */
+ * and cluster_questions.h asks. Neither joins a group or commits. */
 struct kafka_observer;
 
 /* Borrows `cfg` and `log`, and logs when Kafka is unavailable and why. Does not wait for Kafka.

@@ -16,13 +16,28 @@ static const struct kafka_property role[] = {
     /* Groups may commit up to the high watermark, which read_committed would hide. */
     {.name = "isolation.level", .value = "read_uncommitted", .is_own = true},
     {.name = "statistics.interval.ms", .value = "0", .is_own = true},
+    {.name = "group.id", .value = "order-tracker-unused", .is_own = true}, /* see new_client */
+    {.name = "group.instance.id", .value = "", .is_own = true},
+    {.name = "enable.auto.commit", .value = "false", .is_own = true},
     {0},
 };
+
+/* A client without a group crashes when a broker answers a question for commits with "not the
+ * coordinator": librdkafka passes that on to the client's own group. So it gets a group, which is
+ * closed at once. Kafka then needs no permission for it, and has nothing to store. */
+static rd_kafka_t *new_client(const struct config *cfg, struct err *e)
+{
+    rd_kafka_t *rk = kafka_helper_new(kafka_conf_new(cfg, role, e), e);
+
+    if (rk)
+        rd_kafka_consumer_close(rk);
+    return rk;
+}
 
 int cluster_questions_open(struct cluster_questions *q, const struct config *cfg, struct err *e)
 {
     *q = (struct cluster_questions){.cfg = cfg};
-    q->rk = kafka_helper_new(kafka_conf_new(cfg, role, e), e);
+    q->rk = new_client(cfg, e);
     return q->rk ? 0 : -1;
 }
 
@@ -35,7 +50,7 @@ static void forget_metadata(struct cluster_questions *q)
 
 void cluster_questions_renew(struct cluster_questions *q)
 {
-    rd_kafka_t *rk = kafka_helper_new(kafka_conf_new(q->cfg, role, NULL), NULL);
+    rd_kafka_t *rk = new_client(q->cfg, NULL);
 
     if (!rk) /* a certificate may be missing for a moment; the next failure tries again */
         return;

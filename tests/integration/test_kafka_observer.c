@@ -1,0 +1,103 @@
+#include <string.h>
+
+#include "kafka/kafka_observer.h"
+#include "support/fake_log.h"
+#include "support/mock_kafka.h"
+#include "support/test.h"
+
+#define SHORT_MS 300
+
+static struct fixture {
+    struct mock_kafka kafka;
+    struct fake_log log;
+    struct log log_port;
+    struct kafka_observer *observer;
+    struct cluster cluster;
+    struct arena arena;
+} f;
+
+static int set_up(void **state)
+{
+    struct err e;
+
+    (void)state;
+    f = (struct fixture){0};
+    mock_kafka_open(&f.kafka);
+    mock_kafka_create(&f.kafka, "orders", 1);
+    f.log_port = fake_log_port(&f.log);
+    f.observer = kafka_observer_open(&f.kafka.cfg, &f.log_port, &e);
+    assert_non_null(f.observer);
+    f.cluster = kafka_observer_port(f.observer);
+    return kafka_observer_reach(f.observer, MOCK_PATIENCE_MS, &e);
+}
+
+static int tear_down(void **state)
+{
+    (void)state;
+    kafka_observer_close(f.observer);
+    mock_kafka_close(&f.kafka);
+    fake_log_release(&f.log);
+    arena_release(&f.arena);
+    return 0;
+}
+
+EACH_TEST(set_up, tear_down)
+
+static enum cluster_answer ask_commits(int timeout_ms)
+{
+    struct cluster_group group = {.name = "mail"};
+
+    f.cluster.read_commits(f.cluster.self, &f.arena, &group, 1, timeout_ms);
+    return group.commits_answer;
+}
+
+static enum cluster_read read_next(struct message *m)
+{
+    enum cluster_read result;
+    struct err e;
+
+    MOCK_WAIT((result = f.cluster.read(f.cluster.self, m, 10, &e)) != CLUSTER_READ_NOTHING, );
+    return result;
+}
+
+TEST(a_coordinator_that_has_moved_or_refuses_is_an_answer_and_no_crash)
+{
+    mock_kafka_delay(&f.kafka, MOCK_OFFSET_FETCH, 0, RD_KAFKA_RESP_ERR_NOT_COORDINATOR);
+    assert_int_equal(ask_commits(MOCK_PATIENCE_MS), CLUSTER_NO_ANSWER);
+    mock_kafka_delay(&f.kafka, MOCK_OFFSET_FETCH, 0, RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED);
+    assert_int_equal(ask_commits(MOCK_PATIENCE_MS), CLUSTER_DENIED);
+    assert_int_equal(ask_commits(MOCK_PATIENCE_MS), CLUSTER_OK);
+}
+
+TEST(a_coordinator_may_come_back_after_a_question_was_given_up)
+{
+    assert_int_equal(ask_commits(MOCK_PATIENCE_MS), CLUSTER_OK);
+    rd_kafka_mock_broker_set_down(f.kafka.cluster, 1);
+    for (int i = 0; i < 3; i++)
+        assert_int_equal(ask_commits(SHORT_MS), CLUSTER_NO_ANSWER);
+    rd_kafka_mock_broker_set_up(f.kafka.cluster, 1);
+    MOCK_WAIT(ask_commits(10 * SHORT_MS) == CLUSTER_OK, );
+}
+
+TEST(after_a_new_connection_no_record_comes_before_a_doubt)
+{
+    struct message m;
+    struct err e;
+    int64_t began_ms;
+
+    mock_kafka_write(&f.kafka, "orders", 0, "k", "a", 1, NULL, 0);
+    f.cluster.start(f.cluster.self, "orders", 0, 0);
+    assert_int_equal(read_next(&m), CLUSTER_READ_RECORD);
+    assert_int_equal(read_next(&m), CLUSTER_READ_END);
+    rd_kafka_mock_broker_set_down(f.kafka.cluster, 1);
+    for (began_ms = clock_now_ms(); clock_now_ms() - began_ms < 1200;) /* doubts are not sooner */
+        assert_int_equal(f.cluster.read(f.cluster.self, &m, 10, &e), CLUSTER_READ_NOTHING);
+    rd_kafka_mock_broker_set_up(f.kafka.cluster, 1);
+    mock_kafka_write(&f.kafka, "orders", 0, "k", "b", 1, NULL, 0);
+    assert_int_equal(read_next(&m), CLUSTER_READ_DOUBT);
+    f.cluster.start(f.cluster.self, "orders", 0, 1);
+    assert_int_equal(read_next(&m), CLUSTER_READ_RECORD);
+    assert_memory_equal(m.value, "b", 1);
+    f.cluster.start(f.cluster.self, "orders", 0, 7);
+    assert_int_equal(read_next(&m), CLUSTER_READ_OUT_OF_RANGE);
+}
