@@ -7,17 +7,38 @@
 
 /* How the rules word what they have found. Pure. */
 
+/* A finding that is one phrase, such as "no gap in 15 min". */
 struct health_finding finding_make(enum level level, const char *fmt, ...)
     __attribute__((format(printf, 2, 3)));
 
 /* A rule that has nothing to judge by raises no alarm, but it has not passed either. */
 struct health_finding finding_unjudged(struct health_finding found);
 
-/* A finding for people who do not know the program: what is wrong, since when, how many orders wait
- * if `waits` is true, and then the formatted text, which says why and what to do. */
-struct health_finding finding_alarm(const struct figures *f, enum level level, const char *what,
-                                    int64_t age_ms, bool waits, const char *fmt, ...)
-    __attribute__((format(printf, 6, 7)));
+/* The parts of a finding for people who do not know the program. The texts are borrowed, and all
+ * but `what` may be NULL or "". The page shows times in the reader's time zone, and hides commands
+ * from those who cannot run them. So no part has a time of day, and only the remedy has
+ * commands. */
+struct alarm {
+    enum level level;
+    const char *what;
+    int64_t since_ms;    /* wall clock; 0: unknown */
+    int64_t until_ms;    /* if it is over; else 0 */
+    bool waits;          /* orders wait since then: the lag, or `count` for the service */
+    int64_t count;       /* the orders concerned; `what` names them unless they wait */
+    bool is_minimum;     /* there may be more of them */
+    const char *service; /* of a trace */
+    const char *cause;
+    const char *remedy;
+};
+
+/* Makes a finding with the text "WHAT since 14:05, 12 orders wait: CAUSE; REMEDY". */
+struct health_finding finding_alarm(const struct figures *f, struct alarm alarm);
+
+/* Like printf, for a part of an alarm. */
+struct alarm_part {
+    char text[600];
+};
+struct alarm_part finding_part(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
 /* Returns "at least " if more orders may wait than the lag says, and otherwise "". */
 const char *finding_at_least(const struct figures *f);

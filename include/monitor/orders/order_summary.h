@@ -70,6 +70,10 @@ int order_summary_add_currency(struct order_summary *r, const char *name);
 /* Computes what depends on all orders, after the last one was counted. */
 void order_summary_finish(struct order_summary *r);
 
-/* Writes "3 orders wait too long: SO-000118, payment received 5 h 12 min ago". */
+/* Names the overdue order that has waited longest: "SO-000118, payment received 5 h 12 min ago". */
+void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms, char *out,
+                                   size_t size);
+
+/* Writes "3 orders are overdue: SO-000118, payment received 5 h 12 min ago". */
 void order_summary_first_overdue(const struct order_summary *r, int64_t now_ms, char *out,
                                  size_t size);

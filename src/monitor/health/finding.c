@@ -2,7 +2,9 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "base/strbuf.h"
 #include "base/utf8.h"
 
 #define QUARTER_MS (INT64_C(15) * 60 * 1000)
@@ -31,29 +33,70 @@ const char *finding_at_least(const struct figures *f)
     return f->lag.is_outdated || (f->state >= FLOW_STOPPED && !f->is_part) ? "at least " : "";
 }
 
-struct health_finding finding_alarm(const struct figures *f, enum level level, const char *what,
-                                    int64_t age_ms, bool waits, const char *fmt, ...)
+struct alarm_part finding_part(const char *fmt, ...)
 {
-    struct health_finding found = {
-        .level = level, .since_ms = f->now_ms - age_ms, .is_halt = waits};
-    const struct activity_log *log = &f->activity->log;
-    bool is_expiring = log->expiring_ms > 0 && log->newest_ms - log->expiring_ms < QUARTER_MS;
-    size_t len;
+    struct alarm_part part;
     va_list ap;
 
-    len = (size_t)snprintf(found.text, sizeof(found.text), "%.300s since %s", what,
-                           figures_moment(f, found.since_ms, TO_MINUTES).text);
-    /* The lag of a trace keeps no order waiting. */
-    if (waits && f->lag.messages > 0 && !f->services)
-        len += (size_t)snprintf(found.text + len, sizeof(found.text) - len, ", %s%s order%s%s",
-                                finding_at_least(f), format_count(f->lag.messages).text,
-                                f->lag.messages == 1 ? " waits" : "s wait",
-                                is_expiring ? " (Kafka will soon delete the first: raise "
-                                              "retention.ms)"
-                                            : "");
     va_start(ap, fmt);
-    vsnprintf(found.text + len, sizeof(found.text) - len, fmt, ap);
+    vsnprintf(part.text, sizeof(part.text), fmt, ap);
     va_end(ap);
-    utf8_trim(found.text);
+    utf8_trim(part.text);
+    return part;
+}
+
+static void add_time(const struct figures *f, const struct alarm *a, struct strbuf *text)
+{
+    struct text_buffer since = figures_moment(f, a->since_ms, TO_MINUTES);
+    struct text_buffer until = figures_moment(f, a->until_ms, TO_MINUTES);
+
+    if (!a->until_ms)
+        strbuf_addf(text, " since %s", since.text);
+    else if (strcmp(since.text, until.text) == 0)
+        strbuf_addf(text, " at %s", since.text);
+    else
+        strbuf_addf(text, " from %s to %s", since.text, until.text);
+}
+
+static void add_text(const struct figures *f, const struct alarm *a, struct strbuf *text)
+{
+    strbuf_adds(text, a->what);
+    if (a->since_ms)
+        add_time(f, a, text);
+    if (a->waits)
+        strbuf_addf(text, ", %s%s order%s%s", a->is_minimum ? "at least " : "",
+                    format_count(a->count).text, a->count == 1 ? " waits" : "s wait",
+                    a->service ? " for it" : "");
+    if (a->cause && *a->cause)
+        strbuf_addf(text, ": %s", a->cause);
+    if (a->remedy && *a->remedy)
+        strbuf_addf(text, "; %s", a->remedy);
+}
+
+static bool is_expiring(const struct activity_log *log)
+{
+    return log->expiring_ms > 0 && log->newest_ms - log->expiring_ms < QUARTER_MS;
+}
+
+struct health_finding finding_alarm(const struct figures *f, struct alarm alarm)
+{
+    struct health_finding found = {
+        .level = alarm.level, .since_ms = alarm.since_ms, .is_halt = alarm.waits && !alarm.service};
+    LOCAL_STRBUF remedy = {0};
+    LOCAL_STRBUF text = {0};
+
+    strbuf_adds(&remedy, alarm.remedy ? alarm.remedy : "");
+    if (found.is_halt) {
+        alarm.waits =
+            f->lag.messages > 0 && !f->services; /* a trace's lag keeps no order waiting */
+        alarm.count = alarm.waits ? f->lag.messages : 0;
+        alarm.is_minimum = alarm.waits && *finding_at_least(f);
+        if (alarm.waits && is_expiring(&f->activity->log))
+            strbuf_addf(&remedy, "%sKafka will soon delete the first: raise retention.ms",
+                        remedy.len ? "; " : "");
+    }
+    alarm.remedy = strbuf_text(&remedy);
+    add_text(f, &alarm, &text);
+    utf8_copy(found.text, sizeof(found.text), text.data);
     return found;
 }

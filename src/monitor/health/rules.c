@@ -26,7 +26,15 @@ static const struct reader *failed_reader(const struct figures *f)
 
 /* Advice names programs without a path: it is also read where they are installed, and on the
  * page. */
-#define START "; start it again"
+#define START "start it again"
+
+/* An alarm about something because of which orders have waited for `age_ms`. */
+static struct health_finding halt(const struct figures *f, enum level level, const char *what,
+                                  int64_t age_ms, const char *cause, const char *remedy)
+{
+    return finding_alarm(f, (struct alarm){level, what, f->now_ms - age_ms, .waits = true,
+                                           .cause = cause, .remedy = remedy});
+}
 
 static struct health_finding judge_ended(const struct figures *f)
 {
@@ -34,12 +42,12 @@ static struct health_finding judge_ended(const struct figures *f)
     int64_t sign_ms = figures_min_known(f->log_age_ms, f->event_age_ms);
 
     if (f->state == FLOW_GONE)
-        return finding_alarm(f, LEVEL_CRIT, "The tracker was killed or has crashed and has not run",
-                             f->gone_age_ms > sign_ms ? f->gone_age_ms : sign_ms, true, START);
-    return finding_alarm(f, LEVEL_CRIT,
-                         f->has_failed ? "The tracker has ended with an error and has not run"
-                                       : "The tracker was stopped and has not run",
-                         f->stop_age_ms, true, "%s%s" START, *why ? ": " : "", why);
+        return halt(f, LEVEL_CRIT, "The tracker was killed or has crashed and has not run",
+                    f->gone_age_ms > sign_ms ? f->gone_age_ms : sign_ms, NULL, START);
+    return halt(f, LEVEL_CRIT,
+                f->has_failed ? "The tracker has ended with an error and has not run"
+                              : "The tracker was stopped and has not run",
+                f->stop_age_ms, why, START);
 }
 
 static struct health_finding judge_waiting(const struct figures *f)
@@ -52,35 +60,34 @@ static struct health_finding judge_waiting(const struct figures *f)
     /* Nobody writes to files that a rotation has created. */
     if (f->events_reader.writer != WRITER_THERE && f->events_reader.changed_ms > 0 &&
         f->now_ms - f->events_reader.changed_ms >= f->settings->stale_ms)
-        return finding_alarm(f, LEVEL_CRIT, "The journal has been empty",
-                             f->now_ms - f->events_reader.changed_ms, true, START);
+        return halt(f, LEVEL_CRIT, "The journal has been empty",
+                    f->now_ms - f->events_reader.changed_ms, NULL, START);
     return finding_make(LEVEL_UNKNOWN, "nothing read yet");
 }
 
-/* Who else is in the group may explain where orders are. Comes before log->others. */
-static const char *title_of_others(const struct figures *f)
+/* Who else is in the group may explain where orders are. Returns "" if nobody is. */
+static struct alarm_part others_in_group(const struct figures *f)
 {
     const struct activity_log *log = &f->activity->log;
+    bool has_all =
+        log->metrics.assigned > 0 && log->metrics.assigned == log->metrics.topic_partitions;
 
     if (!*log->others)
-        return "";
+        return (struct alarm_part){""};
     if (f->activity->is_watched)
-        return "; in the group: ";
-    return log->metrics.assigned > 0 && log->metrics.assigned == log->metrics.topic_partitions
-               ? "; also in the group, without orders: "
-               : "; also in the group: ";
+        return finding_part("in the group: %s", log->others);
+    return finding_part("also in the group%s: %s", has_all ? ", without orders" : "", log->others);
 }
 
 /* It may be there for the case that another one fails, or somebody has started one too many. */
 static struct health_finding judge_standby(const struct figures *f)
 {
     const struct activity_log *log = &f->activity->log;
-    struct health_finding found = finding_alarm(
-        f, LEVEL_WARN, "Another tracker of the group has got all orders",
-        f->now_ms - log->revoked_ms, true,
-        "%s%s; if it should not run, end it: pwdx $(pgrep -x tracker) lists the folders of "
-        "those on its machine",
-        *log->others ? ": " : "", log->others);
+    struct health_finding found =
+        halt(f, LEVEL_WARN, "Another tracker of the group has got all orders",
+             f->now_ms - log->revoked_ms, log->others,
+             "if it should not run, end it: pwdx $(pgrep -x tracker) lists the folders of "
+             "those on its machine");
 
     if (f->now_ms - log->revoked_ms < QUARTER_MS)
         return found;
@@ -103,10 +110,11 @@ static struct health_finding judge_signs(const struct figures *f)
         return trace_rules_freshness(f);
     /* The tracker seems to be alive, but its flow broke off without any log line. */
     if (f->silence_ms >= 0 && f->state < FLOW_STUCK && !failed_reader(f))
-        return finding_alarm(f, LEVEL_WARN, "No order has been done", f->event_age_ms, true,
-                             "; before, there were %s/s%s",
-                             format_rate(f->rate_before_silence).text,
-                             f->writer == WRITER_THERE ? ", and the tracker runs" : "");
+        return halt(f, LEVEL_WARN, "No order has been done", f->event_age_ms, NULL,
+                    format_text("before, there were %s/s%s",
+                                format_rate(f->rate_before_silence).text,
+                                f->writer == WRITER_THERE ? ", and the tracker runs" : "")
+                        .text);
     switch (f->state) {
     case FLOW_WAITING:
         return judge_waiting(f);
@@ -132,24 +140,24 @@ static struct health_finding judge_signs(const struct figures *f)
         if (f->log_age_ms < 0 || f->log_reader.state == READER_NONE)
             return finding_make(f->log_reader.state == READER_WAITING ? LEVEL_UNKNOWN : LEVEL_OK,
                                 "whether orders wait is unknown without a log: name it with --log");
-        return finding_alarm(f, LEVEL_WARN, "No order has been done", f->event_age_ms, true,
-                             ", and whether some wait is unknown");
+        return halt(f, LEVEL_WARN, "No order has been done", f->event_age_ms, NULL,
+                    "whether some wait is unknown");
     case FLOW_STUCK:
         if (f->activity->is_watched) /* some programs commit every few minutes only */
-            return finding_alarm(f, age_ms / MINUTE_MS < 5 ? LEVEL_WARN : level,
-                                 "The group has committed nothing", age_ms, true, "%s%s",
-                                 title_of_others(f), f->activity->log.others);
-        return finding_alarm(f, level, "No order has been done", age_ms, true, "%s%s",
-                             f->errors_60s > 0 ? ": " : "; the log says more: ",
-                             f->errors_60s > 0 ? f->activity->log.error : f->log_reader.path);
+            return halt(f, age_ms / MINUTE_MS < 5 ? LEVEL_WARN : level,
+                        "The group has committed nothing", age_ms, NULL, others_in_group(f).text);
+        if (f->errors_60s > 0)
+            return halt(f, level, "No order has been done", age_ms, f->activity->log.error, NULL);
+        return halt(f, level, "No order has been done", age_ms, NULL,
+                    finding_part("the log says more: %s", f->log_reader.path).text);
     case FLOW_STOPPED:
     case FLOW_GONE:
         return judge_ended(f);
     case FLOW_STALE:
         break;
     }
-    return finding_alarm(f, LEVEL_CRIT, "There has been no sign of the tracker",
-                         figures_min_known(f->log_age_ms, f->event_age_ms), true, START);
+    return halt(f, LEVEL_CRIT, "There has been no sign of the tracker",
+                figures_min_known(f->log_age_ms, f->event_age_ms), NULL, START);
 }
 
 static struct health_finding judge_freshness(const struct figures *f)
@@ -159,14 +167,13 @@ static struct health_finding judge_freshness(const struct figures *f)
 
     if (found.level >= LEVEL_WARN) /* a stop is final, and a silence has lasted long enough */
         found.at_once = found.level;
-    if (found.level == LEVEL_OK)
-        snprintf(found.text + len, sizeof(found.text) - len, "%s%s", title_of_others(f),
-                 f->activity->log.others);
+    if (found.level == LEVEL_OK && *f->activity->log.others)
+        snprintf(found.text + len, sizeof(found.text) - len, "; %s", others_in_group(f).text);
     return found;
 }
 
-/* Why orders wait, if it is the handler. */
-static struct text_buffer handler_note(const struct figures *f)
+/* What to do if orders wait for a worker; otherwise "". */
+static struct text_buffer workers_remedy(const struct figures *f)
 {
     /* Twice as many as new orders need: those that wait have to be done, too. */
     double needed = ceil(2 * f->arriving * f->processor.handler_ms / 1000);
@@ -174,10 +181,10 @@ static struct text_buffer handler_note(const struct figures *f)
     if (!f->needs_workers)
         return (struct text_buffer){""};
     if (needed > (double)f->processor.workers)
-        return format_text("; it needs about %.0f workers and has %" PRId64
+        return format_text("it needs about %.0f workers and has %" PRId64
                            ": set processor.workers, restart",
                            needed, f->processor.workers);
-    return format_text("; all workers are busy: raise processor.workers");
+    return format_text("all workers are busy: raise processor.workers");
 }
 
 /* Somebody may begin to watch a group because it has done nothing since the night. */
@@ -202,35 +209,37 @@ static struct health_finding judge_processor(const struct figures *f)
     if (f->state == FLOW_GONE)
         return finding_unjudged(finding_make(LEVEL_OK, "the tracker does not run"));
     if (f->processor_down_ms >= 0)
-        return finding_alarm(f, LEVEL_CRIT, "Orders cannot be processed", down_ms(f), true, ": %s",
-                             *log->processor.why ? log->processor.why
-                                                 : "the handler is unavailable");
+        return halt(f, LEVEL_CRIT, "Orders cannot be processed", down_ms(f),
+                    *log->processor.why ? log->processor.why : "the handler is unavailable", NULL);
     if (f->failing_ms >= 0)
-        return finding_alarm(
-            f, f->failing_ms > MINUTE_MS / 2 && f->lag.messages > 0 ? LEVEL_CRIT : LEVEL_WARN,
-            "The handler has processed no order", f->failing_ms, true, ": %s", log->retries.why);
+        return halt(f,
+                    f->failing_ms > MINUTE_MS / 2 && f->lag.messages > 0 ? LEVEL_CRIT : LEVEL_WARN,
+                    "The handler has processed no order", f->failing_ms, log->retries.why, NULL);
     if (f->processor.in_flight < 0)
         return finding_make(LEVEL_UNKNOWN, f->log_reader.state == READER_NONE
                                                ? "not reported: there is no log"
                                                : "not reported: no metrics in the log yet");
     if (f->processor.head_ms >= MINUTE_MS && f->needs_workers) /* it waits in the queue */
-        return finding_alarm(f, LEVEL_WARN, "The handler has been too slow", f->processor.head_ms,
-                             true, ": it takes %s per order%s",
-                             format_latency(llround(f->processor.handler_ms)).text,
-                             handler_note(f).text);
+        return halt(f, LEVEL_WARN, "The handler has been too slow", f->processor.head_ms,
+                    format_text("it takes %s per order",
+                                format_latency(llround(f->processor.handler_ms)).text)
+                        .text,
+                    workers_remedy(f).text);
     if (f->processor.head_ms >= MINUTE_MS) /* with none in progress, it waits for something else */
-        return finding_alarm(
-            f, LEVEL_WARN,
-            f->processor.in_flight > 0 ? "The handler has not answered for an order"
-                                       : "An order has not been done",
-            f->processor.head_ms, true,
-            "; it is %s%sat offset %" PRId64 " of partition %" PRId64 "%s%s",
-            f->processor.head_order, *f->processor.head_order ? " " : "", f->processor.head_offset,
-            f->processor.head_partition, title_of_others(f), f->activity->log.others);
+        return halt(f, LEVEL_WARN,
+                    f->processor.in_flight > 0 ? "The handler has not answered for an order"
+                                               : "An order has not been done",
+                    f->processor.head_ms, NULL,
+                    finding_part("it is %s%sat offset %" PRId64 " of partition %" PRId64 "%s%s",
+                                 f->processor.head_order, *f->processor.head_order ? " " : "",
+                                 f->processor.head_offset, f->processor.head_partition,
+                                 *log->others ? "; " : "", others_in_group(f).text)
+                        .text);
     if (isfinite(f->processor.handler_ms))
-        return finding_make(LEVEL_OK, "handler %s per order, %" PRId64 " waiting%s",
+        return finding_make(LEVEL_OK, "handler %s per order, %" PRId64 " waiting%s%s",
                             format_latency(llround(f->processor.handler_ms)).text,
-                            f->processor.waiting, handler_note(f).text);
+                            f->processor.waiting, f->needs_workers ? "; " : "",
+                            workers_remedy(f).text);
     return finding_make(LEVEL_OK, "%" PRId64 " in progress", f->processor.in_flight);
 }
 
@@ -255,11 +264,10 @@ static struct health_finding judge_progress(const struct figures *f)
     struct text_buffer what;
 
     if (f->kafka_down_ms >= 0 && f->state != FLOW_GONE) {
-        found = finding_alarm(f, LEVEL_CRIT,
-                              log->is_unassigned ? "Kafka does not allow the tracker to read"
-                                                 : "Kafka is unavailable",
-                              f->kafka_down_ms, true, "%s%s", *log->kafka.why ? ": " : "",
-                              log->kafka.why);
+        found = halt(f, LEVEL_CRIT,
+                     log->is_unassigned ? "Kafka does not allow the tracker to read"
+                                        : "Kafka is unavailable",
+                     f->kafka_down_ms, log->kafka.why, NULL);
         found.at_once = LEVEL_CRIT; /* the log says so: it is no guess from figures */
         return found;
     }
@@ -269,14 +277,27 @@ static struct health_finding judge_progress(const struct figures *f)
                        format_count(again->count).text);
     if (f->is_rewound || is_recent(f, again))
         return finding_alarm(
-            f, f->is_rewound && f->lag.messages ? LEVEL_CRIT : LEVEL_WARN, what.text,
-            again->count ? f->now_ms - again->first_ms : 0, false,
-            "%s; was anything done twice? jq -r 'select(.replay).order_id' %.400s lists them",
-            f->is_rewound && f->lag.messages ? ", and more follow" : "", f->events_reader.path);
+            f, (struct alarm){
+                   .level = f->is_rewound && f->lag.messages ? LEVEL_CRIT : LEVEL_WARN,
+                   .what = what.text,
+                   .since_ms = again->count ? again->first_ms : f->now_ms,
+                   .count = again->count,
+                   .cause = f->is_rewound && f->lag.messages ? "more follow" : NULL,
+                   .remedy = finding_part("was anything done twice? jq -r "
+                                          "'select(.replay).order_id' %.400s lists them",
+                                          f->events_reader.path)
+                                 .text,
+               });
     if (is_recent(f, skips))
-        return finding_alarm(f, LEVEL_WARN, "Records have been lost or left out",
-                             f->now_ms - skips->first_ms, false, " (%s of them): %s",
-                             format_count(skips->count).text, skips->why);
+        return finding_alarm(f, (struct alarm){
+                                    .level = LEVEL_WARN,
+                                    .what = "Records have been lost or left out",
+                                    .since_ms = skips->first_ms,
+                                    .count = skips->count,
+                                    .cause = finding_part("%s (%s of them)", skips->why,
+                                                          format_count(skips->count).text)
+                                                 .text,
+                                });
     if (f->lag.messages < 0)
         return finding_make(LEVEL_UNKNOWN, "lag not reported%s",
                             f->log_reader.state == READER_NONE ? ": there is no log" : "");
@@ -284,8 +305,15 @@ static struct health_finding judge_progress(const struct figures *f)
         return symptom(finding_make(LEVEL_CRIT, "%s%s orders wait, and none is done",
                                     finding_at_least(f), format_count(f->lag.messages).text));
     if (f->lag.is_outpaced)
-        return symptom(finding_make(LEVEL_WARN, "More orders come than are done: %s wait%s",
-                                    format_count(f->lag.messages).text, handler_note(f).text));
+        return symptom(
+            finding_alarm(f, (struct alarm){
+                                 .level = LEVEL_WARN,
+                                 .what = format_text("More orders come than are done: %s wait",
+                                                     format_count(f->lag.messages).text)
+                                             .text,
+                                 .count = f->lag.messages,
+                                 .remedy = workers_remedy(f).text,
+                             }));
     return finding_make(LEVEL_OK, "lag %" PRId64 "%s%s", f->lag.messages, f->lag.trend ? ", " : "",
                         f->lag.trend ? trend_texts[f->lag.trend] : "");
 }
@@ -363,16 +391,18 @@ static struct health_finding judge_errors(const struct figures *f)
     if (f->errors_60s > 0 && log->error_outage && !log->error_outage->first_ms && !log->stopped_ms)
         return finding_make(LEVEL_OK, "the outage that caused the last error is over");
     if (f->errors_60s > 0 && log->errors_in_a_row >= 3)
-        return finding_make(LEVEL_CRIT, "The tracker reports errors: %s", log->error);
+        return finding_alarm(
+            f, (struct alarm){LEVEL_CRIT, "The tracker reports errors", .cause = log->error});
     if (f->errors_60s > 0)
-        return finding_make(LEVEL_WARN, "The tracker reports an error: %s", log->error);
+        return finding_alarm(
+            f, (struct alarm){LEVEL_WARN, "The tracker reports an error", .cause = log->error});
     return finding_make(LEVEL_OK, "no ERROR line in 60 s");
 }
 
 #define DETECT "if their format has changed, tracker --detect proposes settings"
 
-/* Why orders were refused, and what to do about it. */
-static void explain_refusal(const struct figures *f, char text[], size_t size)
+/* Returns why orders were refused, and says in `remedy` what to do about it. */
+static struct alarm_part explain_refusal(const struct figures *f, const char **remedy)
 {
     const struct error_group *first = error_groups_first(&f->activity->errors, f->now_ms);
     /* Dead letters of others have another form, and their consumer may read from another topic. */
@@ -390,8 +420,8 @@ static void explain_refusal(const struct figures *f, char text[], size_t size)
         if (2 * f->minute.dlq > f->minute.received)
             advice = can_resend ? DETECT ", and producer --redrive sends them again" : DETECT;
     }
-    snprintf(text, size, "%s%s; %s", speaker, first ? first->example : "no reason is known",
-             advice);
+    *remedy = advice;
+    return finding_part("%s%s", speaker, first ? first->example : "no reason is known");
 }
 
 static struct health_finding judge_dlq(const struct figures *f)
@@ -400,15 +430,13 @@ static struct health_finding judge_dlq(const struct figures *f)
     bool is_minute = f->minute.dlq >= BURST_MIN && /* one refused order is no alarm */
                      (double)f->minute.dlq * 100 > limit * (double)f->minute.received;
     const struct spell *refused = &f->activity->refused;
-    struct text_buffer first = figures_moment(f, refused->first_ms, TO_MINUTES);
-    struct text_buffer last = figures_moment(f, refused->last_ms, TO_MINUTES);
-    bool is_moment = strcmp(first.text, last.text) == 0;
+    struct alarm alarm = {.level = LEVEL_WARN, .since_ms = refused->first_ms};
     bool has_burst = is_burst(f->last_10s.dlq, f->last_10s.received, limit / 100);
     bool is_over;
     struct health_finding found;
     int64_t orders, still;
     struct text_buffer what, part;
-    char why[500];
+    struct alarm_part why;
 
     if (f->minute.dlq < 0)
         return finding_make(LEVEL_UNKNOWN, "not known");
@@ -419,19 +447,20 @@ static struct health_finding judge_dlq(const struct figures *f)
     what = format_text("%s order%s %s refused", format_count(orders).text, orders == 1 ? "" : "s",
                        is_over ? (orders == 1 ? "was" : "were")
                                : (orders == 1 ? "has been" : "have been"));
-    part = format_text(still == 1 ? ", %s still is" : ", %s still are", format_count(still).text);
-    if (still == orders)
-        *part.text = '\0';
-    explain_refusal(f, why, sizeof(why));
-    if (!is_over)
-        found = finding_alarm(f, is_minute || has_burst ? LEVEL_CRIT : LEVEL_WARN, what.text,
-                              f->now_ms - refused->first_ms, false, "%s: %s", part.text, why);
-    else
-        found = finding_make(LEVEL_WARN, "%s %s %s%s%s%s%s%s", what.text, is_moment ? "at" : "from",
-                             first.text, is_moment ? "" : " to ", is_moment ? "" : last.text,
-                             still ? part.text : ", all processed since", still ? ": " : "",
-                             still ? why : "");
-    found.since_ms = refused->first_ms;
+    part = format_text(still == 1 ? "%s still is" : "%s still are", format_count(still).text);
+    why = explain_refusal(f, &alarm.remedy);
+    if (still == 0)
+        alarm.remedy = NULL;
+    else if (still < orders)
+        what = format_text("%s (%s)", what.text, part.text);
+    alarm.what = what.text;
+    alarm.count = orders;
+    alarm.cause = still ? why.text : "all processed since";
+    if (is_over)
+        alarm.until_ms = refused->last_ms;
+    else if (is_minute || has_burst)
+        alarm.level = LEVEL_CRIT;
+    found = finding_alarm(f, alarm);
     found.at_once = has_burst ? LEVEL_CRIT : LEVEL_OK;
     return found;
 }
@@ -470,13 +499,14 @@ static struct health_finding judge_delay(const struct figures *f)
     if (is_delay_over(f))
         return finding_make(LEVEL_OK, "the newest orders are in time");
     delay = delays_latest(&f->activity->delays, f->now_ms, 0);
-    return finding_alarm(
-        f, level, "Orders are delayed", delay.first_ms ? f->now_ms - delay.first_ms : p99, true,
-        ": they are done %s after they were made%s%s%s", format_latency(p99).text,
-        isfinite(f->processor.handler_ms) ? ", the handler takes " : "",
-        isfinite(f->processor.handler_ms) ? format_latency(llround(f->processor.handler_ms)).text
-                                          : "",
-        handler_note(f).text);
+    return halt(f, level, "Orders are delayed", delay.first_ms ? f->now_ms - delay.first_ms : p99,
+                format_text("they are done %s after they were made%s%s", format_latency(p99).text,
+                            isfinite(f->processor.handler_ms) ? ", the handler takes " : "",
+                            isfinite(f->processor.handler_ms)
+                                ? format_latency(llround(f->processor.handler_ms)).text
+                                : "")
+                    .text,
+                workers_remedy(f).text);
 }
 
 /* In a steady flow, some orders always wait. */
@@ -507,12 +537,9 @@ static struct health_finding judge_latency(const struct figures *f)
         when = delays_latest(&f->activity->delays, f->now_ms, ACTIVITY_OUTAGE_MS);
     if (when.last_ms < o->first_ms) /* an outage, or late orders that are spread evenly */
         when = (struct delay){o->first_ms, o->last_ms};
-    found = symptom(finding_make(LEVEL_WARN, "%s %s-%s%s", what,
-                                 figures_moment(f, when.first_ms, TO_MINUTES).text,
-                                 figures_moment(f, when.last_ms, TO_MINUTES).text,
-                                 is_caught_up(f) ? "; all orders are caught up" : ""));
-    found.since_ms = when.first_ms;
-    return found;
+    return symptom(finding_alarm(
+        f, (struct alarm){LEVEL_WARN, what, when.first_ms, when.last_ms,
+                          .cause = is_caught_up(f) ? "all orders are caught up" : NULL}));
 }
 
 /* Another tracker may have recorded the offsets that are missing in this journal. */
@@ -550,7 +577,7 @@ static struct health_finding judge_reader(const struct figures *f)
         return finding_make(LEVEL_UNKNOWN, "reading history, %d %% done",
                             (int)(f->read_share * 100));
     if (f->read_lag_ms > READ_LAG_MS)
-        return finding_make(LEVEL_WARN, "%.1f s behind: figures are late",
+        return finding_make(LEVEL_WARN, "The monitor is %.1f s behind the journal",
                             (double)f->read_lag_ms / 1000.0);
     return finding_make(LEVEL_OK, "the monitor has read everything");
 }
@@ -562,17 +589,22 @@ static struct health_finding judge_disk(const struct figures *f)
     const struct spell *blocked = &f->activity->log.journal;
 
     if (blocked->first_ms && f->state < FLOW_STOPPED)
-        return finding_alarm(f, LEVEL_CRIT,
-                             f->services ? "The trace can record nothing" : "No order can be done",
-                             f->now_ms - blocked->first_ms, true, ": %s", blocked->why);
+        return halt(f, LEVEL_CRIT,
+                    f->services ? "The trace can record nothing" : "No order can be done",
+                    f->now_ms - blocked->first_ms, blocked->why, NULL);
     if (f->disk_free < 0)
         return finding_make(LEVEL_OK, "each tracker has its own, or no journal yet");
     if (f->disk_free >= f->journal_bytes && f->disk_free >= f->events_reader.disk_size / 50)
         return finding_make(LEVEL_OK, "%s free for the journal", left.text);
-    return finding_make(
-        f->disk_free > 0 ? LEVEL_WARN : LEVEL_CRIT,
-        "The disk is nearly full: %s free for %.400s, which has %s; move or delete old files",
-        left.text, f->events_reader.path, format_bytes((double)f->journal_bytes).text);
+    return finding_alarm(f, (struct alarm){
+                                .level = f->disk_free > 0 ? LEVEL_WARN : LEVEL_CRIT,
+                                .what = "The disk is nearly full",
+                                .cause = finding_part("%s free for %.400s, which has %s", left.text,
+                                                      f->events_reader.path,
+                                                      format_bytes((double)f->journal_bytes).text)
+                                             .text,
+                                .remedy = "move or delete old files",
+                            });
 }
 
 /* Only the shop knows which delay is bad: without order.overdue_after there is no alarm. */
@@ -587,16 +619,31 @@ static struct health_finding judge_overdue(const struct figures *f)
         return finding_unjudged(
             finding_make(LEVEL_OK, "unknown, as these journals lack %s", f->order_table->lacks));
     if (!f->order_table->overdue && f->order_table->not_followed) /* those that wait longest */
-        return finding_make(LEVEL_WARN, "%s open orders are not followed: raise monitor.max_orders",
-                            format_count(f->order_table->not_followed).text);
+        return finding_alarm(
+            f, (struct alarm){
+                   .level = LEVEL_WARN,
+                   .what = format_text("%s open orders are not followed",
+                                       format_count(f->order_table->not_followed).text)
+                               .text,
+                   .count = f->order_table->not_followed,
+                   .remedy = "raise monitor.max_orders",
+               });
     if (!f->order_table->overdue && *f->order_table->unknown_limit)
         return finding_make(LEVEL_OK, "no order was ever \"%s\", as order.overdue_after says",
                             f->order_table->unknown_limit);
     if (!f->order_table->overdue)
-        return finding_make(LEVEL_OK, "no order waits too long");
-    order_summary_first_overdue(f->order_table, f->now_ms, text, sizeof(text));
-    return is_set ? finding_make(LEVEL_WARN, "%s", text)
-                  : finding_make(LEVEL_OK, "%s; no alarm: order.overdue_after is not set", text);
+        return finding_make(LEVEL_OK, "no order is overdue");
+    order_summary_longest_overdue(f->order_table, f->now_ms, text, sizeof(text));
+    return finding_alarm(
+        f, (struct alarm){
+               .level = is_set ? LEVEL_WARN : LEVEL_OK,
+               .what = format_text("%s order%s overdue", format_count(f->order_table->overdue).text,
+                                   f->order_table->overdue == 1 ? " is" : "s are")
+                           .text,
+               .count = f->order_table->overdue,
+               .cause = text,
+               .remedy = is_set ? NULL : "no alarm: order.overdue_after is not set",
+           });
 }
 
 const struct health_rule health_rules[HEALTH_RULES] = {

@@ -16,13 +16,21 @@ static const char *plural(int64_t count)
 
 /* ---- the trace itself ---- */
 
+/* An alarm about something that the trace has not known for `age_ms`. */
+static struct health_finding blindness(const struct figures *f, const char *what, int64_t age_ms)
+{
+    struct alarm_part remedy = finding_part("the log says more: %s", f->log_reader.path);
+
+    return finding_alarm(f, (struct alarm){LEVEL_WARN, what, f->now_ms - age_ms, .waits = true,
+                                           .remedy = remedy.text});
+}
+
 struct health_finding trace_rules_freshness(const struct figures *f)
 {
     if (f->event_age_ms < 0)
         return finding_make(f->state == FLOW_WAITING ? LEVEL_UNKNOWN : LEVEL_OK, "no record yet");
     if (f->state == FLOW_STUCK)
-        return finding_alarm(f, LEVEL_WARN, "The trace has read nothing", f->event_age_ms, true,
-                             "; the log says more: %s", f->log_reader.path);
+        return blindness(f, "The trace has read nothing", f->event_age_ms);
     return finding_make(LEVEL_OK, "last record read %s ago", format_duration(f->event_age_ms).text);
 }
 
@@ -32,15 +40,16 @@ struct health_finding trace_rules_progress(const struct figures *f)
     int64_t blind_ms = f->now_ms - f->services->known_until_ms;
 
     if (f->processor_down_ms >= 0 && f->state < FLOW_STOPPED)
-        return finding_alarm(f, LEVEL_CRIT, "The trace cannot read records", f->processor_down_ms,
-                             true, ": %s", log->processor.why);
+        return finding_alarm(f, (struct alarm){LEVEL_CRIT, "The trace cannot read records",
+                                               f->now_ms - f->processor_down_ms, .waits = true,
+                                               .cause = log->processor.why});
     if (blind_ms > MINUTE_MS && f->state < FLOW_STOPPED && f->log_metrics &&
         (f->start_age_ms < 0 || f->start_age_ms > MINUTE_MS))
-        return finding_alarm(f, LEVEL_WARN, "Kafka has not told where the groups are", blind_ms,
-                             true, "; the log says more: %s", f->log_reader.path);
+        return blindness(f, "Kafka has not told where the groups are", blind_ms);
     if (log->skips.last_ms > 0 && f->now_ms - log->skips.last_ms < TRACE_RULES_RECENT_MS)
-        return finding_alarm(f, LEVEL_WARN, "Records have been missing from the trace",
-                             f->now_ms - log->skips.first_ms, false, ": %s", log->skips.why);
+        return finding_alarm(f,
+                             (struct alarm){LEVEL_WARN, "Records have been missing from the trace",
+                                            log->skips.first_ms, .cause = log->skips.why});
     if (f->lag.messages < 0)
         return finding_make(LEVEL_UNKNOWN, "lag not reported%s",
                             f->log_reader.state == READER_NONE ? ": there is no log" : "");
@@ -111,30 +120,34 @@ static void add_others(const struct figures *f, const struct service *worst, str
 static struct health_finding judge_service(const struct figures *f, const struct service *v)
 {
     LOCAL_STRBUF what = {0};
-    LOCAL_STRBUF rest = {0};
+    LOCAL_STRBUF cause = {0};
+    struct alarm alarm = {.level = level_of(f, v), .service = v->name};
     int64_t since_ms = v->stuck_since_ms;
 
     if (v->beyond_log) {
         since_ms = known_group_position(v->group, v->beyond_log)->commit.beyond_since_ms;
         strbuf_addf(&what, "The commit of %s has been beyond the end of %s/%" PRId32, v->name,
                     v->beyond_log->topic->name, v->beyond_log->partition);
-        strbuf_adds(&rest, ": the service may skip orders; reset its offsets");
+        strbuf_adds(&cause, "the service may skip orders");
+        alarm.remedy = "reset its offsets";
     } else if (v->state == GROUP_KEEPS_UP) {
         since_ms = v->missed_ms;
         strbuf_addf(&what, "Kafka has deleted records that %s had not committed", v->name);
-        strbuf_addf(&rest, ": it has missed %s in all; raise retention.ms",
-                    format_count(v->missed).text);
+        strbuf_addf(&cause, "it has missed %s in all", format_count(v->missed).text);
+        alarm.remedy = "raise retention.ms";
     } else {
         strbuf_addf(&what, "The service %s %s stuck", v->name,
                     v->state == GROUP_STUCK ? "has been" : "seems to have been");
-        strbuf_addf(&rest, ", %s%s order%s for it: ", v->has_more_orders ? "at least " : "",
-                    format_count(v->waiting_orders).text,
-                    v->waiting_orders == 1 ? " waits" : "s wait");
-        add_why_stuck(v, &rest);
+        alarm.waits = true;
+        alarm.count = v->waiting_orders;
+        alarm.is_minimum = v->has_more_orders;
+        add_why_stuck(v, &cause);
     }
-    add_others(f, v, &rest);
-    return finding_alarm(f, level_of(f, v), what.data, figures_age(f->now_ms, since_ms), false,
-                         "%s", rest.data);
+    add_others(f, v, &cause);
+    alarm.what = what.data;
+    alarm.since_ms = f->now_ms - figures_age(f->now_ms, since_ms);
+    alarm.cause = cause.data;
+    return finding_alarm(f, alarm);
 }
 
 struct health_finding trace_rules_services(const struct figures *f)
@@ -231,7 +244,14 @@ struct health_finding trace_rules_refusals(const struct figures *f)
         others = format_text("; %s other%s still refused",
                              format_count(f->services->refused - r.alike).text,
                              f->services->refused - r.alike == 1 ? " is" : "s are");
-    return finding_alarm(
-        f, is_flood ? LEVEL_CRIT : LEVEL_WARN, what.data, figures_age(f->now_ms, r.alike_ms), false,
-        ": %s%s; monitor --refused lists them", r.newest->copy->cause, others.text);
+    return finding_alarm(f,
+                         (struct alarm){
+                             .level = is_flood ? LEVEL_CRIT : LEVEL_WARN,
+                             .what = what.data,
+                             .since_ms = f->now_ms - figures_age(f->now_ms, r.alike_ms),
+                             .count = r.alike,
+                             .service = r.newest->owner ? r.newest->owner->name : NULL,
+                             .cause = finding_part("%s%s", r.newest->copy->cause, others.text).text,
+                             .remedy = "monitor --refused lists them",
+                         });
 }

@@ -176,16 +176,26 @@ void order_summary_finish(struct order_summary *r)
     find_unknown_limit(r);
 }
 
-void order_summary_first_overdue(const struct order_summary *r, int64_t now_ms, char *out,
-                                 size_t size)
+void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms, char *out,
+                                   size_t size)
 {
     const struct status_summary *first = r->statuses;
 
     for (const struct status_summary *s = r->statuses; s < r->statuses + ORDER_TABLE_STATUSES; s++)
         if (s->overdue && (!first->overdue || s->oldest_since_ms < first->oldest_since_ms))
             first = s;
-    snprintf(out, size, "%s order%s too long: %s, %s %s ago", format_count(r->overdue).text,
-             r->overdue == 1 ? " waits" : "s wait", first->oldest_id, first->label,
+    snprintf(out, size, "%s, %s %s ago", first->oldest_id, first->label,
              format_wait(now_ms - first->oldest_since_ms).text);
+    utf8_trim(out);
+}
+
+void order_summary_first_overdue(const struct order_summary *r, int64_t now_ms, char *out,
+                                 size_t size)
+{
+    char longest[200];
+
+    order_summary_longest_overdue(r, now_ms, longest, sizeof(longest));
+    snprintf(out, size, "%s order%s overdue: %s", format_count(r->overdue).text,
+             r->overdue == 1 ? " is" : "s are", longest);
     utf8_trim(out);
 }

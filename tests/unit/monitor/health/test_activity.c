@@ -170,7 +170,8 @@ TEST(what_kept_orders_waiting_is_named_after_it)
         feed_log(d, NOW - 600000, "INFO", cases[i].end, "{}");
         feed_delay(d);
         f = take(d);
-        snprintf(text, sizeof(text), "%s 16:53-16:54; all orders are caught up", cases[i].text);
+        snprintf(text, sizeof(text), "%s from 16:53 to 16:54: all orders are caught up",
+                 cases[i].text);
         assert_string_equal(f.health.findings[HEALTH_LATENCY].text, text);
         assert_int_equal(f.health.findings[HEALTH_LATENCY].level, LEVEL_WARN);
         activity_free(d);
@@ -236,7 +237,7 @@ static int64_t a_slowdown_between_late_orders(int ago_s)
 TEST(a_slowdown_that_is_over_has_its_own_times)
 {
     assert_string_equal(judge_flow(*state, a_slowdown_between_late_orders),
-                        "Orders were delayed 16:54-16:56; all orders are caught up");
+                        "Orders were delayed from 16:54 to 16:56: all orders are caught up");
 }
 
 /* The log is on the full disk, too. */
@@ -831,7 +832,7 @@ TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
     f = take(d);
     assert_int_equal(f.health.findings[HEALTH_DLQ].level, LEVEL_WARN);
     assert_string_equal(f.health.findings[HEALTH_DLQ].text,
-                        "1 order was refused at 17:03, all processed since");
+                        "1 order was refused at 17:03: all processed since");
     assert_string_equal(f.health.findings[HEALTH_SUCCESS].text,
                         "all refused orders have been processed since");
 }

@@ -289,8 +289,8 @@ TEST(an_alarm_that_repeats_its_cause_is_marked)
     activity.log.newest_ms = activity.log.expiring_ms = f.now_ms;
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_PROCESSOR].text,
-                        "Orders cannot be processed since 17:03, 5 orders wait (Kafka will soon "
-                        "delete the first: raise retention.ms): the handler is unavailable");
+                        "Orders cannot be processed since 17:03, 5 orders wait: the handler is "
+                        "unavailable; Kafka will soon delete the first: raise retention.ms");
 }
 
 TEST(a_command_names_the_whole_path)
@@ -861,9 +861,9 @@ TEST(orders_that_wait_too_long_are_named_also_without_an_alarm)
         const char *text;
     } cases[] = {
         {"", "", LEVEL_OK,
-         "1 order waits too long: SO-7, paid 2 h 0 min ago; no alarm: order.overdue_after is not "
+         "1 order is overdue: SO-7, paid 2 h 0 min ago; no alarm: order.overdue_after is not "
          "set"},
-        {"1h", "", LEVEL_WARN, "1 order waits too long: SO-7, paid 2 h 0 min ago"},
+        {"1h", "", LEVEL_WARN, "1 order is overdue: SO-7, paid 2 h 0 min ago"},
         {"", "8 of 12 partitions", LEVEL_OK, "no alarm: order.overdue_after is not set"},
     };
     struct figures f = healthy();
