@@ -194,9 +194,8 @@ feed() {
   done
 }
 
-# Prints the commits of each group in a journal by its newest line.
-positions() { # FILE...
-  cat "$@" | jq -sc 'map(.group // empty) | group_by(.name)[] | last | [.name, (.topics | sort_by(.name)[] | .name, .commits, .first)]'
+states() {
+  "$ROOT/bin/monitor" --services --json | jq -c '.services | sort_by(.name)[] | [.name, .waiting, .retrying, .refused]'
 }
 
 @test "killed again and again while records flow, with rotation, a recreated topic and a broker's restart: each record once" {
@@ -207,6 +206,7 @@ positions() { # FILE...
   create_topic "$letters" 1
   trace_only "$orders" "$payments"
   echo "  dead_letter_topics: {$letters: {source: $orders, service: $group}}" >>trace.yaml
+  admin commit "$group-slow" "$payments" 0 0
   feed >feed.out 2>&1 3>&- &
   feeder=$!
   start_in_background member.out kcat -b "$KAFKA_BROKER" -E -G "$group" -f '' -X auto.offset.reset=earliest \
@@ -232,10 +232,11 @@ positions() { # FILE...
   orders_from 8000001 8000010 | send "$orders" -p 0 # these wait
   touch enough
   wait "$feeder"
+  admin commit "$group-slow" "$payments" 0 50
   drain
   each_record_once "$orders" "$payments" "$letters"
   mkdir fresh
-  (cd fresh && drain)
-  diff <(positions "$journal".[0-9]* "$journal" | grep "$group") <(positions fresh/trace.events)
-  [ "$(logged topic.recreated | wc -l)" -le 1 ]
+  (cd fresh && drain && states) >fresh/states
+  states | tee /dev/stderr | diff - fresh/states
+  [ "$(jq -s 'map(select(.[1] > 0)) | length' fresh/states)" -eq 2 ]
 }
