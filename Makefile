@@ -21,6 +21,8 @@ cflags = $(patsubst -I%,-isystem%,$(shell $(PKG_CONFIG) --cflags $(1) 2>/dev/nul
 CORE_CFLAGS := $(call cflags,$(filter-out libcurl,$(CORE_PACKAGES)))
 CURL_CFLAGS := $(if $(WITH_CURL),$(call cflags,libcurl))
 CORE_LIBS := $(shell $(PKG_CONFIG) --libs $(CORE_PACKAGES) 2>/dev/null) -lpthread -lm
+SQLITE_CFLAGS := $(call cflags,sqlite3)
+SQLITE_LIBS := $(shell $(PKG_CONFIG) --libs sqlite3 2>/dev/null)
 CURSES_CFLAGS := $(call cflags,ncursesw)
 CURSES_LIBS := $(shell $(PKG_CONFIG) --libs ncursesw 2>/dev/null)
 # `make WITH_MICROHTTPD=` does the same for libmicrohttpd. The monitor then has no --listen.
@@ -243,7 +245,7 @@ $(CORE) $(PARTS): $(OUT)/features
 	$(AR) rcs $@ $(filter %.o,$^)
 
 # The compiler names only a header.
-MISSING := $(shell $(PKG_CONFIG) --exists $(CORE_PACKAGES) ncursesw || \
+MISSING := $(shell $(PKG_CONFIG) --exists $(CORE_PACKAGES) ncursesw sqlite3 || \
 	bash -c '. scripts/lib/packages.sh; missing_packages build')
 
 $(OUT)/%.o: %.c $(OUT)/flags
@@ -251,6 +253,7 @@ $(OUT)/%.o: %.c $(OUT)/flags
 	$(CC) $(ALL_CFLAGS) $(EXTRA_CFLAGS) -c -o $@ $< \
 		$(if $(MISSING),|| { echo 'Missing packages: $(MISSING)' >&2; exit 1; })
 
+$(OUT)/src/monitor/index/index_file.o: EXTRA_CFLAGS = $(SQLITE_CFLAGS)
 $(OUT)/src/monitor/screen/term.o: EXTRA_CFLAGS = $(CURSES_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: EXTRA_CFLAGS = $(HTTPD_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: $(OUT)/features
@@ -261,12 +264,12 @@ $(OUT)/tests/%.o: EXTRA_CFLAGS = $(TEST_CFLAGS) -Itests -Icmd -O0
 define program_rule
 $$(BIN)/$(1): $$(call program_objects,$(1)) $$(CORE)
 	@mkdir -p $$(@D)
-	$$(CC) $$(ALL_LDFLAGS) -o $$@ $$^ $$(CORE_LIBS) $(if $(filter monitor,$(1)),$$(CURSES_LIBS) $$(HTTPD_LIBS))
+	$$(CC) $$(ALL_LDFLAGS) -o $$@ $$^ $$(CORE_LIBS) $(if $(filter monitor,$(1)),$$(CURSES_LIBS) $$(HTTPD_LIBS) $$(SQLITE_LIBS))
 endef
 $(foreach p,$(PROGRAMS),$(eval $(call program_rule,$(p))))
 
 $(UNIT_TESTS) $(INTEGRATION_TESTS): $(OUT)/%: $(OUT)/%.o $(SUPPORT_OBJECTS) $(PARTS) $(CORE)
-	$(CC) $(ALL_LDFLAGS) $(TEST_LDFLAGS) -o $@ $^ $(TEST_LIBS) $(CORE_LIBS) $(HTTPD_LIBS)
+	$(CC) $(ALL_LDFLAGS) $(TEST_LDFLAGS) -o $@ $^ $(TEST_LIBS) $(CORE_LIBS) $(HTTPD_LIBS) $(SQLITE_LIBS)
 
 # Fuzz targets built without libFuzzer: each runs its corpus once.
 $(FUZZ_REPLAYS): %: %.o $(OUT)/tests/fuzz/replay.o $(CORE)

@@ -30,10 +30,12 @@ RUN make -s -j"$(nproc)" build; \
 
 FROM scratch
 COPY --from=build /image/ /
-# A new volume takes its owner from this folder. COPY does not change the owner of one that is there already.
+# A new volume takes its owner from these folders. COPY does not change the owner of one that is there already.
 COPY --from=build --chown=10001:10001 /volumes/ /var/lib/
+COPY --from=build --chown=10001:10001 /volumes/ /var/cache/
 ENV PATH=/usr/local/bin:/usr/bin \
     LC_ALL=C.UTF-8 \
+    CACHE_DIRECTORY=/var/cache/order-tracker \
     SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt \
     TRACKER_EVENTS_FILE=/var/lib/order-tracker/tracker.events \
     TRACKER_LOG_FILE=-

@@ -42,7 +42,7 @@ need() { # COMMAND PACKAGE
 
 # As in the Makefile, with -isystem: warnings about the libraries' own headers are not ours.
 library_flags() {
-  pkg-config --cflags-only-I rdkafka yaml-0.1 ncursesw cmocka libcjson libcurl libmicrohttpd 2>/dev/null | sed 's/-I/-isystem/g'
+  pkg-config --cflags-only-I rdkafka yaml-0.1 ncursesw cmocka libcjson libcurl libmicrohttpd sqlite3 2>/dev/null | sed 's/-I/-isystem/g'
 }
 
 # ---- which room may include which (the table in CONTRIBUTING.md), and which file may include an outside library
@@ -68,6 +68,7 @@ check_includes() {
       may("monitor/orders", "order record monitor/text")
       may("monitor/health", "order record monitor/text monitor/orders")
       may("monitor/read", "order record journal monitor/text monitor/orders monitor/health monitor/report")
+      may("monitor/index", "record monitor/orders monitor/read")
       may("monitor/report", "order record monitor/text monitor/orders monitor/health")
       may("monitor/screen", "order record monitor/text monitor/orders monitor/health monitor/report")
       may("monitor/web", "config order record monitor/text monitor/orders monitor/health monitor/read monitor/report")
@@ -78,6 +79,7 @@ check_includes() {
       place["librdkafka/"] = "include/kafka/kafka_internal.h"
       place["curses.h"] = place["ncurses.h"] = place["ncursesw/"] = "src/monitor/screen/term.c"
       place["zlib.h"] = "src/monitor/read/line_file.c"
+      place["sqlite3.h"] = "src/monitor/index/index_file.c"
       place["microhttpd.h"] = "src/monitor/web/httpd.c"
     }
     FNR == 1 {

@@ -47,6 +47,10 @@ void monitor_take(struct monitor *m)
         order_table_take(m->trackers.order_table, now, midnight);
     figures_take(&m->figures, m->activity, &m->settings, now);
     figures_take_services(&m->figures, m->trackers.services);
+    if (m->options->listen) { /* the screen has a bar for this, and the reports wait */
+        m->figures.history_left = 100 - trackers_percent(&m->trackers);
+        m->figures.index_left = 100 - indexing_percent(&m->indexing);
+    }
     health_take(&m->figures);
     m->ui.is_trace = m->figures.services != NULL;
     m->view.waited_ms = clock_mono_ms(m->clock) - m->started_ms;

@@ -19,6 +19,7 @@
 #include "base/stop.h"
 #include "monitor.h"
 #include "monitor/health/health.h"
+#include "monitor/index/index_guide.h"
 #include "monitor/read/merge.h"
 #include "monitor/read/order_search.h"
 #include "monitor/report/openmetrics.h"
@@ -237,6 +238,16 @@ static int run_search(struct monitor *m, const struct options *o, struct err *e)
     return order_search_run(&m->trackers, o->order, o->json, e);
 }
 
+static void prepare_searches(struct monitor *m)
+{
+    field_list_parse(&m->fields, m->cfg->monitor.fields);
+    index_folder_init(&m->index_folder, m->cfg->monitor.index_folder, &m->fields);
+    m->guide = index_guide_of(&m->index_folder);
+    m->trackers.fields = &m->fields;
+    m->trackers.guide = &m->guide;
+    m->indexing.indexer = (struct indexer){.folder = &m->index_folder, .trackers = &m->trackers};
+}
+
 static int run_monitor(const struct config *cfg, const struct options *o, struct err *e)
 {
     const struct clock *clock = choose_clock();
@@ -285,6 +296,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     if (!o->merge && (is_trace || (!o->refused && (!o->check || *cfg->order.overdue_after))))
         m.trackers.order_table = order_table_new(cfg->order.final_statuses,
                                                  cfg->order.overdue_after, cfg->monitor.max_orders);
+    prepare_searches(&m);
     trackers_open(&m.trackers);
     if (m.trackers.left_out && !o->merge && !o->order)
         fprintf(stderr, "monitor: %d journals beyond the first %d are left out\n",
@@ -292,6 +304,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     m.activity = trackers_activity(&m.trackers);
     ui_init(&m.ui);
     status = o->merge    ? merge_run(&m.trackers, e)
+             : o->index  ? indexing_run(&m.index_folder, &m.trackers, e)
              : is_search ? run_search(&m, o, e)
              : is_report ? run_reports(&m, o, e)
              : o->listen ? serve_run(&m, &o->endpoint, e)
@@ -299,6 +312,8 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     if (o->order || o->orders || o->overdue || o->services || (o->refused && is_trace))
         report_waiting(&m);
     order_search_release(&m.search);
+    indexer_release(&m.indexing.indexer);
+    index_folder_release(&m.index_folder);
     ui_release(&m.ui);
     figures_release(&m.figures);
     figures_release(&m.at_stop);

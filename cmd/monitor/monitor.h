@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "indexing.h"
 #include "monitor/read/order_search.h"
 #include "monitor/screen/panel.h"
 #include "options.h"
@@ -10,6 +11,10 @@
 /* The state that screen, reports and HTTP server share. */
 struct monitor {
     struct trackers trackers;
+    struct field_list fields;
+    struct index_folder index_folder;
+    struct journal_guide guide;
+    struct indexing indexing;  /* only --listen does it */
     struct activity *activity; /* what is shown: the result of trackers_activity */
     struct figures figures;
     struct figures at_stop;

@@ -56,8 +56,11 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
             "print the services of a trace, and what waits for each; with --json as one object"),
         arg_text(0, "order", "ID", &o->order,
                  "print what happened to this order, or list the orders of the customer with this "
-                 "id, from all JOURNALs and their rotated files; with --json: the journal lines of "
-                 "the order"),
+                 "id, or with this value in one of monitor.fields, from all JOURNALs and "
+                 "their rotated files; with --json: the journal lines of the order"),
+        arg_flag(0, "index", &o->index,
+                 "bring the index up to date that makes --order and --refused fast, and exit; "
+                 "the page of --listen does this by itself"),
         arg_text(0, "since", "DURATION", &o->since,
                  "ignore lines that were already older than DURATION when the monitor started, and "
                  "read rotated journals as far back: 90s, 15m, 2h, 1d12h"),
@@ -125,6 +128,10 @@ static int check_options(struct options *o, struct err *e)
         return err_set(e, ERR_USAGE,
                        "--once, --json, --check, --metrics, --listen, --merge, --order, --orders, "
                        "--overdue, --refused and --services: only one of them at a time");
+    if (o->index &&
+        (has_form || o->once || o->json || o->check || o->metrics || o->merge || o->listen))
+        return err_set(e, ERR_USAGE,
+                       "--index only writes the index: run the other option after it");
     if (o->output && !o->metrics)
         return err_set(e, ERR_USAGE, "--output needs --metrics");
     if (o->fail_on && !o->check)

@@ -15,6 +15,7 @@ struct options {
     bool check;
     bool metrics;
     bool merge;
+    bool index;
     bool no_history;
     bool ascii;
     bool sync;

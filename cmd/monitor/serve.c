@@ -1,5 +1,5 @@
-/* --listen: one loop reads the files, continues the searches and answers the requests, so each
- * answer covers everything that was read so far. */
+/* --listen: one loop reads the files, continues the searches or the index, and answers the
+ * requests, so each answer covers everything that was read so far. */
 
 #include "monitor.h"
 
@@ -66,8 +66,11 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
                 site.login.key ? "/, " : "", at->host, at->port);
     while (rc == 0 && stop_count() == 0) {
         int wait_ms = trackers_poll(&m->trackers);
+        /* Somebody waits for a search, so it comes first. Only the page needs an index. */
+        bool has_work =
+            searches_turn(&site.searches) || (site.login.key && indexing_turn(&m->indexing));
 
-        httpd_wait(h, searches_turn(&site.searches) ? 0 : wait_ms);
+        httpd_wait(h, has_work ? 0 : wait_ms);
     }
     m->trackers.also = (struct tail_sink){0};
     httpd_close(h);

@@ -43,6 +43,9 @@ int value_check_path(const char *text, struct err *e);
 int value_check_names(const char *text, struct err *e);
 int value_check_durations(const char *text, struct err *e);
 
+/* A list of NAME=PATH, see base/field_list.h. */
+int value_check_fields(const char *text, struct err *e);
+
 /* Appends "1 to 100", or "0 or more" if `max` is INT64_MAX. */
 void value_add_range(struct strbuf *out, int64_t min, int64_t max);
 

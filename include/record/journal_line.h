@@ -47,6 +47,7 @@ struct journal_line {
     struct scan_value order_total;
     struct scan_value order_currency;
     struct scan_value order; /* the decoded order; JSON_NONE if not journaled */
+    struct scan_value raw;   /* the message as received, likewise; it may be in base64 */
     struct scan_value end;   /* the place of the record again; JSON_NONE for the built-in orders */
     int64_t gap_from;        /* of a line about a range: offsets [gap_from, gap_to) */
     int64_t gap_to;

@@ -15,6 +15,7 @@ build   zlib1g-dev            library zlib
 build   libcurl4-openssl-dev  library libcurl
 build   libncurses-dev        library ncursesw
 build   libmicrohttpd-dev     library libmicrohttpd
+build   libsqlite3-dev        library sqlite3
 java    default-jre-headless  java    17
 java    maven                 command mvn
 shop    python3-confluent-kafka python confluent_kafka

@@ -8,6 +8,7 @@
 #include <strings.h>
 
 #include "base/duration.h"
+#include "base/field_list.h"
 #include "base/json_path.h"
 #include "base/list.h"
 #include "base/regex.h"
@@ -239,6 +240,20 @@ int value_check_names(const char *text, struct err *e)
                            "delivered, cancelled)",
                            value_quote(text).text);
     return 0;
+}
+
+int value_check_fields(const char *text, struct err *e)
+{
+    struct field_list list;
+
+    if (value_check_text(text, 0, LIST_LONGEST, e) < 0)
+        return -1;
+    if (field_list_parse(&list, text))
+        return 0;
+    return err_set(e, ERR_USAGE,
+                   "%s is not a list of fields (allowed: up to %d times NAME=PATH, as in "
+                   "E-mail=customer.email, Parcel=shipment.code; a name has up to %d bytes)",
+                   value_quote(text).text, FIELD_LIST_MAX, FIELD_NAME_SIZE - 1);
 }
 
 int value_check_durations(const char *text, struct err *e)

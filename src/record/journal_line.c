@@ -188,6 +188,7 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     line->order_total = found[JOURNAL_KEY_ORDER_TOTAL];
     line->order_currency = found[JOURNAL_KEY_ORDER_CURRENCY];
     line->order = found[JOURNAL_KEY_ORDER];
+    line->raw = found[JOURNAL_KEY_RAW];
     line->end = found[JOURNAL_KEY_END];
     line->trace = trace_kind_of(type);
     if (line->trace != TRACE_NONE)

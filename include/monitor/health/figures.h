@@ -149,6 +149,7 @@ struct figures {
     double read_share;   /* of the journal */
     int64_t read_bytes;  /* of `read_size`: the newest lines until all are read, then the history */
     int64_t read_size;
+    int history_left, index_left; /* percent still to do; only --listen sets them */
 
     double rate_10s, rate_60s,
         rate_15m;       /* per second; NAN until one complete second was observed */

@@ -26,6 +26,7 @@ enum note_kind {
     NOTE_UNREAD_LINES,
     NOTE_UNKNOWN_STATUS,
     NOTE_SIMULATED,
+    NOTE_PROGRESS,
     NOTE_KINDS,
 };
 

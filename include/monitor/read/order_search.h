@@ -4,6 +4,8 @@
 #include <stdint.h>
 
 #include "monitor/orders/refused.h"
+#include "monitor/orders/search_keys.h"
+#include "monitor/orders/similar_ids.h"
 #include "monitor/orders/story.h"
 #include "monitor/orders/unconfirmed.h"
 #include "monitor/read/journal_files.h"
@@ -11,33 +13,26 @@
 
 /* Searches all files of the journals for the lines about one order, or for the orders that were
  * refused. A journal may have gigabytes, so the bytes are searched for a part of the id, and only
- * lines that have it are parsed. */
-
-#define ORDER_SEARCH_SIMILAR 50
+ * lines that have it are parsed. If the trackers have a guide, most of the bytes are not even read:
+ * the search says which keys it wants, and gets the parts of the files that have them. */
 
 struct order_search {
     struct story story;      /* what was found so far */
-    struct story customer;   /* the orders of the customer with this id */
+    struct story customer;   /* the orders with this id as customer, or in a field */
     struct refused *refused; /* instead of both: the refused orders; NULL: one is searched for */
     struct unconfirmed unconfirmed; /* with `refused` */
-    /* If there is no such id, a second search finds those that the reader may mean. The story is
-     * that of the only one, if `takes_similar`; the text then says that it is another id. */
+    struct similar_ids similar;     /* what may be meant, if nothing was found */
+    /* If only one id is similar, its story is searched for. The text says that it is another id. */
     bool takes_similar;
-    struct {
-        char id[ORDER_ID_SIZE];
-        bool is_customer;
-    } similar[ORDER_SEARCH_SIMILAR];
-    int similar_count;
-    char example[ORDER_ID_SIZE]; /* a customer, found on the way */
 
     /* Private. */
     const struct trackers *trackers;
     struct journal_files files;
+    struct search_keys keys;       /* of this pass */
+    struct search_keys later_keys; /* with `refused`: of the second pass */
     char typed[ORDER_ID_SIZE]; /* what was asked for, if the story is of a similar id; else "" */
-    bool is_older;             /* the id is in the journals, but only before `since_ms` */
     uint64_t unread, unread_in_pass; /* lines that could not be parsed; not all are tried */
-    int passes;                      /* through the files */
-    int meaning;                     /* of the similar ids, see story_means */
+    int passes;                      /* through the files, that have ended */
     char *needle;
     size_t needle_len;
 };

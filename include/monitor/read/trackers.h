@@ -48,7 +48,9 @@ struct trackers {
     struct services *services;       /* gets the lines of a trace; may be NULL */
     bool is_trace;                   /* then all lines count: see trackers_find_trace */
     const struct clock *clock;
-    struct tail_sink also; /* gets each new line of a journal, too; may be zeroed */
+    const struct field_list *fields;   /* monitor.fields, for searches; may be NULL */
+    const struct journal_guide *guide; /* makes searches fast; may be NULL */
+    struct tail_sink also;             /* gets each new line of a journal, too; may be zeroed */
 
     struct follow *items[ACTIVITY_PARTS];
     int count;

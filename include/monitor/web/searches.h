@@ -31,7 +31,8 @@ struct searches {
 void searches_release(struct searches *all);
 
 /* Returns the search for this order, or with "" for the refused orders, and keeps it for a while.
- * Begins one if there is none. Returns NULL if too many are still in progress. */
+ * If there is none, it begins one and gives it a moment, in which most searches end that have an
+ * index. Returns NULL if too many are still in progress. */
 struct search *searches_ask(struct searches *all, const char *id);
 
 /* Continues the oldest unfinished search for 20 ms, and drops those that no browser asks about any

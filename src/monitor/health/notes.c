@@ -260,6 +260,18 @@ static bool find_simulated(const struct figures *f, struct note *note)
                                      "until processor.kind is set");
 }
 
+static bool find_progress(const struct figures *f, struct note *note)
+{
+    if (f->history_left > 0 && f->index_left > 0)
+        return say(note, "Reading the history, %d %% done; indexing it, %d %% done",
+                   100 - f->history_left, 100 - f->index_left);
+    if (f->history_left > 0)
+        return say(note, "Reading the history, %d %% done", 100 - f->history_left);
+    return f->index_left > 0 &&
+           say(note, "Indexing the history, %d %% done; until then, a search takes longer",
+               100 - f->index_left);
+}
+
 /* ---- all notes ---- */
 
 const struct note_rule note_rules[NOTE_KINDS] = {
@@ -276,6 +288,7 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_UNREAD_LINES] = {"unread_lines", find_unread_lines, .is_on_screen = true},
     [NOTE_UNKNOWN_STATUS] = {"unknown_status", find_unknown_status},
     [NOTE_SIMULATED] = {"simulated", find_simulated, .is_on_screen = true},
+    [NOTE_PROGRESS] = {"progress", find_progress},
 };
 
 void notes_take(struct notes *notes, const struct figures *f)

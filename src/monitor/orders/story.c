@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "base/utf8.h"
 
 void story_init(struct story *s, const char *id, struct order_table *order_table)
 {
@@ -36,67 +35,6 @@ void story_release(struct story *s)
 
 /* ---- which lines are about the order ---- */
 
-/* Writes the letters and digits of an id. */
-static void simplify(const char *id, size_t len, char out[ORDER_ID_SIZE])
-{
-    char *end = out;
-    bool is_first = true; /* of a number */
-
-    for (size_t used; len > 0 && end < out + ORDER_ID_SIZE - 4; id += used, len -= used) {
-        uint32_t code = ' ';
-
-        used = utf8_decode(id, len, &code);
-        used += !used;
-        /* Japanese keyboards write wide letters and digits, which begin with \xef. */
-        code = utf8_lower(code > 0xff00 && code < 0xff5f ? code - 0xfee0 : code);
-        if ((code >= '1' && code <= '9') || (code >= 'a' && code <= 'z') ||
-            (code == '0' && !(is_first && id[used] && strchr("0123456789\xef", id[used]))) ||
-            (code >= 0xc0 && code >> 8 != 0x20 && printable_is(code))) { /* U+20..: dashes */
-            end += utf8_encode(code, end);
-            is_first = code < '0' || code > '9';
-        }
-    }
-    *end = '\0';
-}
-
-/* People leave out the letters of CUST-11579, and the year of 2026-0118. */
-static bool is_rest(const char *number, const char *id)
-{
-    static const char digits[] = "0123456789";
-    char rest[ORDER_ID_SIZE];
-
-    for (; (id = strpbrk(id, digits)); id += strspn(id, digits)) {
-        simplify(id, strlen(id), rest);
-        if (strcmp(number, rest) == 0)
-            return true;
-    }
-    return false;
-}
-
-int story_means(const char *typed, const char *id)
-{
-    char wanted[ORDER_ID_SIZE];
-    char whole[ORDER_ID_SIZE];
-    bool found;
-
-    simplify(typed, strlen(typed), wanted);
-    simplify(id, strlen(id), whole);
-    if (!*wanted || !*whole)
-        return 0;
-    found = strcmp(wanted, whole) == 0 || (strstr(whole, wanted) && is_rest(wanted, id));
-    if (!found && strncmp(wanted, whole, strlen(wanted)) == 0)
-        return 1;
-    for (const char *word = typed, *end; *word && !found; word = end + !!*end) {
-        end = word + strcspn(word, " #:/=&"); /* of a sentence or an address */
-        if (*end && strcspn(word, "0123456789") >= (size_t)(end - word))
-            continue; /* only the last word may be an id without a number */
-        simplify(word, (size_t)(end - word), wanted);
-        found = strcmp(wanted, whole) == 0 ||
-                (word > typed && word[-1] == '#' && strstr(whole, wanted) && is_rest(wanted, id));
-    }
-    return found ? 2 : 0;
-}
-
 /* Events of one order are next to each other. Returns the number after its last one, or 0. */
 static size_t end_of(const struct story *s, const char *order)
 {
@@ -115,32 +53,49 @@ static bool has_line(const struct story *s, const char *line, size_t len)
     return false;
 }
 
-/* Later events of an order often leave out the customer. */
-static bool is_about(const struct story *s, const char *order, const char *customer)
+/* Later events of an order often leave out the customer. Those that name another one are about
+ * another shop's order with the same id. Sets `event->has_field`, and `*field` if it has one. */
+static bool is_about(const struct story *s, struct story_event *event, const char *order,
+                     const char *customer, const char **field)
 {
+    size_t end;
+
     if (!s->is_customer)
         return strcmp(order, s->id) == 0;
-    return *customer ? strcmp(customer, s->id) == 0 : end_of(s, order) > 0;
+    if (strcmp(customer, s->id) == 0 && *customer)
+        return true;
+    if (*customer && !(s->fields && s->fields->count))
+        return false;
+    end = end_of(s, order);
+    *field = line_fields_find(s->fields, &event->parsed, s->id);
+    event->has_field = *field;
+    for (size_t i = end; i > 0 && strcmp(s->events[i - 1].order, order) == 0; i--)
+        event->has_field |= s->events[i - 1].has_field;
+    return event->has_field || (!*customer && end > 0);
 }
 
-void story_add(struct story *s, const char *line, size_t len)
+const char *story_add(struct story *s, const char *line, size_t len)
 {
     struct story_event event = {.len = len};
     struct journal_order order;
     char id[ORDER_ID_SIZE];
+    const char *field = NULL;
+    size_t end;
     size_t at;
 
     if (journal_line_parse(&event.parsed, line, len) < 0 || event.parsed.kind != JOURNAL_MESSAGE ||
         !journal_line_id(&event.parsed, id))
-        return;
+        return NULL;
     journal_line_order(&event.parsed, &order);
+    if (!is_about(s, &event, id, order.customer, &field))
+        return NULL;
     if (event.parsed.trace == TRACE_COPY) /* it is no step of the order */
         order.status[0] = '\0';
     event.life = order_table_event(s->order_table, &event.parsed, &order);
     event.life.is_deletion &= event.parsed.trace != TRACE_COPY;
-    if (!is_about(s, id, order.customer) || event.life.at_ms < s->since_ms ||
-        has_line(s, line, len))
-        return;
+    if (event.life.at_ms < s->since_ms || has_line(s, line, len))
+        return NULL;
+    s->field = s->field ? s->field : field;
     if (s->count == STORY_MAX_EVENTS) { /* the newest events tell where an order is */
         s->is_full = true;
         drop_first(s, STORY_MAX_EVENTS / 10);
@@ -148,12 +103,14 @@ void story_add(struct story *s, const char *line, size_t len)
     event.line = mem_strndup(line, len);
     event.order = mem_strdup(id);
     journal_line_parse(&event.parsed, event.line, len);
-    at = end_of(s, id) ? end_of(s, id) : s->count;
+    end = end_of(s, id);
+    at = end ? end : s->count;
     s->events = mem_realloc_array(s->events, s->count + 1, sizeof(*s->events));
     memmove(&s->events[at + 1], &s->events[at], (s->count - at) * sizeof(*s->events));
     s->events[at] = event;
     s->count++;
     s->is_sorted = false;
+    return end ? NULL : event.order;
 }
 
 /* ---- where an order is ---- */
@@ -201,6 +158,19 @@ struct story_part *story_parts(struct story *s, size_t *count)
         unconfirmed_add(&s->unconfirmed, &s->events[i % s->count].parsed);
     s->is_sorted = true;
     return parts;
+}
+
+void story_fields(const struct story *s, const struct story_part *part, struct line_fields *out)
+{
+    struct line_fields found;
+
+    *out = (struct line_fields){0};
+    for (size_t i = 0; i < part->all_count; i++) {
+        line_fields_read(&found, s->fields, &part->all[i].parsed);
+        for (size_t k = 0; k < s->fields->count; k++)
+            if (*found.values[k])
+                memcpy(out->values[k], found.values[k], sizeof(found.values[k]));
+    }
 }
 
 bool story_is_traced(const struct story *s)

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/disk.h"
@@ -18,7 +19,7 @@
 
 static const char gzip_end[] = ".gz";
 
-static int add(struct journal_files *f, const char *path, struct err *e)
+static int add(struct journal_files *f, const char *journal, const char *path, struct err *e)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     const char *dot = strrchr(path, '.');
@@ -36,8 +37,11 @@ static int add(struct journal_files *f, const char *path, struct err *e)
             return close(fd), 0;
     }
     f->items = mem_realloc_array(f->items, f->count + 1, sizeof(*f->items));
-    f->items[f->count++] =
-        (struct journal_file){.path = mem_strdup(path), .fd = fd, .st = st, .is_gzip = is_gzip};
+    f->items[f->count++] = (struct journal_file){.path = mem_strdup(path),
+                                                 .journal = mem_strdup(journal),
+                                                 .fd = fd,
+                                                 .st = st,
+                                                 .is_gzip = is_gzip};
     return 0;
 }
 
@@ -45,22 +49,24 @@ void journal_files_begin_with(struct journal_files *f, const char *path, int fd,
 {
     f->items = mem_realloc_array(f->items, f->count + 1, sizeof(*f->items));
     memmove(f->items + 1, f->items, f->count++ * sizeof(*f->items));
-    f->items[0] = (struct journal_file){.path = mem_strdup(path), .fd = fd, .end = end};
+    f->items[0] = (struct journal_file){
+        .path = mem_strdup(path), .journal = mem_strdup(path), .fd = fd, .end = end};
 }
 
 /* Adds a file that rotation has renamed and perhaps compressed. While gzip is at work, the file
  * exists twice, and only the uncompressed one is whole. It may be deleted at any moment. */
-static int add_rotated(struct journal_files *f, const char *plain, struct err *e)
+static int add_rotated(struct journal_files *f, const char *journal, const char *plain,
+                       struct err *e)
 {
     LOCAL_STRBUF packed = {0};
     int rc = -1;
 
     if (access(plain, F_OK) == 0)
-        rc = add(f, plain, e);
+        rc = add(f, journal, plain, e);
     if (rc < 0 && access(plain, F_OK) < 0) {
         *e = (struct err){0};
         strbuf_addf(&packed, "%s%s", plain, gzip_end);
-        rc = add(f, strbuf_text(&packed), e);
+        rc = add(f, journal, strbuf_text(&packed), e);
     }
     return rc;
 }
@@ -68,6 +74,7 @@ static int add_rotated(struct journal_files *f, const char *plain, struct err *e
 /* What journal_files_add has come to. */
 struct adding {
     struct journal_files *files;
+    const char *journal;
     struct err *e;
     int rc;
 };
@@ -77,7 +84,7 @@ static void add_older(void *ctx, const char *path, const char *packing)
     struct adding *a = ctx;
 
     if (a->rc == 0 && (!*packing || strcmp(packing, gzip_end) == 0))
-        a->rc = add_rotated(a->files, path, a->e);
+        a->rc = add_rotated(a->files, a->journal, path, a->e);
     else if (a->rc == 0)
         strbuf_addf(&a->files->problems,
                     "monitor: %s%s: is compressed and left out; unpack it first\n", path, packing);
@@ -87,7 +94,8 @@ static void add_older(void *ctx, const char *path, const char *packing)
 int journal_files_add(struct journal_files *f, const char *journal, struct err *e)
 {
     bool is_missing = access(journal, F_OK) < 0 && state_file_exists(journal);
-    struct adding a = {.files = f, .e = e, .rc = is_missing ? 0 : add(f, journal, e)};
+    struct adding a = {
+        .files = f, .journal = journal, .e = e, .rc = is_missing ? 0 : add(f, journal, journal, e)};
 
     if (a.rc == 0 && rotation_search(journal, add_older, &a) < 0)
         return err_set(e, ERR_RUNTIME, "folder of %s: %s", journal, strerror(errno));
@@ -99,11 +107,20 @@ static void close_file(struct journal_file *file)
     if (file->fd >= 0)
         close(file->fd);
     strbuf_release(&file->head);
+    free(file->journal);
     free(file->path);
+}
+
+static void end_tour(struct journal_files *f)
+{
+    if (f->tour)
+        f->guide->end(f->tour);
+    f->tour = NULL;
 }
 
 void journal_files_release(struct journal_files *f)
 {
+    end_tour(f);
     line_file_close(f->text);
     for (size_t i = 0; i < f->count; i++)
         close_file(&f->items[i]);
@@ -149,7 +166,6 @@ void journal_files_sort(struct journal_files *f, const char *journal, int64_t si
         file->first_ms = journal_line_time(strbuf_text(&file->head), file->head.len);
         file->is_journal = journal && strcmp(file->path, journal) == 0;
         line_file_close(text);
-        lseek(file->fd, 0, SEEK_SET);
     }
     if (f->count)
         qsort(f->items, f->count, sizeof(*f->items), compare);
@@ -212,30 +228,67 @@ static void pass_last_line(const struct journal_files *f, const struct tail_sink
         sink->line(sink->self, &line);
 }
 
+/* Goes to the next part that the guide names. Returns false if the file has no more. Where the
+ * guide fails, the rest of the file is read. */
+static bool follow_guide(struct journal_files *f)
+{
+    struct journal_part part;
+    int rc = f->guide->next(f->tour, f->keys, &part);
+    bool must_jump = rc > 0 && part.from->offset != f->offset;
+
+    f->has_skipped |= rc == 0 || must_jump;
+    if (rc == 0)
+        return false;
+    if (rc < 0 || part.from->offset < f->offset ||
+        (must_jump && line_file_seek(f->text, part.from) < 0)) {
+        end_tour(f);
+        return true;
+    }
+    f->offset = part.from->offset;
+    f->part_end = part.to;
+    return true;
+}
+
+/* Returns 1, 0 if the file has ended, or -1 with `e`. */
+static int read_block(struct journal_files *f, const struct tail_sink *sink, struct err *e)
+{
+    const struct journal_file *file = &f->items[f->at];
+    int64_t max = BLOCK;
+    int rc;
+
+    if (f->tour && f->offset >= f->part_end && !follow_guide(f))
+        return 0;
+    if (f->tour && f->part_end > f->text->end)
+        max = MIN(max, f->part_end - f->text->end);
+    if (file->end)
+        max = MIN(max, file->end - line_file_position(f->text));
+    rc = max > 0 ? line_file_read(f->text, (size_t)max, e) : 0;
+    pass_lines(f, sink);
+    if (rc == 0 && !file->end)
+        pass_last_line(f, sink);
+    return rc;
+}
+
 bool journal_files_read(struct journal_files *f, const struct tail_sink *sink)
 {
     struct journal_file *file = &f->items[f->at];
-    int64_t max = BLOCK;
     struct err e = {0};
     int rc;
 
     if (f->at == f->count)
         return false;
     if (!f->text) {
+        f->tour = f->guide ? f->guide->begin(f->guide->self, file) : NULL;
         f->text = line_file_open(file->fd);
-        f->offset = 0;
+        f->offset = f->part_end = 0;
         file->fd = -1;
     }
-    if (file->end && file->end - line_file_position(f->text) < max)
-        max = file->end - line_file_position(f->text);
-    rc = max > 0 ? line_file_read(f->text, (size_t)max, &e) : 0;
-    pass_lines(f, sink);
+    rc = read_block(f, sink, &e);
     if (rc > 0)
         return true;
     if (rc < 0)
         strbuf_addf(&f->problems, "monitor: %s: %s\n", file->path, e.text);
-    else if (!file->end)
-        pass_last_line(f, sink);
+    end_tour(f);
     line_file_close(f->text);
     f->text = NULL;
     return ++f->at < f->count;

@@ -1,3 +1,10 @@
+/* A search makes one pass through the files, and a second one in three cases:
+ *
+ *   - It lists refusals. What became of a refused order may be in an earlier file.
+ *   - It has found orders of a customer. Not all their events name the customer, and those before
+ *     the first one that does were passed over.
+ *   - It has found nothing, and has skipped parts of the files. Similar ids may be in these. */
+
 #include "monitor/read/order_search.h"
 
 #include <inttypes.h>
@@ -11,6 +18,7 @@
 #include "base/mem.h"
 #include "base/standard.h"
 #include "base/stop.h"
+#include "base/text_find.h"
 #include "base/utf8.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/story_report.h"
@@ -46,6 +54,8 @@ static int open_files(struct order_search *s, struct err *e)
     if (trackers_open_files(s->trackers, "search for orders", &s->files, e) < 0)
         return -1;
     journal_files_sort(&s->files, NULL, 0);
+    s->files.guide = s->trackers->guide;
+    s->files.keys = &s->keys;
     return 0;
 }
 
@@ -53,6 +63,7 @@ int order_search_begin(struct order_search *s, const struct trackers *t, const c
                        int64_t since_ms, struct err *e)
 {
     *s = (struct order_search){.trackers = t};
+    search_keys_reset(&s->keys);
     if (id) {
         story_init(&s->story, id, t->order_table);
         story_init(&s->customer, id, t->order_table);
@@ -61,9 +72,16 @@ int order_search_begin(struct order_search *s, const struct trackers *t, const c
         s->customer.is_customer = true;
         s->story.services = s->customer.services = t->services;
         s->story.since_ms = s->customer.since_ms = since_ms;
+        s->story.fields = s->customer.fields = t->fields;
+        similar_ids_init(&s->similar, s->story.id);
+        search_keys_ask_id(&s->keys, s->story.id);
+        search_keys_ask_field(&s->keys, s->story.id);
     } else {
         s->refused = refused_new(since_ms);
         s->unconfirmed.since_ms = since_ms;
+        s->keys.wants_refusals = true;
+        s->keys.refusals_since_ms = since_ms;
+        search_keys_reset(&s->later_keys);
     }
     return open_files(s, e);
 }
@@ -75,6 +93,9 @@ void order_search_release(struct order_search *s)
     story_release(&s->customer);
     refused_free(s->refused);
     unconfirmed_release(&s->unconfirmed);
+    similar_ids_release(&s->similar);
+    search_keys_release(&s->keys);
+    search_keys_release(&s->later_keys);
     free(s->needle);
     *s = (struct order_search){0};
 }
@@ -90,64 +111,66 @@ static bool parse(struct order_search *s, const struct tail_line *line, struct j
     return is_read;
 }
 
-void order_search_line(void *self, const struct tail_line *line)
-{
-    struct order_search *s = self;
-    struct journal_line parsed;
-    bool has_id = s->needle && memmem(line->text, line->len, s->needle, s->needle_len);
-
-    if (s->refused && parse(s, line, &parsed)) {
-        refused_add(s->refused, &parsed);
-        unconfirmed_add(&s->unconfirmed, &parsed);
-    }
-    if (has_id && parse(s, line, &parsed))
-        story_add(&s->story, line->text, line->len);
-    if (has_id || s->customer.count)
-        story_add(&s->customer, line->text, line->len);
-}
-
-static void add_similar(struct order_search *s, const char *id, bool is_customer)
-{
-    int meaning = story_means(s->story.id, id);
-
-    if (strcmp(id, s->story.id) == 0) { /* the first pass has left its events out */
-        s->is_older = s->story.since_ms > 0;
-        return;
-    }
-    if (meaning == 0 || meaning < s->meaning)
-        return;
-    if (meaning > s->meaning)
-        s->similar_count = 0;
-    s->meaning = meaning;
-    for (int i = 0; i < s->similar_count; i++)
-        if (strcmp(s->similar[i].id, id) == 0)
-            return;
-    if (s->similar_count == ORDER_SEARCH_SIMILAR)
-        return;
-    utf8_copy(s->similar[s->similar_count].id, ORDER_ID_SIZE, id);
-    s->similar[s->similar_count++].is_customer = is_customer;
-}
-
-static void on_other_line(void *self, const struct tail_line *line)
-{
-    struct order_search *s = self;
-    struct journal_line parsed;
-    struct journal_order order;
-    char id[ORDER_ID_SIZE];
-
-    if (!parse(s, line, &parsed))
-        return;
-    if (journal_line_id(&parsed, id))
-        add_similar(s, id, false);
-    journal_line_order(&parsed, &order);
-    add_similar(s, order.customer, true);
-    if (strpbrk(order.customer, "0123456789") && !strchr(order.customer, '@'))
-        memcpy(s->example, order.customer, sizeof(order.customer));
-}
-
 static bool has_found(const struct order_search *s)
 {
     return s->refused || s->story.count + s->customer.count > 0;
+}
+
+/* True if the id is in the journals, but only before `since_ms`. */
+static bool is_older(const struct order_search *s)
+{
+    return s->similar.has_same && s->story.since_ms > 0;
+}
+
+static void add_to_refusals(struct order_search *s, const struct tail_line *line)
+{
+    struct journal_line parsed;
+
+    if (!parse(s, line, &parsed))
+        return;
+    refused_add(s->refused, &parsed);
+    unconfirmed_add(&s->unconfirmed, &parsed);
+    if (s->passes == 0 && search_keys_is_refusal(&parsed) &&
+        parsed.timestamp_ms >= s->keys.refusals_since_ms)
+        search_keys_ask_same(&s->later_keys, &parsed);
+}
+
+/* Returns true if the line may contain the id. */
+static bool add_to_stories(struct order_search *s, const struct tail_line *line)
+{
+    bool has_id = text_find(line->text, line->len, s->needle, s->needle_len);
+    const char *new_order = NULL;
+    struct journal_line parsed;
+
+    if (has_id && parse(s, line, &parsed))
+        story_add(&s->story, line->text, line->len);
+    if (has_id || s->customer.count)
+        new_order = story_add(&s->customer, line->text, line->len);
+    if (new_order)
+        search_keys_ask_id(&s->keys, new_order);
+    return has_id;
+}
+
+void order_search_line(void *self, const struct tail_line *line)
+{
+    struct order_search *s = self;
+
+    if (s->refused)
+        add_to_refusals(s, line);
+    else if (s->needle)
+        add_to_stories(s, line);
+}
+
+/* Takes a line of a pass in which nothing was found so far. The more similar ids there are, the
+ * fewer lines can still matter. */
+static void on_line_of_unknown(void *self, const struct tail_line *line)
+{
+    struct order_search *s = self;
+    bool has_id = add_to_stories(s, line);
+
+    if (!has_found(s) && similar_ids_add(&s->similar, line->text, line->len, has_id) &&
+        s->passes > 0)
+        search_keys_ask_similar(&s->keys, &s->similar);
 }
 
 /* Begins again with the only similar id. The new search takes no further one. */
@@ -161,31 +184,48 @@ static bool take_similar(struct order_search *s)
     int rc;
 
     utf8_copy(typed, sizeof(typed), s->story.id);
-    memcpy(id, s->similar[0].id, sizeof(id));
+    memcpy(id, s->similar.items[0].id, sizeof(id));
     order_search_release(s);
     rc = order_search_begin(s, t, id, since_ms, &e);
     memcpy(s->typed, typed, sizeof(typed));
     return rc == 0;
 }
 
-/* Returns true if there is something else to search for. What became of refused orders may be in an
- * earlier file. Not all events of a customer's orders name the customer: those before the first one
- * that does are found when all files are read again. If nothing was found, other ids are. */
+/* Returns false if no second pass is needed. */
+static bool prepare_second_pass(struct order_search *s)
+{
+    if (s->refused) {
+        search_keys_release(&s->keys);
+        s->keys = s->later_keys;
+        s->later_keys = (struct search_keys){0};
+        return true;
+    }
+    if (has_found(s))
+        return s->customer.count > 0 && !s->customer.is_full;
+    if (!s->files.has_skipped)
+        return false;
+    similar_ids_release(&s->similar);
+    similar_ids_init(&s->similar, s->story.id);
+    search_keys_ask_similar(&s->keys, &s->similar);
+    return true;
+}
+
+/* Returns true if there is something else to search for. */
 static bool search_again(struct order_search *s)
 {
     struct err e = {0};
 
-    if (s->passes++ == 0 && (s->customer.count || !s->story.count) && !s->customer.is_full)
+    if (s->passes++ == 0 && prepare_second_pass(s))
         return open_files(s, &e) == 0;
-    if (s->is_older) /* it is the id that was meant */
-        s->similar_count = 0;
-    return !has_found(s) && s->takes_similar && s->similar_count == 1 && take_similar(s);
+    if (is_older(s)) /* it is the id that was meant */
+        s->similar.count = 0;
+    return !has_found(s) && s->takes_similar && s->similar.count == 1 && take_similar(s);
 }
 
 bool order_search_turn(struct order_search *s)
 {
-    const struct tail_sink sink = {
-        .line = s->passes == 0 || has_found(s) ? order_search_line : on_other_line, .self = s};
+    const struct tail_sink sink = {.line = has_found(s) ? order_search_line : on_line_of_unknown,
+                                   .self = s};
 
     return journal_files_poll(&s->files, s->trackers->clock, &sink) || search_again(s);
 }
@@ -202,9 +242,9 @@ int order_search_percent(const struct order_search *s)
 
 static void add_similar_ids(const struct order_search *s, struct strbuf *out)
 {
-    for (int i = 0; i < s->similar_count; i++) {
+    for (int i = 0; i < s->similar.count; i++) {
         strbuf_adds(out, i ? ", " : "; similar: ");
-        printable_add(out, s->similar[i].id, strlen(s->similar[i].id), SIZE_MAX);
+        printable_add(out, s->similar.items[i].id, strlen(s->similar.items[i].id), SIZE_MAX);
     }
 }
 
@@ -221,10 +261,12 @@ static void add_older(const struct order_search *s, struct strbuf *out)
 /* Who has only a name must not read that there is no such customer. */
 static void add_none(const struct order_search *s, struct strbuf *out)
 {
-    bool has_example = !s->similar_count && *s->example;
+    const struct field_list *fields = s->story.fields;
+    bool has_fields = fields && fields->count > 0;
+    bool has_example = !s->similar.count && *s->similar.example;
     bool is_name = has_example && (strchr(s->story.id, '@') || !strpbrk(s->story.id, "0123456789"));
 
-    if (s->is_older) {
+    if (is_older(s)) {
         add_older(s, out);
         return;
     }
@@ -233,9 +275,12 @@ static void add_none(const struct order_search *s, struct strbuf *out)
     strbuf_adds(out, " is known");
     if (has_example) {
         strbuf_adds(out, ". Customers are found by their number, as ");
-        printable_add(out, s->example, strlen(s->example), SIZE_MAX);
-        strbuf_adds(out, ", not by name or e-mail address.");
+        printable_add(out, s->similar.example, strlen(s->similar.example), SIZE_MAX);
+        strbuf_adds(out, has_fields ? "." : ", not by name or e-mail address.");
     }
+    for (size_t i = 0; has_example && has_fields && i < fields->count; i++)
+        strbuf_addf(out, "%s%s%s", i ? ", " : " Also searched: ", fields->items[i].name,
+                    i + 1 == fields->count ? "." : "");
     add_similar_ids(s, out);
 }
 
@@ -266,16 +311,16 @@ void order_search_object(struct order_search *s, struct strbuf *out)
     json_begin_object(&w, NULL);
     json_string(&w, "id", s->story.id);
     json_string(&w, "text", strbuf_text(&text));
-    json_bool(&w, "is_whole", s->similar_count < ORDER_SEARCH_SIMILAR);
+    json_bool(&w, "is_whole", s->similar.count < SIMILAR_IDS_MAX);
     json_begin_array(&w, "similar");
-    for (int i = 0; i < s->similar_count; i++) {
+    for (int i = 0; i < s->similar.count; i++) {
         struct listed_order order;
 
         json_begin_object(&w, NULL);
-        json_string(&w, "id", s->similar[i].id);
-        json_bool(&w, "is_customer", s->similar[i].is_customer);
-        if (!s->similar[i].is_customer &&
-            order_table_find(s->story.order_table, s->similar[i].id, &order)) {
+        json_string(&w, "id", s->similar.items[i].id);
+        json_bool(&w, "is_customer", s->similar.items[i].is_customer);
+        if (!s->similar.items[i].is_customer &&
+            order_table_find(s->story.order_table, s->similar.items[i].id, &order)) {
             json_string(&w, "status", order.status->name);
             json_time(&w, "since", order.since_ms);
         }
@@ -308,9 +353,12 @@ static int report_none(const struct order_search *s, const char *id, struct err 
 {
     LOCAL_STRBUF files = {0};
 
+    if (s->customer.field)
+        return err_set(e, ERR_RUNTIME, "%s is no order, but a value of the field %s", id,
+                       s->customer.field);
     if (s->customer.count > 0)
         return err_set(e, ERR_RUNTIME, "%s is no order, but the id of a customer", id);
-    if (s->is_older) {
+    if (is_older(s)) {
         add_older(s, &files);
         return err_set(e, ERR_RUNTIME, "%s", strbuf_text(&files));
     }
@@ -331,7 +379,7 @@ int order_search_run(const struct trackers *t, const char *id, bool as_json, str
     if (status == 0 && s.refused)
         refused_keep_orders(s.refused);
     while (status == 0 && stop_count() == 0 && order_search_turn(&s) &&
-           !(as_json && id && s.passes))
+           !(as_json && id && s.passes && has_found(&s)))
         ;
     if (status == 0 && stop_count() > 0)
         status = stop_early_status();
@@ -340,6 +388,8 @@ int order_search_run(const struct trackers *t, const char *id, bool as_json, str
     else if (status == 0)
         status = print(&s, as_json, e);
     fputs(strbuf_text(&s.files.problems), stderr);
+    if (!has_found(&s))
+        s.unread = MAX(s.unread, s.similar.unread);
     if (s.unread > 0)
         fprintf(stderr,
                 "monitor: at least %" PRIu64

@@ -192,13 +192,14 @@ static void add_passed(struct strbuf *out, const struct health *h)
     }
 }
 
-/* An alarm goes to a pager, so it has only the notes that may explain it. */
+/* An alarm goes to a pager, so it has only the notes that may explain it. Only /health has
+ * the progress, and says it in any case. */
 static void add_notes(struct strbuf *out, const struct health *h)
 {
     for (int i = 0; i < h->notes.count; i++) {
         const struct note *note = &h->notes.items[i];
 
-        if (h->level != LEVEL_OK && !note_rules[note->kind].is_doubt)
+        if (h->level != LEVEL_OK && !note_rules[note->kind].is_doubt && note->kind != NOTE_PROGRESS)
             continue;
         strbuf_adds(out, ". Note: ");
         printable_add(out, note->text, strlen(note->text), SIZE_MAX);

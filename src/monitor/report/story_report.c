@@ -172,12 +172,38 @@ static bool has_unconfirmed(const struct story *s)
     return false;
 }
 
+static bool shows_fields(const struct story *s)
+{
+    return !s->is_customer && s->fields && s->fields->count > 0;
+}
+
+/* Appends a line with the fields of monitor.fields, if any of them has a value. */
+static void add_fields(struct strbuf *out, const struct story *s, const struct story_part *p)
+{
+    LOCAL_STRBUF line = {0};
+    struct line_fields found;
+
+    story_fields(s, p, &found);
+    for (size_t i = 0; i < s->fields->count; i++)
+        if (*found.values[i])
+            strbuf_addf(&line, "%s%s %s", line.len ? GAP : "", s->fields->items[i].name,
+                        found.values[i]);
+    if (line.len == 0)
+        return;
+    printable_add(out, line.data, line.len, SIZE_MAX);
+    strbuf_addc(out, '\n');
+}
+
 static void add_title(struct strbuf *out, const struct story *s, const struct story_part *p,
                       int (*offset_at)(int64_t ms))
 {
     LOCAL_STRBUF title = {0};
 
-    strbuf_addf(&title, "%s %s", s->is_customer ? "customer" : "order", s->id);
+    strbuf_addf(&title, "%s %s",
+                s->field         ? s->field
+                : s->is_customer ? "customer"
+                                 : "order",
+                s->id);
     if (!s->is_customer && p->with_customer.customer[0])
         strbuf_addf(&title, GAP "customer %s", p->with_customer.customer);
     if (!s->is_customer && p->with_total.has_total)
@@ -222,6 +248,8 @@ void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *ou
     struct journey j;
 
     add_title(out, s, parts, offset_at);
+    if (shows_fields(s))
+        add_fields(out, s, parts);
     if (!s->is_customer && story_is_traced(s)) {
         journey_take(&j, s, parts);
         journey_text(&j, services_last(s->services)->now_ms, offset_at, out);
@@ -279,6 +307,23 @@ static void put_total(struct json_writer *w, const struct journal_order *order)
 {
     json_number(w, "total", order->has_total ? order->total : (double)NAN, 2);
     json_string(w, "currency", order->currency);
+}
+
+static void put_fields(struct json_writer *w, const struct story *s, const struct story_part *p)
+{
+    struct line_fields found;
+
+    story_fields(s, p, &found);
+    json_begin_array(w, "fields");
+    for (size_t i = 0; i < s->fields->count; i++) {
+        if (!*found.values[i])
+            continue;
+        json_begin_object(w, NULL);
+        json_string(w, "name", s->fields->items[i].name);
+        json_string(w, "value", found.values[i]);
+        json_end_object(w);
+    }
+    json_end_array(w);
 }
 
 static void put_event(struct json_writer *w, const struct story *s, const struct story_part *p,
@@ -348,6 +393,10 @@ void story_object(struct story *s, struct story *customer, int64_t now_ms, struc
         json_string(&w, "customer", parts->with_customer.customer);
         put_total(&w, &parts->with_total);
     }
+    if (shows_fields(s))
+        put_fields(&w, s, parts);
+    if (s->field)
+        json_string(&w, "field", s->field);
     json_bool(&w, "is_whole", !s->is_full);
     json_begin_array(&w, "events");
     for (size_t k = 0; k < count; k++)

@@ -8,6 +8,7 @@
 
 #define MAX_SEARCHES 64
 #define HOUR_MS      INT64_C(3600000)
+#define AT_ONCE_MS   150
 #define FORGET_MS    15000 /* an open page asks every five seconds */
 
 /* Takes the search at this place out of the list. */
@@ -41,6 +42,20 @@ static bool make_room(struct searches *all)
     return oldest != NULL;
 }
 
+/* Searches for 20 ms. */
+static void continue_search(const struct trackers *t, struct search *s)
+{
+    const char *id = *s->id ? s->id : NULL;
+    int64_t since_ms = id ? t->since_ms : clock_wall_ms(t->clock) - 24 * HOUR_MS;
+
+    if (!s->orders.trackers && order_search_begin(&s->orders, t, id, since_ms, &s->e) < 0)
+        s->is_done = true;
+    else
+        s->is_done = !order_search_turn(&s->orders);
+    if (s->is_done && !id) /* the list itself cannot say what it lacks */
+        fputs(strbuf_text(&s->orders.files.problems), stderr);
+}
+
 struct search *searches_ask(struct searches *all, const char *id)
 {
     int64_t now = clock_mono_ms(all->trackers->clock);
@@ -55,21 +70,12 @@ struct search *searches_ask(struct searches *all, const char *id)
         *at = mem_alloc(sizeof(**at));
         (*at)->id = mem_strdup(id);
         (*at)->from_ms = now;
+        while (!(*at)->is_done && clock_mono_ms(all->trackers->clock) < now + AT_ONCE_MS)
+            continue_search(all->trackers, *at);
     }
     /* A search that has failed is dropped, so the next request tries again. */
     (*at)->to_ms = (*at)->e.kind ? 0 : now + (*id ? FORGET_MS : HOUR_MS);
     return *at;
-}
-
-static bool continue_search(const struct trackers *t, struct search *s)
-{
-    const char *id = *s->id ? s->id : NULL;
-
-    if (!s->orders.trackers &&
-        order_search_begin(&s->orders, t, id,
-                           id ? t->since_ms : clock_wall_ms(t->clock) - 24 * HOUR_MS, &s->e) < 0)
-        return false;
-    return order_search_turn(&s->orders);
 }
 
 bool searches_turn(struct searches *all)
@@ -85,9 +91,7 @@ bool searches_turn(struct searches *all)
             continue;
         }
         if (!s->is_done) {
-            s->is_done = !continue_search(all->trackers, s);
-            if (s->is_done && !*s->id) /* the list itself cannot say what it lacks */
-                fputs(strbuf_text(&s->orders.files.problems), stderr);
+            continue_search(all->trackers, s);
             return true;
         }
         at = &s->next;

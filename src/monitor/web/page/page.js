@@ -408,6 +408,7 @@ function storyOf(story) {
     ...(isHeldUp(story) ? helper() : []),
     element('p', 'soft', ...(story.customer ? ['customer ', orderLink(story.customer), ', '] : []),
       money(story.total, story.currency)),
+    ...(story.fields || []).map((f) => element('p', 'soft', `${f.name}: `, orderLink(f.value))),
     element('ol', '', ...(story.dead_letters || []).map(strayLetter),
       ...events.map((e, i) => storyEvent(e, events[i - 1]))),
     ...(customer ? customerTable(customer) : [])];
@@ -421,10 +422,10 @@ function statusOf(order) {
 }
 
 // The orders of a customer, the newest first. Guests may be one customer with thousands of them.
-function customerTable({ id, events }) {
+function customerTable({ id, field, events }) {
   const newest = events.slice(-ROWS_MAX).reverse();
   const rest = events.length > ROWS_MAX ? `, the newest ${ROWS_MAX}` : '';
-  return [element('h2', '', `Customer ${id}: ${plural(events.length, 'order')}${rest}`),
+  return [element('h2', '', `${field || 'Customer'} ${id}: ${plural(events.length, 'order')}${rest}`),
     element('table', 'list', row('', [['Order'], ['Status'], ['Since'], ['Waits', 'number'], ['Value', 'number']], '', 'th'),
       ...newest.map((o) => row(o.id, [
         [orderLink(o.id)],

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "monitor/orders/story.h"
+#include "monitor/orders/typed_id.h"
 #include "monitor/report/story_report.h"
 #include "support/test.h"
 
@@ -46,10 +47,16 @@ TEST(an_order_is_found_by_its_number_as_people_copy_it)
         {"SO-1", "", 0},
     };
 
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
-        if (story_means(cases[i].typed, cases[i].id) != cases[i].expected)
-            fail_msg("\"%s\" for %s: %d", cases[i].typed, cases[i].id,
-                     story_means(cases[i].typed, cases[i].id));
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct typed_id typed;
+        int meaning;
+
+        typed_id_init(&typed, cases[i].typed);
+        meaning = (int)typed_id_means(&typed, cases[i].id);
+        typed_id_release(&typed);
+        if (meaning != cases[i].expected)
+            fail_msg("\"%s\" for %s: %d", cases[i].typed, cases[i].id, meaning);
+    }
 }
 
 #define FIVE_PM INT64_C(1795366800000)

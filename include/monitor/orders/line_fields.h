@@ -1,0 +1,20 @@
+#pragma once
+
+#include "base/field_list.h"
+#include "record/journal_line.h"
+
+/* The values that a journal line has for the fields of monitor.fields. They are taken from the
+ * decoded order, or else from the message as it was received. Pure. */
+
+struct line_fields {
+    /* In the order of the list. "" unless the message has a string or a number there. */
+    char values[FIELD_LIST_MAX][ORDER_ID_SIZE];
+};
+
+void line_fields_read(struct line_fields *out, const struct field_list *fields,
+                      const struct journal_line *line);
+
+/* Returns the name of the first field that has this value, or NULL. People write e-mail addresses
+ * in capitals or not, so the case of ASCII letters does not matter. `fields` may be NULL. */
+const char *line_fields_find(const struct field_list *fields, const struct journal_line *line,
+                             const char *value);

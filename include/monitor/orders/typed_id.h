@@ -1,0 +1,46 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "record/journal_line.h"
+
+/* What somebody has typed to find an order or a customer, and which ids they may mean by it. Pure.
+ */
+
+/* The letters and digits of an id, in lower case and without the zeros before a number. */
+struct simple_id {
+    char text[ORDER_ID_SIZE];
+    size_t len;
+};
+
+void simple_id_make(struct simple_id *out, const char *id, size_t len);
+
+/* People leave out the letters of CUST-11579, and the year of 2026-0118. So each part of an id that
+ * begins with a number and goes on to the end is an ending. Writes the next one, and returns false
+ * if there is none. `*rest` begins as the id. */
+bool simple_id_next_ending(struct simple_id *out, const char **rest);
+
+/* One way to read what was typed. */
+struct id_reading {
+    struct simple_id id;
+    bool may_be_ending;
+};
+
+struct typed_id {
+    /* First the whole text; then the words that may be an id, if it is a sentence or an address.
+     * There are none if it has no letter and no digit. */
+    struct id_reading *readings;
+    size_t count;
+};
+
+void typed_id_init(struct typed_id *t, const char *typed);
+void typed_id_release(struct typed_id *t);
+
+enum id_meaning {
+    ID_NOT_MEANT,
+    ID_BEGUN, /* the id begins with what was typed */
+    ID_MEANT, /* one of the readings is the id, or an ending of it */
+};
+
+enum id_meaning typed_id_means(const struct typed_id *t, const char *id);

@@ -1,0 +1,68 @@
+#include "monitor/orders/line_fields.h"
+
+#include <string.h>
+
+#include "base/strbuf.h"
+#include "base/text_find.h"
+
+/* Returns the member or element that one step of the path names; of kind JSON_NONE without one. */
+static struct scan_value descend(const struct scan_value *parent, const struct json_path *path,
+                                 const struct json_step *step)
+{
+    struct scan s;
+    struct scan_value key;
+    struct scan_value value;
+    char name[JSON_PATH_MAX_BYTES + 2];
+
+    if (parent->kind != JSON_OBJECT && parent->kind != JSON_ARRAY)
+        return (struct scan_value){0};
+    if (scan_begin(&s, parent->text, parent->len) < 0)
+        return (struct scan_value){0};
+    for (int32_t i = 0; scan_next(&s, &key, &value) == 1; i++) {
+        if (key.kind == JSON_NONE && i == step->index)
+            return value;
+        if (key.kind != JSON_NONE && scan_text(&key, name, sizeof(name)) == step->len &&
+            memcmp(name, path->names + step->at, step->len) == 0)
+            return value;
+    }
+    return (struct scan_value){0};
+}
+
+void line_fields_read(struct line_fields *out, const struct field_list *fields,
+                      const struct journal_line *line)
+{
+    struct scan_value message = line->order;
+    LOCAL_STRBUF raw = {0};
+
+    if (fields->count > 0 && message.kind == JSON_NONE && line->raw.kind == JSON_STRING) {
+        strbuf_reserve(&raw, line->raw.len);
+        raw.len = scan_text(&line->raw, raw.data, line->raw.len + 1);
+        message = (struct scan_value){.kind = JSON_OBJECT, .text = raw.data, .len = raw.len};
+    }
+    for (size_t i = 0; i < fields->count; i++) {
+        const struct json_path *path = &fields->items[i].path;
+        struct scan_value value = message;
+        char text[ORDER_ID_SIZE] = "";
+
+        for (size_t k = 0; k < path->count; k++)
+            value = descend(&value, path, &path->steps[k]);
+        if (value.kind == JSON_STRING || value.kind == JSON_NUMBER)
+            scan_text(&value, text, sizeof(text));
+        order_id_copy(out->values[i], text); /* as what somebody types: without blanks around it */
+    }
+}
+
+const char *line_fields_find(const struct field_list *fields, const struct journal_line *line,
+                             const char *value)
+{
+    size_t len = strlen(value);
+    struct line_fields found;
+
+    if (!fields || len == 0)
+        return NULL;
+    line_fields_read(&found, fields, line);
+    for (size_t i = 0; i < fields->count; i++)
+        if (strlen(found.values[i]) == len && text_find(found.values[i], len, value, len))
+            return fields->items[i].name;
+    return NULL;
+}

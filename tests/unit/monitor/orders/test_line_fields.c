@@ -1,0 +1,60 @@
+#include <string.h>
+
+#include "base/strbuf.h"
+#include "monitor/orders/line_fields.h"
+#include "support/test.h"
+
+#define FIELDS "E-mail = customer.email, Parcel number=$.parcels[1].code"
+
+static struct line_fields read_from(const char *members)
+{
+    LOCAL_STRBUF text = {0};
+    struct field_list fields;
+    struct journal_line line;
+    struct line_fields found;
+
+    strbuf_addf(&text,
+                "{\"timestamp\":\"2026-12-20T22:00:00.000Z\",\"event_type\":\"message.received\","
+                "\"kafka_partition\":0,\"kafka_offset\":1%s}",
+                members);
+    assert_true(field_list_parse(&fields, FIELDS));
+    assert_int_equal(journal_line_parse(&line, text.data, text.len), 0);
+    line_fields_read(&found, &fields, &line);
+    return found;
+}
+
+TEST(values_come_from_the_decoded_order_or_from_the_message)
+{
+    static const struct {
+        const char *members, *email, *parcel;
+    } cases[] = {
+        {",\"order_full\":{\"customer\":{\"email\":\" a@b \"},\"parcels\":[{},{\"code\":17}]}",
+         "a@b", "17"},
+        {",\"raw_message\":\"{\\\"customer\\\": {\\\"email\\\": \\\"\\\\u00e4@b\\\"}}\"",
+         "\u00e4@b", ""},
+        {",\"order_full\":{\"customer\":{\"email\":{\"a\":1}},\"parcels\":\"none\"}", "", ""},
+        {",\"raw_message\":\"AAEC\",\"raw_encoding\":\"base64\"", "", ""},
+        {",\"raw_message\":\"\"", "", ""},
+        {"", "", ""},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct line_fields found = read_from(cases[i].members);
+
+        assert_string_equal(found.values[0], cases[i].email);
+        assert_string_equal(found.values[1], cases[i].parcel);
+    }
+}
+
+TEST(each_field_needs_a_name_and_a_path)
+{
+    static const char *const wrong[] = {
+        "customer.email", "=a", "a=", "a=b..c", "a=b,,c=d", "a=a,b=b,c=c,d=d,e=e,f=f,g=g,h=h,i=i"};
+    struct field_list fields;
+
+    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
+        assert_false(field_list_parse(&fields, wrong[i]));
+    assert_true(field_list_parse(&fields, FIELDS));
+    assert_string_equal(fields.items[0].name, "E-mail");
+    assert_string_equal(fields.items[1].name, "Parcel number");
+}
