@@ -3,9 +3,9 @@
 
     bench.py [--rounds N] [--orders N] [--json FILE] [WHAT]...
 
-WHAT: tracker, producer, processing, latency, startup, recovery, memory, idle, trace, monitor; default: all. Starts a
-Kafka of its own and stops it at the end. Contenders take turns, round by round (A B C A B C). Prints tables in Markdown and
-writes all rounds to FILE (default: build/bench.json).
+WHAT: tracker, producer, processing, latency, startup, recovery, memory, idle, trace, monitor, month; default: all. Starts
+a Kafka of its own and stops it at the end. Contenders take turns, round by round (A B C A B C). Prints tables in Markdown
+and writes all rounds to FILE (default: build/bench.json).
 
 The orders are those of `bin/producer --seed 1`, and all consumers find them in memory. All senders use the producer's
 settings of librdkafka; each record has a key and seven headers, about 280 bytes. Columns, medians of all rounds:
@@ -55,7 +55,6 @@ from report import (  # noqa: E402
 
 RUN_SECONDS = 600
 ENDING_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-MONITOR = os.path.join(HERE, "monitor.py")
 
 
 class Bench:
@@ -188,14 +187,11 @@ def bench_producer(bench):
     race(bench, "producer", PRODUCERS)
 
 
-def bench_monitor(bench):
-    """The monitor has a benchmark program of its own."""
-    if not os.path.exists(MONITOR):
-        bench.problem("monitor", "monitor", Missing(f"there is no {os.path.relpath(MONITOR, ROOT)}"))
-        return
-    status = subprocess.run([MONITOR], stdin=subprocess.DEVNULL, check=False).returncode
+def run_own_program(bench: Bench, name: str) -> None:
+    """The parts about the monitor are programs of their own."""
+    status = subprocess.run([os.path.join(HERE, f"{name}.py")], stdin=subprocess.DEVNULL, check=False).returncode
     if status != 0:
-        bench.problem("monitor", "monitor", Failed(f"status {status}"))
+        bench.problem(name, name, Failed(f"status {status}"))
 
 
 # name: function, table (title, columns, the row that others are compared with), whether it needs Kafka
@@ -209,7 +205,8 @@ BENCHES = {
     "memory": (probes.memory, ("resident memory", MEMORY_COLUMNS, None), True),
     "idle": (probes.idle, ("idle", IDLE_COLUMNS, None), True),
     "trace": (tracing.trace, ("catching up", RUN_COLUMNS, tracing.TRACE), True),
-    "monitor": (bench_monitor, None, False),
+    "monitor": (lambda bench: run_own_program(bench, "monitor"), None, False),
+    "month": (lambda bench: run_own_program(bench, "month"), None, False),
 }
 
 
