@@ -48,12 +48,12 @@ struct sample {
     struct sample_origin *origins;
     size_t origin_count;
     /* How many records ... */
-    size_t with_origin;       /* name another topic as their origin */
-    size_t with_failure;      /* do so, and have an error or the headers of a framework */
-    size_t with_error_header; /* have an error in a header */
-    size_t with_schema_id;    /* begin like Avro with the id of a schema, but could not be read */
-    const char *dialect;      /* of the last record with an origin */
-    size_t next_field;        /* to try first: members mostly come in the same order */
+    size_t with_origin;    /* name another topic as their origin */
+    size_t with_failure;   /* do so, and have an error or the headers of a framework */
+    size_t with_error;     /* have an error in a header, or beside a string with the original */
+    size_t with_schema_id; /* begin like Avro with the id of a schema, but could not be read */
+    const char *dialect;   /* of the last record with an origin */
+    size_t next_field;     /* to try first: members mostly come in the same order */
 };
 
 /* Makes room for `capacity` records. Further ones are left out. */

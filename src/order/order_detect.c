@@ -17,6 +17,7 @@
 #define VALUES_MAX  1000 /* records whose values are compared */
 #define PLACES_MAX  5    /* that are named as possible ids */
 #define EXAMPLE_MAX 60   /* bytes */
+#define STATE_SCORE 85   /* of the names status and state, but not type */
 #define SIMILAR     12   /* another path whose score is at most this much lower is named too */
 
 /* A place in the orders where texts or numbers were seen. */
@@ -429,25 +430,42 @@ static bool is_in_cents(const struct order_detect *d, const struct field *total)
     return is_known && !total->has_fraction;
 }
 
-/* Where no name says "status", a value may: reserved, PAYMENT_DECLINED. */
+/* Where no name says "status", the values may. Returns 3 for words that change with each event of
+ * an order, 2 for a name such as parcel.state, 1 for a word such as "reserved", and otherwise 0. */
+static int rank_as_status(const struct order_detect *d, const struct field *f)
+{
+    char label[STATUS_SIZE];
+    size_t len, events;
+
+    if (*f->path != '/' || order_path_is_header(f->path) || strcasestr(f->path, "reason") ||
+        f->count * 10 < d->objects * 9 || strpbrk(f->example, "0123456789") ||
+        (count_again(d, f, NULL) * 2 < f->count && f->count >= 4))
+        return 0;
+    events = d->id ? count_again(d, d->id, NULL) : 0;
+    if (events * 4 > d->objects && count_again(d, d->id, f) * 10 >= events * 9)
+        return 3;
+    status_label(f->example, strlen(f->example), label);
+    len = strlen(label);
+    if (order_names_score(ORDER_PATH_STATUS, strrchr(f->path, '/')) >= STATE_SCORE && len > 3 &&
+        !strcasestr(f->path, "addr"))
+        return 2;
+    return status_is_final(label) || (len >= 5 && strcmp(label + len - 2, "ed") == 0);
+}
+
 static const struct field *find_status_by_value(const struct order_detect *d)
 {
-    for (const struct field *f = d->fields; f < d->fields + d->field_count; f++) {
-        char label[STATUS_SIZE];
-        size_t len, again;
+    const struct field *best = NULL;
+    int best_rank = 0;
 
-        if (*f->path != '/' || order_path_is_header(f->path) || strcasestr(f->path, "reason") ||
-            f->count * 10 < d->objects * 9)
-            continue;
-        status_label(f->example, strlen(f->example), label);
-        len = strlen(label);
-        if (!status_is_final(label) && (len < 5 || strcmp(label + len - 2, "ed") != 0))
-            continue;
-        again = count_again(d, f, NULL);
-        if (!strpbrk(label, "0123456789") && (again * 2 >= f->count || f->count < 4))
-            return f;
+    for (const struct field *f = d->fields; f < d->fields + d->field_count; f++) {
+        int rank = rank_as_status(d, f);
+
+        if (rank > best_rank) {
+            best = f;
+            best_rank = rank;
+        }
     }
-    return NULL;
+    return best;
 }
 
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess)

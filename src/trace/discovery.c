@@ -81,7 +81,7 @@ bool discovery_is_service(const struct discovery *d, const struct found_group *g
 static bool may_have_copies(const struct found_topic *t)
 {
     return topic_name_hint(t->name) != TOPIC_HINT_NONE || is_most(t->sample.with_failure, t) ||
-           is_most(t->sample.with_error_header, t);
+           is_most(t->sample.with_error, t);
 }
 
 int discovery_start_score(const struct found_topic *t)
@@ -177,17 +177,18 @@ const struct sample_field *discovery_choose_id(const struct discovery *d,
     const struct sample *s = &t->sample;
     const struct sample_field *status = status_path ? sample_find(s, status_path, false) : NULL;
     const struct sample_field *best = by_name;
+    bool says_order = by_name && order_names_has_order_word(by_name->path);
     size_t best_joins = 0;
 
-    if (by_name && (order_names_has_order_word(by_name->path) ||
-                    has_life_cycle(s, by_name, status) || discovery_count_joins(d, t, by_name) > 0))
+    if (by_name && (has_life_cycle(s, by_name, status) || discovery_count_joins(d, t, by_name) > 0))
         return order_ids_widen(s, by_name);
     for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
         size_t joins;
 
-        if (!could_be_id(s, f))
+        /* An order may have a number for people, and an id that the services use. */
+        if (!could_be_id(s, f) || (says_order && order_names_score(ORDER_PATH_ID, f->path) <= 0))
             continue;
-        if (has_life_cycle(s, f, status))
+        if (!says_order && has_life_cycle(s, f, status))
             joins = 1 + discovery_count_joins(d, t, f);
         else
             joins = unique_percent(s, f, NULL) >= 90 ? discovery_count_joins(d, t, f) : 0;
@@ -196,7 +197,7 @@ const struct sample_field *discovery_choose_id(const struct discovery *d,
             best_joins = joins;
         }
     }
-    return best;
+    return best ? order_ids_widen(s, best) : NULL;
 }
 
 /* ---- topics with orders ---- */

@@ -87,7 +87,7 @@ void order_ids_release(struct order_ids *ids)
 struct tally {
     size_t matched;
     size_t distinct;    /* among the matched */
-    size_t consecutive; /* matched integers whose neighbour is an id, too */
+    size_t consecutive; /* integers, matched or not, whose neighbour is an id */
     size_t unknowable;  /* other records from the time of which not all orders are known */
     size_t after;       /* matched records that come after their order's first record */
     size_t before;
@@ -114,13 +114,14 @@ static struct tally count_matches(const struct order_ids *ids, const struct samp
         const struct order_id *id = find_id(ids, f->codes[i]);
         int64_t time_ms = s->records[i].time_ms;
 
+        t.consecutive += sample_code_is_integer(f->codes[i]) &&
+                         (find_id(ids, f->codes[i] + 1) || find_id(ids, f->codes[i] - 1));
         t.unknowable += !id && time_ms < ids->complete_from_ms;
         if (!id)
             continue;
         codes[t.matched] = id->code;
         delays[t.matched++] = time_ms - id->first_ms;
-        t.consecutive += sample_code_is_integer(id->code) &&
-                         (find_id(ids, id->code + 1) || find_id(ids, id->code - 1));
+
         t.after += time_ms - id->first_ms >= -CLOCK_SKEW_MS;
         t.before += time_ms - id->first_ms <= CLOCK_SKEW_MS;
         t.first_ms = time_ms < t.first_ms ? time_ms : t.first_ms;
@@ -145,7 +146,8 @@ static bool keeps_pace(const struct tally *t)
     int64_t span_ms = t->last_ms - t->first_ms;
 
     if (t->distinct < ENOUGH_IDS)
-        return false;
+        return t->distinct >= FEW_IDS && t->after == t->matched &&
+               t->delay_ms + t->spread_ms < span_ms / 100;
     if (t->after * 10 >= t->matched * 9)
         return t->spread_ms < span_ms / 10;
     return t->before * 10 >= t->matched * 9 && t->spread_ms < span_ms / 200;
@@ -211,6 +213,8 @@ static bool is_better(const struct id_match *a, const struct id_match *b)
 {
     if (a->evidence != b->evidence)
         return a->evidence > b->evidence;
+    if (a->field->is_wrapped != b->field->is_wrapped) /* no id_path leads into a string */
+        return b->field->is_wrapped;
     if (a->evidence != MATCH_BY_VALUE &&
         (a->spread_ms * 2 < b->spread_ms || b->spread_ms * 2 < a->spread_ms))
         return a->spread_ms < b->spread_ms;

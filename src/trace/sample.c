@@ -139,6 +139,12 @@ static void note_origin(struct sample *s, const struct copy_facts *facts)
     s->origins[i].count++;
 }
 
+/* An ordinary event may have a reason and the order as an object, but hardly as a string. */
+static bool wraps_as_string(const struct message *m, const struct copy_facts *facts)
+{
+    return facts->wrapped && !memmem(m->value, m->value_len, facts->wrapped, facts->wrapped_len);
+}
+
 void sample_add(struct sample *s, const struct message *m, struct arena *scratch)
 {
     const char *key = order_key_id(m, scratch);
@@ -162,7 +168,8 @@ void sample_add(struct sample *s, const struct message *m, struct arena *scratch
                     true, scratch);
     if (facts.topic && strcmp(facts.topic, m->topic) != 0)
         note_origin(s, &facts);
-    s->with_error_header += facts.error && hand_made_find(m->headers, m->header_count, COPY_ERROR);
+    s->with_error += facts.error && (hand_made_find(m->headers, m->header_count, COPY_ERROR) ||
+                                     wraps_as_string(m, &facts));
     s->count++;
 }
 

@@ -104,6 +104,16 @@ services_are() {
   "$ROOT/bin/tracker" -c public.yaml --print-config >/dev/null
 }
 
+@test "a topic that may not be read is named and left out" {
+  in_own_folder
+  sell secret
+  admin grant ANONYMOUS topic secret.payments describe
+  names_it() {
+    KAFKA_TOPIC=secret.orders "$ROOT/bin/tracker" --discover | grep 'Left out: secret.payments: this user may not READ it'
+  }
+  wait_for names_it
+}
+
 @test "with a registry, a topic of Avro is found beside one of JSON" {
   in_own_folder
   start_registry

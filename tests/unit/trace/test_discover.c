@@ -314,6 +314,46 @@ TEST(ids_that_are_not_consecutive_need_no_other_evidence)
     assert_says("Left out: mails: only 40 of 200 records");
 }
 
+TEST(ids_that_count_in_steps_of_two_match_by_chance_too)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), ORDER, 2 * n - 1, n, n);
+        add("customers", time_of(any(ORDERS)), "{'id':%d}", n);
+    }
+    assert_flow("orders:/orderId");
+}
+
+TEST(a_few_records_are_enough_if_each_follows_its_order_closely)
+{
+    add_orders(ORDERS);
+    for (int n = 40; n <= ORDERS; n += 40) {
+        set_key(add("holds", time_of(n) + any(900), "{}"), n);
+        set_key(add("reviews", time_of(n + any(60)), "{}"), n);
+    }
+    assert_flow("orders:/orderId holds:key");
+}
+
+TEST(of_two_ids_of_an_order_the_one_counts_that_the_services_use)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), "{'id':'u%d','orderNumber':'N%d'}", n, n);
+        add("parcels", time_of(n), "{'for':'u%d','parcel':{'state':'IN_TRANSIT'}}", n);
+    }
+    assert_flow("orders:/id parcels:/for");
+    assert_says("status_path: parcel.state");
+}
+
+TEST(a_word_that_changes_with_each_event_of_an_order_is_its_status)
+{
+    static const char *const steps[] = {"nowe", "oplacone", "wyslane"};
+
+    for (int n = 0; n < ORDERS; n++)
+        add("orders", time_of(n), "{'id':%d,'kanal':'%s','etap':'%s'}", n / 3,
+            n / 3 % 2 ? "web" : "app", steps[n % 3]);
+    assert_flow("orders:/id");
+    assert_says("status_path: etap");
+}
+
 TEST(the_ids_are_read_further_back_than_the_sample)
 {
     add_orders(5000);
@@ -391,6 +431,16 @@ TEST(events_about_failures_and_resent_records_are_no_copies)
     }
     assert_flow("orders:/orderId payments:/orderId mirror:/orderId payment-failed:/orderId "
                 "payment-failed-dlt<payment-failed");
+}
+
+TEST(an_order_as_a_string_beside_an_error_is_a_copy_and_as_an_object_it_is_not)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), "{'orderId':%d,'total':3}", n);
+        add("unloved", time_of(n), "{'error':'no','raw':'{\\'orderId\\':%d,\\'total\\':3}'}", n);
+        add("cancellations", time_of(n), "{'reason':'late','order':{'orderId':%d,'total':3}}", n);
+    }
+    assert_flow("orders:/orderId unloved<orders cancellations:/order/orderId");
 }
 
 TEST(a_running_trace_is_kept_from_a_topic_whose_name_misleads)
