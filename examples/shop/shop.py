@@ -8,7 +8,7 @@
 
 Three things go wrong on purpose. The bank sometimes times out, and payment tries again ten seconds
 later. Some addresses have no postcode, and shipping refuses these orders. mail stops for good
-after its first 25 orders.
+after its first 35 orders.
 
 Usage: shop.py HOST:PORT
 """
@@ -68,8 +68,8 @@ def give_up(record: Message, topic: str, group: str, error: str) -> None:
 
 
 def charge(order: Json) -> None:
-    event = {"status": "paid", "order": {"id": order["orderId"], "amount": order["total"]}, "shipTo": order["address"]}
-    publish(PAYMENTS, order["orderId"], event)
+    paid = {"id": order["orderId"], "amount": order["total"], "currency": order["currency"]}
+    publish(PAYMENTS, order["orderId"], {"status": "paid", "order": paid, "shipTo": order["address"]})
 
 
 def payment(record: Message) -> None:
@@ -180,7 +180,7 @@ def main() -> None:
         threading.Thread(target=serve, args=("payment", ORDERS, payment)),
         threading.Thread(target=serve, args=("payment-retry", RETRIES, payment_again)),
         threading.Thread(target=serve, args=("shipping", PAYMENTS, shipping)),
-        threading.Thread(target=serve, args=("mail", ORDERS, mail, 25)),
+        threading.Thread(target=serve, args=("mail", ORDERS, mail, 35)),
     ]
     for thread in threads:
         thread.start()

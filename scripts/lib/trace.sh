@@ -90,7 +90,7 @@ discover_flow() {
 
 # What the trace may not read, it names and leaves out. So only a tracker that ends makes the start fail.
 start_trace() {
-  local seconds=30
+  local seconds=15
   read_settings
   log=$(setting tracker.log_file)
   [ "$log" != - ] || log=.kafka/run/trace.out
@@ -104,7 +104,8 @@ start_trace() {
   start_program trace bin/tracker --quiet || return 0
   echo "$trace_file" >.kafka/run/trace.settings
   case $(setting app.log_level) in warn | error) seconds=2 ;; esac
-  await_line "$seconds" "$log" "$log_begin" '"event":"tracker.started"' trace || :
+  await_line "$seconds" "$log" "$log_begin" '"caught_up":true' trace ||
+    note "it may still be reading old records; until it has caught up, the monitor shows only a part"
 }
 
 tell_how_to_trace() {

@@ -18,8 +18,8 @@ shows() { # PATTERN OPTION...: the monitor of the shop prints that
   succeeded
   says "3 topics with orders, 3 services, 1 retry topic, 1 dead letter topic"
   cd "$checkout"
-  wait_for shows '*Stuck at shipping*has no postcode*' --order 1007
-  wait_for shows '*"name":"mail"*"members":0*' --services --json
+  shows '*Stuck at shipping*has no postcode*' --order 1007
+  shows '*mail*payment*shipping*has no postcode*' --services
   stop
   succeeded
   nothing_is_left
