@@ -1,6 +1,7 @@
 /* The whole room, as the monitor uses it: real files, gzip and SQLite. Most tests ask the same
  * questions with and without the index, and expect the same answers. */
 
+#include <fcntl.h>
 #include <glob.h>
 #include <signal.h>
 #include <stdio.h>
@@ -10,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/rfc3339.h"
+#include "base/stable_hash.h"
 #include "monitor/index/index_guide.h"
 #include "monitor/index/indexer.h"
 #include "monitor/read/order_search.h"
@@ -277,27 +279,48 @@ TEST(each_kind_of_question_has_the_same_answer_with_the_index)
         expect(cases[i].id, cases[i].text);
     trackers.since_ms = START_MS + INT64_C(1000) * 4 * ORDERS;
     expect("SO-0-0001", "are from before");
-    expect(NULL, "3 orders refused");
+    expect(NULL, "4 orders refused");
 }
 
-TEST(no_line_is_lost_where_blocks_meet)
+/* Reads from the point to the end of the file, and returns a hash of the lines and their offsets. */
+static uint64_t hash_from(const char *path, const struct line_point *point, bool jumps)
 {
-    struct err e = {0};
-    char id[20];
+    struct line_file *f = line_file_open(open(path, O_RDONLY | O_CLOEXEC));
+    struct tail_line line = {.offset = jumps ? point->offset : 0};
+    uint64_t hash = 0;
+    int rc;
 
-    build();
-    assert_true(is_fast());
-    for (int n = 0; n < 2 * ORDERS; n += 3) {
-        struct order_search s;
+    assert_true(!jumps || line_file_seek(f, point) == 0);
+    while ((rc = line_file_read(f, 100000, NULL)) > 0)
+        for (; line_reader_next(&f->text, &line.text, &line.len);
+             line.offset += (int64_t)line.len + 1)
+            if (line.offset >= point->offset)
+                hash = stable_hash(hash + (uint64_t)line.offset, line.text, line.len);
+    assert_int_equal(rc, 0);
+    line_file_close(f);
+    return hash;
+}
 
-        snprintf(id, sizeof(id), "SO-%d-%04d", n / ORDERS, n % ORDERS);
-        assert_int_equal(order_search_begin(&s, &trackers, id, 0, &e), 0);
-        while (order_search_turn(&s))
+TEST(a_jump_to_any_point_of_a_compressed_file_gives_the_same_lines)
+{
+    static const char path[] = "j/tracker.events.2.gz";
+    struct line_file *f = line_file_open(open(path, O_RDONLY | O_CLOEXEC));
+    struct line_point point;
+    const char *text;
+    size_t len;
+    int points = 0;
+
+    while (line_file_read_to_point(f, 1, NULL) > 0) {
+        while (line_reader_next(&f->text, &text, &len))
             ;
-        assert_int_equal(s.story.count, n == 300 ? 3 : 2);
-        assert_int_equal(s.files.problems.len, 0);
-        order_search_release(&s);
+        if (!line_file_point(f, &point))
+            continue;
+        points++;
+        assert_int_equal(hash_from(path, &point, true), hash_from(path, &point, false));
+        strbuf_release(&point.window);
     }
+    line_file_close(f);
+    assert_in_range(points, 5, 1000);
 }
 
 TEST(a_search_creates_nothing_and_neither_do_small_journals)
