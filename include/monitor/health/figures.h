@@ -51,6 +51,8 @@ struct figures_settings {
     int (*offset_at)(int64_t ms); /* seconds from UTC to the local time then; NULL: UTC */
 };
 
+#define FINDING_PART_SIZE 600
+
 struct health_finding {
     enum level level;
     enum level at_once; /* up to this level the verdict rises without delay: struct verdict */
@@ -63,6 +65,12 @@ struct health_finding {
     bool is_blind;      /* a file cannot be read: the verdict is at least UNKNOWN */
     const struct figures *tracker; /* of several: the one that `text` names; else NULL */
     char text[720];                /* room for the reason of an outage and its remedy */
+
+    /* The parts of `text`, as in struct alarm of finding.h; "" or 0 where it has none. */
+    char what[FINDING_PART_SIZE], cause[FINDING_PART_SIZE], remedy[FINDING_PART_SIZE];
+    char service[256];
+    int64_t until_ms, count;
+    bool waits, is_minimum;
 };
 
 struct health {

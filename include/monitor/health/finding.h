@@ -36,7 +36,7 @@ struct health_finding finding_alarm(const struct figures *f, struct alarm alarm)
 
 /* Like printf, for a part of an alarm. */
 struct alarm_part {
-    char text[600];
+    char text[FINDING_PART_SIZE];
 };
 struct alarm_part finding_part(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 

@@ -18,6 +18,7 @@ struct health_finding finding_make(enum level level, const char *fmt, ...)
     vsnprintf(f.text, sizeof(f.text), fmt, ap);
     va_end(ap);
     utf8_trim(f.text);
+    utf8_copy(f.what, sizeof(f.what), f.text);
     return f;
 }
 
@@ -73,6 +74,18 @@ static void add_text(const struct figures *f, const struct alarm *a, struct strb
         strbuf_addf(text, "; %s", a->remedy);
 }
 
+static void keep_parts(struct health_finding *found, const struct alarm *a)
+{
+    utf8_copy(found->what, sizeof(found->what), a->what);
+    utf8_copy(found->cause, sizeof(found->cause), a->cause ? a->cause : "");
+    utf8_copy(found->remedy, sizeof(found->remedy), a->remedy);
+    utf8_copy(found->service, sizeof(found->service), a->service ? a->service : "");
+    found->until_ms = a->until_ms;
+    found->count = a->count;
+    found->waits = a->waits;
+    found->is_minimum = a->is_minimum;
+}
+
 static bool is_expiring(const struct activity_log *log)
 {
     return log->expiring_ms > 0 && log->newest_ms - log->expiring_ms < QUARTER_MS;
@@ -96,6 +109,7 @@ struct health_finding finding_alarm(const struct figures *f, struct alarm alarm)
                         remedy.len ? "; " : "");
     }
     alarm.remedy = strbuf_text(&remedy);
+    keep_parts(&found, &alarm);
     add_text(f, &alarm, &text);
     utf8_copy(found.text, sizeof(found.text), text.data);
     return found;

@@ -337,6 +337,18 @@ static void add_object(struct json_writer *w, const char *key, const struct figu
     json_end_object(w);
 }
 
+static void add_parts(struct json_writer *w, const struct health_finding *found)
+{
+    json_text(w, "what", found->what);
+    json_known_time(w, "until", found->until_ms);
+    json_known(w, "count", found->count ? found->count : -1);
+    json_bool(w, "waits", found->waits);
+    json_bool(w, "is_minimum", found->is_minimum);
+    json_text(w, "service", *found->service ? found->service : NULL);
+    json_text(w, "cause", *found->cause ? found->cause : NULL);
+    json_text(w, "remedy", *found->remedy ? found->remedy : NULL);
+}
+
 static void add_reasons(struct json_writer *w, const struct figures *f)
 {
     json_begin_array(w, "reasons");
@@ -353,6 +365,7 @@ static void add_reasons(struct json_writer *w, const struct figures *f)
         json_text(w, "text", found->text);
         json_known_time(w, "since", found->since_ms);
         json_bool(w, "is_repeat", found->is_repeat);
+        add_parts(w, found);
         json_end_object(w);
     }
     json_end_array(w);

@@ -291,6 +291,12 @@ TEST(an_alarm_that_repeats_its_cause_is_marked)
     assert_string_equal(h.findings[HEALTH_PROCESSOR].text,
                         "Orders cannot be processed since 17:03, 5 orders wait: the handler is "
                         "unavailable; Kafka will soon delete the first: raise retention.ms");
+    assert_string_equal(h.findings[HEALTH_PROCESSOR].what, "Orders cannot be processed");
+    assert_string_equal(h.findings[HEALTH_PROCESSOR].cause, "the handler is unavailable");
+    assert_string_equal(h.findings[HEALTH_PROCESSOR].remedy,
+                        "Kafka will soon delete the first: raise retention.ms");
+    assert_true(h.findings[HEALTH_PROCESSOR].waits);
+    assert_int_equal(h.findings[HEALTH_PROCESSOR].count, 5);
 }
 
 TEST(a_command_names_the_whole_path)

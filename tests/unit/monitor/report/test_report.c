@@ -87,6 +87,18 @@ static bool fits(const cJSON *property, const cJSON *value)
                                                       : "object");
 }
 
+static bool is_required(const cJSON *property, const char *name)
+{
+    const cJSON *one;
+
+    cJSON_ArrayForEach(one, member(property, "required"))
+    {
+        if (strcmp(one->valuestring, name) == 0)
+            return true;
+    }
+    return false;
+}
+
 /* Checks the type of a value; and in an object all properties, in the order of the schema. */
 static void assert_fits(const cJSON *schema, const cJSON *property, const cJSON *value)
 {
@@ -108,6 +120,8 @@ static void assert_fits(const cJSON *schema, const cJSON *property, const cJSON 
         return; /* its names are from the data */
     cJSON_ArrayForEach(expected, member(property, "properties"))
     {
+        if (!member(value, expected->string) && !is_required(property, expected->string))
+            continue;
         if (!one || strcmp(one->string, expected->string) != 0)
             fail_msg("%s: %s where the report has %s", SCHEMA, expected->string,
                      one ? one->string : "nothing");
