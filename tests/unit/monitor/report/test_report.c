@@ -87,18 +87,6 @@ static bool fits(const cJSON *property, const cJSON *value)
                                                       : "object");
 }
 
-static bool is_required(const cJSON *property, const char *name)
-{
-    const cJSON *one;
-
-    cJSON_ArrayForEach(one, member(property, "required"))
-    {
-        if (strcmp(one->valuestring, name) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* Checks the type of a value; and in an object all properties, in the order of the schema. */
 static void assert_fits(const cJSON *schema, const cJSON *property, const cJSON *value)
 {
@@ -112,6 +100,8 @@ static void assert_fits(const cJSON *schema, const cJSON *property, const cJSON 
     }
     if (!fits(property, value))
         fail_msg("%s: %s has another type", SCHEMA, value->string ? value->string : "an element");
+    if (cJSON_IsNull(value))
+        return;
     if (cJSON_IsArray(value)) {
         cJSON_ArrayForEach(one, value) assert_fits(schema, member(property, "items"), one);
         return;
@@ -120,8 +110,6 @@ static void assert_fits(const cJSON *schema, const cJSON *property, const cJSON 
         return; /* its names are from the data */
     cJSON_ArrayForEach(expected, member(property, "properties"))
     {
-        if (!member(value, expected->string) && !is_required(property, expected->string))
-            continue;
         if (!one || strcmp(one->string, expected->string) != 0)
             fail_msg("%s: %s where the report has %s", SCHEMA, expected->string,
                      one ? one->string : "nothing");
