@@ -9,7 +9,7 @@
 #define SERVE_MS        50
 #define PAUSE_MS        1000 /* without a call of read, after which fetching may have paused too */
 #define DOUBT_MIN_MS    1000 /* of reading between two doubts, so that a partition makes progress */
-#define WAKE_BYTES      (1024 * 1024)
+#define WAKE_BYTES      ((size_t)1 << 20)
 #define RECORD_OVERHEAD 384 /* librdkafka's memory for each record in a queue, in bytes */
 
 struct reader_partition {

@@ -75,7 +75,7 @@ END
   /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/state.schema.json" <"$journal.state"
 
   [ "$(admin groups | grep -c "^$KAFKA_TOPIC-")" -eq 2 ]
-  [ "$(kcat -b "$KAFKA_BROKER" -L | grep -c "topic \"$KAFKA_TOPIC[-\"]")" -eq 3 ]
+  [ "$(kcat -b "$KAFKA_BROKER" -L | grep -c "topic \"${KAFKA_TOPIC}[-\"]")" -eq 3 ]
 }
 
 @test "a running trace takes up new partitions, a missing topic and a new dead letter topic, and names other topics" {
