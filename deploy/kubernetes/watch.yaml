@@ -1,5 +1,5 @@
-# One tracker that watches the consumer group of order-tracker.yaml, or anybody's, and a page for people: where is my
-# order? It processes nothing, and needs no other volume than its own. Install with kubectl apply -f.
+# One tracker that watches the consumer group of order-tracker.yaml, and a page for people: where is my order?
+# It processes nothing, and needs no other volume than its own. Install with kubectl apply -f.
 #
 # It reads the settings of order-tracker.yaml. Change the image first, and create the key of the page:
 # kubectl create secret generic order-watch --from-literal=page_key=... (16 characters or more). Then
@@ -103,6 +103,13 @@ spec:
           ports:
             - name: page
               containerPort: 9464
+          startupProbe: # a long history takes time to read
+            httpGet:
+              path: /metrics
+              port: page
+            periodSeconds: 10
+            timeoutSeconds: 10
+            failureThreshold: 180
           livenessProbe:
             httpGet:
               path: /metrics

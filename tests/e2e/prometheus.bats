@@ -75,6 +75,20 @@ queries() {
   [ "$(queries | wc -l)" -ge 20 ]
 }
 
+@test "the dashboard counts an order once beside a watcher, and shows a watcher that is alone" {
+  local lag
+  lag=$(queries | grep '^sum(order_tracker_partition_lag_records')
+  jq -n --arg lag "$lag" '
+    def host($name; $watching; $lag): [
+      {series: "order_tracker_watching{instance=\"\($name)\"}", values: $watching},
+      {series: "order_tracker_partition_lag_records{instance=\"\($name)\"}", values: $lag}];
+    def shows($value): [{expr: $lag, eval_time: "0m", exp_samples: [{labels: "{}", value: $value}]}];
+    {tests: [
+      {interval: "1m", input_series: (host("a"; "0"; "3") + host("b"; "0"; "4") + host("w"; "1"; "8")), promql_expr_test: shows(7)},
+      {interval: "1m", input_series: host("w"; "1"; "8"), promql_expr_test: shows(8)}]}' >dashboard.yml
+  promtool test rules dashboard.yml
+}
+
 @test "a real Prometheus: every query has data; alerts fire for failing orders, a stopped Kafka, a killed tracker" {
   own_kafka
   export MONITOR_LATENCY_WARN_MS=600000 MONITOR_LATENCY_CRIT_MS=600000 # a slow machine must not alarm

@@ -391,6 +391,9 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     begin(&w, "up", "gauge", "Whether the tracker runs.");
     while ((t = next_tracker(&w)))
         add_int(&w, is_running(t));
+    begin(&w, "watching", "gauge", "Whether the tracker repeats what another group has done.");
+    while ((t = next_tracker(&w)))
+        add_int(&w, t->activity->is_watched);
     write_records(&w);
     write_lag(&w);
     write_logged(&w);
