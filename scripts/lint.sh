@@ -62,7 +62,8 @@ check_includes() {
       may("produce", "order record port")
       may("processor", "order record port")
       may("journal", "order record port")
-      may("kafka", "config order record port")
+      may("watch", "order record port")
+      may("kafka", "config order record port watch")
       may("trace", "config order record port")
       may("monitor/text", "order")
       may("monitor/orders", "order record monitor/text")
@@ -118,7 +119,7 @@ check_includes() {
 check_pure() {
   local room patterns=()
   local calls='f?open|openat|opendir|f?stat|p?read|p?write|f?printf|f?puts|time|clock_gettime|gettimeofday|getenv|sleep|poll'
-  for room in order record port consume monitor/{text,orders,health,report}; do
+  for room in order record port consume watch monitor/{text,orders,health,report}; do
     patterns+=("src/$room/*.c" "include/$room/*.h")
   done
   files "${patterns[@]}" | xargs grep -nHE "(^|[ (!=])(($calls|clock_system|clock_now_ms)\(|(disk|file_watch)_[a-z_]+\()" |

@@ -42,6 +42,7 @@ struct lane_policy {
     /* The processor says what another group has made of each record, readable or not. This is noted
      * as it is: nothing is tried again, and nothing becomes a dead letter. */
     bool watches;
+    const char *watched_group; /* NULL unless it watches */
 };
 
 /* The offsets of a partition, from the lowest to the highest; -1 means none, or unknown.

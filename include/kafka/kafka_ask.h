@@ -15,6 +15,10 @@ rd_kafka_t *kafka_helper_new(rd_kafka_conf_t *conf, struct err *e);
  * to itself, and never joins. Returns NULL with `e`. */
 rd_kafka_t *kafka_guest_new(const struct config *cfg, const char *group, struct err *e);
 
+/* The same, with this isolation.level instead of the user's. */
+rd_kafka_t *kafka_guest_new_isolated(const struct config *cfg, const char *group,
+                                     const char *isolation, struct err *e);
+
 /* Whether this user lacks a permission for the topic, the group or the cluster. */
 bool kafka_is_denied(rd_kafka_resp_err_t err);
 

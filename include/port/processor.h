@@ -11,6 +11,7 @@
 #include "order/outcome.h"
 #include "record/message.h"
 #include "record/record_id.h"
+#include "record/watch_report.h"
 
 /* The processor: what is done with an order. A port, which the room `processor` implements, and
  * tests/support/fake_processor.c in memory. Only the flow thread calls its functions, and none of
@@ -75,6 +76,16 @@ struct processor_load {
     int64_t answers_ignored; /* they belonged to no attempt */
 };
 
+/* What only the processor of a tracker that watches another consumer group has. */
+struct watch_port {
+    /* Called in each turn with the last record of a partition that has a durable line. */
+    void (*note_journaled)(void *self, int32_t partition, int64_t offset);
+    /* Sets the offsets between which the watched group's lag lies. Returns false and leaves them if
+     * the group owes all records that have no line. */
+    bool (*group_lag)(void *self, int32_t partition, int64_t *offset, int64_t *end);
+    const struct watch_report *(*report)(void *self);
+};
+
 /* `now_ms` is the monotonic clock. */
 struct processor {
     void *self;
@@ -92,6 +103,7 @@ struct processor {
     void (*cancel)(void *self, uint64_t tag);
     /* NULL if there are no workers. */
     struct processor_load (*load)(void *self);
+    const struct watch_port *watch; /* NULL unless it watches */
 };
 
 /* What a processor of the user's own code needs. All is borrowed until it is closed. */

@@ -35,23 +35,6 @@ struct dead_letter_facts {
 void dead_letter_build(const struct message *m, const struct dead_letter_facts *facts,
                        const char *topic, struct arena *arena, struct message *out);
 
-/* The record that a dead letter is about. */
-struct dead_letter_origin {
-    int32_t partition;
-    int64_t offset;
-    const struct header *error; /* why it was given up; may be NULL */
-    enum record_reason reason;  /* RECORD_PROCESS unless one of our trackers says another */
-};
-
-/* Reads the headers of a dead letter: of ours, and those of Kafka's share groups (KIP-1191), Spring
- * and Kafka Connect. Returns false if it is not about a record of `topic`, or says that another
- * group than `group` gave it up. Pure. */
-bool dead_letter_read(const struct header *headers, size_t count, const char *topic,
-                      const char *group, struct dead_letter_origin *o);
-
-/* False if the dead letter has none of these forms: it may be about any record. */
-bool dead_letter_has_origin(const struct header *headers, size_t count);
-
 /* True if dead_letter_build writes headers of this name. */
 bool dead_letter_writes(const char *name);
 

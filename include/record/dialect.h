@@ -11,6 +11,7 @@
  * which a copy says where it came from and why it failed. All functions here are pure. */
 
 #define DIALECT_TEXT_MAX_BYTES 1024
+#define DIALECT_CONNECT        "connect"
 #define DIALECT_HAND_MADE      "hand-made"
 #define DIALECT_SMALLRYE_RETRY "smallrye-retry"
 

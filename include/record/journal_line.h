@@ -37,10 +37,11 @@ struct journal_line {
     int64_t latency_ms; /* from the order's timestamp to the line; negative if clocks disagree */
     struct scan_value error;
     struct scan_value reason;
-    struct scan_value assumed;   /* with is_assumed: why */
-    struct scan_value processor; /* its kind; JSON_NONE: simulated, or none had the record */
-    struct scan_value key;       /* of the record */
-    bool is_key_base64;          /* it is no text */
+    struct scan_value assumed;       /* with is_assumed: why */
+    struct scan_value processor;     /* its kind; JSON_NONE: simulated, or none had the record */
+    struct scan_value watched_group; /* with is_watched: its name; not before 0.4.0 */
+    struct scan_value key;           /* of the record */
+    bool is_key_base64;              /* it is no text */
     struct scan_value order_id;
     struct scan_value order_status;
     struct scan_value order_customer;

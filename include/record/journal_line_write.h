@@ -19,14 +19,15 @@ struct record_line {
     enum record_outcome outcome;
     enum record_reason reason;
     int attempts;
-    int attempts_total;    /* all requests to the processor; 0 leaves the member out */
-    const char *assumed;   /* why the success is only assumed; NULL if it is confirmed */
-    const char *processor; /* processor.kind; NULL leaves out the member `processor` */
-    bool is_taken;         /* by a group that only commits: nobody says that it was processed */
-    int processor_status;  /* HTTP status of the last answer, 0 if none */
-    int64_t processor_ms;  /* how long the last attempt took; -1: this and the next are not known */
-    int64_t handler_ms;    /* how long the user's code worked on it */
-    const char *receipt;   /* the processor's own name for the result; NULL if none */
+    int attempts_total;        /* all requests to the processor; 0 leaves the member out */
+    const char *assumed;       /* why the success is only assumed; NULL if it is confirmed */
+    const char *processor;     /* processor.kind; NULL leaves out the member `processor` */
+    bool is_taken;             /* by a group that only commits: nobody says that it was processed */
+    const char *watched_group; /* that has decided the outcome; NULL: the tracker's own */
+    int processor_status;      /* HTTP status of the last answer, 0 if none */
+    int64_t processor_ms; /* how long the last attempt took; -1: this and the next are not known */
+    int64_t handler_ms;   /* how long the user's code worked on it */
+    const char *receipt;  /* the processor's own name for the result; NULL if none */
     size_t receipt_len;
     int64_t latency_ms;
     const char *dlq_topic; /* NULL unless dead-lettered */
@@ -75,6 +76,7 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_ATTEMPTS_TOTAL, "attempts_total") \
     ROW(JOURNAL_KEY_ASSUMED, "assumed") \
     ROW(JOURNAL_KEY_PROCESSOR, "processor") \
+    ROW(JOURNAL_KEY_WATCHED_GROUP, "watched_group") \
     ROW(JOURNAL_KEY_LATENCY, "latency_ms") \
     ROW(JOURNAL_KEY_ORDER_ID, "order_id") \
     ROW(JOURNAL_KEY_ORDER_STATUS, "order_status") \

@@ -122,6 +122,9 @@
     ROW(EVENT_GROUP_SIMULATED, "group.simulated", LOG_WARN, \
         "orders of this group were only simulated, your code does not get them") \
     ROW(EVENT_GROUP_MEMBERS, "group.members", LOG_INFO, "other members of the group have changed") \
+    ROW(EVENT_GROUP_CHECKED, "group.checked", LOG_INFO, \
+        "the state of the watched group has changed") \
+    ROW(EVENT_GROUP_STUCK, "group.stuck", LOG_WARN, "orders wait too long for the watched group") \
     ROW(EVENT_RECORD_DUPLICATE, "record.duplicate", LOG_WARN, "duplicate record skipped") \
     ROW(EVENT_RECORD_WITHOUT_ID, "record.without_id", LOG_WARN, \
         "the settings find no order id in the records, so their orders cannot be looked up") \
@@ -153,7 +156,11 @@
     ROW(EVENT_DEAD_LETTER_NOT_DELAYED, "dead_letter.not_delayed", LOG_INFO, \
         "dead letters are acknowledged again") \
     ROW(EVENT_DEAD_LETTER_UNKNOWN, "dead_letter.unknown", LOG_WARN, \
-        "dead letters do not say which record they are about, so their orders count as taken") \
+        "dead letters do not say which record they are about, so they are matched by value") \
+    ROW(EVENT_DEAD_LETTER_HIDDEN, "dead_letter.hidden", LOG_WARN, \
+        "dead letters of the watched group may be missed, so refused orders may count as taken") \
+    ROW(EVENT_DEAD_LETTER_LATE, "dead_letter.late", LOG_WARN, \
+        "a dead letter came after the commit, so its order counts as taken") \
     ROW(EVENT_DEAD_LETTER_TOPIC_RECREATED, "dead_letter.topic_recreated", LOG_WARN, \
         "the dead letter topic was deleted and created again, its earlier dead letters are lost") \
     ROW(EVENT_REDRIVE_TOPIC_RECREATED, "redrive.topic_recreated", LOG_WARN, \

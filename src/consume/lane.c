@@ -99,6 +99,7 @@ static void complete_line(const struct lane *lane, struct slot *slot, const stru
     r->elsewhere = lane->elsewhere;
     r->latency_ms = latency_ms(slot, env->wall_ms);
     r->dlq_topic = r->outcome == RECORD_DEAD_LETTERED ? env->policy->dlq_topic : NULL;
+    r->watched_group = env->policy->watched_group;
     r->with_raw = payload != LANE_PAYLOAD_NONE && (payload != LANE_PAYLOAD_FAILURES || is_failure);
     r->with_order =
         payload == LANE_PAYLOAD_BOTH || (payload == LANE_PAYLOAD_FAILURES && is_failure);

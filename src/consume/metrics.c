@@ -46,6 +46,7 @@ struct sums {
 static struct sums write_partitions(struct json_writer *w, const struct consume *c)
 {
     const struct source *s = c->ports.source;
+    const struct processor *p = c->ports.processor;
     struct sums sum = {.lag = c->lane_count > 0 ? 0 : -1};
 
     json_begin_array(w, NULL);
@@ -56,8 +57,11 @@ static struct sums write_partitions(struct json_writer *w, const struct consume 
         /* Of the oldest record without a journal line, or else of the next one to read. */
         int64_t offset = first ? first->message.offset : lane->position;
         int64_t high = s->high_watermark(s->self, lane->partition);
-        int64_t lag = high > offset ? high - offset : 0;
+        int64_t lag;
 
+        if (p->watch)
+            p->watch->group_lag(p->self, lane->partition, &offset, &high);
+        lag = high > offset ? high - offset : 0;
         if (offset < 0 || high < 0)
             lag = -1;
         sum.lag = sum.lag < 0 || lag < 0 ? -1 : sum.lag + lag;
@@ -130,6 +134,8 @@ void consume_write_metrics(const struct consume *c, struct strbuf *out)
     json_known(&w, "head_of_line_offset", sum.oldest ? sum.oldest->message.offset : -1);
     json_text(&w, "head_of_line_order",
               sum.oldest && !sum.oldest->is_forgotten ? sum.oldest->order.id : NULL);
+    if (c->ports.processor->watch)
+        watch_report_write(c->ports.processor->watch->report(c->ports.processor->self), &w);
     json_end_object(&w);
 }
 

@@ -44,6 +44,12 @@ rd_kafka_t *kafka_helper_new(rd_kafka_conf_t *conf, struct err *e)
 
 rd_kafka_t *kafka_guest_new(const struct config *cfg, const char *group, struct err *e)
 {
+    return kafka_guest_new_isolated(cfg, group, NULL, e);
+}
+
+rd_kafka_t *kafka_guest_new_isolated(const struct config *cfg, const char *group,
+                                     const char *isolation, struct err *e)
+{
     const struct kafka_property role[] = {
         {.name = "group.id", .value = group, .is_own = true},
         /* A running tracker may use the user's value. */
@@ -53,6 +59,9 @@ rd_kafka_t *kafka_guest_new(const struct config *cfg, const char *group, struct 
         {.name = "auto.offset.reset", .value = "earliest", .is_own = true},
         {.name = "allow.auto.create.topics", .value = "false", .is_own = true},
         {.name = "fetch.wait.max.ms", .value = "100"},
+        {.name = "isolation.level",
+         .value = isolation ? isolation : "read_committed",
+         .is_own = isolation != NULL},
         /* librdkafka keeps a commit for one session while it looks for the coordinator, and
          * destroying the client waits for that, at full CPU load in 2.0.2. With the new protocol
          * the table ends here. */

@@ -1,5 +1,14 @@
+/* Asks Kafka for a tracker that watches, and gives the answers to the rules in watch/watcher.h. A
+ * round of questions runs in a thread of its own, also while no record waits, since the group may
+ * be set back or end at any time.
+ *
+ * There are two clients. One asks for offsets as a reader of uncommitted records would, because
+ * only then Kafka tells the true end of a partition. The other one reads the committed dead
+ * letters, and stops before an open transaction. */
+
 #include "kafka/watch.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,273 +16,354 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "base/utf8.h"
 #include "kafka/kafka_ask.h"
 #include "kafka/kafka_internal.h"
 #include "kafka/kafka_login.h"
 #include "kafka/kafka_scan.h"
 #include "kafka/offset_query.h"
 #include "record/commit_text.h"
-#include "record/dead_letter.h"
-#include "record/log_event.h"
+#include "watch/watcher.h"
 
-#define ROUND_MS  300 /* between two questions to Kafka */
-#define ASK_MS    5000
-#define CLOSE_MS  1000
-#define GROUP_MS  15000  /* between two questions who is in the group */
-#define BRIEF_MS  1000   /* for what may be left out while a broker is down */
-#define SILENT_MS 20000  /* so long after the last answer, it is asked whether the group works */
-#define CLOCKS_MS 60000  /* by which the clocks of two machines may differ */
-#define ANSWERS   100000 /* kept, of all partitions together */
+#define BUSY_ROUND_MS   300 /* between two rounds while records wait */
+#define IDLE_ROUND_MS   2000
+#define BUSY_MEMBERS_MS 5000 /* between two questions who is in the group, which ask all brokers */
+#define IDLE_MEMBERS_MS 15000
+#define ASK_MS          5000
+#define BRIEF_MS        1000 /* for what may be left out while a broker is down */
+#define DENIED_MS       200  /* to see whether dead letters come again */
+#define CLOSE_MS        1000
 
-struct part {
-    int64_t first;       /* the first record whose answer is kept */
-    bool was_by_tracker; /* the commit by which the last record was answered */
-    int64_t next;        /* after the last record that was answered */
-    int64_t lost_from;   /* records that Kafka deleted before the group took them */
-    int64_t lost_to;     /* the first one after them */
-    int64_t logged_to;   /* the same, of those in the log */
-};
+_Static_assert(SIGHTING_NAMES_SIZE == KAFKA_MEMBERS_SIZE, "kafka_name_members fills the sighting");
 
-/* While a question to Kafka is in progress, its thread uses the second part, and no record is
- * answered. */
 struct watch {
     const struct config *cfg;
-    const struct log *log;
     int wake_fd;
-    struct async_call *call; /* the question */
-    int64_t asked_ms;        /* monotonic, as is the next one */
-    int64_t waits_ms;        /* since when records wait, and none is answered; 0: none waits */
-    int64_t oldest_ms;       /* time of the oldest record that waits; INT64_MAX: none does */
+    struct watcher rules;
+    struct async_call *round; /* NULL between two rounds */
+    int64_t round_ms;         /* monotonic, when the last one began */
+    int64_t wall_ms;          /* of this turn */
 
-    struct kafka_scan scan; /* of dead letters, by a client with the name of the watched group */
-    bool must_begin;        /* they are read again, since scan.since_ms */
-    rd_kafka_topic_partition_list_t *commits; /* of the group; NULL: not known */
-    struct part *parts;                       /* the partitions */
-    int part_count;
-    /* The same number for each partition, so memory is bounded, however many dead letters there
-     * are. Only those of refused records are filled. */
-    struct attempt_result *answers;
-    bool is_silent;                   /* nothing was answered for long: does the group work? */
-    const char *why;                  /* it does not, or NULL */
-    int64_t group_ms;                 /* monotonic, when the group was asked for its members, */
-    char members[KAFKA_MEMBERS_SIZE]; /* which are these, */
-    char logged[KAFKA_MEMBERS_SIZE];  /* and these in the log */
-    bool has_strange_letters;         /* a dead letter does not say which record it is about */
-    bool is_strange_logged;
+    /* The rest belongs to the round. */
+    rd_kafka_t *asker; /* it has the name of the watched group, and never joins it */
+    struct sighting seen;
+    bool has_new_commit;
+    bool is_lagging;
+    int64_t members_ms; /* monotonic, when the group was asked for its members */
+    /* librdkafka reports each of these refusals once, and later only times out. */
+    bool is_group_denied;
+    bool is_reading_denied;
+
+    struct kafka_scan scan;
+    bool must_begin;
+    bool has_read;                            /* the first scan has ended, */
+    rd_kafka_topic_partition_list_t *read_to; /* and the latest one ended here; NULL: no topic */
+    rd_kafka_topic_partition_list_t *awaited; /* the true ends, while a transaction hides them */
+    rd_kafka_topic_partition_list_t *cut;     /* partitions that lack their oldest dead letters */
+    int64_t checked_since_ms;                 /* from when on they were checked for that */
+    int64_t letters_read;
 };
 
-/* Returns the answer to a record, or NULL if it is not kept. */
-static struct attempt_result *find_answer(const struct watch *w, int32_t partition, int64_t offset)
+__attribute__((format(printf, 2, 3))) static int fail(struct watch *w, const char *format, ...)
 {
-    int64_t share = partition < w->part_count ? ANSWERS / w->part_count : 0;
-    int64_t at = share > 0 ? offset - w->parts[partition].first : -1;
+    va_list args;
 
-    return at >= 0 && at < share ? &w->answers[partition * share + offset % share] : NULL;
+    va_start(args, format);
+    vsnprintf(w->seen.error, sizeof(w->seen.error), format, args);
+    va_end(args);
+    return -1;
 }
 
-/* ---- the question: an async call ---- */
-
-static void take_letter(void *ctx, struct message *m)
+static int64_t offset_in(const rd_kafka_topic_partition_list_t *list, int32_t partition)
 {
-    struct watch *w = ctx;
-    struct dead_letter_origin o;
-    struct attempt_result *r = NULL;
+    for (int i = 0; list && i < list->cnt; i++) {
+        /* Most lists have all partitions in their order. */
+        const rd_kafka_topic_partition_t *p = &list->elems[(partition + i) % list->cnt];
 
-    if (dead_letter_read(m->headers, m->header_count, w->cfg->kafka.topic, w->cfg->watched, &o))
-        r = find_answer(w, o.partition, o.offset);
-    w->has_strange_letters |= !dead_letter_has_origin(m->headers, m->header_count);
-    if (!r || r->kind == ATTEMPT_REJECT)
-        return;
-    *r = (struct attempt_result){.kind = ATTEMPT_REJECT,
-                                 .reason = o.reason,
-                                 .dlq_partition = m->partition,
-                                 .dlq_offset = m->offset};
-    if (o.error && o.error->value_len > 0)
-        snprintf(r->text, sizeof(r->text), "%.*s", (int)o.error->value_len, o.error->value);
-    utf8_trim(r->text);
-}
-
-/* `first` has the first records of partitions, as they were before the commits were asked for: so
- * what is deleted right after its commit is not lost. */
-static void note_lost(struct watch *w, const rd_kafka_topic_partition_list_t *first)
-{
-    for (int i = 0; i < first->cnt; i++) {
-        struct part *p = &w->parts[first->elems[i].partition];
-        int64_t committed = w->commits->elems[first->elems[i].partition].offset;
-        int64_t low = first->elems[i].offset;
-
-        if (low < p->lost_to) /* the topic was created again */
-            p->lost_to = p->logged_to = 0;
-        if (committed >= 0 && committed < low) {
-            p->lost_from = committed;
-            p->lost_to = low;
-        }
+        if (p->partition == partition)
+            return p->err || p->offset < 0 ? -1 : p->offset;
     }
+    return -1;
 }
 
-static bool has_committed(const struct watch *w)
+static rd_kafka_topic_partition_list_t *all_partitions(const char *topic, int count)
 {
-    for (int i = 0; i < w->commits->cnt; i++)
-        if (w->commits->elems[i].offset >= 0)
-            return true;
-    return false;
+    rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(count);
+
+    rd_kafka_topic_partition_list_add_range(list, topic, 0, count - 1);
+    return list;
 }
 
-/* True if a group with the protocol of Kafka 4 (KIP-848) has no members. rd_kafka_list_groups only
- * knows that there is one. */
-static bool is_new_group_empty(const struct watch *w)
+/* Returns a copy of `partitions` with the offsets for `ms`, or NULL if Kafka does not tell them. */
+static rd_kafka_topic_partition_list_t *find_offsets(const struct watch *w,
+                                                     rd_kafka_topic_partition_list_t *partitions,
+                                                     int64_t ms, int timeout_ms)
 {
-    rd_kafka_queue_t *answers = rd_kafka_queue_new(w->scan.rk);
+    rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_copy(partitions);
+
+    if (kafka_find_offsets(w->asker, list, ms, timeout_ms))
+        kafka_drop_list(&list);
+    return list;
+}
+
+/* ---- the commits ---- */
+
+static int read_commits(struct watch *w, rd_kafka_topic_partition_list_t *commits)
+{
+    rd_kafka_resp_err_t err = kafka_read_commits(w->asker, commits, ASK_MS);
+
+    for (rd_kafka_message_t *m; (m = rd_kafka_consumer_poll(w->asker, 0));) {
+        w->is_group_denied |= m->err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED;
+        rd_kafka_message_destroy(m);
+    }
+    w->is_group_denied = err && (w->is_group_denied || kafka_is_denied(err));
+    if (w->is_group_denied)
+        return fail(w, "no DESCRIBE permission (consumer group %s); allow it with kafka-acls",
+                    w->cfg->watched);
+    if (err && err != RD_KAFKA_RESP_ERR_GROUP_ID_NOT_FOUND) /* which a share group gets */
+        return fail(w, "%s (consumer group %s)", rd_kafka_err2str(err), w->cfg->watched);
+    return 0;
+}
+
+static bool is_by_tracker(const rd_kafka_topic_partition_t *commit)
+{
+    struct commit_text here = {.offset = commit->offset};
+    struct commit_text text;
+
+    return commit->offset >= 0 && offset_query_read(commit, &here, &text) != COMMIT_BY_OTHERS;
+}
+
+static int ask_commits(struct watch *w)
+{
+    const char *topic = w->cfg->kafka.topic;
+    LOCAL_LIST *led = NULL;
+    LOCAL_LIST *firsts = NULL;
+    LOCAL_LIST *commits = NULL;
+    LOCAL_LIST *ends = NULL;
+    int count;
+    rd_kafka_resp_err_t err = kafka_ask_topic(w->asker, topic, ASK_MS, &count, &led);
+
+    if (err)
+        return fail(w, "%s (topic %s)", rd_kafka_err2str(err), topic);
+    firsts = find_offsets(w, led, RD_KAFKA_OFFSET_BEGINNING, BRIEF_MS);
+    commits = all_partitions(topic, count);
+    if (read_commits(w, commits) < 0)
+        return -1;
+    ends = find_offsets(w, led, RD_KAFKA_OFFSET_END, ASK_MS);
+    if (count != w->seen.partition_count) {
+        free(w->seen.partitions);
+        w->seen.partitions = mem_alloc_array((size_t)count, sizeof(*w->seen.partitions));
+        w->seen.partition_count = count;
+        w->must_begin = true;
+    }
+    w->has_new_commit = w->is_lagging = false;
+    for (int i = 0; i < count; i++) {
+        struct sighted_partition now = {.first = offset_in(firsts, i),
+                                        .commit = offset_in(commits, i),
+                                        .is_by_tracker = is_by_tracker(&commits->elems[i]),
+                                        .end = offset_in(ends, i)};
+
+        w->has_new_commit |= now.commit != w->seen.partitions[i].commit;
+        w->is_lagging |= MAX(now.commit, now.first) < now.end;
+        w->seen.partitions[i] = now;
+    }
+    return 0;
+}
+
+/* ---- the members ---- */
+
+/* For a group with the protocol of Kafka 4 (KIP-848). rd_kafka_list_groups only knows that there is
+ * one, and this list has its state. */
+static enum sighted_members ask_new_group(const struct watch *w)
+{
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(w->asker);
     const rd_kafka_ConsumerGroupListing_t **groups = NULL;
+    enum sighted_members members = MEMBERS_UNKNOWN;
     rd_kafka_event_t *answer;
-    bool is_empty = false;
     size_t count = 0;
 
-    rd_kafka_ListConsumerGroups(w->scan.rk, NULL, answers);
+    rd_kafka_ListConsumerGroups(w->asker, NULL, answers);
     answer = rd_kafka_queue_poll(answers, ASK_MS);
     if (answer && !rd_kafka_event_error(answer))
         groups = rd_kafka_ListConsumerGroups_result_valid(
             rd_kafka_event_ListConsumerGroups_result(answer), &count);
     for (size_t i = 0; i < count; i++) {
-        const char *id = rd_kafka_ConsumerGroupListing_group_id(groups[i]);
         rd_kafka_consumer_group_state_t state = rd_kafka_ConsumerGroupListing_state(groups[i]);
 
-        is_empty |=
-            strcmp(id, w->cfg->watched) == 0 && state == RD_KAFKA_CONSUMER_GROUP_STATE_EMPTY;
+        if (strcmp(rd_kafka_ConsumerGroupListing_group_id(groups[i]), w->cfg->watched) == 0)
+            members = state == RD_KAFKA_CONSUMER_GROUP_STATE_EMPTY ? MEMBERS_NONE : MEMBERS_SOME;
     }
     rd_kafka_event_destroy(answer);
     rd_kafka_queue_destroy(answers);
-    return is_empty;
+    return members;
 }
 
-/* Asks who is in the group. Returns why it does not work, or NULL. One that never had members has
- * no protocol type: a program commits for it. */
-static const char *ask_group(struct watch *w)
+static void ask_members(struct watch *w)
 {
-    const struct rd_kafka_group_list *list =
-        kafka_ask_group(w->scan.rk, w->cfg->watched, w->is_silent ? ASK_MS : BRIEF_MS);
-    const char *why = has_committed(w) ? NULL : "the group has committed nothing of this topic";
+    const struct rd_kafka_group_list *list = kafka_ask_group(w->asker, w->cfg->watched, BRIEF_MS);
     const struct rd_kafka_group_info *group = list && list->group_cnt > 0 ? list->groups : NULL;
 
+    if (!group)
+        w->seen.members = list ? MEMBERS_NO_GROUP : MEMBERS_UNKNOWN;
+    else if (strcmp(group->state, "Dead") == 0)
+        w->seen.members = ask_new_group(w);
+    else
+        w->seen.members = strcmp(group->state, "Empty") == 0 ? MEMBERS_NONE : MEMBERS_SOME;
     if (group)
-        kafka_name_members(list, NULL, w->members);
-    if (list && !group) {
-        why = "the group does not exist";
-    } else if (group && (strcmp(group->state, "Dead") == 0
-                             ? is_new_group_empty(w)
-                             : strcmp(group->state, "Empty") == 0 && *group->protocol_type)) {
-        why = "the group has no members";
-        strcpy(w->members, "nobody");
-    }
+        kafka_name_members(list, NULL, w->seen.member_names);
+    /* A group that never had members has no protocol type: a program commits for it. */
+    if (group && w->seen.members == MEMBERS_NONE &&
+        (*group->protocol_type || strcmp(group->state, "Dead") == 0))
+        strcpy(w->seen.member_names, "nobody");
     if (list)
         rd_kafka_group_list_destroy(list);
-    return why;
+    w->members_ms = clock_now_ms();
 }
 
-/* A dead letter is acknowledged before its offset is committed: who has read the topic up to an end
- * that was asked for after the commit knows all that the group refused before it. */
-static void ask(void *self)
+/* A commit of a group that seemed empty shows either new members, or that it needs none. */
+static bool are_members_due(const struct watch *w)
+{
+    int64_t age_ms = clock_now_ms() - w->members_ms;
+
+    if (w->members_ms == 0 || (w->has_new_commit && w->seen.members != MEMBERS_SOME &&
+                               w->seen.members != MEMBERS_UNKNOWN))
+        return true;
+    return age_ms >= (w->is_lagging ? BUSY_MEMBERS_MS : IDLE_MEMBERS_MS);
+}
+
+/* ---- the dead letters ---- */
+
+static void take_letter(void *ctx, struct message *m)
+{
+    struct watch *w = ctx;
+
+    if (w->cut && rd_kafka_topic_partition_list_del(w->cut, w->scan.topic, m->partition))
+        w->seen.letters_deleted_ms = MAX(w->seen.letters_deleted_ms, m->timestamp_ms);
+    watched_letters_add(&w->rules.letters, m,
+                        w->has_read && m->offset >= offset_in(w->read_to, m->partition));
+    w->letters_read++;
+}
+
+/* Finds the partitions in which Kafka has deleted dead letters that may be as young as those that
+ * are wanted. All that is known is that they were older than the first one that is left. */
+static rd_kafka_resp_err_t find_cut(struct watch *w, rd_kafka_topic_partition_list_t *ends)
+{
+    LOCAL_LIST *firsts = find_offsets(w, ends, RD_KAFKA_OFFSET_BEGINNING, ASK_MS);
+    LOCAL_LIST *starts = firsts ? find_offsets(w, ends, MAX(w->scan.since_ms, 0), ASK_MS) : NULL;
+
+    if (!starts)
+        return RD_KAFKA_RESP_ERR__TIMED_OUT;
+    kafka_drop_list(&w->cut);
+    w->cut = rd_kafka_topic_partition_list_new(0);
+    for (int i = 0; i < ends->cnt; i++) {
+        int64_t first = offset_in(firsts, i);
+
+        if (first > 0 && (offset_in(starts, i) == first || offset_in(ends, i) == first))
+            rd_kafka_topic_partition_list_add(w->cut, w->scan.topic, i);
+    }
+    w->checked_since_ms = w->scan.since_ms;
+    return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+static bool reaches(const rd_kafka_topic_partition_list_t *at,
+                    const rd_kafka_topic_partition_list_t *goal)
+{
+    for (int i = 0; goal && i < goal->cnt; i++)
+        if (offset_in(at, goal->elems[i].partition) < goal->elems[i].offset)
+            return false;
+    return true;
+}
+
+/* Reads the committed dead letters. `*ends` gets the true ends, as they were before. */
+static rd_kafka_resp_err_t read_letters(struct watch *w, rd_kafka_topic_partition_list_t **ends)
+{
+    int64_t read_before = w->letters_read;
+    int count;
+    rd_kafka_resp_err_t err = kafka_ask_topic(w->asker, w->scan.topic, ASK_MS, &count, NULL);
+
+    if (err)
+        return err;
+    *ends = all_partitions(w->scan.topic, count);
+    err = kafka_find_offsets(w->asker, *ends, RD_KAFKA_OFFSET_END, ASK_MS);
+    if (!err && !reaches(*ends, w->read_to)) { /* the topic was created again */
+        kafka_drop_list(&w->read_to);
+        kafka_drop_list(&w->awaited);
+    }
+    if (!err && w->scan.since_ms < w->checked_since_ms)
+        err = find_cut(w, *ends);
+    if (err)
+        return err;
+    err = kafka_scan(&w->scan, w->is_reading_denied ? DENIED_MS : ASK_MS);
+    w->is_reading_denied =
+        kafka_is_denied(err) || (w->is_reading_denied && err && w->letters_read == read_before);
+    return w->is_reading_denied ? RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED : err;
+}
+
+static enum sighted_letters judge_reach(struct watch *w, rd_kafka_topic_partition_list_t *ends)
+{
+    bool was_held_back = w->awaited != NULL;
+
+    if (reaches(w->read_to, ends)) {
+        kafka_drop_list(&w->awaited);
+        return LETTERS_COMPLETE;
+    }
+    if (was_held_back && !reaches(w->read_to, w->awaited))
+        return LETTERS_HELD_BACK;
+    kafka_drop_list(&w->awaited);
+    w->awaited = rd_kafka_topic_partition_list_copy(ends);
+    return was_held_back ? LETTERS_ADVANCED : LETTERS_HELD_BACK;
+}
+
+static int ask_letters(struct watch *w)
+{
+    LOCAL_LIST *ends = NULL;
+    rd_kafka_resp_err_t err = read_letters(w, &ends);
+
+    if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART || kafka_is_denied(err)) {
+        w->seen.letters = kafka_is_denied(err) ? LETTERS_DENIED : LETTERS_MISSING;
+        kafka_drop_list(&w->awaited);
+        if (w->seen.letters == LETTERS_MISSING) {
+            kafka_drop_list(&w->read_to);
+            kafka_drop_list(&w->scan.position);
+            w->has_read = true;
+        }
+        return 0;
+    }
+    if (err)
+        return fail(w, "%s (dead letter topic %s)", rd_kafka_err2str(err), w->scan.topic);
+    if (w->cut && w->cut->cnt > 0) /* none is left there */
+        w->seen.letters_deleted_ms = clock_wall_ms(clock_system());
+    kafka_drop_list(&w->cut);
+    kafka_drop_list(&w->read_to);
+    w->read_to = rd_kafka_topic_partition_list_copy(w->scan.position);
+    w->has_read = true;
+    w->seen.letters = judge_reach(w, ends);
+    return 0;
+}
+
+/* ---- a round ---- */
+
+static void run_round(void *self)
 {
     struct watch *w = self;
-    const char *topic = w->cfg->kafka.topic;
-    LOCAL_LIST *led = NULL;
-    bool has_first = false;
-    int partitions;
-    rd_kafka_resp_err_t err;
 
+    *w->seen.error = '\0';
+    kafka_renew_login(w->asker, w->cfg);
     kafka_renew_login(w->scan.rk, w->cfg);
-    err = kafka_ask_topic(w->scan.rk, topic, ASK_MS, &partitions, &led);
-    kafka_drop_list(&w->commits);
-    if (!err) {
-        has_first = !kafka_find_offsets(w->scan.rk, led, RD_KAFKA_OFFSET_BEGINNING,
-                                        w->is_silent ? ASK_MS : BRIEF_MS);
-        w->commits = rd_kafka_topic_partition_list_new(partitions);
-        rd_kafka_topic_partition_list_add_range(w->commits, topic, 0, partitions - 1);
-        err = kafka_read_commits(w->scan.rk, w->commits, ASK_MS);
+    if (ask_commits(w) == 0) {
+        if (are_members_due(w))
+            ask_members(w);
+        if (w->must_begin) {
+            watched_letters_begin(&w->rules.letters, w->seen.partition_count);
+            kafka_drop_list(&w->scan.position);
+            w->must_begin = false;
+        }
+        if (w->cfg->dlq.enabled)
+            ask_letters(w);
     }
-    if (!err && w->part_count != w->commits->cnt) {
-        w->part_count = w->commits->cnt;
-        free(w->parts);
-        w->parts = mem_alloc_array((size_t)w->part_count, sizeof(*w->parts));
-        w->must_begin = true;
-    }
-    if (!err && w->must_begin) {
-        free(w->answers);
-        w->answers = mem_alloc_array(ANSWERS, sizeof(*w->answers));
-        kafka_drop_list(&w->scan.position);
-        w->must_begin = false;
-    }
-    if (!err && has_first)
-        note_lost(w, led);
-    if (!err && w->cfg->dlq.enabled) {
-        err = kafka_scan(&w->scan, ASK_MS);
-        if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
-            err = RD_KAFKA_RESP_ERR_NO_ERROR; /* there are no dead letters */
-    }
-    if (err) {
-        w->why = w->is_silent ? rd_kafka_err2str(err) : NULL;
-        kafka_drop_list(&w->commits);
-    } else if (w->is_silent || clock_now_ms() - w->group_ms >= GROUP_MS) {
-        const char *why = ask_group(w);
-
-        w->why = w->is_silent ? why : NULL;
-        w->group_ms = clock_now_ms();
-    }
+    w->seen.at_ms = clock_wall_ms(clock_system());
 }
 
 /* ---- the port ---- */
-
-/* Fills `r` and returns true if the group is done with the record. If its dead letter may not have
- * been kept, they are read again first. */
-static bool take_answer(struct watch *w, const struct message *m, struct attempt_result *r)
-{
-    const rd_kafka_topic_partition_t *commit;
-    const struct attempt_result *answer;
-    struct part *part;
-    struct commit_text here, text;
-    bool is_by_tracker, is_lost;
-
-    if (!w->commits || m->partition >= w->commits->cnt)
-        return false;
-    commit = &w->commits->elems[m->partition];
-    part = &w->parts[m->partition];
-    answer = find_answer(w, m->partition, m->offset);
-    if (!answer)
-        part->first = m->offset;
-    w->must_begin |= !answer || m->timestamp_ms < w->scan.since_ms;
-    if (m->offset < part->next) { /* the topic may be another one */
-        w->must_begin = true;
-        part->next = 0;
-    }
-    if (w->must_begin)
-        return false;
-    /* Only a record shows a loss: a range without one is the end of a transaction. */
-    is_lost = m->offset >= part->lost_from && m->offset < part->lost_to;
-    if (is_lost && m->offset >= part->logged_to) {
-        log_with(w->log, EVENT_OFFSETS_EXPIRED, NULL, LOG_INT("partition", m->partition),
-                 LOG_INT("from", MAX(part->lost_from, part->logged_to)),
-                 LOG_INT("to", part->lost_to));
-        part->logged_to = part->lost_to;
-    }
-    if (m->offset >= commit->offset)
-        return false;
-    part->next = m->offset + 1;
-    here = (struct commit_text){.offset = commit->offset};
-    is_by_tracker = offset_query_read(commit, &here, &text) != COMMIT_BY_OTHERS;
-    if (part->was_by_tracker && !is_by_tracker) /* somebody has moved the group forward */
-        log_with(w->log, EVENT_OFFSETS_SKIPPED, NULL, LOG_INT("partition", m->partition),
-                 LOG_INT("from", m->offset), LOG_INT("to", commit->offset));
-    part->was_by_tracker = is_by_tracker;
-    *r = *answer;
-    if (r->kind == ATTEMPT_OK && is_lost)
-        *r = (struct attempt_result){.kind = ATTEMPT_REJECT,
-                                     .reason = RECORD_TIMEOUT,
-                                     .text = "Kafka deleted it before the group took it",
-                                     .dlq_offset = -1};
-    r->is_taken = r->kind == ATTEMPT_OK && !is_by_tracker;
-    return true;
-}
 
 /* A record that waits is offered again in each turn. */
 static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
@@ -281,57 +371,48 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
 {
     struct watch *w = self;
 
-    if (w->call)
+    (void)now_ms;
+    if (w->round || !watcher_answer(&w->rules, a->message, w->wall_ms, r))
         return ATTEMPT_FULL;
-    if (take_answer(w, a->message, r)) {
-        r->tag = a->tag;
-        w->waits_ms = 0;
-        w->is_silent = false;
-        return ATTEMPT_ANSWERED;
-    }
-    if (w->waits_ms == 0)
-        w->waits_ms = now_ms;
-    w->oldest_ms = MIN(w->oldest_ms, a->message->timestamp_ms);
-    if (!w->why)
-        return ATTEMPT_FULL;
-    *r = (struct attempt_result){.tag = a->tag, .kind = ATTEMPT_UNAVAILABLE};
-    snprintf(r->text, sizeof(r->text), "%s (consumer group %s)", w->why, w->cfg->watched);
+    r->tag = a->tag;
     return ATTEMPT_ANSWERED;
 }
 
-/* Logs what the last question found. */
-static void report(struct watch *w)
-{
-    if (strcmp(w->members, w->logged) != 0)
-        log_with(w->log, EVENT_GROUP_MEMBERS, NULL, LOG_TEXT("others", w->members));
-    memcpy(w->logged, w->members, sizeof(w->logged));
-    if (w->has_strange_letters && !w->is_strange_logged)
-        log_with(w->log, EVENT_DEAD_LETTER_UNKNOWN, NULL, LOG_TEXT("topic", w->cfg->dlq.topic));
-    w->is_strange_logged = w->has_strange_letters;
-}
-
-/* Between two questions there is a turn in which records are answered. */
+/* Between two rounds there is a turn in which records are answered. */
 static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
 {
     struct watch *w = self;
+    bool is_busy = w->rules.has_waiting && !w->rules.failing_ms && !w->rules.is_unavailable;
 
     (void)r;
-    if (w->call) {
-        if (async_call_is_over(&w->call, 0))
-            report(w);
+    w->wall_ms = clock_wall_ms(clock_system());
+    if (w->round) {
+        if (async_call_is_over(&w->round, 0))
+            watcher_note(&w->rules, &w->seen);
         return 0;
     }
-    w->why = NULL; /* it was said in the last turn */
-    if (w->oldest_ms == INT64_MAX || now_ms - w->asked_ms < (w->is_silent ? ASK_MS : ROUND_MS))
+    if (w->round_ms > 0 && now_ms - w->round_ms < (is_busy ? BUSY_ROUND_MS : IDLE_ROUND_MS))
         return 0;
-    if (w->must_begin) /* an order may have a time in the future, but its dead letter has not */
-        w->scan.since_ms =
-            w->oldest_ms < clock_wall_ms(clock_system()) ? w->oldest_ms - CLOCKS_MS : -1;
-    w->oldest_ms = INT64_MAX;
-    w->is_silent = w->waits_ms > 0 && now_ms - w->waits_ms >= SILENT_MS;
-    w->asked_ms = now_ms;
-    w->call = async_call_begin(ask, w, w->wake_fd);
+    w->must_begin |= watcher_prepare(&w->rules, w->wall_ms);
+    w->scan.since_ms = w->rules.since_ms;
+    w->round_ms = now_ms;
+    w->round = async_call_begin(run_round, w, w->wake_fd);
     return 0;
+}
+
+static void note_journaled(void *self, int32_t partition, int64_t offset)
+{
+    watcher_note_journaled(&((struct watch *)self)->rules, partition, offset);
+}
+
+static bool group_lag(void *self, int32_t partition, int64_t *offset, int64_t *end)
+{
+    return watcher_lag(&((struct watch *)self)->rules, partition, offset, end);
+}
+
+static const struct watch_report *report(void *self)
+{
+    return &((struct watch *)self)->rules.report;
 }
 
 /* ---- life ---- */
@@ -339,28 +420,41 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
 struct watch *watch_open(const struct config *cfg, int wake_fd, const struct log *log,
                          struct processor *port, struct err *e)
 {
-    rd_kafka_t *rk = kafka_guest_new(cfg, cfg->watched, e);
-    struct watch *w = rk ? mem_alloc(sizeof(*w)) : NULL;
+    static const struct watch_port watches = {note_journaled, group_lag, report};
+    struct watch *w = mem_alloc(sizeof(*w));
 
-    if (!w)
-        return NULL;
     *w = (struct watch){.cfg = cfg,
-                        .log = log,
                         .wake_fd = wake_fd,
-                        .oldest_ms = INT64_MAX,
-                        .must_begin = true,
-                        .scan = {.rk = rk, .topic = cfg->dlq.topic, .take = take_letter, .ctx = w}};
-    *port = (struct processor){.self = w, .start = start, .next_result = next_result};
+                        .rules = {.log = log,
+                                  .dlq_topic = cfg->dlq.topic,
+                                  .letters = {.topic = cfg->kafka.topic, .group = cfg->watched},
+                                  .must_begin = true},
+                        .seen.letters = LETTERS_DISABLED,
+                        .scan = {.topic = cfg->dlq.topic, .take = take_letter, .ctx = w},
+                        .checked_since_ms = INT64_MAX};
+    w->asker = kafka_guest_new_isolated(cfg, cfg->watched, "read_uncommitted", e);
+    if (w->asker)
+        w->scan.rk = kafka_guest_new_isolated(cfg, cfg->watched, "read_committed", e);
+    if (!w->scan.rk) {
+        watch_close(w);
+        return NULL;
+    }
+    *port = (struct processor){
+        .self = w, .start = start, .next_result = next_result, .watch = &watches};
     return w;
 }
 
 void watch_close(struct watch *w)
 {
-    if (!w || (w->call && !async_call_end(w->call, CLOSE_MS)))
+    if (!w || (w->round && !async_call_end(w->round, CLOSE_MS)))
         return;
+    if (w->asker)
+        rd_kafka_destroy_flags(w->asker, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
     kafka_scan_release(&w->scan);
-    kafka_drop_list(&w->commits);
-    free(w->parts);
-    free(w->answers);
+    kafka_drop_list(&w->read_to);
+    kafka_drop_list(&w->awaited);
+    kafka_drop_list(&w->cut);
+    watcher_release(&w->rules);
+    free(w->seen.partitions);
     free(w);
 }

@@ -134,64 +134,6 @@ static void keep_first_failure(struct header_list *own, const struct header *ori
             own->items[i] = *first;
 }
 
-/* A number in decimal digits, or as Spring writes it: in 4 or 8 bytes, big-endian. Digits are never
- * meant like that: the number would be too large. Returns -1 if it is none. */
-static int64_t read_number(const struct header *h)
-{
-    uint64_t number = 0;
-    bool is_decimal = true;
-
-    if (!h || h->value_len == 0 || h->value_len >= NUMBER_MAX_BYTES - 1)
-        return -1;
-    for (size_t i = 0; i < h->value_len; i++)
-        is_decimal &= h->value[i] >= '0' && h->value[i] <= '9';
-    if (!is_decimal && h->value_len != 4 && h->value_len != 8)
-        return -1;
-    for (size_t i = 0; i < h->value_len; i++)
-        number = is_decimal ? number * 10 + (uint64_t)(h->value[i] - '0')
-                            : number << 8 | (unsigned char)h->value[i];
-    return (int64_t)number;
-}
-
-/* Topic, partition, offset, group and message of a dead letter: in ours and those of Kafka's share
- * groups (KIP-1191), of Spring, and of Kafka Connect. */
-static const char *const forms[][5] = {
-    {"__dlq.errors.topic", "__dlq.errors.partition", "__dlq.errors.offset", "__dlq.errors.group",
-     "__dlq.errors.message"},
-    {"kafka_dlt-original-topic", "kafka_dlt-original-partition", "kafka_dlt-original-offset",
-     "kafka_dlt-original-consumer-group", "kafka_dlt-exception-message"},
-    {"__connect.errors.topic", "__connect.errors.partition", "__connect.errors.offset", "",
-     "__connect.errors.exception.message"},
-};
-
-bool dead_letter_has_origin(const struct header *headers, size_t count)
-{
-    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++)
-        if (header_find(headers, count, forms[i][0]))
-            return true;
-    return false;
-}
-
-bool dead_letter_read(const struct header *headers, size_t count, const char *topic,
-                      const char *group, struct dead_letter_origin *o)
-{
-    const struct header *reason = header_find(headers, count, "dlq.reason");
-
-    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
-        int64_t partition = read_number(header_find(headers, count, forms[i][1]));
-        const struct header *by = header_find(headers, count, forms[i][3]);
-
-        o->partition = (int32_t)partition;
-        o->offset = read_number(header_find(headers, count, forms[i][2]));
-        o->error = header_find(headers, count, forms[i][4]);
-        o->reason = reason ? record_reason_find(reason->value, reason->value_len) : RECORD_PROCESS;
-        if (header_is(header_find(headers, count, forms[i][0]), topic))
-            return (!by || header_is(by, group)) && o->offset >= 0 && partition >= 0 &&
-                   partition <= INT32_MAX;
-    }
-    return false;
-}
-
 bool dead_letter_writes(const char *name)
 {
     for (size_t i = 0; i < sizeof(own_names) / sizeof(own_names[0]); i++)

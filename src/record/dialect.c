@@ -53,7 +53,7 @@ static const struct dialect dialects[] = {
                 "x-exception-message", "x-exception-fqcn"},
      .prefixes = "x-original- x-exception-",
      .needs = "x-exception-message"},
-    {.name = "connect",
+    {.name = DIALECT_CONNECT,
      .fields = {"__connect.errors.topic", "__connect.errors.partition", "__connect.errors.offset",
                 "__connect.errors.connector.name", "__connect.errors.exception.message",
                 "__connect.errors.exception.class.name"},

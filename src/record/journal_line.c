@@ -169,6 +169,7 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     line->has_null_value = found[JOURNAL_KEY_SIZE].kind == JSON_NULL;
     line->processor = scan_find(processor, "kind");
     line->is_watched = scan_is(&line->processor, "watch");
+    line->watched_group = found[JOURNAL_KEY_WATCHED_GROUP];
     line->is_taken = line->is_watched && scan_find(processor, "taken").kind == JSON_TRUE;
     line->is_deserialized = found[JOURNAL_KEY_DESERIALIZED].kind == JSON_TRUE;
     line->is_replay = found[JOURNAL_KEY_REPLAY].kind == JSON_TRUE;

@@ -130,6 +130,8 @@ static void write_result(struct json_writer *w, const struct record_line *r)
         json_string(w, KEY(ASSUMED), r->assumed);
     if (r->processor)
         write_processor(w, r);
+    if (r->watched_group)
+        json_text(w, KEY(WATCHED_GROUP), r->watched_group);
     json_int(w, KEY(LATENCY), r->latency_ms);
     journal_line_write_order(w, r->order);
     if (r->dlq_topic) {

@@ -89,6 +89,7 @@ struct activity {
     int64_t in_time;                         /* orders in a row that were not late, up to now */
     bool is_simulated;          /* no code of the user's processed the latest processed order */
     bool is_watched;            /* the tracker watches another consumer group */
+    int64_t taken_ms;           /* of the newest order that such a group has only committed */
     bool knows_outcome;         /* the journal's lines have the keys outcome and attempts */
     uint64_t with_whole_second; /* orders whose timestamp is a whole second */
     struct {

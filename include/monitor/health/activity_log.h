@@ -6,6 +6,7 @@
 #include "monitor/health/spell.h"
 #include "monitor/health/time_counts.h"
 #include "record/log_line.h"
+#include "record/watch_report.h"
 
 /* What the log of one tracker says about it: whether it runs, its latest metrics, and which of
  * Kafka, the handler and the journal is unavailable. Pure. All times are wall clock. */
@@ -49,12 +50,14 @@ struct activity_log {
     struct log_metrics metrics;
     struct lag_reading readings[ACTIVITY_READINGS]; /* newest last */
     int reading_count;
-    int64_t metrics_ms; /* of the last metrics line; 0: none */
-    double arriving;    /* new records per second between the last two; NAN: unknown */
-    char group[250];    /* the tracker's consumer group; "": unknown */
-    char topic[250];    /* the one that it reads; "": unknown */
-    char kind[16];      /* its processor.kind; "": unknown */
-    char others[120];   /* members of the group, such as "order-tracker on 10.0.0.5"; "": none */
+    int64_t metrics_ms;    /* of the last metrics line; 0: none */
+    double arriving;       /* new records per second between the last two; NAN: unknown */
+    char group[250];       /* the tracker's consumer group; "": unknown */
+    char topic[250];       /* the one that it reads; "": unknown */
+    char kind[16];         /* its processor.kind; "": unknown */
+    char others[120];      /* members of the group, such as "order-tracker on 10.0.0.5"; "": none */
+    bool has_watch_report; /* the tracker watches, and has reported on the group in this run: */
+    struct watch_report watch;
 };
 
 /* Takes the next line of the log. `summary` is what log_line_summary makes of it. */

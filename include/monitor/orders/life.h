@@ -23,7 +23,8 @@ struct life_event {
     uint32_t delay_ms;       /* from at_ms to the time of the record */
     uint32_t offset;         /* without the upper half: it is only compared with near ones */
     uint16_t partition_hash; /* of its topic, too */
-    uint8_t status;          /* the caller's number for it; LIFE_NO_STATUS: the event says none */
+    uint8_t status : 7;      /* the caller's number for it; LIFE_NO_STATUS: the event says none */
+    bool is_watched : 1;     /* other groups may have an event of their own for the same record */
     bool is_refused : 1;
     bool is_deletion : 1; /* a null value */
     bool is_redriven : 1;

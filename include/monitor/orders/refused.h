@@ -13,6 +13,8 @@ struct refusal {
     char *id; /* or, without one, the place of the record: "orders/0 @17" */
     bool has_id;
     char status[sizeof(((struct journal_order *)0)->status)];
+    char *group; /* the watched group that refused it; "" if the line names none */
+    bool is_watched;
     char why[200];
     char *order; /* order_full of the line; NULL: not kept, or none */
     int64_t refused_ms;
@@ -24,7 +26,8 @@ struct refused;
 struct refused *refused_new(int64_t since_ms);
 void refused_free(struct refused *r);
 
-/* Takes a journal line. The lines of several journals come in no order: give all of them twice. */
+/* Takes a journal line. Only a line of the same group ends a refusal. The lines of several journals
+ * come in no order: give all of them twice. */
 void refused_add(struct refused *r, const struct journal_line *line);
 
 /* From now on, the list for programs has the orders as they came. */

@@ -232,6 +232,8 @@ static void count_message(struct activity *d, const struct journal_line *line,
         d->processed_ms = line->timestamp_ms;
     }
     count_refused(d, line);
+    if (line->is_taken && line->timestamp_ms > d->taken_ms)
+        d->taken_ms = line->timestamp_ms;
     if (line->is_assumed)
         spell_add(&d->assumed, line->timestamp_ms, 1);
     if (is_late && line->timestamp_ms - line->latency_ms >= d->log.begin_ms)

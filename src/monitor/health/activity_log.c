@@ -236,6 +236,14 @@ static void take_run(struct activity_log *log, const struct log_line *line)
     utf8_copy(log->failure, sizeof(log->failure), log->has_failed ? line->error : "");
 }
 
+static void take_watch_report(struct activity_log *log, const struct log_line *line)
+{
+    if (line->event == EVENT_TRACKER_STARTED)
+        log->has_watch_report = false;
+    if (line->event == EVENT_GROUP_CHECKED || line->event == EVENT_TRACKER_METRICS)
+        log->has_watch_report |= watch_report_read(&log->watch, line->metadata);
+}
+
 void activity_log_take(struct activity_log *log, const struct log_line *line, const char *summary)
 {
     take_error(log, line, summary);
@@ -246,4 +254,5 @@ void activity_log_take(struct activity_log *log, const struct log_line *line, co
     take_processor(log, line);
     take_journal(log, line);
     take_memory(log, line);
+    take_watch_report(log, line);
 }

@@ -66,6 +66,10 @@ static void take_lag(struct figures *f, const struct activity_log *log)
         }
     }
     take_trend(lag, log);
+    if (log->has_watch_report) { /* the lag of a group that commits rarely rises and falls */
+        lag->is_frozen &= log->watch.state == GROUP_STUCK;
+        lag->is_outpaced &= m->lag > m->offsets - log->readings[0].offsets;
+    }
     if (m->lag == 0)
         lag->clear_seconds = 0;
 }
@@ -273,6 +277,8 @@ static bool is_stuck(const struct figures *f)
 
     if (f->lag.messages <= 0)
         return false;
+    if (f->activity->log.has_watch_report)
+        return f->activity->log.watch.state != GROUP_KEEPS_UP;
     return f->event_age_ms < 0
                ? f->lag.is_frozen || has_waited
                : f->lag.age_ms <= f->event_age_ms && (f->processor.head_ms < 0 || has_waited);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/utf8.h"
+#include "monitor/health/watch_rules.h"
 
 #define MINUTE_MS 60000
 
@@ -91,7 +92,9 @@ static struct health_finding judge(const struct health_rule *rule, const struct 
     if (f->services)
         return rule->judge_trace ? rule->judge_trace(f)
                                  : (struct health_finding){.is_absent = true};
-    return rule->judge ? rule->judge(f) : (struct health_finding){.is_absent = true};
+    if (!rule->judge)
+        return (struct health_finding){.is_absent = true};
+    return watch_rules_revise(f, (int)(rule - health_rules), rule->judge(f));
 }
 
 void health_judge(struct health *h, const struct figures *f)

@@ -7,6 +7,7 @@
 
 #include "base/utf8.h"
 #include "monitor/health/figures.h"
+#include "monitor/health/watch_rules.h"
 
 /* Writes the text. Returns true, so that a rule can end with it. */
 __attribute__((format(printf, 2, 3))) static bool say(struct note *note, const char *fmt, ...)
@@ -206,6 +207,31 @@ static bool find_unknown_refusals(const struct figures *f, struct note *note)
            say(note, "Refusals by %s are unknown without a dead letter topic", names.data);
 }
 
+/* ---- what a tracker that watches cannot see ---- */
+
+static bool find_hidden_refusals(const struct figures *f, struct note *note)
+{
+    for (int i = 0; figures_tracker(f, i); i++) {
+        const struct watch_report *r = watch_rules_report(f, i);
+
+        if (r && *r->refusals_unknown)
+            return say(note, "Refusals may be unknown, and such orders count as taken: %s",
+                       r->refusals_unknown);
+    }
+    return false;
+}
+
+static bool find_missing_lines(const struct figures *f, struct note *note)
+{
+    for (int i = 0; figures_tracker(f, i); i++) {
+        const struct watch_report *r = watch_rules_report(f, i);
+
+        if (r && *r->lines_missing && figures_tracker(f, i)->state < FLOW_STOPPED)
+            return say(note, "Some orders are not in the journal yet: %s", r->lines_missing);
+    }
+    return false;
+}
+
 /* ---- what the figures leave out ---- */
 
 /* Such records count as processed in all figures. */
@@ -282,6 +308,8 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_NO_SERVICES] = {"no_services", find_no_services, .is_doubt = true},
     [NOTE_OPEN_REFUSALS] = {"open_refusals", find_open_refusals, .is_doubt = true},
     [NOTE_FORGOTTEN_REFUSALS] = {"forgotten_refusals", find_forgotten_refusals, .is_doubt = true},
+    [NOTE_HIDDEN_REFUSALS] = {"hidden_refusals", find_hidden_refusals, .is_doubt = true},
+    [NOTE_MISSING_LINES] = {"missing_lines", find_missing_lines},
     [NOTE_UNREAD_GROUPS] = {"unread_groups", find_unread_groups, .is_on_screen = true},
     [NOTE_UNKNOWN_REFUSALS] = {"unknown_refusals", find_unknown_refusals, .is_on_screen = true},
     [NOTE_ASSUMED] = {"assumed", find_assumed},

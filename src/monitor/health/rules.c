@@ -8,6 +8,7 @@
 #include "monitor/health/finding.h"
 #include "monitor/health/health.h"
 #include "monitor/health/trace_rules.h"
+#include "monitor/health/watch_rules.h"
 #include "monitor/text/format.h"
 
 #define MIN_SAMPLE   20
@@ -346,6 +347,8 @@ static struct health_finding judge_success(const struct figures *f)
 {
     const struct figures_settings *limits = f->settings;
     const struct figure_window *ten = &f->last_10s;
+    const char *went_well =
+        watch_rules_only_takes(f) ? "were taken without a known refusal" : "have succeeded";
     bool minute = f->minute.received >= MIN_SAMPLE;
     double percent = 100.0 * (minute ? f->minute.success : f->success_last);
     struct text_buffer shown = format_percent(percent / 100.0);
@@ -364,17 +367,18 @@ static struct health_finding judge_success(const struct figures *f)
         refused_lately(f, &still) > 0 && still == 0)
         found = finding_make(LEVEL_OK, "all refused orders have been processed since");
     else if (burst > level)
-        found = finding_make(burst, "Only %s of the orders have succeeded in 10 s (minimum %g %%)",
-                             format_percent(ten->success).text,
+        found = finding_make(burst, "Only %s of the orders %s in 10 s (minimum %g %%)",
+                             format_percent(ten->success).text, went_well,
                              burst == LEVEL_CRIT ? limits->success_crit : limits->success_warn);
     else if (minute)
-        found = finding_make(level, "%s%s of the orders have succeeded in 60 s (minimum %g %%)",
-                             level > LEVEL_OK ? "Only " : "", shown.text, floor);
+        found = finding_make(level, "%s%s of the orders %s in 60 s (minimum %g %%)",
+                             level > LEVEL_OK ? "Only " : "", shown.text, went_well, floor);
     else if (f->last_count < MIN_SAMPLE)
         found = finding_make(LEVEL_UNKNOWN, "too few records so far: %d", f->last_count);
     else
-        found = finding_make(level, "%s%s of the last %d orders have succeeded (minimum %g %%)",
-                             level > LEVEL_OK ? "Only " : "", shown.text, f->last_count, floor);
+        found = finding_make(level, "%s%s of the last %d orders %s (minimum %g %%)",
+                             level > LEVEL_OK ? "Only " : "", shown.text, f->last_count, went_well,
+                             floor);
     found.at_once = burst;
     return found;
 }

@@ -24,7 +24,8 @@ struct life_event life_event_of(const struct journal_line *line, const struct jo
         .offset = (uint32_t)line->offset,
         .partition_hash =
             (uint16_t)stable_hash((uint64_t)line->partition + 1, line->topic.text, line->topic.len),
-        .status = status,
+        .status = status & 0x7fU,
+        .is_watched = line->is_watched,
         .is_refused = line->is_failed && !line->has_null_value,
         .is_deletion = line->has_null_value,
         .is_redriven = is_redriven,
@@ -245,6 +246,19 @@ struct life_details life_details(const void *items, size_t count, size_t size)
 
 /* ---- where the order is ---- */
 
+/* A record that one watched group has refused stays refused when another group takes it. */
+static bool is_refused(const struct life_event *e, const void *items, size_t count, size_t size)
+{
+    for (size_t i = 0; e->is_watched && i < count; i++) {
+        const struct life_event *other = item(items, size, i);
+
+        if (other->is_watched && other->is_refused && place_of(other) == place_of(e) &&
+            other->at_ms == e->at_ms)
+            return true;
+    }
+    return e->is_refused;
+}
+
 struct life_stay life_follow(const void *items, size_t count, size_t size,
                              void (*on_step)(void *self, const struct life_stay *from,
                                              const struct life_stay *to),
@@ -258,12 +272,12 @@ struct life_stay life_follow(const void *items, size_t count, size_t size,
         const struct life_event *e = item(items, size, i);
         struct life_stay next = {life_time(e), e->status, true, false, (uint16_t)i, steps};
 
-        stay.is_refused = e->is_refused;
+        stay.is_refused = is_refused(e, items, count, size);
         if (e->is_deletion)
             stay = refused = (struct life_stay){.status = LIFE_NO_STATUS};
-        else if (e->is_refused && !refused.is_there && e->status != LIFE_NO_STATUS)
+        else if (stay.is_refused && !refused.is_there && e->status != LIFE_NO_STATUS)
             refused = next;
-        if (e->is_deletion || e->is_refused ||
+        if (e->is_deletion || stay.is_refused ||
             (stay.is_there && (e->status == LIFE_NO_STATUS || e->status == stay.status)))
             continue;
         if (on_step)

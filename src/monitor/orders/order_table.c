@@ -151,7 +151,10 @@ static struct change insert(struct life_event *all, size_t count, const struct l
     while (at < (int)count && !is_same(&all[at], e))
         at++;
     if (at < (int)count) {
-        all[at].is_refused &= e->is_refused; /* it was reprocessed */
+        if (all[at].is_watched && e->is_watched) /* by another group */
+            all[at].is_refused |= e->is_refused;
+        else /* it was reprocessed */
+            all[at].is_refused &= e->is_refused;
         return (struct change){.count = count};
     }
     all[count++] = *e;

@@ -12,7 +12,7 @@
 struct refused {
     int64_t since_ms;
     bool keeps_orders;
-    void *tree; /* of tsearch, by id and status */
+    void *tree; /* of tsearch, by id, status and group */
     struct refusal **items;
     size_t count;
     int64_t orders;
@@ -26,10 +26,13 @@ static int compare_ids(const void *a, const void *b)
 
 static int compare(const void *a, const void *b)
 {
-    int order = compare_ids(a, b);
+    const struct refusal *x = a;
+    const struct refusal *y = b;
+    int order = compare_ids(x, y);
 
-    return order ? order
-                 : strcmp(((const struct refusal *)a)->status, ((const struct refusal *)b)->status);
+    if (order == 0)
+        order = strcmp(x->status, y->status);
+    return order ? order : strcmp(x->group, y->group);
 }
 
 static int by_time(const void *a, const void *b)
@@ -58,6 +61,7 @@ void refused_free(struct refused *r)
     for (size_t i = 0; r && i < r->count; i++) {
         tdelete(r->items[i], &r->tree, compare);
         free(r->items[i]->id);
+        free(r->items[i]->group);
         free(r->items[i]->order);
         free(r->items[i]);
     }
@@ -73,16 +77,29 @@ static struct refusal *add(struct refused *r, const struct refusal *key)
     r->orders += !tfind(key, &r->tree, compare_ids);
     *fresh = *key;
     fresh->id = mem_strdup(key->id);
+    fresh->group = mem_strdup(key->group);
     r->items = mem_realloc_array(r->items, r->count + 1, sizeof(struct refusal *));
     r->items[r->count++] = fresh;
     tsearch(fresh, &r->tree, compare);
     return fresh;
 }
 
+/* The lines that a watching tracker wrote before 0.4.0 name no group. */
+static void end_unnamed(const struct refused *r, struct refusal key, int64_t at_ms)
+{
+    struct refusal **found;
+
+    key.group = (char[]){""};
+    found = tfind(&key, &r->tree, compare);
+    if (found && (*found)->is_watched && at_ms > (*found)->processed_ms)
+        (*found)->processed_ms = at_ms;
+}
+
 void refused_add(struct refused *r, const struct journal_line *line)
 {
     char id[ORDER_ID_SIZE + 40];
-    struct refusal key = {.id = id};
+    char group[256] = "";
+    struct refusal key = {.id = id, .group = group, .is_watched = line->is_watched};
     struct journal_order order;
     struct refusal **found;
     struct refusal *item;
@@ -105,6 +122,8 @@ void refused_add(struct refused *r, const struct journal_line *line)
     *marks |= UINT64_C(1) << hash % 64;
     journal_line_order(line, &order);
     memcpy(key.status, order.status, sizeof(key.status));
+    if (scan_text(&line->watched_group, group, sizeof(group)) > 0 && !line->is_failed)
+        end_unnamed(r, key, line->timestamp_ms);
     found = tfind(&key, &r->tree, compare);
     item = found ? *found : line->is_failed ? add(r, &key) : NULL;
     if (item && !line->is_failed && line->timestamp_ms > item->processed_ms)

@@ -16,6 +16,8 @@ static void add_json(const struct refusal *item, struct strbuf *out)
     json_text(&w, "id", item->has_id ? item->id : NULL);
     json_text(&w, "record", item->has_id ? NULL : item->id);
     json_string(&w, "status", item->status);
+    if (*item->group)
+        json_text(&w, "group", item->group);
     json_time(&w, "refused", item->refused_ms);
     json_string(&w, "error", item->why);
     json_known_time(&w, "processed", refusal_is_processed(item) ? item->processed_ms : 0);
@@ -40,9 +42,9 @@ void refused_list(const struct refused *r, int (*offset_at)(int64_t ms), bool as
             add_json(item, &line);
             report_add_line(out, &line);
         } else {
-            strbuf_addf(&line, "%s  %s  refused %s: %s  %s", item->id, item->status,
+            strbuf_addf(&line, "%s  %s  refused %s%s%s: %s  %s", item->id, item->status,
                         format_minute(item->refused_ms, offset_at(item->refused_ms)).text,
-                        item->why,
+                        *item->group ? " by " : "", item->group, item->why,
                         refusal_is_processed(item) ? "processed in the end " : "STILL REFUSED");
             if (refusal_is_processed(item))
                 strbuf_adds(&line,

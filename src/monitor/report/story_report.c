@@ -146,6 +146,11 @@ static void add_event(struct strbuf *out, const struct story *s, const struct st
     strbuf_addf(out, "\t%s\t", outcome_of(line));
     add_place(out, &line->topic, line->partition, line->offset);
     strbuf_adds(out, "\t ");
+    if (line->watched_group.kind == JSON_STRING) {
+        strbuf_adds(out, "group ");
+        add_value(out, &line->watched_group);
+        strbuf_adds(out, GAP);
+    }
     if (line->attempts > 1)
         strbuf_addf(out, "%" PRId64 " attempts" GAP, line->attempts);
     if (line->is_assumed) {
@@ -351,6 +356,8 @@ static void put_event(struct json_writer *w, const struct story *s, const struct
                     line->has_outcome ? record_outcome_name(line->outcome) : outcome_of(line));
     if (line->is_taken)
         json_bool(w, "taken", true);
+    if (line->watched_group.kind == JSON_STRING)
+        put_value(w, "group", &line->watched_group);
     if (unconfirmed_has(&s->unconfirmed, line))
         put_value(w, "assumed", &line->assumed);
     put_value(w, "reason", &line->reason);

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/health/watch_rules.h"
 #include "monitor/report/order_table_text.h"
 
 /* A row of a tile. Its value has parts, the most important first, which ", " separates. Where there
@@ -146,11 +147,12 @@ static void add_latency(struct tile *t, const struct view *v)
         add_part(row, "99 %% in %s", format_latency(l->p99).text);
 }
 
-static void add_outcomes(struct field *row, const struct figure_window *w)
+static void add_outcomes(struct field *row, const struct figures *f, const struct figure_window *w)
 {
     add_part(row, "%s failed", w->failed > 0 ? format_count(w->failed).text : "none");
     if (w->failed > 0)
-        add_part(row, "%s fine", format_percent(w->success).text);
+        add_part(row, "%s %s", format_percent(w->success).text,
+                 watch_rules_only_takes(f) ? "taken" : "fine");
     if (w->retried > 0)
         add_part(row, "%s retried", format_count(w->retried).text);
     if (w->dlq > 0)
@@ -183,7 +185,7 @@ static void add_totals(struct tile *t, const struct view *v)
     add_part(row, "%s%6s events",
              f->totals_complete ? "" : ">= ", format_count(f->total.received).text);
     if (!f->services)
-        add_outcomes(row, &f->total);
+        add_outcomes(row, v->tiles, &f->total);
     add_part(row, f->services ? "read in %s" : "in %s", format_duration(f->span_ms).text);
     if (!failed)
         return;
@@ -244,7 +246,7 @@ static void add_processing(struct tile *t, const struct view *v)
     add_latency(t, v);
     row = add_field(t, 6, "15 min");
     row->style = v->tiles->quarter.failed > 0 ? STYLE_WARN : STYLE_TEXT;
-    add_outcomes(row, &v->tiles->quarter);
+    add_outcomes(row, v->tiles, &v->tiles->quarter);
     add_lag(t, v);
 }
 
