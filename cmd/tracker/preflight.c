@@ -26,6 +26,7 @@
 #include "order/order_detect.h"
 #include "order/path_survey.h"
 #include "trace_preflight.h"
+#include "watch_preflight.h"
 
 #define SAMPLE_MAX     1000 /* records */
 #define SCHEMA_WAIT_MS 10000
@@ -206,6 +207,8 @@ static int check_kafka(struct preflight_report *r, const struct config *cfg, con
     if (rc <= 0)
         return rc;
     rc = kafka_preflight_run(cfg, log, r, e);
+    if (rc == 0 && cfg->watched)
+        rc = watch_preflight_run(cfg, log, r, e);
     if (group_check(cfg, "", log, &why) < 0)
         preflight_say(r, PREFLIGHT_WRONG, "processor", "processor", "%s", why.text);
     check_orders(r, cfg);

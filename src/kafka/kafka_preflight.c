@@ -226,17 +226,23 @@ static rd_kafka_resp_err_t await_commit(const struct preflight *p, rd_kafka_t *c
     return err;
 }
 
+struct commit_check {
+    rd_kafka_t *consumer;
+    const char *topic;
+};
+
 /* Sends a commit for a partition that no topic can have. The broker checks the permission on the
  * group, then the one on the topic, and then refuses the commit: nothing is stored, and no member
  * joins. The admin API is no alternative: librdkafka 2.0.2 may abort, see kafka_dead_letters.c. */
 static rd_kafka_resp_err_t ask_commit(struct preflight *p, void *arg)
 {
-    rd_kafka_t *consumer = arg;
+    const struct commit_check *check = arg;
+    rd_kafka_t *consumer = check->consumer;
     rd_kafka_queue_t *answers = rd_kafka_queue_new(consumer);
     LOCAL_LIST *list = rd_kafka_topic_partition_list_new(1);
     rd_kafka_resp_err_t err;
 
-    rd_kafka_topic_partition_list_add(list, p->client.cfg->kafka.topic, INT_MAX)->offset = 0;
+    rd_kafka_topic_partition_list_add(list, check->topic, INT_MAX)->offset = 0;
     err = rd_kafka_commit_queue(consumer, list, answers, NULL, NULL);
     if (!err)
         err = await_commit(p, consumer, answers);
@@ -244,16 +250,21 @@ static rd_kafka_resp_err_t ask_commit(struct preflight *p, void *arg)
     return err;
 }
 
-static void check_reading(struct preflight *p, const char *topic, const char *group)
+/* `topic`, `letters` and `group` are for people. `letters` is NULL unless they are read. */
+static void check_reading(struct preflight *p, const char *topic, const char *letters,
+                          const char *group)
 {
     const struct config *cfg = p->client.cfg;
     struct err e = {0};
     rd_kafka_t *consumer = kafka_guest_new(cfg, cfg->kafka.consumer_group, &e);
     rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR__FAIL;
+    rd_kafka_resp_err_t letters_err = RD_KAFKA_RESP_ERR__FAIL;
     bool is_denied;
 
     if (consumer) {
-        err = ask(p, ask_commit, consumer);
+        err = ask(p, ask_commit, &(struct commit_check){consumer, cfg->kafka.topic});
+        if (letters && err != RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
+            letters_err = ask(p, ask_commit, &(struct commit_check){consumer, cfg->dlq.topic});
         rd_kafka_destroy_flags(consumer, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
         err_set(&e, ERR_RUNTIME, "%s", rd_kafka_err2str(err));
     }
@@ -266,6 +277,12 @@ static void check_reading(struct preflight *p, const char *topic, const char *gr
         e.text);
     report_permission(p, "topic.read", "READ", topic, is_denied ? RD_KAFKA_RESP_ERR__FAIL : err,
                       is_denied ? "that takes READ on the group" : e.text);
+    if (letters_err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+        letters_err = RD_KAFKA_RESP_ERR_NO_ERROR;
+    if (letters)
+        report_permission(p, "dlq.read", "READ", letters, letters_err,
+                          is_denied ? "that takes READ on the group"
+                                    : rd_kafka_err2str(letters_err));
 }
 
 /* ---- writing dead letters ---- */
@@ -400,7 +417,7 @@ static void check_all(struct preflight *p)
     snprintf(letters, sizeof(letters), "topic %s", cfg->dlq.topic);
     snprintf(group, sizeof(group), "group %s", cfg->kafka.consumer_group);
     check_topic(p, &of_orders, topic);
-    check_reading(p, topic, group);
+    check_reading(p, topic, cfg->watched && cfg->dlq.enabled ? letters : NULL, group);
     if (cfg->dlq.enabled)
         check_topic(p, &of_letters, letters);
     if (cfg->dlq.enabled && cfg->processor.kind != PROCESSOR_WATCH)

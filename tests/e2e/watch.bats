@@ -158,3 +158,82 @@ places() {
   wait_for has_lines "$journal" 46 # one is about the new topic
   [ "$(count_where '.outcome == "dropped"')" -eq 7 ]
 }
+
+admin() { # ARGUMENT...: see kafka_admin.py
+  "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" "$@"
+}
+
+commit() { # OFFSET [GROUP]: a program without members commits partition 0
+  admin commit "${2:-$KAFKA_CONSUMER_GROUP}" "$KAFKA_TOPIC" 0 "$1"
+}
+
+desk() { # OPTION...: the monitor on the watcher's files
+  "$ROOT/bin/monitor" --events desk/tracker.events --log desk/tracker.log "$@"
+}
+
+verdict_is() { # PATTERN
+  # shellcheck disable=SC2053 # it is a pattern
+  [[ $(desk --check) == $1 ]]
+}
+
+lag_is() { # COUNT
+  desk --metrics | grep -q "^order_tracker_partition_lag_records{.*} $1$"
+}
+
+@test "a commit beyond the end takes nothing; the lag is the group's; a dead letter after the commit is a warning" {
+  make_topics 1 1
+  commit 5000
+  TRACKER_METRICS_INTERVAL_SECONDS=1 start_watcher
+  produce -n 20
+  wait_for verdict_is 'CRIT *the commit 5000 is beyond the end of partition 0*'
+  wait_for lag_is 20
+  [ ! -s desk/tracker.events ]
+  commit 20
+  wait_for has_lines desk/tracker.events 20
+  wait_for verdict_is 'OK *'
+  commit 5
+  wait_for lag_is 15
+  letter 3
+  wait_for verdict_is 'WARN dlq 1 dead letter has come after the commit*--trace*'
+  desk --metrics | grep -qx 'order_tracker_watching 1'
+  /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/log.schema.json" <desk/tracker.log
+  /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/journal.schema.json" <desk/tracker.events
+}
+
+@test "a dead letter behind an open transaction is waited for, and deleted dead letters are named" {
+  make_topics 1 1
+  log=desk/tracker.log
+  produce -n 5
+  letter 1
+  "$ROOT/build/kafka-topic" cut "$DLQ_TOPIC" 0 1
+  commit 5
+  start_watcher
+  wait_for has_lines desk/tracker.events 5
+  wait_for has_logged dead_letter.hidden
+  logged dead_letter.hidden | grep -q "Kafka has deleted the dead letters in $DLQ_TOPIC from before"
+  echo x >open
+  # shellcheck disable=SC2016 # for the inner shell
+  start_in_background open.out sh -c 'exec "$0" open "$1" 0 <open' "$ROOT/build/kafka-topic" "$DLQ_TOPIC"
+  wait_for has_lines open.out 1
+  produce -n 5
+  letter 7
+  commit 10
+  wait_for grep -q "an open transaction in $DLQ_TOPIC" "$log"
+  [ "$(wc -l <desk/tracker.events)" -eq 5 ]
+  echo y | "$ROOT/build/kafka-topic" abort "$DLQ_TOPIC" 0 # it ends the open one too
+  wait_for has_lines desk/tracker.events 10
+  [ "$(jq 'select(.outcome == "dead_lettered") | .kafka_offset' desk/tracker.events)" = 7 ]
+}
+
+@test "preflight proposes the dead letter topic beside the topic, and a group with a similar name" {
+  make_topics 1 1
+  create_topic "$KAFKA_TOPIC.DLT" 1
+  produce -n 1
+  commit 1
+  export PROCESSOR_KIND=watch
+  DLQ_TOPIC=missing-dlq KAFKA_CONSUMER_GROUP=${KAFKA_CONSUMER_GROUP}s run -1 "$ROOT/bin/tracker" --preflight
+  [[ $output == *"did you mean $KAFKA_CONSUMER_GROUP?"* ]]
+  [[ $output == *"DLQ_TOPIC=$KAFKA_TOPIC"?[Dd][Ll][TtQq]* ]]
+  DLQ_TOPIC=$KAFKA_TOPIC.DLT run -0 "$ROOT/bin/tracker" --preflight
+  [[ $output != *note* ]]
+}
