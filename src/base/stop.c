@@ -98,6 +98,7 @@ void stop_begin_viewer(void)
     flags = 0;
     hangup_use = is_ignored(SIGHUP) ? HANGUP_KEPT : HANGUP_STOPS;
     handle(SIGPIPE, SIG_IGN);
+    handle(SIGXFSZ, SIG_IGN);
     stop_install();
 }
 

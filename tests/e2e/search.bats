@@ -102,6 +102,14 @@ indexes() {
   answers | diff expected -
 }
 
+@test "a limit on the size of files is an error of the index, and does not end the monitor" {
+  answers >expected
+  run -1 prlimit --fsize=10000 "$ROOT/bin/monitor" --index
+  [[ $output == *"the index cannot be written: $CACHE_DIRECTORY/index/"* ]]
+  [ "$(indexes)" -eq 0 ]
+  answers | diff expected -
+}
+
 @test "without a folder that can be written, the page says so and answers" {
   touch file
   MONITOR_INDEX_FOLDER=file/index listen
