@@ -4,6 +4,7 @@
 
 /* Any larger exponent gives 0 or an overflow. The bound keeps sums with it from overflowing. */
 #define EXPONENT_BOUND 1000000
+#define SAFE_DIGITS    18 /* always fit into 64 bits */
 
 static bool is_digit(char c)
 {
@@ -36,7 +37,26 @@ static bool push_digit(int64_t *v, int digit)
     return !__builtin_mul_overflow(*v, 10, v) && !__builtin_add_overflow(*v, digit, v);
 }
 
-bool decimal_read(const char *text, int scale, int64_t *value, bool *exact)
+/* Reads what nearly all orders have: a short number without sign, exponent or surplus decimals.
+ * Returns false for any other. */
+static bool read_simple(const char *p, int scale, int64_t *value)
+{
+    const char *start = p;
+    uint64_t v = 0;
+
+    for (; is_digit(*p); p++)
+        v = v * 10 + (uint64_t)(*p - '0');
+    if (scale < 0 || p - start + scale > SAFE_DIGITS)
+        return false;
+    for (p += *p == '.'; scale > 0; scale--)
+        v = v * 10 + (is_digit(*p) ? (uint64_t)(*p++ - '0') : 0);
+    if (is_digit(*p) || *p == '-' || *p == 'e' || *p == 'E')
+        return false;
+    *value = (int64_t)v;
+    return true;
+}
+
+static bool read_any(const char *text, int scale, int64_t *value, bool *exact)
 {
     int sign = *text == '-' ? -1 : 1;
     const char *p = text + (*text == '-');
@@ -45,7 +65,6 @@ bool decimal_read(const char *text, int scale, int64_t *value, bool *exact)
     int64_t v = 0;
     bool round_up = false;
 
-    *exact = true;
     for (; is_digit(*p) || *p == '.'; p++) {
         int digit = *p - '0';
 
@@ -63,4 +82,10 @@ bool decimal_read(const char *text, int scale, int64_t *value, bool *exact)
         if (!push_digit(&v, 0))
             return false;
     return !__builtin_add_overflow(v, round_up ? sign : 0, value);
+}
+
+bool decimal_read(const char *text, int scale, int64_t *value, bool *exact)
+{
+    *exact = true;
+    return read_simple(text, scale, value) || read_any(text, scale, value, exact);
 }
