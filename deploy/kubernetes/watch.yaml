@@ -129,10 +129,15 @@ spec:
             - name: config
               mountPath: /etc/order-tracker
               readOnly: true
+            - name: index
+              mountPath: /var/cache/order-tracker
             - name: page
               mountPath: /run/secrets/page
               readOnly: true
       volumes:
+        # A cache: a new pod builds it again.
+        - name: index
+          emptyDir: {}
         - name: journal
           persistentVolumeClaim:
             claimName: order-watch
