@@ -297,6 +297,8 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
         m.trackers.order_table = order_table_new(cfg->order.final_statuses,
                                                  cfg->order.overdue_after, cfg->monitor.max_orders);
     prepare_searches(&m);
+    if (m.trackers.order_table)
+        order_table_use_services(m.trackers.order_table, m.trackers.services);
     trackers_open(&m.trackers);
     if (m.trackers.left_out && !o->merge && !o->order)
         fprintf(stderr, "monitor: %d journals beyond the first %d are left out\n",

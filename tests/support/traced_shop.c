@@ -47,6 +47,7 @@ void shop_read(const char *lines, int64_t max_orders)
     d = shop.activity = activity_new(100, 100);
     d->services = shop.services = services_new(max_orders);
     d->order_table = shop.orders = order_table_new(NULL, NULL, max_orders);
+    order_table_use_services(shop.orders, shop.services);
     d->events_reader = (struct reader){.path = "./trace.events",
                                        .state = READER_OPEN,
                                        .was_at_end = true,

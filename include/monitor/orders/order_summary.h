@@ -20,6 +20,7 @@
 struct status_summary {
     char name[STATUS_SIZE];  /* as in the journal: "ORDER_PAYMENT_RECEIVED" */
     char label[STATUS_SIZE]; /* for people: "payment received" */
+    char topic[STATUS_SIZE]; /* in a trace, where its events lie, unless it is final; else "" */
     bool is_final;
     bool is_last;     /* not final, but most orders never leave it */
     int64_t limit_ms; /* who waits longer is overdue; 0: none */
@@ -63,8 +64,11 @@ void order_summary_init(struct order_summary *r, const char *final_statuses,
                         const char *overdue_after);
 
 /* Return the number of a status or a currency, which is added if it is new. For a currency beyond
- * ORDER_TABLE_CURRENCIES, the number is -1. */
-uint8_t order_summary_add_status(struct order_summary *r, const char *name);
+ * ORDER_TABLE_CURRENCIES, the number is -1.
+ *
+ * `topic` is "" outside a trace. In a trace, two services may each answer ACCEPT on a topic of
+ * their own. These are two statuses, and order_summary_finish adds the topics to their names. */
+uint8_t order_summary_add_status(struct order_summary *r, const char *name, const char *topic);
 int order_summary_add_currency(struct order_summary *r, const char *name);
 
 /* Computes what depends on all orders, after the last one was counted. */

@@ -18,6 +18,10 @@ struct order_table *order_table_new(const char *final_statuses, const char *over
                                     int64_t max_orders);
 void order_table_free(struct order_table *l);
 
+/* In a trace, only the services know which orders are refused. They are borrowed. */
+struct services;
+void order_table_use_services(struct order_table *l, const struct services *services);
+
 /* Takes a line of any kind. `order` is what journal_line_order found in it. */
 void order_table_add(struct order_table *l, const struct journal_line *line,
                      const struct journal_order *order);

@@ -48,6 +48,9 @@ const struct service_summary *services_take(struct services *s, int64_t now_ms,
 /* The result of the last services_take. The functions below use it, too. */
 const struct service_summary *services_last(const struct services *s);
 
+/* True if a record of the order with this id is refused. `s` may be NULL. */
+bool services_have_refused(const struct services *s, const char *order);
+
 /* The state of one record at one service. */
 struct service_visit {
     const struct service *service;

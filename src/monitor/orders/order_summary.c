@@ -49,21 +49,26 @@ static int64_t limit_of(const struct order_summary *r, const char *label)
     return limit_ms;
 }
 
+static bool is_of_topic(const struct status_summary *s, const char *topic)
+{
+    return s->is_final || strcmp(s->topic, topic) == 0;
+}
+
 /* Finds the status with this name, or adds it. Of several spellings it has the last one by the
  * alphabet, which prefers small letters. */
-uint8_t order_summary_add_status(struct order_summary *r, const char *name)
+uint8_t order_summary_add_status(struct order_summary *r, const char *name, const char *topic)
 {
     struct status_summary *s = r->statuses;
     struct status_summary *end = s + r->status_count;
     char label[STATUS_SIZE];
 
     for (int i = 0; i < r->status_count; i++) /* most names came before */
-        if (strcmp(r->statuses[i].name, name) == 0)
+        if (strcmp(r->statuses[i].name, name) == 0 && is_of_topic(&r->statuses[i], topic))
             return (uint8_t)i;
     status_label(name, strlen(name), label);
     if (!*label || list_has("null, none, undefined", label)) /* as programs write "no value" */
         return LIFE_NO_STATUS;
-    while (s < end && !status_is_same(s->label, label))
+    while (s < end && !(status_is_same(s->label, label) && is_of_topic(s, topic)))
         s++;
     if (s == end) {
         if (!is_final(r, label) && !status_is_listed(r->overdue_after, label) &&
@@ -73,6 +78,7 @@ uint8_t order_summary_add_status(struct order_summary *r, const char *name)
             return ORDER_TABLE_OTHER;
         s->is_final = is_final(r, label);
         s->limit_ms = limit_of(r, label);
+        utf8_copy(s->topic, sizeof(s->topic), s->is_final ? "" : topic);
         r->status_count++;
     }
     if (strcmp(name, s->name) > 0) {
@@ -148,7 +154,9 @@ static bool comes_before(const struct status_summary *a, const struct status_sum
 
     if (a->is_final != b->is_final)
         return b->is_final;
-    return x != y ? x < y : strcmp(a->name, b->name) < 0;
+    if (x != y)
+        return x < y;
+    return strcmp(a->name, b->name) ? strcmp(a->name, b->name) < 0 : strcmp(a->topic, b->topic) < 0;
 }
 
 static void show(struct order_summary *r, int status)
@@ -158,6 +166,30 @@ static void show(struct order_summary *r, int status)
     for (; at > 0 && comes_before(&r->statuses[status], &r->statuses[r->shown[at - 1]]); at--)
         r->shown[at] = r->shown[at - 1];
     r->shown[at] = status;
+}
+
+static void add_topic(char name[STATUS_SIZE], const char *topic)
+{
+    char plain[STATUS_SIZE];
+
+    memcpy(plain, name, sizeof(plain));
+    snprintf(name, STATUS_SIZE, "%.120s (%.120s)", plain, topic);
+    utf8_trim(name);
+}
+
+static void tell_namesakes_apart(struct order_summary *r)
+{
+    bool has_namesake[ORDER_TABLE_STATUSES] = {false};
+
+    for (int i = 0; i < r->status_count; i++)
+        for (int k = 0; k < r->status_count && *r->statuses[i].topic; k++)
+            has_namesake[i] |= k != i && status_is_same(r->statuses[i].label, r->statuses[k].label);
+    for (int i = 0; i < r->status_count; i++) {
+        if (!has_namesake[i])
+            continue;
+        add_topic(r->statuses[i].name, r->statuses[i].topic);
+        add_topic(r->statuses[i].label, r->statuses[i].topic);
+    }
 }
 
 void order_summary_finish(struct order_summary *r)
@@ -174,6 +206,7 @@ void order_summary_finish(struct order_summary *r)
         if (r->in_currency[i] > r->in_currency[r->main_currency])
             r->main_currency = i;
     find_unknown_limit(r);
+    tell_namesakes_apart(r);
 }
 
 void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms, char *out,

@@ -11,6 +11,7 @@
 #include "base/utf8.h"
 #include "monitor/orders/life_store.h"
 #include "monitor/orders/record_list.h"
+#include "monitor/orders/services.h"
 
 #define NOT_TODAY  INT64_MAX /* as midnight: no order came since then */
 #define BYTES_EACH 100       /* so many may an order take on average */
@@ -23,13 +24,19 @@ struct order_table {
     struct order_summary known;  /* the statuses, all steps, and the orders that were forgotten */
     struct order_summary report; /* the same with all orders */
     int64_t taken_ms;
+    const struct services *services; /* may be NULL */
 };
 
 struct life_event order_table_event(struct order_table *l, const struct journal_line *line,
                                     const struct journal_order *order)
 {
-    uint8_t status = order_summary_add_status(&l->known, order->status);
+    char topic[STATUS_SIZE];
+    uint8_t status;
 
+    topic[0] = '\0';
+    if (line->trace)
+        scan_text(&line->topic, topic, sizeof(topic));
+    status = order_summary_add_status(&l->known, order->status, topic);
     return life_event_of(line, order, status, l->known.statuses[status].is_final);
 }
 
@@ -317,6 +324,11 @@ struct order_table *order_table_new(const char *final_statuses, const char *over
     return l;
 }
 
+void order_table_use_services(struct order_table *l, const struct services *services)
+{
+    l->services = services;
+}
+
 void order_table_free(struct order_table *l)
 {
     if (l)
@@ -397,7 +409,8 @@ static struct listed_order order_for(const struct order_table *l, const struct l
 {
     return (struct listed_order){.status = &l->report.statuses[stay->status],
                                  .since_ms = stay->since_ms,
-                                 .is_refused = stay->is_refused,
+                                 .is_refused = stay->is_refused ||
+                                               services_have_refused(l->services, life_id(o)),
                                  .is_overdue = is_overdue(l, stay),
                                  .total = o->total,
                                  .currency = l->known.currencies[o->currency],

@@ -20,6 +20,8 @@ struct services {
     struct copy_table copies;
     struct setbacks setbacks;
     struct service_summary summary;
+    uint64_t *refused_orders; /* the sorted hashes of those with an open refusal */
+    size_t refused_order_count;
     size_t max_records, max_copies;
     bool is_traced;
     bool has_news;    /* a line has come since the copies were matched */
@@ -47,6 +49,7 @@ void services_free(struct services *s)
     group_table_release(&s->groups);
     topic_table_release(&s->topics);
     arena_release(&s->arena);
+    free(s->refused_orders);
     free(s);
 }
 
@@ -71,6 +74,27 @@ int64_t services_groups_ms(const struct services *s)
     return newest_ms;
 }
 
+static int by_hash(const void *a, const void *b)
+{
+    return (*(const uint64_t *)a > *(const uint64_t *)b) -
+           (*(const uint64_t *)a < *(const uint64_t *)b);
+}
+
+static void take_refused_orders(struct services *s)
+{
+    s->refused_orders =
+        mem_realloc_array(s->refused_orders, s->summary.refusal_count + 1, sizeof(uint64_t));
+    s->refused_order_count = 0;
+    for (size_t i = 0; i < s->summary.refusal_count; i++) {
+        const struct known_copy *copy = s->summary.refusals[i]->copy;
+
+        if (s->summary.refusals[i]->state == SERVICE_REFUSED)
+            s->refused_orders[s->refused_order_count++] =
+                copy->original_log ? copy->original.order : copy->self.order;
+    }
+    qsort(s->refused_orders, s->refused_order_count, sizeof(uint64_t), by_hash);
+}
+
 static void sum_up(struct services *s)
 {
     if (s->has_news) {
@@ -79,6 +103,7 @@ static void sum_up(struct services *s)
     }
     s->has_news = false;
     service_summary_take(&s->summary, &s->topics, &s->groups, &s->setbacks);
+    take_refused_orders(s);
 }
 
 /* Forgets an eighth of what there is too much of. Copies find their originals before these go. */
@@ -144,6 +169,16 @@ const struct service_summary *services_take(struct services *s, int64_t now_ms,
 const struct service_summary *services_last(const struct services *s)
 {
     return &s->summary;
+}
+
+bool services_have_refused(const struct services *s, const char *order)
+{
+    uint64_t hash;
+
+    if (!s || s->refused_order_count == 0)
+        return false;
+    hash = listed_order_hash(order);
+    return bsearch(&hash, s->refused_orders, s->refused_order_count, sizeof(hash), by_hash) != NULL;
 }
 
 /* ---- one record ---- */

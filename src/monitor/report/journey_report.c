@@ -164,7 +164,7 @@ void journey_put_order(struct json_writer *w, const struct journey *j, int64_t n
     const char *service = j->visit ? j->visit->service->name : NULL;
     LOCAL_STRBUF headline = {0};
 
-    if (j->holdup == HOLDUP_REFUSED || j->holdup == HOLDUP_RETRYING)
+    if (setback && (j->holdup == HOLDUP_REFUSED || j->holdup == HOLDUP_RETRYING))
         service = setback->owner ? setback->owner->name : NULL;
     journey_add_headline(j, now_ms, &headline);
     json_text(w, "headline", headline.data);

@@ -372,6 +372,40 @@ TEST(an_order_that_does_not_go_on_has_no_culprit)
                                    "paid usually follows within ");
 }
 
+TEST(a_status_on_two_topics_is_two_steps_unless_it_is_final)
+{
+    const struct order_summary *all;
+    LOCAL_STRBUF names = {0};
+
+    order("1");
+    later();
+    RECORD("credit", "1", "ACCEPT");
+    later();
+    RECORD("stock", "1", "ACCEPT");
+    RECORD("credit", "2", "cancelled");
+    RECORD("stock", "3", "cancelled");
+    all = shop_take()->order_table;
+    for (int i = 0; i < all->shown_count; i++)
+        strbuf_addf(&names, "%s: %d, ", all->statuses[all->shown[i]].name,
+                    (int)all->statuses[all->shown[i]].orders);
+    assert_string_equal(names.data,
+                        "created: 0, ACCEPT (credit): 0, ACCEPT (stock): 1, cancelled: 2, ");
+}
+
+TEST(lists_mark_an_order_while_it_is_refused)
+{
+    struct listed_order listed;
+
+    DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "mail");
+    order("2");
+    shop_take();
+    assert_true(order_table_find(shop.orders, "1", &listed) && listed.is_refused);
+    assert_true(order_table_find(shop.orders, "2", &listed) && !listed.is_refused);
+    order("1");
+    shop_take();
+    assert_true(order_table_find(shop.orders, "1", &listed) && !listed.is_refused);
+}
+
 /* ---- in any order, and in any amount ---- */
 
 static void make_random_history(struct rng *rng)
