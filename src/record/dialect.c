@@ -6,10 +6,12 @@
 #include "base/json_reader.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
+#include "order/order_detect.h"
 #include "record/dead_letter.h"
 #include "record/hand_made.h"
 #include "record/message.h"
 
+#define READ_MAX_BYTES  (DIALECT_TEXT_MAX_BYTES + 4) /* so that the last character is whole */
 #define DIGITS_MAX      18
 #define TOPIC_MAX_BYTES 249
 #define JSON_MAX_DEPTH  200
@@ -37,15 +39,13 @@ static const struct dialect dialects[] = {
      .fields = {"kafka_dlt-original-topic", "kafka_dlt-original-partition",
                 "kafka_dlt-original-offset", "kafka_dlt-original-consumer-group",
                 "kafka_dlt-exception-message kafka_dlt-key-exception-message",
-                "kafka_dlt-exception-cause-fqcn kafka_dlt-exception-fqcn "
-                "kafka_dlt-key-exception-fqcn"},
+                "kafka_dlt-exception-cause-fqcn kafka_dlt-exception-fqcn"},
      .prefixes = "kafka_dlt- springDeserializerException"},
     {.name = "spring-retry",
      .fields = {"kafka_original-topic", "kafka_original-partition", "kafka_original-offset",
                 "kafka_dlt-original-consumer-group",
                 "kafka_exception-message kafka_key-exception-message",
-                "kafka_exception-cause-fqcn kafka_exception-fqcn kafka_key-exception-fqcn",
-                "retry_topic-attempts"},
+                "kafka_exception-cause-fqcn kafka_exception-fqcn", "retry_topic-attempts"},
      .prefixes = "kafka_original- kafka_exception- kafka_key-exception- retry_topic-",
      .counts_next_attempt = true},
     {.name = "spring-cloud-stream",
@@ -162,9 +162,7 @@ static const char *read_text(const struct header *h, const char *prefix, struct 
         return NULL;
     strbuf_adds(&text, prefix ? prefix : "");
     utf8_add_valid(&text, h->value,
-                   strnlen(h->value, h->value_len < 2 * DIALECT_TEXT_MAX_BYTES
-                                         ? h->value_len
-                                         : 2 * DIALECT_TEXT_MAX_BYTES),
+                   strnlen(h->value, h->value_len < READ_MAX_BYTES ? h->value_len : READ_MAX_BYTES),
                    UTF8_REPLACEMENT);
     copy = arena_strndup(arena, text.data,
                          text.len < DIALECT_TEXT_MAX_BYTES ? text.len : DIALECT_TEXT_MAX_BYTES);
@@ -274,10 +272,23 @@ static bool search_order(const struct json_node *object, int depth,
     return false;
 }
 
+/* A report such as {"orderId": 7, "error": "..."} has nothing of the original but the id. */
+static void note_named_id(void *ctx, const char *pointer, const struct json_node *n,
+                          const struct avro_node *type)
+{
+    const struct json_node **id = ctx;
+
+    (void)type;
+    if (!*id && order_names_has_order_word(pointer) &&
+        order_names_score(ORDER_PATH_ID, pointer) > 0)
+        *id = n;
+}
+
 bool dialect_read_order(const struct message *copy, const struct copy_facts *facts,
                         const struct order_format *format, struct arena *arena,
                         struct message *original, struct order_facts *order)
 {
+    const struct json_node *id = NULL;
     struct message inner = *copy;
     struct json_tree tree;
 
@@ -302,10 +313,15 @@ bool dialect_read_order(const struct message *copy, const struct copy_facts *fac
     if (copy->value &&
         json_tree_read(&tree, copy->value, copy->value_len, JSON_ANY, JSON_MAX_DEPTH, arena,
                        NULL) &&
-        search_order(tree.root, SEARCH_DEPTH, format, arena, &inner, order)) {
-        *original = inner;
-        return true;
+        tree.root->kind == JSON_OBJECT) {
+        if (search_order(tree.root, SEARCH_DEPTH, format, arena, &inner, order)) {
+            *original = inner;
+            return true;
+        }
+        order_walk(tree.root, NULL, note_named_id, &id);
     }
-    *order = (struct order_facts){.kind = format->kind, .time_ms = -1};
-    return false;
+    *order = (struct order_facts){.kind = format->kind,
+                                  .time_ms = -1,
+                                  .id = id ? arena_strndup(arena, id->text, id->text_len) : NULL};
+    return id != NULL;
 }

@@ -240,6 +240,8 @@ static void list_members(struct member_list *list, const struct json_node *objec
             list_members(list, n, name);
         else if (n->kind == JSON_STRING || n->kind == JSON_NUMBER)
             list->items[list->count++] = (struct header){name, n->text, n->text_len};
+        else if (n->kind == JSON_ARRAY && n->child && n->child->kind == JSON_STRING) /* errors */
+            list->items[list->count++] = (struct header){name, n->child->text, n->child->text_len};
     }
 }
 

@@ -233,6 +233,16 @@ TEST(an_order_that_looks_like_a_wrapper_stays_whole)
     assert_order(&(struct sample){.expected = "4003", .value = value}, "data.orderId", value);
 }
 
+TEST(a_report_without_the_original_may_still_name_the_order)
+{
+    const char *value = "{\"errors\":[\"no\"],\"order_id\":7}";
+    struct sample s = {.expected = "7", .value = value};
+    struct message m = message_of(&s);
+
+    assert_order(&s, "data.id", value);
+    assert_reads(&m, "hand-made -/-1@-1 - - 'no' 0");
+}
+
 TEST(the_key_in_a_wrapper_is_the_id_if_the_topic_has_it_there)
 {
     const char *value = "{\"error\":\"no\",\"key\":\"A-7\",\"value\":" ORDER_QUOTED "}";
