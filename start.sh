@@ -19,9 +19,10 @@
 #                      The first start searches for the topics, beginning with KAFKA_TOPIC if that is given, and
 #                      writes trace.yaml. Later starts keep that file. See docs/trace.md
 #   --shop             start a Kafka, the three services of examples/shop, and a trace of them
-#   --watch GROUP      process nothing, but show what the consumers of this group do with the orders, on a Kafka that
+#   --watch GROUP      process nothing, but keep one journal of what the trackers of this group do, on a Kafka that
 #                      runs already. Nothing is written to its topics; the files begin with watch-GROUP. Settings
-#                      that fit the orders go to watch-GROUP.yaml, which then takes the place of config.yaml
+#                      that fit the orders go to watch-GROUP.yaml, which then takes the place of config.yaml.
+#                      It works for other programs too, but --trace knows more about them
 #   --no-install       list missing Debian packages; without this, apt-get installs them (root or sudo)
 #   -h, --help
 #

@@ -237,3 +237,21 @@ lag_is() { # COUNT
   DLQ_TOPIC=$KAFKA_TOPIC.DLT run -0 "$ROOT/bin/tracker" --preflight
   [[ $output != *note* ]]
 }
+
+@test "an order that one group has refused stays refused when another group takes it" {
+  make_topics 1 1
+  produce -n 1
+  letter 0
+  commit 1
+  commit 1 "$KAFKA_CONSUMER_GROUP-mail"
+  export PROCESSOR_KIND=watch
+  TRACKER_EVENTS_FILE=a.events TRACKER_LOG_FILE=a.log drain
+  KAFKA_CONSUMER_GROUP+=-mail DLQ_TOPIC=missing-dlq TRACKER_EVENTS_FILE=b.events TRACKER_LOG_FILE=b.log drain
+  unset TRACKER_EVENTS_FILE TRACKER_LOG_FILE
+  run "$ROOT/bin/monitor" --events '*.events' --refused
+  [[ $output == *"$KAFKA_CONSUMER_GROUP"*"no stock"* ]]
+  "$ROOT/bin/monitor" --events '*.events' --refused --json | jq -e '.processed == null'
+  run "$ROOT/bin/monitor" --events '*.events' --order "$(jq -r .order_id a.events)"
+  [[ $output == *"dead letter"*"group $KAFKA_CONSUMER_GROUP "* ]]
+  [[ $output == *"taken"*"group $KAFKA_CONSUMER_GROUP-mail"* ]]
+}

@@ -378,7 +378,7 @@ function storyEvent(event, before) {
   return element('li', '',
     element('strong', '', event.status || (event.taken ? 'taken' : event.outcome)), ` ${time(event.time)}`,
     gap >= 1000 ? element('span', 'soft', `, ${duration(gap)} later`) : null,
-    isRefused(event) ? element('div', 'crit', `Refused: ${whyRefused(event)}`) : null,
+    isRefused(event) ? element('div', 'crit', `Refused${event.group ? ` by ${event.group}` : ''}: ${whyRefused(event)}`) : null,
     ...(event.services || []).map(serviceState),
     event.assumed ? element('div', 'warn', `The success is only assumed: ${event.assumed}`) : null,
     first ? element('div', 'soft', `Refused ${time(first.read)}: ${whyRefused(first)}; processed in the end ${time(event.read)}`) : null,
@@ -387,11 +387,12 @@ function storyEvent(event, before) {
 
 // Each step once: a record that was reprocessed with its last outcome, and a refused one with what became of it later.
 function stepsOf(events) {
-  const record = (e) => e && [e.time, e.topic, e.partition, e.offset].join();
+  const record = (e) => e && [e.time, e.topic, e.partition, e.offset, e.group].join();
   const assumed = new Map(events.filter((e) => e.assumed).map((e) => [record(e), e.assumed]));
   for (const e of events) e.assumed = assumed.get(record(e));
   return events.filter((e, i) => record(e) !== record(events[i + 1])).filter((e, i, all) => {
-    const done = isRefused(e) && all.find((o) => !isRefused(o) && o.status === e.status && o.read > e.read);
+    const done = isRefused(e) && all.find((o) => !isRefused(o) && o.status === e.status && o.read > e.read &&
+      (!e.group || o.group === e.group));
     if (done) done.refusedBefore = e;
     return !done;
   });
