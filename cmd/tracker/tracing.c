@@ -98,6 +98,7 @@ static void start_trace(struct tracing *t)
 static bool report_caught_up(struct tracing *t)
 {
     const struct traced_topics *topics = &t->trace.topics;
+    size_t groups = followed_groups_reading(&t->trace.groups);
     bool has_orders = false;
 
     for (size_t i = 0; i < topics->count; i++) {
@@ -110,8 +111,7 @@ static bool report_caught_up(struct tracing *t)
                     topic->name);
     }
     console_say(&t->console, "caught up: %" PRId64 " new record%s, %zu consumer group%s",
-                t->trace.records, t->trace.records == 1 ? "" : "s", t->trace.groups.count,
-                t->trace.groups.count == 1 ? "" : "s");
+                t->trace.records, t->trace.records == 1 ? "" : "s", groups, groups == 1 ? "" : "s");
     return has_orders;
 }
 

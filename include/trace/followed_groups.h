@@ -34,6 +34,9 @@ void followed_groups_note(struct followed_groups *all, struct strbuf *out);
 void followed_groups_take_survey(struct followed_groups *all, const struct survey *survey,
                                  const struct traced_topics *topics, struct trace_env *env);
 
+/* Returns how many of the groups are known to read a topic. One that the settings name may not. */
+size_t followed_groups_reading(const struct followed_groups *all);
+
 /* Appends a line for each group, as a new file needs them. */
 void followed_groups_write(struct followed_groups *all, struct trace_env *env);
 

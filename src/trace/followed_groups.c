@@ -219,6 +219,15 @@ static void take_group(struct followed_group *g, const struct survey_group *foun
 
 /* ---- All groups ---- */
 
+size_t followed_groups_reading(const struct followed_groups *all)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < all->count; i++)
+        count += all->items[i].topic_count > 0;
+    return count;
+}
+
 /* Drops the groups that the survey has forgotten. */
 static void forget_some(struct followed_groups *all, int64_t now_ms)
 {

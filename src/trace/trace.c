@@ -144,7 +144,7 @@ static void note_groups(struct trace *t)
 
 static void note_groups_answered(struct trace *t)
 {
-    if (t->groups_ms == 0 && t->groups.count == 0)
+    if (t->groups_ms == 0 && followed_groups_reading(&t->groups) == 0)
         log_with(t->env.log, EVENT_TRACE_NO_GROUPS, NULL,
                  LOG_INT("visible_groups", (int64_t)t->survey.visible_groups));
     if (t->are_groups_late)
