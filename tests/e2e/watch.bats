@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
 # processor.kind: watch. A tracker that processes nothing journals what another consumer group does with the orders.
 
-# bats and the helpers set the variables that shellcheck reports as unset.
-# shellcheck disable=SC2154
+# bats and the helpers set the variables that shellcheck reports as unset, and each test has its own environment.
+# shellcheck disable=SC2154,SC2030,SC2031
 
 bats_require_minimum_version 1.5.0
 load ../support/flow_on_kafka
