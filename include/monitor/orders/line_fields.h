@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/field_list.h"
+#include "base/strbuf.h"
 #include "record/journal_line.h"
 
 /* The values that a journal line has for the fields of monitor.fields. They are taken from the
@@ -13,6 +14,11 @@ struct line_fields {
 
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
                       const struct journal_line *line);
+
+/* Appends the JSON at this path if it is an array or an object. Returns false otherwise. Such a
+ * field is shown on the page, but no order is found by it. */
+bool line_fields_add_json(const struct json_path *path, const struct journal_line *line,
+                          struct strbuf *out);
 
 /* Returns the name of the first field that has this value, or NULL. People write e-mail addresses
  * in capitals or not, so the case of ASCII letters does not matter. `fields` may be NULL. */

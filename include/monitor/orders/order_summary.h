@@ -40,6 +40,8 @@ struct order_summary {
     int64_t orders, open, done;
     double open_value[ORDER_TABLE_CURRENCIES];
     int64_t not_followed;       /* open orders for which there was no room */
+    int64_t forgotten;          /* done orders for which there was no room: they stay counted */
+    int64_t midnight_ms;        /* from which `today` counts */
     int64_t since_ms;           /* time of the earliest line; 0: none */
     bool had_others;            /* other trackers have processed records between its lines */
     char lacks[80];             /* see order_table_set_lacks; or "" */

@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "monitor/orders/flow.h"
 #include "monitor/orders/life.h"
 #include "monitor/orders/order_summary.h"
 #include "record/journal_line.h"
@@ -49,6 +50,9 @@ bool order_table_is_too_long(const struct status_summary *s, int64_t waits_ms);
 /* The result of the last order_table_take. */
 const struct order_summary *order_table_last(const struct order_table *l);
 
+/* How the orders move. It belongs to `l`, and is always up to date. */
+const struct flow *order_table_flow(const struct order_table *l);
+
 /* An order of a list. Valid until the next line is added. */
 struct listed_order {
     const struct status_summary *status;
@@ -65,6 +69,11 @@ struct listed_order {
  * last order_table_take. Returns their number; the caller frees `orders`. */
 size_t order_table_list(const struct order_table *l, int status, size_t max,
                         struct listed_order **orders);
+
+/* Calls `visit` for each order, open or done, with the number of its status in the summary. */
+void order_table_each(const struct order_table *l,
+                      void (*visit)(void *self, const struct listed_order *order, int status),
+                      void *self);
 
 /* Finds an order, open or done. Returns false if it is not there. */
 bool order_table_find(const struct order_table *l, const char *id, struct listed_order *order);

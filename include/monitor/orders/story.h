@@ -31,6 +31,7 @@ struct story {
     const struct services *services; /* borrowed, or NULL; knows the states in a trace */
     const struct field_list *fields; /* borrowed, or NULL; monitor.fields */
     bool is_customer;                /* set by the caller after story_init, as are its neighbours */
+    bool shows_messages;             /* story_object has the message of each event of an order */
     int64_t since_ms;                /* older events are ignored */
     const char *field; /* the name of the first field that had the id as its value, or NULL */
     struct story_event *events; /* those of one order are next to each other */
@@ -67,6 +68,11 @@ struct story_part *story_parts(struct story *s, size_t *count);
 /* Writes for each field the value that it has in the latest of the events that have one. The story
  * has fields. */
 void story_fields(const struct story *s, const struct story_part *part, struct line_fields *out);
+
+/* Appends the JSON of a field that is an array or an object, such as the items, from the latest
+ * event that has it. Returns false if none has. */
+bool story_add_field_json(const struct story *s, const struct story_part *part, size_t field,
+                          struct strbuf *out);
 
 /* True if the story has a line of a trace, and `services` can explain it. */
 bool story_is_traced(const struct story *s);

@@ -28,28 +28,49 @@ static struct scan_value descend(const struct scan_value *parent, const struct j
     return (struct scan_value){0};
 }
 
+/* Returns the line's message, which may point into `raw`. */
+static struct scan_value message_of(const struct journal_line *line, struct strbuf *raw)
+{
+    if (line->order.kind != JSON_NONE || line->raw.kind != JSON_STRING)
+        return line->order;
+    strbuf_reserve(raw, line->raw.len);
+    raw->len = scan_text(&line->raw, raw->data, line->raw.len + 1);
+    return (struct scan_value){.kind = JSON_OBJECT, .text = raw->data, .len = raw->len};
+}
+
+static struct scan_value value_at(struct scan_value value, const struct json_path *path)
+{
+    for (size_t i = 0; i < path->count; i++)
+        value = descend(&value, path, &path->steps[i]);
+    return value;
+}
+
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
                       const struct journal_line *line)
 {
-    struct scan_value message = line->order;
     LOCAL_STRBUF raw = {0};
+    struct scan_value message = fields->count > 0 ? message_of(line, &raw) : line->order;
 
-    if (fields->count > 0 && message.kind == JSON_NONE && line->raw.kind == JSON_STRING) {
-        strbuf_reserve(&raw, line->raw.len);
-        raw.len = scan_text(&line->raw, raw.data, line->raw.len + 1);
-        message = (struct scan_value){.kind = JSON_OBJECT, .text = raw.data, .len = raw.len};
-    }
     for (size_t i = 0; i < fields->count; i++) {
-        const struct json_path *path = &fields->items[i].path;
-        struct scan_value value = message;
+        struct scan_value value = value_at(message, &fields->items[i].path);
         char text[ORDER_ID_SIZE] = "";
 
-        for (size_t k = 0; k < path->count; k++)
-            value = descend(&value, path, &path->steps[k]);
         if (value.kind == JSON_STRING || value.kind == JSON_NUMBER)
             scan_text(&value, text, sizeof(text));
         order_id_copy(out->values[i], text); /* as what somebody types: without blanks around it */
     }
+}
+
+bool line_fields_add_json(const struct json_path *path, const struct journal_line *line,
+                          struct strbuf *out)
+{
+    LOCAL_STRBUF raw = {0};
+    struct scan_value value = value_at(message_of(line, &raw), path);
+
+    if (value.kind != JSON_ARRAY && value.kind != JSON_OBJECT)
+        return false;
+    strbuf_add(out, value.text, value.len);
+    return true;
 }
 
 const char *line_fields_find(const struct field_list *fields, const struct journal_line *line,

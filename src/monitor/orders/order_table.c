@@ -23,6 +23,7 @@ struct order_table {
     bool is_tight;               /* there is no room for the earlier steps of open orders */
     struct order_summary known;  /* the statuses, all steps, and the orders that were forgotten */
     struct order_summary report; /* the same with all orders */
+    struct flow flow;
     int64_t taken_ms;
     const struct services *services; /* may be NULL */
 };
@@ -45,6 +46,7 @@ struct life_event order_table_event(struct order_table *l, const struct journal_
 /* The steps of an order are counted again with each of its events. */
 struct step_count {
     struct order_summary *report;
+    struct flow *flow;
     int before; /* the first one */
     int by;     /* 1, or -1 to take them out */
 };
@@ -56,8 +58,11 @@ static void count_step(void *self, const struct life_stay *from, const struct li
 
     statuses[to->status].visits += c->by;
     statuses[to->status].steps_before += (int64_t)c->by * (c->before + to->steps);
+    if (c->before + to->steps == 0)
+        flow_count_arrival(c->flow, to->since_ms, c->by);
     if (!from->is_there)
         return;
+    flow_count_step(c->flow, from, to, c->by);
     c->report->steps[from->status][to->status] += c->by;
     histogram_change(&statuses[from->status].stays, to->since_ms - from->since_ms, c->by);
 }
@@ -67,7 +72,7 @@ static struct life_stay count_steps(struct order_table *l, const struct life *o,
                                     const struct life_event *events, int by)
 {
     return life_follow(events, o->count, sizeof(*events), count_step,
-                       &(struct step_count){&l->known, o->steps_gone, by});
+                       &(struct step_count){&l->known, &l->flow, o->steps_gone, by});
 }
 
 static struct life_stay stay_of(const struct life *o)
@@ -331,8 +336,10 @@ void order_table_use_services(struct order_table *l, const struct services *serv
 
 void order_table_free(struct order_table *l)
 {
-    if (l)
-        life_store_release(&l->orders);
+    if (!l)
+        return;
+    life_store_release(&l->orders);
+    flow_release(&l->flow);
     free(l);
 }
 
@@ -362,6 +369,8 @@ const struct order_summary *order_table_take(struct order_table *l, int64_t now_
         return r; /* so that many orders take only a few percent of the time */
     l->taken_ms = now_ms;
     *r = l->known;
+    r->forgotten = r->orders;
+    r->midnight_ms = midnight_ms;
     for (const struct life *o = NULL; (o = life_next(&l->orders, o));) {
         struct life_stay stay = stay_of(o);
 
@@ -396,6 +405,11 @@ const struct order_summary *order_table_last(const struct order_table *l)
     return &l->report;
 }
 
+const struct flow *order_table_flow(const struct order_table *l)
+{
+    return &l->flow;
+}
+
 static int compare_orders(const void *a, const void *b)
 {
     const struct listed_order *x = a;
@@ -407,7 +421,7 @@ static int compare_orders(const void *a, const void *b)
 static struct listed_order order_for(const struct order_table *l, const struct life *o,
                                      const struct life_stay *stay)
 {
-    return (struct listed_order){.status = &l->report.statuses[stay->status],
+    return (struct listed_order){.status = order_table_status(l, stay),
                                  .since_ms = stay->since_ms,
                                  .is_refused = stay->is_refused ||
                                                services_have_refused(l->services, life_id(o)),
@@ -416,6 +430,19 @@ static struct listed_order order_for(const struct order_table *l, const struct l
                                  .currency = l->known.currencies[o->currency],
                                  .id = life_id(o),
                                  .customer = life_customer(o)};
+}
+
+void order_table_each(const struct order_table *l,
+                      void (*visit)(void *self, const struct listed_order *order, int status),
+                      void *self)
+{
+    for (const struct life *o = NULL; (o = life_next(&l->orders, o));) {
+        struct life_stay stay = stay_of(o);
+        struct listed_order order = order_for(l, o, &stay);
+
+        if (stay.is_there)
+            visit(self, &order, stay.status);
+    }
 }
 
 bool order_table_find(const struct order_table *l, const char *id, struct listed_order *order)

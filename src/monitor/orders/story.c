@@ -173,6 +173,15 @@ void story_fields(const struct story *s, const struct story_part *part, struct l
     }
 }
 
+bool story_add_field_json(const struct story *s, const struct story_part *part, size_t field,
+                          struct strbuf *out)
+{
+    for (size_t i = part->all_count; i-- > 0;)
+        if (line_fields_add_json(&s->fields->items[field].path, &part->all[i].parsed, out))
+            return true;
+    return false;
+}
+
 bool story_is_traced(const struct story *s)
 {
     for (size_t i = 0; s->services && i < s->count; i++)
