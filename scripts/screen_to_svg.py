@@ -3,7 +3,7 @@
 
     tmux capture-pane -ep | scripts/screen_to_svg.py >docs/monitor.svg
 
-Frames and bars are drawn as shapes, since their characters meet without a gap only in some fonts.
+Frames, bars and the dots of the chart are drawn as shapes, since fonts differ much in these characters.
 """
 
 import re
@@ -15,16 +15,17 @@ from xml.sax.saxutils import escape
 COLUMN, ROW, MARGIN = 8, 17, 12
 PAPER, INK = "#16181d", "#d8dee9"
 COLORS = [PAPER, "#ef7680", "#98c379", "#e5c07b", "#6cb2f0", "#d08be4", "#5fc1cf", INK]
-# From the centre of the cell to its left, right, upper and lower edge.
-FRAMES = {"─": "lr", "│": "ud", "┌": "rd", "┐": "ld", "└": "ru", "┘": "lu", "├": "udr", "┤": "udl"}
-FROM_BELOW = " ▁▂▃▄▅▆▇█"  # each one eighth higher
-FROM_LEFT = " ▏▎▍▌▋▊▉"
+# Lines from the centre of a cell to its left, right, upper and lower edge, and round corners.
+FRAMES = {"─": "lr", "│": "ud", "┤": "udl"}
+CORNERS = {"╭": "rd", "╮": "ld", "╰": "ru", "╯": "lu"}
+BRAILLE = 0x2800
+DOTS = [(0, 0), (0, 1), (0, 2), (1, 0), (1, 1), (1, 2), (0, 3), (1, 3)]  # column and row, by bit
 
 
 class Look(NamedTuple):
     color: str = INK
     bold: bool = False
-    underlined: bool = False
+    dim: bool = False
     reversed: bool = False
 
 
@@ -40,10 +41,8 @@ def change(look: Look, codes: str) -> Look:
     for code in map(int, re.findall(r"\d+", codes) or ["0"]):
         if code == 0:
             look = Look()
-        elif code in (1, 22):
-            look = look._replace(bold=code == 1)
-        elif code in (4, 24):
-            look = look._replace(underlined=code == 4)
+        elif code in (1, 2, 22):
+            look = look._replace(bold=code == 1 or (look.bold and code == 2), dim=code == 2 or (look.dim and code == 1))
         elif code in (7, 27):
             look = look._replace(reversed=code == 7)
         elif 30 <= code <= 37:
@@ -67,24 +66,29 @@ def cells(screen: str) -> Iterator[Cell]:
 
 def frame(c: Cell) -> str:
     x, y = c.x + COLUMN // 2, c.y + ROW // 2
-    ends = {"l": f"H{c.x}", "r": f"H{c.x + COLUMN}", "u": f"V{c.y}", "d": f"V{c.y + ROW}"}
-    return "".join(f"M{x} {y}{ends[side]}" for side in FRAMES[c.char])
+    ends = {"l": f"{c.x} {y}", "r": f"{c.x + COLUMN} {y}", "u": f"{x} {c.y}", "d": f"{x} {c.y + ROW}"}
+    if c.char in CORNERS:
+        start, end = CORNERS[c.char]
+        return f"M{ends[start]}Q{x} {y} {ends[end]}"
+    if c.char == "─":
+        return f"M{ends['l']}h{COLUMN}"
+    return "".join(f"M{x} {y}L{ends[side]}" for side in FRAMES[c.char])
 
 
-def bar(c: Cell) -> str:
-    width, height = COLUMN, ROW
-    if c.char in FROM_BELOW:
-        height = round(ROW * FROM_BELOW.index(c.char) / 8)
-    else:
-        width = FROM_LEFT.index(c.char)
-    return f"M{c.x} {c.y + ROW}h{width}v{-height}h{-width}z"
+def mark(c: Cell) -> str:
+    if c.char == "■":
+        return f"M{c.x + 1} {c.y + 5}h6v7h-6z"
+    if c.char == "▲":
+        return f"M{c.x + 1} {c.y + 12}h6l-3-7z"
+    dots = [dot for bit, dot in enumerate(DOTS) if (ord(c.char) - BRAILLE) >> bit & 1]
+    return "".join(f"M{c.x + column * 4} {c.y + 1 + row * ROW // 4}h3v3h-3z" for column, row in dots)
 
 
 def text(run: list[Cell]) -> str:
     look, chars = run[0].look, "".join(c.char for c in run).replace(" ", "\u00a0")  # browsers join blanks
     style = f' fill="{PAPER if look.reversed else look.color}"'
     style += ' font-weight="bold"' if look.bold else ""
-    style += ' text-decoration="underline"' if look.underlined else ""
+    style += ' opacity="0.6"' if look.dim else ""
     return (
         f'<text x="{run[0].x}" y="{run[0].y + 13}" textLength="{len(run) * COLUMN}"'
         f' lengthAdjust="spacingAndGlyphs"{style}>{escape(chars)}</text>'
@@ -92,7 +96,8 @@ def text(run: list[Cell]) -> str:
 
 
 def kind(c: Cell) -> tuple[str, int, Look]:
-    shape = "frame" if c.char in FRAMES else "bar" if c.char in FROM_BELOW[1:] + FROM_LEFT[1:] else "text"
+    is_mark = c.char in "■▲" or BRAILLE <= ord(c.char) < BRAILLE + 256
+    shape = "frame" if c.char in FRAMES or c.char in CORNERS else "mark" if is_mark else "text"
     return shape, c.y, c.look
 
 
@@ -107,14 +112,15 @@ def main() -> None:
             box = f'x="{run[0].x}" y="{y}" width="{len(run) * COLUMN}" height="{ROW}"'
             backgrounds.append(f'<rect {box} fill="{look.color}"/>')
         if shape == "frame":
-            shapes.append(f'<path d="{"".join(map(frame, run))}" stroke="{look.color}" opacity="0.6"/>')
-        elif shape == "bar":
-            shapes.append(f'<path d="{"".join(map(bar, run))}" fill="{look.color}"/>')
+            style = f'fill="none" stroke="{look.color}" opacity="{0.3 if look.dim else 0.8}"'
+            shapes.append(f'<path d="{"".join(map(frame, run))}" {style}/>')
+        elif shape == "mark":
+            shapes.append(f'<path d="{"".join(map(mark, run))}" fill="{PAPER if look.reversed else look.color}"/>')
         elif not all(c.char == " " for c in run):
             texts.append(text(run))
     print(f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}">')
     print(f'<rect width="100%" height="100%" rx="6" fill="{PAPER}"/>')
-    print("\n".join(['<g shape-rendering="crispEdges">', *backgrounds, *shapes, "</g>"]))
+    print("\n".join(['<g transform="translate(0.5 0.5)">', *backgrounds, *shapes, "</g>"]))
     print("\n".join(['<g font-family="monospace" font-size="13.3">', *texts, "</g>", "</svg>"]))
 
 

@@ -101,9 +101,11 @@ static void update_story(struct monitor *m)
 {
     LOCAL_STRBUF lines = {0};
     int percent = order_search_percent(&m->search);
+    struct rect size = term_size();
 
     if (!m->search.story.id || !m->ui.shows_story)
         return;
+    m->search.width = paint_page_width(size.width, size.height);
     order_search_text(&m->search, &lines);
     strbuf_adds(&lines, strbuf_text(&m->search.files.problems));
     if (percent < 100)
@@ -359,7 +361,7 @@ static bool take_keys(struct monitor *m, struct loop *l)
             term_redraw();
         else if (!act(m, l, ui_press(&m->ui, m->activity, key, page)))
             return false;
-        paint_limit_detail(size.width, size.height, m->ascii, &m->ui);
+        paint_limit_detail(size.width, size.height, m->ascii, &m->view, &m->ui);
     }
     return true;
 }

@@ -18,8 +18,9 @@ teardown() {
   tmux -L "$terminal" kill-server 2>/dev/null || :
 }
 
-screen_shows() { # TEXT
-  tmux -L "$terminal" capture-pane -p | grep -qF -e "$1"
+# screen_shows TEXT: one blank stands for any number, since columns spread with the width.
+screen_shows() {
+  tmux -L "$terminal" capture-pane -p | tr -s ' ' | grep -qF -e "$1"
 }
 
 # event TIME OFFSET ID STATUS [TOTAL [CUSTOMER]]: prints a journal line of 23 December.
@@ -78,7 +79,7 @@ log_line() {
   event 11:00 0 a 'warten auf Zahlungseingang' >tracker.events
   event 11:00 1 b 'warten auf Zahlungsbestätigung' >>tracker.events
   run -0 "$monitor" --once --size 120x32
-  [[ $output == *"│ warten auf zahlungsbestät  "*"│ warten auf zahlungseingan  "* ]]
+  [[ $output == *"│ warten auf zahlungsbestät"*"│ warten auf zahlungseingan"* ]]
 }
 
 @test "the table keeps its frame in the narrow window of a phone" {
@@ -86,7 +87,8 @@ log_line() {
   tmux -L "$terminal" -f /dev/null new-session -d -x 45 -y 20 "$monitor" eu/tracker.events us/tracker.events
   wait_for screen_shows 'q Quit'
   tmux -L "$terminal" send-keys v
-  wait_for screen_shows '│ status                 open         value │'
+  wait_for screen_shows '[Orders]'
+  screen_shows ' OLDEST │'
 }
 
 @test "the partitions of a tracker that has stopped are no longer seen here, unless nobody runs" {
@@ -142,11 +144,11 @@ log_line() {
 @test "the screen shows the statuses, their orders and the story of one" {
   shop
   tmux -L "$terminal" -f /dev/null new-session -d -x 80 -y 24 "$monitor eu/tracker.events us/tracker.events"
-  wait_for screen_shows 'payment received       1'
+  wait_for screen_shows 'payment received 1 '
   tmux -L "$terminal" send-keys v
-  wait_for screen_shows 'usual wait'
+  wait_for screen_shows 'USUAL WAIT'
   tmux -L "$terminal" send-keys j j Enter
-  wait_for screen_shows '4 h 0 min  08:00:00          12.50 EUR  C7'
+  wait_for screen_shows '4 h 0 min 08:00:00 12.50 EUR C7'
   tmux -L "$terminal" send-keys h
   wait_for screen_shows 'order a'
   tmux -L "$terminal" send-keys q

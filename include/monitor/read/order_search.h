@@ -23,6 +23,7 @@ struct order_search {
     struct unconfirmed unconfirmed; /* with `refused` */
     struct similar_ids similar;     /* what may be meant, if nothing was found */
     /* If only one id is similar, its story is searched for. The text says that it is another id. */
+    int width; /* of the screen that shows order_search_text; 0: any */
     bool takes_similar;
 
     /* Private. */

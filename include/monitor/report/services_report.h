@@ -7,27 +7,19 @@
 #include "base/strbuf.h"
 #include "monitor/orders/order_table.h"
 #include "monitor/orders/services.h"
+#include "monitor/text/format.h"
 
 /* The services of a trace and their refusals, for people and for programs. All functions use the
  * last services_take. `offset_at` is clock_utc_offset. Pure. */
 
-/* The table of services, whose rows the screen and `monitor --services` share. */
-struct services_table {
-    const struct service_summary *summary;
-    int64_t now_ms;
-    int name_width;
-    int topics_width; /* 0: the column is left out */
-    bool is_narrow;   /* members, orders and retrying are left out */
-    bool cuts_names;  /* else a text that is too wide moves the rest of its own row */
+/* The figures of a service for people, which the screen and `monitor --services` share. */
+struct service_cells {
+    struct text_buffer members, waiting, orders, longest, retrying, refused;
 };
+struct service_cells services_report_cells(const struct service *v, int64_t now_ms);
 
-/* Chooses the columns for so many columns of a terminal, with some room left for the remarks. */
-struct services_table services_table_make(const struct service_summary *s, int64_t now_ms,
-                                          int room);
-
-/* Appends the figures of a service, or with NULL the head of the table. Safe to print. */
-void services_table_add_row(const struct services_table *t, const struct service *v,
-                            struct strbuf *out);
+/* Appends the topics that a service reads, with commas. They are not safe to print. */
+void services_report_add_topics(const struct service *v, struct strbuf *out);
 
 /* Appends what is special about a service, such as "no members; no postcode (35)", or nothing. It
  * has no time of day, and is not safe to print. */

@@ -11,6 +11,11 @@
 /* Appends the story for people: the order, then its events. `offset_at` is clock_utc_offset. */
 void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *out);
 
+/* The same for a screen of `width` columns; 0: any. If an event is wider than that, each gets a
+ * short row with its remarks below it, and the dates get rows of their own. */
+void story_text_within(struct story *s, int width, int (*offset_at)(int64_t ms),
+                       struct strbuf *out);
+
 /* Appends the story as one JSON object without the payload of the records. It says where the order
  * is, and how long orders usually are there by the last order_table_take. `customer` has the same
  * id: if there are such orders, too, they are a member. */

@@ -27,6 +27,7 @@ struct view {
 
 void panel_orders(struct screen *s, const struct view *v, struct rect r);
 void panel_flow(struct screen *s, const struct view *v, struct rect r);
+void panel_chart(struct screen *s, const struct view *v, struct rect r);
 void panel_health(struct screen *s, const struct view *v, struct rect r);
 
 /* A list. `placed` has a bit for each list with a place of its own. PANEL_EVENTS is the place of
@@ -36,17 +37,21 @@ void panel_list(struct screen *s, const struct view *v, struct rect r, enum pane
 
 void panel_waiting(struct screen *s, const struct view *v, struct rect r);
 
-/* The help or the detail, whichever is open. */
+/* The help, the verdict or the detail, whichever is open. */
 void panel_page(struct screen *s, const struct view *v, struct rect r);
 
 /* How many rows the page can be scrolled down in such a rectangle. Puts nothing. */
-int panel_page_end(struct screen *s, const struct ui *ui, struct rect r);
+int panel_page_end(struct screen *s, const struct view *v, struct rect r);
 
 /* The first row of the screen. */
 void panel_header(struct screen *s, const struct view *v);
 
-/* Up to `max` rows below the header: what is wrong, and what to do. Returns their number. */
-int panel_notices(struct screen *s, const struct view *v, int max);
+/* Up to `max` rows below the header: what is wrong, and what to do. Returns their number. With
+ * `only_answer`, there is only the notice of struct ui. */
+int panel_notices(struct screen *s, const struct view *v, int max, bool only_answer);
+
+/* Appends the lines of the verdict's page: each rule with its finding, and the notes. */
+void panel_verdict_text(const struct view *v, struct strbuf *out);
 
 /* The keys that have an effect now, in the last row. */
 void panel_keys(struct screen *s, const struct view *v);
@@ -61,9 +66,21 @@ struct rect panel_inside(const struct screen *s, struct rect r);
 struct rect panel_frame(struct screen *s, struct rect r, enum style frame, const char *title,
                         const char *note);
 
-/* Puts lines of text, and continues a line that is too long in the next row. Leaves out the first
- * `skip` rows and those below the area. Returns the number of all rows. */
-int panel_text(struct screen *s, struct rect r, enum style style, const char *lines, int skip);
+/* The styles of a line of text: that of its first `lead_len` bytes, and that of the rest. */
+struct line_look {
+    size_t lead_len;
+    enum style lead_style;
+    enum style style;
+};
+typedef struct line_look panel_look(const char *line, size_t len);
+
+/* Puts lines of text, and continues a line that is too long in the next row, with an indent. Leaves
+ * out the first `skip` rows and those below the area. `look_of` may be NULL. Returns the number of
+ * all rows. */
+int panel_text(struct screen *s, struct rect r, const char *lines, int skip, panel_look *look_of);
+
+/* The same for one paragraph, without an indent. */
+int panel_sentences(struct screen *s, struct rect r, enum style style, const char *text);
 
 /* How the screen shows a level of a tracker, or of all: never by the colour alone. Who stopped a
  * tracker gets no alarm here, unlike in the reports. */

@@ -14,7 +14,7 @@
 enum panel {
     PANEL_EVENTS,
     PANEL_LOGS,
-    PANEL_ERRORS,
+    PANEL_REFUSED,
     PANEL_PARTITIONS,
     PANEL_TRACKERS,
     PANEL_ORDERS,   /* the statuses, and below each one its orders */
@@ -63,14 +63,17 @@ struct ui_list {
 
 enum ui_sort { UI_SORT_NUMBER, UI_SORT_LAG, UI_SORT_RATE, UI_SORT_FAILED, UI_SORT_COUNT };
 
+/* A page that covers the lists or the detail until a key closes it. */
+enum ui_sheet { UI_SHEET_NONE, UI_SHEET_HELP, UI_SHEET_VERDICT };
+
 struct ui {
     enum panel panel; /* the active list, which gets the keys */
     struct ui_list lists[PANEL_COUNT];
     bool is_trace; /* set by the caller: the layouts and the help are those of a trace */
     bool is_paused;
     bool is_zoomed;
-    bool shows_help;
-    int help_scroll;
+    enum ui_sheet sheet;
+    int sheet_scroll;
     bool only_failures;
     enum ui_sort sort;
     char chosen[ORDER_ID_SIZE]; /* what the row of the cursor is about, in a table; "": unknown */

@@ -16,7 +16,10 @@
 
 enum style {
     STYLE_TEXT,
-    STYLE_TITLE,
+    STYLE_STRONG,  /* the figure that matters in its row */
+    STYLE_DIM,     /* labels, and what is seldom needed */
+    STYLE_TITLE,   /* of a panel; and the frame of the active list */
+    STYLE_HEADING, /* of a column */
     STYLE_OK,
     STYLE_WARN,
     STYLE_CRIT,
@@ -25,8 +28,12 @@ enum style {
     STYLE_NOTE, /* duplicates, gaps, notices */
     STYLE_CHART,
     STYLE_FRAME,
-    STYLE_KEY,    /* a key in the key bar */
+    STYLE_KEY,    /* a key that can be pressed */
     STYLE_CHOSEN, /* the row under the cursor */
+    STYLE_BADGE,  /* the verdict in the header, if it has none of the following levels */
+    STYLE_BADGE_OK,
+    STYLE_BADGE_WARN,
+    STYLE_BADGE_CRIT,
     STYLE_COUNT,
 };
 
@@ -85,6 +92,9 @@ int screen_put_bytes(struct screen *s, int x, int y, int room, enum style style,
                      size_t len);
 int screen_putf(struct screen *s, int x, int y, int room, enum style style, const char *fmt, ...)
     __attribute__((format(printf, 6, 7)));
+
+/* The same as screen_put, but a text that is too wide ends in "…". */
+int screen_put_cut(struct screen *s, int x, int y, int room, enum style style, const char *text);
 
 /* Puts the text so that it ends before column `right`. Text wider than `room` is left out. */
 void screen_put_right(struct screen *s, int right, int y, int room, enum style style,

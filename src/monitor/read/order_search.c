@@ -292,9 +292,9 @@ void order_search_text(struct order_search *s, struct strbuf *out)
         strbuf_adds(out, " is known. This is the only similar id:\n");
     }
     if (s->story.count)
-        story_text(&s->story, clock_utc_offset, out);
+        story_text_within(&s->story, s->width, clock_utc_offset, out);
     if (s->customer.count)
-        story_text(&s->customer, clock_utc_offset, out);
+        story_text_within(&s->customer, s->width, clock_utc_offset, out);
     if (s->story.count + s->customer.count || order_search_percent(s) < 100)
         return;
     add_none(s, out);

@@ -6,8 +6,10 @@
 
 #include "base/utf8.h"
 #include "monitor/text/format.h"
+#include "monitor/text/screen.h"
 
-#define HOUR_MS 3600000
+#define HOUR_MS     3600000
+#define TABLE_WIDTH 75
 
 /* "18.2 k EUR". */
 static struct text_buffer short_amount(double n, const char *currency)
@@ -40,26 +42,26 @@ struct text_buffer order_table_money(const struct order_summary *r, const double
     return others > 0 ? format_text("%s +%d", text.text, others) : text;
 }
 
-void order_table_put_status(struct screen *s, int x, int y, const struct order_summary *r,
-                            const struct status_summary *of, int64_t now_ms)
+static void put_status(struct screen *s, int y, const struct order_summary *r,
+                       const struct status_summary *of, int64_t now_ms)
 {
     enum style style = of && of->overdue ? STYLE_WARN : STYLE_TEXT;
     struct text_buffer count = format_count(of ? of->orders : 0);
 
     if (!of) {
-        screen_put(s, x, y, ORDER_TABLE_COLUMNS, STYLE_TITLE,
+        screen_put(s, 0, y, TABLE_WIDTH, STYLE_TITLE,
                    "status                 open         value  usual wait       oldest  overdue");
         return;
     }
-    screen_put(s, x, y, 26 - (int)strlen(count.text), style, of->label);
-    screen_put_right(s, x + 27, y, 9, style, count.text);
-    screen_put_right(s, x + 41, y, 14, STYLE_TEXT, order_table_money(r, of->value).text);
+    screen_put(s, 0, y, 26 - (int)strlen(count.text), style, of->label);
+    screen_put_right(s, 27, y, 9, style, count.text);
+    screen_put_right(s, 41, y, 14, STYLE_TEXT, order_table_money(r, of->value).text);
     if (of->is_final)
         return;
-    screen_put_right(s, x + 53, y, 12, STYLE_TEXT, format_wait(of->median_ms).text);
-    screen_put_right(s, x + 66, y, 13, style,
+    screen_put_right(s, 53, y, 12, STYLE_TEXT, format_wait(of->median_ms).text);
+    screen_put_right(s, 66, y, 13, style,
                      format_wait(of->oldest_since_ms ? now_ms - of->oldest_since_ms : -1).text);
-    screen_put_right(s, x + 75, y, 9, style, format_count(of->overdue).text);
+    screen_put_right(s, 75, y, 9, style, format_count(of->overdue).text);
 }
 
 /* Names the statuses that orders had the time to leave and did not: they may be final. The setting
@@ -127,20 +129,20 @@ void order_table_text(const struct order_summary *r, int64_t now_ms, struct strb
     struct screen s = {0};
     int row = 1;
 
-    screen_init(&s, ORDER_TABLE_COLUMNS, r->shown_count + 2, false);
-    order_table_put_status(&s, 0, 0, r, NULL, now_ms);
+    screen_init(&s, TABLE_WIDTH, r->shown_count + 2, false);
+    put_status(&s, 0, r, NULL, now_ms);
     for (int i = 0; i < r->shown_count; i++) {
         const struct status_summary *of = &r->statuses[r->shown[i]];
 
         if (of->is_final)
             continue;
-        order_table_put_status(&s, 0, row++, r, of, now_ms);
+        put_status(&s, row++, r, of, now_ms);
         if (of->orders && (open.oldest_since_ms == 0 || of->oldest_since_ms < open.oldest_since_ms))
             open.oldest_since_ms = of->oldest_since_ms;
     }
     strcpy(open.label, "open");
     memcpy(open.value, r->open_value, sizeof(open.value));
-    order_table_put_status(&s, 0, row++, r, &open, now_ms);
+    put_status(&s, row++, r, &open, now_ms);
     s.height = row;
     if (r->shown_count > 1)
         screen_text(&s, out);
@@ -151,37 +153,6 @@ void order_table_text(const struct order_summary *r, int64_t now_ms, struct strb
         printable_add(out, line, (size_t)(end - line), SIZE_MAX);
         strbuf_addc(out, '\n');
     }
-}
-
-void order_table_put_order(struct screen *s, int x, int y, int room,
-                           const struct listed_order *order, int64_t now_ms, int utc_offset_s)
-{
-    int id_room = room < 76 ? 20 : room > 92 ? 36 : room - 56; /* 36: a UUID */
-    enum style style = order && order->is_overdue ? STYLE_WARN : STYLE_TEXT;
-
-    screen_put(s, x, y, id_room, STYLE_TITLE, order ? "" : "order");
-    x += id_room - 20;
-    room -= id_room + 44;
-    if (!order) {
-        screen_put(s, x + 28, y, room + 36, STYLE_TITLE,
-                   "waits  since                 value  customer");
-        return;
-    }
-    screen_put(s, x + 20 - id_room, y, id_room, STYLE_TEXT, order->id);
-    if (text_width(order->id, strlen(order->id), s->ascii) > id_room)
-        screen_put(s, x + 19, y, 1, STYLE_TEXT, "…");
-    screen_put_right(s, x + 33, y, 12, style, format_wait(now_ms - order->since_ms).text);
-    screen_put(s, x + 35, y, 13, STYLE_TEXT,
-               format_moment(order->since_ms, TO_SECONDS, now_ms, utc_offset_s).text);
-    if (isfinite(order->total)) {
-        struct text_buffer amount = format_amount(order->total, order->currency);
-
-        if (strlen(amount.text) > 14)
-            amount = short_amount(order->total, order->currency);
-        screen_put_right(s, x + 62, y, 14, STYLE_TEXT, amount.text);
-    }
-    screen_put(s, x + 64, y, room, order->is_refused ? STYLE_WARN : STYLE_TEXT,
-               order->is_refused ? "REFUSED" : order->customer);
 }
 
 void order_table_add_order(const struct listed_order *order, int64_t now_ms, int utc_offset_s,

@@ -1,7 +1,6 @@
 #include "monitor/report/services_report.h"
 
 #include <inttypes.h>
-#include <limits.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -11,8 +10,6 @@
 #include "monitor/text/screen.h"
 
 #define NAME_MAX_WIDTH 40
-#define FIGURES_WIDTH  57 /* of the columns after the topics */
-#define REMARK_WIDTH   30
 
 void services_report_add_place(const struct known_log *log, int64_t offset, struct strbuf *out)
 {
@@ -37,10 +34,31 @@ static void add_line(struct strbuf *out, const struct strbuf *text)
 
 /* ---- the table ---- */
 
-static void add_topics(const struct service *v, struct strbuf *out)
+void services_report_add_topics(const struct service *v, struct strbuf *out)
 {
     for (size_t i = 0; i < v->topic_count; i++)
         strbuf_addf(out, "%s%s", i ? ", " : "", v->topics[i]);
+}
+
+static struct text_buffer count_or_unknown(bool is_known, int64_t count)
+{
+    return is_known ? format_count(count) : format_text("unknown");
+}
+
+struct service_cells services_report_cells(const struct service *v, int64_t now_ms)
+{
+    const struct text_buffer none = {"-"};
+    struct text_buffer orders =
+        format_text("%s%s", v->has_more_orders ? ">" : "", format_count(v->waiting_orders).text);
+
+    return (struct service_cells){
+        .members = count_or_unknown(v->group->pace.members >= 0, v->group->pace.members),
+        .waiting = count_or_unknown(v->topic_count > 0, v->waiting),
+        .orders = v->topic_count > 0 ? orders : none,
+        .longest = v->oldest_waiting_ms ? format_wait(MAX(now_ms - v->oldest_waiting_ms, 0)) : none,
+        .retrying = format_count(v->retrying),
+        .refused = count_or_unknown(v->knows_refusals || v->refused > 0, v->refused),
+    };
 }
 
 static int width_of(const char *text)
@@ -48,86 +66,39 @@ static int width_of(const char *text)
     return text_width(text, strlen(text), false);
 }
 
-struct services_table services_table_make(const struct service_summary *s, int64_t now_ms, int room)
+/* Of the first two columns. A text that is wider moves the rest of its own row. */
+struct widths {
+    int name, topics;
+};
+
+static struct widths widths_of(const struct service_summary *s)
 {
-    struct services_table t = {s, now_ms, width_of("service"), width_of("reads"), false, false};
+    struct widths w = {width_of("service"), width_of("reads")};
 
     for (size_t i = 0; i < s->count; i++) {
         LOCAL_STRBUF topics = {0};
 
-        add_topics(&s->services[i], &topics);
-        t.name_width = MAX(t.name_width, MIN(width_of(s->services[i].name), NAME_MAX_WIDTH));
-        t.topics_width = MAX(t.topics_width, MIN(width_of(strbuf_text(&topics)), NAME_MAX_WIDTH));
+        services_report_add_topics(&s->services[i], &topics);
+        w.name = MAX(w.name, MIN(width_of(s->services[i].name), NAME_MAX_WIDTH));
+        w.topics = MAX(w.topics, MIN(width_of(strbuf_text(&topics)), NAME_MAX_WIDTH));
     }
-    if (t.name_width + 2 + t.topics_width + FIGURES_WIDTH + REMARK_WIDTH > room)
-        t.topics_width = 0;
-    t.is_narrow = t.name_width + FIGURES_WIDTH + REMARK_WIDTH > room;
-    t.name_width = MIN(t.name_width, MAX(room / 3, width_of("service")));
-    return t;
+    return w;
 }
 
-/* Names mostly differ at the end, so the beginning is cut. */
-static void add_padded(const struct services_table *t, const char *text, int width,
-                       struct strbuf *out)
+static void add_padded(const char *text, int width, struct strbuf *out)
 {
-    bool is_cut = t->cuts_names && width_of(text) > width;
-    struct cell c;
-
-    while (is_cut && width_of(text) >= width)
-        text += text_next(text, strlen(text), false, &c);
-    strbuf_adds(out, is_cut ? "…" : "");
     printable_add(out, text, strlen(text), SIZE_MAX);
-    strbuf_addf(out, "%*s", MAX(width - width_of(text) - is_cut, 0), "");
+    strbuf_addf(out, "%*s", MAX(width - width_of(text), 0), "");
 }
 
-static const struct {
-    const char *title;
-    int width;
-    bool is_essential;
-} columns[] = {
-    {"members", 8, false}, {"waiting", 10, true},  {"orders", 10, false},
-    {"longest", 12, true}, {"retrying", 9, false}, {"refused", 8, true},
-};
-#define COLUMN_COUNT (sizeof(columns) / sizeof(*columns))
-
-static struct text_buffer count_or_unknown(bool is_known, int64_t count)
+static void add_row(struct widths w, const char *name, const char *topics,
+                    const struct service_cells *c, struct strbuf *out)
 {
-    return is_known ? format_count(count) : format_text("unknown");
-}
-
-static void fill_cells(const struct service *v, int64_t now_ms,
-                       struct text_buffer cells[COLUMN_COUNT])
-{
-    const struct text_buffer none = {"-"};
-
-    cells[0] = count_or_unknown(v->group->pace.members >= 0, v->group->pace.members);
-    cells[1] = count_or_unknown(v->topic_count > 0, v->waiting);
-    cells[2] =
-        format_text("%s%s", v->has_more_orders ? ">" : "", format_count(v->waiting_orders).text);
-    cells[2] = v->topic_count > 0 ? cells[2] : none;
-    cells[3] = v->oldest_waiting_ms ? format_wait(MAX(now_ms - v->oldest_waiting_ms, 0)) : none;
-    cells[4] = format_count(v->retrying);
-    cells[5] = count_or_unknown(v->knows_refusals || v->refused > 0, v->refused);
-}
-
-void services_table_add_row(const struct services_table *t, const struct service *v,
-                            struct strbuf *out)
-{
-    struct text_buffer cells[COLUMN_COUNT];
-    LOCAL_STRBUF topics = {0};
-
-    if (v) {
-        add_topics(v, &topics);
-        fill_cells(v, t->now_ms, cells);
-    }
-    add_padded(t, v ? v->name : "service", t->name_width, out);
-    if (t->topics_width) {
-        strbuf_adds(out, "  ");
-        add_padded(t, v ? strbuf_text(&topics) : "reads", t->topics_width, out);
-    }
-    for (size_t i = 0; i < COLUMN_COUNT; i++)
-        if (columns[i].is_essential || !t->is_narrow)
-            strbuf_addf(out, " %*s", columns[i].width - 1, v ? cells[i].text : columns[i].title);
+    add_padded(name, w.name, out);
+    strbuf_adds(out, "  ");
+    add_padded(topics, w.topics, out);
+    strbuf_addf(out, " %7s %9s %9s %11s %8s %7s", c->members.text, c->waiting.text, c->orders.text,
+                c->longest.text, c->retrying.text, c->refused.text);
 }
 
 static const char *separator(const struct strbuf *out, size_t from)
@@ -166,14 +137,19 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
 
 static void add_table(const struct service_summary *s, int64_t now_ms, struct strbuf *out)
 {
-    struct services_table t = services_table_make(s, now_ms, INT_MAX);
+    static const struct service_cells titles = {{"members"}, {"waiting"},  {"orders"},
+                                                {"longest"}, {"retrying"}, {"refused"}};
+    struct widths widths = widths_of(s);
 
-    services_table_add_row(&t, NULL, out);
+    add_row(widths, "service", "reads", &titles, out);
     strbuf_addc(out, '\n');
     for (size_t i = 0; i < s->count; i++) {
+        struct service_cells cells = services_report_cells(&s->services[i], now_ms);
+        LOCAL_STRBUF topics = {0};
         LOCAL_STRBUF remark = {0};
 
-        services_table_add_row(&t, &s->services[i], out);
+        services_report_add_topics(&s->services[i], &topics);
+        add_row(widths, s->services[i].name, strbuf_text(&topics), &cells, out);
         services_report_add_remark(&s->services[i], now_ms, &remark);
         strbuf_adds(out, remark.len ? "   " : "");
         add_line(out, &remark);

@@ -4,6 +4,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/json_writer.h"
 #include "base/mem.h"
@@ -41,8 +42,8 @@ static void add_value(struct strbuf *out, const struct scan_value *v)
 static const char *outcome_of(const struct journal_line *line)
 {
     static const char *const names[] = {[RECORD_PROCESSED] = "processed",
-                                        [RECORD_DEAD_LETTERED] = "dead letter",
-                                        [RECORD_DROPPED] = "dropped"};
+                                        [RECORD_DEAD_LETTERED] = "refused",
+                                        [RECORD_DROPPED] = "refused"};
 
     if (line->has_outcome && line->outcome == RECORD_PROCESSED && line->processor.kind == JSON_NONE)
         return "simulated"; /* no code of the user's got the order */
@@ -50,7 +51,7 @@ static const char *outcome_of(const struct journal_line *line)
         return "assumed";
     if (line->is_taken && !line->is_failed)
         return "taken"; /* by a consumer that only commits */
-    return line->has_outcome ? names[line->outcome] : line->is_failed ? "failed" : "processed";
+    return line->has_outcome ? names[line->outcome] : line->is_failed ? "refused" : "processed";
 }
 
 static void add_place(struct strbuf *out, const struct scan_value *topic, int64_t partition,
@@ -108,26 +109,44 @@ static void add_headline(struct strbuf *out, const struct story *s, const struct
     journey_release(&j);
 }
 
-/* Appends the cells of the event for text_align. */
-static void add_event(struct strbuf *out, const struct story *s, const struct story_part *p,
-                      size_t i, int (*offset_at)(int64_t ms))
+static void add_remarks(struct strbuf *out, const struct story_event *event)
 {
-    const struct story_event *event = &p->events[i];
     const struct journal_line *line = &event->parsed;
     struct scan_value processor = member(event->line, event->len, "processor");
     struct scan_value receipt = scan_find(&processor, "receipt");
-    int64_t at_ms = s->is_customer ? p->at_ms : life_time(&event->life);
-    int64_t wait_ms = i > 0 ? at_ms - life_time(&event[-1].life) : 0;
-    int64_t read_ms = line->timestamp_ms + offset_at(line->timestamp_ms) * INT64_C(1000);
-    struct journal_order order;
-    const char *status = line->has_null_value ? "deleted" : order.status;
 
-    at_ms += offset_at(at_ms) * INT64_C(1000);
-    journal_line_order(line, &order);
+    if (line->attempts > 1)
+        strbuf_addf(out, "%" PRId64 " attempts" GAP, line->attempts);
+    if (line->is_assumed) {
+        strbuf_adds(out, "the success is assumed: ");
+        add_value(out, &line->assumed);
+        strbuf_adds(out, GAP);
+    }
+    add_error(out, line);
+    add_dead_letter(out, event);
+    if (line->has_outcome && line->outcome == RECORD_DROPPED)
+        strbuf_adds(out, "dropped" GAP);
+    if (receipt.kind == JSON_STRING) {
+        strbuf_adds(out, "receipt ");
+        add_value(out, &receipt);
+        strbuf_adds(out, GAP);
+    }
+    if (line->is_replay)
+        strbuf_adds(out, "reprocessed");
+}
+
+/* Appends two cells: the time since the event before, or a customer's order; and the status. */
+static void add_step(struct strbuf *out, const struct story *s, const struct story_part *p,
+                     size_t i)
+{
+    const struct story_event *event = &p->events[i];
+    int64_t wait_ms = i > 0 ? life_time(&event->life) - life_time(&event[-1].life) : 0;
+    struct journal_order order;
+    const char *status = event->parsed.has_null_value ? "deleted" : order.status;
+
+    journal_line_order(&event->parsed, &order);
     if (s->is_customer && p->stay.is_there)
         status = order_table_status(s->order_table, &p->stay)->name;
-    add_time(out, at_ms, true); /* an order may take weeks */
-    strbuf_addc(out, '\t');
     if (s->is_customer)
         printable_add(out, event->order, strlen(event->order), CELL_MAX);
     else if (wait_ms > 0)
@@ -135,6 +154,21 @@ static void add_event(struct strbuf *out, const struct story *s, const struct st
     strbuf_addc(out, '\t');
     printable_add(out, status, strlen(status), CELL_MAX);
     strbuf_addc(out, '\t');
+}
+
+/* Appends the cells of the event for text_align. */
+static void add_event(struct strbuf *out, const struct story *s, const struct story_part *p,
+                      size_t i, int (*offset_at)(int64_t ms))
+{
+    const struct story_event *event = &p->events[i];
+    const struct journal_line *line = &event->parsed;
+    int64_t at_ms = s->is_customer ? p->at_ms : life_time(&event->life);
+    int64_t read_ms = line->timestamp_ms + offset_at(line->timestamp_ms) * INT64_C(1000);
+
+    at_ms += offset_at(at_ms) * INT64_C(1000);
+    add_time(out, at_ms, true); /* an order may take weeks */
+    strbuf_addc(out, '\t');
+    add_step(out, s, p, i);
     if (line->trace && s->services) { /* of a customer: an order's story is a journey */
         add_headline(out, s, p);
         return;
@@ -151,22 +185,41 @@ static void add_event(struct strbuf *out, const struct story *s, const struct st
         add_value(out, &line->watched_group);
         strbuf_adds(out, GAP);
     }
-    if (line->attempts > 1)
-        strbuf_addf(out, "%" PRId64 " attempts" GAP, line->attempts);
-    if (line->is_assumed) {
-        strbuf_adds(out, "the success is assumed: ");
-        add_value(out, &line->assumed);
-        strbuf_adds(out, GAP);
+    add_remarks(out, event);
+}
+
+/* The same in a short row, which is followed by one for each remark. `day` is the local day of the
+ * event before. */
+static void add_short_event(struct strbuf *out, const struct story *s, const struct story_part *p,
+                            size_t i, int (*offset_at)(int64_t ms), int64_t *day)
+{
+    const struct story_event *event = &p->events[i];
+    const struct journal_line *line = &event->parsed;
+    int64_t at_ms = s->is_customer ? p->at_ms : life_time(&event->life);
+    int offset_s = offset_at(at_ms);
+    int64_t local_day = (at_ms + offset_s * INT64_C(1000)) / DAY_MS;
+    LOCAL_STRBUF remarks = {0};
+
+    if (local_day != *day)
+        strbuf_addf(out, "%.10s\n", format_minute(at_ms, offset_s).text);
+    *day = local_day;
+    strbuf_addf(out, "%s\t", format_time(at_ms, offset_s).text);
+    add_step(out, s, p, i);
+    if (line->trace && s->services) {
+        add_headline(out, s, p);
+        return;
     }
-    add_error(out, line);
-    add_dead_letter(out, event);
-    if (receipt.kind == JSON_STRING) {
-        strbuf_adds(out, "receipt ");
-        add_value(out, &receipt);
-        strbuf_adds(out, GAP);
+    strbuf_addf(out, "%s\t", outcome_of(line));
+    if (!s->is_customer)
+        add_place(out, &line->topic, line->partition, line->offset);
+    add_remarks(&remarks, event);
+    for (const char *at = strbuf_text(&remarks); *(at += strspn(at, " "));) {
+        const char *gap = strstr(at, GAP);
+        size_t len = gap ? (size_t)(gap - at) : strlen(at);
+
+        strbuf_addf(out, "\n\t%.*s", (int)len, at);
+        at += len;
     }
-    if (line->is_replay)
-        strbuf_adds(out, "reprocessed");
 }
 
 static bool has_unconfirmed(const struct story *s)
@@ -223,30 +276,47 @@ static void add_title(struct strbuf *out, const struct story *s, const struct st
     strbuf_addc(out, '\n');
 }
 
-static void add_events(struct strbuf *out, const struct story *s, const struct story_part *parts,
-                       size_t count, int (*offset_at)(int64_t ms))
+/* Appends rows of cells, lined up, and returns the width of the widest. Changes `rows`. */
+static int add_aligned(struct strbuf *out, struct strbuf *rows)
 {
+    const char *end = strbuf_text(rows) + rows->len;
     int widths[TEXT_CELLS] = {0};
-    LOCAL_STRBUF cells = {0};
+    int widest = 0;
 
-    for (const struct story_part *p = parts; p < parts + count; p++)
-        for (size_t i = 0; i < p->count; i++) {
-            strbuf_reset(&cells);
-            add_event(&cells, s, p, i, offset_at);
-            text_measure(strbuf_text(&cells), COLUMN_MAX, widths);
-        }
-    for (const struct story_part *p = parts; p < parts + count; p++)
-        for (size_t i = 0; i < p->count; i++) {
-            strbuf_reset(&cells);
-            add_event(&cells, s, p, i, offset_at);
-            text_align(strbuf_text(&cells), widths, out);
-            while (out->data[out->len - 1] == ' ')
-                strbuf_cut(out, out->len - 1);
-            strbuf_addc(out, '\n');
-        }
+    for (size_t i = 0; i < rows->len; i++)
+        rows->data[i] = rows->data[i] == '\n' ? '\0' : rows->data[i];
+    for (const char *row = strbuf_text(rows); row < end; row += strlen(row) + 1)
+        text_measure(row, COLUMN_MAX, widths);
+    for (const char *row = strbuf_text(rows); row < end; row += strlen(row) + 1) {
+        size_t from = out->len;
+
+        text_align(row, widths, out);
+        while (out->data[out->len - 1] == ' ')
+            strbuf_cut(out, out->len - 1);
+        widest = MAX(widest, text_width(out->data + from, out->len - from, false));
+        strbuf_addc(out, '\n');
+    }
+    return widest;
 }
 
-void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+static int add_events(struct strbuf *out, const struct story *s, const struct story_part *parts,
+                      size_t count, int (*offset_at)(int64_t ms), bool is_short)
+{
+    LOCAL_STRBUF rows = {0};
+    int64_t day = INT64_MIN;
+
+    for (const struct story_part *p = parts; p < parts + count; p++)
+        for (size_t i = 0; i < p->count; i++) {
+            if (is_short)
+                add_short_event(&rows, s, p, i, offset_at, &day);
+            else
+                add_event(&rows, s, p, i, offset_at);
+            strbuf_addc(&rows, '\n');
+        }
+    return add_aligned(out, &rows);
+}
+
+void story_text_within(struct story *s, int width, int (*offset_at)(int64_t ms), struct strbuf *out)
 {
     size_t count;
     struct story_part *parts = story_parts(s, &count);
@@ -260,12 +330,22 @@ void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *ou
         journey_text(&j, services_last(s->services)->now_ms, offset_at, out);
         journey_release(&j);
     } else {
-        add_events(out, s, parts, count, offset_at);
+        size_t from = out->len;
+
+        if (add_events(out, s, parts, count, offset_at, false) > width && width > 0) {
+            strbuf_cut(out, from);
+            add_events(out, s, parts, count, offset_at, true);
+        }
     }
     free(parts);
     if (s->is_full)
         strbuf_addf(out, "There are more than %d events; the oldest ones are left out.\n",
                     STORY_MAX_EVENTS);
+}
+
+void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    story_text_within(s, 0, offset_at, out);
 }
 
 void story_json(struct story *s, struct strbuf *out)

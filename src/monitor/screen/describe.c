@@ -56,7 +56,7 @@ static void describe_partition(const struct view *v, const struct figure_partiti
         out, "largest offset: %" PRId64 "\noffsets missing: %" PRId64 "\nduplicates: %" PRId64 "\n",
         p->offset, p->gaps, p->dups);
     strbuf_addf(out, "received: %s%" PRIu64 "\n", at_least(f), of->received);
-    strbuf_addf(out, "failed: %s%" PRIu64 "\n", at_least(f), of->failed);
+    strbuf_addf(out, "refused: %s%" PRIu64 "\n", at_least(f), of->failed);
     strbuf_addf(out, "rewinds: %" PRIu64 "%s\n", of->rewinds,
                 of->is_rewound ? ", one in progress" : "");
     add_time(v, out, "newest line", of->newest_ms);
@@ -75,7 +75,7 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
     ui_table_release(&t);
     if (!row)
         return NULL;
-    if (panel == PANEL_ERRORS)
+    if (panel == PANEL_REFUSED)
         return describe_error(v, row, out);
     if (panel == PANEL_PARTITIONS) {
         describe_partition(v, row, out);

@@ -1,9 +1,12 @@
 #include "monitor/screen/paint.h"
 
+#include <sys/param.h>
+
 /* ---- layouts ---- */
 
 #define ROW_PANELS  3
-#define LAYOUT_ROWS 3
+#define LAYOUT_ROWS 4
+#define LIST_MIN    6 /* rows that tiles and notices leave to the list, with its frame */
 
 struct layout_row {
     int height; /* 0: all that the other rows leave */
@@ -12,49 +15,70 @@ struct layout_row {
         enum panel list; /* if `paint` is NULL */
         int share;       /* of the width, relative to the other cells of the row; 0: no cell */
     } cells[ROW_PANELS];
+    bool yields; /* notices that need its room take its place */
 };
 
-/* A tile is as wide as the others of its row. */
-#define TILE(name)        panel_##name, 0, 1
-#define LIST(name, share) NULL, PANEL_##name, share
+#define TILE(name, share)      \
+    {                          \
+        panel_##name, 0, share \
+    }
+#define LIST(name, share)         \
+    {                             \
+        NULL, PANEL_##name, share \
+    }
+#define ROW(rows, ...)             \
+    {                              \
+        rows, {__VA_ARGS__}, false \
+    }
+#define CHART_ROW(rows)              \
+    {                                \
+        rows, {TILE(chart, 1)}, true \
+    }
 
-/* From the largest to the smallest: the first that fits is used. Larger ones only add to it. */
-static const struct layout {
+struct layout {
     int min_width;
     int min_height;
     struct layout_row rows[LAYOUT_ROWS];
-} layouts[] = {
-    {180,
-     50,
-     {{13, {{TILE(orders)}, {TILE(flow)}, {TILE(health)}}},
-      {0, {{LIST(EVENTS, 3)}, {LIST(LOGS, 2)}}},
-      {9, {{LIST(PARTITIONS, 1)}, {LIST(ERRORS, 1)}}}}},
-    {110,
-     32,
-     {{9, {{TILE(orders)}, {TILE(flow)}}},
-      {0, {{LIST(EVENTS, 1)}}},
-      {9, {{LIST(PARTITIONS, 1)}, {LIST(ERRORS, 1)}}}}},
-    {76, 20, {{7, {{TILE(orders)}, {TILE(flow)}}}, {0, {{LIST(EVENTS, 1)}}}}},
-    {40, 26, {{7, {{TILE(orders)}}}, {7, {{TILE(flow)}}}, {0, {{LIST(EVENTS, 1)}}}}},
-    {40, 16, {{7, {{TILE(flow)}}}, {0, {{LIST(EVENTS, 1)}}}}},
-    {30, 7, {{2, {{TILE(flow)}}}, {0, {{LIST(EVENTS, 1)}}}}},
-    {0, 0, {{0, {{TILE(flow)}}}}},
+};
+
+/* From the largest to the smallest: the first that fits is used. */
+/* clang-format off */
+static const struct layout layouts[] = {
+    {180, 50, {ROW(13, TILE(orders, 1), TILE(flow, 1), TILE(health, 1)),
+               CHART_ROW(9),
+               ROW(0, LIST(EVENTS, 3), LIST(LOGS, 2)),
+               ROW(9, LIST(REFUSED, 1), LIST(PARTITIONS, 1))}},
+    {110, 40, {ROW(9, TILE(orders, 1), TILE(flow, 1)),
+               CHART_ROW(7),
+               ROW(0, LIST(EVENTS, 1)),
+               ROW(8, LIST(REFUSED, 1), LIST(PARTITIONS, 1))}},
+    {76, 32,  {ROW(9, TILE(orders, 1), TILE(flow, 1)), CHART_ROW(7), ROW(0, LIST(EVENTS, 1))}},
+    {76, 24,  {ROW(7, TILE(orders, 1), TILE(flow, 1)), CHART_ROW(5), ROW(0, LIST(EVENTS, 1))}},
+    {76, 20,  {ROW(7, TILE(orders, 1), TILE(flow, 1)), ROW(0, LIST(EVENTS, 1))}},
+    {40, 26,  {ROW(7, TILE(orders, 1)), ROW(7, TILE(flow, 1)), ROW(0, LIST(EVENTS, 1))}},
+    {40, 16,  {ROW(7, TILE(flow, 1)), ROW(0, LIST(EVENTS, 1))}},
+    {30, 7,   {ROW(2, TILE(flow, 1)), ROW(0, LIST(EVENTS, 1))}},
+    {0, 0,    {ROW(0, TILE(flow, 1))}},
 };
 
 /* The screen of a trace shows its services at once. If none of these fits, the others are used. */
 static const struct layout trace_layouts[] = {
-    {180,
-     50,
-     {{13, {{TILE(orders)}, {TILE(flow)}, {TILE(health)}}},
-      {15, {{LIST(SERVICES, 1)}}},
-      {0, {{LIST(EVENTS, 3)}, {LIST(LOGS, 2)}}}}},
-    {76,
-     36,
-     {{9, {{TILE(orders)}, {TILE(flow)}}}, {13, {{LIST(SERVICES, 1)}}}, {0, {{LIST(EVENTS, 1)}}}}},
-    {76,
-     22,
-     {{6, {{TILE(orders)}, {TILE(flow)}}}, {8, {{LIST(SERVICES, 1)}}}, {0, {{LIST(EVENTS, 1)}}}}},
+    {180, 50, {ROW(12, TILE(orders, 1), TILE(flow, 1), TILE(health, 1)),
+               CHART_ROW(7),
+               ROW(13, LIST(SERVICES, 1)),
+               ROW(0, LIST(EVENTS, 3), LIST(LOGS, 2))}},
+    {76, 40,  {ROW(9, TILE(orders, 1), TILE(flow, 1)),
+               CHART_ROW(7),
+               ROW(11, LIST(SERVICES, 1)),
+               ROW(0, LIST(EVENTS, 1))}},
+    {76, 32,  {ROW(9, TILE(orders, 1), TILE(flow, 1)),
+               ROW(10, LIST(SERVICES, 1)),
+               ROW(0, LIST(EVENTS, 1))}},
+    {76, 24,  {{7, {TILE(orders, 1), TILE(flow, 1)}, true},
+               ROW(8, LIST(SERVICES, 1)),
+               ROW(0, LIST(EVENTS, 1))}},
 };
+/* clang-format on */
 
 static const struct layout *layout_for(int width, int height, const struct ui *ui)
 {
@@ -68,13 +92,19 @@ static const struct layout *layout_for(int width, int height, const struct ui *u
     return l;
 }
 
-static int fixed_height(const struct layout *layout)
+static int fixed_height(const struct layout *layout, bool with_yielding)
 {
     int sum = 0;
 
     for (int i = 0; i < LAYOUT_ROWS; i++)
-        sum += layout->rows[i].height;
+        sum += with_yielding || !layout->rows[i].yields ? layout->rows[i].height : 0;
     return sum;
+}
+
+/* True if the row that yields has room beside a useful list. */
+static bool has_all_rows(const struct layout *layout, int height)
+{
+    return height - fixed_height(layout, true) >= LIST_MIN;
 }
 
 /* The row where a list has a place of its own, or NULL. */
@@ -115,7 +145,8 @@ static void paint_row(struct screen *s, const struct view *v, const struct layou
 static void paint_layout(struct screen *s, const struct view *v, const struct layout *layout,
                          struct rect area)
 {
-    int rest = area.height - fixed_height(layout);
+    bool has_all = has_all_rows(layout, area.height);
+    int rest = area.height - fixed_height(layout, has_all);
     unsigned placed = 0;
 
     for (int list = PANEL_EVENTS + 1; list < PANEL_COUNT; list++)
@@ -123,6 +154,8 @@ static void paint_layout(struct screen *s, const struct view *v, const struct la
     for (int i = 0; i < LAYOUT_ROWS && layout->rows[i].cells[0].share; i++) {
         struct rect r = area;
 
+        if (layout->rows[i].yields && !has_all)
+            continue;
         r.height = layout->rows[i].height ? layout->rows[i].height : rest;
         paint_row(s, v, &layout->rows[i], r, placed);
         area.y += r.height;
@@ -131,8 +164,7 @@ static void paint_layout(struct screen *s, const struct view *v, const struct la
 
 /* ---- the screen ---- */
 
-#define NOTICES_MAX 3 /* rows */
-#define LIST_MIN    3 /* rows that notices leave to the list */
+#define NOTICES_MAX 8 /* rows */
 
 /* What header, notices and keys leave. A window of two rows has no keys. */
 static struct rect area_of(int width, int height, int notices)
@@ -142,17 +174,19 @@ static struct rect area_of(int width, int height, int notices)
 
 static bool has_page(const struct ui *ui)
 {
-    return ui->shows_help || ui->shows_detail;
+    return ui->sheet || ui->shows_detail;
 }
 
 /* A page has room for the answer to a key only. */
-static int max_notices(const struct screen *s, const struct view *v, const struct layout *layout)
+static int max_notices(int height, const struct ui *ui, const struct layout *layout)
 {
-    int spare = s->height - 2 - fixed_height(layout) - LIST_MIN;
+    int spare = height - 2 - fixed_height(layout, false);
 
-    if (has_page(v->ui))
-        return v->ui->notice_until_ms > v->figures->now_ms;
-    return spare < NOTICES_MAX ? spare : NOTICES_MAX;
+    if (has_page(ui))
+        return 1;
+    if (spare - LIST_MIN < 2) /* in a tiny window, an alarm is worth more than the list */
+        return MIN(spare - 3, 2);
+    return MIN(spare - LIST_MIN, NOTICES_MAX);
 }
 
 void paint(struct screen *s, const struct view *v)
@@ -161,7 +195,8 @@ void paint(struct screen *s, const struct view *v)
     struct rect area;
 
     panel_header(s, v);
-    area = area_of(s->width, s->height, panel_notices(s, v, max_notices(s, v, layout)));
+    area = area_of(s->width, s->height,
+                   panel_notices(s, v, max_notices(s->height, v->ui, layout), has_page(v->ui)));
     if (has_page(v->ui))
         panel_page(s, v, area);
     else if (v->figures->state == FLOW_WAITING)
@@ -178,18 +213,28 @@ int paint_page(int width, int height, const struct ui *ui)
 {
     const struct layout *layout = layout_for(width, height, ui);
     const struct layout_row *row = row_of(layout, ui->panel);
-    int rows = ui->is_zoomed || has_page(ui) ? height - 2
-               : row && row->height          ? row->height
-                                             : height - 2 - fixed_height(layout) - NOTICES_MAX;
+    int rows = MAX(height - 2 - fixed_height(layout, true) - NOTICES_MAX / 2, LIST_MIN);
 
+    if (ui->is_zoomed || has_page(ui))
+        rows = height - 2;
+    else if (row && row->height)
+        rows = row->height;
+    rows = MIN(rows, height - 2);
     return rows > 4 ? rows - 3 : 1;
 }
 
-void paint_limit_detail(int width, int height, bool ascii, struct ui *ui)
+int paint_page_width(int width, int height)
+{
+    struct screen s = {.width = width, .height = height};
+
+    return panel_inside(&s, area_of(width, height, 0)).width;
+}
+
+void paint_limit_detail(int width, int height, bool ascii, const struct view *v, struct ui *ui)
 {
     struct screen s = {.width = width, .height = height, .ascii = ascii};
-    int end = panel_page_end(&s, ui, area_of(width, height, ui->notice_until_ms != 0));
-    int *scroll = ui->shows_help ? &ui->help_scroll : &ui->detail_scroll;
+    int end = panel_page_end(&s, v, area_of(width, height, ui->notice_until_ms != 0));
+    int *scroll = ui->sheet ? &ui->sheet_scroll : &ui->detail_scroll;
 
     if (*scroll > end)
         *scroll = end;

@@ -36,18 +36,19 @@ static const struct {
     {"r", "Retry now", ON_WAITING, NULL},
     {"?", "Help", ON_LISTS | ON_WAITING | ON_PAGE, "this page"},
     {"j k", "Scroll", ON_PAGE, NULL},
-    {"b", "Skip history", READING, "stop reading the journal's history: totals stay minimums (>=)"},
+    {"b", "Skip history", READING, "stop reading older lines: totals stay minimums (>=)"},
+    {"Space", "Resume", PAUSED, NULL},
     {"G", "Follow", HELD, NULL},
     {"/", "Search", ON_LISTS, "show only rows with this text; Escape clears it"},
     {"Enter", "Details", ON_LISTS, "show all details of the row under the cursor"},
     {"h", "This order", ON_LISTS | ON_DETAIL,
-     "what happened to this row's order, ever; or to the id typed after /"},
+     "the story of this row's order, or of the id typed after /"},
     {"s", "Services", TRACE, "the services; h shows the order that one of them holds up"},
     {"v", "Orders", CYCLE, "orders by status; Enter lists those of one, the oldest first"},
-    {"f", "Failed", ON_LISTS, "show failures only (in the log: WARN and ERROR); again: show all"},
+    {"a", "Verdict", ON_LISTS, "all alarms and notes in full, and what each rule has found"},
+    {"f", "Only refused", ON_LISTS, "only refused events (log: WARN and ERROR); again: all"},
     {"Space", "Pause", RUNNING, "pause the lists; again: resume"},
-    {"Space", "Resume", PAUSED, NULL},
-    {"Tab", "List", ON_LISTS, "the next list, Shift+Tab the previous one; each has a letter, too"},
+    {"Tab", "List", ON_LISTS, "the next list; Shift+Tab: the previous one"},
     {"t", "Trackers", SEVERAL, "the trackers, each with its health"},
     {"j k", "", 0, "move down and up (also arrows, PgDn, PgUp)"},
     {"g G", "", 0, "g: go to the oldest row; G: go to the newest row and follow"},
@@ -69,7 +70,7 @@ static unsigned current(const struct view *v)
 
     if (ui->is_typing)
         return ON_FILTER;
-    if (ui->shows_help)
+    if (ui->sheet)
         return ON_HELP;
     if (ui->shows_detail)
         return ON_DETAIL;
@@ -96,7 +97,7 @@ void panel_keys(struct screen *s, const struct view *v)
         if (x + width > s->width)
             break;
         screen_put(s, x, y, s->width - x, STYLE_KEY, key_bar[i].key);
-        screen_put(s, x + width - (int)strlen(label), y, s->width - x, STYLE_TEXT, label);
+        screen_put(s, x + width - (int)strlen(label), y, s->width - x, STYLE_DIM, label);
         x += width + 2;
     }
     if (x == 1)
@@ -108,7 +109,8 @@ void panel_keys(struct screen *s, const struct view *v)
 static const char words[] =
     "\n"
     "The first row\n"
-    "OK WARN CRIT the verdict: + fine, ! look at it, X act now, ? UNKNOWN\n"
+    "refused      orders that were given up, and that nobody has dealt with\n"
+    "verdict      + OK, ! WARN: look at it, X CRIT: act now, ? UNKNOWN\n"
     "LIVE         events come. IDLE: none come, and none wait\n"
     "QUIET        none come; whether some wait is not known. STUCK: some wait\n"
     "STOPPED      somebody stopped the tracker. GONE: it ended without a word\n"
@@ -118,90 +120,156 @@ static const char words[] =
     "Flow\n"
     "events       done per second. Waiting: in Kafka, and not done yet (lag)\n"
     "handler      your code; its time for an order, without the wait in a queue\n"
-    "done after   from the order's own time to its line in the journal: half of\n"
-    "             the orders within the first time, 99 % within the second one\n"
-    "failed       for good; those with a dead letter are kept in another topic\n"
+    "done after   from the order's own time to its line in the journal: half of the orders "
+    "within the first time, 99 % within the second one\n"
+    "refused      given up: the order is invalid, your code rejects it, or all attempts have "
+    "failed. The dead letter topic keeps it\n"
     "journal      the file that has a line for each event\n"
     "\n"
     "Orders\n"
-    "open         in a status that is not final. Overdue: there longer than usual\n"
-    "REFUSED      its last event became a dead letter\n"
+    "open         in a status that is not final\n"
+    "overdue      in its status for longer than the limit; ▲ in the bar\n"
+    "REFUSED      the last event of the order was refused\n"
     "\n"
     "Lists\n"
-    "following    new rows appear at the top; held: not while the cursor is in it\n"
-    "p3@123       the event's place in Kafka: partition 3, offset 123\n"
+    "following    new rows appear at the top; held: not while it has the cursor\n"
+    "p3@123       the record in Kafka: partition 3, offset 123\n"
     "redelivered  Kafka sent it again. Reprocessed: again, on purpose\n"
-    "PER S, OK %  events per second, and how many did not fail, both in 60 s\n"
+    "EVENTS/S     of a partition: in the last 60 s, as is REFUSED\n"
     "BEHIND       age of the event done last, while others wait behind it\n"
-    "LAST         time since the last event, or the last failure with this cause\n"
+    "LATEST       the newest event, or the newest refusal with this cause\n"
     "OFFSET       of the last record with a line in the journal\n";
 
 static const char trace_words[] =
     "\n"
     "The first row\n"
-    "OK WARN CRIT the verdict: + fine, ! look at it, X act now, ? UNKNOWN\n"
+    "verdict      + OK, ! WARN: look at it, X CRIT: act now, ? UNKNOWN\n"
     "LIVE         the trace reads records. IDLE, QUIET: none come\n"
     "STOPPED      somebody stopped the trace. GONE, STALE: it ended otherwise\n"
     "\n"
     "Services\n"
     "service      a consumer group that reads a topic with orders\n"
-    "waiting      records that it has not committed; they belong to so many orders\n"
+    "waiting      records that it has not committed, of so many orders\n"
     "longest      the age of the oldest of them\n"
     "retrying     records that wait on one of its retry topics\n"
-    "refused      its dead letters that were not sent again. Unknown: it has no\n"
-    "             dead letter topic, so it may fail in silence\n"
+    "refused      records that it gave up, and that nobody has dealt with. Unknown: it has "
+    "no dead letter topic, so it may fail in silence\n"
     "stuck        records have waited for much longer than it usually needs\n"
     "missed       Kafka deleted records before the service had committed them\n"
     "taken        committed. That does not say what the service did with it\n"
     "\n"
     "Orders\n"
-    "open         in a status that is not final. Overdue: there longer than usual\n"
+    "open         in a status that is not final\n"
+    "overdue      in its status for longer than the limit; ▲ in the bar\n"
     "\n"
     "Lists\n"
-    "following    new rows appear at the top; held: not while the cursor is in it\n"
+    "following    new rows appear at the top; held: not while it has the cursor\n"
     "p3@123       the record's place in its topic: partition 3, offset 123\n";
 
-/* The page's text; `help` must be released. */
-static const char *page_text(const struct ui *ui, struct strbuf *help)
+static void add_help(const struct ui *ui, struct strbuf *out)
 {
-    if (!ui->shows_help)
-        return strbuf_text(&ui->detail);
+    strbuf_adds(out, "Keys\n");
     for (size_t i = 0; i < KEYS; i++) {
         if (key_bar[i].help && (key_bar[i].when != TRACE || ui->is_trace))
-            strbuf_addf(help, "%-7s %s\n", key_bar[i].key, key_bar[i].help);
+            strbuf_addf(out, "%-11s  %s\n", key_bar[i].key, key_bar[i].help);
     }
-    strbuf_adds(help, ui->is_trace ? trace_words : words);
-    return strbuf_text(help);
+    strbuf_adds(out, ui->is_trace ? trace_words : words);
 }
 
-int panel_page_end(struct screen *s, const struct ui *ui, struct rect r)
+/* The bytes up to the first two blanks, or all if there are none. */
+static size_t first_column(const char *line, size_t len)
 {
-    LOCAL_STRBUF help = {0};
+    const char *gap = memmem(line, len, "  ", 2);
+
+    return gap ? (size_t)(gap - line) : len;
+}
+
+static struct line_look help_look(const char *line, size_t len)
+{
+    size_t lead = first_column(line, len);
+
+    return (struct line_look){lead, lead == len ? STYLE_TITLE : STYLE_KEY, STYLE_TEXT};
+}
+
+static struct line_look verdict_look(const char *line, size_t len)
+{
+    size_t lead = first_column(line, len);
+
+    if (lead == len)
+        return (struct line_look){.style = STYLE_STRONG};
+    if (*line == 'X' || *line == '!')
+        return (struct line_look){.style = *line == 'X' ? STYLE_CRIT : STYLE_WARN};
+    return (struct line_look){lead, *line == '+' ? STYLE_OK : STYLE_NOTE, STYLE_TEXT};
+}
+
+/* An event begins with its time, and a title with a word. */
+static struct line_look story_look(const char *line, size_t len)
+{
+    bool is_refused = memmem(line, len, "  refused ", 10) != NULL;
+
+    if (*line >= '0' && *line <= '9')
+        return (struct line_look){first_column(line, len), STYLE_DIM,
+                                  is_refused ? STYLE_ERROR : STYLE_TEXT};
+    if (strncmp(line, "order ", 6) == 0 || strncmp(line, "customer ", 9) == 0)
+        return (struct line_look){.style = STYLE_STRONG};
+    return (struct line_look){.style = is_refused ? STYLE_ERROR : STYLE_TEXT};
+}
+
+/* "name: value". */
+static struct line_look detail_look(const char *line, size_t len)
+{
+    const char *colon = memchr(line, ':', len);
+
+    return (struct line_look){colon ? (size_t)(colon - line) + 1 : 0, STYLE_DIM, STYLE_TEXT};
+}
+
+struct page {
+    const char *title;
+    const char *text;
+    panel_look *look;
+    int scroll;
+};
+
+/* The text may be in `buffer`, which must be released. */
+static struct page page_of(const struct view *v, struct strbuf *buffer)
+{
+    const struct ui *ui = v->ui;
+
+    if (ui->sheet == UI_SHEET_HELP) {
+        add_help(ui, buffer);
+        return (struct page){"Help", strbuf_text(buffer), help_look, ui->sheet_scroll};
+    }
+    if (ui->sheet == UI_SHEET_VERDICT) {
+        panel_verdict_text(v, buffer);
+        return (struct page){"Verdict", strbuf_text(buffer), verdict_look, ui->sheet_scroll};
+    }
+    return (struct page){ui->shows_story ? "Order" : "Detail", strbuf_text(&ui->detail),
+                         ui->shows_story ? story_look : detail_look, ui->detail_scroll};
+}
+
+int panel_page_end(struct screen *s, const struct view *v, struct rect r)
+{
+    LOCAL_STRBUF buffer = {0};
     struct rect inside = panel_inside(s, r);
     int rows =
-        panel_text(s, (struct rect){.width = inside.width}, STYLE_TEXT, page_text(ui, &help), 0);
+        panel_text(s, (struct rect){.width = inside.width}, page_of(v, &buffer).text, 0, NULL);
 
     return rows > inside.height ? rows - inside.height : 0;
 }
 
 void panel_page(struct screen *s, const struct view *v, struct rect r)
 {
-    const struct ui *ui = v->ui;
-    LOCAL_STRBUF help = {0};
-    int end = panel_page_end(s, ui, r);
-    int first = ui->shows_help ? ui->help_scroll : ui->detail_scroll;
+    LOCAL_STRBUF buffer = {0};
+    struct page page = page_of(v, &buffer);
+    int end = panel_page_end(s, v, r);
+    int first = page.scroll < end ? page.scroll : end;
     struct text_buffer note = {""};
 
-    first = first < end ? first : end;
     if (end)
         note = format_text("%d-%d of %d", first + 1, first + panel_inside(s, r).height,
                            end + panel_inside(s, r).height);
-    r = panel_frame(s, r, STYLE_FRAME,
-                    ui->shows_help    ? "Help"
-                    : ui->shows_story ? "Order"
-                                      : "Detail",
-                    note.text);
-    panel_text(s, r, STYLE_TEXT, page_text(ui, &help), first);
+    panel_text(s, panel_frame(s, r, STYLE_TITLE, page.title, note.text), page.text, first,
+               page.look);
 }
 
 /* ---- no data yet ---- */
@@ -229,9 +297,8 @@ void panel_waiting(struct screen *s, const struct view *v, struct rect r)
         add_file(&text, &t->events_reader);
         add_file(&text, &t->log_reader);
     }
-    strbuf_adds(&text,
-                "\nThe journal has no line yet. Start the tracker, or give the monitor other "
-                "files:  monitor --events PATH --log PATH");
+    strbuf_adds(&text, "\nThe journal has no line yet. Start the tracker, or name other files:\n"
+                       "    monitor --events PATH --log PATH");
     r = panel_frame(s, r, STYLE_FRAME, "Waiting for files", note.text);
-    panel_text(s, r, STYLE_TEXT, strbuf_text(&text), 0);
+    panel_text(s, r, strbuf_text(&text), 0, NULL);
 }

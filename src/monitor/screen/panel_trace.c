@@ -1,9 +1,9 @@
 #include "monitor/screen/panel_trace.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #include "monitor/report/services_report.h"
+#include "monitor/screen/panel_tables.h"
 
 static enum style style_of(const struct service *v)
 {
@@ -12,26 +12,47 @@ static enum style style_of(const struct service *v)
     return v->state == GROUP_SILENT || v->refused || v->missed ? STYLE_WARN : STYLE_TEXT;
 }
 
-void panel_trace_put_service(struct screen *s, const struct view *v, struct rect r, const void *row)
+static void add_service(struct table *t, const struct service *service, int64_t now_ms)
 {
-    const struct service *service = row;
-    struct services_table table =
-        services_table_make(v->figures->services, v->figures->now_ms, r.width);
-    LOCAL_STRBUF text = {0};
+    struct service_cells cells = services_report_cells(service, now_ms);
+    enum style style = style_of(service);
+    LOCAL_STRBUF topics = {0};
+    LOCAL_STRBUF remark = {0};
 
-    table.cuts_names = true;
-    services_table_add_row(&table, service, &text);
-    for (size_t i = 0; !service && i < text.len; i++)
-        text.data[i] = text.data[i] >= 'a' ? (char)(text.data[i] - 'a' + 'A') : text.data[i];
-    strbuf_adds(&text, "  ");
-    if (service && table.is_narrow && service->retrying)
-        strbuf_addf(&text, "%s retrying  ", format_count(service->retrying).text);
-    if (service)
-        services_report_add_remark(service, v->figures->now_ms, &text);
-    if (screen_put(s, r.x, r.y, r.width, service ? style_of(service) : STYLE_TITLE, text.data) <
-            text_width(text.data, text.len, s->ascii) &&
-        service)
-        screen_put(s, r.x + r.width - 1, r.y, 1, style_of(service), "…");
+    services_report_add_topics(service, &topics);
+    services_report_add_remark(service, now_ms, &remark);
+    table_add_row(t);
+    table_add(t, style, "%s", service->name);
+    table_add(t, STYLE_DIM, "%s", strbuf_text(&topics));
+    table_add(t, STYLE_TEXT, "%s", cells.members.text);
+    table_add(t, service->waiting ? STYLE_STRONG : STYLE_DIM, "%s", cells.waiting.text);
+    table_add(t, service->waiting ? STYLE_TEXT : STYLE_DIM, "%s", cells.orders.text);
+    table_add(t, service->waiting ? STYLE_TEXT : STYLE_DIM, "%s", cells.longest.text);
+    table_add(t, STYLE_NOTE, "%s", service->retrying ? cells.retrying.text : "");
+    table_add(t, service->refused ? STYLE_ERROR : STYLE_DIM, "%s", cells.refused.text);
+    table_add(t, style, "%s", strbuf_text(&remark));
+}
+
+void panel_services_put(struct screen *s, const struct view *v, struct rect r,
+                        const struct table_rows *rows)
+{
+    const struct column columns[] = {
+        {"SERVICE", 0, r.width < 100 ? 18 : 40, COLUMN_KEEPS_END, 0},
+        {"READS", 0, 30, 0, 7},
+        {"MEMBERS", 0, 0, COLUMN_RIGHT, 6},
+        {"WAITING", 0, 0, COLUMN_RIGHT, 0},
+        {"ORDERS", 0, 0, COLUMN_RIGHT, 5},
+        {"LONGEST", 0, 0, COLUMN_RIGHT, 3},
+        {"RETRYING", 0, 0, COLUMN_RIGHT | COLUMN_OPTIONAL, 4},
+        {"REFUSED", 0, 0, COLUMN_RIGHT, 1},
+        {"STATE", r.width < 100 ? 16 : 32, 0, COLUMN_STRETCHES, 2},
+    };
+    struct table t = TABLE_ON(columns);
+
+    for (int i = 0; i < rows->count; i++)
+        add_service(&t, rows->items[i], v->figures->now_ms);
+    table_put(&t, s, r, rows->has_titles, rows->cursor);
+    table_release(&t);
 }
 
 static void describe_log(const struct view *v, const struct service *service,

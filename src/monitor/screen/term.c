@@ -34,12 +34,25 @@ static const struct {
     short color; /* -1: the terminal's own */
     attr_t attributes;
 } looks[STYLE_COUNT] = {
-    [STYLE_TEXT] = {-1, A_NORMAL},          [STYLE_TITLE] = {COLOR_BLUE, A_BOLD},
-    [STYLE_OK] = {COLOR_GREEN, A_NORMAL},   [STYLE_WARN] = {COLOR_YELLOW, A_BOLD},
-    [STYLE_CRIT] = {COLOR_RED, A_REVERSE},  [STYLE_ERROR] = {COLOR_RED, A_BOLD},
-    [STYLE_UNKNOWN] = {-1, A_UNDERLINE},    [STYLE_NOTE] = {COLOR_MAGENTA, A_BOLD},
-    [STYLE_CHART] = {COLOR_CYAN, A_NORMAL}, [STYLE_FRAME] = {-1, A_NORMAL},
-    [STYLE_KEY] = {-1, A_REVERSE},          [STYLE_CHOSEN] = {-1, A_REVERSE},
+    [STYLE_TEXT] = {-1, A_NORMAL},
+    [STYLE_STRONG] = {-1, A_BOLD},
+    [STYLE_DIM] = {-1, A_DIM},
+    [STYLE_TITLE] = {COLOR_BLUE, A_BOLD},
+    [STYLE_HEADING] = {-1, A_DIM | A_BOLD},
+    [STYLE_OK] = {COLOR_GREEN, A_NORMAL},
+    [STYLE_WARN] = {COLOR_YELLOW, A_BOLD},
+    [STYLE_CRIT] = {COLOR_RED, A_BOLD},
+    [STYLE_ERROR] = {COLOR_RED, A_NORMAL},
+    [STYLE_UNKNOWN] = {-1, A_BOLD},
+    [STYLE_NOTE] = {COLOR_MAGENTA, A_NORMAL},
+    [STYLE_CHART] = {COLOR_CYAN, A_NORMAL},
+    [STYLE_FRAME] = {-1, A_DIM},
+    [STYLE_KEY] = {COLOR_CYAN, A_BOLD},
+    [STYLE_CHOSEN] = {-1, A_REVERSE},
+    [STYLE_BADGE] = {-1, A_REVERSE},
+    [STYLE_BADGE_OK] = {COLOR_GREEN, A_REVERSE},
+    [STYLE_BADGE_WARN] = {COLOR_YELLOW, A_REVERSE},
+    [STYLE_BADGE_CRIT] = {COLOR_RED, A_REVERSE | A_BOLD},
 };
 
 static const struct {

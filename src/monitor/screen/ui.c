@@ -104,7 +104,7 @@ static int collect(const struct ui *ui, const struct activity *d, bool is_log, i
 
 bool ui_has_list(const struct activity *d, enum panel panel)
 {
-    if (panel == PANEL_SERVICES || panel == PANEL_ERRORS)
+    if (panel == PANEL_SERVICES || panel == PANEL_REFUSED)
         return services_are_traced(d->services) == (panel == PANEL_SERVICES);
     return panel == PANEL_TRACKERS ? d->part_count > 1 : panel != PANEL_ORDERS || d->order_table;
 }
@@ -143,6 +143,34 @@ static void hold(struct ui_list *list, const struct activity *d, bool is_log)
         list->held[list->held_count++] = *row;
 }
 
+/* In the table of statuses, chooses a row of the table as it was last shown. The next picture may
+ * already have a new status above it, and ui_keep_row then finds the row by its name. */
+static void choose_status(struct ui *ui, const struct activity *d, int row)
+{
+    const struct order_summary *all;
+
+    if (ui->panel != PANEL_ORDERS || ui->status >= 0 || !d->order_table)
+        return;
+    all = order_table_last(d->order_table);
+    if (all->shown_count == 0)
+        return;
+    ui->chosen_at = ui->lists[PANEL_ORDERS].cursor = MIN(row, all->shown_count - 1);
+    utf8_copy(ui->chosen, sizeof(ui->chosen), all->statuses[all->shown[ui->chosen_at]].name);
+}
+
+/* Goes back from the orders of a status to its row. */
+static void close_status(struct ui *ui, const struct activity *d)
+{
+    const struct order_summary *all = order_table_last(d->order_table);
+    int row = 0;
+
+    while (row < all->shown_count && all->shown[row] != ui->status)
+        row++;
+    ui->status = -1;
+    ui->row_count = all->shown_count;
+    choose_status(ui, d, row);
+}
+
 /* Moves the cursor. The first move stops the list, so that new lines do not move the chosen one. */
 static void move(struct ui *ui, const struct activity *d, int step)
 {
@@ -154,6 +182,7 @@ static void move(struct ui *ui, const struct activity *d, int step)
         hold(list, d, ui->panel == PANEL_LOGS);
     rows = has_table(ui) ? ui->row_count : collect(ui, d, ui->panel == PANEL_LOGS, 0, NULL, to + 1);
     list->cursor = MAX(MIN(to, rows - 1), 0);
+    choose_status(ui, d, list->cursor);
 }
 
 /* Chooses no row, and lets the list follow the newest line again, unless it is paused. */
@@ -178,14 +207,14 @@ static void pause_or_resume(struct ui *ui, const struct activity *d)
 }
 
 /* Escape undoes one thing at a time and never quits. */
-static void escape(struct ui *ui)
+static void escape(struct ui *ui, const struct activity *d)
 {
     if (ui->notice_until_ms)
         ui->notice_until_ms = 0;
     else if (ui->filter[0] || ui->only_failures)
         ui->filter[0] = '\0', ui->only_failures = false;
     else if (ui->status >= 0)
-        ui->status = -1, follow(ui);
+        close_status(ui, d);
     else if (ui->is_zoomed)
         ui->is_zoomed = false;
     else
@@ -250,7 +279,7 @@ static enum ui_action action_of(int key)
     return key == REDRAW ? UI_REDRAW : UI_NOTHING;
 }
 
-/* ---- keys in the help and in the detail ---- */
+/* ---- keys in the sheets and in the detail ---- */
 
 static bool scroll(int *at, int key, int page)
 {
@@ -260,13 +289,21 @@ static bool scroll(int *at, int key, int page)
     return step != 0;
 }
 
-/* A key that does not scroll closes the help. Returns false if it has its usual effect too. */
-static bool press_in_help(struct ui *ui, int key, int page)
+static enum ui_sheet sheet_of(int key)
 {
-    if (scroll(&ui->help_scroll, key, page))
+    return key == '?' ? UI_SHEET_HELP : key == 'a' ? UI_SHEET_VERDICT : UI_SHEET_NONE;
+}
+
+/* A key that does not scroll closes the sheet. Returns false if it has its usual effect too. */
+static bool press_in_sheet(struct ui *ui, int key, int page)
+{
+    bool only_closes = key == UI_KEY_ESCAPE || key == UI_KEY_ENTER || sheet_of(key) == ui->sheet;
+
+    if (scroll(&ui->sheet_scroll, key, page))
         return true;
-    ui->shows_help = key == 'w'; /* writes the help into a file */
-    return key == UI_KEY_ESCAPE || key == UI_KEY_ENTER || key == '?';
+    if (key != UI_SNAPSHOT) /* that writes the sheet into a file */
+        ui->sheet = UI_SHEET_NONE;
+    return only_closes;
 }
 
 static enum ui_action press_in_detail(struct ui *ui, const struct activity *d, int key, int page)
@@ -343,7 +380,7 @@ static void press_in_lists(struct ui *ui, const struct activity *d, int key, int
         pause_or_resume(ui, d);
         break;
     case '/':
-        if (ui->panel > PANEL_ERRORS)
+        if (ui->panel > PANEL_REFUSED)
             choose_panel(ui, d, PANEL_EVENTS); /* these tables have no filter */
         ui->is_typing = true;
         ui->filter[0] = '\0';
@@ -362,7 +399,7 @@ static void press_in_lists(struct ui *ui, const struct activity *d, int key, int
         ui->sort = (ui->sort + 1) % UI_SORT_COUNT;
         break;
     case UI_KEY_ESCAPE:
-        escape(ui);
+        escape(ui, d);
         break;
     default:
         if (step_of(key, page))
@@ -396,11 +433,11 @@ enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int pa
         type(ui, key);
         return UI_NOTHING;
     }
-    if (ui->shows_help && press_in_help(ui, key, page))
+    if (ui->sheet && press_in_sheet(ui, key, page))
         return UI_NOTHING;
-    if (key == '?') {
-        ui->shows_help = true;
-        ui->help_scroll = 0;
+    if (sheet_of(key)) {
+        ui->sheet = sheet_of(key);
+        ui->sheet_scroll = 0;
         return UI_NOTHING;
     }
     if (ui->shows_detail)
@@ -462,7 +499,7 @@ struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum pane
     const struct error_group *ranked[ERROR_GROUPS_MAX];
     int count;
 
-    if (panel == PANEL_ERRORS) {
+    if (panel == PANEL_REFUSED) {
         count = error_groups_rank(errors, f->now_ms, ranked);
         for (int i = 0; i < count; i++)
             if (strcasestr(ranked[i]->text, ui->filter))
@@ -509,7 +546,7 @@ static void name_row(const struct ui *ui, const void *row, char name[ORDER_ID_SI
         snprintf(name, ORDER_ID_SIZE, "%" PRId64 " %.200s", p->number, p->topic);
     else
         utf8_copy(name, ORDER_ID_SIZE,
-                  ui->panel == PANEL_ERRORS     ? ((const struct error_group *)row)->text
+                  ui->panel == PANEL_REFUSED    ? ((const struct error_group *)row)->text
                   : ui->panel == PANEL_TRACKERS ? ((const struct figures *)row)->name
                   : ui->panel == PANEL_SERVICES ? ((const struct service *)row)->name
                   : ui->status < 0              ? ((const struct status_summary *)row)->name

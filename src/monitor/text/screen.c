@@ -87,6 +87,16 @@ int screen_putf(struct screen *s, int x, int y, int room, enum style style, cons
     return screen_put(s, x, y, room, style, text);
 }
 
+int screen_put_cut(struct screen *s, int x, int y, int room, enum style style, const char *text)
+{
+    int used;
+
+    if (room < 1 || text_width(text, strlen(text), s->ascii) <= room)
+        return screen_put(s, x, y, room, style, text);
+    used = screen_put(s, x, y, room - 1, style, text);
+    return used + screen_put(s, x + used, y, 1, style, "…");
+}
+
 void screen_put_right(struct screen *s, int right, int y, int room, enum style style,
                       const char *text)
 {
@@ -114,14 +124,14 @@ void screen_box(struct screen *s, struct rect r, enum style frame, const char *t
         screen_put(s, r.x, y, 1, frame, "│");
         screen_put(s, right, y, 1, frame, "│");
     }
-    screen_put(s, r.x, r.y, 1, frame, "┌");
-    screen_put(s, right, r.y, 1, frame, "┐");
-    screen_put(s, r.x, bottom, 1, frame, "└");
-    screen_put(s, right, bottom, 1, frame, "┘");
+    screen_put(s, r.x, r.y, 1, frame, "╭");
+    screen_put(s, right, r.y, 1, frame, "╮");
+    screen_put(s, r.x, bottom, 1, frame, "╰");
+    screen_put(s, right, bottom, 1, frame, "╯");
     used = screen_putf(s, r.x + 2, r.y, r.width - 5, STYLE_TITLE, " %s ", title);
     if (note[0]) {
         snprintf(text, sizeof(text), " %s ", note);
-        screen_put_right(s, right - 1, r.y, r.width - 5 - used, STYLE_TEXT, text);
+        screen_put_right(s, right - 1, r.y, r.width - 5 - used, STYLE_DIM, text);
     }
 }
 
@@ -156,8 +166,8 @@ void screen_text(const struct screen *s, struct strbuf *out)
 /* Returns what replaces a character in ASCII. */
 static uint32_t ascii_twin(uint32_t code)
 {
-    static const wchar_t ours[] = L"…─│┌┐└┘▁▂▃▄▅▆▇█░"; /* what the screen is made of */
-    static const char twins[] = ".-|++++....::::.";
+    static const wchar_t ours[] = L"…─│╭╮╰╯┤■▲·"; /* what the screen is made of */
+    static const char twins[] = ".-|+++++=!.";
     const wchar_t *found = wmemchr(ours, (wchar_t)code, sizeof(twins) - 1);
 
     return found ? (unsigned char)twins[found - ours] : '?';

@@ -228,33 +228,6 @@ TEST(long_names_differ_and_the_hint_names_no_status_that_was_reached_a_moment_ag
     order_table_free(l);
 }
 
-TEST(an_order_is_listed_within_its_room_and_with_its_whole_id_if_there_is_some)
-{
-    static const char id[] = "473462e8-db06-4d61-87e0-9eb607af0927";
-    struct order_table *l = order_table_new("", "", 100);
-    struct strbuf out = {0};
-    struct listed_order *orders;
-
-    (void)state;
-    setlocale(LC_CTYPE, "C.UTF-8");
-    TAKE(l, {id, "CREATED", NOW - HOUR}, {id, "PAID", NOW, 0, 1});
-    assert_int_equal(order_table_list(l, 1, 1, &orders), 1);
-    for (int room = 60; room <= 120; room += 60) {
-        struct screen s = {0};
-
-        screen_init(&s, 130, 2, false);
-        order_table_put_order(&s, 0, 0, room, NULL, NOW, 0);
-        order_table_put_order(&s, 0, 1, room, orders, NOW, 0);
-        screen_text(&s, &out);
-        screen_release(&s);
-    }
-    assert_non_null(strstr(strbuf_text(&out), "473462e8-db06-4d61-… "));
-    assert_non_null(strstr(strbuf_text(&out), id));
-    strbuf_release(&out);
-    free(orders);
-    order_table_free(l);
-}
-
 TEST(services_keep_time_but_within_two_seconds_the_later_record_is_the_later_event)
 {
     struct order_table *l = order_table_new("", "", 100);

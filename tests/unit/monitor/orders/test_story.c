@@ -114,10 +114,33 @@ TEST(the_orders_of_a_customer_wait_as_all_others_do)
     story_text(&s, utc, &out);
     assert_string_equal(out.data,
                         "customer C7\n"
-                        "2026-11-22 17:00:00.000  A  paid             dead letter  shop/0 @31\n"
-                        "2026-11-22 17:01:00.000  B  order.delivered  simulated    shop/0 @1\n"
-                        "2026-11-22 17:02:00.000  C  order.delivered  simulated    shop/0 @2\n");
+                        "2026-11-22 17:00:00.000  A  paid             refused    shop/0 @31\n"
+                        "2026-11-22 17:01:00.000  B  order.delivered  simulated  shop/0 @1\n"
+                        "2026-11-22 17:02:00.000  C  order.delivered  simulated  shop/0 @2\n");
     strbuf_release(&out);
+    story_release(&s);
+    order_table_free(l);
+}
+
+TEST(in_a_narrow_window_each_event_has_a_short_row_below_its_day)
+{
+    static const struct event events[] = {
+        {0, "A", "created", "C7", "processed"},
+        {30, "A", "paid", "C7", "processed"},
+        {50, "A", "shipped", "C7", "dead_lettered"},
+    };
+    struct order_table *l = order_table_new("", "", 100);
+    LOCAL_STRBUF out = {0};
+    struct story s;
+
+    story_init(&s, "A", l);
+    add_all(&s, events, sizeof(events) / sizeof(events[0]));
+    story_text_within(&s, 76, utc, &out);
+    assert_string_equal(strchr(out.data, '\n') + 1,
+                        "2026-11-22\n"
+                        "17:00:00           created  simulated  shop/0 @0\n"
+                        "17:30:00  +30m00s  paid     simulated  shop/0 @30\n"
+                        "17:50:00  +20m00s  shipped  refused    shop/0 @50\n");
     story_release(&s);
     order_table_free(l);
 }

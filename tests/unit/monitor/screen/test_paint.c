@@ -223,8 +223,8 @@ static const struct {
     int width, height;
     bool ascii, only_live;
 } sizes[] = {
-    {200, 60, false, true}, {200, 60, true, true}, {120, 40, false, false}, {80, 24, false, false},
-    {80, 24, true, false},  {120, 40, true, true}, {76, 20, false, true},   {40, 8, false, false},
+    {200, 60, false, true}, {200, 60, true, true},  {120, 40, false, false}, {80, 24, false, false},
+    {80, 24, true, false},  {160, 45, false, true}, {76, 20, false, true},   {40, 8, false, false},
     {24, 3, false, false},  {1, 1, false, false},
 };
 
@@ -522,6 +522,22 @@ static void assert_shows(struct stage *s, int width, int height, const char *tex
     strbuf_release(&out);
 }
 
+/* The same, but one blank in `text` stands for any number: columns spread with the width. */
+static void assert_says(struct stage *s, int width, int height, const char *text)
+{
+    LOCAL_STRBUF screen = {0};
+    LOCAL_STRBUF words = {0};
+
+    paint_text(s, width, height, false, &screen);
+    for (const char *p = screen.data; *p; p++)
+        if (*p != ' ' || p[1] != ' ')
+            strbuf_addc(&words, *p == '\n' ? ' ' : *p);
+    for (char *p = words.data; (p = strstr(p, "  "));)
+        memmove(p, p + 1, strlen(p));
+    if (!strstr(words.data, text))
+        fail_msg("\"%s\" is not in\n%s", text, words.data);
+}
+
 static void is_calm(struct stage *s, const char *name)
 {
     (void)name;
@@ -609,7 +625,7 @@ TEST(times_are_as_people_say_them)
         feed(&s, &r);
     }
     assert_shows(&s, 80, 24, "done after  8.0 s, 99 % in 1h57m25s");
-    assert_shows(&s, 80, 24, "  1h57m42s  p0@299 ");
+    assert_says(&s, 80, 24, " 1h57m42s p0@299 ");
     stage_release(&s);
 }
 
@@ -654,11 +670,11 @@ TEST(a_long_status_leaves_amount_and_customer_of_the_other_orders)
         decode_line(&r, &facts, i ? "SO-2026-000002" : "SO-2026-000001");
         feed(&s, &r);
     }
-    assert_shows(&s, 80, 24, "5.50 EUR  client00");
+    assert_says(&s, 80, 24, "5.50 EUR client00");
     stage_release(&s);
 }
 
-TEST(a_failed_order_has_its_id_and_its_reason)
+TEST(a_refused_order_has_its_id_and_its_reason)
 {
     struct stage s;
 
@@ -666,8 +682,8 @@ TEST(a_failed_order_has_its_id_and_its_reason)
     stage_init(&s);
     open_files(&s);
     feed_refused(&s, "orders", "SO-000777");
-    assert_shows(&s, 80, 24, " SO-000777  FAILED: no VAT number  3 attempts ");
-    assert_shows(&s, 120, 40, " SO-000777  FAILED: no VAT number  3 attempts ");
+    assert_says(&s, 80, 24, " SO-000777 REFUSED: no VAT number 3 attempts ");
+    assert_says(&s, 120, 40, " SO-000777 REFUSED: no VAT number 3 attempts ");
     stage_release(&s);
 }
 
@@ -680,10 +696,10 @@ TEST(partitions_of_several_topics_name_them)
     open_files(&s);
     ui_press(&s.ui, s.activity, 'p', 8);
     feed_refused(&s, "orders", "a");
-    assert_shows(&s, 80, 24, "│   1 ");
+    assert_shows(&s, 80, 24, "│ 1 ");
     feed_refused(&s, "shop.returned-orders", "b");
     assert_shows(&s, 80, 24, " orders/1 ");
-    assert_shows(&s, 80, 24, " …returned-orders/1 ");
+    assert_shows(&s, 80, 24, " …p.returned-orders/1 ");
     stage_release(&s);
 }
 
@@ -702,16 +718,63 @@ TEST(lines_that_could_not_be_read_are_reported)
     stage_release(&s);
 }
 
+TEST(an_alarm_is_whole_or_ends_with_a_clause_and_says_where_the_rest_is)
+{
+    struct stage s;
+
+    (void)state;
+    stage_init(&s);
+    feed_traffic(&s, 0, 15);
+    feed_log(s.activity, NOW - 500, "ERROR",
+             "the warehouse cannot be reached, because its certificate has expired, and nobody "
+             "knows who renews it, so that each of our requests is turned down at its door",
+             "{}");
+    assert_says(&s, 80, 24, "[X CRIT]");
+    for (int rule = 0; rule < HEALTH_RULES; rule++) {
+        struct health_finding found = s.figures.health.findings[rule];
+
+        if (found.level >= LEVEL_WARN && !found.is_repeat)
+            assert_says(&s, 80, 24, found.text);
+    }
+    assert_says(&s, 50, 18, " a shows all ");
+    assert_says(&s, 50, 8, " … a shows all ");
+    ui_press(&s.ui, s.activity, 'a', 8);
+    assert_says(&s, 80, 24, " door ");
+    stage_release(&s);
+}
+
+TEST(the_chart_has_a_scale_and_times_and_counts_a_slow_flow_by_the_minute)
+{
+    struct stage s;
+
+    (void)state;
+    stage_init(&s);
+    open_files(&s);
+    for (int i = 0; i < 90; i++) {
+        const struct record_line r = {.timestamp_ms = NOW - (90 - i) * INT64_C(10000),
+                                      .message = {.topic = "orders", .offset = i},
+                                      .order = &(struct order_facts){.is_decoded = true},
+                                      .attempts = 1};
+
+        feed(&s, &r);
+    }
+    assert_shows(&s, 120, 40, " Events per minute ");
+    assert_shows(&s, 120, 40, " 8 ┤");
+    assert_shows(&s, 120, 40, " -14 min ");
+    assert_shows(&s, 120, 40, "⠒⠒⠒⠒⠒⠒⠒⠒ │\n│    4 ┤"); /* six a minute: one even line */
+    stage_release(&s);
+}
+
 TEST(a_page_is_no_longer_than_what_is_seen_of_the_list)
 {
     struct ui ui;
 
     (void)state;
     ui_init(&ui);
-    assert_int_equal(paint_page(80, 24, &ui), 9); /* the list has 10 rows with three notices */
-    assert_int_equal(paint_page(120, 40, &ui), 14);
-    ui.panel = PANEL_ERRORS;
-    assert_int_equal(paint_page(120, 40, &ui), 6);
+    assert_int_equal(paint_page(80, 24, &ui), 3); /* the list has 3 rows with long notices */
+    assert_int_equal(paint_page(120, 40, &ui), 7);
+    ui.panel = PANEL_REFUSED;
+    assert_int_equal(paint_page(120, 40, &ui), 5);
     ui.is_zoomed = true;
     assert_int_equal(paint_page(120, 40, &ui), 35);
     assert_int_equal(paint_page(40, 8, &ui), 3);
@@ -768,7 +831,7 @@ TEST(lines_longer_than_the_window_continue_in_the_next_row)
     assert_shows(&s, 80, 24, "│     xxxxxx");
     assert_shows(&s, 80, 24, "│ last ");
     s.ui.detail_scroll = 1000;
-    paint_limit_detail(80, 24, false, &s.ui);
+    paint_limit_detail(80, 24, false, &(struct view){.ui = &s.ui}, &s.ui);
     assert_int_equal(s.ui.detail_scroll, 0);
     assert_shows(&s, 40, 8, "1-5 of 6");
     s.ui.detail_scroll = 1000;
@@ -786,7 +849,7 @@ TEST(a_long_line_continues_with_a_whole_word)
     feed_traffic(&s, 0, 0);
     ui_show_detail(&s.ui, "order 473462e8-db06-4d61-87e0-9eb607af0927   customer CUST-11448   "
                           "1249.08 EUR\n");
-    assert_shows(&s, 80, 24, "│     EUR ");
+    assert_shows(&s, 80, 24, "   1249.08 EUR ");
     stage_release(&s);
 }
 

@@ -278,6 +278,31 @@ TEST(the_cursor_stays_on_its_order_while_others_leave_the_list)
     order_table_free(l);
 }
 
+TEST(the_cursor_stays_on_its_status_when_a_new_one_appears_above_it)
+{
+    struct order_table *l = activity->order_table = order_table_new("", "", 100);
+    const struct journal_line first = {
+        .timestamp_ms = 500, .offset = 9000, .order_id = {JSON_STRING, "SO-3", 4}};
+    const struct order_summary *all;
+
+    add_order(l, 1000, "SO-1", "P");
+    add_order(l, 2000, "SO-1", "D");
+    press("v");
+    keep_row();
+    press("j"); /* the new status comes between this key and the next picture */
+    order_table_add(l, &first, &(struct journal_order){.status = "CREATED"});
+    add_order(l, 3000, "SO-3", "P");
+    keep_row();
+    all = order_table_last(l);
+    assert_string_equal(all->statuses[all->shown[0]].name, "CREATED");
+    assert_string_equal(ui.chosen, "PAID");
+    assert_int_equal(ui.lists[PANEL_ORDERS].cursor, 1);
+    press("\n\033"); /* into its orders, and back */
+    keep_row();
+    assert_string_equal(ui.chosen, "PAID");
+    order_table_free(l);
+}
+
 TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
 {
     struct activity *whole = activity_new(1, 1);
@@ -292,7 +317,7 @@ TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
     keep_row();
     assert_int_equal(ui.lists[ui.panel].cursor, 0); /* there is only one group */
     press("t");
-    assert_int_equal(ui.panel, PANEL_ERRORS);
+    assert_int_equal(ui.panel, PANEL_REFUSED);
     press("\t\t");
     assert_int_equal(ui.panel, PANEL_EVENTS);
     activity_join(whole, a);
@@ -384,9 +409,9 @@ TEST(escape_closes_one_thing_at_a_time_and_never_quits)
     press("/x\nz");
     ui_show_detail(&ui, "a\n");
     press("?");
-    ui.shows_help = true;
+    ui.sheet = true;
     press("\033");
-    assert_false(ui.shows_help);
+    assert_false(ui.sheet);
     assert_true(ui.shows_detail);
     press("\033");
     assert_false(ui.shows_detail);
@@ -404,7 +429,7 @@ TEST(panels_are_chosen_by_letter_number_and_tab)
     press("l");
     assert_int_equal(ui.panel, PANEL_LOGS);
     press("x");
-    assert_int_equal(ui.panel, PANEL_ERRORS);
+    assert_int_equal(ui.panel, PANEL_REFUSED);
     press("4");
     assert_int_equal(ui.panel, PANEL_PARTITIONS);
     press("\t");
@@ -432,7 +457,7 @@ TEST(the_chosen_line_is_the_one_under_the_cursor)
 
 static int count_errors(void)
 {
-    struct ui_table t = ui_table(&ui, &(struct figures){.activity = activity}, PANEL_ERRORS);
+    struct ui_table t = ui_table(&ui, &(struct figures){.activity = activity}, PANEL_REFUSED);
 
     ui_table_release(&t);
     return t.count;
@@ -442,7 +467,7 @@ TEST(the_filter_is_for_what_can_be_searched)
 {
     feed(0, 20);
     press("x/BROKEN\n");
-    assert_int_equal(ui.panel, PANEL_ERRORS);
+    assert_int_equal(ui.panel, PANEL_REFUSED);
     assert_int_equal(count_errors(), 1);
     press("/nothing\n");
     assert_int_equal(count_errors(), 0);
@@ -451,19 +476,19 @@ TEST(the_filter_is_for_what_can_be_searched)
     assert_true(ui.is_typing);
 }
 
-TEST(help_scrolls_and_any_other_key_closes_it_and_acts)
+TEST(sheet_scrolls_and_any_other_key_closes_it_and_acts)
 {
     press("?jjjjk");
-    assert_true(ui.shows_help);
-    assert_int_equal(ui.help_scroll, 3);
+    assert_true(ui.sheet);
+    assert_int_equal(ui.sheet_scroll, 3);
     assert_int_equal(ui.lists[PANEL_EVENTS].cursor, -1); /* the list behind the help did not move */
     press("?");
-    assert_false(ui.shows_help);
+    assert_false(ui.sheet);
     press("?l");
-    assert_false(ui.shows_help);
+    assert_false(ui.sheet);
     assert_int_equal(ui.panel, PANEL_LOGS);
     press("?");
-    assert_int_equal(ui.help_scroll, 0);
+    assert_int_equal(ui.sheet_scroll, 0);
     assert_int_equal(ui_press(&ui, activity, 'q', PAGE), UI_QUIT);
 }
 
@@ -471,12 +496,12 @@ TEST(a_detail_scrolls_to_its_ends_and_no_further)
 {
     ui_show_detail(&ui, "a\nb\nc\nd\n"); /* two lines fit into a screen of five rows */
     press("jjjjjjjj");
-    paint_limit_detail(80, 5, false, &ui);
+    paint_limit_detail(80, 5, false, &(struct view){.ui = &ui}, &ui);
     assert_int_equal(ui.detail_scroll, 2);
     press("k");
     assert_int_equal(ui.detail_scroll, 1);
     press("G");
-    paint_limit_detail(80, 5, false, &ui);
+    paint_limit_detail(80, 5, false, &(struct view){.ui = &ui}, &ui);
     assert_int_equal(ui.detail_scroll, 2);
     press("g");
     assert_int_equal(ui.detail_scroll, 0);

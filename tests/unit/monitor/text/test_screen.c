@@ -118,10 +118,10 @@ TEST(ascii_has_a_twin_for_what_we_draw)
     (void)state;
     screen_init(&s, 12, 3, true);
     screen_box(&s, (struct rect){0, 0, 12, 3}, STYLE_FRAME, "ab", "");
-    screen_put(&s, 1, 1, 10, STYLE_TEXT, "café…▁█\t注");
+    screen_put(&s, 1, 1, 10, STYLE_TEXT, "café…■▲\t注");
     screen_text(&s, &out);
     assert_string_equal(strbuf_text(&out), "+- ab -----+\n"
-                                           "|caf?..: ? |\n"
+                                           "|caf?.=! ? |\n"
                                            "+----------+\n");
     screen_release(&s);
     strbuf_release(&out);

@@ -1,0 +1,193 @@
+/* The chart of the events per second: a line of braille dots, of which a character has two columns
+ * and four rows. A line, unlike bars, stays light at a steady rate. The scale is on the left, and
+ * the times are in the lower edge of the frame. */
+
+#include "monitor/screen/panel.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+
+#define DOT_COLUMNS 2
+#define DOT_ROWS    4
+#define MINUTE_S    60
+#define BRAILLE     0x2800
+#define SCALE_WIDTH 6  /* "1.5k ┤" */
+#define TICK_ROOM   14 /* columns between two times, at least */
+
+/* The rates of one column of dots; NAN before the first line of the journal. */
+struct sample {
+    double events, refused;
+};
+
+struct chart {
+    struct sample *samples; /* the oldest first */
+    int count;
+    int step_s;   /* the seconds of one sample */
+    bool is_slow; /* less than an event a second: a sample is the sum of the minute before it */
+    double top;   /* of the scale */
+    bool has_refused;
+};
+
+/* A round number that is at least `n`, and whose half is round, too. */
+static double round_up(double n)
+{
+    static const double steps[] = {2, 4, 6, 8, 10};
+    double unit = n <= 10 ? 1 : pow(10, ceil(log10(n)) - 1);
+    size_t i = 0;
+
+    while (i + 1 < sizeof(steps) / sizeof(*steps) && steps[i] * unit < n)
+        i++;
+    return steps[i] * unit;
+}
+
+/* The sum of the seconds from `first` up to before `end`. */
+static struct sample sum_of(const struct window *w, int64_t first, int64_t end)
+{
+    struct sample sum = {0, 0};
+
+    if (!w->first_second || w->first_second >= end)
+        return (struct sample){NAN, NAN};
+    for (int64_t second = first; second < end; second++) {
+        const struct window_second *at = window_at(w, second);
+
+        sum.events += at ? (double)at->records.received : 0;
+        sum.refused += at ? (double)at->records.failed : 0;
+    }
+    return sum;
+}
+
+static struct sample mean_of(const struct window *w, int64_t first, int64_t end)
+{
+    struct sample sum = sum_of(w, first, end);
+    double seconds = (double)MAX(end - MAX(first, w->first_second), 1);
+
+    return (struct sample){sum.events / seconds, sum.refused / seconds};
+}
+
+/* The chart shows all that is known, up to WINDOW_LONGEST. Samples begin at multiples of their
+ * length, so that the line moves on and keeps its shape. */
+static struct chart chart_take(const struct window *w, int64_t now_ms, int count)
+{
+    int64_t now = now_ms / 1000;
+    int64_t known = w->first_second ? MIN(now - w->first_second, WINDOW_LONGEST) : 0;
+    struct chart c = {.samples = mem_alloc_array((size_t)count, sizeof(*c.samples)),
+                      .count = count};
+    double peak = 0;
+    int64_t end;
+
+    c.step_s = (int)MAX(MIN((known + count - 1) / count, WINDOW_LONGEST / count), 1);
+    c.is_slow = known >= 2 * MINUTE_S && mean_of(w, now - known, now).events < 1;
+    end = now / c.step_s * c.step_s;
+    for (int i = count - 1; i >= 0; i--, end -= c.step_s) {
+        c.samples[i] = c.is_slow ? sum_of(w, end - MINUTE_S, end) : mean_of(w, end - c.step_s, end);
+        peak = fmax(peak, c.samples[i].events);
+        c.has_refused |= c.samples[i].refused > 0;
+    }
+    c.top = round_up(peak * 1.05);
+    return c;
+}
+
+/* `y` counts dots from the bottom. A dot replaces those of another style in its character. */
+static void put_dot(struct screen *s, struct rect r, enum style style, int x, int y)
+{
+    static const uint32_t bits[DOT_COLUMNS][DOT_ROWS] = {{0x40, 0x04, 0x02, 0x01},
+                                                         {0x80, 0x20, 0x10, 0x08}};
+    struct cell *c = screen_at(s, r.x + x / DOT_COLUMNS, r.y + r.height - 1 - y / DOT_ROWS);
+    uint32_t dots = c->style == style ? c->codes[0] : BRAILLE;
+
+    *c = (struct cell){
+        .codes = {dots | bits[x % DOT_COLUMNS][y % DOT_ROWS]}, .width = 1, .style = style};
+    if (s->ascii)
+        c->codes[0] = (uint32_t) "_.-'"[y % DOT_ROWS];
+}
+
+/* Only 0 is in the lowest row of dots. */
+static int height_of(const struct chart *c, struct rect r, double rate)
+{
+    int y = (int)lround(rate / c->top * (r.height * DOT_ROWS - 1));
+
+    return rate > 0 ? MAX(y, 1) : 0;
+}
+
+static void put_events(struct screen *s, struct rect r, const struct chart *c)
+{
+    for (int x = 0, before = -1; x < c->count; x++) {
+        int y;
+
+        if (isnan(c->samples[x].events))
+            continue;
+        y = height_of(c, r, c->samples[x].events);
+        put_dot(s, r, STYLE_CHART, x, y);
+        for (int between = MIN(before, y) + 1; before >= 0 && between < MAX(before, y); between++)
+            put_dot(s, r, STYLE_CHART, abs(between - y) * 2 > abs(before - y) ? x - 1 : x, between);
+        before = y;
+    }
+}
+
+/* Refusals are mostly few, and rise from the floor. */
+static void put_refused(struct screen *s, struct rect r, const struct chart *c)
+{
+    for (int x = 0; x < c->count; x++)
+        if (c->samples[x].refused > 0)
+            put_dot(s, r, STYLE_ERROR, x, height_of(c, r, c->samples[x].refused));
+}
+
+static void put_scale(struct screen *s, struct rect plot, const struct chart *c)
+{
+    for (int row = 0; row < plot.height; row++) {
+        bool is_middle = plot.height >= 5 && row * 2 == plot.height - 1;
+        double value = row == 0 ? c->top : is_middle ? c->top / 2 : 0;
+        bool has_label = row == 0 || is_middle || row == plot.height - 1;
+
+        screen_put(s, plot.x - 1, plot.y + row, 1, STYLE_FRAME, has_label ? "┤" : "│");
+        if (has_label)
+            screen_put_right(s, plot.x - 2, plot.y + row, SCALE_WIDTH - 1, STYLE_DIM,
+                             format_short((int64_t)value).text);
+    }
+}
+
+static void put_times(struct screen *s, struct rect plot, const struct chart *c, const char *end)
+{
+    static const int ticks_s[] = {60, 120, 300};
+    int column_s = c->step_s * DOT_COLUMNS;
+    int right = plot.x + plot.width;
+    int y = plot.y + plot.height;
+    size_t i = 0;
+
+    while (i + 1 < sizeof(ticks_s) / sizeof(*ticks_s) && ticks_s[i] < TICK_ROOM * column_s)
+        i++;
+    screen_put_right(s, right, y, plot.width, STYLE_DIM, format_text(" %s ", end).text);
+    for (int ago_s = ticks_s[i];; ago_s += ticks_s[i]) {
+        struct text_buffer label = format_text(" -%d min ", ago_s / MINUTE_S);
+        int x = right - ago_s / column_s - (int)strlen(label.text) / 2;
+
+        if (x < plot.x - SCALE_WIDTH)
+            break;
+        screen_put(s, x, y, right - x, STYLE_DIM, label.text);
+    }
+}
+
+void panel_chart(struct screen *s, const struct view *v, struct rect r)
+{
+    bool is_frozen = v->tiles != v->figures;
+    struct rect plot = panel_inside(s, r);
+    struct chart c;
+
+    plot.x += SCALE_WIDTH;
+    plot.width -= SCALE_WIDTH;
+    if (plot.width < 1 || plot.height < 1)
+        return;
+    c = chart_take(&v->figures->activity->window, v->tiles->now_ms, plot.width * DOT_COLUMNS);
+    panel_frame(s, r, STYLE_FRAME, c.is_slow ? "Events per minute" : "Events per second", "");
+    if (c.has_refused)
+        screen_put_right(s, r.x + r.width - 2, r.y, r.width / 2, STYLE_ERROR, " · refused ");
+    put_scale(s, plot, &c);
+    put_times(s, plot, &c, is_frozen ? "stop" : "now");
+    put_events(s, plot, &c);
+    put_refused(s, plot, &c);
+    free(c.samples);
+}

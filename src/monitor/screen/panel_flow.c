@@ -1,0 +1,213 @@
+/* The tiles about the tracker: its flow, and the rules of its health. */
+
+#include "monitor/screen/panel.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#include "monitor/health/watch_rules.h"
+#include "monitor/screen/fields.h"
+
+/* The colour of the rule that judges a figure. */
+static enum style judged(const struct view *v, int rule)
+{
+    bool is_alarm = v->figures->health.findings[rule].level >= LEVEL_WARN;
+
+    return is_alarm ? panel_mark_finding(v, rule).style : STYLE_TEXT;
+}
+
+/* ---- flow ---- */
+
+static void add_rates(struct fields *t, const struct view *v)
+{
+    const struct figures *f = v->tiles;
+    struct field *row = fields_add(t, 9, "events");
+
+    row->style = judged(v, HEALTH_PROGRESS);
+    field_add(row, "%s/s", format_rate(f->rate_10s).text);
+    if (isfinite(f->rate_before_silence))
+        field_add(row, "%s/s before", format_rate(f->rate_before_silence).text);
+    if (f->lag.messages >= 0)
+        field_add(row, f->services ? "%s unread" : "%s waiting",
+                  f->lag.messages ? format_count(f->lag.messages).text : "none");
+    if (isfinite(f->arriving))
+        field_add(row, "%s/s arriving", format_rate(f->arriving).text);
+    field_add(row, "%s/s in 15 min", format_rate(f->rate_15m).text);
+}
+
+static void add_handler(struct fields *t, const struct view *v)
+{
+    const struct figures *f = v->tiles;
+    struct field *row = fields_add(t, 8, "handler");
+
+    row->style = f->needs_workers ? STYLE_WARN : judged(v, HEALTH_PROCESSOR);
+    if (f->processor_down_ms >= 0)
+        field_add(row, "unavailable for %s", format_duration(f->processor_down_ms).text);
+    if (f->is_simulated)
+        field_add(row, "simulated");
+    if (isfinite(f->processor.handler_ms))
+        field_add(row, "%s each", format_latency((int64_t)ceil(f->processor.handler_ms)).text);
+    if (f->needs_workers)
+        field_add(row, "all busy");
+    else if (f->processor.waiting >= 0)
+        field_add(row, "%s wait for it",
+                  f->processor.waiting ? format_count(f->processor.waiting).text : "none");
+    if (!*row->value)
+        t->count--;
+}
+
+static void add_latency(struct fields *t, const struct view *v)
+{
+    const struct figure_latency *l = &v->tiles->latency;
+    struct field *row;
+
+    if (l->p50 < 0)
+        return;
+    row = fields_add(t, 7, "done after");
+    row->style = judged(v, HEALTH_LATENCY);
+    field_add(row, "%s", format_latency(l->p50).text);
+    if (l->p99 >= 0)
+        field_add(row, "99 %% in %s", format_latency(l->p99).text);
+}
+
+static void add_outcomes(struct field *row, const struct figures *f, const struct figure_window *w)
+{
+    field_add(row, "%s refused", w->failed > 0 ? format_count(w->failed).text : "none");
+    if (w->failed > 0)
+        field_add(row, "%s %s", format_percent(w->success).text,
+                  watch_rules_only_takes(f) ? "taken" : "fine");
+    if (w->retried > 0)
+        field_add(row, "%s retried", format_count(w->retried).text);
+}
+
+static void add_lag(struct fields *t, const struct view *v)
+{
+    const struct figure_lag *lag = &v->tiles->lag;
+    struct field *row;
+
+    if (lag->messages <= 0)
+        return;
+    row = fields_add(t, 4, "waiting");
+    field_add(row, "%s", trend_texts[lag->trend]);
+    if (isfinite(lag->clear_seconds))
+        field_add(row, "gone in %s", format_duration((int64_t)(lag->clear_seconds * 1000)).text);
+    if (lag->max_partition >= 0)
+        field_add(row, "%s in partition %" PRId64, format_count(lag->max_messages).text,
+                  lag->max_partition);
+}
+
+static void add_totals(struct fields *t, const struct view *v)
+{
+    const struct figures *f = v->figures;
+    struct field *row = fields_add(t, 8, "in all");
+
+    field_add(row, "%s%s event%s",
+              f->totals_complete ? "" : ">= ", format_count(f->total.received).text,
+              f->total.received == 1 ? "" : "s");
+    if (!f->services)
+        add_outcomes(row, v->tiles, &f->total);
+    field_add(row, f->services ? "read in %s" : "in %s", format_duration(f->span_ms).text);
+}
+
+static void add_journal(struct fields *t, const struct view *v)
+{
+    const struct figures *f = v->figures;
+    const struct reader *e = &f->events_reader;
+    uint64_t bad = e->malformed + e->torn + e->oversized + f->log_reader.malformed +
+                   f->log_reader.torn + f->log_reader.oversized;
+    struct field *row = fields_add(t, bad ? 5 : 1, "journal");
+
+    if (bad)
+        field_add(row, "%" PRIu64 " bad line%s", bad, bad == 1 ? "" : "s");
+    field_add(row, "%s", format_bytes((double)f->journal_bytes).text);
+    if (f->disk_free >= 0)
+        field_add(row, "%s free", format_bytes((double)f->disk_free).text);
+}
+
+static void add_processing(struct fields *t, const struct view *v)
+{
+    struct field *row;
+
+    add_handler(t, v);
+    add_latency(t, v);
+    row = fields_add(t, 6, "15 min");
+    row->style = v->tiles->quarter.failed > 0 ? STYLE_WARN : STYLE_TEXT;
+    add_outcomes(row, v->tiles, &v->tiles->quarter);
+    add_lag(t, v);
+}
+
+static void add_services(struct fields *t, const struct view *v)
+{
+    const struct service_summary *s = v->figures->services;
+    struct field *row = fields_add(t, 8, "services");
+    int64_t stuck = 0;
+
+    for (size_t i = 0; i < s->count; i++)
+        stuck += s->services[i].state != GROUP_KEEPS_UP || s->services[i].beyond_log;
+    row->style = judged(v, HEALTH_SERVICES);
+    field_add(row, "%zu", s->count);
+    field_add(row, "%s stuck", stuck ? format_count(stuck).text : "none");
+    row = fields_add(t, 7, "refused");
+    row->style = s->refused ? STYLE_WARN : STYLE_TEXT;
+    field_add(row, "%s",
+              v->figures->health.findings[HEALTH_DLQ].is_unjudged ? "unknown"
+                                                                  : format_count(s->refused).text);
+    if (s->refused_by_nobody)
+        field_add(row, "%s by no known service", format_count(s->refused_by_nobody).text);
+}
+
+void panel_flow(struct screen *s, const struct view *v, struct rect r)
+{
+    struct fields t = {.count = 0};
+
+    r = panel_frame(s, r, STYLE_FRAME, v->tiles == v->figures ? "Flow" : "Flow at stop",
+                    v->tiles == v->figures ? "" : "frozen");
+    add_rates(&t, v);
+    if (v->figures->services)
+        add_services(&t, v);
+    else
+        add_processing(&t, v);
+    add_totals(&t, v);
+    add_journal(&t, v);
+    fields_put(&t, s, r);
+}
+
+/* ---- health ---- */
+
+static struct field *add_marked(struct fields *t, enum level level, struct panel_mark mark,
+                                const char *name)
+{
+    struct field *row = fields_add(t, (int)level, format_text("%s %s", mark.symbol, name).text);
+
+    row->label_style = mark.style;
+    row->style = level > LEVEL_OK ? mark.style : STYLE_TEXT;
+    return row;
+}
+
+void panel_health(struct screen *s, const struct view *v, struct rect r)
+{
+    const struct figures *f = v->figures;
+    struct fields t = {.count = 0};
+    struct text_buffer note = format_text(
+        "%s, %s since %s", health_passed(&f->health).text, panel_mark_verdict(v).name,
+        format_time(v->verdict->shown_ms, figures_offset(v->figures, v->verdict->shown_ms)).text);
+    for (int i = 0; i < f->tracker_count; i++) {
+        const struct figures *of = &f->trackers[i];
+        struct field *row = add_marked(&t, of->health.level, panel_mark(of, of->health.level),
+                                       panel_name(of->name, 14).text);
+
+        field_add(row, "%s", flow_state_names[of->state]);
+        field_add(row, "%s/s", format_rate(of->rate_10s).text);
+        field_add(row, "%s waiting", format_count_or_na(of->lag.messages).text);
+    }
+    for (int i = 0; i < HEALTH_RULES; i++) {
+        int rule = f->health.ranking[i];
+        const struct health_finding *found = &f->health.findings[rule];
+
+        if (!found->is_repeat)
+            field_add(
+                add_marked(&t, found->level, panel_mark_finding(v, rule), health_rules[rule].name),
+                "%s", found->text);
+    }
+    fields_put(&t, s, panel_frame(s, r, STYLE_FRAME, "Verdict", note.text));
+}

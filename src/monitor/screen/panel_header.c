@@ -1,0 +1,110 @@
+/* The first row of the screen, and the marks of the levels. */
+
+#include "monitor/screen/panel.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static bool is_stopped(const struct figures *f)
+{
+    return f->state == FLOW_STOPPED && !f->has_failed;
+}
+
+static struct panel_mark mark_of(enum level level)
+{
+    static const enum style styles[] = {STYLE_OK, STYLE_UNKNOWN, STYLE_WARN, STYLE_CRIT};
+
+    return (struct panel_mark){level_symbols[level], level_names[level], styles[level]};
+}
+
+struct panel_mark panel_mark(const struct figures *f, enum level level)
+{
+    return is_stopped(f) ? (struct panel_mark){"-", "STOPPED", STYLE_TITLE} : mark_of(level);
+}
+
+static const struct figures *concerned(const struct view *v, const struct health_finding *found)
+{
+    return found->tracker ? found->tracker : v->figures;
+}
+
+struct panel_mark panel_mark_finding(const struct view *v, int rule)
+{
+    const struct health_finding *found = &v->figures->health.findings[rule];
+
+    return found->level == LEVEL_OK ? mark_of(LEVEL_OK)
+                                    : panel_mark(concerned(v, found), found->level);
+}
+
+struct panel_mark panel_mark_verdict(const struct view *v)
+{
+    enum level others = LEVEL_OK; /* the worst finding that is not about a stopped tracker */
+    bool has_stopped = false;
+
+    for (int i = 0; i < HEALTH_RULES; i++) {
+        const struct health_finding *found = &v->figures->health.findings[i];
+
+        if (found->level >= LEVEL_WARN && is_stopped(concerned(v, found)))
+            has_stopped = true;
+        else if (found->level >= LEVEL_WARN && found->level > others)
+            others = found->level;
+    }
+    return panel_mark(v->figures,
+                      has_stopped && others < v->verdict->shown ? others : v->verdict->shown);
+}
+
+static enum style badge_of(enum style style)
+{
+    return style == STYLE_OK     ? STYLE_BADGE_OK
+           : style == STYLE_WARN ? STYLE_BADGE_WARN
+           : style == STYLE_CRIT ? STYLE_BADGE_CRIT
+                                 : STYLE_BADGE;
+}
+
+/* Puts verdict, state and time at the right edge, as far as they fit. Returns where they begin. */
+static int put_verdict(struct screen *s, const struct view *v)
+{
+    const struct figures *f = v->figures;
+    struct panel_mark mark = panel_mark_verdict(v);
+    struct text_buffer badge =
+        f->is_catching_up ? format_text("[? CATCHING UP %d %%]", (int)(f->read_share * 100))
+                          : format_text("[%s %s]", mark.symbol, mark.name);
+    const char *state = f->is_catching_up || is_stopped(f) ? "" : flow_state_names[f->state];
+    struct text_buffer text = format_text("%s%s%s  %s", badge.text, *state ? "  " : "", state,
+                                          figures_moment(f, f->now_ms, TO_SECONDS).text);
+    int len = (int)text_parts(text.text, s->width, s->ascii);
+    int x = s->width - len - (len < s->width); /* it ends where the frames do */
+
+    if (len == 0) {
+        screen_put(s, s->width - 1, 0, 1, badge_of(mark.style), mark.symbol);
+        return s->width - 1;
+    }
+    screen_put(s, x, 0, len, STYLE_TEXT, text.text);
+    screen_put(s, x, 0, len, badge_of(mark.style), badge.text);
+    return x;
+}
+
+static void put_source(struct screen *s, const struct figures *f, int end)
+{
+    const char *topic = *f->activity->topic ? f->activity->topic : f->settings->topic;
+    const char *group = *f->activity->log.group ? f->activity->log.group : f->settings->group;
+    int x = 1 + screen_put_cut(s, 1, 0, end - 1, STYLE_TITLE, f->services ? "trace" : topic);
+    char text[600];
+
+    if (f->is_simulated && x + 11 <= end)
+        x += screen_put(s, x, 0, end - x, STYLE_NOTE, "  SIMULATED");
+    snprintf(text, sizeof(text), "  group %s%s%s  %s  %s", group,
+             !*f->activity->log.others ? ""
+             : f->activity->is_watched ? ", in it: "
+                                       : ", also in it: ",
+             f->activity->log.others, f->events_reader.path, f->log_reader.path);
+    if (f->services)
+        snprintf(text, sizeof(text), "  %s  %s", f->events_reader.path, f->log_reader.path);
+    else if (f->tracker_count > 1)
+        snprintf(text, sizeof(text), "  %d trackers  group %s", f->tracker_count, group);
+    screen_put_bytes(s, x, 0, end - x, STYLE_DIM, text, text_parts(text, end - x, s->ascii));
+}
+
+void panel_header(struct screen *s, const struct view *v)
+{
+    put_source(s, v->figures, put_verdict(s, v) - 2);
+}

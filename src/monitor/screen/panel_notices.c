@@ -1,0 +1,231 @@
+/* What the screen says in sentences: the rows below the header, and the page of the verdict. A
+ * notice is shown whole or not at all, and a last row says that there are more. Only the first one
+ * is cut if it must be, at the end of a clause. */
+
+#include "monitor/screen/panel.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/utf8.h"
+
+#define NOTICES_MAX (HEALTH_RULES + NOTE_KINDS + 4)
+#define TEXT_X      3 /* after the symbol */
+#define MORE        " … a shows all"
+
+struct notice {
+    const char *symbol;
+    enum style style;
+    char text[800];
+};
+
+struct notices {
+    struct notice items[NOTICES_MAX];
+    int count;
+};
+
+__attribute__((format(printf, 4, 5))) static void add(struct notices *all, const char *symbol,
+                                                      enum style style, const char *fmt, ...)
+{
+    struct notice *n = &all->items[all->count++];
+    va_list ap;
+
+    n->symbol = symbol;
+    n->style = style;
+    va_start(ap, fmt);
+    vsnprintf(n->text, sizeof(n->text), fmt, ap);
+    va_end(ap);
+    utf8_trim(n->text);
+}
+
+static void add_history(struct notices *all, const struct view *v)
+{
+    const struct figures *f = v->figures;
+    double left_s = v->read_rate > 0 ? (double)(f->read_size - f->read_bytes) / v->read_rate : 0;
+    struct text_buffer left =
+        format_text(", %s left", format_duration((int64_t)(left_s * 1000)).text);
+
+    add(all, "i", STYLE_NOTE, "reading history, %s of %s%s",
+        format_bytes((double)f->read_bytes).text, format_bytes((double)f->read_size).text,
+        v->read_rate > 0 ? left.text : "");
+}
+
+/* True if the finding of this rule explains the verdict that the header shows. */
+static bool is_reason(const struct view *v, int rule)
+{
+    const struct health *h = &v->figures->health;
+    enum level found = h->findings[rule].level;
+
+    return v->verdict->shown >= LEVEL_WARN
+               ? found >= LEVEL_WARN
+               : v->verdict->shown == LEVEL_UNKNOWN && rule == h->reason &&
+                     found == LEVEL_UNKNOWN && v->figures->state != FLOW_WAITING;
+}
+
+static void add_verdict(struct notices *all, const struct view *v)
+{
+    const struct figures *f = v->figures;
+    int before = all->count;
+
+    for (int i = 0; i < HEALTH_RULES; i++) {
+        int rule = f->health.ranking[i];
+        struct panel_mark mark = panel_mark_finding(v, rule);
+
+        if (is_reason(v, rule) && !f->health.findings[rule].is_repeat)
+            add(all, mark.symbol, mark.style, "%s", f->health.findings[rule].text);
+    }
+    if (all->count > before && f->settings->contact && f->health.level > LEVEL_UNKNOWN)
+        add(all, "i", STYLE_NOTE, "Who helps: %s", f->settings->contact);
+    for (int i = 0; i < f->health.notes.count; i++) {
+        const struct note *note = &f->health.notes.items[i];
+        const struct note_rule *rule = &note_rules[note->kind];
+
+        if (!rule->is_on_screen)
+            add(all, "i", rule->is_doubt ? STYLE_WARN : STYLE_NOTE, "%s", note->text);
+    }
+}
+
+static void collect(struct notices *all, const struct view *v, bool only_answer)
+{
+    const struct figures *f = v->figures;
+    char text[200];
+
+    all->count = 0;
+    if (v->ui->notice_until_ms > f->now_ms)
+        add(all, "i", STYLE_NOTE, "%s", v->ui->notice);
+    if (only_answer)
+        return;
+    if (f->is_catching_up || f->activity->history.is_reading)
+        add_history(all, v);
+    if (!f->is_catching_up)
+        add_verdict(all, v);
+    if (f->order_table && f->order_table->overdue > 0 && !*f->order_table->lacks &&
+        !is_reason(v, HEALTH_OVERDUE)) {
+        order_summary_first_overdue(f->order_table, f->now_ms, text, sizeof(text));
+        add(all, "i", STYLE_NOTE, "%s; v lists them", text);
+    }
+}
+
+/* ---- below the header ---- */
+
+static int rows_of(struct screen *s, const char *text)
+{
+    return panel_sentences(s, (struct rect){.width = s->width - TEXT_X - 1}, STYLE_TEXT, text);
+}
+
+/* The first clause says what is wrong. Only that has the colour, so that five rows stay calm. */
+static size_t first_clause(const char *text)
+{
+    size_t len = 0;
+
+    while (text[len] && !(strchr(",;:", text[len]) && text[len + 1] == ' '))
+        len++;
+    return len;
+}
+
+static int put_notice(struct screen *s, int y, int rows, const struct notice *n)
+{
+    struct rect r = {TEXT_X, y, s->width - TEXT_X - 1, rows};
+    size_t lead = first_clause(n->text);
+    bool has_lead = text_width(n->text, lead, s->ascii) < r.width;
+
+    screen_put(s, 1, y, 1, n->style, n->symbol);
+    rows = MIN(panel_sentences(s, r, has_lead ? STYLE_TEXT : n->style, n->text), rows);
+    if (has_lead)
+        screen_put_bytes(s, r.x, y, r.width, n->style, n->text, lead);
+    return rows;
+}
+
+/* True at the end of the text, and at one of the `stops` that ends a word. */
+static bool is_stop(const char *at, const char *stops)
+{
+    return !*at || (strchr(stops, *at) && (at[0] == ' ' || at[1] == ' '));
+}
+
+/* Cuts the text after one of the `stops` so that it fits with the hint. Returns false, and leaves
+ * the text as it is, if it has no such place. */
+static bool cut_at(struct screen *s, struct notice *n, int rows, const char *stops)
+{
+    char cut[sizeof(n->text)];
+
+    for (size_t len = MIN(strlen(n->text), sizeof(cut) - sizeof(MORE)); len > 0; len--) {
+        if (!is_stop(n->text + len, stops))
+            continue;
+        memcpy(cut, n->text, len);
+        memcpy(cut + len, MORE, sizeof(MORE));
+        if (rows_of(s, cut) <= rows) {
+            memcpy(n->text, cut, sizeof(cut));
+            return true;
+        }
+    }
+    return false;
+}
+
+int panel_notices(struct screen *s, const struct view *v, int max, bool only_answer)
+{
+    struct notices all;
+    int rows = 0;
+    int shown = 0;
+
+    collect(&all, v, only_answer);
+    if (max <= 0 || all.count == 0)
+        return 0;
+    for (; shown < all.count; shown++) {
+        int needed = rows_of(s, all.items[shown].text);
+        int for_hint = shown + 1 < all.count;
+
+        if (rows + needed + for_hint > max)
+            break;
+        rows += put_notice(s, 1 + rows, needed, &all.items[shown]);
+    }
+    if (shown == 0) {
+        struct notice *first = &all.items[0];
+        bool needs_hint = rows_of(s, first->text) > max || (all.count > 1 && max > 1);
+
+        if (needs_hint && !cut_at(s, first, max, ".;:,"))
+            cut_at(s, first, max, " ");
+        return put_notice(s, 1, max, first);
+    }
+    if (shown < all.count)
+        screen_putf(s, TEXT_X, 1 + rows++, s->width - TEXT_X, STYLE_DIM, "%d more: a shows all",
+                    all.count - shown);
+    return rows;
+}
+
+/* ---- the page of the verdict ---- */
+
+/* A text of the journal has no rows or columns of its own. */
+static void add_row(struct strbuf *out, const char *symbol, const char *name, const char *text)
+{
+    strbuf_addf(out, "%s %-10s  ", symbol, name);
+    for (; *text; text++)
+        if (*text != ' ' || text[1] != ' ')
+            strbuf_addc(out, *text == '\n' ? ' ' : *text);
+    strbuf_addc(out, '\n');
+}
+
+void panel_verdict_text(const struct view *v, struct strbuf *out)
+{
+    const struct figures *f = v->figures;
+    const struct health *h = &f->health;
+
+    if (!f->settings) /* a key can come before the first figures */
+        return;
+    strbuf_addf(out, "%s since %s, %s\n\n", panel_mark_verdict(v).name,
+                figures_moment(f, v->verdict->shown_ms, TO_SECONDS).text, health_passed(h).text);
+    for (int i = 0; i < HEALTH_RULES; i++) {
+        int rule = h->ranking[i];
+
+        if (!h->findings[rule].is_repeat)
+            add_row(out, panel_mark_finding(v, rule).symbol, health_rules[rule].name,
+                    h->findings[rule].text);
+    }
+    if (h->notes.count || f->settings->contact)
+        strbuf_addc(out, '\n');
+    for (int i = 0; i < h->notes.count; i++)
+        add_row(out, "i", "note", h->notes.items[i].text);
+    if (f->settings->contact)
+        add_row(out, "i", "who helps", f->settings->contact);
+}

@@ -1,0 +1,267 @@
+/* The orders: their tile, the table of statuses, and the list of the orders in one status. */
+
+#include "monitor/screen/panel_tables.h"
+
+#include <math.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "monitor/report/order_table_text.h"
+#include "monitor/screen/fields.h"
+
+#define BAR_MAX 40
+
+enum { STATUS_BAR = 2 };
+
+static const struct column status_columns[] = {
+    {"STATUS", 0, 30, 0, 0},
+    {"OPEN", 5, 0, COLUMN_RIGHT, 0},
+    {"", 6, 0, COLUMN_STRETCHES, 3}, /* the bar */
+    {"OVERDUE", 0, 0, COLUMN_RIGHT, 0},
+    {"OLDEST", 6, 0, COLUMN_RIGHT, 1},
+    {"USUAL WAIT", 0, 0, COLUMN_RIGHT | COLUMN_OPTIONAL, 4},
+    {"VALUE", 10, 0, COLUMN_RIGHT | COLUMN_OPTIONAL, 2},
+};
+
+static void add_status(struct table *t, const struct view *v, const struct status_summary *of,
+                       bool has_usual_wait)
+{
+    const struct figures *f = v->figures;
+    struct text_buffer value = order_table_money(f->order_table, of->value);
+    bool has_value = value.text[0] != '-' || value.text[1] != '\0';
+
+    table_add_row(t);
+    table_add(t, of->is_final ? STYLE_DIM : STYLE_TEXT, "%s", of->label);
+    table_add(t, of->is_final ? STYLE_DIM : STYLE_STRONG, "%s", format_count(of->orders).text);
+    table_skip(t, 1);
+    if (of->is_final) {
+        table_add(t, STYLE_DIM, "done");
+        table_skip(t, 2);
+    } else {
+        table_add(t, of->overdue ? STYLE_WARN : STYLE_DIM, "%s", format_count(of->overdue).text);
+        table_add(t, STYLE_TEXT, "%s",
+                  format_wait(of->oldest_since_ms ? f->now_ms - of->oldest_since_ms : -1).text);
+        table_add(t, STYLE_TEXT, "%s", has_usual_wait ? format_wait(of->median_ms).text : "");
+    }
+    table_add(t, of->is_final ? STYLE_DIM : STYLE_TEXT, "%s", has_value ? value.text : "");
+}
+
+/* How many columns a count takes; one that is not 0 can be seen. */
+static int bar_length(int64_t count, int64_t max, int room)
+{
+    return count > 0 ? MAX((int)lround((double)count * room / (double)max), 1) : 0;
+}
+
+/* The overdue orders are the end of the bar, and have another character as well as colour. */
+static void put_bar(struct screen *s, const struct table *t, int y, const struct order_summary *all,
+                    const struct status_summary *of)
+{
+    int room = MIN(t->width[STATUS_BAR], BAR_MAX);
+    int64_t max = 1;
+    int length;
+    int overdue;
+
+    if (of->is_final || room == 0)
+        return;
+    for (int i = 0; i < all->status_count; i++)
+        if (!all->statuses[i].is_final)
+            max = MAX(max, all->statuses[i].orders);
+    length = bar_length(of->orders, max, room);
+    overdue = bar_length(of->overdue, max, room);
+    for (int i = 0; i < length; i++) {
+        bool is_overdue = i >= length - overdue;
+
+        screen_put(s, t->x[STATUS_BAR] + i, y, 1, is_overdue ? STYLE_WARN : STYLE_CHART,
+                   is_overdue ? "▲" : "■");
+    }
+}
+
+static void put_statuses(struct screen *s, const struct view *v, struct rect r,
+                         const struct table_rows *rows, bool has_usual_wait)
+{
+    struct table t = TABLE_ON(status_columns);
+    int y = r.y + rows->has_titles;
+
+    for (int i = 0; i < rows->count; i++)
+        add_status(&t, v, rows->items[i], has_usual_wait);
+    table_put(&t, s, r, rows->has_titles, -1);
+    for (int i = 0; i < rows->count; i++)
+        put_bar(s, &t, y + i, v->figures->order_table, rows->items[i]);
+    if (rows->cursor >= 0)
+        screen_mark_row(s, r, y + rows->cursor);
+    table_release(&t);
+}
+
+/* ---- the lists ---- */
+
+static void add_order(struct table *t, const struct view *v, const struct listed_order *order)
+{
+    const struct figures *f = v->figures;
+
+    table_add_row(t);
+    table_add(t, STYLE_TEXT, "%s", order->id);
+    table_add(t, order->is_overdue ? STYLE_WARN : STYLE_TEXT, "%s",
+              format_wait(f->now_ms - order->since_ms).text);
+    table_add(t, STYLE_DIM, "%s", figures_moment(f, order->since_ms, TO_SECONDS).text);
+    table_add(t, STYLE_TEXT, "%s",
+              isfinite(order->total) ? format_amount(order->total, order->currency).text : "");
+    table_add(t, STYLE_TEXT, "%s", order->customer);
+    table_add(t, order->is_refused ? STYLE_ERROR : STYLE_WARN, "%s",
+              order->is_refused   ? "REFUSED"
+              : order->is_overdue ? "overdue"
+                                  : "");
+}
+
+void panel_orders_put(struct screen *s, const struct view *v, struct rect r,
+                      const struct table_rows *rows)
+{
+    const struct column columns[] = {
+        {"ORDER", 0, r.width < 100 ? 20 : 40, 0, 0},
+        {"WAITS", 6, 0, COLUMN_RIGHT, 0},
+        {"SINCE", 0, 0, 0, 4},
+        {"VALUE", 0, 20, COLUMN_RIGHT | COLUMN_OPTIONAL, 2},
+        {"CUSTOMER", 0, r.width < 100 ? 14 : 40, COLUMN_OPTIONAL, 3},
+        {"", 7, 0, 0, 1},
+    };
+    struct table t = TABLE_ON(columns);
+
+    if (v->ui->status < 0) {
+        put_statuses(s, v, r, rows, true);
+        return;
+    }
+    for (int i = 0; i < rows->count; i++)
+        add_order(&t, v, rows->items[i]);
+    table_put(&t, s, r, rows->has_titles, rows->cursor);
+    table_release(&t);
+}
+
+/* ---- the tile ---- */
+
+static bool is_waited_in(const struct status_summary *of)
+{
+    return !of->is_final && of->orders > 0;
+}
+
+/* Fills `chosen` with up to `room` statuses that have open orders, in their order. Those with
+ * overdue orders get a row first. Returns how many are left out. */
+static int choose_statuses(const struct order_summary *all, int room, struct table_rows *rows,
+                           const void *chosen[ORDER_TABLE_STATUSES])
+{
+    int for_others = room;
+    int left_out = 0;
+
+    for (int i = 0; i < all->shown_count; i++)
+        for_others -= all->statuses[all->shown[i]].overdue > 0;
+    for (int i = 0; i < all->shown_count; i++) {
+        const struct status_summary *of = &all->statuses[all->shown[i]];
+
+        if (!is_waited_in(of))
+            continue;
+        if (rows->count < room && (of->overdue > 0 || for_others > 0)) {
+            chosen[rows->count++] = of;
+            for_others -= of->overdue == 0;
+        } else {
+            left_out++;
+        }
+    }
+    return left_out;
+}
+
+/* Appends "today 2 140 delivered, 31 cancelled", the most frequent status first. */
+static void add_done_today(const struct order_summary *all, struct strbuf *out)
+{
+    bool is_added[ORDER_TABLE_STATUSES] = {false};
+
+    for (;;) {
+        int max = -1;
+
+        for (int i = 0; i < all->status_count; i++) {
+            const struct status_summary *of = &all->statuses[i];
+
+            if (of->is_final && !is_added[i] &&
+                of->today > (max < 0 ? 0 : all->statuses[max].today))
+                max = i;
+        }
+        if (max < 0)
+            break;
+        is_added[max] = true;
+        strbuf_addf(out, "%s%s %s", out->len ? ", " : "today ",
+                    format_count(all->statuses[max].today).text, all->statuses[max].label);
+    }
+    if (out->len == 0)
+        strbuf_adds(out, "none done today");
+}
+
+/* The lower edge of the frame says what has no row. */
+static void put_footer(struct screen *s, struct rect r, const struct order_summary *all,
+                       int left_out)
+{
+    struct text_buffer more =
+        left_out ? format_text(" %d more: v ", left_out) : format_text("%s", "");
+    int room = r.width - 6 - (int)strlen(more.text);
+    int y = r.y + r.height - 1;
+    LOCAL_STRBUF done = {0};
+
+    add_done_today(all, &done);
+    strbuf_cut(&done, text_parts(done.data, room - 1, s->ascii));
+    if (done.len)
+        screen_putf(s, r.x + 2, y, room + 1, STYLE_OK, " %s ", done.data);
+    screen_put_right(s, r.x + r.width - 2, y, r.width - 4, STYLE_DIM, more.text);
+}
+
+static void put_life_cycle(struct screen *s, const struct view *v, struct rect r)
+{
+    const struct order_summary *all = v->figures->order_table;
+    const void *chosen[ORDER_TABLE_STATUSES];
+    struct table_rows rows = {.items = chosen, .cursor = -1, .has_titles = true};
+    struct text_buffer value = order_table_money(all, all->open_value);
+    struct text_buffer note = format_text("%s open", format_count(all->open).text);
+    struct rect inside;
+    int left_out;
+
+    if (value.text[0] != '-')
+        note = format_text("%s, %s", note.text, value.text);
+    inside = panel_frame(s, r, STYLE_FRAME, "Orders", note.text);
+    left_out = choose_statuses(all, inside.height - 1, &rows, chosen);
+    put_statuses(s, v, inside, &rows, false);
+    if (rows.count == 0)
+        screen_put(s, inside.x, inside.y + 1, inside.width, STYLE_DIM, "no order is open");
+    put_footer(s, r, all, left_out);
+}
+
+/* Without a life cycle, the tile says what was sold in the last minute. */
+static void put_sales(struct screen *s, const struct view *v, struct rect r)
+{
+    const struct order_report *o = &v->tiles->orders;
+    const struct order_summary *all = v->figures->order_table;
+    bool is_frozen = v->tiles != v->figures && o->orders > 0;
+    struct fields fields = {.count = 0};
+
+    field_add(fields_add(&fields, 9, "last 60 s"), "%s order%s",
+              o->orders ? format_count(o->orders).text : "no", o->orders == 1 ? "" : "s");
+    for (int i = 0; i < o->currency_count; i++)
+        field_add(fields_add(&fields, i ? 1 : 8, i ? "" : "value"), "%s %.7s",
+                  format_count(o->currencies[i].cents / 100).text, o->currencies[i].name);
+    if (o->orders && o->currency_count == 1)
+        field_add(fields_add(&fields, 3, "average"), "%s",
+                  format_amount((double)o->currencies[0].cents / 100 / (double)o->orders,
+                                o->currencies[0].name)
+                      .text);
+    if (o->top_item)
+        field_add(fields_add(&fields, 2, "best seller"), "%s", o->top_item);
+    if (all && all->orders)
+        field_add(fields_add(&fields, 7, "known"), "%s order%s", format_count(all->orders).text,
+                  all->orders == 1 ? "" : "s");
+    r = panel_frame(s, r, STYLE_FRAME, is_frozen ? "Orders at stop" : "Orders", "");
+    fields_put(&fields, s, r);
+}
+
+void panel_orders(struct screen *s, const struct view *v, struct rect r)
+{
+    const struct order_summary *all = v->figures->order_table;
+
+    if (all && all->shown_count > 1)
+        put_life_cycle(s, v, r);
+    else
+        put_sales(s, v, r);
+}

@@ -1,0 +1,122 @@
+/* The tables of the refusals, of the partitions and of the trackers. */
+
+#include "monitor/screen/panel_tables.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* A count that is worth a look unless it is 0. */
+static void add_count(struct table *t, enum style style, int64_t count)
+{
+    table_add(t, count > 0 ? style : STYLE_DIM, "%s", format_short_or_na(count).text);
+}
+
+void panel_refused_put(struct screen *s, const struct view *v, struct rect r,
+                       const struct table_rows *rows)
+{
+    static const struct column columns[] = {
+        {"CAUSE", 20, 0, COLUMN_STRETCHES, 0},
+        {"PER MIN", 0, 0, COLUMN_RIGHT, 2},
+        {"TOTAL", 0, 0, COLUMN_RIGHT, 0},
+        {"LATEST", 0, 0, COLUMN_RIGHT, 1},
+    };
+    struct table t = TABLE_ON(columns);
+    int64_t now = v->figures->now_ms;
+
+    for (int i = 0; i < rows->count; i++) {
+        const struct error_group *g = rows->items[i];
+
+        table_add_row(&t);
+        table_add(&t, STYLE_TEXT, "%s", g->text);
+        add_count(&t, STYLE_ERROR, error_group_last_minute(g, now));
+        add_count(&t, STYLE_STRONG, (int64_t)g->total);
+        table_add(&t, STYLE_DIM, "%s ago", format_age(figures_age(now, g->last_ms)).text);
+    }
+    table_put(&t, s, r, rows->has_titles, rows->cursor);
+    table_release(&t);
+}
+
+static bool has_topics(const struct figures *f)
+{
+    for (int i = 1; i < f->partition_count; i++) {
+        if (strcmp(f->partitions[i].topic, f->partitions[0].topic) != 0)
+            return true;
+    }
+    return false;
+}
+
+void panel_partitions_put(struct screen *s, const struct view *v, struct rect r,
+                          const struct table_rows *rows)
+{
+    static const struct column columns[] = {
+        {"PARTITION", 0, 20, COLUMN_KEEPS_END, 0},
+        {"TRACKER", 0, TRACKER_NAME_WIDTH, COLUMN_OPTIONAL | COLUMN_KEEPS_END, 2},
+        {"EVENTS/S", 0, 0, COLUMN_RIGHT, 1},
+        {"WAITING", 0, 0, COLUMN_RIGHT, 0},
+        {"BEHIND", 0, 0, COLUMN_RIGHT, 4},
+        {"REFUSED", 0, 0, COLUMN_RIGHT, 3},
+        {"LATEST", 0, 0, COLUMN_RIGHT, 5},
+        {"OFFSET", 0, 0, COLUMN_RIGHT, 6},
+    };
+    struct table t = TABLE_ON(columns);
+    bool names_topics = has_topics(v->figures);
+
+    for (int i = 0; i < rows->count; i++) {
+        const struct figure_partition *p = rows->items[i];
+
+        table_add_row(&t);
+        table_add(&t, STYLE_TEXT, "%s%s%" PRId64, names_topics ? p->topic : "",
+                  names_topics ? "/" : "", p->number);
+        table_add(&t, STYLE_DIM, "%s",
+                  p->tracker && v->figures->tracker_count > 1 ? p->tracker : "");
+        table_add(&t, STYLE_TEXT, "%s", format_rate(p->per_second).text);
+        add_count(&t, STYLE_STRONG, p->lag);
+        table_add(&t, p->lag > 0 ? STYLE_TEXT : STYLE_DIM, "%s",
+                  p->lag == 0 ? "0" : format_age(p->behind_ms).text);
+        add_count(&t, STYLE_ERROR, p->failed);
+        table_add(&t, STYLE_DIM, "%s%s", format_age(p->age_ms).text, p->age_ms < 0 ? "" : " ago");
+        if (p->offset >= 0)
+            table_add(&t, STYLE_DIM, "%" PRId64, p->offset);
+    }
+    table_put(&t, s, r, rows->has_titles, rows->cursor);
+    table_release(&t);
+}
+
+void panel_trackers_put(struct screen *s, const struct view *v, struct rect r,
+                        const struct table_rows *rows)
+{
+    static const struct column columns[] = {
+        {"TRACKER", 0, 20, COLUMN_KEEPS_END, 0},
+        {"VERDICT", 0, 0, 0, 0},
+        {"STATE", 0, 0, 0, 2},
+        {"EVENTS/S", 0, 0, COLUMN_RIGHT, 3},
+        {"WAITING", 0, 0, COLUMN_RIGHT, 1},
+        {"REFUSED", 0, 0, COLUMN_RIGHT, 5},
+        {"LATEST", 0, 0, COLUMN_RIGHT, 6},
+        {"WHY", 16, 0, COLUMN_STRETCHES, 4},
+    };
+    struct table t = TABLE_ON(columns);
+
+    (void)v;
+    for (int i = 0; i < rows->count; i++) {
+        const struct figures *f = rows->items[i];
+        const struct health *h = &f->health;
+        struct panel_mark mark = panel_mark(f, h->level);
+
+        table_add_row(&t);
+        table_add(&t, STYLE_TEXT, "%s", f->name);
+        table_add(&t, mark.style, "%s %s", mark.symbol, mark.name);
+        table_add(&t, STYLE_TEXT, "%s", flow_state_names[f->state]);
+        table_add(&t, STYLE_TEXT, "%s", format_rate(f->rate_10s).text);
+        add_count(&t, STYLE_STRONG, f->lag.messages);
+        add_count(&t, STYLE_ERROR, f->minute.failed);
+        table_add(&t, STYLE_DIM, "%s%s", format_age(f->event_age_ms).text,
+                  f->event_age_ms < 0 ? "" : " ago");
+        if (h->level == LEVEL_OK)
+            table_add(&t, STYLE_DIM, "%s", health_passed(h).text);
+        else
+            table_add(&t, mark.style, "%s", h->findings[h->reason].text);
+    }
+    table_put(&t, s, r, rows->has_titles, rows->cursor);
+    table_release(&t);
+}
