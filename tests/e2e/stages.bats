@@ -88,7 +88,7 @@ log_line() {
   wait_for screen_shows 'q Quit'
   tmux -L "$terminal" send-keys v
   wait_for screen_shows '[Orders]'
-  screen_shows ' OLDEST │'
+  tmux -L "$terminal" capture-pane -p | grep -E '^│ STATUS +OPEN +OVERDUE .* │$'
 }
 
 @test "the partitions of a tracker that has stopped are no longer seen here, unless nobody runs" {
