@@ -54,10 +54,11 @@ static int check_options(const struct options *o, const struct config *cfg, stru
             e, ERR_USAGE,
             "order.format: only orders of the format builtin can be generated: send your "
             "own with --input FILE, or add -s order.format=builtin");
-    if (mode == INPUT && cfg->order.format == ORDER_AVRO)
+    if (mode == INPUT && order_kind_has_schema(cfg->order.format))
         return err_set(e, ERR_USAGE,
-                       "order.format: the producer cannot write Avro; add -s "
-                       "order.format=bytes to send the lines as they are");
+                       "order.format: the producer cannot write %s; add -s "
+                       "order.format=bytes to send the lines as they are",
+                       cfg->order.format == ORDER_AVRO ? "Avro" : "Protobuf");
     return 0;
 }
 

@@ -34,7 +34,8 @@ static void find_schemas(void *ctx, struct message *m)
     schema_registry_await(s->format.registry, m, SCHEMA_WAIT_MS);
     s->is_unavailable = !schema_registry_is_ready(s->format.registry, m);
     if (s->is_unavailable)
-        fputs("tracker: the schema registry does not answer, so Avro cannot be read; check "
+        fputs("tracker: the schema registry does not answer, so records with a schema cannot be "
+              "read; check "
               "order.registry_url\n",
               stderr);
 }
@@ -113,7 +114,7 @@ static void add_key(struct strbuf *yaml, const struct config *cfg, const char *n
 }
 
 /* Repeats how Kafka and the registry were reached, so that the settings work by themselves. */
-static void add_connection(struct strbuf *yaml, const struct config *cfg, bool has_avro)
+static void add_connection(struct strbuf *yaml, const struct config *cfg, bool has_schemas)
 {
     const struct config_property *properties = cfg->kafka.properties;
 
@@ -125,18 +126,20 @@ static void add_connection(struct strbuf *yaml, const struct config *cfg, bool h
     for (const struct config_property *p = properties; p < properties + cfg->kafka.property_count;
          p++)
         add_setting(yaml, 4, p->name, p->value, p->origin, secret_is_possible(p->name));
-    if (!has_avro)
+    if (!has_schemas)
         return;
     strbuf_adds(yaml, "order:\n");
     add_key(yaml, cfg, "order.registry_url");
     add_key(yaml, cfg, "order.registry_ca_file");
+    add_key(yaml, cfg, "order.descriptor_file");
+    add_key(yaml, cfg, "order.message_type");
 }
 
 static int print_settings(const struct config *cfg, const struct discovery *d, struct err *e)
 {
     LOCAL_STRBUF connection = {0}, yaml = {0}, summary = {0};
 
-    add_connection(&connection, cfg, discovery_has_avro(d));
+    add_connection(&connection, cfg, discovery_has_schemas(d));
     discovery_print(d, connection.data, &yaml);
     discovery_summarize(d, &summary);
     show_progress(NULL, summary.data);
@@ -162,7 +165,7 @@ static int discover_in(const struct config *cfg, struct cluster cluster, struct 
     int rc;
 
     /* With a registry, every record that names a schema is read by it, and so is its key. */
-    any_format.order.format = *cfg->order.registry_url ? ORDER_AVRO : ORDER_JSON;
+    any_format.order.format = format_for_any(cfg);
     any_format.order.paths[ORDER_PATH_ID] = "";
     rc = format_check(&any_format, e) < 0 ? -1
                                           : format_open(&schemas.format, &any_format, -1, NULL, e);

@@ -9,11 +9,16 @@
  * format for each topic, and uses only the registry. Begins zeroed. */
 struct format {
     struct order_format orders;
-    struct schema_registry *registry; /* order.format: avro */
+    struct schema_registry *registry; /* for Avro and Protobuf */
     struct schema_server server;
+    struct order_schema descriptors; /* order.descriptor_file */
 };
 
-/* Returns -1 with ERR_USAGE if this build cannot read the format, otherwise 0. */
+/* Returns the format with which --discover finds the schema of any record that has one. */
+enum order_kind format_for_any(const struct config *cfg);
+
+/* Returns -1 with ERR_USAGE if this build cannot read the format, or its files are wrong; else
+ * 0. */
 int format_check(const struct config *cfg, struct err *e);
 
 /* `log` is borrowed; NULL: outages of the registry are not logged. Returns 0, or -1 with `e`. */

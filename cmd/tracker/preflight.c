@@ -264,14 +264,15 @@ static int print_proposal(const struct config *cfg, struct order_detect *d, stru
 {
     const char *place = section_place(cfg);
     LOCAL_STRBUF yaml = {0}, places = {0};
+    struct schema_settings schemas = {cfg->order.registry_url, cfg->order.registry_ca_file,
+                                      cfg->order.descriptor_file, cfg->order.message_type};
     enum order_detect_result result;
     struct stat output;
     int rc;
 
     if (fstat(STDOUT_FILENO, &output) == 0 && S_ISREG(output.st_mode) && output.st_size > 0)
         strbuf_addc(&yaml, '\n'); /* its last line may lack its own */
-    result = order_detect_report(d, cfg->kafka.topic, cfg->order.registry_url,
-                                 cfg->order.registry_ca_file, &yaml, &places);
+    result = order_detect_report(d, cfg->kafka.topic, &schemas, &yaml, &places);
     rc = standard_print(&yaml, e) < 0 ? -1 : result == ORDER_DETECT_NOTHING;
     if (rc == 0 && result == ORDER_DETECT_NO_ID)
         return err_set(e, ERR_RUNTIME, "topic %s: %s", cfg->kafka.topic, places.data);

@@ -54,8 +54,9 @@ static void take_record(struct preflight *p, struct sample *s, struct message *m
         if (copy.topic && trace_settings_find(&p->cfg->trace, copy.topic))
             need_group(p, copy.group);
     } else if (m->value) {
-        if (s->format.kind == ORDER_AVRO && p->format.registry)
+        if (order_kind_has_schema(s->format.kind) && p->format.registry)
             schema_registry_await(p->format.registry, m, SCHEMA_WAIT_MS);
+        s->format.message_type = s->topic->message_type;
         s->records++;
         s->fitting +=
             s->format.read(&s->format, m, &arena, &order, NULL) == RECORD_REASON_NONE && order.id;

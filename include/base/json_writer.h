@@ -60,6 +60,9 @@ void yaml_string(struct strbuf *out, const char *text);
 /* A number with `decimals` digits after the point. Infinity and NaN become null. */
 void json_number(struct json_writer *w, const char *key, double value, int decimals);
 
+/* Appends a finite number with the fewest digits that give the same float or double again. */
+void json_add_real(struct strbuf *out, double number, bool is_float);
+
 /* Bytes that are JSON already: a value, or with `key` NULL several values or members. */
 void json_raw(struct json_writer *w, const char *key, const char *json, size_t len);
 

@@ -38,10 +38,30 @@ enum lane_ordering {
 
 /* What the messages of the topic are. */
 enum order_kind {
-    ORDER_BUILTIN, /* the order of docs/formats.md, with all its rules */
-    ORDER_JSON,    /* any JSON object */
-    ORDER_BYTES,   /* any bytes */
-    ORDER_AVRO,    /* Avro with a schema registry, read as JSON */
+    ORDER_BUILTIN,  /* the order of docs/formats.md, with all its rules */
+    ORDER_JSON,     /* any JSON object */
+    ORDER_BYTES,    /* any bytes */
+    ORDER_AVRO,     /* Avro with a schema registry, read as JSON */
+    ORDER_PROTOBUF, /* Protobuf with a schema registry or a descriptor file, read as JSON */
+};
+
+/* True for the formats that need a schema, and for those in which a path can find something. */
+static inline bool order_kind_has_schema(enum order_kind kind)
+{
+    return kind == ORDER_AVRO || kind == ORDER_PROTOBUF;
+}
+
+static inline bool order_kind_has_paths(enum order_kind kind)
+{
+    return kind == ORDER_JSON || order_kind_has_schema(kind);
+}
+
+/* Where the schemas of Avro and Protobuf come from. A text is "" if it is not set. */
+struct schema_settings {
+    char *registry_url;
+    char *registry_ca_file;
+    char *descriptor_file;
+    char *message_type;
 };
 
 /* What order.id_path and its like look for. */

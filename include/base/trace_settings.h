@@ -25,7 +25,8 @@ struct trace_topic {
     enum order_kind format;
     const char *paths[ORDER_PATH_COUNT];
     bool total_in_cents;
-    char *status; /* of the records that have none at the path */
+    char *message_type; /* for Protobuf with a descriptor file */
+    char *status;       /* of the records that have none at the path */
 
     /* Of the other topics. */
     char *source;  /* the topic with orders whose records are copied to this one */

@@ -6,7 +6,7 @@
 
 /* Knows the schemas of a schema registry, each of which is fetched once. A record names its schema
  * in five bytes before the value, 0 and an id, or in the header __value_schema_id, 1 and a GUID.
- * The same holds for its key. */
+ * The same holds for its key. With a descriptor file, there need be no registry: `urls` is "". */
 struct schema_registry;
 
 /* Takes server->urls; server->ca_file must outlive the registry, and `log` too, which may be NULL.

@@ -51,9 +51,7 @@ struct avro_node {
 
 /* Begins zeroed. */
 struct avro_schema {
-    const struct avro_node *root; /* of the last schema that was added; NULL: see `error` */
-    size_t head;                  /* bytes of a value before the Avro */
-    struct err error;             /* why the schema is not known */
+    const struct avro_node *root; /* of the last schema that was added */
     struct avro_name *names;      /* of the named types, the last one first */
     struct arena arena;
 };

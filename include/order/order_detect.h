@@ -22,10 +22,10 @@ enum order_detect_result {
 
 /* Appends the findings as lines of YAML: comments, and for ORDER_DETECT_PROPOSAL the section
  * `order` of a config.yaml. For ORDER_DETECT_NO_ID, `places` says what could be the id, as the last
- * line does. `topic` is for the text. The schema registry with which Avro was read becomes a part
+ * line does. `topic` is for the text. The settings with which schemas were found become a part
  * of the settings if it is needed. */
 enum order_detect_result order_detect_report(struct order_detect *d, const char *topic,
-                                             const char *registry_url, const char *registry_ca_file,
+                                             const struct schema_settings *schemas,
                                              struct strbuf *yaml, struct strbuf *places);
 
 /* The same findings as values. The texts are borrowed from the detector. */

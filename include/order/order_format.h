@@ -6,8 +6,8 @@
 #include "base/arena.h"
 #include "base/json_path.h"
 #include "base/settings.h"
-#include "order/avro_schema.h"
 #include "order/order.h"
+#include "order/order_schema.h"
 #include "order/outcome.h"
 #include "order/raw_message.h"
 
@@ -20,17 +20,21 @@ struct order_format {
      * with `e`. Fills `facts` in both cases. Pure. */
     enum record_reason (*read)(const struct order_format *f, const struct message *v,
                                struct arena *arena, struct order_facts *facts, struct err *e);
-    struct json_path paths[ORDER_PATH_COUNT]; /* ORDER_JSON, ORDER_AVRO; without steps if unset */
+    struct json_path paths[ORDER_PATH_COUNT]; /* without steps if unset */
     const char *id_path;                      /* as the user wrote it */
     bool reads_headers;                       /* a path names one */
     bool is_in_cents;                         /* the total; set by the caller */
+    const char *message_type; /* for a descriptor file, if not its default; set by the caller */
 };
 
-/* Reads a value as a JSON object, for a format that is ORDER_JSON or ORDER_AVRO. If it reads
+/* Reads a value as a JSON object, for a format that has paths. If it reads
  * headers, these are members, too, as in "header:ce_type". The nodes are in the arena, and `facts`
  * has the text. Returns NULL with `e` if the value is none. Pure. */
 const struct json_node *order_object(const struct order_format *f, const struct message *v,
                                      struct arena *arena, struct order_facts *facts, struct err *e);
+
+/* Returns a format without paths for order_object: that of the record's schema, or else JSON. */
+const struct order_format *order_format_of(const struct message *v);
 
 /* `paths` are texts that json_path_parse accepts, or "". They must outlive the format. */
 struct order_format order_format_make(enum order_kind kind,

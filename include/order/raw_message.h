@@ -7,7 +7,7 @@
 /* A Kafka record before it is decoded. It is defined in this room because the formats read it, and
  * `order` may not include `record`. The functions on it are in record/message.h. */
 
-struct avro_schema;
+struct order_schema;
 
 struct header {
     const char *name;
@@ -25,9 +25,9 @@ struct message {
     size_t key_len;
     const char *value; /* NULL for a null value */
     size_t value_len;
-    /* What a schema registry knows of value and key; NULL: they name no schema. */
-    const struct avro_schema *schema;
-    const struct avro_schema *key_schema;
+    /* The schemas of value and key, as far as they are known; NULL: they have none. */
+    const struct order_schema *schema;
+    const struct order_schema *key_schema;
     const struct header *headers; /* of a fetched record: none before source->read_headers */
     size_t header_count;
     bool has_short_id; /* see struct record_id */

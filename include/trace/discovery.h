@@ -97,7 +97,7 @@ void discovery_follow_orders(struct discovery *d);
  * The groups must be known. */
 void discovery_explain_copies(struct discovery *d);
 
-bool discovery_has_avro(const struct discovery *d);
+bool discovery_has_schemas(const struct discovery *d);
 
 /* Appends the settings of a trace as YAML, with a comment on each guess. `connection` is the YAML
  * of the other sections. */

@@ -48,6 +48,8 @@ e2e     python3-yaml          python  yaml
 all     python3-seccomp       python  seccomp
 e2e     openssl               command openssl
 e2e     nginx-light           file    /usr/sbin/nginx
+all     protobuf-compiler     command protoc
+all     libprotobuf-dev       file    /usr/include/google/protobuf/timestamp.proto
 all     debhelper             command dh
 all     lintian               command lintian
 all     systemd               command systemd-analyze

@@ -304,3 +304,32 @@ void json_base64(struct json_writer *w, const char *key, const char *encoding_ke
     if (encoding_key)
         json_string(w, encoding_key, "base64");
 }
+
+/* Adds a number with few decimals, as most are. Both n and the power of ten are exact, so their
+ * quotient is what a reader of the text gets. */
+static bool add_short_number(struct strbuf *out, double v, bool is_float)
+{
+    static const int64_t powers[] = {1, 10, 100, 1000, 10000, 100000, 1000000};
+    double size = fabs(v), shown;
+    char text[JSON_DECIMAL_SIZE];
+    int places = -1;
+    int64_t n;
+
+    if (!(size < 1e9) || (size > 0 && size < 1e-4))
+        return false;
+    do {
+        if (++places == sizeof(powers) / sizeof(powers[0]))
+            return false;
+        n = llround(size * (double)powers[places]);
+        shown = (double)n / (double)powers[places];
+    } while (is_float ? (float)shown != (float)size : shown != size);
+    strbuf_adds(out, signbit(v) ? "-" : "");
+    strbuf_adds(out, json_decimal(n, places, text));
+    return true;
+}
+
+void json_add_real(struct strbuf *out, double number, bool is_float)
+{
+    if (!add_short_number(out, number, is_float))
+        strbuf_add_number(out, number, is_float);
+}

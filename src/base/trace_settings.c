@@ -48,6 +48,7 @@ struct trace_topic *trace_settings_add(struct trace_settings *s, const char *nam
         .role = role,
         .origin = mem_strdup(origin),
         .format = ORDER_JSON,
+        .message_type = mem_strdup(""),
         .status = mem_strdup(""),
         .source = mem_strdup(""),
         .service = mem_strdup(""),
@@ -78,6 +79,7 @@ void trace_settings_release(struct trace_settings *s)
         free(t->name);
         free(t->origin);
         free(t->status);
+        free(t->message_type);
         free(t->source);
         free(t->service);
         for (size_t k = 0; k < ORDER_PATH_COUNT; k++)

@@ -321,6 +321,11 @@ static int check_needs(const struct config *cfg, struct err *e)
         {*key && !*cert, "processor.key_file", key, "processor.cert_file"},
         {cfg->order.format == ORDER_AVRO && !*cfg->order.registry_url, "order.format", "avro",
          "order.registry_url"},
+        {cfg->order.format == ORDER_PROTOBUF && !*cfg->order.registry_url &&
+             !*cfg->order.descriptor_file,
+         "order.format", "protobuf", "order.registry_url or order.descriptor_file"},
+        {*cfg->order.message_type && !*cfg->order.descriptor_file, "order.message_type",
+         cfg->order.message_type, "order.descriptor_file"},
         /* A dropped record is nowhere else. */
         {cfg->tracker.events_payload == LANE_PAYLOAD_NONE && !cfg->dlq.enabled &&
              kind != PROCESSOR_WATCH,
@@ -341,7 +346,19 @@ static int check_needs(const struct config *cfg, struct err *e)
     return 0;
 }
 
-/* Only in an object can a path find something, and only Avro needs a registry. */
+/* Returns the formats that the setting needs, or NULL if this format can use it. */
+static const char *formats_for(const struct key *key, enum order_kind format)
+{
+    if (key->check == value_check_path && !order_kind_has_paths(format))
+        return "json";
+    if (key->check == value_check_url && !order_kind_has_schema(format))
+        return "avro or protobuf";
+    if (strcmp(key->name, "order.descriptor_file") == 0 && format != ORDER_PROTOBUF)
+        return "protobuf";
+    return NULL;
+}
+
+/* A setting that the format cannot use would be ignored in silence. */
 static int check_order(const struct config *cfg, struct err *e)
 {
     enum order_kind format = cfg->order.format;
@@ -349,15 +366,13 @@ static int check_order(const struct config *cfg, struct err *e)
 
     for (size_t i = 0; i < key_count && !is_asked && !cfg->finds_format; i++) {
         const struct key *key = &key_table[i];
-        bool is_path = key->check == value_check_path;
+        const char *needed = formats_for(key, format);
 
-        if (strncmp(key->name, "order.", strlen("order.")) != 0 ||
-            (!is_path && key->check != value_check_url) || !*key_text(key, cfg) ||
-            format == ORDER_AVRO || (format == ORDER_JSON && is_path))
+        if (strncmp(key->name, "order.", strlen("order.")) != 0 || !needed || !*key_text(key, cfg))
             continue;
         return err_set(e, ERR_USAGE, "%s: %s (from %s) needs order.format: %s, but it is %s",
-                       key->name, value_quote(key_text(key, cfg)).text, cfg->origins[i],
-                       is_path ? "json" : "avro", key_find("order.format")->choices[format]);
+                       key->name, value_quote(key_text(key, cfg)).text, cfg->origins[i], needed,
+                       key_find("order.format")->choices[format]);
     }
     return 0;
 }

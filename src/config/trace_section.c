@@ -46,6 +46,7 @@ static const struct topic_key {
     {"total_path", true, VALUE_PATH, AT(paths[ORDER_PATH_TOTAL]), NULL},
     {"currency_path", true, VALUE_PATH, AT(paths[ORDER_PATH_CURRENCY]), NULL},
     {"total_in_cents", true, VALUE_BOOL, AT(total_in_cents), NULL},
+    {"message_type", true, VALUE_TEXT, AT(message_type), NULL},
     {"status", true, VALUE_TEXT, AT(status),
      "the status of a record that has none at status_path; default: the topic's name"},
     {"source", false, VALUE_NAME, AT(source),
@@ -157,12 +158,18 @@ static int check_format(const struct config *cfg, const struct trace_topic *t, s
 {
     if (t->format == ORDER_AVRO && !*cfg->order.registry_url)
         return err_set(e, ERR_USAGE, "format: avro needs order.registry_url, which is not set");
-    if (t->format == ORDER_JSON || t->format == ORDER_AVRO)
+    if (t->format == ORDER_PROTOBUF && !*cfg->order.registry_url && !*cfg->order.descriptor_file)
+        return err_set(e, ERR_USAGE,
+                       "format: protobuf needs order.registry_url or order.descriptor_file");
+    if (*t->message_type && (t->format != ORDER_PROTOBUF || !*cfg->order.descriptor_file))
+        return err_set(e, ERR_USAGE,
+                       "message_type needs format: protobuf and order.descriptor_file");
+    if (order_kind_has_paths(t->format))
         return 0;
     for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++)
         if (k->type == VALUE_PATH && *text_of(t, k))
-            return err_set(e, ERR_USAGE, "%s needs format: json or avro, but it is %s", k->name,
-                           format_names()[t->format]);
+            return err_set(e, ERR_USAGE, "%s needs format: json, avro or protobuf, but it is %s",
+                           k->name, format_names()[t->format]);
     return 0;
 }
 

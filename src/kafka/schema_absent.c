@@ -9,7 +9,7 @@ int schema_fetch_check_urls(const char *urls, struct err *e)
 }
 
 enum schema_answer schema_fetch(const struct schema_server *server, const char *path,
-                                struct avro_schema *schema)
+                                struct order_schema *schema)
 {
     (void)path;
     return schema_fetch_check(server, &schema->error);

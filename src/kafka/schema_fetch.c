@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/base64.h"
 #include "base/mem.h"
 #include "base/scan.h"
 #include "base/strbuf.h"
@@ -16,11 +17,19 @@
 #define ANSWER_MAX    ((size_t)16 << 20) /* bytes; large schemas have some megabytes */
 #define SCHEMAS_MAX   1000               /* one and those that it refers to, all together */
 
+/* Makes a registry answer with the descriptor of a Protobuf schema, instead of its text. */
+#define SERIALIZED "format=serialized"
+
+#define NO_DESCRIPTOR                                                                          \
+    "the schema registry does not give Protobuf schemas as descriptors; make one with protoc " \
+    "--include_imports -o FILE, and name it in order.descriptor_file"
+
 /* One schema with all that it refers to. */
 struct fetch {
+    const struct schema_server *server;
     CURL *easy;
     const char *url; /* the one that is asked, in schema_server.urls */
-    struct avro_schema *schema;
+    struct order_schema *schema;
     struct strbuf seen; /* the paths of the references so far */
     int schemas;        /* read so far */
     struct err *e;
@@ -161,6 +170,7 @@ static void add_subject(struct fetch *f, const struct scan_value *reference, str
     escaped = curl_easy_escape(f->easy, name, 0);
     strbuf_addf(path, "/subjects/%s/versions/%.*s?deleted=true", escaped ? escaped : "",
                 (int)version.len, version.text ? version.text : "");
+    strbuf_adds(path, f->schema->kind == ORDER_PROTOBUF ? "&" SERIALIZED : "");
     curl_free(escaped);
     free(name);
 }
@@ -191,6 +201,24 @@ static enum schema_answer fetch_references(struct fetch *f, const struct scan_va
     return SCHEMA_FOUND;
 }
 
+/* The descriptor is in base64. A registry that does not know the parameter answers with the text of
+ * the schema. That is no fault of an order, so the orders wait. */
+static enum schema_answer add_descriptor(struct fetch *f, char *text, size_t len)
+{
+    LOCAL_STRBUF file = {0};
+
+    for (size_t i = 0; i < len; i++)
+        text[i] = (char)(text[i] == '+' ? '-' : text[i] == '/' ? '_' : text[i]);
+    while (len > 0 && text[len - 1] == '=')
+        len--;
+    if (len > 0 && base64_decode_url(&file, text, len) == 0 &&
+        protobuf_schema_add_file(&f->schema->protobuf,
+                                 (struct wire){file.data, file.data + file.len}, NULL) == 0)
+        return SCHEMA_FOUND;
+    err_set(f->e, ERR_RUNTIME, NO_DESCRIPTOR);
+    return SCHEMA_UNAVAILABLE;
+}
+
 /* A page that is no answer of a registry, such as a proxy's, says nothing about the schema, and
  * neither does our limit. */
 static enum schema_answer read_answer(struct fetch *f, const struct strbuf *body)
@@ -211,8 +239,9 @@ static enum schema_answer read_answer(struct fetch *f, const struct strbuf *body
         err_set(f->e, ERR_RUNTIME, "the schema refers to more than %d others", SCHEMAS_MAX);
         return SCHEMA_UNAVAILABLE;
     }
-    if (type.kind == JSON_STRING && !scan_is(&type, "AVRO")) {
-        err_set(f->e, ERR_RUNTIME, "the schema is %.*s, not Avro", (int)type.len, type.text);
+    if (f->schema->kind == ORDER_AVRO && type.kind == JSON_STRING && !scan_is(&type, "AVRO")) {
+        err_set(f->e, ERR_RUNTIME, "the schema is %.*s, not %s", (int)type.len, type.text,
+                f->server->reads_protobuf ? "Protobuf" : "Avro");
         return SCHEMA_MISSING;
     }
     answer = fetch_references(f, &references);
@@ -220,7 +249,36 @@ static enum schema_answer read_answer(struct fetch *f, const struct strbuf *body
         return answer;
     strbuf_reserve(&schema, text.len + 1);
     len = scan_text(&text, schema.data, text.len + 1);
-    return avro_schema_add(f->schema, schema.data, len, f->e) < 0 ? SCHEMA_MISSING : SCHEMA_FOUND;
+    if (f->schema->kind == ORDER_PROTOBUF)
+        return add_descriptor(f, schema.data, len);
+    return avro_schema_add(&f->schema->avro, schema.data, len, f->e) < 0 ? SCHEMA_MISSING
+                                                                         : SCHEMA_FOUND;
+}
+
+/* `body` is the answer to `path`. Only that answer says whether the schema is Protobuf, which has
+ * to be asked for again in another form. */
+static enum schema_answer read_schema(struct fetch *f, const char *path, struct strbuf *body)
+{
+    const struct scan_value whole = {JSON_OBJECT, strbuf_text(body), body->len};
+    struct scan_value type = scan_find(&whole, "schemaType");
+    LOCAL_STRBUF serialized = {0};
+    enum schema_answer answer;
+
+    f->schema->kind =
+        f->server->reads_protobuf && scan_is(&type, "PROTOBUF") ? ORDER_PROTOBUF : ORDER_AVRO;
+    if (f->schema->kind == ORDER_AVRO)
+        return read_answer(f, body);
+    f->schema->is_from_file = f->server->descriptors != NULL;
+    if (f->schema->is_from_file)
+        return SCHEMA_FOUND;
+    strbuf_addf(&serialized, "%s?" SERIALIZED, path);
+    if (ask(f, serialized.data, body) != SCHEMA_FOUND) {
+        err_wrap(f->e, "if this lasts, set order.descriptor_file");
+        return SCHEMA_UNAVAILABLE;
+    }
+    answer = read_answer(f, body);
+    protobuf_schema_link(&f->schema->protobuf);
+    return answer;
 }
 
 /* A proxy cannot reach what runs on this machine. */
@@ -238,11 +296,11 @@ static void set_proxy_exceptions(CURL *easy)
 
 /* Asks for `path`, and reads the answer into `schema` unless that is NULL. */
 static enum schema_answer fetch(const struct schema_server *server, const char *path,
-                                struct avro_schema *schema, struct err *e)
+                                struct order_schema *schema, struct err *e)
 {
     struct curl_slist *lines =
         curl_slist_append(NULL, "accept: application/vnd.schemaregistry.v1+json, application/json");
-    struct fetch f = {.url = server->urls, .schema = schema, .e = e};
+    struct fetch f = {.server = server, .url = server->urls, .schema = schema, .e = e};
     LOCAL_STRBUF body = {0};
     enum schema_answer answer;
 
@@ -255,7 +313,7 @@ static enum schema_answer fetch(const struct schema_server *server, const char *
     set_proxy_exceptions(f.easy);
     answer = ask(&f, path, &body);
     if (answer == SCHEMA_FOUND && schema)
-        answer = read_answer(&f, &body);
+        answer = read_schema(&f, path, &body);
     else if (answer == SCHEMA_FOUND && strncmp(strbuf_text(&body), "[]", 2) == 0)
         answer = SCHEMA_MISSING;
     strbuf_release(&f.seen);
@@ -265,12 +323,11 @@ static enum schema_answer fetch(const struct schema_server *server, const char *
 }
 
 enum schema_answer schema_fetch(const struct schema_server *server, const char *path,
-                                struct avro_schema *schema)
+                                struct order_schema *schema)
 {
     enum schema_answer answer = fetch(server, path, schema, &schema->error);
 
-    if (answer != SCHEMA_FOUND)
-        schema->root = NULL; /* of a reference */
+    schema->is_known = answer == SCHEMA_FOUND;
     return answer;
 }
 

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/async_call.h"
 #include "base/clock.h"
@@ -16,7 +17,6 @@
 #include "order/order_format.h"
 #include "record/log_event.h"
 
-#define ID_BYTES      5  /* 0 and the id of a schema */
 #define GUID_BYTES    17 /* 1 and its GUID */
 #define CLOSE_MS      1000
 #define AWAIT_TURN_MS 10
@@ -26,16 +26,17 @@
 #define MISSES_MAX 10
 #define MISSING_MS 1000
 
-/* How a record names a schema: in ID_BYTES before the Avro, or in GUID_BYTES in a header. */
+/* How a record names a schema: in SCHEMA_ID_BYTES before the data, or in GUID_BYTES in a header,
+ * which Protobuf's message indexes follow. */
 struct name {
-    unsigned char bytes[GUID_BYTES];
+    unsigned char bytes[GUID_BYTES + SCHEMA_INDEXES_MAX];
 };
 
 struct entry {
     struct name name;
     char path[64];             /* at the registry */
     enum schema_answer answer; /* SCHEMA_UNAVAILABLE: not fetched yet */
-    struct avro_schema schema;
+    struct order_schema schema;
     int misses;           /* answers that there is none */
     struct backoff delay; /* after questions that were not answered */
     int64_t ask_ms; /* when it may be asked for, and when a record needed it last; monotonic */
@@ -51,7 +52,7 @@ struct schema_registry {
     size_t entry_count;
     struct async_call *call; /* NULL: none in progress */
     struct entry *asked;
-    struct avro_schema result; /* of the call, which writes it and the next one */
+    struct order_schema result; /* of the call, which writes it and the next one */
     enum schema_answer answer;
     bool is_loaded; /* it has given a schema since it was unavailable */
     bool is_down;   /* as logged: orders wait for it */
@@ -85,11 +86,12 @@ static void note_answer(struct schema_registry *r, int64_t now)
 {
     struct entry *entry = r->asked;
 
-    avro_schema_release(&entry->schema);
+    order_schema_release(&entry->schema);
     entry->schema = r->result;
-    entry->schema.head = entry->name.bytes[0] == 0 ? ID_BYTES : 0;
+    entry->schema.head = entry->name.bytes[0] == 0 ? SCHEMA_ID_BYTES : 0;
+    memcpy(entry->schema.indexes, entry->name.bytes + GUID_BYTES, SCHEMA_INDEXES_MAX);
     entry->answer = r->answer;
-    r->result = (struct avro_schema){0};
+    r->result = (struct order_schema){0};
     r->is_loaded =
         entry->answer == SCHEMA_FOUND || (r->is_loaded && entry->answer == SCHEMA_MISSING);
     switch (entry->answer) {
@@ -150,7 +152,7 @@ static bool is_settled(struct schema_registry *r, struct entry *entry)
  * characters and a number that takes three bytes have a schema. */
 static bool has_schema(const char *bytes, size_t len, bool is_key)
 {
-    return bytes && len >= ID_BYTES && bytes[0] == '\0' &&
+    return bytes && len >= SCHEMA_ID_BYTES && bytes[0] == '\0' &&
            (!is_key || len != 8 || (bytes[1] == 0 && (bytes[5] & bytes[6] & ~bytes[7] & 0x80)) ||
             (bytes[5] == 4 && isgraph((unsigned char)bytes[6]) &&
              isgraph((unsigned char)bytes[7])));
@@ -169,12 +171,12 @@ static bool find_name(const struct message *m, bool is_key, struct name *name)
         !rd_kafka_header_get_last(headers, is_key ? "__key_schema_id" : "__value_schema_id", &guid,
                                   &len) &&
         len >= GUID_BYTES && *(const char *)guid == 1) {
-        memcpy(name->bytes, guid, GUID_BYTES);
+        memcpy(name->bytes, guid, MIN(len, sizeof(name->bytes)));
         return true;
     }
     if (!has_schema(bytes, is_key ? m->key_len : m->value_len, is_key))
         return false;
-    memcpy(name->bytes, bytes, ID_BYTES);
+    memcpy(name->bytes, bytes, SCHEMA_ID_BYTES);
     return true;
 }
 
@@ -208,7 +210,7 @@ static struct entry *find_entry(struct schema_registry *r, const struct message 
     struct entry *entry;
     struct name name;
 
-    if (!find_name(m, is_key, &name))
+    if (!*r->server.urls || !find_name(m, is_key, &name))
         return NULL;
     for (size_t i = 0; i < r->entry_count; i++)
         if (memcmp(&r->entries[i]->name, &name, sizeof(name)) == 0)
@@ -217,6 +219,17 @@ static struct entry *find_entry(struct schema_registry *r, const struct message 
     if (is_key && m->key_len == 8) /* it may be a number: ask once */
         entry->misses = MISSES_MAX - 1;
     return entry;
+}
+
+/* The descriptor file also counts for values that name no schema. JSON is none of them: a service
+ * may write its dead letters so. As Protobuf, its brace would begin an outdated kind of field. */
+static const struct order_schema *schema_of_value(const struct schema_registry *r,
+                                                  const struct message *m,
+                                                  const struct entry *entry)
+{
+    if (entry && !entry->schema.is_from_file)
+        return &entry->schema;
+    return m->value && (m->value_len == 0 || *m->value != '{') ? r->server.descriptors : NULL;
 }
 
 bool schema_registry_is_ready(void *registry, struct message *m)
@@ -229,8 +242,8 @@ bool schema_registry_is_ready(void *registry, struct message *m)
 
     if (r->is_down)
         note_end_of_outage(r);
-    m->schema = value ? &value->schema : NULL;
-    m->key_schema = key ? &key->schema : NULL;
+    m->schema = schema_of_value(r, m, value);
+    m->key_schema = key && !key->schema.is_from_file ? &key->schema : NULL;
     return is_ready;
 }
 
@@ -266,9 +279,9 @@ void schema_registry_close(struct schema_registry *r)
 {
     if (!r || (r->call && !async_call_end(r->call, CLOSE_MS)))
         return;
-    avro_schema_release(&r->result);
+    order_schema_release(&r->result);
     for (size_t i = 0; i < r->entry_count; i++) {
-        avro_schema_release(&r->entries[i]->schema);
+        order_schema_release(&r->entries[i]->schema);
         free(r->entries[i]);
     }
     free(r->entries);

@@ -35,7 +35,7 @@ static const char key_of_record[] = "key";
 static const char whole_value[] = "value";
 
 /* What a value looks like that is no JSON object. */
-enum { LOOK_SCHEMA, LOOK_TEXT, LOOK_BINARY, LOOKS_BY_BEGIN };
+enum { LOOK_SCHEMA, LOOK_TEXT, LOOK_PROTOBUF, LOOK_BINARY, LOOKS_BY_BEGIN };
 static const struct {
     const char *what;
     const char *begin;
@@ -43,6 +43,7 @@ static const struct {
 } looks[] = {
     [LOOK_SCHEMA] = {"Avro or Protobuf with the id of a schema in a registry", NULL, 0},
     [LOOK_TEXT] = {"plain text, no JSON", NULL, 0},
+    [LOOK_PROTOBUF] = {"binary, and probably Protobuf", NULL, 0},
     [LOOK_BINARY] = {"binary, in a form that is not known here", NULL, 0},
     [LOOKS_BY_BEGIN] = {"compressed with gzip", "\x1f\x8b", 2},
     {"compressed with zstd", "\x28\xb5\x2f\xfd", 4},
@@ -58,12 +59,13 @@ struct order_detect {
     struct order_format builtin;
     size_t records;
     size_t nulls;
-    size_t ours;    /* orders of the built-in format, good or broken */
-    size_t objects; /* JSON objects, and Avro that was read as such */
-    size_t avros;   /* among them */
+    size_t ours;                /* orders of the built-in format, good or broken */
+    size_t objects;             /* JSON objects, and values that a schema has made such */
+    size_t decoded;             /* the latter, */
+    enum order_kind decoded_as; /* and the format of the last one */
     size_t looks[LOOK_COUNT];
     uint32_t schema_id; /* of the last LOOK_SCHEMA */
-    struct err why;     /* why the last value could not be read as Avro */
+    struct err why;     /* why the last value could not be read by its schema */
     struct field *fields;
     size_t field_count;
     size_t last_noted;      /* its index: members mostly come in the same order */
@@ -250,17 +252,19 @@ static size_t look_of(const struct message *v)
     for (size_t i = LOOKS_BY_BEGIN; i < LOOK_COUNT; i++)
         if (v->value_len >= looks[i].len && memcmp(v->value, looks[i].begin, looks[i].len) == 0)
             return i;
-    return is_text(v) ? LOOK_TEXT : LOOK_BINARY;
+    if (is_text(v))
+        return LOOK_TEXT;
+    return wire_is_message((struct wire){v->value, v->value + v->value_len}) ? LOOK_PROTOBUF
+                                                                             : LOOK_BINARY;
 }
 
 /* ---- one record ---- */
 
 void order_detect_add(struct order_detect *d, const struct message *v)
 {
-    static const struct order_format json = {.kind = ORDER_JSON, .reads_headers = true};
-    static const struct order_format avro = {.kind = ORDER_AVRO, .reads_headers = true};
+    const struct order_format *format = order_format_of(v);
     struct json_node whole = {.kind = JSON_OBJECT}, id = {.kind = JSON_STRING};
-    const struct avro_node *type = v->schema ? v->schema->root : NULL;
+    const struct avro_node *type = order_schema_avro(v->schema);
     const struct json_node *object = NULL;
     enum record_reason reason;
     struct order_facts facts;
@@ -273,13 +277,14 @@ void order_detect_add(struct order_detect *d, const struct message *v)
     }
     reason = d->builtin.read(&d->builtin, v, &d->arena, &facts, NULL);
     d->ours += order_format_fit(&d->builtin, v, reason) == ORDER_FITS;
-    if (v->schema)
-        object = order_object(&avro, v, &d->arena, &facts, &d->why);
-    if (!type)
-        object = order_object(&json, v, &d->arena, &facts, NULL);
+    if (v->schema && !v->schema->is_known)
+        d->why = v->schema->error;
+    object =
+        order_object(format, v, &d->arena, &facts, format->kind == ORDER_JSON ? NULL : &d->why);
     if (object) {
         d->objects++;
-        d->avros += type != NULL;
+        d->decoded += format->kind != ORDER_JSON;
+        d->decoded_as = format->kind != ORDER_JSON ? format->kind : d->decoded_as;
         whole.text = facts.body;
         whole.text_len = facts.body_len;
         note_value(d, whole_value, &whole, NULL, NULL);
@@ -468,12 +473,17 @@ static const struct field *find_status_by_value(const struct order_detect *d)
     return best;
 }
 
+static enum order_kind format_of_objects(const struct order_detect *d)
+{
+    return d->decoded * 2 > d->objects ? d->decoded_as : ORDER_JSON;
+}
+
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess)
 {
     size_t values = d->records - d->nulls;
     const struct field *found[ORDER_PATH_COUNT];
 
-    *guess = (struct order_guess){.format = d->avros * 2 > d->objects ? ORDER_AVRO : ORDER_JSON};
+    *guess = (struct order_guess){.format = format_of_objects(d)};
     if (values > 0 && d->ours * 2 >= values)
         guess->format = ORDER_BUILTIN;
     else if (d->objects * 2 < values)
@@ -604,36 +614,49 @@ static void add_places(const struct order_detect *d, const char *format, struct 
     }
 }
 
+/* Repeats where the schemas came from, so that the section works by itself. */
+static void add_schema_settings(const struct schema_settings *s, enum order_kind kind,
+                                struct strbuf *section)
+{
+    if (kind != ORDER_JSON && *s->registry_url)
+        add_text_setting("registry_url", s->registry_url, section);
+    if (kind != ORDER_JSON && *s->registry_ca_file)
+        add_text_setting("registry_ca_file", s->registry_ca_file, section);
+    if (kind == ORDER_PROTOBUF && *s->descriptor_file)
+        add_text_setting("descriptor_file", s->descriptor_file, section);
+    if (kind == ORDER_PROTOBUF && *s->message_type)
+        add_text_setting("message_type", s->message_type, section);
+}
+
 /* If the records have no id, the settings are a comment. */
 static enum order_detect_result report_objects(const struct order_detect *d,
-                                               const char *registry_url,
-                                               const char *registry_ca_file, struct strbuf *yaml,
-                                               struct strbuf *places)
+                                               const struct schema_settings *schemas,
+                                               struct strbuf *yaml, struct strbuf *places)
 {
-    bool is_avro = d->avros * 2 > d->objects;
+    enum order_kind kind = format_of_objects(d);
+    bool is_json = kind == ORDER_JSON;
+    const char *name = is_json ? "json" : kind == ORDER_AVRO ? "avro" : "protobuf";
+    const char *decoded = d->decoded_as == ORDER_PROTOBUF ? "Protobuf messages" : "Avro records";
     LOCAL_STRBUF section = {0};
 
-    strbuf_addf(yaml, "# %zu of them are %s", is_avro ? d->avros : d->objects - d->avros,
-                is_avro ? "Avro records" : "JSON objects");
+    strbuf_addf(yaml, "# %zu of them are %s", is_json ? d->objects - d->decoded : d->decoded,
+                is_json ? "JSON objects" : decoded);
     if (d->id)
         strbuf_addf(yaml, ", %zu with an id", d->id->count);
     strbuf_addc(yaml, '\n');
-    add_others(is_avro ? d->objects - d->avros : d->avros,
-               is_avro ? "JSON objects" : "Avro records", yaml);
+    add_others(is_json ? d->decoded : d->objects - d->decoded, is_json ? decoded : "JSON objects",
+               yaml);
     for (size_t i = 0; i < LOOK_COUNT; i++)
         add_others(d->looks[i], looks[i].what, yaml);
-    strbuf_addf(&section, "order:\n  format: %s\n", is_avro ? "avro" : "json");
+    strbuf_addf(&section, "order:\n  format: %s\n", name);
     for (int i = d->id ? ORDER_PATH_ID : ORDER_PATH_ID + 1; i < ORDER_PATH_COUNT; i++)
         add_setting(d, (enum order_path)i, &section);
-    if (is_avro)
-        add_text_setting("registry_url", registry_url, &section);
-    if (is_avro && *registry_ca_file)
-        add_text_setting("registry_ca_file", registry_ca_file, &section);
+    add_schema_settings(schemas, kind, &section);
     for (char *rest = section.data, *line; (line = strsep(&rest, "\n")) && rest;)
         strbuf_addf(yaml, "%s%s\n", d->id ? "" : "# ", line);
     if (d->id)
         return ORDER_DETECT_PROPOSAL;
-    add_places(d, is_avro ? "avro" : "json", places);
+    add_places(d, name, places);
     strbuf_addf(yaml, "# %s\n", places->data);
     return ORDER_DETECT_NO_ID;
 }
@@ -651,10 +674,16 @@ static void report_bytes(const struct order_detect *d, struct strbuf *yaml)
         strbuf_addf(
             yaml,
             " (%u)\n# For Avro, name the registry: tracker --detect -s order.format=avro -s "
-            "order.registry_url=URL",
+            "order.registry_url=URL\n# For Protobuf, do the same with order.format=protobuf",
             d->schema_id);
+    if (most == LOOK_PROTOBUF && d->why.kind == ERR_NONE)
+        strbuf_adds(
+            yaml,
+            "\n# To read them, make a descriptor file of the .proto file that their writer uses:"
+            "\n#   protoc --include_imports -o orders.desc orders.proto"
+            "\n#   tracker --detect -s order.format=protobuf -s order.descriptor_file=orders.desc");
     if (d->why.kind != ERR_NONE) {
-        strbuf_adds(yaml, "\n# They cannot be read as Avro: ");
+        strbuf_adds(yaml, "\n# They cannot be read by their schema: ");
         printable_add(yaml, d->why.text, strlen(d->why.text), SIZE_MAX);
     }
     strbuf_adds(yaml,
@@ -663,7 +692,7 @@ static void report_bytes(const struct order_detect *d, struct strbuf *yaml)
 }
 
 enum order_detect_result order_detect_report(struct order_detect *d, const char *topic,
-                                             const char *registry_url, const char *registry_ca_file,
+                                             const struct schema_settings *schemas,
                                              struct strbuf *yaml, struct strbuf *places)
 {
     size_t values = d->records - d->nulls;
@@ -683,7 +712,7 @@ enum order_detect_result order_detect_report(struct order_detect *d, const char 
     }
     d->id = find_id(d);
     if (d->objects * 2 >= values)
-        return report_objects(d, registry_url, registry_ca_file, yaml, places);
+        return report_objects(d, schemas, yaml, places);
     report_bytes(d, yaml);
     return ORDER_DETECT_PROPOSAL;
 }

@@ -15,14 +15,13 @@
 
 /* Deeper than any order, and less than SCAN_MAX_DEPTH, which bounds the lines of the journal. */
 #define FOREIGN_MAX_DEPTH 200
-#define ID_BYTES          5 /* 0 and the id of a schema */
 #define HEADER            "header:"
 
 /* ---- JSON ---- */
 
 size_t order_json_begin(const char *value, size_t len)
 {
-    size_t at = len > ID_BYTES && value[0] == '\0' ? ID_BYTES : 0;
+    size_t at = len > SCHEMA_ID_BYTES && value[0] == '\0' ? SCHEMA_ID_BYTES : 0;
 
     return at + utf8_mark_len(value + at, len - at);
 }
@@ -36,35 +35,40 @@ uint32_t order_schema_id(const char *value)
     return id;
 }
 
-/* ---- Avro ---- */
+/* ---- Avro and Protobuf ---- */
 
-static const char *avro_to_json(const struct avro_schema *schema, const char *bytes, size_t len,
-                                struct arena *arena, size_t *json_len, struct err *e)
+static const char *to_json(const struct order_schema *schema, const char *message_type,
+                           const char *bytes, size_t *len, struct arena *arena, struct err *e)
 {
     LOCAL_STRBUF json = {0};
 
-    strbuf_reserve(&json, 4 * len); /* as it is for most orders */
-    if (len < schema->head)
-        err_set(e, ERR_RUNTIME, "the value is shorter than the id of a schema");
-    if (len < schema->head ||
-        !avro_value_to_json(schema->root, bytes + schema->head, len - schema->head, &json, e))
+    strbuf_reserve(&json, 4 * *len); /* as it is for most orders */
+    if (!order_schema_to_json(schema, message_type, bytes, *len, &json, e))
         return NULL;
-    *json_len = json.len;
+    *len = json.len;
     return arena_strndup(arena, json.data, json.len);
 }
 
-static const char *value_to_json(const struct message *v, struct arena *arena, size_t *json_len,
-                                 struct err *e)
+static const char *value_to_json(const struct order_format *f, const struct message *v,
+                                 struct arena *arena, size_t *json_len, struct err *e)
 {
-    if (v->schema && v->schema->root)
-        return avro_to_json(v->schema, v->value, v->value_len, arena, json_len, e);
-    if (!v->schema)
-        err_set(e, ERR_RUNTIME, "the value does not begin with the id of a schema");
-    else if (v->schema->head > 0)
-        err_set(e, ERR_RUNTIME, "schema %" PRIu32 ": %s", order_schema_id(v->value),
-                v->schema->error.text);
+    const struct order_schema *s = v->schema;
+
+    *json_len = v->value_len;
+    if (s && s->is_known && s->kind == f->kind)
+        return to_json(s, f->message_type, v->value, json_len, arena, e);
+    if (!s && f->kind == ORDER_PROTOBUF && v->value_len > 0 && *v->value == '{')
+        err_set(e, ERR_RUNTIME, "the value looks like JSON, not like Protobuf");
+    else if (!s)
+        err_set(e, ERR_RUNTIME, "the value does not begin with the id of a schema%s",
+                f->kind == ORDER_PROTOBUF ? "; without one it needs order.descriptor_file" : "");
+    else if (s->is_known)
+        err_set(e, ERR_RUNTIME, "the schema is %s, not %s", order_schema_title(s->kind),
+                order_schema_title(f->kind));
+    else if (s->head > 0)
+        err_set(e, ERR_RUNTIME, "schema %" PRIu32 ": %s", order_schema_id(v->value), s->error.text);
     else
-        err_set(e, ERR_RUNTIME, "%s", v->schema->error.text);
+        err_set(e, ERR_RUNTIME, "%s", s->error.text);
     return NULL;
 }
 
@@ -203,7 +207,7 @@ static const char *integer_text(const char *bytes, size_t len, struct arena *are
 
 const char *order_key_id(const struct message *v, struct arena *arena)
 {
-    bool is_avro = v->key_schema && v->key_schema->root;
+    bool has_schema = v->key_schema && v->key_schema->is_known;
     const char *json = v->key;
     size_t len = v->key_len;
     const struct json_node *n;
@@ -211,11 +215,11 @@ const char *order_key_id(const struct message *v, struct arena *arena)
 
     if (!v->key || len == 0)
         return NULL;
-    if (is_avro)
-        json = avro_to_json(v->key_schema, v->key, v->key_len, arena, &len, NULL);
-    else if (*json == '\0' && len > ID_BYTES)
-        json += ID_BYTES, len -= ID_BYTES;
-    if (json && (is_avro || *json == '"' || *json == '{') &&
+    if (has_schema)
+        json = to_json(v->key_schema, NULL, v->key, &len, arena, NULL);
+    else if (*json == '\0' && len > SCHEMA_ID_BYTES)
+        json += SCHEMA_ID_BYTES, len -= SCHEMA_ID_BYTES;
+    if (json && (has_schema || *json == '"' || *json == '{') &&
         json_tree_read(&tree, json, len, JSON_ANY, FOREIGN_MAX_DEPTH, arena, NULL) &&
         (n = key_node(tree.root)))
         return id_text(n, arena);
@@ -224,13 +228,24 @@ const char *order_key_id(const struct message *v, struct arena *arena)
     return utf8_valid(v->key, v->key_len, NULL) ? arena_strndup(arena, v->key, v->key_len) : NULL;
 }
 
+const struct order_format *order_format_of(const struct message *v)
+{
+    static const struct order_format formats[] = {
+        [ORDER_JSON] = {.kind = ORDER_JSON, .reads_headers = true},
+        [ORDER_AVRO] = {.kind = ORDER_AVRO, .reads_headers = true},
+        [ORDER_PROTOBUF] = {.kind = ORDER_PROTOBUF, .reads_headers = true},
+    };
+
+    return &formats[v->schema && v->schema->is_known ? v->schema->kind : ORDER_JSON];
+}
+
 /* ---- any JSON object ---- */
 
 /* A number can be a time, but not if its schema says that it has no zone. */
 static bool is_no_time(const struct order_format *f, const struct message *v)
 {
     const struct json_path *path = &f->paths[ORDER_PATH_TIME];
-    const struct avro_node *n = v->schema ? v->schema->root : NULL;
+    const struct avro_node *n = order_schema_avro(v->schema);
 
     for (size_t i = 0; n && i < path->count; i++)
         n = avro_schema_field(n, path->names + path->steps[i].at, path->steps[i].len);
@@ -259,8 +274,8 @@ const struct json_node *order_object(const struct order_format *f, const struct 
 
     facts->body = v->value + begin;
     facts->body_len = v->value_len - begin;
-    if (f->kind == ORDER_AVRO)
-        facts->body = value_to_json(v, arena, &facts->body_len, e);
+    if (order_kind_has_schema(f->kind))
+        facts->body = value_to_json(f, v, arena, &facts->body_len, e);
     if (!facts->body ||
         !json_tree_read(&tree, facts->body, facts->body_len, JSON_ANY, FOREIGN_MAX_DEPTH, arena, e))
         return NULL;
@@ -332,6 +347,7 @@ struct order_format order_format_make(enum order_kind kind,
         break;
     case ORDER_JSON:
     case ORDER_AVRO:
+    case ORDER_PROTOBUF:
         f.read = read_json;
         for (int i = 0; paths && i < ORDER_PATH_COUNT; i++) {
             if (*paths[i])
@@ -379,7 +395,9 @@ enum order_fit order_format_fit(const struct order_format *f, const struct messa
 {
     if (reason == RECORD_REASON_NONE)
         return v->value ? ORDER_FITS : ORDER_TELLS_NOTHING;
-    if ((reason != RECORD_DESERIALIZE && reason != RECORD_VALIDATE) || !has_form(v))
+    if (reason != RECORD_DESERIALIZE && reason != RECORD_VALIDATE)
+        return ORDER_TELLS_NOTHING;
+    if (f->kind != ORDER_PROTOBUF && !has_form(v)) /* Protobuf may begin with nearly any byte */
         return ORDER_TELLS_NOTHING;
     return f->kind == ORDER_BUILTIN && has_our_names(v) ? ORDER_FITS : ORDER_IS_FOREIGN;
 }

@@ -46,7 +46,7 @@ void path_survey_add(struct path_survey *s, const struct order_format *f, const 
     const struct json_node *root;
     bool lacks_any = false;
 
-    if ((f->kind != ORDER_JSON && f->kind != ORDER_AVRO) || !m->value || !facts->is_decoded)
+    if (!order_kind_has_paths(f->kind) || !m->value || !facts->is_decoded)
         return;
     s->objects++;
     s->has_value[ORDER_PATH_ID] |= facts->id != NULL;

@@ -240,13 +240,13 @@ bool dialect_is_failure_header(const char *name)
 
 /* ---- the order in a copy ---- */
 
-/* A service that has read Avro may write its copy as JSON. */
+/* A service that has read Avro or Protobuf may write its copy as JSON. */
 static bool read_order(const struct message *m, const struct order_format *format,
                        struct arena *arena, struct order_facts *order)
 {
     struct order_format as_json;
 
-    if (format->kind == ORDER_AVRO && !m->schema) {
+    if (order_kind_has_schema(format->kind) && !m->schema) {
         as_json = *format;
         as_json.kind = ORDER_JSON;
         format = &as_json;

@@ -158,7 +158,7 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
         return;
     if (r->with_raw && o->is_decoded && o->is_json && o->body == r->message.value)
         json_string_n(w, KEY(RAW), r->message.value, r->message.value_len);
-    else if (r->with_raw && o->kind == ORDER_AVRO)
+    else if (r->with_raw && order_kind_has_schema(o->kind))
         json_base64(w, KEY(RAW), KEY(RAW_ENCODING), r->message.value, r->message.value_len);
     else if (r->with_raw)
         json_bytes(w, KEY(RAW), KEY(RAW_ENCODING), r->message.value, r->message.value_len);

@@ -259,7 +259,7 @@ static int read_ids(struct run *r, struct err *e)
     struct found_topic *t = r->d->start;
     const char *path = t->match.field->path;
     const char *const paths[ORDER_PATH_COUNT] = {path, "", "", "", "", ""};
-    enum order_kind kind = t->guess.format == ORDER_AVRO ? ORDER_AVRO : ORDER_JSON;
+    enum order_kind kind = order_kind_has_schema(t->guess.format) ? t->guess.format : ORDER_JSON;
     struct windows w = {0};
 
     say(r, "the orders are in %s; looking for their ids in the other topics", t->name);

@@ -107,7 +107,7 @@ static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
     strbuf_addc(&text, '.');
     add_readers(&text, d, t);
     if (t->sample.with_schema_id * 2 > t->sample.count)
-        strbuf_adds(&text, " Its values name a schema. If they are Avro, set order.registry_url "
+        strbuf_adds(&text, " Its values name a schema. To read them, set order.registry_url "
                            "and run the discovery again.");
     add_comment(yaml, 4, text.data);
 }
@@ -118,6 +118,7 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
     static const char *const formats[] = {[ORDER_BUILTIN] = "builtin",
                                           [ORDER_JSON] = "json",
                                           [ORDER_AVRO] = "avro",
+                                          [ORDER_PROTOBUF] = "protobuf",
                                           [ORDER_BYTES] = "bytes"};
     /* No time_path: the times of Kafka's records are comparable across services. */
     static const char *const keys[ORDER_PATH_COUNT] = {[ORDER_PATH_ID] = "id_path",
@@ -126,7 +127,7 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
                                                        [ORDER_PATH_TOTAL] = "total_path",
                                                        [ORDER_PATH_CURRENCY] = "currency_path"};
     const struct order_guess *g = &t->guess;
-    bool has_paths = g->format == ORDER_JSON || g->format == ORDER_AVRO;
+    bool has_paths = order_kind_has_paths(g->format);
 
     add_order_comment(yaml, d, t);
     add_topic_key(yaml, t);
@@ -275,7 +276,7 @@ static bool add_doubt(struct strbuf *out, const struct found_topic *t)
         strbuf_adds(out, "only ");
         add_match(out, t);
     } else if (t->sample.with_schema_id * 2 > t->sample.count) {
-        strbuf_adds(out, "its values name a schema; if they are Avro, set order.registry_url");
+        strbuf_adds(out, "its values name a schema; to read them, set order.registry_url");
     } else if (discovery_start_score(t) > DISCOVERY_WEAK_START) {
         strbuf_adds(out, "it may have other orders; kafka.topic lets the search begin there");
     } else {
@@ -336,10 +337,10 @@ static void add_left_out(struct strbuf *yaml, const struct discovery *d)
         strbuf_addf(yaml, "\n%s", comments.data);
 }
 
-bool discovery_has_avro(const struct discovery *d)
+bool discovery_has_schemas(const struct discovery *d)
 {
     for (size_t i = 0; i < d->topic_count; i++)
-        if (d->topics[i].is_traced && d->topics[i].guess.format == ORDER_AVRO)
+        if (d->topics[i].is_traced && order_kind_has_schema(d->topics[i].guess.format))
             return true;
     return false;
 }
@@ -396,7 +397,7 @@ static void add_seen(struct strbuf *out, const struct found_topic *t)
     if (s->field_count > SEEN_FIELDS_MAX)
         strbuf_adds(out, ", ...");
     if (s->with_schema_id * 2 > s->count)
-        strbuf_adds(out, "; the values name a schema: for Avro, set order.registry_url");
+        strbuf_adds(out, "; the values name a schema: to read them, set order.registry_url");
     strbuf_addc(out, '\n');
 }
 

@@ -10,7 +10,7 @@ static bool is_too_large(const struct recorder *rec, const struct message *m)
 
 static bool has_schemas(const struct recorder *rec, const struct traced_topic *t, struct message *m)
 {
-    return t->format.kind != ORDER_AVRO || rec->find_schemas(rec->schemas_ctx, m);
+    return !order_kind_has_schema(t->format.kind) || rec->find_schemas(rec->schemas_ctx, m);
 }
 
 /* `is_failure`: the record cannot be read, or is a dead letter. */

@@ -110,11 +110,8 @@ static void note_leaf(void *ctx, const char *pointer, const struct json_node *n,
 static bool note_object(struct sample *s, const struct message *m, bool is_wrapped,
                         struct arena *scratch)
 {
-    static const struct order_format json = {.kind = ORDER_JSON, .reads_headers = true};
-    static const struct order_format avro = {.kind = ORDER_AVRO, .reads_headers = true};
     struct order_facts facts;
-    const struct json_node *object =
-        order_object(m->schema && m->schema->root ? &avro : &json, m, scratch, &facts, NULL);
+    const struct json_node *object = order_object(order_format_of(m), m, scratch, &facts, NULL);
 
     if (object)
         order_walk(object, NULL, note_leaf, &(struct walk){s, is_wrapped});

@@ -81,18 +81,23 @@ def start_registry(schema):
     return f"http://127.0.0.1:{server.server_port}"
 
 
-def fill(address, folder, values_file, count):
-    """Sends `count` orders to TOPIC, which exists. Returns the registry's address."""
+def send(address, topic, folder, values_file, count, to_bytes):
+    """Sends `count` orders to the topic, which exists, each as to_bytes(schema, order) writes it. Returns the schema."""
     with open(values_file, encoding="utf-8") as f:
         orders = [json.loads(line) for line, _ in zip(f, range(SAMPLE))]
     schema = schema_of("order", orders)
-    values = [encode(schema, order) + DELIMITER.encode() for order in orders]
+    values = [to_bytes(schema, order) + DELIMITER.encode() for order in orders]
     path = os.path.join(folder, "avro")
     with open(path, "wb") as f:
         for i in range(count):
             f.write(values[i % len(values)])
     with open(path, "rb") as f:
-        subprocess.run(["kcat", "-P", "-b", address, "-t", TOPIC, "-p", "0", "-z", "zstd", "-D", DELIMITER], stdin=f,
+        subprocess.run(["kcat", "-P", "-b", address, "-t", topic, "-p", "0", "-z", "zstd", "-D", DELIMITER], stdin=f,
                        timeout=60 + count // 5000, check=True)
     os.unlink(path)
-    return start_registry(schema)
+    return schema
+
+
+def fill(address, folder, values_file, count):
+    """Sends `count` orders to TOPIC, which exists. Returns the registry's address."""
+    return start_registry(send(address, TOPIC, folder, values_file, count, encode))

@@ -71,6 +71,7 @@ class Bench:
         self.first = None  # see first_record
         self.endpoint = None  # see processing.py
         self.registry = None  # address of the schema registry, see avro.py
+        self.descriptor_file = None  # see protobuf.py
 
     @staticmethod
     def say(text):

@@ -9,6 +9,7 @@ import shutil
 import uuid
 
 import avro
+import protobuf
 from broker import clean_environment, program, run
 from measure import Failed, Job, size_of
 
@@ -189,6 +190,15 @@ def tracker_reads_avro(bench, folder, row):
     return Job(words + ["--drain"], os.path.join(folder, "tracker.events"), clean_environment())
 
 
+def tracker_reads_protobuf(bench, folder, row):
+    if bench.descriptor_file is None:
+        bench.broker.create(protobuf.TOPIC, 1)
+        bench.descriptor_file = protobuf.fill(bench.broker.address, bench.folder, bench.values_file(), bench.orders)
+    words = tracker_words(bench, protobuf.TOPIC, *row.settings, "order.format=protobuf", "order.message_type=order",
+                          f"order.descriptor_file={bench.descriptor_file}")
+    return Job(words + ["--drain"], os.path.join(folder, "tracker.events"), clean_environment())
+
+
 CONSUMERS = [
     Row("tracker", tracker),
     Row("tracker, fsync: never", tracker, settings=["tracker.fsync=never"]),
@@ -196,6 +206,7 @@ CONSUMERS = [
     Row("tracker, events_payload: failures", tracker, settings=["tracker.events_payload=failures"]),
     Row("tracker, order.format: json", tracker, settings=JSON_SETTINGS),
     Row("tracker, order.format: avro", tracker_reads_avro, settings=JSON_SETTINGS[1:]),
+    Row("tracker, order.format: protobuf", tracker_reads_protobuf, settings=JSON_SETTINGS[1:]),
     Row("tracker, 4 partitions", tracker, 4),
     Row("tracker, fsync: never, 4 partitions", tracker, 4, ["tracker.fsync=never"]),
     Row("tracker, events_payload: raw, 4 partitions", tracker, 4, ["tracker.events_payload=raw"]),

@@ -15,7 +15,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const long statuses[] = {200, 401, 403, 404, 503};
-    struct avro_schema schema = {0};
+    struct order_schema schema = {0};
     struct err e = {0};
     struct fetch f = {.easy = curl_easy_init(), .url = "none:", .schema = &schema, .e = &e};
     struct strbuf body = {0};
@@ -29,10 +29,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                : refuse_status(status, "/schemas/ids/7", &body, &e);
         EXPECT((answer == SCHEMA_FOUND) == (e.kind == ERR_NONE));
         EXPECT(answer != SCHEMA_MISSING || status == 200 || status == 404);
-        EXPECT(answer != SCHEMA_FOUND || schema.root);
+        EXPECT(answer != SCHEMA_FOUND || schema.avro.root);
     }
     curl_easy_cleanup(f.easy);
-    avro_schema_release(&schema);
+    order_schema_release(&schema);
     strbuf_release(&f.seen);
     strbuf_release(&body);
     return 0;

@@ -104,7 +104,8 @@ TEST(a_mistake_is_named_with_its_line)
         {ORDERS "      status:\n", ":4: trace.topics.orders.status: no value is given"},
         {ORDERS "      source: x\n", "orders.source: only a retry or dead letter topic has this"},
         {ORDERS "      format: avro\n", ":3: trace.topics.orders: format: avro needs order.regis"},
-        {ORDERS "      format: bytes\n      id_path: a\n", "id_path needs format: json or avro"},
+        {ORDERS "      format: bytes\n      id_path: a\n",
+         "id_path needs format: json, avro or protobuf"},
         {ORDERS "  retry_topics:\n    orders:\n", ":5: trace.retry_topics: orders: given twice"},
         {ORDERS "  retry_topics:\n    r: {source: order}\n",
          ":5: trace.retry_topics.r: source: order: is not one of trace.topics (did you mean "

@@ -184,7 +184,7 @@ TEST(a_schema_is_missing_only_if_the_registry_says_so)
         {"/schemas/ids/4", 200, "<h1>Welcome</h1>"},
         {0}};
     struct fixture *f = *state;
-    struct avro_schema s = {0};
+    struct order_schema s = {0};
 
     open_registry(f, pages);
     assert_int_equal(schema_fetch(&f->server, "/schemas/ids/1", &s), SCHEMA_MISSING);
@@ -192,7 +192,7 @@ TEST(a_schema_is_missing_only_if_the_registry_says_so)
     assert_non_null(strstr(s.error.text, "; check the path of order.registry_url"));
     assert_int_equal(schema_fetch(&f->server, "/schemas/ids/3", &s), SCHEMA_UNAVAILABLE);
     assert_int_equal(schema_fetch(&f->server, "/schemas/ids/4", &s), SCHEMA_UNAVAILABLE);
-    avro_schema_release(&s);
+    order_schema_release(&s);
 }
 
 /* After a restart, it has not read its topic yet. */
@@ -214,7 +214,7 @@ TEST(a_registry_without_any_schema_is_not_ready)
     f->pages = loaded;
     while (!schema_registry_is_ready(f->registry, &m))
         usleep(1000);
-    assert_non_null(m.schema->root);
+    assert_true(m.schema->is_known);
     f->pages = others;
     assert_int_equal(schema_fetch_check(&f->server, NULL), SCHEMA_FOUND);
 }
@@ -231,14 +231,14 @@ TEST(a_missing_schema_is_asked_for_again_also_after_an_outage)
     open_registry(f, missing);
     while (!schema_registry_is_ready(f->registry, &m))
         skip_second();
-    assert_null(m.schema->root);
+    assert_false(m.schema->is_known);
     f->pages = down;
     for (; !strstr(m.schema->error.text, "503"); skip_second())
         schema_registry_renew(f->registry);
     f->pages = there;
-    for (int i = 0; i < 1000 && !m.schema->root; i++, skip_second())
+    for (int i = 0; i < 1000 && !m.schema->is_known; i++, skip_second())
         schema_registry_renew(f->registry);
-    assert_non_null(m.schema->root);
+    assert_true(m.schema->is_known);
 }
 
 /* Also one that was deleted since. */
@@ -284,7 +284,7 @@ TEST(a_proxy_is_not_asked_for_this_machine_and_named_if_it_answers_itself)
                                         {"http://registry.example:81/schemas/ids/1", 403, ""},
                                         {0}};
     struct fixture *f = *state;
-    struct avro_schema s = {0};
+    struct order_schema s = {0};
 
     setenv("http_proxy", "http://127.0.0.1:1", 1);
     open_registry(f, pages);

@@ -15,7 +15,8 @@ static enum order_detect_result report(struct order_detect *d, struct strbuf *ya
     enum order_detect_result result;
 
     strbuf_reset(yaml);
-    result = order_detect_report(d, "shop", "", "", yaml, &places);
+    result =
+        order_detect_report(d, "shop", &(struct schema_settings){"", "", "", ""}, yaml, &places);
     assert_int_equal(places.len > 0, result == ORDER_DETECT_NO_ID);
     assert_non_null(strstr(yaml->data, strbuf_text(&places)));
     strbuf_release(&places);
@@ -411,7 +412,7 @@ TEST(records_that_the_proposal_does_not_fit_are_named)
     static const char json[] = "{\"id\":\"x\"}";
     static const char schema[] = "{\"type\":\"record\",\"name\":\"O\",\"fields\":["
                                  "{\"name\":\"id\",\"type\":\"string\"}]}";
-    struct avro_schema known = {.head = 5};
+    struct order_schema known = {.is_known = true, .kind = ORDER_AVRO, .head = 5};
     const struct message values[] = {
         {.value = json, .value_len = sizeof(json) - 1},
         {.value = "\0\0\0\0\7\2A", .value_len = 7, .schema = &known},
@@ -420,14 +421,15 @@ TEST(records_that_the_proposal_does_not_fit_are_named)
     struct strbuf yaml = {0};
 
     (void)state;
-    assert_int_equal(avro_schema_add(&known, schema, sizeof(schema) - 1, NULL), 0);
+    assert_int_equal(avro_schema_add(&known.avro, schema, sizeof(schema) - 1, NULL), 0);
     for (int avros = 1; avros <= 3; avros += 2) {
         struct order_detect *d = order_detect_new();
 
         for (int i = 0; i < 2 + avros + 1; i++)
             order_detect_add(d, &values[i < 2 ? 0 : i < 2 + avros ? 1 : 2]);
         strbuf_reset(&yaml);
-        order_detect_report(d, "shop", "http://r", "", &yaml, NULL);
+        order_detect_report(d, "shop", &(struct schema_settings){"http://r", "", "", ""}, &yaml,
+                            NULL);
         order_detect_free(d);
         assert_non_null(strstr(yaml.data, avros == 1
                                               ? "# 2 of them are JSON objects, 3 with an id\n"
@@ -438,7 +440,7 @@ TEST(records_that_the_proposal_does_not_fit_are_named)
         assert_int_equal(strstr(yaml.data, "\n  registry_url: http://r\n") != NULL, avros == 3);
     }
     strbuf_release(&yaml);
-    avro_schema_release(&known);
+    order_schema_release(&known);
 }
 
 /* Returns the report on events of four orders, each created and then paid. `make` writes them. */

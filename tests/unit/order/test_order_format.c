@@ -369,11 +369,11 @@ TEST(a_key_is_the_id_however_it_was_serialized)
 
 /* ---- Avro ---- */
 
-static struct avro_schema schema_of(const char *json, size_t head)
+static struct order_schema schema_of(const char *json, size_t head)
 {
-    struct avro_schema s = {0};
+    struct order_schema s = {.is_known = true, .kind = ORDER_AVRO};
 
-    assert_int_equal(avro_schema_add(&s, json, strlen(json), NULL), 0);
+    assert_int_equal(avro_schema_add(&s.avro, json, strlen(json), NULL), 0);
     s.head = head;
     return s;
 }
@@ -394,11 +394,11 @@ TEST(a_key_in_avro_is_the_id_too)
     struct fixture *f = *state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct avro_schema s = schema_of(cases[i].schema, 5);
+        struct order_schema s = schema_of(cases[i].schema, 5);
         const struct message v = {.key = cases[i].key, .key_len = cases[i].len, .key_schema = &s};
 
         assert_text(order_key_id(&v, &f->arena), cases[i].id);
-        avro_schema_release(&s);
+        order_schema_release(&s);
     }
 }
 
@@ -415,7 +415,7 @@ TEST(a_time_whose_schema_has_no_zone_is_none)
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char json[300];
-        struct avro_schema s;
+        struct order_schema s;
         struct message v = {.value = "\0\2\xd8\xf8\x81\xd0\x91\x57", .value_len = 8};
         const struct order_format format =
             order_format_make(ORDER_AVRO, PATHS("", "o.at", "", "", "", ""));
@@ -431,7 +431,7 @@ TEST(a_time_whose_schema_has_no_zone_is_none)
         if (format.read(&format, &v, &f->arena, &f->facts, &f->why) != RECORD_REASON_NONE)
             fail_msg("%s", f->why.text);
         assert_int_equal(f->facts.time_ms, cases[i].time_ms);
-        avro_schema_release(&s);
+        order_schema_release(&s);
     }
 }
 

@@ -1,0 +1,13 @@
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/err.h"
+#include "base/strbuf.h"
+#include "order/protobuf_schema.h"
+
+/* Appends a message of `type` in Protobuf's own JSON form ("ProtoJSON"). Fields that cannot be told
+ * from their default appear with it. The schema must be linked. Returns true, or false with `e` if
+ * the bytes do not fit the type, are nested too deeply, or would give too much JSON. Pure. */
+bool protobuf_value_to_json(const struct protobuf_schema *schema, const struct protobuf_type *type,
+                            struct wire value, struct strbuf *json, struct err *e);

@@ -1,0 +1,211 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/json_doc.h"
+#include "order/order_schema.h"
+#include "support/test.h"
+
+/* Protobuf as JSON. tests/protobuf/messages.py has written the samples with Google's library: a
+ * line with the descriptors of tests/protobuf/order.proto, and then for each order its bytes and
+ * its JSON. */
+#define SAMPLES "tests/golden/protobuf.txt"
+
+struct fixture {
+    struct strbuf samples;
+    char *rest; /* of their lines */
+    struct order_schema schema;
+    struct strbuf json;
+    struct err error;
+};
+
+static void add_hex(struct strbuf *out, const char *hex)
+{
+    unsigned byte;
+    int len;
+
+    for (; sscanf(hex, "%2x%n", &byte, &len) == 1; hex += len)
+        strbuf_addc(out, (char)byte);
+}
+
+static int set_up(void **state)
+{
+    struct fixture *f = test_calloc(1, sizeof(*f));
+    LOCAL_STRBUF file = {0};
+
+    assert_int_equal(strbuf_add_file(&f->samples, SAMPLES, 1 << 20, "samples", NULL), 0);
+    f->rest = f->samples.data;
+    add_hex(&file, strsep(&f->rest, "\n"));
+    assert_int_equal(order_schema_from_descriptors(&f->schema, &file, "", NULL), 0);
+    *state = f;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct fixture *f = *state;
+
+    order_schema_release(&f->schema);
+    strbuf_release(&f->samples);
+    strbuf_release(&f->json);
+    test_free(f);
+    return 0;
+}
+
+/* Returns the JSON, or the error. */
+static const char *read_bytes(struct fixture *f, const char *type, const struct strbuf *bytes)
+{
+    strbuf_reset(&f->json);
+    return order_schema_to_json(&f->schema, type, strbuf_text(bytes), bytes->len, &f->json,
+                                &f->error)
+               ? f->json.data
+               : f->error.text;
+}
+
+static const char *read_hex(struct fixture *f, const char *type, const char *hex)
+{
+    LOCAL_STRBUF bytes = {0};
+
+    add_hex(&bytes, hex);
+    return read_bytes(f, type, &bytes);
+}
+
+/* Appends a field of at most 2 MB that holds bytes. */
+static void add_field(struct strbuf *out, int number, const char *bytes, size_t len)
+{
+    const char head[] = {(char)(number << 3 | WIRE_BYTES), (char)(len | 0x80),
+                         (char)(len >> 7 | 0x80), (char)(len >> 14)};
+
+    strbuf_add(out, head, sizeof(head));
+    strbuf_add(out, bytes, len);
+}
+
+EACH_TEST(set_up, tear_down)
+
+TEST(each_sample_gives_the_json_of_googles_library)
+{
+    struct fixture *f = *state;
+    int count = 0;
+
+    for (; *f->rest; count++) {
+        const char *text = read_hex(f, "shop.Order", strsep(&f->rest, "\n"));
+        const char *expected = strsep(&f->rest, "\n");
+        struct cJSON *ours = json_doc_read(text, strlen(text));
+        struct cJSON *theirs = json_doc_read(expected, strlen(expected));
+
+        if (!cJSON_Compare(ours, theirs, true))
+            fail_msg("%s is not %s", text, expected);
+        cJSON_Delete(ours);
+        cJSON_Delete(theirs);
+    }
+    assert_int_equal(count, 24);
+}
+
+TEST(bytes_that_other_writers_make_are_read_as_googles_library_reads_them)
+{
+    static const struct {
+        const char *type, *hex, *part;
+    } cases[] = {
+        {"Order", "", "{\"orderId\":\"\",\"status\":\"CREATED\",\"total\":0,\"items\":[],"},
+        {"Item", "0a0161 f80107 0a0162", "{\"sku\":\"b\",\"parts\":[]}"}, /* an unknown field */
+        {"Item", "0807", "{\"sku\":\"\",\"parts\":[]}"},                  /* another type */
+        {"Item", "1000", "{\"sku\":\"\",\"quantity\":0,\"parts\":[]}"},
+        {"Order", "7001 72020005 7009", "\"history\":[\"PAID\",\"CREATED\",\"SHIPPED\",9]"},
+        {"Order", "3203120178 32050a00120179", "\"labels\":{\"\":\"y\"}"},
+        {"Order", "52030a0161 4a0176 5200", "\"barter\":{\"sku\":\"\",\"parts\":[]}"},
+        {"Address", "1009 22020309", "{\"zones\":[],\"others\":[\"POST\"]}"}, /* a closed enum */
+        {"Order", "aa01080a03612f62120101", "\"detail\":{\"@type\":\"a/b\",\"value\":\"AQ==\"}"},
+        {"Item", "0a05 61", "it is no Protobuf, or it ends too early"},
+        {"Item", "0a01ff", "a string is not UTF-8"},
+        {"Numbers", "a201 03 000000", "a list of numbers ends too early"},
+        {"Address", "2b 3001", "it is no Protobuf, or it ends too early"},
+        {"Order", "2206 10ffffffff07", "a Timestamp is out of range"},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+        if (!strstr(read_hex(f, cases[i].type, cases[i].hex), cases[i].part))
+            fail_msg("%s: %s", cases[i].hex, read_hex(f, cases[i].type, cases[i].hex));
+}
+
+TEST(the_message_indexes_choose_the_type_unless_the_settings_do)
+{
+    struct fixture *f = *state;
+
+    assert_non_null(strstr(read_hex(f, "", "0000000007 00 1805"), "\"i32\":5"));
+    assert_non_null(strstr(read_hex(f, "", "0000000007 0202 0a0161"), "\"orderId\":\"a\""));
+    assert_non_null(strstr(read_hex(f, "", "0000000007 040200 0a0161"), "\"sku\":\"a\""));
+    assert_non_null(strstr(read_hex(f, "Item", "0000000007 0202 0a0161"), "\"sku\":\"a\""));
+    assert_non_null(strstr(read_hex(f, "", "0000000007 0212"), "no message at the value's"));
+    assert_non_null(strstr(read_hex(f, "", "0000000007 08"), "no message indexes follow"));
+    assert_non_null(strstr(read_hex(f, "", "0a0161"), "(shop.Numbers, shop.Order)"));
+}
+
+TEST(the_depth_has_a_limit)
+{
+    struct fixture *f = *state;
+    LOCAL_STRBUF bytes = {0};
+
+    for (int depth = 2; depth <= 100; depth++) {
+        LOCAL_STRBUF inner = bytes;
+
+        bytes = (struct strbuf){0};
+        add_field(&bytes, 3, strbuf_text(&inner), inner.len);
+        assert_int_equal(strstr(read_bytes(f, "Item", &bytes), "nested too deeply") != NULL,
+                         depth == 100);
+    }
+}
+
+/* Confluent's registry gives neither the kind of a named type, nor its package, nor names for JSON,
+ * and none of Google's files. */
+TEST(what_a_registry_leaves_out_of_a_descriptor_is_derived)
+{
+    static const struct {
+        const char *name, *type;
+    } fields[] = {{"order_state", "State"},
+                  {"paid_at", "google.protobuf.Timestamp"},
+                  {"lost", "other.Missing"}};
+    struct fixture *f = *state;
+    LOCAL_STRBUF message = {0}, file = {0}, set = {0};
+
+    add_field(&message, 1, "O", 1);
+    for (char i = 0; i < 3; i++) {
+        LOCAL_STRBUF field = {0};
+
+        add_field(&field, 1, fields[+i].name, strlen(fields[+i].name));
+        strbuf_add(&field, (char[]){0x18, (char)(i + 1)}, 2);
+        add_field(&field, 6, fields[+i].type, strlen(fields[+i].type));
+        add_field(&message, 2, field.data, field.len);
+    }
+    add_field(&file, 2, "a.b", 3);
+    add_field(&file, 4, message.data, message.len);
+    add_field(&file, 5, "\x0a\x05State\x12\x05\x0a\x03NEW", 14);
+    add_field(&file, 12, "proto3", 6);
+    add_field(&set, 1, file.data, file.len);
+    order_schema_release(&f->schema);
+    assert_int_equal(order_schema_from_descriptors(&f->schema, &set, "", NULL), 0);
+    assert_string_equal(read_hex(f, "", "12020801"),
+                        "{\"orderState\":\"NEW\",\"paidAt\":\"1970-01-01T00:00:01Z\"}");
+    assert_string_equal(read_hex(f, "", "1a00"),
+                        "the Protobuf schema lacks the type other.Missing");
+}
+
+/* Each element has two bytes, and the long name of its field makes 1,000 of them. */
+TEST(a_value_cannot_grow_without_a_limit)
+{
+    struct fixture *f = *state;
+    LOCAL_STRBUF name = {0}, field = {0}, message = {0}, file = {0}, set = {0}, bytes = {0};
+
+    strbuf_addf(&name, "%01000d", 0);
+    add_field(&field, 1, name.data, name.len);
+    add_hex(&field, "1801 2003 32014f"); /* number 1, repeated, of the type O */
+    add_field(&message, 1, "O", 1);
+    add_field(&message, 2, field.data, field.len);
+    add_field(&file, 4, message.data, message.len);
+    add_field(&set, 1, file.data, file.len);
+    order_schema_release(&f->schema);
+    assert_int_equal(order_schema_from_descriptors(&f->schema, &set, "", NULL), 0);
+    for (int i = 0; i < 2000; i++)
+        add_hex(&bytes, "0a00");
+    assert_non_null(strstr(read_bytes(f, "", &bytes), "its JSON would be too long"));
+}
