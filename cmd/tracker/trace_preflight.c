@@ -10,6 +10,7 @@
 #include "record/dialect.h"
 
 #define SAMPLE_MAX     100 /* the newest records of one partition */
+#define REACH_TURN_MS  2000
 #define READ_TURN_MS   100
 #define SCHEMA_WAIT_MS 10000
 #define NAME_SIZE      300
@@ -150,17 +151,18 @@ static void check_topic(struct preflight *p, const struct trace_topic *t)
 
 /* ---- Groups ---- */
 
-static enum cluster_answer ask_group(struct preflight *p, const char *name)
+static struct cluster_group ask_group(struct preflight *p, const char *name)
 {
     struct cluster_group group = {.name = name};
 
     p->cluster.read_commits(p->cluster.self, &p->arena, &group, 1, p->timeout_ms);
-    return group.commits_answer;
+    return group;
 }
 
 static void check_group(struct preflight *p, const char *name)
 {
-    enum cluster_answer answer = ask_group(p, name);
+    struct cluster_group group = ask_group(p, name);
+    enum cluster_answer answer = group.commits_answer;
     char what[NAME_SIZE];
 
     snprintf(what, sizeof(what), "group %s", name);
@@ -169,6 +171,9 @@ static void check_group(struct preflight *p, const char *name)
                       "no DESCRIBE permission for this user; grant it with kafka-acls --add "
                       "--operation Describe --group %s",
                       name);
+    else if (answer == CLUSTER_OK && group.commit_count == 0)
+        preflight_say(p->report, PREFLIGHT_NOTE, "group.describe", what,
+                      "has no commits; it is new, has expired, or has another name");
     else if (answer == CLUSTER_OK)
         preflight_say(p->report, PREFLIGHT_OK, "group.describe", what, "its commits can be read");
     else if (answer == CLUSTER_MISSING)
@@ -193,7 +198,7 @@ static bool is_service(const struct preflight *p, const struct cluster_group *g)
 static void check_listed_groups(struct preflight *p)
 {
     const struct cluster *c = &p->cluster;
-    bool may_be_hidden = ask_group(p, ANY_GROUP) == CLUSTER_DENIED;
+    bool may_be_hidden = ask_group(p, ANY_GROUP).commits_answer == CLUSTER_DENIED;
     struct cluster_group *groups;
     size_t count, services = 0;
     enum preflight_state state;
@@ -241,6 +246,17 @@ static void check_cluster(struct preflight *p)
                       "stopped before all was checked");
 }
 
+/* Does not wait for a Kafka that is known to be unavailable: the reason is the finding. */
+static int reach(struct kafka_observer *observer, int timeout_ms, struct err *why)
+{
+    int64_t deadline = clock_now_ms() + timeout_ms;
+
+    while (kafka_observer_reach(observer, REACH_TURN_MS, why) < 0)
+        if (kafka_observer_is_down(observer) || clock_now_ms() >= deadline || stop_count() > 0)
+            return -1;
+    return 0;
+}
+
 int trace_preflight_run(const struct config *cfg, const struct log *log,
                         struct preflight_report *report, struct err *e)
 {
@@ -253,7 +269,7 @@ int trace_preflight_run(const struct config *cfg, const struct log *log,
     if (!observer)
         return -1;
     p.cluster = kafka_observer_port(observer);
-    if (kafka_observer_reach(observer, p.timeout_ms, &why) < 0) {
+    if (reach(observer, p.timeout_ms, &why) < 0) {
         preflight_say(report, PREFLIGHT_WRONG, "connection", "Kafka", "%s", why.text);
     } else {
         id = kafka_observer_cluster_id(observer);

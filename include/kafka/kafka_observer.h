@@ -24,6 +24,9 @@ struct cluster kafka_observer_port(struct kafka_observer *o);
  * when a stop is requested (base/stop.h). No question may be in progress. */
 int kafka_observer_reach(struct kafka_observer *o, int64_t timeout_ms, struct err *e);
 
+/* True if the brokers are known to be unavailable, as opposed to slow. */
+bool kafka_observer_is_down(const struct kafka_observer *o);
+
 /* Returns the cluster's id, or "" if it has none. Call it after kafka_observer_reach. */
 const char *kafka_observer_cluster_id(const struct kafka_observer *o);
 

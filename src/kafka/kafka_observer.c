@@ -88,6 +88,11 @@ int kafka_observer_reach(struct kafka_observer *o, int64_t timeout_ms, struct er
     return 0;
 }
 
+bool kafka_observer_is_down(const struct kafka_observer *o)
+{
+    return o->reader.client.is_down;
+}
+
 const char *kafka_observer_cluster_id(const struct kafka_observer *o)
 {
     return o->cluster_id;
