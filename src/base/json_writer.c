@@ -1,6 +1,7 @@
 #include "base/json_writer.h"
 
 #include <ctype.h>
+#include <endian.h>
 #include <math.h>
 #include <string.h>
 
@@ -95,8 +96,8 @@ static const struct escaped escaped[256] = {
 };
 /* clang-format on */
 
-#define ESCAPED_MAX  6
-#define ESCAPE_PIECE 256
+#define ESCAPED_MAX 6
+#define CHUNK       ((size_t)32)
 
 /* Copies the whole struct, and the next character overwrites the surplus: orders have a quote every
  * few bytes, and a branch for it would often be mispredicted. */
@@ -108,28 +109,57 @@ static char *put_char(char *p, char c)
     return p + e->length;
 }
 
-/* Works in pieces, so that the room for the worst case stays small. */
+typedef unsigned char sixteen __attribute__((vector_size(16)));
+
+/* Returns a bit for each of sixteen bytes, which is set if the byte needs an escape. */
+static uint32_t mark_escapes(const char *text)
+{
+    const uint64_t high_bits = UINT64_C(0x8080808080808080);
+    const uint64_t gather = UINT64_C(0x0002040810204081); /* moves them into the highest byte */
+    uint64_t halves[2];
+    sixteen c;
+
+    memcpy(&c, text, sizeof(c));
+    c = (sixteen)((c < 0x20) | (c == '"') | (c == '\\') | (c == 0x7f));
+    memcpy(halves, &c, sizeof(c));
+    return (uint32_t)((le64toh(halves[0]) & high_bits) * gather >> 56 |
+                      (le64toh(halves[1]) & high_bits) * gather >> 56 << 8);
+}
+
+/* Writes CHUNK bytes of a text that has at least twice as many. As in put_char, it copies too much
+ * after each escape, because a copy of a fixed size takes two instructions. */
+static char *put_chunk(char *p, const char *text)
+{
+    uint32_t marks = mark_escapes(text) | mark_escapes(text + 16) << 16;
+    size_t from = 0;
+
+    for (; marks; marks &= marks - 1) {
+        size_t at = (size_t)__builtin_ctz(marks);
+
+        memcpy(p, text + from, CHUNK);
+        p = put_char(p + at - from, text[at]);
+        from = at + 1;
+    }
+    memcpy(p, text + from, CHUNK);
+    return p + CHUNK - from;
+}
+
+/* Works in chunks, so that the room for the worst case stays small. */
 static void add_quoted(struct strbuf *out, const char *text, size_t len)
 {
-    size_t i = 0;
+    char *p;
 
     put_one(out, '"');
-    do {
-        size_t end = len - i < ESCAPE_PIECE ? len : i + ESCAPE_PIECE;
-        char *p = room(out, (end - i) * ESCAPED_MAX + sizeof(*escaped));
-
-        for (; end - i >= 4; i += 4) {
-            p = put_char(p, text[i]);
-            p = put_char(p, text[i + 1]);
-            p = put_char(p, text[i + 2]);
-            p = put_char(p, text[i + 3]);
-        }
-        for (; i < end; i++)
-            p = put_char(p, text[i]);
-        if (i == len)
-            *p++ = '"';
+    for (; len >= 2 * CHUNK; text += CHUNK, len -= CHUNK) {
+        p = put_chunk(room(out, CHUNK * ESCAPED_MAX + CHUNK), text);
         set_end(out, p);
-    } while (i < len);
+    }
+    p = room(out, len * ESCAPED_MAX + sizeof(*escaped));
+#pragma GCC unroll 4
+    for (size_t i = 0; i < len; i++)
+        p = put_char(p, text[i]);
+    *p++ = '"';
+    set_end(out, p);
 }
 
 void json_string_n(struct json_writer *w, const char *key, const char *text, size_t len)
