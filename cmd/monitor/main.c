@@ -14,6 +14,7 @@
 
 #include "base/clock.h"
 #include "base/disk.h"
+#include "base/duration.h"
 #include "base/err.h"
 #include "base/standard.h"
 #include "base/stop.h"
@@ -23,6 +24,7 @@
 #include "monitor/read/merge.h"
 #include "monitor/read/order_search.h"
 #include "monitor/report/openmetrics.h"
+#include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "monitor/report/services_report.h"
 #include "monitor/screen/term.h"
@@ -30,6 +32,7 @@
 #include "options.h"
 
 #define MINUTE_MS 60000
+#define QUICK_MS  1000 /* for so long --check and --no-history search for old refusals */
 
 /* ---- what the terminal can show ---- */
 
@@ -81,9 +84,10 @@ static void add_report(const struct monitor *m, const struct options *o, struct 
                        o->json, out);
     else if (o->services)
         services_report(services_last(m->trackers.services), m->figures.now_ms, o->json, out);
+    else if (o->by_cause)
+        refused_list_causes(m->figures.inbox, clock_utc_offset, o->json, out);
     else if (o->refused)
-        services_report_refusals(m->trackers.services, m->trackers.order_table, 0, clock_utc_offset,
-                                 o->json, out);
+        refused_list(m->figures.inbox, 0, clock_utc_offset, o->json, out);
     else if (o->json)
         report_json(&m->figures, out);
     else if (o->size)
@@ -248,13 +252,72 @@ static void prepare_searches(struct monitor *m)
     m->indexing.indexer = (struct indexer){.folder = &m->index_folder, .trackers = &m->trackers};
 }
 
+/* ---- the inbox ---- */
+
+/* The commands that the inbox offers must find the same settings and journals as this monitor. */
+static void name_options(struct inbox *box, const struct config *cfg, const struct options *o)
+{
+    for (int i = 0; i < o->source_count; i++)
+        if (o->events.count || strcmp(o->sources[i].events, cfg->monitor.events_file) != 0)
+            inbox_add_option(box, "--events", o->sources[i].events);
+}
+
+static void prepare_inbox(struct monitor *m)
+{
+    const struct options *o = m->options;
+    const char *limit = "";
+    struct inbox *box = trackers_inbox(&m->trackers);
+    bool is_asked_for = o->refused || o->dismiss || o->reopen;
+
+    if (*limit)
+        duration_read(limit, strlen(limit), &m->settings.refused_warn_ms);
+    name_options(box, m->cfg, o);
+    if (!is_asked_for)
+        inbox_limit(box, m->cfg->monitor.max_orders);
+    inbox_reader_begin(&m->inbox_reader, &m->trackers);
+    if (!is_asked_for && (o->no_history || (o->check && !*limit)))
+        m->inbox_reader.limit_ms = QUICK_MS;
+    if (m->trackers.is_trace || !(o->order || o->orders || o->overdue)) {
+        m->trackers.when_idle.turn = inbox_reader_turn;
+        m->trackers.when_idle.self = &m->inbox_reader;
+    }
+}
+
+/* --refused --by-cause, --dismiss and --reopen. Only a trace needs all lines for these. */
+static int run_inbox(struct monitor *m, const struct options *o, struct err *e)
+{
+    struct inbox_reader *reader = &m->inbox_reader;
+    LOCAL_STRBUF out = {0};
+    int status;
+
+    if (m->trackers.is_trace)
+        read_all(m);
+    while (stop_count() == 0 && inbox_reader_turn(reader))
+        ;
+    if (stop_count() > 0)
+        return stop_early_status();
+    monitor_take(m);
+    if (m->trackers.is_trace && !m->figures.services)
+        return report_no_trace(&m->figures, e);
+    *e = reader->error.kind != ERR_NONE ? reader->error : reader->dismissals_error;
+    if (e->kind != ERR_NONE)
+        return -1;
+    fputs(strbuf_text(&reader->problems), stderr);
+    if (!o->refused)
+        return dismiss_run(m, e);
+    add_report(m, o, &out);
+    status = standard_print(&out, e);
+    return status == 0 ? reader->problems.len > 0 : status;
+}
+
 static int run_monitor(const struct config *cfg, const struct options *o, struct err *e)
 {
     const struct clock *clock = choose_clock();
-    bool is_report = o->merge || o->order || o->once || o->json || o->check || o->metrics ||
-                     o->orders || o->overdue || o->refused || o->services;
+    bool is_report = o->dismiss || o->reopen || o->merge || o->order || o->once || o->json ||
+                     o->check || o->metrics || o->orders || o->overdue || o->refused || o->services;
     bool is_trace = trackers_find_trace(o->sources, o->source_count) ||
                     (config_is_trace(cfg) && !o->events.count);
+    bool is_inbox = o->dismiss || o->reopen || (o->by_cause && !is_trace);
     bool is_search = o->order || (o->refused && !is_trace);
     bool shows_no_totals = o->order || (o->check && !*cfg->order.overdue_after);
     struct monitor m = {
@@ -300,6 +363,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     if (m.trackers.order_table)
         order_table_use_services(m.trackers.order_table, m.trackers.services);
     trackers_open(&m.trackers);
+    prepare_inbox(&m);
     if (m.trackers.left_out && !o->merge && !o->order)
         fprintf(stderr, "monitor: %d journals beyond the first %d are left out\n",
                 m.trackers.left_out, ACTIVITY_PARTS);
@@ -307,13 +371,18 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     ui_init(&m.ui);
     status = o->merge    ? merge_run(&m.trackers, e)
              : o->index  ? indexing_run(&m.index_folder, &m.trackers, e)
+             : is_inbox  ? run_inbox(&m, o, e)
              : is_search ? run_search(&m, o, e)
              : is_report ? run_reports(&m, o, e)
              : o->listen ? serve_run(&m, &o->endpoint, e)
                          : run_live(&m, o, e);
-    if (o->order || o->orders || o->overdue || o->services || (o->refused && is_trace))
+    if (o->refused && !is_inbox && m.inbox_reader.dismissals_error.kind != ERR_NONE)
+        fprintf(stderr, "monitor: %s\n", m.inbox_reader.dismissals_error.text);
+    if ((o->order && !is_inbox) || o->orders || o->overdue || o->services ||
+        (o->refused && is_trace))
         report_waiting(&m);
     order_search_release(&m.search);
+    inbox_reader_release(&m.inbox_reader);
     indexer_release(&m.indexing.indexer);
     index_folder_release(&m.index_folder);
     ui_release(&m.ui);

@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "indexing.h"
+#include "monitor/read/inbox_reader.h"
 #include "monitor/read/order_search.h"
 #include "monitor/screen/panel.h"
 #include "options.h"
@@ -16,6 +17,7 @@ struct monitor {
     struct journal_guide guide;
     struct indexing indexing;  /* only --listen does it */
     struct activity *activity; /* what is shown: the result of trackers_activity */
+    struct inbox_reader inbox_reader;
     struct figures figures;
     struct figures at_stop;
     struct figures_settings settings;
@@ -40,6 +42,9 @@ void monitor_screen_text(const struct monitor *m, int width, int height, struct 
 
 /* Shows the screen, after term_open, until the user quits or a signal comes. Returns the status. */
 int live_run(struct monitor *m);
+
+/* --dismiss and --reopen, after monitor_take with the whole inbox. Returns 0, or -1 with `e`. */
+int dismiss_run(struct monitor *m, struct err *e);
 
 /* --listen: answers HTTP requests (monitor/web/routes.h) until a signal comes, which is the normal
  * way to stop a server. Returns 0, or -1 with `e`. */

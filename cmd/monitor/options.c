@@ -52,6 +52,19 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
                  "print the refused orders, which of them were processed in the end, and the "
                  "unconfirmed ones; with --json one object for each refusal"),
         arg_flag(
+            0, "by-cause", &o->by_cause,
+            "with --refused: the causes of the open refusals, each with the commands that deal "
+            "with it"),
+        arg_flag(0, "dismiss", &o->dismiss,
+                 "close the refusals of --cause or --order, which nobody will repair; this is "
+                 "written to JOURNAL.dismissed"),
+        arg_flag(0, "reopen", &o->reopen, "take the dismissal of --cause or --order back"),
+        arg_text(0, "cause", "TEXT", &o->cause,
+                 "with --dismiss or --reopen: the refusals whose cause or error contains TEXT"),
+        arg_text(0, "service", "NAME", &o->service,
+                 "with --dismiss or --reopen: only those of this consumer group"),
+        arg_text(0, "note", "TEXT", &o->note, "with --dismiss or --reopen: the reason, for others"),
+        arg_flag(
             0, "services", &o->services,
             "print the services of a trace, and what waits for each; with --json as one object"),
         arg_text(0, "order", "ID", &o->order,
@@ -117,6 +130,23 @@ static int check_files(const struct arg_list *files, const char *option, struct 
     return 0;
 }
 
+static int check_dismissal(const struct options *o, struct err *e)
+{
+    const char *action = o->dismiss ? "--dismiss" : "--reopen";
+
+    if (!o->dismiss && !o->reopen)
+        return o->cause || o->service || o->note
+                   ? err_set(e, ERR_USAGE,
+                             "--cause, --service and --note need --dismiss or --reopen")
+                   : 0;
+    if ((o->dismiss && o->reopen) || o->once || o->json || o->check || o->metrics || o->merge ||
+        o->orders || o->overdue || o->refused || o->services || o->listen || o->index)
+        return err_set(e, ERR_USAGE, "%s changes the inbox: run the other option after it", action);
+    if ((!o->cause && !o->order) || (o->cause && !*o->cause) || (o->order && !*o->order))
+        return err_set(e, ERR_USAGE, "%s needs --cause TEXT or --order ID", action);
+    return 0;
+}
+
 static int check_options(struct options *o, struct err *e)
 {
     bool has_form =
@@ -132,6 +162,8 @@ static int check_options(struct options *o, struct err *e)
         (has_form || o->once || o->json || o->check || o->metrics || o->merge || o->listen))
         return err_set(e, ERR_USAGE,
                        "--index only writes the index: run the other option after it");
+    if (o->by_cause && !o->refused)
+        return err_set(e, ERR_USAGE, "--by-cause needs --refused");
     if (o->output && !o->metrics)
         return err_set(e, ERR_USAGE, "--output needs --metrics");
     if (o->fail_on && !o->check)
@@ -274,7 +306,7 @@ enum args_result options_read(struct options *o, int argc, char **argv, struct c
 
     if (result != ARGS_RUN)
         return result;
-    if (check_options(o, e) < 0 || choose_sources(o, cfg, e) < 0)
+    if (check_dismissal(o, e) < 0 || check_options(o, e) < 0 || choose_sources(o, cfg, e) < 0)
         return ARGS_FAILED;
     return ARGS_RUN;
 }

@@ -24,6 +24,12 @@ struct options {
     bool orders;
     bool overdue;
     bool refused;
+    bool by_cause;
+    bool dismiss;
+    bool reopen;
+    const char *cause;
+    const char *service;
+    const char *note;
     bool services;
     const char *order;
     const char *size;

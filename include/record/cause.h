@@ -1,11 +1,13 @@
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* The cause of a refusal: a text that is the same for failures which differ only in ids and
  * numbers. Alarms, screen, page and redrive group refusals by it. All functions here are pure. */
 
-#define CAUSE_SIZE 256
+#define CAUSE_SIZE         256
+#define CAUSE_WORDING_SIZE 512
 
 /* Makes the cause from the class of the exception and the error, which may both be NULL:
  *
@@ -13,6 +15,24 @@
  *
  * Each word with a digit or an @ becomes #. The result is printable, and never empty. */
 void cause_make(char out[CAUSE_SIZE], const char *exception, const char *error);
+
+/* Makes the wording of one failure: its cause, but with all words as they are. */
+void cause_word(char out[CAUSE_WORDING_SIZE], const char *exception, const char *error);
+
+/* Reduces a wording to what it shares with another one of the same cause. Words that differ become
+ * #, and so does each e-mail address. Given all wordings of a cause, this leaves a text for people:
+ *
+ *     unknown product LAMP-9 in order #
+ *
+ * It is shorter than CAUSE_SIZE, and cause_contains finds it in each of them. */
+void cause_share(char shared[CAUSE_WORDING_SIZE], const char *wording);
+
+/* True if the wording or the error, which may be NULL, contains the text. In the wording, a # of the
+ * text also stands for a word with a digit or an @.
+ *
+ * WARNING: a redrive stores such texts in its progress. If a later version finds a text in more dead
+ * letters, it takes them for sent. */
+bool cause_contains(const char *wording, const char *error, const char *text);
 
 /* Returns the part of an error that people want to read, and its length: the first line, without
  * what a framework has put in front. `error` may be NULL. */

@@ -21,9 +21,11 @@ struct journal_line {
     int64_t elsewhere;          /* how many before those another tracker has processed */
     int64_t kafka_timestamp_ms; /* the timestamp of the Kafka record; -1 if it has none */
     int64_t first_timestamp_ms; /* of a redriven record: the timestamp of the first one; else -1 */
-    int64_t message_size;       /* in bytes; -1 for a null value, or if unknown */
-    bool has_null_value;        /* the record deletes its order */
-    bool is_failed;             /* not processed */
+    int64_t first_partition;    /* likewise; lines of version 0.3.0 and older lack these two */
+    int64_t first_offset;
+    int64_t message_size; /* in bytes; -1 for a null value, or if unknown */
+    bool has_null_value;  /* the record deletes its order */
+    bool is_failed;       /* not processed */
     bool is_deserialized;
     bool is_replay;    /* the record was reprocessed after a rewind */
     bool is_recreated; /* JOURNAL_REPLAY: the topic was recreated, its offsets start again */
@@ -37,6 +39,7 @@ struct journal_line {
     int64_t latency_ms; /* from the order's timestamp to the line; negative if clocks disagree */
     struct scan_value error;
     struct scan_value reason;
+    struct scan_value dead_letter;   /* the member `dlq` */
     struct scan_value assumed;       /* with is_assumed: why */
     struct scan_value processor;     /* its kind; JSON_NONE: simulated, or none had the record */
     struct scan_value watched_group; /* with is_watched: its name; not before 0.4.0 */

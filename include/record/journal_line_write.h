@@ -16,6 +16,8 @@ struct record_line {
     const struct order_facts *order;
     const char *error;          /* NULL if none */
     int64_t first_timestamp_ms; /* of a redriven record: that of the first one; else 0 */
+    int32_t first_partition;    /* with it: the place of the first one */
+    int64_t first_offset;
     enum record_outcome outcome;
     enum record_reason reason;
     int attempts;
@@ -66,6 +68,8 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_ERROR, "error") \
     ROW(JOURNAL_KEY_KAFKA_TIMESTAMP, "kafka_timestamp_ms") \
     ROW(JOURNAL_KEY_FIRST_TIMESTAMP, "first_timestamp_ms") \
+    ROW(JOURNAL_KEY_FIRST_PARTITION, "first_partition") \
+    ROW(JOURNAL_KEY_FIRST_OFFSET, "first_offset") \
     ROW(JOURNAL_KEY_KEY, "kafka_key") \
     ROW(JOURNAL_KEY_KEY_ENCODING, "kafka_key_encoding") \
     ROW(JOURNAL_KEY_VALUE_HASH, "value_hash") \

@@ -24,6 +24,8 @@ struct record_id {
     size_t place_len;           /* of the first three parts: all of a short id */
     bool is_redriven;           /* it does not begin with the place of this record */
     int64_t first_timestamp_ms; /* of a redriven record the first time, also if short; else 0 */
+    int32_t first_partition;    /* with it: the first place */
+    int64_t first_offset;
 };
 
 /* The header in which dead letters and redriven records carry the id of the first time. */

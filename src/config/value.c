@@ -151,6 +151,16 @@ int value_check_text(const char *text, int64_t min, int64_t max, struct err *e)
     return 0;
 }
 
+int value_check_duration(const char *text, struct err *e)
+{
+    int64_t ms;
+
+    if (!*text || duration_read(text, strlen(text), &ms) == 0)
+        return 0;
+    return err_set(e, ERR_USAGE, "%s is not a duration, as in 90m, 4h, 1d12h",
+                   value_quote(text).text);
+}
+
 int value_check_topic(const char *text, struct err *e)
 {
     size_t len = strlen(text);

@@ -6,6 +6,7 @@
 
 #include "base/utf8.h"
 #include "record/log_event.h"
+#include "record/record_id.h"
 
 #define RESEND_FIRST_MS 500
 #define RESEND_MAX_MS   10000
@@ -49,9 +50,14 @@ void give_up_send(struct lane *lane, struct slot *slot, struct lane_env *env)
     struct message out;
     struct arena arena = {0};
     struct sink_report report;
+    struct record_id id;
 
     /* A simulation has not read them. */
     env->source->read_headers(env->source->self, &original, &arena);
+    id = record_id_of(&original); /* by these, the monitor knows a record that has failed again */
+    slot->line.first_timestamp_ms = id.first_timestamp_ms;
+    slot->line.first_partition = id.first_partition;
+    slot->line.first_offset = id.first_offset;
     slot->letter.group = env->policy->group;
     slot->letter.error = slot->error;
     slot->letter.reason = slot->line.reason;

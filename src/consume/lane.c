@@ -165,6 +165,8 @@ static enum record_reason decode(struct slot *slot, struct lane_env *env, struct
         slot->id = arena_alloc(&slot->arena, sizeof(*slot->id));
         *slot->id = record_id_of(m);
         slot->line.first_timestamp_ms = slot->id->first_timestamp_ms;
+        slot->line.first_partition = slot->id->first_partition;
+        slot->line.first_offset = slot->id->first_offset;
     }
     if (m->value && m->value_len > policy->max_message_bytes) {
         slot->order = (struct order_facts){.kind = policy->format.kind, .time_ms = -1};

@@ -1,6 +1,8 @@
 #include "record/cause.h"
 
+#include <ctype.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <string.h>
 
 #include "base/strbuf.h"
@@ -82,23 +84,18 @@ static bool is_variable(const char *word, size_t len)
     return false;
 }
 
-static void add_words(struct strbuf *out, const char *text, size_t len)
+/* Returns the length of the word with which the text begins, or 1 for a sign between words. */
+static size_t word_len(const char *text, size_t len)
 {
-    for (size_t at = 0; at < len && out->len < CAUSE_SIZE;) {
-        size_t word = strcspn(text + at, BETWEEN_WORDS);
+    size_t word = strcspn(text, BETWEEN_WORDS);
 
-        word = word < len - at ? word : len - at;
-        while (word > 0 && strchr(AFTER_WORDS, text[at + word - 1]))
-            word--;
-        if (is_variable(text + at, word))
-            strbuf_addc(out, '#');
-        else
-            printable_add(out, text + at, word ? word : 1, CAUSE_SIZE);
-        at += word ? word : 1;
-    }
+    word = word < len ? word : len;
+    while (word > 0 && strchr(AFTER_WORDS, text[word - 1]))
+        word--;
+    return word ? word : 1;
 }
 
-void cause_make(char out[CAUSE_SIZE], const char *exception, const char *error)
+static void make(char *out, size_t size, const char *exception, const char *error, bool hides)
 {
     const char *name = short_class(exception);
     LOCAL_STRBUF text = {0};
@@ -112,6 +109,70 @@ void cause_make(char out[CAUSE_SIZE], const char *exception, const char *error)
     }
     printable_add(&text, name, strlen(name), CAUSE_SIZE / 2);
     strbuf_adds(&text, *name && len > 0 ? ": " : "");
-    add_words(&text, message, len);
-    utf8_copy(out, CAUSE_SIZE, text.len > 0 ? text.data : "no error text");
+    for (size_t at = 0, word; at < len && text.len < size; at += word) {
+        word = word_len(message + at, len - at);
+        if (hides && is_variable(message + at, word))
+            strbuf_addc(&text, '#');
+        else
+            printable_add(&text, message + at, word, size);
+    }
+    utf8_copy(out, size, text.len > 0 ? text.data : "no error text");
+}
+
+void cause_make(char out[CAUSE_SIZE], const char *exception, const char *error)
+{
+    make(out, CAUSE_SIZE, exception, error, true);
+}
+
+void cause_word(char out[CAUSE_WORDING_SIZE], const char *exception, const char *error)
+{
+    make(out, CAUSE_WORDING_SIZE, exception, error, false);
+}
+
+/* The result is never longer than `shared` was, so it is written in place. */
+void cause_share(char shared[CAUSE_WORDING_SIZE], const char *wording)
+{
+    const char *own = shared;
+    size_t len = 0;
+
+    for (size_t a, b; *own && *wording; own += a, wording += b) {
+        a = word_len(own, SIZE_MAX);
+        b = word_len(wording, SIZE_MAX);
+        if (a == b && memcmp(own, wording, a) == 0 && !memchr(own, '@', a)) {
+            if (len > 0 && len + a >= CAUSE_SIZE)
+                break;
+            memmove(shared + len, own, a);
+            len += a;
+        } else if ((*own == '#' || is_variable(own, a)) &&
+                   (*wording == '#' || is_variable(wording, b))) {
+            shared[len++] = '#';
+        } else {
+            break; /* causes are cut, so their wordings may differ further on */
+        }
+    }
+    shared[len < CAUSE_SIZE ? len : CAUSE_SIZE - 1] = '\0';
+    utf8_trim(shared);
+}
+
+static bool begins_with(const char *wording, const char *text)
+{
+    for (; *text && *wording; text++) {
+        size_t word = *text == '#' ? word_len(wording, SIZE_MAX) : 0;
+
+        if (is_variable(wording, word) && (*wording != '#' || !isalnum((unsigned char)text[1])))
+            wording += word;
+        else if (*text != *wording++)
+            return false;
+    }
+    return *text == '\0';
+}
+
+bool cause_contains(const char *wording, const char *error, const char *text)
+{
+    if (strstr(wording, text) || (error && strstr(error, text)))
+        return true;
+    for (; *wording && strchr(text, '#'); wording++)
+        if (begins_with(wording, text))
+            return true;
+    return false;
 }

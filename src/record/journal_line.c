@@ -165,6 +165,8 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     line->topic = found[JOURNAL_KEY_TOPIC];
     line->kafka_timestamp_ms = int_or(&found[JOURNAL_KEY_KAFKA_TIMESTAMP], -1);
     line->first_timestamp_ms = int_or(&found[JOURNAL_KEY_FIRST_TIMESTAMP], -1);
+    line->first_partition = int_or(&found[JOURNAL_KEY_FIRST_PARTITION], -1);
+    line->first_offset = int_or(&found[JOURNAL_KEY_FIRST_OFFSET], -1);
     line->message_size = int_or(&found[JOURNAL_KEY_SIZE], -1);
     line->has_null_value = found[JOURNAL_KEY_SIZE].kind == JSON_NULL;
     line->processor = scan_find(processor, "kind");
@@ -181,6 +183,7 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
         line->latency_ms = 0;
     line->error = found[JOURNAL_KEY_ERROR];
     line->reason = found[JOURNAL_KEY_REASON];
+    line->dead_letter = found[JOURNAL_KEY_DLQ];
     line->key = found[JOURNAL_KEY_KEY];
     line->is_key_base64 = found[JOURNAL_KEY_KEY_ENCODING].kind == JSON_STRING;
     line->order_id = found[JOURNAL_KEY_ORDER_ID];

@@ -78,8 +78,11 @@ static void write_received(struct json_writer *w, const struct record_line *r)
     if (r->error)
         json_text(w, KEY(ERROR), r->error);
     json_known(w, KEY(KAFKA_TIMESTAMP), r->message.timestamp_ms);
-    if (r->first_timestamp_ms > 0)
+    if (r->first_timestamp_ms > 0) {
         json_int(w, KEY(FIRST_TIMESTAMP), r->first_timestamp_ms);
+        json_int(w, KEY(FIRST_PARTITION), r->first_partition);
+        json_int(w, KEY(FIRST_OFFSET), r->first_offset);
+    }
     if (r->message.key)
         json_bytes(w, KEY(KEY), KEY(KEY_ENCODING), r->message.key, r->message.key_len);
     else

@@ -54,8 +54,11 @@ struct record_id record_id_of(const struct message *m)
 {
     struct record_id id;
     bool has_first = find_first(&id, m);
+    const char *partition = has_first ? strchr(id.text, '/') + 1 : NULL;
 
     id.first_timestamp_ms = has_first ? strtoll(id.text + place_len(id.text) + 1, NULL, 10) : 0;
+    id.first_partition = partition ? (int32_t)strtol(partition, NULL, 10) : 0;
+    id.first_offset = partition ? strtoll(strchr(partition, '/') + 1, NULL, 10) : 0;
     id.is_redriven = has_first && !m->has_short_id;
     if (m->has_short_id)
         snprintf(id.text, sizeof(id.text), "%s/%" PRId32 "/%" PRId64, m->topic, m->partition,

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "monitor/orders/journey.h"
+#include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "monitor/report/services_report.h"
 #include "monitor/report/story_report.h"
@@ -270,8 +271,7 @@ const char *shop_services(bool as_json)
 
 const char *shop_refusals(bool as_json)
 {
-    shop_take();
-    services_report_refusals(shop.services, shop.orders, 0, utc, as_json, &shop.answer);
+    refused_list(shop_take()->inbox, 0, utc, as_json, &shop.answer);
     return strbuf_text(&shop.answer);
 }
 

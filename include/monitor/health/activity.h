@@ -12,8 +12,8 @@
 #include "monitor/health/partition.h"
 #include "monitor/health/spell.h"
 #include "monitor/health/time_counts.h"
+#include "monitor/orders/inbox.h"
 #include "monitor/orders/order_table.h"
-#include "monitor/orders/refused.h"
 #include "monitor/orders/services.h"
 #include "record/journal_line.h"
 #include "record/log_line.h"
@@ -29,7 +29,6 @@
 #define ACTIVITY_LATENCY_SECONDS 128
 #define ACTIVITY_LAST            100
 #define ACTIVITY_LARGE_GAP       1000 /* offsets */
-#define ACTIVITY_REFUSED         10000
 
 struct latency_second {
     int64_t second; /* since 1970 */
@@ -55,6 +54,7 @@ struct activity {
     struct order_table
         *order_table; /* of the orders of all trackers; borrowed. NULL: they are not followed */
     const struct services *services; /* of all traces, filled by the caller; may be NULL */
+    struct inbox *inbox;             /* a part borrows that of the whole */
     bool is_trace;                   /* it has had a line of a trace */
 
     struct ring events;
@@ -79,8 +79,7 @@ struct activity {
     uint64_t failed_by[RECORD_REASON_COUNT]; /* RECORD_REASON_NONE: the line has no reason */
     int64_t largest_skew_ms;                 /* between the clocks of producer and tracker */
     int64_t processed_ms;                    /* of the latest record that did not fail; 0: none */
-    struct spell refused;                    /* dead letters, */
-    struct refused *refused_orders;          /* and their orders, unless there are very many */
+    struct spell refused;                    /* dead letters */
     struct spell assumed;                    /* records whose success is only assumed */
     struct spell repeated;                   /* records that are processed again after a reset */
     struct spell late;                       /* orders done more than `late_ms` after they were */

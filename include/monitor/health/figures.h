@@ -41,10 +41,11 @@ struct figures_settings {
     double success_crit;
     int64_t latency_warn_ms;
     int64_t latency_crit_ms;
-    double dlq_crit;    /* percent of the orders */
-    int64_t silence_ms; /* no line for so long after a steady flow: WARN */
-    int64_t stale_ms;   /* neither event nor log line for so long: CRIT */
-    const char *topic;  /* as long as the files name none, like the next one */
+    int64_t refused_warn_ms; /* a refusal is open for so long: WARN; 0: never */
+    double dlq_crit;         /* percent of the orders */
+    int64_t silence_ms;      /* no line for so long after a steady flow: WARN */
+    int64_t stale_ms;        /* neither event nor log line for so long: CRIT */
+    const char *topic;       /* as long as the files name none, like the next one */
     const char *group;
     bool is_topic_set;            /* `topic` is the user's choice, and not the default */
     const char *contact;          /* who helps; NULL: nobody is named */
@@ -187,6 +188,7 @@ struct figures {
     struct order_report orders;              /* of the last 60 complete seconds */
     const struct order_summary *order_table; /* the last one; NULL: not followed, or this is_part */
     const struct service_summary *services;  /* NULL unless it is a trace: figures_take_services */
+    const struct inbox_summary *inbox;       /* of all trackers; health_take brings it up to date */
     int64_t order_count;
     double mean_items, top_share; /* items per order; share of the most frequent item */
     double skewed;                /* share of orders with a timestamp later than their line's */

@@ -25,7 +25,7 @@ struct known_copy {
     const struct known_topic *source_topic; /* by the settings; or NULL */
     int32_t named_partition;                /* -1 unless its headers name the whole place */
     int64_t named_offset;
-    const char *id, *status, *group, *service, *error, *cause;
+    const char *id, *status, *group, *service, *error, *cause, *wording;
 
     /* What copy_table_match has found. */
     bool is_foreign;                      /* it is about a topic without orders */

@@ -15,10 +15,13 @@
 #define RECORD_ORDER_BITS 44
 #define RECORD_KEY_BITS   10
 
+#define RECORD_STATUSES 64
+
 struct listed_record {
     int64_t offset;
     int64_t time_ms;            /* of the Kafka record */
     uint64_t value, order, key; /* hashes of the value, the order's id, and the key */
+    uint8_t status;             /* its number in the topic, below RECORD_STATUSES; 0: not known */
     bool is_forgotten;          /* then it has no hashes, and its time is an estimate */
 };
 

@@ -4,41 +4,47 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "monitor/orders/refusal.h"
 #include "record/journal_line.h"
 
-/* The orders that were refused, and what became of each later. Pure. */
+/* The refusals in the journals of trackers and watchers, and what became of each. Pure.
+ *
+ * A line belongs to a refusal if it is about the same record, also after a redrive, or about the
+ * same order and status. Only the lines of one consumer group belong together: a success of billing
+ * does not close a refusal of shipping. */
 
-/* One refused event of an order: its payment may be processed and its shipment refused. */
-struct refusal {
-    char *id; /* or, without one, the place of the record: "orders/0 @17" */
-    bool has_id;
-    char status[sizeof(((struct journal_order *)0)->status)];
-    char *group; /* the watched group that refused it; "" if the line names none */
-    bool is_watched;
-    char why[200];
-    char *order; /* order_full of the line; NULL: not kept, or none */
-    int64_t refused_ms;
-    int64_t processed_ms; /* 0: never */
-};
+#define REFUSED_JOURNALS 64
 
 struct refused;
 
-struct refused *refused_new(int64_t since_ms);
+struct refused *refused_new(void);
 void refused_free(struct refused *r);
 
-/* Takes a journal line. Only a line of the same group ends a refusal. The lines of several journals
- * come in no order: give all of them twice. */
-void refused_add(struct refused *r, const struct journal_line *line);
+/* From now on, older lines are left out. */
+void refused_begin_at(struct refused *r, int64_t since_ms);
 
-/* From now on, the list for programs has the orders as they came. */
+/* From now on, only the newest `max` refusals are kept. The closed ones go first. */
+void refused_limit(struct refused *r, size_t max);
+
+/* From now on, a refusal has the order as it came. */
 void refused_keep_orders(struct refused *r);
 
-/* How many orders were refused, and how many still are. An order may have several events. */
-int64_t refused_orders(const struct refused *r, int64_t *still);
+/* Names the consumer group of a journal; "" if it is not known. */
+void refused_name_group(struct refused *r, int journal, const char *group);
 
-/* Returns all refusals, the latest first. They are valid until the next line is added. */
-const struct refusal *const *refused_latest_first(const struct refused *r, size_t *count);
+/* Takes a line of the journal with this number. A line may come twice. A success counts only if its
+ * refusal has come before, so give lines that are in no order twice. */
+void refused_add(struct refused *r, const struct journal_line *line, int journal);
 
-/* Was the event processed after its refusal? The times of the journal lines decide this, not those
- * of the events as in life.h. */
-bool refusal_is_processed(const struct refusal *item);
+/* Returns the refusals in no order. The caller may set their `dismissal`. They keep their addresses
+ * until refused_drops changes. */
+struct refusal *const *refused_all(const struct refused *r, size_t *count);
+
+/* How often refusals were dropped for lack of room. */
+int refused_drops(const struct refused *r);
+
+/* True if refusals were dropped that were not processed. */
+bool refused_is_cut(const struct refused *r);
+
+/* The time of the oldest refusal that is not processed, or 0. No older line can close one. */
+int64_t refused_oldest_ms(const struct refused *r);

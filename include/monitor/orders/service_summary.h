@@ -49,6 +49,8 @@ struct service_summary {
     int64_t refused_by_nobody; /* and of them, those whose service is not known */
     int64_t forgotten;         /* dead letters for which there was no room */
     const struct topic_table *topics;
+    const struct group_table *groups;
+    const struct setbacks *setbacks;
 };
 
 /* Replaces the summary, except for its two times and `forgotten`, which the caller sets first. */

@@ -31,6 +31,7 @@ struct known_topic {
     const char *source, *service, *problem;
     struct known_log **logs; /* by partition and epoch */
     size_t log_count;
+    char *statuses[RECORD_STATUSES]; /* of its records, by their numbers from 1 on */
 };
 
 struct topic_table {
@@ -59,6 +60,9 @@ void topic_table_add_list(struct topic_table *t, const struct journal_line *line
 
 /* Takes the line of a record or a copy. Returns its log, or NULL if the line was there already. */
 struct known_log *topic_table_add_record(struct topic_table *t, const struct journal_line *line);
+
+/* Returns the number of a status as in struct listed_record, or 0 if no record has had it. */
+uint8_t known_topic_find_status(const struct known_topic *topic, const char *status);
 
 /* Forgets the oldest records until at most `max` remain. */
 void topic_table_forget(struct topic_table *t, size_t max);

@@ -17,14 +17,16 @@
  * the search says which keys it wants, and gets the parts of the files that have them. */
 
 struct order_search {
-    struct story story;      /* what was found so far */
-    struct story customer;   /* the orders with this id as customer, or in a field */
-    struct refused *refused; /* instead of both: the refused orders; NULL: one is searched for */
+    struct story story;             /* what was found so far */
+    struct story customer;          /* the orders with this id as customer, or in a field */
+    struct refused *refused;        /* instead of both: those of the trackers' inbox; or NULL */
     struct unconfirmed unconfirmed; /* with `refused` */
     struct similar_ids similar;     /* what may be meant, if nothing was found */
     /* If only one id is similar, its story is searched for. The text says that it is another id. */
     int width; /* of the screen that shows order_search_text; 0: any */
     bool takes_similar;
+    /* With `refused`. The first leaves `unconfirmed` incomplete, the second what is outdated. */
+    bool wants_only_refusals, wants_only_open;
 
     /* Private. */
     const struct trackers *trackers;
@@ -34,6 +36,9 @@ struct order_search {
     char typed[ORDER_ID_SIZE]; /* what was asked for, if the story is of a similar id; else "" */
     uint64_t unread, unread_in_pass; /* lines that could not be parsed; not all are tried */
     int passes;                      /* through the files, that have ended */
+    int64_t closes_since_ms;         /* with `wants_only_open`: no older line can close a refusal */
+    size_t numbered;                 /* one more than the file whose tracker is `number` */
+    int number;
     char *needle;
     size_t needle_len;
 };

@@ -51,6 +51,11 @@ struct trackers {
     const struct field_list *fields;   /* monitor.fields, for searches; may be NULL */
     const struct journal_guide *guide; /* makes searches fast; may be NULL */
     struct tail_sink also;             /* gets each new line of a journal, too; may be zeroed */
+    /* Called when no line waits; returns true if it has more to do. May be zeroed. */
+    struct {
+        bool (*turn)(void *self);
+        void *self;
+    } when_idle;
 
     struct follow *items[ACTIVITY_PARTS];
     int count;
@@ -72,6 +77,12 @@ void trackers_release(struct trackers *t);
 /* Returns what to show: the activity of the only tracker, or the sum of several. It belongs to `t`
  * and may be another one after the next poll. */
 struct activity *trackers_activity(const struct trackers *t);
+
+/* Returns the inbox that all trackers share. It belongs to `t`. */
+struct inbox *trackers_inbox(const struct trackers *t);
+
+/* Returns the number of the tracker whose journal or rotated file this is. */
+int trackers_number_of(const struct trackers *t, const char *path);
 
 #define TRACKERS_IDLE_MS 100
 

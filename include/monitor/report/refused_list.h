@@ -3,17 +3,26 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/json_writer.h"
 #include "base/strbuf.h"
-#include "monitor/orders/refused.h"
+#include "monitor/orders/inbox.h"
 #include "monitor/orders/unconfirmed.h"
 
-/* The list of refused orders, for `monitor --refused` and the page. Pure. */
+/* The refusals, for `monitor --refused` and the page: as one JSON object a line, or for people, whose
+ * clock is `offset_at` seconds ahead of UTC. Pure. */
 
-/* Appends the orders, the latest refusal first: as a JSON object for each, or for people, whose
- * clock is `offset_at` seconds ahead of UTC. What was refused for its missing id is named by the
- * place of its record. */
-void refused_list(const struct refused *r, int (*offset_at)(int64_t ms), bool as_json,
-                  struct strbuf *out);
+/* Appends those that are open or have happened since `closed_since_ms`, the latest first. A record
+ * without an id is named by its place. */
+void refused_list(const struct inbox_summary *s, int64_t closed_since_ms,
+                  int (*offset_at)(int64_t ms), bool as_json, struct strbuf *out);
+
+/* Appends the causes of the open ones, each with the commands that deal with it. */
+void refused_list_causes(const struct inbox_summary *s, int (*offset_at)(int64_t ms), bool as_json,
+                         struct strbuf *out);
+
+/* Writes the numbers and the newest causes as an object. */
+void refused_list_put_summary(struct json_writer *w, const char *key,
+                              const struct inbox_summary *s);
 
 /* Appends the records whose success is only assumed, for people. Appends nothing without any. */
 void unconfirmed_list(struct unconfirmed *u, int (*offset_at)(int64_t ms), struct strbuf *out);

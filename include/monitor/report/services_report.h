@@ -32,12 +32,6 @@ void services_report(const struct service_summary *s, int64_t now_ms, bool as_js
 /* Writes the members of that object. */
 void services_report_put(struct json_writer *w, const struct service_summary *s, int64_t now_ms);
 
-/* Appends the refusals that are open or have happened since `closed_since_ms`, the latest first:
- * for people, or as one JSON object each. `orders` knows the ids that dead letters lack. */
-void services_report_refusals(const struct services *s, const struct order_table *orders,
-                              int64_t closed_since_ms, int (*offset_at)(int64_t ms), bool as_json,
-                              struct strbuf *out);
-
 /* Appends "payments-dlt/0 @3". */
 void services_report_add_place(const struct known_log *log, int64_t offset, struct strbuf *out);
 

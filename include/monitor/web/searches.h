@@ -11,10 +11,9 @@
  * thread, so the searches run in short turns between the requests, and a browser asks again until
  * its search is done. */
 
-/* The story of one order, or the refused orders of the last day, for all browsers that ask about it
- * at the same time. */
+/* The story of one order, for all browsers that ask about it at the same time. */
 struct search {
-    char *id;        /* "": the refused orders */
+    char *id;
     int64_t from_ms; /* monotonic: when it began */
     int64_t to_ms;   /* and until when it is kept */
     struct order_search orders;
@@ -30,7 +29,7 @@ struct searches {
 
 void searches_release(struct searches *all);
 
-/* Returns the search for this order, or with "" for the refused orders, and keeps it for a while.
+/* Returns the search for this order, and keeps it for a while.
  * If there is none, it begins one and gives it a moment, in which most searches end that have an
  * index. Returns NULL if too many are still in progress. */
 struct search *searches_ask(struct searches *all, const char *id);

@@ -20,10 +20,13 @@
 #include "base/utf8.h"
 #include "record/cause.h"
 
+_Static_assert(ACTIVITY_PARTS <= REFUSED_JOURNALS, "the inbox knows a journal by its number");
+
 struct activity *activity_new(size_t events_kept, size_t logs_kept)
 {
     struct activity *d = mem_alloc(sizeof(*d));
 
+    d->inbox = inbox_new();
     d->events.kept = events_kept;
     d->logs.kept = logs_kept;
     d->latency = mem_alloc_array(ACTIVITY_LATENCY_SECONDS, sizeof(*d->latency));
@@ -38,7 +41,8 @@ void activity_free(struct activity *d)
     partition_table_release(&d->partitions);
     ring_release(&d->events);
     ring_release(&d->logs);
-    refused_free(d->refused_orders);
+    if (!d->whole)
+        inbox_free(d->inbox);
     free(d->latency);
     free(d);
 }
@@ -47,6 +51,8 @@ void activity_free(struct activity *d)
 
 void activity_join(struct activity *whole, struct activity *part)
 {
+    inbox_free(part->inbox);
+    part->inbox = whole->inbox;
     part->whole = whole;
     part->number = whole->part_count;
     whole->parts[whole->part_count++] = part;
@@ -196,22 +202,6 @@ static void count_latency(struct activity *d, const struct journal_line *line, b
 
 #define ORDERS_MS 62000 /* order_sums reports the last 60 complete seconds */
 
-/* Counts a dead letter, and notes what was processed in the end. */
-static void count_refused(struct activity *d, const struct journal_line *line)
-{
-    bool is_refused = line->has_outcome && line->outcome == RECORD_DEAD_LETTERED;
-
-    if (is_refused) {
-        if (line->timestamp_ms > d->refused.last_ms + ACTIVITY_SPELL_MS) {
-            refused_free(d->refused_orders);
-            d->refused_orders = refused_new(line->timestamp_ms - ACTIVITY_SPELL_MS);
-        }
-        spell_add(&d->refused, line->timestamp_ms, 1);
-    }
-    if (d->refused_orders && d->refused.count <= ACTIVITY_REFUSED && is_refused == line->is_failed)
-        refused_add(d->refused_orders, line);
-}
-
 static void count_message(struct activity *d, const struct journal_line *line,
                           struct window_second *second, const struct place *place, int64_t now_ms)
 {
@@ -231,7 +221,8 @@ static void count_message(struct activity *d, const struct journal_line *line,
     } else if (line->timestamp_ms > d->processed_ms) {
         d->processed_ms = line->timestamp_ms;
     }
-    count_refused(d, line);
+    if (line->has_outcome && line->outcome == RECORD_DEAD_LETTERED)
+        spell_add(&d->refused, line->timestamp_ms, 1);
     if (line->is_taken && line->timestamp_ms > d->taken_ms)
         d->taken_ms = line->timestamp_ms;
     if (line->is_assumed)
@@ -332,6 +323,7 @@ static void count_placed(struct activity *d, const struct journal_line *line,
         journal_line_order(line, &order);
     if (d->order_table)
         order_table_add(d->order_table, line, &order);
+    refused_add(inbox_lines(d->inbox), line, d->number);
     count_line(d, line, &order, p->topic, place, now_ms);
     if (line->kind == JOURNAL_MESSAGE && p->is_rewound)
         spell_add(&d->repeated, line->timestamp_ms, 1);
@@ -411,6 +403,7 @@ void activity_log_line(struct activity *d, const struct log_line *line, const st
     if (line->event == EVENT_TRACKER_STARTED) {
         d->is_watched = strcmp(d->log.kind, "watch") == 0;
         utf8_copy(d->topic, sizeof(d->topic), line->topic);
+        refused_name_group(inbox_lines(d->inbox), d->number, d->log.group);
     }
     if (line->event == EVENT_TRACKER_STOPPED || line->event == EVENT_TRACKER_METRICS)
         add_waiting(d);

@@ -290,6 +290,7 @@ void figures_take(struct figures *f, const struct activity *d,
                           .since_ms = d->since_ms,
                           .largest_skew_ms = d->largest_skew_ms,
                           .is_part = is_part,
+                          .inbox = inbox_last(d->inbox),
                           .order_table =
                               d->order_table && !is_part ? order_table_last(d->order_table) : NULL,
                           .partitions = f->partitions,

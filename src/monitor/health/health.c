@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/utf8.h"
+#include "monitor/health/refusal_alarm.h"
 #include "monitor/health/watch_rules.h"
 
 #define MINUTE_MS 60000
@@ -22,6 +23,8 @@ static void join_trackers(struct health_finding *found, const struct figures *f,
 
         if ((own->level < min && !own->is_blind) || own->level < found->level)
             continue;
+        if (rule == HEALTH_DLQ && own->level == found->level && refusal_alarm_tracker(f) != i)
+            continue; /* the alarm names the newest cause of all trackers */
         if (!worst || own->level > worst->health.findings[rule].level)
             worst = &f->trackers[i];
     }
@@ -132,6 +135,8 @@ void health_judge(struct health *h, const struct figures *f)
 
 void health_take(struct figures *f)
 {
+    if (!f->is_part)
+        inbox_take(f->activity->inbox, f->activity->services, f->activity->order_table, f->now_ms);
     for (int i = 0; i < f->tracker_count; i++)
         health_take(&f->trackers[i]);
     health_judge(&f->health, f);

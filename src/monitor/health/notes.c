@@ -143,18 +143,26 @@ static bool find_no_services(const struct figures *f, struct note *note)
                "from a user without the permission DESCRIBE");
 }
 
-/* The rule dlq has the recent ones. */
+/* An alarm of the rule dlq has the number already. */
 static bool find_open_refusals(const struct figures *f, struct note *note)
 {
-    return f->services && f->services->refused > 0 &&
-           f->health.findings[HEALTH_DLQ].level == LEVEL_OK &&
-           say(note, "%s record%s still refused; monitor --refused lists them",
-               format_count(f->services->refused).text,
-               f->services->refused == 1 ? " is" : "s are");
+    const struct inbox_summary *s = f->inbox;
+
+    return s->open > 0 && !f->is_part && f->health.findings[HEALTH_DLQ].level < LEVEL_WARN &&
+           say(note, "%s%s refusal%s open; monitor --refused --by-cause lists them",
+               s->is_complete ? "" : "At least ", format_count(s->open).text,
+               s->open == 1 ? " is" : "s are");
+}
+
+static bool find_unread_dismissals(const struct figures *f, struct note *note)
+{
+    return *f->inbox->problem && say(note, "Dismissals are missing: %s", f->inbox->problem);
 }
 
 static bool find_forgotten_refusals(const struct figures *f, struct note *note)
 {
+    if (f->inbox->is_cut)
+        return say(note, "The oldest open refusals are left out; raise monitor.max_orders");
     return f->services && f->services->forgotten > 0 &&
            say(note,
                "The %s oldest dead letters are left out, so their records seem taken; raise "
@@ -310,6 +318,7 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_FORGOTTEN_REFUSALS] = {"forgotten_refusals", find_forgotten_refusals, .is_doubt = true},
     [NOTE_HIDDEN_REFUSALS] = {"hidden_refusals", find_hidden_refusals, .is_doubt = true},
     [NOTE_MISSING_LINES] = {"missing_lines", find_missing_lines},
+    [NOTE_UNREAD_DISMISSALS] = {"unread_dismissals", find_unread_dismissals},
     [NOTE_UNREAD_GROUPS] = {"unread_groups", find_unread_groups, .is_on_screen = true},
     [NOTE_UNKNOWN_REFUSALS] = {"unknown_refusals", find_unknown_refusals, .is_on_screen = true},
     [NOTE_ASSUMED] = {"assumed", find_assumed},

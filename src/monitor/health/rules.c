@@ -7,6 +7,7 @@
 
 #include "monitor/health/finding.h"
 #include "monitor/health/health.h"
+#include "monitor/health/refusal_alarm.h"
 #include "monitor/health/trace_rules.h"
 #include "monitor/health/watch_rules.h"
 #include "monitor/text/format.h"
@@ -335,12 +336,8 @@ static bool is_burst(int64_t bad, int64_t received, double limit)
 /* How many orders were refused lately, and how many still are. */
 static int64_t refused_lately(const struct figures *f, int64_t *still)
 {
-    const struct activity *d = f->activity;
-
-    if (d->refused_orders && d->refused.count <= ACTIVITY_REFUSED)
-        return refused_orders(d->refused_orders, still);
-    *still = d->refused.count;
-    return d->refused.count;
+    return inbox_count_orders(f->inbox, f->activity->refused.first_ms,
+                              f->is_part ? f->activity->number : -1, still);
 }
 
 static struct health_finding judge_success(const struct figures *f)
@@ -403,29 +400,24 @@ static struct health_finding judge_errors(const struct figures *f)
     return finding_make(LEVEL_OK, "no ERROR line in 60 s");
 }
 
-#define DETECT "if their format has changed, tracker --detect proposes settings"
-
-/* Returns why orders were refused, and says in `remedy` what to do about it. */
-static struct alarm_part explain_refusal(const struct figures *f, const char **remedy)
+/* Even refusals that were dealt with are named for 15 minutes, for who comes later. */
+static struct health_finding judge_closed(const struct figures *f)
 {
-    const struct error_group *first = error_groups_first(&f->activity->errors, f->now_ms);
-    /* Dead letters of others have another form, and their consumer may read from another topic. */
-    bool can_resend =
-        !f->activity->is_watched && f->activity->log.dlq_lost_ms < f->activity->refused.first_ms;
-    const char *speaker = "";
-    const char *advice = "monitor --refused lists them";
+    int64_t unprocessed;
+    int64_t orders = refused_lately(f, &unprocessed);
 
-    if (first && first->is_by_handler) {
-        speaker = "your software says: ";
-        if (can_resend)
-            advice = "once that is corrected, producer --redrive sends them again";
-    } else if (first && first->is_unread) {
-        speaker = "not an order: ";
-        if (2 * f->minute.dlq > f->minute.received)
-            advice = can_resend ? DETECT ", and producer --redrive sends them again" : DETECT;
-    }
-    *remedy = advice;
-    return finding_part("%s%s", speaker, first ? first->example : "no reason is known");
+    return finding_alarm(
+        f, (struct alarm){.level = LEVEL_WARN,
+                          .what = format_text("%s order%s refused", format_count(orders).text,
+                                              orders == 1 ? " was" : "s were")
+                                      .text,
+                          .since_ms = f->activity->refused.first_ms,
+                          .until_ms = f->activity->refused.last_ms,
+                          .count = orders,
+                          .cause = finding_part("all %s since%s",
+                                                unprocessed ? "dealt with" : "processed",
+                                                refusal_alarm_open(f, 0).text)
+                                       .text});
 }
 
 static struct health_finding judge_dlq(const struct figures *f)
@@ -433,39 +425,20 @@ static struct health_finding judge_dlq(const struct figures *f)
     double limit = f->settings->dlq_crit;
     bool is_minute = f->minute.dlq >= BURST_MIN && /* one refused order is no alarm */
                      (double)f->minute.dlq * 100 > limit * (double)f->minute.received;
-    const struct spell *refused = &f->activity->refused;
-    struct alarm alarm = {.level = LEVEL_WARN, .since_ms = refused->first_ms};
     bool has_burst = is_burst(f->last_10s.dlq, f->last_10s.received, limit / 100);
-    bool is_over;
+    bool is_over = f->minute.dlq == 0;
+    const struct inbox_cause *cause = refusal_alarm_cause(f, f->activity->refused.first_ms);
     struct health_finding found;
-    int64_t orders, still;
-    struct text_buffer what, part;
-    struct alarm_part why;
 
     if (f->minute.dlq < 0)
-        return finding_make(LEVEL_UNKNOWN, "not known");
-    if (f->minute.dlq == 0 && !is_recent(f, refused))
-        return finding_make(LEVEL_OK, "none in 15 min");
-    orders = refused_lately(f, &still);
-    is_over = (orders > 0 && still == 0) || f->minute.dlq == 0;
-    what = format_text("%s order%s %s refused", format_count(orders).text, orders == 1 ? "" : "s",
-                       is_over ? (orders == 1 ? "was" : "were")
-                               : (orders == 1 ? "has been" : "have been"));
-    part = format_text(still == 1 ? "%s still is" : "%s still are", format_count(still).text);
-    why = explain_refusal(f, &alarm.remedy);
-    if (still == 0)
-        alarm.remedy = NULL;
-    else if (still < orders)
-        what = format_text("%s (%s)", what.text, part.text);
-    alarm.what = what.text;
-    alarm.count = orders;
-    alarm.cause = still ? why.text : "all processed since";
-    if (is_over)
-        alarm.until_ms = refused->last_ms;
-    else if (is_minute || has_burst)
-        alarm.level = LEVEL_CRIT;
-    found = finding_alarm(f, alarm);
-    found.at_once = has_burst ? LEVEL_CRIT : LEVEL_OK;
+        return refusal_alarm_overdue(f, finding_make(LEVEL_UNKNOWN, "not known"));
+    if (is_over && !is_recent(f, &f->activity->refused))
+        return refusal_alarm_overdue(f, finding_make(LEVEL_OK, "none in 15 min"));
+    found = cause ? refusal_alarm(f, cause,
+                                  !is_over && (is_minute || has_burst) ? LEVEL_CRIT : LEVEL_WARN,
+                                  is_over)
+                  : refusal_alarm_overdue(f, judge_closed(f));
+    found.at_once = has_burst && cause ? LEVEL_CRIT : LEVEL_OK;
     return found;
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "monitor/health/finding.h"
+#include "monitor/health/refusal_alarm.h"
 
 #define MINUTE_MS    60000
 #define BURST_MIN    5 /* one refused order is no emergency */
@@ -170,45 +171,35 @@ struct health_finding trace_rules_services(const struct figures *f)
 
 /* ---- refusals ---- */
 
-/* The open refusals of the last minutes. */
-struct recent {
-    const struct setback *newest;
-    int64_t alike;     /* with the service and the cause of the newest, */
-    int64_t alike_ms;  /* since when, */
-    int64_t in_minute; /* and by that service in the last minute */
-};
-
-static struct recent find_recent(const struct figures *f)
+/* How many records the trace has read in the last minute from the topic of a place; from all topics
+ * without a place. */
+static double read_in_minute(const struct figures *f, const char *place)
 {
-    struct recent r = {0};
-
-    for (size_t i = 0; i < f->services->refusal_count; i++) {
-        const struct setback *s = f->services->refusals[i];
-        int64_t age_ms = f->now_ms - s->dead_letter->self.time_ms;
-
-        if (age_ms >= TRACE_RULES_RECENT_MS)
-            break;
-        if (s->state != SERVICE_REFUSED)
-            continue;
-        r.newest = r.newest ? r.newest : s;
-        r.in_minute += s->owner == r.newest->owner && age_ms < MINUTE_MS;
-        if (s->owner != r.newest->owner || strcmp(s->copy->cause, r.newest->copy->cause) != 0)
-            continue;
-        r.alike++;
-        r.alike_ms = s->copy->self.time_ms;
-    }
-    return r;
-}
-
-/* How many records the trace has read from a topic in the last minute; from all without a topic. */
-static double read_in_minute(const struct figures *f, const struct known_topic *topic)
-{
+    size_t len = place ? strcspn(place, "/") : 0;
     double count = 0;
 
     for (int i = 0; i < f->partition_count && f->minute_seconds > 0; i++)
-        if (!topic || strcmp(f->partitions[i].topic, topic->name) == 0)
+        if (!place || (strlen(f->partitions[i].topic) == len &&
+                       memcmp(f->partitions[i].topic, place, len) == 0))
             count += f->partitions[i].per_second * f->minute_seconds;
     return count;
+}
+
+/* True if the service of this cause refuses much of what it reads, for whatever causes. */
+static bool is_flood(const struct figures *f, const struct inbox_cause *newest)
+{
+    const struct inbox_summary *s = f->inbox;
+    int64_t count = 0;
+
+    for (const struct inbox_cause *c = s->causes; c < s->causes + s->cause_count; c++) {
+        if (strcmp(c->service ? c->service : "", newest->service ? newest->service : "") != 0)
+            continue;
+        for (size_t i = 0; i < c->open && f->now_ms - c->refusals[i]->refused_ms < MINUTE_MS; i++)
+            count++;
+    }
+    return count >= BURST_MIN &&
+           (double)count * 100 >
+               f->settings->dlq_crit * read_in_minute(f, newest->refusals[0]->latest->record);
 }
 
 static bool knows_refusals(const struct service_summary *s)
@@ -224,34 +215,11 @@ static bool knows_refusals(const struct service_summary *s)
 
 struct health_finding trace_rules_refusals(const struct figures *f)
 {
-    struct recent r = find_recent(f);
-    LOCAL_STRBUF what = {0};
-    struct text_buffer others = {""};
-    bool is_flood;
+    const struct inbox_cause *c = refusal_alarm_cause(f, f->now_ms - TRACE_RULES_RECENT_MS + 1);
 
-    if (!r.newest && !knows_refusals(f->services))
+    if (c)
+        return refusal_alarm(f, c, is_flood(f, c) ? LEVEL_CRIT : LEVEL_WARN, false);
+    if (!knows_refusals(f->services))
         return finding_unjudged(finding_make(LEVEL_OK, "the trace reads no dead letter topic"));
-    if (!r.newest)
-        return finding_make(LEVEL_OK, "no open refusal of the last 15 min");
-    is_flood = r.in_minute >= BURST_MIN &&
-               (double)r.in_minute * 100 >
-                   f->settings->dlq_crit * read_in_minute(f, r.newest->copy->topic);
-    strbuf_addf(&what, "%s record%s been refused", format_count(r.alike).text,
-                r.alike == 1 ? " has" : "s have");
-    if (r.newest->owner)
-        strbuf_addf(&what, " by %s", r.newest->owner->name);
-    if (f->services->refused > r.alike)
-        others = format_text("; %s other%s still refused",
-                             format_count(f->services->refused - r.alike).text,
-                             f->services->refused - r.alike == 1 ? " is" : "s are");
-    return finding_alarm(f,
-                         (struct alarm){
-                             .level = is_flood ? LEVEL_CRIT : LEVEL_WARN,
-                             .what = what.data,
-                             .since_ms = f->now_ms - figures_age(f->now_ms, r.alike_ms),
-                             .count = r.alike,
-                             .service = r.newest->owner ? r.newest->owner->name : NULL,
-                             .cause = finding_part("%s%s", r.newest->copy->cause, others.text).text,
-                             .remedy = "monitor --refused lists them",
-                         });
+    return refusal_alarm_overdue(f, finding_make(LEVEL_OK, "no open refusal of the last 15 min"));
 }

@@ -42,9 +42,10 @@ static struct known_copy *copy_new(const struct journal_line *line, const struct
     char status[STATUS_SIZE];
     char error[ERROR_SIZE];
     char cause[CAUSE_SIZE];
+    char wording[CAUSE_WORDING_SIZE] = "";
     size_t len;
     const char *message = cause_message(says->error, &len);
-    const char *parts[] = {id, status, says->group, says->service, error, cause};
+    const char *parts[] = {id, status, says->group, says->service, error, cause, wording};
     size_t at[sizeof(parts) / sizeof(*parts)];
     LOCAL_STRBUF texts = {0};
     struct known_copy *copy;
@@ -53,6 +54,8 @@ static struct known_copy *copy_new(const struct journal_line *line, const struct
     scan_text(&line->order_status, status, sizeof(status));
     json_copy_text(message, len, false, error, sizeof(error));
     cause_make(cause, says->error_class, says->error);
+    if (says->role == TOPIC_DEAD_LETTER)
+        cause_word(wording, says->error_class, says->error);
     for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++)
         at[i] = add_text(&texts, parts[i]);
     copy = mem_alloc(sizeof(*copy) + texts.len);
@@ -63,6 +66,7 @@ static struct known_copy *copy_new(const struct journal_line *line, const struct
     copy->service = copy->texts + at[3];
     copy->error = copy->texts + at[4];
     copy->cause = copy->texts + at[5];
+    copy->wording = copy->texts + at[6];
     return copy;
 }
 

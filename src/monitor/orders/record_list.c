@@ -7,7 +7,8 @@
 #include "base/mem.h"
 
 #define BLOCK_RECORDS 512
-#define OFFSET_BITS   24 /* the offsets of a block differ by less, so the lower bits are enough */
+#define OFFSET_BITS   18 /* the offsets of a block differ by less, so the lower bits are enough */
+#define VALUE_SHIFT   24 /* the bits between offset and value are the status */
 #define TIME_BITS     42 /* until the year 2109 */
 
 #define MASK(bits) ((UINT64_C(1) << (bits)) - 1)
@@ -34,7 +35,8 @@ static struct packed_record pack(const struct listed_record *r)
     uint64_t time = (uint64_t)MIN(MAX(r->time_ms, 0), (int64_t)MASK(TIME_BITS));
 
     return (struct packed_record){
-        .offset_and_value = ((uint64_t)r->offset & MASK(OFFSET_BITS)) | r->value << OFFSET_BITS,
+        .offset_and_value = ((uint64_t)r->offset & MASK(OFFSET_BITS)) |
+                            (uint64_t)r->status << OFFSET_BITS | r->value << VALUE_SHIFT,
         .time_and_order = time | r->order << TIME_BITS,
         .key_and_order = (uint32_t)(r->key | r->order >> HALF_BITS << RECORD_KEY_BITS),
     };
@@ -48,7 +50,8 @@ static struct listed_record unpack(const struct record_block *b, size_t i)
         .offset =
             b->first + (int64_t)((p->offset_and_value - (uint64_t)b->first) & MASK(OFFSET_BITS)),
         .time_ms = (int64_t)(p->time_and_order & MASK(TIME_BITS)),
-        .value = p->offset_and_value >> OFFSET_BITS,
+        .status = (p->offset_and_value >> OFFSET_BITS) % RECORD_STATUSES,
+        .value = p->offset_and_value >> VALUE_SHIFT,
         .order = p->time_and_order >> TIME_BITS | (uint64_t)p->key_and_order >> RECORD_KEY_BITS
                                                                                     << HALF_BITS,
         .key = p->key_and_order & MASK(RECORD_KEY_BITS),

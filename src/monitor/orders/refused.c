@@ -1,54 +1,169 @@
+/* Nearly all lines are successes that have nothing to do with a refusal. So there are two hash
+ * tables, one of orders and one of records, and such a line costs two lookups that find nothing. */
+
 #include "monitor/orders/refused.h"
 
-#include <inttypes.h>
-#include <search.h>
-#include <stdio.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "base/stable_hash.h"
+#include "base/utf8.h"
+#include "monitor/orders/life.h"
+#include "record/cause.h"
+
+#define NAME_SIZE  256  /* of a topic or a group */
+#define ERROR_SIZE 1100 /* a dead letter has 1 KiB of its error */
+#define ERROR_KEPT 200
+#define TABLE_MIN  1024
+
+struct item {
+    struct refusal refusal; /* it comes first, so that a pointer to it points to the item */
+    struct life_event life; /* of the line with the latest failure */
+    uint64_t hash;          /* of the id */
+    struct item *next;      /* in the table of orders */
+    char *latest;           /* holds the texts that the latest failure has brought */
+    bool names_group;       /* that line names its group itself, as those of a watcher do */
+    char texts[];
+};
+
+/* A record as it was first written. A redrive makes a new record, but its lines name the first. */
+struct origin {
+    uint64_t hash;             /* of topic, timestamp and size */
+    int64_t partition, offset; /* -1: the line is of version 0.3.0 or older, which lacks them */
+};
+
+struct record {
+    struct failed_record failure; /* it comes first, too */
+    struct origin origin;
+    struct item *item;
+    struct record *next; /* in the table of records */
+    char *places;        /* holds the texts of `failure` */
+};
 
 struct refused {
     int64_t since_ms;
+    size_t max;
     bool keeps_orders;
-    void *tree; /* of tsearch, by id, status and group */
-    struct refusal **items;
+    bool is_cut;
+    int drops;
+    char groups[REFUSED_JOURNALS][NAME_SIZE];
+    struct refusal **all;
     size_t count;
-    int64_t orders;
-    uint64_t marks[1024]; /* a bit for each id, by its hash: most orders are not in the tree */
+    size_t record_count;
+    struct item **orders; /* both tables and `all` have `size` slots */
+    struct record **records;
+    size_t size;
 };
 
-static int compare_ids(const void *a, const void *b)
+static struct item *item_at(const struct refused *r, size_t i)
 {
-    return strcmp(((const struct refusal *)a)->id, ((const struct refusal *)b)->id);
+    return (struct item *)r->all[i];
 }
 
-static int compare(const void *a, const void *b)
-{
-    const struct refusal *x = a;
-    const struct refusal *y = b;
-    int order = compare_ids(x, y);
+/* ---- the tables ---- */
 
-    if (order == 0)
-        order = strcmp(x->status, y->status);
-    return order ? order : strcmp(x->group, y->group);
+static void link_item(struct refused *r, struct item *item)
+{
+    item->next = r->orders[item->hash % r->size];
+    r->orders[item->hash % r->size] = item;
 }
 
-static int by_time(const void *a, const void *b)
+static void link_record(struct refused *r, struct record *record)
 {
-    const struct refusal *x = *(const struct refusal *const *)a;
-    const struct refusal *y = *(const struct refusal *const *)b;
-
-    return (y->refused_ms > x->refused_ms) - (y->refused_ms < x->refused_ms);
+    record->next = r->records[record->origin.hash % r->size];
+    r->records[record->origin.hash % r->size] = record;
+    r->record_count++;
 }
 
-struct refused *refused_new(int64_t since_ms)
+static void make_tables(struct refused *r, size_t size)
+{
+    free(r->orders);
+    free(r->records);
+    r->size = size;
+    r->all = mem_realloc_array(r->all, size, sizeof(struct refusal *));
+    r->orders = mem_alloc_array(size, sizeof(struct item *));
+    r->records = mem_alloc_array(size, sizeof(struct record *));
+    r->record_count = 0;
+    for (size_t i = 0; i < r->count; i++) {
+        if (r->all[i]->id)
+            link_item(r, item_at(r, i));
+        for (struct failed_record *f = r->all[i]->records; f; f = f->next)
+            link_record(r, (struct record *)f);
+    }
+}
+
+static size_t free_item(struct item *item)
+{
+    size_t records = 0;
+
+    for (struct failed_record *f = item->refusal.records, *next; f; f = next, records++) {
+        next = f->next;
+        free(((struct record *)f)->places);
+        free(f);
+    }
+    free(item->latest);
+    free(item);
+    return records;
+}
+
+static int by_worth(const void *left, const void *right)
+{
+    const struct refusal *a = *(const struct refusal *const *)left;
+    const struct refusal *b = *(const struct refusal *const *)right;
+
+    if (refusal_is_processed(a) != refusal_is_processed(b))
+        return refusal_is_processed(a) - refusal_is_processed(b);
+    return (a->refused_ms < b->refused_ms) - (a->refused_ms > b->refused_ms);
+}
+
+/* Drops an eighth, so that this is rare. */
+static void make_room(struct refused *r)
+{
+    qsort(r->all, r->count, sizeof(struct refusal *), by_worth);
+    while (r->record_count > r->max / 8 * 7) {
+        const struct refusal *last = r->all[--r->count];
+
+        if (!refusal_is_processed(last)) {
+            r->is_cut = true;
+            r->since_ms = MAX(r->since_ms, last->refused_ms);
+        }
+        r->record_count -= free_item(item_at(r, r->count));
+    }
+    r->drops++;
+    make_tables(r, r->size);
+}
+
+struct refused *refused_new(void)
 {
     struct refused *r = mem_alloc(sizeof(*r));
 
-    r->since_ms = since_ms;
+    r->max = SIZE_MAX;
     return r;
+}
+
+void refused_free(struct refused *r)
+{
+    if (!r)
+        return;
+    for (size_t i = 0; i < r->count; i++)
+        free_item(item_at(r, i));
+    free(r->all);
+    free(r->orders);
+    free(r->records);
+    free(r);
+}
+
+void refused_begin_at(struct refused *r, int64_t since_ms)
+{
+    r->since_ms = MAX(r->since_ms, since_ms);
+}
+
+void refused_limit(struct refused *r, size_t max)
+{
+    r->max = max;
 }
 
 void refused_keep_orders(struct refused *r)
@@ -56,125 +171,332 @@ void refused_keep_orders(struct refused *r)
     r->keeps_orders = true;
 }
 
-void refused_free(struct refused *r)
+static const char *group_of(const struct refused *r, int journal)
 {
-    for (size_t i = 0; r && i < r->count; i++) {
-        tdelete(r->items[i], &r->tree, compare);
-        free(r->items[i]->id);
-        free(r->items[i]->group);
-        free(r->items[i]->order);
-        free(r->items[i]);
-    }
-    if (r)
-        free(r->items);
-    free(r);
+    return *r->groups[journal] ? r->groups[journal] : NULL;
 }
 
-static struct refusal *add(struct refused *r, const struct refusal *key)
+void refused_name_group(struct refused *r, int journal, const char *group)
 {
-    struct refusal *fresh = mem_alloc(sizeof(*fresh));
-
-    r->orders += !tfind(key, &r->tree, compare_ids);
-    *fresh = *key;
-    fresh->id = mem_strdup(key->id);
-    fresh->group = mem_strdup(key->group);
-    r->items = mem_realloc_array(r->items, r->count + 1, sizeof(struct refusal *));
-    r->items[r->count++] = fresh;
-    tsearch(fresh, &r->tree, compare);
-    return fresh;
-}
-
-/* The lines that a watching tracker wrote before 0.4.0 name no group. */
-static void end_unnamed(const struct refused *r, struct refusal key, int64_t at_ms)
-{
-    struct refusal **found;
-
-    key.group = (char[]){""};
-    found = tfind(&key, &r->tree, compare);
-    if (found && (*found)->is_watched && at_ms > (*found)->processed_ms)
-        (*found)->processed_ms = at_ms;
-}
-
-void refused_add(struct refused *r, const struct journal_line *line)
-{
-    char id[ORDER_ID_SIZE + 40];
-    char group[256] = "";
-    struct refusal key = {.id = id, .group = group, .is_watched = line->is_watched};
-    struct journal_order order;
-    struct refusal **found;
-    struct refusal *item;
-    uint64_t hash;
-    uint64_t *marks;
-    size_t len;
-
-    if (line->kind != JOURNAL_MESSAGE || line->timestamp_ms < r->since_ms)
+    if (strncmp(r->groups[journal], group, NAME_SIZE - 1) == 0)
         return;
-    key.has_id = journal_line_id(line, id);
-    if (!key.has_id) {
-        len = scan_text(&line->topic, id, ORDER_ID_SIZE);
-        snprintf(id + len, sizeof(id) - len, "/%" PRId32 " @%" PRId64, line->partition,
-                 line->offset);
-    }
-    hash = stable_hash(0, id, strlen(id));
-    marks = &r->marks[hash / 64 % 1024];
-    if (!line->is_failed && !(*marks >> hash % 64 & 1))
-        return;
-    *marks |= UINT64_C(1) << hash % 64;
-    journal_line_order(line, &order);
-    memcpy(key.status, order.status, sizeof(key.status));
-    if (scan_text(&line->watched_group, group, sizeof(group)) > 0 && !line->is_failed)
-        end_unnamed(r, key, line->timestamp_ms);
-    found = tfind(&key, &r->tree, compare);
-    item = found ? *found : line->is_failed ? add(r, &key) : NULL;
-    if (item && !line->is_failed && line->timestamp_ms > item->processed_ms)
-        item->processed_ms = line->timestamp_ms;
-    if (item && line->is_failed && line->timestamp_ms > item->refused_ms) {
-        item->refused_ms = line->timestamp_ms;
-        if (scan_text(&line->error, item->why, sizeof(item->why)) == 0)
-            scan_text(&line->reason, item->why, sizeof(item->why));
-        free(item->order);
-        item->order = r->keeps_orders && line->order.kind == JSON_OBJECT
-                          ? mem_strndup(line->order.text, line->order.len)
-                          : NULL;
-    }
+    utf8_copy(r->groups[journal], NAME_SIZE, group);
+    for (size_t i = 0; i < r->count; i++)
+        if (!item_at(r, i)->names_group)
+            r->all[i]->service = group_of(r, r->all[i]->tracker);
 }
 
-bool refusal_is_processed(const struct refusal *item)
-{
-    return item->processed_ms > item->refused_ms;
-}
+/* ---- what a line is about ---- */
 
-struct open_count {
-    const char *last_id;
-    int64_t orders;
+/* Who has written a line. */
+struct source {
+    int journal;
+    const char *group; /* NULL: not known */
 };
 
-/* The tree has the events of an order one after the other. */
-static void count_open(const void *node, VISIT visit, void *ctx)
+static bool is_same_group(const struct item *item, const struct source *from)
 {
-    const struct refusal *item = *(const struct refusal *const *)node;
-    struct open_count *open = ctx;
+    return !from->group || !item->refusal.service ||
+           strcmp(from->group, item->refusal.service) == 0;
+}
 
-    if ((visit != postorder && visit != leaf) || refusal_is_processed(item) ||
-        (open->last_id && strcmp(open->last_id, item->id) == 0))
+static struct origin origin_of(const struct journal_line *line)
+{
+    bool is_redriven = line->first_timestamp_ms > 0;
+    int64_t time_ms = is_redriven ? line->first_timestamp_ms : line->kafka_timestamp_ms;
+    uint64_t seed = stable_hash_number((uint64_t)time_ms) + (uint64_t)line->message_size;
+
+    return (struct origin){
+        .hash = stable_hash(stable_hash_number(seed), line->topic.text, line->topic.len),
+        .partition = is_redriven ? line->first_partition : line->partition,
+        .offset = is_redriven ? line->first_offset : line->offset};
+}
+
+static bool is_same_place(struct origin a, struct origin b)
+{
+    return a.offset < 0 || b.offset < 0 || (a.offset == b.offset && a.partition == b.partition);
+}
+
+static struct record *find_record(const struct refused *r, struct origin origin,
+                                  const struct source *from)
+{
+    for (struct record *c = r->records[origin.hash % r->size]; c; c = c->next)
+        if (c->origin.hash == origin.hash && is_same_group(c->item, from) &&
+            is_same_place(c->origin, origin))
+            return c;
+    return NULL;
+}
+
+/* Returns the first refusal of an order, from `item` on. */
+static struct item *find_order(struct item *item, const char *id, const struct source *from)
+{
+    while (item && (strcmp(item->refusal.id, id) != 0 || !is_same_group(item, from)))
+        item = item->next;
+    return item;
+}
+
+static struct item *first_of_order(const struct refused *r, const char *id,
+                                   const struct source *from)
+{
+    return *id ? find_order(r->orders[stable_hash(0, id, strlen(id)) % r->size], id, from) : NULL;
+}
+
+static struct life_event event_of(const struct journal_line *line, const struct journal_order *o)
+{
+    return life_event_of(line, o, 0, false);
+}
+
+/* ---- successes ---- */
+
+static bool is_later_event(const struct life_event *event, const struct life_event *refused)
+{
+    struct life_event both[] = {*refused, *event};
+
+    both[0].is_refused = true;
+    both[1].is_refused = false;
+    life_sort(both, 2, sizeof(*both));
+    return both[0].is_refused;
+}
+
+static void add_success(struct refused *r, const struct journal_line *line,
+                        const struct source *from)
+{
+    const struct record *record = find_record(r, origin_of(line), from);
+    struct journal_order order;
+    struct life_event event;
+    char id[ORDER_ID_SIZE];
+    struct item *item;
+
+    if (record)
+        record->item->refusal.processed_ms =
+            MAX(record->item->refusal.processed_ms, line->timestamp_ms);
+    journal_line_id(line, id);
+    item = first_of_order(r, id, from);
+    if (!item)
         return;
-    open->last_id = item->id;
-    open->orders++;
+    journal_line_order(line, &order);
+    event = event_of(line, &order);
+    for (; item; item = find_order(item->next, id, from)) {
+        struct refusal *refusal = &item->refusal;
+
+        if (strcmp(refusal->status, order.status) == 0)
+            refusal->processed_ms = MAX(refusal->processed_ms, line->timestamp_ms);
+        if ((!record || record->item != item) && is_later_event(&event, &item->life) &&
+            (!refusal->outdated_ms || line->timestamp_ms < refusal->outdated_ms))
+            refusal->outdated_ms = line->timestamp_ms;
+    }
 }
 
-int64_t refused_orders(const struct refused *r, int64_t *still)
-{
-    struct open_count open = {0};
+/* ---- failures ---- */
 
-    twalk_r(r->tree, count_open, &open);
-    *still = open.orders;
-    return r->orders;
+/* Appends a text with its NUL, and returns where it begins. */
+static size_t add_text(struct strbuf *texts, const char *text, size_t len)
+{
+    size_t at = texts->len;
+
+    strbuf_add(texts, text, len);
+    strbuf_addc(texts, '\0');
+    return at;
 }
 
-const struct refusal *const *refused_latest_first(const struct refused *r, size_t *count)
+static size_t add_string(struct strbuf *texts, const char *text)
 {
-    if (r->count)
-        qsort(r->items, r->count, sizeof(struct refusal *), by_time);
+    return add_text(texts, text, strlen(text));
+}
+
+static size_t add_place(struct strbuf *texts, const struct scan_value *topic, int64_t partition,
+                        int64_t offset)
+{
+    char name[NAME_SIZE];
+    char place[DISMISSAL_PLACE_SIZE];
+
+    scan_text(topic, name, sizeof(name));
+    dismissal_place(place, name, (int32_t)partition, offset);
+    return add_string(texts, place);
+}
+
+static struct item *new_item(struct refused *r, const struct journal_line *line, const char *id,
+                             const char *status)
+{
+    LOCAL_STRBUF texts = {0};
+    struct origin origin = origin_of(line);
+    size_t id_at = add_string(&texts, id);
+    size_t status_at = add_string(&texts, status);
+    size_t place_at = origin.offset < 0
+                          ? add_place(&texts, &line->topic, line->partition, line->offset)
+                          : add_place(&texts, &line->topic, origin.partition, origin.offset);
+    struct item *item = mem_alloc(sizeof(*item) + texts.len);
+
+    memcpy(item->texts, texts.data, texts.len);
+    item->refusal = (struct refusal){.id = *id ? item->texts + id_at : NULL,
+                                     .status = item->texts + status_at,
+                                     .place = item->texts + place_at,
+                                     .first_ms = line->timestamp_ms};
+    item->hash = stable_hash(0, id, strlen(id));
+    r->all[r->count++] = &item->refusal;
+    if (*id)
+        link_item(r, item);
+    return item;
+}
+
+static struct record *new_record(struct refused *r, const struct journal_line *line,
+                                 const struct journal_order *order, const struct source *from)
+{
+    struct record *record = mem_alloc(sizeof(*record));
+    char id[ORDER_ID_SIZE];
+    struct item *item;
+
+    journal_line_id(line, id);
+    item = first_of_order(r, id, from);
+    while (item && strcmp(item->refusal.status, order->status) != 0)
+        item = find_order(item->next, id, from);
+    record->item = item ? item : new_item(r, line, id, order->status);
+    record->origin = origin_of(line);
+    record->failure.next = record->item->refusal.records;
+    record->item->refusal.records = &record->failure;
+    link_record(r, record);
+    return record;
+}
+
+static void take_places(struct record *record, const struct journal_line *line)
+{
+    struct scan_value topic = scan_find(&line->dead_letter, "topic");
+    struct scan_value partition = scan_find(&line->dead_letter, "partition");
+    struct scan_value offset = scan_find(&line->dead_letter, "offset");
+    LOCAL_STRBUF texts = {0};
+    int64_t numbers[2];
+    size_t at = 0;
+
+    add_place(&texts, &line->topic, line->partition, line->offset);
+    if (scan_int(&partition, &numbers[0]) == 0 && scan_int(&offset, &numbers[1]) == 0)
+        at = add_place(&texts, &topic, numbers[0], numbers[1]);
+    free(record->places);
+    record->places = mem_strndup(texts.data, texts.len);
+    record->failure.record = record->places;
+    record->failure.dead_letter = at ? record->places + at : NULL;
+    record->failure.failed_ms = line->timestamp_ms;
+}
+
+static void take_texts(const struct refused *r, struct item *item, const struct journal_line *line,
+                       const struct journal_order *order)
+{
+    bool keeps_order = r->keeps_orders && line->order.kind == JSON_OBJECT;
+    char error[ERROR_SIZE];
+    char wording[CAUSE_WORDING_SIZE];
+    char cause[CAUSE_SIZE];
+    char shown[ERROR_KEPT];
+    LOCAL_STRBUF texts = {0};
+    char group[NAME_SIZE];
+    size_t at[6];
+
+    if (scan_text(&line->error, error, sizeof(error)) == 0)
+        scan_text(&line->reason, error, sizeof(error));
+    cause_word(wording, NULL, error);
+    cause_make(cause, NULL, error);
+    utf8_copy(shown, sizeof(shown), error);
+    at[0] = add_string(&texts, shown);
+    at[1] = strcmp(wording, shown) == 0 ? at[0] : add_string(&texts, wording);
+    at[2] = add_string(&texts, cause);
+    at[3] = add_string(&texts, order->currency);
+    at[4] = keeps_order ? add_text(&texts, line->order.text, line->order.len) : 0;
+    at[5] = add_text(&texts, group, scan_text(&line->watched_group, group, sizeof(group)));
+    free(item->latest);
+    item->latest = mem_strndup(texts.data, texts.len);
+    item->refusal.error = item->latest + at[0];
+    item->refusal.wording = item->latest + at[1];
+    item->refusal.cause = item->latest + at[2];
+    item->refusal.currency = item->latest + at[3];
+    item->refusal.order = keeps_order ? item->latest + at[4] : NULL;
+    item->refusal.service = item->latest + at[5];
+}
+
+static void take_latest(const struct refused *r, struct record *record,
+                        const struct journal_line *line, const struct journal_order *order,
+                        const struct source *from)
+{
+    struct refusal *refusal = &record->item->refusal;
+
+    take_texts(r, record->item, line, order);
+    record->item->life = event_of(line, order);
+    refusal->latest = &record->failure;
+    refusal->refused_ms = line->timestamp_ms;
+    refusal->total = order->has_total ? order->total : NAN;
+    refusal->tracker = from->journal;
+    record->item->names_group = *refusal->service != '\0';
+    if (!record->item->names_group)
+        refusal->service = from->group;
+    refusal->is_foreign = line->is_watched;
+    refusal->is_by_handler = line->processor.kind != JSON_NONE && scan_is(&line->reason, "PROCESS");
+    refusal->is_unread = line->order_id.kind == JSON_NONE || line->order_id.kind == JSON_NULL;
+}
+
+static void add_failure(struct refused *r, const struct journal_line *line,
+                        const struct source *from)
+{
+    struct origin origin = origin_of(line);
+    struct journal_order order;
+    struct record *record;
+    struct refusal *refusal;
+
+    if (r->record_count >= r->max)
+        make_room(r);
+    if (r->record_count >= r->size)
+        make_tables(r, MAX(2 * r->size, TABLE_MIN));
+    journal_line_order(line, &order);
+    record = find_record(r, origin, from);
+    if (!record)
+        record = new_record(r, line, &order, from);
+    refusal = &record->item->refusal;
+    if (origin.offset >= 0)
+        record->origin = origin;
+    refusal->first_ms = MIN(refusal->first_ms, line->timestamp_ms);
+    if (!record->places || line->timestamp_ms > record->failure.failed_ms)
+        take_places(record, line);
+    if (!refusal->latest || line->timestamp_ms > refusal->refused_ms ||
+        (line->timestamp_ms == refusal->refused_ms && r->keeps_orders && !refusal->order))
+        take_latest(r, record, line, &order, from);
+}
+
+void refused_add(struct refused *r, const struct journal_line *line, int journal)
+{
+    struct source from = {journal, group_of(r, journal)};
+    char watched[NAME_SIZE];
+
+    if ((!line->is_failed && r->count == 0) || line->kind != JOURNAL_MESSAGE || line->trace ||
+        line->timestamp_ms < r->since_ms)
+        return;
+    if (scan_text(&line->watched_group, watched, sizeof(watched)) > 0)
+        from.group = watched;
+    if (line->is_failed)
+        add_failure(r, line, &from);
+    else
+        add_success(r, line, &from);
+}
+
+/* ---- questions ---- */
+
+struct refusal *const *refused_all(const struct refused *r, size_t *count)
+{
     *count = r->count;
-    return (const struct refusal *const *)r->items;
+    return r->all;
+}
+
+int refused_drops(const struct refused *r)
+{
+    return r->drops;
+}
+
+bool refused_is_cut(const struct refused *r)
+{
+    return r->is_cut;
+}
+
+int64_t refused_oldest_ms(const struct refused *r)
+{
+    int64_t oldest_ms = 0;
+
+    for (size_t i = 0; i < r->count; i++)
+        if (!refusal_is_processed(r->all[i]) && (!oldest_ms || r->all[i]->refused_ms < oldest_ms))
+            oldest_ms = r->all[i]->refused_ms;
+    return oldest_ms;
 }

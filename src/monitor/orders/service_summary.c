@@ -318,6 +318,8 @@ void service_summary_take(struct service_summary *s, const struct topic_table *t
 {
     service_summary_release(s);
     s->topics = topics;
+    s->groups = groups;
+    s->setbacks = setbacks;
     s->services = mem_alloc_array(groups->count + 1, sizeof(*s->services));
     for (size_t i = 0; i < groups->count; i++) {
         const struct known_group *g = groups->items[i];

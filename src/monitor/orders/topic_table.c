@@ -18,6 +18,8 @@ void topic_table_release(struct topic_table *t)
             record_list_release(&topic->logs[k]->records);
             free(topic->logs[k]);
         }
+        for (int k = 0; k < RECORD_STATUSES; k++)
+            free(topic->statuses[k]);
         free(topic->logs);
         free(topic->name);
         free(topic);
@@ -213,11 +215,42 @@ struct listed_record listed_record_of(const struct journal_line *line)
     return r;
 }
 
+/* Returns the number of the status, or else the first free one; 0 if there is none. */
+static uint8_t status_place(const struct known_topic *topic, const char *status)
+{
+    uint8_t i = 1;
+
+    while (i < RECORD_STATUSES && topic->statuses[i] && strcmp(topic->statuses[i], status) != 0)
+        i++;
+    return i % RECORD_STATUSES;
+}
+
+uint8_t known_topic_find_status(const struct known_topic *topic, const char *status)
+{
+    uint8_t number = status_place(topic, status);
+
+    return topic->statuses[number] ? number : 0;
+}
+
+static uint8_t add_status(struct known_topic *topic, const struct journal_line *line)
+{
+    char status[STATUS_SIZE];
+    uint8_t number;
+
+    scan_text(&line->order_status, status, sizeof(status));
+    number = status_place(topic, status);
+    if (number > 0 && !topic->statuses[number])
+        topic->statuses[number] = mem_strdup(status);
+    return number;
+}
+
 struct known_log *topic_table_add_record(struct topic_table *t, const struct journal_line *line)
 {
     struct known_log *log = get_log_of(t, line);
     struct listed_record r = listed_record_of(line);
 
+    if (line->trace == TRACE_RECORD)
+        r.status = add_status(log->topic, line);
     log->topic->has_orders |= line->trace == TRACE_RECORD;
     log->topic->has_copies |= line->trace == TRACE_COPY;
     if (!record_list_add(&log->records, &r))

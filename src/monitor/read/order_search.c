@@ -24,6 +24,8 @@
 #include "monitor/report/story_report.h"
 #include "monitor/text/format.h"
 
+#define HEAD_BYTES 400 /* of a line: the outcome of a success is usually there */
+
 /* ---- what to search for ---- */
 
 /* Returns the longest part of the id that is the same in all ways to write it: every program writes
@@ -51,6 +53,7 @@ static int open_files(struct order_search *s, struct err *e)
 {
     journal_files_release(&s->files);
     s->unread_in_pass = 0;
+    s->numbered = 0;
     if (trackers_open_files(s->trackers, "search for orders", &s->files, e) < 0)
         return -1;
     journal_files_sort(&s->files, NULL, 0);
@@ -77,7 +80,8 @@ int order_search_begin(struct order_search *s, const struct trackers *t, const c
         search_keys_ask_id(&s->keys, s->story.id);
         search_keys_ask_field(&s->keys, s->story.id);
     } else {
-        s->refused = refused_new(since_ms);
+        s->refused = inbox_lines(trackers_inbox(t));
+        refused_begin_at(s->refused, since_ms);
         s->unconfirmed.since_ms = since_ms;
         s->keys.wants_refusals = true;
         s->keys.refusals_since_ms = since_ms;
@@ -91,7 +95,6 @@ void order_search_release(struct order_search *s)
     journal_files_release(&s->files);
     story_release(&s->story);
     story_release(&s->customer);
-    refused_free(s->refused);
     unconfirmed_release(&s->unconfirmed);
     similar_ids_release(&s->similar);
     search_keys_release(&s->keys);
@@ -122,13 +125,42 @@ static bool is_older(const struct order_search *s)
     return s->similar.has_same && s->story.since_ms > 0;
 }
 
+/* A payload may have any members, but it comes later in a line. */
+static bool is_in_head(const struct tail_line *line, const char *member)
+{
+    const char *found = memmem(line->text, MIN(line->len, HEAD_BYTES), member, strlen(member));
+
+    return found && !memchr(line->text + 1, '{', (size_t)(found - line->text));
+}
+
+/* Spares the parsing of most lines. */
+static bool can_skip(const struct order_search *s, const struct tail_line *line)
+{
+    static const char success[] = ",\"outcome\":\"processed\",";
+    int64_t at_ms;
+
+    if (s->passes == 0)
+        return s->wants_only_refusals && is_in_head(line, success);
+    at_ms = s->closes_since_ms ? journal_line_time(line->text, line->len) : -1;
+    return at_ms >= 0 && at_ms < s->closes_since_ms;
+}
+
+static int tracker_of_file(struct order_search *s)
+{
+    if (s->numbered != s->files.at + 1 && s->files.at < s->files.count) {
+        s->numbered = s->files.at + 1;
+        s->number = trackers_number_of(s->trackers, s->files.items[s->files.at].path);
+    }
+    return s->number;
+}
+
 static void add_to_refusals(struct order_search *s, const struct tail_line *line)
 {
     struct journal_line parsed;
 
-    if (!parse(s, line, &parsed))
+    if (can_skip(s, line) || !parse(s, line, &parsed))
         return;
-    refused_add(s->refused, &parsed);
+    refused_add(s->refused, &parsed, tracker_of_file(s));
     unconfirmed_add(&s->unconfirmed, &parsed);
     if (s->passes == 0 && search_keys_is_refusal(&parsed) &&
         parsed.timestamp_ms >= s->keys.refusals_since_ms)
@@ -198,7 +230,8 @@ static bool prepare_second_pass(struct order_search *s)
         search_keys_release(&s->keys);
         s->keys = s->later_keys;
         s->later_keys = (struct search_keys){0};
-        return true;
+        s->closes_since_ms = s->wants_only_open ? refused_oldest_ms(s->refused) : 0;
+        return !s->wants_only_refusals || refused_oldest_ms(s->refused) > 0;
     }
     if (has_found(s))
         return s->customer.count > 0 && !s->customer.is_full;
@@ -338,7 +371,8 @@ static int print(struct order_search *s, bool as_json, struct err *e)
     LOCAL_STRBUF out = {0};
 
     if (s->refused)
-        refused_list(s->refused, clock_utc_offset, as_json, &out);
+        refused_list(inbox_take(trackers_inbox(s->trackers), NULL, NULL, 0), 0, clock_utc_offset,
+                     as_json, &out);
     else if (as_json)
         story_json(&s->story, &out);
     else

@@ -316,6 +316,8 @@ static void add(struct trackers *t, const struct tracker_source *source, const c
     t->items[t->count++] = f;
     if (t->whole)
         activity_join(t->whole, f->activity);
+    refused_name_group(inbox_lines(f->activity->inbox), f->activity->number,
+                       f->activity->log.group);
     if (t->since_ms || (t->order_table && !t->skips_history)) {
         /* The journal's reader reports if there is none. */
         if (journal_files_add(&f->older, path, &e) < 0 && f->older.count > 0)
@@ -429,6 +431,29 @@ struct activity *trackers_activity(const struct trackers *t)
     return t->count == 1 ? t->items[0]->activity : t->whole;
 }
 
+struct inbox *trackers_inbox(const struct trackers *t)
+{
+    return t->whole ? t->whole->inbox : trackers_activity(t)->inbox;
+}
+
+int trackers_number_of(const struct trackers *t, const char *path)
+{
+    size_t len = strlen(path);
+    char *plain = mem_strndup(path, len > 3 && strcmp(path + len - 3, ".gz") == 0 ? len - 3 : len);
+    int number = 0;
+
+    for (int i = 0; i < t->count; i++) {
+        if (tracker_path_is_older(plain, path_of(t->items[i])))
+            number = i;
+    }
+    for (int i = 0; i < t->count; i++) {
+        if (strcmp(path, path_of(t->items[i])) == 0)
+            number = i;
+    }
+    free(plain);
+    return number;
+}
+
 /* What was not read yet of the orders, or is only in the journals of other trackers. */
 static void find_lacks(const struct trackers *t, char *out, size_t size)
 {
@@ -477,6 +502,8 @@ int trackers_poll(struct trackers *t)
         is_behind |= follow_poll(t->items[i]);
     for (int i = 0; !is_behind && i < t->count; i++)
         has_history |= read_older(t->items[i]);
+    if (!is_behind && !has_history && t->when_idle.turn)
+        has_history = t->when_idle.turn(t->when_idle.self);
     if (t->order_table) {
         find_lacks(t, lacks, sizeof(lacks));
         order_table_set_lacks(t->order_table, lacks);

@@ -1,62 +1,272 @@
 #include "monitor/report/refused_list.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
-#include "base/json_writer.h"
 #include "base/utf8.h"
 #include "monitor/report/report.h"
 #include "monitor/text/format.h"
+#include "order/order_text.h"
 
-static void add_json(const struct refusal *item, struct strbuf *out)
+#define CAUSES_IN_JSON 20
+
+static struct text_buffer minute(int64_t ms, int (*offset_at)(int64_t ms))
 {
-    struct json_writer w = json_writer_on(out);
+    return format_minute(ms, offset_at(ms));
+}
+
+static void add_line(struct strbuf *out, struct strbuf *line)
+{
+    printable_add(out, strbuf_text(line), line->len, SIZE_MAX);
+    strbuf_addc(out, '\n');
+    strbuf_reset(line);
+}
+
+/* ---- each refusal ---- */
+
+/* Takes "payments-dlt/0 @3" apart again. */
+static void put_dead_letter(struct json_writer *w, const struct failed_record *failure)
+{
+    const char *slash = failure->dead_letter ? strrchr(failure->dead_letter, '/') : NULL;
+
+    if (!slash) {
+        json_null(w, "dead_letter");
+        return;
+    }
+    json_begin_object(w, "dead_letter");
+    json_text_n(w, "topic", failure->dead_letter, (size_t)(slash - failure->dead_letter));
+    json_int(w, "partition", strtoll(slash + 1, NULL, 10));
+    json_int(w, "offset", strtoll(strchr(slash, '@') + 1, NULL, 10));
+    json_time(w, "time", failure->failed_ms);
+    json_end_object(w);
+}
+
+static void put_dismissal(struct json_writer *w, const struct dismissal *d)
+{
+    if (!d) {
+        json_null(w, "dismissed");
+        return;
+    }
+    json_begin_object(w, "dismissed");
+    json_time(w, "at", d->at_ms);
+    json_text(w, "by", d->by);
+    json_text(w, "note", d->note);
+    json_end_object(w);
+}
+
+static void add_refusal_json(const struct refusal *r, struct strbuf *out)
+{
+    LOCAL_STRBUF text = {0};
+    struct json_writer w = json_writer_on(&text);
+    bool is_traced = r->refused_by != NULL; /* a trace cannot say that something was processed */
 
     json_begin_object(&w, NULL);
-    json_text(&w, "id", item->has_id ? item->id : NULL);
-    json_text(&w, "record", item->has_id ? NULL : item->id);
-    json_string(&w, "status", item->status);
-    if (*item->group)
-        json_text(&w, "group", item->group);
-    json_time(&w, "refused", item->refused_ms);
-    json_string(&w, "error", item->why);
-    json_known_time(&w, "processed", refusal_is_processed(item) ? item->processed_ms : 0);
-    if (item->order)
-        json_raw(&w, "order_full", item->order, strlen(item->order));
+    json_text(&w, "id", r->id);
+    json_text(&w, "record", r->id ? NULL : r->place);
+    json_text(&w, "status", r->status);
+    json_time(&w, "refused", r->refused_ms);
+    json_text(&w, "error", r->error);
+    json_known_time(&w, "processed", refusal_is_processed(r) && !is_traced ? r->processed_ms : 0);
+    json_bool(&w, "open", refusal_is_open(r));
+    json_text(&w, "service", r->service);
+    if (is_traced)
+        json_text(&w, "refused_by", r->refused_by);
+    json_text(&w, "cause", r->cause);
+    json_number(&w, "total", r->total, currency_decimals(r->currency));
+    json_text(&w, "currency", *r->currency ? r->currency : NULL);
+    put_dismissal(&w, r->dismissal);
+    put_dead_letter(&w, r->latest);
+    if (is_traced) {
+        json_known_time(&w, "resent", r->resent_ms);
+        json_known_time(&w, "taken", refusal_is_processed(r) ? r->processed_ms : 0);
+    }
+    if (r->order)
+        json_raw(&w, "order_full", r->order, strlen(r->order));
     json_end_object(&w);
+    report_add_line(out, &text);
 }
 
-void refused_list(const struct refused *r, int (*offset_at)(int64_t ms), bool as_json,
-                  struct strbuf *out)
+static void add_end(const struct refusal *r, int (*offset_at)(int64_t ms), struct strbuf *line)
 {
-    int64_t still;
-    int64_t orders = refused_orders(r, &still);
-    size_t count;
-    const struct refusal *const *items = refused_latest_first(r, &count);
+    const struct dismissal *d = r->dismissal;
 
-    for (size_t i = 0; i < count; i++) {
-        const struct refusal *item = items[i];
-        LOCAL_STRBUF line = {0};
+    if (d)
+        strbuf_addf(line, "dismissed %s%s%s%s%s", minute(d->at_ms, offset_at).text,
+                    d->by ? " by " : "", d->by ? d->by : "", d->note ? ": " : "",
+                    d->note ? d->note : "");
+    else if (r->resent_ms)
+        strbuf_addf(line, "sent again %s%s", minute(r->resent_ms, offset_at).text,
+                    refusal_is_processed(r) ? "" : ", NOT TAKEN YET");
+    else if (refusal_is_processed(r))
+        strbuf_addf(line, "%s %s",
+                    r->refused_by ? "a later event was taken" : "processed in the end",
+                    minute(r->processed_ms, offset_at).text);
+    else
+        strbuf_adds(line, "STILL REFUSED");
+}
 
-        if (as_json) {
-            add_json(item, &line);
-            report_add_line(out, &line);
-        } else {
-            strbuf_addf(&line, "%s  %s  refused %s%s%s: %s  %s", item->id, item->status,
-                        format_minute(item->refused_ms, offset_at(item->refused_ms)).text,
-                        *item->group ? " by " : "", item->group, item->why,
-                        refusal_is_processed(item) ? "processed in the end " : "STILL REFUSED");
-            if (refusal_is_processed(item))
-                strbuf_adds(&line,
-                            format_minute(item->processed_ms, offset_at(item->processed_ms)).text);
-            printable_add(out, line.data, line.len, SIZE_MAX);
-            strbuf_addc(out, '\n');
-        }
+static void add_refusal_text(const struct refusal *r, int (*offset_at)(int64_t ms),
+                             struct strbuf *out)
+{
+    LOCAL_STRBUF line = {0};
+
+    strbuf_addf(&line, "%s  %s%srefused ", r->id ? r->id : r->place, r->status,
+                *r->status || !r->refused_by ? "  " : "");
+    if (r->refused_by || (r->is_foreign && r->service))
+        strbuf_addf(&line, "by %s ", r->refused_by ? r->refused_by : r->service);
+    strbuf_addf(&line, "%s: %s  ", minute(r->refused_ms, offset_at).text,
+                *r->error ? r->error : r->cause);
+    add_end(r, offset_at, &line);
+    add_line(out, &line);
+}
+
+static void add_sum(const struct inbox_summary *s, struct strbuf *out)
+{
+    int64_t count = (int64_t)s->refusal_count;
+    int64_t resent = 0;
+    int64_t unprocessed;
+    int64_t orders = inbox_count_orders(s, 0, -1, &unprocessed);
+
+    for (size_t i = 0; i < s->refusal_count; i++)
+        resent += s->refusals[i]->resent_ms != 0;
+    if (s->is_trace)
+        strbuf_addf(out, "%" PRId64 " refusal%s, %" PRId64 " of them sent again", count,
+                    count == 1 ? "" : "s", resent);
+    else
+        strbuf_addf(out, "%" PRId64 " order%s refused, %" PRId64 " of them processed in the end",
+                    orders, orders == 1 ? "" : "s", orders - unprocessed);
+    if (s->dismissed > 0)
+        strbuf_addf(out, "; %" PRId64 " dismissed, %" PRId64 " open", s->dismissed, s->open);
+    strbuf_addc(out, '\n');
+}
+
+void refused_list(const struct inbox_summary *s, int64_t closed_since_ms,
+                  int (*offset_at)(int64_t ms), bool as_json, struct strbuf *out)
+{
+    for (size_t i = 0; i < s->refusal_count; i++) {
+        const struct refusal *r = s->refusals[i];
+
+        if (!refusal_is_open(r) && r->refused_ms < closed_since_ms)
+            continue;
+        if (as_json)
+            add_refusal_json(r, out);
+        else
+            add_refusal_text(r, offset_at, out);
     }
     if (!as_json)
-        strbuf_addf(out, "%" PRId64 " order%s refused, %" PRId64 " of them processed in the end\n",
-                    orders, orders == 1 ? "" : "s", orders - still);
+        add_sum(s, out);
 }
+
+/* ---- by cause ---- */
+
+static void put_cause(struct json_writer *w, const struct inbox_summary *s,
+                      const struct inbox_cause *c)
+{
+    const struct refusal *example = c->refusals[0];
+    LOCAL_STRBUF command = {0};
+
+    json_begin_object(w, NULL);
+    json_text(w, "cause", c->text);
+    json_text(w, "key", c->cause);
+    json_text(w, "service", c->service);
+    json_int(w, "open", (int64_t)c->open);
+    json_begin_array(w, "value");
+    for (size_t i = 0; i < c->value_count; i++) {
+        const struct inbox_value *v = &c->values[i];
+
+        json_begin_object(w, NULL);
+        json_text(w, "currency", *v->currency ? v->currency : NULL);
+        json_number(w, "total", v->total, currency_decimals(v->currency));
+        json_end_object(w);
+    }
+    json_end_array(w);
+    json_time(w, "first", c->first_ms);
+    json_time(w, "latest", c->latest_ms);
+    json_begin_object(w, "example");
+    json_text(w, "id", example->id);
+    json_text(w, "record", example->place);
+    json_text(w, "status", example->status);
+    json_text(w, "error", example->error);
+    json_end_object(w);
+    json_text(w, "redrive", inbox_add_redrive(s, c, &command) ? command.data : NULL);
+    strbuf_reset(&command);
+    inbox_add_dismiss(s, c, &command);
+    json_text(w, "dismiss", command.data);
+    json_end_object(w);
+}
+
+static void add_cause_text(const struct inbox_summary *s, const struct inbox_cause *c,
+                           int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    const struct refusal *example = c->refusals[0];
+    const char *service = c->service ? c->service : example->refused_by;
+    LOCAL_STRBUF line = {0};
+    LOCAL_STRBUF command = {0};
+
+    strbuf_addf(&line, "%zu open%s%s: %s", c->open, service ? " at " : "", service ? service : "",
+                c->text);
+    add_line(out, &line);
+    for (size_t i = 0; i < c->value_count; i++)
+        strbuf_addf(&line, "%s%s", i ? ", " : "    value       ",
+                    format_amount(c->values[i].total, c->values[i].currency).text);
+    if (line.len > 0)
+        add_line(out, &line);
+    strbuf_addf(out, "    refused     first %s, latest %s\n", minute(c->first_ms, offset_at).text,
+                minute(c->latest_ms, offset_at).text);
+    strbuf_addf(&line, "    example     %s%s%s: %s", example->id ? example->id : example->place,
+                *example->status ? " " : "", example->status, example->wording);
+    add_line(out, &line);
+    if (inbox_add_redrive(s, c, &command))
+        strbuf_addf(out, "    send again  %s\n", command.data);
+    strbuf_adds(out, "    dismiss     ");
+    inbox_add_dismiss(s, c, out);
+    strbuf_adds(out, "\n\n");
+}
+
+void refused_list_causes(const struct inbox_summary *s, int (*offset_at)(int64_t ms), bool as_json,
+                         struct strbuf *out)
+{
+    for (size_t i = 0; i < s->cause_count; i++) {
+        LOCAL_STRBUF text = {0};
+        struct json_writer w = json_writer_on(&text);
+
+        if (as_json) {
+            put_cause(&w, s, &s->causes[i]);
+            report_add_line(out, &text);
+        } else {
+            add_cause_text(s, &s->causes[i], offset_at, out);
+        }
+    }
+    if (as_json)
+        return;
+    if (s->open == 0)
+        strbuf_adds(out, "No refusal is open");
+    else
+        strbuf_addf(out, "%" PRId64 " refusal%s open, with %zu cause%s", s->open,
+                    s->open == 1 ? " is" : "s are", s->cause_count, s->cause_count == 1 ? "" : "s");
+    if (s->dismissed > 0)
+        strbuf_addf(out, "; %" PRId64 " dismissed", s->dismissed);
+    strbuf_addc(out, '\n');
+}
+
+void refused_list_put_summary(struct json_writer *w, const char *key, const struct inbox_summary *s)
+{
+    json_begin_object(w, key);
+    json_int(w, "open", s->open);
+    json_int(w, "dismissed", s->dismissed);
+    json_known_time(w, "oldest", s->oldest_ms);
+    json_bool(w, "is_complete", s->is_complete && !s->is_cut);
+    json_int(w, "cause_count", (int64_t)s->cause_count);
+    json_begin_array(w, "causes");
+    for (size_t i = 0; i < MIN(s->cause_count, CAUSES_IN_JSON); i++)
+        put_cause(w, s, &s->causes[i]);
+    json_end_array(w);
+    json_end_object(w);
+}
+
+/* ---- successes that are only assumed ---- */
 
 void unconfirmed_list(struct unconfirmed *u, int (*offset_at)(int64_t ms), struct strbuf *out)
 {

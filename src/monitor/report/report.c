@@ -13,6 +13,7 @@
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
 #include "monitor/report/order_table_text.h"
+#include "monitor/report/refused_list.h"
 #include "monitor/report/services_report.h"
 #include "monitor/text/format.h"
 
@@ -510,6 +511,7 @@ void report_json(const struct figures *f, struct strbuf *out)
     add_orders(&w, f);
     if (f->order_table)
         add_order_summary(&w, "orders", f->order_table);
+    refused_list_put_summary(&w, "refusals", f->inbox);
     if (f->services) {
         json_begin_object(&w, "trace");
         services_report_put(&w, f->services, f->now_ms);

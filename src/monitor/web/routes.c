@@ -12,6 +12,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/report/openmetrics.h"
 #include "monitor/report/refused_list.h"
@@ -80,13 +81,17 @@ static void answer_services(struct site *site, struct httpd_answer *answer)
         refuse(answer, 404, "the journal has no line of a trace");
 }
 
-static void answer_refusals(struct site *site, struct httpd_answer *answer)
+static void answer_refusals(struct site *site, bool by_cause, struct httpd_answer *answer)
 {
     const struct figures *f = site->take(site->self);
 
     answer->type = "application/x-ndjson";
-    services_report_refusals(site->trackers->services, site->trackers->order_table,
-                             f->now_ms - DAY_MS, NULL, true, &answer->body);
+    if (!f->inbox->is_complete && !site->trackers->skips_history)
+        answer_later(answer, MIN(trackers_percent(site->trackers), 99));
+    else if (by_cause)
+        refused_list_causes(f->inbox, NULL, true, &answer->body);
+    else
+        refused_list(f->inbox, f->now_ms - DAY_MS, NULL, true, &answer->body);
 }
 
 static void answer_search(struct site *site, const char *id, bool wants_json,
@@ -101,13 +106,11 @@ static void answer_search(struct site *site, const char *id, bool wants_json,
     }
     found = s->orders.story.count ? &s->orders.story : &s->orders.customer;
     answer->status = found->is_customer ? 404 : 200; /* there is no such order */
-    answer->type = *id ? "application/json" : "application/x-ndjson";
+    answer->type = "application/json";
     if (s->e.kind) {
         refuse(answer, 503, s->e.text);
     } else if (!s->is_done) {
         answer_later(answer, s->orders.trackers ? order_search_percent(&s->orders) : 0);
-    } else if (!*id) {
-        refused_list(s->orders.refused, NULL, true, &answer->body);
     } else if (found->count && (wants_json || !found->is_customer)) {
         site->take(site->self);
         story_object(found, &s->orders.customer, clock_wall_ms(site->trackers->clock),
@@ -146,7 +149,8 @@ static bool answer_data(struct site *site, const struct httpd_request *r,
     bool is_refused = strcmp(r->path, "/refused") == 0;
     bool is_services = strcmp(r->path, "/services") == 0;
     const char *first = httpd_argument(r, "first");
-    const char *id = is_refused ? "" : httpd_argument(r, "id");
+    const char *id = httpd_argument(r, "id");
+    const char *by = httpd_argument(r, "by");
 
     if (!is_order && !is_overdue && !is_refused && !is_services && strcmp(r->path, "/json") != 0)
         return false;
@@ -158,9 +162,9 @@ static bool answer_data(struct site *site, const struct httpd_request *r,
         return true;
     } else if (is_services) {
         answer_services(site, answer);
-    } else if (is_refused && services_are_traced(site->trackers->services)) {
-        answer_refusals(site, answer);
-    } else if (is_order || is_refused) {
+    } else if (is_refused) {
+        answer_refusals(site, by && strcmp(by, "cause") == 0, answer);
+    } else if (is_order) {
         answer_search(site, id, r->accept && strcmp(r->accept, "application/json") == 0, answer);
     } else if (is_overdue) {
         const struct figures *f = site->take(site->self);

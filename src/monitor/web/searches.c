@@ -1,6 +1,5 @@
 #include "monitor/web/searches.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -35,7 +34,7 @@ static bool make_room(struct searches *all)
     struct search **oldest = NULL;
 
     for (struct search **at = &all->first; *at; at = &(*at)->next)
-        if ((*at)->is_done && *(*at)->id && (!oldest || (*at)->to_ms < (*oldest)->to_ms))
+        if ((*at)->is_done && (!oldest || (*at)->to_ms < (*oldest)->to_ms))
             oldest = at;
     if (oldest)
         drop(oldest);
@@ -45,15 +44,10 @@ static bool make_room(struct searches *all)
 /* Searches for 20 ms. */
 static void continue_search(const struct trackers *t, struct search *s)
 {
-    const char *id = *s->id ? s->id : NULL;
-    int64_t since_ms = id ? t->since_ms : clock_wall_ms(t->clock) - 24 * HOUR_MS;
-
-    if (!s->orders.trackers && order_search_begin(&s->orders, t, id, since_ms, &s->e) < 0)
+    if (!s->orders.trackers && order_search_begin(&s->orders, t, s->id, t->since_ms, &s->e) < 0)
         s->is_done = true;
     else
         s->is_done = !order_search_turn(&s->orders);
-    if (s->is_done && !id) /* the list itself cannot say what it lacks */
-        fputs(strbuf_text(&s->orders.files.problems), stderr);
 }
 
 struct search *searches_ask(struct searches *all, const char *id)
@@ -74,7 +68,7 @@ struct search *searches_ask(struct searches *all, const char *id)
             continue_search(all->trackers, *at);
     }
     /* A search that has failed is dropped, so the next request tries again. */
-    (*at)->to_ms = (*at)->e.kind ? 0 : now + (*id ? FORGET_MS : HOUR_MS);
+    (*at)->to_ms = (*at)->e.kind ? 0 : now + FORGET_MS;
     return *at;
 }
 

@@ -514,9 +514,12 @@ TEST(every_key_with_a_variable_takes_it)
 
     (void)state;
     for (size_t i = 0; i < key_count; i++) {
-        const char *some = key_table[i].check == value_check_durations ? "2h"
-                           : key_table[i].check                        ? "http://a"
-                                                                       : "a";
+        const char *some = key_table[i].check == value_check_durations ||
+                                   key_table[i].check == value_check_duration
+                               ? "2h"
+                           : key_table[i].check == value_check_fields ? "A=a"
+                           : key_table[i].check                       ? "http://a"
+                                                                      : "a";
 
         if (key_table[i].type != KEY_MAP)
             setenv(key_variable(&key_table[i]).name,

@@ -56,3 +56,30 @@ TEST(a_long_error_is_cut_between_characters)
     assert_int_equal(strlen(cause), CAUSE_SIZE - 2);
     assert_true(utf8_valid(cause, strlen(cause), NULL));
 }
+
+TEST(the_text_for_people_keeps_what_all_failures_share_and_is_found_in_each)
+{
+    static const char *const cases[][3] = {
+        {"SO-1: unknown product LAMP-9", "SO-2: unknown product LAMP-9",
+         "#: unknown product LAMP-9"},
+        {"order #17 is 2.5 kg.", "order #18 is 2.5 kg.", "order # is 2.5 kg."},
+        {"no mail to a@b.example", "no mail to a@b.example", "no mail to #"},
+        {"Listener failed; no stock\n\tat Stock", "no stock", "no stock"},
+        {"", "", "no error text"},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        char shared[CAUSE_WORDING_SIZE], first[CAUSE_WORDING_SIZE], second[CAUSE_WORDING_SIZE];
+
+        cause_word(first, NULL, cases[i][0]);
+        cause_word(second, NULL, cases[i][1]);
+        cause_word(shared, NULL, cases[i][0]);
+        cause_share(shared, second);
+        cause_share(shared, first);
+        assert_string_equal(shared, cases[i][2]);
+        assert_true(cause_contains(first, NULL, shared) && cause_contains(second, NULL, shared));
+    }
+    assert_false(cause_contains("SO-1: unknown product SOFA-2", NULL, "#: unknown product LAMP-9"));
+    assert_false(cause_contains("unknown product lamp", NULL, "unknown product #"));
+    assert_true(cause_contains("no stock", "no stock\n\tat Stock", "at Stock"));
+}

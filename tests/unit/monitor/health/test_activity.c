@@ -826,7 +826,7 @@ TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
     }
     f = take(d);
     assert_string_equal(f.health.findings[HEALTH_DLQ].text,
-                        "1 order has been refused since 17:03: address 17 is incomplete; "
+                        "1 order has been refused since 17:03: no answer in 2000 ms; "
                         "monitor --refused lists them");
     feed(d, message(0, 6, NOW - 1000));
     f = take(d);
@@ -845,6 +845,7 @@ static void feed_refusal(struct activity *d, int64_t at_ms, const char *error)
     r.reason = RECORD_PROCESS;
     r.error = error;
     r.processor = "command";
+    r.dlq_topic = "orders-dlq";
     feed(d, r);
 }
 
@@ -853,8 +854,27 @@ TEST(a_refusal_by_the_handler_says_so)
     feed_refusal(*state, NOW - 5000, "unknown product P-1007 (Pen)");
     assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
                         "1 order has been refused since 17:04: your software says: unknown product "
-                        "P-1007 (Pen); once that is corrected, producer --redrive sends "
-                        "them again");
+                        "P-1007 (Pen); once that is corrected, producer --redrive --cause "
+                        "'unknown product P-1007 (Pen)' --skip-outdated sends them again");
+}
+
+TEST(an_old_refusal_is_a_note_and_with_the_setting_an_alarm)
+{
+    struct figures_settings settings = usual_settings;
+    struct figures f;
+
+    feed_refusal(*state, NOW - 7200000, "no stock");
+    f = take(*state);
+    assert_int_equal(f.health.findings[HEALTH_DLQ].level, LEVEL_OK);
+    assert_string_equal(notes_find(&f.health.notes, NOTE_OPEN_REFUSALS)->text,
+                        "1 refusal is open; monitor --refused --by-cause lists them");
+    for (int hours = 1; hours <= 3; hours += 2) {
+        settings.refused_warn_ms = hours * 3600000;
+        figures_take(&f, *state, &settings, NOW);
+        health_take(&f);
+        assert_int_equal(f.health.findings[HEALTH_DLQ].level, hours == 1 ? LEVEL_WARN : LEVEL_OK);
+    }
+    figures_release(&f);
 }
 
 TEST(a_repair_long_ago_explains_no_later_failures)
@@ -891,7 +911,7 @@ TEST(after_a_change_of_format_the_dead_letters_of_a_deleted_topic_are_lost_too)
     assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
                         "1 order has been refused since 17:04: not an order: no JSON; if their "
                         "format has changed, tracker --detect proposes settings, and "
-                        "producer --redrive sends them again");
+                        "producer --redrive --skip-outdated sends them again");
     feed_log(*state, NOW - 10000, "WARN",
              "the dead letter topic was deleted and created again, its earlier dead letters are "
              "lost",

@@ -12,12 +12,29 @@
 
 static struct activity activity;
 
+/* An inbox with one open refusal. */
+static const struct inbox_summary *one_refusal(void)
+{
+    static const struct failed_record record = {.record = "orders/0 @1"};
+    static const struct refusal refusal = {.refused_ms = INT64_C(1795367071000), .latest = &record};
+    static const struct refusal *refusals[] = {&refusal};
+    static const struct inbox_cause cause = {
+        .text = "no stock", .refusals = refusals, .open = 1, .orders = 1};
+    static const struct inbox_summary inbox = {
+        .open = 1, .is_complete = true, .causes = &cause, .cause_count = 1, .problem = ""};
+
+    return &inbox;
+}
+
 /* A healthy pipeline. */
 static struct figures healthy(void)
 {
+    static const struct inbox_summary empty = {.is_complete = true, .problem = ""};
+
     activity = (struct activity){0};
     return (struct figures){
         .activity = &activity,
+        .inbox = &empty,
         .settings = &usual_settings,
         .now_ms = INT64_C(1795367071402), /* 17:04:31 */
         .state = FLOW_LIVE,
@@ -451,6 +468,7 @@ TEST(dlq)
         char name[16];
 
         snprintf(name, sizeof(name), "case %zu", i);
+        f.inbox = one_refusal();
         f.minute.dlq = cells[i].dlq;
         f.minute.received = cells[i].received;
         judge_one(name, HEALTH_DLQ, &f, cells[i].level);
@@ -463,6 +481,7 @@ static struct figures burst(int64_t minute, int64_t received, int64_t bad)
 {
     struct figures f = healthy();
 
+    f.inbox = one_refusal();
     f.minute.received = minute + received;
     f.minute.dlq = f.minute.failed = bad;
     f.minute.success = 1 - (double)bad / (double)f.minute.received;

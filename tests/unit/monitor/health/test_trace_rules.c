@@ -130,7 +130,7 @@ TEST(a_first_start_raises_no_alarm_about_last_week)
     RECORD("orders", "3", .ago_ms = HOURS(150));
     GROUP("slow", 1, "orders", 1);
     assert_has(shop_check(), "OK ");
-    assert_has(shop_check(), "Note: 1 record is still refused");
+    assert_has(shop_check(), "Note: 1 refusal is open");
 }
 
 TEST(a_trace_that_has_ended_or_does_not_see_the_groups_blames_no_service)
@@ -231,8 +231,9 @@ TEST(a_dead_letter_after_the_commit_is_a_warning_that_names_the_newest_cause_wit
                     .error = i < 3 ? "no postcode" : "SO-17 is too heavy");
         shop.now_ms += MINUTES(1);
     }
-    assert_has(shop_check(), "WARN dlq 2 records have been refused by shipping since 10:07: # is "
-                             "too heavy; 3 others are still refused");
+    assert_has(shop_check(),
+               "WARN dlq 2 records have been refused by shipping since 10:07: SO-17 is "
+               "too heavy; 5 refusals are open in all");
     assert_has(shop_services(false), "no postcode (3)");
 }
 

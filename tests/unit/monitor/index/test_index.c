@@ -203,6 +203,8 @@ static void ask(const char *id, const struct journal_guide *with, struct strbuf 
 
     read_bytes = -bytes_read_so_far();
     trackers.guide = with;
+    inbox_free(trackers_inbox(&trackers)); /* each search begins without refusals */
+    trackers_activity(&trackers)->inbox = inbox_new();
     assert_int_equal(order_search_begin(&s, &trackers, id, trackers.since_ms, &e), 0);
     while (order_search_turn(&s))
         ;
@@ -211,7 +213,8 @@ static void ask(const char *id, const struct journal_guide *with, struct strbuf 
         story_json(&s.story, out);
         story_json(&s.customer, out);
     } else {
-        refused_list(s.refused, clock_utc_offset, false, out);
+        refused_list(inbox_take(trackers_inbox(&trackers), NULL, NULL, 0), 0, clock_utc_offset,
+                     false, out);
         unconfirmed_list(&s.unconfirmed, clock_utc_offset, out);
     }
     strbuf_addf(out, "%s%d unread\n", strbuf_text(&s.files.problems),

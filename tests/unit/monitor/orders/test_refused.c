@@ -5,8 +5,7 @@
 #include "monitor/report/refused_list.h"
 #include "support/test.h"
 
-static void add(struct refused *r, int minute, const char *id, const char *status,
-                const char *error)
+static void add(struct inbox *r, int minute, const char *id, const char *status, const char *error)
 {
     struct journal_line parsed;
     char line[400];
@@ -19,7 +18,7 @@ static void add(struct refused *r, int minute, const char *id, const char *statu
         *error ? "dead_lettered" : "processed");
 
     assert_int_equal(journal_line_parse(&parsed, line, (size_t)len), 0);
-    refused_add(r, &parsed);
+    refused_add(inbox_lines(r), &parsed, 0);
 }
 
 /* Clocks are set back at 17:10. */
@@ -30,7 +29,7 @@ static int offset_at(int64_t ms)
 
 TEST(each_refused_order_says_what_became_of_it_whatever_the_order_of_the_lines)
 {
-    struct refused *r = refused_new(0);
+    struct inbox *r = inbox_new();
     struct strbuf out = {0};
 
     for (int pass = 0; pass < 2; pass++) { /* the journals of two trackers */
@@ -40,14 +39,14 @@ TEST(each_refused_order_says_what_became_of_it_whatever_the_order_of_the_lines)
         add(r, 2, "B", "paid", "no VAT number");
         add(r, 3, "C", "paid", "");
     }
-    refused_list(r, offset_at, false, &out);
+    refused_list(inbox_take(r, NULL, NULL, 0), 0, offset_at, false, &out);
     assert_string_equal(strbuf_text(&out),
                         "B  paid  refused 2026-11-22 18:02: no VAT number  STILL REFUSED\n"
                         "A  paid  refused 2026-11-22 18:01: no VAT number  processed in the end "
                         "2026-11-22 17:20\n"
                         "2 orders refused, 1 of them processed in the end\n");
     strbuf_release(&out);
-    refused_free(r);
+    inbox_free(r);
 }
 
 TEST(the_list_for_programs_has_the_order_to_send_it_again_if_asked_for)
@@ -61,18 +60,18 @@ TEST(the_list_for_programs_has_the_order_to_send_it_again_if_asked_for)
 
     assert_int_equal(journal_line_parse(&parsed, line, strlen(line)), 0);
     for (int keeps = 0; keeps < 2; keeps++) {
-        struct refused *r = refused_new(0);
+        struct inbox *r = inbox_new();
         struct strbuf out = {0};
 
         if (keeps)
-            refused_keep_orders(r);
-        refused_add(r, &parsed);
-        refused_add(r, &parsed);
-        refused_list(r, NULL, true, &out);
+            refused_keep_orders(inbox_lines(r));
+        refused_add(inbox_lines(r), &parsed, 0);
+        refused_add(inbox_lines(r), &parsed, 0);
+        refused_list(inbox_take(r, NULL, NULL, 0), 0, NULL, true, &out);
         assert_int_equal(strstr(strbuf_text(&out), ",\"order_full\":{\"id\":\"A\"}}") != NULL,
                          keeps);
         strbuf_release(&out);
-        refused_free(r);
+        inbox_free(r);
     }
 }
 
@@ -84,21 +83,23 @@ TEST(what_was_refused_for_its_missing_id_is_named_by_its_place)
         "\"kafka_partition\":2,\"kafka_offset\":17,\"deserialized\":false,\"error\":\"no JSON\","
         "\"kafka_key\":null,\"outcome\":\"dead_lettered\",\"reason\":\"DESERIALIZE\"}";
     struct journal_line parsed;
-    struct refused *r = refused_new(0);
+    struct inbox *r = inbox_new();
     struct strbuf out = {0};
 
     assert_int_equal(journal_line_parse(&parsed, line, strlen(line)), 0);
-    refused_add(r, &parsed);
-    refused_list(r, offset_at, false, &out);
+    refused_add(inbox_lines(r), &parsed, 0);
+    refused_list(inbox_take(r, NULL, NULL, 0), 0, offset_at, false, &out);
     assert_string_equal(strbuf_text(&out),
                         "orders/2 @17    refused 2026-11-22 18:01: no JSON  STILL REFUSED\n"
                         "1 order refused, 0 of them processed in the end\n");
     strbuf_reset(&out);
-    refused_list(r, NULL, true, &out);
-    assert_string_equal(strbuf_text(&out),
-                        "{\"id\":null,\"record\":\"orders/2 @17\",\"status\":\"\","
-                        "\"refused\":\"2026-11-22T17:01:00.000Z\",\"error\":\"no JSON\","
-                        "\"processed\":null}\n");
+    refused_list(inbox_take(r, NULL, NULL, 0), 0, NULL, true, &out);
+    assert_string_equal(
+        strbuf_text(&out),
+        "{\"id\":null,\"record\":\"orders/2 @17\",\"status\":\"\","
+        "\"refused\":\"2026-11-22T17:01:00.000Z\",\"error\":\"no JSON\","
+        "\"processed\":null,\"open\":true,\"service\":null,\"cause\":\"no JSON\","
+        "\"total\":null,\"currency\":null,\"dismissed\":null,\"dead_letter\":null}\n");
     strbuf_release(&out);
-    refused_free(r);
+    inbox_free(r);
 }

@@ -192,7 +192,7 @@ TEST(bytes_that_are_no_text_do_not_stop_the_report)
                   "\"order_id\":\"a\",\"order_status\":\"new\",\"order_total\":9.5,"
                   "\"order_currency\":\"E\xff\"}");
     report_orders(order_table_take(d->order_table, NOW, 0), NOW, true, &out);
-    refused_list(d->refused_orders, NULL, true, &out);
+    refused_list(inbox_take(d->inbox, NULL, NULL, NOW), 0, NULL, true, &out);
     assert_non_null(strstr(strbuf_text(&out), "\"E\uFFFD\":9.50"));
     assert_non_null(strstr(strbuf_text(&out), "\"error\":\"no\uFFFDt\""));
     assert_true(utf8_valid(out.data, out.len, NULL));
@@ -272,6 +272,7 @@ TEST(errors_with_equal_counts_have_the_same_order_in_each_run)
         struct activity *parts[] = {activity_new(10, 10), activity_new(10, 10)};
         struct figures f = {0};
         struct strbuf out = {0};
+        const char *errors;
 
         for (int i = 0; i < 2; i++)
             activity_join(whole, parts[i]);
@@ -281,7 +282,8 @@ TEST(errors_with_equal_counts_have_the_same_order_in_each_run)
         health_take(&f);
         report_json(&f, &out);
         assert_non_null(strstr(strbuf_text(&out), causes[0]));
-        assert_true(strstr(out.data, causes[1]) < strstr(out.data, causes[0]));
+        errors = strstr(out.data, "\"errors_60s\":[");
+        assert_true(strstr(errors, causes[1]) < strstr(errors, causes[0]));
         strbuf_release(&out);
         figures_release(&f);
         for (int i = 0; i < 2; i++)

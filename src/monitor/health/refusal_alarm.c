@@ -1,0 +1,125 @@
+#include "monitor/health/refusal_alarm.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "monitor/health/finding.h"
+
+#define COMMAND_MAX 200 /* bytes; a longer one may not fit into the finding */
+
+#define DETECT "if their format has changed, tracker --detect proposes settings"
+
+const struct inbox_cause *refusal_alarm_cause(const struct figures *f, int64_t since_ms)
+{
+    for (size_t i = 0; i < f->inbox->cause_count; i++) {
+        const struct inbox_cause *c = &f->inbox->causes[i];
+
+        for (size_t k = 0; k < c->open && c->refusals[k]->refused_ms >= since_ms; k++)
+            if (!f->is_part || c->refusals[k]->tracker == f->activity->number)
+                return c;
+    }
+    return NULL;
+}
+
+int refusal_alarm_tracker(const struct figures *f)
+{
+    const struct inbox_cause *c = f->inbox->cause_count ? f->inbox->causes : NULL;
+
+    for (size_t i = 1; c && i < c->open; i++)
+        if (c->refusals[i]->tracker != c->refusals[0]->tracker)
+            return -1;
+    return c ? c->refusals[0]->tracker : -1;
+}
+
+struct text_buffer refusal_alarm_open(const struct figures *f, int64_t named)
+{
+    int64_t open = f->inbox->open;
+
+    return open == named ? (struct text_buffer){""}
+                         : format_text("; %s refusal%s open in all", format_count(open).text,
+                                       open == 1 ? " is" : "s are");
+}
+
+/* --check would replace a | in the command. */
+static bool offers_redrive(const struct figures *f, const struct inbox_cause *c, struct strbuf *out)
+{
+    return !c->refusals[0]->is_foreign && f->activity->log.dlq_lost_ms < c->first_ms &&
+           inbox_add_redrive(f->inbox, c, out) && out->len <= COMMAND_MAX &&
+           !strchr(out->data, '|');
+}
+
+static struct alarm_part advise(const struct figures *f, const struct inbox_cause *c)
+{
+    const struct refusal *example = c->refusals[0];
+    LOCAL_STRBUF command = {0};
+    bool can_resend = offers_redrive(f, c, &command);
+
+    if (example->is_by_handler && can_resend)
+        return finding_part("once that is corrected, %s sends them again", command.data);
+    if (example->is_unread && !example->is_by_handler && 2 * f->minute.dlq > f->minute.received)
+        return finding_part(DETECT "%s",
+                            can_resend ? ", and producer --redrive --skip-outdated sends them again"
+                                       : "");
+    return finding_part("monitor --refused %slists them",
+                        f->inbox->cause_count > 1 ? "--by-cause " : "");
+}
+
+/* Adds the cause and the remedy to an alarm that has the rest. */
+static struct health_finding explain(const struct figures *f, const struct inbox_cause *c,
+                                     struct alarm alarm)
+{
+    const struct refusal *example = c->refusals[0];
+    const char *speaker = example->is_by_handler ? "your software says: "
+                          : example->is_unread   ? "not an order: "
+                                                 : "";
+    struct alarm_part cause =
+        finding_part("%s%s%s", speaker, c->text, refusal_alarm_open(f, alarm.count).text);
+    struct alarm_part remedy = advise(f, c);
+
+    alarm.service = example->refused_by ? c->service : NULL;
+    alarm.cause = cause.text;
+    alarm.remedy = remedy.text;
+    return finding_alarm(f, alarm);
+}
+
+struct health_finding refusal_alarm(const struct figures *f, const struct inbox_cause *c,
+                                    enum level level, bool is_over)
+{
+    bool is_traced = c->refusals[0]->refused_by != NULL;
+    int64_t count = is_traced ? (int64_t)c->open : c->orders;
+    LOCAL_STRBUF what = {0};
+
+    strbuf_addf(&what, "%s %s%s %s refused", format_count(count).text,
+                is_traced ? "record" : "order", count == 1 ? "" : "s",
+                is_over ? (count == 1 ? "was" : "were") : (count == 1 ? "has been" : "have been"));
+    if (c->service && (is_traced || f->inbox->has_several_services))
+        strbuf_addf(&what, " by %s", c->service);
+    return explain(f, c,
+                   (struct alarm){.level = level,
+                                  .what = what.data,
+                                  .since_ms = MIN(c->first_ms, f->now_ms),
+                                  .until_ms = is_over ? c->latest_ms : 0,
+                                  .count = count});
+}
+
+struct health_finding refusal_alarm_overdue(const struct figures *f, struct health_finding quiet)
+{
+    const struct inbox_summary *s = f->inbox;
+    int64_t limit_ms = f->settings->refused_warn_ms;
+    const struct inbox_cause *oldest = s->causes;
+    struct text_buffer what;
+    int64_t count = 0;
+
+    /* Until all lines are read, a refusal may be closed by one of them. */
+    if (!limit_ms || f->is_part || !s->is_complete || !s->open ||
+        f->now_ms - s->oldest_ms < limit_ms)
+        return quiet;
+    while (oldest->first_ms != s->oldest_ms)
+        oldest++;
+    for (size_t i = 0; i < oldest->open; i++)
+        count += f->now_ms - oldest->refusals[i]->first_ms >= limit_ms;
+    what = format_text("%s refusal%s been open for more than %s", format_count(count).text,
+                       count == 1 ? " has" : "s have", format_wait(limit_ms).text);
+    return explain(f, oldest,
+                   (struct alarm){.level = LEVEL_WARN, .what = what.text, .count = count});
+}
