@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "base/async_call.h"
@@ -99,6 +100,7 @@ int main(int argc, char **argv)
         stop_install();
         status = run(&cfg, &o, &e);
     }
+    free(o.events.items);
     if (status < 0) {
         fprintf(stderr, "producer: %s\n", e.text);
         status = err_exit_status(&e);

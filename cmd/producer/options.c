@@ -34,6 +34,11 @@ static int check_options(const struct options *o, const struct config *cfg, stru
         {"--dry-run", o->dry_run, REDRIVE, "--redrive"},
         {"--reason", o->reason != NULL, REDRIVE, "--redrive"},
         {"--order", o->order != NULL, REDRIVE, "--redrive"},
+        {"--cause", o->cause != NULL, REDRIVE, "--redrive"},
+        {"--service", o->service != NULL, REDRIVE, "--redrive"},
+        {"--to", o->to != NULL, REDRIVE, "--redrive"},
+        {"--skip-outdated", o->skip_outdated, REDRIVE, "--redrive"},
+        {"--events", o->events.count > 0, REDRIVE, "--redrive"},
         {"--all-groups", o->all_groups, REDRIVE, "--redrive"},
         {"--max", o->max > 0, REDRIVE, "--redrive"},
         {"--rate", o->rate > 0, REDRIVE, "--redrive"},
@@ -89,6 +94,20 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
                  "with --redrive: only dead letters with this reason: DESERIALIZE, VALIDATE, "
                  "NULL_VALUE, TOO_LARGE, PROCESS, TIMEOUT, OTHER (any other reason)"),
         arg_text(0, "order", "ID", &o->order, "with --redrive: only dead letters of this order"),
+        arg_text(0, "cause", "TEXT", &o->cause,
+                 "with --redrive: only dead letters whose cause or error contains TEXT; # stands "
+                 "for a word with digits"),
+        arg_text(0, "service", "NAME", &o->service,
+                 "with --redrive: only dead letters of this consumer group, also those that other "
+                 "programs have written"),
+        arg_flag(0, "skip-outdated", &o->skip_outdated,
+                 "with --redrive: leave out an event if a later one of its order was processed"),
+        arg_text(0, "to", "TOPIC", &o->to,
+                 "with --redrive: send to this topic instead of the original one"),
+        {"events", 0, ARG_SETTING, "FILE",
+         "with --redrive: the journal that tells which dead letters are dismissed or outdated; "
+         "repeatable, or a pattern",
+         "monitor.events_file", .list = &o->events},
         arg_flag(0, "all-groups", &o->all_groups,
                  "with --redrive: dead letters of all consumer groups, not only those of "
                  "kafka.consumer_group"),

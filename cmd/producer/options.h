@@ -23,9 +23,14 @@ struct options {
     bool all_groups;
     const char *reason;  /* NULL: all reasons */
     const char *order;   /* NULL: all orders */
-    int64_t max;         /* dead letters to send; 0: no limit */
-    int64_t rate;        /* dead letters per second; 0: no limit */
-    int64_t max_replays; /* 0: the default */
+    const char *cause;   /* NULL: all causes */
+    const char *service; /* NULL: see all_groups */
+    const char *to;      /* NULL: to the original topics */
+    bool skip_outdated;
+    struct arg_list events; /* journals; none: monitor.events_file. The caller frees the array. */
+    int64_t max;            /* dead letters to send; 0: no limit */
+    int64_t rate;           /* dead letters per second; 0: no limit */
+    int64_t max_replays;    /* 0: the default */
 };
 
 /* Reads the command line and the settings. Returns as args_load does; the caller releases `cfg`. */

@@ -1,7 +1,12 @@
+/* --redrive: joins the journal, the reader of a dead letter topic and the sink. A trace may have
+ * several dead letter topics, and each gets a redrive of its own. */
+
 #include "options.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -9,9 +14,13 @@
 #include "base/stop.h"
 #include "base/strbuf.h"
 #include "base/wake.h"
+#include "config/value.h"
+#include "history.h"
 #include "kafka/kafka_dead_letters.h"
+#include "kafka/kafka_observer.h"
 #include "kafka/kafka_sink.h"
 #include "produce/redrive.h"
+#include "redrive_report.h"
 
 #define DEFAULT_MAX_REPLAYS 3
 #define PROGRESS_MS         200
@@ -19,7 +28,11 @@
 struct run {
     const struct config *cfg;
     const struct options *options;
-    struct redrive redrive;
+    const struct log *log;
+    struct history *history;
+    struct redrive redrive; /* of the current topic */
+    int64_t sent;           /* from the topics before it */
+    bool has_matches;
     int wake_fd;
     bool shows_progress;
     int64_t shown_ms;
@@ -82,126 +95,129 @@ static int run_all(struct run *run, struct kafka_dead_letters *reader, struct er
                : rc;
 }
 
-static int print_table(struct redrive *r, struct err *e)
+/* ---- what it says ---- */
+
+/* Names the groups that get the records, too. That Kafka does not tell is no reason to fail. */
+static void add_readers(const struct run *run, struct strbuf *out)
 {
-    int64_t sendable = r->totals[REDRIVE_SEND];
-    LOCAL_STRBUF text = {0};
+    int timeout_ms = (int)run->options->timeout_ms;
+    struct err e = {0};
+    struct kafka_observer *observer = kafka_observer_open(run->cfg, run->log, &e);
+    struct cluster cluster = observer ? kafka_observer_port(observer) : (struct cluster){0};
+    struct arena arena = {0};
+    struct cluster_group *groups;
+    size_t count;
 
-    redrive_write_table(r, &text);
-    for (size_t i = 0; i < r->topic_count; i++)
-        if (r->topics[i].failed.count > 0)
-            strbuf_addf(&text, "topic %s: %s\n", r->topics[i].name, r->topics[i].why);
-    if (r->policy.max > 0 && r->policy.max < sendable)
-        sendable = r->policy.max;
-    strbuf_addf(&text, "%" PRId64 " would be sent\n", sendable);
-    return standard_print(&text, e) < 0 ? -1 : 0;
-}
-
-/* Prints, for each topic, how many dead letters were not acknowledged, and the first of them. */
-static void print_failures(const struct redrive *r)
-{
-    for (size_t i = 0; i < r->topic_count; i++) {
-        const struct redrive_topic *t = &r->topics[i];
-
-        if (t->failed.count > 0)
-            fprintf(stderr,
-                    "producer: %" PRId64 " dead letter%s not acknowledged: %s partition %" PRId32
-                    " offset %" PRId64 ": topic %s: %s\n",
-                    t->failed.count, t->failed.count == 1 ? " was" : "s were",
-                    r->policy.record.dlq_topic, t->failed.partition, t->failed.offset, t->name,
-                    t->why);
+    if (observer && kafka_observer_reach(observer, timeout_ms, &e) == 0 &&
+        cluster.list_groups(cluster.self, &arena, &groups, &count, timeout_ms, &e) >= 0) {
+        cluster.read_commits(cluster.self, &arena, groups, count, timeout_ms);
+        redrive_report_readers(&run->redrive, groups, count, out);
+    } else {
+        strbuf_addf(out, "cannot tell which other groups would get the records: %s\n", e.text);
     }
-    if (redrive_in_flight(r) > 0)
-        fprintf(stderr,
-                "producer: %" PRId64
-                " more dead letter%s had no answer in time and may be sent again by the next run\n",
-                redrive_in_flight(r), redrive_in_flight(r) == 1 ? "" : "s");
+    kafka_observer_close(observer);
+    arena_release(&arena);
 }
 
-/* Prints which dead letters this run leaves out, and why. */
-static void print_left_out(const struct redrive *r, bool quiet)
+static bool has_failed(const struct redrive *r)
 {
-    const char *dlq = r->policy.record.dlq_topic;
-
-    if (r->policy.order && r->topic_count == 0 && r->other_groups.count == 0 &&
-        !r->policy.is_one_reason && stop_count() == 0)
-        fprintf(stderr, "producer: order %s has no dead letter, or it was sent again already\n",
-                r->policy.order);
-    /* With `quiet` only if nothing was sent: it may be for the wrong group. */
-    if (r->other_groups.count > 0 && (!quiet || r->counts.sent == 0))
-        fprintf(stderr,
-                "producer: %" PRId64
-                " dead letter%s of other consumer groups than %s; --all-groups sends them too\n",
-                r->other_groups.count, r->other_groups.count == 1 ? " is" : "s are",
-                r->policy.record.group);
-    if (r->incomplete.count > 0)
-        fprintf(
-            stderr,
-            "producer: cannot be sent, since value, headers or key were too large for %s: %" PRId64
-            ", the first is partition %" PRId32 " offset %" PRId64 "\n",
-            dlq, r->incomplete.count, r->incomplete.partition, r->incomplete.offset);
-    if (r->full.count > 0)
-        fprintf(
-            stderr,
-            "producer: %s partition %" PRId32
-            " has too many left-out dead letters to record; it was read only up to offset %" PRId64
-            "; run again once they can be sent\n",
-            dlq, r->full.partition, r->full.offset);
+    return r->counts.failed > 0 || redrive_in_flight(r) > 0 || r->full.count > 0 ||
+           r->altered.count > 0 ||
+           (r->policy.takes_all_groups && r->totals[REDRIVE_OTHER_PROGRAM] > 0);
 }
 
+/* Returns the exit status, or -1 with `e`. */
 static int report(struct run *run, struct err *e)
 {
+    const struct options *o = run->options;
     struct redrive *r = &run->redrive;
-    const int64_t *totals = r->totals;
+    LOCAL_STRBUF text = {0};
+    LOCAL_STRBUF errors = {0};
     int rc = 0;
 
     if (run->shows_progress)
         fputs("\r\033[K", stderr);
-    if (run->options->dry_run)
-        rc = print_table(r, e);
-    else if (!run->options->quiet)
-        printf("sent %" PRId64 ", acknowledged %" PRId64 ", over --max-replays %" PRId64
-               ", cannot be sent %" PRId64 ", failed %" PRId64 "%s\n",
-               r->counts.sent, r->counts.acknowledged, totals[REDRIVE_OVER_LIMIT],
-               totals[REDRIVE_NO_VALUE] + totals[REDRIVE_FOREIGN], r->counts.failed,
-               stop_count() > 0 ? ", stopped before the end" : "");
-    print_left_out(r, run->options->quiet);
-    if (run->options->dry_run)
-        return rc;
-    print_failures(r);
-    return r->counts.failed > 0 || redrive_in_flight(r) > 0 || r->full.count > 0 ? 1 : 0;
+    if (r->policy.record.trace && (o->dry_run || !o->quiet))
+        strbuf_addf(&text, "%s:\n", r->policy.record.dlq_topic);
+    if (o->dry_run)
+        redrive_report_table(r, &text);
+    if (o->dry_run && r->policy.record.takes_foreign && r->totals[REDRIVE_SEND] > 0)
+        add_readers(run, &text);
+    if (o->dry_run || !o->quiet) {
+        redrive_report_remarks(r, &text);
+        redrive_report_counts(r, stop_count() > 0, &text); /* scripts read the last line */
+    }
+    if (o->dry_run || !o->quiet || o->skip_outdated)
+        redrive_report_unjudged(r, history_problem(run->history), &errors);
+    redrive_report_left_out(r, o->quiet, &errors);
+    if (o->dry_run) {
+        rc = standard_print(&text, e) < 0 ? -1 : 0;
+    } else {
+        fputs(strbuf_text(&text), stdout);
+        fflush(stdout);
+        redrive_report_failures(r, &errors);
+    }
+    fputs(strbuf_text(&errors), stderr);
+    return o->dry_run ? rc : has_failed(r);
 }
+
+static void report_nothing(const struct options *o)
+{
+    if (o->order && !o->reason && !o->cause)
+        fprintf(stderr, "producer: order %s has no dead letter, or it was sent again already\n",
+                o->order);
+    else if (o->cause || o->service)
+        fputs("producer: no dead letter matches, or all were sent again already; monitor --refused "
+              "--by-cause lists the causes\n",
+              stderr);
+}
+
+/* ---- one dead letter topic after the other ---- */
 
 static int make_policy(struct redrive_policy *policy, const struct config *cfg,
                        const struct options *o, struct err *e)
 {
+    bool is_trace = config_is_trace(cfg);
+
     *policy = (struct redrive_policy){
         .record = {.dlq_topic = cfg->dlq.topic,
                    .group = cfg->kafka.consumer_group,
-                   .max_replays = o->max_replays > 0 ? o->max_replays : DEFAULT_MAX_REPLAYS},
-        .takes_all_groups = o->all_groups,
+                   .max_replays = o->max_replays > 0 ? o->max_replays : DEFAULT_MAX_REPLAYS,
+                   .format = order_format_make(cfg->order.format, cfg->order.paths),
+                   .trace = is_trace ? &cfg->trace : NULL,
+                   .takes_foreign = is_trace || o->service,
+                   .source = config_is_set(cfg, "kafka.topic") ? cfg->kafka.topic : NULL,
+                   .service = o->service,
+                   .to = o->to},
+        .takes_all_groups = o->all_groups || is_trace || o->service,
         .is_one_reason = o->reason != NULL,
         .order = o->order,
-        .format = order_format_make(cfg->order.format, cfg->order.paths),
+        .cause = o->cause,
+        .service = o->service,
+        .skips_outdated = o->skip_outdated,
         .max = o->max,
         .rate = o->rate,
         .is_dry = o->dry_run,
     };
     if (o->reason && redrive_reason_read(o->reason, &policy->reason, e) < 0)
         return err_wrap(e, "--reason %s", o->reason);
+    if (o->cause && (!*o->cause || strlen(o->cause) > REDRIVE_CAUSE_MAX_BYTES))
+        return err_set(e, ERR_USAGE, "--cause: TEXT must have 1 to %d bytes",
+                       REDRIVE_CAUSE_MAX_BYTES);
+    if (o->service && !*o->service)
+        return err_set(e, ERR_USAGE, "--service: NAME must not be empty");
+    if (o->to && value_check_topic(o->to, e) < 0)
+        return err_wrap(e, "--to");
     return 0;
 }
 
-int redrive_run(const struct config *cfg, const struct options *o, const struct log *log,
-                struct err *e)
+/* Returns the exit status, or -1 with `e`. */
+static int redrive_topic(struct run *run, const struct redrive_policy *policy, struct err *e)
 {
     const struct kafka_sink_options sink_options = {
         .linger_ms = "5", .topic_wait_ms = "30000", .leaves_topics = true};
-    struct redrive_policy policy;
-    struct run run = {.cfg = cfg,
-                      .options = o,
-                      .wake_fd = wake_open(),
-                      .shows_progress = !o->quiet && !o->dry_run && isatty(STDERR_FILENO)};
+    const struct config *cfg = run->cfg;
+    struct redrive *r = &run->redrive;
     LOCAL_STRBUF group = {0};
     struct kafka_sink *kafka = NULL;
     struct kafka_dead_letters *reader;
@@ -210,25 +226,98 @@ int redrive_run(const struct config *cfg, const struct options *o, const struct 
     int status = 0;
     int rc = -1;
 
+    if (policy->record.to && strcmp(policy->record.to, policy->record.dlq_topic) == 0)
+        return err_set(e, ERR_USAGE, "--to %s: that is the dead letter topic", policy->record.to);
     strbuf_addf(&group, "%s-redrive", cfg->kafka.consumer_group);
-    if (make_policy(&policy, cfg, o, e) < 0)
-        goto out;
-    if (!o->dry_run && !(kafka = kafka_sink_open(cfg, &sink_options, run.wake_fd, log, e)))
+    if (!policy->is_dry &&
+        !(kafka = kafka_sink_open(cfg, &sink_options, run->wake_fd, run->log, e)))
         goto out;
     if (kafka)
         sink = kafka_sink_port(kafka);
-    reader = kafka_dead_letters_open(cfg, cfg->dlq.topic, strbuf_text(&group), (int)o->timeout_ms,
-                                     run.wake_fd, log, e);
+    reader = kafka_dead_letters_open(cfg, policy->record.dlq_topic, strbuf_text(&group),
+                                     (int)run->options->timeout_ms, run->wake_fd, run->log, e);
     if (!reader)
         goto out;
     letters = kafka_dead_letters_port(reader);
-    redrive_init(&run.redrive, &policy, &letters, kafka ? &sink : NULL, log, clock_now_ms());
-    rc = run_all(&run, reader, e);
-    if (rc == 0 || run.redrive.counts.sent > 0)
-        status = report(&run, e);
+    redrive_init(r, policy, &letters, kafka ? &sink : NULL, run->log, clock_now_ms());
+    rc = run_all(run, reader, e);
+    if (rc == 0 || r->counts.sent > 0)
+        status = report(run, e);
+    run->sent += policy->is_dry ? r->totals[REDRIVE_SEND] : r->counts.sent;
+    run->has_matches |= r->topic_count > 0 || r->other_groups.count > 0;
 out:
-    redrive_release(&run.redrive);
+    redrive_release(r);
     kafka_sink_close(kafka);
-    close(run.wake_fd);
     return rc < 0 ? -1 : status;
+}
+
+/* A topic that cannot be read holds up no other one. */
+static int redrive_topics(struct run *run, struct redrive_policy policy,
+                          const struct trace_settings *topics)
+{
+    int64_t max = policy.max;
+    int status = 0;
+
+    for (size_t i = 0; i < topics->topic_count && stop_count() == 0; i++) {
+        const struct trace_topic *t = &topics->topics[i];
+        struct err e = {0};
+        int rc;
+
+        if (t->role != TOPIC_DEAD_LETTER || (max > 0 && run->sent >= max))
+            continue;
+        policy.max = max > 0 ? max - run->sent : 0;
+        policy.record.dlq_topic = t->name;
+        policy.record.source = *t->source ? t->source : NULL;
+        policy.record.service = *t->service ? t->service : NULL;
+        rc = redrive_topic(run, &policy, &e);
+        if (rc < 0)
+            fprintf(stderr, "producer: %s\n", e.text);
+        status = MAX(status, rc < 0 ? err_exit_status(&e) : rc);
+    }
+    return status;
+}
+
+static bool has_dead_letter_topic(const struct trace_settings *s)
+{
+    for (size_t i = 0; i < s->topic_count; i++)
+        if (s->topics[i].role == TOPIC_DEAD_LETTER)
+            return true;
+    return false;
+}
+
+static int redrive_trace(struct run *run, const struct redrive_policy *policy, struct err *e)
+{
+    struct trace_settings added = {0};
+    int status, later;
+
+    history_add_topics(run->history, &run->cfg->trace, &added);
+    if (!has_dead_letter_topic(&run->cfg->trace) && added.topic_count == 0)
+        return err_set(e, ERR_USAGE, "trace.dead_letter_topics: the trace has none");
+    status = redrive_topics(run, *policy, &run->cfg->trace);
+    later = redrive_topics(run, *policy, &added);
+    trace_settings_release(&added);
+    return MAX(status, later);
+}
+
+int redrive_run(const struct config *cfg, const struct options *o, const struct log *log,
+                struct err *e)
+{
+    struct redrive_policy policy;
+    struct run run = {.cfg = cfg,
+                      .options = o,
+                      .log = log,
+                      .shows_progress = !o->quiet && !o->dry_run && isatty(STDERR_FILENO)};
+    int status;
+
+    if (make_policy(&policy, cfg, o, e) < 0 || !(run.history = history_read(cfg, o, e)))
+        return -1;
+    policy.record.journal = history_journal(run.history);
+    run.wake_fd = wake_open();
+    status =
+        policy.record.trace ? redrive_trace(&run, &policy, e) : redrive_topic(&run, &policy, e);
+    if (status == 0 && !run.has_matches && stop_count() == 0)
+        report_nothing(o);
+    history_free(run.history);
+    close(run.wake_fd);
+    return status;
 }

@@ -7,7 +7,6 @@
 #include "base/arena.h"
 #include "base/err.h"
 #include "base/log.h"
-#include "order/order_format.h"
 #include "port/dead_letters.h"
 #include "port/sink.h"
 #include "produce/redrive_progress.h"
@@ -17,7 +16,7 @@
  * its end at the start of the run.
  *
  * The metadata of each committed offset says which dead letters are still open
- * (produce/redrive_progress.h): not read yet, of a reason that was not asked for, sent back too
+ * (produce/redrive_progress.h): not read yet, not asked for, dismissed, outdated, sent back too
  * often already, refused, of a topic that is not available, or of another consumer group. The next
  * run only sends these. After a crash, records that were in flight or acknowledged since the last
  * commit are sent again. */
@@ -27,11 +26,13 @@ struct redrive_policy {
     bool takes_all_groups; /* also send dead letters of other consumer groups */
     bool is_one_reason;    /* send only dead letters with `reason` */
     enum record_reason reason;
-    const char *order; /* send only the dead letters of the order with this id; NULL: of all */
-    struct order_format format; /* finds the id */
-    int64_t max;                /* records to send; 0: no limit */
-    int64_t rate;               /* records per second; 0: no limit */
-    bool is_dry;                /* count, but send and store nothing */
+    const char *order;   /* send only the dead letters of the order with this id; NULL: of all */
+    const char *cause;   /* only those that contain this text, see cause_contains; NULL: all */
+    const char *service; /* only those of this consumer group; NULL: see takes_all_groups */
+    bool skips_outdated;
+    int64_t max;  /* records to send; 0: no limit */
+    int64_t rate; /* records per second; 0: no limit */
+    bool is_dry;  /* count, but send and store nothing */
 };
 
 struct redrive_counts {
@@ -53,13 +54,22 @@ enum redrive_topic_state {
     REDRIVE_TOPIC_UNAVAILABLE, /* until the end of this run */
 };
 
-/* One original topic. */
+/* One topic to which dead letters go. */
 struct redrive_topic {
-    char *name; /* "-" if the dead letters name none */
+    char *name;                  /* "-" if the dead letters name none */
+    struct trace_names services; /* whose dead letters are sent to it */
     int64_t counts[RECORD_REASON_COUNT][REDRIVE_FATES];
     enum redrive_topic_state state;
     struct redrive_place failed; /* refused or not sent */
     char why[256];               /* the first error, or the one that made it unavailable */
+};
+
+#define REDRIVE_NAMED 10
+
+/* Counts dead letters that people should know about, and names the first ones. */
+struct redrive_list {
+    int64_t count;
+    struct strbuf names; /* a line for each of at most REDRIVE_NAMED; safe to print */
 };
 
 /* Max. records in flight: after a stop, at most so many are sent twice. */
@@ -84,13 +94,20 @@ struct redrive {
     struct redrive_place other_groups; /* dead letters of other groups, left open */
     struct redrive_place incomplete;   /* dead letters that lack a part of their record */
     struct redrive_place full;         /* partitions given up: no room to describe what is open */
+    struct redrive_list outdated;      /* sent, or left out if the policy says so */
+    struct redrive_list altered;       /* see REDRIVE_ALTERED */
+    int64_t unjudged;                  /* sent, although the journal has no line about them */
+    int64_t unsure;                    /* left open, see REDRIVE_UNSURE */
+    int64_t ownerless;                 /* left open because they may be of another service */
+    void *sent_records;                /* of tsearch: see is_sent_already */
     bool has_begun;                    /* the partitions are known */
     struct redrive_partition *partitions;
     size_t partition_count;
     size_t next_partition; /* the next one to read */
-    struct message held; /* waits to be sent, unless its handle is NULL: the next three are of it */
+    struct message held; /* waits to be sent, unless its handle is NULL: the next four are of it */
     struct redrive_sent held_as;  /* goes into `window` when it is sent */
     struct redrive_record record; /* what its headers say */
+    bool is_held_twice;           /* this run has sent its record already */
     struct arena arena;
     int64_t due_us;                             /* when to send the next record, monotonic */
     bool is_ended;                              /* nothing more is sent */

@@ -9,24 +9,24 @@
 #include "base/strbuf.h"
 #include "order/outcome.h"
 #include "port/dead_letters.h"
+#include "produce/redrive_condition.h"
 
 /* Which dead letters of one partition still have to be redriven: they are open. All from `next` on
  * are open, since no run has read them. Before `next`, only these are open:
  * - the offsets in `left`;
  * - all that a rule covers: from some offset on, all dead letters with the same reason, the same
- *   original topic or the same number of replays, or all of other consumer groups.
+ *   original topic or the same number of replays, or all of other consumer groups;
+ * - all that a span covers: between two offsets, the dead letters for which its conditions hold.
  *
- * A run that skips many dead letters for the same cause thus adds one rule, and the text that
- * redrive_progress_write makes stays short. It becomes the metadata of the committed offset. A
- * zeroed struct is a partition without any redrive. Pure. */
-
-/* What rules compare. */
-struct redrive_traits {
-    enum record_reason reason;
-    const char *topic;   /* the original topic; NULL if unknown */
-    int64_t replays;     /* how often the dead letter was redriven before */
-    bool is_other_group; /* it is not of the group whose dead letters are redriven */
-};
+ * A run that skips many dead letters for the same cause thus adds one rule or span, and the text
+ * that redrive_progress_write makes stays short. It becomes the metadata of the committed offset.
+ *
+ * Offsets are the most certain of the three, and versions up to 0.3.0 cannot read spans. So a run
+ * writes a span only in place of many offsets. The span grows with each dead letter that is left
+ * out, and ends before the first one that fits its conditions and is not left out. So it never
+ * covers a dead letter that was sent.
+ *
+ * A zeroed struct is a partition without any redrive. Pure. */
 
 enum redrive_rule_kind {
     REDRIVE_BY_REASON,
@@ -47,20 +47,32 @@ struct redrive_range {
     int64_t last; /* included */
 };
 
+struct redrive_span {
+    struct redrive_range range;
+    char *conditions;
+    bool may_grow; /* in this run */
+    /* While it has only a few dead letters, it is written as their offsets; after that NULL. */
+    struct redrive_progress *offsets;
+};
+
 struct redrive_progress {
     int64_t next;
     struct redrive_rule *rules;
     size_t rule_count;
     struct redrive_range *left; /* ascending, never adjacent */
     size_t left_count;
+    struct redrive_span *spans;
+    size_t span_count;
 };
 
 /* The longest text that can be committed: Kafka's default for offset.metadata.max.bytes. */
 #define REDRIVE_PROGRESS_MAX_BYTES 4096
 
-/* True if the dead letter at `offset` is open. */
-bool redrive_progress_is_open(const struct redrive_progress *p, int64_t offset,
-                              const struct redrive_traits *traits);
+/* Says whether the dead letter at `offset` is open. If a rule or a span makes it so, its conditions
+ * are appended to `why`, which may be NULL. */
+enum redrive_truth redrive_progress_is_open(const struct redrive_progress *p, int64_t offset,
+                                            const struct redrive_traits *traits,
+                                            struct strbuf *why);
 
 /* The first offset that may be open. This is the offset to commit. */
 int64_t redrive_progress_first(const struct redrive_progress *p);
@@ -95,6 +107,7 @@ struct redrive_partition {
     struct redrive_progress before; /* what earlier runs left open */
     struct redrive_progress now;    /* what this run leaves open before `next` */
     size_t bytes_each;              /* max. bytes that one more open offset adds to it */
+    size_t span_bytes;              /* the same for a span of an earlier run that has to be kept */
 };
 
 /* Starts at the first dead letter that may be open, and sets d->start to it. Logs when open ones no
@@ -106,14 +119,30 @@ int redrive_partition_begin(struct redrive_partition *p, struct dead_letter_part
 /* Notes that everything before `next` was read. */
 void redrive_partition_advance(struct redrive_partition *p, int64_t next);
 
+/* Leaves a dead letter as open as it was. `condition` says why, and may be "": it holds for this dead
+ * letter, and should not hold for those that the run sends. */
+void redrive_partition_leave(struct redrive_partition *p, int64_t offset,
+                             const struct redrive_traits *traits, const char *condition);
+
+/* Notes a dead letter that is not left open. Call it for each of these, in the order of offsets. */
+void redrive_partition_pass(struct redrive_partition *p, const struct redrive_traits *traits);
+
 /* Leaves a dead letter open, and with it, if possible, all later ones that have the same trait
- * `kind`: one rule is shorter than many offsets. It is only that dead letter if an earlier run has
- * settled some of the later ones. */
+ * `kind`: one rule is shorter than many offsets. If an earlier run has settled some of the later
+ * ones, it does what redrive_partition_leave does. */
 void redrive_partition_leave_all(struct redrive_partition *p, int64_t offset,
                                  enum redrive_rule_kind kind, const struct redrive_traits *traits);
 
-/* True if the description stays short enough even if all in flight and one more stay open. */
-bool redrive_partition_has_room(const struct redrive_partition *p);
+enum redrive_room {
+    REDRIVE_ROOM_NONE,
+    /* One more dead letter may be read if the progress is stored first. If the description then
+     * gets too long, nothing that was sent is missing in the stored one. */
+    REDRIVE_ROOM_LITTLE,
+    REDRIVE_ROOM_ENOUGH, /* even if all in flight and one more stay open */
+};
+
+/* Says whether the description stays short enough. */
+enum redrive_room redrive_partition_room(const struct redrive_partition *p);
 
 /* Appends what is open if all before `upto` was read and settled: there `now` counts, and `before`
  * after it. `first` is its first offset. */

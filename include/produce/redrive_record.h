@@ -4,43 +4,93 @@
 #include <stdint.h>
 
 #include "base/arena.h"
+#include "base/trace_settings.h"
+#include "order/order_format.h"
 #include "produce/redrive_progress.h"
 #include "record/message.h"
 
-/* One dead letter in a redrive: what its headers say, and the record it was made of. Pure. */
+/* One dead letter in a redrive: what it says, what the journal knows of it, and the record that it
+ * was made of. Pure. */
 
 /* What a redrive does with a dead letter. It sends only those that are REDRIVE_SEND. */
 enum redrive_fate {
-    REDRIVE_SEND,       /* goes back to its original topic */
-    REDRIVE_NO_TOPIC,   /* the original topic is not available */
-    REDRIVE_OVER_LIMIT, /* was already redriven --max-replays times */
-    REDRIVE_NO_VALUE,   /* incomplete: it lacks the value, key or headers of the record */
-    REDRIVE_FOREIGN,    /* not a dead letter of the tracker */
+    REDRIVE_SEND,          /* goes back to its original topic */
+    REDRIVE_NO_TOPIC,      /* the original topic is not available */
+    REDRIVE_OVER_LIMIT,    /* was already redriven --max-replays times */
+    REDRIVE_NO_VALUE,      /* incomplete: it lacks the value, key or headers of the record */
+    REDRIVE_DISMISSED,     /* somebody has said that nobody will repair it */
+    REDRIVE_OUTDATED,      /* a later event of its order was processed, and such ones are skipped */
+    REDRIVE_RESENT,        /* the record is on its topic again already */
+    REDRIVE_ALTERED,       /* it is not the original, which cannot be restored with certainty */
+    REDRIVE_UNTRACED,      /* the topic of its record is not known, or not one of the trace */
+    REDRIVE_OTHER_PROGRAM, /* our tracker has not written it, and nobody has asked for such ones */
+    REDRIVE_FOREIGN,       /* it is no dead letter */
 };
 #define REDRIVE_FATES (REDRIVE_FOREIGN + 1)
 
+/* What the journal says about a dead letter. A zeroed struct says nothing. */
+struct redrive_history {
+    int64_t read_ms; /* when the journal was read; 0: it has no line about this dead letter */
+    const char *id, *status;
+    const char *service;
+    int64_t outdated_ms; /* see struct refusal */
+
+    /* Only a trace knows the rest. */
+    bool is_resent;
+    const char *topic, *original_place;
+    bool has_original;              /* then the next four are known */
+    uint64_t value_hash, hash_mask; /* the bits of the value's stable_hash; 0 for a null value */
+    bool has_other_key;             /* than the dead letter; */
+    const char *key;                /* that key, if it is known */
+};
+
+struct redrive_journal {
+    const void *self;
+    const struct dismissals *dismissals;
+    /* May be NULL. It uses the places, the group and the timestamp of `traits`. */
+    struct redrive_history (*find)(const void *self, const struct redrive_traits *traits);
+};
+
 struct redrive_record_policy {
     const char *dlq_topic;
-    const char *group;   /* the consumer group whose dead letters are redriven */
-    int64_t max_replays; /* a record that was sent back so often is not sent again */
+    const char *group;                  /* the consumer group whose dead letters are redriven */
+    int64_t max_replays;                /* a record that was sent back so often is not sent again */
+    struct order_format format;         /* finds the id, unless the trace has one for the topic */
+    const struct trace_settings *trace; /* NULL unless the settings are those of a trace */
+    bool takes_foreign;                 /* also send the dead letters of other programs */
+    /* The topic and the service of a dead letter that names none; both may be NULL. */
+    const char *source, *service;
+    const char *to; /* send everything to this topic; NULL: to the original ones */
+    struct redrive_journal journal;
 };
 
+/* Its texts live in the arena, in the policy or in the journal. */
 struct redrive_record {
-    struct redrive_traits traits; /* the topic lives in the arena; NULL for REDRIVE_FOREIGN */
-    enum redrive_fate fate;
-    int32_t partition; /* in the original topic, -1 if unknown */
+    struct redrive_traits traits;
+    struct redrive_history history;
+    enum redrive_fate fate;  /* as far as the dead letter itself decides it */
+    const char *service;     /* NULL: not known */
+    const char *topic;       /* to which it would be sent; NULL: not known */
+    int32_t partition;       /* in that topic, -1 if unknown */
+    bool is_hand_made;       /* it is in no dialect of a framework */
+    bool is_unwrapped;       /* its value was not the original, but had it inside */
+    struct message original; /* the dead letter with the key and value of its record */
 };
 
-/* Judges a record of the dead letter topic by its headers. It is a dead letter of ours if it has an
- * id and names an original topic other than the dead letter topic itself. */
-void redrive_record_judge(const struct redrive_record_policy *policy, const struct header *headers,
-                          size_t count, struct arena *arena, struct redrive_record *out);
+/* Judges a record of the dead letter topic, whose headers were read. It is a dead letter of ours if
+ * it has an id and names an original topic other than the dead letter topic itself. */
+void redrive_record_judge(const struct redrive_record_policy *policy, const struct message *m,
+                          struct arena *arena, struct redrive_record *out);
+
+/* Returns the id of the order, or without one the key, or NULL. */
+const char *redrive_record_id(const struct redrive_record_policy *policy,
+                              const struct redrive_record *r, struct arena *arena);
 
 /* Fills `out` with the original record: its key, value and headers, byte for byte, and its
- * partition. Of the dead letter's own headers it keeps `dlq.id`, `dlq.first-id` and
- * `dlq.first-failure-ms`, and adds 1 to `dlq.replay-count`. Headers: `arena`; the rest: `m`. */
-void redrive_record_build(const struct redrive_record *r, const struct message *m,
-                          struct arena *arena, struct message *out);
+ * partition. Of the headers of our own dead letters it keeps `dlq.id`, `dlq.first-id` and
+ * `dlq.first-failure-ms`, and adds 1 to `dlq.replay-count`. Of the headers that other programs have
+ * added it keeps none. */
+void redrive_record_build(const struct redrive_record *r, struct arena *arena, struct message *out);
 
 /* Reads the name of a reason. Returns 0, or -1 with `e`, which lists all names. */
 int redrive_reason_read(const char *text, enum record_reason *reason, struct err *e);

@@ -1,11 +1,14 @@
 #include "produce/redrive.h"
 
 #include <inttypes.h>
+#include <search.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/stable_hash.h"
 #include "base/utf8.h"
+#include "record/cause.h"
 
 #define MAX_SLEEP_MS  200
 #define FULL_SLEEP_MS 10              /* a report wakes the caller earlier */
@@ -126,54 +129,180 @@ static size_t topic_of(struct redrive *r, const char *name)
     return r->topic_count++;
 }
 
-static void count_letter(struct redrive *r, enum redrive_fate fate)
+/* Returns the topic to which the dead letter would go. */
+static size_t topic_of_record(struct redrive *r)
 {
-    const struct redrive_traits *t = &r->record.traits;
-    size_t topic = topic_of(r, t->topic ? t->topic : "-"); /* may move the array */
+    const char *name = r->policy.record.to ? r->policy.record.to : r->record.topic;
 
-    r->totals[fate]++;
-    r->topics[topic].counts[t->reason][fate]++;
+    return topic_of(r, name ? name : "-");
 }
 
-/* Without an id in the value, as in a broken order, the key counts. */
-static bool is_of_order(struct redrive *r, const struct message *m)
+static void count_letter(struct redrive *r, enum redrive_fate fate)
 {
-    const struct order_format *format = &r->policy.format;
-    struct order_facts facts;
+    size_t topic = topic_of_record(r); /* may move the array */
+
+    r->totals[fate]++;
+    r->topics[topic].counts[r->record.traits.reason][fate]++;
+}
+
+static void list_letter(struct redrive *r, struct redrive_list *list)
+{
+    const char *status = r->record.history.status;
+    LOCAL_STRBUF name = {0};
     const char *id;
 
-    format->read(format, m, &r->arena, &facts, NULL);
-    id = facts.id ? facts.id : order_key_id(m, &r->arena);
+    if (list->count++ >= REDRIVE_NAMED)
+        return;
+    id = redrive_record_id(&r->policy.record, &r->record, &r->arena);
+    strbuf_addf(&name, "    %s  %.100s  %s", r->record.traits.place, id ? id : "-",
+                status ? status : "");
+    printable_add(&list->names, name.data, name.len - (status && *status ? 0 : 2), SIZE_MAX);
+    strbuf_addc(&list->names, '\n');
+}
+
+static bool is_of_order(struct redrive *r)
+{
+    const char *id = redrive_record_id(&r->policy.record, &r->record, &r->arena);
+
     return id && strcmp(id, r->policy.order) == 0;
 }
 
-/* Returns false if the open dead letter has to be sent. Otherwise settles it and returns true. */
-static bool settle_open(struct redrive *r, struct redrive_partition *p, const struct message *m)
+static void leave(struct redrive *r, struct redrive_partition *p, enum redrive_condition why)
 {
-    int64_t offset = m->offset;
-    bool is_wanted = !r->policy.order || is_of_order(r, m);
+    LOCAL_STRBUF condition = {0};
 
-    if (r->record.traits.is_other_group && !r->policy.takes_all_groups) {
-        redrive_partition_leave_all(p, offset, REDRIVE_BY_GROUP, &r->record.traits);
-        if (is_wanted)
+    redrive_condition_write(why, &r->record.traits, r->policy.cause, &condition);
+    redrive_partition_leave(p, r->record.original.offset, &r->record.traits, condition.data);
+}
+
+/* Returns true, and leaves the dead letter open, if this run is not asked for it. */
+static bool leave_unwanted(struct redrive *r, struct redrive_partition *p)
+{
+    const struct redrive_policy *policy = &r->policy;
+    const struct redrive_traits *t = &r->record.traits;
+    const char *service = r->record.service;
+    int64_t offset = r->record.original.offset;
+    bool has_order = !policy->order || is_of_order(r);
+    bool has_cause = !policy->cause || cause_contains(t->wording, t->error, policy->cause);
+
+    if (t->is_other_group && !policy->takes_all_groups) {
+        redrive_partition_leave_all(p, offset, REDRIVE_BY_GROUP, t);
+        if (has_order && has_cause)
             count_at(&r->other_groups, p, offset);
-        return true;
-    }
-    if (!is_wanted) {
-        redrive_progress_keep_open(&p->now, offset);
-        return true;
-    }
-    if (r->policy.is_one_reason && r->record.traits.reason != r->policy.reason) {
-        redrive_partition_leave_all(p, offset, REDRIVE_BY_REASON, &r->record.traits);
-        return true;
-    }
-    if (r->record.fate == REDRIVE_SEND)
+    } else if (!has_cause) {
+        leave(r, p, REDRIVE_IF_NOT_CAUSE);
+    } else if (!has_order) {
+        redrive_partition_leave(p, offset, t, "");
+    } else if (policy->service && (!service || strcmp(service, policy->service) != 0)) {
+        r->ownerless += !service;
+        leave(r, p, REDRIVE_IF_GROUP);
+    } else if (policy->is_one_reason && t->reason != policy->reason) {
+        redrive_partition_leave_all(p, offset, REDRIVE_BY_REASON, t);
+    } else {
         return false;
-    if (r->record.fate == REDRIVE_OVER_LIMIT)
-        redrive_partition_leave_all(p, offset, REDRIVE_BY_REPLAYS, &r->record.traits);
-    if (r->record.fate == REDRIVE_NO_VALUE)
+    }
+    return true;
+}
+
+static int compare_hashes(const void *a, const void *b)
+{
+    return memcmp(a, b, sizeof(uint64_t));
+}
+
+/* Two services may have refused the same record. Both get it again when it is sent once. */
+static bool is_sent_already(struct redrive *r)
+{
+    const struct redrive_record *record = &r->record;
+    const char *place = record->traits.original_place ? record->traits.original_place
+                                                      : record->history.original_place;
+    uint64_t *hash;
+    uint64_t **found;
+
+    if (!r->policy.record.takes_foreign || !place)
+        return false;
+    hash = mem_alloc(sizeof(*hash));
+    *hash = stable_hash(stable_hash(0, place, strlen(place)), record->original.value,
+                        record->original.value_len);
+    found = tsearch(hash, &r->sent_records, compare_hashes);
+    if (!found)
+        mem_die();
+    if (*found == hash)
+        return false;
+    free(hash);
+    return true;
+}
+
+static enum redrive_fate fate_of(struct redrive *r)
+{
+    enum redrive_fate fate = r->record.fate;
+
+    if (fate == REDRIVE_RESENT || fate == REDRIVE_FOREIGN)
+        return fate;
+    if (redrive_is_dismissed(&r->record.traits, INT64_MAX))
+        return REDRIVE_DISMISSED;
+    if (fate == REDRIVE_SEND && r->record.traits.outdated_ms && r->policy.skips_outdated)
+        return REDRIVE_OUTDATED;
+    return fate;
+}
+
+/* Returns false if the open dead letter has to be sent. Otherwise settles it and returns true. */
+static bool settle_open(struct redrive *r, struct redrive_partition *p)
+{
+    const struct redrive_traits *t = &r->record.traits;
+    int64_t offset = r->record.original.offset;
+    enum redrive_fate fate = fate_of(r);
+
+    switch (fate) {
+    case REDRIVE_SEND:
+    case REDRIVE_NO_TOPIC:
+        return false;
+    case REDRIVE_OVER_LIMIT:
+        redrive_partition_leave_all(p, offset, REDRIVE_BY_REPLAYS, t);
+        break;
+    case REDRIVE_DISMISSED:
+        leave(r, p, REDRIVE_IF_DISMISSED);
+        break;
+    case REDRIVE_OUTDATED:
+        list_letter(r, &r->outdated);
+        leave(r, p, REDRIVE_IF_OUTDATED);
+        break;
+    case REDRIVE_ALTERED:
+        list_letter(r, &r->altered);
+        leave(r, p, REDRIVE_IF_GROUP);
+        break;
+    case REDRIVE_UNTRACED:
+        leave(r, p, REDRIVE_IF_TOPIC);
+        break;
+    case REDRIVE_OTHER_PROGRAM:
+        leave(r, p, REDRIVE_IF_FOREIGN);
+        break;
+    case REDRIVE_NO_VALUE:
         count_at(&r->incomplete, p, offset);
-    count_letter(r, r->record.fate);
+        redrive_partition_pass(p, t);
+        break;
+    case REDRIVE_RESENT:
+    case REDRIVE_FOREIGN:
+        redrive_partition_pass(p, t);
+        break;
+    }
+    count_letter(r, fate);
+    return true;
+}
+
+/* Returns false if the dead letter has to be sent. */
+static bool settle(struct redrive *r, struct redrive_partition *p, int64_t offset)
+{
+    switch (redrive_progress_is_open(&p->before, offset, &r->record.traits, NULL)) {
+    case REDRIVE_FALSE:
+        redrive_partition_pass(p, &r->record.traits);
+        break;
+    case REDRIVE_UNSURE:
+        r->unsure++;
+        redrive_partition_leave(p, offset, &r->record.traits, "");
+        break;
+    case REDRIVE_TRUE:
+        return leave_unwanted(r, p) || settle_open(r, p);
+    }
     return true;
 }
 
@@ -184,16 +313,21 @@ static void take_message(struct redrive *r, size_t partition, struct message *m)
 
     arena_reset(&r->arena);
     r->letters->read_headers(r->letters->self, m, &r->arena);
-    redrive_record_judge(&r->policy.record, m->headers, m->header_count, &r->arena, &r->record);
-    if (!redrive_progress_is_open(&p->before, m->offset, &r->record.traits) ||
-        settle_open(r, p, m)) {
+    redrive_record_judge(&r->policy.record, m, &r->arena, &r->record);
+    if (settle(r, p, m->offset)) {
         redrive_partition_advance(p, m->offset + 1);
         r->letters->release(r->letters->self, m);
         return;
     }
-    redrive_record_build(&r->record, m, &r->arena, &r->held);
+    redrive_partition_pass(p, &r->record.traits);
+    redrive_record_build(&r->record, &r->arena, &r->held);
     r->held_as = (struct redrive_sent){
-        .partition = partition, .topic = topic_of(r, r->record.traits.topic), .offset = m->offset};
+        .partition = partition, .topic = topic_of_record(r), .offset = m->offset};
+    if (r->policy.record.to) {
+        r->held.topic = r->policy.record.to;
+        r->held.partition = -1;
+    }
+    r->is_held_twice = is_sent_already(r);
 }
 
 static bool read_partition(struct redrive *r, size_t partition)
@@ -225,7 +359,11 @@ static bool read_partition(struct redrive *r, size_t partition)
  * for another open dead letter: without a description, the next run would send all again. */
 static bool may_read(struct redrive *r, struct redrive_partition *p)
 {
-    if (p->is_read || redrive_partition_has_room(p))
+    enum redrive_room room = p->is_read ? REDRIVE_ROOM_NONE : redrive_partition_room(p);
+
+    if (room == REDRIVE_ROOM_LITTLE)
+        store_progress(r);
+    if (p->is_read || room != REDRIVE_ROOM_NONE)
         return !p->is_read;
     if (p->in_flight == 0) {
         p->is_read = true;
@@ -257,8 +395,23 @@ static void drop_held(struct redrive *r)
     r->held.handle = NULL;
 }
 
+/* Notes what people should know about a dead letter that is sent. */
+static void remark_on_held(struct redrive *r)
+{
+    struct trace_names *services = &r->topics[r->held_as.topic].services;
+    const char *service = r->record.service;
+
+    if (service && !trace_names_has(services, service))
+        trace_names_add(services, service, strlen(service));
+    if (r->record.traits.outdated_ms)
+        list_letter(r, &r->outdated);
+    r->unjudged += !r->record.traits.journal_ms;
+}
+
 static void settle_held(struct redrive *r, enum redrive_fate fate)
 {
+    if (fate == REDRIVE_SEND)
+        remark_on_held(r);
     count_letter(r, fate);
     redrive_partition_advance(&r->partitions[r->held_as.partition], r->held.offset + 1);
     drop_held(r);
@@ -327,7 +480,11 @@ static void leave_held(struct redrive *r, struct redrive_topic *t)
 
     r->counts.failed++;
     count_at(&t->failed, p, r->held.offset);
-    redrive_partition_leave_all(p, r->held.offset, REDRIVE_BY_TOPIC, &r->record.traits);
+    /* A rule would also cover later dead letters that name this topic and go to another one. */
+    if (r->policy.record.takes_foreign)
+        redrive_partition_leave(p, r->held.offset, &r->record.traits, "");
+    else
+        redrive_partition_leave_all(p, r->held.offset, REDRIVE_BY_TOPIC, &r->record.traits);
     settle_held(r, REDRIVE_NO_TOPIC);
 }
 
@@ -341,6 +498,8 @@ static int serve_held(struct redrive *r, int64_t now_ms)
         return find_topic(r, t);
     if (t->state == REDRIVE_TOPIC_UNAVAILABLE)
         leave_held(r, t);
+    else if (r->is_held_twice)
+        settle_held(r, REDRIVE_RESENT);
     else if (r->policy.is_dry)
         settle_held(r, REDRIVE_SEND);
     else
@@ -413,6 +572,12 @@ void redrive_write_table(struct redrive *r, struct strbuf *out)
         [REDRIVE_NO_TOPIC] = "undeliverable",
         [REDRIVE_OVER_LIMIT] = "over --max-replays",
         [REDRIVE_NO_VALUE] = "incomplete",
+        [REDRIVE_DISMISSED] = "dismissed",
+        [REDRIVE_OUTDATED] = "outdated",
+        [REDRIVE_RESENT] = "sent again already",
+        [REDRIVE_ALTERED] = "not the original",
+        [REDRIVE_UNTRACED] = "topic unknown",
+        [REDRIVE_OTHER_PROGRAM] = "of another program",
         [REDRIVE_FOREIGN] = "not a dead letter",
     };
 
@@ -438,8 +603,13 @@ void redrive_release(struct redrive *r)
 {
     for (size_t i = 0; i < r->partition_count; i++)
         redrive_partition_release(&r->partitions[i]);
-    for (size_t i = 0; i < r->topic_count; i++)
+    for (size_t i = 0; i < r->topic_count; i++) {
         free(r->topics[i].name);
+        trace_names_release(&r->topics[i].services);
+    }
+    tdestroy(r->sent_records, free);
+    strbuf_release(&r->outdated.names);
+    strbuf_release(&r->altered.names);
     free(r->topics);
     free(r->partitions);
     arena_release(&r->arena);

@@ -12,6 +12,7 @@
 
 #define RULE_BYTES       300 /* the longest rule and the text before it */
 #define SHOWN_TEXT_BYTES 80
+#define SPAN_MIN         50 /* ranges of offsets that a span must replace */
 
 /* ---- rules ---- */
 
@@ -87,19 +88,74 @@ void redrive_progress_keep_open(struct redrive_progress *p, int64_t offset)
     add_range(p, offset, offset);
 }
 
+/* ---- spans ---- */
+
+static struct redrive_span *add_span(struct redrive_progress *p, int64_t first, int64_t last,
+                                     const char *conditions)
+{
+    p->spans = mem_realloc_array(p->spans, p->span_count + 1, sizeof(*p->spans));
+    p->spans[p->span_count++] = (struct redrive_span){
+        .range = {first, last}, .conditions = mem_strdup(conditions), .may_grow = true};
+    return &p->spans[p->span_count - 1];
+}
+
+static void drop_offsets(struct redrive_span *span)
+{
+    if (span->offsets)
+        redrive_progress_release(span->offsets);
+    free(span->offsets);
+    span->offsets = NULL;
+}
+
+static struct redrive_span *find_growing(const struct redrive_progress *p, const char *conditions)
+{
+    for (size_t i = 0; i < p->span_count; i++)
+        if (p->spans[i].may_grow && strcmp(p->spans[i].conditions, conditions) == 0)
+            return &p->spans[i];
+    return NULL;
+}
+
+static enum redrive_condition condition_of(enum redrive_rule_kind kind)
+{
+    static const enum redrive_condition conditions[] = {
+        [REDRIVE_BY_REASON] = REDRIVE_IF_REASON,
+        [REDRIVE_BY_TOPIC] = REDRIVE_IF_TOPIC,
+        [REDRIVE_BY_REPLAYS] = REDRIVE_IF_REPLAYS,
+        [REDRIVE_BY_GROUP] = REDRIVE_IF_OTHER_GROUP,
+    };
+
+    return conditions[kind];
+}
+
 /* ---- what is open ---- */
 
-bool redrive_progress_is_open(const struct redrive_progress *p, int64_t offset,
-                              const struct redrive_traits *traits)
+enum redrive_truth redrive_progress_is_open(const struct redrive_progress *p, int64_t offset,
+                                            const struct redrive_traits *traits, struct strbuf *why)
 {
     size_t range = find_range(p, offset);
+    enum redrive_truth best = REDRIVE_FALSE;
+    const char *conditions = "";
 
     if (offset >= p->next || (range < p->left_count && p->left[range].first <= offset))
-        return true;
-    for (size_t i = 0; i < p->rule_count; i++)
-        if (offset >= p->rules[i].from && matches(&p->rules[i], traits))
-            return true;
-    return false;
+        return REDRIVE_TRUE;
+    for (size_t i = 0; i < p->rule_count; i++) {
+        if (offset < p->rules[i].from || !matches(&p->rules[i], traits))
+            continue;
+        if (why)
+            redrive_condition_write(condition_of(p->rules[i].kind), traits, NULL, why);
+        return REDRIVE_TRUE;
+    }
+    for (const struct redrive_span *s = p->spans; s < p->spans + p->span_count; s++) {
+        enum redrive_truth holds = offset >= s->range.first && offset <= s->range.last
+                                       ? redrive_conditions_hold(s->conditions, traits)
+                                       : REDRIVE_FALSE;
+
+        conditions = holds > best ? s->conditions : conditions;
+        best = MAX(best, holds);
+    }
+    if (why)
+        strbuf_adds(why, conditions);
+    return best;
 }
 
 int64_t redrive_progress_first(const struct redrive_progress *p)
@@ -108,6 +164,8 @@ int64_t redrive_progress_first(const struct redrive_progress *p)
 
     for (size_t i = 0; i < p->rule_count; i++)
         first = MIN(first, p->rules[i].from);
+    for (size_t i = 0; i < p->span_count; i++)
+        first = MIN(first, p->spans[i].range.first);
     return p->left_count ? MIN(p->left[0].first, first) : first;
 }
 
@@ -131,7 +189,7 @@ void redrive_progress_write(const struct redrive_progress *p, struct strbuf *out
 {
     int64_t first = redrive_progress_first(p);
 
-    strbuf_addf(out, "v1 next=%" PRId64, p->next - first);
+    strbuf_addf(out, "v%d next=%" PRId64, p->span_count > 0 ? 2 : 1, p->next - first);
     for (size_t i = 0; i < p->rule_count; i++) {
         const struct redrive_rule *rule = &p->rules[i];
 
@@ -151,6 +209,9 @@ void redrive_progress_write(const struct redrive_progress *p, struct strbuf *out
         }
         strbuf_addf(out, "=%" PRId64, rule->from - first);
     }
+    for (const struct redrive_span *s = p->spans; s < p->spans + p->span_count; s++)
+        strbuf_addf(out, " span=%" PRId64 "+%" PRId64 ":%s", s->range.first - first,
+                    s->range.last - s->range.first, s->conditions);
     write_left(p, first, out);
 }
 
@@ -174,7 +235,8 @@ static void read_word(struct redrive_progress *p, char *word, int64_t first)
 {
     char name[250]; /* Kafka's limit for a topic name, and a NUL */
     struct redrive_traits traits = {.topic = name, .is_other_group = true};
-    int64_t n;
+    int64_t n, more;
+    int len = 0;
 
     if (sscanf(word, "next=%15" SCNd64, &n) == 1)
         p->next = first + n;
@@ -187,6 +249,8 @@ static void read_word(struct redrive_progress *p, char *word, int64_t first)
         redrive_progress_keep_all_open(p, REDRIVE_BY_REPLAYS, &traits, first + n);
     else if (sscanf(word, "other-groups=%15" SCNd64, &n) == 1)
         redrive_progress_keep_all_open(p, REDRIVE_BY_GROUP, &traits, first + n);
+    else if (sscanf(word, "span=%15" SCNd64 "+%15" SCNd64 ":%n", &n, &more, &len) == 2 && len > 0)
+        add_span(p, first + n, first + n + more, word + len);
     else if (strncmp(word, "left=", 5) == 0)
         read_left(p, word + 5, first);
 }
@@ -214,6 +278,11 @@ void redrive_progress_release(struct redrive_progress *p)
 {
     for (size_t i = 0; i < p->rule_count; i++)
         free((char *)p->rules[i].traits.topic);
+    for (size_t i = 0; i < p->span_count; i++) {
+        drop_offsets(&p->spans[i]);
+        free(p->spans[i].conditions);
+    }
+    free(p->spans);
     free(p->rules);
     free(p->left);
     *p = (struct redrive_progress){0};
@@ -239,6 +308,15 @@ static void add_part(struct redrive_progress *out, const struct redrive_progress
         if (first < end)
             redrive_progress_keep_all_open(out, rule->kind, &rule->traits, first);
     }
+    for (const struct redrive_span *s = from->spans; s < from->spans + from->span_count; s++) {
+        int64_t first = MAX(s->range.first, begin);
+        int64_t last = MIN(s->range.last, end - 1);
+
+        if (s->offsets)
+            add_part(out, s->offsets, begin, end);
+        else if (first <= last)
+            add_span(out, first, last, s->conditions);
+    }
 }
 
 void redrive_partition_describe(const struct redrive_partition *p, int64_t upto, struct strbuf *out,
@@ -253,35 +331,98 @@ void redrive_partition_describe(const struct redrive_partition *p, int64_t upto,
     redrive_progress_release(&joined);
 }
 
-bool redrive_partition_has_room(const struct redrive_partition *p)
+/* The last offset that an offset or a span leaves open, or -1. */
+static int64_t last_left(const struct redrive_progress *p)
+{
+    int64_t last = p->left_count > 0 ? p->left[p->left_count - 1].last : -1;
+
+    for (size_t i = 0; i < p->span_count; i++)
+        last = MAX(last, p->spans[i].range.last);
+    return last;
+}
+
+enum redrive_room redrive_partition_room(const struct redrive_partition *p)
 {
     const struct redrive_progress *before = &p->before;
+    const struct redrive_progress *now = &p->now;
     /* Dead letters left open earlier need no new rule: at worst each stays open by its offset. */
-    size_t more = (p->in_flight + 1) * p->bytes_each + (p->next < before->next ? 0 : RULE_BYTES);
-    size_t rules = before->rule_count + p->now.rule_count + 1;
-    size_t ranges = before->left_count + p->now.left_count;
+    size_t more = (p->in_flight + 1) * p->bytes_each + p->span_bytes +
+                  (p->next < before->next ? 0 : RULE_BYTES);
+    size_t rules = before->rule_count + now->rule_count + 1;
+    size_t ranges = before->left_count + now->left_count;
     LOCAL_STRBUF text = {0};
     int64_t first;
 
-    if (more + rules * RULE_BYTES + 2 * ranges * p->bytes_each <= REDRIVE_PROGRESS_MAX_BYTES)
-        return true; /* it is certainly not longer, and to write it takes a while */
+    if (before->span_count + now->span_count == 0 &&
+        more + rules * RULE_BYTES + 2 * ranges * p->bytes_each <= REDRIVE_PROGRESS_MAX_BYTES)
+        return REDRIVE_ROOM_ENOUGH; /* it is certainly not longer, and to write it takes a while */
     redrive_partition_describe(p, p->next, &text, &first);
-    if (p->in_flight == 0 && before->left_count > 0 &&
-        p->next <= before->left[before->left_count - 1].last)
-        more = 0;
-    more += text.len;
-    return more <= REDRIVE_PROGRESS_MAX_BYTES;
+    if (text.len + more <= REDRIVE_PROGRESS_MAX_BYTES)
+        return REDRIVE_ROOM_ENOUGH;
+    if (p->in_flight > 0 || p->next > last_left(before))
+        return REDRIVE_ROOM_NONE;
+    /* To send one makes the text shorter, unless that splits a range. */
+    more = now->left_count + now->span_count > 0 ? 2 * p->bytes_each : 0;
+    return text.len + more <= REDRIVE_PROGRESS_MAX_BYTES ? REDRIVE_ROOM_LITTLE : REDRIVE_ROOM_NONE;
+}
+
+void redrive_partition_leave(struct redrive_partition *p, int64_t offset,
+                             const struct redrive_traits *traits, const char *condition)
+{
+    LOCAL_STRBUF conditions = {0};
+    enum redrive_truth is_open = redrive_progress_is_open(&p->before, offset, traits, &conditions);
+    struct redrive_span *span;
+
+    redrive_conditions_add(&conditions, condition);
+    if (conditions.len == 0) {
+        redrive_progress_keep_open(&p->now, offset);
+        return;
+    }
+    span = find_growing(&p->now, conditions.data);
+    if (!span) {
+        span = add_span(&p->now, offset, offset, conditions.data);
+        span->offsets = mem_alloc(sizeof(*span->offsets));
+    }
+    span->range.last = offset;
+    if (span->offsets)
+        redrive_progress_keep_open(span->offsets, offset);
+    /* An offset would say that the dead letter is open for sure. A range takes two bytes or more. */
+    if (span->offsets &&
+        (is_open == REDRIVE_UNSURE || span->offsets->left_count > SPAN_MIN + conditions.len / 2))
+        drop_offsets(span);
+}
+
+void redrive_partition_pass(struct redrive_partition *p, const struct redrive_traits *traits)
+{
+    struct redrive_progress *now = &p->now;
+
+    for (size_t i = now->span_count; i-- > 0;) {
+        struct redrive_span *s = &now->spans[i];
+
+        if (!s->may_grow || redrive_conditions_hold(s->conditions, traits) != REDRIVE_TRUE)
+            continue;
+        s->may_grow = false;
+        if (!s->offsets)
+            continue;
+        add_part(now, s->offsets, 0, INT64_MAX);
+        drop_offsets(s);
+        free(s->conditions);
+        *s = now->spans[--now->span_count];
+    }
 }
 
 void redrive_partition_leave_all(struct redrive_partition *p, int64_t offset,
                                  enum redrive_rule_kind kind, const struct redrive_traits *traits)
 {
     const struct redrive_rule *rule = find_rule(&p->before, kind, traits);
+    LOCAL_STRBUF condition = {0};
 
-    if (offset < p->before.next && (!rule || offset < rule->from))
-        redrive_progress_keep_open(&p->now, offset);
-    else
+    if (offset >= p->before.next || (rule && offset >= rule->from)) {
         redrive_progress_keep_all_open(&p->now, kind, traits, offset);
+        return;
+    }
+    redrive_condition_write(condition_of(kind), traits, NULL, &condition);
+    redrive_partition_leave(p, offset, traits, condition.data);
 }
 
 void redrive_partition_advance(struct redrive_partition *p, int64_t next)
@@ -355,6 +496,8 @@ int redrive_partition_begin(struct redrive_partition *p, struct dead_letter_part
     p->next = d->start = find_start(&p->before, d, log);
     p->is_read = p->next >= p->end;
     p->bytes_each = (size_t)snprintf(NULL, 0, ",%" PRId64, p->end - p->next);
+    for (size_t i = 0; i < p->before.span_count; i++)
+        p->span_bytes = MAX(p->span_bytes, strlen(p->before.spans[i].conditions));
     return 0;
 }
 

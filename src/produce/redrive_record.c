@@ -6,7 +6,11 @@
 #include <string.h>
 
 #include "base/scan.h"
+#include "base/stable_hash.h"
+#include "record/cause.h"
 #include "record/dead_letter.h"
+#include "record/dialect.h"
+#include "record/hand_made.h"
 #include "record/record_id.h"
 
 #define TOPIC_MAX_BYTES 249 /* Kafka's limit */
@@ -14,6 +18,7 @@
 static const char ID[] = "dlq.id";
 static const char FIRST_FAILURE[] = "dlq.first-failure-ms";
 static const char REPLAY_COUNT[] = "dlq.replay-count";
+static const char TYPE_ID[] = "__TypeId__"; /* of Spring */
 
 /* Returns the number in decimal digits, or `otherwise` if the header is missing or has none. */
 static int64_t read_number(const struct header *h, int64_t otherwise)
@@ -34,53 +39,253 @@ static bool is_topic_name(const struct header *h)
     return len > 0 && len == h->value_len && len <= TOPIC_MAX_BYTES;
 }
 
-void redrive_record_judge(const struct redrive_record_policy *policy, const struct header *headers,
-                          size_t count, struct arena *arena, struct redrive_record *out)
+static const struct header *find(const struct message *m, const char *name)
 {
-    const struct header *topic = header_find(headers, count, "__dlq.errors.topic");
-    int64_t partition = read_number(header_find(headers, count, "__dlq.errors.partition"), -1);
-    const struct header *group = header_find(headers, count, "__dlq.errors.group");
-    const struct header *reason = header_find(headers, count, "dlq.reason");
+    return header_find(m->headers, m->header_count, name);
+}
 
-    *out =
-        (struct redrive_record){.traits.is_other_group = group && !header_is(group, policy->group),
-                                .fate = REDRIVE_FOREIGN,
-                                .partition = partition <= INT32_MAX ? (int32_t)partition : -1};
-    if (reason)
-        out->traits.reason = record_reason_find(reason->value, reason->value_len);
-    if (!topic || !header_find(headers, count, ID) || !is_topic_name(topic) ||
-        header_is(topic, policy->dlq_topic))
+static const char *first_text(const char *a, const char *b, const char *c)
+{
+    return a ? a : b ? b : c;
+}
+
+static const char *place_in(struct arena *arena, const char *topic, int32_t partition,
+                            int64_t offset)
+{
+    char *place = arena_alloc(arena, DISMISSAL_PLACE_SIZE);
+
+    dismissal_place(place, topic, partition, offset);
+    return place;
+}
+
+static struct order_format format_of(const struct redrive_record_policy *policy, const char *topic)
+{
+    const struct trace_topic *traced =
+        policy->trace && topic ? trace_settings_find(policy->trace, topic) : NULL;
+
+    return traced ? order_format_make(traced->format, traced->paths) : policy->format;
+}
+
+/* ---- our own dead letters ---- */
+
+static void judge_own(const struct redrive_record_policy *policy, const struct message *m,
+                      struct arena *arena, struct redrive_record *out)
+{
+    const struct header *topic = find(m, "__dlq.errors.topic");
+    int64_t partition = read_number(find(m, "__dlq.errors.partition"), -1);
+
+    if (!is_topic_name(topic) || header_is(topic, policy->dlq_topic))
         return;
-    out->traits.topic = arena_strndup(arena, topic->value, topic->value_len);
-    out->traits.replays = read_number(header_find(headers, count, REPLAY_COUNT), 0);
-    if (dead_letter_is_partial(headers, count))
+    out->topic = out->traits.topic = arena_strndup(arena, topic->value, topic->value_len);
+    out->partition = partition <= INT32_MAX ? (int32_t)partition : -1;
+    out->traits.replays = read_number(find(m, REPLAY_COUNT), 0);
+    if (dead_letter_is_partial(m->headers, m->header_count))
         out->fate = REDRIVE_NO_VALUE;
     else
         out->fate = out->traits.replays < policy->max_replays ? REDRIVE_SEND : REDRIVE_OVER_LIMIT;
 }
 
-void redrive_record_build(const struct redrive_record *r, const struct message *m,
-                          struct arena *arena, struct message *out)
+/* ---- the dead letters of other programs ---- */
+
+static bool is_original(const struct redrive_history *h, const char *value, size_t len)
+{
+    return h->has_original &&
+           (value ? stable_hash(0, value, len) & h->hash_mask : 0) == h->value_hash;
+}
+
+/* Spring writes bytes that it could not read in base64, and calls their type "[B". */
+static bool is_spring_bytes(const struct header *h)
+{
+    return h && strcmp(h->name, TYPE_ID) == 0 && header_is(h, "[B");
+}
+
+/* Which part of a wrapper is the original is a guess, unless the trace knows the same bytes. */
+static enum redrive_fate restore_value(const struct order_format *format,
+                                       const struct copy_facts *facts, struct arena *arena,
+                                       struct redrive_record *r)
+{
+    const struct message letter = r->original;
+    struct message inner;
+    struct order_facts order;
+
+    if (is_original(&r->history, letter.value, letter.value_len))
+        return REDRIVE_SEND;
+    if (!letter.value) /* it would delete the order; a share group leaves key and value out */
+        return r->history.has_original || r->is_hand_made || !letter.key ? REDRIVE_NO_VALUE
+                                                                         : REDRIVE_SEND;
+    dialect_read_order(&letter, facts, format, arena, &inner, &order);
+    if (inner.value == letter.value && !facts->wrapped)
+        return r->is_hand_made && hand_made_unwrap(&letter, arena).member_count > 0
+                   ? REDRIVE_ALTERED
+                   : REDRIVE_SEND;
+    if (facts->wrapped) {
+        inner.value = facts->wrapped;
+        inner.value_len = facts->wrapped_len;
+    }
+    if (!is_original(&r->history, inner.value, inner.value_len) &&
+        !(facts->wrapped && is_spring_bytes(find(&letter, TYPE_ID))))
+        return REDRIVE_ALTERED;
+    r->original = inner;
+    r->is_unwrapped = true;
+    return REDRIVE_SEND;
+}
+
+/* Karafka writes no key, or has it in a header. Returns false if the original had a key that is not
+ * known: without it, the record would overtake or miss the other events of its order. */
+static bool restore_key(const struct copy_facts *facts, struct redrive_record *r)
+{
+    const struct header *kept = find(&r->original, "original_key");
+
+    kept = kept ? kept : find(&r->original, "source_key");
+    if (kept && facts->dialect && strcmp(facts->dialect, "karafka") == 0) {
+        r->original.key = kept->value;
+        r->original.key_len = kept->value_len;
+    } else if (r->history.has_other_key) {
+        r->original.key = r->history.key;
+        r->original.key_len = r->history.key ? strlen(r->history.key) : 0;
+        return r->history.key != NULL;
+    }
+    return true;
+}
+
+/* A dead letter may name the retry topic on which its record has failed last. */
+static const char *source_of(const struct redrive_record_policy *policy, const char *topic)
+{
+    const struct trace_topic *traced =
+        policy->trace && topic ? trace_settings_find(policy->trace, topic) : NULL;
+
+    if (!policy->trace || (traced && traced->role == TOPIC_ORDERS))
+        return topic && strcmp(topic, policy->dlq_topic) != 0 ? topic : NULL;
+    return traced && *traced->source ? traced->source : NULL;
+}
+
+static void judge_foreign(const struct redrive_record_policy *policy,
+                          const struct copy_facts *facts, struct arena *arena,
+                          struct redrive_record *out)
+{
+    struct order_format format;
+
+    out->traits.topic = facts->topic;
+    if (!policy->takes_foreign) {
+        out->fate = facts->dialect ? REDRIVE_OTHER_PROGRAM : REDRIVE_FOREIGN;
+        out->topic = facts->topic;
+        return;
+    }
+    out->topic = source_of(policy, first_text(out->history.topic, facts->topic, policy->source));
+    if (out->topic && facts->topic && strcmp(out->topic, facts->topic) == 0)
+        out->partition = facts->partition;
+    format = format_of(policy, out->topic);
+    if (!out->topic && (!policy->to || facts->topic))
+        out->fate = REDRIVE_UNTRACED;
+    else
+        out->fate = restore_value(&format, facts, arena, out);
+    if (out->fate == REDRIVE_SEND && !restore_key(facts, out))
+        out->fate = REDRIVE_ALTERED;
+}
+
+/* ---- any dead letter ---- */
+
+static void read_traits(const struct redrive_record_policy *policy, const struct message *m,
+                        const struct copy_facts *facts, struct arena *arena,
+                        struct redrive_traits *t)
+{
+    const struct header *group = find(m, "__dlq.errors.group");
+    const struct header *reason = find(m, "dlq.reason");
+    char *wording = arena_alloc(arena, CAUSE_WORDING_SIZE);
+
+    cause_word(wording, facts->exception, facts->error);
+    *t = (struct redrive_traits){
+        .is_other_group = group && !header_is(group, policy->group),
+        /* A record that we have sent again keeps our id when it fails in another program. */
+        .is_foreign = !find(m, ID) || !find(m, "__dlq.errors.topic"),
+        .group = facts->group,
+        .wording = wording,
+        .error = facts->error,
+        .place = place_in(arena, policy->dlq_topic, m->partition, m->offset),
+        .timestamp_ms = m->timestamp_ms,
+        .dismissals = policy->journal.dismissals};
+    if (reason)
+        t->reason = record_reason_find(reason->value, reason->value_len);
+    if (facts->topic && facts->offset >= 0)
+        t->original_place = place_in(arena, facts->topic, facts->partition, facts->offset);
+}
+
+void redrive_record_judge(const struct redrive_record_policy *policy, const struct message *m,
+                          struct arena *arena, struct redrive_record *out)
+{
+    struct copy_facts facts;
+
+    dialect_read(m, arena, &facts);
+    *out = (struct redrive_record){.fate = REDRIVE_FOREIGN,
+                                   .partition = -1,
+                                   .is_hand_made = !facts.dialect ||
+                                                   strcmp(facts.dialect, DIALECT_HAND_MADE) == 0,
+                                   .original = *m};
+    read_traits(policy, m, &facts, arena, &out->traits);
+    if (policy->journal.find)
+        out->history = policy->journal.find(policy->journal.self, &out->traits);
+    out->traits.journal_ms = out->history.read_ms;
+    out->traits.outdated_ms = out->history.outdated_ms;
+    out->service = policy->trace ? first_text(out->history.service, facts.group, policy->service)
+                                 : first_text(facts.group, out->history.service, policy->service);
+    if (out->traits.is_foreign)
+        judge_foreign(policy, &facts, arena, out);
+    else
+        judge_own(policy, m, arena, out);
+    if (out->history.is_resent && out->fate != REDRIVE_OTHER_PROGRAM)
+        out->fate = REDRIVE_RESENT;
+}
+
+const char *redrive_record_id(const struct redrive_record_policy *policy,
+                              const struct redrive_record *r, struct arena *arena)
+{
+    struct order_format format = format_of(policy, r->topic);
+    struct order_facts facts;
+
+    format.read(&format, &r->original, arena, &facts, NULL);
+    return first_text(facts.id, r->history.id, order_key_id(&r->original, arena));
+}
+
+/* ---- the record that is sent ---- */
+
+static bool is_failure_header(const struct redrive_record *r, const struct header *h)
+{
+    if (!r->traits.is_foreign)
+        return dead_letter_writes(h->name) || strcmp(h->name, REPLAY_COUNT) == 0;
+    for (enum copy_field field = 0; r->is_hand_made && field < COPY_FIELD_COUNT; field++)
+        if (hand_made_find(h, 1, field))
+            return true;
+    return dialect_is_failure_header(h->name) || (is_spring_bytes(h) && r->is_unwrapped);
+}
+
+static size_t add_own_headers(const struct redrive_record *r, struct arena *arena,
+                              struct header *out)
 {
     const char *const kept[] = {ID, RECORD_ID_HEADER, FIRST_FAILURE};
-    struct header *all = arena_alloc(arena, (m->header_count + 4) * sizeof(*all));
-    size_t n = 0;
     char replays[32];
     size_t len = (size_t)snprintf(replays, sizeof(replays), "%" PRId64, r->traits.replays + 1);
+    size_t n = 0;
+
+    for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++)
+        if (find(&r->original, kept[i]))
+            out[n++] = *find(&r->original, kept[i]);
+    out[n++] = (struct header){REPLAY_COUNT, arena_strndup(arena, replays, len), len};
+    return n;
+}
+
+void redrive_record_build(const struct redrive_record *r, struct arena *arena, struct message *out)
+{
+    const struct message *m = &r->original;
+    struct header *all = arena_alloc(arena, (m->header_count + 4) * sizeof(*all));
+    size_t n = 0;
 
     for (size_t i = 0; i < m->header_count; i++)
-        if (!dead_letter_writes(m->headers[i].name) &&
-            strcmp(m->headers[i].name, REPLAY_COUNT) != 0)
+        if (!is_failure_header(r, &m->headers[i]))
             all[n++] = m->headers[i];
-    for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++) {
-        const struct header *h = header_find(m->headers, m->header_count, kept[i]);
-
-        if (h)
-            all[n++] = *h;
-    }
-    all[n++] = (struct header){REPLAY_COUNT, arena_strndup(arena, replays, len), len};
+    if (!r->traits.is_foreign)
+        n += add_own_headers(r, arena, all + n);
     *out = *m;
-    out->topic = r->traits.topic;
+    out->topic = r->topic;
     out->partition = r->partition;
     out->timestamp_ms = 0;
     out->headers = all;

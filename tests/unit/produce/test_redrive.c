@@ -14,7 +14,7 @@
 /* ---- a dead letter topic in memory ---- */
 
 #define PARTITIONS  3
-#define MAX_LETTERS 5000
+#define MAX_LETTERS 20000
 
 /* A dead letter, or a gap. */
 struct letter {
@@ -25,6 +25,7 @@ struct letter {
     const char *group; /* NULL: no header names it */
     bool is_incomplete;
     const char *key; /* NULL: null */
+    const char *error;
 };
 
 struct partition {
@@ -154,6 +155,7 @@ static void read_headers(void *self, struct message *m, struct arena *arena)
     n = add_header(f, n, "dlq.reason", l->reason);
     n = add_header(f, n, "dlq.replay-count", l->replays);
     n = add_header(f, n, "__dlq.errors.group", l->group);
+    n = add_header(f, n, "__dlq.errors.message", l->error);
     n = add_header(f, n, "dlq.value-omitted", l->is_incomplete ? "true" : NULL);
     m->headers = memcpy(arena_alloc(arena, sizeof(f->headers)), f->headers, sizeof(f->headers));
     m->header_count = n;
@@ -214,7 +216,7 @@ static int set_up(void **state)
     f->log = fake_log_port(&f->fake_log);
     f->policy.record = (struct redrive_record_policy){
         .dlq_topic = "orders-dlq", .group = "ours", .max_replays = 3};
-    f->policy.format = order_format_make(ORDER_BYTES, NULL);
+    f->policy.record.format = order_format_make(ORDER_BYTES, NULL);
     *state = f;
     return 0;
 }
@@ -739,8 +741,7 @@ TEST(without_room_for_what_remains_a_partition_is_given_up_and_reported)
     assert_int_equal(run(f), 0);
 }
 
-/* Nothing is left out that the last run does not take. */
-TEST(a_partition_that_was_given_up_is_read_when_all_of_it_can_be_sent)
+TEST(what_one_run_has_left_for_its_group_the_next_can_leave_for_its_reason)
 {
     static const struct letter others = {
         .is_there = true, .reason = "VALIDATE", .topic = "orders", .group = "others"};
@@ -753,7 +754,7 @@ TEST(a_partition_that_was_given_up_is_read_when_all_of_it_can_be_sent)
     assert_int_equal(run(f), MAX_LETTERS / 2);
     f->policy.takes_all_groups = true;
     assert_int_equal(run_for(f, RECORD_PROCESS), 0);
-    assert_int_equal(f->redrive.full.count, 1);
+    assert_int_equal(f->redrive.full.count, 0);
     assert_int_equal(run(f), MAX_LETTERS / 2);
     assert_int_equal(f->redrive.full.count, 0);
 }
@@ -995,6 +996,9 @@ static struct fake_send in_a_storm(void *ctx, const struct message *o)
     return (struct fake_send){0};
 }
 
+static const char *const errors[] = {"no postcode in order 17", "unknown product LAMP-9",
+                                     "unknown product SOFA-2", "50 % & more = \u00e4"};
+
 static void add_any(struct fixture *f, struct rng *rng)
 {
     static const char *const reasons[] = {"PROCESS", "TIMEOUT", "VALIDATE", NULL};
@@ -1005,7 +1009,8 @@ static void add_any(struct fixture *f, struct rng *rng)
                                   .reason = reasons[rng_range(rng, 0, 3)],
                                   .topic = topics[rng_range(rng, 0, 2)],
                                   .replays = replays[rng_range(rng, 0, 3)],
-                                  .key = keys[rng_range(rng, 0, 2)]};
+                                  .key = keys[rng_range(rng, 0, 2)],
+                                  .error = errors[rng_range(rng, 0, 3)]};
 
     add(f, (int)rng_range(rng, 0, PARTITIONS - 1), &letter);
 }
@@ -1079,6 +1084,114 @@ TEST(over_any_runs_each_record_is_acknowledged_once)
         f->policy.is_one_reason = false;
         f->policy.order = NULL;
         f->policy.max = 0;
+        f->policy.record.max_replays = 9;
+        f->missing = NULL;
+        f->fake_sink.decide = NULL;
+        run(f);
+        assert_int_equal(check_sent(f), count_all(f));
+        fake_sink_release(&f->fake_sink);
+        empty_topic(f);
+    }
+}
+
+/* ---- many dead letters that are left out ---- */
+
+static void add_interleaved(struct fixture *f, int count, int causes)
+{
+    for (int i = 0; i < count; i++) {
+        struct letter letter = process;
+
+        letter.error = errors[i % causes];
+        add(f, 0, &letter);
+    }
+}
+
+static size_t run_for_cause(struct fixture *f, const char *cause)
+{
+    size_t count;
+
+    f->policy.cause = cause;
+    count = run(f);
+    f->policy.cause = NULL;
+    assert_int_equal(f->redrive.full.count, 0);
+    return count;
+}
+
+TEST(twenty_thousand_interleaved_dead_letters_are_sent_cause_by_cause)
+{
+    struct fixture *f = *state;
+
+    add_interleaved(f, 20000, 4);
+    assert_int_equal(run_for_cause(f, "nothing"), 0);
+    assert_string_equal(f->partitions[0].text, "v1 next=20000 left=0+19999");
+    f->policy.max = 3000;
+    assert_int_equal(run_for_cause(f, "LAMP-9"), 3000);
+    f->policy.max = 0;
+    assert_int_equal(run_for_cause(f, errors[3]), 5000);
+    assert_int_equal(run_for_cause(f, errors[3]), 0);
+    assert_int_equal(run_for_cause(f, "unknown product #"), 7000);
+    assert_int_equal(run(f), 5000);
+    assert_int_equal(check_sent(f), 20000);
+    assert_string_equal(f->partitions[0].text, "v1 next=0");
+}
+
+static void dismiss_every_other(struct dismissals *all, int count, int64_t at_ms,
+                                bool is_taken_back)
+{
+    LOCAL_STRBUF lines = {0};
+    char place[DISMISSAL_PLACE_SIZE];
+
+    for (int i = 0; i < count; i++) {
+        dismissal_place(place, "orders-dlq", 0, 2 * i);
+        dismissal_write(&(struct dismissal){.at_ms = at_ms,
+                                            .is_taken_back = is_taken_back,
+                                            .dead_letter = place},
+                        &lines);
+    }
+    assert_int_equal(dismissals_add(all, lines.data, lines.len), 0);
+}
+
+TEST(many_dismissed_dead_letters_stay_open_also_for_a_run_without_the_dismissals)
+{
+    struct fixture *f = *state;
+    struct dismissals all = {0};
+
+    add_interleaved(f, 6000, 1);
+    dismiss_every_other(&all, 3000, 1000, false);
+    f->policy.record.journal.dismissals = &all;
+    assert_int_equal(run(f), 3000);
+    assert_int_equal(f->redrive.totals[REDRIVE_DISMISSED], 3000);
+    assert_int_equal(run(f), 0);
+    dismiss_every_other(&all, 1000, 2000, true);
+    assert_int_equal(run(f), 1000);
+    f->policy.record.journal.dismissals = NULL;
+    assert_int_equal(run(f), 0);
+    assert_true(f->redrive.unsure >= 2000);
+    f->policy.record.journal.dismissals = &all;
+    dismiss_every_other(&all, 3000, 3000, true);
+    run(f);
+    assert_int_equal(check_sent(f), 6000);
+    dismissals_release(&all);
+}
+
+TEST(over_any_runs_by_cause_each_record_is_acknowledged_once)
+{
+    static const char *const texts[] = {NULL, "order #", "LAMP", "unknown", "%", "nothing"};
+    struct fixture *f = *state;
+
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        struct storm s = {0};
+
+        rng_seed(&s.rng, seed);
+        f->fake_sink.decide = in_a_storm;
+        f->fake_sink.decide_ctx = &s;
+        for (int i = 0; i < 8; i++) {
+            for (int k = 0; k < 1200; k++)
+                add_any(f, &s.rng);
+            f->policy.cause = texts[rng_range(&s.rng, 0, 5)];
+            any_run(f, &s);
+        }
+        f->policy = (struct redrive_policy){.record = f->policy.record};
         f->policy.record.max_replays = 9;
         f->missing = NULL;
         f->fake_sink.decide = NULL;

@@ -6,10 +6,14 @@
 #include "base/rng.h"
 #include "support/test.h"
 
-static const struct redrive_traits process = {RECORD_PROCESS, "orders", 0, false};
-static const struct redrive_traits validate = {RECORD_VALIDATE, "orders", 0, false};
-static const struct redrive_traits other_topic = {RECORD_PROCESS, "orders-old", 0, false};
-static const struct redrive_traits worn = {RECORD_PROCESS, "orders", 3, false};
+static const struct redrive_traits process = {
+    .reason = RECORD_PROCESS, .topic = "orders", .replays = 0};
+static const struct redrive_traits validate = {
+    .reason = RECORD_VALIDATE, .topic = "orders", .replays = 0};
+static const struct redrive_traits other_topic = {
+    .reason = RECORD_PROCESS, .topic = "orders-old", .replays = 0};
+static const struct redrive_traits worn = {
+    .reason = RECORD_PROCESS, .topic = "orders", .replays = 3};
 
 static void assert_text(const struct redrive_progress *p, const char *expected)
 {
@@ -28,13 +32,19 @@ static void assert_text(const struct redrive_progress *p, const char *expected)
     redrive_progress_release(&again);
 }
 
+static bool is_open(const struct redrive_progress *p, int64_t offset,
+                    const struct redrive_traits *t)
+{
+    return redrive_progress_is_open(p, offset, t, NULL) == REDRIVE_TRUE;
+}
+
 TEST(all_before_next_is_done_and_nothing_else)
 {
     const struct redrive_progress p = {.next = 10};
 
     (void)state;
-    assert_false(redrive_progress_is_open(&p, 9, &process));
-    assert_true(redrive_progress_is_open(&p, 10, &process));
+    assert_false(is_open(&p, 9, &process));
+    assert_true(is_open(&p, 10, &process));
     assert_int_equal(redrive_progress_first(&p), 10);
     assert_text(&p, "v1 next=0");
 }
@@ -48,13 +58,13 @@ TEST(a_rule_opens_what_is_like_it_from_its_offset_on)
     redrive_progress_keep_all_open(&p, REDRIVE_BY_TOPIC, &other_topic, 30);
     redrive_progress_keep_all_open(&p, REDRIVE_BY_REPLAYS, &worn, 40);
     redrive_progress_keep_all_open(&p, REDRIVE_BY_REASON, &validate, 25);
-    assert_false(redrive_progress_is_open(&p, 19, &validate));
-    assert_true(redrive_progress_is_open(&p, 20, &validate));
-    assert_false(redrive_progress_is_open(&p, 99, &process));
-    assert_false(redrive_progress_is_open(&p, 29, &other_topic));
-    assert_true(redrive_progress_is_open(&p, 30, &other_topic));
-    assert_true(redrive_progress_is_open(&p, 40, &worn));
-    assert_false(redrive_progress_is_open(
+    assert_false(is_open(&p, 19, &validate));
+    assert_true(is_open(&p, 20, &validate));
+    assert_false(is_open(&p, 99, &process));
+    assert_false(is_open(&p, 29, &other_topic));
+    assert_true(is_open(&p, 30, &other_topic));
+    assert_true(is_open(&p, 40, &worn));
+    assert_false(is_open(
         &p, 50, &(struct redrive_traits){.reason = RECORD_PROCESS, .topic = NULL, .replays = 1}));
     assert_int_equal(redrive_progress_first(&p), 20);
     assert_text(&p, "v1 next=80 reason:VALIDATE=0 topic:orders-old=10 replays:3=20");
@@ -67,8 +77,8 @@ TEST(what_names_no_reason_has_a_rule_too)
 
     (void)state;
     redrive_progress_keep_all_open(&p, REDRIVE_BY_REASON, &(struct redrive_traits){0}, 4);
-    assert_true(redrive_progress_is_open(&p, 4, &(struct redrive_traits){0}));
-    assert_false(redrive_progress_is_open(&p, 4, &process));
+    assert_true(is_open(&p, 4, &(struct redrive_traits){0}));
+    assert_false(is_open(&p, 4, &process));
     assert_text(&p, "v1 next=5 reason:OTHER=0");
     redrive_progress_release(&p);
 }
@@ -80,9 +90,9 @@ TEST(all_other_groups_share_one_rule)
 
     (void)state;
     redrive_progress_keep_all_open(&p, REDRIVE_BY_GROUP, &others, 4);
-    assert_true(redrive_progress_is_open(&p, 4, &others));
-    assert_false(redrive_progress_is_open(&p, 3, &others));
-    assert_false(redrive_progress_is_open(&p, 4, &process));
+    assert_true(is_open(&p, 4, &others));
+    assert_false(is_open(&p, 3, &others));
+    assert_false(is_open(&p, 4, &process));
     assert_text(&p, "v1 next=5 other-groups=0");
     redrive_progress_release(&p);
 }
@@ -107,10 +117,10 @@ TEST(single_offsets_become_ranges_in_whatever_order_they_come)
     for (size_t i = 0; i < sizeof(offsets) / sizeof(offsets[0]); i++)
         redrive_progress_keep_open(&p, offsets[i]);
     assert_int_equal(p.left_count, 3);
-    assert_false(redrive_progress_is_open(&p, 9, &process));
-    assert_true(redrive_progress_is_open(&p, 13, &process));
-    assert_false(redrive_progress_is_open(&p, 15, &process));
-    assert_true(redrive_progress_is_open(&p, 30, &process));
+    assert_false(is_open(&p, 9, &process));
+    assert_true(is_open(&p, 13, &process));
+    assert_false(is_open(&p, 15, &process));
+    assert_true(is_open(&p, 30, &process));
     assert_text(&p, "v1 next=21 left=0+4,6+2,8");
     redrive_progress_release(&p);
 }
@@ -169,7 +179,7 @@ TEST(a_rule_may_begin_where_everything_like_it_is_open)
     redrive_partition_leave_all(&p, 99, REDRIVE_BY_REASON, &process);
     redrive_partition_leave_all(&p, 98, REDRIVE_BY_TOPIC, &validate);
     assert_int_equal(p.now.rule_count, 0);
-    assert_int_equal(p.now.left_count, 2);
+    assert_int_equal(p.now.span_count, 3);
     redrive_partition_leave_all(&p, 7, REDRIVE_BY_REASON, &validate);
     redrive_partition_leave_all(&p, 100, REDRIVE_BY_REASON, &process);
     assert_int_equal(p.now.rule_count, 2);

@@ -23,8 +23,10 @@ static int set_up(void **state)
 {
     struct fixture *f = test_calloc(1, sizeof(*f));
 
-    f->policy = (struct redrive_record_policy){
-        .dlq_topic = "orders-dlq", .group = "group", .max_replays = 3};
+    f->policy = (struct redrive_record_policy){.dlq_topic = "orders-dlq",
+                                               .group = "group",
+                                               .max_replays = 3,
+                                               .format = order_format_make(ORDER_BYTES, NULL)};
     f->message = (struct message){.topic = "orders-dlq",
                                   .partition = 1,
                                   .offset = 7,
@@ -48,16 +50,16 @@ static int tear_down(void **state)
 
 static void judge(struct fixture *f, const struct header *headers, size_t count)
 {
-    redrive_record_judge(&f->policy, headers, count, &f->arena, &f->record);
+    f->message.headers = headers;
+    f->message.header_count = count;
+    redrive_record_judge(&f->policy, &f->message, &f->arena, &f->record);
 }
 
 static void build(struct fixture *f, const struct header *headers, size_t count)
 {
     judge(f, headers, count);
     assert_int_equal(f->record.fate, REDRIVE_SEND);
-    f->message.headers = headers;
-    f->message.header_count = count;
-    redrive_record_build(&f->record, &f->message, &f->arena, &f->out);
+    redrive_record_build(&f->record, &f->arena, &f->out);
 }
 
 static void assert_header(const struct message *o, size_t i, const char *name, const char *value,
@@ -204,7 +206,7 @@ TEST(fates_by_headers)
         enum record_reason reason;
     } cases[] = {
         {"no headers", {{0}}, 0, REDRIVE_FOREIGN, RECORD_REASON_NONE},
-        {"topic alone", {topic}, 1, REDRIVE_FOREIGN, RECORD_REASON_NONE},
+        {"topic alone", {topic}, 1, REDRIVE_OTHER_PROGRAM, RECORD_REASON_NONE},
         {"id alone", {id}, 1, REDRIVE_FOREIGN, RECORD_REASON_NONE},
         {"both", {topic, id}, 2, REDRIVE_SEND, RECORD_REASON_NONE},
         {"unknown reason",
@@ -225,7 +227,7 @@ TEST(fates_by_headers)
         {"reason, but not ours",
          {id, TEXT("dlq.reason", "PROCESS")},
          2,
-         REDRIVE_FOREIGN,
+         REDRIVE_OTHER_PROGRAM,
          RECORD_PROCESS},
         {"null topic",
          {{.name = "__dlq.errors.topic"}, id},
@@ -280,7 +282,8 @@ TEST(fates_by_headers)
         if (f->record.fate != cases[i].fate || f->record.traits.reason != cases[i].reason)
             fail_msg("%s: fate %d, reason %d", cases[i].what, (int)f->record.fate,
                      (int)f->record.traits.reason);
-        assert_int_equal(f->record.traits.topic == NULL, cases[i].fate == REDRIVE_FOREIGN);
+        if (cases[i].fate != REDRIVE_OTHER_PROGRAM)
+            assert_int_equal(f->record.traits.topic == NULL, cases[i].fate == REDRIVE_FOREIGN);
     }
 }
 
@@ -313,4 +316,75 @@ TEST(every_reason_and_other_can_be_named)
     assert_int_equal(redrive_reason_read("process", &reason, &e), -1);
     assert_string_equal(e.text, "unknown reason; allowed: DESERIALIZE, VALIDATE, NULL_VALUE, "
                                 "TOO_LARGE, PROCESS, TIMEOUT, OTHER");
+}
+
+/* ---- the dead letters of other programs ---- */
+
+static void set_value(struct fixture *f, const char *value)
+{
+    f->message.value = value;
+    f->message.value_len = value ? strlen(value) : 0;
+}
+
+TEST(each_dialect_goes_back_without_its_own_headers_but_only_if_that_is_asked_for)
+{
+    static const struct header letters[][3] = {
+        {TEXT("kafka_dlt-original-topic", "orders"), TEXT("kafka_dlt-exception-message", "no")},
+        {TEXT("kafka_original-topic", "orders"), TEXT("retry_topic-attempts", "\0\0\0\3")},
+        {TEXT("x-original-topic", "orders"), TEXT("x-exception-message", "no")},
+        {TEXT("__connect.errors.topic", "orders"), TEXT("__connect.errors.stage", "TASK_PUT")},
+        {TEXT("__streams.errors.topic", "orders"), TEXT("__streams.errors.message", "no")},
+        {TEXT("__dlq.errors.topic", "orders"), TEXT("__dlq.errors.group", "share")},
+        {TEXT("dead-letter-topic", "orders"), TEXT("dead-letter-reason", "no")},
+        {TEXT("source_topic", "orders"), TEXT("source_consumer_group", "mail")},
+        {TEXT("topic_poisoned", "orders"), TEXT("reason_poisoned", "no")},
+        {TEXT("originalTopic", "orders"), TEXT("errorMessage", "no")},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(letters) / sizeof(letters[0]); i++) {
+        const struct header headers[] = {TEXT("traceparent", "00-ab"), letters[i][0],
+                                         letters[i][1]};
+
+        f->policy.takes_foreign = false;
+        judge(f, headers, 3);
+        assert_int_equal(f->record.fate, REDRIVE_OTHER_PROGRAM);
+        f->policy.takes_foreign = true;
+        build(f, headers, 3);
+        assert_string_equal(f->out.topic, "orders");
+        assert_ptr_equal(f->out.key, f->message.key);
+        assert_ptr_equal(f->out.value, f->message.value);
+        assert_int_equal(f->out.header_count, 1);
+        assert_header(&f->out, 0, "traceparent", "00-ab", 5);
+    }
+}
+
+TEST(the_base64_of_spring_is_restored_and_a_wrapper_is_no_original)
+{
+    const struct header spring[] = {TEXT("kafka_dlt-original-topic", "orders"),
+                                    TEXT("__TypeId__", "[B")};
+    struct fixture *f = *state;
+
+    f->policy.takes_foreign = true;
+    f->policy.source = "orders";
+    set_value(f, "\"PG9yZGVyIGlkPScxMDQ5Jy8+\"");
+    build(f, spring, 2);
+    assert_int_equal(f->out.value_len, 18);
+    assert_memory_equal(f->out.value, "<order id='1049'/>", 18);
+    assert_int_equal(f->out.header_count, 0);
+    set_value(f, "{\"error\":\"no stock\",\"payload\":{\"id\":1}}");
+    judge(f, NULL, 0);
+    assert_int_equal(f->record.fate, REDRIVE_ALTERED);
+}
+
+TEST(the_empty_dead_letter_of_a_share_group_is_not_sent_as_a_tombstone)
+{
+    const struct header headers[] = {TEXT("__dlq.errors.topic", "orders")};
+    struct fixture *f = *state;
+
+    f->policy.takes_foreign = true;
+    f->message.key = NULL;
+    set_value(f, NULL);
+    judge(f, headers, 1);
+    assert_int_equal(f->record.fate, REDRIVE_NO_VALUE);
 }

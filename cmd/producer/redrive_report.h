@@ -1,0 +1,33 @@
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/strbuf.h"
+#include "port/cluster.h"
+#include "produce/redrive.h"
+
+/* What a redrive tells people about one dead letter topic. All texts are safe to print. */
+
+/* Appends the table of --dry-run. */
+void redrive_report_table(struct redrive *r, struct strbuf *out);
+
+/* Appends, for each topic that would get records, the groups that read it and have not refused
+ * them. `groups` have their commits. */
+void redrive_report_readers(const struct redrive *r, const struct cluster_group *groups,
+                            size_t count, struct strbuf *out);
+
+/* Appends which dead letters are dismissed, sent again already, or outdated. */
+void redrive_report_remarks(const struct redrive *r, struct strbuf *out);
+
+/* Appends the line that says how many were sent, or would be. */
+void redrive_report_counts(const struct redrive *r, bool was_stopped, struct strbuf *out);
+
+/* Appends, for standard error, of how many the journal does not tell whether they are outdated. */
+void redrive_report_unjudged(const struct redrive *r, const char *journal_problem,
+                             struct strbuf *out);
+
+/* Appends, for standard error, which dead letters the run has left out and why. */
+void redrive_report_left_out(const struct redrive *r, bool is_quiet, struct strbuf *out);
+
+/* Appends, for standard error, the dead letters that were not acknowledged. */
+void redrive_report_failures(const struct redrive *r, struct strbuf *out);

@@ -1,0 +1,176 @@
+#include "produce/redrive_condition.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "record/cause.h"
+
+#define VALUE_SIZE 1100 /* a header's text has at most 1 KiB */
+
+static const char *const names[REDRIVE_CONDITIONS] = {
+    [REDRIVE_IF_REASON] = "reason",       [REDRIVE_IF_TOPIC] = "topic",
+    [REDRIVE_IF_REPLAYS] = "replays",     [REDRIVE_IF_OTHER_GROUP] = "other-groups",
+    [REDRIVE_IF_FOREIGN] = "foreign",     [REDRIVE_IF_GROUP] = "group",
+    [REDRIVE_IF_NOT_CAUSE] = "not-cause", [REDRIVE_IF_DISMISSED] = "dismissed",
+    [REDRIVE_IF_OUTDATED] = "outdated",
+};
+
+static const char *or_empty(const char *text)
+{
+    return text ? text : "";
+}
+
+/* ---- writing ---- */
+
+/* Writes a text as the query of a URL does. */
+static void add_value(const char *text, struct strbuf *out)
+{
+    static const char plain[] =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-#:,";
+
+    strbuf_addc(out, ':');
+    for (text = or_empty(text); *text; text++) {
+        if (strchr(plain, *text) || *text == ' ')
+            strbuf_addc(out, *text == ' ' ? '+' : *text);
+        else
+            strbuf_addf(out, "%%%02X", (unsigned char)*text);
+    }
+}
+
+void redrive_condition_write(enum redrive_condition kind, const struct redrive_traits *traits,
+                             const char *cause, struct strbuf *out)
+{
+    strbuf_adds(out, names[kind]);
+    switch (kind) {
+    case REDRIVE_IF_REASON:
+        add_value(record_reason_name(traits->reason), out);
+        break;
+    case REDRIVE_IF_TOPIC:
+        add_value(traits->topic, out);
+        break;
+    case REDRIVE_IF_REPLAYS:
+        strbuf_addf(out, ":%" PRId64, traits->replays);
+        break;
+    case REDRIVE_IF_GROUP:
+        add_value(traits->group, out);
+        break;
+    case REDRIVE_IF_NOT_CAUSE:
+        add_value(cause, out);
+        break;
+    case REDRIVE_IF_DISMISSED:
+        strbuf_addf(out, ":%" PRId64, traits->dismissals->newest_ms);
+        break;
+    case REDRIVE_IF_OUTDATED:
+        strbuf_addf(out, ":%" PRId64, traits->journal_ms);
+        break;
+    case REDRIVE_IF_OTHER_GROUP:
+    case REDRIVE_IF_FOREIGN:
+    case REDRIVE_CONDITIONS:
+        break;
+    }
+}
+
+void redrive_conditions_add(struct strbuf *conditions, const char *condition)
+{
+    const char *at = strbuf_text(conditions);
+
+    for (size_t len; *at; at += len + (at[len] == '&')) {
+        len = strcspn(at, "&");
+        if (len == strlen(condition) && memcmp(at, condition, len) == 0)
+            return;
+    }
+    strbuf_adds(conditions, conditions->len > 0 && *condition ? "&" : "");
+    strbuf_adds(conditions, condition);
+}
+
+/* ---- judging ---- */
+
+/* A recreated topic has the same places again, so the dead letter must be older than its dismissal. */
+bool redrive_is_dismissed(const struct redrive_traits *traits, int64_t at_ms)
+{
+    const struct dismissal *d;
+
+    if (!traits->dismissals || traits->dismissals->count == 0)
+        return false;
+    d = dismissals_of_dead_letter(traits->dismissals, traits->place, at_ms);
+    if (!d && traits->original_place) /* after a crash, a record may have a second dead letter */
+        d = dismissals_of_record(traits->dismissals, traits->original_place, traits->group, at_ms);
+    return d && traits->timestamp_ms <= MAX(d->at_ms, d->failed_ms);
+}
+
+static void read_value(const char *text, size_t len, char out[VALUE_SIZE])
+{
+    size_t n = 0;
+
+    for (size_t i = 0; i < len && n < VALUE_SIZE - 1; i++) {
+        if (text[i] == '%' && i + 2 < len) {
+            out[n++] = (char)strtol((const char[]){text[i + 1], text[i + 2], '\0'}, NULL, 16);
+            i += 2;
+        } else {
+            out[n++] = text[i] == '+' ? ' ' : text[i];
+        }
+    }
+    out[n] = '\0';
+}
+
+static enum redrive_truth truth(bool holds)
+{
+    return holds ? REDRIVE_TRUE : REDRIVE_FALSE;
+}
+
+static enum redrive_truth judge(enum redrive_condition kind, const char *value,
+                                const struct redrive_traits *t)
+{
+    int64_t number = strtoll(value, NULL, 10);
+
+    switch (kind) {
+    case REDRIVE_IF_REASON:
+        return truth(strcmp(record_reason_name(t->reason), value) == 0);
+    case REDRIVE_IF_TOPIC:
+        return truth(strcmp(or_empty(t->topic), value) == 0);
+    case REDRIVE_IF_REPLAYS:
+        return truth(t->replays == number);
+    case REDRIVE_IF_OTHER_GROUP:
+        return truth(t->is_other_group);
+    case REDRIVE_IF_FOREIGN:
+        return truth(t->is_foreign);
+    case REDRIVE_IF_GROUP:
+        return truth(strcmp(or_empty(t->group), value) == 0);
+    case REDRIVE_IF_NOT_CAUSE:
+        return truth(!cause_contains(or_empty(t->wording), t->error, value));
+    case REDRIVE_IF_DISMISSED:
+        if (!t->dismissals || t->dismissals->newest_ms < number)
+            return REDRIVE_UNSURE;
+        return truth(redrive_is_dismissed(t, number));
+    case REDRIVE_IF_OUTDATED:
+        return t->journal_ms ? truth(t->outdated_ms && t->outdated_ms <= number) : REDRIVE_UNSURE;
+    case REDRIVE_CONDITIONS:
+        break;
+    }
+    return REDRIVE_UNSURE; /* a later version has written it */
+}
+
+enum redrive_truth redrive_conditions_hold(const char *conditions,
+                                           const struct redrive_traits *traits)
+{
+    enum redrive_truth all = REDRIVE_TRUE;
+
+    for (size_t len; *conditions && all; conditions += len + (conditions[len] == '&')) {
+        size_t name_len = strcspn(conditions, ":&");
+        size_t value_at = name_len + (conditions[name_len] == ':');
+        enum redrive_condition kind = 0;
+        enum redrive_truth one;
+        char value[VALUE_SIZE];
+
+        len = strcspn(conditions, "&");
+        while (kind < REDRIVE_CONDITIONS &&
+               (strlen(names[kind]) != name_len || memcmp(names[kind], conditions, name_len) != 0))
+            kind++;
+        read_value(conditions + value_at, len - value_at, value);
+        one = judge(kind, value, traits);
+        all = MIN(all, one);
+    }
+    return all;
+}
