@@ -59,8 +59,6 @@ const char *cause_message(const char *error, size_t *len)
         if (skip == 0)
             skip = prefix_len(text, *len, "nested exception is ");
     }
-    while (*len > 0 && strchr(" \t:", text[*len - 1]))
-        --*len;
     return text;
 }
 
@@ -107,6 +105,8 @@ static void make(char *out, size_t size, const char *exception, const char *erro
         message += repeated + 2;
         len -= repeated + 2;
     }
+    while (len > 0 && strchr(" \t:", message[len - 1]))
+        len--;
     printable_add(&text, name, strlen(name), CAUSE_SIZE / 2);
     strbuf_adds(&text, *name && len > 0 ? ": " : "");
     for (size_t at = 0, word; at < len && text.len < size; at += word) {

@@ -46,6 +46,17 @@ TEST(the_message_for_people_keeps_its_numbers)
     assert_memory_equal(message, "article 7 is gone", len);
 }
 
+TEST(only_the_cause_loses_a_colon_at_the_end)
+{
+    char cause[CAUSE_SIZE];
+    size_t len;
+
+    cause_message("conversion failed: ", &len);
+    assert_int_equal(len, strlen("conversion failed: "));
+    cause_make(cause, NULL, "conversion failed: ");
+    assert_string_equal(cause, "conversion failed");
+}
+
 TEST(a_long_error_is_cut_between_characters)
 {
     char error[1000] = "", cause[CAUSE_SIZE];
