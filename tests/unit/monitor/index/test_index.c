@@ -326,6 +326,20 @@ TEST(a_jump_to_any_point_of_a_compressed_file_gives_the_same_lines)
     assert_in_range(points, 5, 1000);
 }
 
+TEST(a_traced_order_has_its_copies_with_the_index_too)
+{
+    append("j/tracker.events.1",
+           "{\"timestamp\":\"2026-12-24T00:00:00.000Z\",\"event_type\":\"trace.group\",\"group\":{}"
+           "}\n" LINE(1, "\"event_type\":\"trace.record\",\"order_id\":\"T1\"") "\n");
+    write_day("j/tracker.events.1", 4);
+    append("j/tracker.events.1",
+           LINE(2, "\"event_type\":\"trace.copy\",\"order_id\":\"T1\",\"copy\":{}") "\n");
+    build();
+    expect("T1", "trace.record");
+    expect("T1", "trace.copy");
+    assert_true(is_fast());
+}
+
 TEST(a_search_creates_nothing_and_neither_do_small_journals)
 {
     assert_false(is_fast());
