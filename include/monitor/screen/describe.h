@@ -8,8 +8,8 @@
 /* The details that the screen shows about the chosen row of a list. Pure. */
 
 /* Returns the place of the chosen line, or NULL. In a table, appends the details of the chosen
- * error group, partition or tracker as lines "name: value", and returns the place of the latest
- * line of the group. The view's figures must be up to date. The text is not safe to print: it has
+ * cause, partition, tracker or service as lines "name: value", and returns NULL. The view's figures
+ * must be up to date. The text is not safe to print: it has
  * names and errors as they came. */
 const struct place *describe_chosen(const struct view *v, struct strbuf *out);
 

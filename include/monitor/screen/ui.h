@@ -76,11 +76,12 @@ struct ui {
     int sheet_scroll;
     bool only_failures;
     enum ui_sort sort;
-    char chosen[ORDER_ID_SIZE]; /* what the row of the cursor is about, in a table; "": unknown */
-    int chosen_at;              /* where the cursor was then */
-    int row_count;              /* of the table */
-    int status;                 /* the status whose orders are listed; -1: the statuses are */
-    bool is_typing;             /* the user is entering the filter */
+    char chosen[ORDER_ID_SIZE];  /* what the row of the cursor is about, in a table; "": unknown */
+    int chosen_at;               /* where the cursor was then */
+    char example[ORDER_ID_SIZE]; /* of the chosen cause: the order that was refused last */
+    int row_count;               /* of the table */
+    int status;                  /* the status whose orders are listed; -1: the statuses are */
+    bool is_typing;              /* the user is entering the filter */
     char filter[UI_FILTER_MAX];
     bool shows_detail;
     bool shows_story;     /* the detail is the story of an order */
@@ -116,7 +117,7 @@ void ui_notice(struct ui *ui, int64_t until_ms, const char *fmt, ...)
 struct ui_table {
     int count;
     const void *
-        *rows; /* error_group, figure_partition, figures, status_summary, listed_order or service */
+        *rows; /* inbox_cause, figure_partition, figures, status_summary, listed_order or service */
     struct listed_order *orders;
 };
 struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum panel panel);
@@ -125,12 +126,12 @@ void ui_table_release(struct ui_table *t);
 /* The row under the cursor, or the first one; NULL if there is none. */
 const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t);
 
-/* False for the trackers if there is only one, and for the orders if they are not followed. A trace
- * has the services instead of the errors. */
+/* False for the trackers if there is only one, and for the orders if they are not followed. Only a
+ * trace has the services. */
 bool ui_has_list(const struct activity *d, enum panel panel);
 
 /* The id of the chosen event or order, as ui_keep_row has found it; of a status, the order that
- * waits longest; of a service, see service_summary_example. Returns false if there is none, or
+ * waits longest; of a service, see service_summary_example; of a cause, its latest order. Returns false if there is none, or
  * another list is active. */
 bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDER_ID_SIZE]);
 

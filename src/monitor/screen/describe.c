@@ -2,8 +2,10 @@
 
 #include <inttypes.h>
 #include <stdbool.h>
+#include <string.h>
 
 #include "base/json_reader.h"
+#include "base/utf8.h"
 #include "monitor/health/figures.h"
 #include "monitor/report/report.h"
 #include "monitor/screen/panel_trace.h"
@@ -22,21 +24,44 @@ static const char *at_least(const struct figures *f)
     return f->totals_complete ? "" : ">= ";
 }
 
-/* Returns the place of the latest line of the group. */
-static const struct place *describe_error(const struct view *v, const struct error_group *g,
-                                          struct strbuf *out)
-{
-    int64_t now = v->figures->now_ms;
+#define REFUSALS_MAX 200 /* in the detail of a cause */
 
-    strbuf_addf(out, "cause: %s\n", g->text);
-    strbuf_addf(out, "in 60 s: %u\nin 15 min: %u\n", error_group_last_minute(g, now),
-                error_group_last_quarter(g, now));
-    strbuf_addf(out, "in all: %s%" PRIu64 "\n", at_least(v->figures), g->total);
-    add_time(v, out, "first seen", g->first_ms);
-    add_time(v, out, "last seen", g->last_ms);
-    strbuf_addf(out, "partitions: %s\n", g->on_several ? "several" : "one");
-    strbuf_addf(out, "latest example: p%d@%" PRId64 "\n", g->partition, g->offset);
-    return &g->place;
+/* A text of the journal stays in its line. */
+static void add_line(struct strbuf *out, const char *name, const char *text)
+{
+    strbuf_adds(out, name);
+    printable_add(out, text, strlen(text), SIZE_MAX);
+    strbuf_addc(out, '\n');
+}
+
+static void describe_cause(const struct view *v, const struct inbox_cause *c, struct strbuf *out)
+{
+    const struct figures *f = v->figures;
+    LOCAL_STRBUF command = {0};
+
+    add_line(out, "cause: ", c->text);
+    if (c->service)
+        add_line(out, "service: ", c->service);
+    strbuf_addf(out, "open: %s\n", format_count((int64_t)c->open).text);
+    for (size_t i = 0; i < c->value_count; i++)
+        add_line(out, "value: ", format_amount(c->values[i].total, c->values[i].currency).text);
+    add_time(v, out, "first", c->first_ms);
+    add_time(v, out, "latest", c->latest_ms);
+    add_line(out, "latest error: ", c->refusals[0]->error);
+    if (inbox_add_redrive(f->inbox, c, &command))
+        strbuf_addf(out, "\nto send them again:\n    %s", command.data);
+    strbuf_adds(out, "\nto dismiss them:\n    ");
+    inbox_add_dismiss(f->inbox, c, out);
+    strbuf_adds(out, "\n\n");
+    for (size_t i = 0; i < c->open && i < REFUSALS_MAX; i++) {
+        const struct refusal *r = c->refusals[i];
+
+        strbuf_addf(out, "%s  ", figures_moment(f, r->refused_ms, TO_SECONDS).text);
+        printable_add(out, r->id ? r->id : r->place, strlen(r->id ? r->id : r->place), SIZE_MAX);
+        add_line(out, "  ", r->status);
+    }
+    if (c->open > REFUSALS_MAX)
+        strbuf_addf(out, "%zu more: monitor --refused lists all\n", c->open - REFUSALS_MAX);
 }
 
 static void describe_partition(const struct view *v, const struct figure_partition *p,
@@ -75,9 +100,9 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
     ui_table_release(&t);
     if (!row)
         return NULL;
-    if (panel == PANEL_REFUSED)
-        return describe_error(v, row, out);
-    if (panel == PANEL_PARTITIONS) {
+    if (panel == PANEL_REFUSED) {
+        describe_cause(v, row, out);
+    } else if (panel == PANEL_PARTITIONS) {
         describe_partition(v, row, out);
     } else if (panel == PANEL_SERVICES) {
         panel_trace_describe(v, row, out);

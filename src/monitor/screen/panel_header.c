@@ -83,6 +83,23 @@ static int put_verdict(struct screen *s, const struct view *v)
     return x;
 }
 
+/* Puts the number of open refusals so that it ends before `end`. Returns where the next text to its
+ * left may end. */
+static int put_refused(struct screen *s, const struct figures *f, int end)
+{
+    const struct inbox_summary *inbox = f->inbox;
+    bool is_unknown = inbox->open == 0 && f->services && f->health.findings[HEALTH_DLQ].is_unjudged;
+    struct text_buffer text =
+        format_text("%s%s refused", inbox->is_complete || is_unknown ? "" : ">= ",
+                    is_unknown ? "?" : format_count(inbox->open).text);
+    int width = (int)strlen(text.text);
+
+    if (f->state == FLOW_WAITING || width > end)
+        return end;
+    screen_put(s, end - width, 0, width, inbox->open ? STYLE_CRIT : STYLE_DIM, text.text);
+    return end - width - 2;
+}
+
 static void put_source(struct screen *s, const struct figures *f, int end)
 {
     const char *topic = *f->activity->topic ? f->activity->topic : f->settings->topic;
@@ -106,5 +123,5 @@ static void put_source(struct screen *s, const struct figures *f, int end)
 
 void panel_header(struct screen *s, const struct view *v)
 {
-    put_source(s, v->figures, put_verdict(s, v) - 2);
+    put_source(s, v->figures, put_refused(s, v->figures, put_verdict(s, v) - 2));
 }

@@ -37,6 +37,18 @@ static void say_hidden(const struct ui *ui, bool is_log, size_t rows, struct str
     strbuf_adds(out, "   Esc shows all");
 }
 
+static void say_none_open(const struct view *v, struct strbuf *out)
+{
+    const struct inbox_summary *inbox = v->figures->inbox;
+
+    if (inbox->cause_count)
+        strbuf_addf(out, "no cause with \"%s\"   Esc shows all", v->ui->filter);
+    else if (!inbox->is_complete)
+        strbuf_adds(out, "none so far; not all of the journal is counted");
+    else
+        strbuf_adds(out, "no refusal is open");
+}
+
 static void put_empty(struct screen *s, const struct view *v, struct rect r, enum panel panel)
 {
     const struct figures *f = v->figures;
@@ -49,11 +61,8 @@ static void put_empty(struct screen *s, const struct view *v, struct rect r, enu
                     v->ui->status < 0 ? "no order has a status" : "no open order has this status");
     else if (panel == PANEL_SERVICES)
         strbuf_adds(&text, "no consumer group reads the topics of the trace");
-    else if (panel == PANEL_REFUSED && f->activity->errors.count)
-        strbuf_addf(&text, "no cause with \"%s\"   Esc shows all", v->ui->filter);
-    else if (panel == PANEL_REFUSED && f->total.received > 0)
-        strbuf_addf(&text, "none refused %sin %s events", f->totals_complete ? "" : "so far ",
-                    format_count(f->total.received).text);
+    else if (panel == PANEL_REFUSED)
+        say_none_open(v, &text);
     else if (rows && v->ui->lists[panel].held && !v->ui->lists[panel].held_count)
         strbuf_adds(&text, "paused before anything came   Space resumes");
     else if (rows)
@@ -124,6 +133,8 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
         strbuf_addf(out, "/%s%s  ", ui->filter, ui->is_typing ? "_" : "");
     if (panel == PANEL_PARTITIONS)
         strbuf_addf(out, "by %s", sorts[ui->sort]);
+    else if (panel == PANEL_REFUSED && v->figures->inbox->open)
+        strbuf_addf(out, "%s open", format_count(v->figures->inbox->open).text);
     else if (panel == PANEL_SERVICES && v->figures->services)
         strbuf_addf(out, "%zu in all", v->figures->services->count);
     else if (panel == PANEL_ORDERS && l && ui->status >= 0)

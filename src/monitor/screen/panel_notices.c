@@ -82,7 +82,7 @@ static void add_verdict(struct notices *all, const struct view *v)
         const struct note *note = &f->health.notes.items[i];
         const struct note_rule *rule = &note_rules[note->kind];
 
-        if (!rule->is_on_screen)
+        if (!rule->is_on_screen && note->kind != NOTE_OPEN_REFUSALS) /* the header has those */
             add(all, "i", rule->is_doubt ? STYLE_WARN : STYLE_NOTE, "%s", note->text);
     }
 }

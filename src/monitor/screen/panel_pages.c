@@ -45,6 +45,7 @@ static const struct {
      "the story of this row's order, or of the id typed after /"},
     {"s", "Services", TRACE, "the services; h shows the order that one of them holds up"},
     {"v", "Orders", CYCLE, "orders by status; Enter lists those of one, the oldest first"},
+    {"x", "Refused", ON_LISTS, "the open refusals by cause; Enter says how to send them again"},
     {"a", "Verdict", ON_LISTS, "all alarms and notes in full, and what each rule has found"},
     {"f", "Only refused", ON_LISTS, "only refused events (log: WARN and ERROR); again: all"},
     {"Space", "Pause", RUNNING, "pause the lists; again: resume"},
@@ -215,12 +216,13 @@ static struct line_look story_look(const char *line, size_t len)
     return (struct line_look){.style = is_refused ? STYLE_ERROR : STYLE_TEXT};
 }
 
-/* "name: value". */
+/* "name: value". A time of day, or a quoted text in a command, has no name. */
 static struct line_look detail_look(const char *line, size_t len)
 {
-    const char *colon = memchr(line, ':', len);
+    size_t name = strcspn(line, ":'\n");
+    bool has_name = name < len && line[name] == ':' && (name + 1 == len || line[name + 1] == ' ');
 
-    return (struct line_look){colon ? (size_t)(colon - line) + 1 : 0, STYLE_DIM, STYLE_TEXT};
+    return (struct line_look){has_name ? name + 1 : 0, STYLE_DIM, STYLE_TEXT};
 }
 
 struct page {

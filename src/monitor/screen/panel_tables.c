@@ -11,26 +11,42 @@ static void add_count(struct table *t, enum style style, int64_t count)
     table_add(t, count > 0 ? style : STYLE_DIM, "%s", format_short_or_na(count).text);
 }
 
+/* "412.50 EUR +2": the first currency, and how many others there are. */
+static struct text_buffer value_of(const struct inbox_cause *c)
+{
+    struct text_buffer first = {""};
+
+    if (c->value_count > 0)
+        first = format_amount(c->values[0].total, c->values[0].currency);
+    return c->value_count > 1 ? format_text("%s +%zu", first.text, c->value_count - 1) : first;
+}
+
 void panel_refused_put(struct screen *s, const struct view *v, struct rect r,
                        const struct table_rows *rows)
 {
     static const struct column columns[] = {
-        {"CAUSE", 20, 0, COLUMN_STRETCHES, 0},
-        {"PER MIN", 0, 0, COLUMN_RIGHT, 2},
-        {"TOTAL", 0, 0, COLUMN_RIGHT, 0},
-        {"LATEST", 0, 0, COLUMN_RIGHT, 1},
+        {"OPEN", 0, 0, COLUMN_RIGHT, 0},
+        {"CAUSE", 54, 0, COLUMN_STRETCHES, 0},
+        {"SERVICE", 0, 18, COLUMN_OPTIONAL | COLUMN_KEEPS_END, 0},
+        {"VALUE", 0, 0, COLUMN_RIGHT | COLUMN_OPTIONAL, 3},
+        {"FIRST", 0, 0, COLUMN_RIGHT, 4},
+        {"LATEST", 0, 0, COLUMN_RIGHT, 2},
     };
+    const struct inbox_summary *inbox = v->figures->inbox;
     struct table t = TABLE_ON(columns);
     int64_t now = v->figures->now_ms;
 
     for (int i = 0; i < rows->count; i++) {
-        const struct error_group *g = rows->items[i];
+        const struct inbox_cause *c = rows->items[i];
+        bool names_service = c->service && (inbox->is_trace || inbox->has_several_services);
 
         table_add_row(&t);
-        table_add(&t, STYLE_TEXT, "%s", g->text);
-        add_count(&t, STYLE_ERROR, error_group_last_minute(g, now));
-        add_count(&t, STYLE_STRONG, (int64_t)g->total);
-        table_add(&t, STYLE_DIM, "%s ago", format_age(figures_age(now, g->last_ms)).text);
+        table_add(&t, STYLE_ERROR, "%s", format_count((int64_t)c->open).text);
+        table_add(&t, STYLE_TEXT, "%s", c->text);
+        table_add(&t, STYLE_TEXT, "%s", names_service ? c->service : "");
+        table_add(&t, STYLE_TEXT, "%s", value_of(c).text);
+        table_add(&t, STYLE_DIM, "%s ago", format_age(figures_age(now, c->first_ms)).text);
+        table_add(&t, STYLE_DIM, "%s ago", format_age(figures_age(now, c->latest_ms)).text);
     }
     table_put(&t, s, r, rows->has_titles, rows->cursor);
     table_release(&t);

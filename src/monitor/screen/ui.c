@@ -104,8 +104,8 @@ static int collect(const struct ui *ui, const struct activity *d, bool is_log, i
 
 bool ui_has_list(const struct activity *d, enum panel panel)
 {
-    if (panel == PANEL_SERVICES || panel == PANEL_REFUSED)
-        return services_are_traced(d->services) == (panel == PANEL_SERVICES);
+    if (panel == PANEL_SERVICES)
+        return services_are_traced(d->services);
     return panel == PANEL_TRACKERS ? d->part_count > 1 : panel != PANEL_ORDERS || d->order_table;
 }
 
@@ -491,19 +491,32 @@ static void add_items(struct ui_table *t, const void *items, int count, size_t s
         t->rows[t->count++] = (const char *)items + (size_t)i * size;
 }
 
+/* By number, and not by time: rows that change places with each refusal cannot be read. */
+static int compare_causes(const void *a, const void *b)
+{
+    const struct inbox_cause *c = *(const struct inbox_cause *const *)a;
+    const struct inbox_cause *d = *(const struct inbox_cause *const *)b;
+
+    return c->open != d->open ? (c->open < d->open ? 1 : -1) : (c > d) - (c < d);
+}
+
+static void add_causes(struct ui_table *t, const struct inbox_summary *inbox, const char *filter)
+{
+    for (size_t i = 0; i < inbox->cause_count; i++)
+        if (strcasestr(inbox->causes[i].text, filter))
+            add_items(t, &inbox->causes[i], 1, 0);
+    if (t->count > 1)
+        qsort(t->rows, (size_t)t->count, sizeof(*t->rows), compare_causes);
+}
+
 struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum panel panel)
 {
-    const struct error_groups *errors = &f->activity->errors;
     int cursor = ui->lists[panel].cursor;
     struct ui_table t = {0};
-    const struct error_group *ranked[ERROR_GROUPS_MAX];
     int count;
 
     if (panel == PANEL_REFUSED) {
-        count = error_groups_rank(errors, f->now_ms, ranked);
-        for (int i = 0; i < count; i++)
-            if (strcasestr(ranked[i]->text, ui->filter))
-                add_items(&t, ranked[i], 1, 0);
+        add_causes(&t, f->inbox, ui->filter);
     } else if (panel == PANEL_PARTITIONS) {
         add_items(&t, f->partitions, f->partition_count, sizeof(*f->partitions));
         qsort_r(t.rows, (size_t)t.count, sizeof(*t.rows), compare, (void *)(uintptr_t)ui);
@@ -539,18 +552,27 @@ const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t)
 static void name_row(const struct ui *ui, const void *row, char name[ORDER_ID_SIZE])
 {
     const struct figure_partition *p = row;
+    const struct inbox_cause *c = row;
 
     if (!row)
         *name = '\0';
     else if (ui->panel == PANEL_PARTITIONS)
         snprintf(name, ORDER_ID_SIZE, "%" PRId64 " %.200s", p->number, p->topic);
+    else if (ui->panel == PANEL_REFUSED)
+        snprintf(name, ORDER_ID_SIZE, "%.60s %.160s", c->service ? c->service : "", c->cause);
     else
         utf8_copy(name, ORDER_ID_SIZE,
-                  ui->panel == PANEL_REFUSED    ? ((const struct error_group *)row)->text
-                  : ui->panel == PANEL_TRACKERS ? ((const struct figures *)row)->name
+                  ui->panel == PANEL_TRACKERS   ? ((const struct figures *)row)->name
                   : ui->panel == PANEL_SERVICES ? ((const struct service *)row)->name
                   : ui->status < 0              ? ((const struct status_summary *)row)->name
                                                 : ((const struct listed_order *)row)->id);
+}
+
+static void keep_example(struct ui *ui, const struct inbox_cause *c)
+{
+    const char *id = ui->panel == PANEL_REFUSED && c ? c->refusals[0]->id : NULL;
+
+    utf8_copy(ui->example, sizeof(ui->example), id ? id : "");
 }
 
 void ui_keep_row(struct ui *ui, const struct figures *f)
@@ -570,6 +592,7 @@ void ui_keep_row(struct ui *ui, const struct figures *f)
     if (has_table(ui) && *cursor >= t.count)
         *cursor = t.count - 1;
     name_row(ui, ui_table_chosen(ui, &t), ui->chosen);
+    keep_example(ui, ui_table_chosen(ui, &t));
     ui->chosen_at = *cursor;
     ui->row_count = t.count;
     ui_table_release(&t);
@@ -594,6 +617,8 @@ bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDE
     *id = '\0';
     if (ui->panel == PANEL_EVENTS && ui_rows(ui, d, false, &event, 1, &(int){0}))
         utf8_copy(id, ORDER_ID_SIZE, event->order_id);
+    if (ui->panel == PANEL_REFUSED)
+        utf8_copy(id, ORDER_ID_SIZE, ui->example);
     if (ui->panel == PANEL_SERVICES)
         utf8_copy(id, ORDER_ID_SIZE, example_of(ui->chosen, d));
     if (ui->panel == PANEL_ORDERS && ui->status >= 0) /* it may have left the list by now */

@@ -97,7 +97,7 @@ TEST(lists_and_empty_tables_have_no_description)
     strbuf_release(&out);
 }
 
-TEST(an_error_group_comes_with_its_latest_example)
+TEST(a_cause_comes_with_its_refusals_and_the_most_frequent_one_is_first)
 {
     struct stage *s = *state;
     struct strbuf out = {0};
@@ -105,14 +105,12 @@ TEST(an_error_group_comes_with_its_latest_example)
     feed(s->eu, 0, 1, "bad 17");
     feed(s->us, 1, 9, "bad 18");
     feed(s->us, 1, 10, "worse");
-    feed(s->us, 1, 11, "");
     describe(s, "x", &out);
     assert_non_null(strstr(strbuf_text(&out), "cause: bad #\n"));
-    assert_non_null(strstr(strbuf_text(&out), "in all: 2\n"));
-    assert_non_null(strstr(strbuf_text(&out), "partitions: several\n"));
-    assert_non_null(strstr(strbuf_text(&out), "latest example: p1@9\n"));
-    assert_int_equal(s->example->offset, 900);
-    assert_int_equal(s->example->tracker, 1);
+    assert_non_null(strstr(strbuf_text(&out), "open: 2\n"));
+    assert_non_null(strstr(strbuf_text(&out), "\n    monitor --dismiss --cause "));
+    assert_non_null(strstr(strbuf_text(&out), "/1 @9 "));
+    assert_null(strstr(strbuf_text(&out), "/1 @10 "));
     describe(s, "jjjjj", &out);
     assert_non_null(strstr(strbuf_text(&out), "cause: worse\n"));
     strbuf_release(&out);

@@ -568,7 +568,7 @@ TEST(an_empty_list_says_why)
     assert_shows(&s, 80, 24, "./tracker.events has no event yet");
     activity_bad_event(s.activity, "{", 1, &place, false, NOW);
     ui_press(&s.ui, s.activity, 'x', 8);
-    assert_shows(&s, 80, 24, "./tracker.events has no event yet");
+    assert_shows(&s, 80, 24, "no refusal is open");
     ui_press(&s.ui, s.activity, 'p', 8);
     assert_shows(&s, 80, 24, "./tracker.events has no event yet");
     ui_press(&s.ui, s.activity, 'l', 8);
@@ -684,6 +684,22 @@ TEST(a_refused_order_has_its_id_and_its_reason)
     feed_refused(&s, "orders", "SO-000777");
     assert_says(&s, 80, 24, " SO-000777 REFUSED: no VAT number 3 attempts ");
     assert_says(&s, 120, 40, " SO-000777 REFUSED: no VAT number 3 attempts ");
+    stage_release(&s);
+}
+
+TEST(the_number_of_open_refusals_is_in_every_view)
+{
+    struct stage s;
+
+    (void)state;
+    stage_init(&s);
+    open_files(&s);
+    feed_refused(&s, "orders", "SO-000777");
+    for (const char *key = "ezlxa?"; *key; key++) {
+        ui_press(&s.ui, s.activity, *key, 8);
+        assert_shows(&s, 80, 24, " 1 refused  [");
+        assert_shows(&s, 40, 8, " 1 refused  [");
+    }
     stage_release(&s);
 }
 

@@ -57,6 +57,7 @@ static void press(const char *keys)
 static void keep_row(void)
 {
     struct figures f = {.activity = activity,
+                        .inbox = inbox_take(activity->inbox, NULL, NULL, 0),
                         .order_table =
                             activity->order_table ? order_table_last(activity->order_table) : NULL};
 
@@ -455,9 +456,13 @@ TEST(the_chosen_line_is_the_one_under_the_cursor)
     assert_null(ui_chosen_place(&ui, activity));
 }
 
-static int count_errors(void)
+static int count_causes(void)
 {
-    struct ui_table t = ui_table(&ui, &(struct figures){.activity = activity}, PANEL_REFUSED);
+    struct ui_table t =
+        ui_table(&ui,
+                 &(struct figures){.activity = activity,
+                                   .inbox = inbox_take(activity->inbox, NULL, NULL, 0)},
+                 PANEL_REFUSED);
 
     ui_table_release(&t);
     return t.count;
@@ -468,15 +473,15 @@ TEST(the_filter_is_for_what_can_be_searched)
     feed(0, 20);
     press("x/BROKEN\n");
     assert_int_equal(ui.panel, PANEL_REFUSED);
-    assert_int_equal(count_errors(), 1);
+    assert_int_equal(count_causes(), 1);
     press("/nothing\n");
-    assert_int_equal(count_errors(), 0);
+    assert_int_equal(count_causes(), 0);
     press("p/");
     assert_int_equal(ui.panel, PANEL_EVENTS);
     assert_true(ui.is_typing);
 }
 
-TEST(sheet_scrolls_and_any_other_key_closes_it_and_acts)
+TEST(help_scrolls_and_any_other_key_closes_it_and_acts)
 {
     press("?jjjjk");
     assert_true(ui.sheet);
