@@ -47,7 +47,7 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
         arg_flag(0, "orders", &o->orders,
                  "print which orders are open, by status, and exit; with --json as one object"),
         arg_flag(0, "overdue", &o->overdue,
-                 "print the orders that wait too long; with --json one object each"),
+                 "print the orders that are overdue; with --json one object each"),
         arg_flag(0, "refused", &o->refused,
                  "print the refused orders, which of them were processed in the end, and the "
                  "unconfirmed ones; with --json one object for each refusal"),

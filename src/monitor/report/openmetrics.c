@@ -274,7 +274,7 @@ static void write_orders(struct writer *w)
     begin(w, "open_orders", "gauge", "Orders that are not done, by their status.");
     for (int i = 0; i < count; i++)
         add_labelled(w, "status", open[i]->name, open[i]->orders);
-    begin(w, "overdue_orders", "gauge", "Open orders that wait too long.");
+    begin(w, "overdue_orders", "gauge", "Open orders that are overdue.");
     for (int i = 0; i < count; i++)
         add_labelled(w, "status", open[i]->name, open[i]->overdue);
     begin(w, "open_orders_value", "gauge", "Value of the open orders.");

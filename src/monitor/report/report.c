@@ -68,9 +68,9 @@ static void text_flow(const struct figures *f, struct strbuf *out)
     line(out, "received:", "%s%s", f->totals_complete || f->total.received < 0 ? "" : ">= ",
          format_count(f->total.received).text);
     if (!f->services) {
-        line(out, "failed:", "%s (60 s: %s)", format_count(f->total.failed).text,
+        line(out, "refused:", "%s (60 s: %s)", format_count(f->total.failed).text,
              format_count(f->minute.failed).text);
-        line(out, "dead-lettered:", "%s (60 s: %s)", format_count_or_na(f->total.dlq).text,
+        line(out, "dead letter topic:", "%s (60 s: %s)", format_count_or_na(f->total.dlq).text,
              format_count_or_na(f->minute.dlq).text);
     }
     line(out, "lag:", "%s", format_count_or_na(f->lag.messages).text);

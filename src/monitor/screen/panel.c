@@ -79,7 +79,7 @@ static int indent_of(const char *line, size_t len, int width, bool ascii)
         if (line[at] == ' ' || line[at - 1] != ' ' || line[at - 2] != ' ')
             continue;
         x = text_width(line, at, ascii);
-        if (x > width * 3 / 5)
+        if (x > width * 3 / 5 || x - indent > width / 3) /* such a text is no column */
             break;
         indent = x;
     }

@@ -317,8 +317,8 @@ TEST(the_line_for_nagios_has_each_alarm_that_repeats_no_other)
 TEST(what_is_not_known_is_not_shown_as_a_number)
 {
     static const char *const lines[] = {
-        "\ndead-lettered:     n/a (60 s: n/a)\n",
-        "\nfailed:            1 204 (60 s: -)\n",
+        "\ndead letter topic: n/a (60 s: n/a)\n",
+        "\nrefused:           1 204 (60 s: -)\n",
         "\nrate 10 s:         - msg/s\n",
         "\nlast event:        -\n",
     };
