@@ -13,7 +13,8 @@ COMMA := ,
 OUT := build$(if $(SAN),/san-$(subst $(COMMA),-,$(SAN)))
 BIN := $(if $(SAN),$(OUT)/bin,bin)
 
-# `make WITH_CURL=` builds without libcurl, as if it were not installed. The tracker then has no processor.kind: http.
+# `make WITH_CURL=` builds without libcurl, as if it were not installed. The tracker then has no processor.kind: http,
+# and the monitor no monitor.notify_url.
 WITH_CURL ?= $(shell $(PKG_CONFIG) --exists libcurl && echo yes)
 CORE_PACKAGES := rdkafka yaml-0.1 libcjson zlib $(if $(WITH_CURL),libcurl)
 # cflags PACKAGES: with -isystem, so that a library's own headers cause no warnings.
@@ -47,8 +48,9 @@ ALL_CFLAGS = -std=c11 -D_GNU_SOURCE $(LFS_CFLAGS) -Iinclude $(WARNINGS) $(HARDEN
 	$(CORE_CFLAGS) -MMD -MP
 ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN_FLAGS) $(LDFLAGS)
 
-NEEDS_CURL := src/base/web.c src/processor/http.c src/processor/http_client.c src/kafka/schema_fetch.c
-WITHOUT_CURL := src/processor/http_absent.c src/kafka/schema_absent.c
+NEEDS_CURL := src/base/web.c src/processor/http.c src/processor/http_client.c src/kafka/schema_fetch.c \
+	src/monitor/notify/webhook.c
+WITHOUT_CURL := src/processor/http_absent.c src/kafka/schema_absent.c src/monitor/notify/webhook_absent.c
 CORE_SOURCES := $(filter-out $(if $(WITH_CURL),$(WITHOUT_CURL),$(NEEDS_CURL)),$(sort $(wildcard src/*/*.c src/*/*/*.c)))
 CORE_OBJECTS := $(CORE_SOURCES:%.c=$(OUT)/%.o)
 CORE := $(OUT)/libcore.a

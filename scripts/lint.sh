@@ -72,6 +72,7 @@ check_includes() {
       may("monitor/index", "record monitor/orders monitor/read")
       may("monitor/report", "order record monitor/text monitor/orders monitor/health")
       may("monitor/screen", "order record monitor/text monitor/orders monitor/health monitor/report")
+      may("monitor/notify", "config order record monitor/text monitor/orders monitor/health")
       may("monitor/web", "config order record monitor/text monitor/orders monitor/health monitor/read monitor/report")
       # The only file that may include the library.
       place["yaml.h"] = "src/config/load.c"

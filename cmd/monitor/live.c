@@ -395,6 +395,7 @@ int live_run(struct monitor *m)
             loop.has_key = true; /* the answer to the key is not complete yet */
         }
         notice_files(m, &loop);
+        monitor_notify(m);
         if (!is_due(m, &loop))
             continue;
         draw(m, &loop);

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <wchar.h>
 
+#include "base/async_call.h"
 #include "base/clock.h"
 #include "base/disk.h"
 #include "base/duration.h"
@@ -129,8 +130,10 @@ static void follow_for(struct monitor *m, int64_t seconds)
 {
     int64_t until = clock_mono_ms(m->clock) + seconds * 1000;
 
-    while (stop_count() == 0 && clock_mono_ms(m->clock) < until)
+    while (stop_count() == 0 && clock_mono_ms(m->clock) < until) {
         poll(NULL, 0, trackers_poll(&m->trackers));
+        monitor_notify(m);
+    }
 }
 
 static int report_no_trace(const struct figures *f, struct err *e)
@@ -152,6 +155,8 @@ static int run_reports(struct monitor *m, const struct options *o, struct err *e
     int status = 0;
     bool has_reported = false;
 
+    if (o->watch_seconds && monitor_begin_notify(m, e) < 0)
+        return -1;
     do {
         if (!read_all(m))
             return has_reported ? 0 : stop_early_status();
@@ -222,7 +227,8 @@ static int run_live(struct monitor *m, const struct options *o, struct err *e)
         fprintf(stderr, "monitor: %s: printing one report\n", why.text);
         return run_reports(m, o, e);
     }
-    status = live_run(m);
+    m->has_screen = true;
+    status = monitor_begin_notify(m, e) < 0 ? -1 : live_run(m);
     term_close();
     return status;
 }
@@ -381,6 +387,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     if ((o->order && !is_inbox) || o->orders || o->overdue || o->services ||
         (o->refused && is_trace))
         report_waiting(&m);
+    notifier_free(m.notifier);
     order_search_release(&m.search);
     inbox_reader_release(&m.inbox_reader);
     indexer_release(&m.indexing.indexer);
@@ -428,5 +435,5 @@ int main(int argc, char **argv)
     free(o.sources);
     free(o.events.items);
     free(o.logs.items);
-    return status;
+    return async_call_exit(status);
 }

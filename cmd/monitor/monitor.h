@@ -5,6 +5,7 @@
 
 #include "indexing.h"
 #include "monitor/read/inbox_reader.h"
+#include "monitor/notify/notifier.h"
 #include "monitor/read/order_search.h"
 #include "monitor/screen/panel.h"
 #include "options.h"
@@ -32,10 +33,19 @@ struct monitor {
     struct order_search search; /* for the story that the screen shows; zeroed when it is done */
     int64_t measured_ms;        /* monotonic: for view.read_rate */
     int64_t measured_bytes;     /* read by then */
+    struct notifier *notifier;  /* NULL: nobody gets messages */
+    int64_t notified_ms;        /* monotonic: the notifier's last turn */
+    bool has_screen;            /* so nothing may be printed */
 };
 
 /* Computes the figures and the verdict from all lines read so far. */
 void monitor_take(struct monitor *m);
+
+/* monitor.notify_url, for the modes that run until they are stopped. monitor_begin_notify returns
+ * 0, or -1 with `e` if the setting cannot be used; with a screen that is only a note. Call
+ * monitor_notify in each turn of the loop. It may call monitor_take. */
+int monitor_begin_notify(struct monitor *m, struct err *e);
+void monitor_notify(struct monitor *m);
 
 /* Appends the screen as text, with the figures that monitor_take computed. */
 void monitor_screen_text(const struct monitor *m, int width, int height, struct strbuf *out);

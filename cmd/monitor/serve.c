@@ -62,6 +62,8 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
     m->trackers.also = (struct tail_sink){.line = searches_line, .self = &site.searches};
     rc = choose_key(&site.login, m->cfg->monitor.page_key, at, e);
     if (rc == 0)
+        rc = monitor_begin_notify(m, e);
+    if (rc == 0)
         fprintf(stderr, "monitor: serving %s/metrics and /health on %s port %s\n",
                 site.login.key ? "/, " : "", at->host, at->port);
     while (rc == 0 && stop_count() == 0) {
@@ -70,6 +72,7 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
         bool has_work =
             searches_turn(&site.searches) || (site.login.key && indexing_turn(&m->indexing));
 
+        monitor_notify(m);
         httpd_wait(h, has_work ? 0 : wait_ms);
     }
     m->trackers.also = (struct tail_sink){0};

@@ -2,10 +2,14 @@
 
 #include <curl/curl.h>
 
-/* libcurl, for the user's endpoint and the schema registry. Only this header includes it. */
+/* libcurl, for the user's endpoint, the registry and webhooks. Only this header includes it. */
 
 /* Starts the library at the first call, from any thread. It stays until the process ends. */
 void web_init(void);
 
 /* Returns a handle for requests, to be freed with curl_easy_cleanup. `ca_file` may be "". */
 CURL *web_open(long connect_ms, long timeout_ms, const char *ca_file);
+
+/* Lets the requests go through the proxy that https_proxy or http_proxy names, except those to the
+ * hosts of no_proxy and to this machine, which a proxy cannot reach. */
+void web_use_proxy(CURL *easy);

@@ -1,8 +1,11 @@
 #include "base/web.h"
 
 #include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "base/mem.h"
+#include "base/strbuf.h"
 
 static void init(void)
 {
@@ -34,4 +37,16 @@ CURL *web_open(long connect_ms, long timeout_ms, const char *ca_file)
     if (*ca_file)
         curl_easy_setopt(easy, CURLOPT_CAINFO, ca_file);
     return easy;
+}
+
+void web_use_proxy(CURL *easy)
+{
+    static const char own[] = "localhost,127.0.0.1,::1";
+    const char *others = getenv("no_proxy");
+    LOCAL_STRBUF all = {0};
+
+    if (!others)
+        others = getenv("NO_PROXY");
+    strbuf_addf(&all, "%s,%s", own, others ? others : "");
+    curl_easy_setopt(easy, CURLOPT_NOPROXY, others && strcmp(others, "*") == 0 ? "*" : all.data);
 }

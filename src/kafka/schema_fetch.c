@@ -281,19 +281,6 @@ static enum schema_answer read_schema(struct fetch *f, const char *path, struct 
     return answer;
 }
 
-/* A proxy cannot reach what runs on this machine. */
-static void set_proxy_exceptions(CURL *easy)
-{
-    static const char own[] = "localhost,127.0.0.1,::1";
-    const char *others = getenv("no_proxy");
-    LOCAL_STRBUF all = {0};
-
-    if (!others)
-        others = getenv("NO_PROXY");
-    strbuf_addf(&all, "%s,%s", own, others ? others : "");
-    curl_easy_setopt(easy, CURLOPT_NOPROXY, others && strcmp(others, "*") == 0 ? "*" : all.data);
-}
-
 /* Asks for `path`, and reads the answer into `schema` unless that is NULL. */
 static enum schema_answer fetch(const struct schema_server *server, const char *path,
                                 struct order_schema *schema, struct err *e)
@@ -310,7 +297,7 @@ static enum schema_answer fetch(const struct schema_server *server, const char *
     curl_easy_setopt(f.easy, CURLOPT_FOLLOWLOCATION, 1L);
     curl_easy_setopt(f.easy, CURLOPT_MAXREDIRS, REDIRECTS_MAX);
     curl_easy_setopt(f.easy, CURLOPT_WRITEFUNCTION, on_body);
-    set_proxy_exceptions(f.easy);
+    web_use_proxy(f.easy);
     answer = ask(&f, path, &body);
     if (answer == SCHEMA_FOUND && schema)
         answer = read_schema(&f, path, &body);

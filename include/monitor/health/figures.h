@@ -49,6 +49,7 @@ struct figures_settings {
     const char *group;
     bool is_topic_set;            /* `topic` is the user's choice, and not the default */
     const char *contact;          /* who helps; NULL: nobody is named */
+    const char *notify_error;     /* why monitor.notify_url gets nothing; NULL or "": it works */
     int (*offset_at)(int64_t ms); /* seconds from UTC to the local time then; NULL: UTC */
 };
 

@@ -131,8 +131,8 @@ const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t);
 bool ui_has_list(const struct activity *d, enum panel panel);
 
 /* The id of the chosen event or order, as ui_keep_row has found it; of a status, the order that
- * waits longest; of a service, see service_summary_example; of a cause, its latest order. Returns false if there is none, or
- * another list is active. */
+ * waits longest; of a service, see service_summary_example; of a cause, its latest order. Returns
+ * false if there is none, or another list is active. */
 bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDER_ID_SIZE]);
 
 /* Fills `rows` with the rows to show, newest first, at most `height`, and `chosen` with the index

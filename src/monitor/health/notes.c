@@ -306,9 +306,18 @@ static bool find_progress(const struct figures *f, struct note *note)
                100 - f->index_left);
 }
 
+static bool find_notify_fails(const struct figures *f, struct note *note)
+{
+    const char *error = f->settings->notify_error;
+
+    return error && *error && !f->is_part &&
+           say(note, "Messages to monitor.notify_url are not delivered: %s", error);
+}
+
 /* ---- all notes ---- */
 
 const struct note_rule note_rules[NOTE_KINDS] = {
+    [NOTE_NOTIFY_FAILS] = {"notify_fails", find_notify_fails},
     [NOTE_EMPTY_TOPIC] = {"empty_topic", find_empty_topic, .is_doubt = true},
     [NOTE_OTHER_TOPIC] = {"other_topic", find_other_topic, .is_doubt = true},
     [NOTE_UNREAD_TOPIC] = {"unread_topic", find_unread_topic, .is_doubt = true},
