@@ -263,6 +263,8 @@ static void prepare_searches(struct monitor *m)
 /* The commands that the inbox offers must find the same settings and journals as this monitor. */
 static void name_options(struct inbox *box, const struct config *cfg, const struct options *o)
 {
+    if (cfg->named_file)
+        inbox_add_option(box, "-c", cfg->named_file);
     for (int i = 0; i < o->source_count; i++)
         if (o->events.count || strcmp(o->sources[i].events, cfg->monitor.events_file) != 0)
             inbox_add_option(box, "--events", o->sources[i].events);
@@ -271,7 +273,7 @@ static void name_options(struct inbox *box, const struct config *cfg, const stru
 static void prepare_inbox(struct monitor *m)
 {
     const struct options *o = m->options;
-    const char *limit = "";
+    const char *limit = m->cfg->monitor.refused_warn_after;
     struct inbox *box = trackers_inbox(&m->trackers);
     bool is_asked_for = o->refused || o->dismiss || o->reopen;
 
