@@ -15,8 +15,8 @@
  *   "retry", 500, no answer   One attempt.
  *   "come again later"        No attempt, until a minute after the time that the handler named. The
  *                             minute begins again whenever another order succeeds after such a
- *                             wait. A 429 or 503 without a time counts as "come again later" only
- *                             if other orders get it, too.
+ *                             wait. If only one order gets this answer, it counts as "retry",
+ *                             unless it is a 429 or 503 with a time.
  *   "still running", 409      No attempt, for a minute.
  *   401, 403, a command ends  The order is shut out, which costs no attempt. If it is shut out
  *                             again, the question is whether another order has succeeded in

@@ -88,14 +88,17 @@ static bool has_order(const struct slot *slot, const struct attempt_result *r)
     return r->hint == HINT_HAS_ORDER && slot->unanswered_ms > 0;
 }
 
-/* A processor that names no time tells an order to wait only if it is busy for other orders, too.
- * Otherwise the answer may be about this one order. */
-static bool tells_to_wait(const struct lane *lane, const struct slot *slot,
+/* Does the answer come from a limit on the rate, or is it only about this order? A busy processor
+ * that names a time says the former. Otherwise other orders have to get such an answer, too. If we
+ * will come again sooner than we were asked to, the order is not to blame for that either. */
+static bool is_rate_limit(const struct lane *lane, const struct slot *slot,
                           const struct lane_env *env, const struct attempt_result *r)
 {
-    if (r->retry_after_ms > 0)
-        return true;
-    return r->hint == HINT_BUSY && env->last_busy != lane_tag(lane, slot) && !env->policy->is_drain;
+    bool is_alone = env->last_busy == lane_tag(lane, slot);
+
+    if (r->hint == HINT_BUSY)
+        return r->retry_after_ms > 0 || (!is_alone && !env->policy->is_drain);
+    return (env->last_busy != 0 && !is_alone) || asked_ms(env, r) < r->retry_after_ms;
 }
 
 /* Raises the number of the order's attempts by one, if this answer costs none. */
@@ -107,13 +110,13 @@ static void refund_attempt(const struct lane *lane, struct slot *slot, struct la
     if (r->hint == HINT_STILL_RUNNING || has_order(slot, r)) {
         breaker_note_running(o, true, env->now_ms);
         slot->free_attempts += breaker_works_for_free(o, env->now_ms);
-    } else if (tells_to_wait(lane, slot, env, r)) {
+    } else if (r->hint == HINT_BUSY || r->retry_after_ms > 0) {
         /* --drain has to end, also if the processor asks for hours. */
         breaker_note_wait(o, env->policy->is_drain ? asked_ms(env, r) : r->retry_after_ms);
-        slot->free_attempts += breaker_waits_for_free(&env->breaker, o, lane_up_ms(env));
-    }
-    if (r->hint == HINT_BUSY)
+        slot->free_attempts += is_rate_limit(lane, slot, env, r) &&
+                               breaker_waits_for_free(&env->breaker, o, lane_up_ms(env));
         env->last_busy = lane_tag(lane, slot);
+    }
 }
 
 /* Waits for the backoff, or longer if the processor asks for it. */

@@ -285,7 +285,7 @@ def load_dead_letters(path, topic, group, topics, report):
 class Request:
     """One attempt at a record."""
 
-    __slots__ = ("at", "life", "id", "place", "order", "attempt", "kind", "key", "what", "answered", "token")
+    __slots__ = ("at", "life", "id", "place", "order", "attempt", "kind", "key", "what", "answered", "token", "waits")
 
     def __init__(self, at, life, id, order, attempt, kind, key):
         self.at = at
@@ -299,6 +299,7 @@ class Request:
         self.what = None  # None: not answered
         self.answered = None
         self.token = None
+        self.waits = False  # the answer told the order to wait, which may cost no attempt
 
     def tracker(self):
         return sys.intern(self.life.rpartition(".")[0])
@@ -377,8 +378,8 @@ class Requests:
         elif self.ids.setdefault(record, r.id) != r.id:
             self.report.object("second_id", f"{r.life}: {r.id} at {r.at}, before {self.ids[record]}")
 
-    def answer(self, r, at, _, what, token):
-        r.what, r.answered = what, int(at)
+    def answer(self, r, at, _, what, token, wait=None):
+        r.what, r.answered, r.waits = what, int(at), wait is not None
         self.report.add(f"answers {what}")
         if what == "ok":
             self.report.add("orders given again after an ok" if r.id in self.booked else "orders booked by id")
@@ -450,10 +451,15 @@ class Requests:
         text = f"{where}: {line['kafka_partition']}/{line['kafka_offset']}, attempt {line['attempts']}: {line.get('error')}"
         if not found:
             self.report.object("wrong_verdict", text)
-        elif line["attempts"] != self.options.max_attempts and not any(r.what == "reject" for r in found):
+        elif not any(r.what == "reject" or self.is_last(tracker, line, r) for r in found):
             self.report.object("wrong_verdict", f"{text}: not the last attempt")
         elif not any(self.has_earlier(tracker, line, r) for r in found):
             self.report.object("uncounted", text)
+
+    def is_last(self, tracker, line, last):
+        """Returns True if the order has had all its attempts, and no more. Those that were told to wait may be free."""
+        free = {r.attempt for r in self.of_line(tracker, line) if r.life == last.life and r.waits and r.attempt < last.attempt}
+        return self.options.max_attempts <= last.attempt <= self.options.max_attempts + len(free)
 
     def has_earlier(self, tracker, line, last):
         """Returns True if each earlier attempt of the same life exists. An attempt may be missing from the log for

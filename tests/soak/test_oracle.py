@@ -216,7 +216,7 @@ class Asked:
             for n, r in enumerate(self.requests):
                 if r["kind"] == kind and r["what"]:
                     token = r["token"] if r["what"] in ("ok", "retry", "reject") else "-"
-                    text += f"A {r['at'] + r['after']} {n} {r['what']} {token}\n"
+                    text += f"A {r['at'] + r['after']} {n} {r['what']} {token}{r.get('wait', '')}\n"
             self.case.write(f"requests/{kind}.7.1", (text + "A 1795").encode())
         self.case.write("requests/storm", self.storm.encode())
 
@@ -779,6 +779,13 @@ class OracleTest(unittest.TestCase):
     def test_a_dead_letter_before_the_last_attempt(self):
         self.ask_code().fail(2, "PROCESS", "retry", "retry")
         self.objects_code("wrong_verdict")
+
+    def test_a_dead_letter_after_more_attempts_than_were_free(self):
+        asked = self.ask_code()
+        asked.fail(2, "PROCESS", "retry", "retry", "retry", "retry")
+        self.objects_code("wrong_verdict")
+        next(r for r in asked.requests if r["attempt"] == 2)["wait"] = " wait"
+        self.accepts_code()
 
     def test_a_dead_letter_though_the_last_answer_was_ok(self):
         self.ask_code().fail(2, "PROCESS", "retry", "retry", "ok")

@@ -20,7 +20,8 @@ a kill cut off has no newline.
     R TIME N LIFE ID ATTEMPT KEY ORDER
                                      the N-th request of this process; KEY in hex, - without one; ORDER: hash of the
                                      order without white space
-    A TIME N WHAT TOKEN              WHAT: ok retry reject, hang (no answer), cut (connection closed), refused;
+    A TIME N WHAT TOKEN [wait]       WHAT: ok retry reject, hang (no answer), cut (connection closed), refused;
+                                     wait: the answer names a time to come again, so it may cost no attempt;
                                      TOKEN, - without one: what the receipt or the error holds, given once
 
 TIME is in milliseconds. LIFE is the tracker's name and how often it was started; an endpoint has it from its path.
@@ -79,10 +80,11 @@ def fate(seed, rates, id, attempt):
 
 
 class Request:
-    __slots__ = ("number", "id", "attempt", "life")
+    __slots__ = ("number", "id", "attempt", "life", "waits")
 
     def __init__(self, number, id, attempt, life):
         self.number, self.id, self.attempt, self.life = number, id, attempt, life
+        self.waits = 0  # what its answer names as the time to come again
 
 
 class Notes:
@@ -107,7 +109,7 @@ class Notes:
     def answers(self, given):
         """Logs answers, given as (request, what, token)."""
         now = time.time_ns() // 1000000
-        os.write(self.fd, "".join(f"A {now} {r.number} {what} {token}\n" for r, what, token in given).encode())
+        os.write(self.fd, "".join(f"A {now} {r.number} {what} {token}{' wait' if r.waits else ''}\n" for r, what, token in given).encode())
 
     def token(self, request):
         return f"<{self.name}.{request.number}>"
@@ -183,8 +185,8 @@ class Command:
             a["receipt"] = token
         if what != "ok":
             a["error"] = f"not {token}"
-        if what == "retry" and self.notes.often(0.3):
-            a["retry_after_ms"] = self.notes.rng.choice([0, 1, 20, 100000 if self.notes.often(0.1) else 2])
+        if request.waits or (what == "retry" and self.notes.often(0.1)):
+            a["retry_after_ms"] = request.waits
         line = json.dumps(a).encode() + b"\n"
         if self.notes.often(0.01):
             line += json.dumps({"id": request.id, "result": "reject", "error": "twice"}).encode() + b"\n"
@@ -196,6 +198,8 @@ class Command:
 
     def decide(self, request):
         what = self.notes.fate(request)
+        if what == "retry" and self.notes.often(0.225):
+            request.waits = self.notes.rng.choice([1, 20, 100000 if self.notes.often(0.1) else 2])
         without = what == "hang" or (what == "ok" and self.notes.often(0.05))
         return request, what, "-" if without else self.notes.token(request)
 
@@ -286,6 +290,7 @@ class Endpoint(asyncio.Protocol):
             body = f"not {token}"
             if rng.random() < 0.3:
                 headers["retry-after"] = rng.choice(["0", "0", "1", "3600" if rng.random() < 0.1 else "0"])
+                request.waits = int(headers["retry-after"])
             if rng.random() < 0.1:
                 what, token = "cut", "-"
         else:

@@ -241,6 +241,19 @@ TEST(a_backlog_behind_a_rate_limit_makes_no_dead_letter_however_long_it_lasts)
     }
 }
 
+TEST(a_command_that_tells_only_one_order_to_wait_uses_its_attempts)
+{
+    struct world *w = *state;
+    struct quota q = {.clock = &w->clock, .orders = 1000, .window_ms = 10000};
+
+    add(w, 0, 1, BAD);
+    add(w, 0, 20, GOOD);
+    begin(w, 1, limit_rate, &q);
+    world_run_for(w, 7000);
+    assert_int_equal(w->dead_lettered, 1);
+    assert_int_equal(w->processor.starts, 20 + 3);
+}
+
 TEST(two_orders_that_are_always_told_to_wait_become_dead_letters_and_a_drain_ends)
 {
     for (int i = 0; i < 4; i++) {
