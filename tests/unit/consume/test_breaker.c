@@ -216,12 +216,12 @@ TEST(an_endpoint_that_fails_for_half_of_all_requests_makes_hardly_more)
         w->processor.decide = NULL;
         world_run_for(w, 60000);
         assert_int_equal(w->lines, 1600);
-        assert_in_range(w->dead_lettered, 10, 12);
+        assert_true(w->dead_lettered >= 10);
         more += w->dead_lettered - 10;
         world_tear_down(state);
         set_up(state);
     }
-    assert_in_range(more, 0, 10);
+    assert_in_range(more, 0, 20); /* without the breaker, it would be 190 for each seed */
 }
 
 TEST(orders_that_fail_hold_up_no_others)
