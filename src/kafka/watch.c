@@ -383,6 +383,7 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
 {
     struct watch *w = self;
     bool is_busy = w->rules.has_waiting && !w->rules.failing_ms && !w->rules.is_unavailable;
+    bool has_news = w->rules.has_doubt && !*w->rules.report.refusals_unknown;
 
     (void)r;
     w->wall_ms = clock_wall_ms(clock_system());
@@ -391,7 +392,8 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
             watcher_note(&w->rules, &w->seen);
         return 0;
     }
-    if (w->round_ms > 0 && now_ms - w->round_ms < (is_busy ? BUSY_ROUND_MS : IDLE_ROUND_MS))
+    if (w->round_ms > 0 &&
+        now_ms - w->round_ms < (is_busy || has_news ? BUSY_ROUND_MS : IDLE_ROUND_MS))
         return 0;
     w->must_begin |= watcher_prepare(&w->rules, w->wall_ms);
     w->scan.since_ms = w->rules.since_ms;

@@ -310,14 +310,17 @@ static bool check_loss(const struct watcher *w, struct watcher_partition *p,
     return is_lost;
 }
 
-/* True if the group had committed the record before the tracker began, and Kafka may have deleted
- * its dead letter since. */
+/* True if the record's dead letter may have been written and deleted before the tracker began.
+ * Trackers commit right after a dead letter, but other programs may do so much later. */
 static bool is_in_doubt(const struct watcher *w, const struct message *m, int64_t now_ms)
 {
-    if (w->partitions[m->partition].covered.is_by_tracker && now_ms - m->timestamp_ms < RETAINED_MS)
+    const struct watched_partition *seen = &w->group.partitions[m->partition];
+
+    if (w->deleted_ms == 0 || m->timestamp_ms >= w->deleted_ms)
         return false;
-    return m->timestamp_ms < w->deleted_ms && w->deleted_ms > 0 &&
-           m->offset < w->group.partitions[m->partition].first_commit;
+    if (w->partitions[m->partition].covered.is_by_tracker)
+        return m->offset < seen->first_commit && now_ms - m->timestamp_ms >= RETAINED_MS;
+    return m->offset < seen->first_end;
 }
 
 static void fill_answer(struct watcher *w, const struct message *m, bool is_lost, int64_t now_ms,

@@ -386,6 +386,17 @@ TEST(records_from_before_the_oldest_dead_letter_are_in_doubt)
     assert_has(f->w.report.refusals_unknown, "from before 2026-11-21T17:04:31Z");
 }
 
+TEST(an_old_record_of_another_program_is_in_doubt_also_if_its_commit_comes_later)
+{
+    struct world *f = *state;
+
+    f->seen.letters_deleted_ms = BEGIN - DAY_MS;
+    send_at(f, 0, 1, BEGIN - 2 * DAY_MS);
+    pass(f, 3);
+    take_ten(f);
+    assert_has(f->w.report.refusals_unknown, "Kafka has deleted the dead letters");
+}
+
 TEST(dead_letters_of_any_dialect_count_with_their_error_and_reason)
 {
     struct world *f = *state;
