@@ -11,12 +11,13 @@
 
 #include "base/mem.h"
 
-#define DOT_COLUMNS 2
-#define DOT_ROWS    4
-#define MINUTE_S    60
-#define BRAILLE     0x2800
-#define SCALE_WIDTH 6  /* "1.5k ┤" */
-#define TICK_ROOM   14 /* columns between two times, at least */
+#define DOT_COLUMNS  2
+#define DOT_ROWS     4
+#define MINUTE_S     60
+#define IDLE_STEP_MS INT64_C(20000)
+#define BRAILLE      0x2800
+#define SCALE_WIDTH  6  /* "1.5k ┤" */
+#define TICK_ROOM    14 /* columns between two times, at least */
 
 /* The rates of one column of dots; NAN before the first line of the journal. */
 struct sample {
@@ -80,7 +81,7 @@ static struct chart chart_take(const struct window *w, int64_t now_ms, int count
     int64_t end;
 
     c.step_s = (int)MAX(MIN((known + count - 1) / count, WINDOW_LONGEST / count), 1);
-    c.is_slow = known >= 2 * MINUTE_S && mean_of(w, now - known, now).events < 1;
+    c.is_slow = known >= INT64_C(2) * MINUTE_S && mean_of(w, now - known, now).events < 1;
     end = now / c.step_s * c.step_s;
     for (int i = count - 1; i >= 0; i--, end -= c.step_s) {
         c.samples[i] = c.is_slow ? sum_of(w, end - MINUTE_S, end) : mean_of(w, end - c.step_s, end);
@@ -171,6 +172,13 @@ static void put_times(struct screen *s, struct rect plot, const struct chart *c,
     }
 }
 
+/* While no events come, the line only moves to the left. It then does so in larger steps, so that
+ * an idle screen sends little to a remote terminal. */
+static int64_t chart_time(const struct figures *f)
+{
+    return f->event_age_ms > 2 * IDLE_STEP_MS ? f->now_ms - f->now_ms % IDLE_STEP_MS : f->now_ms;
+}
+
 void panel_chart(struct screen *s, const struct view *v, struct rect r)
 {
     bool is_frozen = v->tiles != v->figures;
@@ -181,7 +189,7 @@ void panel_chart(struct screen *s, const struct view *v, struct rect r)
     plot.width -= SCALE_WIDTH;
     if (plot.width < 1 || plot.height < 1)
         return;
-    c = chart_take(&v->figures->activity->window, v->tiles->now_ms, plot.width * DOT_COLUMNS);
+    c = chart_take(&v->figures->activity->window, chart_time(v->tiles), plot.width * DOT_COLUMNS);
     panel_frame(s, r, STYLE_FRAME, c.is_slow ? "Events per minute" : "Events per second", "");
     if (c.has_refused)
         screen_put_right(s, r.x + r.width - 2, r.y, r.width / 2, STYLE_ERROR, " · refused ");
