@@ -68,7 +68,8 @@ static size_t end_of_row(const char *line, size_t len, size_t at, int room, bool
     return len;
 }
 
-/* A line with columns continues under the last one that leaves enough room. */
+/* A line with columns continues under the last one that leaves enough room. A line that begins with
+ * a long text is a title or a sentence, and has no columns. */
 static int indent_of(const char *line, size_t len, int width, bool ascii)
 {
     int indent = INDENT;
@@ -79,7 +80,7 @@ static int indent_of(const char *line, size_t len, int width, bool ascii)
         if (line[at] == ' ' || line[at - 1] != ' ' || line[at - 2] != ' ')
             continue;
         x = text_width(line, at, ascii);
-        if (x > width * 3 / 5 || x - indent > width / 3) /* such a text is no column */
+        if (x > width * 2 / 3 || (indent == INDENT && *line != ' ' && x > width / 3))
             break;
         indent = x;
     }
