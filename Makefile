@@ -154,7 +154,7 @@ build/fuzz/%: build/fuzz/tests/fuzz/fuzz_%.o $(FUZZ_OBJECTS)
 	clang -fsanitize=fuzzer,address,undefined -o $@ $^ -Wl,--as-needed $(TEST_LIBS) $(CORE_LIBS)
 
 .PHONY: lint
-lint: ## include table, headers alone, clang-tidy, cppcheck, shellcheck, pyflakes, format
+lint: ## include table, headers alone, clang-tidy, cppcheck, shellcheck, pyflakes, eslint, tsc, format
 	@scripts/lint.sh
 
 .PHONY: fmt
@@ -259,7 +259,7 @@ $(OUT)/src/monitor/index/index_file.o: EXTRA_CFLAGS = $(SQLITE_CFLAGS)
 $(OUT)/src/monitor/screen/term.o: EXTRA_CFLAGS = $(CURSES_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: EXTRA_CFLAGS = $(HTTPD_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: $(OUT)/features
-$(OUT)/src/monitor/web/routes.o: $(wildcard src/monitor/web/page/*)
+$(OUT)/src/monitor/web/page_files.o: $(wildcard src/monitor/web/page/*)
 $(NEEDS_CURL:%.c=$(OUT)/%.o): EXTRA_CFLAGS = $(CURL_CFLAGS)
 $(OUT)/tests/%.o: EXTRA_CFLAGS = $(TEST_CFLAGS) -Itests -Icmd -O0
 

@@ -283,16 +283,18 @@ start_producer() {
 }
 
 tell_how_to_watch() {
-  local events files=''
+  local events files='' page=''
   events=$(setting tracker.events_file)
   is_default tracker.events_file tracker.log_file ||
     printf -v files ' --events %q --log %q' "$events" "$(setting tracker.log_file)"
   [ ! -e "$own_settings" ] || printf -v files ' -c %q%s' "$own_settings" "$files"
+  # Only made-up orders are shown in full, and the user's own settings are not replaced.
+  [ "$no_producer" ] || [ "$rung" = given ] || [ "${CONFIG_FILE-}" ] || [ -e config.yaml ] || page=' -c examples/demonstration.yaml'
   echo
   echo "The $([ "$no_producer" ] && echo tracker || echo order flow) runs on the Kafka at $address."
   printf '  watch   cd %q\n' "$ROOT"
   echo "          ./bin/monitor$files"
-  echo "          ./bin/monitor$files --listen 9464    # where is my order? In a browser"
+  echo "          ./bin/monitor$page$files --listen 9464    # where is my order? In a browser"
   printf '          tail -f %q\n' "$events"
   printf '          tail -f %q | jq%s\n' "$log" "$(have_command jq || echo '     # apt-get install jq')"
   [ "$rung" = given ] || [ "${address##*:}" = 9092 ] ||

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # What the compiler does not say. Called by `make lint`; run by hand it takes names of checks:
 #
-#   scripts/lint.sh [CHECK]...      includes pure headers warnings length width format shell python mutants
+#   scripts/lint.sh [CHECK]...      includes pure headers warnings length width format shell python page mutants
 #                                   cppcheck tidy; none = all
 #
-# Prints one line for each finding, FILE:LINE: WHAT, and how many there are. Installs nothing: a tool that is
+# Prints one line for each finding, FILE:LINE: WHAT, and how many there are. Installs no package: a tool that is
 # not here is a finding too, with its Debian package.
 # Exit status: 0 no findings, 1 findings, 2 wrong usage.
 
@@ -207,6 +207,22 @@ check_python() {
   files '*.py' | xargs pyflakes3 2>&1 | sed -n 's/^\([^: ]*:[0-9]*\):[0-9]*:* /\1: /p'
 }
 
+# The script of the monitor's page, with the types of its JSDoc comments. Debian's eslint and tsc are too old, so
+# these two come from npm.
+check_page() {
+  local tools=tests/page/node_modules/.bin
+  need npm npm || return
+  tests/page/install_tools.sh || {
+    echo "tests/page/package-lock.json:1: npm cannot install the tools"
+    return
+  }
+  "$tools/eslint" --config tests/page/eslint.config.js src/monitor/web/page 2>&1 | awk '
+    /^\// { file = $0; next }
+    /^ +[0-9]+:[0-9]+ / { sub(/^ +/, ""); sub(/:[0-9]+ +[a-z]+ +/, ": "); print file ":" $0; next }
+    NF && !/ problems? \(/' | sed "s:^$PWD/::"
+  "$tools/tsc" --project tests/page 2>&1 | sed '/^ /d; s/(\([0-9]*\),[0-9]*): error/:\1:/'
+}
+
 # Each row of the table of mutants must fit one line of the code, or its rule is not tested.
 check_mutants() {
   tests/mutants/run.sh --check
@@ -248,7 +264,7 @@ check_tidy() {
     sed -n "s:^$PWD/::; s/^\([^ ]*:[0-9]*\):[0-9]*: \(warning\|error\): /\1: /p" | sort -u
 }
 
-ALL=(includes pure headers warnings length width format shell python mutants cppcheck tidy)
+ALL=(includes pure headers warnings length width format shell python page mutants cppcheck tidy)
 checks=("$@")
 [ $# -gt 0 ] || checks=("${ALL[@]}")
 for check in "${checks[@]}"; do

@@ -47,6 +47,7 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
 {
     struct site site = {.trackers = &m->trackers,
                         .searches = {.trackers = &m->trackers},
+                        .shows_messages = m->cfg->monitor.show_message,
                         .take = take_figures,
                         .self = m};
     int listening = endpoint_listen(at, e);

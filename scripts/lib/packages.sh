@@ -54,6 +54,8 @@ all     debhelper             command dh
 all     lintian               command lintian
 all     systemd               command systemd-analyze
 all     chromium              command chromium
+all     npm                   command npm
+lint    npm                   command npm
 lint    clang                 command clang
 lint    clang-tidy            command clang-tidy
 lint    clang-format          command clang-format

@@ -82,7 +82,7 @@ discover_flow() {
   [ "$trace" != shop ] || local -x KAFKA_TOPIC=shop.orders
   (umask 077 && exec bin/tracker --discover 2>&1 >"$new" 8>&-) | tee .kafka/run/discover.log | sed -u 's/^tracker: //; s/^/     /' ||
     die "$(tail -n 1 .kafka/run/discover.log | sed 's/^tracker: //')" "follow the lines above, then run ./start.sh again"
-  [ "$trace" != shop ] || printf 'tracker:\n  events_file: shop.events\n  log_file: shop.log\n' >>"$new"
+  [ "$trace" != shop ] || printf 'tracker:\n  events_file: shop.events\n  log_file: shop.log\nmonitor:\n  show_message: true\n' >>"$new"
   mv "$new" "$trace_file" || die "$trace_file cannot be written" "see the line above"
   note "see $trace_file, and correct it if a guess is wrong"
   export CONFIG_FILE=$trace_file

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The page of monitor --listen: who may see it, and what a browser shows. Without Kafka.
+# The page of monitor --listen: who may see it, and what its routes answer. Without Kafka.
 
 # bats and the helpers set the variables that shellcheck reports as unset.
 # shellcheck disable=SC2154
@@ -45,14 +45,6 @@ shop() {
   event 30 SO-long "$(head -c 10000 /dev/zero | tr '\0' x)"
 }
 
-# Puts the browser where it is about noon, since the page adds the date to yesterday's times. This is never the time of
-# Kolkata. Sets `at` to the time of the last event there.
-read_at_noon() {
-  TZ=$(printf 'Etc/GMT%+d' $(($(date -u +%-H) - 12)))
-  export TZ
-  at=$(date -d "$(tail -n 1 tracker.events | jq -r .timestamp)" +%H:%M)
-}
-
 listen() {
   MONITOR_PAGE_KEY=$KEY start_in_background out "$ROOT/bin/monitor" --listen "127.0.0.1:$port" "$@"
   listener=$started_pid
@@ -79,7 +71,7 @@ story_of() { # ID: asks until the search has ended
   local path
   shop
   listen
-  for path in /json /overdue /refused '/order?id=SO-1'; do
+  for path in /json /overdue /refused /overview /list /list.csv '/order?id=SO-1'; do
     [ "$(status_of "$path")" = 401 ]
     [ "$(status_of "$path" -b "order-monitor-$port=0123456789abcdef")" = 401 ]
     [ "$(status_of "$path" -b "order-monitor-$port=$KEY" -X POST -d x)" = 405 ]
@@ -92,7 +84,7 @@ story_of() { # ID: asks until the search has ended
   done
   [ "$(status_of '/?key=wrong')" = 401 ]
   get "/?key=0123456789abcdef%2B/%3D&order=SO%2F1%26x" -D headers -o body
-  grep -q $'^Location: ./?order=%53%4F%2F%31%26%78\r$' headers
+  grep -q $'^Location: ./?order=SO%2F1%26x\r$' headers
   grep -q "^Set-Cookie: order-monitor-[0-9a-f]\{16\}=$KEY; Path=/; HttpOnly; SameSite=Strict" headers
   grep -q "^Content-Security-Policy: default-src 'none'" headers
   grep -q '^X-Content-Type-Options: nosniff' headers
@@ -180,155 +172,27 @@ END
   [ "$(status_of '/order?id=SO-1')" = 401 ]
 }
 
-# show ADDRESS: the page as the browser has it after its script has run.
-show() {
-  local options=(--headless --disable-gpu --disable-quic --no-first-run --disable-background-networking
-    --disable-component-update --disable-sync --user-data-dir="$PWD/browser" --virtual-time-budget=4000)
-  [ "$(id -u)" -ne 0 ] || options+=(--no-sandbox)
-  timeout "$WAIT_SECONDS" chromium "${options[@]}" --dump-dom "http://127.0.0.1:$port$1" 2>browser.err
+@test "in a browser: people's questions are answered, hostile texts are texts, and axe-core finds nothing" {
+  command -v chromium >/dev/null || skip "chromium is not installed"
+  command -v npm >/dev/null || skip "npm is not installed"
+  "$ROOT/tests/page/install_tools.sh"
+  PYTHONDONTWRITEBYTECODE=1 WAIT_SECONDS=$WAIT_SECONDS MONITOR=$ROOT/bin/monitor "$ROOT/tests/page/test_page.py"
 }
 
-@test "a browser shows the counts of --json and the story of an order; hostile texts are texts" {
-  command -v chromium >/dev/null || skip "chromium is not installed"
+@test "a list comes as JSON or as a file for spreadsheets, and an argument that makes no sense is named" {
+  local argument
   shop
   listen
-  show "/?key=0123456789abcdef%2B/%3D" >page.html
-  get /json -b "order-monitor-$port=$KEY" >figures
-  open=$(jq .orders.open figures)
-  grep -q "$open orders open" page.html || fail "$(cat page.html browser.err)"
-  grep -q '<a href="?order=SO-2">1 h 30 min' page.html || fail "which one waits longest: $(cat page.html)"
-  show "/?key=0123456789abcdef%2B/%3D&order=SO-2" >page.html
-  grep -q 'Refused: no VAT number' page.html || fail "$(cat page.html)"
-  grep -q 'created since' page.html || fail "a refused event changes no status: $(cat page.html)"
-  show "/?key=0123456789abcdef%2B/%3D&order=C7" >page.html
-  grep -q 'Customer C7: 5 orders' page.html || fail "the orders of a customer: $(cat page.html)"
-  grep -q 'SO-1</a></td><td>delivered</td><td>[^<]*</td><td class="number"></td>' page.html || fail "$(cat page.html)"
-  sed -i p tracker.events # as if each record had been reprocessed
-  show "/?key=0123456789abcdef%2B/%3D&order=SO-1" >page.html
-  [ "$(grep -o '<strong>created' page.html | wc -l)" -eq 1 ] || fail "$(cat page.html)"
-  show "/?key=0123456789abcdef%2B/%3D&order=$(jq -rn --arg id "$HOSTILE" '$id | @uri')" >page.html
-  grep -qF '<h2>Order &lt;img src=x onerror="document.title=1"&gt;</h2>' page.html || fail "$(cat page.html)"
-  run ! grep -q "<img" page.html
-  rm -r browser
-  show "/?order=SO-2" >page.html
-  grep -q 'The key for this page' page.html
-  run ! grep -q "no VAT" page.html
-  show "/?refused" >page.html
-  grep -q '<input id="login-next" type="hidden" name="refused"' page.html || fail "$(cat page.html)"
-}
-
-@test "a browser shows how old an answer is, what a short id may mean, and a repaired step once" {
-  command -v chromium >/dev/null || skip "chromium is not installed"
-  has() { # ADDRESS TEXT...
-    show "/?key=0123456789abcdef%2B/%3D&order=$1" >page.html
-    for text in "${@:2}"; do
-      grep -qF "$text" page.html || fail "$1 lacks $text: $(cat page.html browser.err)"
-    done
-  }
-  : >tracker.events
-  TZ=Asia/Kolkata MONITOR_CONTACT='Ada, 4711' listen # the browser has another time
-  has SO-2 'No order is done yet'
-  shop
-  event 5 SO-2 packed "no VAT number"
-  read_at_noon
-  has SO-2 'Not up to date since' 'Refused at ' ': no VAT number. Last accepted step: created since' "1 order was refused at $at: no VAT number. <" \
-    'Who helps: Ada, 4711'
-  event 4 SO-3 packed "no stock"
-  show "/?key=0123456789abcdef%2B/%3D&refused" >page.html
-  grep -qF '2 orders, 2 still refused' page.html || fail "$(cat page.html)"
-  grep -q 'SO-2</a></td><td>paid, packed</td>.*SO-3</a></td><td>packed</td>' page.html ||
-    fail "a row for each order, the newest last: $(cat page.html)"
-  has SO-99 'Not up to date since' 'No order and no customer SO-99 is known'
-  has so '4 orders begin with so' '<a href="?order=SO-1">SO-1</a></td><td>delivered</td>'
-  has anna 'No order anna is known' 'Customers are found by their number, as C7, not by name'
-  has 7 'No order 7 is known. This is the only similar id' 'Customer C7: 5 orders'
-  has %23so-3 'No order #so-3 is known' 'Order SO-3'
-  event 0 SO-2 paid
-  has SO-2 'processed in the end'
-  [ "$(grep -o '<strong>paid' page.html | wc -l)" -eq 1 ] || fail "a step is shown twice: $(cat page.html)"
-  run ! grep -q 'Not up to date' page.html
-  event 0 C7 created # shops count orders and customers from 1
-  has C7 'There is both an order C7 and a customer C7' 'Order C7' 'Customer C7: 6 orders'
-  event 0 G created
-  tail -n 1 tracker.events | jq -c 'range(1; 300) as $i | .order_id += "\($i)" | .kafka_offset += $i' >>tracker.events
-  has C7 'Customer C7: 306 orders, the newest 200' '>G299<'
-  [ "$(grep -o '<a href="?order=G' page.html | wc -l)" -eq 200 ]
-  event 0 R paid "no stock"
-  tail -n 1 tracker.events | jq -c 'range(1; 300) as $i | .order_id += "\($i)" | .kafka_offset += $i' >>tracker.events
-  show "/?key=0123456789abcdef%2B/%3D&refused" >page.html
-  grep -qF '302 orders, 302 still refused, the newest 200<' page.html || fail "$(grep -o 'Refused in[^<]*' page.html)"
-  [ "$(grep -o '<a href="?order=R' page.html | wc -l)" -eq 200 ]
-}
-
-@test "times are those of the reader, also behind the name of one of several trackers" {
-  command -v chromium >/dev/null || skip "chromium is not installed"
-  mkdir other
-  event 1 SO-8 paid
-  mv tracker.events other
-  event 5 SO-9 paid "no stock"
-  TZ=Asia/Kolkata listen --events tracker.events --events other/tracker.events
-  read_at_noon
-  show "/?key=0123456789abcdef%2B/%3D" >page.html
-  grep -q ": 1 order was refused at $at: no stock" page.html || fail "$(cat page.html)"
-}
-
-@test "while the monitor does not answer, the page keeps its answer and says so; an answer can be closed" {
-  command -v chromium >/dev/null || skip "chromium is not installed"
-  shop
-  listen
-  until_true() { # CONDITION
-    echo "for (;;) { if ($1) return true; await new Promise((done) => setTimeout(done, 50)); }" | tr '\n' ' '
-    echo
-  }
-  steps() {
-    until_true "document.querySelector('#story ol')"
-    echo "document.querySelector('#order').focus(); await new Promise((done) => setTimeout(done, 50)); return getSelection().toString()"
-    wait_for test -s stopped
-    echo "document.querySelector('#order').value = 'SO-2'; document.querySelector('#search button').click()"
-    until_true "document.querySelector('#answer .stale').innerText.startsWith('The monitor does not answer')"
-    echo "return document.querySelector('#story h2').innerText"
-    echo "document.querySelector('#close').click(); return document.querySelector('#answer').hidden"
-  }
-  steps | timeout "$WAIT_SECONDS" "$ROOT/tests/support/browser.py" \
-    "http://127.0.0.1:$port/?key=0123456789abcdef%2B/%3D&order=SO-1" | while read -r line; do
-    echo "$line" | tee -a shown
-    [ "$(wc -l <shown)" -ne 2 ] || { kill "$listener" && echo >stopped; }
+  get '/list?status=CREATED&status=order.delivered&sort=-id&rows=2' -b "order-monitor-$port=$KEY" |
+    jq -e '.count == 3 and [.rows[] | .id, .refusal.error] == ["SO-3", null, "SO-2", "no VAT number"]'
+  get '/list?status=none' -b "order-monitor-$port=$KEY" | jq -e '.count == 0'
+  get '/list.csv?refused&decimal_comma&utc_offset=-210' -b "order-monitor-$port=$KEY" -D headers -o list.csv
+  grep -q '^Content-Disposition: attachment; filename=refused.csv' headers
+  grep -q $'^\xef\xbb\xbf"Order";"Status";"Refused (UTC-03:30)";' list.csv
+  grep -q $'^"SO-2";"paid";[-0-9 :]*;"C7";12,50;"EUR";"refused";;"no VAT number"\r$' list.csv
+  for argument in min=x max=inf from=yesterday sort=x page=0 page=99999999999999999999 rows=51 utc_offset=1.5; do
+    [[ $(get "/list?$argument" -b "order-monitor-$port=$KEY" -w '%{http_code}') == "${argument%=*} must be "*400 ]]
   done
-  [ "$(sed -n '2p;5,$p' shown | tr '\n' ' ')" = '"SO-1" "Order SO-1" true ' ] || fail "$(cat shown)"
-}
-
-@test "an open page follows its order, and keeps the focus and marked text while rows come and go" {
-  command -v chromium >/dev/null || skip "chromium is not installed"
-  local steps
-  for id in 1 2 3 4; do
-    event "$((300 - id))" "SO-$id" paid
-  done
-  export ORDER_OVERDUE_AFTER=1m
-  listen
-  # until CONDITION: a step that waits for it. Each step begins with the page as the last one left it.
-  until_true() {
-    echo "for (;;) { try { if ($1) return true; } catch {} await new Promise((done) => setTimeout(done, 50)); }"
-  }
-  steps() {
-    until_true "document.querySelector('#overdue a[href\$=\"SO-3\"]') &&
-      document.querySelector('#story').innerText.includes('Late: paid since')" | tr '\n' ' '
-    echo
-    echo "document.querySelector('#overdue a[href\$=\"SO-3\"]').focus();
-      getSelection().selectAllChildren(document.querySelector('#overdue tr[data-key=\"SO-4\"]')); return true" | tr '\n' ' '
-    echo
-    wait_for test -s marked
-    event 0 SO-1 shipped
-    until_true "document.querySelector('#story').innerText.includes('shipped') &&
-      !document.querySelector('#overdue a[href\$=\"SO-1\"]')" | tr '\n' ' '
-    echo
-    echo "return [document.activeElement.textContent, getSelection().toString().split('\\t')[0]]"
-  }
-  steps | timeout "$WAIT_SECONDS" "$ROOT/tests/support/browser.py" \
-    "http://127.0.0.1:$port/?key=0123456789abcdef%2B/%3D&order=SO-1" | while read -r line; do
-    echo "$line" | tee -a shown
-    [ "$(wc -l <shown)" -lt 2 ] || echo >marked
-  done
-  [ "$(tail -n 1 shown)" = '["SO-3", "SO-4"]' ] || fail "$(cat shown)"
 }
 
 @test "the refused orders, and what became of them" {
@@ -372,10 +236,6 @@ show() {
   [[ ${lines[0]} == *UNCONFIRMED && $output == *"  assumed  "*"the success is assumed: status 409 <b>"* ]]
   "$ROOT/bin/monitor" --json | jq -e 'any(.notes[]; .note == "assumed")'
   listen
-  if command -v chromium >/dev/null; then
-    show "/?key=0123456789abcdef%2B/%3D&order=SO-1" >page.html
-    grep -q 'Unconfirmed: check.*The success is only assumed: status 409 &lt;b&gt;' page.html || fail "$(cat page.html)"
-  fi
   again .
   tac tracker.events >reversed.events # of several journals, any may be read first
   for journal in tracker.events reversed.events; do
@@ -415,8 +275,7 @@ is_unknown() { # ID
   [[ $output == *"All events of SO-1 are from before"* ]]
 }
 
-@test "the page does not say that all is well on a topic without records, and says that processing is simulated" {
-  command -v chromium >/dev/null || skip "chromium is not installed"
+@test "a topic without records is a note, which changes neither /health nor the status of --check" {
   log_with_end() { # OFFSET
     jq -nc --arg at "$(stamp "$(now_ms 2)")" --argjson high "$1" '{timestamp: $at, level: "INFO", message: "m"}
       | . + {event: "tracker.started", metadata: {topic: "shop-ordres", processor: "simulate"}},
@@ -426,15 +285,9 @@ is_unknown() { # ID
   : >tracker.events
   log_with_end 0
   listen
-  show "/?key=0123456789abcdef%2B/%3D" >page.html
-  grep -q 'The topic shop-ordres has never had a record' page.html || fail "$(cat page.html)"
-  run ! grep -q 'All is well' page.html
   [ "$(status_of /health)" = 200 ]
   run -0 "$ROOT/bin/monitor" --check
   [[ $output == "OK "*"Note: The topic shop-ordres has never had a record"* ]]
-  log_with_end 5
-  show "/?key=0123456789abcdef%2B/%3D" >page.html
-  grep -q 'All is well.*Processing is simulated' page.html || fail "$(cat page.html)"
 }
 
 @test "lines that cannot be read are reported with the orders, and a search finds a last line without a newline" {

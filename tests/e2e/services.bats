@@ -121,23 +121,11 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   terminal send-keys q
 }
 
-@test "the page shows the services and each event's states, and their texts stay text" {
-  command -v chromium >/dev/null || skip "chromium is not installed"
+@test "the page's lists have the orders that wait for a service, and those that it has refused" {
   shop "$HOSTILE"
   "$ROOT/bin/tracker" -q --drain
   listen
-  text_of() { # SELECTOR
-    echo "for (;;) { const e = document.querySelector('$1'); if (e && e.innerText) return e.innerText; await new Promise((done) => setTimeout(done, 50)); }"
-  }
-  {
-    text_of '#story ol'
-    text_of '#services'
-    echo "document.querySelector('#services a').click()"
-    text_of '#story table'
-    echo "return document.querySelectorAll('img').length"
-  } | timeout "$WAIT_SECONDS" "$ROOT/tests/support/browser.py" "http://127.0.0.1:$port/?key=$KEY&order=2" >shown
-  [[ $(sed -n 1p shown | jq -r .) == *"$group-payment: taken"*"$group-shipping: refused: $HOSTILE" ]]
-  [[ $(sed -n 2p shown | jq -r .) == *"$group-mail"*"unknown"*"$group-shipping"* ]]
-  [[ $(sed -n 4p shown | jq -r .) == *"$group-shipping: $HOSTILE"*"still refused" ]]
-  [ "$(sed -n 5p shown)" = 0 ]
+  wait_for answers "/list?waits_for=$group-mail&sort=id" '[.rows[] | .id, .refusal.refused_by]' '["2","shipping","3",null]'
+  answers "/list?refused&service=$group-shipping" '[.rows[].refusal.error]' "$(jq -nc --arg e "$HOSTILE" '[$e]')"
+  answers /overview "[.statuses[].topic] == [\"$orders\", \"$payments\"]" true
 }

@@ -62,6 +62,10 @@ void service_summary_release(struct service_summary *s);
  * waited longest if it is stuck, else the latest that it has refused. 0 if there is none. */
 uint64_t service_summary_example(const struct service_summary *s, const struct service *service);
 
+/* Calls `visit` for each record that waits for the service. Returns false if some are forgotten. */
+bool service_each_waiting(const struct service *service,
+                          void (*visit)(void *self, const struct listed_record *r), void *self);
+
 /* Judges one partition of a service. */
 enum group_state service_judge(const struct service *service, const struct known_log *log,
                                int64_t now_ms);

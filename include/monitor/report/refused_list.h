@@ -20,6 +20,10 @@ void refused_list(const struct inbox_summary *s, int64_t closed_since_ms,
 void refused_list_causes(const struct inbox_summary *s, int (*offset_at)(int64_t ms), bool as_json,
                          struct strbuf *out);
 
+/* Writes the members of one cause into an object that the caller has begun. */
+void refused_list_put_cause(struct json_writer *w, const struct inbox_summary *s,
+                            const struct inbox_cause *c);
+
 /* Writes the numbers and the newest causes as an object. */
 void refused_list_put_summary(struct json_writer *w, const char *key,
                               const struct inbox_summary *s);

@@ -16,7 +16,8 @@ void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *ou
 void story_text_within(struct story *s, int width, int (*offset_at)(int64_t ms),
                        struct strbuf *out);
 
-/* Appends the story as one JSON object without the payload of the records. It says where the order
+/* Appends the story as one JSON object, with only so much of the messages as `fields` and
+ * `shows_messages` allow. It says where the order
  * is, and how long orders usually are there by the last order_table_take. `customer` has the same
  * id: if there are such orders, too, they are a member. */
 void story_object(struct story *s, struct story *customer, int64_t now_ms, struct strbuf *out);

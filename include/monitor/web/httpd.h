@@ -31,9 +31,20 @@ struct httpd_request {
 /* An argument of the query, decoded; "" if it has no value, NULL if there is none of that name. */
 HTTPD_FUNCTION const char *httpd_argument(const struct httpd_request *r, const char *name);
 
+/* All arguments, in the order of the query; a name may come several times. */
+#define HTTPD_ARGUMENTS_MAX 100 /* further ones are left out */
+struct httpd_arguments {
+    struct httpd_pair {
+        const char *name, *value; /* as above, and valid until the request is answered */
+    } items[HTTPD_ARGUMENTS_MAX];
+    size_t count;
+};
+HTTPD_FUNCTION void httpd_arguments(const struct httpd_request *r, struct httpd_arguments *out);
+
 struct httpd_answer {
-    int status;       /* default 200 */
-    const char *type; /* Content-Type; default text/plain */
+    int status;              /* default 200 */
+    const char *type;        /* Content-Type; default text/plain */
+    const char *disposition; /* Content-Disposition, or NULL */
     struct strbuf body;
     struct strbuf location; /* the headers Location and Set-Cookie; none if empty */
     struct strbuf cookie;

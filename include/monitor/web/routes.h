@@ -13,6 +13,7 @@ struct site {
     const struct trackers *trackers;
     struct login login;
     struct searches searches;
+    bool shows_messages; /* monitor.show_message */
     /* Computes the figures and the order summary from all lines read so far. */
     const struct figures *(*take)(void *self);
     void *self;

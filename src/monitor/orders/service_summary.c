@@ -43,6 +43,18 @@ static const struct known_log *next_log(const struct known_group *g, struct log_
 
 /* ---- the orders that wait ---- */
 
+bool service_each_waiting(const struct service *service,
+                          void (*visit)(void *self, const struct listed_record *r), void *self)
+{
+    const struct known_group *g = service->group;
+    struct log_cursor at = {0};
+    bool is_whole = true;
+
+    for (const struct known_log *log; (log = next_log(g, &at));)
+        is_whole &= record_list_each(&log->records, known_group_waits_from(g, log), visit, self);
+    return is_whole;
+}
+
 struct order_set {
     uint64_t *slots; /* 0: free */
     size_t slot_count;
@@ -77,12 +89,8 @@ static void count_orders(struct service *v)
     set.slot_count = 2 * (size_t)v->waiting / set.passes + 1;
     set.slots = mem_alloc_array(set.slot_count, sizeof(*set.slots));
     for (; set.pass < set.passes; set.pass++) {
-        struct log_cursor at = {0};
-
         memset(set.slots, 0, set.slot_count * sizeof(*set.slots));
-        for (const struct known_log *log; (log = next_log(v->group, &at));)
-            v->has_more_orders |= !record_list_each(
-                &log->records, known_group_waits_from(v->group, log), add_order, &set);
+        v->has_more_orders |= !service_each_waiting(v, add_order, &set);
     }
     v->waiting_orders = set.count;
     free(set.slots);

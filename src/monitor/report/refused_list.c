@@ -161,13 +161,12 @@ void refused_list(const struct inbox_summary *s, int64_t closed_since_ms,
 
 /* ---- by cause ---- */
 
-static void put_cause(struct json_writer *w, const struct inbox_summary *s,
-                      const struct inbox_cause *c)
+void refused_list_put_cause(struct json_writer *w, const struct inbox_summary *s,
+                            const struct inbox_cause *c)
 {
     const struct refusal *example = c->refusals[0];
     LOCAL_STRBUF command = {0};
 
-    json_begin_object(w, NULL);
     json_text(w, "cause", c->text);
     json_text(w, "key", c->cause);
     json_text(w, "service", c->service);
@@ -194,6 +193,13 @@ static void put_cause(struct json_writer *w, const struct inbox_summary *s,
     strbuf_reset(&command);
     inbox_add_dismiss(s, c, &command);
     json_text(w, "dismiss", command.data);
+}
+
+static void put_cause(struct json_writer *w, const struct inbox_summary *s,
+                      const struct inbox_cause *c)
+{
+    json_begin_object(w, NULL);
+    refused_list_put_cause(w, s, c);
     json_end_object(w);
 }
 

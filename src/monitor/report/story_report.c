@@ -401,14 +401,27 @@ static void put_fields(struct json_writer *w, const struct story *s, const struc
     story_fields(s, p, &found);
     json_begin_array(w, "fields");
     for (size_t i = 0; i < s->fields->count; i++) {
-        if (!*found.values[i])
+        LOCAL_STRBUF json = {0};
+
+        if (!*found.values[i] && !story_add_field_json(s, p, i, &json))
             continue;
         json_begin_object(w, NULL);
         json_string(w, "name", s->fields->items[i].name);
-        json_string(w, "value", found.values[i]);
+        json_text(w, "value", json.len ? json.data : found.values[i]);
+        if (json.len)
+            json_bool(w, "is_json", true);
         json_end_object(w);
     }
     json_end_array(w);
+}
+
+/* As a text, so that the reader sees long numbers as they were sent. */
+static void put_message(struct json_writer *w, const struct journal_line *line)
+{
+    if (line->order.kind != JSON_NONE)
+        json_text_n(w, "message", line->order.text, line->order.len);
+    else if (line->raw.kind == JSON_STRING)
+        put_value(w, "message", &line->raw);
 }
 
 static void put_event(struct json_writer *w, const struct story *s, const struct story_part *p,
@@ -426,6 +439,10 @@ static void put_event(struct json_writer *w, const struct story *s, const struct
         put_stay(w, s, &p->stay, j, now_ms);
         json_end_object(w);
         put_total(w, &p->with_total);
+        if (s->fields && s->fields->count > 0)
+            put_fields(w, s, p);
+    } else if (s->shows_messages) {
+        put_message(w, line);
     }
     json_time(w, "time", life_time(&event->life));
     json_string(w, "status", order.status);

@@ -109,6 +109,22 @@ const char *httpd_argument(const struct httpd_request *r, const char *name)
     return value || !is_there ? value : "";
 }
 
+static enum MHD_Result add_argument(void *cls, enum MHD_ValueKind kind, const char *name,
+                                    const char *value)
+{
+    struct httpd_arguments *all = cls;
+
+    (void)kind;
+    all->items[all->count++] = (struct httpd_pair){name, value ? value : ""};
+    return all->count < HTTPD_ARGUMENTS_MAX ? MHD_YES : MHD_NO;
+}
+
+void httpd_arguments(const struct httpd_request *r, struct httpd_arguments *out)
+{
+    out->count = 0;
+    MHD_get_connection_values(r->connection, MHD_GET_ARGUMENT_KIND, add_argument, out);
+}
+
 static enum MHD_Result send_answer(struct MHD_Connection *connection,
                                    const struct httpd_answer *answer)
 {
@@ -117,6 +133,7 @@ static enum MHD_Result send_answer(struct MHD_Connection *connection,
         {MHD_HTTP_HEADER_CONTENT_TYPE, answer->type ? answer->type : DEFAULT_CONTENT},
         {is_refused ? MHD_HTTP_HEADER_ALLOW : MHD_HTTP_HEADER_VARY,
          is_refused ? SERVED_METHODS : MHD_HTTP_HEADER_ACCEPT},
+        {"Content-Disposition", answer->disposition},
         {MHD_HTTP_HEADER_LOCATION, answer->location.data},
         {MHD_HTTP_HEADER_SET_COOKIE, answer->cookie.data},
         /* A browser stores no answer, and loads nothing from elsewhere. */

@@ -1,12 +1,10 @@
 /* The routes of `monitor --listen`:
  *
- *   /metrics, /health                   for Prometheus and probes; open to all
- *   /, /page.css, /page.js              the page; open to all, since these files hold no data
- *   /json, /overdue, /order, /refused   what the script of the page asks for; these need the key
- *   /services                           the services of a trace; needs the key, too
+ *   /metrics, /health    for Prometheus and probes; open to all
+ *   the page's files     open to all, since they hold no data
+ *   data_routes          what the page and programs ask for; these need the key
  *
- * Without a key there is no page, and only the first two exist. The files of the page are in
- * src/monitor/web/page/, and the assembler makes them a part of the program. */
+ * Without a key there is no page, and only the first two exist. */
 
 #include "monitor/web/routes.h"
 
@@ -14,36 +12,18 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/report/list_report.h"
 #include "monitor/report/openmetrics.h"
+#include "monitor/report/overview_report.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "monitor/report/services_report.h"
 #include "monitor/report/story_report.h"
+#include "monitor/web/list_request.h"
+#include "monitor/web/page_files.h"
 
-/* ---- the files of the page ---- */
-
-/* NOLINTBEGIN(bugprone-macro-parentheses): a name cannot have them */
-#define FILE_OF_PAGE(name, path)                                                \
-    extern const char name[];                                                   \
-    __asm__(".section .rodata\n" #name ": .incbin \"src/monitor/web/page/" path \
-            "\"\n.byte 0\n.previous\n")
-/* NOLINTEND(bugprone-macro-parentheses) */
-
-FILE_OF_PAGE(page_html, "index.html");
-FILE_OF_PAGE(page_css, "page.css");
-FILE_OF_PAGE(page_js, "page.js");
-
-static const struct {
-    const char *path, *type, *text;
-} files[] = {
-    {"/", "text/html; charset=utf-8", page_html},
-    {"/page.css", "text/css; charset=utf-8", page_css},
-    {"/page.js", "text/javascript; charset=utf-8", page_js},
-};
-
-/* ---- requests ---- */
-
-#define DAY_MS INT64_C(86400000)
+#define DAY_MS     INT64_C(86400000)
+#define UNRESERVED "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~"
 
 static void refuse(struct httpd_answer *answer, int status, const char *why)
 {
@@ -70,9 +50,15 @@ static bool knows_services(const struct site *site, struct httpd_answer *answer)
     return false;
 }
 
-static void answer_services(struct site *site, struct httpd_answer *answer)
+static void answer_services(struct site *site, const struct httpd_request *r,
+                            struct httpd_answer *answer)
 {
-    const struct figures *f = site->take(site->self);
+    const struct figures *f;
+
+    (void)r;
+    if (!knows_services(site, answer))
+        return;
+    f = site->take(site->self);
 
     answer->type = "application/json";
     if (f->services)
@@ -81,14 +67,20 @@ static void answer_services(struct site *site, struct httpd_answer *answer)
         refuse(answer, 404, "the journal has no line of a trace");
 }
 
-static void answer_refusals(struct site *site, bool by_cause, struct httpd_answer *answer)
+static void answer_refusals(struct site *site, const struct httpd_request *r,
+                            struct httpd_answer *answer)
 {
-    const struct figures *f = site->take(site->self);
+    const char *by = httpd_argument(r, "by");
+    const struct figures *f;
+
+    if (!knows_services(site, answer))
+        return;
+    f = site->take(site->self);
 
     answer->type = "application/x-ndjson";
     if (!f->inbox->is_complete && !site->trackers->skips_history)
         answer_later(answer, MIN(trackers_percent(site->trackers), 99));
-    else if (by_cause)
+    else if (by && strcmp(by, "cause") == 0)
         refused_list_causes(f->inbox, NULL, true, &answer->body);
     else
         refused_list(f->inbox, f->now_ms - DAY_MS, NULL, true, &answer->body);
@@ -113,6 +105,7 @@ static void answer_search(struct site *site, const char *id, bool wants_json,
         answer_later(answer, s->orders.trackers ? order_search_percent(&s->orders) : 0);
     } else if (found->count && (wants_json || !found->is_customer)) {
         site->take(site->self);
+        found->shows_messages = site->shows_messages;
         story_object(found, &s->orders.customer, clock_wall_ms(site->trackers->clock),
                      &answer->body);
     } else if (wants_json) {
@@ -124,79 +117,153 @@ static void answer_search(struct site *site, const char *id, bool wants_json,
     }
 }
 
+static void answer_order(struct site *site, const struct httpd_request *r,
+                         struct httpd_answer *answer)
+{
+    const char *id = httpd_argument(r, "id");
+
+    if (!id || !*id)
+        refuse(answer, 400, "name the order: /order?id=ID");
+    else if (knows_services(site, answer))
+        answer_search(site, id, r->accept && strcmp(r->accept, "application/json") == 0, answer);
+}
+
+static void answer_overdue(struct site *site, const struct httpd_request *r,
+                           struct httpd_answer *answer)
+{
+    const char *first = httpd_argument(r, "first");
+    const struct figures *f = site->take(site->self);
+
+    answer->type = "application/x-ndjson";
+    report_overdue(site->trackers->order_table, first ? strtoul(first, NULL, 10) : SIZE_MAX,
+                   f->now_ms, NULL, true, &answer->body);
+}
+
+static void answer_json(struct site *site, const struct httpd_request *r,
+                        struct httpd_answer *answer)
+{
+    (void)r;
+    answer->type = "application/json";
+    report_json(site->take(site->self), &answer->body);
+}
+
+static void answer_overview(struct site *site, const struct httpd_request *r,
+                            struct httpd_answer *answer)
+{
+    const struct figures *f = site->take(site->self);
+
+    (void)r;
+    answer->type = "application/json";
+    overview_report(site->trackers->order_table, f->inbox, site->trackers->fields, f->now_ms,
+                    &answer->body);
+}
+
+static void answer_list(struct site *site, const struct httpd_request *r,
+                        struct httpd_answer *answer)
+{
+    const struct figures *f = site->take(site->self);
+    bool is_csv = strcmp(r->path, "/list.csv") == 0;
+    struct httpd_arguments arguments;
+    struct list_request request;
+    struct order_list list;
+    struct err e = {0};
+
+    httpd_arguments(r, &arguments);
+    if (list_request_read(&request, &arguments, is_csv, f->order_table, &e) < 0) {
+        refuse(answer, 400, e.text);
+        return;
+    }
+    if (is_csv && trackers_percent(site->trackers) < 100 && !site->trackers->skips_history) {
+        refuse(answer, 503, "the journals are still being read, so the file would lack orders");
+        return;
+    }
+    order_list_take(&list, &request.query, site->trackers->order_table, f->inbox, f->services);
+    if (is_csv) {
+        struct csv csv = csv_begin(&answer->body, request.has_decimal_comma);
+
+        answer->type = "text/csv; charset=utf-8";
+        answer->disposition = request.query.of_refusals ? "attachment; filename=refused.csv"
+                                                        : "attachment; filename=orders.csv";
+        list_report_csv(&list, request.query.of_refusals, request.offset_s, &csv);
+    } else {
+        answer->type = "application/json";
+        list_report_json(&list, f->order_table, &answer->body);
+    }
+    order_list_release(&list);
+}
+
+static const struct {
+    const char *path;
+    void (*answer)(struct site *site, const struct httpd_request *r, struct httpd_answer *answer);
+} data_routes[] = {
+    {"/json", answer_json},        {"/overdue", answer_overdue},   {"/order", answer_order},
+    {"/refused", answer_refusals}, {"/services", answer_services}, {"/overview", answer_overview},
+    {"/list", answer_list},        {"/list.csv", answer_list},
+};
+
+/* Returns false if there is nothing at this path. */
+static bool answer_data(struct site *site, const struct httpd_request *r,
+                        struct httpd_answer *answer)
+{
+    for (size_t i = 0; i < sizeof(data_routes) / sizeof(data_routes[0]); i++) {
+        if (strcmp(r->path, data_routes[i].path) != 0)
+            continue;
+        if (login_allows(&site->login, r))
+            data_routes[i].answer(site, r, answer);
+        else
+            refuse(answer, 401, "this needs the key of monitor.page_key");
+        return true;
+    }
+    return false;
+}
+
+/* ---- the page ---- */
+
+static void add_encoded(struct strbuf *out, const char *text)
+{
+    for (const char *p = text; *p; p++)
+        strbuf_addf(out, strchr(UNRESERVED, *p) ? "%c" : "%%%02X", (unsigned char)*p);
+}
+
 /* Keeps the key in a cookie and leads to the same address without it, which can be sent to others:
  * they are asked for the key. */
 static void answer_key(const struct site *site, const struct httpd_request *r,
                        struct httpd_answer *answer)
 {
-    const char *order = httpd_argument(r, "order");
+    struct httpd_arguments arguments;
+    char separator = '?';
 
     answer->status = 303;
     login_add_cookie(&site->login, &answer->cookie);
-    strbuf_adds(&answer->location, order && *order                ? "./?order="
-                                   : httpd_argument(r, "refused") ? "./?refused"
-                                                                  : "./");
-    for (; order && *order; order++)
-        strbuf_addf(&answer->location, "%%%02X", (unsigned char)*order);
-}
-
-/* What shows orders needs the key. Returns false if there is nothing at this path. */
-static bool answer_data(struct site *site, const struct httpd_request *r,
-                        struct httpd_answer *answer)
-{
-    bool is_order = strcmp(r->path, "/order") == 0;
-    bool is_overdue = strcmp(r->path, "/overdue") == 0;
-    bool is_refused = strcmp(r->path, "/refused") == 0;
-    bool is_services = strcmp(r->path, "/services") == 0;
-    const char *first = httpd_argument(r, "first");
-    const char *id = httpd_argument(r, "id");
-    const char *by = httpd_argument(r, "by");
-
-    if (!is_order && !is_overdue && !is_refused && !is_services && strcmp(r->path, "/json") != 0)
-        return false;
-    if (!login_allows(&site->login, r)) {
-        refuse(answer, 401, "this needs the key of monitor.page_key");
-    } else if (is_order && (!id || !*id)) {
-        refuse(answer, 400, "name the order: /order?id=ID");
-    } else if ((is_order || is_refused || is_services) && !knows_services(site, answer)) {
-        return true;
-    } else if (is_services) {
-        answer_services(site, answer);
-    } else if (is_refused) {
-        answer_refusals(site, by && strcmp(by, "cause") == 0, answer);
-    } else if (is_order) {
-        answer_search(site, id, r->accept && strcmp(r->accept, "application/json") == 0, answer);
-    } else if (is_overdue) {
-        const struct figures *f = site->take(site->self);
-
-        answer->type = "application/x-ndjson";
-        report_overdue(site->trackers->order_table, first ? strtoul(first, NULL, 10) : SIZE_MAX,
-                       f->now_ms, NULL, true, &answer->body);
-    } else {
-        answer->type = "application/json";
-        report_json(site->take(site->self), &answer->body);
+    strbuf_adds(&answer->location, "./");
+    httpd_arguments(r, &arguments);
+    for (const struct httpd_pair *a = arguments.items; a < arguments.items + arguments.count; a++) {
+        if (strcasecmp(a->name, "key") == 0)
+            continue;
+        strbuf_addc(&answer->location, separator);
+        add_encoded(&answer->location, a->name);
+        strbuf_adds(&answer->location, *a->value ? "=" : "");
+        add_encoded(&answer->location, a->value);
+        separator = '&';
     }
-    return true;
 }
 
 static bool answer_file(const struct site *site, const struct httpd_request *r,
                         struct httpd_answer *answer)
 {
-    const char *key = httpd_argument(r, "key");
+    const struct page_file *file = page_file_find(r->path);
+    const char *key = strcmp(r->path, "/") == 0 ? httpd_argument(r, "key") : NULL;
 
-    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
-        if (strcmp(r->path, files[i].path) != 0)
-            continue;
-        if (i == 0 && key && login_is_key(&site->login, key, strlen(key))) {
-            answer_key(site, r, answer);
-            return true;
-        }
-        answer->status = i == 0 && key ? 401 : 200;
-        answer->type = files[i].type;
-        strbuf_adds(&answer->body, files[i].text);
+    if (!file)
+        return false;
+    if (key && login_is_key(&site->login, key, strlen(key))) {
+        answer_key(site, r, answer);
         return true;
     }
-    return false;
+    answer->status = key ? 401 : 200;
+    answer->type = file->type;
+    strbuf_adds(&answer->body, file->text);
+    return true;
 }
 
 void routes_answer(void *self, const struct httpd_request *r, struct httpd_answer *answer)

@@ -1,0 +1,16 @@
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/strbuf.h"
+#include "monitor/orders/order_list.h"
+#include "monitor/report/csv.h"
+
+/* A list of orders or refusals, for the page and for spreadsheets. Pure. */
+
+/* Appends one JSON object and a newline. */
+void list_report_json(const struct order_list *list, const struct order_summary *orders,
+                      struct strbuf *out);
+
+/* Writes the titles and the rows. Times are `offset_s` seconds ahead of UTC. */
+void list_report_csv(const struct order_list *list, bool of_refusals, int offset_s, struct csv *c);

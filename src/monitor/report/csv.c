@@ -1,0 +1,92 @@
+#include "monitor/report/csv.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "base/rfc3339.h"
+#include "base/utf8.h"
+
+#define DIGITS       "0123456789"
+#define SHOWN_DIGITS 11 /* Excel shows a longer number as 1.2E+11, and rounds it after 15 */
+
+struct csv csv_begin(struct strbuf *out, bool has_decimal_comma)
+{
+    strbuf_adds(out, "\xef\xbb\xbf");
+    return (struct csv){.out = out, .has_decimal_comma = has_decimal_comma};
+}
+
+static void begin_cell(struct csv *c)
+{
+    if (c->is_in_row)
+        strbuf_addc(c->out, c->has_decimal_comma ? ';' : ',');
+    c->is_in_row = true;
+}
+
+static bool looks_like_a_formula(const char *text)
+{
+    text += strspn(text, " ");
+    return *text && strchr("=+-@", *text);
+}
+
+/* A short whole number is the only kind that a spreadsheet shows as it was written. */
+static bool would_be_converted(const char *text)
+{
+    size_t len = strlen(text);
+
+    if (strspn(text, DIGITS) == len)
+        return len > SHOWN_DIGITS || (len > 1 && *text == '0');
+    return strpbrk(text, DIGITS) && strspn(text, DIGITS " .,:/-+%Ee") == len;
+}
+
+void csv_text(struct csv *c, const char *text)
+{
+    LOCAL_STRBUF clean = {0};
+
+    begin_cell(c);
+    if (!*text)
+        return;
+    for (size_t len = strlen(text), used; len > 0; text += used, len -= used) {
+        uint32_t code = 0;
+
+        used = utf8_decode(text, len, &code);
+        if (used == 0)
+            strbuf_adds(&clean, UTF8_REPLACEMENT);
+        else if (code < ' ') /* a row stays one line, and no tab hides a formula */
+            strbuf_addc(&clean, ' ');
+        else
+            strbuf_add(&clean, text, used);
+        used += used == 0;
+    }
+    strbuf_adds(c->out,
+                looks_like_a_formula(clean.data) || would_be_converted(clean.data) ? "\"'" : "\"");
+    for (const char *p = clean.data; *p; p++) {
+        if (*p == '"')
+            strbuf_addc(c->out, '"');
+        strbuf_addc(c->out, *p);
+    }
+    strbuf_addc(c->out, '"');
+}
+
+void csv_amount(struct csv *c, double amount)
+{
+    begin_cell(c);
+    if (!isfinite(amount))
+        return;
+    strbuf_addf(c->out, "%.2f", amount);
+    c->out->data[c->out->len - 3] = c->has_decimal_comma ? ',' : '.';
+}
+
+void csv_time(struct csv *c, int64_t ms, int offset_s)
+{
+    char text[RFC3339_SIZE];
+
+    begin_cell(c);
+    rfc3339_format(ms + offset_s * INT64_C(1000), text); /* 2026-12-31T17:04:31.402Z */
+    strbuf_addf(c->out, "%.10s %.8s", text, text + 11);
+}
+
+void csv_end_row(struct csv *c)
+{
+    strbuf_adds(c->out, "\r\n");
+    c->is_in_row = false;
+}

@@ -1,0 +1,132 @@
+#include "monitor/report/list_report.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "base/json_writer.h"
+#include "monitor/text/format.h"
+
+static const char *state_of(const struct refusal *r)
+{
+    if (refusal_is_processed(r))
+        return "processed";
+    if (r->dismissal)
+        return "dismissed";
+    return r->resent_ms > r->refused_ms ? "sent again" : "refused";
+}
+
+static const char *error_of(const struct refusal *r)
+{
+    return *r->error ? r->error : r->wording;
+}
+
+/* ---- JSON ---- */
+
+static void put_refusal(struct json_writer *w, const struct refusal *r)
+{
+    json_begin_object(w, "refusal");
+    json_string(w, "state", state_of(r));
+    json_text(w, "record", r->place);
+    json_text(w, "service", r->service);
+    json_text(w, "refused_by", r->refused_by);
+    json_text(w, "cause", r->cause);
+    json_text(w, "error", error_of(r));
+    if (r->dismissal) {
+        json_text(w, "dismissed_by", r->dismissal->by);
+        json_text(w, "note", r->dismissal->note);
+    }
+    json_end_object(w);
+}
+
+static void put_row(struct json_writer *w, const struct list_row *row)
+{
+    json_begin_object(w, NULL);
+    json_text(w, "id", *row->id ? row->id : NULL);
+    json_text(w, "status", row->status);
+    json_text(w, "customer", *row->customer ? row->customer : NULL);
+    json_number(w, "total", row->total, 2);
+    json_text(w, "currency", isfinite(row->total) ? row->currency : NULL);
+    json_time(w, "since", row->since_ms);
+    json_known(w, "limit_ms", row->limit_ms ? row->limit_ms : -1);
+    json_bool(w, "is_open", row->is_open);
+    json_bool(w, "is_overdue", row->is_overdue);
+    if (row->refusal)
+        put_refusal(w, row->refusal);
+    else
+        json_null(w, "refusal");
+    json_end_object(w);
+}
+
+void list_report_json(const struct order_list *list, const struct order_summary *orders,
+                      struct strbuf *out)
+{
+    struct json_writer w = json_writer_on(out);
+
+    json_begin_object(&w, NULL);
+    json_int(&w, "count", (int64_t)list->count);
+    json_int(&w, "forgotten", orders->forgotten + orders->not_followed);
+    json_begin_array(&w, "value");
+    for (size_t i = 0; i < list->value_count; i++) {
+        json_begin_object(&w, NULL);
+        json_text(&w, "currency", list->values[i].currency);
+        json_number(&w, "total", list->values[i].total, 2);
+        json_end_object(&w);
+    }
+    json_end_array(&w);
+    json_begin_array(&w, "rows");
+    for (size_t i = 0; i < list->row_count; i++)
+        put_row(&w, &list->rows[i]);
+    json_end_array(&w);
+    json_end_object(&w);
+    strbuf_addc(out, '\n');
+}
+
+/* ---- CSV ---- */
+
+static void add_titles(bool of_refusals, int offset_s, struct csv *c)
+{
+    struct text_buffer time =
+        format_text("%s (UTC%c%02d:%02d)", of_refusals ? "Refused" : "Since",
+                    offset_s < 0 ? '-' : '+', abs(offset_s) / 3600, abs(offset_s) / 60 % 60);
+    const char *titles[] = {"Order",    "Status", time.text,    "Customer", "Value",
+                            "Currency", "State",  "Refused by", "Cause"};
+
+    for (size_t i = 0; i < sizeof(titles) / sizeof(*titles); i++)
+        csv_text(c, titles[i]);
+    csv_end_row(c);
+}
+
+static const char *state_of_row(const struct list_row *row)
+{
+    if (row->refusal)
+        return state_of(row->refusal);
+    if (row->is_overdue)
+        return "overdue";
+    return row->is_open ? "open" : "done";
+}
+
+static const char *refuser_of(const struct refusal *r)
+{
+    if (r->refused_by)
+        return r->refused_by;
+    return r->service ? r->service : "";
+}
+
+void list_report_csv(const struct order_list *list, bool of_refusals, int offset_s, struct csv *c)
+{
+    add_titles(of_refusals, offset_s, c);
+    for (const struct list_row *row = list->rows; row < list->rows + list->row_count; row++) {
+        const struct refusal *r = row->refusal;
+
+        csv_text(c, *row->id || !r ? row->id : r->place);
+        csv_text(c, row->status);
+        csv_time(c, row->since_ms, offset_s);
+        csv_text(c, row->customer);
+        csv_amount(c, row->total);
+        csv_text(c, isfinite(row->total) ? row->currency : "");
+        csv_text(c, state_of_row(row));
+        csv_text(c, r ? refuser_of(r) : "");
+        csv_text(c, r ? error_of(r) : "");
+        csv_end_row(c);
+    }
+}

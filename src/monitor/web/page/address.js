@@ -1,0 +1,46 @@
+// The address says all that a view shows, so that it can be sent to a colleague:
+//
+//   ./                                  the overview
+//   ?orders&status=paid&sort=-total     a list; /list takes the same arguments
+//   ?refused&cause=…&service=…
+//   ?services
+//   ?order=ID                           an order, a customer, or the value of a field
+
+/** @typedef {Record<string, string|string[]|boolean|null>} Changes true: without a value; false, null and "": removed */
+
+/** @returns {URLSearchParams} */
+export function asked() {
+  return new URLSearchParams(location.search);
+}
+
+/**
+ * @param {Changes} changes
+ * @param {URLSearchParams} [base]
+ * @returns {string} an address that begins with "?"
+ */
+export function address(changes, base = new URLSearchParams()) {
+  const query = new URLSearchParams(base);
+  for (const [name, value] of Object.entries(changes)) {
+    query.delete(name);
+    if (value === true) query.append(name, '');
+    else if (value) for (const one of [value].flat()) query.append(name, one);
+  }
+  return `?${query.toString().replace(/=(?=&|$)/g, '')}`;
+}
+
+/**
+ * @param {Changes} changes
+ * @returns {string} the address of the list that is shown, with these changes, from its first page
+ */
+export function changed(changes) {
+  return address({ page: null, ...changes }, asked());
+}
+
+/**
+ * @param {string} cause its key
+ * @param {?string} service
+ * @returns {string} the address of the open refusals with this cause
+ */
+export function causeAddress(cause, service) {
+  return address({ refused: true, open: true, cause: cause || true, service: service ?? true });
+}

@@ -1,0 +1,173 @@
+// The picture of the statuses. The way that most orders take is a row of boxes with arrows between them, which wraps like
+// text, and runs downwards on a phone. Any other status hangs below the box from which orders mostly reach it. Steps that
+// are no arrow, such as those back to an earlier status, are named in the box where they end.
+
+/** @import {Child} from './dom.js' */
+/** @import {Shop, Status, Step} from './types.js' */
+
+import { address } from './address.js';
+import { h } from './dom.js';
+import { badge, card, empty, link } from './parts.js';
+import { countOverdue } from './state.js';
+import { age, capital, number, plural, roughly, statusLabel, sum } from './words.js';
+
+const NAMED = 3; // services at an arrow, and other steps in a box
+
+/**
+ * @typedef {object} Box
+ * @property {Status} status
+ * @property {Step} [arrow] by which most orders come from an earlier status
+ * @property {Box[]} next the boxes that its arrows lead to, the most frequent one first
+ */
+
+/**
+ * @param {Shop} shop
+ * @returns {Box[]} those that no arrow leads to
+ */
+function connect({ report, overview }) {
+  const steps = [...overview.steps].sort((a, b) => b.count - a.count);
+  /** @type {Map<string, Box>} */
+  const earlier = new Map();
+  for (const status of report.orders.statuses) {
+    const arrow = steps.find((s) => s.to === status.status && earlier.has(s.from));
+    const box = { status, arrow, next: [] };
+    if (arrow) earlier.get(arrow.from)?.next.push(box);
+    earlier.set(status.status, box);
+  }
+  for (const box of earlier.values()) box.next.sort((a, b) => (b.arrow?.count ?? 0) - (a.arrow?.count ?? 0));
+  return [...earlier.values()].filter((box) => !box.arrow);
+}
+
+/**
+ * @param {Box} box
+ * @returns {Box[]} the box and all that follow it
+ */
+function withFollowers(box) {
+  return [box, ...box.next.flatMap(withFollowers)];
+}
+
+/**
+ * @param {Box} box
+ * @returns {Box[]} the way that most orders take from here
+ */
+function mainWay(box) {
+  return box.next.length ? [box, ...mainWay(box.next[0])] : [box];
+}
+
+/**
+ * @param {Shop} shop
+ * @param {Box} box
+ * @returns {Child}
+ */
+function otherSteps(shop, { status, arrow }) {
+  const names = shop.overview.steps.filter((s) => s.to === status.status && s !== arrow)
+    .sort((a, b) => b.count - a.count).map((s) => statusLabel(shop, s.from));
+  const more = names.length > NAMED ? ` and ${names.length - NAMED} more` : '';
+  return names.length && h('p.also', null, `${arrow ? 'also' : 'sometimes'} after ${names.slice(0, NAMED).join(', ')}${more}`);
+}
+
+/**
+ * @param {Shop} shop
+ * @param {Box} box
+ * @returns {Element}
+ */
+function boxOf(shop, box) {
+  const { status, is_final: isFinal, orders, today, value, overdue, oldest_since: oldest, oldest_id: oldestId } = box.status;
+  const list = { orders: true, status };
+  const count = isFinal ? today : orders;
+  const amounts = Object.entries(value).map(([currency, total]) => ({ currency, total }));
+  return h(`div.box${isFinal ? '.final' : ''}`, null,
+    h('a.count', { href: address({ ...list, from: isFinal && shop.overview.midnight }) },
+      h('span.name', null, capital(statusLabel(shop, status))), ' ',
+      h(`span.figure${count ? '' : '.none'}`, null, number(count), isFinal && h('small', null, ' today'))),
+    isFinal ? h('p', null, link(address(list), `${number(orders)} in all`))
+      : h('p', { title: amounts.length > 1 && sum(amounts, Infinity) }, sum(amounts)),
+    !isFinal && oldest && h('p', null, link(address({ order: oldestId }), `oldest ${age(oldest)}`)),
+    overdue && countOverdue(shop.report)
+      && badge('warn', `${number(overdue)} overdue`, address({ ...list, overdue: true })),
+    otherSteps(shop, box));
+}
+
+/**
+ * @param {Shop} shop
+ * @param {string} status
+ * @returns {Child[]} the services that read this status; none if all statuses are on one topic
+ */
+function readersOf({ report, overview }, status) {
+  const topic = overview.statuses.find((s) => s.status === status)?.topic ?? '';
+  const isShared = overview.statuses.every((s) => !s.topic || s.topic === topic) && overview.steps.length > 1;
+  const readers = isShared ? [] : (report.trace?.services ?? []).filter((s) => s.topics.includes(topic));
+  return [
+    ...readers.slice(0, NAMED).map(({ name, state }) => h(`a.reader.${state}`,
+      { href: address({ orders: true, waits_for: name }) }, name, state === 'stuck' && ' (stuck)')),
+    readers.length > NAMED && link(address({ services: true }), `${readers.length - NAMED} more`)];
+}
+
+/**
+ * @param {Step} [step]
+ * @returns {string}
+ */
+function usually(step) {
+  return typeof step?.usual_ms === 'number' ? `usually ${roughly(step.usual_ms)}` : '';
+}
+
+/**
+ * @param {Shop} shop
+ * @param {Box} box
+ * @param {Box} stage the box of the main way under which it hangs
+ * @returns {Element}
+ */
+function branchOf(shop, box, stage) {
+  const arrow = /** @type {Step} */ (box.arrow);
+  const leaving = shop.overview.steps.filter((s) => s.from === arrow.from).reduce((all, s) => all + s.count, 0);
+  const percent = (100 * arrow.count) / leaving;
+  const share = `${percent < 1 ? 'under 1' : Math.round(percent)} %`;
+  const after = arrow.from === stage.status.status ? '' : ` after ${statusLabel(shop, arrow.from)}`;
+  return h('li', { 'data-key': box.status.status },
+    h('p.turn', null, `${percent < 100 ? share : ''}${after}, ${usually(arrow)}`), boxOf(shop, box));
+}
+
+/**
+ * @param {Shop} shop
+ * @param {Box} box of a main way
+ * @returns {Element}
+ */
+function stageOf(shop, box) {
+  const [next, ...others] = box.next;
+  const branches = others.flatMap(withFollowers);
+  return h('li.stage', { 'data-key': box.status.status },
+    boxOf(shop, box),
+    branches.length && h('ul.branches', null, ...branches.map((branch) => branchOf(shop, branch, box))),
+    next && h('div.arrow', null, h('p', null, ...readersOf(shop, box.status.status)), h('p', null, usually(next.arrow))));
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {string} what the counts leave out
+ */
+function caveats({ report }) {
+  const { orders, lag, rate_10s: rate, stale_since: isStale } = report;
+  const waiting = lag.messages ?? 0;
+  return [
+    // Fewer wait for less than a second.
+    waiting > (rate ?? 0) && `${isStale ? 'At least ' : ''}${plural(waiting, 'event waits', 'events wait')} in Kafka.`,
+    orders.not_followed && `The ${number(orders.not_followed)} oldest open orders are left out.`,
+    orders.lacks && `This monitor lacks ${orders.lacks}.`,
+  ].filter(Boolean).join(' ');
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {Element}
+ */
+export function flowCard(shop) {
+  const { orders, open, statuses } = shop.report.orders;
+  if (!orders) return card('flow', 'No orders yet', caveats(shop), empty('Orders appear here as soon as they are read.'));
+  if (!statuses.length) {
+    return card('flow', link(address({ orders: true }), plural(orders, 'order')), caveats(shop),
+      empty('These orders have no life cycle: all have the same status, or none.'));
+  }
+  const stages = connect(shop).flatMap(mainWay);
+  return card('flow', link(address({ orders: true, open: true }), plural(open, 'open order')), caveats(shop),
+    h('ol.stages', null, ...stages.map((box) => stageOf(shop, box))));
+}

@@ -1,0 +1,112 @@
+// The list of orders, and the overdue ones on the overview.
+
+/** @import {Child} from './dom.js' */
+/** @import {List, Row, Shop} from './types.js' */
+
+import { address, asked, changed } from './address.js';
+import { h } from './dom.js';
+import { chip, csvLink, listCard, rowKey, sortBy } from './list.js';
+import { askList } from './monitor.js';
+import { badge, card, link, orderLink, soft, table } from './parts.js';
+import { countOverdue } from './state.js';
+import { age, capital, duration, money, number, plural, statusLabel, sum, time } from './words.js';
+
+const ON_OVERVIEW = 3;
+const CURRENCIES = 4; // in the title
+
+/**
+ * @param {Row} row
+ * @returns {Child[]}
+ */
+function remark({ refusal, is_overdue: isOverdue, limit_ms: limitMs }) {
+  if (refusal) return [badge('crit', 'refused'), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.error)];
+  return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${duration(limitMs ?? 0)}`)] : [];
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {string}
+ */
+function titleOf(shop) {
+  const query = asked();
+  const statuses = query.getAll('status').map((status) => statusLabel(shop, status)).join(' or ');
+  let title = query.has('open') ? 'Open orders' : 'Orders';
+  if (query.has('overdue')) title = 'Overdue orders';
+  if (query.has('customer')) title += ` of ${query.get('customer')}`;
+  if (query.has('waits_for')) title += ` that wait for ${query.get('waits_for')}`;
+  return statuses ? `${title}: ${statuses}` : title;
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {Child[]} several statuses can be chosen at once
+ */
+function chips(shop) {
+  const query = asked();
+  const chosen = query.getAll('status');
+  const isAll = !['open', 'overdue', 'status', 'waits_for', 'customer'].some((name) => query.has(name));
+  return [
+    chip('All', isAll, changed({ open: null, overdue: null, status: null, waits_for: null, customer: null })),
+    chip('Open', query.has('open'), changed({ open: !query.has('open') })),
+    chip('Overdue', query.has('overdue'), changed({ overdue: !query.has('overdue') })),
+    shop.report.orders.statuses.length && h('span.gap'),
+    ...shop.report.orders.statuses.map(({ status }) => chip(capital(statusLabel(shop, status)), chosen.includes(status),
+      changed({ status: chosen.includes(status) ? chosen.filter((s) => s !== status) : [...chosen, status] })))];
+}
+
+/**
+ * @param {Shop} shop
+ * @param {List} list
+ * @returns {Child}
+ */
+function caveats({ report }, { forgotten }) {
+  const text = [
+    forgotten && `The ${number(forgotten)} oldest orders are in no list, but the search finds them.`,
+    report.orders.lacks && `This monitor lacks ${report.orders.lacks}, so orders may be further along.`,
+  ].filter(Boolean).join(' ');
+  return text && h('p.soft', null, text);
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {Promise<Child[]>}
+ */
+export async function ordersView(shop) {
+  const list = await askList(location.search);
+  return [
+    h('div.title', null, h('h1', null, titleOf(shop)),
+      h('p', null, [plural(list.count, 'order'), sum(list.value, CURRENCIES)].filter(Boolean).join(', ')), csvLink(list)),
+    listCard(list, {
+      columns: [
+        { title: 'Order', sort: sortBy('id'), cell: (o) => o.id && orderLink(o.id) },
+        { title: 'Status', sort: sortBy('status'), cell: (o) => statusLabel(shop, o.status) },
+        { title: 'Customer', sort: sortBy('customer'), cell: (o) => o.customer && orderLink(o.customer) },
+        { title: 'Since', kind: 'time.named', sort: sortBy('since', true), cell: (o) => time(o.since) },
+        { title: 'Waits', kind: 'number.named', cell: (o) => o.is_open && age(o.since) },
+        { title: 'Value', kind: 'number', sort: sortBy('total', true), cell: (o) => money(o.total, o.currency) },
+        { title: 'Remark', kind: 'long', cell: remark },
+      ],
+      chips: chips(shop),
+      dateTitle: 'Since',
+      none: 'There are no such orders.',
+      keyOf: rowKey,
+    }),
+    caveats(shop, list)];
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {Promise<Child>} nothing if no order is overdue
+ */
+export async function overdueCard(shop) {
+  if (!countOverdue(shop.report)) return null;
+  const overdue = { orders: true, overdue: true };
+  const { count, rows } = await askList(address({ ...overdue, sort: 'since', rows: `${ON_OVERVIEW}` }));
+  return count && card('overdue', 'Overdue longest', link(address(overdue), `All ${number(count)}`), table([
+    { title: 'Order', cell: (o) => [o.id && orderLink(o.id), o.refusal && ' ', o.refusal && badge('crit', 'refused')] },
+    { title: 'Status', cell: (o) => statusLabel(shop, o.status) },
+    { title: 'Waits', kind: 'number.named', cell: (o) => age(o.since) },
+    { title: 'Limit', kind: 'number.named', cell: (o) => soft(duration(o.limit_ms ?? 0)) },
+    { title: 'Value', kind: 'number', cell: (o) => money(o.total, o.currency) },
+  ], rows, rowKey));
+}

@@ -1,0 +1,120 @@
+// What the search box finds: an order, the orders of a customer or of a field's value, or similar ids.
+
+/** @import {Child} from './dom.js' */
+/** @import {Column} from './parts.js' */
+/** @import {Customer, Shop, Similar} from './types.js' */
+
+import { address } from './address.js';
+import { h } from './dom.js';
+import { itemSummary } from './message.js';
+import { askList, askOrder } from './monitor.js';
+import { holdupBadges, isRefused, orderParts, whyRefused } from './order.js';
+import { badge, link, orderLink, soft, table } from './parts.js';
+import { duration, money, plural, statusLabel, time } from './words.js';
+
+const ROWS_MAX = 200; // Guests may be one customer with thousands of orders.
+const MARKED_MAX = 50; // of them are looked up among the refusals, since their ids must fit into an address
+
+/** @typedef {Customer['events'][number]} CustomersOrder */
+
+/**
+ * @param {string} text
+ * @returns {Element}
+ */
+function notice(text) {
+  return h('p.notice', { 'data-key': text }, text);
+}
+
+/**
+ * @param {string[]} ids
+ * @returns {Promise<Map<?string, string>>} why an order is refused, also if later events of it were processed
+ */
+async function openRefusals(ids) {
+  const { rows } = await askList(address({ refused: true, open: true, id: ids.slice(0, MARKED_MAX) }));
+  return new Map(rows.map((row) => [row.id, row.refusal?.error ?? '']));
+}
+
+/**
+ * @param {CustomersOrder} order
+ * @param {string} [refusal]
+ * @returns {Child[]}
+ */
+function remark(order, refusal) {
+  const badges = holdupBadges({ ...order.now, refused: order.now.refused || isRefused(order) || refusal !== undefined });
+  const why = isRefused(order) ? whyRefused(order) : badges.some(Boolean) && (order.now.headline ?? refusal);
+  return [...badges, order.assumed && badge('warn', 'unconfirmed'), why && soft(` ${why}`)];
+}
+
+/**
+ * @param {Shop} shop
+ * @param {Customer} customer
+ * @param {'h1'|'h2'} heading
+ * @returns {Promise<Child[]>}
+ */
+async function customerParts(shop, { id, field, events }, heading) {
+  const newest = events.slice(-ROWS_MAX).reverse();
+  const refusals = await openRefusals(newest.map((o) => o.id));
+  /** @type {Column<CustomersOrder>[]} */
+  const lists = shop.overview.fields.map((name) => ({
+    title: name,
+    kind: 'long',
+    cell: (order) => (order.fields ?? []).filter((f) => f.name === name && f.is_json).map(itemSummary),
+  }));
+  return [
+    h('div.title', { 'data-key': 'customer' }, h(heading, null, `${field ?? 'Customer'} ${id}`),
+      h('p', null, plural(events.length, 'order'), events.length > ROWS_MAX && `, the newest ${ROWS_MAX}`),
+      !field && h('a.button', { href: address({ orders: true, customer: id }) }, 'Sort, narrow or download')),
+    h('div.card.customer', { 'data-key': 'orders' }, table([
+      { title: 'Order', cell: (o) => orderLink(o.id) },
+      { title: 'Status', cell: (o) => statusLabel(shop, o.now.status ?? o.status) },
+      { title: 'Since', kind: 'time.named', cell: (o) => time(o.now.since ?? o.time) },
+      { title: 'Waits', kind: 'number.named', cell: (o) => o.now.waits_ms !== null && duration(o.now.waits_ms) },
+      { title: 'Value', kind: 'number', cell: (o) => money(o.total, o.currency) },
+      ...lists,
+      { title: 'Remark', kind: 'long', cell: (o) => remark(o, refusals.get(o.id)) },
+    ], newest, (o) => o.id))];
+}
+
+/**
+ * @param {Shop} shop
+ * @param {Similar} answer
+ * @returns {Promise<Child[]>}
+ */
+async function similarParts(shop, { id, text, similar, is_whole: isWhole }) {
+  if (!similar.length) {
+    return [h('h1', null, 'Nothing found'), h('div.card', null, h('p.lines', null, text),
+      h('p.more', null, link(address({ orders: true }), 'All orders')))];
+  }
+  const refusals = await openRefusals(similar.map((s) => s.id));
+  const customers = similar.filter((s) => s.is_customer).length;
+  const orders = similar.length - customers;
+  const count = [orders && plural(orders, 'order'), customers && plural(customers, 'customer')].filter(Boolean).join(' and ');
+  const verb = similar.every((s) => s.id.toLowerCase().startsWith(id.toLowerCase())) ? 'begin with' : 'may be meant by';
+  return [h('h1', null, `${isWhole ? '' : 'At least '}${count} ${verb} ${id}`), h('div.card', null, table([
+    { title: 'Order or customer', cell: (s) => orderLink(s.id) },
+    { title: 'Status', cell: (s) => (s.is_customer ? soft('a customer') : s.status && statusLabel(shop, s.status)) },
+    { title: 'Since', kind: 'time.named', cell: (s) => s.since && time(s.since) },
+    { title: 'Remark', cell: (s) => !s.is_customer && refusals.has(s.id) && badge('crit', 'refused') },
+  ], similar, (s) => s.id))];
+}
+
+/**
+ * The monitor finds exact ids only. If it suggests a single other one, the page shows that order, and says so.
+ * @param {Shop} shop
+ * @param {string} id
+ * @param {boolean} [followsSimilar]
+ * @returns {Promise<Child[]>}
+ */
+export async function searchView(shop, id, followsSimilar = true) {
+  const answer = await askOrder(id);
+  if ('similar' in answer) {
+    if (answer.similar.length !== 1 || !followsSimilar) return similarParts(shop, answer);
+    return [notice(`No order ${answer.id} is known. This is the only similar id.`),
+      ...await searchView(shop, answer.similar[0].id, false)];
+  }
+  if (!('status' in answer)) return customerParts(shop, answer, 'h1');
+  const refusals = await askList(address({ refused: true, id: answer.id }));
+  const customer = answer.same_customer;
+  return [customer && notice(`There is both an order ${answer.id} and a customer ${answer.id}.`),
+    ...orderParts(shop, answer, refusals.rows), ...(customer ? await customerParts(shop, customer, 'h2') : [])];
+}

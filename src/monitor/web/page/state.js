@@ -1,0 +1,184 @@
+// The state of the whole: one line for everybody, the operator's details folded below it, and the tab's title and icon.
+
+/** @import {Child} from './dom.js' */
+/** @import {Finding, Level, Report} from './types.js' */
+
+import { address } from './address.js';
+import { byId, h, show } from './dom.js';
+import { fold, link, soft } from './parts.js';
+import { clock, plural, time } from './words.js';
+
+/**
+ * @typedef {object} Concern
+ * @property {Level} level
+ * @property {string} what
+ * @property {string} [rest] since when, and how many orders wait
+ * @property {?string} [cause]
+ * @property {boolean} [isAboutOrders] then the cause is for everybody, and not only for operators
+ * @property {?string} [remedy]
+ * @property {string} [list] the address of the orders concerned
+ */
+
+// The shapes differ, too, for those who cannot tell the colours apart.
+const ICONS = {
+  ok: '<circle cx="8" cy="8" r="7" fill="#1f9254"/><path d="m4.5 8 2.5 2.5 4.5-5"/>',
+  unknown: '<circle cx="8" cy="8" r="7" fill="#737d8c"/><path d="M5 8h6"/>',
+  warn: '<path d="M8 0l8 15H0z" fill="#d98a00" stroke="none"/><path d="M8 5v5m0 1.5v2"/>',
+  crit: '<rect x="1" y="1" width="14" height="14" rx="3" fill="#d2372c"/><path d="m5 5 6 6m0-6-6 6"/>',
+};
+
+const OVERDUE = address({ orders: true, overdue: true });
+const REFUSED = address({ refused: true });
+
+/**
+ * @param {Finding} finding
+ * @returns {string}
+ */
+function period({ since, until }) {
+  if (!since) return '';
+  if (!until) return ` since ${time(since)}`;
+  return time(since) === time(until) ? ` at ${time(since)}` : ` from ${time(since)} to ${time(until)}`;
+}
+
+/**
+ * @param {Finding} finding
+ * @returns {string|undefined}
+ */
+function listOf({ rule, service, waits }) {
+  if (rule === 'dlq' || rule === 'success') return REFUSED;
+  if (rule === 'overdue') return OVERDUE;
+  return service && waits ? address({ orders: true, waits_for: service }) : undefined;
+}
+
+/**
+ * @param {Finding} finding
+ * @returns {Concern}
+ */
+function concernOf(finding) {
+  const { level, tracker, what, count, cause, remedy } = finding;
+  const waiting = finding.waits && count
+    ? `, ${finding.is_minimum ? 'at least ' : ''}${plural(count, 'order waits', 'orders wait')}` : '';
+  return {
+    level,
+    what: tracker ? `${tracker}: ${what}` : what,
+    rest: period(finding) + waiting,
+    cause,
+    isAboutOrders: ['dlq', 'services'].includes(finding.rule),
+    remedy,
+    list: listOf(finding),
+  };
+}
+
+/**
+ * @param {Report} report
+ * @returns {number} 0 while other trackers, or journals that are still being read, may know that an order has gone on
+ */
+export function countOverdue({ orders }) {
+  return orders.lacks ? 0 : orders.overdue;
+}
+
+/**
+ * @param {Report} report
+ * @returns {Concern[]} all that speaks against "All is well", the worst first
+ */
+function concernsOf(report) {
+  // Other rules are unknown, too, as long as there is nothing to judge by. These two say why.
+  const explainsUnknown = (/** @type {Finding} */ r) => report.health === 'unknown' && ['freshness', 'reader'].includes(r.rule);
+  const findings = report.reasons.filter((r) => !r.is_repeat && (r.level !== 'unknown' || explainsUnknown(r)));
+  const concerns = findings.map(concernOf);
+  const { open, is_complete: isComplete } = report.refusals;
+  const overdue = countOverdue(report);
+  for (const { note, text, is_doubt: isDoubt } of report.notes) {
+    if (note === 'open_refusals') {
+      const what = `${isComplete ? '' : 'At least '}${plural(open, 'refusal is', 'refusals are')} open`;
+      concerns.push({ level: 'warn', what, list: REFUSED });
+    } else if (isDoubt) {
+      concerns.push({ level: 'warn', what: text });
+    }
+  }
+  if (overdue && !findings.some((r) => r.rule === 'overdue')) {
+    concerns.push({ level: 'warn', what: `${plural(overdue, 'order is', 'orders are')} overdue`, list: OVERDUE });
+  }
+  return concerns;
+}
+
+/**
+ * @param {Concern} concern
+ * @param {boolean} withCause
+ * @returns {Child[]}
+ */
+function sentence({ what, rest, cause, list }, withCause) {
+  return [h('strong', null, what), `${rest ?? ''}${withCause && cause ? `: ${cause}` : ''}`, list && '. ',
+    list && link(list, 'Show them')];
+}
+
+/**
+ * @param {Report} report
+ * @param {Concern[]} concerns
+ * @returns {Child}
+ */
+function details(report, concerns) {
+  const notes = report.notes.filter((n) => !n.is_doubt);
+  const [first, ...others] = concerns;
+  const firstCause = first && !first.isAboutOrders && first.cause;
+  const remedy = (/** @type {Concern} */ c) => c.remedy && h('p', null, soft('For operators: '), c.remedy);
+  if (!others.length && !notes.length && !firstCause && !first?.remedy) return null;
+  return fold(others.length ? `${others.length} more` : 'Details',
+    h('ul', null,
+      firstCause && h('li.first', null, h('p', null, soft('Cause: '), firstCause)),
+      first?.remedy && h('li.first', null, remedy(first)),
+      ...others.map((c) => h(`li.${c.level}`, null, h('p', null, ...sentence(c, true)), remedy(c))),
+      ...notes.map((n) => h('li', null, h('p', null, `${n.text}.`)))));
+}
+
+/**
+ * What has happened lately may be in no view: that an order waits, or that there is no such order, could be wrong.
+ * @param {Report} report
+ * @returns {Child[]}
+ */
+function warnings({ stale_since: staleSince, notes, contact, health }) {
+  const history = notes.find((n) => n.note === 'history');
+  return [
+    staleSince && h('p.stale', null,
+      `Not up to date since ${time(staleSince)}. An order may be further along, or too new to be shown.`),
+    history && h('p.stale', null, `${history.text}.`),
+    contact && health !== 'ok' && h('p.stale', null, `Who helps: ${contact}`)];
+}
+
+/**
+ * @param {Level} level
+ * @param {Child[]} line
+ * @param {...Child} below
+ */
+function showBanner(level, line, ...below) {
+  const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><g fill="none" stroke="#fff" stroke-width="2">${
+    ICONS[level]}</g></svg>`;
+  const href = `data:image/svg+xml,${encodeURIComponent(icon)}`;
+  if (byId('icon').getAttribute('href') !== href) byId('icon').setAttribute('href', href);
+  show('state', h(`div.state.${level}`, null, h('p.line', { role: 'status' }, ...line), ...below));
+}
+
+/**
+ * @param {Report} report
+ * @returns {string} the state in a few words, for the title
+ */
+export function showState(report) {
+  const concerns = concernsOf(report);
+  const first = concerns.at(0);
+  const isSimulated = report.notes.some((n) => n.note === 'simulated');
+  const line = first ? sentence(first, Boolean(first.isAboutOrders))
+    : [h('strong', null, 'All is well'), soft(` at ${clock(report.at)}${isSimulated ? '. Processing is simulated.' : ''}`)];
+  showBanner(first?.level ?? 'ok', line, ...warnings(report), details(report, concerns));
+  return first?.what ?? 'All is well';
+}
+
+/**
+ * @param {?Report} last the last one that the monitor has sent
+ * @returns {string} the state in a few words, for the title
+ */
+export function showSilence(last) {
+  const what = 'The monitor does not answer';
+  showBanner('crit', [h('strong', null, what), last && `. What you see is of ${time(last.at)}.`],
+    last?.contact && h('p.stale', null, `Who helps: ${last.contact}`));
+  return what;
+}

@@ -1,0 +1,183 @@
+// What the monitor answers, as far as the page uses it. Only the type checker reads this file. Times are RFC 3339.
+
+/**
+ * @typedef {'ok'|'unknown'|'warn'|'crit'} Level
+ * @typedef {{currency: ?string, total: number}} Amount
+ */
+
+/**
+ * @typedef {object} Report /json: see docs/monitor.schema.json
+ * @property {string} at
+ * @property {Level} health
+ * @property {Finding[]} reasons
+ * @property {{note: string, text: string, is_doubt: boolean}[]} notes
+ * @property {?string} contact
+ * @property {?string} stale_since
+ * @property {?number} rate_10s
+ * @property {{messages: ?number}} lag
+ * @property {{topic: string}[]} partitions
+ * @property {Orders} orders
+ * @property {{open: number, is_complete: boolean}} refusals
+ * @property {?{services: Service[]}} trace
+ */
+
+/**
+ * @typedef {object} Finding
+ * @property {string} rule
+ * @property {Level} level
+ * @property {?string} tracker
+ * @property {string} what
+ * @property {?string} since
+ * @property {?string} until
+ * @property {?number} count
+ * @property {boolean} waits
+ * @property {boolean} is_minimum
+ * @property {?string} service
+ * @property {?string} cause
+ * @property {?string} remedy
+ * @property {boolean} is_repeat
+ */
+
+/**
+ * @typedef {object} Orders
+ * @property {number} orders
+ * @property {number} open
+ * @property {number} overdue
+ * @property {number} not_followed
+ * @property {?string} lacks
+ * @property {Status[]} statuses in the order in which orders reach them
+ */
+
+/**
+ * @typedef {object} Status
+ * @property {string} status
+ * @property {number} orders
+ * @property {boolean} is_final
+ * @property {Record<string, number>} value by currency, the usual one first
+ * @property {number} today
+ * @property {number} overdue
+ * @property {?string} oldest_since
+ * @property {string} oldest_id
+ */
+
+/**
+ * @typedef {object} Service
+ * @property {string} name
+ * @property {string[]} topics
+ * @property {'ok'|'silent'|'stuck'|'unknown'} state
+ * @property {?number} members
+ * @property {number} waiting_orders
+ * @property {?string} oldest_waiting
+ * @property {number} retrying
+ * @property {number} refused
+ * @property {boolean} knows_refusals
+ * @property {string} remark
+ */
+
+/**
+ * @typedef {object} Overview /overview
+ * @property {string} midnight of the monitor, from which `today` counts
+ * @property {string[]} fields the names of monitor.fields
+ * @property {{status: string, label: string, topic: string}[]} statuses with a topic only in a trace
+ * @property {Step[]} steps
+ * @property {{from: string, period_ms: number, orders: number[], refused: number[]}} arrivals
+ * @property {Cause[]} causes
+ * @property {number} cause_count
+ */
+
+/**
+ * @typedef {{from: string, to: string, count: number, usual_ms: ?number}} Step
+ */
+
+/**
+ * @typedef {object} Cause
+ * @property {string} cause for people
+ * @property {string} key
+ * @property {?string} service
+ * @property {number} open
+ * @property {number} today
+ * @property {Amount[]} value
+ * @property {string} latest
+ * @property {?string} redrive
+ * @property {string} dismiss
+ */
+
+/**
+ * @typedef {{report: Report, overview: Overview}} Shop what all views share
+ * @typedef {{count: number, forgotten: number, value: Amount[], rows: Row[]}} List /list
+ */
+
+/**
+ * @typedef {object} Row
+ * @property {?string} id
+ * @property {string} status
+ * @property {?string} customer
+ * @property {?number} total
+ * @property {?string} currency
+ * @property {string} since
+ * @property {?number} limit_ms
+ * @property {boolean} is_open
+ * @property {boolean} is_overdue
+ * @property {?Refusal} refusal
+ */
+
+/**
+ * @typedef {object} Refusal
+ * @property {'refused'|'sent again'|'processed'|'dismissed'} state
+ * @property {string} record
+ * @property {?string} service
+ * @property {?string} refused_by
+ * @property {string} cause
+ * @property {string} error
+ * @property {?string} [dismissed_by]
+ * @property {?string} [note]
+ */
+
+/**
+ * @typedef {object} Stay where an order is
+ * @property {?string} status
+ * @property {?string} since
+ * @property {?number} waits_ms
+ * @property {?number} usual_ms
+ * @property {boolean} is_final
+ * @property {boolean} is_overdue
+ * @property {boolean} refused
+ * @property {string} [headline] this and the next two only in a trace
+ * @property {?string} [holdup]
+ * @property {(Visit & {copy: {time: string}})[]} [dead_letters] those whose original is not known
+ */
+
+/**
+ * @typedef {{name: string, value: string, is_json?: boolean}} Field
+ * @typedef {{total: ?number, currency: string, fields?: Field[]}} Details
+ * @typedef {{name: ?string, state: string, text: string, error: ?string, is_stuck: boolean}} Visit
+ */
+
+/**
+ * @typedef {object} OrderEvent
+ * @property {string} time
+ * @property {string} read
+ * @property {string} status
+ * @property {?string} outcome null in a trace
+ * @property {?string} reason
+ * @property {?string} error
+ * @property {number} attempts
+ * @property {string} topic
+ * @property {number} partition
+ * @property {number} offset
+ * @property {string} [group] of a tracker that watches
+ * @property {boolean} [taken]
+ * @property {string} [assumed]
+ * @property {string} [message]
+ * @property {Visit[]} [services]
+ */
+
+/**
+ * The three answers of /order.
+ * @typedef {Stay & Details & {id: string, customer: string, events: OrderEvent[], same_customer?: Customer}} Story
+ * @typedef {{id: string, field?: string, events: (OrderEvent & Details & {id: string, now: Stay})[]}} Customer
+ * @typedef {{id: string, text: string, is_whole: boolean, similar: SimilarId[]}} Similar
+ * @typedef {{id: string, is_customer: boolean, status?: string, since?: string}} SimilarId
+ */
+
+export {};

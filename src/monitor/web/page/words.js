@@ -1,0 +1,141 @@
+// Numbers, times and amounts as the reader writes them. Times are in the reader's time zone, but by the monitor's clock.
+
+/** @import {Amount, Shop} from './types.js' */
+
+export const HOUR_MS = 3600000;
+export const DAY_MS = 24 * HOUR_MS;
+
+/** @type {[number, string][]} */
+const UNITS = [[DAY_MS, 'day'], [HOUR_MS, 'h'], [60000, 'min'], [1000, 's']];
+const CLOCK = new Intl.DateTimeFormat([], { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
+const DATE = new Intl.DateTimeFormat([], { day: 'numeric', month: 'short' });
+const DATE_WITH_YEAR = new Intl.DateTimeFormat([], { day: 'numeric', month: 'short', year: 'numeric' });
+
+let monitorAheadMs = 0;
+
+/** @param {string} monitorTime */
+export function setClock(monitorTime) {
+  monitorAheadMs = Date.parse(monitorTime) - Date.now();
+}
+
+/** @returns {number} */
+export function now() {
+  return Date.now() + monitorAheadMs;
+}
+
+/**
+ * @param {number} count
+ * @returns {string}
+ */
+export function number(count) {
+  return count.toLocaleString();
+}
+
+/**
+ * @param {number} count
+ * @param {string} one such as "order is"
+ * @param {string} [many]
+ * @returns {string}
+ */
+export function plural(count, one, many = `${one}s`) {
+  return `${number(count)} ${count === 1 ? one : many}`;
+}
+
+/**
+ * @param {number} ms
+ * @returns {string} such as "41 min" or "5 h 12 min"
+ */
+export function duration(ms) {
+  const i = UNITS.findIndex(([unit]) => ms >= unit);
+  if (i < 0) return 'under 1 s';
+  const [unit, name] = UNITS[i];
+  const count = Math.floor(ms / unit);
+  const first = name === 'day' ? plural(count, name) : `${count} ${name}`;
+  const rest = i < 2 ? Math.floor((ms % unit) / UNITS[i + 1][0]) : 0;
+  return rest ? `${first} ${rest} ${UNITS[i + 1][1]}` : first;
+}
+
+/**
+ * @param {number} ms
+ * @returns {string} in one unit, for a time that is only typical: "90 min", "2 h", "26 h", "3 days"
+ */
+export function roughly(ms) {
+  const [unit, name] = UNITS.find(([size]) => ms >= 1.75 * size) ?? [1000, 's'];
+  if (ms < unit) return 'under 1 s';
+  return name === 'day' ? plural(Math.round(ms / unit), name) : `${Math.round(ms / unit)}\u00a0${name}`;
+}
+
+/**
+ * @param {string} since
+ * @returns {string} how long ago that was
+ */
+export function age(since) {
+  return duration(now() - Date.parse(since));
+}
+
+/**
+ * @param {string|number} when
+ * @returns {string} the time of day
+ */
+export function clock(when) {
+  return CLOCK.format(new Date(when));
+}
+
+/**
+ * @param {string|number} when
+ * @returns {string} the time of day, with the date unless that is today
+ */
+export function time(when) {
+  const at = new Date(when);
+  const today = new Date(now());
+  if (at.toDateString() === today.toDateString()) return clock(when);
+  return `${(at.getFullYear() === today.getFullYear() ? DATE : DATE_WITH_YEAR).format(at)} ${clock(when)}`;
+}
+
+/**
+ * @param {?string} currency
+ * @returns {number} 0 for yen, which have no hundredths
+ */
+function decimalsOf(currency) {
+  if (!currency || !/^[a-z]{3}$/i.test(currency)) return 2;
+  return new Intl.NumberFormat([], { style: 'currency', currency }).resolvedOptions().maximumFractionDigits ?? 2;
+}
+
+/**
+ * @param {?number} total
+ * @param {?string} currency
+ * @param {number} [decimals]
+ * @returns {string} "" for an unknown total
+ */
+export function money(total, currency, decimals = decimalsOf(currency)) {
+  if (total === null) return '';
+  const digits = total.toLocaleString([], { minimumFractionDigits: decimals, maximumFractionDigits: decimals });
+  return currency ? `${digits} ${currency}` : digits;
+}
+
+/**
+ * @param {Amount[]} amounts one for each currency
+ * @param {number} [max] how many of them to write
+ * @returns {string} large amounts are without cents
+ */
+export function sum(amounts, max = 1) {
+  const parts = amounts.slice(0, max).map(({ total, currency }) => money(total, currency, Math.abs(total) < 1000 ? undefined : 0));
+  return [...parts, ...(amounts.length > max ? [`${amounts.length - max} more`] : [])].join(' + ');
+}
+
+/**
+ * @param {Shop} shop
+ * @param {string} status as in the journal: "ORDER_PAYMENT_RECEIVED"
+ * @returns {string} "payment received"
+ */
+export function statusLabel(shop, status) {
+  return shop.overview.statuses.find((s) => s.status === status)?.label || status;
+}
+
+/**
+ * @param {string} text
+ * @returns {string}
+ */
+export function capital(text) {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

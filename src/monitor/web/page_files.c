@@ -1,0 +1,48 @@
+#include "monitor/web/page_files.h"
+
+#include <stddef.h>
+#include <string.h>
+
+/* Each module that page.js imports needs a row. */
+#define MODULES(ROW) \
+    ROW(address)     \
+    ROW(chart)       \
+    ROW(dom)         \
+    ROW(flow)        \
+    ROW(list)        \
+    ROW(message)     \
+    ROW(monitor)     \
+    ROW(order)       \
+    ROW(orders)      \
+    ROW(page)        \
+    ROW(parts)       \
+    ROW(refused)     \
+    ROW(search)      \
+    ROW(services)    \
+    ROW(state)       \
+    ROW(words)
+
+/* NOLINTBEGIN(bugprone-macro-parentheses): a name cannot have them */
+#define EMBED(name, path)                                                       \
+    extern const char name[];                                                   \
+    __asm__(".section .rodata\n" #name ": .incbin \"src/monitor/web/page/" path \
+            "\"\n.byte 0\n.previous\n");
+#define EMBED_MODULE(name) EMBED(page_module_##name, #name ".js")
+#define MODULE_FILE(name)  {"/" #name ".js", "text/javascript; charset=utf-8", page_module_##name},
+/* NOLINTEND(bugprone-macro-parentheses) */
+
+EMBED(page_html, "index.html")
+EMBED(page_css, "page.css")
+MODULES(EMBED_MODULE)
+
+static const struct page_file files[] = {{"/", "text/html; charset=utf-8", page_html},
+                                         {"/page.css", "text/css; charset=utf-8", page_css},
+                                         MODULES(MODULE_FILE)};
+
+const struct page_file *page_file_find(const char *path)
+{
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+        if (strcmp(path, files[i].path) == 0)
+            return &files[i];
+    return NULL;
+}

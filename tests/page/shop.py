@@ -1,0 +1,140 @@
+#!/usr/bin/env python3
+"""shop.py tracker|trace [DAYS [ORDERS_A_DAY]]: writes the journal and the log of a made-up shop into the current folder.
+
+The page's tests and the picture in the README show it. The monitor needs the settings of SETTINGS for it."""
+
+import hashlib
+import json
+import math
+import random
+import sys
+import time
+from collections import Counter
+from collections.abc import Iterator
+from datetime import datetime, timezone
+
+MINUTE = 60
+HOUR = 60 * MINUTE
+DAY = 24 * HOUR
+SETTINGS = {"MONITOR_FIELDS": "E-mail=email, Items=items", "MONITOR_SHOW_MESSAGE": "true"}
+PRODUCTS = [("Desk lamp", 49.0), ("Bulb, warm white", 4.5), ("Oak shelf", 129.0), ("Wool blanket", 79.9), ("Vase", 24.0)]
+CAUSES = ["address has no postcode"] * 3 + ["unknown product LAMP-9"]
+# Each status, how long it usually takes to reach it, its topic in a trace, and the services that read that topic.
+WAY = [("created", 0, "orders", ["payment", "mail"]), ("paid", 4 * MINUTE, "payments", ["warehouse"]),
+       ("packed", 2 * HOUR, "parcels", ["shipping"]), ("shipped", 3 * HOUR, "shipments", ["carrier"]),
+       ("delivered", 26 * HOUR, "deliveries", [])]
+
+
+def stamp(at: float) -> str:
+    return datetime.fromtimestamp(at, timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+
+
+class Journal:
+    """Appends lines as a tracker or a trace writes them. Each topic has one partition."""
+
+    def __init__(self, path: str = "tracker.events") -> None:
+        self.file = open(path, "a", encoding="utf-8", buffering=1)
+        self.ends: Counter[str] = Counter()
+
+    def write(self, at: float, event_type: str, **members: object) -> None:
+        line = {"timestamp": stamp(at), "event_type": event_type, **members}
+        self.file.write(json.dumps(line, separators=(",", ":"), ensure_ascii=False) + "\n")
+
+    def record(self, at: float, event_type: str, topic: str, order: dict, **members: object) -> int:
+        offset = self.ends[topic]
+        self.ends[topic] += 1
+        facts = {f"order_{name}": order[name] for name in ("id", "status", "customer", "total", "currency") if name in order}
+        self.write(at, event_type, kafka_topic=topic, kafka_partition=0, kafka_offset=offset, message_size=200,
+                   deserialized=True, kafka_timestamp_ms=int(at * 1000), kafka_key=order["id"], **members, **facts,
+                   order_full=order, end=f"0/{offset}")
+        return offset
+
+    def event(self, at: float, order: dict, error: str = "", **members: object) -> None:
+        outcome = {"outcome": "processed"}
+        if error:
+            outcome = {"error": error, "outcome": "dead_lettered", "reason": "PROCESS",
+                       "dlq": {"topic": "shop-dlq", "partition": 0, "offset": self.ends["shop"]}}
+        self.record(at, "message.received", "shop", order, **outcome, attempts=1, latency_ms=3,
+                    processor={"kind": "http"}, **members)
+
+    def traced(self, at: float, topic: str, order: dict, refused_by: str = "", error: str = "") -> None:
+        value_hash = hashlib.sha256(json.dumps(order).encode()).hexdigest()[:16]
+        offset = self.record(at, "trace.record", topic, order, value_hash=value_hash)
+        if error:
+            self.record(at, "trace.copy", "dead-letters", order, value_hash=value_hash,
+                        copy={"role": "dead_letter", "topic": topic, "partition": 0, "offset": offset, "group": refused_by,
+                              "error": error})
+
+    def topics(self, at: float, readers: dict[str, list[str]]) -> None:
+        self.write(at, "trace.topics", topics=[{"name": name, "role": "orders"} for name in readers] + [
+            {"name": "dead-letters", "role": "dead_letter"}])
+
+    def group(self, at: float, name: str, topic: str, commit: int, members: int) -> None:
+        self.write(at, "trace.group", group={"name": name, "members": members, "topics": [
+            {"name": topic, "first_seen_ms": 1, "commits": [commit], "first": [0], "end": [self.ends[topic]]}]})
+
+
+def write_log(now: float, path: str = "tracker.log", **started: object) -> None:
+    """The lines of a tracker that runs and has read everything."""
+    with open(path, "a", encoding="utf-8") as log:
+        for event, metadata in (("tracker.started", started), ("tracker.metrics", {"lag": 0, "processor_in_flight": 0})):
+            print(json.dumps({"timestamp": stamp(now), "level": "INFO", "message": event, "event": event,
+                              "metadata": metadata}), file=log)
+
+
+def new_orders(now: float, days: float, per_day: int) -> Iterator[float]:
+    """Most orders come in the afternoon, and the last day is busier than usual."""
+    at = now - days * DAY
+    while at < now:
+        yield at
+        local = time.localtime(at)
+        share = 1 + 0.8 * math.cos((local.tm_hour + local.tm_min / 60 - 14.5) * math.pi / 12)
+        at += random.expovariate(per_day / DAY * share * (1.3 if now - at < 6 * HOUR else 1))
+
+
+def life(number: int, at: float, now: float) -> Iterator[tuple[float, int, dict, str]]:
+    """Yields the events of an order: the time, the place in WAY, the order, and why it is refused."""
+    items = [{"name": name, "quantity": random.choice((1, 1, 2)), "price": price}
+             for name, price in random.sample(PRODUCTS, random.choice((1, 1, 2)))]
+    customer = random.randrange(3000)
+    order = {"id": f"SO-{10000 + number}", "customer": f"C-{customer:04}", "email": f"c{customer}@shop.example", "items": items,
+             "total": round(sum(i["quantity"] * i["price"] for i in items), 2), "currency": "EUR"}
+    for step, (status, usual, _, _) in enumerate(WAY):
+        at += usual * random.lognormvariate(0, 0.3)
+        is_recent = now - at < 30 * HOUR
+        if at > now or (step > 1 and is_recent and random.random() < 0.006):
+            return
+        if step == 1 and random.random() < 0.04:
+            yield at, 0, order | {"status": "cancelled"}, ""
+            return
+        error = random.choice(CAUSES) if status == "packed" and now - at < 5 * HOUR and random.random() < 0.05 else ""
+        yield at, step, order | {"status": status}, error
+        if error:
+            return
+
+
+def write(kind: str, days: float = 9, per_day: int = 1500) -> None:
+    random.seed(1)
+    now = time.time()
+    journal = Journal()
+    events = sorted((e for n, at in enumerate(new_orders(now, days, per_day)) for e in life(n, at, now)), key=lambda e: e[0])
+    readers = {topic: services for _, _, topic, services in WAY}
+    mail_commit = 0
+    if kind == "trace":
+        journal.topics(now - days * DAY, readers)
+    for at, step, order, error in events:
+        if kind == "trace":
+            journal.traced(at, WAY[step][2], order, "shipping", error)
+        else:
+            journal.event(at, order, error)
+        if at < now - 20 * MINUTE:  # Then the mail service has stopped.
+            mail_commit = journal.ends["orders"]
+    for topic, services in readers.items() if kind == "trace" else ():
+        for name in services:
+            journal.group(now, name, topic, *((mail_commit, 0) if name == "mail" else (journal.ends[topic], 2)))
+    journal.file.close()
+    write_log(time.time())
+
+
+if __name__ == "__main__":
+    write(sys.argv[1], *map(int, sys.argv[2:]))

@@ -1,0 +1,414 @@
+#!/usr/bin/env python3
+"""The monitor's page in a browser. tests/e2e/page.bats runs this file; `tests/page/test_page.py -k WORD` runs a part.
+
+With PICTURES=FOLDER, each view that is checked for accessibility is also saved there."""
+
+import csv
+import io
+import json
+import os
+import socket
+import subprocess
+import tempfile
+import time
+import unittest
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+from urllib.parse import quote
+
+import shop
+from browser import PATIENCE_S, Browser, Tab
+from shop import DAY, HOUR, MINUTE
+
+HERE = Path(__file__).resolve().parent
+MONITOR = os.environ.get("MONITOR", HERE.parents[1] / "bin/monitor")
+AXE = HERE / "node_modules/axe-core/axe.min.js"
+KEY = "0123456789abcdef+/="
+HOSTILE = "<img src=x onerror=\"window.hacked=1\">'&#?\u202e"
+TEXT = HOSTILE[:-1]
+# The reader's clock shows about noon, so that the last hours are today. The monitor is in Kolkata.
+AHEAD_HOURS = 12 - datetime.now(timezone.utc).hour
+READER = timezone(timedelta(hours=AHEAD_HOURS))
+# The page waits five seconds between its requests. This shortens the waits, and sets the reader's clock ten minutes back.
+PRELUDE = """const later = setTimeout; setTimeout = (f, ms) => later(f, ms && Math.min(ms, 400));
+const realNow = Date.now; Date.now = () => realNow() - 600000;"""
+
+
+def setUpModule():
+    global browser
+    browser = Browser()
+    unittest.addModuleCleanup(browser.close)
+
+
+def clock(at):
+    return datetime.fromtimestamp(at, READER).strftime("%H:%M")
+
+
+class PageTest(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        os.chdir(folder.name)
+        self.journal = shop.Journal()
+        self.addCleanup(self.journal.file.close)
+        self.now = time.time()
+        self.tab = Tab(browser)
+        self.addCleanup(self.tab.close)
+        self.tab.call("Emulation.setTimezoneOverride", timezoneId=f"Etc/GMT{-AHEAD_HOURS:+}")
+        self.tab.call("Emulation.setLocaleOverride", locale="en-US")
+        self.tab.call("Page.addScriptToEvaluateOnNewDocument", source=PRELUDE)
+
+    def event(self, minutes_ago, order_id, status, error="", **order):
+        at = self.now - minutes_ago * MINUTE
+        self.journal.event(at, {"id": order_id, "status": status, "customer": "C7", "total": 12.5, "currency": "EUR"} | order,
+                           error)
+        return at
+
+    def small_shop(self):
+        for order_id in ("SO-1", "SO-2", "SO-3"):
+            self.event(90, order_id, "created")
+        self.event(80, "SO-1", "paid")
+        self.event(70, "SO-2", "paid", "no VAT number")
+        self.event(60, "SO-1", "delivered")
+
+    def listen(self, *options, **settings):
+        with socket.create_server(("127.0.0.1", 0)) as probe:
+            self.port = probe.getsockname()[1]
+        settings = {"MONITOR_PAGE_KEY": KEY, "MONITOR_INDEX_FOLDER": "-", "MONITOR_STALE_SECONDS": "3600",
+                    "TZ": "Asia/Kolkata"} | settings
+        self.monitor = subprocess.Popen([MONITOR, "--listen", f"127.0.0.1:{self.port}", *options], env=os.environ | settings,
+                                        stderr=subprocess.PIPE, text=True)
+        self.addCleanup(self.stop)
+        self.assertIn("serving", self.monitor.stderr.readline())
+
+    def stop(self):
+        if self.monitor.poll() is None:
+            self.monitor.terminate()
+            self.monitor.communicate(timeout=PATIENCE_S)
+
+    def open(self, query=""):
+        self.tab.open(f"http://127.0.0.1:{self.port}/?key={quote(KEY, safe='')}{query and '&'}{query}")
+
+    def search(self, text):
+        self.tab.wait("#tabs")
+        self.tab.fill("#order", text)
+        self.tab.click("#search button")
+
+    def ids(self):
+        return self.tab.text("#view > :is(.list, .customer) td:first-child").split()
+
+    def download(self):
+        text = self.tab.value("fetch(document.querySelector('a[download]').href).then((answer) => answer.text())")
+        return list(csv.reader(io.StringIO(text), delimiter=";" if text.startswith('"Order";') else ","))
+
+    def check_view(self, name):
+        """No markup of a stranger, nothing wider than the window, and no finding of axe-core, with all folds open."""
+        self.assertEqual(self.tab.value("[document.images.length, window.hacked ?? 0]"), [0, 0])
+        for width, scheme in ((1440, "light"), (390, "dark")):
+            self.tab.look(width, scheme)
+            self.tab.value("document.querySelectorAll('details').forEach((fold) => { fold.open = true; })")
+            if "PICTURES" in os.environ:
+                self.tab.save_picture(f"{os.environ['PICTURES']}/{name}-{width}.png")
+            self.assertLessEqual(self.tab.value("document.documentElement.scrollWidth"), width, f"{name} is too wide")
+            if not self.tab.value("'axe' in window"):
+                self.tab.value(f"{AXE.read_text()}; 0")
+            self.assertEqual(self.tab.value("""axe.run({resultTypes: ['violations'], preload: false}).then((r) => r.violations
+                .map((v) => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`))"""), [], f"{name} at {width} px")
+        self.tab.look(1440)
+
+
+class Questions(PageTest):
+    """What people ask, answered by clicks alone."""
+
+    def test_where_is_an_order_and_what_usually_follows(self):
+        self.small_shop()
+        for n in range(5):
+            for minutes_ago, status in ((50, "created"), (40, "paid"), (20, "delivered")):
+                self.event(minutes_ago, f"DONE-{n}", status)
+        self.listen(MONITOR_CONTACT="Ada, 4711")
+        self.open()
+        self.search(" SO-3 ")
+        self.tab.wait(".headline", f"Created since {clock(self.now - 90 * MINUTE)}. It has waited 1 h 30 min")
+        self.tab.wait(".timeline", "Paid usually follows after 10 min", "Delivered usually follows after 20 min")
+        self.assertTrue(self.tab.value("document.title").startswith("SO-3"))
+        self.assertEqual(self.tab.text(".timeline details, .facts dt"), "Customer Value", "no payload by default")
+        self.search("SO-2")
+        self.tab.wait(".headline", "no VAT number. Last accepted step: created since", "Who helps: Ada, 4711")
+        self.tab.click(".refusals a")
+        self.tab.click(".commands summary")
+        self.tab.wait(".commands", "producer --redrive", "--cause 'no VAT number'")
+        self.tab.value("history.back()")
+        self.tab.wait("h1", "Order SO-2")
+
+    def test_what_did_the_customer_with_this_address_order(self):
+        items = [{"name": "Desk lamp", "quantity": 2, "variant_id": 12345678901234567890}]
+        self.event(9, "SO-1", "created", email="ann@shop.example", items=items)
+        self.event(8, "SO-1", "paid")
+        self.event(7, "SO-2", "created", email="bo@shop.example", items=[{"name": "Vase"}])
+        self.listen(**shop.SETTINGS)
+        self.open()
+        self.search("Ann@shop.example")
+        self.assertNotIn("Vase", self.tab.wait("#view", "E-mail Ann@shop.example", "SO-1 paid", "2 × Desk lamp"))
+        self.tab.click(".customer a", "SO-1")
+        self.tab.wait(".facts", "ann@shop.example", "2 × Desk lamp variant_id 12345678901234567890")
+        self.tab.click(".timeline summary")
+        self.tab.wait(".timeline pre", '"variant_id": 12345678901234567890')
+
+    def test_which_orders_are_paid_and_not_shipped_as_a_spreadsheet(self):
+        for order_id, statuses in {"=1+1": "paid", "007": "paid packed", "Zoë": "paid packed shipped", "D": ""}.items():
+            for n, status in enumerate(["created", *statuses.split()]):
+                self.event(30 - n, order_id, status, customer="Jürgen; \"J\"")
+        self.listen()
+        self.open()
+        self.tab.click(".flow .count", "Paid")
+        self.tab.click(".chip", "Packed")
+        self.tab.wait(".title", "Orders: paid or packed", "2 orders, 25.00 EUR")
+        since = datetime.fromtimestamp(self.now - 29 * MINUTE, READER).strftime("%Y-%m-%d %H:%M:%S")
+        rows = self.download()
+        self.assertEqual(rows[1][:7], ["'=1+1", "paid", since, "Jürgen; \"J\"", "12.50", "EUR", "open"])
+        self.assertEqual([row[0] for row in rows[2:]], ["'007"])
+        self.tab.call("Emulation.setLocaleOverride")
+        self.tab.call("Emulation.setLocaleOverride", locale="de-DE")
+        self.open("orders&status=paid")
+        self.tab.wait(".title", "12,50 EUR")
+        self.assertEqual(self.download()[1][4], "12,50")
+
+    def test_what_is_the_most_frequent_reason_for_refusals_today(self):
+        for n in range(5):
+            self.event(2 * 24 * 60, f"OLD-{n}", "paid", "no VAT number")
+        for n in range(3):
+            self.event(0.01, f"NEW-{n}", "paid", f"parcel {n} is too heavy")
+        self.event(0, "NEW-2", "paid")
+        self.listen()
+        self.open()
+        self.tab.wait(".causes tbody tr:first-child", "is too heavy 2 2 25.00 EUR")
+        self.tab.wait(".causes tbody tr:last-child", "no VAT number 5 0")
+        self.tab.click(".causes a", "too heavy")
+        self.tab.wait(".title", "too heavy", "2 refusals")
+        self.assertEqual(self.ids(), ["NEW-0", "NEW-1"])
+        self.tab.click("#tabs a", "Refused 7")
+        self.tab.wait(".list tbody tr:last-child", "NEW-2", "processed")
+        self.assertEqual(self.download()[-1][6], "processed")
+
+    def test_which_service_is_behind(self):
+        shop.write("trace", 1, 400)
+        self.listen()
+        self.open()
+        self.tab.wait("#state .line", "The service mail has been stuck since", "orders wait")
+        self.tab.wait(".services tbody tr:first-child", "mail stuck")
+        self.tab.wait(".stage:first-child .arrow", "mail (stuck)", "payment", "usually")
+        waiting = self.tab.text(".services tbody tr:first-child a")
+        self.tab.click("#state .line a")
+        self.tab.wait(".title", "Orders that wait for mail", f"{waiting} order")
+        self.tab.click(".list td a")
+        self.tab.wait(".timeline", "taken payment", "waiting mail")
+
+    def test_was_today_busier_than_usual(self):
+        start = datetime.fromtimestamp(self.now - 2 * HOUR, READER).replace(minute=0, second=0).timestamp()
+        for days, count in {4: 1, 3: 2, 2: 3, 1: 50, 0: 7}.items():
+            for n in range(count):
+                for minute, status in ((5, "created"), (70, "paid")):
+                    self.event((self.now - start + days * DAY) / MINUTE - minute, f"{days}-{n}", status)
+        self.listen()
+        self.open()
+        self.tab.click(".chart summary")
+        self.tab.wait(".chart", "7 in the last 24 hours", f"{clock(start)} 7 3 {clock(start + HOUR)} 0 0")
+
+
+class Lists(PageTest):
+    def test_a_list_is_sorted_narrowed_and_paged_and_its_address_can_be_sent(self):
+        for n in range(1, 121):
+            self.event(24 * 60 * (n > 100) + 200 - n, f"SO-{n}", "paid", total=n)
+        self.event(1, "SO-60", "packed", "no stock", total=60)
+        self.listen()
+        self.open("orders")
+        self.tab.wait(".pager", "1 to 50 of 120")
+        self.assertEqual(self.ids()[:2], ["SO-60", "SO-101"], "the refused one, then the one that waits longest")
+        self.tab.wait(".list tbody tr:first-child", "refused no stock")
+        self.tab.click("th a", "Value")
+        self.tab.wait("[aria-sort=descending]", "Value")
+        self.tab.click(".pager a", "Next")
+        self.tab.wait(".pager", "51 to 100 of 120")
+        self.assertEqual(self.ids()[0], "SO-70")
+        yesterday = datetime.fromtimestamp(self.now - DAY, READER).strftime("%Y-%m-%d")
+        for name, value in {"from": yesterday, "to": yesterday, "min": "90", "max": "102.5"}.items():
+            self.tab.fill(f".range [name={name}]", value)
+        self.tab.click(".range button")
+        self.tab.wait(".title", "2 orders, 203.00 EUR")
+        colleague = Tab(browser)
+        self.addCleanup(colleague.close)
+        colleague.open(self.tab.value("location.href"))
+        self.assertNotIn("SO-", colleague.wait("body", "The key for this page"))
+        for key, shown in (("wrong", "This key is wrong"), (KEY, "SO-102")):
+            colleague.fill("#key", key)
+            colleague.click(".login button")
+            colleague.wait("#view", shown)
+        self.assertEqual(colleague.text(".list td:first-child"), "SO-102 SO-101")
+        self.open("orders&min=many")
+        self.tab.wait("#view", "min must be a number")
+
+    def test_focus_marked_text_and_typing_survive_while_rows_come_and_go(self):
+        for n in range(1, 5):
+            self.event(300 - n, f"SO-{n}", "paid")
+        self.listen(ORDER_OVERDUE_AFTER="1m")
+        self.open("orders&overdue")
+        self.tab.wait(".list", "SO-4")
+        self.tab.click("#state summary")
+        self.tab.fill(".range [name=min]", "7")
+        self.tab.value("""document.querySelector('.list a[href$="SO-3"]').focus();
+            getSelection().selectAllChildren(document.querySelector('.list a[href$="SO-4"]'))""")
+        self.event(0, "SO-1", "shipped")
+        self.tab.wait(".title", "3 orders")
+        self.assertEqual(self.tab.value("""[document.activeElement.textContent, `${getSelection()}`,
+            document.querySelector('.range [name=min]').value, document.querySelector('#state details').open]"""),
+                         ["SO-3", "SO-4", "7", True])
+
+
+class Search(PageTest):
+    def test_the_search_forgives_and_says_what_it_has_guessed(self):
+        self.small_shop()
+        self.event(65, "SO-2", "packed")
+        self.event(5, "1001      ", "paid", customer="")
+        self.listen()
+        self.open()
+        for typed, *shown in (("so", "3 orders begin with so", "SO-1 delivered", "refused"),
+                              ("#so-3", "No order #so-3 is known", "Order SO-3"),
+                              ("SO-1\u200b", "Order SO-1"),
+                              ("1001", "Order 1001"),
+                              ("\u202aSO-2\u202c", "Order SO-2"),
+                              ("anna", "Nothing found", "No order anna is known"),
+                              ("7", "This is the only similar id", "Customer C7 3 orders", "refused no VAT number")):
+            self.search(typed)
+            self.tab.wait("#view", *shown)
+        self.event(0, "C7", "created")
+        for n in range(300):
+            self.event(0, f"G{n}", "created")
+        self.search("C7")
+        self.tab.wait("#view", "There is both an order C7 and a customer C7", "Order C7", "304 orders, the newest 200")
+        self.assertEqual(len(self.ids()), 200)
+
+    def test_an_open_order_goes_on_and_shows_each_step_once(self):
+        self.small_shop()
+        Path("tracker.events").write_text(Path("tracker.events").read_text() * 2)  # as if all had been reprocessed
+        self.listen()
+        self.open("order=SO-2")
+        self.tab.wait(".timeline", "refused no VAT number")
+        self.event(0, "SO-2", "paid")
+        self.tab.wait(".timeline", "processed in the end")
+        self.assertEqual(self.tab.text(".timeline strong"), "Created Paid")
+        self.journal.event(time.time(), {"id": "SO-2", "status": "packed"}, assumed="status 409 <b>")
+        self.tab.wait("#view", "Check that your system has this order", "The success is only assumed: status 409 <b>")
+
+
+class State(PageTest):
+    def icon(self):
+        return self.tab.value("document.querySelector('#icon').href")
+
+    def log(self, event, **metadata):
+        with open("tracker.log", "a") as log:
+            print(json.dumps({"timestamp": shop.stamp(time.time()), "level": "INFO", "message": "m", "event": event,
+                              "metadata": metadata}), file=log)
+
+    def test_line_title_and_icon_follow_the_state_and_commands_are_folded(self):
+        self.event(0, "SO-1", "delivered")
+        shop.write_log(self.now, topic="shop", processor="simulate")
+        self.listen(MONITOR_CONTACT="Ada, 4711")
+        self.open()
+        self.tab.wait("#state", "All is well", "Processing is simulated")
+        self.assertEqual(self.tab.value("document.title"), "All is well · shop")
+        well = self.icon()
+        self.log("tracker.stopped")
+        text = self.tab.wait("#state", "The tracker was stopped", "Not up to date since", "Who helps: Ada, 4711")
+        self.assertNotIn("start it again", text)
+        self.assertIn("The tracker was stopped", self.tab.value("document.title"))
+        self.assertNotEqual(self.icon(), well)
+        self.tab.click("#state summary")
+        self.tab.wait("#state", "For operators: start it again")
+
+    def test_times_are_those_of_the_reader_also_behind_the_name_of_a_tracker(self):
+        at = self.event(5, "SO-9", "paid", "no stock")
+        other = shop.Journal("other.events")
+        other.record(self.now, "message.received", "other", {"id": "SO-8", "status": "paid"}, outcome="processed")
+        other.file.close()
+        self.listen("--events", "tracker.events", "--events", "other.events")
+        self.open()
+        self.tab.wait("#state", "1 order was refused", f" at {clock(at)}: ", "no stock")
+
+    def test_nothing_is_well_on_a_topic_that_never_had_a_record(self):
+        self.log("tracker.started", topic="shop-ordres")
+        self.log("tracker.metrics", lag=0, topic_partitions=1,
+                 partitions=[{"partition": 0, "offset": 0, "high_watermark": 0, "lag": 0}])
+        self.listen()
+        self.open()
+        self.assertNotIn("All is well", self.tab.wait("main", "The topic shop-ordres has never had a record", "No orders yet"))
+        self.check_view("empty")
+
+    def test_while_the_monitor_does_not_answer_the_view_stays_and_says_how_old_it_is(self):
+        self.small_shop()
+        self.listen()
+        self.open("order=SO-1")
+        self.tab.wait("h1", "Order SO-1")
+        self.stop()
+        self.search("SO-2")
+        self.tab.wait("#state", "The monitor does not answer. What you see is of ")
+        self.assertEqual(self.tab.text("h1"), "Order SO-1")
+
+
+class Views(PageTest):
+    """Each view, with hostile text in every field."""
+
+    def hostile_order(self, status, order_id=HOSTILE):
+        return {"id": order_id, "status": status, "customer": f"C{HOSTILE}", "total": 1, "currency": "<img src>",
+                "email": f"@{HOSTILE}", "items": [{"name": HOSTILE, HOSTILE: "x" * 300}]}
+
+    def test_of_a_tracker(self):
+        for n, status in enumerate(("created", HOSTILE, "x" * 10000)):
+            self.journal.event(self.now - HOUR + n, self.hostile_order(status))
+        self.journal.event(self.now, self.hostile_order("paid"), HOSTILE)
+        self.journal.event(self.now, self.hostile_order("created", HOSTILE + "2"))
+        self.listen(MONITOR_CONTACT=TEXT, ORDER_OVERDUE_AFTER="1m", MONITOR_SHOW_MESSAGE="true",
+                    MONITOR_FIELDS="<img src>=email, <img>=items")
+        self.tab.open(f"http://127.0.0.1:{self.port}/?order={quote(HOSTILE)}")
+        self.tab.wait(".login")
+        self.check_view("login")
+        self.open()
+        self.tab.wait(".overdue", TEXT)
+        self.check_view("overview")
+        for name, selector, heading in (("cause", ".causes td a", "Refused: "), ("refused", "#tabs a[href='?refused']", "Refused"),
+                                        ("orders", "#tabs a[href='?orders']", "Orders"), ("order", ".list td a", "Order <img"),
+                                        ("customer", ".facts a", "Customer C<img")):
+            self.tab.click(selector)
+            self.tab.wait("h1", heading)
+            self.tab.wait(".causes" if name == "refused" else "#view", TEXT)
+            self.check_view(name)
+        for name, typed, heading in (("similar", "<img src=x on", "2 orders"), ("nothing", f"no{TEXT}thing", "Nothing found")):
+            self.search(typed)
+            self.tab.wait("h1", heading)
+            self.check_view(name)
+
+    def test_of_a_trace_with_twenty_statuses_and_branches(self):
+        self.journal.topics(self.now - HOUR, {"first": [], "rest": []})
+        ways = [range(14), range(14), [0, 1, 14, 15, 19], [0, 1, 2, 16, 1, 17], [0, 18]]
+        for n, way in enumerate(ways):
+            for k, status in enumerate(way):
+                name = "cancelled" if status == 19 else f"step {chr(97 + status)}"
+                self.journal.traced(self.now - HOUR + 10 * k, "rest" if k else "first", self.hostile_order(name, f"SO-{n}"))
+        self.journal.traced(self.now - MINUTE, "first", self.hostile_order("step a"), HOSTILE, HOSTILE)
+        self.journal.group(self.now, HOSTILE, "first", self.journal.ends["first"], 1)
+        self.listen()
+        self.open()
+        self.tab.wait(".flow", TEXT, "20 %, usually", "also after step q")
+        self.assertEqual(self.tab.value("[...document.querySelectorAll('.box')].length"), 20)
+        self.check_view("trace")
+        self.tab.click("#tabs a", "Services")
+        self.tab.wait("h1", "Services")
+        self.check_view("services")
+        self.tab.click(".services .badge[href]")
+        self.tab.wait("h1", f"Refused by {TEXT}")
+        self.tab.click(".list td a")
+        self.tab.wait(".timeline", f"refused {TEXT}")
+        self.check_view("traced-order")
+
+
+if __name__ == "__main__":
+    unittest.main()

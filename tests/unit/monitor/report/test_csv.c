@@ -1,0 +1,54 @@
+#include <math.h>
+
+#include "monitor/report/csv.h"
+#include "support/test.h"
+
+#define BOM "\xef\xbb\xbf"
+
+TEST(a_spreadsheet_neither_runs_nor_changes_a_text)
+{
+    static const char *const cases[][2] = {
+        {"SO-1", "\"SO-1\""},
+        {"1001", "\"1001\""},
+        {"", ""},
+        {"a \"b\", c", "\"a \"\"b\"\", c\""},
+        {"=1+1", "\"'=1+1\""},
+        {"+1", "\"'+1\""},
+        {"-A1", "\"'-A1\""},
+        {"@SUM(A1)", "\"'@SUM(A1)\""},
+        {"\t\r=1", "\"'  =1\""},
+        {"007", "\"'007\""},
+        {"3-4", "\"'3-4\""},
+        {"12E3", "\"'12E3\""},
+        {"Zoë\xff", "\"Zoë\uFFFD\""},
+        {"820982911946154508", "\"'820982911946154508\""},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        LOCAL_STRBUF out = {0};
+        struct csv c = csv_begin(&out, false);
+
+        csv_text(&c, cases[i][0]);
+        assert_string_equal(out.data + sizeof(BOM) - 1, cases[i][1]);
+    }
+}
+
+TEST(where_numbers_have_a_comma_cells_end_with_a_semicolon)
+{
+    static const char *const expected[] = {BOM "-12.50,,1970-01-01 05:30:01\r\n0.00",
+                                           BOM "-12,50;;1970-01-01 05:30:01\r\n0,00"};
+
+    (void)state;
+    for (int has_comma = 0; has_comma < 2; has_comma++) {
+        LOCAL_STRBUF out = {0};
+        struct csv c = csv_begin(&out, has_comma);
+
+        csv_amount(&c, -12.5);
+        csv_amount(&c, NAN);
+        csv_time(&c, 1999, 19800);
+        csv_end_row(&c);
+        csv_amount(&c, 0);
+        assert_string_equal(out.data, expected[has_comma]);
+    }
+}
