@@ -283,6 +283,7 @@ static void prepare_inbox(struct monitor *m)
     if (!is_asked_for)
         inbox_limit(box, m->cfg->monitor.max_orders);
     inbox_reader_begin(&m->inbox_reader, &m->trackers);
+    m->inbox_reader.prints_problems = o->listen != NULL; /* /refused cannot say what it lacks */
     if (!is_asked_for && (o->no_history || (o->check && !*limit)))
         m->inbox_reader.limit_ms = QUICK_MS;
     if (m->trackers.is_trace || !(o->order || o->orders || o->overdue)) {

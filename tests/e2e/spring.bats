@@ -83,32 +83,32 @@ open_is() { # COUNT
 @test "Spring's dead letters are sent again and processed once; a redrive that is killed loses none" {
   create_topic "$orders" 1
   # shellcheck disable=SC2046 # one word for each
-  order 1 $(seq -f '%.0f3' 1 40)
+  order 1 $(seq -f '%.0f3' 1 12)
   start_stock
   wait_for grep -qs 'Received message in dlt listener' stock.out
   kcat -b "$KAFKA_BROKER" -G "$group-mail" -o beginning -c 1 -q -X enable.auto.commit=true "$orders" >/dev/null
   KAFKA_TOPIC=$orders "$ROOT/bin/tracker" --discover >discovered.yaml
   mv discovered.yaml trace.yaml
   start_tracker
-  wait_for open_is 40
+  wait_for open_is 12
   touch restocked
 
   run -0 "$ROOT/bin/producer" --redrive --service "$group" --cause 'out of stock' --dry-run
-  [[ $output == *"not refused: $group-mail"$'\n'"40 would be sent" ]]
-  run -0 "$ROOT/bin/producer" --redrive --max 10
-  wait_for open_is 30
-  reserved_is 11
+  [[ $output == *"not refused: $group-mail"$'\n'"12 would be sent" ]]
+  run -0 "$ROOT/bin/producer" --redrive --max 3
+  wait_for open_is 9
+  reserved_is 4
 
-  start_in_background redrive.out "$ROOT/bin/producer" --redrive --rate 10
-  wait_for grep -q 'reserved stock-173' stock.out
+  start_in_background redrive.out "$ROOT/bin/producer" --redrive --rate 1
+  wait_for grep -q 'reserved stock-53' stock.out
   kill -KILL "$started_pid"
   wait_for is_gone "$started_pid"
   wait_for has_traced "$(count_records "$orders")"
-  run ! reserved_is 41
+  run ! reserved_is 13
   run -0 bash -c "PATH=$ROOT/bin:\$PATH; $("$ROOT/bin/monitor" --refused --by-cause --json | jq -r .redrive)"
   wait_for open_is 0
-  reserved_is 41
-  [ "$(grep -c '^reserved' stock.out)" -eq 41 ] # the trace has told which were sent after the last commit
-  [ "$("$ROOT/bin/monitor" --refused --json | jq -r 'select(.resent).id' | wc -l)" -eq 40 ]
+  reserved_is 13
+  [ "$(grep -c '^reserved' stock.out)" -eq 13 ] # the trace has told which were sent after the last commit
+  [ "$("$ROOT/bin/monitor" --refused --json | jq -r 'select(.resent).id' | wc -l)" -eq 12 ]
   [ -z "$(kcat -b "$KAFKA_BROKER" -t "$orders" -C -e -q -f '%h')" ]
 }

@@ -12,8 +12,9 @@
  * journal has its line. */
 
 struct inbox_reader {
-    bool finds_outdated; /* also read the lines that cannot close a refusal */
-    int64_t limit_ms;    /* after so long, the search is given up; 0: never */
+    bool finds_outdated;  /* also read the lines that cannot close a refusal */
+    bool prints_problems; /* to standard error, when a search has ended */
+    int64_t limit_ms;     /* after so long, the search is given up; 0: never */
 
     struct err error;            /* why the journals cannot be searched */
     struct strbuf problems;      /* for standard error: what the search has left out */

@@ -1,5 +1,7 @@
 #include "monitor/read/inbox_reader.h"
 
+#include <stdio.h>
+
 #include "base/stable_hash.h"
 #include "journal/dismissal_file.h"
 
@@ -50,6 +52,8 @@ static void end_search(struct inbox_reader *r)
         strbuf_adds(&r->problems,
                     "monitor: some lines cannot be read, so refusals may be missing; a "
                     "journal has one JSON object on each line\n");
+    if (r->prints_problems)
+        fputs(strbuf_text(&r->search.files.problems), stderr);
     order_search_release(&r->search);
     r->is_searching = false;
 }
@@ -68,7 +72,7 @@ static bool have_read_all(const struct trackers *t)
 
     return t->is_trace ||
            (f && t->order_table && !t->skips_history && f->activity->events_reader.was_at_end &&
-            f->activity->history.size == 0 && f->older.count == 0);
+            f->activity->history.size == 0 && f->older.count == 0 && f->older.problems.len == 0);
 }
 
 static void begin_search(struct inbox_reader *r)
