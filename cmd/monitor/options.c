@@ -51,19 +51,12 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
         arg_flag(0, "refused", &o->refused,
                  "print the refused orders, which of them were processed in the end, and the "
                  "unconfirmed ones; with --json one object for each refusal"),
-        arg_flag(
-            0, "by-cause", &o->by_cause,
-            "with --refused: the causes of the open refusals, each with the commands that deal "
-            "with it"),
-        arg_flag(0, "dismiss", &o->dismiss,
-                 "close the refusals of --cause or --order, which nobody will repair; this is "
-                 "written to JOURNAL.dismissed"),
+        arg_flag(0, "by-cause", &o->by_cause, "with --refused: the causes of the open refusals"),
+        arg_flag(0, "dismiss", &o->dismiss, "close the refusals of --cause or --order unrepaired"),
         arg_flag(0, "reopen", &o->reopen, "take the dismissal of --cause or --order back"),
-        arg_text(0, "cause", "TEXT", &o->cause,
-                 "with --dismiss or --reopen: the refusals whose cause or error contains TEXT"),
-        arg_text(0, "service", "NAME", &o->service,
-                 "with --dismiss or --reopen: only those of this consumer group"),
-        arg_text(0, "note", "TEXT", &o->note, "with --dismiss or --reopen: the reason, for others"),
+        arg_text(0, "cause", "TEXT", &o->cause, "with these two: cause or error contains TEXT"),
+        arg_text(0, "service", "NAME", &o->service, "with these two: only of this consumer group"),
+        arg_text(0, "note", "TEXT", &o->note, "with these two: the reason, for others"),
         arg_flag(
             0, "services", &o->services,
             "print the services of a trace, and what waits for each; with --json as one object"),

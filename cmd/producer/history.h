@@ -20,6 +20,7 @@ struct redrive_journal history_journal(const struct history *h);
 /* Says why the journal may know nothing of a dead letter. */
 const char *history_problem(const struct history *h);
 
-/* Adds to `out` the dead letter topics that a running trace has taken up, and that the settings lack. */
+/* Adds to `out` the dead letter topics that a running trace has taken up, and that the settings
+ * lack. */
 void history_add_topics(const struct history *h, const struct trace_settings *settings,
                         struct trace_settings *out);

@@ -53,8 +53,8 @@ enum redrive_truth {
 
 #define REDRIVE_CAUSE_MAX_BYTES 300
 
-/* Appends a condition that holds for this dead letter. `cause` is the text that REDRIVE_IF_NOT_CAUSE
- * is about. */
+/* Appends a condition that holds for this dead letter. `cause` is the text that
+ * REDRIVE_IF_NOT_CAUSE is about. */
 void redrive_condition_write(enum redrive_condition kind, const struct redrive_traits *traits,
                              const char *cause, struct strbuf *out);
 

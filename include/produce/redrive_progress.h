@@ -119,8 +119,8 @@ int redrive_partition_begin(struct redrive_partition *p, struct dead_letter_part
 /* Notes that everything before `next` was read. */
 void redrive_partition_advance(struct redrive_partition *p, int64_t next);
 
-/* Leaves a dead letter as open as it was. `condition` says why, and may be "": it holds for this dead
- * letter, and should not hold for those that the run sends. */
+/* Leaves a dead letter as open as it was. `condition` says why, and may be "": it holds for this
+ * dead letter, and should not hold for those that the run sends. */
 void redrive_partition_leave(struct redrive_partition *p, int64_t offset,
                              const struct redrive_traits *traits, const char *condition);
 

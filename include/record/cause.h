@@ -27,11 +27,11 @@ void cause_word(char out[CAUSE_WORDING_SIZE], const char *exception, const char 
  * It is shorter than CAUSE_SIZE, and cause_contains finds it in each of them. */
 void cause_share(char shared[CAUSE_WORDING_SIZE], const char *wording);
 
-/* True if the wording or the error, which may be NULL, contains the text. In the wording, a # of the
- * text also stands for a word with a digit or an @.
+/* True if the wording or the error, which may be NULL, contains the text. In the wording, a # of
+ * the text also stands for a word with a digit or an @.
  *
- * WARNING: a redrive stores such texts in its progress. If a later version finds a text in more dead
- * letters, it takes them for sent. */
+ * WARNING: a redrive stores such texts in its progress. If a later version finds a text in more
+ * dead letters, it takes them for sent. */
 bool cause_contains(const char *wording, const char *error, const char *text);
 
 /* Returns the part of an error that people want to read, and its length: the first line, without

@@ -87,7 +87,8 @@ void redrive_conditions_add(struct strbuf *conditions, const char *condition)
 
 /* ---- judging ---- */
 
-/* A recreated topic has the same places again, so the dead letter must be older than its dismissal. */
+/* A recreated topic has the same places again, so the dead letter must be older than its
+ * dismissal. */
 bool redrive_is_dismissed(const struct redrive_traits *traits, int64_t at_ms)
 {
     const struct dismissal *d;

@@ -386,7 +386,7 @@ void redrive_partition_leave(struct redrive_partition *p, int64_t offset,
     span->range.last = offset;
     if (span->offsets)
         redrive_progress_keep_open(span->offsets, offset);
-    /* An offset would say that the dead letter is open for sure. A range takes two bytes or more. */
+    /* An offset says that the dead letter is open for sure. A range takes two bytes or more. */
     if (span->offsets &&
         (is_open == REDRIVE_UNSURE || span->offsets->left_count > SPAN_MIN + conditions.len / 2))
         drop_offsets(span);

@@ -87,8 +87,7 @@ open_is() { # COUNT
   start_stock
   wait_for grep -qs 'Received message in dlt listener' stock.out
   kcat -b "$KAFKA_BROKER" -G "$group-mail" -o beginning -c 1 -q -X enable.auto.commit=true "$orders" >/dev/null
-  KAFKA_TOPIC=$orders "$ROOT/bin/tracker" --discover >discovered.yaml
-  mv discovered.yaml trace.yaml
+  printf 'trace:\n  topics:\n    %s: {id_path: orderId}\n' "$orders" >trace.yaml # it takes up Spring's topics by itself
   start_tracker
   wait_for open_is 12
   touch restocked

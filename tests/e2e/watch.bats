@@ -252,6 +252,6 @@ lag_is() { # COUNT
   [[ $output == *"$KAFKA_CONSUMER_GROUP"*"no stock"* ]]
   "$ROOT/bin/monitor" --events '*.events' --refused --json | jq -e '.processed == null'
   run "$ROOT/bin/monitor" --events '*.events' --order "$(jq -r .order_id a.events)"
-  [[ $output == *"dead letter"*"group $KAFKA_CONSUMER_GROUP "* ]]
+  [[ $output == *"refused"*"group $KAFKA_CONSUMER_GROUP "* ]]
   [[ $output == *"taken"*"group $KAFKA_CONSUMER_GROUP-mail"* ]]
 }

@@ -6,8 +6,8 @@
 
 /* What the rule `dlq` says about open refusals, for a tracker and for a trace. Pure. */
 
-/* Returns the cause of the newest refusal that is open, or NULL if that is older than `since_ms`. Of
- * one tracker among several, only its own refusals count. */
+/* Returns the cause of the newest refusal that is open, or NULL if that is older than `since_ms`.
+ * Of one tracker among several, only its own refusals count. */
 const struct inbox_cause *refusal_alarm_cause(const struct figures *f, int64_t since_ms);
 
 /* Names the cause with its own count, and says what to do. `is_over`: no more refusals come. */

@@ -79,8 +79,8 @@ void inbox_set_complete(struct inbox *box, bool is_complete);
 void inbox_set_problem(struct inbox *box, const char *problem);
 
 /* Sums up all refusals. `services` and `orders` may be NULL; those of a trace must have been taken.
- * The result belongs to the inbox, and is valid until the next call, line or dismissal. Of very many
- * refusals it may be a few seconds old. */
+ * The result belongs to the inbox, and is valid until the next call, line or dismissal. Of very
+ * many refusals it may be a few seconds old. */
 const struct inbox_summary *inbox_take(struct inbox *box, const struct services *services,
                                        const struct order_table *orders, int64_t now_ms);
 

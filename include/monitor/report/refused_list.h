@@ -8,8 +8,8 @@
 #include "monitor/orders/inbox.h"
 #include "monitor/orders/unconfirmed.h"
 
-/* The refusals, for `monitor --refused` and the page: as one JSON object a line, or for people, whose
- * clock is `offset_at` seconds ahead of UTC. Pure. */
+/* The refusals, for `monitor --refused` and the page: as one JSON object a line, or for people,
+ * whose clock is `offset_at` seconds ahead of UTC. Pure. */
 
 /* Appends those that are open or have happened since `closed_since_ms`, the latest first. A record
  * without an id is named by its place. */

@@ -148,10 +148,13 @@ static bool find_open_refusals(const struct figures *f, struct note *note)
 {
     const struct inbox_summary *s = f->inbox;
 
-    return s->open > 0 && !f->is_part && f->health.findings[HEALTH_DLQ].level < LEVEL_WARN &&
-           say(note, "%s%s refusal%s open; monitor --refused --by-cause lists them",
-               s->is_complete ? "" : "At least ", format_count(s->open).text,
-               s->open == 1 ? " is" : "s are");
+    if (s->open == 0 || f->is_part || f->health.findings[HEALTH_DLQ].level >= LEVEL_WARN)
+        return false;
+    return say(note, "%s refusal%s %s; monitor --refused --by-cause lists them",
+               format_count(s->open).text, s->open == 1 ? "" : "s",
+               !s->is_complete ? "may be open, as far as the journal is read"
+               : s->open == 1  ? "is open"
+                               : "are open");
 }
 
 static bool find_unread_dismissals(const struct figures *f, struct note *note)

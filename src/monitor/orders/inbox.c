@@ -144,6 +144,7 @@ static void count_orders(struct inbox_cause *c, struct arena *arena)
 {
     struct inbox_value values[CURRENCIES_MAX];
 
+    c->value_count = 0;
     for (size_t i = 0; i < c->open; i++) {
         const struct refusal *r = c->refusals[i];
         size_t k = 0;
@@ -246,8 +247,10 @@ static void sum_up(struct inbox *box, const struct services *services,
                                 .options = s->options};
     s->refusals = arena_alloc(&box->arena, (count + traced_count + 1) * sizeof(struct refusal *));
     s->by_id = arena_alloc(&box->arena, (count + traced_count + 1) * sizeof(struct refusal *));
-    for (size_t i = 0; i < count + traced_count; i++)
-        add_refusal(box, i < count ? lines[i] : &traced[i - count]);
+    for (size_t i = 0; i < count; i++)
+        add_refusal(box, lines[i]);
+    for (size_t i = 0; traced && i < traced_count; i++)
+        add_refusal(box, &traced[i]);
     sort(s->refusals, s->refusal_count, latest_first);
     sort(s->by_id, (size_t)s->open, by_id);
     take_causes(s, &box->arena);

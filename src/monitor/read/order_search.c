@@ -139,8 +139,9 @@ static bool can_skip(const struct order_search *s, const struct tail_line *line)
     static const char success[] = ",\"outcome\":\"processed\",";
     int64_t at_ms;
 
-    if (s->passes == 0)
-        return s->wants_only_refusals && is_in_head(line, success);
+    if (s->passes == 0) /* a redrive closes most refusals, which keeps the count so far close */
+        return s->wants_only_refusals && is_in_head(line, success) &&
+               !is_in_head(line, ",\"first_timestamp_ms\":");
     at_ms = s->closes_since_ms ? journal_line_time(line->text, line->len) : -1;
     return at_ms >= 0 && at_ms < s->closes_since_ms;
 }

@@ -285,7 +285,8 @@ TEST(each_kind_of_question_has_the_same_answer_with_the_index)
     expect(NULL, "4 orders refused");
 }
 
-/* Reads from the point to the end of the file, and returns a hash of the lines and their offsets. */
+/* Reads from the point to the end of the file, and returns a hash of the lines and their
+ * offsets. */
 static uint64_t hash_from(const char *path, const struct line_point *point, bool jumps)
 {
     struct line_file *f = line_file_open(open(path, O_RDONLY | O_CLOEXEC));
