@@ -11,7 +11,7 @@
 
 /* Time zones differ by quarters of an hour, so any reader's hours can be made of these. */
 #define FLOW_PERIOD_MS INT64_C(900000)
-#define FLOW_PERIODS   (9 * 96) /* the last day, the week before it, and room for the day's edges */
+#define FLOW_PERIODS   864 /* nine days: the last one, the week before it, and a reserve */
 
 /* A zeroed struct is empty. */
 struct flow {

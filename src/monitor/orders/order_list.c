@@ -34,7 +34,7 @@ static int compare_column(const struct list_row *x, const struct list_row *y,
     case SORT_ID:
         return sign * strverscmp(x->id, y->id); /* SO-9 comes before SO-10 */
     case SORT_STATUS:
-        return sign * strcmp(x->status, y->status);
+        return q->is_descending ? strcmp(y->status, x->status) : strcmp(x->status, y->status);
     case SORT_CUSTOMER:
         return sign * strverscmp(x->customer, y->customer);
     case SORT_SINCE:

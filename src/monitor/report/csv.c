@@ -59,7 +59,7 @@ void csv_text(struct csv *c, const char *text)
     }
     strbuf_adds(c->out,
                 looks_like_a_formula(clean.data) || would_be_converted(clean.data) ? "\"'" : "\"");
-    for (const char *p = clean.data; *p; p++) {
+    for (const char *p = strbuf_text(&clean); *p; p++) {
         if (*p == '"')
             strbuf_addc(c->out, '"');
         strbuf_addc(c->out, *p);

@@ -7,7 +7,7 @@
 #include "base/rfc3339.h"
 
 #define PAGES_MAX       1000000
-#define OFFSET_MAX_MINS (24 * 60)
+#define OFFSET_MAX_MINS 1440
 
 _Static_assert(LIST_IDS_MAX >= HTTPD_ARGUMENTS_MAX, "each argument may be an id");
 

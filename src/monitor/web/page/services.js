@@ -41,6 +41,7 @@ function refused({ name, refused: count, knows_refusals: isKnown }) {
  */
 function servicesTable(services, withRemarks) {
   if (!services.length) return empty('The trace has seen no service that reads its topics.');
+  const sorted = [...services].sort((a, b) => STATES[a.state].rank - STATES[b.state].rank || b.waiting_orders - a.waiting_orders);
   return table([
     {
       title: 'Service',
@@ -54,7 +55,7 @@ function servicesTable(services, withRemarks) {
     { title: 'Longest wait', kind: 'number.named', cell: (s) => s.oldest_waiting && age(s.oldest_waiting) },
     { title: 'Retrying', kind: 'number.named', cell: (s) => number(s.retrying) },
     { title: 'Refused', kind: 'number.named', cell: refused },
-  ], [...services].sort((a, b) => STATES[a.state].rank - STATES[b.state].rank), (s) => s.name);
+  ], sorted, (s) => s.name);
 }
 
 /**
