@@ -214,7 +214,7 @@ static struct record_block *block_for(struct record_list *l, int64_t offset)
     if (has_room(&l->blocks[at], offset))
         return &l->blocks[at];
     split_block(l, at);
-    return &l->blocks[offset > l->blocks[at].last ? at + 1 : at];
+    return &l->blocks[offset > l->blocks[at + 1].first ? at + 1 : at];
 }
 
 bool record_list_add(struct record_list *l, const struct listed_record *r)

@@ -77,3 +77,17 @@ TEST(offsets_may_be_far_apart)
     assert_int_equal(record_list_count(&list, 0, INT64_MAX), 6);
     record_list_release(&list);
 }
+
+TEST(a_record_may_fall_between_the_halves_of_a_full_block)
+{
+    struct record_list list = {0};
+    struct listed_record r;
+
+    for (int64_t i = 0; i < 512; i++)
+        record_list_add(&list, &(struct listed_record){.offset = i < 256 ? i : 1000 + i});
+    assert_true(record_list_add(&list, &(struct listed_record){.offset = 256}));
+    assert_true(record_list_first(&list, 256, &r));
+    assert_int_equal(r.offset, 256);
+    assert_int_equal(record_list_count(&list, 1256, 2000), 256);
+    record_list_release(&list);
+}
