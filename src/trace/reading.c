@@ -171,6 +171,14 @@ static void refuse(struct reading *r, struct trace_env *env)
     r->was_refused = true;
 }
 
+/* After a crash, only the timestamp of the last record is known. The next check gets its hash. */
+static void confirm(struct reading *r, const struct record_mark *found)
+{
+    r->state = READING_RUNNING;
+    r->is_unmarked |= r->last.hash != found->hash;
+    r->last = *found;
+}
+
 /* `m` is the first record from r->last.offset on, or, if `is_end`, the end of the partition. */
 static void take_checked(struct reading *r, const struct message *m, bool is_end,
                          struct trace_env *env)
@@ -182,7 +190,7 @@ static void take_checked(struct reading *r, const struct message *m, bool is_end
     else if (is_end || m->offset >= r->next)
         start(r, READING_COMPARING, r->low > 0 ? r->low : 0, env);
     else if (record_mark_is_same(&found, &r->last))
-        r->state = READING_RUNNING;
+        confirm(r, &found);
     else
         begin_again(r, env);
 }

@@ -235,6 +235,23 @@ TEST(each_record_gets_one_line_across_stops_crashes_and_doubts)
     assert_true(w.trace.is_caught_up);
 }
 
+/* A line has only the record's timestamp, which the state file may be unable to hold. */
+TEST(after_a_crash_the_journal_gets_the_hash_of_the_last_record_again)
+{
+    size_t before;
+    uint64_t hash = 0;
+
+    send(ORDER("a"));
+    service("mail", 0);
+    run(SOON_MS);
+    before = w.journal.count;
+    start(true);
+    run(SOON_MS);
+    for (size_t i = before; i < w.journal.count; i++)
+        hash |= w.journal.batches[i].mark_count > 0 ? w.journal.batches[i].marks[0].hash : 0;
+    assert_true(hash != 0);
+}
+
 TEST(a_recreated_topic_is_read_from_its_start_whatever_its_size_and_whoever_notices)
 {
     static const char *const values[] = {ORDER("x"), ORDER("y"), ORDER("z")};
