@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/shell_word.h"
 #include "base/stop.h"
 #include "format.h"
 #include "kafka/kafka_observer.h"
@@ -163,14 +164,16 @@ static void check_group(struct preflight *p, const char *name)
 {
     struct cluster_group group = ask_group(p, name);
     enum cluster_answer answer = group.commits_answer;
+    LOCAL_STRBUF word = {0};
     char what[NAME_SIZE];
 
-    snprintf(what, sizeof(what), "group %s", name);
+    shell_word_add(&word, name); /* it may come from the header of a record */
+    snprintf(what, sizeof(what), "group %s", word.data);
     if (answer == CLUSTER_DENIED)
         preflight_say(p->report, PREFLIGHT_WRONG, "group.describe", what,
                       "no DESCRIBE permission for this user; grant it with kafka-acls --add "
                       "--operation Describe --group %s",
-                      name);
+                      word.data);
     else if (answer == CLUSTER_OK && group.commit_count == 0)
         preflight_say(p->report, PREFLIGHT_NOTE, "group.describe", what,
                       "has no commits; it is new, has expired, or has another name");

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/shell_word.h"
 #include "base/utf8.h"
 #include "monitor/orders/trace_refusals.h"
 #include "record/cause.h"
@@ -324,15 +325,8 @@ int64_t inbox_count_orders(const struct inbox_summary *s, int64_t since_ms, int 
 
 static void add_option(const char *name, const char *value, struct strbuf *out)
 {
-    const char *quote = *value && value[strspn(value, PLAIN_NAME "/")] == '\0' ? "" : "'";
-
-    strbuf_addf(out, " %s%c%s", name, *value == '-' && name[1] == '-' ? '=' : ' ', quote);
-    for (size_t len; *value; value += len + (value[len] != '\0')) {
-        len = strcspn(value, "'");
-        printable_add(out, value, len, SIZE_MAX);
-        strbuf_adds(out, value[len] ? "'\\''" : "");
-    }
-    strbuf_adds(out, quote);
+    strbuf_addf(out, " %s%c", name, *value == '-' && name[1] == '-' ? '=' : ' ');
+    shell_word_add(out, value);
 }
 
 void inbox_add_option(struct inbox *box, const char *name, const char *value)
