@@ -36,6 +36,7 @@ struct group_position {
     struct offset_range *missed; /* sorted; they do not touch each other */
     size_t missed_count;
     int64_t missed_ms; /* when the trace saw the latest of these records go; 0: before it began */
+    int64_t arrived_offset, arrived_ms; /* the last record that was next for it when it came */
 };
 
 struct group_topic {
@@ -71,6 +72,15 @@ struct known_group *group_table_get(struct group_table *g, const char *name);
 /* Takes what a line says. */
 void group_table_add(struct group_table *g, struct topic_table *topics,
                      const struct trace_group *line);
+
+/* Notes when a record has come, for the groups that will read it next. */
+void group_table_note_arrival(struct group_table *g, const struct known_log *log,
+                              const struct journal_line *line);
+
+/* Returns since when the oldest waiting record has been there. That may be long after the record's
+ * own time: Kafka Streams and mirrors pass on the time of their input. */
+int64_t group_position_waits_since(const struct group_position *p,
+                                   const struct listed_record *oldest);
 
 /* Returns NULL unless the group reads the topic: it has had a commit there, or is assigned now. */
 const struct group_topic *known_group_reads(const struct known_group *g,

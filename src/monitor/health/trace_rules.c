@@ -35,6 +35,23 @@ struct health_finding trace_rules_freshness(const struct figures *f)
     return finding_make(LEVEL_OK, "last record read %s ago", format_duration(f->event_age_ms).text);
 }
 
+/* One topic that cannot be read is a note. Without any, the trace has nothing to judge by. */
+static bool lacks_all_orders(const struct topic_table *topics)
+{
+    bool lacks_some = false;
+
+    for (size_t i = 0; i < topics->count; i++) {
+        const struct known_topic *t = topics->items[i];
+
+        if (!t->is_read || t->role != TOPIC_ORDERS)
+            continue;
+        if (!t->problem)
+            return false;
+        lacks_some = true;
+    }
+    return lacks_some;
+}
+
 struct health_finding trace_rules_progress(const struct figures *f)
 {
     const struct activity_log *log = &f->activity->log;
@@ -44,6 +61,9 @@ struct health_finding trace_rules_progress(const struct figures *f)
         return finding_alarm(f, (struct alarm){LEVEL_CRIT, "The trace cannot read records",
                                                f->now_ms - f->processor_down_ms, .waits = true,
                                                .cause = log->processor.why});
+    if (lacks_all_orders(f->services->topics) && f->state < FLOW_STOPPED)
+        return blindness(f, "The trace has been unable to read any topic with orders",
+                         figures_age(f->now_ms, f->services->topics->listed_ms));
     if (blind_ms > MINUTE_MS && f->state < FLOW_STOPPED && f->log_metrics &&
         (f->start_age_ms < 0 || f->start_age_ms > MINUTE_MS))
         return blindness(f, "Kafka has not told where the groups are", blind_ms);

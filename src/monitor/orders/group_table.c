@@ -111,14 +111,16 @@ static void note_missed(struct group_position *p, const struct trace_position *n
     add_missed(p, (struct offset_range){now->commit, now->first});
 }
 
-static void note_commit(struct group_commit *c, const struct known_log *log,
+static void note_commit(struct group_position *p, const struct known_log *log,
                         const struct trace_position *now, struct group_look *look)
 {
+    struct group_commit *c = &p->commit;
     struct listed_record oldest;
     bool has_waited = c->offset >= 0 && now->commit > c->offset &&
                       record_list_first(&log->records, group_commit_waits_from(c), &oldest);
 
-    group_commit_note(c, now->commit, now->end, has_waited ? oldest.time_ms : -1, look);
+    group_commit_note(c, now->commit, now->end,
+                      has_waited ? group_position_waits_since(p, &oldest) : -1, look);
 }
 
 static void add_topic(struct known_group *g, struct topic_table *topics,
@@ -137,7 +139,7 @@ static void add_topic(struct known_group *g, struct topic_table *topics,
             continue; /* the last one stays, also when Kafka has expired it */
         t->has_commit = true;
         note_missed(get_position(g, log), now, look->at_ms);
-        note_commit(&get_position(g, log)->commit, log, now, look);
+        note_commit(get_position(g, log), log, now, look);
     }
 }
 
@@ -157,7 +159,32 @@ void group_table_add(struct group_table *g, struct topic_table *topics,
     group_pace_note(&group->pace, &look);
 }
 
+void group_table_note_arrival(struct group_table *g, const struct known_log *log,
+                              const struct journal_line *line)
+{
+    for (size_t i = 0; i < g->count; i++) {
+        struct known_group *group = g->items[i];
+        struct group_position *p;
+        int64_t next;
+
+        if (log->number >= group->position_count)
+            continue;
+        p = &group->positions[log->number];
+        next = group_commit_waits_from(&p->commit);
+        if (next < line->offset - line->skipped || next > line->offset)
+            continue;
+        p->arrived_offset = line->offset;
+        p->arrived_ms = line->timestamp_ms;
+    }
+}
+
 /* ---- what follows from it ---- */
+
+int64_t group_position_waits_since(const struct group_position *p,
+                                   const struct listed_record *oldest)
+{
+    return MAX(oldest->time_ms, oldest->offset == p->arrived_offset ? p->arrived_ms : 0);
+}
 
 const struct group_topic *known_group_reads(const struct known_group *g,
                                             const struct known_topic *topic)

@@ -133,7 +133,7 @@ enum group_state service_judge(const struct service *service, const struct known
 
     if (!topic || !find_oldest(service, log, service->commits_one_less, &oldest))
         return GROUP_KEEPS_UP;
-    return group_pace_judge(&g->pace, oldest.time_ms,
+    return group_pace_judge(&g->pace, group_position_waits_since(p, &oldest),
                             p->commit.offset >= 0 ? p->commit.since_ms : topic->first_seen_ms,
                             now_ms);
 }

@@ -7,6 +7,7 @@
 
 #define RECORDS_PER_ORDER 3
 #define ORDERS_PER_COPY   5
+#define STARTING_MS       60000
 #define ROOM_MIN          10000 /* records or copies */
 
 /* So much work may be done for each millisecond that a summary has been in use. That keeps the
@@ -116,6 +117,15 @@ static void make_room(struct services *s)
         topic_table_forget(&s->topics, s->max_records / 8 * 7);
 }
 
+/* A trace lists its topics when it starts. What it reads soon after may have come long before. */
+static void add_record(struct services *s, const struct journal_line *line)
+{
+    const struct known_log *log = topic_table_add_record(&s->topics, line);
+
+    if (log && line->timestamp_ms - s->topics.listed_ms > STARTING_MS)
+        group_table_note_arrival(&s->groups, log, line);
+}
+
 void services_add(struct services *s, const struct journal_line *line)
 {
     struct trace_group group;
@@ -124,7 +134,7 @@ void services_add(struct services *s, const struct journal_line *line)
     case TRACE_NONE:
         return;
     case TRACE_RECORD:
-        topic_table_add_record(&s->topics, line);
+        add_record(s, line);
         break;
     case TRACE_COPY:
         copy_table_add(&s->copies, &s->topics, line);

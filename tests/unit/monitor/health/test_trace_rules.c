@@ -120,6 +120,29 @@ TEST(a_partition_without_records_or_with_old_ones_and_no_commit_raises_no_alarm)
     assert_has(shop_check(), "OK ");
 }
 
+/* Kafka Streams, for one, gives its output the time of its input. */
+TEST(a_record_that_comes_with_an_old_time_neither_raises_an_alarm_nor_delays_later_ones)
+{
+    run((struct habit){5, 1, 1, 0}, 2);
+    for (int i = 0; i < 2; i++) {
+        shop.now_ms += HOURS(1);
+        RECORD("orders", "late", .ago_ms = MINUTES(20));
+        shop.now_ms += SECONDS(4);
+        assert_has(shop_check(), "OK ");
+        GROUP("sink", 1, "orders", AT_END, NOWHERE, NOWHERE);
+    }
+    assert_in_range(seconds_until_crit(), 30, 35);
+}
+
+TEST(a_service_that_got_stuck_while_the_trace_did_not_run_is_stuck_at_once)
+{
+    run((struct habit){5, 1, 1, 0}, 2);
+    shop.now_ms += HOURS(1);
+    SHOP_TOPICS({.name = "orders"});
+    RECORD("orders", "late", .ago_ms = MINUTES(20));
+    assert_has(shop_check(), "CRIT services");
+}
+
 TEST(a_first_start_raises_no_alarm_about_last_week)
 {
     struct shop_record r = RECORD("orders", "1", .ago_ms = HOURS(170));
@@ -297,6 +320,17 @@ TEST(a_dead_letter_topic_that_cannot_be_read_is_a_doubt_that_changes_no_level)
     assert_has(shop_check(), "OK ");
     assert_has(shop_check(), "Note: The trace cannot read the topic dlt: a transaction is open");
     assert_false(shop_service("mail")->knows_refusals);
+}
+
+TEST(a_trace_that_can_read_no_topic_with_orders_is_not_well)
+{
+    order(0);
+    GROUP("mail", 1, "orders", AT_END);
+    SHOP_TOPICS({.name = "orders", .problem = "no permission"}, {.name = "payments"});
+    assert_has(shop_check(), "OK ");
+    SHOP_TOPICS({.name = "orders", .problem = "no permission"}, {.name = "dlt", TOPIC_DEAD_LETTER});
+    assert_has(shop_check(), "WARN progress The trace has been unable to read any topic with");
+    assert_has(shop_check(), "no permission");
 }
 
 TEST(a_share_group_is_named_and_its_dead_letters_count)
