@@ -13,7 +13,7 @@ export LC_ALL=C.UTF-8
 unset KAFKA_BROKER CONFIG_FILE START_KAFKA START_KAFKA_PORT LOG_LEVEL "${!KAFKA_@}" "${!PRODUCER_@}" \
   "${!TRACKER_@}" "${!RETRY_@}" "${!DLQ_@}" "${!SIMULATE_@}" "${!PROCESSOR_@}" "${!MONITOR_@}" "${!APP_@}"
 # A monitor must not write its index into the user's cache.
-export CACHE_DIRECTORY=${BATS_TEST_TMPDIR:-$BATS_RUN_TMPDIR}/cache
+export CACHE_DIRECTORY=${BATS_TEST_TMPDIR:-${BATS_RUN_TMPDIR:-$BATS_FILE_TMPDIR}}/cache
 # Java lives only for a minute here; the optimizing compiler would take half of that time.
 LIGHT_JAVA=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1)
 export KAFKA_HEAP_OPTS="-Xms128m -Xmx1g ${LIGHT_JAVA[*]}"
