@@ -68,6 +68,7 @@ struct consume {
     int64_t down_ms; /* pace.down_ms, and how its reason begins, as last logged */
     char down_why[20];
     bool has_parked;          /* records wait until others are processed, as logged */
+    char parked_why[20];      /* how their error begins, as last logged */
     uint64_t named_suspect;   /* the tag of the parked order that the log has named, or 0 */
     bool is_dlq_delayed;      /* as last logged */
     int64_t retention_due_ms; /* when it is compared again with the age of the orders that wait */

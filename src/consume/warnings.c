@@ -49,6 +49,12 @@ static void warn_of_outage(struct consume *c)
 
 /* ---- orders that wait ---- */
 
+/* Only the beginning of an error counts as its cause: the rest may differ from order to order. */
+static void cause_of(const struct slot *slot, char *out, size_t size)
+{
+    snprintf(out, size, "%.*s", (int)strcspn(slot->error, ":;"), slot->error);
+}
+
 /* Says what happens to the parked orders, and when. */
 static void log_parked(const struct consume *c, const struct lane *lane, const struct slot *slot,
                        const char *error)
@@ -75,7 +81,7 @@ static void log_parked(const struct consume *c, const struct lane *lane, const s
 
 /* Logs once that the partition has parked orders, and once that all of them have ended.
  * Returns true if it has written a line. */
-static bool warn_of_parked_in(const struct consume *c, struct lane *lane)
+static bool warn_of_parked_in(struct consume *c, struct lane *lane)
 {
     const struct slot *first = slots_first(&lane->slots, SLOT_PARKED);
 
@@ -88,6 +94,8 @@ static bool warn_of_parked_in(const struct consume *c, struct lane *lane)
     else
         return false;
     lane->is_parking_logged = !lane->is_parking_logged;
+    if (first)
+        cause_of(first, c->parked_why, sizeof(c->parked_why));
     return true;
 }
 
@@ -109,6 +117,23 @@ static void name_suspect(struct consume *c)
     log_parked(c, worst.lane, worst.slot, error.data);
 }
 
+/* An outage may change its cause, and whoever has repaired the first one needs to hear of the next.
+ * The probes show it. */
+static void name_new_cause(struct consume *c)
+{
+    struct parked probe = parking_last_probe(c->lanes, c->lane_count);
+    char cause[sizeof(c->parked_why)];
+
+    if (!probe.slot || !probe.lane->is_parking_logged)
+        return;
+    cause_of(probe.slot, cause, sizeof(cause));
+    if (strcmp(cause, c->parked_why) == 0)
+        return;
+    memcpy(c->parked_why, cause, sizeof(cause));
+    log_parked(c, probe.lane, probe.slot, probe.slot->error);
+    c->named_suspect = 0;
+}
+
 static void warn_of_parked(struct consume *c)
 {
     c->has_parked = false;
@@ -118,8 +143,10 @@ static void warn_of_parked(struct consume *c)
         c->has_parked |= c->lanes[i]->is_parking_logged;
     }
     /* While orders still succeed, the choice changes from turn to turn. */
-    if (c->has_parked && c->env.breaker.is_open)
-        name_suspect(c);
+    if (!c->has_parked || !c->env.breaker.is_open)
+        return;
+    name_new_cause(c);
+    name_suspect(c);
 }
 
 /* ---- retention ---- */

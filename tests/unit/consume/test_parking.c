@@ -452,6 +452,21 @@ TEST(after_each_pause_one_parked_order_is_sent_and_each_time_another_one)
     assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_CLOSED), 0);
 }
 
+TEST(the_log_names_the_new_cause_when_the_probes_fail_for_another_one)
+{
+    struct world *w = *state;
+
+    w->processor.otherwise = answer_after(1, ATTEMPT_RETRY, HINT_NONE);
+    add(w, 0, 40, GOOD);
+    begin(w, 1, NULL, NULL);
+    world_run_for(w, 70000);
+    w->processor.otherwise.text = "answered 500: database is down";
+    world_run_for(w, 120000);
+    assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_OPENED), 2);
+    assert_string_equal(fake_log_last(&w->log, EVENT_CIRCUIT_BREAKER_OPENED)->error,
+                        "answered 500: database is down");
+}
+
 /* ---- the longest wait ---- */
 
 TEST(the_longest_wait_counts_once_for_a_run_of_failures)
