@@ -20,6 +20,8 @@
 #define MAX_ORDER_BYTES ((size_t)64 << 20)
 #define TURN_MS         100
 #define PROGRESS_MS     200
+#define LINE_MS         10000 /* between lines of progress where standard error is no terminal */
+#define SLOW_MS         5000  /* a file that takes longer is announced */
 
 #define KBYTES_PER_PARTITION 4096
 #define KBYTES_MAX           16384 /* the default of the sink */
@@ -33,6 +35,7 @@ struct run {
     struct kafka_cluster cluster;
     struct err missing; /* why the topic is not available; empty if it exists */
     struct kafka_sink *kafka;
+    const struct order_file *file; /* or NULL */
     bool shows_progress;
     int wake_fd;
     int64_t began_ms;
@@ -61,16 +64,47 @@ static void print_counts(const struct run *run, int64_t now_ms, FILE *out)
     fprintf(out, ", %.*f/s", rate > 0 && rate < 10, rate);
 }
 
+/* The pause between orders suits the demonstration. For a file it surprises people. */
+static bool sends_file_slowly(const struct run *run)
+{
+    return run->file && !run->options->quiet && run->cfg->producer.interval_ms > 0;
+}
+
+/* Returns how many orders of the file will be sent, or 0 if that is not known. */
+static int64_t planned(const struct run *run)
+{
+    int64_t total = run->file ? run->file->total : 0;
+
+    return run->options->count > 0 && run->options->count < total ? run->options->count : total;
+}
+
+static void announce(const struct run *run)
+{
+    int64_t interval_ms = run->cfg->producer.interval_ms;
+    int64_t ms = (planned(run) - 1) * interval_ms;
+    bool is_long = ms >= 120000;
+
+    if (sends_file_slowly(run) && ms >= SLOW_MS)
+        fprintf(stderr,
+                "producer: %" PRId64 " orders take about %" PRId64 " %s, with a pause of %" PRId64
+                " ms after each; --interval-ms 0 sends them at full speed\n",
+                planned(run), is_long ? ms / 60000 : ms / 1000, is_long ? "minutes" : "seconds",
+                interval_ms);
+}
+
 static void show_progress(struct run *run, int64_t now_ms)
 {
-    if (!run->shows_progress || now_ms - run->shown_ms < PROGRESS_MS)
+    if (run->shows_progress ? now_ms - run->shown_ms < PROGRESS_MS
+                            : !sends_file_slowly(run) || now_ms - run->shown_ms < LINE_MS)
         return;
     run->shown_ms = now_ms;
-    fputs("\r", stderr);
+    fputs(run->shows_progress ? "\r" : "producer: ", stderr);
+    if (planned(run) > 0)
+        fprintf(stderr, "of %" PRId64 ": ", planned(run));
     print_counts(run, now_ms, stderr);
     if (run->options->input && !config_is_set(run->cfg, "producer.interval_ms"))
         fputs("; --interval-ms 0 sends without a pause", stderr);
-    fputs("\033[K", stderr);
+    fputs(run->shows_progress ? "\033[K" : "\n", stderr);
 }
 
 /* Waits up to `wait_ms` for Kafka. When it answers, creates missing topics. */
@@ -225,6 +259,8 @@ int send_run(const struct config *cfg, const struct options *o, const struct log
         goto out;
     if (file)
         input = file->input;
+    run.file = file;
+    announce(&run);
     run.admin = kafka_admin_open(cfg, log, e);
     if (!run.admin)
         goto out;
@@ -236,6 +272,7 @@ int send_run(const struct config *cfg, const struct options *o, const struct log
         goto out;
     sink = kafka_sink_port(run.kafka);
     run.began_ms = clock_now_ms();
+    run.shown_ms = run.shows_progress ? 0 : run.began_ms;
     produce_init(&run.produce, &policy, &input, &sink, run.began_ms);
     *e = (struct err){0};
     send_all(&run, e);

@@ -19,6 +19,7 @@ struct order_file {
     bool is_converted;       /* from UTF-16 or UTF-32 */
     int64_t lines;           /* read so far, blank ones included */
     int64_t items;           /* orders that were given to the producer */
+    int64_t total;           /* orders in all; 0 for a pipe that is sent as it comes */
     int64_t not_orders;      /* items that cannot be decoded or have no id */
     int64_t first_not_order; /* line number of the first of them; 0: none */
     struct err why;          /* why that one is not an order */

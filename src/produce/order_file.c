@@ -12,6 +12,7 @@
 
 #include "base/disk.h"
 #include "base/json_reader.h"
+#include "base/list.h"
 #include "base/mem.h"
 #include "base/scan.h"
 #include "base/stop.h"
@@ -246,14 +247,43 @@ static bool find_list(struct order_file *f, const struct scan_value *v, int dept
     return false;
 }
 
+/* Elasticsearch's bulk form has a line such as {"index":{"_id":"1"}} before each document. */
+static bool is_bulk_action(const struct scan_value *object)
+{
+    struct scan members;
+    struct scan_value name, details, more;
+    char word[16];
+
+    if (scan_begin(&members, object->text, object->len) < 0 ||
+        scan_next(&members, &name, &details) != 1 || details.kind != JSON_OBJECT)
+        return false;
+    scan_text(&name, word, sizeof(word));
+    if (!list_has("index, create", word) || scan_next(&members, &name, &more) != 0 ||
+        scan_begin(&members, details.text, details.len) < 0)
+        return false;
+    while (scan_next(&members, &name, &more) == 1) {
+        scan_text(&name, word, sizeof(word));
+        if (*word != '_' && !list_has("routing, pipeline, version, version_type", word))
+            return false;
+    }
+    return true;
+}
+
 /* Exports and answers of APIs often have all orders in a list within one object. As one record it
- * would be no order. Returns 0, or -1 with `e` if the first object of the text is such a one. */
+ * would be no order. Returns 0, or -1 with `e` if the first object of the text is such a one, or
+ * an action of the bulk form. */
 static int check_first(struct order_file *f, const char *order, size_t len, struct err *e)
 {
     size_t begin = count_blanks(order, len);
     const struct scan_value whole = {JSON_OBJECT, order + begin, len - begin};
     LOCAL_STRBUF path = {0};
 
+    if (f->format->kind != ORDER_BYTES && is_bulk_action(&whole) && !has_id(f, &whole))
+        return err_set(e, ERR_RUNTIME,
+                       "%s: this is Elasticsearch's bulk form: leave out the action lines, as with "
+                       "jq -c 'select(keys - [\"index\",\"create\",\"delete\"] != [])' FILE | "
+                       "producer --input -",
+                       f->path);
     strbuf_adds(&path, f->open_arrays ? ".[]" : "");
     /* A broken order has an id, too, and its items may repeat it. */
     if (f->format->kind != ORDER_BYTES && utf8_valid(order, len, NULL) && !has_id(f, &whole) &&
@@ -355,6 +385,7 @@ static int check_all(struct order_file *f, bool has_lines, struct err *e)
                        "%s: no order has an id, nothing was sent: line %" PRId64 ": %s (see "
                        "order.format and order.id_path; with - as FILE, a pipe is sent as it is)",
                        f->path, f->first_not_order, f->why.text);
+    f->total = f->items;
     return rc < 0 ? -1 : begin(f, e);
 }
 
@@ -380,6 +411,38 @@ static bool has_broken_lines(struct order_file *f)
     return rc == 0 && f->is_at_end && (has_order || is_alone);
 }
 
+/* Returns Miller's options for reading the file if its first line looks like the header of a
+ * table, else NULL. */
+static const char *find_table_options(struct order_file *f)
+{
+    const char *line;
+    size_t len;
+
+    if (f->first == '<' || begin(f, NULL) < 0 || find_next(f, true, &line, &len, NULL) <= 0 ||
+        memchr(line, '\0', len) || (unsigned char)*line < ' ')
+        return NULL;
+    if (memchr(line, '\t', len))
+        return "--itsv";
+    if (memchr(line, ';', len))
+        return "--icsv --ifs ';'";
+    return memchr(line, ',', len) ? "--icsv" : NULL;
+}
+
+static int refuse_other_text(struct order_file *f, struct err *e)
+{
+    const char *table = find_table_options(f);
+
+    if (table)
+        return err_set(e, ERR_RUNTIME,
+                       "%s: line 1: this is not JSON: convert it first; it looks like CSV, which "
+                       "Miller converts: mlr %s --ojsonl cat FILE | producer --input -",
+                       f->path, table);
+    return err_set(e, ERR_RUNTIME,
+                   "%s: line 1: this is not JSON: convert it first, to a JSON object for each "
+                   "order, or unpack it, as with zcat FILE | producer --input -",
+                   f->path);
+}
+
 /* Judges a file by all of it. Returns 0, or -1 with `e` if nothing may be sent. */
 static int judge(struct order_file *f, struct err *e)
 {
@@ -393,10 +456,7 @@ static int judge(struct order_file *f, struct err *e)
     if (f->first != '[' && has_broken_lines(f))
         return check_all(f, true, e);
     if (!is_json)
-        return err_set(e, ERR_RUNTIME,
-                       "%s: line 1: this is not JSON: convert it first, to a JSON object for each "
-                       "order, or unpack it, as with zcat FILE | producer --input -",
-                       f->path);
+        return refuse_other_text(f, e);
     *e = why;
     return -1;
 }
