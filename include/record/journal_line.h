@@ -85,7 +85,7 @@ int64_t journal_line_time(const char *text, size_t len);
 struct journal_order {
     char status[STATUS_SIZE];
     char currency[12];
-    char customer[64];
+    char customer[ORDER_ID_SIZE];
     bool has_total;
     double total;
 };

@@ -76,6 +76,11 @@ int order_summary_add_currency(struct order_summary *r, const char *name);
 /* Computes what depends on all orders, after the last one was counted. */
 void order_summary_finish(struct order_summary *r);
 
+/* True if so many orders are overdue in a status, by a limit that was only learned, that it may be
+ * where they end. It is a guess for a hint: the orders stay overdue. */
+bool order_summary_may_be_final(const struct order_summary *r, const struct status_summary *s,
+                                int64_t now_ms);
+
 /* Names the overdue order that has waited longest: "SO-000118, payment received 5 h 12 min ago". */
 void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms, char *out,
                                    size_t size);

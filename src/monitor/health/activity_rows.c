@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/utf8.h"
 #include "monitor/health/activity.h"
 #include "order/order_text.h"
 #include "order/status_words.h"
@@ -21,7 +22,8 @@ const char *row_text(const struct row *row, char buffer[ROW_TEXT_SIZE])
     if (o->has_total)
         snprintf(value, sizeof(value), "%9.*f %s", currency_decimals(o->currency), o->total,
                  o->currency);
-    snprintf(buffer, ROW_TEXT_SIZE, "%.150s\t%s\t%s", label, value, o->customer);
+    snprintf(buffer, ROW_TEXT_SIZE, "%.150s\t%s\t%.70s", label, value, o->customer);
+    utf8_trim(buffer);
     return buffer;
 }
 

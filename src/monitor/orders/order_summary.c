@@ -12,6 +12,7 @@
 #define FINAL_PLACES 8  /* of ORDER_TABLE_OTHER, so that done orders are known as such */
 #define USUAL_COUNT  20 /* so many orders must have left a status to know how long is usual */
 #define LOADED_MS    10 /* orders that leave a status faster were loaded from a file */
+#define HOUR_MS      3600000
 
 static bool is_final(const struct order_summary *r, const char *label)
 {
@@ -209,6 +210,13 @@ void order_summary_finish(struct order_summary *r)
     tell_namesakes_apart(r);
 }
 
+bool order_summary_may_be_final(const struct order_summary *r, const struct status_summary *s,
+                                int64_t now_ms)
+{
+    return !*r->overdue_after && s < r->statuses + ORDER_TABLE_OTHER && s->overdue >= USUAL_COUNT &&
+           s->overdue * 10 >= s->visits && now_ms - s->oldest_since_ms > HOUR_MS;
+}
+
 void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms, char *out,
                                    size_t size)
 {
@@ -217,8 +225,11 @@ void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms
     for (const struct status_summary *s = r->statuses; s < r->statuses + ORDER_TABLE_STATUSES; s++)
         if (s->overdue && (!first->overdue || s->oldest_since_ms < first->oldest_since_ms))
             first = s;
-    snprintf(out, size, "%s, %s %s ago", first->oldest_id, first->label,
-             format_wait(now_ms - first->oldest_since_ms).text);
+    snprintf(out, size, "%s, %s %s ago%s", first->oldest_id, first->label,
+             format_wait(now_ms - first->oldest_since_ms).text,
+             order_summary_may_be_final(r, first, now_ms)
+                 ? " (if orders end there, set order.final_statuses)"
+                 : "");
     utf8_trim(out);
 }
 

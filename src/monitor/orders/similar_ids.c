@@ -5,7 +5,7 @@
 #include "base/text_find.h"
 #include "base/utf8.h"
 
-#define GLANCE_MAX 63 /* bytes of an id; struct journal_order cuts a longer one */
+#define GLANCE_MAX 63 /* bytes of an id; a line with a longer one is parsed */
 
 void similar_ids_init(struct similar_ids *s, const char *id)
 {

@@ -71,20 +71,26 @@ static void add_never_left(const struct order_summary *r, int64_t now_ms, struct
     const char *list = *r->final_statuses ? r->final_statuses : status_final_words;
     LOCAL_STRBUF last = {0};
     LOCAL_STRBUF final = {0};
+    bool are_most = true;
 
     for (int i = 0; i < r->shown_count; i++) {
         const struct status_summary *s = &r->statuses[r->shown[i]];
 
-        if (s->is_last && r->shown[i] < ORDER_TABLE_OTHER && now_ms - s->oldest_since_ms > HOUR_MS)
+        if ((s->is_last && r->shown[i] < ORDER_TABLE_OTHER &&
+             now_ms - s->oldest_since_ms > HOUR_MS) ||
+            order_summary_may_be_final(r, s, now_ms)) {
             strbuf_addf(&last, "%s, ", s->label);
+            are_most &= s->is_last;
+        }
         if (s->is_final && !status_is_listed(list, s->label))
             strbuf_addf(&final, "%s, ", s->label);
     }
     if (last.len)
         strbuf_addf(out,
-                    "most orders never left: %.*s; if that is the end, set order.final_statuses "
+                    "%s orders never left: %.*s; if that is the end, set order.final_statuses "
                     "to: %s%s%s\n",
-                    (int)last.len - 2, last.data, last.data, strbuf_text(&final), list);
+                    are_most ? "most" : "many", (int)last.len - 2, last.data, last.data,
+                    strbuf_text(&final), list);
 }
 
 /* Where orders have one status at most, there is no life cycle. */

@@ -828,3 +828,26 @@ TEST(any_cut_into_journals_in_any_order_gives_the_same_table)
         strbuf_release(&expected);
     }
 }
+
+TEST(a_status_in_which_many_orders_end_gets_a_hint_and_they_stay_overdue)
+{
+    struct order_table *l = order_table_new("", "", 1000);
+    const struct order_summary *r;
+    struct strbuf out = {0};
+    char id[16], alarm[300];
+
+    for (int i = 0; i < 100; i++) {
+        snprintf(id, sizeof(id), "o%d", i);
+        add(l, &(struct record){id, "picked up", NOW - 5 * HOUR, 0, 2 * i});
+        if (i >= 45)
+            add(l, &(struct record){id, "delivered", NOW - 5 * HOUR + MINUTE, 0, 2 * i + 1});
+    }
+    r = TAKE(l, {"last", "delivered", NOW - MINUTE, 0, 200});
+    assert_int_equal(r->overdue, 45);
+    order_table_text(r, NOW, &out);
+    assert_non_null(strstr(strbuf_text(&out), "many orders never left: picked up; if that is"));
+    order_summary_first_overdue(r, NOW, alarm, sizeof(alarm));
+    assert_non_null(strstr(alarm, "set order.final_statuses"));
+    strbuf_release(&out);
+    order_table_free(l);
+}

@@ -205,3 +205,19 @@ TEST(a_customer_with_very_many_events_sees_where_the_latest_orders_are)
     story_release(&s);
     order_table_free(l);
 }
+
+TEST(a_customer_with_a_long_id_is_found)
+{
+    static const char customer[] =
+        "0123456789012345678901234567890123456789012345678901234567890123456789";
+    const struct event event = {0, "A", "paid", customer, "processed"};
+    struct order_table *l = order_table_new("", "", 100);
+    struct story s;
+
+    story_init(&s, customer, l);
+    s.is_customer = true;
+    add_all(&s, &event, 1);
+    assert_int_equal(s.count, 1);
+    story_release(&s);
+    order_table_free(l);
+}
