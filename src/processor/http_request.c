@@ -57,10 +57,10 @@ static bool add_own(struct strbuf *out, const char *name, const struct header *o
 /* Adds the last header of each name that has no line yet. An escaped byte takes up to three. */
 static void add_others(const struct header *headers, size_t count, struct strbuf *out)
 {
-    static const struct header known[] = {
-        {"ce_specversion", "", 0}, {"ce_id", "", 0},       {"ce_source", "", 0},
-        {"ce_type", "", 0},        {"ce_time", "", 0},     {"ce_subject", "", 0},
-        {"content-type", "", 0},   {"traceparent", "", 0}, {"tracestate", "", 0}};
+    static const struct header known[] = {{"ce_specversion", "", 0}, {"ce_id", "", 0},
+                                          {"ce_source", "", 0},      {"ce_type", "", 0},
+                                          {"ce_subject", "", 0},     {"content-type", "", 0},
+                                          {"traceparent", "", 0},    {"tracestate", "", 0}};
     size_t end = out->len + HTTP_OTHERS_MAX_BYTES;
 
     for (size_t i = count; i-- > 0;) {

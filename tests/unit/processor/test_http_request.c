@@ -206,3 +206,13 @@ TEST(a_request_has_no_more_lines_than_there_is_room_for)
     assert_int_equal(count, HTTP_REQUEST_MAX_LINES - HTTP_OTHERS_MAX_BYTES / 16);
     strbuf_release(&lines);
 }
+
+TEST(the_time_of_an_event_is_passed_like_other_headers)
+{
+    const struct order_facts order = {.is_json = true};
+    const struct header time = {"ce_time", "2026-05-04T12:00:00Z", 20};
+
+    assert_lines(&order, -1, &time, 1,
+                 HEAD("-1") "ce-source: kafka:orders|ce-type: order|" TAIL(
+                     "-1") "order-header-ce-time: 2026-05-04T12:00:00Z|");
+}
