@@ -45,7 +45,7 @@ propose_settings() {
   sed 's/^/       | /' .kafka/run/order.yaml
   complete_settings "$old" "$new" || die "$failed" "enter the lines above in $old, then run ./start.sh again"
   if [ -z "$watch" ] || ! is_default order.format order.id_path; then
-    die "$failed" "$(how_to_use "$new" "$file")"
+    stop_and_advise "$failed" "$(how_to_use "$new" "$file")"
   fi
   cp "$new" "$file" || die "$file cannot be written" "see the line above"
   note "these settings fit the orders; they are in $file now"

@@ -23,13 +23,20 @@ die() {
   exit 1
 }
 
+# stop_and_advise WHY WHAT TO DO: as die, where nothing has gone wrong and the user has to decide.
+stop_and_advise() {
+  ending="nothing is started yet"
+  die "$@"
+}
+
+ending=
 on_exit() {
   local status=$? i
   trap '' HUP INT PIPE TERM
   [ "$status" -ne 0 ] || return 0
   {
     echo
-    echo "start.sh: $step failed: $failure"
+    echo "start.sh: ${ending:-$step failed}: $failure"
     [ -z "$remedy" ] || echo "What to do: $remedy"
     for ((i = ${#started[@]} - 1; i >= 0; i--)); do
       if [ "${started[i]}" = kafka ]; then stop_kafka; else stop_program "${started[i]}"; fi
