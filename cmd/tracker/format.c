@@ -105,6 +105,7 @@ int format_open(struct format *f, const struct config *cfg, int wake_fd, const s
 
     f->orders = order_format_make(cfg->order.format, cfg->order.paths);
     f->orders.is_in_cents = cfg->order.total_in_cents;
+    f->orders.minor_units = cfg->order.minor_units;
     if (!needs_schemas(cfg, false))
         return 0;
     if (needs_descriptors(cfg) && read_descriptors(cfg, &f->descriptors, e) < 0)

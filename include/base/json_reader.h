@@ -83,6 +83,10 @@ bool json_tree_read(struct json_tree *tree, const char *bytes, size_t len, enum 
  * members of that name, the last one counts, as in most JSON libraries. */
 const struct json_node *json_tree_find(const struct json_node *root, const struct json_path *path);
 
+/* The same for only the step of the path that has this index. */
+const struct json_node *json_tree_step(const struct json_node *parent, const struct json_path *path,
+                                       size_t step);
+
 /* Appends a text that json_tree_read accepted, without the white space outside of strings. Half
  * a surrogate pair, as it remains of an emoji that was cut, becomes U+FFFD: many readers refuse
  * it. */

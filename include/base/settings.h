@@ -75,6 +75,13 @@ enum order_path {
 };
 #define ORDER_PATH_COUNT (ORDER_PATH_CURRENCY + 1)
 
+/* Who says what the smallest unit of a currency is. Payment providers differ from ISO 4217. */
+enum minor_units {
+    MINOR_UNITS_ISO,
+    MINOR_UNITS_STRIPE,
+    MINOR_UNITS_ADYEN,
+};
+
 /* Which values the journal keeps. */
 enum lane_payload {
     LANE_PAYLOAD_BOTH,     /* as received, and as decoded */

@@ -25,6 +25,7 @@ struct trace_topic {
     enum order_kind format;
     const char *paths[ORDER_PATH_COUNT];
     bool total_in_cents;
+    enum minor_units minor_units;
     char *message_type; /* for Protobuf with a descriptor file */
     char *status;       /* of the records that have none at the path */
 

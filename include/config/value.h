@@ -38,6 +38,9 @@ int value_check_brokers(const char *text, struct err *e);
  * text that begins with a reference (config/reference.h). */
 int value_check_url(const char *text, struct err *e);
 
+/* Accepts a text for /bin/sh -c, which may have several lines. */
+int value_check_command(const char *text, struct err *e);
+
 /* Accepts an empty text and what json_path_parse accepts. */
 int value_check_path(const char *text, struct err *e);
 

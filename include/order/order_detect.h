@@ -33,15 +33,24 @@ struct order_guess {
     enum order_kind format;
     const char *paths[ORDER_PATH_COUNT];    /* JSON Pointers, or NULL; the id may be "key" */
     const char *examples[ORDER_PATH_COUNT]; /* printable values from there */
+    /* A second status, such as that of the shipping, that takes over from the first; or NULL. */
+    const char *later_status;
     bool is_in_cents;
+    bool may_be_in_cents;    /* nothing says so, but all amounts are whole numbers */
+    const char *minor_units; /* the value for that setting, or NULL for the default */
 };
 
 /* `id` is the place of the id if the caller knows it, or NULL. */
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess);
 
+/* The comment for `may_be_in_cents`. */
+#define ORDER_CENTS_HINT \
+    "all amounts are whole numbers; if they are cents, add total_in_cents: true"
+
 /* Calls `visit` for each text and number in an object of order_object, with its JSON Pointer and
  * its type if that is Avro. What is in arrays belongs to the items of an order and is left out, as
- * are places that no path in the settings can name. */
+ * are places that no path in the settings can name. It enters the strings that are open (see
+ * json_embedded.h). */
 typedef void order_visit(void *ctx, const char *pointer, const struct json_node *n,
                          const struct avro_node *type);
 void order_walk(const struct json_node *object, const struct avro_node *type, order_visit *visit,
@@ -59,6 +68,15 @@ bool order_path_is_header(const char *pointer);
  * it, 0 if it does not. Case, _ and - do not matter. Names of envelopes, such as payload, do not
  * count. Pure. */
 double order_names_score(enum order_path path, const char *pointer);
+
+/* The same for a plain name in one or two objects whose names say nothing, such as
+ * /proceeds/grandTotal/amount. The score is lower. Pure. */
+double order_names_score_nested(enum order_path path, const char *pointer);
+
+/* Where a value is. Pure. */
+bool order_names_is_in_part(const char *pointer);     /* /items/0/total, /shipping/amount */
+bool order_names_is_in_list(const char *pointer);     /* /payments/0/id, but not /orders/0/id */
+bool order_names_is_in_envelope(const char *pointer); /* directly: /data/id, /order/id */
 
 /* True if the name of an amount says that it is in cents, or in another smallest unit. Pure. */
 bool order_names_is_cents(const char *pointer);

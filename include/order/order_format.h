@@ -21,14 +21,17 @@ struct order_format {
     enum record_reason (*read)(const struct order_format *f, const struct message *v,
                                struct arena *arena, struct order_facts *facts, struct err *e);
     struct json_path paths[ORDER_PATH_COUNT]; /* without steps if unset */
+    const char *status_list;                  /* order.status_path if it has a comma; else NULL */
     const char *id_path;                      /* as the user wrote it */
     bool reads_headers;                       /* a path names one */
     bool is_in_cents;                         /* the total; set by the caller */
+    enum minor_units minor_units;             /* set by the caller; a provider means cents, too */
     const char *message_type; /* for a descriptor file, if not its default; set by the caller */
 };
 
 /* Reads a value as a JSON object, for a format that has paths. If it reads
- * headers, these are members, too, as in "header:ce_type". The nodes are in the arena, and `facts`
+ * headers, these are members, too, as in "header:ce_type". An array with one object is
+ * read as an object whose member "0" is that one. The nodes are in the arena, and `facts`
  * has the text. Returns NULL with `e` if the value is none. Pure. */
 const struct json_node *order_object(const struct order_format *f, const struct message *v,
                                      struct arena *arena, struct order_facts *facts, struct err *e);

@@ -4,6 +4,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/settings.h"
+
 /* Reads times and amounts, given the text of a JSON string or number. Pure. */
 
 /* Returns a time in milliseconds since 1970, or -1 if the text is none. It is one that
@@ -13,6 +15,9 @@ int64_t order_time_read(const char *text, size_t len);
 
 /* How many digits the amounts of a currency have after the point (ISO 4217): 2 if it is unknown. */
 int currency_decimals(const char *currency);
+
+/* The same as a payment provider counts them. */
+int currency_decimals_of(enum minor_units units, const char *currency);
 
 /* Returns true for a decimal number: an optional minus, digits, and a point with digits. */
 bool order_amount_is(const char *text, size_t len);

@@ -26,3 +26,6 @@ bool status_is_final(const char *label);
 /* True for the name of an event that changes no status, such as "address.changed" or
  * "order.viewed". But "viewed" is a status. */
 bool status_is_event(const char *name);
+
+/* True for a name that only says that something has not happened yet, such as "not_fulfilled". */
+bool status_is_not_yet(const char *name, size_t len);

@@ -432,22 +432,26 @@ static const struct json_node *find_member(const struct json_node *object, const
     return found;
 }
 
+const struct json_node *json_tree_step(const struct json_node *parent, const struct json_path *path,
+                                       size_t step)
+{
+    int32_t index = path->steps[step].index;
+    const struct json_node *n;
+
+    if (parent->kind == JSON_OBJECT)
+        return find_member(parent, path->names + path->steps[step].at, path->steps[step].len);
+    n = parent->kind == JSON_ARRAY && index >= 0 ? parent->child : NULL;
+    while (n && index-- > 0)
+        n = n->next;
+    return n;
+}
+
 const struct json_node *json_tree_find(const struct json_node *root, const struct json_path *path)
 {
     const struct json_node *n = root;
 
-    for (size_t i = 0; n && i < path->count; i++) {
-        const struct json_step *step = &path->steps[i];
-        int32_t index = step->index;
-
-        if (n->kind == JSON_OBJECT) {
-            n = find_member(n, path->names + step->at, step->len);
-            continue;
-        }
-        n = n->kind == JSON_ARRAY && index >= 0 ? n->child : NULL;
-        while (n && index-- > 0)
-            n = n->next;
-    }
+    for (size_t i = 0; n && i < path->count; i++)
+        n = json_tree_step(n, path, i);
     return n;
 }
 

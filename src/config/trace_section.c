@@ -27,7 +27,7 @@ static const struct {
     {"groups", "a list of consumer groups to follow although Kafka does not list them"},
 };
 
-enum value_type { VALUE_FORMAT, VALUE_BOOL, VALUE_PATH, VALUE_TEXT, VALUE_NAME };
+enum value_type { VALUE_FORMAT, VALUE_UNITS, VALUE_BOOL, VALUE_PATH, VALUE_TEXT, VALUE_NAME };
 
 /* The keys of one topic. */
 static const struct topic_key {
@@ -46,6 +46,7 @@ static const struct topic_key {
     {"total_path", true, VALUE_PATH, AT(paths[ORDER_PATH_TOTAL]), NULL},
     {"currency_path", true, VALUE_PATH, AT(paths[ORDER_PATH_CURRENCY]), NULL},
     {"total_in_cents", true, VALUE_BOOL, AT(total_in_cents), NULL},
+    {"minor_units", true, VALUE_UNITS, AT(minor_units), NULL},
     {"message_type", true, VALUE_TEXT, AT(message_type), NULL},
     {"status", true, VALUE_TEXT, AT(status),
      "the status of a record that has none at status_path; default: the topic's name"},
@@ -60,6 +61,11 @@ static const struct topic_key {
 static const char *const *format_names(void)
 {
     return key_find("order.format")->choices;
+}
+
+static const char *const *unit_names(void)
+{
+    return key_find("order.minor_units")->choices;
 }
 
 static bool has_key(enum topic_role role, const struct topic_key *key)
@@ -115,6 +121,8 @@ static int store(const struct topic_key *key, struct trace_topic *t, const char 
     switch (key->type) {
     case VALUE_FORMAT:
         return value_read_choice(text, format_names(), place, e);
+    case VALUE_UNITS:
+        return value_read_choice(text, unit_names(), place, e);
     case VALUE_BOOL:
         return value_read_bool(text, place, e);
     case VALUE_PATH:
@@ -198,6 +206,7 @@ static int check_other_sections(const struct config *cfg, struct err *e)
         const char *origin = config_origin(cfg, key->name);
         bool is_of_a_topic = key->check == value_check_path ||
                              strcmp(key->name, "order.format") == 0 ||
+                             strcmp(key->name, "order.minor_units") == 0 ||
                              strcmp(key->name, "order.total_in_cents") == 0;
         LOCAL_STRBUF value = {0};
 
@@ -240,6 +249,8 @@ static void print_topic(const struct trace_topic *t, struct strbuf *out)
         strbuf_addf(out, "      %s: ", k->name);
         if (k->type == VALUE_FORMAT)
             strbuf_adds(out, format_names()[t->format]);
+        else if (k->type == VALUE_UNITS)
+            strbuf_adds(out, unit_names()[t->minor_units]);
         else if (k->type == VALUE_BOOL)
             strbuf_adds(out, t->total_in_cents ? "true" : "false");
         else

@@ -25,6 +25,7 @@ enum {
     PORT_MAX = 65535,
     URL_LONGEST = 4095,
     LIST_LONGEST = 4095,
+    COMMAND_LONGEST = 4095,
     QUOTED_LONGEST = 90,
 };
 
@@ -220,6 +221,15 @@ int value_check_url(const char *text, struct err *e)
                    "%s is not a URL (allowed: http://host/path, https://host/path, "
                    "unix:/path/to/socket:/url/path)",
                    value_quote(text).text);
+}
+
+int value_check_command(const char *text, struct err *e)
+{
+    LOCAL_STRBUF line = {0};
+
+    for (const char *p = text; *p; p++)
+        strbuf_addc(&line, *p == '\n' || *p == '\t' ? ' ' : *p);
+    return value_check_text(strbuf_text(&line), 0, COMMAND_LONGEST, e);
 }
 
 int value_check_path(const char *text, struct err *e)

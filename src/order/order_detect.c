@@ -3,36 +3,23 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_embedded.h"
 #include "base/json_reader.h"
 #include "base/json_writer.h"
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "base/utf8.h"
+#include "order/order_choice.h"
 #include "order/order_text.h"
 #include "order/status_words.h"
 
-/* Scores every place in the orders for each path, by name and values, and proposes the best. */
+/* Notes every place in the records that has a text or a number, lets order_choice.c choose among
+ * them, and writes the result as settings. */
 
 #define FIELDS_MAX  1000
-#define VALUES_MAX  1000 /* records whose values are compared */
-#define PLACES_MAX  5    /* that are named as possible ids */
-#define EXAMPLE_MAX 60   /* bytes */
-#define STATE_SCORE 85   /* of the names status and state, but not type */
-#define SIMILAR     12   /* another path whose score is at most this much lower is named too */
-
-/* A place in the orders where texts or numbers were seen. */
-struct field {
-    char *path;                      /* a JSON Pointer, or one of these: */
-    size_t count;                    /* records that have it */
-    size_t seen_in;                  /* the number of the last one */
-    size_t usable[ORDER_PATH_COUNT]; /* among them, those whose value can serve for each path */
-    size_t keys;                     /* and those where it is the key of the record */
-    bool has_fraction;               /* in a number */
-    char *example;
-    uint32_t values[VALUES_MAX]; /* a hash for each record; 0: it lacks the field */
-};
-static const char key_of_record[] = "key";
-static const char whole_value[] = "value";
+#define PLACES_MAX  5  /* that are named as possible ids */
+#define EXAMPLE_MAX 60 /* bytes */
+#define OTHERS_MAX  3  /* other statuses that are named */
 
 /* What a value looks like that is no JSON object. */
 enum { LOOK_SCHEMA, LOOK_TEXT, LOOK_PROTOBUF, LOOK_BINARY, LOOKS_BY_BEGIN };
@@ -57,20 +44,15 @@ static const struct {
 
 struct order_detect {
     struct order_format builtin;
-    size_t records;
+    struct order_fields seen;
     size_t nulls;
     size_t ours;                /* orders of the built-in format, good or broken */
-    size_t objects;             /* JSON objects, and values that a schema has made such */
-    size_t decoded;             /* the latter, */
+    size_t decoded;             /* objects that a schema has made, */
     enum order_kind decoded_as; /* and the format of the last one */
     size_t looks[LOOK_COUNT];
     uint32_t schema_id; /* of the last LOOK_SCHEMA */
     struct err why;     /* why the last value could not be read by its schema */
-    struct field *fields;
-    size_t field_count;
-    size_t last_noted;      /* its index: members mostly come in the same order */
-    const struct field *id; /* for the report; NULL: none */
-    const char *key;        /* the id that the key of the current record is, or NULL */
+    const char *key;    /* the id that the key of the current record is, or NULL */
     struct arena arena;
 };
 
@@ -86,38 +68,31 @@ void order_detect_free(struct order_detect *d)
 {
     if (!d)
         return;
-    for (size_t i = 0; i < d->field_count; i++) {
-        free(d->fields[i].path);
-        free(d->fields[i].example);
+    for (size_t i = 0; i < d->seen.field_count; i++) {
+        free(d->seen.fields[i].path);
+        free(d->seen.fields[i].example);
     }
-    free(d->fields);
+    free(d->seen.fields);
     arena_release(&d->arena);
     free(d);
 }
 
 /* ---- JSON objects ---- */
 
-static struct field *find_field(const struct order_detect *d, const char *path)
-{
-    for (size_t i = 0; i < d->field_count; i++) {
-        struct field *f = &d->fields[(d->last_noted + i) % d->field_count];
-
-        if (strcmp(f->path, path) == 0)
-            return f;
-    }
-    return NULL;
-}
-
 /* Returns a field, perhaps a new one; NULL if there are too many, as when names are ids. */
-static struct field *make_field(struct order_detect *d, const char *path)
+static struct order_field *make_field(struct order_detect *d, const char *path)
 {
-    struct field *f = find_field(d, path);
+    struct order_field *f = order_choice_find(&d->seen, path);
 
-    if (f || d->field_count == FIELDS_MAX)
+    if (f || d->seen.field_count == FIELDS_MAX)
         return f;
-    d->fields = mem_realloc_array(d->fields, d->field_count + 1, sizeof(*d->fields));
-    d->fields[d->field_count] = (struct field){.path = mem_strdup(path)};
-    return &d->fields[d->field_count++];
+    d->seen.fields =
+        mem_realloc_array(d->seen.fields, d->seen.field_count + 1, sizeof(*d->seen.fields));
+    d->seen.fields[d->seen.field_count] =
+        (struct order_field){.path = mem_strdup(path),
+                             .may_be_status = order_names_score(ORDER_PATH_STATUS, path) > 0 &&
+                                              !order_names_is_in_list(path)};
+    return &d->seen.fields[d->seen.field_count++];
 }
 
 static bool is_currency(const struct json_node *n)
@@ -138,24 +113,35 @@ static bool can_serve(const struct json_node *n, const struct avro_node *type, e
     return path != ORDER_PATH_CURRENCY || is_currency(n);
 }
 
+static void note_status(struct order_detect *d, struct order_field *f, const struct json_node *n)
+{
+    const char *text = arena_strndup(&d->arena, n->text, n->text_len);
+
+    f->vague += (n->text_len == 1 && *text >= 'a') || status_is_event(text); /* Debezium's "u" */
+    if (status_is_not_yet(n->text, n->text_len))
+        f->values[d->seen.records - 1] = ORDER_FIELD_NOT_YET;
+}
+
 /* `key`: the id that the record's key is. `type`: that of the value, if it is Avro. */
 static void note_value(struct order_detect *d, const char *place, const struct json_node *n,
                        const char *key, const struct avro_node *type)
 {
-    struct field *f = make_field(d, place);
+    struct order_field *f = make_field(d, place);
     struct strbuf example = {0};
 
-    if (!f || f->seen_in == d->records) /* a name may be there twice */
+    if (!f || f->seen_in == d->seen.records) /* a name may be there twice */
         return;
-    d->last_noted = (size_t)(f - d->fields);
-    f->seen_in = d->records;
+    d->seen.last_noted = (size_t)(f - d->seen.fields);
+    f->seen_in = d->seen.records;
     f->count++;
     for (int path = 0; path < ORDER_PATH_COUNT; path++)
         f->usable[path] += can_serve(n, type, (enum order_path)path);
     f->keys += key && strlen(key) == n->text_len && memcmp(key, n->text, n->text_len) == 0;
     f->has_fraction |= f->usable[ORDER_PATH_TOTAL] && memchr(n->text, '.', n->text_len);
-    if (d->records <= VALUES_MAX)
-        f->values[d->records - 1] = (uint32_t)stable_hash(0, n->text, n->text_len) | 1;
+    if (d->seen.records <= ORDER_FIELD_VALUES)
+        f->values[d->seen.records - 1] = (uint32_t)stable_hash(0, n->text, n->text_len) | 1;
+    if (d->seen.records <= ORDER_FIELD_VALUES && f->may_be_status)
+        note_status(d, f, n);
     if (f->example)
         return;
     printable_add(&example, n->text, n->text_len, EXAMPLE_MAX);
@@ -197,10 +183,12 @@ static void walk_members(struct walk *w, const struct json_node *object,
 {
     size_t outer = w->path.len;
 
-    for (const struct json_node *n = object->child; n; n = n->next) {
-        const struct avro_node *inner = avro_schema_field(type, n->name, n->name_len);
+    for (const struct json_node *member = object->child; member; member = member->next) {
+        const struct avro_node *inner = avro_schema_field(type, member->name, member->name_len);
+        const struct json_node *n =
+            member->kind == JSON_STRING && member->child ? member->child : member;
 
-        add_step(&w->path, n->name, n->name_len);
+        add_step(&w->path, member->name, member->name_len);
         if (n->kind == JSON_ARRAY && n->child && !n->child->next && n->child->kind == JSON_OBJECT) {
             strbuf_adds(&w->path, "/0"); /* a list of one, as some webhooks send */
             walk_members(w, n->child, NULL);
@@ -270,7 +258,7 @@ void order_detect_add(struct order_detect *d, const struct message *v)
     struct order_facts facts;
     size_t look;
 
-    d->records++;
+    d->seen.records++;
     if (!v->value) {
         d->nulls++;
         return;
@@ -282,17 +270,18 @@ void order_detect_add(struct order_detect *d, const struct message *v)
     object =
         order_object(format, v, &d->arena, &facts, format->kind == ORDER_JSON ? NULL : &d->why);
     if (object) {
-        d->objects++;
+        d->seen.objects++;
         d->decoded += format->kind != ORDER_JSON;
         d->decoded_as = format->kind != ORDER_JSON ? format->kind : d->decoded_as;
         whole.text = facts.body;
         whole.text_len = facts.body_len;
-        note_value(d, whole_value, &whole, NULL, NULL);
+        note_value(d, ORDER_FIELD_WHOLE, &whole, NULL, NULL);
         id.text = order_key_id(v, &d->arena);
         id.text_len = id.text ? strlen(id.text) : 0;
         if (id.text_len > 0)
-            note_value(d, key_of_record, &id, id.text, NULL);
+            note_value(d, ORDER_FIELD_KEY, &id, id.text, NULL);
         d->key = id.text;
+        json_embedded_open_all(object, &d->arena);
         order_walk(object, type, note_member, d);
     } else {
         look = look_of(v);
@@ -303,204 +292,44 @@ void order_detect_add(struct order_detect *d, const struct message *v)
     arena_reset(&d->arena);
 }
 
-/* ---- the choice ---- */
-
-/* Counts the records whose `id` an earlier one has, too, though the whole value is another. If
- * `changed` is not NULL, only those in which this field is another than before. */
-static size_t count_again(const struct order_detect *d, const struct field *id,
-                          const struct field *changed)
-{
-    const struct field *whole = find_field(d, whole_value);
-    size_t count = 0;
-
-    for (size_t i = 1; i < d->records && i < VALUES_MAX; i++) {
-        size_t end =
-            id->values[i] ? i : 0; /* of the earlier ones; then the last that is the same */
-
-        while (end > 0 &&
-               (id->values[end - 1] != id->values[i] || whole->values[end - 1] == whole->values[i]))
-            end--;
-        count += end > 0 && (!changed || changed->values[end - 1] != changed->values[i]);
-    }
-    return count;
-}
-
-/* True if most values are the key of the record. */
-static bool is_key(const struct order_detect *d, const struct field *f)
-{
-    return f->keys > 0 && f->keys * 10 >= d->objects * 9;
-}
-
-/* False if nearly all records have the same value. */
-static bool can_be_id(const struct order_detect *d, const struct field *f)
-{
-    return count_again(d, f, NULL) * 20 <= 19 * f->count;
-}
-
-/* Returns how well the name fits. What is in the same object as the id needs no other names. */
-static double score_by_name(const struct order_detect *d, const struct field *f,
-                            enum order_path path)
-{
-    const char *end = d->id && path != ORDER_PATH_ID ? strrchr(d->id->path, '/') : NULL;
-    size_t len = end ? (size_t)(end - d->id->path) : 0;
-    double score = order_names_score(path, f->path);
-
-    return score <= 0 && len > 0 && strncmp(f->path, d->id->path, len + 1) == 0
-               ? order_names_score(path, f->path + len)
-               : score;
-}
-
-/* A field that many orders lack is worth less. A value that is the key of the records too is the
- * id, even without a name that says so, unless it is the customer. The time of an event is not the
- * same in all events of an order. */
-static double score_of(const struct order_detect *d, const struct field *f, enum order_path path)
-{
-    size_t count = f->usable[path], again;
-    double score = score_by_name(d, f, path);
-
-    if (path == ORDER_PATH_ID && is_key(d, f) && *f->path == '/' &&
-        order_names_score(ORDER_PATH_CUSTOMER, f->path) <= 0)
-        score += score > 0 ? 30 : 60;
-    if (score <= 0 || count * 2 < d->objects || count * 10 < f->count * 9)
-        return 0;
-    if (path == ORDER_PATH_ID && !can_be_id(d, f))
-        return 0;
-    again = path == ORDER_PATH_TIME && d->id ? count_again(d, d->id, NULL) : 0;
-    if (again > 0 ? count_again(d, d->id, f) * 2 < again
-                  : path == ORDER_PATH_TIME && score < ORDER_NAMES_EVENT_TIME)
-        return 0;
-    return score - 40.0 * (double)(d->objects - count) / (double)d->objects;
-}
-
-struct choice {
-    const struct field *best;
-    const struct field *other; /* nearly as good, or NULL */
-    const struct field *unfit; /* no `best`: this one has the right name, but other values */
-};
-
-static struct choice choose(const struct order_detect *d, enum order_path path)
-{
-    struct choice c = {0};
-    double best = 0, other = 0, unfit = 0;
-
-    for (size_t i = 0; i < d->field_count; i++) {
-        const struct field *f = &d->fields[i];
-        double score = score_of(d, f, path);
-        double by_name = order_names_score(path, f->path);
-
-        if (score <= 0 && by_name > unfit && f->count * 2 >= d->objects) {
-            unfit = by_name;
-            c.unfit = f;
-        }
-        if (score > best) {
-            other = best;
-            c.other = c.best;
-            best = score;
-            c.best = f;
-        } else if (score > other) {
-            other = score;
-            c.other = f;
-        }
-    }
-    if (other + SIMILAR < best)
-        c.other = NULL;
-    return c;
-}
-
-/* Returns the field that has the id of an order, or the key of the records if it can be the id. */
-static const struct field *find_id(const struct order_detect *d)
-{
-    const struct field *key = find_field(d, key_of_record);
-    const struct field *id = choose(d, ORDER_PATH_ID).best;
-
-    for (size_t i = 0; i < d->field_count && key && !id; i++)
-        if (is_key(d, &d->fields[i]) && &d->fields[i] != key)
-            return NULL; /* it is the customer's */
-    return id ? id : key && is_key(d, key) && can_be_id(d, key) ? key : NULL;
-}
-
 /* ---- the guess, for discovery ---- */
-
-/* Says so, too, if another field shows whose format it is: Adyen's, Stripe's, Klarna's. */
-static bool is_in_cents(const struct order_detect *d, const struct field *total)
-{
-    static const char *const siblings[] = {"/pspReference", "/object", "/purchase_currency",
-                                           "/currency_minor_unit", "/divisor"};
-    bool is_known = order_names_is_cents(total->path);
-
-    for (size_t i = 0; i < d->field_count; i++)
-        for (size_t k = 0; k < sizeof(siblings) / sizeof(siblings[0]); k++)
-            is_known |= *d->fields[i].path == '/' &&
-                        strcmp(strrchr(d->fields[i].path, '/'), siblings[k]) == 0;
-    return is_known && !total->has_fraction;
-}
-
-/* Where no name says "status", the values may. Returns 3 for words that change with each event of
- * an order, 2 for a name such as parcel.state, 1 for a word such as "reserved", and otherwise 0. */
-static int rank_as_status(const struct order_detect *d, const struct field *f)
-{
-    char label[STATUS_SIZE];
-    size_t len, events;
-
-    if (*f->path != '/' || order_path_is_header(f->path) || strcasestr(f->path, "reason") ||
-        f->count * 10 < d->objects * 9 || strpbrk(f->example, "0123456789") ||
-        (count_again(d, f, NULL) * 2 < f->count && f->count >= 4))
-        return 0;
-    events = d->id ? count_again(d, d->id, NULL) : 0;
-    if (events * 4 > d->objects && count_again(d, d->id, f) * 10 >= events * 9)
-        return 3;
-    status_label(f->example, strlen(f->example), label);
-    len = strlen(label);
-    if (order_names_score(ORDER_PATH_STATUS, strrchr(f->path, '/')) >= STATE_SCORE && len > 3 &&
-        !strcasestr(f->path, "addr"))
-        return 2;
-    return status_is_final(label) || (len >= 5 && strcmp(label + len - 2, "ed") == 0);
-}
-
-static const struct field *find_status_by_value(const struct order_detect *d)
-{
-    const struct field *best = NULL;
-    int best_rank = 0;
-
-    for (const struct field *f = d->fields; f < d->fields + d->field_count; f++) {
-        int rank = rank_as_status(d, f);
-
-        if (rank > best_rank) {
-            best = f;
-            best_rank = rank;
-        }
-    }
-    return best;
-}
 
 static enum order_kind format_of_objects(const struct order_detect *d)
 {
-    return d->decoded * 2 > d->objects ? d->decoded_as : ORDER_JSON;
+    return d->decoded * 2 > d->seen.objects ? d->decoded_as : ORDER_JSON;
 }
 
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess)
 {
-    size_t values = d->records - d->nulls;
-    const struct field *found[ORDER_PATH_COUNT];
+    size_t values = d->seen.records - d->nulls;
+    const struct order_field *found[ORDER_PATH_COUNT], *later, *total;
 
     *guess = (struct order_guess){.format = format_of_objects(d)};
     if (values > 0 && d->ours * 2 >= values)
         guess->format = ORDER_BUILTIN;
-    else if (d->objects * 2 < values)
+    else if (d->seen.objects * 2 < values)
         guess->format = ORDER_BYTES;
-    d->id = id ? find_field(d, id) : find_id(d);
+    order_choice_set_id(&d->seen,
+                        id ? order_choice_find(&d->seen, id) : order_choice_find_id(&d->seen));
     for (int path = 0; path < ORDER_PATH_COUNT; path++)
-        found[path] = path == ORDER_PATH_ID ? d->id : choose(d, (enum order_path)path).best;
+        found[path] = path == ORDER_PATH_ID
+                          ? d->seen.id
+                          : order_choice_make(&d->seen, (enum order_path)path).best;
     if (!found[ORDER_PATH_STATUS] || order_path_is_header(found[ORDER_PATH_STATUS]->path)) {
-        const struct field *by_value = find_status_by_value(d);
+        const struct order_field *by_value = order_choice_status_by_value(&d->seen, 1);
 
         found[ORDER_PATH_STATUS] = by_value ? by_value : found[ORDER_PATH_STATUS];
     }
+    later = order_choice_later_status(&d->seen, &found[ORDER_PATH_STATUS]);
+    guess->later_status = later ? later->path : NULL;
     for (int path = 0; path < ORDER_PATH_COUNT; path++) {
         guess->paths[path] = found[path] ? found[path]->path : NULL;
         guess->examples[path] = found[path] ? found[path]->example : NULL;
     }
-    guess->is_in_cents = found[ORDER_PATH_TOTAL] && is_in_cents(d, found[ORDER_PATH_TOTAL]);
+    total = found[ORDER_PATH_TOTAL];
+    guess->is_in_cents = total && order_choice_is_in_cents(&d->seen, total);
+    guess->may_be_in_cents = total && !guess->is_in_cents && !total->has_fraction;
+    guess->minor_units = guess->is_in_cents ? order_choice_provider(&d->seen) : NULL;
 }
 
 /* ---- the report ---- */
@@ -516,7 +345,7 @@ void order_path_add(struct strbuf *out, const char *pointer)
 }
 
 /* For a comment, which a line break in a name must not end. */
-static void add_path(const struct field *f, struct strbuf *out)
+static void add_path(const struct order_field *f, struct strbuf *out)
 {
     LOCAL_STRBUF path = {0};
 
@@ -532,7 +361,7 @@ static const char *const names[ORDER_PATH_COUNT] = {
 };
 
 /* Says what counts instead, and why a value with the right name does not. */
-static void add_missing(enum order_path path, const struct field *unfit, struct strbuf *yaml)
+static void add_missing(enum order_path path, const struct order_field *unfit, struct strbuf *yaml)
 {
     static const char *const instead[ORDER_PATH_COUNT] = {
         [ORDER_PATH_ID] = "; the key of a record is its id",
@@ -553,29 +382,73 @@ static void add_missing(enum order_path path, const struct field *unfit, struct 
     strbuf_addc(yaml, '\n');
 }
 
+/* Names the fields that could be the status, too, besides the three that the line has named. */
+static void add_other_statuses(const struct order_detect *d, const struct order_choice *c,
+                               const struct order_field *later, struct strbuf *yaml)
+{
+    int named = 0;
+
+    for (const struct order_field *f = d->seen.fields; f < d->seen.fields + d->seen.field_count;
+         f++) {
+        if (!f->may_be_status || f == c->best || f == c->other || f == later || named == OTHERS_MAX)
+            continue;
+        strbuf_adds(yaml, named++ ? ", " : "  # other statuses: ");
+        add_path(f, yaml);
+        strbuf_addf(yaml, " (%s%s)", f->example,
+                    d->seen.events > 0 && order_choice_count_changes(&d->seen, f) == 0
+                        ? "; never changes"
+                        : "");
+    }
+    if (named > 0)
+        strbuf_addc(yaml, '\n');
+}
+
+static void add_unit(const struct order_detect *d, const struct order_field *total,
+                     struct strbuf *yaml)
+{
+    const char *provider = order_choice_provider(&d->seen);
+
+    if (!order_choice_is_in_cents(&d->seen, total)) {
+        strbuf_adds(yaml, total->has_fraction ? "" : "  # " ORDER_CENTS_HINT "\n");
+        return;
+    }
+    strbuf_adds(yaml, "  total_in_cents: true\n");
+    if (provider)
+        strbuf_addf(yaml, "  minor_units: %s\n", provider);
+}
+
 static void add_setting(const struct order_detect *d, enum order_path path, struct strbuf *yaml)
 {
-    struct choice c = choose(d, path);
+    struct order_choice c = order_choice_make(&d->seen, path);
+    const struct order_field *later =
+        path == ORDER_PATH_STATUS ? order_choice_later_status(&d->seen, &c.best) : NULL;
     LOCAL_STRBUF text = {0};
 
     if (!c.best) {
         add_missing(path, c.unfit, yaml);
         return;
     }
+    if (later) {
+        order_path_add(&text, later->path);
+        strbuf_adds(&text, ", ");
+        c.other = NULL;
+    }
     order_path_add(&text, c.best->path);
     strbuf_addf(yaml, "  %s_path: ", names[path]);
     yaml_string(yaml, strbuf_text(&text));
     strbuf_addf(yaml, "  # for example %s", c.best->example);
-    if (c.best->usable[path] < d->objects)
-        strbuf_addf(yaml, "; in %zu of %zu", c.best->usable[path], d->objects);
+    if (c.best->usable[path] < d->seen.objects)
+        strbuf_addf(yaml, "; in %zu of %zu", c.best->usable[path], d->seen.objects);
     if (c.other) {
         strbuf_reset(&text);
         add_path(c.other, &text);
         strbuf_addf(yaml, "; or %s (%s)", strbuf_text(&text), c.other->example);
     }
     strbuf_addc(yaml, '\n');
-    if (path == ORDER_PATH_TOTAL && is_in_cents(d, c.best))
-        strbuf_adds(yaml, "  total_in_cents: true\n");
+    if (path == ORDER_PATH_STATUS)
+        add_other_statuses(d, &c, later, yaml);
+    if (path == ORDER_PATH_TOTAL)
+        add_unit(d, c.best, yaml);
 }
 
 static void add_text_setting(const char *key, const char *value, struct strbuf *yaml)
@@ -599,14 +472,14 @@ static void add_places(const struct order_detect *d, const char *format, struct 
 
     strbuf_addf(out, "no id was recognized; set order.format to %s and order.id_path to its place",
                 format);
-    for (size_t i = 0; i < d->field_count && places < PLACES_MAX; i++) {
-        const struct field *f = &d->fields[i];
+    for (size_t i = 0; i < d->seen.field_count && places < PLACES_MAX; i++) {
+        const struct order_field *f = &d->seen.fields[i];
         double other = 0;
 
         for (int path = ORDER_PATH_ID + 1; path < ORDER_PATH_COUNT; path++)
             other += order_names_score((enum order_path)path, f->path);
         if (*f->path != '/' || other > 0 || f->usable[ORDER_PATH_TIME] || f->has_fraction ||
-            count_again(d, f, NULL) * 20 > 17 * f->count)
+            order_choice_count_again(&d->seen, f, NULL) * 20 > 17 * f->count)
             continue;
         strbuf_adds(out, places++ ? ", " : ", perhaps ");
         add_path(f, out);
@@ -639,22 +512,22 @@ static enum order_detect_result report_objects(const struct order_detect *d,
     const char *decoded = d->decoded_as == ORDER_PROTOBUF ? "Protobuf messages" : "Avro records";
     LOCAL_STRBUF section = {0};
 
-    strbuf_addf(yaml, "# %zu of them are %s", is_json ? d->objects - d->decoded : d->decoded,
+    strbuf_addf(yaml, "# %zu of them are %s", is_json ? d->seen.objects - d->decoded : d->decoded,
                 is_json ? "JSON objects" : decoded);
-    if (d->id)
-        strbuf_addf(yaml, ", %zu with an id", d->id->count);
+    if (d->seen.id)
+        strbuf_addf(yaml, ", %zu with an id", d->seen.id->count);
     strbuf_addc(yaml, '\n');
-    add_others(is_json ? d->decoded : d->objects - d->decoded, is_json ? decoded : "JSON objects",
-               yaml);
+    add_others(is_json ? d->decoded : d->seen.objects - d->decoded,
+               is_json ? decoded : "JSON objects", yaml);
     for (size_t i = 0; i < LOOK_COUNT; i++)
         add_others(d->looks[i], looks[i].what, yaml);
     strbuf_addf(&section, "order:\n  format: %s\n", name);
-    for (int i = d->id ? ORDER_PATH_ID : ORDER_PATH_ID + 1; i < ORDER_PATH_COUNT; i++)
+    for (int i = d->seen.id ? ORDER_PATH_ID : ORDER_PATH_ID + 1; i < ORDER_PATH_COUNT; i++)
         add_setting(d, (enum order_path)i, &section);
     add_schema_settings(schemas, kind, &section);
     for (char *rest = section.data, *line; (line = strsep(&rest, "\n")) && rest;)
-        strbuf_addf(yaml, "%s%s\n", d->id ? "" : "# ", line);
-    if (d->id)
+        strbuf_addf(yaml, "%s%s\n", d->seen.id ? "" : "# ", line);
+    if (d->seen.id)
         return ORDER_DETECT_PROPOSAL;
     add_places(d, name, places);
     strbuf_addf(yaml, "# %s\n", places->data);
@@ -695,10 +568,10 @@ enum order_detect_result order_detect_report(struct order_detect *d, const char 
                                              const struct schema_settings *schemas,
                                              struct strbuf *yaml, struct strbuf *places)
 {
-    size_t values = d->records - d->nulls;
+    size_t values = d->seen.records - d->nulls;
 
-    strbuf_addf(yaml, "# The newest %zu record%s of the topic %s", d->records,
-                d->records == 1 ? "" : "s", topic);
+    strbuf_addf(yaml, "# The newest %zu record%s of the topic %s", d->seen.records,
+                d->seen.records == 1 ? "" : "s", topic);
     if (d->nulls > 0)
         strbuf_addf(yaml, ", %zu of them with a null value", d->nulls);
     strbuf_addc(yaml, '\n');
@@ -710,8 +583,8 @@ enum order_detect_result order_detect_report(struct order_detect *d, const char 
                     d->ours);
         return ORDER_DETECT_BUILTIN;
     }
-    d->id = find_id(d);
-    if (d->objects * 2 >= values)
+    order_choice_set_id(&d->seen, order_choice_find_id(&d->seen));
+    if (d->seen.objects * 2 >= values)
         return report_objects(d, schemas, yaml, places);
     report_bytes(d, yaml);
     return ORDER_DETECT_PROPOSAL;

@@ -7,11 +7,13 @@
 #include <string.h>
 
 #include "base/decimal.h"
+#include "base/json_embedded.h"
 #include "base/json_reader.h"
 #include "base/json_writer.h"
 #include "base/utf8.h"
 #include "order/order_json.h"
 #include "order/order_text.h"
+#include "order/status_words.h"
 
 /* Deeper than any order, and less than SCAN_MAX_DEPTH, which bounds the lines of the journal. */
 #define FOREIGN_MAX_DEPTH 200
@@ -95,11 +97,22 @@ static const struct json_node *with_headers(const struct json_node *root, const 
     return all;
 }
 
-static const struct json_node *find(const struct order_format *f, const struct json_node *root,
-                                    enum order_path path)
+/* Some webhooks send each order as an array of one. As an object it can have headers, too. */
+static const struct json_node *array_as_object(const struct json_node *array, struct arena *arena)
 {
-    const struct json_node *n =
-        f->paths[path].count > 0 ? json_tree_find(root, &f->paths[path]) : NULL;
+    struct json_node *object = arena_alloc(arena, sizeof(*object));
+
+    *object = *array;
+    object->kind = JSON_OBJECT;
+    object->child->name = "0";
+    object->child->name_len = 1;
+    return object;
+}
+
+static const struct json_node *find(const struct json_node *root, const struct json_path *path,
+                                    struct arena *arena)
+{
+    const struct json_node *n = path->count > 0 ? json_embedded_find(root, path, arena) : NULL;
 
     return n && (n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0 ? n : NULL;
 }
@@ -122,11 +135,30 @@ static const char *id_text(const struct json_node *n, struct arena *arena)
 static const char *text_at(const struct order_format *f, const struct json_node *root,
                            enum order_path path, struct arena *arena)
 {
-    const struct json_node *n = find(f, root, path);
+    const struct json_node *n = find(root, &f->paths[path], arena);
 
     if (!n)
         return NULL;
     return path == ORDER_PATH_ID ? id_text(n, arena) : arena_strndup(arena, n->text, n->text_len);
+}
+
+/* Returns the first status at a list of paths. One like "unfulfilled" only counts if there is no
+ * other. */
+static const char *status_of_list(const char *list, const struct json_node *root,
+                                  struct arena *arena)
+{
+    const struct json_node *found = NULL;
+    char *rest = arena_strndup(arena, list, strlen(list));
+    struct json_path path;
+
+    for (const char *text; (text = strsep(&rest, ","));) {
+        const struct json_node *n = json_path_parse(&path, text) ? find(root, &path, arena) : NULL;
+
+        if (n && !status_is_not_yet(n->text, n->text_len))
+            return arena_strndup(arena, n->text, n->text_len);
+        found = n ? n : found;
+    }
+    return found ? arena_strndup(arena, found->text, found->text_len) : NULL;
 }
 
 /* After a deletion, Debezium's "after" is null, and "before" has what was there. */
@@ -145,11 +177,12 @@ static const char *deleted_id(const struct order_format *f, const struct json_no
     return text_at(&before, root, ORDER_PATH_ID, arena);
 }
 
-/* Returns an amount of cents, or of what else the smallest unit of the currency is (ISO 4217), in
+/* Returns an amount of cents, or of what else the smallest unit of the currency is, in
  * the currency itself. */
-static const char *from_cents(const char *cents, const char *currency, struct arena *arena)
+static const char *from_cents(const char *cents, const char *currency, enum minor_units units,
+                              struct arena *arena)
 {
-    int decimals = currency_decimals(currency ? currency : "");
+    int decimals = currency_decimals_of(units, currency ? currency : "");
     char digits[JSON_DECIMAL_SIZE];
     int64_t amount;
     const char *text;
@@ -165,7 +198,7 @@ static const char *from_cents(const char *cents, const char *currency, struct ar
 static const char *total_at(const struct order_format *f, const struct json_node *root,
                             struct arena *arena)
 {
-    const struct json_node *n = find(f, root, ORDER_PATH_TOTAL);
+    const struct json_node *n = find(root, &f->paths[ORDER_PATH_TOTAL], arena);
     char *number;
     char *from;
 
@@ -255,15 +288,17 @@ static bool is_no_time(const struct order_format *f, const struct message *v)
 static void add_facts(const struct order_format *f, const struct message *v,
                       const struct json_node *root, struct arena *arena, struct order_facts *facts)
 {
-    const struct json_node *time = find(f, root, ORDER_PATH_TIME);
+    const struct json_node *time = find(root, &f->paths[ORDER_PATH_TIME], arena);
 
     facts->time_ms = time && !is_no_time(f, v) ? order_time_read(time->text, time->text_len) : -1;
     facts->status = text_at(f, root, ORDER_PATH_STATUS, arena);
+    if (!facts->status && f->status_list) /* second, since a name may have a comma in it */
+        facts->status = status_of_list(f->status_list, root, arena);
     facts->customer = text_at(f, root, ORDER_PATH_CUSTOMER, arena);
     facts->currency = text_at(f, root, ORDER_PATH_CURRENCY, arena);
     facts->total = total_at(f, root, arena);
-    if (facts->total && f->is_in_cents)
-        facts->total = from_cents(facts->total, facts->currency, arena);
+    if (facts->total && (f->is_in_cents || f->minor_units != MINOR_UNITS_ISO))
+        facts->total = from_cents(facts->total, facts->currency, f->minor_units, arena);
 }
 
 const struct json_node *order_object(const struct order_format *f, const struct message *v,
@@ -279,6 +314,9 @@ const struct json_node *order_object(const struct order_format *f, const struct 
     if (!facts->body ||
         !json_tree_read(&tree, facts->body, facts->body_len, JSON_ANY, FOREIGN_MAX_DEPTH, arena, e))
         return NULL;
+    if (tree.root->kind == JSON_ARRAY && tree.root->child && !tree.root->child->next &&
+        tree.root->child->kind == JSON_OBJECT)
+        tree.root = array_as_object(tree.root, arena);
     if (tree.root->kind != JSON_OBJECT) {
         err_set(e, ERR_RUNTIME, "expected a JSON object, got %.20s", json_kind_name(tree.root));
         return NULL;
@@ -353,6 +391,10 @@ struct order_format order_format_make(enum order_kind kind,
             if (*paths[i])
                 json_path_parse(&f.paths[i], paths[i]);
             f.reads_headers |= strncmp(f.paths[i].names, HEADER, strlen(HEADER)) == 0;
+        }
+        if (paths && strchr(paths[ORDER_PATH_STATUS], ',')) {
+            f.status_list = paths[ORDER_PATH_STATUS];
+            f.reads_headers |= strstr(f.status_list, HEADER) != NULL;
         }
         break;
     case ORDER_BYTES:

@@ -4,11 +4,17 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "base/list.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
 #include "order/order_detect.h"
 
 /* The names that shops and other programs give to what order.id_path and its like look for. */
+
+/* In an object whose name is not known, only a name that leaves little doubt counts. */
+#define NESTED_MAX      2 /* such objects, one in the other */
+#define NESTED_SCORE    75
+#define NESTED_ID_SCORE 88 /* more than a bare "id" has */
 
 /* Names from the best to the worst, separated by spaces. The first one has the score, each later
  * one a tenth less. They are as `simplify` leaves them: small letters and digits only. A table ends
@@ -51,7 +57,8 @@ static const struct rank ids[] = {
     {100, "orderid orderid.value ordernumber orderno ordernr orderuuid orderguid amazonorderid "
           "salesorderid purchaseorderid orderidentifier salesordernumber purchaseordernumber "
           "orderref orderreference ordercode"},
-    {90, "incrementid aggregateid salesorder ponumber belegnummer belegnr documentnumber "
+    {90, "incrementid aggregateid eventaggregateid salesorder ponumber belegnummer belegnr "
+         "documentnumber "
          "belnr"},
     {80, "id id.oid id.value uuid guid"},
     {70, "orderkey receiptid merchantreference"},
@@ -70,7 +77,7 @@ static const struct rank times[] = {
     {90, "time ts at sentat publishedat"},
     {80, "updatedat lastupdated lastupdatedate modifiedat datemodified lastmodifiedat updated "
          "updatedtimestamp lastmodifieddate modifiedon updateddate lastchange lastchangedatetime "
-         "currentchange datemodifiedgmt"},
+         "currentchange datemodifiedgmt lastupdatedtime updatetime"},
     {40, "ordertime ordertimestamp createdat orderedat orderplacedat createdatutc created "
          "creationdate datecreated createddate createdtime createdon placedat createtime "
          "orderdate purchasedate purchasedat submittedat datetime date receivedat invoicedate "
@@ -335,4 +342,92 @@ double order_names_score(enum order_path path, const char *pointer)
     if (path == ORDER_PATH_STATUS && !is_header && ends_like_status(&rest))
         return 28;
     return path == ORDER_PATH_ID && find(orders, last, strlen(last), &score) ? 55 + more : 0;
+}
+
+/* True for a name such as lineItems or shipping_address: what is in there is about a part of the
+ * order, about somebody else, or about an earlier time. */
+static bool names_a_part(const char *name, size_t len)
+{
+    static const char parts[] =
+        "item, items, line, lines, lineitems, position, positions, product, products, article, "
+        "articles, variant, sku, entries, tax, taxes, vat, discount, discounts, coupon, coupons, "
+        "promotion, promotions, fee, fees, tip, shipping, delivery, shipment, shipments, "
+        "fulfillments, refund, refunds, return, returns, breakdown, adjustments, gift, address, "
+        "customer, buyer, user, seller, merchant, store, shop, before, previous, old, source, "
+        "parent, original, related, page, pagination";
+    LOCAL_STRBUF step = {0}, word = {0};
+
+    strbuf_add(&step, name, len);
+    for (const char *rest = strbuf_text(&step); (rest = next_word(rest, &word));)
+        if (list_has(parts, strbuf_text(&word)))
+            return true;
+    return false;
+}
+
+static bool names_an_envelope(const char *name, size_t len)
+{
+    LOCAL_STRBUF simple = {0};
+    double score;
+
+    simplify(name, len, &simple);
+    return is_order_word(&simple) || find(envelopes, strbuf_text(&simple), simple.len, &score);
+}
+
+static bool names_the_customer(const char *name, size_t len)
+{
+    LOCAL_STRBUF simple = {0};
+    double score;
+
+    simplify(name, len, &simple);
+    return find(customers, strbuf_text(&simple), simple.len, &score);
+}
+
+double order_names_score_nested(enum order_path path, const char *pointer)
+{
+    int levels = 0;
+
+    if (*pointer != '/' || path == ORDER_PATH_STATUS) /* any name that ends in status has a score */
+        return 0;
+    for (const char *next; (next = strchr(pointer + 1, '/')); pointer = next) {
+        size_t len = (size_t)(next - pointer - 1);
+        double score;
+
+        if (names_an_envelope(pointer + 1, len))
+            continue;
+        if (++levels > NESTED_MAX ||
+            (names_a_part(pointer + 1, len) &&
+             !(path == ORDER_PATH_CUSTOMER && names_the_customer(pointer + 1, len))))
+            return 0;
+        score = order_names_score(path, next);
+        if (path == ORDER_PATH_ID
+                ? order_names_score(path, strrchr(next, '/')) >= NESTED_ID_SCORE && score > 0
+                : score >= NESTED_SCORE)
+            return score - (path == ORDER_PATH_ID ? 5 : 45) - 5 * levels;
+    }
+    return 0;
+}
+
+bool order_names_is_in_part(const char *pointer)
+{
+    for (const char *next; *pointer && (next = strchr(pointer + 1, '/')); pointer = next)
+        if (names_a_part(pointer + 1, (size_t)(next - pointer - 1)))
+            return true;
+    return false;
+}
+
+bool order_names_is_in_list(const char *pointer)
+{
+    for (const char *next; *pointer && (next = strchr(pointer + 1, '/')); pointer = next)
+        if (strncmp(next, "/0/", 3) == 0 &&
+            !names_an_envelope(pointer + 1, (size_t)(next - pointer - 1)))
+            return true;
+    return false;
+}
+
+bool order_names_is_in_envelope(const char *pointer)
+{
+    const char *last = strrchr(pointer, '/');
+    const char *before = last ? memrchr(pointer, '/', (size_t)(last - pointer)) : NULL;
+
+    return before && names_an_envelope(before + 1, (size_t)(last - before - 1));
 }

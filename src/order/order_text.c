@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/decimal.h"
 #include "base/rfc3339.h"
@@ -63,4 +64,22 @@ int currency_decimals(const char *currency)
     if (strstr("BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF", code))
         return 0;
     return strstr("BHD IQD JOD KWD LYD OMR TND", code) ? 3 : 2;
+}
+
+int currency_decimals_of(enum minor_units units, const char *currency)
+{
+    static const struct {
+        enum minor_units units;
+        const char *currency;
+        int decimals;
+    } exceptions[] = {
+        {MINOR_UNITS_STRIPE, "ISK", 2}, {MINOR_UNITS_STRIPE, "MGA", 0},
+        {MINOR_UNITS_ADYEN, "CLP", 2},  {MINOR_UNITS_ADYEN, "CVE", 0},
+        {MINOR_UNITS_ADYEN, "IDR", 0},  {MINOR_UNITS_ADYEN, "ISK", 2},
+    };
+
+    for (size_t i = 0; i < sizeof(exceptions) / sizeof(exceptions[0]); i++)
+        if (exceptions[i].units == units && strcasecmp(exceptions[i].currency, currency) == 0)
+            return exceptions[i].decimals;
+    return currency_decimals(currency);
 }

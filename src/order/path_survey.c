@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/json_embedded.h"
 #include "base/json_reader.h"
 #include "base/utf8.h"
 #include "order/order_detect.h"
@@ -28,10 +29,11 @@ static void note_place(void *survey, const char *pointer, const struct json_node
 }
 
 static void note_places(struct path_survey *s, const struct order_format *f,
-                        const struct json_node *root)
+                        const struct json_node *root, struct arena *arena)
 {
+    json_embedded_open_all(root, arena);
     for (int path = 0; path < ORDER_PATH_COUNT; path++) {
-        const struct json_node *n = json_tree_find(root, &f->paths[path]);
+        const struct json_node *n = json_embedded_find(root, &f->paths[path], arena);
 
         s->has_place[path] |= n && n->kind != JSON_OBJECT && n->kind != JSON_ARRAY;
     }
@@ -60,7 +62,7 @@ void path_survey_add(struct path_survey *s, const struct order_format *f, const 
     with_headers.reads_headers = true;
     root = lacks_any ? order_object(&with_headers, m, arena, &unused, NULL) : NULL;
     if (root)
-        note_places(s, f, root);
+        note_places(s, f, root, arena);
 }
 
 bool path_survey_is_unmatched(const struct path_survey *s, const struct order_format *f,

@@ -186,3 +186,12 @@ bool status_is_event(const char *name)
     return last && (list_has("added, removed, note, noted, comment, commented, viewed", last + 1) ||
                     strstr(words, "mail ") || strstr(words, "notification "));
 }
+
+bool status_is_not_yet(const char *name, size_t len)
+{
+    char words[STATUS_SIZE];
+
+    write_words(name, len, words);
+    return strncmp(words, "not ", strlen("not ")) == 0 ||
+           list_has("unfulfilled, unshipped, unpaid, none", words);
+}

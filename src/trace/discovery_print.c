@@ -138,11 +138,19 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
 
         if (!keys[i] || !pointer || *pointer != '/')
             continue;
+        if (i == ORDER_PATH_STATUS && g->later_status) {
+            order_path_add(&path, g->later_status);
+            strbuf_adds(&path, ", ");
+        }
         order_path_add(&path, pointer);
         add_setting(yaml, 6, keys[i], strbuf_text(&path), g->examples[i]);
     }
     if (has_paths && g->is_in_cents)
         strbuf_adds(yaml, "      total_in_cents: true\n");
+    if (has_paths && g->minor_units)
+        add_setting(yaml, 6, "minor_units", g->minor_units, NULL);
+    if (has_paths && g->may_be_in_cents)
+        strbuf_adds(yaml, "      # " ORDER_CENTS_HINT "\n");
     if (g->format != ORDER_BUILTIN && (!has_paths || !g->paths[ORDER_PATH_STATUS]))
         add_comment(yaml, 6,
                     "No status was recognized, so the step has the name of the topic. "

@@ -5,6 +5,7 @@
 
 #include "base/json_path.h"
 #include "base/json_reader.h"
+#include "base/json_embedded.h"
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "base/strbuf.h"
@@ -108,11 +109,13 @@ static void note_leaf(void *ctx, const char *pointer, const struct json_node *n,
 
 /* Returns false if the value is no object. */
 static bool note_object(struct sample *s, const struct message *m, bool is_wrapped,
-                        struct arena *scratch)
+                        bool opens_strings, struct arena *scratch)
 {
     struct order_facts facts;
     const struct json_node *object = order_object(order_format_of(m), m, scratch, &facts, NULL);
 
+    if (object && opens_strings)
+        json_embedded_open_all(object, scratch);
     if (object)
         order_walk(object, NULL, note_leaf, &(struct walk){s, is_wrapped});
     return object != NULL;
@@ -158,11 +161,12 @@ void sample_add(struct sample *s, const struct message *m, struct arena *scratch
     };
     if (key)
         note_value(s, SAMPLE_KEY, false, sample_code(key, strlen(key)));
-    if (m->value && !note_object(s, m, false, scratch))
+    /* The order in a string of a dead letter is a copy, and must not look like an event. */
+    if (m->value && !note_object(s, m, false, !facts.wrapped, scratch))
         s->with_schema_id += m->value_len > 5 && *m->value == '\0';
     if (facts.wrapped)
         note_object(s, &(struct message){.value = facts.wrapped, .value_len = facts.wrapped_len},
-                    true, scratch);
+                    true, true, scratch);
     if (facts.topic && strcmp(facts.topic, m->topic) != 0)
         note_origin(s, &facts);
     s->with_error += facts.error && (hand_made_find(m->headers, m->header_count, COPY_ERROR) ||

@@ -60,6 +60,7 @@ void traced_topics_init(struct traced_topics *all, const struct trace_settings *
 
         t->format = order_format_make(set->format, set->paths);
         t->format.is_in_cents = set->total_in_cents;
+        t->format.minor_units = set->minor_units;
         t->format.message_type = set->message_type;
         t->step = *set->status ? set->status : set->name;
         t->service = *set->service ? set->service : NULL;

@@ -28,31 +28,46 @@ static struct scan_value descend(const struct scan_value *parent, const struct j
     return (struct scan_value){0};
 }
 
+/* Returns the JSON in a string, which takes the place of what `text` had. */
+static struct scan_value open_string(const struct scan_value *string, struct strbuf *text)
+{
+    struct strbuf inner = {0};
+
+    strbuf_reserve(&inner, string->len);
+    inner.len = scan_text(string, inner.data, string->len + 1);
+    strbuf_release(text);
+    *text = inner;
+    return (struct scan_value){.kind = JSON_OBJECT, .text = text->data, .len = text->len};
+}
+
 /* Returns the line's message, which may point into `raw`. */
 static struct scan_value message_of(const struct journal_line *line, struct strbuf *raw)
 {
     if (line->order.kind != JSON_NONE || line->raw.kind != JSON_STRING)
         return line->order;
-    strbuf_reserve(raw, line->raw.len);
-    raw->len = scan_text(&line->raw, raw->data, line->raw.len + 1);
-    return (struct scan_value){.kind = JSON_OBJECT, .text = raw->data, .len = raw->len};
+    return open_string(&line->raw, raw);
 }
 
-static struct scan_value value_at(struct scan_value value, const struct json_path *path)
+/* The result may point into `embedded`, if the path leads into a string. */
+static struct scan_value value_at(struct scan_value value, const struct json_path *path,
+                                  struct strbuf *embedded)
 {
-    for (size_t i = 0; i < path->count; i++)
+    for (size_t i = 0; i < path->count; i++) {
+        if (value.kind == JSON_STRING)
+            value = open_string(&value, embedded);
         value = descend(&value, path, &path->steps[i]);
+    }
     return value;
 }
 
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
                       const struct journal_line *line)
 {
-    LOCAL_STRBUF raw = {0};
+    LOCAL_STRBUF raw = {0}, embedded = {0};
     struct scan_value message = fields->count > 0 ? message_of(line, &raw) : line->order;
 
     for (size_t i = 0; i < fields->count; i++) {
-        struct scan_value value = value_at(message, &fields->items[i].path);
+        struct scan_value value = value_at(message, &fields->items[i].path, &embedded);
         char text[ORDER_ID_SIZE] = "";
 
         if (value.kind == JSON_STRING || value.kind == JSON_NUMBER)
@@ -64,8 +79,8 @@ void line_fields_read(struct line_fields *out, const struct field_list *fields,
 bool line_fields_add_json(const struct json_path *path, const struct journal_line *line,
                           struct strbuf *out)
 {
-    LOCAL_STRBUF raw = {0};
-    struct scan_value value = value_at(message_of(line, &raw), path);
+    LOCAL_STRBUF raw = {0}, embedded = {0};
+    struct scan_value value = value_at(message_of(line, &raw), path, &embedded);
 
     if (value.kind != JSON_ARRAY && value.kind != JSON_OBJECT)
         return false;

@@ -378,3 +378,9 @@ TEST(words_of_any_length_can_be_compared)
     s = nearest("x", none);
     assert_null(s.word);
 }
+
+TEST(a_command_may_have_several_lines)
+{
+    assert_int_equal(value_check_command("cd shop\n\texec ./handler\n", NULL), 0);
+    assert_int_equal(value_check_command("cd shop\033", NULL), -1);
+}

@@ -63,7 +63,7 @@ TEST(a_proposal_is_a_section_that_says_what_was_seen)
         "(2026-05-04 12:00:00) is no time with a zone\n"
         "  status_path: data.status  # for example paid?#; or data.state (new)\n"
         "  # customer_path: \"\"  no customer was recognized\n"
-        "  # total_path: \"\"  no total was recognized\n"
+        "  total_path: /data/a.b/grandTotal  # for example 1.50\n"
         "  # currency_path: \"\"  no currency was recognized\n");
 }
 
@@ -360,7 +360,65 @@ static const struct {
       "status_path: notificationItems.0.NotificationRequestItem.eventCode ", NULL,
       "total_path: notificationItems.0.NotificationRequestItem.amount.value "},
      true},
+    /* Amazon: an order, and a notification */
+    {"{'orderId':'1','proceeds':{'grandTotal':{'amount':'34.99','currencyCode':'GBP'}},"
+     "'buyer':{'buyerEmail':'a@b.c'},'fulfillment':{'fulfillmentStatus':'SHIPPED'}}",
+     {"id_path: orderId ", NULL, "status_path: fulfillment.fulfillmentStatus ",
+      "customer_path: buyer.buyerEmail ", "total_path: proceeds.grandTotal.amount ",
+      "currency_path: proceeds.grandTotal.currencyCode "},
+     false},
+    {"{'NotificationType':'ORDER_CHANGE','Payload':{'OrderChangeNotification':{'SellerId':'A3',"
+     "'AmazonOrderId':'903-1','Summary':{'OrderStatus':'Unshipped'}}}}",
+     {"id_path: Payload.OrderChangeNotification.AmazonOrderId ", NULL,
+      "status_path: Payload.OrderChangeNotification.Summary.OrderStatus "},
+     false},
+    /* PayPal: the amount is in a list */
+    {"{'id':'WH-1','resource':{'id':'5O19','status':'APPROVED','purchase_units':[{'shipping':{"
+     "'amount':{'value':'5.00'}},'amount':{'currency_code':'USD','value':'100.00'}}]}}",
+     {"id_path: resource.id ", NULL, NULL, NULL,
+      "total_path: resource.purchase_units.0.amount.value ",
+      "currency_path: resource.purchase_units.0.amount.currency_code "},
+     false},
+    /* Shopify: all orders of the sample are shipped */
+    {"{'id':5,'financial_status':'paid','fulfillments':[{'id':9,'order_id':5,'status':'success'}]}",
+     {"id_path: id ", NULL, "status_path: financial_status "},
+     false},
+    /* Paddle: nothing says that these are cents */
+    {"{'data':{'id':'txn_1','details':{'totals':{'grand_total':'43549'}}}}",
+     {"id_path: data.id ", NULL, NULL, NULL,
+      "\n  # all amounts are whole numbers; if they are cents"},
+     false},
+    /* providers with minor units of their own */
+    {"{'id':'pi_3','object':'payment_intent','amount':2000,'currency':'isk'}",
+     {NULL, NULL, NULL, NULL, "\n  minor_units: stripe\n"},
+     true},
+    {"{'merchantReference':'A-17','pspReference':'7','amount':{'currency':'IDR','value':1130}}",
+     {NULL, NULL, NULL, NULL, "\n  minor_units: adyen\n"},
+     true},
+    /* JSON in a string: SNS, Debezium's outbox, Eventuate */
+    {"{'Type':'Notification','MessageId':'m','Message':'{\\'orderId\\':7,\\'status\\':\\'paid\\'}'"
+     "}",
+     {"id_path: Message.orderId ", NULL, "status_path: Message.status "},
+     false},
+    {"{'after':{'id':'406c','aggregateid':'17','type':'OrderCreated','payload':"
+     "'{\\'id\\':17,\\'customerId\\':5,\\'total\\':1.5}'},'op':'c'}",
+     {"id_path: after.aggregateid ", NULL, "status_path: after.type ",
+      "customer_path: after.payload.customerId ", "total_path: after.payload.total "},
+     false},
+    {"{'payload':'{\\'orderDetails\\':{\\'customerId\\':5,\\'orderTotal\\':{\\'amount\\':1.5}}}',"
+     "'headers':{'ID':'m','event-aggregate-id':'17','event-type':'shop.OrderCreatedEvent'}}",
+     {"id_path: headers.event-aggregate-id ", NULL, "status_path: headers.event-type ", NULL,
+      "total_path: payload.orderDetails.orderTotal.amount "},
+     false},
+    /* Saleor: an array with one order */
+    {"[{'type':'Order','id':'T3Jk','status':'unfulfilled','total_gross_amount':'12.30'}]",
+     {"0.id", NULL, "0.status", NULL, "0.total_gross_amount"},
+     false},
     /* people's own */
+    {"{'booking':{'id':'B-1','status':'new','total':1.5}}",
+     {"id_path: booking.id ", NULL, "status_path: booking.status ", NULL,
+      "total_path: booking.total "},
+     false},
     {"{'transaction':{'id':'t1','order_id':'A-17','amount_in_cents':5990,'status':'paid'},'items':["
      "{'id':1,'status':'x'}]}",
      {"id_path: transaction.order_id ", NULL, "status_path: transaction.status ", NULL,
@@ -505,6 +563,75 @@ TEST(without_an_id_the_places_that_could_be_it_are_named)
     strbuf_release(&yaml);
 }
 
+/* Returns the report on ten orders. Each has these events, whose # is its number and ' is ". */
+static void detect_lives(const char *const *events, struct strbuf *yaml)
+{
+    struct order_detect *d = order_detect_new();
+
+    for (int order = 0; order < 10; order++)
+        for (const char *const *event = events; *event; event++) {
+            char *json = strdup(*event);
+
+            for (char *p = json; *p; p++)
+                *p = *p == '\'' ? '"' : *p == '#' ? (char)('0' + order) : *p;
+            order_detect_add(d, &(struct message){.value = json, .value_len = strlen(json)});
+            free(json);
+        }
+    report(d, yaml);
+}
+
+TEST(the_events_of_an_order_show_its_id_and_its_status)
+{
+    static const struct {
+        const char *events[5];
+        const char *wanted[2];
+    } cases[] = {
+        /* the status that moves */
+        {{"{'id':#,'status':'pending','fulfillment_status':'packed'}",
+          "{'id':#,'status':'pending','fulfillment_status':'shipped'}"},
+         {"status_path: fulfillment_status ", "other statuses: status (pending; never changes)"}},
+        {{"{'scope':'order/created','data':{'type':'order','id':#}}",
+          "{'scope':'order/archived','data':{'type':'order','id':#}}"},
+         {"status_path: scope "}},
+        /* "updated" moves, but is no status */
+        {{"{'op':'c','type':'order.created','after':{'id':#,'status':'new'}}",
+          "{'op':'u','type':'order.updated','after':{'id':#,'status':'new'}}"},
+         {"status_path: after.status "}},
+        /* paid in one field, and shipped in another */
+        {{"{'id':#,'financial_status':'pending','fulfillment_status':null}",
+          "{'id':#,'financial_status':'paid','fulfillment_status':null}",
+          "{'id':#,'financial_status':'paid','fulfillment_status':'fulfilled'}"},
+         {"fulfillment_status, financial_status"}},
+        {{"{'id':#,'status':'pending','payment_status':'awaiting','fulfillment_status':'not_"
+          "fulfilled'}",
+          "{'id':#,'status':'pending','payment_status':'captured','fulfillment_status':'not_"
+          "fulfilled'}",
+          "{'id':#,'status':'pending','payment_status':'captured','fulfillment_status':'shipped'}"},
+         {"fulfillment_status, payment_status"}},
+        /* a status that tells the whole life needs no second one */
+        {{"{'id':#,'status':'paid'}", "{'id':#,'status':'shipped','parcel_status':'sent'}",
+          "{'id':#,'status':'shipped','parcel_status':'near'}",
+          "{'id':#,'status':'delivered','parcel_status':'near'}"},
+         {"status_path: status "}},
+        /* an id that all records have, but not that of the event */
+        {{"{'id':#,'n':1}", "{'id':#,'order_number':1#}", "{'id':#,'order_number':1#,'n':2}",
+          "{'id':#,'order_number':1#,'n':3}"},
+         {"id_path: id ", "; or order_number"}},
+        {{"{'id':'a#'}", "{'id':'b#','order_id':#}", "{'id':'c#','order_id':#}",
+          "{'id':'d#','order_id':#}"},
+         {"id_path: order_id "}},
+    };
+    struct strbuf yaml = {0};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        detect_lives(cases[i].events, &yaml);
+        for (size_t k = 0; k < 2 && cases[i].wanted[k]; k++)
+            if (!strstr(yaml.data, cases[i].wanted[k]))
+                fail_msg("no %s in\n%s", cases[i].wanted[k], yaml.data);
+    }
+    strbuf_release(&yaml);
+}
+
 /* ---- other records ---- */
 
 TEST(other_records_are_named)
@@ -517,7 +644,7 @@ TEST(other_records_are_named)
         {"\0\0\0\1\2\4abc", 9, "Avro or Protobuf with the id of a schema in a registry (258)"},
         {"\x1f\x8b\x08\0", 4, "compressed with gzip"},
         {"<order/>", 8, "XML"},
-        {"[{\"id\":1}]", 10, "JSON arrays, not one object each"},
+        {"[{},{}]", 7, "JSON arrays, not one object each"},
         {"\xff\xfe{\0", 4, "text in UTF-16"},
         {"1;2;3", 5, "plain text, no JSON"},
         {"\1\2\3", 3, "binary, in a form that is not known here"},

@@ -588,3 +588,69 @@ TEST(a_path_that_is_none_is_refused)
     assert_int_equal(path.steps[1].index, 10);
     assert_int_equal(path.steps[2].index, -1);
 }
+
+TEST(a_provider_has_minor_units_of_its_own)
+{
+    static const struct {
+        enum minor_units units;
+        const char *currency, *total;
+    } cases[] = {
+        {MINOR_UNITS_STRIPE, "isk", "5.00"}, {MINOR_UNITS_STRIPE, "mga", "500"},
+        {MINOR_UNITS_STRIPE, "clp", "500"},  {MINOR_UNITS_ADYEN, "CLP", "5.00"},
+        {MINOR_UNITS_ADYEN, "ISK", "5.00"},  {MINOR_UNITS_ADYEN, "IDR", "500"},
+        {MINOR_UNITS_ADYEN, "CVE", "500"},   {MINOR_UNITS_ADYEN, "EUR", "5.00"},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct order_format format = order_format_make(ORDER_JSON, PATHS("", "", "", "", "t", "c"));
+        char json[64];
+        struct message v = {.value = json};
+
+        v.value_len =
+            (size_t)snprintf(json, sizeof(json), "{\"t\":500,\"c\":\"%s\"}", cases[i].currency);
+        format.minor_units = cases[i].units;
+        format.read(&format, &v, &f->arena, &f->facts, NULL);
+        assert_string_equal(f->facts.total, cases[i].total);
+    }
+}
+
+TEST(of_several_status_paths_the_first_with_a_status_counts)
+{
+    static const char *const cases[][2] = {
+        {"{\"a\":\"shipped\",\"b\":\"paid\"}", "shipped"},
+        {"{\"a\":null,\"b\":\"paid\"}", "paid"},
+        {"{\"a\":\"not_fulfilled\",\"b\":\"paid\"}", "paid"},
+        {"{\"a\":\"UNSHIPPED\"}", "UNSHIPPED"},
+        {"{\"a, b\":\"one name\",\"a\":\"shipped\"}", "one name"},
+        {"{}", NULL},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        read_json(f, PATHS("", "", "a, b", "", "", ""), cases[i][0]);
+        assert_text(f->facts.status, cases[i][1]);
+    }
+}
+
+TEST(a_path_leads_into_a_string_and_into_an_array_of_one)
+{
+    static const char *const cases[][3] = {
+        {"p.id", "{\"p\":\"{\\\"id\\\":7}\"}", "7"},
+        {"p.0.id", "{\"p\":\" [{\\\"id\\\":7}]\"}", "7"},
+        {"p", "{\"p\":\"{}\"}", "{}"},
+        {"p.id", "{\"p\":\"{\\\"id\\\":7\"}", NULL},
+        {"0.id", "[{\"id\":7}]", "7"},
+        {"$[0].id", "[{\"id\":7}]", "7"},
+        {"0.id", "[{\"id\":7},{\"id\":8}]", NULL}, /* the second order would be lost */
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        enum record_reason reason =
+            read_json(f, PATHS(cases[i][0], "", "", "", "", ""), cases[i][1]);
+
+        assert_int_equal(reason == RECORD_REASON_NONE, cases[i][2] != NULL);
+        assert_text(f->facts.id, cases[i][2]);
+    }
+}

@@ -33,6 +33,7 @@ TEST(values_come_from_the_decoded_order_or_from_the_message)
         {",\"raw_message\":\"{\\\"customer\\\": {\\\"email\\\": \\\"\\\\u00e4@b\\\"}}\"",
          "\u00e4@b", ""},
         {",\"order_full\":{\"customer\":{\"email\":{\"a\":1}},\"parcels\":\"none\"}", "", ""},
+        {",\"order_full\":{\"customer\":\"{\\\"email\\\":\\\"in@string\\\"}\"}", "in@string", ""},
         {",\"raw_message\":\"AAEC\",\"raw_encoding\":\"base64\"", "", ""},
         {",\"raw_message\":\"\"", "", ""},
         {"", "", ""},
