@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "base/utf8.h"
+#include "order/field_proposal.h"
 #include "order/order_choice.h"
 #include "order/order_text.h"
 #include "order/status_words.h"
@@ -53,6 +54,7 @@ struct order_detect {
     uint32_t schema_id; /* of the last LOOK_SCHEMA */
     struct err why;     /* why the last value could not be read by its schema */
     const char *key;    /* the id that the key of the current record is, or NULL */
+    struct field_proposal for_page;
     struct arena arena;
 };
 
@@ -283,6 +285,7 @@ void order_detect_add(struct order_detect *d, const struct message *v)
         d->key = id.text;
         json_embedded_open_all(object, &d->arena);
         order_walk(object, type, note_member, d);
+        field_proposal_add(&d->for_page, object);
     } else {
         look = look_of(v);
         d->looks[look]++;
@@ -527,8 +530,10 @@ static enum order_detect_result report_objects(const struct order_detect *d,
     add_schema_settings(schemas, kind, &section);
     for (char *rest = section.data, *line; (line = strsep(&rest, "\n")) && rest;)
         strbuf_addf(yaml, "%s%s\n", d->seen.id ? "" : "# ", line);
-    if (d->seen.id)
+    if (d->seen.id) {
+        field_proposal_write(&d->for_page, yaml);
         return ORDER_DETECT_PROPOSAL;
+    }
     add_places(d, name, places);
     strbuf_addf(yaml, "# %s\n", places->data);
     return ORDER_DETECT_NO_ID;
