@@ -155,7 +155,8 @@ repeat_arguments() {
   [ $# -gt 0 ] || [ -s .kafka/arguments ] || recall_arguments >.kafka/arguments
   if [ $# -gt 0 ]; then
     [ -z "$watch" ] || set -- "${watching[@]}"
-    running tracker.pid tracker . >/dev/null || printf '%s\n' "$@" >.kafka/arguments # what runs keeps its own
+    [ -z "$trace" ] || ! trace_runs || return 0 # what runs keeps its own
+    running tracker.pid tracker . >/dev/null || printf '%s\n' "$@" >.kafka/arguments
   elif [ -s .kafka/arguments ]; then
     mapfile -t arguments <.kafka/arguments
     [ "${arguments[*]}" = '--kafka auto' ] || note "as at the last start: ${arguments[*]} (--kafka auto forgets that)"

@@ -8,7 +8,12 @@
 # the other parts read what is set here.
 # shellcheck disable=SC2034,SC2154
 
-trace_file='' # the settings
+trace_file=''     # the settings
+traced_address='' # the Kafka of the trace that runs already
+
+trace_runs() {
+  running trace.pid tracker . >/dev/null
+}
 
 is_trace_file() { # FILE
   grep -qs '^trace:' "$1"
@@ -26,15 +31,24 @@ use_trace_file() {
     die "$trace_file has no section trace" "correct it, or remove it: the next start then writes a new one"
   [ ! -s "$trace_file" ] || export CONFIG_FILE=$trace_file
   read_settings
-  if running trace.pid tracker . >/dev/null && [ "$(cat .kafka/run/trace.settings)" != "$trace_file" ]; then
+}
+
+# A trace that runs keeps its settings and its Kafka, so a start that asks for others fails.
+check_running_trace() {
+  trace_runs || return 0
+  [ "$(cat .kafka/run/trace.settings)" = "$trace_file" ] ||
     die "the trace of $(cat .kafka/run/trace.settings) runs here" "./stop.sh first, or use another checkout"
-  fi
+  traced_address=$(cat .kafka/run/trace.address)
+  [ "$repeats_kafka" ] || [[ $kafka != *:* ]] || [ "$kafka" = "$traced_address" ] ||
+    die "the trace already runs on the Kafka at $traced_address, not at $kafka" "./stop.sh first, or use another checkout"
 }
 
 choose_traced_kafka() {
   address=$(setting kafka.broker)
   [ -z "$repeats_kafka" ] || is_default kafka.broker || kafka=auto # the user may have changed it in the file
-  if [ "$kafka" != auto ]; then
+  if [ "$traced_address" ]; then
+    address=$traced_address
+  elif [ "$kafka" != auto ]; then
     [ ! -s "$trace_file" ] || [ "$address" = "$kafka" ] ||
       note "$trace_file was written for $address; if $kafka is another cluster, move $trace.* away and start again"
     address=$kafka
@@ -94,7 +108,7 @@ start_trace() {
   read_settings
   log=$(setting tracker.log_file)
   [ "$log" != - ] || log=.kafka/run/trace.out
-  if ! running trace.pid tracker . >/dev/null; then
+  if ! trace_runs; then
     run_preflight || show .kafka/run/preflight.log
     show_findings 'wrong|unknown'
     ! found wrong connection || die "the Kafka at $address does not answer" "follow the line above, then run ./start.sh again"
@@ -103,6 +117,7 @@ start_trace() {
   [ "$log" != .kafka/run/trace.out ] || log_begin=0
   start_program trace bin/tracker --quiet || return 0
   echo "$trace_file" >.kafka/run/trace.settings
+  echo "$address" >.kafka/run/trace.address
   case $(setting app.log_level) in warn | error) seconds=2 ;; esac
   await_line "$seconds" "$log" "$log_begin" '"caught_up":true' trace ||
     note "it may still be reading old records; until it has caught up, the monitor shows only a part"
@@ -113,7 +128,7 @@ tell_how_to_trace() {
   printf -v monitor './bin/monitor -c %q' "$trace_file"
   [ "$trace" != shop ] || id=1007
   echo
-  echo "The trace runs on the Kafka at $address."
+  echo "The trace runs on the Kafka at ${traced_address:-$address}."
   printf '  look    cd %q\n' "$ROOT"
   printf '          %-48s # %s\n' \
     "$monitor" "the live screen; ? lists the keys, q quits" \
@@ -126,6 +141,7 @@ tell_how_to_trace() {
 
 run_trace() {
   use_trace_file
+  check_running_trace
   if [ "$trace" = shop ]; then
     step "1/4  Start Kafka and the shop"
     start_shop

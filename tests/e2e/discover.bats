@@ -88,6 +88,15 @@ services_are() {
   [ ! -e producer.pid ]
   start
   says "trace: already running"
+
+  cp .kafka/arguments remembered
+  start --trace --kafka "127.0.0.1:$START_KAFKA_PORT"
+  failed_with 1
+  says "the trace already runs on the Kafka at $(kafka_address), not at 127.0.0.1:$START_KAFKA_PORT"
+  cmp .kafka/arguments remembered
+  KAFKA_BROKER=127.0.0.1:$START_KAFKA_PORT start --trace
+  succeeded
+  says "The trace runs on the Kafka at $(kafka_address)."
 }
 
 @test "the settings repeat the login, but a password only from a file into a private file" {
