@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <unistd.h>
 #include <wchar.h>
 
 #include "base/async_call.h"
@@ -203,7 +204,13 @@ static void report_waiting(struct monitor *m)
     if (m->options->overdue && m->figures.order_table->not_followed)
         fprintf(stderr, "monitor: %s open orders are not followed: raise monitor.max_orders\n",
                 format_count(m->figures.order_table->not_followed).text);
-    if (m->figures.services && m->figures.services->known_until_ms < m->figures.now_ms - MINUTE_MS)
+    if (m->figures.services && (m->figures.state == FLOW_STOPPED || m->figures.state == FLOW_GONE))
+        fprintf(stderr,
+                "monitor: the tracker of the trace does not run, and has seen nothing since %s: "
+                "orders may be further than shown\n",
+                figures_moment(&m->figures, m->figures.services->known_until_ms, TO_MINUTES).text);
+    else if (m->figures.services &&
+             m->figures.services->known_until_ms < m->figures.now_ms - MINUTE_MS)
         fprintf(stderr,
                 "monitor: the trace has seen nothing since %s: orders may be further than shown\n",
                 figures_moment(&m->figures, m->figures.services->known_until_ms, TO_MINUTES).text);
@@ -211,6 +218,21 @@ static void report_waiting(struct monitor *m)
         fprintf(stderr,
                 "monitor: %s events are waiting in Kafka: orders may be further than shown\n",
                 format_count(m->figures.lag.messages).text);
+}
+
+/* The files of a trace have other names, which only its settings tell. start.sh writes these. */
+static void suggest_trace(const struct config *cfg, const struct options *o)
+{
+    static const char *const files[] = {"trace.yaml", "shop.yaml"};
+
+    if (cfg->named_file || config_is_trace(cfg) || o->events.count || o->source_count != 1 ||
+        strcmp(o->sources[0].events, "tracker.events") != 0 || access("tracker.events", F_OK) == 0)
+        return;
+    for (size_t i = 0; i < sizeof(files) / sizeof(*files); i++)
+        if (access(files[i], F_OK) == 0)
+            fprintf(stderr,
+                    "monitor: this folder has no tracker.events; for its trace, add -c %s\n",
+                    files[i]);
 }
 
 /* ---- what the options ask for ---- */
@@ -390,6 +412,8 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     if ((o->order && !is_inbox) || o->orders || o->overdue || o->services ||
         (o->refused && is_trace))
         report_waiting(&m);
+    if (is_report)
+        suggest_trace(cfg, o);
     notifier_free(m.notifier);
     order_search_release(&m.search);
     inbox_reader_release(&m.inbox_reader);

@@ -63,7 +63,9 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   "$ROOT/bin/tracker" -q --drain
   run -0 --separate-stderr "$monitor" --services --json
   [ "$(jq -c '[.services[] | [.waiting, .refused, .knows_refusals]]' <<<"$output")" = '[[2,0,false],[0,0,false],[0,1,true]]' ]
+  [[ $stderr == "monitor: the tracker of the trace does not run, and has seen nothing since "* ]]
   run -0 --separate-stderr "$monitor" --order 2
+  [[ $stderr == *"the trace does not run"* ]]
   [[ ${lines[1]} == "Stuck at $group-shipping, which refused it "*" ago: address has no postcode" ]]
   [[ $output == *"$group-mail "*" waiting for "*" the service has no members"* ]]
   run -0 --separate-stderr "$monitor" --refused --json
@@ -89,12 +91,29 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   [[ $stderr == *"has no line of a trace"* ]]
 }
 
+@test "in a folder with only a trace, each report names the option for it" {
+  local report
+  unset CONFIG_FILE TRACKER_EVENTS_FILE
+  mkdir folder
+  cd folder
+  touch shop.yaml
+  for report in --order=1 --refused --orders --check --services; do
+    run ! --separate-stderr "$monitor" "$report"
+    [[ $stderr == *"for its trace, add -c shop.yaml"* && $stderr != *"add -c trace.yaml"* ]]
+  done
+  touch tracker.events
+  run "$monitor" --orders
+  [[ $output != *shop.yaml* ]]
+}
+
 @test "a running monitor follows commits and dead letters, and a service that stays behind becomes an alarm" {
   shop "address has no postcode"
   start_tracker
   listen
   wait_for answers '/order?id=3' "$STATES" '["mail waiting","payment taken","shipping taken"]'
   [ "$(curl -sS -o /dev/null -w '%{http_code}' "http://127.0.0.1:$port/services")" = 401 ]
+  run -0 "$monitor" --services
+  [[ $output != *"does not run"* ]]
   refuse 2 3 "parcel 3 is too heavy"
   wait_for answers '/order?id=3' "[.holdup, .service, .events[1].services[0].error]" '["refused","shipping","parcel 3 is too heavy"]'
   run -1 "$monitor" --check
