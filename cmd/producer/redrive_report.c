@@ -110,6 +110,9 @@ void redrive_report_remarks(const struct redrive *r, struct strbuf *out)
                     r->policy.record.takes_foreign ? "taken" : "processed",
                     r->policy.skips_outdated ? "" : "; --skip-outdated leaves such events out");
     add_names(&r->outdated, out);
+    if (r->outdated.count > 0 && r->policy.skips_outdated)
+        strbuf_adds(out, "    such events stay open: send them without --skip-outdated, or dismiss "
+                         "them with monitor --dismiss --order ID\n");
 }
 
 void redrive_report_unjudged(const struct redrive *r, const char *journal_problem,

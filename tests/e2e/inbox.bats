@@ -69,7 +69,7 @@ later() { # MINUTES COMMAND...: the monitor's clock is so far ahead
   run -0 producer --redrive --cause LAMP-9 --dry-run
   [[ $output == *"1 outdated event would be sent"*"SO-208  paid"*"8 would be sent" ]]
   run -0 bash -c "$(head -n 1 causes.json | jq -r .redrive)"
-  [[ $output == *"1 outdated event left out"*"SO-208  paid"*"sent 7, acknowledged 7"* ]]
+  [[ $output == *"1 outdated event left out"*"SO-208  paid"*"without --skip-outdated, or dismiss"*"sent 7, acknowledged 7"* ]]
   drain
   [ "$(grep -c '^SO-20. paid' handled)" -eq 7 ]
   [ "$(causes)" = "1 SO-208: unknown product LAMP-9,6 junk,17 address of # has no postal code" ]

@@ -217,6 +217,18 @@ END
   [[ $output == *"SO-2  paid  refused "*": no VAT number  processed in the end "*"1 order refused, 1 of them processed"* ]]
 }
 
+@test "--check names an unconfirmed order of any age until it is confirmed" {
+  event 7200 SO-1 paid
+  sed -i 's/"attempts":1/&,"processor":{"kind":"http"},"assumed":"status 409"/' tracker.events
+  mv tracker.events tracker.events.1
+  event 1 SO-2 paid
+  run -0 "$ROOT/bin/monitor" --check
+  [[ $output == OK*"1 order is unconfirmed: the success was only assumed; see monitor --refused"* ]]
+  sed 's/,"assumed":"status 409"//' tracker.events.1 >tracker.events.2
+  run -0 "$ROOT/bin/monitor" --check
+  [[ $output != *unconfirmed* ]]
+}
+
 @test "an order whose success is only assumed is unconfirmed until the handler confirms the same record" {
   local journal
   again() { # FILTER: the first record has one more line

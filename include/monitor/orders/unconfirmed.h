@@ -28,7 +28,13 @@ struct unconfirmed {
     void *tree;       /* of tsearch, by the place of the record */
     struct assumption **items;
     size_t count;
+    size_t open; /* those of the items that are not confirmed */
 };
+
+struct refused;
+
+/* The assumptions in the lines that refused_add has taken. They belong to `r`. */
+struct unconfirmed *unconfirmed_of(struct refused *r);
 
 void unconfirmed_release(struct unconfirmed *u);
 

@@ -7,7 +7,6 @@
 #include "monitor/orders/search_keys.h"
 #include "monitor/orders/similar_ids.h"
 #include "monitor/orders/story.h"
-#include "monitor/orders/unconfirmed.h"
 #include "monitor/read/journal_files.h"
 #include "monitor/read/trackers.h"
 
@@ -17,15 +16,14 @@
  * the search says which keys it wants, and gets the parts of the files that have them. */
 
 struct order_search {
-    struct story story;             /* what was found so far */
-    struct story customer;          /* the orders with this id as customer, or in a field */
-    struct refused *refused;        /* instead of both: those of the trackers' inbox; or NULL */
-    struct unconfirmed unconfirmed; /* with `refused` */
-    struct similar_ids similar;     /* what may be meant, if nothing was found */
+    struct story story;         /* what was found so far */
+    struct story customer;      /* the orders with this id as customer, or in a field */
+    struct refused *refused;    /* instead of both: those of the trackers' inbox; or NULL */
+    struct similar_ids similar; /* what may be meant, if nothing was found */
     /* If only one id is similar, its story is searched for. The text says that it is another id. */
     int width; /* of the screen that shows order_search_text; 0: any */
     bool takes_similar;
-    /* With `refused`. The first leaves `unconfirmed` incomplete, the second what is outdated. */
+    /* With `refused`. The first skips successes if it can, the second leaves out what is outdated. */
     bool wants_only_refusals, wants_only_open;
 
     /* Private. */

@@ -8,6 +8,8 @@
 #include "base/utf8.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/watch_rules.h"
+#include "monitor/orders/inbox.h"
+#include "monitor/orders/unconfirmed.h"
 
 /* Writes the text. Returns true, so that a rule can end with it. */
 __attribute__((format(printf, 2, 3))) static bool say(struct note *note, const char *fmt, ...)
@@ -249,12 +251,14 @@ static bool find_missing_lines(const struct figures *f, struct note *note)
 static bool find_assumed(const struct figures *f, struct note *note)
 {
     const struct spell *assumed = &f->activity->assumed;
+    size_t open = unconfirmed_of(inbox_lines(f->activity->inbox))->open;
+    bool is_recent = assumed->count > 0 && f->now_ms - assumed->last_ms < ACTIVITY_SPELL_MS;
 
-    return assumed->count > 0 && f->now_ms - assumed->last_ms < ACTIVITY_SPELL_MS &&
+    return open > 0 && !f->is_part &&
            say(note,
-               "The success of %s order%s was only assumed lately; monitor --refused lists "
-               "those that are unconfirmed",
-               format_count(assumed->count).text, assumed->count == 1 ? "" : "s");
+               "%s order%s unconfirmed: the success was only assumed%s; see monitor --refused",
+               format_count((int64_t)open).text, open == 1 ? " is" : "s are",
+               is_recent ? ", also in the last 15 minutes" : "");
 }
 
 static bool find_unread_lines(const struct figures *f, struct note *note)

@@ -12,6 +12,7 @@
 #include "base/stable_hash.h"
 #include "base/utf8.h"
 #include "monitor/orders/life.h"
+#include "monitor/orders/unconfirmed.h"
 #include "record/cause.h"
 
 #define NAME_SIZE  256  /* of a topic or a group */
@@ -56,6 +57,7 @@ struct refused {
     struct item **orders; /* both tables and `all` have `size` slots */
     struct record **records;
     size_t size;
+    struct unconfirmed unconfirmed;
 };
 
 static struct item *item_at(const struct refused *r, size_t i)
@@ -153,12 +155,14 @@ void refused_free(struct refused *r)
     free(r->all);
     free(r->orders);
     free(r->records);
+    unconfirmed_release(&r->unconfirmed);
     free(r);
 }
 
 void refused_begin_at(struct refused *r, int64_t since_ms)
 {
     r->since_ms = MAX(r->since_ms, since_ms);
+    r->unconfirmed.since_ms = r->since_ms;
 }
 
 void refused_limit(struct refused *r, size_t max)
@@ -281,6 +285,8 @@ static void add_success(struct refused *r, const struct journal_line *line,
 
         if (strcmp(refusal->status, order.status) == 0)
             refusal->processed_ms = MAX(refusal->processed_ms, line->timestamp_ms);
+        if (line->is_assumed) /* a guess must not keep a dead letter from being sent again */
+            continue;
         if ((!record || record->item != item) && is_later_event(&event, &item->life) &&
             (!refusal->outdated_ms || line->timestamp_ms < refusal->outdated_ms))
             refusal->outdated_ms = line->timestamp_ms;
@@ -462,6 +468,8 @@ void refused_add(struct refused *r, const struct journal_line *line, int journal
     struct source from = {journal, group_of(r, journal)};
     char watched[NAME_SIZE];
 
+    if (line->is_assumed || r->unconfirmed.open > 0)
+        unconfirmed_add(&r->unconfirmed, line);
     if ((!line->is_failed && r->count == 0) || line->kind != JOURNAL_MESSAGE || line->trace ||
         line->timestamp_ms < r->since_ms)
         return;
@@ -479,6 +487,11 @@ struct refusal *const *refused_all(const struct refused *r, size_t *count)
 {
     *count = r->count;
     return r->all;
+}
+
+struct unconfirmed *unconfirmed_of(struct refused *r)
+{
+    return &r->unconfirmed;
 }
 
 int refused_drops(const struct refused *r)

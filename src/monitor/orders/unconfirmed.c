@@ -69,6 +69,7 @@ static struct assumption *add(struct unconfirmed *u, const struct journal_line *
     memcpy(a->status, order.status, sizeof(a->status));
     u->items = mem_realloc_array(u->items, u->count + 1, sizeof(struct assumption *));
     u->items[u->count++] = a;
+    u->open++;
     if (!tsearch(a, &u->tree, by_place))
         mem_die();
     return a;
@@ -85,8 +86,10 @@ void unconfirmed_add(struct unconfirmed *u, const struct journal_line *line)
 {
     struct assumption *a = line->kind == JOURNAL_MESSAGE ? find(u, line) : NULL;
 
-    if (a && confirms(line))
+    if (a && !a->is_confirmed && confirms(line)) {
         a->is_confirmed = true;
+        u->open--;
+    }
     if (!line->is_assumed || line->timestamp_ms < u->since_ms)
         return;
     if (!a)
@@ -108,8 +111,7 @@ const struct assumption *const *unconfirmed_latest_first(struct unconfirmed *u, 
 {
     if (u->count)
         qsort(u->items, u->count, sizeof(struct assumption *), by_time);
-    for (*count = 0; *count < u->count && !u->items[*count]->is_confirmed;)
-        ++*count;
+    *count = u->open;
     return (const struct assumption *const *)u->items;
 }
 

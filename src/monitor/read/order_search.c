@@ -20,6 +20,7 @@
 #include "base/stop.h"
 #include "base/text_find.h"
 #include "base/utf8.h"
+#include "monitor/orders/unconfirmed.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/story_report.h"
 #include "monitor/text/format.h"
@@ -82,7 +83,6 @@ int order_search_begin(struct order_search *s, const struct trackers *t, const c
     } else {
         s->refused = inbox_lines(trackers_inbox(t));
         refused_begin_at(s->refused, since_ms);
-        s->unconfirmed.since_ms = since_ms;
         s->keys.wants_refusals = true;
         s->keys.refusals_since_ms = since_ms;
         search_keys_reset(&s->later_keys);
@@ -95,7 +95,6 @@ void order_search_release(struct order_search *s)
     journal_files_release(&s->files);
     story_release(&s->story);
     story_release(&s->customer);
-    unconfirmed_release(&s->unconfirmed);
     similar_ids_release(&s->similar);
     search_keys_release(&s->keys);
     search_keys_release(&s->later_keys);
@@ -137,11 +136,13 @@ static bool is_in_head(const struct tail_line *line, const char *member)
 static bool can_skip(const struct order_search *s, const struct tail_line *line)
 {
     static const char success[] = ",\"outcome\":\"processed\",";
+    static const char assumed[] = ",\"assumed\":"; /* it comes soon after the outcome */
     int64_t at_ms;
 
     if (s->passes == 0) /* a redrive closes most refusals, which keeps the count so far close */
         return s->wants_only_refusals && is_in_head(line, success) &&
-               !is_in_head(line, ",\"first_timestamp_ms\":");
+               !is_in_head(line, ",\"first_timestamp_ms\":") &&
+               !text_find(line->text, MIN(line->len, 2 * HEAD_BYTES), assumed, strlen(assumed));
     at_ms = s->closes_since_ms ? journal_line_time(line->text, line->len) : -1;
     return at_ms >= 0 && at_ms < s->closes_since_ms;
 }
@@ -162,7 +163,6 @@ static void add_to_refusals(struct order_search *s, const struct tail_line *line
     if (can_skip(s, line) || !parse(s, line, &parsed))
         return;
     refused_add(s->refused, &parsed, tracker_of_file(s));
-    unconfirmed_add(&s->unconfirmed, &parsed);
     if (s->passes == 0 && search_keys_is_refusal(&parsed) &&
         parsed.timestamp_ms >= s->keys.refusals_since_ms)
         search_keys_ask_same(&s->later_keys, &parsed);
@@ -228,11 +228,14 @@ static bool take_similar(struct order_search *s)
 static bool prepare_second_pass(struct order_search *s)
 {
     if (s->refused) {
+        bool has_unconfirmed = unconfirmed_of(s->refused)->open > 0; /* any line may confirm */
+
         search_keys_release(&s->keys);
         s->keys = s->later_keys;
         s->later_keys = (struct search_keys){0};
-        s->closes_since_ms = s->wants_only_open ? refused_oldest_ms(s->refused) : 0;
-        return !s->wants_only_refusals || refused_oldest_ms(s->refused) > 0;
+        s->closes_since_ms =
+            s->wants_only_open && !has_unconfirmed ? refused_oldest_ms(s->refused) : 0;
+        return !s->wants_only_refusals || has_unconfirmed || refused_oldest_ms(s->refused) > 0;
     }
     if (has_found(s))
         return s->customer.count > 0 && !s->customer.is_full;
@@ -379,7 +382,7 @@ static int print(struct order_search *s, bool as_json, struct err *e)
     else
         order_search_text(s, &out);
     if (s->refused && !as_json) /* scripts take each object for a refusal, and send it again */
-        unconfirmed_list(&s->unconfirmed, clock_utc_offset, &out);
+        unconfirmed_list(unconfirmed_of(s->refused), clock_utc_offset, &out);
     return standard_print(&out, e);
 }
 

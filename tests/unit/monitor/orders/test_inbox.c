@@ -32,6 +32,7 @@ struct event {
     const char *id, *status;
     const char *error; /* NULL: it is processed */
     const char *total;
+    const char *assumed;
     int journal;
     int64_t record_ms;         /* default: now */
     int64_t offset;            /* set by add */
@@ -61,6 +62,7 @@ static struct event add(struct event e)
             .message = {.topic = "orders", .offset = e.offset, .timestamp_ms = e.record_ms},
             .order = &order,
             .error = e.error,
+            .assumed = e.assumed,
             .first_timestamp_ms = e.first ? e.first->record_ms : 0,
             .first_offset = e.first ? e.first->offset : 0,
             .outcome = e.error ? RECORD_DEAD_LETTERED : RECORD_PROCESSED,
@@ -175,6 +177,15 @@ TEST(an_event_is_outdated_by_a_later_one_but_not_by_an_earlier_one_that_is_sent_
     ADD("A", "created", .first = &created);
     assert_int_equal(take()->causes[0].refusals[0]->outdated_ms, 0);
     ADD("A", "cancelled");
+    assert_int_equal(take()->causes[0].refusals[0]->outdated_ms, now_ms);
+}
+
+TEST(a_success_that_is_only_assumed_makes_no_event_outdated)
+{
+    ADD("A", "paid", "no stock");
+    ADD("A", "packed", .assumed = "status 409");
+    assert_int_equal(take()->causes[0].refusals[0]->outdated_ms, 0);
+    ADD("A", "shipped");
     assert_int_equal(take()->causes[0].refusals[0]->outdated_ms, now_ms);
 }
 
