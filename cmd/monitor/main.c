@@ -412,8 +412,6 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     if ((o->order && !is_inbox) || o->orders || o->overdue || o->services ||
         (o->refused && is_trace))
         report_waiting(&m);
-    if (is_report)
-        suggest_trace(cfg, o);
     notifier_free(m.notifier);
     order_search_release(&m.search);
     inbox_reader_release(&m.inbox_reader);
@@ -443,8 +441,10 @@ int main(int argc, char **argv)
         files.rlim_cur = files.rlim_max;
         setrlimit(RLIMIT_NOFILE, &files);
     }
-    if (options_read(&o, argc, argv, &cfg, &e) == ARGS_RUN)
+    if (options_read(&o, argc, argv, &cfg, &e) == ARGS_RUN) {
         status = run_monitor(&cfg, &o, &e);
+        suggest_trace(&cfg, &o);
+    }
     if (e.kind != ERR_NONE) {
         fprintf(stderr, "monitor: %s\n", e.text);
         status = err_exit_status(&e);

@@ -23,7 +23,7 @@ struct order_search {
     /* If only one id is similar, its story is searched for. The text says that it is another id. */
     int width; /* of the screen that shows order_search_text; 0: any */
     bool takes_similar;
-    /* With `refused`. The first skips successes if it can, the second leaves out what is outdated. */
+    /* With `refused`. The first may skip successes, the second leaves out what is outdated. */
     bool wants_only_refusals, wants_only_open;
 
     /* Private. */

@@ -14,6 +14,7 @@
 #include "base/stable_hash.h"
 #include "monitor/index/index_guide.h"
 #include "monitor/index/indexer.h"
+#include "monitor/orders/unconfirmed.h"
 #include "monitor/read/order_search.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/story_report.h"
@@ -215,7 +216,7 @@ static void ask(const char *id, const struct journal_guide *with, struct strbuf 
     } else {
         refused_list(inbox_take(trackers_inbox(&trackers), NULL, NULL, 0), 0, clock_utc_offset,
                      false, out);
-        unconfirmed_list(&s.unconfirmed, clock_utc_offset, out);
+        unconfirmed_list(unconfirmed_of(s.refused), clock_utc_offset, out);
     }
     strbuf_addf(out, "%s%d unread\n", strbuf_text(&s.files.problems),
                 (int)(s.refused || s.story.count + s.customer.count ? s.unread : s.similar.unread));
