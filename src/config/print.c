@@ -163,7 +163,7 @@ static const struct {
     const char *settings;
 } readers[] = {
     {"producer", "app, kafka, order.format, order.id_path, order.time_path, producer, dlq.enabled, "
-                 "dlq.topic"},
+                 "dlq.topic, monitor.events_file, monitor.max_orders"},
     {"tracker", "app, kafka, order, tracker, retry, dlq, processor, simulate"},
     {"monitor", "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
                 "tracker.events_file, tracker.log_file, monitor"},
