@@ -81,7 +81,7 @@ struct protobuf_schema {
 };
 
 /* Adds one FileDescriptorProto, or all files of a FileDescriptorSet. Return 0, or -1 with `e`. */
-int protobuf_schema_add_file(struct protobuf_schema *s, struct wire file, struct err *e);
+int protobuf_schema_add_file(struct protobuf_schema *s, struct wire d, struct err *e);
 int protobuf_schema_add_set(struct protobuf_schema *s, struct wire set, struct err *e);
 
 /* Adds the common types that no file has defined, and gives each field its type. */

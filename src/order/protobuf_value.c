@@ -160,7 +160,9 @@ static struct wire_field last_value(const struct reader *r, const struct collect
 {
     size_t last = chain_of(r, m, protobuf_type_field(m->type, number))->last;
 
-    return last == NONE ? (struct wire_field){0} : r->values[last].field;
+    if (last == NONE)
+        return (struct wire_field){0};
+    return r->values[last].field;
 }
 
 /* ---- write fields ---- */

@@ -37,9 +37,10 @@ struct text_buffer refusal_alarm_open(const struct figures *f, int64_t named)
 
     if (open != named && !f->inbox->is_complete)
         return format_text("; %s may be open in all", format_count(open).text);
-    return open == named ? (struct text_buffer){""}
-                         : format_text("; %s refusal%s open in all", format_count(open).text,
-                                       open == 1 ? " is" : "s are");
+    if (open == named)
+        return (struct text_buffer){""};
+    return format_text("; %s refusal%s open in all", format_count(open).text,
+                       open == 1 ? " is" : "s are");
 }
 
 /* --check would replace a | in the command. */

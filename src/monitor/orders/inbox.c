@@ -144,8 +144,8 @@ static const char *copy(struct arena *arena, const char *text)
 static void count_orders(struct inbox_cause *c, struct arena *arena)
 {
     struct inbox_value values[CURRENCIES_MAX];
+    size_t count = 0;
 
-    c->value_count = 0;
     for (size_t i = 0; i < c->open; i++) {
         const struct refusal *r = c->refusals[i];
         size_t k = 0;
@@ -153,17 +153,18 @@ static void count_orders(struct inbox_cause *c, struct arena *arena)
         if (i > 0 && r->id && compare_texts(r->id, c->refusals[i - 1]->id) == 0)
             continue;
         c->orders++;
-        while (k < c->value_count && strcmp(values[k].currency, r->currency) != 0)
+        while (k < count && strcmp(values[k].currency, r->currency) != 0)
             k++;
         if (!isfinite(r->total) || k == CURRENCIES_MAX)
             continue;
-        if (k == c->value_count)
-            values[c->value_count++] = (struct inbox_value){copy(arena, r->currency), 0};
+        if (k == count)
+            values[count++] = (struct inbox_value){copy(arena, r->currency), 0};
         values[k].total += r->total;
     }
-    if (c->value_count > 0)
-        c->values = memcpy(arena_alloc(arena, c->value_count * sizeof(*values)), values,
-                           c->value_count * sizeof(*values));
+    if (count > 0)
+        c->values =
+            memcpy(arena_alloc(arena, count * sizeof(*values)), values, count * sizeof(*values));
+    c->value_count = count;
 }
 
 static void describe_cause(struct inbox_cause *c, struct arena *arena)

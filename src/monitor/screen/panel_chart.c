@@ -37,7 +37,7 @@ struct chart {
 static double round_up(double n)
 {
     static const double steps[] = {2, 4, 6, 8, 10};
-    double unit = n <= 10 ? 1 : pow(10, ceil(log10(n)) - 1);
+    double unit = pow(10, ceil(log10(fmax(n, 10))) - 1);
     size_t i = 0;
 
     while (i + 1 < sizeof(steps) / sizeof(*steps) && steps[i] * unit < n)
