@@ -109,6 +109,7 @@ struct trace_line_topic {
     const char *source;  /* as in struct trace_copy; may be NULL */
     const char *service; /* likewise */
     const char *problem; /* why the topic cannot be read, such as "it does not exist"; or NULL */
+    bool lacks_oldest;   /* this run began on a dead letter topic whose oldest records were gone */
 };
 
 struct trace_line_topics {

@@ -30,6 +30,7 @@ struct traced_topic {
 
     enum topic_problem problem;
     bool is_held;               /* by an open transaction */
+    bool lacks_oldest;          /* as in struct trace_line_topic */
     bool is_known;              /* Kafka has said whether it exists */
     struct reading *partitions; /* all that it ever had in this run, by their numbers */
     size_t reading_count;

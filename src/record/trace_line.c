@@ -216,6 +216,8 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
         write_if_known(&w, "source", t->source);
         write_if_known(&w, "service", t->service);
         write_if_known(&w, "problem", t->problem);
+        if (t->lacks_oldest)
+            json_bool(&w, "lacks_oldest", true);
         json_end_object(&w);
     }
     json_end_array(&w);
@@ -369,6 +371,7 @@ void trace_line_read_topics(const struct journal_line *line, struct arena *arena
             .source = text_of(&elements[i], "source", arena),
             .service = text_of(&elements[i], "service", arena),
             .problem = text_of(&elements[i], "problem", arena),
+            .lacks_oldest = scan_find(&elements[i], "lacks_oldest").kind == JSON_TRUE,
         };
         topics->count += list[topics->count].name != NULL;
     }

@@ -94,7 +94,8 @@ void traced_topics_write(struct traced_topics *all, struct trace_env *env)
                                             .role = t->role,
                                             .source = t->source ? t->source->name : NULL,
                                             .service = t->service,
-                                            .problem = problems[t->problem].text};
+                                            .problem = problems[t->problem].text,
+                                            .lacks_oldest = t->lacks_oldest};
         /* Refusals may be hidden behind it. Orders that are hidden have reached no service. */
         if (!list[i].problem && t->is_held && t->role != TOPIC_ORDERS)
             list[i].problem = "an open transaction holds back its newest records";
@@ -277,6 +278,17 @@ static void take_answer(struct traced_topics *all, struct traced_topic *t,
         traced_topics_set_problem(all, t, TOPIC_READABLE, env);
 }
 
+/* Without the deleted dead letters, old records that were refused seem taken. */
+static void check_oldest(struct traced_topics *all, struct traced_topic *t,
+                         const struct survey_topic *found)
+{
+    for (size_t k = 0; t->role == TOPIC_DEAD_LETTER && !t->lacks_oldest && k < t->partition_count;
+         k++) {
+        t->lacks_oldest = t->partitions[k].next < 0 && found->ranges[k].low > 0;
+        all->has_changed |= t->lacks_oldest;
+    }
+}
+
 bool traced_topics_take_survey(struct traced_topics *all, struct survey *survey, bool may_start,
                                struct trace_env *env)
 {
@@ -287,6 +299,7 @@ bool traced_topics_take_survey(struct traced_topics *all, struct survey *survey,
         bool is_tried = may_start && (t->problem != TOPIC_DENIED || survey->listed);
 
         take_answer(all, t, found, env);
+        check_oldest(all, t, found);
         for (size_t k = 0; k < t->partition_count; k++)
             if (is_tried || t->partitions[k].state != READING_WAITING)
                 reading_place(&t->partitions[k], &found->ranges[k], env);

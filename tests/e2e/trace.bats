@@ -119,6 +119,25 @@ END
   problem_is "$letters" null
 }
 
+@test "dead letters that Kafka deleted before the trace began are a note, and later ones are not" {
+  local note="Kafka had deleted the oldest dead letters in $letters"
+  create_topic "$orders" 1
+  create_topic "$letters" 1
+  trace_only "$orders"
+  echo "  dead_letter_topics: {$letters: {}}" >>trace.yaml
+  orders_from 1 2 | send "$orders"
+  orders_from 1 1 | send "$letters"
+  drain
+  topic_tool cut "$letters" 0 1
+  drain
+  run "$ROOT/bin/monitor" --json
+  [[ $output != *"$note"* ]]
+  rm "$journal" "$journal.state"
+  drain
+  run "$ROOT/bin/monitor" --json
+  [[ $output == *"$note"* ]]
+}
+
 @test "records that Kafka deleted leave a gap, and a topic that is created again is read from its start" {
   create_topic "$orders" 1
   trace_only "$orders"

@@ -31,6 +31,7 @@ struct known_topic {
     const char *source, *service, *problem;
     struct known_log **logs; /* by partition and epoch */
     size_t log_count;
+    int64_t lacks_oldest_ms;         /* of the first list that says so; 0: none does */
     char *statuses[RECORD_STATUSES]; /* of its records, by their numbers from 1 on */
 };
 

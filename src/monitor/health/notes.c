@@ -175,6 +175,23 @@ static bool find_forgotten_refusals(const struct figures *f, struct note *note)
                format_count(f->services->forgotten).text);
 }
 
+#define EXPIRED_NOTE_MS INT64_C(86400000)
+
+/* Most dead letter topics have lost some records, so the note does not stay for ever. */
+static bool find_expired_refusals(const struct figures *f, struct note *note)
+{
+    for (size_t i = 0; f->services && i < f->services->topics->count; i++) {
+        const struct known_topic *topic = f->services->topics->items[i];
+
+        if (topic->lacks_oldest_ms > 0 && f->now_ms - topic->lacks_oldest_ms < EXPIRED_NOTE_MS)
+            return say(note,
+                       "Kafka had deleted the oldest dead letters in %s before the trace began, so "
+                       "old refusals are unknown",
+                       topic->name);
+    }
+    return false;
+}
+
 #define NAMES_MAX 5
 
 /* Appends the names of the services that `is_meant` picks. Returns false if there is none. */
@@ -324,24 +341,25 @@ static bool find_notify_fails(const struct figures *f, struct note *note)
 /* ---- all notes ---- */
 
 const struct note_rule note_rules[NOTE_KINDS] = {
-    [NOTE_NOTIFY_FAILS] = {"notify_fails", find_notify_fails},
-    [NOTE_EMPTY_TOPIC] = {"empty_topic", find_empty_topic, .is_doubt = true},
-    [NOTE_OTHER_TOPIC] = {"other_topic", find_other_topic, .is_doubt = true},
-    [NOTE_UNREAD_TOPIC] = {"unread_topic", find_unread_topic, .is_doubt = true},
-    [NOTE_TOPIC_PROBLEM] = {"topic_problem", find_topic_problem, .is_doubt = true},
-    [NOTE_NO_SERVICES] = {"no_services", find_no_services, .is_doubt = true},
-    [NOTE_OPEN_REFUSALS] = {"open_refusals", find_open_refusals, .is_doubt = true},
-    [NOTE_FORGOTTEN_REFUSALS] = {"forgotten_refusals", find_forgotten_refusals, .is_doubt = true},
-    [NOTE_HIDDEN_REFUSALS] = {"hidden_refusals", find_hidden_refusals, .is_doubt = true},
-    [NOTE_MISSING_LINES] = {"missing_lines", find_missing_lines},
-    [NOTE_UNREAD_DISMISSALS] = {"unread_dismissals", find_unread_dismissals},
-    [NOTE_UNREAD_GROUPS] = {"unread_groups", find_unread_groups, .is_on_screen = true},
-    [NOTE_UNKNOWN_REFUSALS] = {"unknown_refusals", find_unknown_refusals, .is_on_screen = true},
-    [NOTE_ASSUMED] = {"assumed", find_assumed},
-    [NOTE_UNREAD_LINES] = {"unread_lines", find_unread_lines, .is_on_screen = true},
-    [NOTE_UNKNOWN_STATUS] = {"unknown_status", find_unknown_status},
-    [NOTE_SIMULATED] = {"simulated", find_simulated, .is_on_screen = true},
-    [NOTE_PROGRESS] = {"progress", find_progress},
+    [NOTE_NOTIFY_FAILS] = {.name = "notify_fails", .find = find_notify_fails},
+    [NOTE_EMPTY_TOPIC] = {.name = "empty_topic", .find = find_empty_topic, .is_doubt = true},
+    [NOTE_OTHER_TOPIC] = {.name = "other_topic", .find = find_other_topic, .is_doubt = true},
+    [NOTE_UNREAD_TOPIC] = {.name = "unread_topic", .find = find_unread_topic, .is_doubt = true},
+    [NOTE_TOPIC_PROBLEM] = {.name = "topic_problem", .find = find_topic_problem, .is_doubt = true},
+    [NOTE_NO_SERVICES] = {.name = "no_services", .find = find_no_services, .is_doubt = true},
+    [NOTE_OPEN_REFUSALS] = {.name = "open_refusals", .find = find_open_refusals, .is_doubt = true},
+    [NOTE_FORGOTTEN_REFUSALS] = {.name = "forgotten_refusals", .find = find_forgotten_refusals, .is_doubt = true},
+    [NOTE_EXPIRED_REFUSALS] = {.name = "expired_refusals", .find = find_expired_refusals},
+    [NOTE_HIDDEN_REFUSALS] = {.name = "hidden_refusals", .find = find_hidden_refusals, .is_doubt = true},
+    [NOTE_MISSING_LINES] = {.name = "missing_lines", .find = find_missing_lines},
+    [NOTE_UNREAD_DISMISSALS] = {.name = "unread_dismissals", .find = find_unread_dismissals},
+    [NOTE_UNREAD_GROUPS] = {.name = "unread_groups", .find = find_unread_groups, .is_on_screen = true},
+    [NOTE_UNKNOWN_REFUSALS] = {.name = "unknown_refusals", .find = find_unknown_refusals, .is_on_screen = true},
+    [NOTE_ASSUMED] = {.name = "assumed", .find = find_assumed},
+    [NOTE_UNREAD_LINES] = {.name = "unread_lines", .find = find_unread_lines, .is_on_screen = true},
+    [NOTE_UNKNOWN_STATUS] = {.name = "unknown_status", .find = find_unknown_status},
+    [NOTE_SIMULATED] = {.name = "simulated", .find = find_simulated, .is_on_screen = true},
+    [NOTE_PROGRESS] = {.name = "progress", .find = find_progress},
 };
 
 void notes_take(struct notes *notes, const struct figures *f)

@@ -102,6 +102,9 @@ void topic_table_add_list(struct topic_table *t, const struct journal_line *line
 
         topic->has_orders |= list.topics[i].role == TOPIC_ORDERS;
         topic->has_copies |= list.topics[i].role != TOPIC_ORDERS;
+        if (list.topics[i].lacks_oldest &&
+            (!topic->lacks_oldest_ms || list.timestamp_ms < topic->lacks_oldest_ms))
+            topic->lacks_oldest_ms = list.timestamp_ms;
     }
     if (list.timestamp_ms < t->listed_ms) {
         arena_release(&texts);
