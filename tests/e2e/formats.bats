@@ -66,7 +66,7 @@ examples() {
 @test "the keys of a journal line come in the order of the table" {
   local table
   table=$(sed -n 's/^| `\([a-z_]*\)` |.*/\1/p' "$ROOT/docs/formats.md" | sed -n '/^timestamp$/,/^end$/p' | jq -Rn '[inputs]')
-  [ "$(jq length <<<"$table")" -eq 30 ]
+  [ "$(jq length <<<"$table")" -eq 35 ]
   cat ./*.events | jq -e -s --argjson table "$table" 'all(.[]; keys_unsorted as $k | $k == ($table | map(select(IN($k[])))))' >/dev/null
 }
 
@@ -142,7 +142,7 @@ examples() {
 # links and numbers.
 skeleton() {
   sed -nE 's/^(#+) .*/\1/p; /^ {4}/{s/ +# .*//; s/ +$//; p}' "$1"
-  grep -oE '\]\([^)]*\)' "$1" | grep -v README
+  grep -oE '\]\([^)]*\)' "$1" | grep -v -e README -e "(#" # a section of the page itself has a translated name
   grep -v '^    ' "$1" | grep -oE '[0-9][0-9 ,.]*[0-9]' | tr -d ' ,.'
 }
 
