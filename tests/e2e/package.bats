@@ -183,7 +183,7 @@ called_not() { # TEXT
 
 @test "the package has every document that its README links to" {
   dpkg-deb --extract "$packages"/order-tracker_*.deb .
-  sed -n 's/.*](\([^):#]*\)[^):]*).*/\1/p' usr/share/doc/order-tracker/README.md | sort -u >links
+  sed -n 's/.*](\([^):#]*\)[^):]*).*/\1/p' usr/share/doc/order-tracker/README.md | grep . | sort -u >links
   [ "$(wc -l <links)" -gt 10 ]
   while read -r link; do
     [ -f "usr/share/doc/order-tracker/$link" ] || fail "$link is missing"
