@@ -301,6 +301,16 @@ static void add_facts(const struct order_format *f, const struct message *v,
         facts->total = from_cents(facts->total, facts->currency, f->minor_units, arena);
 }
 
+/* An array is an order only if a path leads into it. A format without `read` serves the detection,
+ * which looks for such paths. */
+static bool expects_array(const struct order_format *f)
+{
+    for (int i = 0; i < ORDER_PATH_COUNT; i++)
+        if (f->paths[i].count > 0 && f->paths[i].steps[0].index == 0)
+            return true;
+    return !f->read;
+}
+
 const struct json_node *order_object(const struct order_format *f, const struct message *v,
                                      struct arena *arena, struct order_facts *facts, struct err *e)
 {
@@ -315,7 +325,7 @@ const struct json_node *order_object(const struct order_format *f, const struct 
         !json_tree_read(&tree, facts->body, facts->body_len, JSON_ANY, FOREIGN_MAX_DEPTH, arena, e))
         return NULL;
     if (tree.root->kind == JSON_ARRAY && tree.root->child && !tree.root->child->next &&
-        tree.root->child->kind == JSON_OBJECT)
+        tree.root->child->kind == JSON_OBJECT && expects_array(f))
         tree.root = array_as_object(tree.root, arena);
     if (tree.root->kind != JSON_OBJECT) {
         err_set(e, ERR_RUNTIME, "expected a JSON object, got %.20s", json_kind_name(tree.root));

@@ -654,3 +654,11 @@ TEST(a_path_leads_into_a_string_and_into_an_array_of_one)
         assert_text(f->facts.id, cases[i][2]);
     }
 }
+
+TEST(an_array_is_no_order_unless_a_path_leads_into_it)
+{
+    struct fixture *f = *state;
+
+    assert_int_equal(read_json(f, PATHS("id", "", "", "", "", ""), "[{}]"), RECORD_DESERIALIZE);
+    assert_int_equal(read_json(f, PATHS("", "", "", "", "", ""), "[{}]"), RECORD_DESERIALIZE);
+}
