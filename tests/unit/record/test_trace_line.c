@@ -125,7 +125,7 @@ TEST(topics_are_read_as_they_were_written)
 {
     const struct trace_line_topic list[] = {
         {.name = "orders"},
-        {"orders-dlt", TOPIC_DEAD_LETTER, "orders", NULL, "it does not exist"},
+        {"orders-dlt", TOPIC_DEAD_LETTER, "orders", NULL, "it does not exist", false},
     };
     struct trace_line_topics topics = {NOON_MS, list, 2};
 
