@@ -432,6 +432,8 @@ static struct watch *watch(struct fixture *f, struct processor *port)
     brokers.err = RD_KAFKA_RESP_ERR__TIMED_OUT;
     f->kafka.cfg.watched = "group";
     f->kafka.cfg.dlq.enabled = false;
+    /* The tests commit offset 1, and a commit beyond the end takes nothing. */
+    mock_kafka_write(&f->kafka, TOPIC, 0, NULL, "{}", 2, NULL, 0);
     return watch_open(&f->kafka.cfg, -1, &f->log_port, port, NULL);
 }
 
