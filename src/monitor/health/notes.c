@@ -268,7 +268,8 @@ static bool find_missing_lines(const struct figures *f, struct note *note)
 static bool find_assumed(const struct figures *f, struct note *note)
 {
     const struct spell *assumed = &f->activity->assumed;
-    size_t open = unconfirmed_of(inbox_lines(f->activity->inbox))->open;
+    struct inbox *inbox = f->activity->inbox;
+    size_t open = inbox ? unconfirmed_of(inbox_lines(inbox))->open : 0;
     bool is_recent = assumed->count > 0 && f->now_ms - assumed->last_ms < ACTIVITY_SPELL_MS;
 
     return open > 0 && !f->is_part &&
