@@ -344,7 +344,9 @@ static struct order_choice choose_status(const struct order_fields *all)
                                score_by_name(all, c.best, ORDER_PATH_STATUS) < TYPE_SCORE);
     const struct order_field *by_value = is_weak ? order_choice_status_by_value(all, 3) : NULL;
 
-    return by_value ? (struct order_choice){.best = by_value} : c;
+    if (by_value)
+        return (struct order_choice){.best = by_value};
+    return c;
 }
 
 static bool has_begun(const struct order_field *f, size_t record)
