@@ -87,8 +87,10 @@ static void add_real(struct strbuf *out, uint64_t bits, bool is_float)
         strbuf_adds(out, "\"NaN\"");
     else if (isinf(number))
         strbuf_adds(out, number > 0 ? "\"Infinity\"" : "\"-Infinity\"");
+    else if (is_float) /* of two decimal forms for one float, this is the one that Google writes */
+        strbuf_add_number(out, number, true);
     else
-        json_add_real(out, number, is_float);
+        json_add_real(out, number, false);
 }
 
 /* A newer writer may use a number that this schema has no name for. */

@@ -115,6 +115,7 @@ TEST(bytes_that_other_writers_make_are_read_as_googles_library_reads_them)
         {"Order", "52030a0161 4a0176 5200", "\"barter\":{\"sku\":\"\",\"parts\":[]}"},
         {"Address", "1009 22020309", "{\"zones\":[],\"others\":[\"POST\"]}"}, /* a closed enum */
         {"Order", "aa01080a03612f62120101", "\"detail\":{\"@type\":\"a/b\",\"value\":\"AQ==\"}"},
+        {"Numbers", "15 541c95c8", "\"f\":-305378.62,"},
         {"Item", "0a05 61", "it is no Protobuf, or it ends too early"},
         {"Item", "0a01ff", "a string is not UTF-8"},
         {"Numbers", "a201 03 000000", "a list of numbers ends too early"},
