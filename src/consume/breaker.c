@@ -32,6 +32,8 @@
  *   - an allowance is left. The allowance is 10 dead letters, and 30 successes in a row renew it.
  *     Doubtful refusals have another allowance of 10, which each success renews.
  *
+ *   An order that has waited behind a dead letter with the same key inherits its evidence.
+ *
  *   Otherwise the order is parked, and the tracker reads on to find an order that succeeds. With
  *   --drain no further orders come, so the order is always a dead letter. The same holds in a
  *   simulation, and when Kafka has replaced the log of the partition.
@@ -140,6 +142,7 @@ void breaker_pass_on(const struct breaker_order *o, struct breaker_order *next)
         return;
     next->failed_mark = o->failed_mark;
     next->failed_ms = o->failed_ms;
+    next->parked_mark = o->parked_mark;
 }
 
 /* Quiet days must not count as days of failures. If other orders are still parked, their next probe

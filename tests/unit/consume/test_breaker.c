@@ -267,6 +267,24 @@ TEST(the_orders_of_a_customer_that_fail_one_after_the_other_are_to_blame)
     assert_int_equal(w->dead_lettered, 100);
 }
 
+/* All good orders have begun before the parked one fails again, so only its last round shows it. */
+TEST(the_orders_behind_a_parked_one_with_their_key_share_its_last_round)
+{
+    struct world *w = *state;
+
+    w->policy.lane.ordering = LANE_ORDER_KEY;
+    w->policy.lane.retry.initial_delay_ms = 10;
+    w->processor.decide = fail_from_the_second;
+    for (int i = 0; i < 300; i++)
+        fake_source_add_bytes(&w->source, 0, "customer", 8, FAILS, strlen(FAILS));
+    for (int i = 0; i < 40; i++)
+        fake_source_add_bytes(&w->source, 0, &(char){(char)('0' + i)}, 1, GOOD, strlen(GOOD));
+    begin(w, 1);
+    world_run_for(w, 25000);
+    assert_int_equal(w->processed, 40);
+    assert_int_equal(w->dead_lettered, 300);
+}
+
 TEST(a_lane_without_room_needs_only_one_processed_order)
 {
     struct world *w = *state;
