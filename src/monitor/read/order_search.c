@@ -142,7 +142,8 @@ static bool can_skip(const struct order_search *s, const struct tail_line *line)
     if (s->passes == 0) /* a redrive closes most refusals, which keeps the count so far close */
         return s->wants_only_refusals && is_in_head(line, success) &&
                !is_in_head(line, ",\"first_timestamp_ms\":") &&
-               !text_find(line->text, MIN(line->len, 2 * HEAD_BYTES), assumed, strlen(assumed));
+               !text_find(line->text, MIN(line->len, (size_t)2 * HEAD_BYTES), assumed,
+                          strlen(assumed));
     at_ms = s->closes_since_ms ? journal_line_time(line->text, line->len) : -1;
     return at_ms >= 0 && at_ms < s->closes_since_ms;
 }
