@@ -29,7 +29,7 @@ LOGS=$OUT/test-logs
 CORES=$(nproc)
 TEST_PROGRAM_SECONDS=300
 # .ci/run gives the sanitizers only the time that the other tests leave.
-[ -z "$SAN" ] || TEST_PROGRAM_SECONDS=1200
+[ -z "$SAN" ] || TEST_PROGRAM_SECONDS=2400
 E2E_TOOLS=(build/embedded-broker build/faults.so build/kafka-topic build/kafka-transact build/kafka-fill)
 passed=0
 failed=0

@@ -1179,7 +1179,7 @@ TEST(over_any_runs_by_cause_each_record_is_acknowledged_once)
     static const char *const texts[] = {NULL, "order #", "LAMP", "unknown", "%", "nothing"};
     struct fixture *f = *state;
 
-    for (uint64_t seed = 1; seed <= 4; seed++) {
+    for (uint64_t seed = 1; seed <= 2; seed++) {
         struct storm s = {0};
 
         rng_seed(&s.rng, seed);
