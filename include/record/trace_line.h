@@ -93,6 +93,7 @@ struct trace_group {
     /* The topics of the trace, of any role, at which the group has a commit or an assignment. */
     const struct trace_group_topic *topics;
     size_t topic_count;
+    bool is_denied; /* Kafka refuses to describe the group: the offsets are the last known ones */
 };
 
 void trace_line_write_group(const struct trace_group *group, struct strbuf *out);

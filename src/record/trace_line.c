@@ -194,6 +194,8 @@ void trace_line_write_group(const struct trace_group *group, struct strbuf *out)
     json_begin_object(&w, KEY(GROUP));
     json_text(&w, "name", group->name);
     json_known(&w, "members", group->members);
+    if (group->is_denied)
+        json_bool(&w, "denied", true);
     json_begin_array(&w, "topics");
     for (size_t i = 0; i < group->topic_count; i++)
         write_group_topic(&w, &group->topics[i]);
@@ -344,6 +346,7 @@ int trace_line_read_group(const struct journal_line *line, struct arena *arena,
         .name = text_of(v, "name", arena),
         .members = (int)number_of(v, "members", INT_MAX),
         .topics = topics,
+        .is_denied = scan_find(v, "denied").kind == JSON_TRUE,
     };
     for (size_t i = 0; i < count; i++) {
         struct trace_group_topic *t = &topics[group->topic_count];

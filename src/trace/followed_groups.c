@@ -40,7 +40,8 @@ static void add_line(const struct followed_group *g, int64_t timestamp_ms, struc
                                      .name = g->name,
                                      .members = g->members,
                                      .topics = topics,
-                                     .topic_count = g->topic_count};
+                                     .topic_count = g->topic_count,
+                                     .is_denied = g->is_denied};
 
     for (size_t i = 0; i < g->topic_count; i++) {
         const struct membership *m = &g->topics[i];
@@ -193,6 +194,7 @@ static void note_denial(struct followed_group *g, bool is_denied, const struct t
         log_with(env->log, EVENT_TRACE_GROUP_DENIED, text.data, LOG_TEXT("name", g->name),
                  LOG_TEXT("remedy", "grant this user DESCRIBE on the group (kafka-acls)"));
     }
+    g->has_changed |= is_denied != g->is_denied;
     g->is_denied = is_denied;
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/orders/journey.h"
 #include "monitor/report/refused_list.h"
@@ -121,6 +122,7 @@ static int64_t write_record(const char *topic, const struct shop_record *r,
                     .value = r->value ? r->value : value.text},
         .epoch = t->epoch,
         .order = &order,
+        .error = r->error,
     };
 
     line.message.value_len = strlen(line.message.value);
@@ -155,13 +157,14 @@ void shop_group(const char *name, int members, const char *topic, const int64_t 
     const struct shop_topic *t = shop_topic(topic);
     struct trace_position at[SHOP_PARTITIONS];
     const struct trace_group_topic read = {topic, shop.now_ms, at, SHOP_PARTITIONS};
+    const struct trace_group line = {shop.now_ms, name, MAX(members, -1),
+                                     &read,       1,    members == DENIED};
     size_t from = shop.journal.len;
 
     for (int i = 0; i < SHOP_PARTITIONS; i++)
         at[i] = (struct trace_position){commits[i] == AT_END ? t->end[i] : commits[i], t->first[i],
                                         t->end[i], t->epoch};
-    trace_line_write_group(&(struct trace_group){shop.now_ms, name, members, &read, 1},
-                           &shop.journal);
+    trace_line_write_group(&line, &shop.journal);
     read_lines(shop.journal.data + from);
 }
 

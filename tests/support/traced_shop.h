@@ -51,6 +51,7 @@ struct shop_record {
     const char *status; /* default: the topic */
     const char *value;  /* default: made of id and status */
     const char *key;
+    const char *error; /* why the trace cannot read it */
     int32_t partition;
     int64_t ago_ms; /* how old the record is when the trace reads it */
     int64_t offset; /* set by shop_record */
@@ -69,6 +70,7 @@ void shop_copy(const char *topic, struct shop_record of, struct trace_copy says)
 /* Writes where a group is in a topic: a commit for each partition, which is 0 if it is left out. */
 #define AT_END  (-2)
 #define NOWHERE (-1)
+#define DENIED  (-2) /* as `members`: Kafka refuses to describe the group */
 #define GROUP(name, members, topic, ...) \
     shop_group(name, members, topic, (const int64_t[SHOP_PARTITIONS]){__VA_ARGS__})
 void shop_group(const char *name, int members, const char *topic, const int64_t *commits);

@@ -17,7 +17,7 @@ enum service_state {
     SERVICE_RESENT,   /* it was refused, and later the same value came again */
     SERVICE_REFUSED,  /* the newest copy is a dead letter */
     SERVICE_RETRYING, /* the newest copy waits on a retry topic */
-    SERVICE_UNKNOWN,  /* several services may have refused it, or it is older than the group */
+    SERVICE_UNKNOWN,  /* several services may have refused it, or no commit tells */
     SERVICE_MISSED,   /* Kafka deleted it before the group had committed it */
     SERVICE_WAITING,
     SERVICE_TAKEN, /* the commit is beyond it, which does not say that it succeeded */
@@ -50,6 +50,7 @@ struct known_group {
     char *name;
     int64_t line_ms;        /* of the newest line; 0: only a dead letter names the group */
     bool is_ignored;        /* by the settings: its lines are left out */
+    bool is_denied;         /* the trace may not ask for its commits any more */
     struct group_pace pace; /* has its members, too */
     struct group_topic *topics;
     size_t topic_count;

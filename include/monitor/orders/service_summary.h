@@ -15,6 +15,7 @@ struct service {
     const char **topics; /* those with orders that it reads, by name */
     size_t topic_count;
 
+    bool knows_progress; /* its commits can be read; otherwise nothing counts as waiting */
     int64_t waiting;
     int64_t waiting_orders;
     bool has_more_orders; /* some records are too old to tell their orders */

@@ -21,6 +21,11 @@ struct known_log {
     struct record_list records;
 };
 
+struct record_tally {
+    int64_t count;
+    int64_t newest_ms; /* of their lines */
+};
+
 struct known_topic {
     char *name;
     bool has_orders;
@@ -31,8 +36,10 @@ struct known_topic {
     const char *source, *service, *problem;
     struct known_log **logs; /* by partition and epoch */
     size_t log_count;
-    int64_t lacks_oldest_ms;         /* of the first list that says so; 0: none does */
-    char *statuses[RECORD_STATUSES]; /* of its records, by their numbers from 1 on */
+    int64_t lacks_oldest_ms;                  /* of the first list that says so; 0: none does */
+    char *statuses[RECORD_STATUSES];          /* of its records, by their numbers from 1 on */
+    struct record_tally readable, unreadable; /* as an order, by the topic's settings */
+    char read_error[200];                     /* of the newest unreadable record */
 };
 
 struct topic_table {

@@ -137,6 +137,22 @@ static bool find_topic_problem(const struct figures *f, struct note *note)
                         others ? format_text(" and %d more", others).text : "", first->problem);
 }
 
+/* A wrong path or format in the settings. The note ends with the first record that can be read. */
+static bool find_unreadable_records(const struct figures *f, struct note *note)
+{
+    for (size_t i = 0; f->services && i < f->services->topics->count; i++) {
+        const struct known_topic *t = f->services->topics->items[i];
+
+        if (t->is_read && t->unreadable.count > t->readable.count &&
+            t->unreadable.newest_ms >= t->readable.newest_ms)
+            return say(note,
+                       "The trace finds no order in most records of the topic %s: %s; check the "
+                       "settings of this topic in trace.topics",
+                       t->name, t->read_error);
+    }
+    return false;
+}
+
 static bool find_no_services(const struct figures *f, struct note *note)
 {
     return f->services && f->services->count == 0 &&
@@ -221,6 +237,22 @@ static bool find_unread_groups(const struct figures *f, struct note *note)
            say(note,
                "The commits of %s cannot be read, as those of a share group; only the dead letters "
                "are known",
+               names.data);
+}
+
+static bool is_denied(const struct service *v)
+{
+    return v->group->is_denied;
+}
+
+static bool find_denied_groups(const struct figures *f, struct note *note)
+{
+    LOCAL_STRBUF names = {0};
+
+    return add_services(f, is_denied, &names) &&
+           say(note,
+               "The trace cannot tell whether orders wait for %s; its Kafka user needs the "
+               "permission DESCRIBE on the consumer group",
                names.data);
 }
 
@@ -347,7 +379,11 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_OTHER_TOPIC] = {.name = "other_topic", .find = find_other_topic, .is_doubt = true},
     [NOTE_UNREAD_TOPIC] = {.name = "unread_topic", .find = find_unread_topic, .is_doubt = true},
     [NOTE_TOPIC_PROBLEM] = {.name = "topic_problem", .find = find_topic_problem, .is_doubt = true},
+    [NOTE_UNREADABLE_RECORDS] = {.name = "unreadable_records",
+                                 .find = find_unreadable_records,
+                                 .is_doubt = true},
     [NOTE_NO_SERVICES] = {.name = "no_services", .find = find_no_services, .is_doubt = true},
+    [NOTE_DENIED_GROUPS] = {.name = "denied_groups", .find = find_denied_groups, .is_doubt = true},
     [NOTE_OPEN_REFUSALS] = {.name = "open_refusals", .find = find_open_refusals, .is_doubt = true},
     [NOTE_FORGOTTEN_REFUSALS] = {.name = "forgotten_refusals",
                                  .find = find_forgotten_refusals,

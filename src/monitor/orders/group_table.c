@@ -156,6 +156,7 @@ void group_table_add(struct group_table *g, struct topic_table *topics,
     if (line->timestamp_ms < group->line_ms)
         return;
     group->line_ms = line->timestamp_ms;
+    group->is_denied = line->is_denied;
     group_pace_note(&group->pace, &look);
 }
 
@@ -201,7 +202,8 @@ const struct group_position *known_group_position(const struct known_group *g,
 }
 
 /* Returns the first offset that the group has not committed. A group without a commit may have
- * begun at the end, so it owes only the records that came after the trace first saw it. */
+ * begun at the end, so it owes only the records that came after the trace first saw it. A
+ * group whose commits are hidden may have taken everything since. */
 static int64_t owes_from(const struct known_group *g, const struct known_log *log)
 {
     const struct group_position *p = known_group_position(g, log);
@@ -210,6 +212,8 @@ static int64_t owes_from(const struct known_group *g, const struct known_log *lo
     int64_t low = 0;
     int64_t high = INT64_MAX;
 
+    if (g->is_denied)
+        return INT64_MAX;
     if (p->commit.offset >= 0 || group_commit_is_beyond(&p->commit))
         return MAX(p->commit.offset, 0);
     while (t && low < high) {

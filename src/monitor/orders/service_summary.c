@@ -170,6 +170,7 @@ static void take_commits(struct service *v, int64_t now_ms)
     const struct known_group *g = v->group;
     struct log_cursor at = {0};
 
+    v->knows_progress = v->topic_count > 0 && !g->is_denied;
     v->commits_one_less = group_pace_may_commit_one_less(&g->pace, is_at_an_end(g));
     v->excuses_one = v->commits_one_less && g->pace.before_end >= ONE_LESS_SURE;
     for (const struct known_log *log; (log = next_log(g, &at));) {

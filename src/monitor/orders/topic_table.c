@@ -247,6 +247,19 @@ static uint8_t add_status(struct known_topic *topic, const struct journal_line *
     return number;
 }
 
+static void tally_record(struct known_topic *topic, const struct journal_line *line)
+{
+    bool is_readable = line->error.kind != JSON_STRING;
+    struct record_tally *tally = is_readable ? &topic->readable : &topic->unreadable;
+
+    tally->count++;
+    if (line->timestamp_ms < tally->newest_ms)
+        return;
+    tally->newest_ms = line->timestamp_ms;
+    if (!is_readable)
+        scan_text(&line->error, topic->read_error, sizeof(topic->read_error));
+}
+
 struct known_log *topic_table_add_record(struct topic_table *t, const struct journal_line *line)
 {
     struct known_log *log = get_log_of(t, line);
@@ -258,6 +271,8 @@ struct known_log *topic_table_add_record(struct topic_table *t, const struct jou
     log->topic->has_copies |= line->trace == TRACE_COPY;
     if (!record_list_add(&log->records, &r))
         return NULL;
+    if (line->trace == TRACE_RECORD)
+        tally_record(log->topic, line);
     t->record_count++;
     return log;
 }

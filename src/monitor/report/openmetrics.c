@@ -294,12 +294,12 @@ static void write_orders(struct writer *w)
 /* Each returns -1 if it is not known. */
 static int64_t waiting_of(const struct service *v)
 {
-    return v->topic_count ? v->waiting : -1;
+    return v->knows_progress ? v->waiting : -1;
 }
 
 static int64_t waiting_orders_of(const struct service *v)
 {
-    return v->topic_count ? v->waiting_orders : -1;
+    return v->knows_progress ? v->waiting_orders : -1;
 }
 
 static int64_t retrying_of(const struct service *v)
@@ -314,7 +314,7 @@ static int64_t refused_of(const struct service *v)
 
 static int64_t missed_of(const struct service *v)
 {
-    return v->topic_count ? v->missed : -1;
+    return v->knows_progress ? v->missed : -1;
 }
 
 static int64_t members_of(const struct service *v)
@@ -324,7 +324,7 @@ static int64_t members_of(const struct service *v)
 
 static int64_t stuck_of(const struct service *v)
 {
-    return v->topic_count ? v->state == GROUP_STUCK || v->beyond_log : -1;
+    return v->knows_progress ? v->state == GROUP_STUCK || v->beyond_log : -1;
 }
 
 static const struct {
@@ -364,7 +364,7 @@ static void write_services(struct writer *w)
             v->oldest_waiting_ms ? figures_age(s->known_until_ms, v->oldest_waiting_ms) : 0;
 
         add_label(w, "service", v->name);
-        add_seconds(w, v->topic_count ? (double)age_ms : -1);
+        add_seconds(w, v->knows_progress ? (double)age_ms : -1);
     }
     begin(w, "trace_refused_records", "gauge",
           "Dead letters that were not sent again, also those of no known service.");

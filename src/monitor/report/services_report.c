@@ -53,8 +53,8 @@ struct service_cells services_report_cells(const struct service *v, int64_t now_
 
     return (struct service_cells){
         .members = count_or_unknown(v->group->pace.members >= 0, v->group->pace.members),
-        .waiting = count_or_unknown(v->topic_count > 0, v->waiting),
-        .orders = v->topic_count > 0 ? orders : none,
+        .waiting = count_or_unknown(v->knows_progress, v->waiting),
+        .orders = v->knows_progress ? orders : none,
         .longest = v->oldest_waiting_ms ? format_wait(MAX(now_ms - v->oldest_waiting_ms, 0)) : none,
         .retrying = format_count(v->retrying),
         .refused = count_or_unknown(v->knows_refusals || v->refused > 0, v->refused),
@@ -121,6 +121,8 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
     if (v->group->line_ms == 0)
         strbuf_addf(out, "%sits commits cannot be read, as those of a share group",
                     separator(out, from));
+    else if (v->group->is_denied)
+        strbuf_addf(out, "%sthe trace has no permission to read its commits", separator(out, from));
     else if (group_pace_is_deserted(pace) && pace->empty_since_ms)
         strbuf_addf(out, "%sstopped %s ago", separator(out, from),
                     format_wait(MAX(now_ms - pace->empty_since_ms, 0)).text);
@@ -169,7 +171,6 @@ static void put_service(struct json_writer *w, const struct service *v, int64_t 
 {
     static const char *const states[] = {
         [GROUP_KEEPS_UP] = "ok", [GROUP_SILENT] = "silent", [GROUP_STUCK] = "stuck"};
-    bool knows_progress = v->topic_count > 0;
     LOCAL_STRBUF remark = {0};
 
     services_report_add_remark(v, now_ms, &remark);
@@ -185,9 +186,9 @@ static void put_service(struct json_writer *w, const struct service *v, int64_t 
     json_int(w, "refused", v->refused);
     json_int(w, "missed", v->missed);
     json_string(w, "state",
-                !knows_progress ? "unknown"
-                : v->beyond_log ? "stuck"
-                                : states[v->state]);
+                !v->knows_progress ? "unknown"
+                : v->beyond_log    ? "stuck"
+                                   : states[v->state]);
     json_known_time(w, "stuck_since", v->stuck_since_ms);
     json_int(w, "waiting_orders", v->waiting_orders);
     json_known_time(w, "oldest_waiting", v->oldest_waiting_ms);

@@ -576,8 +576,11 @@ TEST(members_that_kafka_does_not_tell_are_unknown_and_not_none)
     run(3 * SURVEY_OTHER_MS);
     assert_last_has("\"modern\"", "\"members\":null");
     assert_last_has("\"streams\"", "\"members\":null");
-    assert_last_has("\"watched\"", "\"members\":null");
+    assert_last_has("\"watched\"", "\"members\":null,\"denied\":true");
     assert_int_equal(fake_log_count(&w.log, EVENT_TRACE_GROUP_DENIED), 1);
+    revoked->is_denied = false;
+    run(3 * SURVEY_OTHER_MS);
+    assert_last_has("\"watched\"", "\"members\":1,\"topics\"");
 }
 
 TEST(a_service_stays_for_a_week_when_kafka_expires_it_also_across_restarts)

@@ -333,6 +333,36 @@ TEST(a_trace_that_can_read_no_topic_with_orders_is_not_well)
     assert_has(shop_check(), "no permission");
 }
 
+TEST(a_service_whose_commits_are_hidden_is_unknown_and_not_stuck)
+{
+    order(0);
+    GROUP("mail", 1, "orders", 1);
+    GROUP("mail", DENIED, "orders", 1);
+    RECORD("orders", "later");
+    shop.now_ms += HOURS(1);
+    order(0);
+    assert_has(shop_check(), "OK ");
+    assert_has(shop_check(), "Note: The trace cannot tell whether orders wait for mail");
+    assert_has(shop_services(true), "\"state\":\"unknown\"");
+    assert_string_equal(shop_states("later"), "mail unknown");
+    GROUP("mail", 1, "orders", AT_END);
+    assert_lacks(shop_check(), "cannot tell");
+    assert_string_equal(shop_states("later"), "mail taken");
+}
+
+TEST(a_topic_with_a_wrong_path_is_a_doubt_until_a_record_can_be_read)
+{
+    order(0);
+    RECORD("orders", NULL, .error = "no JSON");
+    assert_lacks(shop_check(), "finds no order");
+    RECORD("orders", NULL, .error = "/idd: missing");
+    RECORD("orders", NULL, .error = "/idd: missing");
+    assert_has(shop_check(), "finds no order in most records of the topic orders: /idd: missing");
+    shop.now_ms += SECONDS(1);
+    order(0);
+    assert_lacks(shop_check(), "finds no order");
+}
+
 TEST(a_share_group_is_named_and_its_dead_letters_count)
 {
     DEAD_LETTER("dlt", RECORD("orders", "1"), .topic = NAMED, .group = "workers");
