@@ -7,7 +7,7 @@
 #include "monitor/orders/order_list.h"
 #include "monitor/web/httpd.h"
 
-/* What the arguments of /list and /list.csv ask for; docs/monitor.md lists them. */
+/* What the arguments of /list and /list.csv ask for; docs/routes.md lists them. */
 
 /* page/list.js has these two, too. */
 #define LIST_PAGE_ROWS 50
