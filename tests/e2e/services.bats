@@ -66,7 +66,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   [[ $stderr == "monitor: the tracker of the trace does not run, and has seen nothing since "* ]]
   run -0 --separate-stderr "$monitor" --order 2
   [[ $stderr == *"the trace does not run"* ]]
-  [[ ${lines[1]} == "Stuck at $group-shipping, which refused it "*" ago: address has no postcode" ]]
+  [[ ${lines[1]} == "Refused by $group-shipping "*" ago: address has no postcode" ]]
   [[ $output == *"$group-mail "*" waiting for "*" the service has no members"* ]]
   run -0 --separate-stderr "$monitor" --refused --json
   [ "$(jq -c '[.id, .service, .cause, .resent]' <<<"$output")" = "[\"2\",\"$group-shipping\",\"address has no postcode\",null]" ]
@@ -136,7 +136,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   terminal send-keys s j j j Enter
   wait_for shows "$payments/0: commit 3 since"
   terminal send-keys h
-  wait_for shows "Stuck at $group-shipping, which refused it"
+  wait_for shows "Refused by $group-shipping "
   terminal send-keys q
 }
 

@@ -18,7 +18,7 @@ shows() { # PATTERN OPTION...: the monitor of the shop prints that
   succeeded
   says "3 topics with orders, 3 services, 1 retry topic, 1 dead letter topic"
   cd "$checkout"
-  shows '*Stuck at shipping*has no postcode*' --order 1007
+  shows '*Refused by shipping*has no postcode*' --order 1007
   shows '*mail*payment*shipping*has no postcode*' --services
   stop
   succeeded

@@ -49,7 +49,7 @@ void journey_release(struct journey *j);
 /* Returns "waiting", "retrying", "stuck", "missed" or "refused"; NULL for HOLDUP_NONE. */
 const char *holdup_name(enum holdup holdup);
 
-/* Appends a sentence such as "Stuck at shipping, which refused it 14 min ago: no postcode". It has
+/* Appends a sentence such as "Refused by shipping 14 min ago: no postcode". It has
  * no time of day, and is not safe to print. */
 void journey_add_headline(const struct journey *j, int64_t now_ms, struct strbuf *out);
 

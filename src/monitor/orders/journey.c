@@ -177,10 +177,9 @@ static void add_setback(const struct journey *j, int64_t now_ms, struct strbuf *
     const struct setback *s = j->visit ? j->visit->setback : j->at->stray;
     struct text_buffer age = age_of(s->copy->self.time_ms, now_ms);
 
-    strbuf_adds(out, j->holdup == HOLDUP_REFUSED ? "Stuck at " : "Being retried by ");
+    strbuf_adds(out, j->holdup == HOLDUP_REFUSED ? "Refused by " : "Being retried by ");
     services_add_owner(j->services, s, out);
-    strbuf_addf(out, ", which %s %s ago", j->holdup == HOLDUP_REFUSED ? "refused it" : "failed",
-                age.text);
+    strbuf_addf(out, "%s %s ago", j->holdup == HOLDUP_REFUSED ? "" : ", which failed", age.text);
     add_error(s, out);
 }
 

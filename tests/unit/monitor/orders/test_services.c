@@ -163,7 +163,7 @@ TEST(a_record_is_retried_until_a_group_commits_the_copy_and_then_it_may_be_refus
                 .error = "Listener failed; no postcode\n\tat shop.Stock");
     shop.now_ms += MINUTES(14);
     assert_string_equal(shop_headline("1"),
-                        "Stuck at stock, which refused it 14 min ago: no postcode");
+                        "Refused by stock 14 min ago: no postcode");
     assert_has(shop_story("1", false), "refused after 1 retry");
     assert_int_equal(shop_take()->services->count, 1);
 }
@@ -309,7 +309,7 @@ TEST(a_copy_without_a_group_is_of_the_only_service_beyond_the_record_or_of_nobod
     GROUP("mail", 1, "orders", AT_END);
     assert_string_equal(shop_states("1"), "billing unknown, mail unknown");
     assert_string_equal(shop_headline("1"),
-                        "Stuck at one of billing, mail, which refused it 1 min ago: no VAT rate");
+                        "Refused by one of billing, mail 1 min ago: no VAT rate");
     assert_has(shop_refusals(true), "\"service\":null,\"refused_by\":\"one of billing, mail\"");
     assert_int_equal(shop_service("billing")->refused, 0);
 }
@@ -320,7 +320,7 @@ TEST(an_order_whose_dead_letter_no_service_has_committed_yet_is_shown_as_refused
     GROUP("billing", 1, "orders", 0);
     GROUP("mail", 1, "orders", 0);
     assert_string_equal(shop_states("1"), "billing waiting, mail waiting");
-    assert_has(shop_headline("1"), "Stuck at one of billing, mail");
+    assert_has(shop_headline("1"), "Refused by one of billing, mail");
 }
 
 TEST(the_settings_name_the_service_unless_the_headers_do)
@@ -351,7 +351,7 @@ TEST(an_order_that_is_done_says_so_before_what_is_wrong)
     later();
     RECORD("shipments", "1", "delivered");
     assert_string_equal(shop_headline("1"),
-                        "Done (delivered), but stuck at mail, which refused it 1 min ago");
+                        "Done (delivered), but refused by mail 1 min ago");
 }
 
 TEST(an_order_that_does_not_go_on_has_no_culprit)
