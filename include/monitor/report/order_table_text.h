@@ -8,7 +8,10 @@
 
 /* The table of orders for people. Pure. */
 
-/* The sum in the currency that most orders have, and how many others there are: "18.2 k EUR +2". */
+/* Says that there are sums in other currencies, too: "18.2 k EUR + 2 currencies". */
+struct text_buffer order_table_and_currencies(struct text_buffer amount, int others);
+
+/* The sum in the currency that most orders have, and how many others there are. */
 struct text_buffer order_table_money(const struct order_summary *r, const double *value);
 
 /* Appends the table of `monitor --orders`, and an order of `monitor --overdue` without newline. */

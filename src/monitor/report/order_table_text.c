@@ -10,6 +10,8 @@
 
 #define HOUR_MS     3600000
 #define TABLE_WIDTH 75
+#define VALUE_END   41
+#define WIDER_VALUE 15 /* room for " + 2 currencies" */
 
 /* "18.2 k EUR". */
 static struct text_buffer short_amount(double n, const char *currency)
@@ -18,6 +20,13 @@ static struct text_buffer short_amount(double n, const char *currency)
 
     return format_text("%.*f %c%s%.8s", fabs(shown) < 100 ? 1 : 0, shown, fabs(n) < 1e6 ? 'k' : 'M',
                        *currency ? " " : "", currency);
+}
+
+struct text_buffer order_table_and_currencies(struct text_buffer amount, int others)
+{
+    if (others <= 0)
+        return amount;
+    return format_text("%s + %d %s", amount.text, others, others == 1 ? "currency" : "currencies");
 }
 
 struct text_buffer order_table_money(const struct order_summary *r, const double *value)
@@ -39,7 +48,7 @@ struct text_buffer order_table_money(const struct order_summary *r, const double
         text = format_text("%.0f %.8s", value[shown], r->currencies[shown]);
     else
         text = format_amount(value[shown], r->currencies[shown]);
-    return others > 0 ? format_text("%s +%d", text.text, others) : text;
+    return order_table_and_currencies(text, others);
 }
 
 static void put_status(struct screen *s, int y, const struct order_summary *r,
@@ -47,21 +56,24 @@ static void put_status(struct screen *s, int y, const struct order_summary *r,
 {
     enum style style = of && of->overdue ? STYLE_WARN : STYLE_TEXT;
     struct text_buffer count = format_count(of ? of->orders : 0);
+    int wider = s->width - TABLE_WIDTH;
 
     if (!of) {
-        screen_put(s, 0, y, TABLE_WIDTH, STYLE_TITLE,
-                   "status                 open         value  usual wait       oldest  overdue");
+        screen_put(s, 0, y, VALUE_END, STYLE_TITLE, "status                 open");
+        screen_put_right(s, s->width, y, TABLE_WIDTH - VALUE_END + 5, STYLE_TITLE,
+                         "value  usual wait       oldest  overdue");
         return;
     }
     screen_put(s, 0, y, 26 - (int)strlen(count.text), style, of->label);
     screen_put_right(s, 27, y, 9, style, count.text);
-    screen_put_right(s, 41, y, 14, STYLE_TEXT, order_table_money(r, of->value).text);
+    screen_put_right(s, VALUE_END + wider, y, 14 + wider, STYLE_TEXT,
+                     order_table_money(r, of->value).text);
     if (of->is_final)
         return;
-    screen_put_right(s, 53, y, 12, STYLE_TEXT, format_wait(of->median_ms).text);
-    screen_put_right(s, 66, y, 13, style,
+    screen_put_right(s, 53 + wider, y, 12, STYLE_TEXT, format_wait(of->median_ms).text);
+    screen_put_right(s, 66 + wider, y, 13, style,
                      format_wait(of->oldest_since_ms ? now_ms - of->oldest_since_ms : -1).text);
-    screen_put_right(s, 75, y, 9, style, format_count(of->overdue).text);
+    screen_put_right(s, s->width, y, 9, style, format_count(of->overdue).text);
 }
 
 /* Names the statuses that orders had the time to leave and did not: they may be final. The setting
@@ -135,7 +147,7 @@ void order_table_text(const struct order_summary *r, int64_t now_ms, struct strb
     struct screen s = {0};
     int row = 1;
 
-    screen_init(&s, TABLE_WIDTH, r->shown_count + 2, false);
+    screen_init(&s, TABLE_WIDTH + (r->currency_count > 1 ? WIDER_VALUE : 0), r->shown_count + 2, false);
     put_status(&s, 0, r, NULL, now_ms);
     for (int i = 0; i < r->shown_count; i++) {
         const struct status_summary *of = &r->statuses[r->shown[i]];
@@ -171,7 +183,7 @@ void order_table_add_order(const struct listed_order *order, int64_t now_ms, int
                 format_wait(now_ms - order->since_ms).text);
     if (order->status->median_ms >= 0)
         strbuf_addf(&line, ", usual %s", format_wait(order->status->median_ms).text);
-    strbuf_addc(&line, ')');
+    strbuf_addf(&line, ", limit %s)", format_wait(order->status->limit_ms).text);
     if (isfinite(order->total))
         strbuf_addf(&line, "   %s", format_amount(order->total, order->currency).text);
     strbuf_addf(&line, "%s%s%s", *order->customer ? "   " : "", order->customer,

@@ -5,20 +5,22 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "monitor/report/order_table_text.h"
+
 /* A count that is worth a look unless it is 0. */
 static void add_count(struct table *t, enum style style, int64_t count)
 {
     table_add(t, count > 0 ? style : STYLE_DIM, "%s", format_short_or_na(count).text);
 }
 
-/* "412.50 EUR +2": the first currency, and how many others there are. */
+/* The first currency, and how many others there are. */
 static struct text_buffer value_of(const struct inbox_cause *c)
 {
     struct text_buffer first = {""};
 
     if (c->value_count > 0)
         first = format_amount(c->values[0].total, c->values[0].currency);
-    return c->value_count > 1 ? format_text("%s +%zu", first.text, c->value_count - 1) : first;
+    return order_table_and_currencies(first, (int)c->value_count - 1);
 }
 
 void panel_refused_put(struct screen *s, const struct view *v, struct rect r,

@@ -176,7 +176,7 @@ TEST(the_usual_currency_comes_first_and_does_not_touch_the_count)
 
     (void)state;
     order_table_text(r, NOW, &out);
-    assert_non_null(strstr(strbuf_text(&out), " 4  119 k CZK +2  "));
+    assert_non_null(strstr(strbuf_text(&out), " 4     119 k CZK + 2 currencies  "));
     report_orders(r, NOW, true, &out);
     assert_non_null(strstr(strbuf_text(&out), "{\"CZK\":118522.21,\"EUR\":12.00,\"USD\":1.00}"));
     strbuf_release(&out);
