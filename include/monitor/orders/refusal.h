@@ -34,6 +34,7 @@ struct refusal {
     int64_t refused_ms;   /* the latest failure */
     int64_t resent_ms;    /* when a trace saw it come again; 0: never */
     int64_t processed_ms; /* in a trace: the time of the record that the service took; 0: never */
+    int64_t assumed_ms;   /* a success that is only assumed, which closes nothing; 0: none */
     int64_t outdated_ms;  /* since when a later event of the order is processed; 0: none is */
     const struct dismissal *dismissal; /* NULL unless it is dismissed */
 

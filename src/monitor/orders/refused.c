@@ -262,6 +262,14 @@ static bool is_later_event(const struct life_event *event, const struct life_eve
     return both[0].is_refused;
 }
 
+/* A success that is only assumed is a guess, so somebody still has to look at the refusal. */
+static void note_success(struct refusal *refusal, const struct journal_line *line)
+{
+    int64_t *ms = line->is_assumed ? &refusal->assumed_ms : &refusal->processed_ms;
+
+    *ms = MAX(*ms, line->timestamp_ms);
+}
+
 static void add_success(struct refused *r, const struct journal_line *line,
                         const struct source *from)
 {
@@ -272,8 +280,7 @@ static void add_success(struct refused *r, const struct journal_line *line,
     struct item *item;
 
     if (record)
-        record->item->refusal.processed_ms =
-            MAX(record->item->refusal.processed_ms, line->timestamp_ms);
+        note_success(&record->item->refusal, line);
     journal_line_id(line, id);
     item = first_of_order(r, id, from);
     if (!item)
@@ -284,7 +291,7 @@ static void add_success(struct refused *r, const struct journal_line *line,
         struct refusal *refusal = &item->refusal;
 
         if (strcmp(refusal->status, order.status) == 0)
-            refusal->processed_ms = MAX(refusal->processed_ms, line->timestamp_ms);
+            note_success(refusal, line);
         if (line->is_assumed) /* a guess must not keep a dead letter from being sent again */
             continue;
         if ((!record || record->item != item) && is_later_event(&event, &item->life) &&

@@ -180,6 +180,21 @@ TEST(an_event_is_outdated_by_a_later_one_but_not_by_an_earlier_one_that_is_sent_
     assert_int_equal(take()->causes[0].refusals[0]->outdated_ms, now_ms);
 }
 
+TEST(a_success_that_is_only_assumed_closes_no_refusal)
+{
+    struct event first = ADD("A", "paid", "no stock");
+
+    ADD("B", "paid", "no stock");
+    ADD("A", "paid", .first = &first, .assumed = "status 409");
+    ADD("B", "paid", .assumed = "status 409");
+    assert_int_equal(take()->open, 2);
+    refused_list(take(), 0, utc, false, &answer);
+    assert_has(answer.data, "no stock  STILL OPEN: the success at 2026-11-22 10:00 is only assumed");
+    ADD("B", "paid");
+    dismiss(box, inbox_find_order(take(), "A"), false);
+    assert_string_equal(causes(), "No refusal is open; 1 dismissed\n");
+}
+
 TEST(a_success_that_is_only_assumed_makes_no_event_outdated)
 {
     ADD("A", "paid", "no stock");
