@@ -285,6 +285,7 @@ static void prepare_searches(struct monitor *m)
 /* The commands that the inbox offers must find the same settings and journals as this monitor. */
 static void name_options(struct inbox *box, const struct config *cfg, const struct options *o)
 {
+    inbox_set_invocation(box, program_invocation_name);
     if (cfg->named_file)
         inbox_add_option(box, "-c", cfg->named_file);
     for (int i = 0; i < o->source_count; i++)

@@ -54,7 +54,7 @@ struct inbox_summary {
 
     /* Private. */
     const struct refusal **by_id; /* the open ones */
-    const char *options;
+    const char *folder, *options; /* of the commands; may be NULL */
 };
 
 struct inbox;
@@ -67,6 +67,11 @@ void inbox_limit(struct inbox *box, int64_t max_orders);
 
 /* From now on, the commands have this option, such as the -c with which the monitor was started. */
 void inbox_add_option(struct inbox *box, const char *name, const char *value);
+
+/* Takes the name by which the monitor was started. After ./bin/monitor, as in a checkout, the
+ * commands begin with ./bin/ too. An installed program has no path or an absolute one, and then the
+ * commands have none. */
+void inbox_set_invocation(struct inbox *box, const char *name);
 
 /* The two parts that the caller fills. They belong to the inbox. */
 struct refused *inbox_lines(struct inbox *box);
@@ -94,6 +99,10 @@ const struct refusal *inbox_find_order(const struct inbox_summary *s, const char
  * all. `unprocessed` gets those of them with a refusal that is open or dismissed. */
 int64_t inbox_count_orders(const struct inbox_summary *s, int64_t since_ms, int journal,
                            int64_t *unprocessed);
+
+/* Appends a program with the folder and the options of all commands, and then `arguments`. */
+void inbox_add_command(const struct inbox_summary *s, const char *program, const char *arguments,
+                       struct strbuf *out);
 
 /* Append the commands for a cause, quoted for a shell and safe to print:
  *

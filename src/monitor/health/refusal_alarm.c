@@ -51,6 +51,15 @@ static bool offers_redrive(const struct figures *f, const struct inbox_cause *c,
            !strchr(out->data, '|');
 }
 
+/* A changed format has many causes, so the command names none. */
+static struct alarm_part advise_on_format(const struct figures *f)
+{
+    LOCAL_STRBUF command = {0};
+
+    inbox_add_command(f->inbox, "producer", "--redrive --skip-outdated", &command);
+    return finding_part(DETECT ", and %s sends them again", command.data);
+}
+
 static struct alarm_part advise(const struct figures *f, const struct inbox_cause *c)
 {
     const struct refusal *example = c->refusals[0];
@@ -60,9 +69,7 @@ static struct alarm_part advise(const struct figures *f, const struct inbox_caus
     if (example->is_by_handler && can_resend)
         return finding_part("once that is corrected, %s sends them again", command.data);
     if (example->is_unread && !example->is_by_handler && 2 * f->minute.dlq > f->minute.received)
-        return finding_part(DETECT "%s",
-                            can_resend ? ", and producer --redrive --skip-outdated sends them again"
-                                       : "");
+        return can_resend ? advise_on_format(f) : finding_part(DETECT);
     return finding_part("monitor --refused %slists them",
                         f->inbox->cause_count > 1 ? "--by-cause " : "");
 }

@@ -27,7 +27,7 @@ struct inbox {
     int64_t taken_ms;   /* 0: the summary must be made again */
     int64_t good_for_ms;
     int drops;
-    struct strbuf options;
+    struct strbuf folder, options;
     char problem[400];
 };
 
@@ -47,6 +47,7 @@ void inbox_free(struct inbox *box)
     refused_free(box->lines);
     dismissals_release(&box->dismissals);
     arena_release(&box->arena);
+    strbuf_release(&box->folder);
     strbuf_release(&box->options);
     free(box);
 }
@@ -246,6 +247,7 @@ static void sum_up(struct inbox *box, const struct services *services,
                                 .is_cut = refused_is_cut(box->lines),
                                 .is_trace = traced != NULL,
                                 .problem = box->problem,
+                                .folder = s->folder,
                                 .options = s->options};
     s->refusals = arena_alloc(&box->arena, (count + traced_count + 1) * sizeof(struct refusal *));
     s->by_id = arena_alloc(&box->arena, (count + traced_count + 1) * sizeof(struct refusal *));
@@ -336,10 +338,22 @@ void inbox_add_option(struct inbox *box, const char *name, const char *value)
     box->summary.options = box->options.data;
 }
 
-static void begin_command(const struct inbox_summary *s, const char *program, const char *action,
-                          struct strbuf *out)
+void inbox_set_invocation(struct inbox *box, const char *name)
 {
-    strbuf_addf(out, "%s%s %s", program, s->options ? s->options : "", action);
+    const char *slash = strrchr(name, '/');
+
+    strbuf_reset(&box->folder);
+    if (slash && *name != '/')
+        strbuf_add(&box->folder, name, (size_t)(slash + 1 - name));
+    box->summary.folder = box->folder.data;
+}
+
+void inbox_add_command(const struct inbox_summary *s, const char *program, const char *arguments,
+                       struct strbuf *out)
+{
+    if (s->folder && *s->folder)
+        shell_word_add(out, s->folder);
+    strbuf_addf(out, "%s%s %s", program, s->options ? s->options : "", arguments);
 }
 
 bool inbox_add_redrive(const struct inbox_summary *s, const struct inbox_cause *c,
@@ -351,7 +365,7 @@ bool inbox_add_redrive(const struct inbox_summary *s, const struct inbox_cause *
         i++;
     if (i == c->open)
         return false;
-    begin_command(s, "producer", "--redrive", out);
+    inbox_add_command(s, "producer", "--redrive", out);
     if (c->refusals[i]->is_foreign && !s->is_trace) { /* a watcher may have had it as a variable */
         const char *place = c->refusals[i]->latest->dead_letter;
 
@@ -368,7 +382,7 @@ bool inbox_add_redrive(const struct inbox_summary *s, const struct inbox_cause *
 void inbox_add_dismiss(const struct inbox_summary *s, const struct inbox_cause *c,
                        struct strbuf *out)
 {
-    begin_command(s, "monitor", "--dismiss", out);
+    inbox_add_command(s, "monitor", "--dismiss", out);
     if (c->service && s->has_several_services)
         add_option("--service", c->service, out);
     add_option("--cause", c->text, out);

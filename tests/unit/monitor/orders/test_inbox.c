@@ -143,6 +143,20 @@ TEST(a_command_keeps_the_text_of_a_handler_as_text)
                "producer -c 'my shop.yaml' --redrive --cause='-it'\\''s $(gone)?' --skip");
 }
 
+TEST(commands_have_the_folder_of_a_checkout_but_not_that_of_an_installed_monitor)
+{
+    ADD("A", "paid", "no stock");
+    inbox_set_invocation(box, "./bin/monitor");
+    assert_has(causes(), "send again  ./bin/producer --redrive ");
+    assert_has(causes(), "dismiss     ./bin/monitor --dismiss ");
+    inbox_set_invocation(box, "my shop/bin/monitor");
+    assert_has(causes(), "send again  'my shop/bin/'producer --redrive ");
+    inbox_set_invocation(box, "/usr/bin/monitor");
+    assert_has(causes(), "send again  producer --redrive ");
+    inbox_set_invocation(box, "monitor");
+    assert_has(causes(), "send again  producer --redrive ");
+}
+
 TEST(records_without_an_id_that_fail_again_are_counted_once)
 {
     struct event junk[6];
@@ -189,7 +203,8 @@ TEST(a_success_that_is_only_assumed_closes_no_refusal)
     ADD("B", "paid", .assumed = "status 409");
     assert_int_equal(take()->open, 2);
     refused_list(take(), 0, utc, false, &answer);
-    assert_has(answer.data, "no stock  STILL OPEN: the success at 2026-11-22 10:00 is only assumed");
+    assert_has(answer.data,
+               "no stock  STILL OPEN: the success at 2026-11-22 10:00 is only assumed");
     ADD("B", "paid");
     dismiss(box, inbox_find_order(take(), "A"), false);
     assert_string_equal(causes(), "No refusal is open; 1 dismissed\n");
