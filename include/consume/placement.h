@@ -15,7 +15,7 @@
  * asked again until such a broker's session has expired, and the last journaled record is compared
  * with the one that Kafka holds at its offset.
  *
- * The cases are numbered: placement.c, its test and docs/delivery.md have the same ones, in the
+ * The cases are numbered: placement.c, its test and docs/internals.md have the same ones, in the
  * same order. Compaction, transactions and retention leave gaps between offsets, so offsets are
  * never compared for equality. */
 

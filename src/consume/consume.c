@@ -362,7 +362,7 @@ static void journal_end_skips(struct consume *c)
         hand_over(c, NULL, 0);
 }
 
-/* Invariant 1 of docs/delivery.md: an offset is stored when the lines before it are durable. */
+/* Invariant 1 of docs/internals.md: an offset is stored when the lines before it are durable. */
 static void store_durable(struct consume *c)
 {
     const struct source *s = c->ports.source;

@@ -118,7 +118,7 @@ static void add_warning(struct slot *slot)
         utf8_copy(slot->error + len, sizeof(slot->error) - len, slot->may_be_booked);
 }
 
-/* Invariant 4 of docs/delivery.md: each of these ends with a dead letter that Kafka acknowledges,
+/* Invariant 4 of docs/internals.md: each of these ends with a dead letter that Kafka acknowledges,
  * with the record's bytes in the journal, or with the tracker. */
 void give_up(struct lane *lane, struct slot *slot, struct lane_env *env)
 {

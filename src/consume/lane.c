@@ -121,7 +121,7 @@ uint64_t lane_take_hash(struct lane *lane, const struct lane_env *env)
     return hash;
 }
 
-/* This order is invariant 2 of docs/delivery.md. */
+/* This order is invariant 2 of docs/internals.md. */
 void lane_write_lines(struct lane *lane, struct lane_env *env)
 {
     struct metrics *metrics = &env->metrics;

@@ -87,7 +87,7 @@ enum which_log {
     NEW_LOG, /* recreated or truncated */
 };
 
-/* The numbers are those of docs/delivery.md and of tests/unit/consume/test_placement.c. */
+/* The numbers are those of docs/internals.md and of tests/unit/consume/test_placement.c. */
 static enum which_log judge(const struct placement_facts *k)
 {
     bool holds_a_record_there =

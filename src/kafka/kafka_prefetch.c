@@ -3,7 +3,7 @@
 #include "record/log_event.h"
 
 /* Limits the memory for records that a consumer has fetched ahead, of all its partitions together
- * (consumer.room_bytes): invariant 7 of docs/delivery.md. librdkafka has a limit for each queue
+ * (consumer.room_bytes): invariant 7 of docs/internals.md. librdkafka has a limit for each queue
  * only, and exceeds it by whole batches, which may be large when decompressed: with a thousand
  * partitions and batches of 1 MB this is a gigabyte.
  *

@@ -141,9 +141,9 @@ examples() {
 # skeleton README: prints what a translation must have in common: levels of headings, commands without comments,
 # links and numbers.
 skeleton() {
-  sed -nE 's/^(#+) .*/\1/p; /^ {4}/{s/ +# .*//; s/ +$//; p}' "$1"
+  sed -nE '/^```./,/^```$/{s/ +# .*//; p; d}; s/^(#+) .*/\1/p' "$1"
   grep -oE '\]\([^)]*\)' "$1" | grep -v -e README -e "(#" # a section of the page itself has a translated name
-  grep -v '^    ' "$1" | grep -oE '[0-9][0-9 ,.]*[0-9]' | tr -d ' ,.'
+  sed '/^```./,/^```$/d' "$1" | grep -oE '[0-9][0-9 ,.]*[0-9]' | tr -d ' ,.'
 }
 
 @test "the French README has the headings, commands, links and figures of the English one" {

@@ -14,8 +14,8 @@ command or an endpoint, which is killed, too. With both kinds each start of a tr
 trackers of a group differ. The time has parts with alternating assignors. A group cannot change its assignor while it
 has members, so all trackers stop between two parts.
 
-At the end a tracker drains the topic, and oracle.py checks the journals. The last lines are the figures, with a table
-for docs/delivery.md, and the path of the evidence. The evidence is kept after an error, or with --keep. Needs
+At the end a tracker drains the topic, and oracle.py checks the journals. The last lines are the figures, as a
+Markdown table, and the path of the evidence. The evidence is kept after an error, or with --keep. Needs
 bin/producer, bin/tracker, build/kafka-transact, build/kafka-topic, kcat and Java. The disk is filled only if the program
 runs as root and may mount a file system.
 
