@@ -10,5 +10,5 @@
 #define HTTP_REQUEST_MAX_LINES (15 + HTTP_OTHERS_MAX_BYTES / 16)
 
 /* Appends the header lines of an attempt's request, each with a NUL at its end, at most
- * HTTP_REQUEST_MAX_LINES. docs/processing.md lists them. Pure. */
+ * HTTP_REQUEST_MAX_LINES. docs/protocol.md lists them. Pure. */
 void http_request_headers(const struct attempt *a, struct strbuf *out);
