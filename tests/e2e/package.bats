@@ -181,13 +181,20 @@ called_not() { # TEXT
   called "deb-systemd-helper purge order-monitor.service"
 }
 
-@test "the package has every document that its README links to" {
+@test "each package has the whole manual with its pictures, and each link in it leads to a file" {
+  local file link
   dpkg-deb --extract "$packages"/order-tracker_*.deb .
-  sed -n 's/.*](\([^):#]*\)[^):]*).*/\1/p' usr/share/doc/order-tracker/README.md | grep . | sort -u >links
-  [ "$(wc -l <links)" -gt 10 ]
-  while read -r link; do
-    [ -f "usr/share/doc/order-tracker/$link" ] || fail "$link is missing"
-  done <links
+  dpkg-deb --extract "$packages"/order-monitor_*.deb .
+  for file in "$ROOT"/docs/*.*; do
+    ls "usr/share/doc/order-tracker/docs/${file##*/}" "usr/share/doc/order-monitor/${file##*/}" >/dev/null
+  done
+  grep -qF '](docs/security.md' usr/share/doc/order-tracker/README.md
+  grep -qF '](security.md#' usr/share/doc/order-monitor/operations.md
+  while read -r file; do
+    while read -r link; do
+      [ -e "${file%/*}/$link" ] || fail "$file: $link is missing"
+    done < <(grep -oE '\]\([^):#]+[)#]' "$file" | sed 's/^..//; s/.$//')
+  done < <(find usr/share/doc -name '*.md')
 }
 
 @test "installed, started as the unit does, under its own user: orders are journaled; purged, journals stay" {
