@@ -88,8 +88,8 @@ static void check_dlq(struct lane_env *env, const struct sink_report *r)
     if (end->partition == r->partition && r->offset >= 0 && r->offset < end->next)
         log_with(env->log, EVENT_DEAD_LETTER_TOPIC_RECREATED, NULL,
                  LOG_INT("partition", r->partition), LOG_INT("from", 0), LOG_INT("to", end->next),
-                 LOG_TEXT("remedy", "the journal has the orders, unless tracker.events_payload is "
-                                    "none: docs/operations.md"));
+                 LOG_TEXT("remedy", "send the orders again from the journal, if it has them; see "
+                                    "docs/troubleshooting.md"));
     *end = (struct dlq_end){r->partition, r->offset + 1};
 }
 
