@@ -52,10 +52,11 @@ struct kafka_member {
      * RD_KAFKA_OFFSET_BEGINNING, RD_KAFKA_OFFSET_END, or RD_KAFKA_OFFSET_INVALID for an error. */
     int64_t reset;
     struct kafka_rebalance rebalance;
-    bool was_assigned;    /* at least once */
-    uint64_t id;          /* hash of the member id with which it got its partitions */
-    const char *outdated; /* why a new member is needed, or NULL; then all partitions are lost */
-    int32_t revoked_in;   /* the generation of the last SOURCE_REVOKED; 0 after an assignment */
+    bool was_assigned;     /* at least once */
+    bool has_lost_session; /* at least once, while its client still worked */
+    uint64_t id;           /* hash of the member id with which it got its partitions */
+    const char *outdated;  /* why a new member is needed, or NULL; then all partitions are lost */
+    int32_t revoked_in;    /* the generation of the last SOURCE_REVOKED; 0 after an assignment */
     int64_t failing_since_ms;                  /* since when offset queries fail, 0: they do not */
     const struct assigned_partition *answered; /* the rest of the last answer, to be reported */
     size_t answered_count;

@@ -292,6 +292,7 @@ static int next_revoked(struct kafka_member *m, struct source_event *ev)
     *m->others = '\0';
     *ev = (struct source_event){
         .kind = SOURCE_REVOKED, .revoked = r->revoked, .count = count, .is_lost = is_lost(m)};
+    m->has_lost_session |= ev->is_lost && !rd_kafka_fatal_error(m->consumer.client.rk, NULL, 0);
     ev->is_deleted = true;
     for (size_t i = 0; i < m->consumer.partition_count; i++)
         ev->is_deleted &= m->consumer.partitions[i].is_missing;

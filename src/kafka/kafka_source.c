@@ -169,11 +169,14 @@ static int replace(struct kafka_source *s, struct source_event *ev)
     return 1;
 }
 
+/* A member that has lost its session can fence itself: when Kafka answers again, a commit of the
+ * old session may arrive after the member has joined again. So it first tries its name once more.
+ * If another program does have that name, one of the two is fenced again and takes a new one. */
 static int replace_client(struct kafka_source *s, struct source_event *ev, const char *why)
 {
     replace(s, ev);
-    s->is_fenced =
-        s->member->consumer.is_fenced && !kafka_has_property(s->options.cfg, "group.instance.id");
+    s->is_fenced = s->member->consumer.is_fenced && !s->member->has_lost_session &&
+                   !kafka_has_property(s->options.cfg, "group.instance.id");
     log_with(s->options.log, EVENT_KAFKA_CONSUMER_REPLACED, why, LOG_INT("pause_ms", s->pause.ms));
     return 1;
 }

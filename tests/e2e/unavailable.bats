@@ -78,7 +78,7 @@ what_was_said() {
   done
   for folder in kill_kafka hang; do
     [[ $(what_was_said "$folder" | tr '\n' ' ') =~ ^('kafka.unavailable ')+'kafka.available '$ ]] ||
-      fail "$folder: $(cat "$folder/tracker.log")"
+      fail "$folder: $(what_was_said "$folder" | xargs): $(cat "$folder/tracker.log")"
     names_each_reason_once "$folder/tracker.log"
   done
 }

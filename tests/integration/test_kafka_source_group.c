@@ -80,6 +80,32 @@ TEST(a_member_that_is_fenced_is_one_warning)
             assert_int_equal(m->log.entries[i].event, EVENT_KAFKA_CONSUMER_REPLACED);
 }
 
+static bool blames_another_tracker(struct group *f, struct member *m, int64_t offset)
+{
+    size_t replaced = fake_log_count(&m->log, EVENT_KAFKA_CONSUMER_REPLACED);
+
+    member_join(m);
+    mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 0, RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID);
+    m->port.store(m->port.self, 0, offset, NULL);
+    MOCK_WAIT(fake_log_count(&m->log, EVENT_KAFKA_CONSUMER_REPLACED) > replaced, member_serve(m));
+    return kafka_source_take_fenced(m->source);
+}
+
+/* As after Kafka hung: a commit of the old session arrives when the member has joined again. */
+TEST(a_member_that_is_fenced_after_it_lost_its_session_keeps_its_name_once)
+{
+    struct group *f = *state;
+    struct member *m = &f->a;
+
+    group_write(f, 0, 0, 5);
+    member_open(f, m);
+    member_join(m);
+    mock_kafka_delay(&f->kafka, MOCK_HEARTBEAT, 0, RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION);
+    MOCK_WAIT(m->revocations == 1, member_serve(m));
+    assert_false(blames_another_tracker(f, m, 1));
+    assert_true(blames_another_tracker(f, m, 2));
+}
+
 /* As after a tracker was frozen during a rebalance, for longer than its session: librdkafka joins
  * again with another id, and keeps the partitions. */
 TEST(a_member_that_the_group_has_removed_loses_its_partitions)
