@@ -15,7 +15,7 @@ read_settings() {
   local name source place form value
   rm -f .kafka/run/settings
   (umask 077 && bin/producer --print-config --porcelain >.kafka/run/settings 2>.kafka/run/settings.err) ||
-    die "$(tail -n 1 .kafka/run/settings.err)" "correct this setting"
+    die "$(tail -n 1 .kafka/run/settings.err | sed 's/^producer: //')" "correct this setting"
   setting_names=()
   while IFS=$'\t' read -r name source place form value; do
     setting_names+=("$name")
