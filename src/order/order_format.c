@@ -238,6 +238,12 @@ static const char *integer_text(const char *bytes, size_t len, struct arena *are
     return arena_strndup(arena, text, (size_t)snprintf(text, sizeof(text), "%" PRIu64, n));
 }
 
+/* A small integer of eight bytes begins with 0, too, but no registry has a schema with the id 0. */
+static bool begins_with_schema_id(const char *key, size_t len)
+{
+    return *key == '\0' && len > SCHEMA_ID_BYTES && (len != 8 || order_schema_id(key) != 0);
+}
+
 const char *order_key_id(const struct message *v, struct arena *arena)
 {
     bool has_schema = v->key_schema && v->key_schema->is_known;
@@ -250,7 +256,7 @@ const char *order_key_id(const struct message *v, struct arena *arena)
         return NULL;
     if (has_schema)
         json = to_json(v->key_schema, NULL, v->key, &len, arena, NULL);
-    else if (*json == '\0' && len > SCHEMA_ID_BYTES)
+    else if (begins_with_schema_id(json, len))
         json += SCHEMA_ID_BYTES, len -= SCHEMA_ID_BYTES;
     if (json && (has_schema || *json == '"' || *json == '{') &&
         json_tree_read(&tree, json, len, JSON_ANY, FOREIGN_MAX_DEPTH, arena, NULL) &&
