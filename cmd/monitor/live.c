@@ -35,6 +35,20 @@ struct loop {
     int64_t frames;   /* drawn so far */
 };
 
+bool monitor_read_all(struct monitor *m)
+{
+    while (stop_count() == 0 && trackers_poll(&m->trackers) != TRACKERS_IDLE_MS)
+        ;
+    return stop_count() == 0;
+}
+
+bool monitor_read_present(struct monitor *m)
+{
+    while (stop_count() == 0 && trackers_poll(&m->trackers) == 0)
+        ;
+    return stop_count() == 0;
+}
+
 void monitor_take(struct monitor *m)
 {
     int64_t now = clock_wall_ms(m->clock);

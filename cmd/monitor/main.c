@@ -118,14 +118,6 @@ static int replace_file(const char *path, const struct strbuf *out, struct err *
                : 0;
 }
 
-/* Reads all that is in the files. Returns false if a signal came. */
-static bool read_all(struct monitor *m)
-{
-    while (stop_count() == 0 && trackers_poll(&m->trackers) != TRACKERS_IDLE_MS)
-        ;
-    return stop_count() == 0;
-}
-
 /* Reads until the next report is due: if it slept, rotation could delete unread lines. */
 static void follow_for(struct monitor *m, int64_t seconds)
 {
@@ -159,7 +151,7 @@ static int run_reports(struct monitor *m, const struct options *o, struct err *e
     if (o->watch_seconds && monitor_begin_notify(m, e) < 0)
         return -1;
     do {
-        if (!read_all(m))
+        if (!monitor_read_all(m))
             return has_reported ? 0 : stop_early_status();
         has_reported = true;
         strbuf_reset(&out);
@@ -197,7 +189,10 @@ static void report_unread(const struct figures *f)
 /* What waits in Kafka for more than a second is in no journal: an order may have gone on. */
 static void report_waiting(struct monitor *m)
 {
-    read_all(m); /* the newest line of the log has the lag */
+    if (m->options->order) /* the newest line of the log has the lag */
+        monitor_read_present(m);
+    else
+        monitor_read_all(m);
     monitor_take(m);
     if (!m->options->order) /* a search reads the files itself, and reports what it leaves out */
         report_unread(&m->figures);
@@ -260,16 +255,6 @@ static bool ignores_group(const void *settings, const char *group)
     return trace_settings_ignores(settings, group);
 }
 
-/* The states in the story of a traced order depend on all lines, not only on those with its id. */
-static int run_search(struct monitor *m, const struct options *o, struct err *e)
-{
-    if (m->trackers.is_trace && !read_all(m))
-        return stop_early_status();
-    if (m->trackers.is_trace)
-        monitor_take(m);
-    return order_search_run(&m->trackers, o->order, o->json, e);
-}
-
 static void prepare_searches(struct monitor *m)
 {
     field_list_parse(&m->fields, m->cfg->monitor.fields);
@@ -323,7 +308,7 @@ static int run_inbox(struct monitor *m, const struct options *o, struct err *e)
     int status;
 
     if (m->trackers.is_trace)
-        read_all(m);
+        monitor_read_all(m);
     while (stop_count() == 0 && inbox_reader_turn(reader))
         ;
     if (stop_count() > 0)
@@ -404,7 +389,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     status = o->merge    ? merge_run(&m.trackers, e)
              : o->index  ? indexing_run(&m.index_folder, &m.trackers, e)
              : is_inbox  ? run_inbox(&m, o, e)
-             : is_search ? run_search(&m, o, e)
+             : is_search ? search_run(&m, e)
              : is_report ? run_reports(&m, o, e)
              : o->listen ? serve_run(&m, &o->endpoint, e)
                          : run_live(&m, o, e);

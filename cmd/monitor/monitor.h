@@ -38,6 +38,10 @@ struct monitor {
     bool has_screen;            /* so nothing may be printed */
 };
 
+/* Read all that is in the files, or all but the history. They return false if a signal came. */
+bool monitor_read_all(struct monitor *m);
+bool monitor_read_present(struct monitor *m);
+
 /* Computes the figures and the verdict from all lines read so far. */
 void monitor_take(struct monitor *m);
 
@@ -52,6 +56,9 @@ void monitor_screen_text(const struct monitor *m, int width, int height, struct 
 
 /* Shows the screen, after term_open, until the user quits or a signal comes. Returns the status. */
 int live_run(struct monitor *m);
+
+/* --order, and --refused without a trace. Returns as order_search_print does. */
+int search_run(struct monitor *m, struct err *e);
 
 /* --dismiss and --reopen, after monitor_take with the whole inbox. Returns 0, or -1 with `e`. */
 int dismiss_run(struct monitor *m, struct err *e);

@@ -10,6 +10,8 @@
 #include "base/stop.h"
 #include "monitor/web/routes.h"
 
+#define AWAITED_BYTES ((int64_t)4 << 20) /* are read in a moment, even if they are compressed */
+
 static const struct figures *take_figures(void *self)
 {
     struct monitor *m = self;
@@ -43,6 +45,16 @@ static int choose_key(struct login *login, const char *setting, const struct end
     return 0;
 }
 
+/* The first answer must not be computed from half-read files. But --since may ask for weeks, and
+ * nobody should wait for these without an answer. Returns false if it has left them for later. */
+static bool read_to_present(struct trackers *t)
+{
+    while (stop_count() == 0 && trackers_poll(t) == 0)
+        if (t->since_ms && trackers_activity(t)->events_reader.behind > AWAITED_BYTES)
+            return false;
+    return true;
+}
+
 int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
 {
     struct site site = {.trackers = &m->trackers,
@@ -57,9 +69,7 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
 
     if (!h)
         return err_wrap(e, "--listen %s:%s", at->host, at->port);
-    while (stop_count() == 0 && trackers_poll(&m->trackers) == 0) {
-        /* the first answer must not be computed from half-read files */
-    }
+    site.is_in_past = !read_to_present(&m->trackers);
     m->trackers.also = (struct tail_sink){.line = searches_line, .self = &site.searches};
     rc = choose_key(&site.login, m->cfg->monitor.page_key, at, e);
     if (rc == 0)
@@ -73,6 +83,7 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
         bool has_work =
             searches_turn(&site.searches) || (site.login.key && indexing_turn(&m->indexing));
 
+        site.is_in_past &= wait_ms == 0;
         monitor_notify(m);
         httpd_wait(h, has_work ? 0 : wait_ms);
     }

@@ -53,6 +53,9 @@ const char *holdup_name(enum holdup holdup);
  * no time of day, and is not safe to print. */
 void journey_add_headline(const struct journey *j, int64_t now_ms, struct strbuf *out);
 
+/* True if the headline compares the order with others: it is overdue, or what usually follows. */
+bool journey_compares(const struct journey *j);
+
 /* Appends the state at one service, such as "waiting for 16 min; the service has no members", in
  * the same manner. */
 void journey_add_visit(const struct journey *j, const struct journey_step *step,

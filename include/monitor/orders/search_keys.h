@@ -16,7 +16,7 @@
  */
 
 /* Indexes store the keys. Raise this when a line gets other keys, so that they are built again. */
-#define SEARCH_KEYS_VERSION 1
+#define SEARCH_KEYS_VERSION 2
 
 /* Appends the keys of a line; `line` is NULL if it cannot be parsed. */
 void search_keys_of_line(const struct journal_line *line, const struct field_list *fields,
@@ -25,13 +25,19 @@ void search_keys_of_line(const struct journal_line *line, const struct field_lis
 /* True if the line is among those that `refusals_since_ms` asks for. */
 bool search_keys_is_refusal(const struct journal_line *line);
 
+/* A trace repeats the state of its groups and topics in many lines. Those of one series differ only
+ * in what the last of them makes obsolete, such as a commit that has advanced. Returns a number
+ * that is the same for the lines of a series, or 0 if the line has no such state. */
+uint64_t search_keys_series(const struct journal_line *line);
+
 /* What a search asks for. A zeroed struct asks for nothing. */
 struct search_keys {
     struct strbuf keys; /* one that ends with * stands for all that begin so */
     bool wants_refusals;
     int64_t refusals_since_ms;
-    bool wants_all; /* there were too many keys: it is faster to read everything */
-    int resets;     /* between two resets, keys are only added */
+    bool wants_series; /* the last line of each series */
+    bool wants_all;    /* there were too many keys: it is faster to read everything */
+    int resets;        /* between two resets, keys are only added */
 };
 
 /* Asks only for the lines that cannot be parsed, which every search counts. */
@@ -43,6 +49,9 @@ void search_keys_ask_id(struct search_keys *k, const char *id);
 
 /* those in which one of the fields has this value, */
 void search_keys_ask_field(struct search_keys *k, const char *value);
+
+/* the copies in a trace that name the place of this line's record, or have its value, */
+void search_keys_ask_copies(struct search_keys *k, const struct journal_line *line);
 
 /* and those about the same order or the same record as this line. */
 void search_keys_ask_same(struct search_keys *k, const struct journal_line *line);

@@ -26,6 +26,11 @@ struct services;
 struct services *services_new(int64_t max_orders);
 void services_free(struct services *s);
 
+/* Makes a table that gets only the records of some orders, at most `max_orders`, with their copies
+ * and the states of groups and topics. Whether a service is stuck depends on the other records,
+ * too, so it asks `all` about that, which it borrows and which may still lack older lines. */
+struct services *services_new_part(const struct services *all, int64_t max_orders);
+
 /* Leaves out the groups for which `is_ignored` returns true. Call it before the first line. */
 void services_ignore(struct services *s, bool (*is_ignored)(const void *self, const char *group),
                      const void *self);
@@ -60,6 +65,7 @@ struct service_visit {
     bool is_stuck;   /* the service does not keep up in its partition */
     bool is_beyond;  /* because its commit is beyond the end */
     bool is_excused; /* the service commits one offset less than it should, so it has the record */
+    bool is_undecided; /* only in a part: these three depend on lines that `all` has not read yet */
 };
 
 /* Returns the services that read the record of this line, by name, and their number. The caller

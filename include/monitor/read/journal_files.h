@@ -53,6 +53,9 @@ void journal_files_begin_with(struct journal_files *f, const char *path, int fd,
 
 void journal_files_release(struct journal_files *f);
 
+/* True if the file was written at or after that time. */
+bool journal_file_is_since(const struct journal_file *file, int64_t since_ms);
+
 /* Sorts the files by the time of their lines. Removes `journal` itself, copies, and files without
  * lines since `since_ms`; with NULL none. */
 void journal_files_sort(struct journal_files *f, const char *journal, int64_t since_ms);

@@ -20,6 +20,7 @@ struct order_search {
     struct story customer;      /* the orders with this id as customer, or in a field */
     struct refused *refused;    /* instead of both: those of the trackers' inbox; or NULL */
     struct similar_ids similar; /* what may be meant, if nothing was found */
+    struct err error; /* the files could not be opened again, so the result is not whole */
     /* If only one id is similar, its story is searched for. The text says that it is another id. */
     int width; /* of the screen that shows order_search_text; 0: any */
     bool takes_similar;
@@ -64,7 +65,11 @@ void order_search_text(struct order_search *s, struct strbuf *out);
 /* Appends the same as a JSON object, if nothing was found but perhaps similar ids. */
 void order_search_object(struct order_search *s, struct strbuf *out);
 
+/* Searches to the end, or until the program is asked to stop. JSON has no orders of a customer, so
+ * with `as_json` these are not completed. */
+void order_search_finish(struct order_search *s, bool as_json);
+
 /* --order: prints story and customer as text, or one of them as JSON. --refused, with `id` NULL:
  * prints the refused orders. Returns the exit status, which is 1 if a file was left out, or -1 with
  * `e`, also when there is no such order. */
-int order_search_run(const struct trackers *t, const char *id, bool as_json, struct err *e);
+int order_search_print(struct order_search *s, const char *id, bool as_json, struct err *e);

@@ -95,6 +95,9 @@ void trackers_skip_history(struct trackers *t);
 /* Returns how much of the journals and their rotated files was read: 100 only when all is read. */
 int trackers_percent(const struct trackers *t);
 
+/* True while the services of a trace lack lines of its history. */
+bool trackers_lack_services(const struct trackers *t);
+
 /* Moves the messages about rotated files that could not be read to `out`. */
 void trackers_take_problems(struct trackers *t, struct strbuf *out);
 

@@ -14,6 +14,7 @@ struct site {
     struct login login;
     struct searches searches;
     bool shows_messages; /* monitor.show_message */
+    bool is_in_past;     /* --since reads the oldest lines first, and has not reached the end yet */
     /* Computes the figures and the order summary from all lines read so far. */
     const struct figures *(*take)(void *self);
     void *self;

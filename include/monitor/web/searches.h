@@ -5,6 +5,7 @@
 
 #include "base/err.h"
 #include "monitor/read/order_search.h"
+#include "monitor/read/trace_search.h"
 #include "monitor/read/trackers.h"
 
 /* The searches that browsers have asked for. A search can take minutes and the server has one
@@ -17,8 +18,9 @@ struct search {
     int64_t from_ms; /* monotonic: when it began */
     int64_t to_ms;   /* and until when it is kept */
     struct order_search orders;
+    struct trace_search states; /* follows, if the history of a trace is still being read */
     bool is_done;
-    struct err e;        /* why it could not begin */
+    struct err e;        /* why it has failed */
     struct search *next; /* those that came later */
 };
 
@@ -33,6 +35,10 @@ void searches_release(struct searches *all);
  * If there is none, it begins one and gives it a moment, in which most searches end that have an
  * index. Returns NULL if too many are still in progress. */
 struct search *searches_ask(struct searches *all, const char *id);
+
+/* Gives the stories of a finished search the services that explain them, after services_take.
+ * Returns false if these are not known yet. */
+bool search_take_services(struct search *s);
 
 /* Continues the oldest unfinished search for 20 ms, and drops those that no browser asks about any
  * more. Returns true if more remains to be done. */

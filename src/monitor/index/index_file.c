@@ -19,7 +19,7 @@
 #include "base/mem.h"
 #include "monitor/orders/search_keys.h"
 
-#define TABLES_VERSION 1
+#define TABLES_VERSION 2
 #define VERSION        (TABLES_VERSION * 1000 + SEARCH_KEYS_VERSION)
 #define SEAL_SECONDS   946684800 /* the first of January 2000 */
 #define BUSY_MS        500       /* the longest wait for another monitor's lock */
@@ -28,6 +28,7 @@ static const char tables[] =
     "CREATE TABLE state (version, blocks, is_finished, has_failed,"
     "  is_packed, size, changed_ns, read_to, hash);"
     "CREATE TABLE blocks (number INTEGER PRIMARY KEY, refusal_ms, offset, bit, begun, window);"
+    "CREATE TABLE series (hash INTEGER PRIMARY KEY, last_block);"
     "CREATE VIRTUAL TABLE keys USING fts5 (words, content='', detail=none, columnsize=0,"
     "  tokenize=ascii);";
 
@@ -195,6 +196,13 @@ int index_file_find_refusals(struct index_file *f, int64_t since_ms, bool *wante
     return take_blocks(f, rows, wanted);
 }
 
+int index_file_find_series(struct index_file *f, bool *wanted)
+{
+    LOCAL_STATEMENT rows = prepare(f->db, "SELECT last_block FROM series");
+
+    return take_blocks(f, rows, wanted);
+}
+
 int index_file_point(struct index_file *f, int64_t block, struct line_point *point)
 {
     LOCAL_STATEMENT row =
@@ -242,11 +250,22 @@ static int report(sqlite3 *db, const char *path, struct err *e)
     return err_set(e, ERR_RUNTIME, "%s: %s", path, error ? strerror(error) : sqlite3_errmsg(db));
 }
 
+static bool write_series(sqlite3_stmt *row, const struct index_block *b, int64_t number)
+{
+    for (size_t i = 0; i < b->series_count; i++) {
+        bind_numbers(row, (const int64_t[]){(int64_t)b->series[i], number}, 2);
+        if (sqlite3_step(row) != SQLITE_DONE)
+            return false;
+    }
+    return true;
+}
+
 static int write_blocks(sqlite3 *db, const char *path, int64_t first,
                         const struct index_block *blocks, size_t count, struct err *e)
 {
     LOCAL_STATEMENT row = prepare(db, "REPLACE INTO blocks VALUES (?, ?, ?, ?, ?, ?)");
     LOCAL_STATEMENT words = prepare(db, "INSERT INTO keys (rowid, words) VALUES (?, ?)");
+    LOCAL_STATEMENT series = prepare(db, "REPLACE INTO series VALUES (?, ?)");
 
     for (const struct index_block *b = blocks; b < blocks + count; b++) {
         const struct line_point *p = &b->point;
@@ -257,7 +276,8 @@ static int write_blocks(sqlite3 *db, const char *path, int64_t first,
         bind_numbers(words, numbers, 1);
         sqlite3_bind_blob64(row, 6, p->window.data, p->window.len, SQLITE_STATIC);
         sqlite3_bind_text(words, 2, b->keys.data, (int)b->keys.len, SQLITE_STATIC);
-        if (sqlite3_step(row) != SQLITE_DONE || (b->keys.len && sqlite3_step(words) != SQLITE_DONE))
+        if (sqlite3_step(row) != SQLITE_DONE || !write_series(series, b, numbers[0]) ||
+            (b->keys.len && sqlite3_step(words) != SQLITE_DONE))
             return report(db, path, e);
     }
     return 0;

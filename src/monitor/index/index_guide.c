@@ -56,6 +56,8 @@ static int look_up(struct journal_tour *t, const struct search_keys *k)
         if (k->wants_refusals &&
             index_file_find_refusals(t->index, k->refusals_since_ms, t->wanted) < 0)
             return -1;
+        if (k->wants_series && index_file_find_series(t->index, t->wanted) < 0)
+            return -1;
     }
     t->keys_len = k->keys.len;
     return known < k->keys.len ? index_file_find(t->index, k->keys.data + known, t->wanted) : 0;

@@ -27,6 +27,7 @@ static void release_blocks(struct index_writer *w, size_t count)
     for (size_t i = 0; i < count; i++) {
         strbuf_release(&w->blocks[i].keys);
         strbuf_release(&w->blocks[i].point.window);
+        free(w->blocks[i].series);
     }
 }
 
@@ -70,10 +71,20 @@ int64_t index_writer_position(const struct index_writer *w)
     return line_file_position(w->text);
 }
 
+static void add_series(struct index_block *b, uint64_t series)
+{
+    for (size_t i = 0; i < b->series_count; i++)
+        if (b->series[i] == series)
+            return;
+    b->series = mem_realloc_array(b->series, b->series_count + 1, sizeof(*b->series));
+    b->series[b->series_count++] = series;
+}
+
 static void add_line(struct index_writer *w, const char *text, size_t len)
 {
     struct index_block *block = &w->blocks[w->count - 1];
     struct journal_line line;
+    uint64_t series;
     bool is_read;
 
     for (; len > 0 && *text == '\0'; len--) /* a hole, which a search skips, too */
@@ -84,6 +95,8 @@ static void add_line(struct index_writer *w, const char *text, size_t len)
     search_keys_of_line(is_read ? &line : NULL, w->folder->fields, &block->keys);
     if (is_read && search_keys_is_refusal(&line))
         block->refusal_ms = MAX(block->refusal_ms, line.timestamp_ms);
+    if (is_read && (series = search_keys_series(&line)))
+        add_series(block, series);
 }
 
 /* Reads on, and begins a new block if that is possible there. Returns as line_file_read does. */

@@ -222,6 +222,11 @@ static void add_status(const struct journey *j, int64_t now_ms, struct strbuf *o
         add_usual(j, status, out);
 }
 
+bool journey_compares(const struct journey *j)
+{
+    return j->holdup <= HOLDUP_WAITING && !order_table_status(j->orders, &j->part->stay)->is_final;
+}
+
 void journey_add_headline(const struct journey *j, int64_t now_ms, struct strbuf *out)
 {
     const struct life_stay *stay = &j->part->stay;

@@ -4,6 +4,7 @@
  *   e   an ending of such an id; only its last bytes, since a UUID has many long endings
  *   f   a hash of the value of a field
  *   p   a hash of the record's place, the same for many neighbours
+ *   c   of a copy in a trace: a hash of its value, or of the place that it names
  *   x   the line has a customer who can serve as an example
  *   u   the line cannot be parsed */
 
@@ -13,6 +14,7 @@
 
 #include "base/stable_hash.h"
 #include "monitor/orders/line_fields.h"
+#include "record/trace_line.h"
 
 #define ENDING_BYTES  8
 #define PLACE_OFFSETS 256 /* neighbours that share a key */
@@ -75,7 +77,27 @@ static void add_place(struct strbuf *out, const struct journal_line *line)
     add_hash(out, 'p', stable_hash_number(partition ^ (uint64_t)(line->offset / PLACE_OFFSETS)));
 }
 
+static void add_original(struct strbuf *out, int32_t partition, int64_t offset, uint64_t value_hash)
+{
+    uint64_t hash = stable_hash_number((uint64_t)partition);
+
+    if (offset >= 0)
+        add_hash(out, 'c', stable_hash_number(hash ^ (uint64_t)offset));
+    if (value_hash)
+        add_hash(out, 'c', value_hash);
+}
+
 /* ---- the keys of a line ---- */
+
+static void add_copy(struct strbuf *out, const struct journal_line *line)
+{
+    struct arena arena = {0};
+    struct trace_copy copy;
+
+    trace_line_read_copy(line, &arena, &copy);
+    add_original(out, copy.partition, copy.offset, line->value_hash);
+    arena_release(&arena);
+}
 
 void search_keys_of_line(const struct journal_line *line, const struct field_list *fields,
                          struct strbuf *out)
@@ -97,6 +119,8 @@ void search_keys_of_line(const struct journal_line *line, const struct field_lis
         strbuf_adds(out, "x ");
     if (line->kind == JOURNAL_MESSAGE)
         add_place(out, line);
+    if (line->trace == TRACE_COPY)
+        add_copy(out, line);
     line_fields_read(&found, fields, line);
     for (size_t i = 0; i < fields->count; i++)
         if (*found.values[i])
@@ -106,6 +130,44 @@ void search_keys_of_line(const struct journal_line *line, const struct field_lis
 bool search_keys_is_refusal(const struct journal_line *line)
 {
     return line->kind == JOURNAL_MESSAGE && (line->is_failed || line->is_assumed);
+}
+
+/* A commit outside the partition stays important when the group has left it: the group has missed
+ * records there, or cannot be believed. So does the last commit before one is missing. */
+static uint64_t hash_position(uint64_t hash, const struct trace_position *p)
+{
+    bool is_outside = p->commit < 0 || p->commit < p->first || (p->end >= 0 && p->commit > p->end);
+
+    hash = stable_hash_number(hash ^ (uint64_t)p->epoch);
+    return is_outside ? stable_hash_number(hash ^ (uint64_t)p->commit) : hash;
+}
+
+static uint64_t hash_group(const struct trace_group *group)
+{
+    uint64_t hash = stable_hash(0, group->name, strlen(group->name));
+
+    for (size_t i = 0; i < group->topic_count; i++) {
+        const struct trace_group_topic *topic = &group->topics[i];
+
+        hash = stable_hash(stable_hash_number(hash), topic->name, strlen(topic->name));
+        for (size_t k = 0; k < topic->partition_count; k++)
+            hash = hash_position(hash, &topic->partitions[k]);
+    }
+    return hash;
+}
+
+uint64_t search_keys_series(const struct journal_line *line)
+{
+    struct arena arena = {0};
+    struct trace_group group;
+    uint64_t hash = 0;
+
+    if (line->trace == TRACE_TOPICS)
+        hash = stable_hash(0, line->detail.text, line->detail.len);
+    if (line->trace == TRACE_GROUP && trace_line_read_group(line, &arena, &group) == 0)
+        hash = hash_group(&group);
+    arena_release(&arena);
+    return hash;
 }
 
 /* ---- the keys of a search ---- */
@@ -137,6 +199,12 @@ void search_keys_ask_id(struct search_keys *k, const char *id)
 void search_keys_ask_field(struct search_keys *k, const char *value)
 {
     add_field(&k->keys, value);
+}
+
+void search_keys_ask_copies(struct search_keys *k, const struct journal_line *line)
+{
+    if (has_room(k))
+        add_original(&k->keys, line->partition, line->offset, line->value_hash);
 }
 
 /* A refusal is known by its order if it has one, and an assumed success by its record. */

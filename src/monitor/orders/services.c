@@ -1,6 +1,7 @@
 #include "monitor/orders/services.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "base/mem.h"
@@ -16,6 +17,7 @@
 #define COPIES_PER_MS  100
 
 struct services {
+    const struct services *all; /* NULL unless this is a part */
     struct topic_table topics;
     struct group_table groups;
     struct copy_table copies;
@@ -37,6 +39,15 @@ struct services *services_new(int64_t max_orders)
     s->max_records = (size_t)max_orders * RECORDS_PER_ORDER + ROOM_MIN;
     s->max_copies = (size_t)max_orders / ORDERS_PER_COPY + ROOM_MIN;
     s->summary.topics = &s->topics;
+    return s;
+}
+
+struct services *services_new_part(const struct services *all, int64_t max_orders)
+{
+    struct services *s = services_new(max_orders);
+
+    s->all = all;
+    services_ignore(s, all->groups.is_ignored, all->groups.self);
     return s;
 }
 
@@ -230,6 +241,41 @@ static void explain_waiting(struct service_visit *v, const struct known_log *log
                   (!v->is_excused && service_judge(v->service, log, now_ms) != GROUP_KEEPS_UP);
 }
 
+static const struct service *find_service(const struct services *s, const char *name)
+{
+    for (size_t i = 0; i < s->summary.count; i++)
+        if (strcmp(s->summary.services[i].name, name) == 0)
+            return &s->summary.services[i];
+    return NULL;
+}
+
+/* True if no unread line can have a record that has waited longer. The offset right before a commit
+ * may be the marker of a transaction. */
+static bool knows_oldest_waiting(const struct known_group *group, const struct known_log *log)
+{
+    int64_t commit = known_group_position(group, log)->commit.offset;
+    struct listed_record r;
+
+    return commit > 0 && record_list_first(&log->records, MAX(commit - 2, 0), &r) &&
+           r.offset < commit;
+}
+
+/* Once `all` has the newest line of a group, older lines no longer change the group's habits. They
+ * can then only show that it has been stuck for longer. */
+static void explain_by_all(struct service_visit *v, const struct services *all,
+                           const struct journal_line *line)
+{
+    const struct service *service = find_service(all, v->service->name);
+    const struct known_log *log = topic_table_find_log_of(&all->topics, line);
+
+    v->is_undecided = !service || !log || service->group->line_ms < v->service->group->line_ms;
+    if (v->is_undecided)
+        return;
+    v->service = service;
+    explain_waiting(v, log, line->offset, all->summary.known_until_ms);
+    v->is_undecided = v->is_beyond || !(v->is_stuck || knows_oldest_waiting(service->group, log));
+}
+
 struct service_visit *services_of(const struct services *s, const struct journal_line *line,
                                   size_t *count)
 {
@@ -248,7 +294,9 @@ struct service_visit *services_of(const struct services *s, const struct journal
         if (reads)
             v.state = known_group_state(v.service->group, log, &record);
         take_setback(&v, setbacks, setback_count, &s->groups);
-        if (v.state == SERVICE_WAITING)
+        if (v.state == SERVICE_WAITING && s->all)
+            explain_by_all(&v, s->all, line);
+        else if (v.state == SERVICE_WAITING)
             explain_waiting(&v, log, line->offset, s->summary.known_until_ms);
         if (reads || v.setback)
             visits[(*count)++] = v;

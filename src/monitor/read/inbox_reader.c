@@ -108,6 +108,7 @@ bool inbox_reader_turn(void *self)
         inbox_set_complete(trackers_inbox(t), true);
     else if (!r->limit_ms || now_ms - r->began_ms < r->limit_ms)
         return true;
+    r->error = r->search.error;
     end_search(r);
     return false;
 }

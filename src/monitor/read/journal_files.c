@@ -153,6 +153,11 @@ static bool is_copy(const struct journal_file *a, const struct journal_file *b)
            memcmp(a->head.data, b->head.data, len) == 0;
 }
 
+bool journal_file_is_since(const struct journal_file *file, int64_t since_ms)
+{
+    return file->st.st_mtim.tv_sec * INT64_C(1000) + 999 >= since_ms;
+}
+
 void journal_files_sort(struct journal_files *f, const char *journal, int64_t since_ms)
 {
     size_t kept = f->count;
@@ -172,7 +177,7 @@ void journal_files_sort(struct journal_files *f, const char *journal, int64_t si
     for (size_t i = journal ? f->count : 0; i-- > 0;) {
         struct journal_file *file = &f->items[i];
 
-        if (!file->is_journal && file->st.st_mtim.tv_sec * INT64_C(1000) + 999 >= since_ms &&
+        if (!file->is_journal && journal_file_is_since(file, since_ms) &&
             (i == 0 || !is_copy(file - 1, file)))
             continue;
         close_file(file);

@@ -251,10 +251,8 @@ static bool prepare_second_pass(struct order_search *s)
 /* Returns true if there is something else to search for. */
 static bool search_again(struct order_search *s)
 {
-    struct err e = {0};
-
     if (s->passes++ == 0 && prepare_second_pass(s))
-        return open_files(s, &e) == 0;
+        return open_files(s, &s->error) == 0;
     if (is_older(s)) /* it is the id that was meant */
         s->similar.count = 0;
     return !has_found(s) && s->takes_similar && s->similar.count == 1 && take_similar(s);
@@ -410,33 +408,34 @@ static int report_none(const struct order_search *s, const char *id, struct err 
         strbuf_text(&files));
 }
 
-int order_search_run(const struct trackers *t, const char *id, bool as_json, struct err *e)
+void order_search_finish(struct order_search *s, bool as_json)
 {
-    struct order_search s;
-    int status = order_search_begin(&s, t, id, t->since_ms, e);
-
-    if (status == 0 && s.refused)
-        refused_keep_orders(s.refused);
-    while (status == 0 && stop_count() == 0 && order_search_turn(&s) &&
-           !(as_json && id && s.passes && has_found(&s)))
+    if (s->refused)
+        refused_keep_orders(s->refused);
+    while (stop_count() == 0 && order_search_turn(s) &&
+           !(as_json && !s->refused && s->passes && has_found(s)))
         ;
-    if (status == 0 && stop_count() > 0)
+}
+
+int order_search_print(struct order_search *s, const char *id, bool as_json, struct err *e)
+{
+    uint64_t unread = has_found(s) ? s->unread : MAX(s->unread, s->similar.unread);
+    int status;
+
+    if (stop_count() > 0)
         status = stop_early_status();
-    else if (status == 0 && id && s.story.count == 0 && (as_json || s.customer.count == 0))
-        status = report_none(&s, id, e);
-    else if (status == 0)
-        status = print(&s, as_json, e);
-    fputs(strbuf_text(&s.files.problems), stderr);
-    if (!has_found(&s))
-        s.unread = MAX(s.unread, s.similar.unread);
-    if (s.unread > 0)
+    else if (s->error.kind != ERR_NONE)
+        status = err_set(e, s->error.kind, "%s", s->error.text);
+    else if (id && s->story.count == 0 && (as_json || s->customer.count == 0))
+        status = report_none(s, id, e);
+    else
+        status = print(s, as_json, e);
+    fputs(strbuf_text(&s->files.problems), stderr);
+    if (unread > 0)
         fprintf(stderr,
                 "monitor: at least %" PRIu64
                 " line%s cannot be read, so orders may be missing; a journal "
                 "has one JSON object on each line\n",
-                s.unread, s.unread == 1 ? "" : "s");
-    if (status == 0 && s.files.problems.len > 0)
-        status = 1;
-    order_search_release(&s);
-    return status;
+                unread, unread == 1 ? "" : "s");
+    return status == 0 ? s->files.problems.len > 0 : status;
 }

@@ -118,15 +118,13 @@ static struct place place_of(const struct follow *f, const struct tail_line *lin
                           .len = line->len};
 }
 
-static void on_event(void *self, const struct tail_line *line)
+static void count_event(void *self, const struct tail_line *line)
 {
     struct follow *f = self;
     struct place place = place_of(f, line);
     int64_t now_ms = clock_wall_ms(f->all->clock);
     struct journal_line parsed;
 
-    if (f->all->also.line)
-        f->all->also.line(f->all->also.self, line);
     if (journal_line_parse(&parsed, line->text, line->len) < 0) {
         activity_bad_event(f->activity, line->text, line->len, &place, line->is_torn, now_ms);
         return;
@@ -137,6 +135,15 @@ static void on_event(void *self, const struct tail_line *line)
     if (f->all->services)
         services_add(f->all->services, &parsed);
     activity_event(f->activity, &parsed, &place, now_ms);
+}
+
+static void on_event(void *self, const struct tail_line *line)
+{
+    const struct follow *f = self;
+
+    if (f->all->also.line)
+        f->all->also.line(f->all->also.self, line);
+    count_event(self, line);
 }
 
 static void on_log_line(void *self, const struct tail_line *line)
@@ -263,12 +270,13 @@ static void skip_history(struct follow *f)
 static bool follow_poll(struct follow *f)
 {
     const struct tail_sink events = {.line = on_event, .self = f};
+    const struct tail_sink older = {.line = count_event, .self = f};
     const struct tail_sink log = {.line = on_log_line, .self = f};
     bool more = f->log && tail_poll(f->log, f->all->clock, &log);
 
     if (more && !f->activity->log_reader.was_at_end) /* it says which orders waited for the start */
         return true;
-    if (f->activity->since_ms && journal_files_poll(&f->older, f->all->clock, &events)) {
+    if (f->activity->since_ms && journal_files_poll(&f->older, f->all->clock, &older)) {
         struct reader *r = &f->activity->events_reader;
         int64_t position = journal_files_position(&f->older, &r->size);
 
@@ -535,6 +543,11 @@ int trackers_percent(const struct trackers *t)
         is_read &= f->older.at == f->older.count && (r->was_at_end || r->state != READER_OPEN);
     }
     return is_read ? 100 : done < all ? (int)(done * 100 / all) : 99;
+}
+
+bool trackers_lack_services(const struct trackers *t)
+{
+    return (t->is_trace || services_are_traced(t->services)) && trackers_percent(t) < 100;
 }
 
 void trackers_take_problems(struct trackers *t, struct strbuf *out)

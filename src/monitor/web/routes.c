@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/health/health.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/openmetrics.h"
 #include "monitor/report/overview_report.h"
@@ -38,15 +39,18 @@ static void answer_later(struct httpd_answer *answer, int percent)
     strbuf_addf(&answer->body, "{\"percent\":%d}\n", percent);
 }
 
+static void answer_after_history(const struct site *site, struct httpd_answer *answer)
+{
+    answer->type = "application/json";
+    answer_later(answer, MIN(trackers_percent(site->trackers), 99));
+}
+
 /* Returns false, with the answer, while a trace's history is read: any line may change a state. */
 static bool knows_services(const struct site *site, struct httpd_answer *answer)
 {
-    int percent = trackers_percent(site->trackers);
-
-    if (percent == 100 || !services_are_traced(site->trackers->services))
+    if (!trackers_lack_services(site->trackers))
         return true;
-    answer->type = "application/json";
-    answer_later(answer, percent);
+    answer_after_history(site, answer);
     return false;
 }
 
@@ -96,15 +100,18 @@ static void answer_search(struct site *site, const char *id, bool wants_json,
         refuse(answer, 503, "too many searches, try again");
         return;
     }
+    if (s->is_done && s->orders.story.count + s->orders.customer.count > 0)
+        site->take(site->self);
     found = s->orders.story.count ? &s->orders.story : &s->orders.customer;
     answer->status = found->is_customer ? 404 : 200; /* there is no such order */
     answer->type = "application/json";
     if (s->e.kind) {
         refuse(answer, 503, s->e.text);
     } else if (!s->is_done) {
-        answer_later(answer, s->orders.trackers ? order_search_percent(&s->orders) : 0);
+        answer_later(answer, s->orders.trackers ? MIN(order_search_percent(&s->orders), 99) : 0);
+    } else if (!search_take_services(s)) {
+        answer_after_history(site, answer);
     } else if (found->count && (wants_json || !found->is_customer)) {
-        site->take(site->self);
         found->shows_messages = site->shows_messages;
         story_object(found, &s->orders.customer, clock_wall_ms(site->trackers->clock),
                      &answer->body);
@@ -124,7 +131,7 @@ static void answer_order(struct site *site, const struct httpd_request *r,
 
     if (!id || !*id)
         refuse(answer, 400, "name the order: /order?id=ID");
-    else if (knows_services(site, answer))
+    else
         answer_search(site, id, r->accept && strcmp(r->accept, "application/json") == 0, answer);
 }
 
@@ -195,10 +202,12 @@ static void answer_list(struct site *site, const struct httpd_request *r,
 static const struct {
     const char *path;
     void (*answer)(struct site *site, const struct httpd_request *r, struct httpd_answer *answer);
+    bool needs_present; /* in the past, it would list orders that have long moved on */
 } data_routes[] = {
-    {"/json", answer_json},        {"/overdue", answer_overdue},   {"/order", answer_order},
-    {"/refused", answer_refusals}, {"/services", answer_services}, {"/overview", answer_overview},
-    {"/list", answer_list},        {"/list.csv", answer_list},
+    {"/json", answer_json, false},        {"/overdue", answer_overdue, true},
+    {"/order", answer_order, false},      {"/refused", answer_refusals, true},
+    {"/services", answer_services, true}, {"/overview", answer_overview, false},
+    {"/list", answer_list, true},         {"/list.csv", answer_list, false},
 };
 
 /* Returns false if there is nothing at this path. */
@@ -208,10 +217,12 @@ static bool answer_data(struct site *site, const struct httpd_request *r,
     for (size_t i = 0; i < sizeof(data_routes) / sizeof(data_routes[0]); i++) {
         if (strcmp(r->path, data_routes[i].path) != 0)
             continue;
-        if (login_allows(&site->login, r))
-            data_routes[i].answer(site, r, answer);
-        else
+        if (!login_allows(&site->login, r))
             refuse(answer, 401, "this needs the key of monitor.page_key");
+        else if (site->is_in_past && data_routes[i].needs_present)
+            answer_after_history(site, answer);
+        else
+            data_routes[i].answer(site, r, answer);
         return true;
     }
     return false;
@@ -272,7 +283,11 @@ void routes_answer(void *self, const struct httpd_request *r, struct httpd_answe
     /* Whoever names OpenMetrics can read it, so the weights of the types do not matter. */
     bool is_open = r->accept && strcasestr(r->accept, "application/openmetrics-text");
 
-    if (strcmp(r->path, "/metrics") == 0) {
+    if (site->is_in_past && (strcmp(r->path, "/metrics") == 0 || strcmp(r->path, "/health") == 0)) {
+        answer->status = 503;
+        strbuf_addf(&answer->body, "%s reading history, %d %% done\n", level_names[LEVEL_UNKNOWN],
+                    MIN(trackers_percent(site->trackers), 99));
+    } else if (strcmp(r->path, "/metrics") == 0) {
         answer->type = is_open ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
                                : "text/plain; version=0.0.4; charset=utf-8";
         openmetrics_write(site->take(site->self), is_open ? METRICS_OPENMETRICS : METRICS_CLASSIC,

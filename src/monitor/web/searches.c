@@ -16,6 +16,7 @@ static void drop(struct search **at)
     struct search *s = *at;
 
     *at = s->next;
+    trace_search_release(&s->states);
     order_search_release(&s->orders);
     free(s->id);
     free(s);
@@ -41,13 +42,34 @@ static bool make_room(struct searches *all)
     return oldest != NULL;
 }
 
-/* Searches for 20 ms. */
-static void continue_search(const struct trackers *t, struct search *s)
+static bool lacks_services(const struct search *s)
 {
+    return trackers_lack_services(s->orders.trackers) &&
+           (story_is_traced(&s->orders.story) || story_is_traced(&s->orders.customer));
+}
+
+/* Searches for 20 ms. Returns true if more remains. */
+static bool search_more(const struct trackers *t, struct search *s)
+{
+    if (s->states.found)
+        return lacks_services(s) && trace_search_turn(&s->states);
     if (!s->orders.trackers && order_search_begin(&s->orders, t, s->id, t->since_ms, &s->e) < 0)
-        s->is_done = true;
-    else
-        s->is_done = !order_search_turn(&s->orders);
+        return false;
+    if (order_search_turn(&s->orders))
+        return true;
+    s->e = s->orders.error;
+    return !s->e.kind && lacks_services(s) &&
+           trace_search_begin(&s->states, &s->orders, &s->e) == 0;
+}
+
+bool search_take_services(struct search *s)
+{
+    const struct services *services =
+        lacks_services(s) ? trace_search_take(&s->states) : s->orders.trackers->services;
+
+    if (services)
+        s->orders.story.services = s->orders.customer.services = services;
+    return services != NULL;
 }
 
 struct search *searches_ask(struct searches *all, const char *id)
@@ -65,7 +87,7 @@ struct search *searches_ask(struct searches *all, const char *id)
         (*at)->id = mem_strdup(id);
         (*at)->from_ms = now;
         while (!(*at)->is_done && clock_mono_ms(all->trackers->clock) < now + AT_ONCE_MS)
-            continue_search(all->trackers, *at);
+            (*at)->is_done = !search_more(all->trackers, *at);
     }
     /* A search that has failed is dropped, so the next request tries again. */
     (*at)->to_ms = (*at)->e.kind ? 0 : now + FORGET_MS;
@@ -85,7 +107,7 @@ bool searches_turn(struct searches *all)
             continue;
         }
         if (!s->is_done) {
-            continue_search(all->trackers, s);
+            s->is_done = !search_more(all->trackers, s);
             return true;
         }
         at = &s->next;
@@ -97,6 +119,8 @@ void searches_line(void *self, const struct tail_line *line)
 {
     const struct searches *all = self;
 
-    for (struct search *s = all->first; s; s = s->next)
+    for (struct search *s = all->first; s; s = s->next) {
         order_search_line(&s->orders, line);
+        trace_search_line(&s->states, line);
+    }
 }
