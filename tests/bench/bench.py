@@ -5,7 +5,8 @@
 
 WHAT: tracker, producer, processing, latency, startup, recovery, memory, idle, trace, monitor, month; default: all. Starts
 a Kafka of its own and stops it at the end. Contenders take turns, round by round (A B C A B C). Prints tables in Markdown
-and writes all rounds to FILE (default: build/bench.json).
+and writes all rounds to FILE (default: build/bench.json). The variable MONTH has options for month.py, as in
+`make bench B=month MONTH="--orders-a-day 100000"`.
 
 The orders are those of `bin/producer --seed 1`, and all consumers find them in memory. All senders use the producer's
 settings of librdkafka; each record has a key and seven headers, about 280 bytes. Columns, medians of all rounds:
@@ -31,6 +32,7 @@ Exit status: 0 all was measured, 1 one of our programs could not be measured, 2 
 import argparse
 import json
 import os
+import shlex
 import shutil
 import signal
 import subprocess
@@ -188,9 +190,9 @@ def bench_producer(bench):
     race(bench, "producer", PRODUCERS)
 
 
-def run_own_program(bench: Bench, name: str) -> None:
+def run_own_program(bench: Bench, name: str, *options: str) -> None:
     """The parts about the monitor are programs of their own."""
-    status = subprocess.run([os.path.join(HERE, f"{name}.py")], stdin=subprocess.DEVNULL, check=False).returncode
+    status = subprocess.run([os.path.join(HERE, f"{name}.py"), *options], stdin=subprocess.DEVNULL, check=False).returncode
     if status != 0:
         bench.problem(name, name, Failed(f"status {status}"))
 
@@ -207,7 +209,7 @@ BENCHES = {
     "idle": (probes.idle, ("idle", IDLE_COLUMNS, None), True),
     "trace": (tracing.trace, ("catching up", RUN_COLUMNS, tracing.TRACE), True),
     "monitor": (lambda bench: run_own_program(bench, "monitor"), None, False),
-    "month": (lambda bench: run_own_program(bench, "month"), None, False),
+    "month": (lambda bench: run_own_program(bench, "month", *shlex.split(os.environ.get("MONTH", ""))), None, False),
 }
 
 

@@ -1,17 +1,17 @@
 #!/usr/bin/env python3
 """Measures how fast the monitor finds an order in the journals of a month, beside zcat, zgrep and grep.
 
-    month.py [--orders-a-day N] [--days N] [--questions N] [--folder FOLDER]
+    month.py [--orders-a-day N] [--days N] [--questions N] [--trace] [--growth] [--folder FOLDER]
 
-The shop has 10,000 orders a day with five events each, about 3 GB in all. It keeps one journal a day, and all but the
-latest two are compressed. With --folder the journals are kept there, and used again by the next run. Prints a table with
+The shop of month_shop.py has 10,000 orders a day, which makes about 3 GB in a month. With --trace its journals are those
+of a trace. --growth compares the shop with one of ten times the size, instead of with zcat and grep; that needs 5 GB of
+disk. With --folder the journals and their indexes are kept there, and used again by the next run. Prints a table with
 the goals and whether they were reached, and writes the figures to build/bench-month.json.
 
 Exit status: 0 all was measured, even if goals were missed, 1 the monitor gave a wrong answer or none.
 """
 
 import argparse
-import gzip
 import json
 import os
 import random
@@ -26,84 +26,44 @@ import time
 import urllib.error
 import urllib.request
 from pathlib import Path
-from typing import Callable, Iterator
+from typing import Callable
 
 sys.dont_write_bytecode = True
 from measure import Failed  # noqa: E402
+from month_shop import STATUSES, Shop  # noqa: E402
 from report import table  # noqa: E402
 
 ROOT = Path(__file__).resolve().parents[2]
 MONITOR = str(ROOT / "bin" / "monitor")
 KEY = "the-key-of-the-benchmark"
-DAY_SECONDS = 86400
 WAIT_SECONDS = 3600
-STATUSES = {"created": 0, "paid": 900, "packed": 9000, "shipped": 18000, "delivered": 32000}  # seconds after the order
-LINE = ('{"timestamp":"%s","event_type":"message.received","kafka_topic":"orders","kafka_partition":0,"kafka_offset":%d,'
-        '"message_size":%d,"deserialized":true,"kafka_timestamp_ms":%d,"kafka_key":"%s","outcome":"%s","attempts":1,'
-        '"latency_ms":3,"order_id":"%s","order_status":"%s","order_customer":"%s","order_total":42.5,'
-        '"order_currency":"EUR","raw_message":%s,"order_full":%s,"end":"0/%d"}\n')
-
-
-class Shop:
-    def __init__(self, folder: Path, orders: int, days: int) -> None:
-        self.folder = folder
-        self.orders = orders
-        self.days = days
-        self.journal = folder / "tracker.events"
-
-    def order_id(self, day: int, number: int) -> str:
-        return f"SO-{day * self.orders + number + 100000}"
-
-    def any_order(self, rng: random.Random) -> str:
-        return self.order_id(rng.randrange(self.days), rng.randrange(self.orders))
-
-    def any_customer(self, rng: random.Random) -> str:
-        return f"C{rng.randrange(self.orders * 5)}"
-
-    def files(self) -> list[Path]:
-        return sorted(self.folder.glob("tracker.events*"))
-
-    def lines(self, day: int, start: int) -> Iterator[str]:
-        """One in ten thousand events is refused."""
-        rng = random.Random(day)
-        events = []
-        for number in range(self.orders):
-            order, customer = self.order_id(day, number), self.any_customer(rng)
-            items = ",".join('{"sku":"A-%d","name":"Something %x for the kitchen table","count":%d,"price":%.2f}'
-                             % (rng.randrange(9999), rng.getrandbits(40), rng.randint(1, 4), rng.random() * 99)
-                             for _ in range(7))
-            message = ('{"id":"%s","status":"STATUS","customer":{"id":"%s","email":"%s@shop.example"},"items":[%s]}'
-                       % (order, customer, customer.lower(), items))
-            texts = order, customer, message, json.dumps(message)
-            events += [(start + number * 50000 // self.orders + after, status, texts) for status, after in STATUSES.items()]
-        events.sort(key=lambda event: event[0])
-        for offset, (at, status, (order, customer, message, quoted)) in enumerate(events, day * len(events)):
-            yield LINE % (time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(at)), offset, len(message), at * 1000, order,
-                          "processed" if offset % 10007 else "dead_lettered", order, status, customer,
-                          quoted.replace("STATUS", status), message.replace("STATUS", status), offset)
-
-    def write(self) -> None:
-        now = int(time.time())
-        for day in range(self.days):
-            age = self.days - 1 - day
-            path = f"{self.journal}.{age}" if age else self.journal
-            with gzip.open(f"{path}.gz", "wt", compresslevel=1) if age > 1 else open(path, "w") as out:
-                out.writelines(self.lines(day, now - (age + 1) * DAY_SECONDS))
+STARTS = 5
+GROWTH = 10
+MAX_MB = 150  # what the manual promises for the million orders that the monitor follows by default
+QUESTIONS = {"order": "an order", "unknown": "an id that does not exist", "begun": "the beginning of an id",
+             "customer": "a customer", "email": "an e-mail address"}
 
 
 def environment(index: str) -> dict[str, str]:
     return {"MONITOR_INDEX_FOLDER": index, "MONITOR_PAGE_KEY": KEY, "MONITOR_FIELDS": "E-mail=customer.email"}
 
 
+def peak_kb_of(pid: int) -> int:
+    """Returns 0 for a process that has ended and was not waited for."""
+    _, _, rest = Path(f"/proc/{pid}/status").read_text().partition("VmHWM:")
+    return int(rest.split()[0]) if rest else 0
+
+
 class Page:
     """A monitor with --listen."""
 
-    def __init__(self, shop: Shop, index: str) -> None:
+    def __init__(self, shop: Shop, index: str, *options: str) -> None:
         with socket.create_server(("127.0.0.1", 0)) as free:
             self.port = free.getsockname()[1]
         self.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        self.process = subprocess.Popen([MONITOR, "--events", shop.journal, "--listen", str(self.port)], cwd=shop.folder,
-                                        env=environment(index), stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.process = subprocess.Popen([MONITOR, "--events", shop.journal, "--listen", str(self.port), *options],
+                                        cwd=shop.folder, env=environment(index), stdin=subprocess.DEVNULL,
+                                        stderr=subprocess.DEVNULL)
 
     def __enter__(self) -> "Page":
         return self
@@ -138,9 +98,11 @@ class Page:
         while any(note["note"] == "progress" for note in self.get("json?")[1]["notes"]):
             time.sleep(0.5)
 
+    def cpu_seconds(self) -> float:
+        return int(Path(f"/proc/{self.process.pid}/schedstat").read_text().split()[0]) / 1e9
+
     def peak_mb(self) -> float:
-        status = Path(f"/proc/{self.process.pid}/status").read_text()
-        return int(status.split("VmHWM:")[1].split()[0]) / 1000
+        return peak_kb_of(self.process.pid) / 1000
 
 
 def seconds(action: Callable[[], object]) -> float:
@@ -157,20 +119,39 @@ def run(shop: Shop, command: list, index: str = "-", status: int = 0) -> None:
         raise Failed(f"{command[0]} ended with {done.returncode}: {done.stderr.decode()}")
 
 
-def measure_commands(shop: Shop, index: str, rng: random.Random) -> dict[str, float]:
+def index_of(shop: Shop) -> str:
+    return str(shop.folder / "index")
+
+
+def measure_index(shop: Shop) -> dict[str, float]:
+    """Completes the index. Files are indexed one after the other, so the two largest show how much memory that takes."""
+    index = Path(index_of(shop))
+    for path in sorted(index.rglob("*.db"), key=lambda path: path.stat().st_size)[-2:]:
+        path.unlink()
+    start, peak_kb = time.monotonic(), 0
+    with subprocess.Popen([MONITOR, "--events", shop.journal, "--index"], cwd=shop.folder, env=environment(str(index)),
+                          stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+        while process.poll() is None:  # wait4 would report the memory of this program, from before the exec
+            peak_kb = max(peak_kb, peak_kb_of(process.pid))
+            time.sleep(0.02)
+    if process.returncode != 0:
+        raise Failed(f"monitor --index ended with {process.returncode}")
+    return {"build": time.monotonic() - start, "build_memory": peak_kb / 1000,
+            "share": sum(path.stat().st_size for path in index.rglob("*.db")) / shop.uncompressed_bytes()}
+
+
+def measure_commands(shop: Shop, rng: random.Random) -> dict[str, float]:
     monitor = [MONITOR, "--events", shop.journal]
     plain = shop.folder / "plain.events"
-    size = shop.folder / "size"
+    index = index_of(shop)
     figures = {
-        "zcat": seconds(lambda: run(shop, ["sh", "-c", 'zcat -f "$@" | wc -c >size', "sh", *shop.files()])),
+        "zcat": seconds(lambda: run(shop, ["sh", "-c", 'zcat -f "$@" | wc -c', "sh", *shop.files()])),
         "zgrep": seconds(lambda: run(shop, ["zgrep", "-F", shop.any_order(rng), *shop.files()])),
         "scan": seconds(lambda: run(shop, [*monitor, "--order", shop.any_order(rng)])),
-        "build": seconds(lambda: run(shop, [*monitor, "--index"], index)),
         "command": statistics.median(seconds(lambda: run(shop, [*monitor, "--order", shop.any_order(rng)], index))
-                                     for _ in range(5)),
+                                     for _ in range(STARTS)),
         "refused": seconds(lambda: run(shop, [*monitor, "--refused"], index)),
     }
-    figures["share"] = sum(f.stat().st_size for f in Path(index).rglob("*.db")) / int(size.read_text())
     run(shop, ["sh", "-c", 'zcat -f "$@" | head -c 1000000000 >plain.events', "sh", *shop.files()])
     figures["grep"] = min(seconds(lambda: run(shop, ["grep", "-F", "SO-0x1234", plain], status=1)) for _ in range(3))
     figures["plain"] = min(seconds(lambda: run(shop, [MONITOR, "--events", plain, "--order", "SO-0x1234"], status=1))
@@ -179,26 +160,45 @@ def measure_commands(shop: Shop, index: str, rng: random.Random) -> dict[str, fl
     return figures
 
 
-def measure_page(shop: Shop, index: str, rng: random.Random, questions: int) -> dict[str, float]:
-    start = time.monotonic()
-    with Page(shop, index) as page:
-        def median(typed: Callable[[], str], status: int) -> float:
-            return statistics.median(seconds(lambda: page.ask(typed(), status)) for _ in range(questions))
+def measure_start(shop: Shop, rng: random.Random, *options: str) -> float:
+    def first_answer() -> None:
+        with Page(shop, index_of(shop), *options) as page:
+            page.ask(shop.any_order(rng), 200)
 
-        page.ask(shop.any_order(rng), 200)
-        figures = {"restart": time.monotonic() - start}
-        page.wait_for_history()
-        return {**figures,
-                "order": median(lambda: shop.any_order(rng), 200),
-                "unknown": median(lambda: f"SO-9{rng.randrange(10 ** 8, 10 ** 9)}", 404),
-                "begun": median(lambda: shop.any_order(rng)[:-1], 404),
-                "customer": median(lambda: shop.any_customer(rng), 404),
-                "email": median(lambda: f"{shop.any_customer(rng)}@shop.example", 404),
-                "memory": page.peak_mb()}
+    return statistics.median(seconds(first_answer) for _ in range(STARTS))
 
 
-def print_table(f: dict[str, float]) -> None:
-    rows = [  # title, figure, the limit that it must stay below
+def measure_page(shop: Shop, rng: random.Random, count: int) -> dict[str, float]:
+    ids = {"order": lambda: shop.any_order(rng),
+           "unknown": lambda: f"SO-9{rng.randrange(10 ** 8, 10 ** 9)}",
+           "begun": lambda: shop.any_order(rng)[:len("SO-10000")],
+           "customer": lambda: shop.any_customer(rng),
+           "email": lambda: f"{shop.any_customer(rng)}@shop.example"}
+    figures = {"restart": measure_start(shop, rng),
+               "restart_since": measure_start(shop, rng, "--since", f"{shop.days + 7}d")}
+    with Page(shop, index_of(shop)) as page:
+        figures["history"] = seconds(page.wait_for_history)
+        for kind, typed in ids.items():
+            before = page.cpu_seconds()
+            figures[kind] = statistics.median(seconds(lambda: page.ask(typed(), 200 if kind == "order" else 404))
+                                              for _ in range(count))
+            figures[f"{kind}_cpu"] = (page.cpu_seconds() - before) / count
+        return {**figures, "memory": page.peak_mb()}
+
+
+def print_table(heads: list[str], rows: list[tuple]) -> None:
+    """A row has a title, figures, and the limit that the last of them must stay below, or None."""
+    print("\n".join(table(["", *heads, "goal", "reached"], [
+        [title, *(f"{figure:.3f}" for figure in figures), f"< {limit:.3f}" if limit else "",
+         "" if not limit else "yes" if figures[-1] < limit else "no"] for title, *figures, limit in rows])))
+
+
+def compare_with_zcat(shop: Shop, questions: int) -> dict:
+    rng = random.Random(1)
+    shutil.rmtree(index_of(shop), ignore_errors=True)
+    f = {**measure_index(shop), **measure_commands(shop, rng), **measure_page(shop, rng, questions)}
+    print(f"month: {shop.days} days with {shop.orders:,} orders each")
+    print_table(["figure"], [
         ("zcat of all files, s", f["zcat"], None),
         ("zgrep for an order, s", f["zgrep"], None),
         ("monitor --order without an index, s", f["scan"], None),
@@ -207,18 +207,49 @@ def print_table(f: dict[str, float]) -> None:
         ("monitor --order, s", f["command"], None),
         ("monitor --refused, s", f["refused"], None),
         ("page: the first answer after a start, s", f["restart"], f["zcat"] / 4),
-        ("page: an order, s", f["order"], f["zcat"] / 50),
-        ("page: an id that does not exist, s", f["unknown"], f["zcat"] / 50),
-        ("page: the beginning of an id, s", f["begun"], None),
-        ("page: a customer, s", f["customer"], None),
-        ("page: an e-mail address, s", f["email"], None),
-        ("page: peak MB", f["memory"], None),
+        ("page: the same with --since, s", f["restart_since"], f["zcat"] / 4),
+        *((f"page: {title}, s", f[kind], f["zcat"] / 50 if kind in ("order", "unknown") else None)
+          for kind, title in QUESTIONS.items()),
+        ("page: peak MB", f["memory"], MAX_MB),
         ("grep for an unknown id in up to 1 GB, not compressed, s", f["grep"], None),
         ("monitor --order for the same, without an index, s", f["plain"], f["grep"] * 3),
-    ]
-    print("\n".join(table(["", "figure", "goal", "reached"], [
-        [title, f"{figure:.3f}", f"< {limit:.3f}" if limit else "", "" if not limit else "yes" if figure < limit else "no"]
-        for title, figure, limit in rows])))
+    ])
+    return f
+
+
+def compare_sizes(shops: list[Shop], questions: int) -> dict:
+    small, large = ({**measure_index(shop), **measure_page(shop, random.Random(1), questions)} for shop in shops)
+
+    def row(title: str, key: str, limit: float | None) -> tuple:
+        return title, small[key], large[key], limit
+
+    def twice(title: str, key: str) -> tuple:
+        return row(title, key, 2 * small[key])
+
+    print(f"month: {shops[0].days} days, by the number of orders a day")
+    print_table([f"{shop.orders:,}" for shop in shops], [
+        row("size of the index, of the uncompressed journals", "share", 0.1),
+        row("monitor --index: peak MB", "build_memory", MAX_MB),
+        twice("page: the first answer after a start, s", "restart"),
+        twice("page: the same with --since, s", "restart_since"),
+        *(twice(f"page: {title}, {unit}", kind + key)
+          for kind, title in QUESTIONS.items() for key, unit in (("", "s"), ("_cpu", "CPU s"))),
+        row("page: all history is read after, s", "history", None),
+        row("page: peak MB by then", "memory", MAX_MB),
+    ])
+    return {"small": small, "large": large}
+
+
+def open_shop(folder: Path, orders: int, options: argparse.Namespace) -> Shop:
+    """Writes the journals unless an earlier run has finished them."""
+    name = f"{'trace' if options.trace else 'tracker'}-{options.days}x{orders}"
+    shop = Shop(folder / name, orders, options.days, options.trace)
+    if not shop.folder.exists():
+        draft = Shop(folder / f"{name}.new", orders, options.days, options.trace)
+        draft.folder.mkdir(parents=True, exist_ok=True)
+        draft.write()
+        draft.folder.rename(shop.folder)
+    return shop
 
 
 def main() -> int:
@@ -226,25 +257,25 @@ def main() -> int:
     parser.add_argument("--orders-a-day", type=int, default=10000)
     parser.add_argument("--days", type=int, default=30)
     parser.add_argument("--questions", type=int, default=21, help="of each kind; the table has their median")
+    parser.add_argument("--trace", action="store_true")
+    parser.add_argument("--growth", action="store_true")
     parser.add_argument("--folder", type=Path)
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     (ROOT / "build").mkdir(exist_ok=True)
     scratch = Path(tempfile.mkdtemp(prefix="bench-month.", dir=ROOT / "build"))  # /tmp may be in memory
-    shop = Shop((options.folder or scratch).resolve(), options.orders_a_day, options.days)
-    index, rng = str(scratch / "index"), random.Random(1)
+    folder = (options.folder or scratch).resolve()
     try:
-        shop.folder.mkdir(exist_ok=True)
-        if not shop.journal.exists():
-            shop.write()
-        figures = {**measure_commands(shop, index, rng), **measure_page(shop, index, rng, options.questions)}
+        shop = open_shop(folder, options.orders_a_day, options)
+        if options.growth:
+            figures = compare_sizes([shop, open_shop(folder, shop.orders * GROWTH, options)], options.questions)
+        else:
+            figures = compare_with_zcat(shop, options.questions)
     except Failed as e:
         print(f"month: {e}", file=sys.stderr)
         return 1
     finally:
         shutil.rmtree(scratch, ignore_errors=True)
-    print(f"month: {shop.days} days with {shop.orders:,} orders each")
-    print_table(figures)
     (ROOT / "build" / "bench-month.json").write_text(json.dumps({"orders_a_day": shop.orders, "days": shop.days, **figures}))
     return 0
 

@@ -14,7 +14,7 @@ export MONITOR_FIELDS='E-mail=customer.email, Parcel=shipment.code'
 # Five days of the benchmark's shop, with the orders SO-100000 to SO-101499.
 setup_file() {
   mkdir "$BATS_FILE_TMPDIR/shop"
-  (cd "$ROOT/tests/bench" && python3 -B -c 'import sys, month; month.Shop(month.Path(sys.argv[1]), 300, 5).write()' "$BATS_FILE_TMPDIR/shop")
+  (cd "$ROOT/tests/bench" && python3 -B -c 'import sys, month_shop as m; m.Shop(m.Path(sys.argv[1]), 300, 5).write()' "$BATS_FILE_TMPDIR/shop")
 }
 
 setup() {
@@ -91,15 +91,47 @@ indexes() {
   answers | diff expected -
 }
 
-@test "monitors that are killed while they index change no answer" {
-  local round
-  answers >expected
-  for round in 2 3 4 5 6 7 8 9; do
-    timeout -s KILL "0.0$round" "$ROOT/bin/monitor" --index || :
-    [ $((round % 4)) -ne 0 ] || answers | diff expected -
+@test "orders have the lines of a plain scan after kills, after a full disk, and after garbage" {
+  "$ROOT/tests/soak/index_soak.py" --folder . --ids 10 --kills 5
+}
+
+@test "a traced order is shown without the history if that cannot change its story, and is the same as with it" {
+  local id
+  rm shop/*
+  (cd "$ROOT/tests/bench" && python3 -B -c 'import sys, month_shop as m; m.Shop(m.Path(sys.argv[1]), 200, 5, True).write()' "$OLDPWD/shop")
+  sed -i '/"order_id":"SO-100700","order_status":"delivered"/d' shop/tracker.events.1
+  export MONITOR_NOW=$(($(date +%s) * 1000))
+  for id in SO-100000 SO-100400 SO-100700; do
+    "$ROOT/bin/monitor" --order "$id" >"$id.txt"
   done
+  grep 'but refused by mail' SO-100000.txt
+  grep 'Done: delivered' SO-100400.txt
+  grep 'delivered usually follows within' SO-100700.txt
   "$ROOT/bin/monitor" --index
-  answers | diff expected -
+  for id in SO-100000 SO-100400 SO-100700; do
+    "$ROOT/bin/monitor" --order "$id" | diff "$id.txt" -
+  done
+  bytes_read() { # ID
+    bash -c '"$0" --order "$1" >/dev/null; sed -n "s/^rchar: //p" /proc/$$/io' "$ROOT/bin/monitor" "$1"
+  }
+  [ $(($(bytes_read SO-100700) - $(bytes_read SO-100400))) -gt 1000000 ]
+}
+
+@test "with --since the page and /health answer while a long history is read" {
+  zcat shop/tracker.events.4.gz | head -n 1 >line
+  yes "$(cat line)" | head -n 5000 | gzip >member
+  for _ in {1..300}; do cat member; done >shop/tracker.events.4.gz # 3 GB
+  MONITOR_PAGE_KEY=$KEY start_in_background out "$ROOT/bin/monitor" --listen "$port" --since 30d
+  wait_for connects "127.0.0.1:$port"
+  run -0 curl -sS -w '%{http_code}' "http://127.0.0.1:$port/health"
+  [[ $output == "UNKNOWN reading history, "*" % done"?503 ]]
+  run -0 curl -sS -w '%{http_code}' "http://127.0.0.1:$port/overdue?key=$KEY"
+  [[ $output == '{"percent":'*202 ]]
+  curl -fsS "http://127.0.0.1:$port/json?key=$KEY" | jq -e 'any(.notes[]; .note == "progress")'
+  end_background
+  rm shop/tracker.events.4.gz
+  MONITOR_PAGE_KEY=$KEY start_in_background out "$ROOT/bin/monitor" --listen "$port" --since 30d
+  wait_for curl -fsS "http://127.0.0.1:$port/metrics"
 }
 
 @test "a limit on the size of files is an error of the index, and does not end the monitor" {
