@@ -91,7 +91,7 @@ static void add_setting(struct strbuf *yaml, int indent, const char *name, const
 
     secret_mask(&shown, value, is_secret);
     if (strcmp(strbuf_text(&shown), value) != 0 && !(strchr(origin, ':') && is_output_private())) {
-        strbuf_addf(yaml, "%*s# %s has a secret and is not repeated here. It came from ", indent,
+        strbuf_addf(yaml, "%*s# %s is left out because it contains a secret. Copy it from ", indent,
                     "", name);
         printable_add(yaml, origin, strlen(origin), SIZE_MAX);
         strbuf_adds(yaml, ".\n");

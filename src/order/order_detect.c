@@ -30,16 +30,16 @@ static const struct {
     size_t len;
 } looks[] = {
     [LOOK_SCHEMA] = {"Avro or Protobuf with the id of a schema in a registry", NULL, 0},
-    [LOOK_TEXT] = {"plain text, no JSON", NULL, 0},
+    [LOOK_TEXT] = {"plain text, not JSON", NULL, 0},
     [LOOK_PROTOBUF] = {"binary, and probably Protobuf", NULL, 0},
-    [LOOK_BINARY] = {"binary, in a form that is not known here", NULL, 0},
+    [LOOK_BINARY] = {"binary, in an unknown format", NULL, 0},
     [LOOKS_BY_BEGIN] = {"compressed with gzip", "\x1f\x8b", 2},
     {"compressed with zstd", "\x28\xb5\x2f\xfd", 4},
     {"text in UTF-16", "\xff\xfe", 2},
     {"text in UTF-16", "\xfe\xff", 2},
     {"XML", "<", 1},
     {"XML", "\xef\xbb\xbf<", 4},
-    {"JSON arrays, not one object each", "[", 1},
+    {"JSON arrays instead of single objects", "[", 1},
 };
 #define LOOK_COUNT (sizeof(looks) / sizeof(looks[0]))
 
@@ -367,8 +367,8 @@ static const char *const names[ORDER_PATH_COUNT] = {
 static void add_missing(enum order_path path, const struct order_field *unfit, struct strbuf *yaml)
 {
     static const char *const instead[ORDER_PATH_COUNT] = {
-        [ORDER_PATH_ID] = "; the key of a record is its id",
-        [ORDER_PATH_TIME] = "; the time of the record counts",
+        [ORDER_PATH_ID] = "; the key of the record is used as the id",
+        [ORDER_PATH_TIME] = "; the timestamp of the record is used",
     };
 
     strbuf_addf(yaml, "  # %s_path: \"\"  no %s was recognized%s", names[path], names[path],
@@ -377,10 +377,11 @@ static void add_missing(enum order_path path, const struct order_field *unfit, s
         strbuf_adds(yaml, "; ");
         add_path(unfit, yaml);
         strbuf_addf(yaml, " (%s) is %s", unfit->example,
-                    path == ORDER_PATH_TOTAL         ? "no plain number"
-                    : path != ORDER_PATH_TIME        ? "something else"
-                    : unfit->usable[ORDER_PATH_TIME] ? "the time of the order, not of its events"
-                                                     : "no time with a zone");
+                    path == ORDER_PATH_TOTAL  ? "not a plain number"
+                    : path != ORDER_PATH_TIME ? "not suitable"
+                    : unfit->usable[ORDER_PATH_TIME]
+                        ? "when the order was created, not when the event happened"
+                        : "not a time with a time zone");
     }
     strbuf_addc(yaml, '\n');
 }
@@ -395,7 +396,7 @@ static void add_other_statuses(const struct order_detect *d, const struct order_
          f++) {
         if (!f->may_be_status || f == c->best || f == c->other || f == later || named == OTHERS_MAX)
             continue;
-        strbuf_adds(yaml, named++ ? ", " : "  # other statuses: ");
+        strbuf_adds(yaml, named++ ? ", " : "  # other candidates for the status: ");
         add_path(f, yaml);
         strbuf_addf(yaml, " (%s%s)", f->example,
                     d->seen.events > 0 && order_choice_count_changes(&d->seen, f) == 0
@@ -441,11 +442,11 @@ static void add_setting(const struct order_detect *d, enum order_path path, stru
     yaml_string(yaml, strbuf_text(&text));
     strbuf_addf(yaml, "  # for example %s", c.best->example);
     if (c.best->usable[path] < d->seen.objects)
-        strbuf_addf(yaml, "; in %zu of %zu", c.best->usable[path], d->seen.objects);
+        strbuf_addf(yaml, "; found in %zu of %zu records", c.best->usable[path], d->seen.objects);
     if (c.other) {
         strbuf_reset(&text);
         add_path(c.other, &text);
-        strbuf_addf(yaml, "; or %s (%s)", strbuf_text(&text), c.other->example);
+        strbuf_addf(yaml, "; another candidate is %s (%s)", strbuf_text(&text), c.other->example);
     }
     strbuf_addc(yaml, '\n');
     if (path == ORDER_PATH_STATUS)
@@ -473,8 +474,9 @@ static void add_places(const struct order_detect *d, const char *format, struct 
 {
     int places = 0;
 
-    strbuf_addf(out, "no id was recognized; set order.format to %s and order.id_path to its place",
-                format);
+    strbuf_addf(
+        out, "no id was recognized; set order.format to %s and order.id_path to the path of the id",
+        format);
     for (size_t i = 0; i < d->seen.field_count && places < PLACES_MAX; i++) {
         const struct order_field *f = &d->seen.fields[i];
         double other = 0;
@@ -551,7 +553,8 @@ static void report_bytes(const struct order_detect *d, struct strbuf *yaml)
     if (most == LOOK_SCHEMA)
         strbuf_addf(
             yaml,
-            " (%u)\n# For Avro, name the registry: tracker --detect -s order.format=avro -s "
+            " (%u)\n# For Avro, give the URL of the registry: tracker --detect -s "
+            "order.format=avro -s "
             "order.registry_url=URL\n# For Protobuf, do the same with order.format=protobuf",
             d->schema_id);
     if (most == LOOK_PROTOBUF && d->why.kind == ERR_NONE)
@@ -564,9 +567,9 @@ static void report_bytes(const struct order_detect *d, struct strbuf *yaml)
         strbuf_adds(yaml, "\n# They cannot be read by their schema: ");
         printable_add(yaml, d->why.text, strlen(d->why.text), SIZE_MAX);
     }
-    strbuf_adds(yaml,
-                "\n# Your own code gets them as they are, and the key of a record is its id:\n"
-                "order:\n  format: bytes\n");
+    strbuf_adds(yaml, "\n# With this format, your handler gets the records unchanged, and the key "
+                      "of the record is used as the id:\n"
+                      "order:\n  format: bytes\n");
 }
 
 enum order_detect_result order_detect_report(struct order_detect *d, const char *topic,

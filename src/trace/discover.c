@@ -66,7 +66,7 @@ static void read_ranges(const struct run *r, size_t partition_count)
     for (struct found_topic *t = r->d->topics; t < r->d->topics + r->d->topic_count; t++)
         for (size_t i = 0; i < t->partition_count; i++)
             if (t->ranges[i].answer != CLUSTER_OK)
-                t->problem = "Kafka did not tell the offsets of all its partitions";
+                t->problem = "Kafka did not report the offsets of all its partitions";
 }
 
 static int list_topics(const struct run *r, struct err *e)

@@ -85,7 +85,7 @@ static void add_readers(struct strbuf *out, const struct discovery *d, const str
         strbuf_adds(out, count++ ? ", " : " Read by ");
         add_name(out, g->group->name);
     }
-    strbuf_adds(out, count ? "." : " No group reads it.");
+    strbuf_adds(out, count ? "." : " No consumer group reads it.");
 }
 
 static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
@@ -94,21 +94,21 @@ static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
     LOCAL_STRBUF text = {0};
 
     if (t == d->start) {
-        strbuf_adds(&text, "The search began here: the orders are the ids at ");
+        strbuf_adds(&text, "The search began here. The order id is at ");
         add_place(&text, t->match.field);
     } else {
         add_match(&text, t);
     }
     if (t->match.evidence == MATCH_BY_TIME)
         strbuf_addf(&text,
-                    ". Small numbers can match by chance, but these keep pace with the "
-                    "orders (%+.1f s)",
+                    ". Small numbers can match by chance, but these records appear at about the "
+                    "same time as their orders (%+.1f s)",
                     (double)t->match.delay_ms / 1000);
     strbuf_addc(&text, '.');
     add_readers(&text, d, t);
     if (t->sample.with_schema_id * 2 > t->sample.count)
-        strbuf_adds(&text, " Its values name a schema. To read them, set order.registry_url "
-                           "and run the discovery again.");
+        strbuf_adds(&text, " Its records need a schema registry. To read them, set "
+                           "order.registry_url and run the discovery again.");
     add_comment(yaml, 4, text.data);
 }
 
@@ -153,8 +153,8 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
         strbuf_adds(yaml, "      # " ORDER_CENTS_HINT "\n");
     if (g->format != ORDER_BUILTIN && (!has_paths || !g->paths[ORDER_PATH_STATUS]))
         add_comment(yaml, 6,
-                    "No status was recognized, so the step has the name of the topic. "
-                    "\"status: NAME\" gives it another.");
+                    "No status was recognized, so the name of the topic is used as the status. To "
+                    "choose another status, add \"status: NAME\".");
 }
 
 /* ---- topics of copies ---- */
@@ -165,23 +165,23 @@ static void add_copy_topic(struct strbuf *yaml, const struct found_topic *t)
 
     switch (t->evidence) {
     case COPY_BY_HEADERS:
-        strbuf_addf(&text, "%zu of %zu records name their origin (%s).", t->sample.with_origin,
-                    t->sample.count, t->sample.dialect);
+        strbuf_addf(&text, "%zu of %zu records specify their original topic (%s).",
+                    t->sample.with_origin, t->sample.count, t->sample.dialect);
         break;
     case COPY_BY_VALUES:
-        strbuf_addf(&text, "Its records repeat or wrap those of %s.",
+        strbuf_addf(&text, "Its records are copies of the records in %s.",
                     t->source ? t->source->name : "several topics");
         break;
     case COPY_BY_NAME:
         strbuf_adds(&text, t->sample.count || t->problem
-                               ? "Only its name says so."
-                               : "It is empty, and only its name says so.");
+                               ? "The role of this topic is guessed from its name."
+                               : "This topic is empty, so its role is guessed from its name.");
         break;
     }
     if (t->problem)
         strbuf_addf(&text, " Note that %s.", t->problem);
     if (t->service)
-        strbuf_adds(&text, " The service is guessed from its name.");
+        strbuf_adds(&text, " The service is guessed from the name of the topic.");
     add_comment(yaml, 4, text.data);
     add_topic_key(yaml, t);
     if (t->source)
@@ -231,8 +231,9 @@ static void add_groups(struct strbuf *yaml, const struct discovery *d)
     LOCAL_STRBUF text = {0};
 
     strbuf_addf(&text,
-                "Every other group that reads one of these topics is a service, also a new one. "
-                "%zu group%s visible%s; Kafka hides those that this user may not DESCRIBE.",
+                "Each consumer group that reads one of these topics counts as a service, unless it "
+                "is listed here. %zu group%s visible%s. Kafka hides the groups that this user may "
+                "not DESCRIBE.",
                 d->group_count, d->group_count == 1 ? " was" : "s were",
                 d->lacks_groups ? ", but not every broker answered" : "");
     add_comment(yaml, 2, text.data);
@@ -267,7 +268,8 @@ static void add_ignored_topics(struct strbuf *yaml, const struct discovery *d)
         if (!has_misleading_name(d, t))
             continue;
         if (count++ == 0)
-            strbuf_adds(yaml, "  # In spite of their names, these have no copies of orders.\n"
+            strbuf_adds(yaml, "  # These topics are named like retry or dead letter topics, but "
+                              "contain no copies of orders.\n"
                               "  ignore_topics:\n");
         strbuf_adds(yaml, "    - ");
         yaml_string(yaml, t->name);
@@ -284,9 +286,11 @@ static bool add_doubt(struct strbuf *out, const struct found_topic *t)
         strbuf_adds(out, "only ");
         add_match(out, t);
     } else if (t->sample.with_schema_id * 2 > t->sample.count) {
-        strbuf_adds(out, "its values name a schema; to read them, set order.registry_url");
+        strbuf_adds(out,
+                    "its records need a schema registry; to read them, set order.registry_url");
     } else if (discovery_start_score(t) > DISCOVERY_WEAK_START) {
-        strbuf_adds(out, "it may have other orders; kafka.topic lets the search begin there");
+        strbuf_adds(out,
+                    "it may contain different orders; to begin the search there, set kafka.topic");
     } else {
         return false;
     }
@@ -299,9 +303,9 @@ enum left_out { LEFT_BY_CHANCE, LEFT_EMPTY, LEFT_UNRELATED, LEFT_COUNT };
 static void add_to_list(struct strbuf lists[LEFT_COUNT], const struct found_topic *t)
 {
     static const char *const reasons[LEFT_COUNT] = {
-        [LEFT_BY_CHANCE] = "their small numbers seem to match the ids only by chance",
+        [LEFT_BY_CHANCE] = "their numbers seem to match the order ids only by chance",
         [LEFT_EMPTY] = "they are empty",
-        [LEFT_UNRELATED] = "they have none of these orders",
+        [LEFT_UNRELATED] = "they contain none of these orders",
     };
     enum left_out why = t->match.evidence == MATCH_BY_CHANCE ? LEFT_BY_CHANCE
                         : t->sample.count == 0               ? LEFT_EMPTY
@@ -371,8 +375,8 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
 {
     strbuf_adds(yaml, "# ");
     discovery_summarize(d, yaml);
-    strbuf_adds(yaml, "\n# tracker --discover guessed these settings from the records. Correct "
-                      "what is wrong; docs/trace.md\n# explains them.\n");
+    strbuf_adds(yaml, "\n# tracker --discover guessed these settings from the records. Check them, "
+                      "and correct any\n# that are wrong. docs/trace.md explains them.\n");
     strbuf_adds(yaml, connection);
     strbuf_adds(yaml, "trace:\n  topics:\n");
     add_order_topic(yaml, d, d->start);
@@ -405,7 +409,8 @@ static void add_seen(struct strbuf *out, const struct found_topic *t)
     if (s->field_count > SEEN_FIELDS_MAX)
         strbuf_adds(out, ", ...");
     if (s->with_schema_id * 2 > s->count)
-        strbuf_adds(out, "; the values name a schema: to read them, set order.registry_url");
+        strbuf_adds(out,
+                    "; the records need a schema registry: to read them, set order.registry_url");
     strbuf_addc(out, '\n');
 }
 

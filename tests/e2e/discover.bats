@@ -107,7 +107,7 @@ services_are() {
   (umask 022 && "$ROOT/bin/tracker" --discover >public.yaml)
   (umask 077 && "$ROOT/bin/tracker" --discover >private.yaml)
   run -1 grep s3cret public.yaml
-  grep -q '^    # sasl.password has a secret .* config.yaml:3' public.yaml
+  grep -q '^    # sasl.password is left out .* config.yaml:3' public.yaml
   grep -q '^    sasl.username: ann' public.yaml
   grep -qF '    sasl.password: "s3cret: #"' private.yaml
   "$ROOT/bin/tracker" -c public.yaml --print-config >/dev/null
@@ -135,7 +135,7 @@ services_are() {
   done
   export KAFKA_TOPIC=avro.orders
   "$ROOT/bin/tracker" --discover >trace.yaml
-  grep -q 'Left out: avro.ledger: its values name a schema' trace.yaml
+  grep -q 'Left out: avro.ledger: its records need a schema registry' trace.yaml
   ORDER_REGISTRY_URL=$registry_url "$ROOT/bin/tracker" --discover >trace.yaml
   "$ROOT/bin/tracker" -c trace.yaml --drain
   journal=trace.events

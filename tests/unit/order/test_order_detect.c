@@ -59,9 +59,10 @@ TEST(a_proposal_is_a_section_that_says_what_was_seen)
         "order:\n"
         "  format: json\n"
         "  id_path: data.order-no  # for example 7\n"
-        "  # time_path: \"\"  no time was recognized; the time of the record counts; createdAt "
-        "(2026-05-04 12:00:00) is no time with a zone\n"
-        "  status_path: data.status  # for example paid?#; or data.state (new)\n"
+        "  # time_path: \"\"  no time was recognized; the timestamp of the record is used; "
+        "createdAt "
+        "(2026-05-04 12:00:00) is not a time with a time zone\n"
+        "  status_path: data.status  # for example paid?#; another candidate is data.state (new)\n"
         "  # customer_path: \"\"  no customer was recognized\n"
         "  total_path: /data/a.b/grandTotal  # for example 1.50\n"
         "  # currency_path: \"\"  no currency was recognized\n");
@@ -537,7 +538,7 @@ TEST(a_time_that_all_events_of_an_order_share_is_not_theirs)
 
     (void)state;
     assert_int_equal(detect_events(make_with_order_date, &yaml), ORDER_DETECT_PROPOSAL);
-    assert_non_null(strstr(yaml.data, "timestamp (2026-05-01T12:00:00Z) is the time of the order"));
+    assert_non_null(strstr(yaml.data, "timestamp (2026-05-01T12:00:00Z) is when the order was created"));
     detect_events(make_with_event_date, &yaml);
     assert_non_null(strstr(yaml.data, "  time_path: createdAt "));
     strbuf_release(&yaml);
@@ -558,8 +559,9 @@ TEST(without_an_id_the_places_that_could_be_it_are_named)
     assert_int_equal(detect_events(make_without_id, &yaml), ORDER_DETECT_NO_ID);
     assert_null(strstr(yaml.data, "\norder:"));
     assert_non_null(strstr(yaml.data, "\n# order:\n#   format: json\n"));
-    assert_non_null(strstr(yaml.data, "\n# no id was recognized; set order.format to json and "
-                                      "order.id_path to its place, perhaps folio (F-0)\n"));
+    assert_non_null(strstr(yaml.data,
+                           "\n# no id was recognized; set order.format to json and "
+                           "order.id_path to the path of the id, perhaps folio (F-0)\n"));
     strbuf_release(&yaml);
 }
 
@@ -589,7 +591,8 @@ TEST(the_events_of_an_order_show_its_id_and_its_status)
         /* the status that moves */
         {{"{'id':#,'status':'pending','fulfillment_status':'packed'}",
           "{'id':#,'status':'pending','fulfillment_status':'shipped'}"},
-         {"status_path: fulfillment_status ", "other statuses: status (pending; never changes)"}},
+         {"status_path: fulfillment_status ",
+          "other candidates for the status: status (pending; never changes)"}},
         {{"{'scope':'order/created','data':{'type':'order','id':#}}",
           "{'scope':'order/archived','data':{'type':'order','id':#}}"},
          {"status_path: scope "}},
@@ -616,7 +619,7 @@ TEST(the_events_of_an_order_show_its_id_and_its_status)
         /* an id that all records have, but not that of the event */
         {{"{'id':#,'n':1}", "{'id':#,'order_number':1#}", "{'id':#,'order_number':1#,'n':2}",
           "{'id':#,'order_number':1#,'n':3}"},
-         {"id_path: id ", "; or order_number"}},
+         {"id_path: id ", "; another candidate is order_number"}},
         {{"{'id':'a#'}", "{'id':'b#','order_id':#}", "{'id':'c#','order_id':#}",
           "{'id':'d#','order_id':#}"},
          {"id_path: order_id "}},
@@ -644,10 +647,10 @@ TEST(other_records_are_named)
         {"\0\0\0\1\2\4abc", 9, "Avro or Protobuf with the id of a schema in a registry (258)"},
         {"\x1f\x8b\x08\0", 4, "compressed with gzip"},
         {"<order/>", 8, "XML"},
-        {"[{},{}]", 7, "JSON arrays, not one object each"},
+        {"[{},{}]", 7, "JSON arrays instead of single objects"},
         {"\xff\xfe{\0", 4, "text in UTF-16"},
-        {"1;2;3", 5, "plain text, no JSON"},
-        {"\1\2\3", 3, "binary, in a form that is not known here"},
+        {"1;2;3", 5, "plain text, not JSON"},
+        {"\1\2\3", 3, "binary, in an unknown format"},
     };
     struct strbuf yaml = {0};
 
