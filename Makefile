@@ -189,6 +189,10 @@ $(PROGRAMS:%=$(OUT)/completion/%): $(OUT)/completion/%: $(BIN)/% scripts/manual.
 $(PROGRAMS:%=$(OUT)/completion/_%): $(OUT)/completion/_%: $(BIN)/% scripts/manual.awk
 	$(call from_help,$*,zsh)
 
+.PHONY: reference
+reference: build ## writes config.yaml.example and the reference in docs/ from the tables in the code
+	@scripts/reference.py
+
 .PHONY: install
 install: build man ## programs, manual pages, completions and example settings below PREFIX
 	install -D -m 755 -t '$(DESTDIR)$(PREFIX)/bin' $(PROGRAMS:%=bin/%)

@@ -1,44 +1,46 @@
 #!/usr/bin/env bash
-# Starts the whole order flow: Kafka, its topics, the build, the tracker, the producer.
+# Builds the programs and starts them in the background. By default, it starts a demonstration: a Kafka with
+# its topics, the tracker, and a producer of sample orders. It installs missing Debian packages with apt-get,
+# which needs root or sudo. ./stop.sh stops everything that start.sh has started.
 #
 #   ./start.sh [--kafka auto|docker|java|embedded|HOST:PORT] [--no-producer] [--no-install]
 #   ./start.sh --trace [--kafka HOST:PORT] [KAFKA_TOPIC=NAME]
 #   ./start.sh --shop [--kafka docker|java|HOST:PORT]
 #   ./start.sh --watch GROUP [--kafka HOST:PORT] [KAFKA_TOPIC=NAME] [DLQ_TOPIC=NAME]
 #
-#   --kafka auto       (default) the first of these that works: the broker named by $KAFKA_BROKER or the
-#                      configuration file; a Kafka that already answers on localhost:9092; docker; java;
-#                      embedded. The script prints its choice and why it skipped the others
-#           docker     docker-compose.yaml
-#           java       Apache Kafka with this machine's Java (17 or newer); Maven downloads Kafka's jars,
-#                      the data is kept in .kafka/local
-#           embedded   librdkafka's mock cluster: in memory, for a first look only
-#           HOST:PORT  a Kafka that runs already; the scripts neither start nor stop it
-#   --no-producer      start no producer: the topic gets its orders from elsewhere
-#   --trace            follow the orders through all services of a Kafka that runs already, and write nothing to it.
-#                      The first start searches for the topics, beginning with KAFKA_TOPIC if that is given, and
-#                      writes trace.yaml. Later starts keep that file. See docs/trace.md
-#   --shop             start a Kafka, the three services of examples/shop, and a trace of them
-#   --watch GROUP      process nothing, but keep one journal of what the trackers of this group do, on a Kafka that
-#                      runs already. Nothing is written to its topics; the files begin with watch-GROUP. Settings
-#                      that fit the orders go to watch-GROUP.yaml, which then takes the place of config.yaml.
-#                      It works for other programs too, but --trace knows more about them
-#   --no-install       list missing Debian packages; without this, apt-get installs them (root or sudo)
-#   -h, --help
+#   --kafka auto       The default. Use the first of these that works: the broker in $KAFKA_BROKER or in the
+#                      settings file, a Kafka that is running on localhost:9092, docker, java, embedded.
+#           docker     Start the Kafka in docker-compose.yaml.
+#           java       Download Apache Kafka with Maven, and run it with Java 17 or newer. Its data is kept in
+#                      .kafka/local.
+#           embedded   Start librdkafka's mock cluster. It keeps its data in memory, so use it only for a first look.
+#           HOST:PORT  Use a Kafka that is already running. The scripts never start or stop that Kafka.
+#   --no-producer      Do not start the producer. Use this option if the topic has real orders.
+#   --trace            Follow orders through your own services, without writing to Kafka. The first start searches
+#                      for topics with orders, beginning with KAFKA_TOPIC if you give it, and writes the settings to
+#                      trace.yaml. Later starts use that file as it is. See docs/trace.md.
+#   --shop             Start a Kafka, the three services in examples/shop, and a trace of them.
+#   --watch GROUP      Process nothing, but keep one journal of what all trackers in the consumer group GROUP do.
+#                      The names of its files begin with watch-GROUP. If the orders need other settings, start.sh
+#                      writes them to watch-GROUP.yaml and uses that file instead of config.yaml. For consumers that
+#                      are not trackers, --trace shows more. See docs/watch.md.
+#   --no-install       List the missing Debian packages instead of installing them.
+#   -h, --help         Print this help.
 #
-# Without arguments, start.sh takes those of the last start; --kafka auto forgets them. The Kafka of the settings or of
-# $START_KAFKA comes before the one of the last start.
+# Without arguments, start.sh repeats the arguments of the last start. To return to the defaults, run
+# ./start.sh --kafka auto. $START_KAFKA overrides the Kafka of the last start. A broker in the settings overrides
+# it, too, unless you gave the last start a HOST:PORT.
 #
-# $START_KAFKA is the default for --kafka. $START_KAFKA_PORT (9092) is the port for java and embedded; if
-# another program uses it, they take the next free port. Everything else is set as for the programs:
-# config.yaml (or $CONFIG_FILE) and the environment.
+# Environment variables:
+#   START_KAFKA        The default for --kafka.
+#   START_KAFKA_PORT   The port for java and embedded, 9092 by default. If it is in use, the next free port is taken.
+# All other settings come from config.yaml (or $CONFIG_FILE) and from the environment. See docs/settings.md.
 #
-# If the topic has other messages than the settings say, nothing is started or created: start.sh proposes settings
-# that fit. The producer makes demonstration orders, so it starts only if order.format is builtin.
+# If the records in the topic do not fit the settings, start.sh proposes settings that fit, and starts no program.
+# The producer starts only if order.format is builtin. A program that is already running keeps its old settings.
+# If a step fails, start.sh explains what to do and stops what it has started.
 #
-# What runs already keeps running, with its old settings; start.sh starts the rest. ./stop.sh stops it all.
-# If a step fails, start.sh says what to do, and stops what it has started.
-# Exit status: 0 the flow runs, 1 a step failed, 2 wrong usage.
+# Exit status: 0 everything is running, 1 a step failed, 2 an argument is wrong.
 
 # Also for "sh start.sh", where sh is another shell, or bash in its POSIX mode.
 [ "${BASH_VERSION-}" ] || exec bash "$0" "$@"

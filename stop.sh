@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Stops what start.sh started: the producer, then the tracker, which first processes what is in the topic,
-# then the example shop and the trace, and at last Kafka if start.sh started it.
-# Each program gets SIGTERM and 15 seconds, then SIGKILL.
+# Stops everything that start.sh has started: first the producer, then the tracker, then the example shop and the
+# trace. It stops Kafka last, and only if start.sh started Kafka. The tracker finishes the orders that are already
+# in the topic. Each program gets SIGTERM, and SIGKILL if it is still running 15 seconds later.
 #
 #   ./stop.sh [-h|--help]
 #
-# Can be called at any time, also twice. It stops only the processes in its pid files, and only if they
-# still are our programs. It lists the programs of another user and leaves them running.
-# Exit status: 0 everything is stopped, 1 something could not be stopped, 2 wrong usage.
+# It is safe to run stop.sh at any time, even twice. It stops only the processes in its pid files, and first checks
+# that they are still the same programs. It lists programs that belong to another user, but does not stop them.
+#
+# Exit status: 0 everything is stopped, 1 something could not be stopped, 2 an argument is wrong.
 
 # Also for "sh stop.sh", where sh is another shell, or bash in its POSIX mode.
 [ "${BASH_VERSION-}" ] || exec bash "$0" "$@"

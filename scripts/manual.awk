@@ -27,10 +27,15 @@ function zsh_text(s) { # within a [description] of _arguments
   return quoted(s)
 }
 
-function upper_first(s) { return toupper(substr(s, 1, 1)) substr(s, 2) }
+function first_sentence(s) {
+  sub(/\.( .*)?$/, "", s)
+  return s
+}
 
-/^Usage: / { program = $2; operands = $4; next } # "[JOURNAL]..."
-program && !summary && NF { summary = $0; next }
+function joined(a, b) { return a == "" ? b : a " " b }
+
+{ gsub(/`/, "") }
+/^Usage: / { program = $2; operands = $4; part = "summary"; next } # "[JOURNAL]..."
 /^Options:$/ || /^Common options:$/ { part = "options"; next }
 /^Settings / { part = "settings"; next }
 /^Exit status/ { part = "exit"; next }
@@ -47,21 +52,22 @@ part == "options" && /^  (-[A-Za-z], |    )--/ {
   operand[n] = space ? substr(head, space + 1) : ""
   next
 }
-part == "options" && NF { sub(/^ +/, ""); help[n] = help[n] (help[n] ? " " : "") $0; next }
+part == "options" && NF { sub(/^ +/, ""); help[n] = joined(help[n], $0) }
+part == "summary" && NF { summary = joined(summary, $0) }
 
-part == "settings" && /^  [a-z_]+\.[a-z_]+ = / {
+part == "settings" && /^  [a-z_]+\.[A-Za-z_.]+ = / {
   k++
   key[k] = $1
   value[k] = substr($0, index($0, " = ") + 3)
   next
 }
-part == "settings" && k && NF {
-  sub(/^ +/, "")
-  if (key_help[k] == "")
-    key_help[k] = $0
-  else
+part == "settings" && sub(/^      +/, "") {
+  if (sub(/^Allowed: /, ""))
     allowed[k] = $0
-  next
+  else if (sub(/^Variable: /, ""))
+    variable[k] = $0
+  else
+    key_help[k] = key_help[k] (/^- / ? ".br\n" : "") roff($0) "\n"
 }
 
 part == "exit" && NF { statuses++; code[statuses] = $1; sub(/^ *[0-9]+ +/, ""); meaning[statuses] = $0 }
@@ -76,19 +82,19 @@ function more(  line) {
 }
 
 function put_man(  i) {
-  head_of(program, 1, summary)
-  printf ".SH SYNOPSIS\n.B %s\n[\\fIoptions\\fR]%s\n.SH OPTIONS\n", program,
-    operands == "" ? "" : " " roff(operands)
+  head_of(program, 1, tolower(substr(summary, 1, 1)) substr(first_sentence(summary), 2))
+  printf ".SH SYNOPSIS\n.B %s\n[\\fIoptions\\fR]%s\n", program, operands == "" ? "" : " " roff(operands)
+  printf ".SH DESCRIPTION\n%s\n.SH OPTIONS\n", roff(summary)
   for (i = 1; i <= n; i++) {
     printf ".TP\n"
     if (letter[i] != "")
       printf "\\fB\\-%s\\fR, ", letter[i]
-    printf "\\fB%s\\fR%s\n%s.\n", roff(name[i]), operand[i] == "" ? "" : " \\fI" roff(operand[i]) "\\fR",
-      roff(upper_first(help[i]))
+    printf "\\fB%s\\fR%s\n%s\n", roff(name[i]), operand[i] == "" ? "" : " \\fI" roff(operand[i]) "\\fR",
+      roff(help[i])
   }
   printf ".SH \"EXIT STATUS\"\n"
   for (i = 1; i <= statuses; i++)
-    printf ".TP\n%s\n%s.\n", code[i], roff(upper_first(meaning[i]))
+    printf ".TP\n%s\n%s\n", code[i], roff(meaning[i])
   more()
   printf ".SH \"SEE ALSO\"\n"
   for (i = 1; i <= 3; i++)
@@ -97,33 +103,24 @@ function put_man(  i) {
   printf ".BR order\\-tracker.yaml (5)\n"
 }
 
-# "debug, info, warn, error; APP_LOG_LEVEL or LOG_LEVEL", "1 to 100; NAME", or only "NAME".
-function variable_of(i) {
-  return match(allowed[i], /[A-Z][A-Z0-9_]*( or [A-Z0-9_]+)?$/) ? substr(allowed[i], RSTART) : ""
-}
-
-function values_of(i,  words) {
-  words = substr(allowed[i], 1, length(allowed[i]) - length(variable_of(i)))
-  sub(/; $/, "", words)
-  return words
-}
-
 function put_settings(  i, section, last) {
   head_of("order-tracker.yaml", 5, "settings of tracker, producer and monitor")
   printf ".SH DESCRIPTION\n"
-  printf "A YAML file with one level of sections. It is taken from \\fB\\-\\-config\\fR, else from \\fB$CONFIG_FILE\\fR, else "
-  printf "from \\fI./config.yaml\\fR if that exists. An option (\\fB\\-\\-set\\fR \\fIsection.key=value\\fR) overrides the environment "
-  printf "variable, which overrides the properties file (\\fB\\-\\-properties\\fR), which overrides this file.\n"
+  printf "The settings are in a YAML file with one level of sections. A program reads the file that \\fB\\-\\-config\\fR "
+  printf "specifies. The default is \\fB$CONFIG_FILE\\fR, or \\fI./config.yaml\\fR if that file exists.\n.PP\n"
+  printf "An option (\\fB\\-\\-set\\fR \\fIsection.key=value\\fR) overrides an environment variable, a variable overrides "
+  printf "the properties file (\\fB\\-\\-properties\\fR), and that file overrides the YAML file. The settings of a trace can "
+  printf "be set only in the YAML file. In their names, NAME stands for the name of a topic.\n"
   for (i = 1; i <= k; i++) {
     section = substr(key[i], 1, index(key[i], ".") - 1)
     if (section != last)
       printf ".SH \"%s\"\n", toupper(section)
     last = section
-    printf ".TP\n\\fB%s\\fR = %s\n%s.\n", roff(key[i]), roff(value[i]), roff(upper_first(key_help[i]))
-    if (values_of(i) != "")
-      printf ".br\nAllowed: %s.\n", roff(values_of(i))
-    if (variable_of(i) != "")
-      printf ".br\nEnvironment: %s.\n", variable_of(i)
+    printf ".TP\n\\fB%s\\fR = %s\n%s", roff(key[i]), roff(value[i]), key_help[i]
+    if (allowed[i] != "")
+      printf ".br\nAllowed: %s.\n", roff(allowed[i])
+    if (variable[i] != "")
+      printf ".br\nEnvironment: %s.\n", variable[i]
   }
   more()
   printf ".SH \"SEE ALSO\"\n.BR tracker (1),\n.BR producer (1),\n.BR monitor (1)\n"
@@ -133,9 +130,12 @@ function put_settings(  i, section, last) {
 function is_file(o) { return o ~ /FILE/ }
 function word_of(o) { return o ~ /^\[[a-z]+\]$/ ? substr(o, 2, length(o) - 2) : "" }
 
+# --set takes neither the map of properties nor the settings of a trace, which have no variable.
+function is_for_set(i) { return variable[i] != "" && key[i] != "kafka.properties" }
+
 function choices_of(i,  words) {
-  words = values_of(i)
-  if (words !~ /^[a-z]+(, [a-z]+)+$/)
+  words = allowed[i]
+  if (!is_for_set(i) || words !~ /^[a-z][a-z0-9_]*(, [a-z][a-z0-9_]*)+$/)
     return ""
   gsub(/, /, " ", words)
   return words
@@ -154,7 +154,7 @@ function put_bash(  i, c) {
   printf "    mapfile -t COMPREPLY < <(compgen -W \"$values\" -- \"$cur\")\n    return\n  fi\n"
   printf "  case $prev in\n    -s | --set)\n      compopt -o nospace\n      mapfile -t COMPREPLY < <(compgen -S = -W '"
   for (i = 1; i <= k; i++)
-    if (key[i] != "kafka.properties")
+    if (is_for_set(i))
       printf "%s%s", (i == 1 ? "" : " "), key[i]
   printf "' -- \"$cur\")\n      return\n      ;;\n"
   for (i = 1; i <= n; i++) {
@@ -173,7 +173,7 @@ function put_bash(  i, c) {
   printf "' -- \"$cur\")\n}\ncomplete -F _order_%s %s\n", program, program
 }
 
-function put_zsh(  i, c, argument) {
+function put_zsh(  i, c, argument, repeat, brief) {
   printf "#compdef %s\n# Completion of %s for zsh.\n\n", program, program
   printf "_order_%s_settings() {\n  if compset -P '*='; then\n    case ${IPREFIX%%=} in\n", program
   for (i = 1; i <= k; i++)
@@ -181,7 +181,7 @@ function put_zsh(  i, c, argument) {
       printf "      %s) compadd -- %s ;;\n", key[i], c
   printf "    esac\n  else\n    compadd -S = --"
   for (i = 1; i <= k; i++)
-    if (key[i] != "kafka.properties")
+    if (is_for_set(i))
       printf " %s", key[i]
   printf "\n  fi\n}\n\n_arguments -s \\\n"
   for (i = 1; i <= n; i++) {
@@ -190,13 +190,14 @@ function put_zsh(  i, c, argument) {
       argument = ":setting:_order_" program "_settings"
     else if (word_of(operand[i]) != "")
       argument = "::" word_of(operand[i]) ":(" word_of(operand[i]) ")"
-    repeat = help[i] ~ /repeatable/ ? "*" : ""
+    repeat = help[i] ~ /Can be repeated/ ? "*" : ""
+    brief = zsh_text(first_sentence(help[i]))
     if (letter[i] == "")
-      printf "  '%s%s[%s]%s'", repeat, name[i], zsh_text(help[i]), argument
+      printf "  '%s%s[%s]%s'", repeat, name[i], brief, argument
     else if (repeat != "")
-      printf "  '*-%s[%s]%s' '*%s[%s]%s'", letter[i], zsh_text(help[i]), argument, name[i], zsh_text(help[i]), argument
+      printf "  '*-%s[%s]%s' '*%s[%s]%s'", letter[i], brief, argument, name[i], brief, argument
     else
-      printf "  '(-%s %s)'{-%s,%s}'[%s]%s'", letter[i], name[i], letter[i], name[i], zsh_text(help[i]), argument
+      printf "  '(-%s %s)'{-%s,%s}'[%s]%s'", letter[i], name[i], letter[i], name[i], brief, argument
     printf "%s\n", i < n ? " \\" : ""
   }
 }

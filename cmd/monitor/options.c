@@ -20,65 +20,83 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
 {
     const struct arg args[] = {
         {"events", 0, ARG_SETTING, "FILE",
-         "a journal to follow, same as the argument JOURNAL; repeatable, or a pattern: "
-         "'logs/*/tracker.events'",
+         "Read this journal, as the argument JOURNAL does. FILE may be a quoted pattern, such as "
+         "`'logs/*/tracker.events'`. Can be repeated.",
          "monitor.events_file", .list = &o->events},
         {"log", 0, ARG_SETTING, "FILE",
-         "log of the tracker that writes the journal; the first --log belongs to the first "
-         "journal, and so on; \"-\" = none; default: the .log file next to the journal",
+         "Read this log. With several journals, give one --log for each, in the same order. With "
+         "`-`, read no log. The default is the `.log` file next to the journal.",
          "monitor.log_file", .list = &o->logs},
-        arg_flag(0, "once", &o->once, "print one report and exit"),
-        arg_flag(0, "json", &o->json, "print one JSON object and exit"),
+        arg_flag(0, "once", &o->once, "Print one report as text, then exit."),
+        arg_flag(0, "json", &o->json,
+                 "Print one report as a JSON object, then exit. This option also selects JSON for "
+                 "--order, --orders, --overdue, --refused and --services."),
         arg_flag(0, "check", &o->check,
-                 "print one line for Nagios; exit status 0 OK, 1 WARN, 2 CRIT, 3 UNKNOWN"),
+                 "Print the verdict in one line, as a Nagios plugin does. The exit status is 0 for "
+                 "OK, 1 for WARN, 2 for CRIT and 3 for UNKNOWN."),
         arg_text(0, "fail-on", "LEVEL", &o->fail_on,
-                 "with --check: levels that give a non-zero exit status: warn (default) = WARN, "
-                 "CRIT and UNKNOWN; crit = only CRIT"),
-        arg_flag(0, "metrics", &o->metrics, "print OpenMetrics text, for Prometheus, and exit"),
+                 "With --check: choose which verdicts give a nonzero exit status. With `warn`, the "
+                 "default, all verdicts except OK do. With `crit`, only CRIT does."),
+        arg_flag(0, "metrics", &o->metrics, "Print the metrics for Prometheus, then exit."),
         arg_text(0, "output", "FILE", &o->output,
-                 "with --metrics: write FILE atomically, in Prometheus' classic text format, for "
-                 "node_exporter"),
+                 "With --metrics: replace FILE atomically instead of printing. FILE gets the "
+                 "classic text format of Prometheus, which node_exporter reads."),
         arg_text(0, "listen", "HOST:PORT", &o->listen,
-                 "serve /metrics and /health over HTTP, without a screen; PORT alone listens on "
-                 "127.0.0.1"),
+                 "Serve the web page, `/metrics` and `/health` over HTTP instead of showing the "
+                 "screen. If you give only PORT, the monitor listens on 127.0.0.1. See "
+                 "monitor.page_key for access to the page."),
         arg_flag(0, "merge", &o->merge,
-                 "write the lines of all JOURNALs and their rotated files to standard output, one "
-                 "line for each record"),
+                 "Merge the journals and their rotated files into one journal on standard output, "
+                 "with one line for each record."),
         arg_flag(0, "orders", &o->orders,
-                 "print which orders are open, by status, and exit; with --json as one object"),
-        arg_flag(0, "overdue", &o->overdue,
-                 "print the orders that are overdue; with --json one object each"),
+                 "Print how many orders are open in each status, then exit."),
+        arg_flag(0, "overdue", &o->overdue, "List the overdue orders, then exit."),
         arg_flag(0, "refused", &o->refused,
-                 "print the refused orders, which of them were processed in the end, and the "
-                 "unconfirmed ones; with --json one object for each refusal"),
-        arg_flag(0, "by-cause", &o->by_cause, "with --refused: the causes of the open refusals"),
-        arg_flag(0, "dismiss", &o->dismiss, "close the refusals of --cause or --order unrepaired"),
-        arg_flag(0, "reopen", &o->reopen, "take the dismissal of --cause or --order back"),
-        arg_text(0, "cause", "TEXT", &o->cause, "with these two: cause or error contains TEXT"),
-        arg_text(0, "service", "NAME", &o->service, "with these two: only of this consumer group"),
-        arg_text(0, "note", "TEXT", &o->note, "with these two: the reason, for others"),
+                 "List the refused orders and show which of them were processed later, then exit. "
+                 "The text form also lists the orders whose success is only assumed."),
+        arg_flag(0, "by-cause", &o->by_cause,
+                 "With --refused: group the open refusals by their cause."),
+        arg_flag(0, "dismiss", &o->dismiss,
+                 "Close refusals without sending their orders again. Select the refusals with "
+                 "--cause or --order."),
+        arg_flag(0, "reopen", &o->reopen,
+                 "Undo --dismiss. Select the refusals with --cause or --order."),
+        arg_text(
+            0, "cause", "TEXT", &o->cause,
+            "With --dismiss or --reopen: select the refusals whose cause or error contains TEXT."),
+        arg_text(0, "service", "NAME", &o->service,
+                 "With --dismiss or --reopen: select only the refusals of this consumer group."),
+        arg_text(0, "note", "TEXT", &o->note,
+                 "With --dismiss or --reopen: record TEXT as your reason."),
         arg_flag(
             0, "services", &o->services,
-            "print the services of a trace, and what waits for each; with --json as one object"),
+            "List the services of a trace and how many records wait for each service, then exit."),
         arg_text(0, "order", "ID", &o->order,
-                 "print what happened to this order, or list the orders of the customer with this "
-                 "id, or with this value in one of monitor.fields, from all JOURNALs and "
-                 "their rotated files; with --json: the journal lines of the order"),
+                 "Print what happened to this order, then exit. If ID is a customer's id or a "
+                 "value of one of monitor.fields, list the matching orders. The search includes "
+                 "the rotated journals. With --json, print the journal lines of the order."),
         arg_flag(0, "index", &o->index,
-                 "bring the index up to date that makes --order and --refused fast, and exit; "
-                 "the page of --listen does this by itself"),
+                 "Update the index that makes --order and --refused fast, then exit. A monitor "
+                 "that serves the web page does this automatically."),
         arg_text(0, "since", "DURATION", &o->since,
-                 "ignore lines that were already older than DURATION when the monitor started, and "
-                 "read rotated journals as far back: 90s, 15m, 2h, 1d12h"),
+                 "Ignore lines that are older than DURATION when the monitor starts, for example "
+                 "`90s`, `15m`, `2h` or `1d12h`. Rotated journals are read as far back as needed."),
         arg_flag(0, "no-history", &o->no_history,
-                 "read only the end of a big journal; the real totals may be higher than shown"),
+                 "Start faster by reading only the end of a large journal. The totals may then be "
+                 "too low."),
         arg_int(0, "watch", "SECONDS", 1, 86400, &o->watch_seconds,
-                "with --once, --json or --metrics: repeat every SECONDS"),
-        arg_text(0, "size", "WxH", &o->size, "with --once: print the screen as text in this size"),
-        arg_text(0, "color", "WHEN", &o->color, "always, never or auto"),
-        arg_flag(0, "ascii", &o->ascii, "plain ASCII only"),
-        arg_flag(0, "sync", &o->sync, "synchronized updates, for terminals that flicker"),
-        arg_int(0, "frames", "N", 1, 1000000, &o->frames, "exit after N screen updates"),
+                "With --once, --json or --metrics: repeat the output at this interval instead of "
+                "exiting."),
+        arg_text(0, "size", "WxH", &o->size,
+                 "With --once: print the screen as text, W columns wide and H rows high."),
+        arg_text(0, "color", "WHEN", &o->color,
+                 "Choose when the screen uses colors: `always`, `never` or `auto`. With `auto`, "
+                 "the default, the variable NO_COLOR turns colors off."),
+        arg_flag(0, "ascii", &o->ascii, "Draw with ASCII characters only."),
+        arg_flag(0, "sync", &o->sync,
+                 "Ask the terminal to show each update of the screen at once. Use this option if "
+                 "the screen flickers."),
+        arg_int(0, "frames", "N", 1, 1000000, &o->frames, "Exit after N updates of the screen."),
         arg_setting("warn-success", "PERCENT", "monitor.success_warn"),
         arg_setting("crit-success", "PERCENT", "monitor.success_crit"),
         arg_setting("warn-latency", "MS", "monitor.latency_warn_ms"),
@@ -88,7 +106,9 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
     };
     const struct arg_program program = {
         .name = "monitor",
-        .summary = "shows whether the tracker is healthy, from the audit journal and the log",
+        .summary = "Shows where your orders are and whether they are flowing. The monitor reads "
+                   "the journal and the log of a tracker, and does not connect to Kafka. By "
+                   "default, it shows a live screen in the terminal.",
         .features = httpd_open ? "listen" : NULL,
         .exit_scope = " without --check",
         .args = args,

@@ -72,57 +72,63 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
 {
     const struct arg args[] = {
         arg_int('n', "count", "N", 0, INT64_MAX, &o->count,
-                "how many orders; 0 (default) = until stopped, or to the end of --input"),
+                "Send N orders, then exit. With 0, the default, the producer sends until you stop "
+                "it or until --input ends."),
         arg_setting("interval-ms", "N", "producer.interval_ms"),
         arg_text(0, "input", "FILE|-", &o->input,
-                 "send the orders of a file: each line of JSON Lines unchanged, or the objects of "
-                 "another JSON text, such as an array"),
+                 "Send the orders in FILE instead of generating orders. With `-`, read them from "
+                 "standard input. The input may be JSON Lines, a JSON array, or a sequence of JSON "
+                 "objects."),
         arg_int(0, "seed", "N", 0, INT64_MAX, &o->seed,
-                "seed of the random orders; the same N gives the same orders"),
+                "Seed the generator of orders. The same N generates the same orders."),
         arg_setting("invalid-rate", "R", "producer.invalid_rate"),
-        arg_flag(0, "init", &o->init,
-                 "wait for the broker, create missing topics, print what was done, then exit"),
+        arg_flag(0, "init", &o->init, "Wait for Kafka, create the missing topics, then exit."),
         arg_int(0, "timeout-ms", "N", 0, 86400000, &o->timeout_ms,
-                "how long --init and --redrive wait for the broker (default "
-                "kafka.connect_timeout_ms)"),
-        arg_flag('q', "quiet", &o->quiet, "no progress and no summary"),
+                "With --init or --redrive: wait at most N milliseconds for Kafka. The default is "
+                "kafka.connect_timeout_ms."),
+        arg_flag('q', "quiet", &o->quiet, "Print no progress and no summary."),
         arg_flag(0, "redrive", &o->redrive,
-                 "send dead letters to their original topics again (the dead letter topic keeps "
-                 "them), then exit"),
-        arg_flag(0, "dry-run", &o->dry_run, "with --redrive: only count, change nothing"),
-        arg_text(0, "reason", "CODE", &o->reason,
-                 "with --redrive: only dead letters with this reason: DESERIALIZE, VALIDATE, "
-                 "NULL_VALUE, TOO_LARGE, PROCESS, TIMEOUT, OTHER (any other reason)"),
-        arg_text(0, "order", "ID", &o->order, "with --redrive: only dead letters of this order"),
+                 "Send dead letters to their original topics again, then exit. The dead letters "
+                 "also stay in the dead letter topic."),
+        arg_flag(0, "dry-run", &o->dry_run,
+                 "With --redrive: show what would be sent, but change nothing."),
+        arg_text(
+            0, "reason", "CODE", &o->reason,
+            "With --redrive: send only dead letters with this reason. CODE is DESERIALIZE, "
+            "VALIDATE, NULL_VALUE, TOO_LARGE, PROCESS, TIMEOUT, or OTHER for any other reason."),
+        arg_text(0, "order", "ID", &o->order,
+                 "With --redrive: send only the dead letters of this order."),
         arg_text(0, "cause", "TEXT", &o->cause,
-                 "with --redrive: only dead letters whose cause or error contains TEXT; # stands "
-                 "for a word with digits"),
+                 "With --redrive: send only dead letters whose cause or error contains TEXT. A `#` "
+                 "in TEXT matches any word that contains a digit."),
         arg_text(0, "service", "NAME", &o->service,
-                 "with --redrive: only dead letters of this consumer group, also those that other "
-                 "programs have written"),
+                 "With --redrive: send only the dead letters of this consumer group, even if a "
+                 "program other than the tracker wrote them."),
         arg_flag(0, "skip-outdated", &o->skip_outdated,
-                 "with --redrive: leave out an event if a later one of its order was processed"),
+                 "With --redrive: skip an event if a later event of the same order has already "
+                 "been processed."),
         arg_text(0, "to", "TOPIC", &o->to,
-                 "with --redrive: send to this topic instead of the original one"),
+                 "With --redrive: send to this topic instead of the original topic."),
         {"events", 0, ARG_SETTING, "FILE",
-         "with --redrive: the journal that tells which dead letters are dismissed or outdated; "
-         "repeatable, or a pattern",
+         "With --redrive: use this journal to find out which dead letters are dismissed or "
+         "outdated. FILE may be a pattern. Can be repeated.",
          "monitor.events_file", .list = &o->events},
         arg_flag(0, "all-groups", &o->all_groups,
-                 "with --redrive: dead letters of all consumer groups, not only those of "
-                 "kafka.consumer_group"),
+                 "With --redrive: send the dead letters of all consumer groups, not only those of "
+                 "kafka.consumer_group."),
         arg_int(0, "max", "N", 1, INT64_MAX, &o->max,
-                "with --redrive: send at most N dead letters"),
+                "With --redrive: send at most N dead letters."),
         arg_int(0, "rate", "N", 1, 1000000, &o->rate,
-                "with --redrive: send at most N dead letters per second"),
+                "With --redrive: send at most N dead letters per second."),
         arg_int(0, "max-replays", "N", 1, 1000000, &o->max_replays,
-                "with --redrive: skip dead letters that --redrive has already sent N times "
-                "(default 3)"),
+                "With --redrive: skip a record that has already been sent again N times. The "
+                "default is 3."),
     };
     const struct arg_program program = {
         .name = "producer",
-        .summary =
-            "sends orders to a Kafka topic, or sends dead letters to their original topics again",
+        .summary = "Sends orders to a Kafka topic. By default, the producer generates "
+                   "demonstration orders. It can also send the orders in a file, or send dead "
+                   "letters to their original topics again.",
         .args = args,
         .arg_count = sizeof(args) / sizeof(args[0]),
     };

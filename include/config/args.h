@@ -32,7 +32,7 @@ struct arg {
     char letter;      /* short name, or 0 */
     enum arg_kind kind;
     const char *operand; /* what --help calls the value: "N", "FILE"; NULL for a flag */
-    const char *help;    /* one line; NULL: the help of the key `setting` */
+    const char *help;    /* see config/help.h; NULL: the help of the key `setting` */
     const char *setting;
     int64_t min, max;
     bool *flag;
@@ -54,7 +54,7 @@ struct arg {
 
 struct arg_program {
     const char *name;     /* "producer" */
-    const char *summary;  /* one line for --help */
+    const char *summary;  /* for --help; the first sentence is the title of the manual page */
     const char *features; /* optional features of this build, for --version: "http"; or NULL */
     const struct arg *args;
     int arg_count;

@@ -8,7 +8,8 @@
 #include "base/strbuf.h"
 
 /* The keys of the settings. Each is a row of the table in key_table.c, from which parsing, range
- * checks, environment variables, --help and --print-config are derived. */
+ * checks, environment variables, --help and --print-config are derived. After a change of the
+ * table, run `make reference`. */
 
 struct config;
 
@@ -31,7 +32,7 @@ struct key {
     const char *choices[6]; /* ends with NULL */
     size_t offset;          /* of the member in struct config */
     bool is_secret;         /* a KEY_TEXT that is masked, unless it is a reference */
-    const char *help;       /* one line, without a full stop */
+    const char *help;       /* see config/help.h */
     const char *follows;    /* while the value is empty, the key takes the value of this one */
     /* Used if key_variable is not set in the environment; or NULL. It is set for other programs,
      * too: a value that the key does not know is ignored. */
@@ -64,10 +65,6 @@ bool key_misspelt_variable(const char *name, struct key_variable *meant);
 
 /* Fills `e` for a name that is not in the table and suggests the nearest key. Returns -1. */
 int key_unknown(const char *name, struct err *e);
-
-/* Appends three lines for each key that the program reads (NULL: for all): name and default, help,
- * allowed values and environment variable. */
-void key_help(const char *program, struct strbuf *out);
 
 /* Parses `text` and stores the value in the member of `cfg`. Returns 0, or -1 with ERR_USAGE, which
  * shows the value and what is allowed; then the member is unchanged. Not for KEY_MAP. */

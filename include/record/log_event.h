@@ -7,225 +7,647 @@
 /* The events of the technical log. Programs, such as the monitor, know an event by its name, which
  * must not change; level and message are for people and may change.
  *
- * To add an event, add a row here and its name to docs/log.schema.json. If a user has to know more
- * than the line says, docs/formats.md explains it. */
+ * To add an event, add a row here and its name to docs/log.schema.json, and run `make reference`.
+ * That copies the comment above each row to docs/log-events.md, so write it in Markdown and for
+ * users: what has happened, then "Remedy:" if they should act, then "Metadata:" with the fields. */
 
 /* clang-format off */
 #define LOG_EVENTS(ROW) \
+    /* The tracker has reached Kafka and begins to read.
+     * Metadata: `broker`, `topic`, `group`, `cluster` (the id of the cluster), `librdkafka`
+     * (its version), `processor` (the value of `processor.kind`, or `trace`). A trace has
+     * `topics` (their number) instead of `topic` and `group`. */ \
     ROW(EVENT_TRACKER_STARTED, "tracker.started", LOG_INFO, "tracker started") \
+    /* The tracker writes its counters and its lag every `tracker.metrics_interval_seconds`. A
+     * trace also writes this line as soon as it has caught up.
+     * Metadata: See [the metrics in the log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_TRACKER_METRICS, "tracker.metrics", LOG_INFO, "periodic metrics") \
+    /* This is the last line of a run. If the tracker has failed, the level is ERROR, `error`
+     * has the reason, and the exit status is 1, or 2 for a wrong setting.
+     * Metadata: `drained`, `remaining`, and the other [metrics in the
+     * log](metrics.md#metrics-in-the-log). A tracker that never reached Kafka has only
+     * `drained` and `remaining`. */ \
     ROW(EVENT_TRACKER_STOPPED, "tracker.stopped", LOG_INFO, "tracker stopped") \
+    /* A topic was deleted and created again. librdkafka 2.5 to 2.9 cannot continue after that,
+     * so the tracker restarts itself. Orders in progress get 3 seconds to finish.
+     * Metadata: `librdkafka` (its version). */ \
     ROW(EVENT_TRACKER_RESTARTING, "tracker.restarting", LOG_WARN, \
         "the topic was recreated, and this version of librdkafka cannot read on: the tracker " \
         "starts again") \
+    /* While the tracker was stopping, Kafka did not answer within 5 seconds. Another tracker
+     * of the group may [pass the last orders to your handler
+     * again](guarantee.md#when-your-handler-gets-an-order-twice). */ \
     ROW(EVENT_TRACKER_GROUP_NOT_LEFT, "tracker.group_not_left", LOG_WARN, \
         "Kafka did not confirm the last commit or the exit from the group in time, the last " \
         "records may be processed again") \
+    /* A settings file contains a secret, and all users of the machine can read the file.
+     * Remedy: Run `chmod o-r` on the file, or [keep the secret elsewhere](security.md).
+     * Metadata: `file`, `remedy`. */ \
     ROW(EVENT_SETTINGS_EXPOSED, "settings.exposed", LOG_WARN, \
         "every user of this machine can read a settings file that holds a secret") \
+    /* A librdkafka property looks like a mistake, for example a variable with an unknown name
+     * or a misspelled reference to a secret. `error` has the details.
+     * Remedy: Correct or remove the property.
+     * Metadata: `property`, `from` (where the property was set). */ \
     ROW(EVENT_SETTINGS_DOUBTFUL, "settings.doubtful", LOG_WARN, \
         "a librdkafka property may not do what was meant") \
+    /* After a SIGHUP, the tracker has read its secrets again, and at least one has changed.
+     * Existing connections stay open. */ \
     ROW(EVENT_SECRETS_RENEWED, "secrets.renewed", LOG_INFO, \
         "secrets reloaded, new connections use them") \
+    /* After a SIGHUP, a reference to a secret could not be read. All secrets keep their old
+     * values.
+     * Remedy: Correct what `error` reports, and send SIGHUP again. */ \
     ROW(EVENT_SECRETS_KEPT, "secrets.kept", LOG_WARN, \
         "secrets cannot be reloaded, the old ones stay in use") \
+    /* No broker can be reached, or the login fails. The program keeps trying. The line is
+     * written again when the reason changes.
+     * Remedy: Follow `remedy`. If there is none, check `kafka.broker` and the network.
+     * Metadata: `reason` (a short name for the cause) and `remedy` if the cause is known,
+     * otherwise `broker`. */ \
     ROW(EVENT_KAFKA_UNAVAILABLE, "kafka.unavailable", LOG_WARN, "Kafka is unavailable, retrying") \
+    /* The outage that `kafka.unavailable` reported is over. */ \
     ROW(EVENT_KAFKA_AVAILABLE, "kafka.available", LOG_INFO, "Kafka is available again") \
+    /* The program could not get a new OAuth token. It tries again every 10 seconds.
+     * Remedy: Repair `kafka.oauth_token_file` or `kafka.oauth_token_command` before the old
+     * token expires.
+     * Metadata: `reason`, `remedy`. */ \
     ROW(EVENT_KAFKA_TOKEN_FAILED, "kafka.token_failed", LOG_WARN, \
         "the OAuth token cannot be renewed, the old one stays in use") \
+    /* The Kafka user lacks the READ permission for the topic or for the consumer group. The
+     * tracker keeps trying.
+     * Remedy: Grant the permission. `tracker --preflight` checks all permissions.
+     * Metadata: `reason`, `remedy`. */ \
     ROW(EVENT_KAFKA_READ_DENIED, "kafka.read_denied", LOG_WARN, \
         "not authorized to read the topic or group, no partition was assigned") \
+    /* librdkafka has reported an error that has no event of its own. librdkafka usually
+     * recovers by itself.
+     * Metadata: `code` (librdkafka's name for the error). */ \
     ROW(EVENT_KAFKA_ERROR, "kafka.error", LOG_WARN, "Kafka client reports an error") \
+    /* The consumer has reported an error that is not about a single partition. The tracker
+     * keeps trying.
+     * Metadata: `code` (librdkafka's name for the error). */ \
     ROW(EVENT_KAFKA_CONSUMER_ERROR, "kafka.consumer_error", LOG_WARN, \
         "Kafka consumer reports an error") \
+    /* A partition could not be read. The tracker keeps trying.
+     * Remedy: If the error continues, check the brokers and the permissions for the topic.
+     * Metadata: `partition`, `code` (librdkafka's name for the error). A trace has `topic`
+     * instead of `code`. A missing permission has only `reason` and `remedy`. */ \
     ROW(EVENT_KAFKA_PARTITION_ERROR, "kafka.partition_error", LOG_WARN, \
         "Kafka reports an error for a partition") \
+    /* This is a line of librdkafka's own log. Its level is lowered: an error of librdkafka
+     * appears as WARN, and a warning appears as INFO.
+     * Metadata: `facility`, `text`. */ \
     ROW(EVENT_KAFKA_LIBRARY, "kafka.library", LOG_DEBUG, "message from librdkafka") \
+    /* The consumer had a fatal error. The tracker creates a new consumer and joins the group
+     * again.
+     * Metadata: `pause_ms` (the delay before the new consumer is created). */ \
     ROW(EVENT_KAFKA_CONSUMER_REPLACED, "kafka.consumer_replaced", LOG_WARN, \
         "Kafka consumer failed, replacing it") \
+    /* Two trackers used the same `group.instance.id`. This happens when you copy a tracker's
+     * files or clone its machine. The tracker has chosen a new id. Your handler may [get the
+     * uncommitted orders twice](guarantee.md#when-your-handler-gets-an-order-twice).
+     * Metadata: `instance_id` (the new id). */ \
     ROW(EVENT_KAFKA_INSTANCE_RENEWED, "kafka.instance_renewed", LOG_WARN, \
         "another tracker has joined the group with the same id, probably from a copy of this " \
         "tracker's files; this one takes a new id") \
+    /* librdkafka refused to close the consumer. The other members of the group may get its
+     * partitions only when its session times out. */ \
     ROW(EVENT_KAFKA_CONSUMER_NOT_CLOSED, "kafka.consumer_not_closed", LOG_ERROR, \
         "Kafka consumer cannot be closed") \
+    /* The topic has more partitions than before. The tracker fetches less from each partition
+     * to stay within `tracker.max_buffered_bytes`.
+     * Metadata: `partitions`, `bytes` (the new limit for each partition). */ \
     ROW(EVENT_KAFKA_FETCH_REDUCED, "kafka.fetch_reduced", LOG_INFO, \
         "the topic has more partitions now, fetching less per partition") \
+    /* The other members of the group use a different partition assignor, usually because they
+     * have another version of librdkafka. The tracker switches to their assignor.
+     * Metadata: `assignor`. */ \
     ROW(EVENT_KAFKA_ASSIGNOR_SWITCHED, "kafka.assignor_switched", LOG_INFO, \
         "joining the group with the assignor of its other members") \
+    /* librdkafka refused a request to continue fetching a partition.
+     * Remedy: If the lag of a partition keeps growing, restart the tracker. */ \
     ROW(EVENT_KAFKA_FETCH_NOT_WOKEN, "kafka.fetch_not_woken", LOG_ERROR, \
         "fetching of a partition could not be resumed") \
+    /* The producer had a fatal error, so the program creates a new one. Records without an
+     * acknowledgment are sent again and may then be in the topic twice. Two copies of a dead
+     * letter have the same `dlq.id` header.
+     * Metadata: `in_flight` (the number of records that are sent again). */ \
     ROW(EVENT_KAFKA_PRODUCER_REPLACED, "kafka.producer_replaced", LOG_WARN, \
         "Kafka producer failed, replacing it") \
+    /* After a fatal error of the producer, no new producer could be created.
+     * Remedy: Correct what `error` reports. */ \
     ROW(EVENT_KAFKA_PRODUCER_NOT_REPLACED, "kafka.producer_not_replaced", LOG_ERROR, \
         "Kafka producer cannot be replaced") \
+    /* A batch was too large for the topic. From now on, the program sends smaller batches, so
+     * that Kafka rejects only the records that are too large themselves.
+     * Remedy: To avoid this, set the librdkafka property `batch.size` below the
+     * `max.message.bytes` of the topic.
+     * Metadata: `batch_bytes` (the new limit). */ \
     ROW(EVENT_KAFKA_BATCH_REFUSED, "kafka.batch_refused", LOG_INFO, \
         "Kafka refused a batch, its records are sent again in smaller batches") \
+    /* One broker cannot be reached, but other brokers can. The partitions that this broker
+     * leads wait until it is back or until they have a new leader.
+     * Remedy: Check that broker, and whether its advertised address can be reached from this
+     * machine.
+     * Metadata: `broker`; also `reason` and `remedy` if the cause is known. */ \
     ROW(EVENT_BROKER_UNAVAILABLE, "broker.unavailable", LOG_WARN, \
         "broker unavailable, its partitions wait") \
+    /* The outage that `broker.unavailable` reported is over.
+     * Metadata: `broker`. */ \
     ROW(EVENT_BROKER_AVAILABLE, "broker.available", LOG_INFO, "broker available again") \
+    /* The order topic or the dead letter topic does not exist, and it was not created. `error`
+     * has the name of the topic and the reason.
+     * Remedy: Correct the name in the settings, or create the topic.
+     * Metadata: `remedy` (in some cases). */ \
     ROW(EVENT_TOPIC_UNAVAILABLE, "topic.unavailable", LOG_WARN, \
         "a topic does not exist, waiting for it") \
+    /* The partition now has different records at offsets that the journal already contains.
+     * The topic was deleted and created again, or a broker has lost data. The tracker
+     * continues with the new records.
+     * Remedy: If you recreated the topic on purpose, start a new journal, so that each offset
+     * in a journal means one record. Otherwise, check the brokers.
+     * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
+     * journal had reached). A trace has `topic`, and `to` instead of `journal`. */ \
     ROW(EVENT_TOPIC_RECREATED, "topic.recreated", LOG_ERROR, \
         "the topic was recreated or truncated, reading its new records") \
+    /* The partition ends before the last offset in the journal. Kafka has lost records, for
+     * example in an unclean leader election.
+     * Remedy: Check the brokers. Records that the tracker had not read yet may be lost, too.
+     * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
+     * journal had reached). */ \
     ROW(EVENT_TOPIC_RECORDS_LOST, "topic.records_lost", LOG_ERROR, \
         "Kafka has lost records that were journaled, continuing at the end of the partition") \
+    /* The group has given a partition to this tracker, and the tracker has decided [where to
+     * start reading](internals.md#where-a-partition-starts).
+     * Metadata: `partition`, `start` (the first offset to read), `journal_offset` (the offset
+     * after the last one in the journal), `committed_offset`, `low_watermark`,
+     * `high_watermark`. An offset of -1 means none or unknown. */ \
     ROW(EVENT_PARTITION_ASSIGNED, "partition.assigned", LOG_INFO, "partition assigned") \
+    /* The group is taking partitions away from this tracker in a rebalance. The tracker
+     * commits its finished records first.
+     * Metadata: `count` (the number of partitions). */ \
     ROW(EVENT_PARTITION_REVOKED, "partition.revoked", LOG_INFO, "partitions revoked") \
+    /* The topic was deleted or replaced while orders were still unfinished, and the time to
+     * finish them has run out. **Warning: [these orders can be
+     * lost](guarantee.md#how-an-order-can-be-lost).**
+     * Remedy: Check whether your handler has processed the orders. If not, send them again
+     * from their source.
+     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. */ \
     ROW(EVENT_PARTITION_ABANDONED, "partition.abandoned", LOG_ERROR, \
         "records were not finished in time; if Kafka has deleted them, they get no journal line") \
+    /* The group has removed this tracker without a normal rebalance, usually because its
+     * session timed out. The tracker could not commit, so the next owner of the partitions may
+     * [pass some orders to your handler
+     * again](guarantee.md#when-your-handler-gets-an-order-twice).
+     * Remedy: If this happens often, raise the librdkafka property `session.timeout.ms`.
+     * Metadata: `count` (the number of partitions). */ \
     ROW(EVENT_PARTITION_LOST, "partition.lost", LOG_WARN, \
         "the tracker lost its partitions, uncommitted records are read again") \
+    /* An assigned partition has no leader. The tracker starts to read it when it has one.
+     * Remedy: If this lasts, check the brokers.
+     * Metadata: `partition`. */ \
     ROW(EVENT_PARTITION_LEADERLESS, "partition.leaderless", LOG_INFO, \
         "partition has no leader, waiting") \
+    /* Some partitions of the topic are assigned to no member of the group. The tracker joins
+     * the group again to cause a rebalance.
+     * Remedy: If this happens often, check the brokers, and check whether another program uses
+     * the same group.
+     * Metadata: `partitions` (the number in the topic), `assigned` (the number that have an
+     * owner). */ \
     ROW(EVENT_PARTITION_UNASSIGNED, "partition.unassigned", LOG_WARN, \
         "no member of the group has some partitions, joining it again") \
+    /* librdkafka refused to start reading partitions.
+     * Remedy: Nothing, if it happens once. If it keeps happening, restart the tracker and
+     * report the `error`. */ \
     ROW(EVENT_PARTITION_ASSIGN_FAILED, "partition.assign_failed", LOG_ERROR, \
         "an assignment was refused by librdkafka") \
+    /* librdkafka refused to stop reading partitions.
+     * Remedy: Nothing, if it happens once. If it keeps happening, restart the tracker and
+     * report the `error`. */ \
     ROW(EVENT_PARTITION_UNASSIGN_FAILED, "partition.unassign_failed", LOG_ERROR, \
         "an unassignment was refused by librdkafka") \
+    /* The tracker pauses partitions to limit its memory, and librdkafka refused to pause or
+     * resume one.
+     * Remedy: Nothing, if it happens once. If it keeps happening, restart the tracker and
+     * report the `error`. */ \
     ROW(EVENT_PARTITION_PAUSE_FAILED, "partition.pause_failed", LOG_WARN, \
         "partitions could not be paused or resumed") \
+    /* librdkafka delivered records of a partition through the wrong internal queue. The
+     * tracker reads them again, so that none is skipped.
+     * Metadata: `partition`, `offset` (of the misrouted record), `position` (where reading
+     * continues). */ \
     ROW(EVENT_PARTITION_MISROUTED, "partition.misrouted", LOG_ERROR, \
         "records were in the wrong queue of librdkafka, reading them again") \
+    /* Kafka has confirmed a commit.
+     * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_OFFSETS_COMMITTED, "offsets.committed", LOG_DEBUG, "offset committed") \
+    /* A commit failed. The next commit also covers these records. The level is DEBUG if
+     * another line already explains the failure, such as `kafka.unavailable`.
+     * Remedy: If commits keep failing, correct what `error` reports. */ \
     ROW(EVENT_OFFSETS_COMMIT_FAILED, "offsets.commit_failed", LOG_WARN, \
         "offsets could not be committed; no record is lost, and none gets a second line in " \
         "this journal") \
+    /* Kafka no longer has the offset that this tracker committed earlier. The journal shows
+     * where to continue, so no record is processed twice.
+     * Remedy: Nothing, if the offsets of the group were deleted or have expired
+     * (`offsets.retention.minutes`). Otherwise, check the brokers.
+     * Metadata: `partition`, `acknowledged` (the last commit that Kafka confirmed),
+     * `journal_offset`. */ \
     ROW(EVENT_OFFSETS_COMMIT_MISSING, "offsets.commit_missing", LOG_WARN, \
         "the group has lost its committed offset, continuing after the last record in the " \
         "journal") \
+    /* Kafka does not report the offsets of newly assigned partitions, so these partitions
+     * wait. For the first 3 seconds, the level is DEBUG.
+     * Remedy: If this lasts, check the brokers. */ \
     ROW(EVENT_OFFSETS_QUERY_FAILED, "offsets.query_failed", LOG_WARN, \
         "cannot read partition offsets, retrying") \
+    /* Kafka deleted records before the tracker had read them, or before a watched group had
+     * committed them. **Warning: [these orders are
+     * lost](guarantee.md#how-an-order-can-be-lost).**
+     * Remedy: Send the orders again from their source. To prevent this, raise `retention.ms`
+     * of the topic, or add trackers.
+     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. A trace
+     * also has `topic`. */ \
     ROW(EVENT_OFFSETS_EXPIRED, "offsets.expired", LOG_WARN, \
         "retention deleted records before they were read, continuing after them") \
+    /* The oldest unfinished order has reached 80% of the retention time of the topic.
+     * **Warning: [the order can be lost](guarantee.md#how-an-order-can-be-lost)** when Kafka
+     * deletes it.
+     * Remedy: Raise `retention.ms` of the topic now. Then repair the handler, or add trackers.
+     * Metadata: `partition`, `offset`, `age_ms`, `retention_ms`, `remedy`. */ \
     ROW(EVENT_OFFSETS_EXPIRING, "offsets.expiring", LOG_WARN, \
         "retention will soon delete orders that wait") \
+    /* Another program has moved the offset of the group forward. Somebody has read the topic
+     * with the same `kafka.consumer_group`, or has reset its offsets. A tracker older than
+     * version 0.2 in the same group has the same effect. **Warning: [your handler does not get
+     * the skipped orders](guarantee.md#how-an-order-can-be-lost).**
+     * Remedy: If this was not intended, run the command in `remedy`, which moves the offset
+     * back.
+     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. A tracker
+     * that processes orders also has `remedy`. */ \
     ROW(EVENT_OFFSETS_SKIPPED, "offsets.skipped", LOG_WARN, \
         "another program has committed offsets for this group, this tracker has not processed " \
         "the records before them") \
+    /* Somebody has reset the offset of the group to an earlier record. Your handler [gets
+     * these orders again](guarantee.md#when-your-handler-gets-an-order-twice), and their new
+     * journal lines have `"replay": true`.
+     * Remedy: If this was not intended, stop the tracker, and move the offset forward to `to`
+     * with `kafka-consumer-groups --reset-offsets --to-offset`.
+     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. */ \
     ROW(EVENT_OFFSETS_REWOUND, "offsets.rewound", LOG_WARN, \
         "the group's committed offset was set back, reprocessing records") \
+    /* The partition seems to end before the last offset in the journal, or to have different
+     * records. A broker with outdated information can cause this, so the tracker keeps
+     * checking for at least 20 seconds. The partition waits meanwhile.
+     * Remedy: If this lasts, check the brokers.
+     * Metadata: `partition`, `journal_offset`, `committed_offset`, `low_watermark`,
+     * `high_watermark`. */ \
     ROW(EVENT_OFFSETS_DOUBTFUL, "offsets.doubtful", LOG_WARN, \
         "the records in Kafka do not match the journal, checking again") \
-    /* The next two are only in the logs of earlier versions. */ \
+    /* Only earlier versions wrote this event. Some offsets held no record, such as those of
+     * transaction markers. */ \
     ROW(EVENT_OFFSETS_EMPTY, "offsets.empty", LOG_DEBUG, \
         "there is a gap in the offsets, but no record is missing") \
+    /* Only earlier versions wrote this event. The consumer had skipped records, and the
+     * tracker read them again. */ \
     ROW(EVENT_OFFSETS_JUMPED, "offsets.jumped", LOG_ERROR, \
         "the consumer skipped records, reading again from the first skipped one") \
+    /* The tracker regularly reads its last record again, to verify that the topic has not been
+     * replaced. Kafka has not answered this check yet.
+     * Remedy: If this lasts, check the brokers and their quotas.
+     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. */ \
     ROW(EVENT_OFFSETS_CHECK_DELAYED, "offsets.check_delayed", LOG_WARN, \
         "cannot check yet which records the partition holds, retrying") \
+    /* The check that is described under `offsets.check_delayed` failed with an error.
+     * Remedy: If this lasts, correct what `error` reports. */ \
     ROW(EVENT_OFFSETS_CHECK_FAILED, "offsets.check_failed", LOG_WARN, \
         "cannot read the partition to check which records it holds, retrying") \
+    /* The consumer group already has commits, and the tracker cannot tell whether a real
+     * handler made them. This tracker only simulates the processing. **Warning: [your handler
+     * does not get the orders that a simulation
+     * commits](guarantee.md#how-an-order-can-be-lost).**
+     * Remedy: If the group belongs to your handler, stop the tracker and set `processor.kind`.
+     * Metadata: `group`, `orders`, `remedy`. */ \
     ROW(EVENT_GROUP_UNKNOWN, "group.unknown", LOG_WARN, \
         "nothing says who has processed the orders of this group so far, and this tracker only " \
         "simulates it") \
+    /* The tracker now has a real handler, but a simulation has already committed orders in
+     * this consumer group. **Warning: [your handler does not get those
+     * orders](guarantee.md#how-an-order-can-be-lost).**
+     * Remedy: To process them, start the tracker with a new `kafka.consumer_group`.
+     * Metadata: `group`, `orders` (how many were simulated), `remedy`. */ \
     ROW(EVENT_GROUP_SIMULATED, "group.simulated", LOG_WARN, \
         "orders of this group were only simulated, your code does not get them") \
+    /* A member has joined or left the tracker's group, or the group that it watches.
+     * Metadata: `others` (the names of the other members). */ \
     ROW(EVENT_GROUP_MEMBERS, "group.members", LOG_INFO, "other members of the group have changed") \
+    /* A tracker that [watches another group](watch.md) has found a change in the state of that
+     * group.
+     * Metadata: `watched`, as in [the metrics in the log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_GROUP_CHECKED, "group.checked", LOG_INFO, \
         "the state of the watched group has changed") \
+    /* The watched group does not commit its records. `error` has the details.
+     * Remedy: Check whether the consumers of that group are running. */ \
     ROW(EVENT_GROUP_STUCK, "group.stuck", LOG_WARN, "orders wait too long for the watched group") \
+    /* The consumer delivered an offset that the tracker had already read. The tracker ignores
+     * the second copy.
+     * Metadata: `partition`, `offset`, `position` (the offset that was expected). */ \
     ROW(EVENT_RECORD_DUPLICATE, "record.duplicate", LOG_WARN, "duplicate record skipped") \
+    /* A tracker that watches another group finds no order id in the records, so you cannot
+     * search for their orders.
+     * Remedy: Run `tracker --detect`, which proposes `order.format` and the paths.
+     * Metadata: `records` (how many had no id), `remedy`. */ \
     ROW(EVENT_RECORD_WITHOUT_ID, "record.without_id", LOG_WARN, \
         "the settings find no order id in the records, so their orders cannot be looked up") \
+    /* An attempt failed, and the order will [get another attempt](retries.md#retries). `error`
+     * has the reason.
+     * Metadata: `partition`, `offset`, `attempt` (the number of the failed attempt),
+     * `delay_ms` (the time until the next attempt). */ \
     ROW(EVENT_RECORD_RETRIED, "record.retried", LOG_WARN, "attempt failed, retrying") \
+    /* The tracker counts the order as processed, but the answer of the endpoint is doubtful.
+     * It was a web page, a 2xx response with an error in its body, or a 409 after an attempt
+     * without an answer. `error` has the answer. **Warning: if your system did not process the
+     * order, [the order is lost](guarantee.md#how-an-order-can-be-lost).**
+     * Remedy: Look the order up in your system. Make the endpoint [answer
+     * unambiguously](protocol.md).
+     * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_ASSUMED, "record.assumed", LOG_WARN, \
         "the order counts as processed, but check the answer") \
+    /* The tracker cannot connect to the endpoint, or cannot run the command. All orders wait
+     * and use up no attempts. The line is written again when the reason changes.
+     * Remedy: Repair the handler, or correct the settings in the section `processor`. The
+     * tracker then continues by itself.
+     * Metadata: `partitions` (how many wait), `remedy`. */ \
     ROW(EVENT_PROCESSOR_UNAVAILABLE, "processor.unavailable", LOG_ERROR, \
         "processor is unavailable, partitions wait") \
+    /* The outage that `processor.unavailable` reported is over.
+     * Metadata: `lasted_ms` (the length of the outage). */ \
     ROW(EVENT_PROCESSOR_AVAILABLE, "processor.available", LOG_INFO, \
         "processor is available again") \
+    /* The schema registry does not answer, or refuses to return a schema. Partitions whose
+     * next record needs that schema wait. The line is written again when the reason changes.
+     * Remedy: Check the registry, `order.registry_url`, and the login in that URL. */ \
     ROW(EVENT_REGISTRY_UNAVAILABLE, "registry.unavailable", LOG_ERROR, \
         "schema registry is unavailable, partitions wait") \
+    /* The outage that `registry.unavailable` reported is over. */ \
     ROW(EVENT_REGISTRY_AVAILABLE, "registry.available", LOG_INFO, \
         "schema registry is available again") \
+    /* A process of `processor.command` has exited, or the tracker has killed it after a
+     * timeout. The tracker starts the command again and resends the unanswered orders.
+     * Remedy: `error` has the exit status. If the same order appears in `oldest` each time,
+     * that order probably crashes your handler.
+     * Metadata: `worker` (counted from 0), `in_progress` (the number of unanswered orders),
+     * `oldest` (the order that has waited longest), `delay_ms` (the time until the restart). */ \
     ROW(EVENT_PROCESSOR_ENDED, "processor.ended", LOG_WARN, "the command ended, restarting it") \
+    /* The command wrote a line to its standard error. `error` has the line.
+     * Metadata: `worker` (counted from 0). */ \
     ROW(EVENT_PROCESSOR_STDERR, "processor.stderr", LOG_WARN, "command wrote to standard error") \
+    /* The command wrote a line to its standard output that is not a [valid
+     * answer](protocol.md) to a waiting order. `error` has the line.
+     * Remedy: Write your own log messages to standard error. Copy the `id` of the request into
+     * each answer.
+     * Metadata: `worker` (counted from 0). */ \
     ROW(EVENT_PROCESSOR_ANSWER_IGNORED, "processor.answer_ignored", LOG_WARN, \
         "ignored what the command wrote: it needs the id of an order that waits, and a result") \
+    /* So many orders have failed that the handler seems to be down. The [circuit
+     * breaker](retries.md#the-circuit-breaker) now parks failing orders instead of writing
+     * dead letters. If one order keeps failing, the line is written again, and `error`
+     * identifies that order.
+     * Remedy: Repair the handler. The parked orders are then processed automatically.
+     * Metadata: `partition`, `offset`, `waiting` (the number of parked orders in the
+     * partition), `pause_ms` (the time between two tries), `remedy`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_OPENED, "circuit_breaker.opened", LOG_ERROR, \
         "failed orders wait until another one is processed") \
+    /* The partition has no parked orders any more.
+     * Metadata: `partition`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_CLOSED, "circuit_breaker.closed", LOG_INFO, \
         "no failed order waits any longer") \
+    /* Kafka did not accept a dead letter. The tracker keeps trying, and the partition of the
+     * order waits.
+     * Remedy: Check that `dlq.topic` exists, that the user may write to it, and that its
+     * `max.message.bytes` is large enough.
+     * Metadata: `partition` and `offset` (of the refused order), `topic`, `sends` (the number
+     * of tries). */ \
     ROW(EVENT_DEAD_LETTER_REFUSED, "dead_letter.refused", LOG_ERROR, \
         "dead letter not delivered, retrying while its partition waits") \
+    /* The Kafka user may not write to the dead letter topic. The error "Cluster authorization
+     * failed" means that the user may not write to any topic.
+     * Remedy: Grant WRITE on `dlq.topic`.
+     * Metadata: `topic`. */ \
     ROW(EVENT_DEAD_LETTER_WRITE_DENIED, "dead_letter.write_denied", LOG_WARN, \
         "not authorized to write dead letters, grant WRITE on their topic") \
+    /* Dead letters have waited for 10 seconds or more for Kafka's acknowledgment.
+     * Remedy: If no earlier line gives a reason, check whether the dead letter topic has
+     * enough in-sync replicas. librdkafka retries such errors without logging them.
+     * Metadata: `count` (how many wait); `partition`, `offset` and `waiting_ms` of the order
+     * that has waited longest. */ \
     ROW(EVENT_DEAD_LETTER_DELAYED, "dead_letter.delayed", LOG_WARN, \
         "dead letters are not acknowledged, their partitions wait") \
+    /* The delay that `dead_letter.delayed` reported is over. */ \
     ROW(EVENT_DEAD_LETTER_NOT_DELAYED, "dead_letter.not_delayed", LOG_INFO, \
         "dead letters are acknowledged again") \
+    /* Dead letters of the watched group do not specify the partition and offset of their
+     * original record. The tracker assigns each of them to the first record with the same key
+     * and value.
+     * Metadata: `topic`. */ \
     ROW(EVENT_DEAD_LETTER_UNKNOWN, "dead_letter.unknown", LOG_WARN, \
         "dead letters do not say which record they are about, so they are matched by value") \
+    /* The tracker may not see all dead letters of the watched group. An order that the group
+     * has refused can then appear as taken. `error` has the reason.
+     * Remedy: Check that `dlq.topic` is the dead letter topic of that group, and that the user
+     * may read it. */ \
     ROW(EVENT_DEAD_LETTER_HIDDEN, "dead_letter.hidden", LOG_WARN, \
         "dead letters of the watched group may be missed, so refused orders may count as taken") \
+    /* The watched group committed a record first and wrote its dead letter later, as happens
+     * with retry topics. The journal already lists the order as taken.
+     * Remedy: Use a [trace](trace.md), which shows such refusals.
+     * Metadata: `topic`, `count`, `remedy`; `partition` and `offset` of the last such record,
+     * or -1. */ \
     ROW(EVENT_DEAD_LETTER_LATE, "dead_letter.late", LOG_WARN, \
         "a dead letter came after the commit, so its order counts as taken") \
+    /* The offsets of the dead letter topic have started again from a lower number. **Warning:
+     * a redrive [cannot send the earlier dead
+     * letters](guarantee.md#how-an-order-can-be-lost).**
+     * Remedy: [Send the orders again](dead-letters.md#send-orders-again) from the journal. The
+     * journal has them unless `tracker.events_payload` is `none`.
+     * Metadata: `remedy`, `partition`; the offsets are `from` up to, but not including, `to`. */ \
     ROW(EVENT_DEAD_LETTER_TOPIC_RECREATED, "dead_letter.topic_recreated", LOG_WARN, \
         "the dead letter topic was deleted and created again, its earlier dead letters are lost") \
+    /* `producer --redrive` found that the dead letter topic ends before the position of the
+     * last redrive. It reads the topic from the beginning.
+     * Metadata: `partition`, `committed` (the position of the last redrive), `end` (the end of
+     * the partition). */ \
     ROW(EVENT_REDRIVE_TOPIC_RECREATED, "redrive.topic_recreated", LOG_WARN, \
         "the dead letter topic was recreated or truncated, reading all of it") \
+    /* Kafka deleted dead letters before `producer --redrive` had read them. **Warning: [these
+     * orders cannot be redriven](guarantee.md#how-an-order-can-be-lost).**
+     * Remedy: [Send the orders again](dead-letters.md#send-orders-again) from the journal. To
+     * prevent this, raise `retention.ms` of the dead letter topic.
+     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. */ \
     ROW(EVENT_REDRIVE_OFFSETS_EXPIRED, "redrive.offsets_expired", LOG_WARN, \
         "retention deleted dead letters before they were read, continuing after them") \
+    /* An earlier version kept the progress of its redrives in other consumer groups, and the
+     * user may not read those groups. The redrive may send dead letters that were already
+     * sent.
+     * Remedy: If you ran redrives with an earlier version, grant READ on the groups in
+     * `groups`.
+     * Metadata: `groups`. */ \
     ROW(EVENT_REDRIVE_COMMITS_UNKNOWN, "redrive.commits_unknown", LOG_WARN, \
         "not authorized to read how far redrives of an earlier version came, they may be " \
         "repeated") \
+    /* A topic of the trace does not exist, or the user may not read it. The trace tries again
+     * every 10 seconds.
+     * Remedy: Run `tracker --preflight`, which shows any [missing
+     * permission](trace.md#permissions).
+     * Metadata: `topic`, `remedy`. */ \
     ROW(EVENT_TRACE_TOPIC_UNREADABLE, "trace.topic_unreadable", LOG_WARN, \
         "a topic cannot be read, the trace continues without it") \
+    /* The problem that `trace.topic_unreadable` reported is over.
+     * Metadata: `topic`. */ \
     ROW(EVENT_TRACE_TOPIC_READABLE, "trace.topic_readable", LOG_INFO, \
         "a topic that was left out can be read now") \
+    /* The name of a topic suggests that it is a retry or dead letter topic for one of the
+     * traced topics. The trace now reads it, too.
+     * Remedy: If the guess is wrong, add the topic to `trace.ignore_topics`.
+     * Metadata: `topic`, `role` (`retry` or `dead_letter`), `source` (the traced topic). */ \
     ROW(EVENT_TRACE_TOPIC_ADDED, "trace.topic_added", LOG_INFO, \
         "a retry or dead letter topic was taken up by its name; see trace.ignore_topics") \
+    /* A topic was created while the trace was running. The trace does not read it.
+     * Remedy: If the topic has orders, add it to `trace.topics` and restart the trace.
+     * Metadata: `topic`. */ \
     ROW(EVENT_TRACE_TOPIC_FOUND, "trace.topic_found", LOG_INFO, \
         "Kafka has a new topic; if it has orders, add it to trace.topics") \
+    /* A producer has a transaction open in the topic. The trace cannot read the records after
+     * it until the transaction is committed or aborted.
+     * Metadata: `topic`. */ \
     ROW(EVENT_TRACE_TRANSACTION_OPEN, "trace.transaction_open", LOG_INFO, \
         "an open transaction holds back records, they are read when it ends") \
+    /* The trace has found a consumer group that reads one of its topics. The group now counts
+     * as a service.
+     * Remedy: If the group is not one of your services, add it to `trace.ignore_groups`.
+     * Metadata: `name` (of the group), `topic`. */ \
     ROW(EVENT_TRACE_GROUP_FOUND, "trace.group_found", LOG_INFO, \
         "a consumer group reads a traced topic") \
+    /* The user may not read the committed offsets of a consumer group.
+     * Remedy: Grant [DESCRIBE on the group](trace.md#permissions).
+     * Metadata: `name` (of the group), `remedy`. */ \
     ROW(EVENT_TRACE_GROUP_DENIED, "trace.group_denied", LOG_WARN, \
         "not authorized to see where a consumer group is") \
+    /* The trace has found no services. Kafka hides the groups that the user may not describe,
+     * and reports no error for them.
+     * Remedy: Run `tracker --preflight`, which shows any [missing
+     * permission](trace.md#permissions).
+     * Metadata: `visible_groups` (the number of groups that the user can see). */ \
     ROW(EVENT_TRACE_NO_GROUPS, "trace.no_groups", LOG_INFO, \
         "no consumer group that this user can see reads the traced topics; tracker --preflight " \
         "says whether a permission is missing") \
+    /* For 20 seconds, Kafka has not reported the offsets of some consumer groups. Records may
+     * appear to wait for a service that has already taken them.
+     * Remedy: If this lasts, check the brokers. */ \
     ROW(EVENT_TRACE_GROUPS_UNAVAILABLE, "trace.groups_unavailable", LOG_WARN, \
         "Kafka does not say where some consumer groups are, their last commits are out of date") \
+    /* The problem that `trace.groups_unavailable` reported is over. */ \
     ROW(EVENT_TRACE_GROUPS_AVAILABLE, "trace.groups_available", LOG_INFO, \
         "Kafka says again where all consumer groups are") \
+    /* The tracker has opened its journal at the start, and has checked the end of the file.
+     * Metadata: `journal` (the path), `after_clean_stop` (false if the last run was killed),
+     * `scanned_lines` and `scanned_bytes` (how much of the journal the state file did not
+     * cover yet). */ \
     ROW(EVENT_JOURNAL_OPENED, "journal.opened", LOG_INFO, "journal opened") \
+    /* After a SIGHUP, the tracker has opened the journal again, but it could not reopen the
+     * log. */ \
     ROW(EVENT_JOURNAL_REOPENED, "journal.reopened", LOG_INFO, "journal reopened") \
+    /* The journal file was deleted or replaced while the tracker was running. Editors and `sed
+     * -i` also replace a file. The lines of a deleted file are gone.
+     * Remedy: To [rotate the journal](disk.md), rename it and send SIGHUP. */ \
     ROW(EVENT_JOURNAL_REPLACED, "journal.replaced", LOG_ERROR, \
         "the journal was deleted or replaced, a new file was opened") \
+    /* Something went wrong with the journal or its state file, and the tracker continues. For
+     * example, the journal was renamed without a SIGHUP.
+     * Remedy: Read `error`, and see [the guide to rotation and disk space](disk.md). */ \
     ROW(EVENT_JOURNAL_WARNING, "journal.warning", LOG_WARN, \
         "a problem with a journal file, see the error") \
+    /* The journal cannot be written, usually because the disk is full. The tracker stops
+     * reading and commits nothing, so no order is lost.
+     * Remedy: Free some disk space. The tracker then continues by itself.
+     * Metadata: `remedy`. */ \
     ROW(EVENT_JOURNAL_BLOCKED, "journal.blocked", LOG_ERROR, \
         "journal cannot be written, all partitions wait") \
+    /* The problem that `journal.blocked` reported is over. */ \
     ROW(EVENT_JOURNAL_UNBLOCKED, "journal.unblocked", LOG_INFO, "journal can be written again") \
+    /* The disk was already full when the tracker started.
+     * Remedy: Free some disk space. The tracker then continues by itself. */ \
     ROW(EVENT_JOURNAL_NO_SPACE, "journal.no_space", LOG_ERROR, \
         "no disk space to open the journal, waiting") \
+    /* The problem that `journal.no_space` reported is over. */ \
     ROW(EVENT_JOURNAL_SPACE_AVAILABLE, "journal.space_available", LOG_INFO, \
         "disk space is available again") \
+    /* The state file could not be used, so the tracker has read the whole journal to find out
+     * where to continue. It writes a new state file. */ \
     ROW(EVENT_JOURNAL_STATE_UNUSED, "journal.state_unused", LOG_WARN, \
         "the journal's state file is corrupt, the whole journal was read") \
+    /* A crash cut off the last line of the journal. The tracker reads that record from Kafka
+     * again.
+     * Remedy: You can delete the file in `moved_to`.
+     * Metadata: `journal`, `bytes`, `moved_to`. */ \
     ROW(EVENT_JOURNAL_TORN_LINE, "journal.torn_line", LOG_WARN, \
         "an incomplete line at the end of the journal was moved to another file") \
+    /* The last lines of the journal may not have reached the disk intact, usually because of a
+     * power failure. The tracker reads those records from Kafka again, so your handler [gets
+     * the orders again](guarantee.md#when-your-handler-gets-an-order-twice).
+     * Remedy: If the machine was not restarted, check the disk.
+     * Metadata: `journal`, `moved_to`; `bytes` and `lines` count what was moved. */ \
     ROW(EVENT_JOURNAL_TORN_END, "journal.torn_end", LOG_WARN, \
         "the end of the journal may be damaged and was moved to another file") \
+    /* The journal has lines that are not valid. Another program wrote to the file, or the disk
+     * is faulty.
+     * Remedy: Look at the journal at the byte position `first_at`.
+     * Metadata: `journal`, `lines`, `first_at`. */ \
     ROW(EVENT_JOURNAL_BROKEN_LINES, "journal.broken_lines", LOG_WARN, \
         "the journal has corrupt lines, they are kept and not used") \
+    /* The journal was replaced with an older copy, for example from a backup. Orders that were
+     * processed since then have no line in it.
+     * Remedy: Keep the newer journal if you still have it. If you want to process those orders
+     * again, run the command in `remedy`.
+     * Metadata: `remedy`, `partition`; the offsets are `from` up to, but not including, `to`. */ \
     ROW(EVENT_JOURNAL_SET_BACK, "journal.set_back", LOG_WARN, \
         "the journal is an earlier copy and lacks records that this tracker has processed") \
+    /* The tracker is connected to a different Kafka cluster than the one in its journal. It
+     * starts at the offsets that the group has committed in the new cluster.
+     * Remedy: Use a separate journal for each cluster.
+     * Metadata: `cluster` (the id of the new cluster). The line for a single partition has
+     * `partition`, `from` (where reading starts) and `journal` (the offset that the journal
+     * had reached) instead. */ \
     ROW(EVENT_JOURNAL_OTHER_CLUSTER, "journal.other_cluster", LOG_WARN, \
         "the journal was written for another cluster, the offsets in it are ignored") \
+    /* `kafka.consumer_group` has changed since the journal was written. Your handler [gets the
+     * orders again](guarantee.md#when-your-handler-gets-an-order-twice), and their new journal
+     * lines have `"replay": true`.
+     * Remedy: Nothing, if you changed the group to process the orders again. Otherwise, use a
+     * separate journal for each group.
+     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. */ \
     ROW(EVENT_JOURNAL_OTHER_GROUP, "journal.other_group", LOG_WARN, \
         "the journal was written for another consumer group, processing its records again for " \
         "this one") \
+    /* The tracker could not open the path of its log again. It keeps writing to the old file.
+     * Remedy: Correct what `error` reports, and send SIGHUP. */ \
     ROW(EVENT_LOG_REOPEN_FAILED, "log.reopen_failed", LOG_ERROR, "log file cannot be reopened") \
+    /* The log file was deleted or replaced while the tracker was running. Lines that were
+     * written before the tracker noticed this are lost.
+     * Remedy: To [rotate the log](disk.md), rename it and send SIGHUP. */ \
     ROW(EVENT_LOG_REPLACED, "log.replaced", LOG_ERROR, \
         "the log file was deleted or replaced, a new file was opened") \
+    /* The log file was renamed, and no SIGHUP followed. The tracker has opened a new file. No
+     * line is lost. */ \
     ROW(EVENT_LOG_RENAMED, "log.renamed", LOG_WARN, \
         "the log file was renamed without a SIGHUP, a new file was opened") \
+    /* Some lines could not be written to the log, usually because the disk was full.
+     * Metadata: `lost` (the number of lines). */ \
     ROW(EVENT_LOG_LINES_LOST, "log.lines_lost", LOG_WARN, \
         "log lines were lost, the file could not be written") \
+    /* After a SIGHUP, the tracker has finished the old log and journal, and has opened their
+     * paths again. This is the normal end of a [rotation](disk.md). */ \
     ROW(EVENT_FILES_REOPENED, "files.reopened", LOG_INFO, "reopened the log and the journal")
 
 enum log_event_id {

@@ -13,6 +13,7 @@
 #include "base/strbuf.h"
 #include "base/utf8.h"
 #include "base/version.h"
+#include "config/help.h"
 #include "config/key.h"
 #include "config/suggest.h"
 #include "config/trace_section.h"
@@ -55,20 +56,24 @@ static void init(struct command_line *cl, const struct arg_program *program, int
 {
     const struct arg common[COMMON] = {
         arg_text('c', "config", "FILE", &cl->config_file,
-                 "YAML file; default: $CONFIG_FILE, or ./config.yaml if it exists"),
+                 "Read the settings from this YAML file. The default is $CONFIG_FILE, or "
+                 "`./config.yaml` if that file exists."),
         {"set", 's', ARG_ANY_SETTING, "section.key=value",
-         .help = "set one setting, see below (repeatable)"},
+         .help = "Set one setting, for example `-s retry.max_attempts=5`. Can be repeated."},
         {"property", 'X', ARG_PROPERTY, "name=value",
-         .help = "set one librdkafka property (repeatable)"},
+         .help = "Set one librdkafka property. Can be repeated."},
         arg_text('F', "properties", "FILE", &cl->properties_file,
-                 "read librdkafka properties from a file, one name=value per line"),
+                 "Read librdkafka properties from a file that has one `name=value` per line."),
         arg_flag(0, "print-config", &cl->wants_print,
-                 "print the effective settings and where each comes from, then exit"),
+                 "Print the value of each setting and where it comes from, then exit."),
         arg_flag(0, "porcelain", &cl->wants_porcelain,
-                 "with --print-config or the tracker's --preflight: print columns for scripts"),
+                 "With --print-config or `tracker --preflight`: print tab-separated columns for "
+                 "scripts."),
         {"help", 'h', ARG_HELP, "[all]",
-         .help = "print this, then exit; all = also the settings that only other programs read"},
-        arg_flag('V', "version", &cl->wants_version, "print versions, then exit"),
+         .help = "Print the help, then exit. With `all`, include the settings that only the other "
+                 "programs use."},
+        arg_flag('V', "version", &cl->wants_version,
+                 "Print the versions of the program and of librdkafka, then exit."),
     };
 
     *cl = (struct command_line){.program = program, .argc = argc, .argv = argv, .next = 1};
@@ -318,7 +323,7 @@ static int set_all(const struct command_line *cl, struct config *cfg, struct err
 
 static void add_option(const struct arg *arg, struct strbuf *out)
 {
-    const char *help = arg->help ? arg->help : key_find(arg->setting)->help;
+    LOCAL_STRBUF help = {0};
     size_t start = out->len;
 
     if (arg->letter)
@@ -328,27 +333,34 @@ static void add_option(const struct arg *arg, struct strbuf *out)
     strbuf_addf(out, "--%s", arg->name);
     if (arg->operand)
         strbuf_addf(out, " %s", arg->operand);
-    if (out->len - start > HELP_COLUMN - 2) {
+    if (out->len - start > HELP_COLUMN - 2)
         strbuf_addc(out, '\n');
-        start = out->len;
-    }
-    strbuf_addf(out, "%*s%s\n", (int)(HELP_COLUMN - (out->len - start)), "", help);
+    strbuf_adds(&help, arg->help ? arg->help : key_find(arg->setting)->help);
+    if (!arg->help)
+        strbuf_addf(&help, " This option sets %s.", arg->setting);
+    help_add_text(help.data, HELP_COLUMN, out);
 }
 
-static void add_settings(const char *program, bool all, struct strbuf *out)
+/* `program` is NULL for the settings of all programs. */
+static void add_settings(const char *program, struct strbuf *out)
 {
-    if (all)
-        strbuf_adds(out, "\nSettings of the three programs, with their defaults.\n");
+    if (program)
+        strbuf_addf(
+            out,
+            "\nSettings that the %s uses, with their defaults. --help all shows every setting.\n",
+            program);
     else
-        strbuf_addf(out,
-                    "\nSettings that %s reads, with their defaults. --help all shows those of the "
-                    "three programs.\n",
-                    program);
-    strbuf_adds(out, "If a setting is given in several places, the program uses the first of: "
-                     "option, environment\nvariable, properties file (-F), YAML file.\n");
-    key_help(all ? NULL : program, out);
-    if (all || strcmp(program, "tracker") == 0)
-        trace_section_help(out);
+        strbuf_adds(out, "\nSettings of the three programs, with their defaults.\n");
+    help_add_text("An option overrides an environment variable, a variable overrides the "
+                  "properties file (-F), and that file overrides the YAML file.",
+                  0, out);
+    for (size_t i = 0; i < key_count; i++)
+        help_add_setting(&key_table[i], program, out);
+    strbuf_adds(out, "\nSettings of a trace, with their defaults.\n");
+    help_add_text("You can set these only in the YAML file. NAME stands for the name of a topic. "
+                  "`tracker --discover` proposes them.",
+                  0, out);
+    trace_section_help(program, out);
 }
 
 static void add_usage(const struct command_line *cl, struct strbuf *out)
@@ -358,18 +370,19 @@ static void add_usage(const struct command_line *cl, struct strbuf *out)
     strbuf_addf(out, "Usage: %s [options]", program->name);
     if (program->operand)
         strbuf_addf(out, " [%s]...", program->operand);
-    strbuf_addf(out, "\n\n%s\n", program->summary);
+    strbuf_adds(out, "\n\n");
+    help_add_text(program->summary, 0, out);
     for (int i = 0; cl->args[i].name; i++) {
         if (i == 0 || i == program->arg_count)
             strbuf_addf(out, "\n%s:\n", i < program->arg_count ? "Options" : "Common options");
         add_option(&cl->args[i], out);
     }
-    add_settings(program->name, cl->wants_all_help, out);
+    add_settings(cl->wants_all_help ? NULL : program->name, out);
     strbuf_addf(out,
                 "\nExit status%s:\n"
-                "  0  success\n"
-                "  1  failed at run time\n"
-                "  2  wrong usage or configuration\n",
+                "  0  The program succeeded.\n"
+                "  1  The program failed while it was running.\n"
+                "  2  An option or a setting is wrong.\n",
                 program->exit_scope ? program->exit_scope : "");
 }
 

@@ -1,13 +1,11 @@
 #include <string.h>
 
 #include "base/json_writer.h"
-#include "base/list.h"
 #include "base/porcelain.h"
 #include "config/config.h"
 #include "config/key.h"
 #include "config/secret.h"
 #include "config/trace_section.h"
-#include "config/value.h"
 
 /* ---- Effective settings ---- */
 
@@ -118,73 +116,5 @@ void config_print_porcelain(const struct config *cfg, struct strbuf *out)
             add_property_rows(cfg, key, out);
         else
             add_row(key->name, cfg->origins[i], strbuf_text(&value), key->is_secret, out);
-    }
-}
-
-/* ---- The table of settings ---- */
-
-/* Appends "1 to 100" or "group, always, never"; nothing for a text. */
-static void add_allowed(const struct key *key, struct strbuf *out)
-{
-    if (key->type == KEY_INT || key->type == KEY_NUMBER)
-        value_add_range(out, key->min, key->max);
-    else if (key->type == KEY_BOOL)
-        strbuf_adds(out, "true, false");
-    for (size_t i = 0; key->choices[i]; i++)
-        strbuf_addf(out, "%s%s", i ? ", " : "", key->choices[i]);
-}
-
-static void add_setting(const struct key *key, struct strbuf *out)
-{
-    const char *other = key->other_variable;
-    size_t before;
-
-    strbuf_addf(out, "  %s = ", key->name);
-    if (key->type == KEY_TEXT)
-        yaml_string(out, key->value);
-    else
-        strbuf_adds(out, key->value);
-    strbuf_addf(out, "\n      %s\n      ", key->help);
-    before = out->len;
-    add_allowed(key, out);
-    if (key->type == KEY_MAP)
-        strbuf_adds(out, "also -X name=value and -F FILE; KAFKA_PROPERTIES_SASL_PASSWORD sets "
-                         "sasl.password\n");
-    else
-        strbuf_addf(out, "%s%s%s%s\n", out->len > before ? "; " : "", key_variable(key).name,
-                    other ? " or " : "", other ? other : "");
-}
-
-/* ---- Which program reads what ---- */
-
-/* Sections and single settings. */
-static const struct {
-    const char *program;
-    const char *settings;
-} readers[] = {
-    {"producer", "app, kafka, order.format, order.id_path, order.time_path, producer, dlq.enabled, "
-                 "dlq.topic, monitor.events_file, monitor.max_orders"},
-    {"tracker", "app, kafka, order, tracker, retry, dlq, processor, simulate"},
-    {"monitor", "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
-                "tracker.events_file, tracker.log_file, monitor"},
-};
-
-static bool is_read_by(const struct key *key, const char *program)
-{
-    LOCAL_STRBUF section = {0};
-
-    strbuf_add(&section, key->name, key_section_len(key));
-    for (size_t i = 0; i < sizeof(readers) / sizeof(readers[0]); i++)
-        if (strcmp(readers[i].program, program) == 0)
-            return list_has(readers[i].settings, section.data) ||
-                   list_has(readers[i].settings, key->name);
-    return false;
-}
-
-void key_help(const char *program, struct strbuf *out)
-{
-    for (size_t i = 0; i < key_count; i++) {
-        if (!program || is_read_by(&key_table[i], program))
-            add_setting(&key_table[i], out);
     }
 }

@@ -6,6 +6,7 @@
 #include "base/json_writer.h"
 #include "base/mem.h"
 #include "config/config.h"
+#include "config/help.h"
 #include "config/key.h"
 #include "config/suggest.h"
 #include "config/value.h"
@@ -18,13 +19,19 @@ static const struct {
     const char *name;
     const char *help;
 } parts[PART_COUNT] = {
-    {"topics",
-     "the topics with orders; with at least one, the tracker traces and processes nothing"},
-    {"retry_topics", "topics to which a service copies a record that it will try again"},
-    {"dead_letter_topics", "topics to which a service copies a record that it has refused"},
-    {"ignore_topics", "a list of topics that the trace must not take up by their names"},
-    {"ignore_groups", "a list of consumer groups that are no services; * and ? as in the shell"},
-    {"groups", "a list of consumer groups to follow although Kafka does not list them"},
+    {"topics", "The topics with orders, as a map from the name of each topic to its settings. A "
+               "trace needs at least one topic."},
+    {"retry_topics", "The topics to which a service copies a record that it will try again, as a "
+                     "map from the name of each topic to its settings."},
+    {"dead_letter_topics", "The topics to which a service copies a record that it has refused, as "
+                           "a map from the name of each topic to its settings."},
+    {"ignore_topics", "A running trace automatically adds a topic whose name looks like that of a "
+                      "retry or dead letter topic, such as `orders-dlq`. List the topics that it "
+                      "must not add. The wildcards `*` and `?` are allowed."},
+    {"ignore_groups", "A list of consumer groups that the trace must not treat as services. The "
+                      "wildcards `*` and `?` are allowed."},
+    {"groups", "A list of consumer groups to follow even if Kafka does not list them or "
+               "trace.ignore_groups matches them. The trace finds all other groups automatically."},
 };
 
 enum value_type { VALUE_FORMAT, VALUE_UNITS, VALUE_BOOL, VALUE_PATH, VALUE_TEXT, VALUE_NAME };
@@ -38,7 +45,8 @@ static const struct topic_key {
     const char *help; /* NULL: as the key of that name in the section `order` */
 } topic_keys[] = {
 #define AT(member) offsetof(struct trace_topic, member)
-    {"format", true, VALUE_FORMAT, AT(format), "as order.format, but the default is json"},
+    {"format", true, VALUE_FORMAT, AT(format),
+     "The format of the records in this topic. See order.format."},
     {"id_path", true, VALUE_PATH, AT(paths[ORDER_PATH_ID]), NULL},
     {"time_path", true, VALUE_PATH, AT(paths[ORDER_PATH_TIME]), NULL},
     {"status_path", true, VALUE_PATH, AT(paths[ORDER_PATH_STATUS]), NULL},
@@ -47,13 +55,18 @@ static const struct topic_key {
     {"currency_path", true, VALUE_PATH, AT(paths[ORDER_PATH_CURRENCY]), NULL},
     {"total_in_cents", true, VALUE_BOOL, AT(total_in_cents), NULL},
     {"minor_units", true, VALUE_UNITS, AT(minor_units), NULL},
-    {"message_type", true, VALUE_TEXT, AT(message_type), NULL},
+    {"message_type", true, VALUE_TEXT, AT(message_type),
+     "The Protobuf message type of the records in this topic. If this setting is empty, "
+     "order.message_type is used."},
     {"status", true, VALUE_TEXT, AT(status),
-     "the status of a record that has none at status_path; default: the topic's name"},
+     "The status for records that have none at `status_path`. If this setting is empty, the name "
+     "of the topic is the status."},
     {"source", false, VALUE_NAME, AT(source),
-     "the topic with orders whose records are copied here; default: any of them"},
+     "The topic with orders whose records are copied to this topic. Leave this setting empty if "
+     "the copies come from several topics."},
     {"service", false, VALUE_TEXT, AT(service),
-     "the consumer group that writes the copies, for those that do not name it"},
+     "The consumer group that writes to this topic. The trace uses this name for records that do "
+     "not specify their group."},
 #undef AT
 };
 #define TOPIC_KEY_COUNT (sizeof(topic_keys) / sizeof(topic_keys[0]))
@@ -285,19 +298,43 @@ void trace_section_print(const struct trace_settings *s, struct strbuf *out)
     print_names(parts[PART_GROUPS].name, &s->groups, out);
 }
 
-void trace_section_help(struct strbuf *out)
+/* ---- Help ---- */
+
+static void add_topic_key_help(const char *part, const struct topic_key *k, const char *program,
+                               struct strbuf *out)
 {
-    strbuf_adds(out, "\nSettings of a trace, only in the YAML file. tracker --discover proposes "
-                     "them.\n");
+    LOCAL_STRBUF name = {0}, help = {0};
+    struct key key = {.type = KEY_TEXT, .value = ""};
+
+    if (k->type == VALUE_FORMAT) {
+        key = *key_find("order.format");
+        key.value = format_names()[ORDER_JSON];
+    } else if (k->type == VALUE_UNITS) {
+        key = *key_find("order.minor_units");
+    } else if (k->type == VALUE_BOOL) {
+        key = *key_find("order.total_in_cents");
+    }
+    strbuf_addf(&name, TRACE_SECTION ".%s.NAME.%s", part, k->name);
+    strbuf_addf(&help, "The same as order.%s, for this topic.", k->name);
+    key.name = name.data;
+    key.help = k->help ? k->help : help.data;
+    help_add_setting(&key, program, out);
+}
+
+void trace_section_help(const char *program, struct strbuf *out)
+{
     for (int i = 0; i < PART_COUNT; i++) {
-        strbuf_addf(out, "  trace.%s\n      %s\n", parts[i].name, parts[i].help);
-        if (i == TOPIC_RETRY)
-            strbuf_adds(out, "      NAME: with the keys of a dead letter topic\n");
-        if (i != TOPIC_ORDERS && i != TOPIC_DEAD_LETTER)
-            continue;
+        bool has_topics = i < TOPIC_ROLE_COUNT;
+        LOCAL_STRBUF name = {0};
+
+        strbuf_addf(&name, TRACE_SECTION ".%s", parts[i].name);
+        help_add_setting(&(struct key){.name = name.data,
+                                       .type = KEY_MAP,
+                                       .value = has_topics ? "{}" : "[]",
+                                       .help = parts[i].help},
+                         program, out);
         for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++)
-            if (has_key((enum topic_role)i, k))
-                strbuf_addf(out, "      NAME.%s: %s%s\n", k->name, k->help ? k->help : "as order.",
-                            k->help ? "" : k->name);
+            if (has_topics && has_key((enum topic_role)i, k))
+                add_topic_key_help(parts[i].name, k, program, out);
     }
 }

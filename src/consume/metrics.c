@@ -1,5 +1,5 @@
 /* The tracker's line of metrics, which the log gets once per interval and at the end. The lanes do
- * the counting (struct metrics in lane.h); docs/formats.md describes each member. */
+ * the counting (struct metrics in lane.h); docs/log.schema.json describes each member. */
 
 #include "consume/consume_internal.h"
 

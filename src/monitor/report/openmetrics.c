@@ -64,7 +64,8 @@ static void set_subject(struct writer *w, const struct figures *of)
     w->tracker_len = w->labels.len;
 }
 
-/* Begins a family. Its samples are about all trackers together, or next_tracker returns them. */
+/* Begins a family. Its samples are about all trackers together, or next_tracker returns them.
+ * If they have labels, `help` ends with "Labels: a, b."; `make reference` copies it to the manual. */
 static void begin(struct writer *w, const char *family, const char *type, const char *help)
 {
     bool is_counter = strcmp(type, "counter") == 0;
@@ -176,16 +177,24 @@ static void write_records(struct writer *w)
 {
     const struct figures *t;
 
-    begin(w, "records", "counter", "Records with a line in the journal.");
+    begin(w, "records", "counter",
+          "Records that have a line in the journal. The outcome is processed, dead_lettered or "
+          "dropped, or failed if the monitor cannot tell the last two apart. Labels: tracker, "
+          "outcome.");
     while ((t = next_tracker(w)))
         add_outcomes(w, t);
-    begin(w, "failures", "counter", "Records that failed for good.");
+    begin(w, "failures", "counter",
+          "Records that were refused. The reason is the one in the journal, such as VALIDATE or "
+          "TIMEOUT. Labels: tracker, reason.");
     while ((t = next_tracker(w)))
         add_failures(w, t);
-    begin(w, "attempts", "counter", "Attempts to process a record.");
+    begin(w, "attempts", "counter",
+          "Attempts to process a record, including the first attempts. Labels: tracker.");
     while ((t = next_tracker(w)))
         add_int(w, t->total.retried < 0 ? -1 : t->total.received + t->total.retried);
-    begin(w, "latency_seconds", "histogram", "From the order's own timestamp to its journal line.");
+    begin(
+        w, "latency_seconds", "histogram",
+        "Time from the timestamp in an order until its line in the journal. Labels: tracker, le.");
     while ((t = next_tracker(w)))
         add_latency(w, t);
 }
@@ -197,7 +206,8 @@ static void write_lag(struct writer *w)
     const struct figures *f = w->all;
 
     begin(w, "partition_lag_records", "gauge",
-          "Records from the oldest one without a journal line to the end of the partition.");
+          "Records from the oldest record without a journal line to the end of the partition. "
+          "Labels: topic, partition, consumergroup.");
     if (f->state == FLOW_STOPPED || f->state == FLOW_GONE) /* it may have grown since */
         return;
     for (int i = 0; i < f->partition_count; i++) {
@@ -220,37 +230,48 @@ static void write_logged(struct writer *w)
 {
     const struct figures *t;
 
-    begin(w, "lanes", "gauge", "Partitions that wait for a retry or are blocked.");
+    begin(w, "lanes", "gauge",
+          "Partitions in which a record waits for a retry (state waiting), and partitions that are "
+          "held up by the handler, the circuit breaker, the dead letter topic or the disk (state "
+          "blocked). Labels: tracker, state.");
     while ((t = next_tracker(w))) {
         if (!t->log_metrics)
             continue;
         add_labelled(w, "state", "waiting", t->log_metrics->lanes_waiting);
         add_labelled(w, "state", "blocked", t->log_metrics->lanes_blocked);
     }
-    begin(w, "dlq_pending_records", "gauge", "Dead letters sent and not acknowledged yet.");
+    begin(w, "dlq_pending_records", "gauge",
+          "Dead letters that were sent and that Kafka has not acknowledged yet. Labels: tracker.");
     while ((t = next_tracker(w)))
         add_int(w, t->log_metrics ? t->log_metrics->dlq_pending : -1);
     begin(w, "fsync_seconds_max", "gauge",
-          "Slowest fsync of the journal in the tracker's last metrics interval.");
+          "Duration of the slowest fsync of the journal in the tracker's last metrics interval. "
+          "Labels: tracker.");
     while ((t = next_tracker(w)))
         add_seconds(w, t->log_metrics ? (double)t->log_metrics->fsync_ms_max : -1);
     begin(w, "kafka_unavailable_seconds", "gauge",
-          "For how long Kafka has been unavailable or has refused to let the tracker read; "
-          "0 otherwise.");
+          "How long Kafka has been unavailable or has denied the tracker permission to read. It is "
+          "0 while Kafka works. Labels: tracker.");
     while ((t = next_tracker(w)))
         add_outage(w, t, t->kafka_down_ms);
     begin(w, "processor_unavailable_seconds", "gauge",
-          "For how long the processor has been unavailable; 0 otherwise.");
+          "How long the handler has been unavailable. It is 0 while the handler works. Labels: "
+          "tracker.");
     while ((t = next_tracker(w)))
         add_outage(w, t, t->processor_down_ms);
     begin(w, "handler_seconds", "gauge",
-          "Mean time of the handler for an order, without its time in the queue.");
+          "Average time that the handler needs for an order, not counting the time in the queue. "
+          "Labels: tracker.");
     while ((t = next_tracker(w)))
         add_seconds(w, t->processor.handler_ms);
-    begin(w, "waiting_orders", "gauge", "Orders that wait until the handler is free.");
+    begin(w, "waiting_orders", "gauge",
+          "Orders that the tracker has read and that wait until the handler is free. Labels: "
+          "tracker.");
     while ((t = next_tracker(w)))
         add_int(w, t->processor.waiting);
-    begin(w, "workers", "gauge", "Processes of processor.command.");
+    begin(
+        w, "workers", "gauge",
+        "Processes that run processor.command. The state is busy or idle. Labels: tracker, state.");
     while ((t = next_tracker(w))) {
         if (t->processor.workers < 0)
             continue;
@@ -271,13 +292,16 @@ static void write_orders(struct writer *w)
     for (int i = 0; r && !*r->lacks && i < r->shown_count; i++)
         if (!r->statuses[r->shown[i]].is_final)
             open[count++] = &r->statuses[r->shown[i]];
-    begin(w, "open_orders", "gauge", "Orders that are not done, by their status.");
+    begin(w, "open_orders", "gauge",
+          "Orders that have not reached a final status. Labels: status.");
     for (int i = 0; i < count; i++)
         add_labelled(w, "status", open[i]->name, open[i]->orders);
-    begin(w, "overdue_orders", "gauge", "Open orders that are overdue.");
+    begin(w, "overdue_orders", "gauge",
+          "Open orders that have stayed in their status beyond its limit. Labels: status.");
     for (int i = 0; i < count; i++)
         add_labelled(w, "status", open[i]->name, open[i]->overdue);
-    begin(w, "open_orders_value", "gauge", "Value of the open orders.");
+    begin(w, "open_orders_value", "gauge",
+          "Sum of the totals of the open orders. Labels: status, currency.");
     for (int k = 0; r && k < r->currency_count; k++) {
         for (int i = 0; i < count; i++) {
             if (open[i]->value[k] == 0)
@@ -331,15 +355,22 @@ static const struct {
     const char *family, *help;
     int64_t (*value)(const struct service *v);
 } service_gauges[] = {
-    {"service_waiting_records", "Records that the service has not committed.", waiting_of},
-    {"service_waiting_orders", "Orders to which these records belong.", waiting_orders_of},
-    {"service_retrying_records", "Records that wait on a retry topic of the service.", retrying_of},
-    {"service_refused_records", "Dead letters of the service that were not sent again.",
-     refused_of},
-    {"service_missed_records", "Records that Kafka deleted before the service had committed them.",
+    {"service_waiting_records", "Records that the service has not committed yet. Labels: service.",
+     waiting_of},
+    {"service_waiting_orders",
+     "Orders that have a record that the service has not committed yet. Labels: service.",
+     waiting_orders_of},
+    {"service_retrying_records",
+     "Records that wait in a retry topic of the service. Labels: service.", retrying_of},
+    {"service_refused_records",
+     "Dead letters of the service that have not been sent again. Labels: service.", refused_of},
+    {"service_missed_records",
+     "Records that Kafka deleted before the service had committed them. Labels: service.",
      missed_of},
-    {"service_members", "Members of the service's consumer group.", members_of},
-    {"service_stuck", "Whether records have waited for much longer than the service usually needs.",
+    {"service_members", "Members of the service's consumer group. Labels: service.", members_of},
+    {"service_stuck",
+     "1 if records have waited much longer than the service usually needs to commit them, "
+     "otherwise 0. Labels: service.",
      stuck_of},
 };
 
@@ -358,7 +389,8 @@ static void write_services(struct writer *w)
                          service_gauges[k].value(&s->services[i]));
     }
     begin(w, "service_oldest_waiting_seconds", "gauge",
-          "Age of the oldest record that the service has not committed; 0 if none waits.");
+          "Age of the oldest record that the service has not committed yet. It is 0 if no record "
+          "waits. Labels: service.");
     for (const struct service *v = s->services; v < s->services + count; v++) {
         int64_t age_ms =
             v->oldest_waiting_ms ? figures_age(s->known_until_ms, v->oldest_waiting_ms) : 0;
@@ -367,7 +399,8 @@ static void write_services(struct writer *w)
         add_seconds(w, v->knows_progress ? (double)age_ms : -1);
     }
     begin(w, "trace_refused_records", "gauge",
-          "Dead letters that were not sent again, also those of no known service.");
+          "All dead letters that have not been sent again, including those whose service is "
+          "unknown.");
     add_int(w, is_whole ? s->refused : -1);
     begin(w, "trace_lag_records", "gauge", "Records that the trace itself has not read yet.");
     add_int(w, w->all->state < FLOW_STOPPED ? w->all->lag.messages : -1);
@@ -386,27 +419,33 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     struct writer w = {.out = out, .format = format, .all = f};
     const struct figures *t;
 
-    begin(&w, "build_info", "gauge", "Version of the monitor.");
+    begin(&w, "build_info", "gauge",
+          "Always 1. The label has the version of the monitor. Labels: version.");
     add_labelled(&w, "version", SUITE_VERSION, 1);
-    begin(&w, "up", "gauge", "Whether the tracker runs.");
+    begin(&w, "up", "gauge", "1 if the tracker is running, otherwise 0. Labels: tracker.");
     while ((t = next_tracker(&w)))
         add_int(&w, is_running(t));
-    begin(&w, "watching", "gauge", "Whether the tracker repeats what another group has done.");
+    begin(&w, "watching", "gauge",
+          "1 if the tracker only watches another consumer group, otherwise 0. Leave such a tracker "
+          "out of sums, because it repeats the records of other trackers. Labels: tracker.");
     while ((t = next_tracker(&w)))
         add_int(&w, t->activity->is_watched);
     write_records(&w);
     write_lag(&w);
     write_logged(&w);
-    begin(&w, "offset_gaps", "counter", "Offsets of records without a line.");
+    begin(&w, "offset_gaps", "counter",
+          "Offsets that should have a line in a journal and have none.");
     add_int(&w, f->gaps);
-    begin(&w, "duplicates", "counter", "Records with more than one line in the same journal.");
+    begin(&w, "duplicates", "counter", "Records that have more than one line in the same journal.");
     add_int(&w, f->dups);
-    begin(&w, "last_record_age_seconds", "gauge", "Age of the newest line.");
+    begin(&w, "last_record_age_seconds", "gauge", "Age of the newest line in the journal.");
     add_seconds(&w, (double)f->event_age_ms);
     write_orders(&w);
     if (f->services)
         write_services(&w);
-    begin(&w, "health", "gauge", "Finding of each rule: 0 ok, 1 warn, 2 crit, 3 unknown.");
+    begin(&w, "health", "gauge",
+          "Finding of each rule of the verdict: 0 is OK, 1 is WARN, 2 is CRIT and 3 is UNKNOWN. "
+          "Labels: rule.");
     for (int i = 0; i < HEALTH_RULES; i++)
         if (!f->health.findings[i].is_absent)
             add_labelled(&w, "rule", health_rules[i].name,

@@ -382,7 +382,7 @@ TEST(help_names_options_settings_and_exit_statuses)
         "Usage: tester [options]\n",
         "Tests arguments.",
         "  -n, --count N               how many\n",
-        "      --interval-ms N         milliseconds between two orders",
+        "      --interval-ms N         The pause between two orders",
         "  -q, --quiet                 say less\n",
         "  -c, --config FILE ",
         "  -s, --set section.key=value\n",
@@ -390,8 +390,8 @@ TEST(help_names_options_settings_and_exit_statuses)
         "      --print-config ",
         "  -h, --help [all] ",
         "  -V, --version ",
-        "  0  success\n",
-        "  2  wrong usage or configuration\n",
+        "  0  The program succeeded.\n",
+        "  2  An option or a setting is wrong.\n",
     };
     struct strbuf out = {0};
     struct run r;
@@ -439,6 +439,8 @@ TEST(help_shows_what_the_program_reads_and_help_all_every_setting)
         {"tracker", "dlq.breaker_share", "monitor.ui_update_ms"},
         {"monitor", "monitor.ui_update_ms", "processor.kind"},
         {"monitor", "tracker.events_file", "tracker.fsync"},
+        {"tracker", "trace.topics.NAME.id_path", "order.overdue_after"},
+        {"monitor", "trace.ignore_groups", "trace.ignore_topics"},
     };
 
     (void)state;

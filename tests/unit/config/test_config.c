@@ -132,7 +132,7 @@ TEST(every_key_is_named_after_its_section_and_variable)
         size_t n = 0;
 
         assert_non_null(strchr(key->name, '.'));
-        assert_true(key->help && *key->help && !strchr(key->help, '\n'));
+        assert_true(key->help && *key->help && key->help[strlen(key->help) - 1] == '.');
         assert_ptr_equal(key_find(key->name), key);
         if (key->type == KEY_MAP)
             continue;
@@ -583,75 +583,6 @@ TEST(what_is_printed_reads_back_as_the_same)
     config_release(&again);
 }
 
-/* Returns the next line of `text`, without leading blanks. */
-static const char *take_line(char **text)
-{
-    char *line = *text + strspn(*text, " ");
-
-    *text = strchr(line, '\n') + 1;
-    (*text)[-1] = '\0';
-    return line;
-}
-
-/* Writes the text of --help, which has three lines per key, as YAML. */
-static void write_example(struct strbuf *out)
-{
-    struct strbuf help = {0};
-    char section[64] = "";
-    char *rest;
-
-    key_help(NULL, &help);
-    rest = help.data;
-    strbuf_adds(out,
-                "# Settings of producer, tracker and monitor: every key with its default.\n"
-                "#\n"
-                "# Copy this file to config.yaml. To change a key, remove the # before it; the\n"
-                "# others keep their defaults, also those of a later version. The comment after\n"
-                "# each value shows what is allowed and the environment variable, which overrides\n"
-                "# the file; -s section.key=value overrides both.\n"
-                "# The effective settings, and where each came from: bin/tracker --print-config\n");
-    while (*rest) {
-        const char *key = take_line(&rest);
-        const char *what = take_line(&rest);
-        const char *allowed = take_line(&rest);
-        const char *dot = strchr(key, '.');
-        const char *value = strstr(key, " = ");
-
-        if (strncmp(section, key, (size_t)(dot - key) + 1) != 0) {
-            snprintf(section, sizeof(section), "%.*s.", (int)(dot - key), key);
-            strbuf_addf(out, "\n%.*s:\n", (int)(dot - key), key);
-        }
-        strbuf_addf(out, "  # %s\n  #%.*s: %s  # %s\n", what, (int)(value - dot - 1), dot + 1,
-                    value + 3, allowed);
-    }
-    strbuf_release(&help);
-}
-
-TEST(the_committed_example_is_what_the_table_says)
-{
-    struct strbuf expected = {0}, found = {0};
-    char block[4096];
-    size_t n;
-    FILE *f;
-
-    (void)state;
-    write_example(&expected);
-    if (getenv("UPDATE"))
-        write_file(EXAMPLE, strbuf_text(&expected), expected.len);
-    f = fopen(EXAMPLE, "re");
-    assert_non_null(f);
-    while ((n = fread(block, 1, sizeof(block), f)) > 0)
-        strbuf_add(&found, block, n);
-    fclose(f);
-    if (strcmp(strbuf_text(&found), strbuf_text(&expected)) != 0)
-        fail_msg(
-            "%s is not what the table of keys says; UPDATE=1 build/tests/unit/config/test_config "
-            "writes it again",
-            EXAMPLE);
-    strbuf_release(&expected);
-    strbuf_release(&found);
-}
-
 /* Copies the example with all its keys: without the # before them. */
 static void write_active_example(const char *path)
 {
@@ -693,19 +624,4 @@ TEST(the_example_changes_nothing_and_its_keys_are_the_defaults)
     config_release(&defaults);
     config_release(&copied);
     config_release(&active);
-}
-
-TEST(the_help_names_every_key_and_variable)
-{
-    struct strbuf out = {0};
-
-    (void)state;
-    key_help(NULL, &out);
-    for (size_t i = 0; i < key_count; i++) {
-        assert_non_null(strstr(strbuf_text(&out), key_table[i].name));
-        assert_true(key_table[i].type == KEY_MAP ||
-                    strstr(strbuf_text(&out), key_variable(&key_table[i]).name));
-    }
-    assert_non_null(strstr(strbuf_text(&out), "APP_LOG_LEVEL or LOG_LEVEL"));
-    strbuf_release(&out);
 }

@@ -49,29 +49,6 @@ TEST(an_event_is_found_by_its_name_and_by_nothing_else)
     assert_int_equal(log_event_find("", 0), EVENT_NONE);
 }
 
-/* The first cell of a row has one name or more: | `log.replaced`, `journal.replaced` | */
-TEST(the_manual_explains_only_known_events)
-{
-    struct strbuf manual = read_file("docs/formats.md");
-    const char *row = strstr(strbuf_text(&manual), "\n### Events\n");
-    const char *end;
-    int count = 0;
-
-    (void)state;
-    assert_non_null(row);
-    end = strstr(row, "\n## ");
-    while ((row = strstr(row, "\n| `")) && row < end)
-        for (row += 3; *row == '`'; row += strspn(row, ", "), count++) {
-            size_t len = strcspn(++row, "`");
-
-            if (log_event_find(row, len) == EVENT_NONE)
-                fail_msg("%.*s", (int)len, row);
-            row += len + 1;
-        }
-    assert_true(count > 20);
-    strbuf_release(&manual);
-}
-
 TEST(the_schema_has_the_names_and_no_other)
 {
     struct strbuf text = read_file("docs/log.schema.json");

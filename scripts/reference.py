@@ -1,0 +1,256 @@
+#!/usr/bin/env python3
+"""Writes the generated parts of the manual, and config.yaml.example. `make reference` calls it.
+
+    scripts/reference.py [--check]
+
+A page has its own text, and parts between <!-- generated: NAME --> and <!-- end -->. Only these parts are replaced:
+
+    settings.md, options.md, config.yaml.example   from --help of the programs and scripts
+    log-events.md                                  from the table in include/record/log_event.h
+    metrics.md                                     from monitor --metrics, and from docs/log.schema.json
+
+With --check, it changes nothing, and exits with 1 if a file is out of date.
+"""
+import dataclasses
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import textwrap
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+PROGRAMS = ("tracker", "producer", "monitor")
+WIDTH = 120
+
+Parts = dict[str, str]  # the Markdown of each generated part of a page, by its name
+
+
+def output_of(program: str, *arguments: str) -> str:
+    """Runs without the caller's settings, which could change the output."""
+    return subprocess.run([ROOT / program, *arguments], env={"PATH": os.environ["PATH"], "CONFIG_FILE": os.devnull},
+                          stdout=subprocess.PIPE, encoding="utf-8", check=True).stdout
+
+
+# ---- Markdown
+
+NAMES = re.compile(r"""`[^`]*`                                      # is code already
+                       | (?<![\w-])--?[A-Za-z][a-z-]*\b             # an option
+                       | \b[a-z]{3,}\.[a-z_]{3,}\b                  # a setting
+                       | \$?\b[A-Z]+(?:_[A-Z]+)+\b                  # a variable""", re.VERBOSE)
+
+
+def marked_up(help_text: str) -> str:
+    code = NAMES.sub(lambda name: f"`{name[0].strip('`')}`", help_text)
+    return code.replace("Warning:", "**[Warning](guarantee.md):**")
+
+
+def wrapped(text: str, first: str = "", others: str = "") -> str:
+    """Keeps code, links and emphasis on one line, so that a search finds them."""
+    glued = re.sub(r"`.*?`|\[.*?\]|\*[A-Z][a-z ]*:\*", lambda span: span[0].replace(" ", "\0"), text)
+    return textwrap.fill(glued, WIDTH, initial_indent=first, subsequent_indent=others, break_long_words=False,
+                         break_on_hyphens=False).replace("\0", " ")
+
+
+def bullets(items: list[str]) -> str:
+    return "\n".join(wrapped(item, "- ", "  ") for item in items)
+
+
+def paragraphs(*texts: str) -> str:
+    return "\n\n".join(text for text in texts if text)
+
+
+def table(head: list[str], rows: list[list[str]]) -> str:
+    lines = ["| " + " | ".join(cell.replace("|", r"\|") for cell in row) + " |" for row in [head, *rows]]
+    return "\n".join([lines[0], "|---" * len(head) + "|", *lines[1:]])
+
+
+def one_line(text: str) -> str:
+    return " ".join(text.split())
+
+
+def by_section(entries: list[tuple[str, str]]) -> Parts:
+    """Groups pairs of a name, such as retry.jitter, and its Markdown by the first word of the name."""
+    parts: Parts = {}
+    for name, text in entries:
+        section = name.split(".")[0]
+        parts[section] = paragraphs(parts.get(section, ""), f"### `{name}`", text)
+    return parts
+
+
+# ---- Settings
+
+
+@dataclasses.dataclass
+class Setting:
+    name: str
+    default: str
+    meaning: str
+    choices: list[str]  # the list at the end of the help
+    allowed: str
+    variable: str
+
+
+def read_settings(help_text: str) -> list[Setting]:
+    settings = []
+    for name, default, body in re.findall(r"^  ([\w.]+) = (.*)\n((?: {6}.*\n)+)", help_text, re.MULTILINE):
+        text, *rest = re.split(r"^ {6}(Allowed|Variable): ", body, flags=re.MULTILINE)
+        facts = dict(zip(rest[::2], map(one_line, rest[1::2])))
+        meaning, *choices = map(one_line, re.split(r"^ {6}- ", text, flags=re.MULTILINE))
+        settings.append(Setting(name, default, meaning, choices, facts.get("Allowed", ""), facts.get("Variable", "")))
+    return settings
+
+
+def describe_setting(setting: Setting, users: list[str]) -> str:
+    def as_code(words: str) -> str:
+        return re.sub(r"\b(?!to\b|or\b)\w+\*?|-1", r"`\g<0>`", words)
+
+    facts = {"Default": "empty" if setting.default == '""' else f"`{setting.default}`",
+             "Allowed": as_code(setting.allowed), "Variable": as_code(setting.variable), "Used by": ", ".join(users)}
+    return paragraphs(wrapped(marked_up(setting.meaning)), bullets([marked_up(choice) for choice in setting.choices]),
+                      wrapped(" · ".join(f"*{fact}:* {value}" for fact, value in facts.items() if value)))
+
+
+def settings_parts(settings: list[Setting]) -> Parts:
+    used = {program: {s.name for s in read_settings(output_of(f"bin/{program}", "--help"))} for program in PROGRAMS}
+    return by_section([(s.name, describe_setting(s, [p for p in PROGRAMS if s.name in used[p]])) for s in settings])
+
+
+EXAMPLE_HEAD = """\
+# The settings of the tracker, the producer and the monitor, each with its default.
+#
+# Copy this file to config.yaml. To change a setting, remove the # in front of its name and edit the value. The comment
+# after each value shows the allowed values and the environment variable. A variable overrides this file, and the option
+# -s section.key=value overrides both.
+#
+# `bin/tracker --print-config` shows the values in use and where each one comes from.
+# A trace needs a settings file of its own, which `bin/tracker --discover` writes for you. See docs/trace.md.
+"""
+
+
+def example_file(settings: list[Setting]) -> str:
+    text, last_section = EXAMPLE_HEAD, ""
+    for setting in settings:
+        section, key = setting.name.split(".", 1)
+        if section == "trace":  # even an empty section would turn the tracker into a trace
+            continue
+        text += "\n" if section == last_section else f"\n{section}:\n"
+        last_section = section
+        lines = [wrapped(setting.meaning, "  # ", "  # "), *(wrapped(c, "  # - ", "  #   ") for c in setting.choices),
+                 f"  #{key}: {setting.default}  # " + "; ".join(filter(None, [setting.allowed, setting.variable]))]
+        text += "\n".join(lines) + "\n"
+    return text
+
+
+# ---- Options
+
+
+def options_table(help_text: str, heading: str) -> str:
+    block = help_text.split(f"\n{heading}:\n")[1].split("\n\n")[0]
+    options = re.findall(r"^ {2,6}(-.*?)(?:  |\n)(.*(?:\n {7}.*)*)", block, re.MULTILINE)
+    return table(["Option", "Meaning"], [[f"`{name}`", marked_up(one_line(text))] for name, text in options])
+
+
+def options_parts() -> Parts:
+    parts = {"common": options_table(output_of("bin/tracker", "--help"), "Common options")}
+    for program in PROGRAMS:
+        help_text = output_of(f"bin/{program}", "--help")
+        usage, summary = help_text.split("\n\n")[:2]
+        parts[program] = paragraphs(f"```text\n{usage}\n```", wrapped(marked_up(one_line(summary))),
+                                    options_table(help_text, "Options"))
+    for script in ("start.sh", "stop.sh"):
+        parts[script] = f"```text\n{output_of(script, '--help')}```"
+    return parts
+
+
+# ---- Log events
+
+EVENT_ROW = re.compile(r"""(?:/\*\ (?P<comment>(?:(?!\*/).)*)\*/[\s\\]*)?
+                           ROW\(EVENT_\w+,\ "(?P<name>[^"]+)",\ LOG_(?P<level>\w+),(?P<message>.*?")\)""",
+                       re.VERBOSE | re.DOTALL)
+
+
+def describe_event(row: re.Match[str]) -> str:
+    if not row["comment"]:
+        sys.exit(f"include/record/log_event.h: {row['name']} needs a comment that explains it")
+    message = "".join(re.findall(r'"([^"]*)"', row["message"]))
+    comment = one_line(re.sub(r"\n +\* ", " ", row["comment"]))
+    meaning, *facts = re.split(r" (?=Remedy: |Metadata: )", comment)
+    return paragraphs(wrapped(f'{row["level"]}: "{message}"'), wrapped(meaning),
+                      bullets([re.sub(r"^\w+:", r"*\g<0>*", fact) for fact in facts]))
+
+
+def events_parts() -> Parts:
+    header = (ROOT / "include/record/log_event.h").read_text(encoding="utf-8")
+    return by_section([(row["name"], describe_event(row)) for row in EVENT_ROW.finditer(header)])
+
+
+# ---- Metrics
+
+
+def read_metrics(journal_line: str) -> list[list[str]]:
+    """The monitor prints type and help of each metric, even if it has no value. Only --output has all types."""
+    with tempfile.TemporaryDirectory() as folder:
+        journal, metrics = pathlib.Path(folder, "tracker.events"), pathlib.Path(folder, "metrics")
+        journal.write_text(journal_line, encoding="utf-8")
+        output_of("bin/monitor", "--metrics", "--output", str(metrics), str(journal))
+        families = re.findall(r"^# TYPE (\S+) (\S+)\n# HELP \1 (.*?)(?: Labels: (.*)\.)?$",
+                              metrics.read_text(encoding="utf-8"), re.MULTILINE)
+    return [[f"`{name}`", kind, re.sub(r"\w+", r"`\g<0>`", labels), marked_up(meaning)]
+            for name, kind, meaning, labels in families]
+
+
+def members_table(definition: str) -> str:
+    schema = json.loads((ROOT / "docs/log.schema.json").read_text(encoding="utf-8"))
+    rows = []
+    for name, member in schema["$defs"][definition]["properties"].items():
+        if name == "env":  # every line of the log has it
+            continue
+        if "description" not in member:
+            sys.exit(f"docs/log.schema.json: {name} needs a description")
+        rows.append([f"`{name}`", member["description"]])
+    return table(["Member", "Meaning"], rows)
+
+
+def metrics_parts() -> Parts:
+    head = ["Metric", "Type", "Labels", "Meaning"]
+    general = read_metrics("")
+    of_trace = read_metrics('{"timestamp":"2026-01-01T00:00:00.000Z","event_type":"trace.topics","topics":[]}\n')
+    return {"general": table(head, general), "trace": table(head, [row for row in of_trace if row not in general]),
+            "log": members_table("metrics"), "watched": members_table("watched")}
+
+
+# ---- Files
+
+
+def filled(page: str, parts: Parts) -> tuple[str, str]:
+    """Returns the path of the page and its new text."""
+    text = (ROOT / page).read_text(encoding="utf-8")
+    place = re.compile(r"(<!-- generated: (\S+) -->\n).*?(<!-- end -->)", re.DOTALL)
+    for name in sorted(parts.keys() ^ {found[2] for found in place.finditer(text)}):
+        sys.exit(f"{page}: {'add a' if name in parts else 'remove the'} section with <!-- generated: {name} -->")
+    return page, place.sub(lambda found: f"{found[1]}\n{parts[found[2]]}\n\n{found[3]}", text)
+
+
+def main() -> int:
+    only_checks = sys.argv[1:] == ["--check"]
+    if sys.argv[1:] and not only_checks:
+        sys.exit(__doc__)
+    settings = read_settings(output_of("bin/tracker", "--help", "all"))
+    files = [("config.yaml.example", example_file(settings)), filled("docs/settings.md", settings_parts(settings)),
+             filled("docs/options.md", options_parts()), filled("docs/log-events.md", events_parts()),
+             filled("docs/metrics.md", metrics_parts())]
+    outdated = [(path, text) for path, text in files if (ROOT / path).read_text(encoding="utf-8") != text]
+    for path, text in outdated:
+        if only_checks:
+            print(f"{path} is out of date: run `make reference`")
+        else:
+            (ROOT / path).write_text(text, encoding="utf-8")
+            print(f"wrote {path}")
+    return 1 if only_checks and outdated else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
