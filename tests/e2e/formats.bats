@@ -65,9 +65,14 @@ examples() {
 
 @test "the keys of a journal line come in the order of the table" {
   local table
-  table=$(sed -n 's/^| `\([a-z_]*\)` |.*/\1/p' "$ROOT/docs/formats.md" | sed -n '/^timestamp$/,/^end$/p' | jq -Rn '[inputs]')
+  table=$(sed -n '/^### Members of a line$/,/^#/s/^| `\([a-z_]*\)` |.*/\1/p' "$ROOT/docs/formats.md" | jq -Rn '[inputs]')
   [ "$(jq length <<<"$table")" -eq 35 ]
   cat ./*.events | jq -e -s --argjson table "$table" 'all(.[]; keys_unsorted as $k | $k == ($table | map(select(IN($k[])))))' >/dev/null
+}
+
+@test "the keys that the table marks are those that every line has" {
+  diff <(sed -n 's/^| `\([a-z_]*\)` | ● |.*/\1/p' "$ROOT/docs/formats.md" | sort) \
+    <(cat ./*.events | jq -rs 'map(keys) | reduce .[] as $k (.[0]; . - (. - $k)) | .[]' | sort)
 }
 
 @test "the payloads that a line carries follow tracker.events_payload" {
@@ -111,6 +116,15 @@ examples() {
   matches state <tracker.events.state
   jq -e --argjson size "$(stat -c %s tracker.events)" --arg inode "$(stat -c %i tracker.events)" \
     '.clean and .length == $size and .inode == $inode and all(.partitions[]; .next == .committed)' tracker.events.state
+}
+
+@test "the commit metadata has as many fields as its table and its example" {
+  local rows
+  rows=$(sed -n '/^## Commit metadata$/,/^## /p' "$ROOT/docs/formats.md" | grep -c '^| [0-9]')
+  [ "$(grep '^order-tracker [0-9]' "$ROOT/docs/formats.md" | wc -w)" -eq "$rows" ]
+  kcat -b "$KAFKA_BROKER" -t __consumer_offsets -C -e -q -o beginning >commits
+  grep -aoE "order-tracker [0-9][ -~]* $(jq -r .instance_id tracker.events.state)[ -~]*" commits | tail -n 1 >text
+  [ "$(wc -w <text)" -eq "$rows" ] || fail "$(cat text)"
 }
 
 @test "a dead letter has the headers of the table, in its order" {
