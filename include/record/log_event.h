@@ -41,7 +41,8 @@
         "Kafka did not confirm the last commit or the exit from the group in time, the last " \
         "records may be processed again") \
     /* A settings file contains a secret, and all users of the machine can read the file.
-     * Remedy: Run `chmod o-r` on the file, or [keep the secret elsewhere](security.md).
+     * Remedy: Run `chmod o-r` on the file, or [keep the secret
+     * elsewhere](security.md#secrets).
      * Metadata: `file`, `remedy`. */ \
     ROW(EVENT_SETTINGS_EXPOSED, "settings.exposed", LOG_WARN, \
         "every user of this machine can read a settings file that holds a secret") \
@@ -370,7 +371,7 @@
      * without an answer. `error` has the answer. **Warning: if your system did not process the
      * order, [the order is lost](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: Look the order up in your system. Make the endpoint [answer
-     * unambiguously](protocol.md).
+     * unambiguously](protocol.md#what-each-answer-causes).
      * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_ASSUMED, "record.assumed", LOG_WARN, \
         "the order counts as processed, but check the answer") \
@@ -469,8 +470,8 @@
     /* The offsets of the dead letter topic have started again from a lower number. **Warning:
      * a redrive [cannot send the earlier dead
      * letters](guarantee.md#how-an-order-can-be-lost).**
-     * Remedy: [Send the orders again](dead-letters.md#send-orders-again) from the journal. The
-     * journal has them unless `tracker.events_payload` is `none`.
+     * Remedy: [Send the orders again](troubleshooting.md#the-dead-letter-topic-was-deleted)
+     * from the journal. The journal has them unless `tracker.events_payload` is `none`.
      * Metadata: `remedy`, `partition`; the offsets are `from` up to, but not including, `to`. */ \
     ROW(EVENT_DEAD_LETTER_TOPIC_RECREATED, "dead_letter.topic_recreated", LOG_WARN, \
         "the dead letter topic was deleted and created again, its earlier dead letters are lost") \
@@ -482,8 +483,8 @@
         "the dead letter topic was recreated or truncated, reading all of it") \
     /* Kafka deleted dead letters before `producer --redrive` had read them. **Warning: [these
      * orders cannot be redriven](guarantee.md#how-an-order-can-be-lost).**
-     * Remedy: [Send the orders again](dead-letters.md#send-orders-again) from the journal. To
-     * prevent this, raise `retention.ms` of the dead letter topic.
+     * Remedy: [Send the orders again](troubleshooting.md#the-dead-letter-topic-was-deleted)
+     * from the journal. To prevent this, raise `retention.ms` of the dead letter topic.
      * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. */ \
     ROW(EVENT_REDRIVE_OFFSETS_EXPIRED, "redrive.offsets_expired", LOG_WARN, \
         "retention deleted dead letters before they were read, continuing after them") \
@@ -560,24 +561,26 @@
     ROW(EVENT_JOURNAL_REOPENED, "journal.reopened", LOG_INFO, "journal reopened") \
     /* The journal file was deleted or replaced while the tracker was running. Editors and `sed
      * -i` also replace a file. The lines of a deleted file are gone.
-     * Remedy: To [rotate the journal](disk.md), rename it and send SIGHUP. */ \
+     * Remedy: To [rotate the journal](disk.md#rotation), rename it and send SIGHUP. */ \
     ROW(EVENT_JOURNAL_REPLACED, "journal.replaced", LOG_ERROR, \
         "the journal was deleted or replaced, a new file was opened") \
     /* Something went wrong with the journal or its state file, and the tracker continues. For
      * example, the journal was renamed without a SIGHUP.
-     * Remedy: Read `error`, and see [the guide to rotation and disk space](disk.md). */ \
+     * Remedy: Read `error`, and see [Damaged files](disk.md#damaged-files). */ \
     ROW(EVENT_JOURNAL_WARNING, "journal.warning", LOG_WARN, \
         "a problem with a journal file, see the error") \
     /* The journal cannot be written, usually because the disk is full. The tracker stops
      * reading and commits nothing, so no order is lost.
-     * Remedy: Free some disk space. The tracker then continues by itself.
+     * Remedy: [Free some disk space](disk.md#when-the-disk-is-full). The tracker then
+     * continues by itself.
      * Metadata: `remedy`. */ \
     ROW(EVENT_JOURNAL_BLOCKED, "journal.blocked", LOG_ERROR, \
         "journal cannot be written, all partitions wait") \
     /* The problem that `journal.blocked` reported is over. */ \
     ROW(EVENT_JOURNAL_UNBLOCKED, "journal.unblocked", LOG_INFO, "journal can be written again") \
     /* The disk was already full when the tracker started.
-     * Remedy: Free some disk space. The tracker then continues by itself. */ \
+     * Remedy: [Free some disk space](disk.md#when-the-disk-is-full). The tracker then
+     * continues by itself. */ \
     ROW(EVENT_JOURNAL_NO_SPACE, "journal.no_space", LOG_ERROR, \
         "no disk space to open the journal, waiting") \
     /* The problem that `journal.no_space` reported is over. */ \
@@ -635,7 +638,7 @@
     ROW(EVENT_LOG_REOPEN_FAILED, "log.reopen_failed", LOG_ERROR, "log file cannot be reopened") \
     /* The log file was deleted or replaced while the tracker was running. Lines that were
      * written before the tracker noticed this are lost.
-     * Remedy: To [rotate the log](disk.md), rename it and send SIGHUP. */ \
+     * Remedy: To [rotate the log](disk.md#rotation), rename it and send SIGHUP. */ \
     ROW(EVENT_LOG_REPLACED, "log.replaced", LOG_ERROR, \
         "the log file was deleted or replaced, a new file was opened") \
     /* The log file was renamed, and no SIGHUP followed. The tracker has opened a new file. No
@@ -647,7 +650,7 @@
     ROW(EVENT_LOG_LINES_LOST, "log.lines_lost", LOG_WARN, \
         "log lines were lost, the file could not be written") \
     /* After a SIGHUP, the tracker has finished the old log and journal, and has opened their
-     * paths again. This is the normal end of a [rotation](disk.md). */ \
+     * paths again. This is the normal end of a [rotation](disk.md#rotation). */ \
     ROW(EVENT_FILES_REOPENED, "files.reopened", LOG_INFO, "reopened the log and the journal")
 
 enum log_event_id {

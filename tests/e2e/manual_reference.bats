@@ -38,7 +38,7 @@ entry() {
   "$ROOT/bin/tracker" --print-config --porcelain | cut -f 1 >names
   printf '%s\n' kafka.properties trace.topics.NAME.status trace.dead_letter_topics.NAME.service trace.groups >>names
   while read -r name; do
-    entry settings.md "$name" | tr '\n' ' ' | grep -q 'Default:.*Used by:' || fail "$name: no entry, or no program uses it"
+    entry settings.md "$name" | tr '\n' ' ' | grep -q 'Default:.*Used by:' || fail "$name: no entry, or no user"
   done <names
 }
 

@@ -1,4 +1,3 @@
-/* `UPDATE=1 build/tests/unit/config/test_config` writes the committed example again. */
 #include <ctype.h>
 #include <stddef.h>
 #include <stdint.h>
