@@ -256,11 +256,18 @@ TEST(an_order_that_waits_is_judged_by_the_recent_lines_if_these_can_tell)
 TEST(the_page_waits_for_the_newest_line_of_a_service_at_which_the_order_waits)
 {
     size_t recent;
+    size_t unread;
 
     order("1");
-    GROUP("mail", 1, "orders", 0);
     recent = rotate();
     order("2");
+    GROUP("mail", 1, "orders", AT_END);
+    order("3");
     restart(recent);
-    assert_null(ask("2"));
+    unread = shop.journal.len;
+    GROUP("mail", 0, "orders", 2);
+    write_apart("trace.events", shop.journal.data + recent, shop.journal.data + shop.journal.len);
+    assert_null(ask("3"));
+    add_lines(shop.journal.data + unread, add_to_services);
+    expect("3", "mail waiting");
 }
