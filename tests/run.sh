@@ -65,7 +65,7 @@ c_items() {
 # three brokers each do not start together.
 e2e_items() {
   local name longest=(lifecycle soak tracker scripts faults brokers topics connect redrive security watch dead_letters http
-    membership avro package producer processing released monitor monitor_live page documents image orders unavailable versions
+    membership avro package producer processing released monitor monitor_live page manual_operate manual_follow manual_start manual_process manual_observe image orders unavailable versions
     formats leader settings listen prometheus retry)
   { printf '%s\n' "${longest[@]}" && basename -s .bats tests/e2e/*.bats; } | awk '!seen[$0]++' |
     while read -r name; do

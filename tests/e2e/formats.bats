@@ -151,32 +151,3 @@ examples() {
   examples 'json state' | matches state
   examples 'json order' | jq -c . | matches order
 }
-
-# skeleton README: prints what a translation must have in common: levels of headings, commands without comments,
-# links and numbers.
-skeleton() {
-  sed -nE '/^```./,/^```$/{s/ +# .*//; p; d}; s/^(#+) .*/\1/p' "$1"
-  grep -oE '\]\([^)]*\)' "$1" | grep -v -e README -e "(#" # a section of the page itself has a translated name
-  sed '/^```./,/^```$/d' "$1" | grep -oE '[0-9][0-9 ,.]*[0-9]' | tr -d ' ,.'
-}
-
-@test "the French README has the headings, commands, links and figures of the English one" {
-  diff <(skeleton "$ROOT/README.md") <(skeleton "$ROOT/README.fr.md")
-}
-
-# sections FILE: prints the anchors of its headings, as GitHub makes them.
-sections() {
-  sed -n '/^```/,/^```$/d; s/^##* //p' "$1" | tr '[:upper:]' '[:lower:]' | sed 's/[^[:alnum:] _-]//g; s/ /-/g'
-}
-
-@test "each link of the documents leads to a file, and to a section that it has" {
-  local file link target
-  for file in "$ROOT"/*.md "$ROOT"/docs/*.md "$ROOT"/tests/README.md; do
-    while read -r link; do
-      target=$(dirname "$file")/${link%%#*}
-      [ "${link%%#*}" ] || target=$file
-      [ -e "$target" ] || fail "$file: $link"
-      [[ $link != *#* ]] || sections "$target" | grep -qFx -- "${link#*#}" || fail "$file: $link"
-    done < <(tr '\n' ' ' <"$file" | grep -oE '\]\([^):]+' | cut -c 3-)
-  done
-}
