@@ -270,7 +270,7 @@ start_producer() {
     ! found ok orders.empty ||
       note "the topic $(setting kafka.topic) is empty; if your orders are in another one, correct kafka.topic"
     [ "$(setting processor.kind)" != simulate ] ||
-      note "the orders are only simulated: name your code in config.yaml, as README.md shows, then ./stop.sh && ./start.sh"
+      note "the orders are only simulated; to process them, set processor.kind and a new kafka.consumer_group (docs/orders.md)"
     return 0
   fi
   events=$(setting tracker.events_file)
