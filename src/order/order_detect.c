@@ -230,7 +230,7 @@ static void note_member(void *ctx, const char *pointer, const struct json_node *
 static bool is_text(const struct message *v)
 {
     for (size_t i = 0; i < v->value_len; i++)
-        if ((unsigned char)v->value[i] < 0x20 && !strchr("\t\r\n", v->value[i]))
+        if ((unsigned char)v->value[i] < 0x20 && !memchr("\t\r\n", v->value[i], 3))
             return false;
     return true;
 }

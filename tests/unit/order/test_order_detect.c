@@ -538,7 +538,8 @@ TEST(a_time_that_all_events_of_an_order_share_is_not_theirs)
 
     (void)state;
     assert_int_equal(detect_events(make_with_order_date, &yaml), ORDER_DETECT_PROPOSAL);
-    assert_non_null(strstr(yaml.data, "timestamp (2026-05-01T12:00:00Z) is when the order was created"));
+    assert_non_null(
+        strstr(yaml.data, "timestamp (2026-05-01T12:00:00Z) is when the order was created"));
     detect_events(make_with_event_date, &yaml);
     assert_non_null(strstr(yaml.data, "  time_path: createdAt "));
     strbuf_release(&yaml);
@@ -651,6 +652,7 @@ TEST(other_records_are_named)
         {"\xff\xfe{\0", 4, "text in UTF-16"},
         {"1;2;3", 5, "plain text, not JSON"},
         {"\1\2\3", 3, "binary, in an unknown format"},
+        {"{\0}\0", 4, "binary, in an unknown format"}, /* UTF-16 without a mark */
     };
     struct strbuf yaml = {0};
 
