@@ -107,8 +107,8 @@ static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
     strbuf_addc(&text, '.');
     add_readers(&text, d, t);
     if (t->sample.with_schema_id * 2 > t->sample.count)
-        strbuf_adds(&text, " Its records need a schema registry. To read them, set "
-                           "order.registry_url and run the discovery again.");
+        strbuf_adds(&text, " Its records need a schema registry. To read them, run the discovery "
+                           "again with ORDER_REGISTRY_URL=URL.");
     add_comment(yaml, 4, text.data);
 }
 
@@ -287,7 +287,7 @@ static bool add_doubt(struct strbuf *out, const struct found_topic *t)
         add_match(out, t);
     } else if (t->sample.with_schema_id * 2 > t->sample.count) {
         strbuf_adds(out,
-                    "its records need a schema registry; to read them, set order.registry_url");
+                    "its records need a schema registry; to read them, set ORDER_REGISTRY_URL=URL");
     } else if (discovery_start_score(t) > DISCOVERY_WEAK_START) {
         strbuf_adds(out,
                     "it may contain different orders; to begin the search there, set kafka.topic");
@@ -409,8 +409,8 @@ static void add_seen(struct strbuf *out, const struct found_topic *t)
     if (s->field_count > SEEN_FIELDS_MAX)
         strbuf_adds(out, ", ...");
     if (s->with_schema_id * 2 > s->count)
-        strbuf_adds(out,
-                    "; the records need a schema registry: to read them, set order.registry_url");
+        strbuf_adds(
+            out, "; the records need a schema registry: to read them, set ORDER_REGISTRY_URL=URL");
     strbuf_addc(out, '\n');
 }
 
