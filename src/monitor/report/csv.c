@@ -35,7 +35,8 @@ static bool would_be_converted(const char *text)
 
     if (strspn(text, DIGITS) == len)
         return len > SHOWN_DIGITS || (len > 1 && *text == '0');
-    return strpbrk(text, DIGITS) && strspn(text, DIGITS " .,:/-+%Ee") == len;
+    return strpbrk(text, DIGITS) && !strchr("EeT", *text) &&
+           strspn(text, DIGITS " .,:/-+%()$€£EeT") == len;
 }
 
 void csv_text(struct csv *c, const char *text)
@@ -72,8 +73,13 @@ void csv_amount(struct csv *c, double amount)
     begin_cell(c);
     if (!isfinite(amount))
         return;
-    strbuf_addf(c->out, "%.2f", amount);
-    c->out->data[c->out->len - 3] = c->has_decimal_comma ? ',' : '.';
+    if (!c->has_decimal_comma) {
+        strbuf_addf(c->out, "%.2f", amount);
+        return;
+    }
+    /* LibreOffice splits at commas and at semicolons. In quotes it is still a number. */
+    strbuf_addf(c->out, "\"%.2f\"", amount);
+    c->out->data[c->out->len - 4] = ',';
 }
 
 void csv_time(struct csv *c, int64_t ms, int offset_s)

@@ -20,6 +20,10 @@ TEST(a_spreadsheet_neither_runs_nor_changes_a_text)
         {"007", "\"'007\""},
         {"3-4", "\"'3-4\""},
         {"12E3", "\"'12E3\""},
+        {"E123", "\"E123\""},
+        {"(5)", "\"'(5)\""},
+        {"5 €", "\"'5 €\""},
+        {"2026-12-26T10:00:00", "\"'2026-12-26T10:00:00\""},
         {"Zoë\xff", "\"Zoë\uFFFD\""},
         {"820982911946154508", "\"'820982911946154508\""},
     };
@@ -37,7 +41,7 @@ TEST(a_spreadsheet_neither_runs_nor_changes_a_text)
 TEST(where_numbers_have_a_comma_cells_end_with_a_semicolon)
 {
     static const char *const expected[] = {BOM "-12.50,,1970-01-01 05:30:01\r\n0.00",
-                                           BOM "-12,50;;1970-01-01 05:30:01\r\n0,00"};
+                                           BOM "\"-12,50\";;1970-01-01 05:30:01\r\n\"0,00\""};
 
     (void)state;
     for (int has_comma = 0; has_comma < 2; has_comma++) {
