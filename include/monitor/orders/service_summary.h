@@ -9,6 +9,8 @@
 /* The figures of each service of a trace. Counts are records unless they say otherwise, and a time
  * of 0 means none. Pure. */
 
+#define SERVICE_BEHIND_MS INT64_C(900000) /* longer than even Flink takes between two commits */
+
 struct service {
     const struct known_group *group;
     const char *name;
@@ -37,6 +39,7 @@ struct service {
     int stuck_partitions;              /* how many these are, */
     const struct known_log *stuck_log; /* and the one that has that record */
     bool keeps_up_elsewhere;           /* it has committed in another partition since */
+    bool is_behind; /* it is not stuck, but a record has waited for more than SERVICE_BEHIND_MS */
     const struct known_log *beyond_log; /* where its commit is beyond the end; or NULL */
 };
 

@@ -191,6 +191,8 @@ static bool happened_before(const struct life_event *a, const struct life_event 
         return is_later(b->offset, a->offset);
     if (ms == 0)
         ms = a->at_ms + a->delay_ms - b->at_ms - b->delay_ms;
+    if (ms == 0 && a->is_final != b->is_final) /* a service has answered within a millisecond */
+        return b->is_final;
     return ms ? ms < 0 : a->partition_hash < b->partition_hash;
 }
 

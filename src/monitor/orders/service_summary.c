@@ -165,6 +165,16 @@ static bool has_passed_younger(const struct service *v, const struct known_log *
            r.time_ms > v->stuck_since_ms;
 }
 
+static bool is_behind(const struct service *v, const struct known_log *log, int64_t now_ms)
+{
+    const struct group_position *p = known_group_position(v->group, log);
+    struct listed_record oldest;
+
+    return v->state == GROUP_KEEPS_UP && !v->beyond_log &&
+           find_oldest(v, log, v->commits_one_less, &oldest) &&
+           now_ms - group_position_waits_since(p, &oldest) > SERVICE_BEHIND_MS;
+}
+
 static void take_commits(struct service *v, int64_t now_ms)
 {
     const struct known_group *g = v->group;
@@ -187,8 +197,10 @@ static void take_commits(struct service *v, int64_t now_ms)
         judge_log(v, log, now_ms);
     }
     at = (struct log_cursor){0};
-    for (const struct known_log *log; v->stuck_log && (log = next_log(g, &at));)
-        v->keeps_up_elsewhere |= has_passed_younger(v, log, now_ms);
+    for (const struct known_log *log; (log = next_log(g, &at));) {
+        v->keeps_up_elsewhere |= v->stuck_log && has_passed_younger(v, log, now_ms);
+        v->is_behind |= is_behind(v, log, now_ms);
+    }
     if (v->waiting > 0)
         count_orders(v);
 }
@@ -245,8 +257,10 @@ static void take_setbacks(struct service *v, const struct setbacks *setbacks)
             count_setback(v, &setbacks->items[i]);
     take_cause(v, setbacks);
     v->waiting_orders = MIN(v->waiting_orders, v->waiting);
-    if (v->waiting == 0)
+    if (v->waiting == 0) {
         v->oldest_waiting_ms = 0;
+        v->is_behind = false;
+    }
 }
 
 /* An empty dead letter topic is that of the service only if nobody else could own it. */

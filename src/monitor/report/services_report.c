@@ -116,6 +116,8 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
                     v->beyond_log->topic->name, v->beyond_log->partition);
     else if (v->state != GROUP_KEEPS_UP)
         strbuf_adds(out, v->state == GROUP_STUCK ? "stuck" : "seems stuck");
+    else if (v->is_behind)
+        strbuf_adds(out, "behind");
     if (!v->beyond_log && v->keeps_up_elsewhere && v->stuck_partitions == 1)
         strbuf_addf(out, " in %s/%" PRId32, v->stuck_log->topic->name, v->stuck_log->partition);
     if (v->group->line_ms == 0)
@@ -190,6 +192,7 @@ static void put_service(struct json_writer *w, const struct service *v, int64_t 
                 : v->beyond_log    ? "stuck"
                                    : states[v->state]);
     json_known_time(w, "stuck_since", v->stuck_since_ms);
+    json_bool(w, "is_behind", v->is_behind);
     json_int(w, "waiting_orders", v->waiting_orders);
     json_known_time(w, "oldest_waiting", v->oldest_waiting_ms);
     json_known(w, "usual_wait_ms", group_pace_usual_ms(&v->group->pace));

@@ -377,3 +377,28 @@ TEST(a_trace_without_services_says_so)
     order(0);
     assert_has(shop_check(), "Note: The trace has seen no consumer group");
 }
+
+TEST(a_service_that_commits_but_does_not_catch_up_is_behind_and_raises_no_alarm)
+{
+    for (int minute = 1; minute <= 40; minute++) {
+        shop.now_ms += MINUTES(1);
+        order(0);
+        order(0);
+        GROUP("sink", 1, "orders", minute, NOWHERE, NOWHERE);
+        if (minute == 25)
+            assert_lacks(shop_services(false), "behind");
+    }
+    assert_has(shop_services(false), "behind");
+    assert_has(shop_check(), "OK ");
+    GROUP("sink", 1, "orders", AT_END, NOWHERE, NOWHERE);
+    assert_has(shop_services(true), "\"is_behind\":false");
+}
+
+TEST(an_order_that_is_finished_in_the_millisecond_of_its_previous_step_does_not_stay_open)
+{
+    RECORD("left", "1", "paid");
+    RECORD("right", "1", "delivered");
+    RECORD("right", "2", "paid");
+    RECORD("left", "2", "delivered");
+    assert_int_equal(shop_take()->order_table->open, 0);
+}
