@@ -162,7 +162,7 @@ class Questions(PageTest):
         self.open()
         self.tab.click(".flow .count", "Paid")
         self.tab.click(".chip", "Packed")
-        self.tab.wait(".title", "Orders: paid or packed", "2 orders, 25.00 EUR")
+        self.tab.wait(".title", "Orders: paid or packed", "2 orders worth 25.00 EUR")
         since = datetime.fromtimestamp(self.now - 29 * MINUTE, READER).strftime("%Y-%m-%d %H:%M:%S")
         rows = self.download()
         self.assertEqual(rows[1][:7], ["'=1+1", "paid", since, "Jürgen; \"J\"", "12.50", "EUR", "open"])
@@ -179,10 +179,17 @@ class Questions(PageTest):
         for n in range(3):
             self.event(0.01, f"NEW-{n}", "paid", f"parcel {n} is too heavy")
         self.event(0, "NEW-2", "paid")
+        for n in range(2):
+            self.event(0.01, f"FIXED-{n}", "paid", "the printer is off")
+            self.event(0, f"FIXED-{n}", "paid")
         self.listen()
         self.open()
-        self.tab.wait(".causes tbody tr:first-child", "is too heavy 2 2 25.00 EUR")
-        self.tab.wait(".causes tbody tr:last-child", "no VAT number 5 0")
+        self.tab.wait(".causes tbody tr:first-child", "is too heavy 3 2 25 EUR")
+        self.tab.wait(".causes tbody tr:nth-child(2)", "the printer is off 2 0")
+        self.tab.wait(".causes tbody tr:last-child", "no VAT number 0 5")
+        self.tab.click(".causes .counted", "3")
+        self.tab.wait(".title", "too heavy", "3 refusals")
+        self.tab.click("#tabs a", "Overview")
         self.tab.click(".causes a", "too heavy")
         self.tab.wait(".title", "too heavy", "2 refusals")
         self.assertEqual(self.ids(), ["NEW-0", "NEW-1"])
@@ -202,6 +209,27 @@ class Questions(PageTest):
         self.tab.wait(".title", "Orders that wait for mail", f"{waiting} order")
         self.tab.click(".list td a")
         self.tab.wait(".timeline", "taken payment", "waiting mail")
+
+    def test_statuses_that_most_orders_skip_stay_in_the_row(self):
+        for n, way in enumerate(["created delivered"] * 2 + ["created paid shipped delivered"]):
+            for k, status in enumerate(way.split()):
+                self.event(30 - k, f"SO-{n}", status)
+        self.listen()
+        self.open()
+        self.tab.wait(".stage > .box .name", "Created Paid Shipped Delivered")
+
+    def test_a_service_that_commits_but_does_not_catch_up_is_behind(self):
+        self.journal.topics(self.now - 2 * HOUR, {"orders": []})
+        for n in range(60):
+            self.journal.traced(self.now - HOUR + n * MINUTE, "orders", {"id": f"SO-{n}", "status": "created"})
+        for commit in range(1, 21):
+            self.journal.group(self.now - 20 + commit, "invoices", "orders", commit, 1)
+            self.journal.group(self.now - 20 + commit, "mail", "orders", 35 + commit, 1)
+        shop.write_log(self.now)
+        self.listen()
+        self.open()
+        self.tab.wait("#state", "The service invoices is 4", "min behind, 40 orders wait")
+        self.tab.wait(".services tbody", "invoices behind", "mail keeps up")
 
     def test_was_today_busier_than_usual(self):
         start = datetime.fromtimestamp(self.now - 2 * HOUR, READER).replace(minute=0, second=0).timestamp()
@@ -234,7 +262,7 @@ class Lists(PageTest):
         for name, value in {"from": yesterday, "to": yesterday, "min": "90", "max": "102.5"}.items():
             self.tab.fill(f".range [name={name}]", value)
         self.tab.click(".range button")
-        self.tab.wait(".title", "2 orders, 203.00 EUR")
+        self.tab.wait(".title", "2 orders worth 203.00 EUR")
         colleague = Tab(browser)
         self.addCleanup(colleague.close)
         colleague.open(self.tab.value("location.href"))
@@ -350,7 +378,7 @@ class State(PageTest):
         self.tab.wait("h1", "Order SO-1")
         self.stop()
         self.search("SO-2")
-        self.tab.wait("#state", "The monitor does not answer. What you see is of ")
+        self.tab.wait("#state", "The monitor does not answer. What you see is from ")
         self.assertEqual(self.tab.text("h1"), "Order SO-1")
 
 

@@ -1,6 +1,7 @@
 #include "monitor/report/overview_report.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/json_writer.h"
 #include "base/mem.h"
@@ -74,45 +75,105 @@ static void put_arrivals(struct json_writer *w, const struct flow *flow,
 
 /* ---- causes ---- */
 
-struct ranked_cause {
-    const struct inbox_cause *cause;
-    size_t today;
+/* A cause that has open refusals, or had refusals today. One that was repaired at noon may still be
+ * the most frequent one of the day. */
+struct tally {
+    const struct inbox_cause *open; /* NULL if all its refusals are closed */
+    const struct refusal *latest;
+    int64_t today;
 };
 
-static int compare_causes(const void *a, const void *b)
+static int compare_names(const struct refusal *x, const struct refusal *y)
 {
-    const struct ranked_cause *x = a;
-    const struct ranked_cause *y = b;
+    int order = strcmp(x->cause, y->cause);
+
+    return order ? order : strcmp(x->service ? x->service : "", y->service ? y->service : "");
+}
+
+static int by_name(const void *a, const void *b)
+{
+    return compare_names(((const struct tally *)a)->latest, ((const struct tally *)b)->latest);
+}
+
+static int64_t count_open(const struct tally *t)
+{
+    return t->open ? (int64_t)t->open->open : 0;
+}
+
+static int by_rank(const void *a, const void *b)
+{
+    const struct tally *x = a;
+    const struct tally *y = b;
 
     if (x->today != y->today)
         return x->today > y->today ? -1 : 1;
-    if (x->cause->open != y->cause->open)
-        return x->cause->open > y->cause->open ? -1 : 1;
-    return (x->cause > y->cause) - (x->cause < y->cause); /* the newest first, as in the inbox */
+    if (count_open(x) != count_open(y))
+        return count_open(x) > count_open(y) ? -1 : 1;
+    if (x->latest->refused_ms != y->latest->refused_ms)
+        return x->latest->refused_ms > y->latest->refused_ms ? -1 : 1;
+    return by_name(a, b);
+}
+
+/* Joins the tallies that have the same cause, and returns how many remain. */
+static size_t join_tallies(struct tally *all, size_t count)
+{
+    size_t kept = 0;
+
+    qsort(all, count, sizeof(*all), by_name);
+    for (size_t i = 0; i < count; i++) {
+        struct tally *sum;
+
+        if (kept == 0 || by_name(&all[kept - 1], &all[i]) != 0) {
+            all[kept++] = all[i];
+            continue;
+        }
+        sum = &all[kept - 1];
+        sum->today += all[i].today;
+        if (all[i].open)
+            sum->open = all[i].open;
+        if (all[i].latest->refused_ms > sum->latest->refused_ms)
+            sum->latest = all[i].latest;
+    }
+    return kept;
+}
+
+static void put_cause(struct json_writer *w, const struct inbox_summary *inbox,
+                      const struct tally *t)
+{
+    json_begin_object(w, NULL);
+    if (t->open) {
+        refused_list_put_cause(w, inbox, t->open);
+    } else {
+        json_text(w, "cause", t->today > 1 ? t->latest->cause : t->latest->wording);
+        json_text(w, "key", t->latest->cause);
+        json_text(w, "service", t->latest->service);
+        json_int(w, "open", 0);
+        json_time(w, "latest", t->latest->refused_ms);
+    }
+    json_int(w, "today", t->today);
+    json_end_object(w);
 }
 
 static void put_causes(struct json_writer *w, const struct inbox_summary *inbox,
                        int64_t midnight_ms)
 {
-    struct ranked_cause *ranked = mem_alloc_array(inbox->cause_count + 1, sizeof(*ranked));
+    struct tally *all =
+        mem_alloc_array(inbox->cause_count + inbox->refusal_count + 1, sizeof(*all));
+    size_t count = 0;
 
-    for (size_t i = 0; i < inbox->cause_count; i++) {
-        const struct inbox_cause *c = ranked[i].cause = &inbox->causes[i];
-
-        while (ranked[i].today < c->open && c->refusals[ranked[i].today]->refused_ms >= midnight_ms)
-            ranked[i].today++;
-    }
-    qsort(ranked, inbox->cause_count, sizeof(*ranked), compare_causes);
-    json_int(w, "cause_count", (int64_t)inbox->cause_count);
+    for (const struct inbox_cause *c = inbox->causes; count < inbox->cause_count; c++)
+        all[count++] = (struct tally){.open = c, .latest = c->refusals[0]};
+    for (size_t i = 0; i < inbox->refusal_count; i++)
+        if (inbox->refusals[i]->refused_ms >= midnight_ms)
+            all[count++] = (struct tally){.latest = inbox->refusals[i], .today = 1};
+    count = join_tallies(all, count);
+    qsort(all, count, sizeof(*all), by_rank);
+    json_int(w, "cause_count", (int64_t)count);
     json_begin_array(w, "causes");
-    for (size_t i = 0; i < inbox->cause_count && i < CAUSES_MAX; i++) {
-        json_begin_object(w, NULL);
-        refused_list_put_cause(w, inbox, ranked[i].cause);
-        json_int(w, "today", (int64_t)ranked[i].today);
-        json_end_object(w);
-    }
+    for (size_t i = 0; i < count && i < CAUSES_MAX; i++)
+        put_cause(w, inbox, &all[i]);
     json_end_array(w);
-    free(ranked);
+    free(all);
 }
 
 void overview_report(const struct order_table *orders, const struct inbox_summary *inbox,

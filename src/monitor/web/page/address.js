@@ -39,8 +39,9 @@ export function changed(changes) {
 /**
  * @param {string} cause its key
  * @param {?string} service
- * @returns {string} the address of the open refusals with this cause
+ * @param {Changes} [which]
+ * @returns {string} the address of the refusals with this cause, by default of the open ones
  */
-export function causeAddress(cause, service) {
-  return address({ refused: true, open: true, cause: cause || true, service: service ?? true });
+export function causeAddress(cause, service, which = { open: true }) {
+  return address({ refused: true, ...which, cause: cause || true, service: service ?? true });
 }

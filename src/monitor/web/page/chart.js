@@ -1,4 +1,4 @@
-// New orders in each of the last 24 hours, beside what is usual: the median of the same hour on the seven days before.
+// New orders in each of the last 24 hours, next to what is usual: the median of the same hour on the seven days before.
 
 /** @import {Overview} from './types.js' */
 
@@ -8,8 +8,6 @@ import { clock, HOUR_MS, now, number, plural } from './words.js';
 
 const HOURS = 24;
 const DAYS = 7;
-const TOP = 8; // pixels above the highest line of the scale
-const HEIGHT = 256; // pixels from there to the base line
 
 /** @typedef {{start: number, orders: number, refused: number, usual: ?number, isRunning: boolean}} Hour */
 
@@ -69,29 +67,30 @@ function describe({ start, orders, refused, usual, isRunning }) {
 }
 
 /**
- * The picture is as wide as its card. Its x are in percent and its y in pixels, so that the labels keep their size.
+ * The picture fills its card. Its coordinates are in percent, so that the labels keep their size.
  * @param {Hour[]} hours
  * @returns {Element}
  */
 function picture(hours) {
   const scale = scaleFor(Math.max(...hours.flatMap((hour) => [hour.orders, hour.refused, hour.usual ?? 0])));
   const x = (/** @type {number} */ hour) => `${(100 * hour) / HOURS}%`;
-  const y = (/** @type {number} */ count) => TOP + Math.round(HEIGHT * (1 - count / scale[scale.length - 1]));
+  const percent = (/** @type {number} */ count) => (100 * count) / scale[scale.length - 1];
+  const y = (/** @type {number} */ count) => `${100 - percent(count)}%`;
   const bar = (/** @type {string} */ kind, /** @type {number} */ i, /** @type {number} */ count) => {
-    const height = Math.max(y(0) - y(count), 2);
-    return count && h(`rect.${kind}`, { x: x(i + 0.14), width: x(0.72), y: y(0) - height, height, rx: 2 });
+    const height = Math.max(percent(count), 1);
+    return count && h(`rect.${kind}`, { x: x(i + 0.14), width: x(0.72), y: `${100 - height}%`, height: `${height}%`, rx: 2 });
   };
-  return h('svg.plot', { height: TOP + HEIGHT + 24, role: 'img', 'aria-label': 'New orders per hour; the table below has the figures' },
+  return h('svg.plot', { role: 'img', 'aria-label': 'New orders per hour; the table below has the figures' },
     ...scale.map((count) => h('g', null,
-      h('line.grid', { x1: 0, x2: '100%', y1: y(count) + 0.5, y2: y(count) + 0.5 }),
-      h('text', { x: -8, y: y(count) + 4, 'text-anchor': 'end' }, count.toLocaleString([], { notation: 'compact' })))),
+      h('line.grid', { x1: 0, x2: '100%', y1: y(count), y2: y(count) }),
+      h('text', { x: -8, y: y(count), dy: 4, 'text-anchor': 'end' }, count.toLocaleString([], { notation: 'compact' })))),
     ...hours.map((hour, i) => h('g.hour', null,
-      h('title', null, describe(hour)),
-      h('rect.behind', { x: x(i), width: x(1), y: TOP, height: HEIGHT }),
+      h('text.readout', { x: -36, y: -14 }, describe(hour)),
+      h('rect.behind', { x: x(i), width: x(1), height: '100%' }),
       bar(hour.isRunning ? 'orders.running' : 'orders', i, hour.orders),
       bar('refused', i, hour.refused),
       new Date(hour.start).getHours() % 4 === 0
-        && h('text', { x: x(i + 0.5), y: y(0) + 18, 'text-anchor': 'middle' }, clock(hour.start)))),
+        && h('text', { x: x(i + 0.5), y: y(0), dy: 18, 'text-anchor': 'middle' }, clock(hour.start)))),
     ...hours.map(({ usual }, i) => {
       const before = hours[i - 1]?.usual ?? null;
       return usual !== null && h('line.usual',
@@ -112,7 +111,7 @@ export function chartCard({ arrivals }) {
       h('span.orders', null, 'new orders'),
       hours.some((hour) => hour.refused) && h('span.refused', null, 'refused'),
       hours.some((hour) => hour.usual !== null) ? h('span.usual', null, 'usual at that hour')
-        : 'What is usual is known after a day.'),
+        : 'After a day, a line shows what is usual.'),
     fold('As a table', table([
       { title: 'Hour', cell: (hour) => clock(hour.start) },
       { title: 'New orders', kind: 'number.named', cell: (hour) => number(hour.orders) },

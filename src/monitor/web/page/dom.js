@@ -8,7 +8,7 @@
  * @typedef {Record<string, string|number|boolean|null|undefined>} Attributes false, null and undefined are left out
  */
 
-const SVG_TAGS = new Set(['svg', 'g', 'rect', 'line', 'text', 'title']);
+const SVG_TAGS = new Set(['svg', 'g', 'rect', 'line', 'text']);
 const DIRECTIONS = /[\u202a-\u202e\u2066-\u2069]/g; // These would turn the rest of a sentence around.
 
 /**

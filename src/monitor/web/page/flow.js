@@ -3,33 +3,43 @@
 // are no arrow, such as those back to an earlier status, are named in the box where they end.
 
 /** @import {Child} from './dom.js' */
-/** @import {Shop, Status, Step} from './types.js' */
+/** @import {Service, Shop, Status, Step} from './types.js' */
 
 import { address } from './address.js';
 import { h } from './dom.js';
 import { badge, card, empty, link } from './parts.js';
+import { stateOf } from './services.js';
 import { countOverdue } from './state.js';
-import { age, capital, number, plural, roughly, statusLabel, sum } from './words.js';
+import { age, capital, number, plural, roughly, roughSum, statusLabel, sum } from './words.js';
 
 const NAMED = 3; // services at an arrow, and other steps in a box
 
 /**
  * @typedef {object} Box
  * @property {Status} status
- * @property {Step} [arrow] by which most orders come from an earlier status
+ * @property {Step} [arrow] by which orders come from an earlier status
  * @property {Box[]} next the boxes that its arrows lead to, the most frequent one first
  */
+
+/**
+ * Many orders may skip statuses, as downloads skip the shipping. The longer way stays in the row, unless it is rare.
+ * @param {Step[]} steps into one status, in the order of the statuses that they come from
+ * @returns {Step|undefined}
+ */
+function arrowAmong(steps) {
+  const most = Math.max(...steps.map((s) => s.count));
+  return steps.filter((s) => s.count >= most / 4).pop();
+}
 
 /**
  * @param {Shop} shop
  * @returns {Box[]} those that no arrow leads to
  */
-function connect({ report, overview }) {
-  const steps = [...overview.steps].sort((a, b) => b.count - a.count);
+function connect({ report, overview: { steps } }) {
   /** @type {Map<string, Box>} */
   const earlier = new Map();
   for (const status of report.orders.statuses) {
-    const arrow = steps.find((s) => s.to === status.status && earlier.has(s.from));
+    const arrow = arrowAmong([...earlier.keys()].flatMap((from) => steps.filter((s) => s.from === from && s.to === status.status)));
     const box = { status, arrow, next: [] };
     if (arrow) earlier.get(arrow.from)?.next.push(box);
     earlier.set(status.status, box);
@@ -81,7 +91,7 @@ function boxOf(shop, box) {
       h('span.name', null, capital(statusLabel(shop, status))), ' ',
       h(`span.figure${count ? '' : '.none'}`, null, number(count), isFinal && h('small', null, ' today'))),
     isFinal ? h('p', null, link(address(list), `${number(orders)} in all`))
-      : h('p', { title: amounts.length > 1 && sum(amounts, Infinity) }, sum(amounts)),
+      : h('p', { title: amounts.length > 1 && sum(amounts, Infinity) }, roughSum(amounts)),
     !isFinal && oldest && h('p', null, link(address({ order: oldestId }), `oldest ${age(oldest)}`)),
     overdue && countOverdue(shop.report)
       && badge('warn', `${number(overdue)} overdue`, address({ ...list, overdue: true })),
@@ -89,18 +99,25 @@ function boxOf(shop, box) {
 }
 
 /**
+ * @param {Service} service
+ * @returns {Element}
+ */
+function readerLink(service) {
+  const { kind, text } = stateOf(service);
+  const isLate = kind === 'warn' || kind === 'crit';
+  return h(`a.reader${isLate ? `.${kind}` : ''}`, { href: address({ orders: true, waits_for: service.name }) },
+    service.name, isLate && ` (${text})`);
+}
+
+/**
  * @param {Shop} shop
  * @param {string} status
- * @returns {Child[]} the services that read this status; none if all statuses are on one topic
+ * @returns {Service[]} those that read this status; none if all statuses are on one topic
  */
 function readersOf({ report, overview }, status) {
   const topic = overview.statuses.find((s) => s.status === status)?.topic ?? '';
   const isShared = overview.statuses.every((s) => !s.topic || s.topic === topic) && overview.steps.length > 1;
-  const readers = isShared ? [] : (report.trace?.services ?? []).filter((s) => s.topics.includes(topic));
-  return [
-    ...readers.slice(0, NAMED).map(({ name, state }) => h(`a.reader.${state}`,
-      { href: address({ orders: true, waits_for: name }) }, name, state === 'stuck' && ' (stuck)')),
-    readers.length > NAMED && link(address({ services: true }), `${readers.length - NAMED} more`)];
+  return isShared ? [] : (report.trace?.services ?? []).filter((s) => s.topics.includes(topic));
 }
 
 /**
@@ -109,6 +126,21 @@ function readersOf({ report, overview }, status) {
  */
 function usually(step) {
   return typeof step?.usual_ms === 'number' ? `usually ${roughly(step.usual_ms)}` : '';
+}
+
+/**
+ * @param {Service[]} readers
+ * @param {Step} [step]
+ * @returns {Element}
+ */
+function arrowOf(readers, step) {
+  // The count of a service with several topics would appear at several arrows.
+  const [refuser, ...others] = readers.filter((s) => s.refused && s.topics.length === 1);
+  return h('div.arrow', null,
+    h('p', null, ...readers.slice(0, NAMED).map(readerLink),
+      readers.length > NAMED && link(address({ services: true }), `${readers.length - NAMED} more`)),
+    h('p', null, usually(step), ' ', refuser && !others.length
+      && badge('crit', `${number(refuser.refused)} refused`, address({ refused: true, open: true, service: refuser.name }))));
 }
 
 /**
@@ -138,7 +170,7 @@ function stageOf(shop, box) {
   return h('li.stage', { 'data-key': box.status.status },
     boxOf(shop, box),
     branches.length && h('ul.branches', null, ...branches.map((branch) => branchOf(shop, branch, box))),
-    next && h('div.arrow', null, h('p', null, ...readersOf(shop, box.status.status)), h('p', null, usually(next.arrow))));
+    next && arrowOf(readersOf(shop, box.status.status), next.arrow));
 }
 
 /**
@@ -162,7 +194,7 @@ function caveats({ report }) {
  */
 export function flowCard(shop) {
   const { orders, open, statuses } = shop.report.orders;
-  if (!orders) return card('flow', 'No orders yet', caveats(shop), empty('Orders appear here as soon as they are read.'));
+  if (!orders) return card('flow', 'No orders yet', caveats(shop), empty('Orders appear here as soon as the tracker has read them from Kafka.'));
   if (!statuses.length) {
     return card('flow', link(address({ orders: true }), plural(orders, 'order')), caveats(shop),
       empty('These orders have no life cycle: all have the same status, or none.'));

@@ -81,8 +81,8 @@ export function itemLines(field) {
 
 /**
  * @param {Field} field
- * @returns {string}
+ * @returns {Element[]} a line for each item, since names may have commas
  */
 export function itemSummary(field) {
-  return itemsOf(field).map(({ main }) => main).join(', ');
+  return itemsOf(field).map(({ main }) => h('p', null, main));
 }

@@ -79,7 +79,7 @@ function headline(shop, story, steps) {
     return `Refused at ${time(refused.read)}: ${whyRefused(refused)}. Last accepted step: ${steps.every(isRefused) ? 'none' : stay}.`;
   }
   if (story.waits_ms === null) return `${capital(stay)}.`;
-  const usual = story.usual_ms === null ? '' : `; usual is ${roughly(story.usual_ms)}`;
+  const usual = story.usual_ms === null ? '' : `; the usual wait is ${roughly(story.usual_ms)}`;
   return `${capital(stay)}. It has waited ${duration(story.waits_ms)}${usual}.`;
 }
 
@@ -127,8 +127,9 @@ function stepsAhead(shop, story) {
     if (!step || seen.includes(step.to)) break;
     seen.push(step.to);
     if (story.events.some((e) => e.status === step.to && isRefused(e))) continue;
+    const usualMs = step.usual_ms ?? 0;
     items.push(h('li.ahead', null,
-      `${capital(statusLabel(shop, step.to))} usually follows after ${roughly(step.usual_ms ?? 0)}`));
+      `${capital(statusLabel(shop, step.to))} usually follows ${usualMs < 1000 ? 'at once' : `after ${roughly(usualMs)}`}`));
     if (shop.report.orders.statuses.some((s) => s.status === step.to && s.is_final)) break;
   }
   return items;

@@ -75,20 +75,20 @@ export async function ordersView(shop) {
   const list = await askList(location.search);
   return [
     h('div.title', null, h('h1', null, titleOf(shop)),
-      h('p', null, [plural(list.count, 'order'), sum(list.value, CURRENCIES)].filter(Boolean).join(', ')), csvLink(list)),
+      h('p', null, [plural(list.count, 'order'), sum(list.value, CURRENCIES)].filter(Boolean).join(' worth ')), csvLink(list)),
     listCard(list, {
       columns: [
         { title: 'Order', sort: sortBy('id'), cell: (o) => o.id && orderLink(o.id) },
         { title: 'Status', sort: sortBy('status'), cell: (o) => statusLabel(shop, o.status) },
         { title: 'Customer', sort: sortBy('customer'), cell: (o) => o.customer && orderLink(o.customer) },
         { title: 'Since', kind: 'time.named', sort: sortBy('since', true), cell: (o) => time(o.since) },
-        { title: 'Waits', kind: 'number.named', cell: (o) => o.is_open && age(o.since) },
+        { title: 'Waiting', kind: 'number.named', cell: (o) => o.is_open && age(o.since) },
         { title: 'Value', kind: 'number', sort: sortBy('total', true), cell: (o) => money(o.total, o.currency) },
         { title: 'Remark', kind: 'long', cell: remark },
       ],
       chips: chips(shop),
       dateTitle: 'Since',
-      none: 'There are no such orders.',
+      none: 'No orders match.',
       keyOf: rowKey,
     }),
     caveats(shop, list)];
@@ -102,10 +102,10 @@ export async function overdueCard(shop) {
   if (!countOverdue(shop.report)) return null;
   const overdue = { orders: true, overdue: true };
   const { count, rows } = await askList(address({ ...overdue, sort: 'since', rows: `${ON_OVERVIEW}` }));
-  return count && card('overdue', 'Overdue longest', link(address(overdue), `All ${number(count)}`), table([
+  return count && card('overdue', 'Longest overdue', link(address(overdue), `${number(count)} overdue`), table([
     { title: 'Order', cell: (o) => [o.id && orderLink(o.id), o.refusal && ' ', o.refusal && badge('crit', 'refused')] },
     { title: 'Status', cell: (o) => statusLabel(shop, o.status) },
-    { title: 'Waits', kind: 'number.named', cell: (o) => age(o.since) },
+    { title: 'Waiting', kind: 'number.named', cell: (o) => age(o.since) },
     { title: 'Limit', kind: 'number.named', cell: (o) => soft(duration(o.limit_ms ?? 0)) },
     { title: 'Value', kind: 'number', cell: (o) => money(o.total, o.currency) },
   ], rows, rowKey));

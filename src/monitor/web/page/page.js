@@ -127,12 +127,15 @@ async function refresh(reusesShop = false) {
     }
     console.error(error);
     showTitle(showSilence(shop?.report ?? null));
+  } finally {
+    if (mine === turn) byId('view').removeAttribute('aria-busy');
   }
   timer = setTimeout(refresh, waitMs);
 }
 
 function followAddress() {
   searchBox.value = asked().get('order') ?? '';
+  byId('view').setAttribute('aria-busy', 'true');
   return refresh(true);
 }
 

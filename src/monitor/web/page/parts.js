@@ -4,6 +4,7 @@
 
 import { address } from './address.js';
 import { h } from './dom.js';
+import { number } from './words.js';
 
 /**
  * @param {string} href
@@ -20,6 +21,15 @@ export function link(href, ...children) {
  */
 export function orderLink(id) {
   return link(address({ order: id }), id);
+}
+
+/**
+ * @param {string} href of the list
+ * @param {number} count
+ * @returns {Element} no link if the list is empty
+ */
+export function countLink(href, count) {
+  return count ? h('a.counted', { href }, number(count)) : soft('0');
 }
 
 /**
@@ -42,7 +52,7 @@ export function soft(...children) {
 
 /**
  * @param {string} text
- * @returns {Element} what stands in place of a table without rows
+ * @returns {Element} what appears in place of a table without rows
  */
 export function empty(text) {
   return h('p.empty', null, text);

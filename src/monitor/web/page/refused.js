@@ -7,8 +7,8 @@ import { address, asked, causeAddress, changed } from './address.js';
 import { h } from './dom.js';
 import { chip, csvLink, listCard, sortBy } from './list.js';
 import { askList } from './monitor.js';
-import { badge, card, empty, fold, link, orderLink, soft, table } from './parts.js';
-import { money, now, number, plural, roughly, statusLabel, sum, time } from './words.js';
+import { badge, card, countLink, empty, fold, link, orderLink, soft, table } from './parts.js';
+import { money, now, number, plural, roughly, roughSum, statusLabel, time } from './words.js';
 
 const ON_OVERVIEW = 5;
 
@@ -23,13 +23,15 @@ const KINDS = { refused: 'crit', 'sent again': 'warn', processed: 'ok', dismisse
 function causesTable({ overview, report }, max) {
   const causes = overview.causes.slice(0, max);
   if (!causes.length) return [empty(report.refusals.is_complete ? 'No refusal is open.' : 'The refusals are being counted.')];
+  const open = (/** @type {Cause} */ c) => causeAddress(c.key, c.service);
+  const today = (/** @type {Cause} */ c) => causeAddress(c.key, c.service, { from: overview.midnight });
   return [
     table([
-      { title: 'Cause', kind: 'long', cell: (c) => link(causeAddress(c.key, c.service), c.cause || 'no reason is known') },
+      { title: 'Cause', kind: 'long', cell: (c) => link(c.open ? open(c) : today(c), c.cause || 'no reason is known') },
       { title: 'Service', cell: (c) => c.service },
-      { title: 'Open', kind: 'number.named', cell: (c) => number(c.open) },
-      { title: 'Today', kind: 'number.named', cell: (c) => number(c.today) },
-      { title: 'Value', kind: 'number', cell: (c) => sum(c.value) },
+      { title: 'Today', kind: 'number.named', cell: (c) => countLink(today(c), c.today) },
+      { title: 'Open', kind: 'number.named', cell: (c) => countLink(open(c), c.open) },
+      { title: 'Open value', kind: 'number.named', cell: (c) => roughSum(c.value ?? []) },
       { title: 'Latest', kind: 'number.named', cell: (c) => `${roughly(now() - Date.parse(c.latest))} ago` },
     ], causes, (c) => `${c.service} ${c.key}`),
     overview.cause_count > causes.length
@@ -42,8 +44,16 @@ function causesTable({ overview, report }, max) {
  */
 export function causesCard(shop) {
   const { open } = shop.report.refusals;
-  return card('causes', 'Refused, by cause', open && link(address({ refused: true }), `All ${number(open)}`),
+  return card('causes', 'Refusals by cause', open && link(address({ refused: true }), `${number(open)} open`),
     ...causesTable(shop, ON_OVERVIEW));
+}
+
+/**
+ * @param {string} text
+ * @returns {Element} its lines break between words, and not after the dashes of an option
+ */
+function command(text) {
+  return h('pre', null, ...text.split(/( )/).map((word) => (word === ' ' ? word : h('span', null, word))));
 }
 
 /**
@@ -52,10 +62,10 @@ export function causesCard(shop) {
  */
 function commands({ redrive, dismiss }) {
   return h('div.card.commands', { 'data-key': 'commands' }, fold('For operators: send again or dismiss',
-    redrive && h('p', null, 'When the cause is repaired, send these orders again:'),
-    redrive && h('pre', null, redrive),
-    h('p', null, 'If nobody will repair it, dismiss the refusals:'),
-    h('pre', null, dismiss)));
+    redrive && h('p', null, 'When the cause is fixed, send these orders again:'),
+    redrive && command(redrive),
+    h('p', null, 'If nobody will fix it, dismiss the refusals:'),
+    command(dismiss ?? '')));
 }
 
 /**
@@ -80,8 +90,8 @@ export async function refusedView(shop) {
   return [
     h('div.title', null, h('h1', null, title),
       h('p', null, `${shop.report.refusals.is_complete ? '' : 'at least '}${plural(list.count, 'refusal')}`), csvLink(list)),
-    cause && commands(cause),
-    !isNarrowed && card('causes', 'Open, by cause', null, ...causesTable(shop, Infinity)),
+    cause?.open && commands(cause),
+    !isNarrowed && shop.overview.causes.length && card('causes', 'By cause', 'today, or still open', ...causesTable(shop, Infinity)),
     listCard(list, {
       columns: [
         { title: 'Order', sort: sortBy('id'), cell: (r) => (r.id ? orderLink(r.id) : r.refusal?.record) },
@@ -89,7 +99,7 @@ export async function refusedView(shop) {
         { title: 'Customer', sort: sortBy('customer'), cell: (r) => r.customer && orderLink(r.customer) },
         { title: 'Refused', kind: 'time', sort: sortBy('since', true), cell: (r) => time(r.since) },
         { title: 'Value', kind: 'number', sort: sortBy('total', true), cell: (r) => money(r.total, r.currency) },
-        { title: 'Service', cell: (r) => r.refusal?.refused_by ?? r.refusal?.service },
+        { title: 'Service', kind: 'named', cell: (r) => r.refusal?.refused_by ?? r.refusal?.service },
         { title: 'Cause', kind: 'long', cell: (r) => r.refusal?.error },
         { title: 'State', cell: (r) => r.refusal && refusalState(r.refusal) },
       ],
@@ -97,7 +107,7 @@ export async function refusedView(shop) {
         chip('All', !isNarrowed && !query.has('open'), changed({ open: null, cause: null, service: null })),
         chip('Open', query.has('open'), changed({ open: !query.has('open') }))],
       dateTitle: 'Refused',
-      none: 'There are no such refusals.',
+      none: location.search === address({ refused: true }) ? 'No order has been refused.' : 'No refusals match.',
       keyOf: (r) => `${r.refusal?.record} ${r.refusal?.service}`,
     })];
 }

@@ -58,17 +58,17 @@ async function customerParts(shop, { id, field, events }, heading) {
   const lists = shop.overview.fields.map((name) => ({
     title: name,
     kind: 'long',
-    cell: (order) => (order.fields ?? []).filter((f) => f.name === name && f.is_json).map(itemSummary),
+    cell: (order) => (order.fields ?? []).filter((f) => f.name === name && f.is_json).flatMap(itemSummary),
   }));
   return [
     h('div.title', { 'data-key': 'customer' }, h(heading, null, `${field ?? 'Customer'} ${id}`),
       h('p', null, plural(events.length, 'order'), events.length > ROWS_MAX && `, the newest ${ROWS_MAX}`),
-      !field && h('a.button', { href: address({ orders: true, customer: id }) }, 'Sort, narrow or download')),
+      !field && h('a.button', { href: address({ orders: true, customer: id }) }, 'Sort, filter or download')),
     h('div.card.customer', { 'data-key': 'orders' }, table([
       { title: 'Order', cell: (o) => orderLink(o.id) },
       { title: 'Status', cell: (o) => statusLabel(shop, o.now.status ?? o.status) },
       { title: 'Since', kind: 'time.named', cell: (o) => time(o.now.since ?? o.time) },
-      { title: 'Waits', kind: 'number.named', cell: (o) => o.now.waits_ms !== null && duration(o.now.waits_ms) },
+      { title: 'Waiting', kind: 'number.named', cell: (o) => o.now.waits_ms !== null && duration(o.now.waits_ms) },
       { title: 'Value', kind: 'number', cell: (o) => money(o.total, o.currency) },
       ...lists,
       { title: 'Remark', kind: 'long', cell: (o) => remark(o, refusals.get(o.id)) },
@@ -89,7 +89,7 @@ async function similarParts(shop, { id, text, similar, is_whole: isWhole }) {
   const customers = similar.filter((s) => s.is_customer).length;
   const orders = similar.length - customers;
   const count = [orders && plural(orders, 'order'), customers && plural(customers, 'customer')].filter(Boolean).join(' and ');
-  const verb = similar.every((s) => s.id.toLowerCase().startsWith(id.toLowerCase())) ? 'begin with' : 'may be meant by';
+  const verb = similar.every((s) => s.id.toLowerCase().startsWith(id.toLowerCase())) ? 'begin with' : `${similar.length > 1 ? 'are' : 'is'} similar to`;
   return [h('h1', null, `${isWhole ? '' : 'At least '}${count} ${verb} ${id}`), h('div.card', null, table([
     { title: 'Order or customer', cell: (s) => orderLink(s.id) },
     { title: 'Status', cell: (s) => (s.is_customer ? soft('a customer') : s.status && statusLabel(shop, s.status)) },

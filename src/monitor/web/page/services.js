@@ -5,16 +5,25 @@
 
 import { address } from './address.js';
 import { h } from './dom.js';
-import { badge, card, empty, link, soft, table } from './parts.js';
+import { badge, card, countLink, empty, link, soft, table } from './parts.js';
 import { age, number } from './words.js';
 
-/** @type {Record<Service['state'], {rank: number, kind: 'ok'|'warn'|'crit'|'plain', text: string}>} */
+/** @type {Record<Service['state']|'behind', {rank: number, kind: 'ok'|'warn'|'crit'|'plain', text: string}>} */
 const STATES = {
   stuck: { rank: 0, kind: 'crit', text: 'stuck' },
   silent: { rank: 1, kind: 'warn', text: 'seems stuck' },
-  ok: { rank: 2, kind: 'ok', text: 'keeps up' },
-  unknown: { rank: 3, kind: 'plain', text: 'unknown' },
+  behind: { rank: 2, kind: 'warn', text: 'behind' },
+  ok: { rank: 3, kind: 'ok', text: 'keeps up' },
+  unknown: { rank: 4, kind: 'plain', text: 'unknown' },
 };
+
+/**
+ * @param {Service} service
+ * @returns {typeof STATES.ok}
+ */
+export function stateOf({ state, is_behind: isBehind }) {
+  return STATES[isBehind ? 'behind' : state];
+}
 
 /**
  * @param {Service} service
@@ -22,7 +31,7 @@ const STATES = {
  */
 function waiting({ name, state, waiting_orders: count }) {
   if (state === 'unknown') return soft('unknown');
-  return count ? link(address({ orders: true, waits_for: name }), number(count)) : '0';
+  return countLink(address({ orders: true, waits_for: name }), count);
 }
 
 /**
@@ -31,29 +40,29 @@ function waiting({ name, state, waiting_orders: count }) {
  */
 function refused({ name, refused: count, knows_refusals: isKnown }) {
   if (count) return badge('crit', number(count), address({ refused: true, open: true, service: name }));
-  return isKnown ? '0' : soft('unknown');
+  return soft(isKnown ? '0' : 'unknown');
 }
 
 /**
  * @param {Service[]} services
  * @param {boolean} withRemarks
- * @returns {Element} those that are behind come first
+ * @returns {Element} those that are behind come first; the others keep their places while counts come and go
  */
 function servicesTable(services, withRemarks) {
   if (!services.length) return empty('The trace has seen no service that reads its topics.');
-  const sorted = [...services].sort((a, b) => STATES[a.state].rank - STATES[b.state].rank || b.waiting_orders - a.waiting_orders);
+  const sorted = [...services].sort((a, b) => stateOf(a).rank - stateOf(b).rank);
   return table([
     {
       title: 'Service',
       kind: 'long',
-      cell: (s) => [h('strong', null, s.name), withRemarks && s.remark && h('p.soft', null, s.remark)],
+      cell: (s) => [h('strong', null, s.name), withRemarks && s.remark !== stateOf(s).text && s.remark && h('p.soft', null, s.remark)],
     },
-    { title: 'State', cell: (s) => badge(STATES[s.state].kind, STATES[s.state].text) },
+    { title: 'State', cell: (s) => badge(stateOf(s).kind, stateOf(s).text) },
     { title: 'Reads', kind: 'named', cell: (s) => s.topics.join(', ') },
     { title: 'Members', kind: 'number.named', cell: (s) => (s.members === null ? soft('unknown') : number(s.members)) },
     { title: 'Orders waiting', kind: 'number.named', cell: waiting },
-    { title: 'Longest wait', kind: 'number.named', cell: (s) => s.oldest_waiting && age(s.oldest_waiting) },
-    { title: 'Retrying', kind: 'number.named', cell: (s) => number(s.retrying) },
+    { title: 'Longest wait', kind: 'number.named', cell: (s) => (s.oldest_waiting ? age(s.oldest_waiting) : soft('–')) },
+    { title: 'Retrying', kind: 'number.named', cell: (s) => (s.retrying ? number(s.retrying) : soft('0')) },
     { title: 'Refused', kind: 'number.named', cell: refused },
   ], sorted, (s) => s.name);
 }

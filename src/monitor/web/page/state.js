@@ -6,7 +6,7 @@
 import { address } from './address.js';
 import { byId, h, show } from './dom.js';
 import { fold, link, soft } from './parts.js';
-import { clock, plural, time } from './words.js';
+import { age, clock, plural, time } from './words.js';
 
 /**
  * @typedef {object} Concern
@@ -79,6 +79,20 @@ export function countOverdue({ orders }) {
 
 /**
  * @param {Report} report
+ * @returns {Concern[]} no rule finds these, since such a service still commits
+ */
+function servicesBehind({ trace }) {
+  return (trace?.services ?? []).filter((s) => s.is_behind).map(({ name, oldest_waiting: oldest, waiting_orders: count }) => ({
+    level: 'warn',
+    what: `The service ${name} is ${age(oldest ?? '')} behind`,
+    rest: `, ${plural(count, 'order waits', 'orders wait')}`,
+    remedy: 'give it more members, or make it faster',
+    list: address({ orders: true, waits_for: name }),
+  }));
+}
+
+/**
+ * @param {Report} report
  * @returns {Concern[]} all that speaks against "All is well", the worst first
  */
 function concernsOf(report) {
@@ -86,6 +100,7 @@ function concernsOf(report) {
   const explainsUnknown = (/** @type {Finding} */ r) => report.health === 'unknown' && ['freshness', 'reader'].includes(r.rule);
   const findings = report.reasons.filter((r) => !r.is_repeat && (r.level !== 'unknown' || explainsUnknown(r)));
   const concerns = findings.map(concernOf);
+  concerns.push(...servicesBehind(report));
   const { open, is_complete: isComplete } = report.refusals;
   const overdue = countOverdue(report);
   for (const { note, text, is_doubt: isDoubt } of report.notes) {
@@ -136,12 +151,12 @@ function details(report, concerns) {
  * @param {Report} report
  * @returns {Child[]}
  */
-function warnings({ stale_since: staleSince, notes, contact, health }) {
-  const history = notes.find((n) => n.note === 'history');
+function warnings({ stale_since: staleSince, notes, contact, health, refusals }) {
+  const history = !refusals.is_complete && notes.find((n) => n.note === 'progress');
   return [
     staleSince && h('p.stale', null,
       `Not up to date since ${time(staleSince)}. An order may be further along, or too new to be shown.`),
-    history && h('p.stale', null, `${history.text}.`),
+    history && h('p.stale', null, `${history.text}. Until then, the counts are incomplete.`),
     contact && health !== 'ok' && h('p.stale', null, `Who helps: ${contact}`)];
 }
 
@@ -178,7 +193,7 @@ export function showState(report) {
  */
 export function showSilence(last) {
   const what = 'The monitor does not answer';
-  showBanner('crit', [h('strong', null, what), last && `. What you see is of ${time(last.at)}.`],
+  showBanner('crit', [h('strong', null, what), last && `. What you see is from ${time(last.at)}.`],
     last?.contact && h('p.stale', null, `Who helps: ${last.contact}`));
   return what;
 }

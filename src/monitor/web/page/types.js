@@ -65,6 +65,7 @@
  * @property {string} name
  * @property {string[]} topics
  * @property {'ok'|'silent'|'stuck'|'unknown'} state
+ * @property {boolean} is_behind only while its state is "ok"
  * @property {?number} members
  * @property {number} waiting_orders
  * @property {?string} oldest_waiting
@@ -95,11 +96,11 @@
  * @property {string} key
  * @property {?string} service
  * @property {number} open
- * @property {number} today
- * @property {Amount[]} value
+ * @property {number} today also those that are closed
  * @property {string} latest
- * @property {?string} redrive
- * @property {string} dismiss
+ * @property {Amount[]} [value] this and the commands only while refusals are open
+ * @property {?string} [redrive]
+ * @property {string} [dismiss]
  */
 
 /**

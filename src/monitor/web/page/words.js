@@ -104,23 +104,34 @@ function decimalsOf(currency) {
 /**
  * @param {?number} total
  * @param {?string} currency
- * @param {number} [decimals]
  * @returns {string} "" for an unknown total
  */
-export function money(total, currency, decimals = decimalsOf(currency)) {
+export function money(total, currency) {
   if (total === null) return '';
+  const decimals = decimalsOf(currency);
   const digits = total.toLocaleString([], { minimumFractionDigits: decimals, maximumFractionDigits: decimals });
   return currency ? `${digits} ${currency}` : digits;
 }
 
 /**
  * @param {Amount[]} amounts one for each currency
- * @param {number} [max] how many of them to write
- * @returns {string} large amounts are without cents
+ * @param {number} max how many of them to write
+ * @returns {string}
  */
-export function sum(amounts, max = 1) {
-  const parts = amounts.slice(0, max).map(({ total, currency }) => money(total, currency, Math.abs(total) < 1000 ? undefined : 0));
+export function sum(amounts, max) {
+  const parts = amounts.slice(0, max).map(({ total, currency }) => money(total, currency));
   return [...parts, ...(amounts.length > max ? [`${amounts.length - max} more`] : [])].join(' + ');
+}
+
+/**
+ * @param {Amount[]} amounts one for each currency
+ * @returns {string} short enough for a box: "8,105 EUR", "610K EUR + 1 more"
+ */
+export function roughSum([first, ...others]) {
+  if (!first) return '';
+  const isLong = Math.abs(first.total) >= (others.length ? 1e4 : 1e7);
+  const digits = first.total.toLocaleString([], isLong ? { notation: 'compact' } : { maximumFractionDigits: 0 });
+  return [digits, first.currency, others.length && `+ ${others.length} more`].filter(Boolean).join(' ');
 }
 
 /**
