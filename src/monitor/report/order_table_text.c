@@ -147,7 +147,8 @@ void order_table_text(const struct order_summary *r, int64_t now_ms, struct strb
     struct screen s = {0};
     int row = 1;
 
-    screen_init(&s, TABLE_WIDTH + (r->currency_count > 1 ? WIDER_VALUE : 0), r->shown_count + 2, false);
+    screen_init(&s, TABLE_WIDTH + (r->currency_count > 1 ? WIDER_VALUE : 0), r->shown_count + 2,
+                false);
     put_status(&s, 0, r, NULL, now_ms);
     for (int i = 0; i < r->shown_count; i++) {
         const struct status_summary *of = &r->statuses[r->shown[i]];

@@ -162,8 +162,7 @@ TEST(a_record_is_retried_until_a_group_commits_the_copy_and_then_it_may_be_refus
     DEAD_LETTER("dlt", r, .topic = NAMED, .group = "stock-retry-0",
                 .error = "Listener failed; no postcode\n\tat shop.Stock");
     shop.now_ms += MINUTES(14);
-    assert_string_equal(shop_headline("1"),
-                        "Refused by stock 14 min ago: no postcode");
+    assert_string_equal(shop_headline("1"), "Refused by stock 14 min ago: no postcode");
     assert_has(shop_story("1", false), "refused after 1 retry");
     assert_int_equal(shop_take()->services->count, 1);
 }
@@ -350,8 +349,7 @@ TEST(an_order_that_is_done_says_so_before_what_is_wrong)
     DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "mail");
     later();
     RECORD("shipments", "1", "delivered");
-    assert_string_equal(shop_headline("1"),
-                        "Done (delivered), but refused by mail 1 min ago");
+    assert_string_equal(shop_headline("1"), "Done (delivered), but refused by mail 1 min ago");
 }
 
 TEST(an_order_that_does_not_go_on_has_no_culprit)
