@@ -8,6 +8,7 @@
 
 #define CAUSE_SIZE         256
 #define CAUSE_WORDING_SIZE 512
+#define CAUSE_LEGEND       "# stands for a value that varies"
 
 /* Makes the cause from the class of the exception and the error, which may both be NULL:
  *

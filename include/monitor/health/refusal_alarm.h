@@ -17,8 +17,9 @@ struct health_finding refusal_alarm(const struct figures *f, const struct inbox_
 /* For the time when no refusal is new: returns `quiet`, unless one is open for too long. */
 struct health_finding refusal_alarm_overdue(const struct figures *f, struct health_finding quiet);
 
-/* Returns "; 28 refusals are open in all", or "" if that is the number which is `named` already. */
-struct text_buffer refusal_alarm_open(const struct figures *f, int64_t named);
+/* Returns "; 28 more refusals are open with other causes", or "" if there are none. `named` is the
+ * cause of the alarm; NULL if the alarm is about refusals that are closed. */
+struct text_buffer refusal_alarm_open(const struct figures *f, const struct inbox_cause *named);
 
 /* Returns the number of the tracker that has all refusals of the newest cause, or -1. */
 int refusal_alarm_tracker(const struct figures *f);

@@ -92,6 +92,9 @@ const struct inbox_summary *inbox_take(struct inbox *box, const struct services 
 /* The result of the last inbox_take. Its address never changes. */
 const struct inbox_summary *inbox_last(const struct inbox *box);
 
+/* True if a # in the text of the cause stands for something, and is not just part of the error. */
+bool inbox_cause_varies(const struct inbox_cause *c);
+
 /* Returns the latest open refusal of an order, or NULL. */
 const struct refusal *inbox_find_order(const struct inbox_summary *s, const char *id);
 

@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "monitor/health/finding.h"
+#include "record/cause.h"
 
 #define COMMAND_MAX 200 /* bytes; a longer one may not fit into the finding */
 
@@ -31,16 +32,18 @@ int refusal_alarm_tracker(const struct figures *f)
     return c ? c->refusals[0]->tracker : -1;
 }
 
-struct text_buffer refusal_alarm_open(const struct figures *f, int64_t named)
+struct text_buffer refusal_alarm_open(const struct figures *f, const struct inbox_cause *named)
 {
-    int64_t open = f->inbox->open;
+    int64_t count = f->inbox->open - (named ? (int64_t)named->open : 0);
+    const char *verb = !f->inbox->is_complete ? "may be" : count == 1 ? "is" : "are";
 
-    if (open != named && !f->inbox->is_complete)
-        return format_text("; %s may be open in all", format_count(open).text);
-    if (open == named)
+    if (count == 0)
         return (struct text_buffer){""};
-    return format_text("; %s refusal%s open in all", format_count(open).text,
-                       open == 1 ? " is" : "s are");
+    return format_text("; %s %s refusal%s %s open%s", format_count(count).text,
+                       named ? "more" : "older", count == 1 ? "" : "s", verb,
+                       !named       ? ""
+                       : count == 1 ? " with another cause"
+                                    : " with other causes");
 }
 
 /* --check would replace a | in the command. */
@@ -82,8 +85,9 @@ static struct health_finding explain(const struct figures *f, const struct inbox
     const char *speaker = example->is_by_handler ? "your software says: "
                           : example->is_unread   ? "not an order: "
                                                  : "";
-    struct alarm_part cause =
-        finding_part("%s%s%s", speaker, c->text, refusal_alarm_open(f, alarm.count).text);
+    struct alarm_part cause = finding_part("%s%s%s%s", speaker, c->text,
+                                           inbox_cause_varies(c) ? " (" CAUSE_LEGEND ")" : "",
+                                           refusal_alarm_open(f, c).text);
     struct alarm_part remedy = advise(f, c);
 
     alarm.service = example->refused_by ? c->service : NULL;
@@ -99,8 +103,11 @@ struct health_finding refusal_alarm(const struct figures *f, const struct inbox_
     int64_t count = is_traced ? (int64_t)c->open : c->orders;
     LOCAL_STRBUF what = {0};
 
-    strbuf_addf(&what, "%s %s%s %s refused", format_count(count).text,
-                is_traced ? "record" : "order", count == 1 ? "" : "s",
+    strbuf_addf(&what, "%s %s%s", format_count(count).text, is_traced ? "record" : "order",
+                count == 1 ? "" : "s");
+    if (count != (int64_t)c->open) /* the inbox counts each refused event */
+        strbuf_addf(&what, " (%s events)", format_count((int64_t)c->open).text);
+    strbuf_addf(&what, " %s refused",
                 is_over ? (count == 1 ? "was" : "were") : (count == 1 ? "has been" : "have been"));
     if (c->service && (is_traced || f->inbox->has_several_services))
         strbuf_addf(&what, " by %s", c->service);

@@ -416,7 +416,7 @@ static struct health_finding judge_closed(const struct figures *f)
                           .count = orders,
                           .cause = finding_part("all %s since%s",
                                                 unprocessed ? "dealt with" : "processed",
-                                                refusal_alarm_open(f, 0).text)
+                                                refusal_alarm_open(f, NULL).text)
                                        .text});
 }
 

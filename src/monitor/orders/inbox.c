@@ -185,6 +185,11 @@ static void describe_cause(struct inbox_cause *c, struct arena *arena)
     c->service = copy(arena, c->refusals[0]->service);
 }
 
+bool inbox_cause_varies(const struct inbox_cause *c)
+{
+    return strchr(c->text, '#') && strncmp(c->text, c->refusals[0]->wording, strlen(c->text)) != 0;
+}
+
 static void take_causes(struct inbox_summary *s, struct arena *arena)
 {
     size_t count = (size_t)s->open;

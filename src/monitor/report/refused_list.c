@@ -9,6 +9,7 @@
 #include "monitor/report/report.h"
 #include "monitor/text/format.h"
 #include "order/order_text.h"
+#include "record/cause.h"
 
 #define CAUSES_IN_JSON 20
 
@@ -237,10 +238,13 @@ static void add_cause_text(const struct inbox_summary *s, const struct inbox_cau
 void refused_list_causes(const struct inbox_summary *s, int (*offset_at)(int64_t ms), bool as_json,
                          struct strbuf *out)
 {
+    bool needs_legend = false;
+
     for (size_t i = 0; i < s->cause_count; i++) {
         LOCAL_STRBUF text = {0};
         struct json_writer w = json_writer_on(&text);
 
+        needs_legend |= inbox_cause_varies(&s->causes[i]);
         if (as_json) {
             put_cause(&w, s, &s->causes[i]);
             report_add_line(out, &text);
@@ -250,6 +254,8 @@ void refused_list_causes(const struct inbox_summary *s, int (*offset_at)(int64_t
     }
     if (as_json)
         return;
+    if (needs_legend)
+        strbuf_adds(out, "In a cause, " CAUSE_LEGEND ".\n");
     if (s->open == 0)
         strbuf_adds(out, "No refusal is open");
     else

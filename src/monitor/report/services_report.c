@@ -8,6 +8,7 @@
 #include "monitor/report/report.h"
 #include "monitor/text/format.h"
 #include "monitor/text/screen.h"
+#include "record/cause.h"
 
 #define NAME_MAX_WIDTH 40
 
@@ -139,6 +140,22 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
                     format_count(v->cause_count).text);
 }
 
+static void add_legend(const struct service_summary *s, struct strbuf *out)
+{
+    bool has_unknown = false;
+    bool has_placeholder = false;
+
+    for (const struct service *v = s->services; v < s->services + s->count; v++) {
+        has_unknown |= !v->knows_refusals && v->refused == 0;
+        has_placeholder |= v->cause && strchr(v->cause, '#');
+    }
+    if (has_unknown)
+        strbuf_adds(out, "Refused is unknown if the trace knows no dead letter topic of the "
+                         "service.\n");
+    if (has_placeholder)
+        strbuf_adds(out, "In a cause, " CAUSE_LEGEND ".\n");
+}
+
 static void add_table(const struct service_summary *s, int64_t now_ms, struct strbuf *out)
 {
     static const struct service_cells titles = {{"members"}, {"waiting"},  {"orders"},
@@ -165,6 +182,7 @@ static void add_table(const struct service_summary *s, int64_t now_ms, struct st
                     format_text(s->refused_by_nobody == 1 ? "%s record was" : "%s records were",
                                 format_count(s->refused_by_nobody).text)
                         .text);
+    add_legend(s, out);
 }
 
 /* ---- JSON ---- */

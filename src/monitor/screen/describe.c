@@ -10,6 +10,7 @@
 #include "monitor/report/report.h"
 #include "monitor/screen/panel_trace.h"
 #include "monitor/text/format.h"
+#include "record/cause.h"
 
 static void add_time(const struct view *v, struct strbuf *out, const char *name, int64_t at_ms)
 {
@@ -40,6 +41,8 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
     LOCAL_STRBUF command = {0};
 
     add_line(out, "cause: ", c->text);
+    if (inbox_cause_varies(c))
+        strbuf_adds(out, "(" CAUSE_LEGEND ")\n");
     if (c->service)
         add_line(out, "service: ", c->service);
     strbuf_addf(out, "open: %s\n", format_count((int64_t)c->open).text);

@@ -34,6 +34,7 @@ function causesTable({ overview, report }, max) {
       { title: 'Open value', kind: 'number.named', cell: (c) => roughSum(c.value ?? []) },
       { title: 'Latest', kind: 'number.named', cell: (c) => `${roughly(now() - Date.parse(c.latest))} ago` },
     ], causes, (c) => `${c.service} ${c.key}`),
+    causes.some((c) => /(^|\W)#(\W|$)/.test(c.cause ?? '')) && h('p.soft.more', null, '# stands for a value that varies.'),
     overview.cause_count > causes.length
       && h('p.soft.more', null, `and ${plural(overview.cause_count - causes.length, 'more cause')}`)];
 }

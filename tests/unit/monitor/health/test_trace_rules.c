@@ -88,6 +88,7 @@ TEST(a_service_that_once_had_members_may_commit_without_them)
     run((struct habit){20, 1, 1, 0}, 5);
     assert_int_equal(run((struct habit){20, 1, 0, 0}, 10), LEVEL_OK);
     assert_has(shop_services(false), "commits without members");
+    assert_has(shop_services(false), "\nRefused is unknown if the trace knows no dead letter");
 }
 
 TEST(a_service_that_commits_one_less_is_not_stuck_when_it_is_quiet)
@@ -256,7 +257,7 @@ TEST(a_dead_letter_after_the_commit_is_a_warning_that_names_the_newest_cause_wit
     }
     assert_has(shop_check(),
                "WARN dlq 2 records have been refused by shipping since 10:07: SO-17 is "
-               "too heavy; 5 refusals are open in all");
+               "too heavy; 3 more refusals are open with other causes");
     assert_has(shop_services(false), "no postcode (3)");
 }
 

@@ -2,9 +2,11 @@
 
 #include <string.h>
 
+#include "monitor/health/refusal_alarm.h"
 #include "monitor/report/refused_list.h"
 #include "support/test.h"
 #include "support/traced_shop.h"
+#include "support/usual_settings.h"
 
 static struct inbox *box;
 static struct strbuf answer;
@@ -130,9 +132,35 @@ TEST(each_cause_has_its_own_count_and_value_and_the_newest_comes_first)
         "    send again  producer --redrive --cause 'address of # has no postal code' "
         "--skip-outdated\n"
         "    dismiss     monitor --dismiss --cause 'address of # has no postal code'\n\n"
+        "In a cause, # stands for a value that varies.\n"
         "5 refusals are open, with 2 causes\n");
     assert_string_equal(inbox_find_order(take(), "SO-1")->status, "shipped");
     assert_null(inbox_find_order(take(), "SO-9"));
+}
+
+TEST(a_number_sign_in_the_error_itself_needs_no_legend)
+{
+    ADD("A", "paid", "item #7 is unknown");
+    assert_lacks(causes(), "stands for");
+}
+
+TEST(the_numbers_in_an_alarm_add_up_to_the_open_refusals)
+{
+    struct activity *d = activity_new(1, 1);
+    struct figures f = {.activity = d, .settings = &usual_settings};
+    struct health_finding found;
+
+    ADD("A", "paid", "no stock");
+    ADD("B", "paid", "B1 has no postcode");
+    ADD("B", "packed", "B1 has no postcode");
+    ADD("C", "paid", "C2 has no postcode");
+    f.inbox = take();
+    f.now_ms = now_ms;
+    found = refusal_alarm(&f, f.inbox->causes, LEVEL_WARN, false);
+    assert_string_equal(found.what, "2 orders (3 events) have been refused");
+    assert_has(found.cause, "# has no postcode (# stands for a value that varies); 1 more refusal "
+                            "is open with another cause");
+    activity_free(d);
 }
 
 TEST(a_command_keeps_the_text_of_a_handler_as_text)
