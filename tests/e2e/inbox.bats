@@ -54,16 +54,17 @@ later() { # MINUTES COMMAND...: the monitor's clock is so far ahead
   [ "$(causes)" = "6 junk,8 #: unknown product LAMP-9,17 address of # has no postal code" ]
   monitor --refused --by-cause --json >causes.json
   head -n 1 causes.json | jq -e '.service == env.KAFKA_CONSUMER_GROUP and .value == [{currency: "EUR", total: 80}]'
-  run monitor --check
-  [[ $output == *"dlq 8 orders "*": #: unknown product LAMP-9; 31 refusals are open in all; "* ]]
+  run monitor --once
+  [[ $output == *"dlq        8 orders "*": #: unknown product LAMP-9 (# stands for a value that varies); 23 more refusals are open with other causes; "* ]]
 
   # They stay open, also when the journal is rotated. Only the setting makes that an alarm.
   mv "$journal" "$journal.1"
   drain
-  run later 60 monitor --check
-  [[ $output == *"Note: 31 refusals are open"* && $output != *"WARN dlq"* ]]
-  run later 60 monitor --check -s monitor.refused_warn_after=30m
-  [[ $output == *"WARN dlq "*" open for more than 30 min"* ]]
+  monitor --metrics | grep -x 'order_tracker_open_refusals 31'
+  run later 60 monitor --once
+  [[ $output == *"note: "*" 31 refusals are open"* && $output != *"! dlq"* ]]
+  run later 60 monitor --once -s monitor.refused_warn_after=30m
+  [[ $output == *"! dlq "*" open for more than 30 min"* ]]
 
   touch lamp
   run -0 producer --redrive --cause LAMP-9 --dry-run

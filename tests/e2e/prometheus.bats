@@ -89,6 +89,20 @@ queries() {
   promtool test rules dashboard.yml
 }
 
+@test "each panel about services has data for the services of a trace" {
+  python3 "$ROOT/tests/page/shop.py" trace 1 200
+  "$ROOT/bin/monitor" --metrics | grep '^order_tracker_service_' >samples
+  queries | grep order_tracker_service_ >asked
+  [ "$(wc -l <asked)" -ge 5 ]
+  jq -n --rawfile samples samples --rawfile asked asked '
+    def lines: split("\n")[:-1][];
+    {tests: [{interval: "1m",
+      input_series: [$samples | lines | split(" ") | {series: .[0], values: .[1]}],
+      promql_expr_test: [$asked | lines | {expr: "group(count by (service) (\(.)) unless on (service) vector(0))",
+        eval_time: "0m", exp_samples: [{labels: "{}", value: 1}]}]}]}' >dashboard.yml
+  promtool test rules dashboard.yml
+}
+
 @test "a real Prometheus: every query has data; alerts fire for failing orders, a stopped Kafka, a killed tracker" {
   own_kafka
   export MONITOR_LATENCY_WARN_MS=600000 MONITOR_LATENCY_CRIT_MS=600000 # a slow machine must not alarm
@@ -104,7 +118,7 @@ queries() {
   wait_for fires OrderTrackerOrdersFail
   while read -r query; do
     wait_for has_data "$query"
-  done < <(queries)
+  done < <(queries | grep -v order_tracker_service_)
   wait_for fires OrderTrackerUnhealthy
   kill_kafka
   wait_for fires OrderTrackerKafkaUnavailable

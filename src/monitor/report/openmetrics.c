@@ -441,6 +441,9 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     begin(&w, "last_record_age_seconds", "gauge", "Age of the newest line in the journal.");
     add_seconds(&w, (double)f->event_age_ms);
     write_orders(&w);
+    begin(&w, "open_refusals", "gauge",
+          "Refusals that have been neither processed nor dismissed since.");
+    add_int(&w, f->inbox->is_complete ? f->inbox->open : -1);
     if (f->services)
         write_services(&w);
     begin(&w, "health", "gauge",
