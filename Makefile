@@ -194,9 +194,10 @@ reference: build ## writes config.yaml.example and the reference in docs/ from t
 	@scripts/reference.py
 
 .PHONY: install
-install: build man ## programs, manual pages, completions and example settings below PREFIX
+install: build man ## programs, manual, man pages, completions and example settings below PREFIX
 	install -D -m 755 -t '$(DESTDIR)$(PREFIX)/bin' $(PROGRAMS:%=bin/%)
 	install -D -m 644 -t '$(DESTDIR)$(PREFIX)/share/order-tracker' config.yaml.example
+	install -D -m 644 -t '$(DESTDIR)$(PREFIX)/share/doc/order-monitor' docs/*.*
 	install -D -m 644 -t '$(DESTDIR)$(PREFIX)/share/man/man1' $(PROGRAMS:%=$(OUT)/man/%.1)
 	install -D -m 644 -t '$(DESTDIR)$(PREFIX)/share/man/man5' $(OUT)/man/order-tracker.yaml.5
 	install -D -m 644 -t '$(DESTDIR)$(BASH_COMPLETIONS)' $(PROGRAMS:%=$(OUT)/completion/%)
@@ -208,6 +209,7 @@ uninstall: ## removes what install wrote
 		$(PROGRAMS:%='$(DESTDIR)$(BASH_COMPLETIONS)/%') $(PROGRAMS:%='$(DESTDIR)$(ZSH_COMPLETIONS)/_%') \
 		'$(DESTDIR)$(PREFIX)/share/man/man5/order-tracker.yaml.5' \
 		'$(DESTDIR)$(PREFIX)/share/order-tracker/config.yaml.example'
+	rm -f $(patsubst docs/%,'$(DESTDIR)$(PREFIX)/share/doc/order-monitor/%',$(wildcard docs/*.*))
 
 DEB ?= build/deb
 DEB_TREE = $(DEB)/order-tracker-$(SUITE_VERSION)

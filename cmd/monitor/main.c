@@ -76,7 +76,7 @@ static const struct clock *choose_clock(void)
 static void add_report(const struct monitor *m, const struct options *o, struct strbuf *out)
 {
     if (o->check)
-        report_check(&m->figures, out);
+        report_short_check(&m->figures, out);
     else if (o->metrics)
         openmetrics_write(&m->figures, o->output ? METRICS_CLASSIC : METRICS_BOTH, out);
     else if (o->orders)
@@ -337,6 +337,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     bool is_inbox = o->dismiss || o->reopen || (o->by_cause && !is_trace);
     bool is_search = o->order || (o->refused && !is_trace);
     bool shows_no_totals = o->order || (o->check && !*cfg->order.overdue_after);
+    char *alarms_guide = guide_find();
     struct monitor m = {
         .view = {.figures = &m.figures, .ui = &m.ui, .verdict = &m.verdict},
         .clock = clock,
@@ -355,6 +356,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
                      .is_topic_set = config_is_set(cfg, "kafka.topic"),
                      .group = cfg->kafka.consumer_group,
                      .contact = *cfg->monitor.contact ? cfg->monitor.contact : NULL,
+                     .alarms_guide = alarms_guide,
                      .offset_at = clock_utc_offset},
         .trackers = {.sources = o->sources,
                      .source_count = o->source_count,
@@ -409,6 +411,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     trackers_release(&m.trackers);
     order_table_free(m.trackers.order_table);
     services_free(m.trackers.services);
+    free(alarms_guide);
     return status;
 }
 

@@ -51,6 +51,10 @@ void monitor_take(struct monitor *m);
 int monitor_begin_notify(struct monitor *m, struct err *e);
 void monitor_notify(struct monitor *m);
 
+/* Returns the path of alarms.md, which the caller frees. Returns NULL if the file is not installed,
+ * or if ALARMS_GUIDE leads to it from the current folder. */
+char *guide_find(void);
+
 /* Appends the screen as text, with the figures that monitor_take computed. */
 void monitor_screen_text(const struct monitor *m, int width, int height, struct strbuf *out);
 

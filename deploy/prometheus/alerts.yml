@@ -7,6 +7,7 @@
 #       static_configs: [{ targets: ["127.0.0.1:9464"] }]
 #
 # severity `page` is for a stopped flow or many failed orders, `ticket` for what can wait until the morning.
+# `runbook` is the entry in docs/alarms.md, at the path where the Debian package order-monitor installs that file.
 groups:
   - name: order-tracker
     rules:
@@ -18,6 +19,7 @@ groups:
         annotations:
           summary: "The monitor on {{ $labels.instance }} does not answer"
           description: "Nothing is known of its trackers. Is order-monitor.service running, and can Prometheus reach it?"
+          runbook: "/usr/share/doc/order-monitor/alarms.md#prometheus-alerts"
 
       - alert: OrderTrackerDown
         expr: order_tracker_up == 0
@@ -27,6 +29,7 @@ groups:
         annotations:
           summary: "Tracker {{ with $labels.tracker }}{{ . }} {{ end }}on {{ $labels.instance }} does not run"
           description: "Its orders wait in Kafka. The last lines of tracker.log say why it stopped; after a crash there is none."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#freshness"
 
       - alert: OrderTrackerKafkaUnavailable
         expr: order_tracker_kafka_unavailable_seconds > 0
@@ -36,6 +39,7 @@ groups:
         annotations:
           summary: "Tracker {{ with $labels.tracker }}{{ . }} {{ end }}on {{ $labels.instance }} has no Kafka for {{ $value | humanizeDuration }}"
           description: "/health and tracker.log give the reason and a remedy. No order is lost; the tracker continues by itself."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#progress"
 
       - alert: OrderTrackerProcessorUnavailable
         expr: order_tracker_processor_unavailable_seconds > 0
@@ -45,6 +49,7 @@ groups:
         annotations:
           summary: "The processor of tracker {{ with $labels.tracker }}{{ . }} {{ end }}on {{ $labels.instance }} is unavailable for {{ $value | humanizeDuration }}"
           description: "Orders wait, none is lost. /health and tracker.log give the reason."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#processor"
 
       - alert: OrderTrackerOrdersFail
         expr: |
@@ -58,6 +63,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the orders on {{ $labels.instance }} fail"
           description: "They are in the dead letter topic. `monitor` lists the reasons; `producer --redrive` sends them again after a fix."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#dlq"
 
       - alert: OrderTrackerLagGrows
         expr: |
@@ -69,6 +75,7 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} records of {{ $labels.topic }} wait, and more come than are processed"
           description: "Start more trackers, up to the number of partitions, or make the processor faster."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#progress"
 
       - alert: OrderTrackerPartitionsBlocked
         expr: order_tracker_lanes{state="blocked"} > 0
@@ -78,6 +85,7 @@ groups:
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.instance }} are blocked"
           description: "A record cannot be completed, and those after it wait. tracker.log names it."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#processor"
 
       - alert: OrderTrackerSlow
         expr: |
@@ -88,6 +96,7 @@ groups:
         annotations:
           summary: "1 % of the orders on {{ $labels.instance }} take more than {{ $value | humanizeDuration }}"
           description: "From creation to the end of processing. Is there a lag, or is the processor slow?"
+          runbook: "/usr/share/doc/order-monitor/alarms.md#latency"
 
       - alert: OrderTrackerDiskSlow
         expr: order_tracker_fsync_seconds_max > 1
@@ -97,6 +106,7 @@ groups:
         annotations:
           summary: "An fsync of the journal on {{ $labels.instance }} took {{ $value | humanizeDuration }}"
           description: "Nothing is committed before the journal is on the disk, so a slow disk slows the whole flow."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#prometheus-alerts"
 
       - alert: OrderTrackerOffsetGaps
         expr: increase(order_tracker_offset_gaps_total[15m]) > 0
@@ -105,6 +115,7 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} offsets have no line in the journals of {{ $labels.instance }}"
           description: "Retention leaves such gaps; anything else is a loss. `monitor` names the partitions."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#integrity"
 
       - alert: OrderTrackerUnhealthy
         expr: order_tracker_health == 2
@@ -114,6 +125,7 @@ groups:
         annotations:
           summary: "Rule {{ $labels.rule }} on {{ $labels.instance }} is CRIT"
           description: "`monitor --check` and /health say why."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#{{ $labels.rule }}"
 
       - alert: OrderTrackerJournalUnreadable
         expr: order_tracker_health{rule="reader"} == 3
@@ -123,6 +135,7 @@ groups:
         annotations:
           summary: "The monitor on {{ $labels.instance }} cannot read a journal or log"
           description: "`monitor --check` and /health name the file."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#reader"
 
   # The metrics of these alerts exist only for a trace.
   - name: order-trace
@@ -135,6 +148,7 @@ groups:
         annotations:
           summary: "The service {{ $labels.service }} is stuck, and {{ $value | humanize }} orders wait for it"
           description: "It has not committed for much longer than it usually takes. `monitor --services` says whether it has members."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#services"
 
       - alert: OrderServiceBehind
         expr: |
@@ -147,6 +161,7 @@ groups:
         annotations:
           summary: "The service {{ $labels.service }} is {{ $value | humanizeDuration }} behind"
           description: "It commits, but does not catch up. Give it more members, or make it faster."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#prometheus-alerts"
 
       - alert: OrderServiceRetries
         expr: order_tracker_service_retrying_records > 100
@@ -156,6 +171,7 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} records wait for a retry at {{ $labels.service }}"
           description: "Something that the service needs is failing, or nobody reads its retry topics."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#prometheus-alerts"
 
       # The second half is for refusals of no known service, and for the first ones of a service.
       - alert: OrderServiceRefuses
@@ -167,6 +183,7 @@ groups:
         annotations:
           summary: "{{ with $labels.service }}{{ . }}{{ else }}A service{{ end }} has refused {{ $value | humanize }} more records in 15 minutes"
           description: "`monitor --refused` lists them with their causes."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#dlq"
 
       - alert: OrderServiceMissesRecords
         expr: order_tracker_service_missed_records - order_tracker_service_missed_records offset 15m > 0
@@ -175,6 +192,7 @@ groups:
         annotations:
           summary: "Kafka has deleted {{ $value | humanize }} records that {{ $labels.service }} had not committed"
           description: "The service will never get these orders. Raise retention.ms until it has caught up."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#services"
 
       - alert: OrderTraceBehind
         expr: order_tracker_trace_lag_records > 10000
@@ -184,3 +202,4 @@ groups:
         annotations:
           summary: "The trace on {{ $labels.instance }} has {{ $value | humanize }} records left to read"
           description: "Orders may be further than the monitor shows. The log of the trace has the lag of each topic."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#progress"

@@ -51,9 +51,7 @@ send() {
   send "$second" b
   send "$first" c
   wait_for has_logged registry.unavailable
-  run "$ROOT/bin/monitor" --check
-  [ "$status" -eq 2 ]
-  [[ $output == *"schema registry does not answer"* ]]
+  alarms "schema registry does not answer"
   [ "$(line_count "$journal")" -eq 2 ]
   kill -CONT "$registry"
   wait_for has_lines "$journal" 6

@@ -71,7 +71,9 @@ verdict_names_it() { # FOLDER: the monitor's verdict has the error of the log
   error=$(jq -r --arg event "$UNAVAILABLE" 'select(.event == $event) | .error' "$1/tracker.log" | tail -n 1)
   # On a busy machine this test takes longer than monitor.stale_seconds.
   "$ROOT/bin/monitor" --check --crit-stale 3600 --events "$1/tracker.events" --log "$1/tracker.log" >"$1/check.out" || :
-  grep -qF "CRIT progress" "$1/check.out" && grep -qF "$error" "$1/check.out"
+  grep -qF "CRIT progress" "$1/check.out" &&
+    "$ROOT/bin/monitor" --once --crit-stale 3600 --events "$1/tracker.events" --log "$1/tracker.log" >"$1/check.out" &&
+    grep -qF "$error" "$1/check.out"
 }
 
 scram_reason() { # what this version of librdkafka reports when Kafka 4 refuses a SCRAM login
@@ -258,8 +260,8 @@ names_it() {
   [[ $output == *"continuing without the dead letter topic: topic $DLQ_TOPIC was not created: no CREATE permission on it"* ]] || fail "$output"
   start_tracker "${guest[@]}" -s dlq.enabled=false
   wait_for names_it tracker.out "no partition was assigned: no READ permission on group $KAFKA_CONSUMER_GROUP"
-  "$ROOT/bin/monitor" --check --events "$journal" --log "$log" >check.out || :
-  grep -q "CRIT progress Kafka does not allow the tracker to read.*: no READ permission on group $KAFKA_CONSUMER_GROUP; allow this user READ on group" \
+  "$ROOT/bin/monitor" --once --events "$journal" --log "$log" >check.out
+  grep -q "X progress  *Kafka does not allow the tracker to read.*: no READ permission on group $KAFKA_CONSUMER_GROUP; allow this user READ on group" \
     check.out || fail "$(cat check.out)"
   "${admin[@]}" grant guest group "$KAFKA_CONSUMER_GROUP" read
   wait_for has_lines "$journal" 3

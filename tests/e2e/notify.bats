@@ -68,7 +68,7 @@ start_tracker() {
   wait_for has_lines messages 2
   [ "$(jq -r '"\(.previous_verdict) \(.verdict)"' messages)" = $'OK CRIT\nCRIT OK' ]
   [ "$(cat requests)" = $'/hooks/sesame application/json\n/hooks/renewed application/json' ]
-  [[ $(jq -rs '.[0].text' messages) == *' `orders on '*'` is CRIT.'*'CRIT: '*stopped*'Who helps: the night shift'* ]]
+  [[ $(jq -rs '.[0].text' messages) == *' `orders on '*'` is CRIT.'*'CRIT: '*stopped*'See: '*'alarms.md#freshness'*'Who helps: the night shift'* ]]
   [[ $(jq -rs '.[1].text' messages) == *'` is OK after '*' of CRIT.' ]]
 }
 

@@ -119,7 +119,7 @@ log_line() {
     jq -e '[.id, .status, .waits_ms, .limit_ms, .usual_ms, .customer, .total, .currency] ==
            ["a", "PAYMENT_RECEIVED", 13830000, 7200000, null, "C7", 12.5, "EUR"]'
   run -1 "$monitor" --check eu/tracker.events
-  [[ $output == "WARN overdue 1 order is overdue: a, payment received 3 h 51 min ago |"* ]]
+  [[ $output == "WARN overdue 1 order is overdue: a, payment received 3 h 51 min ago. See "*"docs/alarms.md#overdue |"* ]]
 }
 
 @test "open orders for which monitor.max_orders has no room are counted, and no reason to say that all is well" {
@@ -132,7 +132,7 @@ log_line() {
   [ -z "$output" ]
   [ "$stderr" = "monitor: 2 open orders are not followed: raise monitor.max_orders" ]
   run -1 "$monitor" --check
-  [[ $output == "WARN overdue 2 open orders are not followed; raise monitor.max_orders |"* ]]
+  [[ $output == "WARN overdue 2 open orders are not followed; raise monitor.max_orders. See "* ]]
   "$monitor" --orders | grep "not followed: 2"
   "$monitor" --json | jq -e '.orders | .open == 2 and .not_followed == 2'
   tmux -L "$terminal" -f /dev/null new-session -d -x 80 -y 24 "$monitor"

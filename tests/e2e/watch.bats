@@ -85,7 +85,7 @@ places() {
   [ "$(jq -c 'select(.processor == {"kind":"watch","taken":true}) | .outcome' desk/tracker.events | sort | uniq -c | tr -s ' ')" = ' 19 "processed"' ]
   [ "$(jq -r 'select(.outcome == "dead_lettered") | "\(.kafka_offset) \(.reason) \(.error) \(.dlq.offset)"' desk/tracker.events)" = "7 PROCESS no stock 0" ]
   # --redrive cannot send dead letters of others.
-  run "$ROOT/bin/monitor" --check --events desk/tracker.events --log desk/tracker.log
+  run "$ROOT/bin/monitor" --once --events desk/tracker.events --log desk/tracker.log
   [[ $output == *"your software says: no stock; monitor --refused lists them"* ]]
   kill -TERM "$consumer"
   wait_for is_gone "$consumer"
@@ -144,7 +144,7 @@ places() {
   wait_for has_lines desk/tracker.events 20
   [ "$(jq -c 'select(.outcome == "dropped") | [.kafka_offset, .error]' desk/tracker.events)" = \
     "$(for i in {10..16}; do echo "[$i,\"Kafka deleted it before the group took it\"]"; done)" ]
-  run "$ROOT/bin/monitor" --check --events desk/tracker.events --log desk/tracker.log
+  run "$ROOT/bin/monitor" --once --events desk/tracker.events --log desk/tracker.log
   [[ $output == *"Records have been lost or left out since "*" (7 of them)"* ]]
 
   # The same offsets of another topic are not lost.

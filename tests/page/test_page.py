@@ -351,7 +351,7 @@ class State(PageTest):
         self.assertIn("The tracker was stopped", self.tab.value("document.title"))
         self.assertNotEqual(self.icon(), well)
         self.tab.click("#state summary")
-        self.tab.wait("#state", "For operators: start it again")
+        self.tab.wait("#state", "For operators: start it again; see ", "docs/alarms.md#freshness")
 
     def test_times_are_those_of_the_reader_also_behind_the_name_of_a_tracker(self):
         at = self.event(5, "SO-9", "paid", "no stock")

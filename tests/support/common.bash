@@ -92,5 +92,7 @@ has_lines() { # FILE COUNT
 alarms() {
   local status=0
   "$ROOT/bin/monitor" --check >check.out || status=$?
-  [ "$status" -eq 2 ] && grep -qF -- "$1" check.out
+  [ "$status" -eq 2 ] || return
+  "$ROOT/bin/monitor" --once >>check.out # --check shortens a long reason
+  grep -qF -- "$1" check.out
 }

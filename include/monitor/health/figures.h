@@ -35,6 +35,8 @@ enum {
     HEALTH_RULES,
 };
 
+#define ALARMS_GUIDE "docs/alarms.md" /* it has a heading for each rule */
+
 /* What the figures, and the texts about them, take from the monitor's settings. */
 struct figures_settings {
     double success_warn; /* percent */
@@ -49,6 +51,7 @@ struct figures_settings {
     const char *group;
     bool is_topic_set;            /* `topic` is the user's choice, and not the default */
     const char *contact;          /* who helps; NULL: nobody is named */
+    const char *alarms_guide;     /* where alarms.md is; NULL: ALARMS_GUIDE */
     const char *notify_error;     /* why monitor.notify_url gets nothing; NULL or "": it works */
     int (*offset_at)(int64_t ms); /* seconds from UTC to the local time then; NULL: UTC */
 };

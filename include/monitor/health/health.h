@@ -1,6 +1,7 @@
 #pragma once
 
 #include "monitor/health/figures.h"
+#include "monitor/health/finding.h"
 
 /* Is the pipeline healthy, and if not, why? Each rule finds a level; the worst counts. Pure. */
 
@@ -18,6 +19,12 @@ void health_judge(struct health *h, const struct figures *f);
 
 /* The same for the health of the figures themselves and of each tracker in them. */
 void health_take(struct figures *f);
+
+/* True if the verdict is not OK, and this rule is its reason or an alarm that repeats no other. */
+bool health_is_cause(const struct health *h, int rule);
+
+/* Returns the address of the rule's entry in the manual: "docs/alarms.md#dlq". */
+struct alarm_part health_guide(const struct figures *f, int rule);
 
 /* Returns "9 of 11 rules passed". */
 struct text_buffer health_passed(const struct health *h);

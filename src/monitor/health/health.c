@@ -142,6 +142,21 @@ void health_take(struct figures *f)
     health_judge(&f->health, f);
 }
 
+bool health_is_cause(const struct health *h, int rule)
+{
+    const struct health_finding *found = &h->findings[rule];
+
+    return h->level != LEVEL_OK &&
+           (rule == h->reason || (found->level >= LEVEL_WARN && !found->is_repeat));
+}
+
+struct alarm_part health_guide(const struct figures *f, int rule)
+{
+    const char *path = f->settings->alarms_guide;
+
+    return finding_part("%.500s#%s", path ? path : ALARMS_GUIDE, health_rules[rule].name);
+}
+
 struct text_buffer health_passed(const struct health *h)
 {
     return format_text("%d of %d rules passed", h->passed, HEALTH_RULES - h->absent);

@@ -80,8 +80,10 @@ static void add_details(struct strbuf *out, enum level level, const struct figur
         int rule = h->ranking[i];
         const struct health_finding *found = &h->findings[rule];
 
-        if (rule == h->reason || (found->level >= LEVEL_WARN && !found->is_repeat))
-            add_line(out, level_names[found->level], found->text);
+        if (rule != h->reason && !health_is_cause(h, rule))
+            continue;
+        add_line(out, level_names[found->level], found->text);
+        add_line(out, "See", health_guide(f, rule).text);
     }
     for (int i = 0; i < h->notes.count; i++)
         if (note_rules[h->notes.items[i].kind].is_doubt)

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "monitor/orders/flow.h"
 #include "monitor/report/refused_list.h"
+#include "monitor/report/report.h"
 
 #define CAUSES_MAX 100
 #define PERIODS    (8 * 96 + 8) /* the last day, the week before it, and a change of the clocks */
@@ -23,25 +24,6 @@ static void put_statuses(struct json_writer *w, const struct order_summary *r)
         json_text(w, "status", r->statuses[status].name);
         json_text(w, "label", r->statuses[status].label);
         json_text(w, "topic", r->statuses[status].topic);
-        json_end_object(w);
-    }
-    json_end_array(w);
-}
-
-static void put_steps(struct json_writer *w, const struct order_summary *r, const struct flow *flow)
-{
-    json_begin_array(w, "steps");
-    for (int i = 0; i < r->shown_count * r->shown_count; i++) {
-        int from = r->shown[i / r->shown_count];
-        int to = r->shown[i % r->shown_count];
-
-        if (!r->steps[from][to])
-            continue;
-        json_begin_object(w, NULL);
-        json_text(w, "from", r->statuses[from].name);
-        json_text(w, "to", r->statuses[to].name);
-        json_int(w, "count", r->steps[from][to]);
-        json_known(w, "usual_ms", flow_usual_ms(flow, from, to));
         json_end_object(w);
     }
     json_end_array(w);
@@ -77,7 +59,7 @@ static void put_arrivals(struct json_writer *w, const struct flow *flow,
 
 /* A cause that has open refusals, or had refusals today. One that was repaired at noon may still be
  * the most frequent one of the day. */
-struct tally {
+struct cause_tally {
     const struct inbox_cause *open; /* NULL if all its refusals are closed */
     const struct refusal *latest;
     int64_t today;
@@ -92,18 +74,19 @@ static int compare_names(const struct refusal *x, const struct refusal *y)
 
 static int by_name(const void *a, const void *b)
 {
-    return compare_names(((const struct tally *)a)->latest, ((const struct tally *)b)->latest);
+    return compare_names(((const struct cause_tally *)a)->latest,
+                         ((const struct cause_tally *)b)->latest);
 }
 
-static int64_t count_open(const struct tally *t)
+static int64_t count_open(const struct cause_tally *t)
 {
     return t->open ? (int64_t)t->open->open : 0;
 }
 
 static int by_rank(const void *a, const void *b)
 {
-    const struct tally *x = a;
-    const struct tally *y = b;
+    const struct cause_tally *x = a;
+    const struct cause_tally *y = b;
 
     if (x->today != y->today)
         return x->today > y->today ? -1 : 1;
@@ -115,13 +98,13 @@ static int by_rank(const void *a, const void *b)
 }
 
 /* Joins the tallies that have the same cause, and returns how many remain. */
-static size_t join_tallies(struct tally *all, size_t count)
+static size_t join_tallies(struct cause_tally *all, size_t count)
 {
     size_t kept = 0;
 
     qsort(all, count, sizeof(*all), by_name);
     for (size_t i = 0; i < count; i++) {
-        struct tally *sum;
+        struct cause_tally *sum;
 
         if (kept == 0 || by_name(&all[kept - 1], &all[i]) != 0) {
             all[kept++] = all[i];
@@ -138,7 +121,7 @@ static size_t join_tallies(struct tally *all, size_t count)
 }
 
 static void put_cause(struct json_writer *w, const struct inbox_summary *inbox,
-                      const struct tally *t)
+                      const struct cause_tally *t)
 {
     json_begin_object(w, NULL);
     if (t->open) {
@@ -157,15 +140,15 @@ static void put_cause(struct json_writer *w, const struct inbox_summary *inbox,
 static void put_causes(struct json_writer *w, const struct inbox_summary *inbox,
                        int64_t midnight_ms)
 {
-    struct tally *all =
+    struct cause_tally *all =
         mem_alloc_array(inbox->cause_count + inbox->refusal_count + 1, sizeof(*all));
     size_t count = 0;
 
     for (const struct inbox_cause *c = inbox->causes; count < inbox->cause_count; c++)
-        all[count++] = (struct tally){.open = c, .latest = c->refusals[0]};
+        all[count++] = (struct cause_tally){.open = c, .latest = c->refusals[0]};
     for (size_t i = 0; i < inbox->refusal_count; i++)
         if (inbox->refusals[i]->refused_ms >= midnight_ms)
-            all[count++] = (struct tally){.latest = inbox->refusals[i], .today = 1};
+            all[count++] = (struct cause_tally){.latest = inbox->refusals[i], .today = 1};
     count = join_tallies(all, count);
     qsort(all, count, sizeof(*all), by_rank);
     json_int(w, "cause_count", (int64_t)count);
@@ -190,7 +173,7 @@ void overview_report(const struct order_table *orders, const struct inbox_summar
         json_text(&w, NULL, fields->items[i].name);
     json_end_array(&w);
     put_statuses(&w, r);
-    put_steps(&w, r, flow);
+    report_put_steps(&w, r, flow);
     put_arrivals(&w, flow, inbox, now_ms);
     put_causes(&w, inbox, r->midnight_ms);
     json_end_object(&w);

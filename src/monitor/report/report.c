@@ -50,9 +50,12 @@ static void text_health(const struct figures *f, struct strbuf *out)
         int rule = f->health.ranking[i];
         const struct health_finding *found = &f->health.findings[rule];
 
-        if (!found->is_repeat)
-            line(out, "", "%s %-10s %s", level_symbols[found->level], health_rules[rule].name,
-                 found->text);
+        if (found->is_repeat)
+            continue;
+        line(out, "", "%s %-10s %s", level_symbols[found->level], health_rules[rule].name,
+             found->text);
+        if (health_is_cause(&f->health, rule))
+            line(out, "", "%12s See %s", "", health_guide(f, rule).text);
     }
     for (int i = 0; i < f->health.notes.count; i++) {
         const struct note *note = &f->health.notes.items[i];
@@ -131,125 +134,6 @@ void report_text(const struct figures *f, struct strbuf *out)
         strbuf_addc(out, '\n');
         services_report(f->services, f->now_ms, false, out);
     }
-}
-
-/* ---- Nagios ---- */
-
-/* Adds "name=value[unit];warn;crit;min;max"; `bounds` is all after the value. */
-static void check_number(struct strbuf *out, const char *name, double n, int decimals,
-                         const char *bounds)
-{
-    if (isfinite(n) && n >= 0)
-        strbuf_addf(out, " %s=%.*f%s", name, decimals, n, bounds);
-    else
-        strbuf_addf(out, " %s=U", name);
-}
-
-static void add_reason(struct strbuf *out, const struct health *h, int rule)
-{
-    const char *text = h->findings[rule].text;
-
-    strbuf_addf(out, "%s ", health_rules[rule].name);
-    printable_add(out, text, strlen(text), SIZE_MAX);
-}
-
-/* The reason of the verdict, other alarms, and who helps. */
-static void add_alarms(struct strbuf *out, const struct figures *f)
-{
-    const struct health *h = &f->health;
-    int first = h->reason;
-
-    add_reason(out, h, first);
-    for (int i = 0; i < HEALTH_RULES; i++) {
-        int rule = h->ranking[i];
-        const struct health_finding *found = &h->findings[rule];
-
-        if (rule == first || found->level < LEVEL_WARN || found->is_repeat)
-            continue;
-        strbuf_addf(out, ". %s ", level_names[found->level]);
-        add_reason(out, h, rule);
-    }
-    if (f->settings->contact) {
-        strbuf_adds(out, ". Who helps: ");
-        printable_add(out, f->settings->contact, strlen(f->settings->contact), SIZE_MAX);
-    }
-}
-
-/* With the level OK, each rule that has not passed had nothing to judge by. */
-static void add_passed(struct strbuf *out, const struct health *h)
-{
-    const char *separator = "; not judged: ";
-
-    strbuf_adds(out, health_passed(h).text);
-    for (int rule = 0; rule < HEALTH_RULES; rule++) {
-        const struct health_finding *found = &h->findings[rule];
-
-        if (found->level == LEVEL_OK && !found->is_unjudged)
-            continue;
-        strbuf_addf(out, "%s%s (", separator, health_rules[rule].name);
-        printable_add(out, found->text, strlen(found->text), SIZE_MAX);
-        strbuf_addc(out, ')');
-        separator = ", ";
-    }
-}
-
-/* An alarm goes to a pager, so it has only the notes that may explain it. Only /health has
- * the progress, and says it in any case. */
-static void add_notes(struct strbuf *out, const struct health *h)
-{
-    for (int i = 0; i < h->notes.count; i++) {
-        const struct note *note = &h->notes.items[i];
-
-        if (h->level != LEVEL_OK && !note_rules[note->kind].is_doubt && note->kind != NOTE_PROGRESS)
-            continue;
-        strbuf_adds(out, ". Note: ");
-        printable_add(out, note->text, strlen(note->text), SIZE_MAX);
-    }
-}
-
-static void check_services(const struct figures *f, struct strbuf *out)
-{
-    int64_t waiting = 0;
-    int64_t retrying = 0;
-
-    for (size_t i = 0; i < f->services->count; i++) {
-        waiting += f->services->services[i].waiting;
-        retrying += f->services->services[i].retrying;
-    }
-    check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
-    check_number(out, "waiting", (double)waiting, 0, ";;;0");
-    check_number(out, "retrying", (double)retrying, 0, ";;;0");
-    check_number(out, "refused", (double)f->services->refused, 0, ";;;0");
-}
-
-void report_check(const struct figures *f, struct strbuf *out)
-{
-    const struct figures_settings *limits = f->settings;
-    struct text_buffer success =
-        format_text("%%;%g:;%g:;0;100", limits->success_warn, limits->success_crit);
-    struct text_buffer latency = format_text("ms;%" PRId64 ";%" PRId64 ";0",
-                                             limits->latency_warn_ms, limits->latency_crit_ms);
-    size_t from = out->len;
-
-    strbuf_addf(out, "%s ", level_names[f->health.level]);
-    if (f->health.level == LEVEL_OK)
-        add_passed(out, &f->health);
-    else
-        add_alarms(out, f);
-    add_notes(out, &f->health);
-    for (size_t i = from; i < out->len; i++) /* "|" starts the figures */
-        out->data[i] = out->data[i] == '|' ? '/' : out->data[i];
-    strbuf_adds(out, " |");
-    check_number(out, "rate", f->rate_10s, 1, ";;;0");
-    if (f->services) {
-        check_services(f, out);
-    } else {
-        check_number(out, "success", f->minute.success * 100, 2, success.text);
-        check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
-        check_number(out, "dlq", (double)f->minute.dlq, 0, ";;;0");
-        check_number(out, "p99", (double)f->latency.p99, 0, latency.text);
-    }
-    strbuf_addc(out, '\n');
 }
 
 /* ---- JSON ---- */
@@ -367,6 +251,7 @@ static void add_reasons(struct json_writer *w, const struct figures *f)
         json_known_time(w, "since", found->since_ms);
         json_bool(w, "is_repeat", found->is_repeat);
         add_parts(w, found);
+        json_text(w, "guide", health_guide(f, rule).text);
         json_end_object(w);
     }
     json_end_array(w);
@@ -431,6 +316,26 @@ static void add_status(struct json_writer *w, const struct order_summary *r,
     json_end_object(w);
 }
 
+void report_put_steps(struct json_writer *w, const struct order_summary *r, const struct flow *flow)
+{
+    json_begin_array(w, "steps");
+    for (int i = 0; i < r->shown_count * r->shown_count; i++) {
+        int from = r->shown[i / r->shown_count];
+        int to = r->shown[i % r->shown_count];
+
+        if (!r->steps[from][to])
+            continue;
+        json_begin_object(w, NULL);
+        json_text(w, "from", r->statuses[from].name);
+        json_text(w, "to", r->statuses[to].name);
+        json_int(w, "count", r->steps[from][to]);
+        if (flow)
+            json_known(w, "usual_ms", flow_usual_ms(flow, from, to));
+        json_end_object(w);
+    }
+    json_end_array(w);
+}
+
 static void add_order_summary(struct json_writer *w, const char *key, const struct order_summary *r)
 {
     json_begin_object(w, key);
@@ -445,20 +350,7 @@ static void add_order_summary(struct json_writer *w, const char *key, const stru
     for (int i = 0; i < r->shown_count; i++)
         add_status(w, r, &r->statuses[r->shown[i]]);
     json_end_array(w);
-    json_begin_array(w, "steps");
-    for (int i = 0; i < r->shown_count * r->shown_count; i++) {
-        int from = r->shown[i / r->shown_count];
-        int to = r->shown[i % r->shown_count];
-
-        if (!r->steps[from][to])
-            continue;
-        json_begin_object(w, NULL);
-        json_text(w, "from", r->statuses[from].name);
-        json_text(w, "to", r->statuses[to].name);
-        json_int(w, "count", r->steps[from][to]);
-        json_end_object(w);
-    }
-    json_end_array(w);
+    report_put_steps(w, r, NULL);
     json_end_object(w);
 }
 

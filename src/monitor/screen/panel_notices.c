@@ -221,6 +221,8 @@ void panel_verdict_text(const struct view *v, struct strbuf *out)
         if (!h->findings[rule].is_repeat)
             add_row(out, panel_mark_finding(v, rule).symbol, health_rules[rule].name,
                     h->findings[rule].text);
+        if (health_is_cause(h, rule))
+            add_row(out, "i", "see", health_guide(f, rule).text);
     }
     if (h->notes.count || f->settings->contact)
         strbuf_addc(out, '\n');

@@ -16,6 +16,7 @@ import { age, clock, plural, time } from './words.js';
  * @property {?string} [cause]
  * @property {boolean} [isAboutOrders] then the cause is for everybody, and not only for operators
  * @property {?string} [remedy]
+ * @property {string} [guide] where the manual explains the alarm
  * @property {string} [list] the address of the orders concerned
  */
 
@@ -55,7 +56,7 @@ function listOf({ rule, service, waits }) {
  * @returns {Concern}
  */
 function concernOf(finding) {
-  const { level, tracker, what, count, cause, remedy } = finding;
+  const { level, tracker, what, count, cause, remedy, guide } = finding;
   const waiting = finding.waits && count
     ? `, ${finding.is_minimum ? 'at least ' : ''}${plural(count, 'order waits', 'orders wait')}` : '';
   return {
@@ -65,6 +66,7 @@ function concernOf(finding) {
     cause,
     isAboutOrders: ['dlq', 'services'].includes(finding.rule),
     remedy,
+    guide,
     list: listOf(finding),
   };
 }
@@ -136,12 +138,14 @@ function details(report, concerns) {
   const notes = report.notes.filter((n) => !n.is_doubt);
   const [first, ...others] = concerns;
   const firstCause = first && !first.isAboutOrders && first.cause;
-  const remedy = (/** @type {Concern} */ c) => c.remedy && h('p', null, soft('For operators: '), c.remedy);
-  if (!others.length && !notes.length && !firstCause && !first?.remedy) return null;
+  const remedy = (/** @type {Concern} */ c) => (c.remedy || c.guide)
+    && h('p', null, soft('For operators: '), [c.remedy, c.guide && `see ${c.guide}`].filter(Boolean).join('; '));
+  const firstRemedy = first && remedy(first);
+  if (!others.length && !notes.length && !firstCause && !firstRemedy) return null;
   return fold(others.length ? `${others.length} more` : 'Details',
     h('ul', null,
       firstCause && h('li.first', null, h('p', null, soft('Cause: '), firstCause)),
-      first?.remedy && h('li.first', null, remedy(first)),
+      firstRemedy && h('li.first', null, firstRemedy),
       ...others.map((c) => h(`li.${c.level}`, null, h('p', null, ...sentence(c, true)), remedy(c))),
       ...notes.map((n) => h('li', null, h('p', null, `${n.text}.`)))));
 }

@@ -35,6 +35,7 @@
  * @property {?string} service
  * @property {?string} cause
  * @property {?string} remedy
+ * @property {string} guide
  * @property {boolean} is_repeat
  */
 

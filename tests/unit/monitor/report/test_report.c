@@ -19,18 +19,24 @@
 #define SCHEMA "docs/monitor.schema.json" /* tests run in the root of the repository */
 #define NOW    INT64_C(1795367071402)
 
-static cJSON *read_schema(void)
+static void read_whole(const char *path, struct strbuf *text)
 {
-    struct strbuf text = {0};
-    FILE *f = fopen(SCHEMA, "re");
+    FILE *f = fopen(path, "re");
     char block[4096];
     size_t n;
-    cJSON *schema;
 
     assert_non_null(f);
     while ((n = fread(block, 1, sizeof(block), f)) > 0)
-        strbuf_add(&text, block, n);
+        strbuf_add(text, block, n);
     fclose(f);
+}
+
+static cJSON *read_schema(void)
+{
+    struct strbuf text = {0};
+    cJSON *schema;
+
+    read_whole(SCHEMA, &text);
     schema = cJSON_ParseWithLength(text.data, text.len);
     assert_non_null(schema);
     strbuf_release(&text);
@@ -308,10 +314,66 @@ TEST(the_line_for_nagios_has_each_alarm_that_repeats_no_other)
     f.health.findings[HEALTH_ERRORS] =
         (struct health_finding){.level = LEVEL_CRIT, .text = "d", .is_repeat = true};
     report_check(&f, &out);
-    assert_memory_equal(strbuf_text(&out),
-                        "CRIT dlq c. WARN disk a/b. Who helps: Ada / 4711 | rate=",
-                        strlen("CRIT dlq c. WARN disk a/b. Who helps: Ada / 4711 | rate="));
+    *strchr(out.data, '|') = '\0';
+    assert_string_equal(
+        out.data, "CRIT dlq c. WARN disk a/b. See docs/alarms.md#dlq. Who helps: Ada / 4711 ");
     strbuf_release(&out);
+}
+
+/* The short line without its figures, for an alarm of dlq, a long one of disk, and a long note. */
+static const char *short_line(const char *text, const char *remedy, struct strbuf *out)
+{
+    struct figures f = {.settings = &usual_settings};
+    struct health_finding *found = &f.health.findings[HEALTH_DLQ];
+
+    f.health = (struct health){.level = LEVEL_CRIT, .reason = HEALTH_DLQ, .notes.count = 1};
+    for (int i = 0; i < HEALTH_RULES; i++)
+        f.health.ranking[i] = i;
+    found->level = LEVEL_CRIT;
+    snprintf(found->text, sizeof(found->text), "%s; %s", text, remedy);
+    snprintf(found->remedy, sizeof(found->remedy), "%s", remedy);
+    f.health.findings[HEALTH_DISK].level = LEVEL_WARN;
+    memset(f.health.findings[HEALTH_DISK].text, 'd', 300);
+    f.health.notes.items[0].kind = NOTE_EMPTY_TOPIC;
+    memset(f.health.notes.items[0].text, 'n', 300);
+    strbuf_reset(out);
+    report_check(&f, out);
+    assert_non_null(strstr(out->data, found->text));
+    strbuf_reset(out);
+    report_short_check(&f, out);
+    assert_ptr_equal(strchr(out->data, '\n'), out->data + out->len - 1);
+    *strchr(out->data, '|') = '\0';
+    return out->data;
+}
+
+#define SHORTENED ". WARN disk. Note: empty_topic. More: monitor --once. See docs/alarms.md#dlq "
+
+TEST(a_long_line_for_nagios_is_shortened_but_has_no_half_command)
+{
+    LOCAL_STRBUF long_text = {0};
+    LOCAL_STRBUF out = {0};
+
+    (void)state;
+    for (int i = 0; i < 200; i++)
+        strbuf_adds(&long_text, "é");
+    assert_string_equal(short_line("what", "do this", &out), "CRIT dlq what; do this" SHORTENED);
+    assert_string_equal(short_line("what", long_text.data, &out), "CRIT dlq what" SHORTENED);
+    assert_non_null(strstr(short_line(long_text.data, "do this", &out), "éé.." SHORTENED));
+    assert_in_range(strlen(out.data), 300, 320);
+}
+
+TEST(the_guide_to_alarms_has_an_entry_for_each_rule_and_each_note)
+{
+    LOCAL_STRBUF guide = {0};
+
+    (void)state;
+    read_whole(ALARMS_GUIDE, &guide);
+    for (int i = 0; i < HEALTH_RULES; i++)
+        if (!strstr(guide.data, format_text("\n## %s\n", health_rules[i].name).text))
+            fail_msg("%s has no heading for the rule %s", ALARMS_GUIDE, health_rules[i].name);
+    for (int i = 0; i < NOTE_KINDS; i++)
+        if (!strstr(guide.data, format_text("\n| `%s` |", note_rules[i].name).text))
+            fail_msg("%s has no row for the note %s", ALARMS_GUIDE, note_rules[i].name);
 }
 
 TEST(what_is_not_known_is_not_shown_as_a_number)

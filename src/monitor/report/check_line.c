@@ -1,0 +1,218 @@
+/* The line of --check and of /health:
+ *
+ *     WARN dlq 8 orders ...: no stock. Note: ... See docs/alarms.md#dlq. Who helps: ... | rate=3.0
+ *
+ * Scripts pass it through sed and cut, so it stays one line, however much there is to say. A line
+ * that would be too long keeps the beginning of the worst finding. Other findings and notes are
+ * then only named, unless they fit whole. */
+
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "monitor/health/health.h"
+#include "monitor/report/report.h"
+#include "monitor/text/format.h"
+
+#define TEXTS_MAX    240 /* bytes of findings and notes in the line of --check */
+#define REMEDY_START 20  /* so many bytes find the remedy in a text, whose end may be cut */
+
+struct line {
+    struct strbuf text;
+    size_t max;
+    bool is_shortened;
+};
+
+/* ---- findings and notes ---- */
+
+static void add_text(struct line *l, const char *text)
+{
+    printable_add(&l->text, text, strlen(text), SIZE_MAX);
+}
+
+/* Appends `before` and the text if there is room for them. */
+static bool add_if_room(struct line *l, const char *before, const char *text)
+{
+    if (l->text.len + strlen(before) + strlen(text) > l->max) {
+        l->is_shortened = true;
+        return false;
+    }
+    strbuf_adds(&l->text, before);
+    add_text(l, text);
+    return true;
+}
+
+/* The remedy goes first, and as a whole: half a command could do harm. */
+static void add_shortened(struct line *l, const struct health_finding *found)
+{
+    const char *remedy = memmem(found->text, strlen(found->text), found->remedy,
+                                strnlen(found->remedy, REMEDY_START));
+    size_t room = l->max - l->text.len;
+    char text[sizeof(found->text)];
+
+    utf8_copy(text, sizeof(text), found->text);
+    if (remedy && remedy >= found->text + strlen("; "))
+        text[remedy - found->text - (ptrdiff_t)strlen("; ")] = '\0';
+    if (strlen(text) <= room) {
+        add_text(l, text);
+        return;
+    }
+    text[room] = '\0';
+    utf8_trim(text);
+    add_text(l, text);
+    strbuf_adds(&l->text, "..");
+}
+
+/* The reason of the verdict, and the other alarms. */
+static void add_alarms(struct line *l, const struct health *h)
+{
+    strbuf_addf(&l->text, "%s ", health_rules[h->reason].name);
+    if (!add_if_room(l, "", h->findings[h->reason].text))
+        add_shortened(l, &h->findings[h->reason]);
+    for (int i = 0; i < HEALTH_RULES; i++) {
+        int rule = h->ranking[i];
+        const struct health_finding *found = &h->findings[rule];
+
+        if (rule == h->reason || !health_is_cause(h, rule))
+            continue;
+        strbuf_addf(&l->text, ". %s %s", level_names[found->level], health_rules[rule].name);
+        add_if_room(l, " ", found->text);
+    }
+}
+
+/* With the level OK, each rule that has not passed had nothing to judge by. */
+static void add_passed(struct line *l, const struct health *h, bool says_why)
+{
+    const char *separator = "; not judged: ";
+
+    strbuf_adds(&l->text, health_passed(h).text);
+    for (int rule = 0; rule < HEALTH_RULES; rule++) {
+        const struct health_finding *found = &h->findings[rule];
+
+        if (found->level == LEVEL_OK && !found->is_unjudged)
+            continue;
+        strbuf_addf(&l->text, "%s%s", separator, health_rules[rule].name);
+        separator = ", ";
+        if (!says_why)
+            continue;
+        strbuf_adds(&l->text, " (");
+        add_text(l, found->text);
+        strbuf_addc(&l->text, ')');
+    }
+}
+
+/* An alarm goes to a pager, so it has only the notes that may explain it. Only /health has
+ * the progress, and says it in any case. */
+static void add_notes(struct line *l, const struct health *h)
+{
+    for (int i = 0; i < h->notes.count; i++) {
+        const struct note *note = &h->notes.items[i];
+
+        if (h->level != LEVEL_OK && !note_rules[note->kind].is_doubt && note->kind != NOTE_PROGRESS)
+            continue;
+        if (!add_if_room(l, ". Note: ", note->text))
+            strbuf_addf(&l->text, ". Note: %s", note_rules[note->kind].name);
+    }
+}
+
+static void add_findings(struct line *l, const struct health *h, bool says_why_unjudged)
+{
+    strbuf_reset(&l->text);
+    strbuf_addf(&l->text, "%s ", level_names[h->level]);
+    if (h->level == LEVEL_OK)
+        add_passed(l, h, says_why_unjudged);
+    else
+        add_alarms(l, h);
+    add_notes(l, h);
+}
+
+/* Where to read on, and who helps. */
+static void add_pointers(struct line *l, const struct figures *f)
+{
+    if (l->is_shortened)
+        strbuf_adds(&l->text, ". More: monitor --once");
+    if (f->health.level == LEVEL_OK)
+        return;
+    strbuf_adds(&l->text, ". See ");
+    add_text(l, health_guide(f, f->health.reason).text);
+    if (f->settings->contact) {
+        strbuf_adds(&l->text, ". Who helps: ");
+        add_text(l, f->settings->contact);
+    }
+}
+
+/* ---- the figures ---- */
+
+/* Adds "name=value[unit];warn;crit;min;max"; `bounds` is all after the value. */
+static void check_number(struct strbuf *out, const char *name, double n, int decimals,
+                         const char *bounds)
+{
+    if (isfinite(n) && n >= 0)
+        strbuf_addf(out, " %s=%.*f%s", name, decimals, n, bounds);
+    else
+        strbuf_addf(out, " %s=U", name);
+}
+
+static void check_services(const struct figures *f, struct strbuf *out)
+{
+    int64_t waiting = 0;
+    int64_t retrying = 0;
+
+    for (size_t i = 0; i < f->services->count; i++) {
+        waiting += f->services->services[i].waiting;
+        retrying += f->services->services[i].retrying;
+    }
+    check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
+    check_number(out, "waiting", (double)waiting, 0, ";;;0");
+    check_number(out, "retrying", (double)retrying, 0, ";;;0");
+    check_number(out, "refused", (double)f->services->refused, 0, ";;;0");
+}
+
+static void add_figures(const struct figures *f, struct strbuf *out)
+{
+    const struct figures_settings *limits = f->settings;
+    struct text_buffer success =
+        format_text("%%;%g:;%g:;0;100", limits->success_warn, limits->success_crit);
+    struct text_buffer latency = format_text("ms;%" PRId64 ";%" PRId64 ";0",
+                                             limits->latency_warn_ms, limits->latency_crit_ms);
+
+    check_number(out, "rate", f->rate_10s, 1, ";;;0");
+    if (f->services) {
+        check_services(f, out);
+        return;
+    }
+    check_number(out, "success", f->minute.success * 100, 2, success.text);
+    check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
+    check_number(out, "dlq", (double)f->minute.dlq, 0, ";;;0");
+    check_number(out, "p99", (double)f->latency.p99, 0, latency.text);
+}
+
+/* ---- the line ---- */
+
+static void write_line(const struct figures *f, size_t max, struct strbuf *out)
+{
+    struct line l = {.max = max};
+
+    add_findings(&l, &f->health, true);
+    l.is_shortened |= l.text.len > max;
+    if (l.is_shortened) /* a note matters more than why a rule was not judged */
+        add_findings(&l, &f->health, false);
+    add_pointers(&l, f);
+    for (const char *p = l.text.data; *p; p++) /* "|" starts the figures */
+        strbuf_addc(out, *p == '|' ? '/' : *p);
+    strbuf_adds(out, " |");
+    add_figures(f, out);
+    strbuf_addc(out, '\n');
+    strbuf_release(&l.text);
+}
+
+void report_check(const struct figures *f, struct strbuf *out)
+{
+    write_line(f, SIZE_MAX, out);
+}
+
+void report_short_check(const struct figures *f, struct strbuf *out)
+{
+    write_line(f, TEXTS_MAX, out);
+}
