@@ -15,8 +15,19 @@
 
 /* ---- the table ---- */
 
-static enum args_result parse_args(struct options *o, int argc, char **argv, struct config *cfg,
-                                   struct err *e)
+struct table {
+    struct arg *args;
+    int count;
+};
+
+static void add_args(struct table *t, const struct arg *args, size_t count)
+{
+    t->args = mem_realloc_array(t->args, (size_t)t->count + count, sizeof(*args));
+    memcpy(t->args + t->count, args, count * sizeof(*args));
+    t->count += (int)count;
+}
+
+static void add_files_and_reports(struct table *t, struct options *o)
 {
     const struct arg args[] = {
         {"events", 0, ARG_SETTING, "FILE",
@@ -48,6 +59,14 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
         arg_flag(0, "merge", &o->merge,
                  "Merge the journals and their rotated files into one journal on standard output, "
                  "with one line for each record."),
+    };
+
+    add_args(t, args, sizeof(args) / sizeof(args[0]));
+}
+
+static void add_questions_about_orders(struct table *t, struct options *o)
+{
+    const struct arg args[] = {
         arg_flag(0, "orders", &o->orders,
                  "Print how many orders are open in each status, then exit."),
         arg_flag(0, "overdue", &o->overdue, "List the overdue orders, then exit."),
@@ -78,6 +97,14 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
         arg_flag(0, "index", &o->index,
                  "Update the index that makes --order and --refused fast, then exit. A monitor "
                  "that serves the web page does this automatically."),
+    };
+
+    add_args(t, args, sizeof(args) / sizeof(args[0]));
+}
+
+static void add_display_and_limits(struct table *t, struct options *o)
+{
+    const struct arg args[] = {
         arg_text(0, "since", "DURATION", &o->since,
                  "Ignore lines that are older than DURATION when the monitor starts, for example "
                  "`90s`, `15m`, `2h` or `1d12h`. Rotated journals are read as far back as needed."),
@@ -104,20 +131,34 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
         arg_setting("warn-silence", "SECONDS", "monitor.silence_seconds"),
         arg_setting("crit-stale", "SECONDS", "monitor.stale_seconds"),
     };
-    const struct arg_program program = {
+
+    add_args(t, args, sizeof(args) / sizeof(args[0]));
+}
+
+static enum args_result parse_args(struct options *o, int argc, char **argv, struct config *cfg,
+                                   struct err *e)
+{
+    struct table table = {0};
+    enum args_result result;
+    struct arg_program program = {
         .name = "monitor",
         .summary = "Shows where your orders are and whether they are flowing. The monitor reads "
                    "the journal and the log of a tracker, and does not connect to Kafka. By "
                    "default, it shows a live screen in the terminal.",
         .features = httpd_open ? "listen" : NULL,
         .exit_scope = " without --check",
-        .args = args,
-        .arg_count = sizeof(args) / sizeof(args[0]),
         .operands = &o->events,
         .operand = "JOURNAL",
     };
 
-    return args_load(&program, argc, argv, kafka_library_version(), cfg, e);
+    add_files_and_reports(&table, o);
+    add_questions_about_orders(&table, o);
+    add_display_and_limits(&table, o);
+    program.args = table.args;
+    program.arg_count = table.count;
+    result = args_load(&program, argc, argv, kafka_library_version(), cfg, e);
+    free(table.args);
+    return result;
 }
 
 /* ---- what the table cannot check ---- */

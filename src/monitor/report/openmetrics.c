@@ -65,7 +65,7 @@ static void set_subject(struct writer *w, const struct figures *of)
 }
 
 /* Begins a family. Its samples are about all trackers together, or next_tracker returns them.
- * If they have labels, `help` ends with "Labels: a, b."; `make reference` copies it to the manual. */
+ * If they have labels, `help` ends with "Labels: a, b.". `make reference` reads that. */
 static void begin(struct writer *w, const char *family, const char *type, const char *help)
 {
     bool is_counter = strcmp(type, "counter") == 0;
@@ -442,7 +442,8 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     add_seconds(&w, (double)f->event_age_ms);
     write_orders(&w);
     begin(&w, "open_refusals", "gauge",
-          "Refusals that have been neither processed nor dismissed since.");
+          "Refusals that are still open: their record has not been processed, and nobody has "
+          "dismissed them.");
     add_int(&w, f->inbox->is_complete ? f->inbox->open : -1);
     if (f->services)
         write_services(&w);
