@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The commands of README.md and of the tutorial. formats.bats checks that README.fr.md has the same ones.
+# The commands of README.md and of the tutorial. manual.bats checks that README.fr.md has the same ones.
 
 # shellcheck disable=SC2154,SC2016 # set by the helpers; code for later
 
@@ -39,7 +39,7 @@ has_status() { # STATUS
   not_run 'make test *' 'it would run this test; tests/fresh_machine.sh types it'
   not_run '*trace.yaml*' 'it searches all topics, so it needs a Kafka of its own; the test of docs/trace.md types it'
   before './bin/monitor --orders*' 'wait_for has_status paid'
-  prints './bin/monitor --orders*' 'created.*paid'
+  prints './bin/monitor --orders*' 'usual wait.*paid'
   endless '*--listen*'
   prints '*--listen*' '127\.0\.0\.1'
   endless 'tail -f *'
@@ -55,7 +55,7 @@ has_status() { # STATUS
   before 'mkdir tutorial' 'redrives=0'
 
   before './bin/monitor --orders' 'wait_for has_status paid'
-  prints './bin/monitor --orders' 'created.*paid'
+  prints './bin/monitor --orders' 'usual wait.*paid'
   prints 'tail -n 1 *' '"outcome": "processed"'
   before 'export CONFIG_FILE=*' 'unset KAFKA_TOPIC DLQ_TOPIC KAFKA_CONSUMER_GROUP'
 
