@@ -198,6 +198,7 @@ install: build man ## programs, manual, man pages, completions and example setti
 	install -D -m 755 -t '$(DESTDIR)$(PREFIX)/bin' $(PROGRAMS:%=bin/%)
 	install -D -m 644 -t '$(DESTDIR)$(PREFIX)/share/order-tracker' config.yaml.example
 	install -D -m 644 -t '$(DESTDIR)$(PREFIX)/share/doc/order-monitor' docs/*.*
+	scripts/drop_dead_links.sh '$(DESTDIR)$(PREFIX)/share/doc/order-monitor'
 	install -D -m 644 -t '$(DESTDIR)$(PREFIX)/share/man/man1' $(PROGRAMS:%=$(OUT)/man/%.1)
 	install -D -m 644 -t '$(DESTDIR)$(PREFIX)/share/man/man5' $(OUT)/man/order-tracker.yaml.5
 	install -D -m 644 -t '$(DESTDIR)$(BASH_COMPLETIONS)' $(PROGRAMS:%=$(OUT)/completion/%)
