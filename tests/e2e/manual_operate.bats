@@ -35,6 +35,7 @@ setup() {
 use_whole_checkout() {
   rm bin
   copy_checkout "$checkout"
+  make_topics 1 # start.sh takes longer without them
 }
 
 @test "install.md" {
@@ -77,7 +78,6 @@ use_whole_checkout() {
   local port
   port=$(random_free_port)
   use_whole_checkout
-  make_topics 1
   not_run 'sudo *' 'needs root and systemd: package.bats runs the commands of the units'
   not_run 'docker *' 'needs Docker: image.bats runs the first command, and checks the Compose file'
   not_run 'kubectl *' 'needs Kubernetes: image.bats checks the manifests'
