@@ -327,6 +327,25 @@ static int run_inbox(struct monitor *m, const struct options *o, struct err *e)
     return status == 0 ? reader->problems.len > 0 : status;
 }
 
+static struct figures_settings settings_of(const struct config *cfg, const char *alarms_guide)
+{
+    return (struct figures_settings){
+        .success_warn = cfg->monitor.success_warn,
+        .success_crit = cfg->monitor.success_crit,
+        .latency_warn_ms = cfg->monitor.latency_warn_ms,
+        .latency_crit_ms = cfg->monitor.latency_crit_ms,
+        .dlq_crit = cfg->monitor.dlq_crit,
+        .silence_ms = cfg->monitor.silence_seconds * 1000,
+        .stale_ms = cfg->monitor.stale_seconds * 1000,
+        .topic = cfg->kafka.topic,
+        .is_topic_set = config_is_set(cfg, "kafka.topic"),
+        .group = cfg->kafka.consumer_group,
+        .contact = *cfg->monitor.contact ? cfg->monitor.contact : NULL,
+        .alarms_guide = alarms_guide,
+        .offset_at = clock_utc_offset,
+    };
+}
+
 static int run_monitor(const struct config *cfg, const struct options *o, struct err *e)
 {
     const struct clock *clock = choose_clock();
@@ -345,19 +364,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
         .options = o,
         .ascii = needs_ascii(o),
         .started_ms = clock_mono_ms(clock),
-        .settings = {.success_warn = cfg->monitor.success_warn,
-                     .success_crit = cfg->monitor.success_crit,
-                     .latency_warn_ms = cfg->monitor.latency_warn_ms,
-                     .latency_crit_ms = cfg->monitor.latency_crit_ms,
-                     .dlq_crit = cfg->monitor.dlq_crit,
-                     .silence_ms = cfg->monitor.silence_seconds * 1000,
-                     .stale_ms = cfg->monitor.stale_seconds * 1000,
-                     .topic = cfg->kafka.topic,
-                     .is_topic_set = config_is_set(cfg, "kafka.topic"),
-                     .group = cfg->kafka.consumer_group,
-                     .contact = *cfg->monitor.contact ? cfg->monitor.contact : NULL,
-                     .alarms_guide = alarms_guide,
-                     .offset_at = clock_utc_offset},
+        .settings = settings_of(cfg, alarms_guide),
         .trackers = {.sources = o->sources,
                      .source_count = o->source_count,
                      .events_kept = (size_t)cfg->monitor.max_recent_events,
