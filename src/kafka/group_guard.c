@@ -64,6 +64,8 @@ static void ask(const struct config *cfg, struct group_past *past)
             take_answer(past, answer);
             break;
         }
+        if (answer && answer->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+            break; /* a topic that does not exist has no commits */
         poll(NULL, 0, POLL_MS);
     }
     if (offset_query_free(query) && rk)
