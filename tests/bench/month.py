@@ -95,8 +95,10 @@ class Page:
             raise Failed(f"the answer for {typed} is {got} {story}")
 
     def wait_for_history(self) -> None:
+        """The monitor pauses half of the time unless a request wakes it, so cheap ones halve the wait."""
         while any(note["note"] == "progress" for note in self.get("json?")[1]["notes"]):
-            time.sleep(0.5)
+            for _ in range(100):
+                self.opener.open(f"http://127.0.0.1:{self.port}/").close()
 
     def cpu_seconds(self) -> float:
         return int(Path(f"/proc/{self.process.pid}/schedstat").read_text().split()[0]) / 1e9
@@ -177,7 +179,8 @@ def measure_page(shop: Shop, rng: random.Random, count: int) -> dict[str, float]
     figures = {"restart": measure_start(shop, rng),
                "restart_since": measure_start(shop, rng, "--since", f"{shop.days + 7}d")}
     with Page(shop, index_of(shop)) as page:
-        figures["history"] = seconds(page.wait_for_history)
+        page.wait_for_history()
+        figures |= {"history_cpu": page.cpu_seconds(), "history_memory": page.peak_mb()}
         for kind, typed in ids.items():
             before = page.cpu_seconds()
             figures[kind] = statistics.median(seconds(lambda: page.ask(typed(), 200 if kind == "order" else 404))
@@ -234,8 +237,9 @@ def compare_sizes(shops: list[Shop], questions: int) -> dict:
         twice("page: the same with --since, s", "restart_since"),
         *(twice(f"page: {title}, {unit}", kind + key)
           for kind, title in QUESTIONS.items() for key, unit in (("", "s"), ("_cpu", "CPU s"))),
-        row("page: all history is read after, s", "history", None),
-        row("page: peak MB by then", "memory", MAX_MB),
+        row("page: reading all history, CPU s", "history_cpu", None),
+        row("page: peak MB before the first question", "history_memory", None),
+        row("page: peak MB", "memory", MAX_MB),
     ])
     return {"small": small, "large": large}
 
