@@ -180,22 +180,39 @@ static struct change insert(struct life_event *all, size_t count, const struct l
 
 /* ---- room ---- */
 
-/* There is one for each order, and qsort doubles them, so they decide the monitor's peak memory. */
-struct use {
-    struct life *order;
-    int64_t since_ms : 63;
-    uint64_t is_open : 1;
-};
+#define OPEN_RANK  (UINT64_C(1) << 63)
+#define DIGIT_BITS 16
 
 /* Done orders come first, and those that have been in their status for longest. */
-static int compare_use(const void *a, const void *b)
+static uint64_t rank_of(const struct order_table *l, const struct life_stay *stay)
 {
-    const struct use *x = a;
-    const struct use *y = b;
+    return (is_open(l, stay) ? OPEN_RANK : 0) | ((uint64_t)stay->since_ms & INT64_MAX >> 1);
+}
 
-    if (x->is_open != y->is_open)
-        return x->is_open ? 1 : -1;
-    return (x->since_ms > y->since_ms) - (x->since_ms < y->since_ms);
+/* Returns the rank of the n-th order, counted from 1, and leaves in `n` which of the orders with
+ * that rank it is. The rank is found digit by digit: to sort the orders would take a quarter more
+ * memory, just when the table is full. */
+static uint64_t find_rank(const struct order_table *l, size_t *n)
+{
+    uint64_t found = 0;
+
+    for (int shift = 64 - DIGIT_BITS; shift >= 0; shift -= DIGIT_BITS) {
+        size_t *counts = mem_alloc_array((size_t)1 << DIGIT_BITS, sizeof(*counts));
+        uint64_t digit = 0;
+
+        for (const struct life *o = NULL; (o = life_next(&l->orders, o));) {
+            struct life_stay stay = stay_of(o);
+            uint64_t rest = (rank_of(l, &stay) ^ found) >> shift;
+
+            if (rest >> DIGIT_BITS == 0) /* it begins with the digits that were found */
+                counts[rest]++;
+        }
+        while (*n > counts[digit])
+            *n -= counts[digit++];
+        found |= digit << shift;
+        free(counts);
+    }
+    return found;
 }
 
 static void shorten_in_place(struct order_table *l, struct life *o)
@@ -220,33 +237,27 @@ static size_t bytes_of(const struct order_table *l)
  * read, they are hardly about these orders. */
 static void make_room(struct order_table *l, bool is_full)
 {
-    struct use *all = mem_alloc_array(l->orders.count, sizeof(*all));
-    size_t most = l->orders.count / 8 + 1;
-    size_t count = 0;
+    size_t ties = l->orders.count / 8 + 1;
+    uint64_t last = find_rank(l, &ties);
 
+    l->is_tight = !is_full && last >= OPEN_RANK;
     for (struct life *o = NULL; (o = life_next(&l->orders, o));) {
         struct life_stay stay = stay_of(o);
+        uint64_t rank = rank_of(l, &stay);
+        bool is_tie = rank == last && ties > 0;
 
-        all[count++] = (struct use){o, stay.since_ms & (INT64_MAX >> 1), is_open(l, &stay)};
-    }
-    qsort(all, count, sizeof(*all), compare_use);
-    l->is_tight = !is_full && all[most - 1].is_open;
-    for (size_t i = 0; i < count; i++) {
-        struct life *o = all[i].order;
-        struct life_stay stay = stay_of(o);
-
-        if (i >= most || (all[i].is_open && !is_full)) {
-            if (l->is_tight && all[i].is_open && o->count > 1)
+        ties -= is_tie;
+        if (!(rank < last || is_tie) || (rank >= OPEN_RANK && !is_full)) {
+            if (l->is_tight && rank >= OPEN_RANK && o->count > 1)
                 shorten_in_place(l, o);
             continue;
         }
-        if (all[i].is_open)
+        if (rank >= OPEN_RANK)
             l->known.not_followed++;
         else
             add_order(&l->known, o, &stay, NOT_TODAY);
         o->count = 0;
     }
-    free(all);
     life_store_tidy(&l->orders);
     l->room = MAX(l->room, bytes_of(l) / 15 * 16); /* long ids: then only the number is limited */
 }
