@@ -6,6 +6,7 @@
 
 #define ROW_PANELS  3
 #define LAYOUT_ROWS 4
+#define LIST_EDGES  3 /* rows of a list for its frame and titles */
 #define LIST_MIN    6 /* rows that tiles and notices leave to the list, with its frame */
 
 struct layout_row {
@@ -142,11 +143,21 @@ static void paint_row(struct screen *s, const struct view *v, const struct layou
     }
 }
 
+/* The rows that the list of services does not need. They go to the list of events. */
+static int spare_rows(const struct view *v, const struct layout *layout)
+{
+    const struct layout_row *row = row_of(layout, PANEL_SERVICES);
+    const struct service_summary *all = v->figures->services;
+
+    return row && all ? MAX(row->height - LIST_EDGES - MAX((int)all->count, 1), 0) : 0;
+}
+
 static void paint_layout(struct screen *s, const struct view *v, const struct layout *layout,
                          struct rect area)
 {
-    bool has_all = has_all_rows(layout, area.height);
-    int rest = area.height - fixed_height(layout, has_all);
+    int spare = spare_rows(v, layout);
+    bool has_all = has_all_rows(layout, area.height + spare);
+    int rest = area.height - fixed_height(layout, has_all) + spare;
     unsigned placed = 0;
 
     for (int list = PANEL_EVENTS + 1; list < PANEL_COUNT; list++)
@@ -157,6 +168,8 @@ static void paint_layout(struct screen *s, const struct view *v, const struct la
         if (layout->rows[i].yields && !has_all)
             continue;
         r.height = layout->rows[i].height ? layout->rows[i].height : rest;
+        if (&layout->rows[i] == row_of(layout, PANEL_SERVICES))
+            r.height -= spare;
         paint_row(s, v, &layout->rows[i], r, placed);
         area.y += r.height;
     }

@@ -15,6 +15,8 @@
 #define DOT_ROWS     4
 #define MINUTE_S     60
 #define IDLE_STEP_MS INT64_C(20000)
+#define FEW_A_SECOND 5
+#define SMOOTH_S     30
 #define BRAILLE      0x2800
 #define SCALE_WIDTH  6  /* "1.5k ┤" */
 #define TICK_ROOM    14 /* columns between two times, at least */
@@ -77,14 +79,19 @@ static struct chart chart_take(const struct window *w, int64_t now_ms, int count
     int64_t known = w->first_second ? MIN(now - w->first_second, WINDOW_LONGEST) : 0;
     struct chart c = {.samples = mem_alloc_array((size_t)count, sizeof(*c.samples)),
                       .count = count};
+    double rate = mean_of(w, now - known, now).events;
     double peak = 0;
+    int span_s;
     int64_t end;
 
     c.step_s = (int)MAX(MIN((known + count - 1) / count, WINDOW_LONGEST / count), 1);
-    c.is_slow = known >= INT64_C(2) * MINUTE_S && mean_of(w, now - known, now).events < 1;
+    c.is_slow = known >= INT64_C(2) * MINUTE_S && rate < 1;
+    /* With few events in a sample, one more or less would make a steady flow look like a saw. */
+    span_s =
+        known >= INT64_C(2) * MINUTE_S && rate < FEW_A_SECOND ? MAX(SMOOTH_S, c.step_s) : c.step_s;
     end = now / c.step_s * c.step_s;
     for (int i = count - 1; i >= 0; i--, end -= c.step_s) {
-        c.samples[i] = c.is_slow ? sum_of(w, end - MINUTE_S, end) : mean_of(w, end - c.step_s, end);
+        c.samples[i] = c.is_slow ? sum_of(w, end - MINUTE_S, end) : mean_of(w, end - span_s, end);
         peak = fmax(peak, c.samples[i].events);
         c.has_refused |= c.samples[i].refused > 0;
     }

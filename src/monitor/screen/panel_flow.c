@@ -141,12 +141,17 @@ static void add_services(struct fields *t, const struct view *v)
     const struct service_summary *s = v->figures->services;
     struct field *row = fields_add(t, 8, "services");
     int64_t stuck = 0;
+    int64_t behind = 0;
 
-    for (size_t i = 0; i < s->count; i++)
+    for (size_t i = 0; i < s->count; i++) {
         stuck += s->services[i].state != GROUP_KEEPS_UP || s->services[i].beyond_log;
+        behind += s->services[i].is_behind;
+    }
     row->style = judged(v, HEALTH_SERVICES);
     field_add(row, "%zu", s->count);
     field_add(row, "%s stuck", stuck ? format_count(stuck).text : "none");
+    if (behind)
+        field_add(row, "%s behind", format_count(behind).text);
     row = fields_add(t, 7, "refused");
     row->style = s->refused ? STYLE_WARN : STYLE_TEXT;
     field_add(row, "%s",

@@ -16,18 +16,25 @@ enum { STATUS_BAR = 2 };
 static const struct column status_columns[] = {
     {"STATUS", 0, 30, 0, 0},
     {"OPEN", 5, 0, COLUMN_RIGHT, 0},
-    {"", 6, 0, COLUMN_STRETCHES, 3}, /* the bar */
+    {"", 6, 0, COLUMN_STRETCHES, 2}, /* the bar */
     {"OVERDUE", 0, 0, COLUMN_RIGHT, 0},
     {"OLDEST", 6, 0, COLUMN_RIGHT, 1},
     {"USUAL WAIT", 0, 0, COLUMN_RIGHT | COLUMN_OPTIONAL, 4},
-    {"VALUE", 10, 0, COLUMN_RIGHT | COLUMN_OPTIONAL, 2},
+    {"VALUE", 10, 0, COLUMN_RIGHT | COLUMN_OPTIONAL, 3},
 };
+
+/* Returns -1 while lines that are not read may say that the orders have moved on. */
+static int64_t count_overdue(const struct order_summary *all, const struct status_summary *of)
+{
+    return of->overdue > 0 && *all->lacks ? -1 : of->overdue;
+}
 
 static void add_status(struct table *t, const struct view *v, const struct status_summary *of,
                        bool has_usual_wait)
 {
     const struct figures *f = v->figures;
     struct text_buffer value = order_table_money(f->order_table, of->value);
+    int64_t overdue = count_overdue(f->order_table, of);
     bool has_value = value.text[0] != '-' || value.text[1] != '\0';
 
     table_add_row(t);
@@ -38,7 +45,8 @@ static void add_status(struct table *t, const struct view *v, const struct statu
         table_add(t, STYLE_DIM, "done");
         table_skip(t, 2);
     } else {
-        table_add(t, of->overdue ? STYLE_WARN : STYLE_DIM, "%s", format_count(of->overdue).text);
+        table_add(t, overdue > 0 ? STYLE_WARN : STYLE_DIM, "%s",
+                  overdue < 0 ? "?" : format_count(overdue).text);
         table_add(t, STYLE_TEXT, "%s",
                   format_wait(of->oldest_since_ms ? f->now_ms - of->oldest_since_ms : -1).text);
         table_add(t, STYLE_TEXT, "%s", has_usual_wait ? format_wait(of->median_ms).text : "");
@@ -67,7 +75,7 @@ static void put_bar(struct screen *s, const struct table *t, int y, const struct
         if (!all->statuses[i].is_final)
             max = MAX(max, all->statuses[i].orders);
     length = bar_length(of->orders, max, room);
-    overdue = bar_length(of->overdue, max, room);
+    overdue = bar_length(count_overdue(all, of), max, room);
     for (int i = 0; i < length; i++) {
         bool is_overdue = i >= length - overdue;
 
@@ -117,7 +125,7 @@ void panel_orders_put(struct screen *s, const struct view *v, struct rect r,
 {
     const struct column columns[] = {
         {"ORDER", 0, r.width < 100 ? 20 : 40, 0, 0},
-        {"WAITS", 6, 0, COLUMN_RIGHT, 0},
+        {"WAITING", 6, 0, COLUMN_RIGHT, 0},
         {"SINCE", 0, 0, 0, 4},
         {"VALUE", 0, 20, COLUMN_RIGHT | COLUMN_OPTIONAL, 2},
         {"CUSTOMER", 0, r.width < 100 ? 14 : 40, COLUMN_OPTIONAL, 3},
@@ -137,16 +145,20 @@ void panel_orders_put(struct screen *s, const struct view *v, struct rect r,
 
 /* ---- the tile ---- */
 
-static bool is_waited_in(const struct status_summary *of)
+/* If there is room, an empty status keeps its row, so that the rows below it do not jump. */
+static bool shows_empty(const struct order_summary *all, int room)
 {
-    return !of->is_final && of->orders > 0;
+    for (int i = 0; i < all->shown_count; i++)
+        room -= !all->statuses[all->shown[i]].is_final;
+    return room >= 0 && all->open > 0;
 }
 
-/* Fills `chosen` with up to `room` statuses that have open orders, in their order. Those with
+/* Fills `chosen` with up to `room` statuses that are not final, in their order. Those with
  * overdue orders get a row first. Returns how many are left out. */
 static int choose_statuses(const struct order_summary *all, int room, struct table_rows *rows,
                            const void *chosen[ORDER_TABLE_STATUSES])
 {
+    bool with_empty = shows_empty(all, room);
     int for_others = room;
     int left_out = 0;
 
@@ -155,7 +167,7 @@ static int choose_statuses(const struct order_summary *all, int room, struct tab
     for (int i = 0; i < all->shown_count; i++) {
         const struct status_summary *of = &all->statuses[all->shown[i]];
 
-        if (!is_waited_in(of))
+        if (of->is_final || (of->orders == 0 && !with_empty))
             continue;
         if (rows->count < room && (of->overdue > 0 || for_others > 0)) {
             chosen[rows->count++] = of;

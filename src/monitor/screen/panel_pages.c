@@ -156,6 +156,7 @@ static const char trace_words[] =
     "refused      records that it gave up, and that nobody has dealt with. Unknown: it has "
     "no dead letter topic, so it may fail in silence\n"
     "stuck        records have waited for much longer than it usually needs\n"
+    "behind       it commits, but records have waited for more than 15 minutes\n"
     "missed       Kafka deleted records before the service had committed them\n"
     "taken        committed. That does not say what the service did with it\n"
     "\n"

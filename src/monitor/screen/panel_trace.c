@@ -9,7 +9,8 @@ static enum style style_of(const struct service *v)
 {
     if (v->beyond_log || v->state == GROUP_STUCK)
         return STYLE_CRIT;
-    return v->state == GROUP_SILENT || v->refused || v->missed ? STYLE_WARN : STYLE_TEXT;
+    return v->state == GROUP_SILENT || v->is_behind || v->refused || v->missed ? STYLE_WARN
+                                                                               : STYLE_TEXT;
 }
 
 static void add_service(struct table *t, const struct service *service, int64_t now_ms)
@@ -28,7 +29,7 @@ static void add_service(struct table *t, const struct service *service, int64_t 
     table_add(t, service->waiting ? STYLE_STRONG : STYLE_DIM, "%s", cells.waiting.text);
     table_add(t, service->waiting ? STYLE_TEXT : STYLE_DIM, "%s", cells.orders.text);
     table_add(t, service->waiting ? STYLE_TEXT : STYLE_DIM, "%s", cells.longest.text);
-    table_add(t, STYLE_NOTE, "%s", service->retrying ? cells.retrying.text : "");
+    table_add(t, service->retrying ? STYLE_NOTE : STYLE_DIM, "%s", cells.retrying.text);
     table_add(t, service->refused ? STYLE_ERROR : STYLE_DIM, "%s", cells.refused.text);
     table_add(t, style, "%s", strbuf_text(&remark));
 }
@@ -38,14 +39,14 @@ void panel_services_put(struct screen *s, const struct view *v, struct rect r,
 {
     const struct column columns[] = {
         {"SERVICE", 0, r.width < 100 ? 18 : 40, COLUMN_KEEPS_END, 0},
-        {"READS", 0, 30, 0, 7},
-        {"MEMBERS", 0, 0, COLUMN_RIGHT, 6},
+        {"READS", 0, 30, 0, 8},
+        {"MEMBERS", 0, 0, COLUMN_RIGHT, 5},
         {"WAITING", 0, 0, COLUMN_RIGHT, 0},
-        {"ORDERS", 0, 0, COLUMN_RIGHT, 5},
+        {"ORDERS", 0, 0, COLUMN_RIGHT, 6},
         {"LONGEST", 0, 0, COLUMN_RIGHT, 3},
-        {"RETRYING", 0, 0, COLUMN_RIGHT | COLUMN_OPTIONAL, 4},
+        {"RETRYING", 0, 0, COLUMN_RIGHT, 7},
         {"REFUSED", 0, 0, COLUMN_RIGHT, 1},
-        {"STATE", r.width < 100 ? 16 : 32, 0, COLUMN_STRETCHES, 2},
+        {"STATE", r.width < 100 ? 24 : 32, 0, COLUMN_STRETCHES, 2},
     };
     struct table t = TABLE_ON(columns);
 

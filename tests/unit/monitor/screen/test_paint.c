@@ -703,6 +703,29 @@ TEST(the_number_of_open_refusals_is_in_every_view)
     stage_release(&s);
 }
 
+TEST(no_order_is_called_overdue_while_lines_are_missing_that_may_move_it_on)
+{
+    struct stage s;
+
+    shop_begin(state);
+    for (int i = 0; i < 25; i++) {
+        RECORD("orders", format_text("%d", i).text, "created");
+        shop.now_ms += MINUTES(1);
+        if (i > 0)
+            RECORD("orders", format_text("%d", i).text, "delivered");
+    }
+    shop_take();
+    s = (struct stage){.activity = shop.activity, .services = shop.services, .now_ms = shop.now_ms};
+    ui_init(&s.ui);
+    assert_says(&s, 120, 40, "▲ 1 25 min ");
+    order_table_set_lacks(shop.orders, "the history");
+    shop_take();
+    assert_says(&s, 120, 40, "■ ? 25 min ");
+    s.activity = NULL;
+    stage_release(&s);
+    shop_end(state);
+}
+
 TEST(partitions_of_several_topics_name_them)
 {
     struct stage s;
@@ -778,6 +801,25 @@ TEST(the_chart_has_a_scale_and_times_and_counts_a_slow_flow_by_the_minute)
     assert_shows(&s, 120, 40, " 8 ┤");
     assert_shows(&s, 120, 40, " -14 min ");
     assert_shows(&s, 120, 40, "⠒⠒⠒⠒⠒⠒⠒⠒ │\n│    4 ┤"); /* six a minute: one even line */
+    stage_release(&s);
+}
+
+TEST(the_chart_of_a_few_events_a_second_is_no_saw)
+{
+    struct stage s;
+
+    (void)state;
+    stage_init(&s);
+    open_files(&s);
+    for (int i = 0; i < 300; i++) {
+        const struct record_line r = {.timestamp_ms = NOW - (100 - i / 3) * INT64_C(2000),
+                                      .message = {.topic = "orders", .offset = i},
+                                      .order = &(struct order_facts){.is_decoded = true},
+                                      .attempts = 1};
+
+        feed(&s, &r);
+    }
+    assert_shows(&s, 120, 40, "⠉⠉⠉⠉⠉⠉⠉⠉ │\n│    0 ┤");
     stage_release(&s);
 }
 
