@@ -61,8 +61,8 @@ function scaleFor(max) {
  * @returns {string}
  */
 function describe({ start, orders, refused, usual, isRunning }) {
-  return `${clock(start)} to ${isRunning ? 'now' : clock(start + HOUR_MS)}: ${plural(orders, 'new order')}${
-    usual === null ? '' : `, usually ${number(usual)}${isRunning ? ' in the whole hour' : ''}`}${
+  return `${clock(start)}: ${plural(orders, 'order')}${isRunning ? ' so far' : ''}${
+    usual === null ? '' : `, usually ${number(usual)}`}${
     refused ? `, ${number(refused)} refused` : ''}`;
 }
 
