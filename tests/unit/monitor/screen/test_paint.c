@@ -779,6 +779,7 @@ TEST(an_alarm_is_whole_or_ends_with_a_clause_and_says_where_the_rest_is)
     assert_says(&s, 50, 8, " … a shows all ");
     ui_press(&s.ui, s.activity, 'a', 8);
     assert_says(&s, 80, 24, " door ");
+    assert_says(&s, 160, 45, " docs/alarms.md#");
     stage_release(&s);
 }
 
