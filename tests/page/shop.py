@@ -127,8 +127,8 @@ def write(kind: str, days: float = 9, per_day: int = 1500) -> None:
             journal.traced(at, WAY[step][2], order, "shipping", error)
         else:
             journal.event(at, order, error)
-        if at < now - 20 * MINUTE:  # Then the mail service has stopped.
-            mail_commit = journal.ends["orders"]
+        if at < now - 20 * MINUTE:  # The mail service has stopped, and also at night some orders have waited that long.
+            mail_commit = journal.ends["orders"] - 3
     for topic, services in readers.items() if kind == "trace" else ():
         for name in services:
             journal.group(now, name, topic, *((mail_commit, 0) if name == "mail" else (journal.ends[topic], 2)))
