@@ -27,8 +27,7 @@ static void print_address(const struct endpoint *at, const char *key)
     snprintf(host, sizeof(host), strchr(at->host, ':') ? "[%s]" : "%s", at->host);
     if (strcmp(host, "0.0.0.0") == 0 || strcmp(host, "[::]") == 0) /* all addresses: our name */
         gethostname(host, sizeof(host) - 1);
-    fprintf(stderr, "monitor: the orders are at http://%s:%s/?key=%s until it ends\n", host,
-            at->port, key);
+    fprintf(stderr, "monitor: the page is at http://%s:%s/?key=%s\n", host, at->port, key);
 }
 
 /* A monitor on a terminal that has no key makes one for this run and prints the address. */
