@@ -15,7 +15,8 @@
 #                      .kafka/local.
 #           embedded   Start librdkafka's mock cluster. It keeps its data in memory, so use it only for a first look.
 #           HOST:PORT  Use a Kafka that is already running. The scripts never start or stop that Kafka.
-#   --no-producer      Do not start the producer. Use this option if the topic has real orders.
+#   --no-producer      Do not start the producer. Warning: until you set processor.kind, the tracker only simulates
+#                      the processing and commits the offsets. To look at real orders safely, use --trace.
 #   --trace            Follow orders through your own services, without writing to Kafka. The first start searches
 #                      for topics with orders, beginning with KAFKA_TOPIC if you give it, and writes the settings to
 #                      trace.yaml. Later starts use that file as it is. See docs/trace.md.
@@ -28,8 +29,11 @@
 #   -h, --help         Print this help.
 #
 # Without arguments, start.sh repeats the arguments of the last start. To return to the defaults, run
-# ./start.sh --kafka auto. $START_KAFKA overrides the Kafka of the last start. A broker in the settings overrides
-# it, too, unless you gave the last start a HOST:PORT.
+# ./start.sh --kafka auto. A repeated start chooses its Kafka in this order of precedence:
+#   1. $START_KAFKA
+#   2. the HOST:PORT that you gave the last start
+#   3. the broker in the settings
+#   4. the --kafka value of the last start, such as java
 #
 # Environment variables:
 #   START_KAFKA        The default for --kafka.

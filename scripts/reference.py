@@ -178,8 +178,10 @@ def describe_event(row: re.Match[str]) -> str:
     message = "".join(re.findall(r'"([^"]*)"', row["message"]))
     comment = one_line(re.sub(r"\n +\* ", " ", row["comment"]))
     meaning, *facts = re.split(r" (?=Remedy: |Metadata: )", comment)
-    return paragraphs(wrapped(f'{row["level"]}: "{message}"'), wrapped(meaning),
-                      bullets([re.sub(r"^\w+:", r"*\g<0>*", fact) for fact in facts]))
+    literal = textwrap.fill(f"- *Logged as:* {row['level']} `{message}`", WIDTH, subsequent_indent="  ",
+                            break_on_hyphens=False)
+    items = bullets([re.sub(r"^\w+:", r"*\g<0>*", fact) for fact in facts])
+    return paragraphs(wrapped(meaning), f"{items}\n{literal}".lstrip())
 
 
 def events_parts() -> Parts:

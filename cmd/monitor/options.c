@@ -68,7 +68,7 @@ static void add_questions_about_orders(struct table *t, struct options *o)
 {
     const struct arg args[] = {
         arg_flag(0, "orders", &o->orders,
-                 "Print how many orders are open in each status, then exit."),
+                 "Print how many open orders are in each status, then exit."),
         arg_flag(0, "overdue", &o->overdue, "List the overdue orders, then exit."),
         arg_flag(0, "refused", &o->refused,
                  "List the refused orders and show which of them were processed later, then exit. "
@@ -109,20 +109,21 @@ static void add_display_and_limits(struct table *t, struct options *o)
                  "Ignore lines that are older than DURATION when the monitor starts, for example "
                  "`90s`, `15m`, `2h` or `1d12h`. Rotated journals are read as far back as needed."),
         arg_flag(0, "no-history", &o->no_history,
-                 "Start faster by reading only the end of a large journal. The totals may then be "
+                 "Start faster by reading only the end of a large journal. The counts may then be "
                  "too low."),
         arg_int(0, "watch", "SECONDS", 1, 86400, &o->watch_seconds,
                 "With --once, --json or --metrics: repeat the output at this interval instead of "
-                "exiting."),
+                "exiting, as the command watch does."),
         arg_text(0, "size", "WxH", &o->size,
                  "With --once: print the screen as text, W columns wide and H rows high."),
         arg_text(0, "color", "WHEN", &o->color,
                  "Choose when the screen uses colors: `always`, `never` or `auto`. With `auto`, "
                  "the default, the variable NO_COLOR turns colors off."),
         arg_flag(0, "ascii", &o->ascii, "Draw with ASCII characters only."),
-        arg_flag(0, "sync", &o->sync,
-                 "Ask the terminal to show each update of the screen at once. Use this option if "
-                 "the screen flickers."),
+        arg_flag(
+            0, "sync", &o->sync,
+            "Ask the terminal to draw each update of the screen in one piece. Use this option if "
+            "the screen flickers."),
         arg_int(0, "frames", "N", 1, 1000000, &o->frames, "Exit after N updates of the screen."),
         arg_setting("warn-success", "PERCENT", "monitor.success_warn"),
         arg_setting("crit-success", "PERCENT", "monitor.success_crit"),

@@ -29,7 +29,8 @@
      * `drained` and `remaining`. */ \
     ROW(EVENT_TRACKER_STOPPED, "tracker.stopped", LOG_INFO, "tracker stopped") \
     /* A topic was deleted and created again. librdkafka 2.5 to 2.9 cannot continue after that,
-     * so the tracker restarts itself. Orders in progress get 3 seconds to finish.
+     * so the tracker restarts itself. Before the restart, the orders in progress get 3 seconds
+     * to finish.
      * Metadata: `librdkafka` (its version). */ \
     ROW(EVENT_TRACKER_RESTARTING, "tracker.restarting", LOG_WARN, \
         "the topic was recreated, and this version of librdkafka cannot read on: the tracker " \
@@ -64,8 +65,8 @@
     /* No broker can be reached, or the login fails. The program keeps trying. The line is
      * written again when the reason changes.
      * Remedy: Follow `remedy`. If there is none, check `kafka.broker` and the network.
-     * Metadata: `reason` (a short name for the cause) and `remedy` if the cause is known,
-     * otherwise `broker`. */ \
+     * Metadata: If the cause is known, [`reason`](troubleshooting.md#kafka-cannot-be-reached)
+     * and `remedy`. Otherwise, `broker`. */ \
     ROW(EVENT_KAFKA_UNAVAILABLE, "kafka.unavailable", LOG_WARN, "Kafka is unavailable, retrying") \
     /* The outage that `kafka.unavailable` reported is over. */ \
     ROW(EVENT_KAFKA_AVAILABLE, "kafka.available", LOG_INFO, "Kafka is available again") \
@@ -93,7 +94,7 @@
     /* A partition could not be read. The tracker keeps trying.
      * Remedy: If the error continues, check the brokers and the permissions for the topic.
      * Metadata: `partition`, `code` (librdkafka's name for the error). A trace has `topic`
-     * instead of `code`. A missing permission has only `reason` and `remedy`. */ \
+     * instead of `code`. If a permission is missing, the line has only `reason` and `remedy`. */ \
     ROW(EVENT_KAFKA_PARTITION_ERROR, "kafka.partition_error", LOG_WARN, \
         "Kafka reports an error for a partition") \
     /* This is a line of librdkafka's own log. Its level is lowered: an error of librdkafka
@@ -112,7 +113,7 @@
     ROW(EVENT_KAFKA_INSTANCE_RENEWED, "kafka.instance_renewed", LOG_WARN, \
         "another tracker has joined the group with the same id, probably from a copy of this " \
         "tracker's files; this one takes a new id") \
-    /* librdkafka refused to close the consumer. The other members of the group may get its
+    /* librdkafka failed to close the consumer. The other members of the group may get its
      * partitions only when its session times out. */ \
     ROW(EVENT_KAFKA_CONSUMER_NOT_CLOSED, "kafka.consumer_not_closed", LOG_ERROR, \
         "Kafka consumer cannot be closed") \
@@ -166,8 +167,8 @@
     /* The partition now has different records at offsets that the journal already contains.
      * The topic was deleted and created again, or a broker has lost data. The tracker
      * continues with the new records.
-     * Remedy: If you recreated the topic on purpose, start a new journal, so that each offset
-     * in a journal means one record. Otherwise, check the brokers.
+     * Remedy: If nobody recreated the topic, check the brokers. See also
+     * [Troubleshooting](troubleshooting.md#orders-are-skipped-or-repeated).
      * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
      * journal had reached). A trace has `topic`, and `to` instead of `journal`. */ \
     ROW(EVENT_TOPIC_RECREATED, "topic.recreated", LOG_ERROR, \
@@ -194,7 +195,7 @@
      * lost](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: Check whether your handler has processed the orders. If not, send them again
      * from their source.
-     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. */ \
+     * Metadata: `partition`, `from` and `to` (the unfinished offsets). */ \
     ROW(EVENT_PARTITION_ABANDONED, "partition.abandoned", LOG_ERROR, \
         "records were not finished in time; if Kafka has deleted them, they get no journal line") \
     /* The group has removed this tracker without a normal rebalance, usually because its
@@ -210,8 +211,8 @@
      * Metadata: `partition`. */ \
     ROW(EVENT_PARTITION_LEADERLESS, "partition.leaderless", LOG_INFO, \
         "partition has no leader, waiting") \
-    /* Some partitions of the topic are assigned to no member of the group. The tracker joins
-     * the group again to cause a rebalance.
+    /* The group has left some partitions of the topic unassigned, so nobody reads them. The
+     * tracker joins the group again to cause a rebalance.
      * Remedy: If this happens often, check the brokers, and check whether another program uses
      * the same group.
      * Metadata: `partitions` (the number in the topic), `assigned` (the number that have an
@@ -268,8 +269,7 @@
      * lost](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: Send the orders again from their source. To prevent this, raise `retention.ms`
      * of the topic, or add trackers.
-     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. A trace
-     * also has `topic`. */ \
+     * Metadata: `partition`, `from` and `to` (the deleted offsets). A trace also has `topic`. */ \
     ROW(EVENT_OFFSETS_EXPIRED, "offsets.expired", LOG_WARN, \
         "retention deleted records before they were read, continuing after them") \
     /* The oldest unfinished order has reached 80% of the retention time of the topic.
@@ -279,14 +279,15 @@
      * Metadata: `partition`, `offset`, `age_ms`, `retention_ms`, `remedy`. */ \
     ROW(EVENT_OFFSETS_EXPIRING, "offsets.expiring", LOG_WARN, \
         "retention will soon delete orders that wait") \
-    /* Another program has moved the offset of the group forward. Somebody has read the topic
-     * with the same `kafka.consumer_group`, or has reset its offsets. A tracker older than
-     * version 0.2 in the same group has the same effect. **Warning: [your handler does not get
-     * the skipped orders](guarantee.md#how-an-order-can-be-lost).**
+    /* Another program has moved the offset of the group forward, past records that the tracker
+     * has not processed. Usually somebody has read the topic with the same
+     * `kafka.consumer_group`, or has reset its offsets. A tracker of version 0.1.0 in the same
+     * group also causes this event. **Warning: [your handler does not get the skipped
+     * orders](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: If this was not intended, run the command in `remedy`, which moves the offset
      * back.
-     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. A tracker
-     * that processes orders also has `remedy`. */ \
+     * Metadata: `partition`, `from` and `to` (the skipped offsets). A tracker that processes
+     * orders also has `remedy`. */ \
     ROW(EVENT_OFFSETS_SKIPPED, "offsets.skipped", LOG_WARN, \
         "another program has committed offsets for this group, this tracker has not processed " \
         "the records before them") \
@@ -295,7 +296,7 @@
      * journal lines have `"replay": true`.
      * Remedy: If this was not intended, stop the tracker, and move the offset forward to `to`
      * with `kafka-consumer-groups --reset-offsets --to-offset`.
-     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. */ \
+     * Metadata: `partition`, `from` and `to` (the offsets that are processed again). */ \
     ROW(EVENT_OFFSETS_REWOUND, "offsets.rewound", LOG_WARN, \
         "the group's committed offset was set back, reprocessing records") \
     /* The partition seems to end before the last offset in the journal, or to have different
@@ -317,10 +318,11 @@
     /* The tracker regularly reads its last record again, to verify that the topic has not been
      * replaced. Kafka has not answered this check yet.
      * Remedy: If this lasts, check the brokers and their quotas.
-     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. */ \
+     * Metadata: `partition`, `from` (the offset of that record), `to` (the next offset). */ \
     ROW(EVENT_OFFSETS_CHECK_DELAYED, "offsets.check_delayed", LOG_WARN, \
         "cannot check yet which records the partition holds, retrying") \
-    /* The check that is described under `offsets.check_delayed` failed with an error.
+    /* The tracker tried to read its last record again, to verify that the topic has not been
+     * replaced. Kafka answered with an error, and the tracker keeps trying.
      * Remedy: If this lasts, correct what `error` reports. */ \
     ROW(EVENT_OFFSETS_CHECK_FAILED, "offsets.check_failed", LOG_WARN, \
         "cannot read the partition to check which records it holds, retrying") \
@@ -348,7 +350,8 @@
      * Metadata: `watched`, as in [the metrics in the log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_GROUP_CHECKED, "group.checked", LOG_INFO, \
         "the state of the watched group has changed") \
-    /* The watched group does not commit its records. `error` has the details.
+    /* Records are waiting for the watched group, and the group has not committed for an
+     * unusually long time. `error` has the details.
      * Remedy: Check whether the consumers of that group are running. */ \
     ROW(EVENT_GROUP_STUCK, "group.stuck", LOG_WARN, "orders wait too long for the watched group") \
     /* The consumer delivered an offset that the tracker had already read. The tracker ignores
@@ -367,9 +370,10 @@
      * `delay_ms` (the time until the next attempt). */ \
     ROW(EVENT_RECORD_RETRIED, "record.retried", LOG_WARN, "attempt failed, retrying") \
     /* The tracker counts the order as processed, but the answer of the endpoint is doubtful.
-     * It was a web page, a 2xx response with an error in its body, or a 409 after an attempt
-     * without an answer. `error` has the answer. **Warning: if your system did not process the
-     * order, [the order is lost](guarantee.md#how-an-order-can-be-lost).**
+     * For example, a 2xx response contained an error message or a whole web page. A [409 that
+     * is assumed to mean success](http-endpoint.md#409-conflict) also causes this event.
+     * `error` has the answer. **Warning: if your system did not process the order, [the order
+     * is lost](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: Look the order up in your system. Make the endpoint [answer
      * unambiguously](protocol.md#what-each-answer-causes).
      * Metadata: `partition`, `offset`. */ \
@@ -405,7 +409,8 @@
      * Metadata: `worker` (counted from 0). */ \
     ROW(EVENT_PROCESSOR_STDERR, "processor.stderr", LOG_WARN, "command wrote to standard error") \
     /* The command wrote a line to its standard output that is not a [valid
-     * answer](protocol.md) to a waiting order. `error` has the line.
+     * answer](protocol.md). An answer needs a `result`, and the `id` of a request that is
+     * still unanswered. `error` has the line.
      * Remedy: Write your own log messages to standard error. Copy the `id` of the request into
      * each answer.
      * Metadata: `worker` (counted from 0). */ \
@@ -413,8 +418,8 @@
         "ignored what the command wrote: it needs the id of an order that waits, and a result") \
     /* So many orders have failed that the handler seems to be down. The [circuit
      * breaker](retries.md#the-circuit-breaker) now parks failing orders instead of writing
-     * dead letters. If one order keeps failing, the line is written again, and `error`
-     * identifies that order.
+     * dead letters. They wait until a success shows that the handler works again. If one order
+     * keeps failing, the line is written again, and `error` identifies that order.
      * Remedy: Repair the handler. The parked orders are then processed automatically.
      * Metadata: `partition`, `offset`, `waiting` (the number of parked orders in the
      * partition), `pause_ms` (the time between two tries), `remedy`. */ \
@@ -428,8 +433,8 @@
      * order waits.
      * Remedy: Check that `dlq.topic` exists, that the user may write to it, and that its
      * `max.message.bytes` is large enough.
-     * Metadata: `partition` and `offset` (of the refused order), `topic`, `sends` (the number
-     * of tries). */ \
+     * Metadata: `partition` and `offset` (of the original record), `topic`, `sends` (the
+     * number of tries). */ \
     ROW(EVENT_DEAD_LETTER_REFUSED, "dead_letter.refused", LOG_ERROR, \
         "dead letter not delivered, retrying while its partition waits") \
     /* The Kafka user may not write to the dead letter topic. The error "Cluster authorization
@@ -471,8 +476,8 @@
      * a redrive [cannot send the earlier dead
      * letters](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: [Send the orders again](troubleshooting.md#the-dead-letter-topic-was-deleted)
-     * from the journal. The journal has them unless `tracker.events_payload` is `none`.
-     * Metadata: `remedy`, `partition`; the offsets are `from` up to, but not including, `to`. */ \
+     * from the journal, if it has a copy of them.
+     * Metadata: `remedy`, `partition`, `from` and `to` (the offsets of the lost dead letters). */ \
     ROW(EVENT_DEAD_LETTER_TOPIC_RECREATED, "dead_letter.topic_recreated", LOG_WARN, \
         "the dead letter topic was deleted and created again, its earlier dead letters are lost") \
     /* `producer --redrive` found that the dead letter topic ends before the position of the
@@ -485,7 +490,7 @@
      * orders cannot be redriven](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: [Send the orders again](troubleshooting.md#the-dead-letter-topic-was-deleted)
      * from the journal. To prevent this, raise `retention.ms` of the dead letter topic.
-     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. */ \
+     * Metadata: `partition`, `from` and `to` (the deleted offsets). */ \
     ROW(EVENT_REDRIVE_OFFSETS_EXPIRED, "redrive.offsets_expired", LOG_WARN, \
         "retention deleted dead letters before they were read, continuing after them") \
     /* An earlier version kept the progress of its redrives in other consumer groups, and the
@@ -513,7 +518,7 @@
      * Remedy: If the guess is wrong, add the topic to `trace.ignore_topics`.
      * Metadata: `topic`, `role` (`retry` or `dead_letter`), `source` (the traced topic). */ \
     ROW(EVENT_TRACE_TOPIC_ADDED, "trace.topic_added", LOG_INFO, \
-        "a retry or dead letter topic was taken up by its name; see trace.ignore_topics") \
+        "added a topic that is named like a retry or dead letter topic; see trace.ignore_topics") \
     /* A topic was created while the trace was running. The trace does not read it.
      * Remedy: If the topic has orders, add it to `trace.topics` and restart the trace.
      * Metadata: `topic`. */ \
@@ -534,7 +539,7 @@
      * Remedy: Grant [DESCRIBE on the group](trace.md#permissions).
      * Metadata: `name` (of the group), `remedy`. */ \
     ROW(EVENT_TRACE_GROUP_DENIED, "trace.group_denied", LOG_WARN, \
-        "not authorized to see where a consumer group is") \
+        "not authorized to read the offsets of a consumer group") \
     /* The trace has found no services. Kafka hides the groups that the user may not describe,
      * and reports no error for them.
      * Remedy: Run `tracker --preflight`, which shows any [missing
@@ -547,17 +552,18 @@
      * appear to wait for a service that has already taken them.
      * Remedy: If this lasts, check the brokers. */ \
     ROW(EVENT_TRACE_GROUPS_UNAVAILABLE, "trace.groups_unavailable", LOG_WARN, \
-        "Kafka does not say where some consumer groups are, their last commits are out of date") \
+        "Kafka does not report the offsets of some consumer groups") \
     /* The problem that `trace.groups_unavailable` reported is over. */ \
     ROW(EVENT_TRACE_GROUPS_AVAILABLE, "trace.groups_available", LOG_INFO, \
-        "Kafka says again where all consumer groups are") \
+        "Kafka reports the offsets of all consumer groups again") \
     /* The tracker has opened its journal at the start, and has checked the end of the file.
      * Metadata: `journal` (the path), `after_clean_stop` (false if the last run was killed),
      * `scanned_lines` and `scanned_bytes` (how much of the journal the state file did not
      * cover yet). */ \
     ROW(EVENT_JOURNAL_OPENED, "journal.opened", LOG_INFO, "journal opened") \
-    /* After a SIGHUP, the tracker has opened the journal again, but it could not reopen the
-     * log. */ \
+    /* After a SIGHUP, the tracker has reopened only the journal. This event replaces the usual
+     * `files.reopened` if the log could not be reopened.
+     * Remedy: See `log.reopen_failed`, which is logged as well. */ \
     ROW(EVENT_JOURNAL_REOPENED, "journal.reopened", LOG_INFO, "journal reopened") \
     /* The journal file was deleted or replaced while the tracker was running. Editors and `sed
      * -i` also replace a file. The lines of a deleted file are gone.
@@ -599,7 +605,8 @@
     /* The last lines of the journal may not have reached the disk intact, usually because of a
      * power failure. The tracker reads those records from Kafka again, so your handler [gets
      * the orders again](guarantee.md#when-your-handler-gets-an-order-twice).
-     * Remedy: If the machine was not restarted, check the disk.
+     * Remedy: Nothing, if the machine has been rebooted since the last run, or if you have
+     * moved the files to another machine. Otherwise, check the disk.
      * Metadata: `journal`, `moved_to`; `bytes` and `lines` count what was moved. */ \
     ROW(EVENT_JOURNAL_TORN_END, "journal.torn_end", LOG_WARN, \
         "the end of the journal may be damaged and was moved to another file") \
@@ -613,11 +620,11 @@
      * processed since then have no line in it.
      * Remedy: Keep the newer journal if you still have it. If you want to process those orders
      * again, run the command in `remedy`.
-     * Metadata: `remedy`, `partition`; the offsets are `from` up to, but not including, `to`. */ \
+     * Metadata: `remedy`, `partition`, `from` and `to` (the offsets without a line). */ \
     ROW(EVENT_JOURNAL_SET_BACK, "journal.set_back", LOG_WARN, \
         "the journal is an earlier copy and lacks records that this tracker has processed") \
-    /* The tracker is connected to a different Kafka cluster than the one in its journal. It
-     * starts at the offsets that the group has committed in the new cluster.
+    /* The tracker is connected to a different Kafka cluster than the one for which its journal
+     * was written. It starts at the offsets that the group has committed in the new cluster.
      * Remedy: Use a separate journal for each cluster.
      * Metadata: `cluster` (the id of the new cluster). The line for a single partition has
      * `partition`, `from` (where reading starts) and `journal` (the offset that the journal
@@ -629,7 +636,7 @@
      * lines have `"replay": true`.
      * Remedy: Nothing, if you changed the group to process the orders again. Otherwise, use a
      * separate journal for each group.
-     * Metadata: `partition`; the offsets are `from` up to, but not including, `to`. */ \
+     * Metadata: `partition`, `from` and `to` (the offsets that are processed again). */ \
     ROW(EVENT_JOURNAL_OTHER_GROUP, "journal.other_group", LOG_WARN, \
         "the journal was written for another consumer group, processing its records again for " \
         "this one") \

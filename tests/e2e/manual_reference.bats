@@ -23,7 +23,7 @@ setup() {
   run -1 scripts/reference.py --check
   [[ $output == *'docs/log-events.md is out of date: run '?'make reference'* ]]
   scripts/reference.py
-  grep -Fx 'INFO: "tracker began"' docs/log-events.md
+  grep -F 'INFO `tracker began`' docs/log-events.md
   grep -Fx 'A last sentence.' docs/log-events.md
   scripts/reference.py --check
 }

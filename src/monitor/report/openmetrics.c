@@ -178,8 +178,9 @@ static void write_records(struct writer *w)
     const struct figures *t;
 
     begin(w, "records", "counter",
-          "Records that have a line in the journal. The outcome is processed, dead_lettered or "
-          "dropped, or failed if the monitor cannot tell the last two apart. Labels: tracker, "
+          "Records that have a line in the journal. The outcome is `processed`, `dead_lettered` or "
+          "`dropped`. In a journal whose lines have no member `outcome`, all refused records count "
+          "as `failed`. Labels: tracker, "
           "outcome.");
     while ((t = next_tracker(w)))
         add_outcomes(w, t);
@@ -231,9 +232,9 @@ static void write_logged(struct writer *w)
     const struct figures *t;
 
     begin(w, "lanes", "gauge",
-          "Partitions in which a record waits for a retry (state waiting), and partitions that are "
-          "held up by the handler, the circuit breaker, the dead letter topic or the disk (state "
-          "blocked). Labels: tracker, state.");
+          "Partitions that are held up. In the state `waiting`, a record waits for a retry. In the "
+          "state `blocked`, the partition waits for the handler, the circuit breaker, the dead "
+          "letter topic or the disk. Labels: tracker, state.");
     while ((t = next_tracker(w))) {
         if (!t->log_metrics)
             continue;
@@ -269,9 +270,9 @@ static void write_logged(struct writer *w)
           "tracker.");
     while ((t = next_tracker(w)))
         add_int(w, t->processor.waiting);
-    begin(
-        w, "workers", "gauge",
-        "Processes that run processor.command. The state is busy or idle. Labels: tracker, state.");
+    begin(w, "workers", "gauge",
+          "Processes that run processor.command. The state is `busy` or `idle`. Labels: tracker, "
+          "state.");
     while ((t = next_tracker(w))) {
         if (t->processor.workers < 0)
             continue;
@@ -363,7 +364,9 @@ static const struct {
     {"service_retrying_records",
      "Records that wait in a retry topic of the service. Labels: service.", retrying_of},
     {"service_refused_records",
-     "Dead letters of the service that have not been sent again. Labels: service.", refused_of},
+     "Dead letters of the service that have not been sent again, including dismissed ones. Labels: "
+     "service.",
+     refused_of},
     {"service_missed_records",
      "Records that Kafka deleted before the service had committed them. Labels: service.",
      missed_of},
@@ -441,9 +444,7 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     begin(&w, "last_record_age_seconds", "gauge", "Age of the newest line in the journal.");
     add_seconds(&w, (double)f->event_age_ms);
     write_orders(&w);
-    begin(&w, "open_refusals", "gauge",
-          "Refusals that are still open: their record has not been processed, and nobody has "
-          "dismissed them.");
+    begin(&w, "open_refusals", "gauge", "Refusals that nobody has dealt with yet.");
     add_int(&w, f->inbox->is_complete ? f->inbox->open : -1);
     if (f->services)
         write_services(&w);
