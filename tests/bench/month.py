@@ -94,9 +94,16 @@ class Page:
         if got != status or (status == 200 and len(story["events"]) != len(STATUSES)):
             raise Failed(f"the answer for {typed} is {got} {story}")
 
+    def has_read_all(self) -> bool:
+        """After the history, the monitor searches it for refusals."""
+        if any(note["note"] == "progress" for note in self.get("json?")[1]["notes"]):
+            return False
+        with self.opener.open(f"http://127.0.0.1:{self.port}/refused?key={KEY}") as answer:
+            return answer.status == 200
+
     def wait_for_history(self) -> None:
         """The monitor pauses half of the time unless a request wakes it, so cheap ones halve the wait."""
-        while any(note["note"] == "progress" for note in self.get("json?")[1]["notes"]):
+        while not self.has_read_all():
             for _ in range(100):
                 self.opener.open(f"http://127.0.0.1:{self.port}/").close()
 
