@@ -184,6 +184,8 @@ void journal_files_sort(struct journal_files *f, const char *journal, int64_t si
         memmove(file, file + 1, (--kept - i) * sizeof(*file));
     }
     f->count = kept;
+    for (size_t i = 0; i < f->count; i++) /* the page keeps dozens of searches */
+        strbuf_release(&f->items[i].head);
 }
 
 /* ---- reading ---- */
