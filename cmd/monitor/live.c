@@ -69,8 +69,7 @@ void monitor_take(struct monitor *m)
     m->ui.is_trace = m->figures.services != NULL;
     m->view.waited_ms = clock_mono_ms(m->clock) - m->started_ms;
     m->view.tiles = figures_take_at_stop(&m->at_stop, &m->figures);
-    verdict_update(&m->verdict, m->figures.is_catching_up ? LEVEL_UNKNOWN : m->figures.health.level,
-                   m->figures.health.at_once, now);
+    verdict_update(&m->verdict, m->figures.health.level, m->figures.health.at_once, now);
 }
 
 /* Measures how fast the part of the journal is read whose progress the screen shows. */

@@ -10,7 +10,8 @@
 #include "base/stop.h"
 #include "monitor/web/routes.h"
 
-#define AWAITED_BYTES ((int64_t)4 << 20) /* are read in a moment, even if they are compressed */
+/* The first answer waits for up to this many unread bytes. They take only a moment to read. */
+#define AWAITED_BYTES ((int64_t)4 << 20)
 
 static const struct figures *take_figures(void *self)
 {

@@ -127,7 +127,7 @@ indexes() {
   [[ $output == "UNKNOWN reading history, "*" % done"?503 ]]
   run -0 curl -sS -w '%{http_code}' "http://127.0.0.1:$port/overdue?key=$KEY"
   [[ $output == '{"percent":'*202 ]]
-  curl -fsS "http://127.0.0.1:$port/json?key=$KEY" | jq -e 'any(.notes[]; .note == "progress")'
+  curl -fsS "http://127.0.0.1:$port/json?key=$KEY" | jq -e '.health == "unknown" and any(.notes[]; .note == "progress")'
   end_background
   rm shop/tracker.events.4.gz
   MONITOR_PAGE_KEY=$KEY start_in_background out "$ROOT/bin/monitor" --listen "$port" --since 30d

@@ -93,6 +93,6 @@ alarms() {
   local status=0
   "$ROOT/bin/monitor" --check >check.out || status=$?
   [ "$status" -eq 2 ] || return
-  "$ROOT/bin/monitor" --once >>check.out # --check shortens a long reason
+  "$ROOT/bin/monitor" --once | grep '^ *X ' >>check.out # --check shortens a long reason
   grep -qF -- "$1" check.out
 }

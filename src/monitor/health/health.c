@@ -118,6 +118,8 @@ void health_judge(struct health *h, const struct figures *f)
         if (found->at_once > h->at_once)
             h->at_once = found->at_once;
     }
+    if (f->is_catching_up) /* the other rules have judged the past */
+        h->level = LEVEL_UNKNOWN;
     for (int i = 0; i < HEALTH_RULES; i++)
         h->findings[i].is_repeat = h->findings[i].is_absent || repeats(h, i);
     for (int level = LEVEL_CRIT, n = 0; level >= LEVEL_OK; level--)

@@ -550,9 +550,12 @@ static struct health_finding judge_reader(const struct figures *f)
         f->log_age_ms >= 0 && f->log_age_ms < f->settings->stale_ms)
         return finding_make(LEVEL_WARN, "%.400s is missing, although the log is being written",
                             f->events_reader.path);
-    if (f->is_catching_up)
-        return finding_make(LEVEL_UNKNOWN, "reading history, %d %% done",
-                            (int)(f->read_share * 100));
+    if (f->is_catching_up) {
+        found =
+            finding_make(LEVEL_UNKNOWN, "reading history, %d %% done", (int)(f->read_share * 100));
+        found.is_blind = true;
+        return found;
+    }
     if (f->read_lag_ms > READ_LAG_MS)
         return finding_make(LEVEL_WARN, "The monitor is %.1f s behind the journal",
                             (double)f->read_lag_ms / 1000.0);

@@ -165,12 +165,14 @@ static bool has_passed_younger(const struct service *v, const struct known_log *
            r.time_ms > v->stuck_since_ms;
 }
 
+/* A batch job that is between two runs is not behind: it has not committed lately. */
 static bool is_behind(const struct service *v, const struct known_log *log, int64_t now_ms)
 {
     const struct group_position *p = known_group_position(v->group, log);
     struct listed_record oldest;
 
     return v->state == GROUP_KEEPS_UP && !v->beyond_log &&
+           now_ms - p->commit.since_ms < SERVICE_BEHIND_MS &&
            find_oldest(v, log, v->commits_one_less, &oldest) &&
            now_ms - group_position_waits_since(p, &oldest) > SERVICE_BEHIND_MS;
 }

@@ -43,7 +43,7 @@ static bool add_if_room(struct line *l, const char *before, const char *text)
     return true;
 }
 
-/* The remedy goes first, and as a whole: half a command could do harm. */
+/* The remedy is dropped first, and as a whole: half a command could do harm. */
 static void add_shortened(struct line *l, const struct health_finding *found)
 {
     const char *remedy = memmem(found->text, strlen(found->text), found->remedy,
@@ -102,8 +102,8 @@ static void add_passed(struct line *l, const struct health *h, bool says_why)
     }
 }
 
-/* An alarm goes to a pager, so it has only the notes that may explain it. Only /health has
- * the progress, and says it in any case. */
+/* An alarm goes to a pager, so it has only the notes that may explain it. The note on
+ * progress, which only /health has, is always included. */
 static void add_notes(struct line *l, const struct health *h)
 {
     for (int i = 0; i < h->notes.count; i++) {

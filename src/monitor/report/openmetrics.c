@@ -377,6 +377,12 @@ static const struct {
      stuck_of},
 };
 
+/* The refusals of a trace come from its history, which may have been skipped. */
+static bool knows_open_refusals(const struct figures *f)
+{
+    return f->inbox->is_complete && !f->inbox->is_cut && (!f->services || f->totals_complete);
+}
+
 /* While history is read, the counts are too small, and would look like a recovery. */
 static void write_services(struct writer *w)
 {
@@ -445,7 +451,7 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     add_seconds(&w, (double)f->event_age_ms);
     write_orders(&w);
     begin(&w, "open_refusals", "gauge", "Refusals that nobody has dealt with yet.");
-    add_int(&w, f->inbox->is_complete ? f->inbox->open : -1);
+    add_int(&w, knows_open_refusals(f) ? f->inbox->open : -1);
     if (f->services)
         write_services(&w);
     begin(&w, "health", "gauge",

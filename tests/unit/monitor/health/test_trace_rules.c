@@ -395,6 +395,17 @@ TEST(a_service_that_commits_but_does_not_catch_up_is_behind_and_raises_no_alarm)
     assert_has(shop_services(true), "\"is_behind\":false");
 }
 
+TEST(a_job_that_takes_everything_once_an_hour_is_never_behind)
+{
+    for (int minute = 1; minute <= 300; minute++) {
+        shop.now_ms += MINUTES(1);
+        order(0);
+        if (minute % 60 == 0)
+            GROUP("job", 0, "orders", AT_END, NOWHERE, NOWHERE);
+        assert_lacks(shop_services(false), "behind");
+    }
+}
+
 TEST(an_order_that_is_finished_in_the_millisecond_of_its_previous_step_does_not_stay_open)
 {
     RECORD("left", "1", "paid");
