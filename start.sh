@@ -29,14 +29,11 @@
 #   -h, --help         Print this help.
 #
 # Without arguments, start.sh repeats the arguments of the last start. To return to the defaults, run
-# ./start.sh --kafka auto. A repeated start chooses its Kafka in this order of precedence:
-#   1. $START_KAFKA
-#   2. the HOST:PORT that you gave the last start
-#   3. the broker in the settings
-#   4. the --kafka value of the last start, such as java
+# ./start.sh --kafka auto. If the last start used docker, java or embedded, and kafka.broker is now set,
+# start.sh tries that broker first.
 #
 # Environment variables:
-#   START_KAFKA        The default for --kafka.
+#   START_KAFKA        Used if you do not type --kafka. It also overrides the --kafka of the last start.
 #   START_KAFKA_PORT   The port for java and embedded, 9092 by default. If it is in use, the next free port is taken.
 # All other settings come from config.yaml (or $CONFIG_FILE) and from the environment. See docs/settings.md.
 #

@@ -31,7 +31,8 @@ static void add_files_and_reports(struct table *t, struct options *o)
 {
     const struct arg args[] = {
         {"events", 0, ARG_SETTING, "FILE",
-         "Read this journal, as the argument JOURNAL does. FILE may be a quoted pattern, such as "
+         "Read this journal. This is the same as the argument JOURNAL. FILE may be a quoted "
+         "pattern, such as "
          "`'logs/*/tracker.events'`. Can be repeated.",
          "monitor.events_file", .list = &o->events},
         {"log", 0, ARG_SETTING, "FILE",
@@ -55,7 +56,7 @@ static void add_files_and_reports(struct table *t, struct options *o)
         arg_text(0, "listen", "HOST:PORT", &o->listen,
                  "Serve the web page, `/metrics` and `/health` over HTTP instead of showing the "
                  "screen. If you give only PORT, the monitor listens on 127.0.0.1. See "
-                 "monitor.page_key for access to the page."),
+                 "monitor.page_key for the access key of the page."),
         arg_flag(0, "merge", &o->merge,
                  "Merge the journals and their rotated files into one journal on standard output, "
                  "with one line for each record."),
@@ -72,7 +73,7 @@ static void add_questions_about_orders(struct table *t, struct options *o)
         arg_flag(0, "overdue", &o->overdue, "List the overdue orders, then exit."),
         arg_flag(0, "refused", &o->refused,
                  "List the refused orders and show which of them were processed later, then exit. "
-                 "The text form also lists the orders whose success is only assumed."),
+                 "Without --json, the list also has the orders whose success is only assumed."),
         arg_flag(0, "by-cause", &o->by_cause,
                  "With --refused: group the open refusals by their cause."),
         arg_flag(0, "dismiss", &o->dismiss,
@@ -93,7 +94,7 @@ static void add_questions_about_orders(struct table *t, struct options *o)
         arg_text(0, "order", "ID", &o->order,
                  "Print what happened to this order, then exit. If ID is a customer's id or a "
                  "value of one of monitor.fields, list the matching orders. The search includes "
-                 "the rotated journals. With --json, print the journal lines of the order."),
+                 "rotated journal files. With --json, print the journal lines of the order."),
         arg_flag(0, "index", &o->index,
                  "Update the index that makes --order and --refused fast, then exit. A monitor "
                  "that serves the web page does this automatically."),
@@ -105,15 +106,16 @@ static void add_questions_about_orders(struct table *t, struct options *o)
 static void add_display_and_limits(struct table *t, struct options *o)
 {
     const struct arg args[] = {
-        arg_text(0, "since", "DURATION", &o->since,
-                 "Ignore lines that are older than DURATION when the monitor starts, for example "
-                 "`90s`, `15m`, `2h` or `1d12h`. Rotated journals are read as far back as needed."),
+        arg_text(
+            0, "since", "DURATION", &o->since,
+            "Ignore lines that are older than DURATION when the monitor starts, for example "
+            "`90s`, `15m`, `2h` or `1d12h`. Rotated journal files are read as far back as needed."),
         arg_flag(0, "no-history", &o->no_history,
                  "Start faster by reading only the end of a large journal. The counts may then be "
                  "too low."),
         arg_int(0, "watch", "SECONDS", 1, 86400, &o->watch_seconds,
                 "With --once, --json or --metrics: repeat the output at this interval instead of "
-                "exiting, as the command watch does."),
+                "exiting."),
         arg_text(0, "size", "WxH", &o->size,
                  "With --once: print the screen as text, W columns wide and H rows high."),
         arg_text(0, "color", "WHEN", &o->color,

@@ -114,14 +114,15 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
          "outdated. FILE may be a pattern. Can be repeated.",
          "monitor.events_file", .list = &o->events},
         arg_flag(0, "all-groups", &o->all_groups,
-                 "With --redrive: send the dead letters of all consumer groups, not only those of "
-                 "kafka.consumer_group."),
+                 "With --redrive: also send the dead letters that trackers in other consumer "
+                 "groups wrote. For the dead letters of other programs, use --service."),
         arg_int(0, "max", "N", 1, INT64_MAX, &o->max,
                 "With --redrive: send at most N dead letters."),
         arg_int(0, "rate", "N", 1, 1000000, &o->rate,
                 "With --redrive: send at most N dead letters per second."),
         arg_int(0, "max-replays", "N", 1, 1000000, &o->max_replays,
-                "With --redrive: skip a record that has already been sent again N times. The "
+                "With --redrive: skip a dead letter if its record has already been redriven N "
+                "times. The "
                 "default is 3."),
     };
     const struct arg_program program = {

@@ -25,7 +25,7 @@ int restart_run(const struct config *cfg, char **argv, struct err *e)
 
     if (cfg->is_read_once)
         return err_set(e, ERR_RUNTIME,
-                       "the topic was recreated, and this version of librdkafka cannot read on: "
+                       "the topic was recreated, and this version of librdkafka cannot continue: "
                        "start the tracker again (it cannot do that itself, because its settings "
                        "came through a pipe)");
     stop_defer();

@@ -33,26 +33,24 @@
      * to finish.
      * Metadata: `librdkafka` (its version). */ \
     ROW(EVENT_TRACKER_RESTARTING, "tracker.restarting", LOG_WARN, \
-        "the topic was recreated, and this version of librdkafka cannot read on: the tracker " \
-        "starts again") \
+        "the topic was recreated, restarting the tracker because librdkafka cannot continue") \
     /* While the tracker was stopping, Kafka did not answer within 5 seconds. Another tracker
      * of the group may [pass the last orders to your handler
      * again](guarantee.md#when-your-handler-gets-an-order-twice). */ \
     ROW(EVENT_TRACKER_GROUP_NOT_LEFT, "tracker.group_not_left", LOG_WARN, \
-        "Kafka did not confirm the last commit or the exit from the group in time, the last " \
-        "records may be processed again") \
+        "Kafka did not answer during the shutdown, the last records may be processed again") \
     /* A settings file contains a secret, and all users of the machine can read the file.
      * Remedy: Run `chmod o-r` on the file, or [keep the secret
      * elsewhere](security.md#secrets).
      * Metadata: `file`, `remedy`. */ \
     ROW(EVENT_SETTINGS_EXPOSED, "settings.exposed", LOG_WARN, \
-        "every user of this machine can read a settings file that holds a secret") \
+        "a settings file contains a secret and is readable by all users") \
     /* A librdkafka property looks like a mistake, for example a variable with an unknown name
      * or a misspelled reference to a secret. `error` has the details.
      * Remedy: Correct or remove the property.
      * Metadata: `property`, `from` (where the property was set). */ \
     ROW(EVENT_SETTINGS_DOUBTFUL, "settings.doubtful", LOG_WARN, \
-        "a librdkafka property may not do what was meant") \
+        "a librdkafka property looks like a mistake") \
     /* After a SIGHUP, the tracker has read its secrets again, and at least one has changed.
      * Existing connections stay open. */ \
     ROW(EVENT_SECRETS_RENEWED, "secrets.renewed", LOG_INFO, \
@@ -111,8 +109,7 @@
      * uncommitted orders twice](guarantee.md#when-your-handler-gets-an-order-twice).
      * Metadata: `instance_id` (the new id). */ \
     ROW(EVENT_KAFKA_INSTANCE_RENEWED, "kafka.instance_renewed", LOG_WARN, \
-        "another tracker has joined the group with the same id, probably from a copy of this " \
-        "tracker's files; this one takes a new id") \
+        "another tracker uses the same group.instance.id, switching to a new id") \
     /* librdkafka failed to close the consumer. The other members of the group may get its
      * partitions only when its session times out. */ \
     ROW(EVENT_KAFKA_CONSUMER_NOT_CLOSED, "kafka.consumer_not_closed", LOG_ERROR, \
@@ -126,7 +123,7 @@
      * have another version of librdkafka. The tracker switches to their assignor.
      * Metadata: `assignor`. */ \
     ROW(EVENT_KAFKA_ASSIGNOR_SWITCHED, "kafka.assignor_switched", LOG_INFO, \
-        "joining the group with the assignor of its other members") \
+        "switching to the partition assignor that the rest of the group uses") \
     /* librdkafka refused a request to continue fetching a partition.
      * Remedy: If the lag of a partition keeps growing, restart the tracker. */ \
     ROW(EVENT_KAFKA_FETCH_NOT_WOKEN, "kafka.fetch_not_woken", LOG_ERROR, \
@@ -154,7 +151,7 @@
      * machine.
      * Metadata: `broker`; also `reason` and `remedy` if the cause is known. */ \
     ROW(EVENT_BROKER_UNAVAILABLE, "broker.unavailable", LOG_WARN, \
-        "broker unavailable, its partitions wait") \
+        "a broker is unavailable, its partitions are on hold") \
     /* The outage that `broker.unavailable` reported is over.
      * Metadata: `broker`. */ \
     ROW(EVENT_BROKER_AVAILABLE, "broker.available", LOG_INFO, "broker available again") \
@@ -164,8 +161,8 @@
      * Metadata: `remedy` (in some cases). */ \
     ROW(EVENT_TOPIC_UNAVAILABLE, "topic.unavailable", LOG_WARN, \
         "a topic does not exist, waiting for it") \
-    /* The partition now has different records at offsets that the journal already contains.
-     * The topic was deleted and created again, or a broker has lost data. The tracker
+    /* The topic was deleted and created again, or a broker has lost data. The tracker has
+     * noticed that the records in Kafka differ from those in its journal. The tracker
      * continues with the new records.
      * Remedy: If nobody recreated the topic, check the brokers. See also
      * [Troubleshooting](troubleshooting.md#orders-are-skipped-or-repeated).
@@ -179,7 +176,7 @@
      * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
      * journal had reached). */ \
     ROW(EVENT_TOPIC_RECORDS_LOST, "topic.records_lost", LOG_ERROR, \
-        "Kafka has lost records that were journaled, continuing at the end of the partition") \
+        "Kafka has lost records that are in the journal, continuing at the end of the partition") \
     /* The group has given a partition to this tracker, and the tracker has decided [where to
      * start reading](internals.md#where-a-partition-starts).
      * Metadata: `partition`, `start` (the first offset to read), `journal_offset` (the offset
@@ -190,14 +187,14 @@
      * commits its finished records first.
      * Metadata: `count` (the number of partitions). */ \
     ROW(EVENT_PARTITION_REVOKED, "partition.revoked", LOG_INFO, "partitions revoked") \
-    /* The topic was deleted or replaced while orders were still unfinished, and the time to
-     * finish them has run out. **Warning: [these orders can be
+    /* The topic was deleted or replaced, and the tracker could not finish the orders that it
+     * had already read. They get no journal line. **Warning: [these orders can be
      * lost](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: Check whether your handler has processed the orders. If not, send them again
      * from their source.
      * Metadata: `partition`, `from` and `to` (the unfinished offsets). */ \
     ROW(EVENT_PARTITION_ABANDONED, "partition.abandoned", LOG_ERROR, \
-        "records were not finished in time; if Kafka has deleted them, they get no journal line") \
+        "gave up on unfinished records of a deleted or replaced topic") \
     /* The group has removed this tracker without a normal rebalance, usually because its
      * session timed out. The tracker could not commit, so the next owner of the partitions may
      * [pass some orders to your handler
@@ -205,7 +202,7 @@
      * Remedy: If this happens often, raise the librdkafka property `session.timeout.ms`.
      * Metadata: `count` (the number of partitions). */ \
     ROW(EVENT_PARTITION_LOST, "partition.lost", LOG_WARN, \
-        "the tracker lost its partitions, uncommitted records are read again") \
+        "the tracker lost its partitions, uncommitted records will be read again") \
     /* An assigned partition has no leader. The tracker starts to read it when it has one.
      * Remedy: If this lasts, check the brokers.
      * Metadata: `partition`. */ \
@@ -218,17 +215,17 @@
      * Metadata: `partitions` (the number in the topic), `assigned` (the number that have an
      * owner). */ \
     ROW(EVENT_PARTITION_UNASSIGNED, "partition.unassigned", LOG_WARN, \
-        "no member of the group has some partitions, joining it again") \
+        "some partitions are not assigned to any consumer, rejoining the group") \
     /* librdkafka refused to start reading partitions.
      * Remedy: Nothing, if it happens once. If it keeps happening, restart the tracker and
      * report the `error`. */ \
     ROW(EVENT_PARTITION_ASSIGN_FAILED, "partition.assign_failed", LOG_ERROR, \
-        "an assignment was refused by librdkafka") \
+        "librdkafka failed to assign partitions") \
     /* librdkafka refused to stop reading partitions.
      * Remedy: Nothing, if it happens once. If it keeps happening, restart the tracker and
      * report the `error`. */ \
     ROW(EVENT_PARTITION_UNASSIGN_FAILED, "partition.unassign_failed", LOG_ERROR, \
-        "an unassignment was refused by librdkafka") \
+        "librdkafka failed to unassign partitions") \
     /* The tracker pauses partitions to limit its memory, and librdkafka refused to pause or
      * resume one.
      * Remedy: Nothing, if it happens once. If it keeps happening, restart the tracker and
@@ -236,7 +233,7 @@
     ROW(EVENT_PARTITION_PAUSE_FAILED, "partition.pause_failed", LOG_WARN, \
         "partitions could not be paused or resumed") \
     /* librdkafka delivered records of a partition through the wrong internal queue. The
-     * tracker reads them again, so that none is skipped.
+     * tracker reads these records again, so that none is skipped.
      * Metadata: `partition`, `offset` (of the misrouted record), `position` (where reading
      * continues). */ \
     ROW(EVENT_PARTITION_MISROUTED, "partition.misrouted", LOG_ERROR, \
@@ -248,8 +245,7 @@
      * another line already explains the failure, such as `kafka.unavailable`.
      * Remedy: If commits keep failing, correct what `error` reports. */ \
     ROW(EVENT_OFFSETS_COMMIT_FAILED, "offsets.commit_failed", LOG_WARN, \
-        "offsets could not be committed; no record is lost, and none gets a second line in " \
-        "this journal") \
+        "offsets could not be committed, no record is lost") \
     /* Kafka no longer has the offset that this tracker committed earlier. The journal shows
      * where to continue, so no record is processed twice.
      * Remedy: Nothing, if the offsets of the group were deleted or have expired
@@ -278,19 +274,18 @@
      * Remedy: Raise `retention.ms` of the topic now. Then repair the handler, or add trackers.
      * Metadata: `partition`, `offset`, `age_ms`, `retention_ms`, `remedy`. */ \
     ROW(EVENT_OFFSETS_EXPIRING, "offsets.expiring", LOG_WARN, \
-        "retention will soon delete orders that wait") \
+        "retention will soon delete unprocessed orders") \
     /* Another program has moved the offset of the group forward, past records that the tracker
      * has not processed. Usually somebody has read the topic with the same
-     * `kafka.consumer_group`, or has reset its offsets. A tracker of version 0.1.0 in the same
-     * group also causes this event. **Warning: [your handler does not get the skipped
-     * orders](guarantee.md#how-an-order-can-be-lost).**
+     * `kafka.consumer_group`, or has reset its offsets. **Warning: [your handler does not get
+     * the skipped orders](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: If this was not intended, run the command in `remedy`, which moves the offset
-     * back.
+     * back. Ignore the event if a tracker of version 0.1.0 in the same group has processed the
+     * records.
      * Metadata: `partition`, `from` and `to` (the skipped offsets). A tracker that processes
      * orders also has `remedy`. */ \
     ROW(EVENT_OFFSETS_SKIPPED, "offsets.skipped", LOG_WARN, \
-        "another program has committed offsets for this group, this tracker has not processed " \
-        "the records before them") \
+        "another program moved the group's offset forward, records were skipped") \
     /* Somebody has reset the offset of the group to an earlier record. Your handler [gets
      * these orders again](guarantee.md#when-your-handler-gets-an-order-twice), and their new
      * journal lines have `"replay": true`.
@@ -298,17 +293,17 @@
      * with `kafka-consumer-groups --reset-offsets --to-offset`.
      * Metadata: `partition`, `from` and `to` (the offsets that are processed again). */ \
     ROW(EVENT_OFFSETS_REWOUND, "offsets.rewound", LOG_WARN, \
-        "the group's committed offset was set back, reprocessing records") \
-    /* The partition seems to end before the last offset in the journal, or to have different
-     * records. A broker with outdated information can cause this, so the tracker keeps
+        "the group's offset was moved back, reprocessing records") \
+    /* The records in a partition seem to differ from those in the journal, or some seem to be
+     * missing. A broker with outdated information can cause this, so the tracker keeps
      * checking for at least 20 seconds. The partition waits meanwhile.
      * Remedy: If this lasts, check the brokers.
      * Metadata: `partition`, `journal_offset`, `committed_offset`, `low_watermark`,
      * `high_watermark`. */ \
     ROW(EVENT_OFFSETS_DOUBTFUL, "offsets.doubtful", LOG_WARN, \
         "the records in Kafka do not match the journal, checking again") \
-    /* Only earlier versions wrote this event. Some offsets held no record, such as those of
-     * transaction markers. */ \
+    /* Only earlier versions wrote this event. Some offsets held no record, for example because
+     * they belonged to transaction markers. */ \
     ROW(EVENT_OFFSETS_EMPTY, "offsets.empty", LOG_DEBUG, \
         "there is a gap in the offsets, but no record is missing") \
     /* Only earlier versions wrote this event. The consumer had skipped records, and the
@@ -320,28 +315,28 @@
      * Remedy: If this lasts, check the brokers and their quotas.
      * Metadata: `partition`, `from` (the offset of that record), `to` (the next offset). */ \
     ROW(EVENT_OFFSETS_CHECK_DELAYED, "offsets.check_delayed", LOG_WARN, \
-        "cannot check yet which records the partition holds, retrying") \
+        "the check for a replaced topic is delayed, retrying") \
     /* The tracker tried to read its last record again, to verify that the topic has not been
      * replaced. Kafka answered with an error, and the tracker keeps trying.
      * Remedy: If this lasts, correct what `error` reports. */ \
     ROW(EVENT_OFFSETS_CHECK_FAILED, "offsets.check_failed", LOG_WARN, \
-        "cannot read the partition to check which records it holds, retrying") \
-    /* The consumer group already has commits, and the tracker cannot tell whether a real
-     * handler made them. This tracker only simulates the processing. **Warning: [your handler
+        "the check for a replaced topic failed, retrying") \
+    /* This tracker only simulates the processing, but its consumer group already has committed
+     * offsets. A tracker with a real handler may have committed them. **Warning: [your handler
      * does not get the orders that a simulation
      * commits](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: If the group belongs to your handler, stop the tracker and set `processor.kind`.
      * Metadata: `group`, `orders`, `remedy`. */ \
     ROW(EVENT_GROUP_UNKNOWN, "group.unknown", LOG_WARN, \
-        "nothing says who has processed the orders of this group so far, and this tracker only " \
-        "simulates it") \
+        "this tracker only simulates processing, but its consumer group may belong to a real " \
+        "handler") \
     /* The tracker now has a real handler, but a simulation has already committed orders in
      * this consumer group. **Warning: [your handler does not get those
      * orders](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: To process them, start the tracker with a new `kafka.consumer_group`.
      * Metadata: `group`, `orders` (how many were simulated), `remedy`. */ \
     ROW(EVENT_GROUP_SIMULATED, "group.simulated", LOG_WARN, \
-        "orders of this group were only simulated, your code does not get them") \
+        "earlier orders in this group were only simulated, your handler will not get them") \
     /* A member has joined or left the tracker's group, or the group that it watches.
      * Metadata: `others` (the names of the other members). */ \
     ROW(EVENT_GROUP_MEMBERS, "group.members", LOG_INFO, "other members of the group have changed") \
@@ -353,7 +348,8 @@
     /* Records are waiting for the watched group, and the group has not committed for an
      * unusually long time. `error` has the details.
      * Remedy: Check whether the consumers of that group are running. */ \
-    ROW(EVENT_GROUP_STUCK, "group.stuck", LOG_WARN, "orders wait too long for the watched group") \
+    ROW(EVENT_GROUP_STUCK, "group.stuck", LOG_WARN, \
+        "the watched group is stuck, orders are waiting") \
     /* The consumer delivered an offset that the tracker had already read. The tracker ignores
      * the second copy.
      * Metadata: `partition`, `offset`, `position` (the offset that was expected). */ \
@@ -363,7 +359,7 @@
      * Remedy: Run `tracker --detect`, which proposes `order.format` and the paths.
      * Metadata: `records` (how many had no id), `remedy`. */ \
     ROW(EVENT_RECORD_WITHOUT_ID, "record.without_id", LOG_WARN, \
-        "the settings find no order id in the records, so their orders cannot be looked up") \
+        "no order id found in the records, so their orders cannot be looked up") \
     /* An attempt failed, and the order will [get another attempt](retries.md#retries). `error`
      * has the reason.
      * Metadata: `partition`, `offset`, `attempt` (the number of the failed attempt),
@@ -378,23 +374,23 @@
      * unambiguously](protocol.md#what-each-answer-causes).
      * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_ASSUMED, "record.assumed", LOG_WARN, \
-        "the order counts as processed, but check the answer") \
+        "the order counts as processed, but the endpoint's answer is ambiguous") \
     /* The tracker cannot connect to the endpoint, or cannot run the command. All orders wait
      * and use up no attempts. The line is written again when the reason changes.
      * Remedy: Repair the handler, or correct the settings in the section `processor`. The
      * tracker then continues by itself.
      * Metadata: `partitions` (how many wait), `remedy`. */ \
     ROW(EVENT_PROCESSOR_UNAVAILABLE, "processor.unavailable", LOG_ERROR, \
-        "processor is unavailable, partitions wait") \
+        "the handler is unavailable, orders are waiting") \
     /* The outage that `processor.unavailable` reported is over.
      * Metadata: `lasted_ms` (the length of the outage). */ \
     ROW(EVENT_PROCESSOR_AVAILABLE, "processor.available", LOG_INFO, \
-        "processor is available again") \
+        "the handler is available again") \
     /* The schema registry does not answer, or refuses to return a schema. Partitions whose
      * next record needs that schema wait. The line is written again when the reason changes.
      * Remedy: Check the registry, `order.registry_url`, and the login in that URL. */ \
     ROW(EVENT_REGISTRY_UNAVAILABLE, "registry.unavailable", LOG_ERROR, \
-        "schema registry is unavailable, partitions wait") \
+        "schema registry is unavailable, orders are waiting") \
     /* The outage that `registry.unavailable` reported is over. */ \
     ROW(EVENT_REGISTRY_AVAILABLE, "registry.available", LOG_INFO, \
         "schema registry is available again") \
@@ -409,26 +405,27 @@
      * Metadata: `worker` (counted from 0). */ \
     ROW(EVENT_PROCESSOR_STDERR, "processor.stderr", LOG_WARN, "command wrote to standard error") \
     /* The command wrote a line to its standard output that is not a [valid
-     * answer](protocol.md). An answer needs a `result`, and the `id` of a request that is
-     * still unanswered. `error` has the line.
+     * answer](protocol.md). An answer needs a `result`, and the `id` of an unanswered request
+     * (the record id, not the order id). `error` has the line.
      * Remedy: Write your own log messages to standard error. Copy the `id` of the request into
      * each answer.
      * Metadata: `worker` (counted from 0). */ \
     ROW(EVENT_PROCESSOR_ANSWER_IGNORED, "processor.answer_ignored", LOG_WARN, \
-        "ignored what the command wrote: it needs the id of an order that waits, and a result") \
+        "ignored a line from the command: an answer needs a result and the id of an open " \
+        "request") \
     /* So many orders have failed that the handler seems to be down. The [circuit
      * breaker](retries.md#the-circuit-breaker) now parks failing orders instead of writing
-     * dead letters. They wait until a success shows that the handler works again. If one order
-     * keeps failing, the line is written again, and `error` identifies that order.
+     * dead letters. Parked orders wait until any order succeeds. If one particular order keeps
+     * failing, `error` identifies that order.
      * Remedy: Repair the handler. The parked orders are then processed automatically.
      * Metadata: `partition`, `offset`, `waiting` (the number of parked orders in the
      * partition), `pause_ms` (the time between two tries), `remedy`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_OPENED, "circuit_breaker.opened", LOG_ERROR, \
-        "failed orders wait until another one is processed") \
+        "the handler seems to be down, failed orders are parked") \
     /* The partition has no parked orders any more.
      * Metadata: `partition`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_CLOSED, "circuit_breaker.closed", LOG_INFO, \
-        "no failed order waits any longer") \
+        "the partition has no more parked orders") \
     /* Kafka did not accept a dead letter. The tracker keeps trying, and the partition of the
      * order waits.
      * Remedy: Check that `dlq.topic` exists, that the user may write to it, and that its
@@ -436,9 +433,9 @@
      * Metadata: `partition` and `offset` (of the original record), `topic`, `sends` (the
      * number of tries). */ \
     ROW(EVENT_DEAD_LETTER_REFUSED, "dead_letter.refused", LOG_ERROR, \
-        "dead letter not delivered, retrying while its partition waits") \
-    /* The Kafka user may not write to the dead letter topic. The error "Cluster authorization
-     * failed" means that the user may not write to any topic.
+        "a dead letter could not be written, retrying") \
+    /* The Kafka user is not allowed to write to the dead letter topic. The error "Cluster
+     * authorization failed" means that the user cannot write to any topic.
      * Remedy: Grant WRITE on `dlq.topic`.
      * Metadata: `topic`. */ \
     ROW(EVENT_DEAD_LETTER_WRITE_DENIED, "dead_letter.write_denied", LOG_WARN, \
@@ -449,17 +446,17 @@
      * Metadata: `count` (how many wait); `partition`, `offset` and `waiting_ms` of the order
      * that has waited longest. */ \
     ROW(EVENT_DEAD_LETTER_DELAYED, "dead_letter.delayed", LOG_WARN, \
-        "dead letters are not acknowledged, their partitions wait") \
+        "Kafka has not acknowledged dead letters, their partitions are on hold") \
     /* The delay that `dead_letter.delayed` reported is over. */ \
     ROW(EVENT_DEAD_LETTER_NOT_DELAYED, "dead_letter.not_delayed", LOG_INFO, \
         "dead letters are acknowledged again") \
     /* Dead letters of the watched group do not specify the partition and offset of their
-     * original record. The tracker assigns each of them to the first record with the same key
-     * and value.
+     * original record. The tracker therefore looks for a record with the same key and value as
+     * the dead letter.
      * Metadata: `topic`. */ \
     ROW(EVENT_DEAD_LETTER_UNKNOWN, "dead_letter.unknown", LOG_WARN, \
-        "dead letters do not say which record they are about, so they are matched by value") \
-    /* The tracker may not see all dead letters of the watched group. An order that the group
+        "dead letters do not name their original offset, matching them by key and value") \
+    /* The tracker might miss some dead letters of the watched group. An order that the group
      * has refused can then appear as taken. `error` has the reason.
      * Remedy: Check that `dlq.topic` is the dead letter topic of that group, and that the user
      * may read it. */ \
@@ -471,17 +468,17 @@
      * Metadata: `topic`, `count`, `remedy`; `partition` and `offset` of the last such record,
      * or -1. */ \
     ROW(EVENT_DEAD_LETTER_LATE, "dead_letter.late", LOG_WARN, \
-        "a dead letter came after the commit, so its order counts as taken") \
-    /* The offsets of the dead letter topic have started again from a lower number. **Warning:
-     * a redrive [cannot send the earlier dead
-     * letters](guarantee.md#how-an-order-can-be-lost).**
+        "a dead letter arrived after the commit, so the journal lists its order as taken") \
+    /* The dead letter topic was deleted and created again. **Warning: a redrive [cannot send
+     * the earlier dead letters](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: [Send the orders again](troubleshooting.md#the-dead-letter-topic-was-deleted)
      * from the journal, if it has a copy of them.
      * Metadata: `remedy`, `partition`, `from` and `to` (the offsets of the lost dead letters). */ \
     ROW(EVENT_DEAD_LETTER_TOPIC_RECREATED, "dead_letter.topic_recreated", LOG_WARN, \
         "the dead letter topic was deleted and created again, its earlier dead letters are lost") \
-    /* `producer --redrive` found that the dead letter topic ends before the position of the
-     * last redrive. It reads the topic from the beginning.
+    /* `producer --redrive` found that the dead letter topic is shorter than at the last
+     * redrive, so the topic must have been recreated or truncated. The redrive reads the topic
+     * from the beginning.
      * Metadata: `partition`, `committed` (the position of the last redrive), `end` (the end of
      * the partition). */ \
     ROW(EVENT_REDRIVE_TOPIC_RECREATED, "redrive.topic_recreated", LOG_WARN, \
@@ -493,17 +490,17 @@
      * Metadata: `partition`, `from` and `to` (the deleted offsets). */ \
     ROW(EVENT_REDRIVE_OFFSETS_EXPIRED, "redrive.offsets_expired", LOG_WARN, \
         "retention deleted dead letters before they were read, continuing after them") \
-    /* An earlier version kept the progress of its redrives in other consumer groups, and the
-     * user may not read those groups. The redrive may send dead letters that were already
-     * sent.
+    /* Redrives of an earlier version committed their offsets in other consumer groups, and the
+     * Kafka user is not allowed to read those groups. This redrive may therefore send some
+     * dead letters a second time.
      * Remedy: If you ran redrives with an earlier version, grant READ on the groups in
      * `groups`.
      * Metadata: `groups`. */ \
     ROW(EVENT_REDRIVE_COMMITS_UNKNOWN, "redrive.commits_unknown", LOG_WARN, \
-        "not authorized to read how far redrives of an earlier version came, they may be " \
-        "repeated") \
-    /* A topic of the trace does not exist, or the user may not read it. The trace tries again
-     * every 10 seconds.
+        "not authorized to read the offsets of an earlier version's redrives, dead letters may " \
+        "be sent twice") \
+    /* A topic of the trace does not exist, or the Kafka user is not allowed to read it. The
+     * trace tries again every 10 seconds.
      * Remedy: Run `tracker --preflight`, which shows any [missing
      * permission](trace.md#permissions).
      * Metadata: `topic`, `remedy`. */ \
@@ -512,7 +509,7 @@
     /* The problem that `trace.topic_unreadable` reported is over.
      * Metadata: `topic`. */ \
     ROW(EVENT_TRACE_TOPIC_READABLE, "trace.topic_readable", LOG_INFO, \
-        "a topic that was left out can be read now") \
+        "a previously unreadable topic can now be read") \
     /* The name of a topic suggests that it is a retry or dead letter topic for one of the
      * traced topics. The trace now reads it, too.
      * Remedy: If the guess is wrong, add the topic to `trace.ignore_topics`.
@@ -524,30 +521,30 @@
      * Metadata: `topic`. */ \
     ROW(EVENT_TRACE_TOPIC_FOUND, "trace.topic_found", LOG_INFO, \
         "Kafka has a new topic; if it has orders, add it to trace.topics") \
-    /* A producer has a transaction open in the topic. The trace cannot read the records after
-     * it until the transaction is committed or aborted.
+    /* A producer has a transaction open in the topic. The trace cannot read newer records
+     * until the transaction is committed or aborted.
      * Metadata: `topic`. */ \
     ROW(EVENT_TRACE_TRANSACTION_OPEN, "trace.transaction_open", LOG_INFO, \
-        "an open transaction holds back records, they are read when it ends") \
+        "waiting for an open transaction to end") \
     /* The trace has found a consumer group that reads one of its topics. The group now counts
      * as a service.
      * Remedy: If the group is not one of your services, add it to `trace.ignore_groups`.
      * Metadata: `name` (of the group), `topic`. */ \
     ROW(EVENT_TRACE_GROUP_FOUND, "trace.group_found", LOG_INFO, \
         "a consumer group reads a traced topic") \
-    /* The user may not read the committed offsets of a consumer group.
+    /* The Kafka user is not allowed to read the committed offsets of a consumer group.
      * Remedy: Grant [DESCRIBE on the group](trace.md#permissions).
      * Metadata: `name` (of the group), `remedy`. */ \
     ROW(EVENT_TRACE_GROUP_DENIED, "trace.group_denied", LOG_WARN, \
         "not authorized to read the offsets of a consumer group") \
-    /* The trace has found no services. Kafka hides the groups that the user may not describe,
-     * and reports no error for them.
+    /* The trace has found no services. If the Kafka user lacks the DESCRIBE permission for a
+     * group, Kafka hides that group without an error.
      * Remedy: Run `tracker --preflight`, which shows any [missing
      * permission](trace.md#permissions).
      * Metadata: `visible_groups` (the number of groups that the user can see). */ \
     ROW(EVENT_TRACE_NO_GROUPS, "trace.no_groups", LOG_INFO, \
-        "no consumer group that this user can see reads the traced topics; tracker --preflight " \
-        "says whether a permission is missing") \
+        "found no consumer group that reads the traced topics; check the permissions with " \
+        "tracker --preflight") \
     /* For 20 seconds, Kafka has not reported the offsets of some consumer groups. Records may
      * appear to wait for a service that has already taken them.
      * Remedy: If this lasts, check the brokers. */ \
@@ -556,13 +553,12 @@
     /* The problem that `trace.groups_unavailable` reported is over. */ \
     ROW(EVENT_TRACE_GROUPS_AVAILABLE, "trace.groups_available", LOG_INFO, \
         "Kafka reports the offsets of all consumer groups again") \
-    /* The tracker has opened its journal at the start, and has checked the end of the file.
+    /* The tracker is starting. It has opened its journal and checked the last lines.
      * Metadata: `journal` (the path), `after_clean_stop` (false if the last run was killed),
      * `scanned_lines` and `scanned_bytes` (how much of the journal the state file did not
      * cover yet). */ \
     ROW(EVENT_JOURNAL_OPENED, "journal.opened", LOG_INFO, "journal opened") \
-    /* After a SIGHUP, the tracker has reopened only the journal. This event replaces the usual
-     * `files.reopened` if the log could not be reopened.
+    /* After a SIGHUP, the tracker has reopened the journal, but could not reopen the log.
      * Remedy: See `log.reopen_failed`, which is logged as well. */ \
     ROW(EVENT_JOURNAL_REOPENED, "journal.reopened", LOG_INFO, "journal reopened") \
     /* The journal file was deleted or replaced while the tracker was running. Editors and `sed
@@ -574,14 +570,15 @@
      * example, the journal was renamed without a SIGHUP.
      * Remedy: Read `error`, and see [Damaged files](disk.md#damaged-files). */ \
     ROW(EVENT_JOURNAL_WARNING, "journal.warning", LOG_WARN, \
-        "a problem with a journal file, see the error") \
+        "problem with the journal or its state file") \
     /* The journal cannot be written, usually because the disk is full. The tracker stops
-     * reading and commits nothing, so no order is lost.
+     * reading and commits nothing. The orders wait in Kafka, and are safe until the retention
+     * time of the topic ends.
      * Remedy: [Free some disk space](disk.md#when-the-disk-is-full). The tracker then
      * continues by itself.
      * Metadata: `remedy`. */ \
     ROW(EVENT_JOURNAL_BLOCKED, "journal.blocked", LOG_ERROR, \
-        "journal cannot be written, all partitions wait") \
+        "journal cannot be written, processing is paused") \
     /* The problem that `journal.blocked` reported is over. */ \
     ROW(EVENT_JOURNAL_UNBLOCKED, "journal.unblocked", LOG_INFO, "journal can be written again") \
     /* The disk was already full when the tracker started.
@@ -615,16 +612,18 @@
      * Remedy: Look at the journal at the byte position `first_at`.
      * Metadata: `journal`, `lines`, `first_at`. */ \
     ROW(EVENT_JOURNAL_BROKEN_LINES, "journal.broken_lines", LOG_WARN, \
-        "the journal has corrupt lines, they are kept and not used") \
+        "ignoring corrupt lines in the journal") \
     /* The journal was replaced with an older copy, for example from a backup. Orders that were
      * processed since then have no line in it.
      * Remedy: Keep the newer journal if you still have it. If you want to process those orders
      * again, run the command in `remedy`.
      * Metadata: `remedy`, `partition`, `from` and `to` (the offsets without a line). */ \
     ROW(EVENT_JOURNAL_SET_BACK, "journal.set_back", LOG_WARN, \
-        "the journal is an earlier copy and lacks records that this tracker has processed") \
-    /* The tracker is connected to a different Kafka cluster than the one for which its journal
-     * was written. It starts at the offsets that the group has committed in the new cluster.
+        "the journal was replaced with an older copy, some processed records are missing from " \
+        "it") \
+    /* The journal was written for one Kafka cluster, and the tracker is now connected to
+     * another. The tracker starts at the offsets that the group has committed in the new
+     * cluster.
      * Remedy: Use a separate journal for each cluster.
      * Metadata: `cluster` (the id of the new cluster). The line for a single partition has
      * `partition`, `from` (where reading starts) and `journal` (the offset that the journal
@@ -638,9 +637,8 @@
      * separate journal for each group.
      * Metadata: `partition`, `from` and `to` (the offsets that are processed again). */ \
     ROW(EVENT_JOURNAL_OTHER_GROUP, "journal.other_group", LOG_WARN, \
-        "the journal was written for another consumer group, processing its records again for " \
-        "this one") \
-    /* The tracker could not open the path of its log again. It keeps writing to the old file.
+        "the journal was written for another consumer group, processing the records again") \
+    /* The tracker could not reopen its log file. It keeps writing to the old file.
      * Remedy: Correct what `error` reports, and send SIGHUP. */ \
     ROW(EVENT_LOG_REOPEN_FAILED, "log.reopen_failed", LOG_ERROR, "log file cannot be reopened") \
     /* The log file was deleted or replaced while the tracker was running. Lines that were
@@ -656,8 +654,8 @@
      * Metadata: `lost` (the number of lines). */ \
     ROW(EVENT_LOG_LINES_LOST, "log.lines_lost", LOG_WARN, \
         "log lines were lost, the file could not be written") \
-    /* After a SIGHUP, the tracker has finished the old log and journal, and has opened their
-     * paths again. This is the normal end of a [rotation](disk.md#rotation). */ \
+    /* After a SIGHUP, the tracker has closed and reopened its log and its journal. This is the
+     * normal end of a [rotation](disk.md#rotation). */ \
     ROW(EVENT_FILES_REOPENED, "files.reopened", LOG_INFO, "reopened the log and the journal")
 
 enum log_event_id {

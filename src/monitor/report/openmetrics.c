@@ -179,8 +179,8 @@ static void write_records(struct writer *w)
 
     begin(w, "records", "counter",
           "Records that have a line in the journal. The outcome is `processed`, `dead_lettered` or "
-          "`dropped`. In a journal whose lines have no member `outcome`, all refused records count "
-          "as `failed`. Labels: tracker, "
+          "`dropped`. Refused records in very old journals have the outcome `failed`. Labels: "
+          "tracker, "
           "outcome.");
     while ((t = next_tracker(w)))
         add_outcomes(w, t);
@@ -193,9 +193,9 @@ static void write_records(struct writer *w)
           "Attempts to process a record, including the first attempts. Labels: tracker.");
     while ((t = next_tracker(w)))
         add_int(w, t->total.retried < 0 ? -1 : t->total.received + t->total.retried);
-    begin(
-        w, "latency_seconds", "histogram",
-        "Time from the timestamp in an order until its line in the journal. Labels: tracker, le.");
+    begin(w, "latency_seconds", "histogram",
+          "Time from the timestamp of an event until the tracker wrote its journal line. Labels: "
+          "tracker, le.");
     while ((t = next_tracker(w)))
         add_latency(w, t);
 }
@@ -232,7 +232,8 @@ static void write_logged(struct writer *w)
     const struct figures *t;
 
     begin(w, "lanes", "gauge",
-          "Partitions that are held up. In the state `waiting`, a record waits for a retry. In the "
+          "Partitions that are held up (a lane is a partition). In the state `waiting`, a record "
+          "waits for a retry. In the "
           "state `blocked`, the partition waits for the handler, the circuit breaker, the dead "
           "letter topic or the disk. Labels: tracker, state.");
     while ((t = next_tracker(w))) {
@@ -298,7 +299,7 @@ static void write_orders(struct writer *w)
     for (int i = 0; i < count; i++)
         add_labelled(w, "status", open[i]->name, open[i]->orders);
     begin(w, "overdue_orders", "gauge",
-          "Open orders that have stayed in their status beyond its limit. Labels: status.");
+          "Open orders that have stayed in one status for too long. Labels: status.");
     for (int i = 0; i < count; i++)
         add_labelled(w, "status", open[i]->name, open[i]->overdue);
     begin(w, "open_orders_value", "gauge",
@@ -359,7 +360,7 @@ static const struct {
     {"service_waiting_records", "Records that the service has not committed yet. Labels: service.",
      waiting_of},
     {"service_waiting_orders",
-     "Orders that have a record that the service has not committed yet. Labels: service.",
+     "Orders with at least one record that is waiting for the service. Labels: service.",
      waiting_orders_of},
     {"service_retrying_records",
      "Records that wait in a retry topic of the service. Labels: service.", retrying_of},
@@ -455,7 +456,7 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     if (f->services)
         write_services(&w);
     begin(&w, "health", "gauge",
-          "Finding of each rule of the verdict: 0 is OK, 1 is WARN, 2 is CRIT and 3 is UNKNOWN. "
+          "Level that each alarm rule reports: 0 is OK, 1 is WARN, 2 is CRIT and 3 is UNKNOWN. "
           "Labels: rule.");
     for (int i = 0; i < HEALTH_RULES; i++)
         if (!f->health.findings[i].is_absent)

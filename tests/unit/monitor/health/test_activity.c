@@ -149,9 +149,9 @@ TEST(what_kept_orders_waiting_is_named_after_it)
     } cases[] = {
         {"Kafka is unavailable, retrying", "Kafka is available again", "Kafka was unavailable",
          60000},
-        {"processor is unavailable, partitions wait", "processor is available again",
+        {"the handler is unavailable, orders are waiting", "the handler is available again",
          "The handler was unavailable", 60000},
-        {"journal cannot be written, all partitions wait", "journal can be written again",
+        {"journal cannot be written, processing is paused", "journal can be written again",
          "The journal could not be written", 60000},
         {"periodic metrics", "tracker started", "The tracker did not run", 60000},
         {"Kafka is unavailable, retrying", "Kafka is available again", "Orders were delayed", 9999},
@@ -246,7 +246,7 @@ TEST(a_count_of_waiting_orders_that_is_out_of_date_is_a_minimum)
     struct activity *d = *state;
 
     d->events_reader.writer = WRITER_THERE;
-    feed_log(d, NOW - 45000, "ERROR", "journal cannot be written, all partitions wait", "{}");
+    feed_log(d, NOW - 45000, "ERROR", "journal cannot be written, processing is paused", "{}");
     feed_log(d, NOW - 40000, "INFO", "periodic metrics", "{\"lag\":7}");
     feed_log(d, NOW - 30000, "INFO", "periodic metrics", "{\"lag\":7}");
     assert_non_null(strstr(take(d).health.findings[HEALTH_DISK].text, ", at least 7 orders wait"));
@@ -317,7 +317,7 @@ TEST(the_other_members_are_named_until_the_partitions_of_the_tracker_change)
         {"partition assigned", "{}", true},
         {"partition assigned", "{\"repeated\":3}", false}, /* since before that */
         {"partitions revoked", "{}", true},
-        {"the tracker lost its partitions, uncommitted records are read again", "{}", true},
+        {"the tracker lost its partitions, uncommitted records will be read again", "{}", true},
         {"periodic metrics", "{}", false},
         {"tracker started", "{}", true},
     };
@@ -348,7 +348,7 @@ TEST(whether_orders_wait_is_unknown_after_a_crash)
 
 TEST(a_journal_that_cannot_be_written_is_why_orders_wait)
 {
-    feed_log_error(*state, NOW - 120000, "ERROR", "journal cannot be written, all partitions wait",
+    feed_log_error(*state, NOW - 120000, "ERROR", "journal cannot be written, processing is paused",
                    "write a: No space left on device", "{\"remedy\":\"make room\"}");
     feed_log(*state, NOW - 1000, "INFO", "periodic metrics",
              "{\"lag\":5331,\"partitions\":[{\"partition\":0,\"offset\":1,\"lag\":5331}]}");
@@ -1136,7 +1136,7 @@ TEST(a_loss_that_is_logged_again_counts_once)
 
 TEST(while_the_processor_is_unavailable_the_verdict_is_critical_and_says_why)
 {
-    static const char down[] = "processor is unavailable, partitions wait";
+    static const char down[] = "the handler is unavailable, orders are waiting";
     struct activity *d = activity_new(10, 10);
     struct figures f;
 
@@ -1153,7 +1153,7 @@ TEST(while_the_processor_is_unavailable_the_verdict_is_critical_and_says_why)
     f = take(d);
     assert_string_equal(f.health.findings[HEALTH_PROCESSOR].text,
                         "Orders cannot be processed since 17:04: command ended with exit status 3");
-    feed_log(d, NOW - 4000, "INFO", "processor is available again", "{}");
+    feed_log(d, NOW - 4000, "INFO", "the handler is available again", "{}");
     feed_log_error(
         d, NOW - 3000, "ERROR", down, "command ended with exit status 3",
         "{\"similar_lines_omitted\":4}"); /* a late summary of errors before the recovery */
@@ -1179,8 +1179,8 @@ TEST(an_error_is_over_only_with_its_own_outage)
          "Kafka is unavailable, retrying", "Kafka is available again",
          "The tracker reports an error: the topic was recreated or truncated, reading its new "
          "records"},
-        {"processor is unavailable, partitions wait", "periodic metrics", "tracker stopped",
-         "The tracker reports an error: processor is unavailable, partitions wait"},
+        {"the handler is unavailable, orders are waiting", "periodic metrics", "tracker stopped",
+         "The tracker reports an error: the handler is unavailable, orders are waiting"},
     };
 
     (void)state;
