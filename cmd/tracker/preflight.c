@@ -175,8 +175,7 @@ static void check_orders(struct preflight_report *r, const struct config *cfg)
                           l.read);
         else
             preflight_say(r, is_good ? PREFLIGHT_OK : PREFLIGHT_WRONG, "orders.fit", "orders",
-                          "%d of the newest %d records fit the section order of the settings%s",
-                          l.fitting, l.records,
+                          "%d of the newest %d records fit the settings%s", l.fitting, l.records,
                           is_good ? "" : "; tracker --detect proposes settings that fit");
         if (l.read == 0)
             kafka_preflight_note_similar(cfg, r);

@@ -101,8 +101,8 @@ static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
     }
     if (t->match.evidence == MATCH_BY_TIME)
         strbuf_addf(&text,
-                    ". Small numbers can match by chance, but these records appear at about the "
-                    "same time as their orders (%+.1f s)",
+                    ". They appear at about the same time as their orders (%+.1f s), so the ids "
+                    "are unlikely to match by chance",
                     (double)t->match.delay_ms / 1000);
     strbuf_addc(&text, '.');
     add_readers(&text, d, t);
