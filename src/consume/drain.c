@@ -83,7 +83,7 @@ static void end_if_refused(struct consume *c)
 
     if (p->down_ms == 0 || !p->is_alone || c->env.now_ms - p->down_ms < REFUSED_MS)
         return;
-    err_set(&c->failure, ERR_RUNTIME, "all remaining orders are refused: %s",
+    err_set(&c->failure, ERR_RUNTIME, "the handler accepts none of the remaining orders: %s",
             c->env.unavailable_why);
     consume_abort(c);
 }

@@ -386,7 +386,8 @@ TEST(a_drain_ends_when_nothing_is_left_but_orders_that_are_refused)
     assert_int_equal(w->processed, 20);
     assert_int_equal(w->dead_lettered, 0);
     assert_int_equal(w->c.remaining, 2);
-    assert_string_equal(w->c.failure.text, "all remaining orders are refused: answered 500");
+    assert_string_equal(w->c.failure.text,
+                        "the handler accepts none of the remaining orders: answered 500");
 }
 
 TEST(a_drain_waits_for_an_endpoint_that_is_down)
