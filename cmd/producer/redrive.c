@@ -32,6 +32,7 @@ struct run {
     struct history *history;
     struct redrive redrive; /* of the current topic */
     int64_t sent;           /* from the topics before it */
+    struct strbuf searched; /* the names of all topics so far */
     bool has_matches;
     int wake_fd;
     bool shows_progress;
@@ -161,8 +162,11 @@ static int report(struct run *run, struct err *e)
     return o->dry_run ? rc : has_failed(r);
 }
 
-static void report_nothing(const struct options *o)
+/* Also says where it has searched, since the settings may be the wrong ones. */
+static void report_nothing(const struct run *run, const struct redrive_policy *policy)
 {
+    const struct options *o = run->options;
+
     if (o->order && !o->reason && !o->cause)
         fprintf(stderr, "producer: order %s has no dead letter, or it was sent again already\n",
                 o->order);
@@ -170,6 +174,11 @@ static void report_nothing(const struct options *o)
         fputs("producer: no dead letter matches, or all were sent again already; monitor --refused "
               "--by-cause lists the causes\n",
               stderr);
+    else
+        return;
+    fprintf(stderr, "producer: searched %s%s%s; -c FILE selects other settings\n",
+            strbuf_text(&run->searched), policy->takes_all_groups ? "" : " for consumer group ",
+            policy->takes_all_groups ? "" : policy->record.group);
 }
 
 /* ---- one dead letter topic after the other ---- */
@@ -244,6 +253,8 @@ static int redrive_topic(struct run *run, const struct redrive_policy *policy, s
     if (rc == 0 || r->counts.sent > 0)
         status = report(run, e);
     run->sent += policy->is_dry ? r->totals[REDRIVE_SEND] : r->counts.sent;
+    strbuf_addf(&run->searched, "%s%s", run->searched.len > 0 ? ", " : "topic ",
+                policy->record.dlq_topic);
     run->has_matches |= r->topic_count > 0 || r->other_groups.count > 0;
 out:
     redrive_release(r);
@@ -316,7 +327,8 @@ int redrive_run(const struct config *cfg, const struct options *o, const struct 
     status =
         policy.record.trace ? redrive_trace(&run, &policy, e) : redrive_topic(&run, &policy, e);
     if (status == 0 && !run.has_matches && stop_count() == 0)
-        report_nothing(o);
+        report_nothing(&run, &policy);
+    strbuf_release(&run.searched);
     history_free(run.history);
     close(run.wake_fd);
     return status;

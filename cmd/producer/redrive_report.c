@@ -155,6 +155,20 @@ static void add_foreign(const struct redrive *r, struct strbuf *out)
     add_names(&r->altered, out);
 }
 
+static void add_over_limit(const struct redrive *r, struct strbuf *out)
+{
+    int64_t count = r->totals[REDRIVE_OVER_LIMIT];
+    bool may_differ = count > 1 && r->most_replays > r->policy.record.max_replays;
+
+    if (count > 0)
+        strbuf_addf(out,
+                    "producer: %" PRId64 " dead letter%s already sent again %s%" PRId64
+                    " time%s; add --max-replays %" PRIu64 " to send %s\n",
+                    count, count == 1 ? " was" : "s were", may_differ ? "up to " : "",
+                    r->most_replays, plural(r->most_replays), (uint64_t)r->most_replays + 1,
+                    count == 1 ? "it" : "them");
+}
+
 void redrive_report_left_out(const struct redrive *r, bool is_quiet, struct strbuf *out)
 {
     const char *dlq = r->policy.record.dlq_topic;
@@ -166,6 +180,8 @@ void redrive_report_left_out(const struct redrive *r, bool is_quiet, struct strb
             "producer: %" PRId64
             " dead letter%s of other consumer groups than %s; --all-groups sends them too\n",
             r->other_groups.count, are(r->other_groups.count), r->policy.record.group);
+    if (!is_quiet)
+        add_over_limit(r, out);
     add_foreign(r, out);
     if (r->incomplete.count > 0)
         strbuf_addf(out,

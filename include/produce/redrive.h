@@ -99,6 +99,7 @@ struct redrive {
     int64_t unjudged;                  /* sent, although the journal has no line about them */
     int64_t unsure;                    /* left open, see REDRIVE_UNSURE */
     int64_t ownerless;                 /* left open because they may be of another service */
+    int64_t most_replays;              /* of the dead letters that are REDRIVE_OVER_LIMIT */
     void *sent_records;                /* of tsearch: see is_sent_already */
     bool has_begun;                    /* the partitions are known */
     struct redrive_partition *partitions;

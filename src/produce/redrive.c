@@ -4,6 +4,7 @@
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "base/stable_hash.h"
@@ -257,6 +258,7 @@ static bool settle_open(struct redrive *r, struct redrive_partition *p)
     case REDRIVE_NO_TOPIC:
         return false;
     case REDRIVE_OVER_LIMIT:
+        r->most_replays = MAX(r->most_replays, t->replays);
         redrive_partition_leave_all(p, offset, REDRIVE_BY_REPLAYS, t);
         break;
     case REDRIVE_DISMISSED:
