@@ -399,7 +399,8 @@
      * Remedy: `error` has the exit status. If the same order appears in `oldest` each time,
      * that order probably crashes your handler.
      * Metadata: `worker` (counted from 0), `in_progress` (the number of unanswered orders),
-     * `oldest` (the order that has waited longest), `delay_ms` (the time until the restart). */ \
+     * `oldest` (the order that has waited longest), `delay_ms` (the time until the restart),
+     * `remedy` (if the command has printed lines, but never a valid answer). */ \
     ROW(EVENT_PROCESSOR_ENDED, "processor.ended", LOG_WARN, "the command ended, restarting it") \
     /* The command wrote a line to its standard error. `error` has the line.
      * Metadata: `worker` (counted from 0). */ \

@@ -698,6 +698,25 @@ TEST(for_a_command_that_writes_no_answer_the_log_has_its_lines)
                         "it writes is no answer: . orders/0/0/0/b45140a4");
 }
 
+TEST(a_timeout_after_a_malformed_answer_says_what_an_answer_needs)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    open_command(f, EACH "echo \"{\\\"id\\\":\\\"$id\\\",\\\"status\\\":\\\"ok\\\"}\"; " DONE);
+    ask(f, 0);
+    while (fake_log_count(&f->log, EVENT_PROCESSOR_ANSWER_IGNORED) == 0)
+        assert_int_equal(f->port.next_result(f->port.self, now(), &r), 0);
+    ahead_ms += PATIENCE_MS;
+    wait_result(f, &r);
+    assert_int_equal(r.reason, RECORD_TIMEOUT);
+    assert_string_equal(r.text,
+                        "no answer in 3600000 ms: the command's output was ignored; an answer "
+                        "needs \"result\" and the \"id\" of the request, not of the order");
+    /* An entry with a remedy also goes to the terminal. */
+    assert_non_null(strstr(fake_log_last(&f->log, EVENT_PROCESSOR_ENDED)->fields, "remedy"));
+}
+
 TEST(what_it_writes_instead_is_cut_between_two_characters)
 {
     struct fixture *f = *state;
