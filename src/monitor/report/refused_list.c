@@ -126,6 +126,12 @@ static void add_refusal_text(const struct refusal *r, int (*offset_at)(int64_t m
     add_line(out, &line);
 }
 
+/* In a trace, an earlier failure means that the record was sent again and has failed once more. */
+static bool was_resent(const struct refusal *r)
+{
+    return r->resent_ms != 0 || (r->refused_by && r->first_ms < r->refused_ms);
+}
+
 static void add_sum(const struct inbox_summary *s, struct strbuf *out)
 {
     int64_t count = (int64_t)s->refusal_count;
@@ -134,7 +140,7 @@ static void add_sum(const struct inbox_summary *s, struct strbuf *out)
     int64_t orders = inbox_count_orders(s, 0, -1, &unprocessed);
 
     for (size_t i = 0; i < s->refusal_count; i++)
-        resent += s->refusals[i]->resent_ms != 0;
+        resent += was_resent(s->refusals[i]);
     if (s->is_trace)
         strbuf_addf(out, "%" PRId64 " refusal%s, %" PRId64 " of them sent again", count,
                     count == 1 ? "" : "s", resent);

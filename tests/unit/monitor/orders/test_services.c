@@ -212,6 +212,7 @@ TEST(a_record_that_was_sent_again_with_its_old_origin_fails_as_itself)
     DEAD_LETTER("dlt", first, .topic = NAMED, .group = "stock");
     assert_string_equal(shop_states("1"), "stock resent; stock refused");
     assert_int_equal(shop_service("stock")->refused, 1);
+    assert_has(shop_refusals(false), "STILL REFUSED\n1 refusal, 1 of them sent again");
 }
 
 TEST(without_a_source_the_value_of_a_copy_counts_more_than_the_id_that_was_guessed)
