@@ -68,9 +68,12 @@ static struct alarm_part advise(const struct figures *f, const struct inbox_caus
     const struct refusal *example = c->refusals[0];
     LOCAL_STRBUF command = {0};
     bool can_resend = offers_redrive(f, c, &command);
+    bool runs_command = strcmp(f->activity->log.kind, "command") == 0;
 
     if (example->is_by_handler && can_resend)
-        return finding_part("once that is corrected, %s sends them again", command.data);
+        return finding_part("once that is corrected%s, %s sends them again",
+                            runs_command ? " (restart the tracker for new code)" : "",
+                            command.data);
     if (example->is_unread && !example->is_by_handler && 2 * f->minute.dlq > f->minute.received)
         return can_resend ? advise_on_format(f) : finding_part(DETECT);
     return finding_part("monitor --refused %slists them",

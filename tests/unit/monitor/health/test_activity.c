@@ -858,6 +858,16 @@ TEST(a_refusal_by_the_handler_says_so)
                         "'unknown product P-1007 (Pen)' --skip-outdated sends them again");
 }
 
+TEST(a_command_runs_its_old_code_until_the_tracker_is_restarted)
+{
+    feed_log(*state, NOW - 9000, "INFO", "tracker started", "{\"processor\":\"command\"}");
+    feed_refusal(*state, NOW - 5000, "no stock");
+    assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
+                        "1 order has been refused since 17:04: your software says: no stock; once "
+                        "that is corrected (restart the tracker for new code), producer --redrive "
+                        "--cause 'no stock' --skip-outdated sends them again");
+}
+
 TEST(an_old_refusal_is_a_note_and_with_the_setting_an_alarm)
 {
     struct figures_settings settings = usual_settings;
