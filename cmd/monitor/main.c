@@ -32,6 +32,7 @@
 #include "monitor/screen/term.h"
 #include "monitor/text/format.h"
 #include "options.h"
+#include "trace_hint.h"
 
 #define MINUTE_MS 60000
 #define QUICK_MS  1000 /* for so long --check and --no-history search for old refusals */
@@ -129,17 +130,19 @@ static void follow_for(struct monitor *m, int64_t seconds)
     }
 }
 
-static int report_no_trace(const struct figures *f, struct err *e)
+static int report_no_trace(const struct monitor *m, struct err *e)
 {
-    const struct reader *r = &f->events_reader;
+    const struct reader *r = &m->figures.events_reader;
+    bool has_hint =
+        trace_hint_applies(m->cfg, m->options); /* trace_hint_print gives better advice */
 
     if (r->state == READER_WAITING)
-        return err_set(e, ERR_RUNTIME, "%s not found; -c trace.yaml names the files of a trace",
-                       r->path);
+        return err_set(e, ERR_RUNTIME, "%s not found%s", r->path,
+                       has_hint ? "" : "; -c FILE names the settings of a trace");
     if (r->error)
         return err_set(e, ERR_RUNTIME, "%s: %s", r->path, strerror(r->error));
-    return err_set(e, ERR_RUNTIME, "%s has no line of a trace; tracker --discover sets one up",
-                   r->path);
+    return err_set(e, ERR_RUNTIME, "%s has no line of a trace%s", r->path,
+                   has_hint ? "" : "; tracker --discover sets one up");
 }
 
 static int run_reports(struct monitor *m, const struct options *o, struct err *e)
@@ -160,7 +163,7 @@ static int run_reports(struct monitor *m, const struct options *o, struct err *e
         strbuf_reset(&out);
         monitor_take(m);
         if ((o->services || o->refused) && !m->figures.services)
-            return report_no_trace(&m->figures, e);
+            return report_no_trace(m, e);
         add_report(m, o, &out);
         status = o->output ? replace_file(o->output, &out, e) : standard_print(&out, e);
         status = status == 0 ? stop_exit_status() : status;
@@ -213,21 +216,6 @@ static void report_waiting(struct monitor *m)
         fprintf(stderr,
                 "monitor: %s events are waiting in Kafka: orders may be further than shown\n",
                 format_count(m->figures.lag.messages).text);
-}
-
-/* The files of a trace have other names, which only its settings tell. start.sh writes these. */
-static void suggest_trace(const struct config *cfg, const struct options *o)
-{
-    static const char *const files[] = {"trace.yaml", "shop.yaml"};
-
-    if (cfg->named_file || config_is_trace(cfg) || o->events.count || o->source_count != 1 ||
-        strcmp(o->sources[0].events, "tracker.events") != 0 || access("tracker.events", F_OK) == 0)
-        return;
-    for (size_t i = 0; i < sizeof(files) / sizeof(*files); i++)
-        if (access(files[i], F_OK) == 0)
-            fprintf(stderr,
-                    "monitor: this folder has no tracker.events; for its trace, add -c %s\n",
-                    files[i]);
 }
 
 /* ---- what the options ask for ---- */
@@ -315,7 +303,7 @@ static int run_inbox(struct monitor *m, const struct options *o, struct err *e)
         return stop_early_status();
     monitor_take(m);
     if (m->trackers.is_trace && !m->figures.services)
-        return report_no_trace(&m->figures, e);
+        return report_no_trace(m, e);
     *e = reader->error.kind != ERR_NONE ? reader->error : reader->dismissals_error;
     if (e->kind != ERR_NONE)
         return -1;
@@ -439,7 +427,7 @@ int main(int argc, char **argv)
     }
     if (options_read(&o, argc, argv, &cfg, &e) == ARGS_RUN) {
         status = run_monitor(&cfg, &o, &e);
-        suggest_trace(&cfg, &o);
+        trace_hint_print(&cfg, &o);
     }
     if (e.kind != ERR_NONE) {
         fprintf(stderr, "monitor: %s\n", e.text);

@@ -99,11 +99,29 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   touch shop.yaml
   for report in --order=1 --refused --orders --check --services; do
     run ! --separate-stderr "$monitor" "$report"
-    [[ $stderr == *"for its trace, add -c shop.yaml"* && $stderr != *"add -c trace.yaml"* ]]
+    [[ $stderr == *"for its trace, add -c shop.yaml"* && $stderr != *"-c trace.yaml"* && $stderr != *"-c FILE"* ]]
   done
   touch tracker.events
   run "$monitor" --orders
   [[ $output != *shop.yaml* ]]
+}
+
+@test "a report on an old journal names the trace that runs in the folder" {
+  local report plain=(env -u CONFIG_FILE "$monitor")
+  shop "address has no postcode"
+  cp "$ROOT/tests/released/bc34e8d/stopped/tracker.events" .
+  run -0 --separate-stderr "${plain[@]}" --refused
+  [[ $stderr != *"add -c"* ]]
+  start_tracker
+  wait_for has_traced 6
+  run -0 --separate-stderr "${plain[@]}" --refused
+  [[ $stderr == *"tracker.events does not run"*"add -c trace.yaml"* && $output != *"add -c"* ]]
+  run -1 --separate-stderr "${plain[@]}" --services
+  [[ $stderr == *"add -c trace.yaml"* && $stderr != *--discover* ]]
+  for report in --check --json --metrics; do
+    run "${plain[@]}" "$report"
+    [[ $output != *"add -c"* ]]
+  done
 }
 
 @test "a running monitor follows commits and dead letters, and a service that stays behind becomes an alarm" {

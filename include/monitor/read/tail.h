@@ -48,3 +48,6 @@ int tail_dup(const struct tail *t);
  * or -1 when that file is no longer open or the bytes are gone. */
 int tail_read_at(const struct tail *t, uint32_t number, int64_t offset, size_t len,
                  struct strbuf *out);
+
+/* True if a tracker on this machine holds the lock of the journal at `path`. */
+bool tail_has_writer(const char *path);

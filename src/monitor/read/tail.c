@@ -425,3 +425,13 @@ int tail_read_at(const struct tail *t, uint32_t number, int64_t offset, size_t l
     strbuf_cut(out, before);
     return -1;
 }
+
+bool tail_has_writer(const char *path)
+{
+    int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    bool is_held = fd >= 0 && journal_lock_is_held(fd) == 1;
+
+    if (fd >= 0)
+        close(fd);
+    return is_held;
+}

@@ -1,0 +1,47 @@
+#include "trace_hint.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "monitor/read/tail.h"
+
+/* The files of a trace have other names, which only its settings tell. start.sh writes these. */
+static const struct {
+    const char *settings, *journal;
+} traces[] = {{"trace.yaml", "trace.events"}, {"shop.yaml", "shop.events"}};
+
+#define TRACES (sizeof(traces) / sizeof(*traces))
+
+/* Returns why the user may have meant traces[i] instead of the default journal, or NULL. */
+static const char *why_trace(const struct config *cfg, const struct options *o, size_t i)
+{
+    if (cfg->named_file || config_is_trace(cfg) || o->events.count || o->source_count != 1 ||
+        strcmp(o->sources[0].events, "tracker.events") != 0 ||
+        access(traces[i].settings, F_OK) != 0)
+        return NULL;
+    if (access("tracker.events", F_OK) != 0)
+        return "this folder has no tracker.events";
+    if (o->check || o->json || o->metrics || tail_has_writer("tracker.events") ||
+        !tail_has_writer(traces[i].journal))
+        return NULL;
+    return "the tracker of tracker.events does not run, but another one in this folder does";
+}
+
+bool trace_hint_applies(const struct config *cfg, const struct options *o)
+{
+    for (size_t i = 0; i < TRACES; i++)
+        if (why_trace(cfg, o, i))
+            return true;
+    return false;
+}
+
+void trace_hint_print(const struct config *cfg, const struct options *o)
+{
+    for (size_t i = 0; i < TRACES; i++) {
+        const char *why = why_trace(cfg, o, i);
+
+        if (why)
+            fprintf(stderr, "monitor: %s; for its trace, add -c %s\n", why, traces[i].settings);
+    }
+}
