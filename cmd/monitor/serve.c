@@ -13,6 +13,8 @@
 /* The first answer waits for up to this many unread bytes. They take only a moment to read. */
 #define AWAITED_BYTES ((int64_t)4 << 20)
 
+#define NO_PAGE "; outside a terminal, the page needs an access key: set monitor.page_key"
+
 static const struct figures *take_figures(void *self)
 {
     struct monitor *m = self;
@@ -75,8 +77,8 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
     if (rc == 0)
         rc = monitor_begin_notify(m, e);
     if (rc == 0)
-        fprintf(stderr, "monitor: serving %s/metrics and /health on %s port %s\n",
-                site.login.key ? "/, " : "", at->host, at->port);
+        fprintf(stderr, "monitor: serving %s/metrics and /health on %s port %s%s\n",
+                site.login.key ? "/, " : "", at->host, at->port, site.login.key ? "" : NO_PAGE);
     while (rc == 0 && stop_count() == 0) {
         int wait_ms = trackers_poll(&m->trackers);
         /* Somebody waits for a search, so it comes first. Only the page needs an index. */

@@ -129,7 +129,7 @@ END
   wait_for connects "127.0.0.1:$port"
   wait_for test -s out
   grep -q "$(printf '^ *[0-9]*: 0100007F:%04X 00000000:0000 0A ' "$port")" /proc/net/tcp
-  [ "$(cat out)" = "monitor: serving /metrics and /health on 127.0.0.1 port $port" ]
+  [[ $(cat out) == "monitor: serving /metrics and /health on 127.0.0.1 port $port; "*"set monitor.page_key" ]]
   run -1 "$ROOT/bin/monitor" --listen ":$port"
   [ "$output" = "monitor: --listen 127.0.0.1:$port: Address already in use" ]
   run -2 "$ROOT/bin/monitor" --listen somewhere
