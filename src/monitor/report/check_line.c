@@ -43,6 +43,30 @@ static bool add_if_room(struct line *l, const char *before, const char *text)
     return true;
 }
 
+/* Returns the last place in the second half of `room` bytes where one of `marks` is followed by a
+ * space, or 0. An earlier cut would lose too much. The text is longer than `room`. */
+static size_t find_clause_end(const char *text, size_t room, const char *marks)
+{
+    for (size_t at = room; at > room / 2; at--)
+        if (strchr(marks, text[at]) && text[at + 1] == ' ')
+            return at;
+    return 0;
+}
+
+/* Cuts a text that is longer than `room` after a clause, or else after a word. Returns false if the
+ * last clause is incomplete. */
+static bool cut_text(char *text, size_t room)
+{
+    size_t end = find_clause_end(text, room, ";.");
+    const char *space = memrchr(text + room / 2, ' ', room - room / 2 + 1);
+
+    if (!end)
+        end = find_clause_end(text, room, ",");
+    text[end ? end : space ? (size_t)(space - text) : room] = '\0';
+    utf8_trim(text);
+    return end > 0;
+}
+
 /* The remedy is dropped first, and as a whole: half a command could do harm. */
 static void add_shortened(struct line *l, const struct health_finding *found)
 {
@@ -50,18 +74,15 @@ static void add_shortened(struct line *l, const struct health_finding *found)
                                 strnlen(found->remedy, REMEDY_START));
     size_t room = l->max - l->text.len;
     char text[sizeof(found->text)];
+    bool is_complete;
 
     utf8_copy(text, sizeof(text), found->text);
     if (remedy && remedy >= found->text + strlen("; "))
         text[remedy - found->text - (ptrdiff_t)strlen("; ")] = '\0';
-    if (strlen(text) <= room) {
-        add_text(l, text);
-        return;
-    }
-    text[room] = '\0';
-    utf8_trim(text);
+    is_complete = strlen(text) <= room || cut_text(text, room);
     add_text(l, text);
-    strbuf_adds(&l->text, "..");
+    if (!is_complete)
+        strbuf_adds(&l->text, "..");
 }
 
 /* The reason of the verdict, and the other alarms. */

@@ -362,6 +362,27 @@ TEST(a_long_line_for_nagios_is_shortened_but_has_no_half_command)
     assert_in_range(strlen(out.data), 300, 320);
 }
 
+TEST(a_long_finding_is_cut_after_a_clause_or_else_after_a_word)
+{
+    static const struct {
+        const char *end, *kept;
+    } cases[] = {
+        {" fix it; the orders wait, and so does everybody else", " fix it" SHORTENED},
+        {" fix it, or repair the command that the settings name", " fix it" SHORTENED},
+        {" the handler has answered incomprehensibly", " has answered.." SHORTENED},
+    };
+    LOCAL_STRBUF text = {0};
+    LOCAL_STRBUF out = {0};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        strbuf_reset(&text);
+        strbuf_addf(&text, "early; %0193d%s", 0, cases[i].end);
+        if (!strstr(short_line(text.data, "do this", &out), cases[i].kept))
+            fail_msg("no \"%s\" in %s", cases[i].kept, out.data);
+    }
+}
+
 TEST(the_guide_to_alarms_has_an_entry_for_each_rule_and_each_note)
 {
     LOCAL_STRBUF guide = {0};
