@@ -315,7 +315,8 @@ static void add_none(const struct order_search *s, struct strbuf *out)
         strbuf_adds(out, has_fields ? "." : ", not by name or e-mail address.");
     }
     for (size_t i = 0; has_example && has_fields && i < fields->count; i++)
-        strbuf_addf(out, "%s%s%s", i ? ", " : " Also searched: ", fields->items[i].name,
+        strbuf_addf(out, "%s%s%s",
+                    i ? ", " : " Also searched, except for lists: ", fields->items[i].name,
                     i + 1 == fields->count ? "." : "");
     add_similar_ids(s, out);
 }

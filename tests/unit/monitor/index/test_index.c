@@ -272,7 +272,7 @@ TEST(each_kind_of_question_has_the_same_answer_with_the_index)
         {"Where is #44?", "similar: SO-0-0044, C44, "},
         {"SO-3-059", "similar: SO-3-0590, "},
         {"SO", "SO-0-0049\n"},
-        {"anna", "as C0. Also searched: Parcel.\n1 unread"},
+        {"anna", "as C0. Also searched, except for lists: Parcel.\n1 unread"},
         {"---", "No order"},
         {"\"a* OR \u00e4(", "No order"},
         {NULL, "6 orders refused, 1 of them processed in the end\n\nA2 "},
