@@ -134,6 +134,7 @@ class Questions(PageTest):
         self.assertEqual(self.tab.text(".timeline details, .facts dt"), "Customer Value", "no payload by default")
         self.search("SO-2")
         self.tab.wait(".headline", "no VAT number. Last accepted step: created since", "Who helps: Ada, 4711")
+        self.assertNotIn("usually follows", self.tab.text(".timeline"))
         self.tab.click(".refusals a")
         self.tab.click(".commands summary")
         self.tab.wait(".commands", "producer --redrive", "--cause 'no VAT number'")
@@ -241,6 +242,17 @@ class Questions(PageTest):
         self.open()
         self.tab.click(".chart summary")
         self.tab.wait(".chart", "7 in the last 24 hours", f"{clock(start)} 7 3 {clock(start + HOUR)} 0 0")
+        self.assertEqual(self.tab.value("new Set([...document.querySelectorAll('.readout')].map((t) => t.getAttribute('x'))).size"),
+                         24, "the numbers of each bar appear above it")
+
+    def test_an_order_is_new_once_even_if_its_first_event_is_refused(self):
+        self.event(5, "SO-1", "created", "no stock")
+        self.event(5, "SO-2", "created", "no stock")
+        self.event(4, "SO-2", "created")
+        self.event(3, "SO-3", "created")
+        self.listen()
+        self.open()
+        self.tab.wait(".chart", "3 in the last 24 hours")
 
 
 class Lists(PageTest):
@@ -352,6 +364,20 @@ class State(PageTest):
         self.assertNotEqual(self.icon(), well)
         self.tab.click("#state summary")
         self.tab.wait("#state", "For operators: start it again; see ", "docs/alarms.md#freshness")
+
+    def test_a_stop_comes_before_what_the_handler_did_until_then(self):
+        self.event(2, "SO-1", "created")
+        shop.write_log(self.now - MINUTE)
+        for event, metadata in (("record.retried", {"error": "no answer"}), ("tracker.metrics", {"lag": 5})):
+            with open("tracker.log", "a") as log:
+                print(json.dumps({"timestamp": shop.stamp(self.now - 40), "level": "WARN", "message": "m", "event": event,
+                                  "metadata": metadata}), file=log)
+        self.log("record.retried", error="no answer")
+        self.listen()
+        self.open()
+        self.tab.wait("#state .line", "The handler has processed no order")
+        self.log("tracker.stopped")
+        self.tab.wait("#state .line", "The tracker was stopped")
 
     def test_times_are_those_of_the_reader_also_behind_the_name_of_a_tracker(self):
         at = self.event(5, "SO-9", "paid", "no stock")

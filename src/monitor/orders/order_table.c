@@ -49,13 +49,15 @@ struct step_count {
     struct flow *flow;
     int before; /* the first one */
     int by;     /* 1, or -1 to take them out */
+    bool has_step;
 };
 
 static void count_step(void *self, const struct life_stay *from, const struct life_stay *to)
 {
-    const struct step_count *c = self;
+    struct step_count *c = self;
     struct status_summary *statuses = c->report->statuses;
 
+    c->has_step = true;
     statuses[to->status].visits += c->by;
     statuses[to->status].steps_before += (int64_t)c->by * (c->before + to->steps);
     if (c->before + to->steps == 0)
@@ -71,8 +73,12 @@ static void count_step(void *self, const struct life_stay *from, const struct li
 static struct life_stay count_steps(struct order_table *l, const struct life *o,
                                     const struct life_event *events, int by)
 {
-    return life_follow(events, o->count, sizeof(*events), count_step,
-                       &(struct step_count){&l->known, &l->flow, o->steps_gone, by});
+    struct step_count c = {&l->known, &l->flow, o->steps_gone, by, false};
+    struct life_stay stay = life_follow(events, o->count, sizeof(*events), count_step, &c);
+
+    if (stay.is_there && !c.has_step && !c.before) /* all its events were refused */
+        flow_count_arrival(&l->flow, stay.since_ms, by);
+    return stay;
 }
 
 static struct life_stay stay_of(const struct life *o)

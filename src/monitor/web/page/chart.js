@@ -80,12 +80,14 @@ function picture(hours) {
     const height = Math.max(percent(count), 1);
     return count && h(`rect.${kind}`, { x: x(i + 0.14), width: x(0.72), y: `${100 - height}%`, height: `${height}%`, rx: 2 });
   };
+  // The text above a bar must not reach beyond the card.
+  const anchor = (/** @type {number} */ i) => ['start', 'middle', 'middle', 'end'][Math.floor((4 * i) / HOURS)];
   return h('svg.plot', { role: 'img', 'aria-label': 'New orders per hour; the table below has the figures' },
     ...scale.map((count) => h('g', null,
       h('line.grid', { x1: 0, x2: '100%', y1: y(count), y2: y(count) }),
       h('text', { x: -8, y: y(count), dy: 4, 'text-anchor': 'end' }, count.toLocaleString([], { notation: 'compact' })))),
     ...hours.map((hour, i) => h('g.hour', null,
-      h('text.readout', { x: -36, y: -14 }, describe(hour)),
+      h('text.readout', { x: x(i + 0.5), y: -8, 'text-anchor': anchor(i) }, describe(hour)),
       h('rect.behind', { x: x(i), width: x(1), height: '100%' }),
       bar(hour.isRunning ? 'orders.running' : 'orders', i, hour.orders),
       bar('refused', i, hour.refused),
@@ -110,7 +112,7 @@ export function chartCard({ arrivals }) {
     h('p.legend', null,
       h('span.orders', null, 'new orders'),
       hours.some((hour) => hour.refused) && h('span.refused', null, 'refused'),
-      hours.some((hour) => hour.usual !== null) ? h('span.usual', null, 'usual at that hour')
+      hours.some((hour) => hour.usual !== null) ? h('span.usual', null, `usual: the median of that hour on the previous ${DAYS} days`)
         : 'After a day, a line shows what is usual.'),
     fold('As a table', table([
       { title: 'Hour', cell: (hour) => clock(hour.start) },

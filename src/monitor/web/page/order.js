@@ -117,12 +117,12 @@ function stepItem(shop, step, before) {
 /**
  * @param {Shop} shop
  * @param {Story} story
- * @returns {Element[]} the steps that most orders take from its status on
+ * @returns {Element[]} the steps that most orders take from its status on; none for a refused order, which does not move
  */
 function stepsAhead(shop, story) {
   const seen = [story.status];
   const items = [];
-  while (story.usual_ms !== null && items.length < STEPS_AHEAD) {
+  while (!story.refused && story.usual_ms !== null && items.length < STEPS_AHEAD) {
     const [step] = shop.overview.steps.filter((s) => s.from === seen.at(-1)).sort((a, b) => b.count - a.count);
     if (!step || seen.includes(step.to)) break;
     seen.push(step.to);

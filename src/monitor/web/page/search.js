@@ -67,7 +67,7 @@ async function customerParts(shop, { id, field, events }, heading) {
     h('div.card.customer', { 'data-key': 'orders' }, table([
       { title: 'Order', cell: (o) => orderLink(o.id) },
       { title: 'Status', cell: (o) => statusLabel(shop, o.now.status ?? o.status) },
-      { title: 'Since', kind: 'time.named', cell: (o) => time(o.now.since ?? o.time) },
+      { title: 'In status since', kind: 'time.named', cell: (o) => time(o.now.since ?? o.time) },
       { title: 'Waiting', kind: 'number.named', cell: (o) => o.now.waits_ms !== null && duration(o.now.waits_ms) },
       { title: 'Value', kind: 'number', cell: (o) => money(o.total, o.currency) },
       ...lists,
@@ -93,7 +93,7 @@ async function similarParts(shop, { id, text, similar, is_whole: isWhole }) {
   return [h('h1', null, `${isWhole ? '' : 'At least '}${count} ${verb} ${id}`), h('div.card', null, table([
     { title: 'Order or customer', cell: (s) => orderLink(s.id) },
     { title: 'Status', cell: (s) => (s.is_customer ? soft('a customer') : s.status && statusLabel(shop, s.status)) },
-    { title: 'Since', kind: 'time.named', cell: (s) => s.since && time(s.since) },
+    { title: 'In status since', kind: 'time.named', cell: (s) => s.since && time(s.since) },
     { title: 'Remark', cell: (s) => !s.is_customer && refusals.has(s.id) && badge('crit', 'refused') },
   ], similar, (s) => s.id))];
 }

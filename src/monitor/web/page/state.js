@@ -101,7 +101,9 @@ function concernsOf(report) {
   // Other rules are unknown, too, as long as there is nothing to judge by. These two say why.
   const explainsUnknown = (/** @type {Finding} */ r) => report.health === 'unknown' && ['freshness', 'reader'].includes(r.rule);
   const findings = report.reasons.filter((r) => !r.is_repeat && (r.level !== 'unknown' || explainsUnknown(r)));
-  const concerns = findings.map(concernOf);
+  // What the handler did before the tracker ended matters less than the end, even if the end only repeats that orders wait.
+  const ends = ['stopped', 'gone'].includes(report.state) ? report.reasons.filter((r) => r.rule === 'freshness') : [];
+  const concerns = [...new Set([...ends, ...findings])].map(concernOf);
   concerns.push(...servicesBehind(report));
   const { open, is_complete: isComplete } = report.refusals;
   const overdue = countOverdue(report);

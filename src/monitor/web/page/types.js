@@ -9,6 +9,7 @@
  * @typedef {object} Report /json: see docs/monitor.schema.json
  * @property {string} at
  * @property {Level} health
+ * @property {string} state what the tracker is doing
  * @property {Finding[]} reasons
  * @property {{note: string, text: string, is_doubt: boolean}[]} notes
  * @property {?string} contact
