@@ -493,6 +493,17 @@ static bool is_caught_up(const struct figures *f)
            (f->activity->in_time >= 3 && (double)f->lag.messages <= 2 + 2 * f->rate_10s);
 }
 
+#define REMAINS "the warning remains for 15 minutes"
+
+/* Says why something that is over is still an alarm. */
+static const char *after_delay(const struct figures *f, bool was_outage)
+{
+    if (!is_caught_up(f))
+        return was_outage ? "this delayed orders" : NULL;
+    return was_outage ? "this delayed orders, but the tracker has now caught up; " REMAINS
+                      : "the tracker has now caught up; " REMAINS;
+}
+
 /* What kept orders waiting is named for 15 minutes, for who comes later. */
 static struct health_finding judge_latency(const struct figures *f)
 {
@@ -514,9 +525,8 @@ static struct health_finding judge_latency(const struct figures *f)
         when = delays_latest(&f->activity->delays, f->now_ms, ACTIVITY_OUTAGE_MS);
     if (when.last_ms < o->first_ms) /* an outage, or late orders that are spread evenly */
         when = (struct delay){o->first_ms, o->last_ms};
-    return symptom(finding_alarm(
-        f, (struct alarm){LEVEL_WARN, what, when.first_ms, when.last_ms,
-                          .cause = is_caught_up(f) ? "all orders are caught up" : NULL}));
+    return symptom(finding_alarm(f, (struct alarm){LEVEL_WARN, what, when.first_ms, when.last_ms,
+                                                   .cause = after_delay(f, o != late)}));
 }
 
 /* Another tracker may have recorded the offsets that are missing in this journal. */

@@ -141,6 +141,8 @@ static void feed_delay(struct activity *d)
     }
 }
 
+#define CAUGHT_UP "the tracker has now caught up; the warning remains for 15 minutes"
+
 TEST(what_kept_orders_waiting_is_named_after_it)
 {
     static const struct {
@@ -161,7 +163,7 @@ TEST(what_kept_orders_waiting_is_named_after_it)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct activity *d = activity_new(100, 10);
         struct figures f;
-        char text[120];
+        char text[200];
 
         feed_log(d, NOW - 3600000, "INFO", "tracker started", "{}");
         feed_log(d, NOW - 600000 - cases[i].lasted_ms, "ERROR", cases[i].begin, "{}");
@@ -170,8 +172,8 @@ TEST(what_kept_orders_waiting_is_named_after_it)
         feed_log(d, NOW - 600000, "INFO", cases[i].end, "{}");
         feed_delay(d);
         f = take(d);
-        snprintf(text, sizeof(text), "%s from 16:53 to 16:54: all orders are caught up",
-                 cases[i].text);
+        snprintf(text, sizeof(text), "%s from 16:53 to 16:54: %s" CAUGHT_UP, cases[i].text,
+                 strstr(cases[i].text, "delayed") ? "" : "this delayed orders, but ");
         assert_string_equal(f.health.findings[HEALTH_LATENCY].text, text);
         assert_int_equal(f.health.findings[HEALTH_LATENCY].level, LEVEL_WARN);
         activity_free(d);
@@ -237,7 +239,7 @@ static int64_t a_slowdown_between_late_orders(int ago_s)
 TEST(a_slowdown_that_is_over_has_its_own_times)
 {
     assert_string_equal(judge_flow(*state, a_slowdown_between_late_orders),
-                        "Orders were delayed from 16:54 to 16:56: all orders are caught up");
+                        "Orders were delayed from 16:54 to 16:56: " CAUGHT_UP);
 }
 
 /* The log is on the full disk, too. */
