@@ -28,9 +28,9 @@
 #   --no-install       List the missing Debian packages instead of installing them.
 #   -h, --help         Print this help.
 #
-# Without arguments, start.sh repeats the arguments of the last start. To return to the defaults, run
-# ./start.sh --kafka auto. If the last start used docker, java or embedded, and kafka.broker is now set,
-# start.sh tries that broker first.
+# Without arguments, start.sh repeats the arguments of the last start. It also reuses the CONFIG_FILE of that start,
+# unless the variable is set or config.yaml exists. To return to the defaults, run ./start.sh --kafka auto.
+# If the last start used docker, java or embedded, and kafka.broker is now set, start.sh tries that broker first.
 #
 # Environment variables:
 #   START_KAFKA        Used if you do not type --kafka. It also overrides the --kafka of the last start.
@@ -86,6 +86,7 @@ repeats_kafka='' # $kafka is that of the last start
 own_settings=''  # the settings file of a start that watches
 log_begin=0      # the size of the tracker's log before this start
 callers=''       # the settings in the caller's folder
+not_applied=''   # the tracker runs already, with other settings
 
 usage() {
   echo "start.sh: $1; see ./start.sh --help" >&2
@@ -150,6 +151,22 @@ recall_arguments() {
   fi
 }
 
+# recall_settings_file: a forgotten CONFIG_FILE would start the demonstration in place of the user's tracker. It never
+# replaces config.yaml, which scripts rely on.
+recall_settings_file() {
+  local file
+  [ -z "${CONFIG_FILE-}" ] && [ -s .kafka/config_file ] || return 0
+  file=$(<.kafka/config_file)
+  if [ ! -e "$file" ]; then
+    note "not as at the last start: its settings file $file no longer exists"
+  elif [ -e config.yaml ]; then
+    note "not as at the last start: config.yaml exists, so $file is used only if you set CONFIG_FILE again"
+  else
+    note "as at the last start: CONFIG_FILE=$file (--kafka auto forgets that)"
+    export CONFIG_FILE=$file
+  fi
+}
+
 # repeat_arguments [ARGUMENT]...: keeps them for the next start, or takes those of the last one. "Run ./start.sh again"
 # would otherwise choose another Kafka, or send demonstration orders to a topic that was to get none.
 repeat_arguments() {
@@ -158,15 +175,19 @@ repeat_arguments() {
   [ $# -gt 0 ] || [ -s .kafka/arguments ] || recall_arguments >.kafka/arguments
   if [ $# -gt 0 ]; then
     [ -z "$watch" ] || set -- "${watching[@]}"
-    [ -z "$trace" ] || ! trace_runs || return 0 # what runs keeps its own
-    running tracker.pid tracker . >/dev/null || printf '%s\n' "$@" >.kafka/arguments
   elif [ -s .kafka/arguments ]; then
+    recall_settings_file
     mapfile -t arguments <.kafka/arguments
     [ "${arguments[*]}" = '--kafka auto' ] || note "as at the last start: ${arguments[*]} (--kafka auto forgets that)"
     parse_arguments "${arguments[@]}" ${START_KAFKA:+--kafka "$START_KAFKA"} \
       ${KAFKA_TOPIC:+"KAFKA_TOPIC=$KAFKA_TOPIC"} ${DLQ_TOPIC:+"DLQ_TOPIC=$DLQ_TOPIC"}
     [ "${START_KAFKA-}" ] || repeats_kafka=yes
   fi
+  # What runs keeps its own.
+  [ -z "$trace" ] || ! trace_runs || return 0
+  ! running tracker.pid tracker . >/dev/null || return 0
+  [ $# -eq 0 ] || printf '%s\n' "$@" >.kafka/arguments
+  printf %s "${CONFIG_FILE-}" >.kafka/config_file
 }
 
 # ---- preparation: packages, programs, settings
@@ -251,7 +272,11 @@ start_tracker() {
   running tracker.pid tracker . >/dev/null || check_needs
   log_begin=$(size_of "$log")
   [ "$log" != .kafka/run/tracker.out ] || log_begin=0
-  start_program tracker bin/tracker --quiet || return 0
+  if ! start_program tracker bin/tracker --quiet; then
+    ! settings_have_changed || not_applied=yes
+    return 0
+  fi
+  remember_settings
   [ "$watch" ] || remember_variables
   # At these log levels the tracker does not log its start, so start.sh only checks that it does not exit.
   case $(setting app.log_level) in warn | error) seconds=2 ;; esac
@@ -289,9 +314,9 @@ start_producer() {
 tell_how_to_watch() {
   local events files='' page=''
   events=$(setting tracker.events_file)
-  is_default tracker.events_file tracker.log_file ||
+  [[ ${setting_source[tracker.events_file]} != env && ${setting_source[tracker.log_file]} != env ]] ||
     printf -v files ' --events %q --log %q' "$events" "$(setting tracker.log_file)"
-  [ ! -e "$own_settings" ] || printf -v files ' -c %q%s' "$own_settings" "$files"
+  [ -z "${CONFIG_FILE-}" ] || printf -v files ' -c %q%s' "${CONFIG_FILE#"$ROOT/"}" "$files"
   # Only made-up orders are shown in full, and the user's own settings are not replaced.
   [ "$no_producer" ] || [ "$rung" = given ] || [ "${CONFIG_FILE-}" ] || [ -e config.yaml ] || page=' -c examples/demonstration.yaml'
   echo
@@ -304,6 +329,12 @@ tell_how_to_watch() {
   [ "$rung" = given ] || [ "${address##*:}" = 9092 ] ||
     echo "  by hand export KAFKA_BROKER=$address   # it is not on the usual port"
   echo "  stop    ./stop.sh"
+}
+
+warn_of_old_settings() {
+  echo
+  echo "Warning: the tracker was already running with other settings, and it keeps them."
+  echo "To apply the new settings, run ./stop.sh and then repeat this command."
 }
 
 main() {
@@ -321,7 +352,8 @@ main() {
   prepare "$@"
   if [ "$trace" ]; then
     run_trace
-    return 0
+    conclude tell_how_to_trace
+    return
   fi
   start_kafka
   wait_for_kafka
@@ -329,8 +361,11 @@ main() {
   build_programs
   start_tracker
   start_producer
-  tell_how_to_watch
-  return 0 # even if that could not be printed
+  if [ "$not_applied" ]; then
+    conclude warn_of_old_settings >&2
+  else
+    conclude tell_how_to_watch
+  fi
 }
 
 main "$@"

@@ -48,6 +48,22 @@ names_from_variables() {
   done
 }
 
+# ---- the settings of the tracker that runs
+
+# comparable_settings: without kafka.broker, since the running programs keep their Kafka whatever that setting says.
+comparable_settings() {
+  cut -f 1,5 .kafka/run/settings | grep -v $'^kafka\\.broker\t'
+}
+
+remember_settings() {
+  (umask 077 && comparable_settings >.kafka/run/tracker.settings)
+}
+
+# settings_have_changed: false for the tracker of an older version, which kept no settings.
+settings_have_changed() {
+  [ -e .kafka/run/tracker.settings ] && [ "$(comparable_settings)" != "$(<.kafka/run/tracker.settings)" ]
+}
+
 # ---- variables that were forgotten, or that are still there
 
 # given_key NAME: prints what .kafka/given calls the setting, as "processor:command:". Released versions wrote that file.

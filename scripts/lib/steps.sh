@@ -45,6 +45,12 @@ on_exit() {
   flow_runs || rm -f .kafka/state
 }
 
+# conclude COMMAND: prints the closing text. Everything runs by now, so the start has succeeded even if nobody reads it.
+conclude() {
+  trap '' PIPE
+  "$@" 2>/dev/null || :
+}
+
 show() { # FILE [LINES]: the last lines, indented
   tail -n "${2:-10}" "$1" 2>/dev/null | sed 's/^/       | /'
 }

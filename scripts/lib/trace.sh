@@ -155,5 +155,4 @@ run_trace() {
   make_here build || die "the build failed" "fix the errors above, then run ./start.sh again"
   step "4/4  Start the trace"
   start_trace
-  tell_how_to_trace
 }
