@@ -28,9 +28,9 @@
 #   --no-install       List the missing Debian packages instead of installing them.
 #   -h, --help         Print this help.
 #
-# Without arguments, start.sh repeats the arguments of the last start. It also reuses the CONFIG_FILE of that start,
-# unless the variable is set or config.yaml exists. To return to the defaults, run ./start.sh --kafka auto.
-# If the last start used docker, java or embedded, and kafka.broker is now set, start.sh tries that broker first.
+# Without arguments, start.sh repeats the arguments of the last start. To return to the defaults, run
+# ./start.sh --kafka auto. If the last start used docker, java or embedded, and kafka.broker is now set,
+# start.sh tries that broker first.
 #
 # Environment variables:
 #   START_KAFKA        Used if you do not type --kafka. It also overrides the --kafka of the last start.
@@ -151,20 +151,10 @@ recall_arguments() {
   fi
 }
 
-# recall_settings_file: a forgotten CONFIG_FILE would start the demonstration in place of the user's tracker. It never
-# replaces config.yaml, which scripts rely on.
-recall_settings_file() {
-  local file
+# note_missing_settings_file: without its CONFIG_FILE, a restart would quietly start something else.
+note_missing_settings_file() {
   [ -z "${CONFIG_FILE-}" ] && [ -s .kafka/config_file ] || return 0
-  file=$(<.kafka/config_file)
-  if [ ! -e "$file" ]; then
-    note "not as at the last start: its settings file $file no longer exists"
-  elif [ -e config.yaml ]; then
-    note "not as at the last start: config.yaml exists, so $file is used only if you set CONFIG_FILE again"
-  else
-    note "as at the last start: CONFIG_FILE=$file (--kafka auto forgets that)"
-    export CONFIG_FILE=$file
-  fi
+  note "the last start had CONFIG_FILE=$(<.kafka/config_file), but this one has not; set it again to use those settings"
 }
 
 # repeat_arguments [ARGUMENT]...: keeps them for the next start, or takes those of the last one. "Run ./start.sh again"
@@ -176,7 +166,7 @@ repeat_arguments() {
   if [ $# -gt 0 ]; then
     [ -z "$watch" ] || set -- "${watching[@]}"
   elif [ -s .kafka/arguments ]; then
-    recall_settings_file
+    note_missing_settings_file
     mapfile -t arguments <.kafka/arguments
     [ "${arguments[*]}" = '--kafka auto' ] || note "as at the last start: ${arguments[*]} (--kafka auto forgets that)"
     parse_arguments "${arguments[@]}" ${START_KAFKA:+--kafka "$START_KAFKA"} \
