@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Stops everything that start.sh has started: first the producer, then the tracker, then the example shop and the
-# trace. It stops Kafka last, and only if start.sh started Kafka. The tracker finishes the orders that are already
-# in the topic. Each program gets SIGTERM, and SIGKILL if it is still running 15 seconds later.
+# trace. It stops Kafka last, and only if start.sh started Kafka. The tracker keeps processing the orders in the
+# topic for up to 10 seconds (tracker.drain_timeout_ms). Each program gets SIGTERM, and SIGKILL if it is still
+# running 15 seconds later.
 #
 #   ./stop.sh [-h|--help]
 #

@@ -121,8 +121,7 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
         arg_int(0, "rate", "N", 1, 1000000, &o->rate,
                 "With --redrive: send at most N dead letters per second."),
         arg_int(0, "max-replays", "N", 1, 1000000, &o->max_replays,
-                "With --redrive: skip a dead letter if its record has already been redriven N "
-                "times. The "
+                "With --redrive: skip an order that N earlier redrives have already sent. The "
                 "default is 3."),
     };
     const struct arg_program program = {

@@ -107,6 +107,7 @@
     /* Two trackers used the same `group.instance.id`. This happens when you copy a tracker's
      * files or clone its machine. The tracker has chosen a new id. Your handler may [get the
      * uncommitted orders twice](guarantee.md#when-your-handler-gets-an-order-twice).
+     * Remedy: Give each new tracker an empty folder.
      * Metadata: `instance_id` (the new id). */ \
     ROW(EVENT_KAFKA_INSTANCE_RENEWED, "kafka.instance_renewed", LOG_WARN, \
         "another tracker uses the same group.instance.id, switching to a new id") \
@@ -128,8 +129,9 @@
      * Remedy: If the lag of a partition keeps growing, restart the tracker. */ \
     ROW(EVENT_KAFKA_FETCH_NOT_WOKEN, "kafka.fetch_not_woken", LOG_ERROR, \
         "fetching of a partition could not be resumed") \
-    /* The producer had a fatal error, so the program creates a new one. Records without an
-     * acknowledgment are sent again and may then be in the topic twice. Two copies of a dead
+    /* The Kafka client that writes orders or dead letters had a fatal error, so the program
+     * creates a new client. Records without an acknowledgment are sent again and [may then be in
+     * the topic twice](guarantee.md#when-your-handler-gets-an-order-twice). Two copies of a dead
      * letter have the same `dlq.id` header.
      * Metadata: `in_flight` (the number of records that are sent again). */ \
     ROW(EVENT_KAFKA_PRODUCER_REPLACED, "kafka.producer_replaced", LOG_WARN, \
@@ -171,8 +173,9 @@
     ROW(EVENT_TOPIC_RECREATED, "topic.recreated", LOG_ERROR, \
         "the topic was recreated or truncated, reading its new records") \
     /* The partition ends before the last offset in the journal. Kafka has lost records, for
-     * example in an unclean leader election.
-     * Remedy: Check the brokers. Records that the tracker had not read yet may be lost, too.
+     * example in an unclean leader election. **Warning: [orders that the tracker had not read yet
+     * may be lost](guarantee.md#how-an-order-can-be-lost).**
+     * Remedy: Check the brokers, and have any missing orders sent again from their source.
      * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
      * journal had reached). */ \
     ROW(EVENT_TOPIC_RECORDS_LOST, "topic.records_lost", LOG_ERROR, \
@@ -289,8 +292,8 @@
     /* Somebody has reset the offset of the group to an earlier record. Your handler [gets
      * these orders again](guarantee.md#when-your-handler-gets-an-order-twice), and their new
      * journal lines have `"replay": true`.
-     * Remedy: If this was not intended, stop the tracker, and move the offset forward to `to`
-     * with `kafka-consumer-groups --reset-offsets --to-offset`.
+     * Remedy: If this was not intended, stop the tracker. Then move the offset forward with
+     * `kafka-consumer-groups --reset-offsets --to-offset N`, where N is `metadata.to`.
      * Metadata: `partition`, `from` and `to` (the offsets that are processed again). */ \
     ROW(EVENT_OFFSETS_REWOUND, "offsets.rewound", LOG_WARN, \
         "the group's offset was moved back, reprocessing records") \
@@ -326,7 +329,8 @@
      * does not get the orders that a simulation
      * commits](guarantee.md#how-an-order-can-be-lost).**
      * Remedy: If the group belongs to your handler, stop the tracker and set `processor.kind`.
-     * Metadata: `group`, `orders`, `remedy`. */ \
+     * Metadata: `group`, `orders` (how many of the records in the topic the group has already
+     * committed), `remedy`. */ \
     ROW(EVENT_GROUP_UNKNOWN, "group.unknown", LOG_WARN, \
         "this tracker only simulates processing, but its consumer group may belong to a real " \
         "handler") \
@@ -399,8 +403,8 @@
      * Remedy: `error` has the exit status. If the same order appears in `oldest` each time,
      * that order probably crashes your handler.
      * Metadata: `worker` (counted from 0), `in_progress` (the number of unanswered orders),
-     * `oldest` (the order that has waited longest), `delay_ms` (the time until the restart),
-     * `remedy` (if the command has printed lines, but never a valid answer). */ \
+     * `oldest` (the partition and offset of the oldest one), `delay_ms` (the time until the
+     * restart), `remedy` (if the command has printed lines, but never a valid answer). */ \
     ROW(EVENT_PROCESSOR_ENDED, "processor.ended", LOG_WARN, "the command ended, restarting it") \
     /* The command wrote a line to its standard error. `error` has the line.
      * Metadata: `worker` (counted from 0). */ \
@@ -652,6 +656,7 @@
     ROW(EVENT_LOG_RENAMED, "log.renamed", LOG_WARN, \
         "the log file was renamed without a SIGHUP, a new file was opened") \
     /* Some lines could not be written to the log, usually because the disk was full.
+     * Remedy: [Make room on the disk](disk.md#when-the-disk-is-full).
      * Metadata: `lost` (the number of lines). */ \
     ROW(EVENT_LOG_LINES_LOST, "log.lines_lost", LOG_WARN, \
         "log lines were lost, the file could not be written") \

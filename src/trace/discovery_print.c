@@ -85,7 +85,7 @@ static void add_readers(struct strbuf *out, const struct discovery *d, const str
         strbuf_adds(out, count++ ? ", " : " Read by ");
         add_name(out, g->group->name);
     }
-    strbuf_adds(out, count ? "." : " No consumer group reads it.");
+    strbuf_adds(out, count ? "." : " No consumer group reads this topic.");
 }
 
 static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
@@ -101,7 +101,7 @@ static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
     }
     if (t->match.evidence == MATCH_BY_TIME)
         strbuf_addf(&text,
-                    ". They appear at about the same time as their orders (%+.1f s), so the ids "
+                    ". These records are about as old as their orders (%+.1f s), so the ids "
                     "are unlikely to match by chance",
                     (double)t->match.delay_ms / 1000);
     strbuf_addc(&text, '.');

@@ -257,8 +257,8 @@ static void write_logged(struct writer *w)
     while ((t = next_tracker(w)))
         add_outage(w, t, t->kafka_down_ms);
     begin(w, "processor_unavailable_seconds", "gauge",
-          "How long the handler has been unavailable. It is 0 while the handler works. Labels: "
-          "tracker.");
+          "How long orders have been held up by the handler, the circuit breaker or the schema "
+          "registry. It is 0 while orders can be processed. Labels: tracker.");
     while ((t = next_tracker(w)))
         add_outage(w, t, t->processor_down_ms);
     begin(w, "handler_seconds", "gauge",
