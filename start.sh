@@ -22,9 +22,9 @@
 #                      trace.yaml. Later starts use that file as it is. See docs/trace.md.
 #   --shop             Start a Kafka, the three services in examples/shop, and a trace of them.
 #   --watch GROUP      Process nothing, but keep one journal of what all trackers in the consumer group GROUP do.
-#                      The names of its files begin with watch-GROUP. If the orders need other settings, start.sh
-#                      writes them to watch-GROUP.yaml and uses that file instead of config.yaml. For consumers that
-#                      are not trackers, --trace shows more. See docs/watch.md.
+#                      The names of its files begin with watch-GROUP. If start.sh has to detect the format of the
+#                      orders, it saves all settings in watch-GROUP.yaml, which then replaces config.yaml. For
+#                      consumers that are not trackers, --trace shows more. See docs/watch.md.
 #   --no-install       List the missing Debian packages instead of installing them.
 #   -h, --help         Print this help.
 #
