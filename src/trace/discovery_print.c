@@ -2,6 +2,7 @@
  * anything: in a value they are quoted, and in a comment they are made printable. */
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/json_writer.h"
@@ -101,9 +102,10 @@ static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
     }
     if (t->match.evidence == MATCH_BY_TIME)
         strbuf_addf(&text,
-                    ". These records are about as old as their orders (%+.1f s), so the ids "
-                    "are unlikely to match by chance",
-                    (double)t->match.delay_ms / 1000);
+                    ". They were written about %.1f s %s their orders, so the ids are unlikely "
+                    "to match by chance",
+                    (double)llabs(t->match.delay_ms) / 1000,
+                    t->match.delay_ms < 0 ? "before" : "after");
     strbuf_addc(&text, '.');
     add_readers(&text, d, t);
     if (t->sample.with_schema_id * 2 > t->sample.count)
