@@ -8,7 +8,8 @@
 #include "base/json_path.h"
 #include "base/strbuf.h"
 
-/* A JSON reader for what must be fast: orders and journal lines. See also json_writer.h. */
+/* A JSON reader for what must be fast: orders and journal lines. With cJSON, an order takes about
+ * twice the instructions. See also json_writer.h. */
 
 /* What it accepts. */
 enum json_rules {
