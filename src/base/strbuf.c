@@ -25,7 +25,8 @@ void strbuf_reserve(struct strbuf *sb, size_t extra)
 
 void strbuf_add(struct strbuf *sb, const char *bytes, size_t len)
 {
-    strbuf_reserve(sb, len);
+    if (sb->len + len >= sb->cap)
+        strbuf_reserve(sb, len);
     if (len)
         memcpy(sb->data + sb->len, bytes, len);
     sb->len += len;
@@ -39,7 +40,10 @@ void strbuf_adds(struct strbuf *sb, const char *text)
 
 void strbuf_addc(struct strbuf *sb, char c)
 {
-    strbuf_add(sb, &c, 1);
+    if (sb->len + 1 >= sb->cap)
+        strbuf_reserve(sb, 1);
+    sb->data[sb->len++] = c;
+    sb->data[sb->len] = '\0';
 }
 
 void strbuf_addf(struct strbuf *sb, const char *fmt, ...)

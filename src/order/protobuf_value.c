@@ -68,7 +68,7 @@ static bool check(const struct reader *r, const char *what_is_wrong)
 
 /* ---- collect ---- */
 
-static size_t push_value(struct reader *r, const struct wire_field *field)
+static inline size_t push_value(struct reader *r, const struct wire_field *field)
 {
     if (r->value_count >= r->value_cap) {
         r->value_cap = MAX(2 * r->value_cap, 64);
@@ -168,7 +168,7 @@ static struct wire_field last_value(const struct reader *r, const struct collect
 /* ---- write fields ---- */
 
 /* Puts a comma unless the list or the object has just begun. */
-static bool begin_element(const struct reader *r)
+static inline bool begin_element(const struct reader *r)
 {
     char last = r->out->data[r->out->len - 1];
 

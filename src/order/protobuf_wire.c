@@ -1,10 +1,17 @@
 #include "order/protobuf_wire.h"
 
+#include <endian.h>
+#include <string.h>
+
 #define NUMBER_MAX      ((1U << 29) - 1)
 #define GROUP_DEPTH_MAX 100
 
-static bool read_varint(struct wire *w, uint64_t *bits)
+static inline bool read_varint(struct wire *w, uint64_t *bits)
 {
+    if (w->p != w->end && (unsigned char)*w->p < 0x80) { /* most tags and lengths have one byte */
+        *bits = (unsigned char)*w->p++;
+        return true;
+    }
     *bits = 0;
     for (int shift = 0; shift < 64 && w->p != w->end; shift += 7) {
         unsigned char c = (unsigned char)*w->p++;
@@ -25,14 +32,14 @@ bool wire_number(struct wire *w, enum wire_type type, uint64_t *bits)
     if (wire_len(w) < size)
         return false;
     *bits = 0;
-    for (size_t i = size; i-- > 0;)
-        *bits = *bits << 8 | (unsigned char)w->p[i];
+    memcpy(bits, w->p, size);
+    *bits = le64toh(*bits);
     w->p += size;
     return true;
 }
 
 /* Reads one field. Of a group, it reads only the beginning or the end. */
-static bool read_flat(struct wire *w, struct wire_field *f)
+static inline bool read_flat(struct wire *w, struct wire_field *f)
 {
     uint64_t tag, len;
 
