@@ -162,11 +162,11 @@ note_missing_settings_file() {
 repeat_arguments() {
   local arguments
   [ "$trace" != shop ] || return 0 # it leaves nobody else's Kafka to be chosen by mistake
+  note_missing_settings_file
   [ $# -gt 0 ] || [ -s .kafka/arguments ] || recall_arguments >.kafka/arguments
   if [ $# -gt 0 ]; then
     [ -z "$watch" ] || set -- "${watching[@]}"
   elif [ -s .kafka/arguments ]; then
-    note_missing_settings_file
     mapfile -t arguments <.kafka/arguments
     [ "${arguments[*]}" = '--kafka auto' ] || note "as at the last start: ${arguments[*]} (--kafka auto forgets that)"
     parse_arguments "${arguments[@]}" ${START_KAFKA:+--kafka "$START_KAFKA"} \

@@ -25,7 +25,7 @@ static const char *why_trace(const struct config *cfg, const struct options *o, 
     if (o->check || o->json || o->metrics || tail_has_writer("tracker.events") ||
         !tail_has_writer(traces[i].journal))
         return NULL;
-    return "the tracker of tracker.events does not run, but another one in this folder does";
+    return "no tracker is writing tracker.events, but another tracker runs in this folder";
 }
 
 bool trace_hint_applies(const struct config *cfg, const struct options *o)

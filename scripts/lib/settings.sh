@@ -50,9 +50,10 @@ names_from_variables() {
 
 # ---- the settings of the tracker that runs
 
-# comparable_settings: without kafka.broker, since the running programs keep their Kafka whatever that setting says.
+# comparable_settings: without those of the other programs, and without kafka.broker, since the running programs keep
+# their Kafka whatever that setting says. Secrets are masked, so a changed password goes unnoticed.
 comparable_settings() {
-  cut -f 1,5 .kafka/run/settings | grep -v $'^kafka\\.broker\t'
+  cut -f 1,5 .kafka/run/settings | grep -Ev $'^(kafka\\.broker\t|monitor\\.|producer\\.)'
 }
 
 remember_settings() {

@@ -272,6 +272,7 @@ static void restore_group(struct followed_groups *all, const struct trace_group 
 
     g->surveyed_ms = env->now_ms;
     g->listed_wall_ms = noted->timestamp_ms;
+    g->is_denied = noted->is_denied;
     for (size_t i = 0; i < noted->topic_count; i++) {
         const struct trace_group_topic *from = &noted->topics[i];
         const struct traced_topic *t = traced_topics_find(topics, from->name);

@@ -60,6 +60,11 @@ links_of() { # PAGE
     awk -F : '{ print $2, $1 }' | sort -u)
 }
 
+@test "each row of a table is one line" {
+  cd "$ROOT"
+  run -1 grep -nE '^\|.*[^|]$' README*.md docs/*.md
+}
+
 @test "the README links to each page" {
   cd "$ROOT"
   for page in docs/*.md; do

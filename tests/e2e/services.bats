@@ -115,7 +115,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   start_tracker
   wait_for has_traced 6
   run -0 --separate-stderr "${plain[@]}" --refused
-  [[ $stderr == *"tracker.events does not run"*"add -c trace.yaml"* && $output != *"add -c"* ]]
+  [[ $stderr == *"no tracker is writing tracker.events"*"add -c trace.yaml"* && $output != *"add -c"* ]]
   run -1 --separate-stderr "${plain[@]}" --services
   [[ $stderr == *"add -c trace.yaml"* && $stderr != *--discover* ]]
   for report in --check --json --metrics; do

@@ -21,9 +21,12 @@ struct known_log {
     struct record_list records;
 };
 
-struct record_tally {
+/* The newest records of a topic, as far as none of them can be read as an order. */
+struct unreadable_run {
     int64_t count;
-    int64_t newest_ms; /* of their lines */
+    int64_t newest_ms;   /* of their lines */
+    int64_t readable_ms; /* of the newest line about a record that could be read; 0: none */
+    char error[200];     /* of the newest one */
 };
 
 struct known_topic {
@@ -36,10 +39,9 @@ struct known_topic {
     const char *source, *service, *problem;
     struct known_log **logs; /* by partition and epoch */
     size_t log_count;
-    int64_t lacks_oldest_ms;                  /* of the first list that says so; 0: none does */
-    char *statuses[RECORD_STATUSES];          /* of its records, by their numbers from 1 on */
-    struct record_tally readable, unreadable; /* as an order, by the topic's settings */
-    char read_error[200];                     /* of the newest unreadable record */
+    int64_t lacks_oldest_ms;         /* of the first list that says so; 0: none does */
+    char *statuses[RECORD_STATUSES]; /* of its records, by their numbers from 1 on */
+    struct unreadable_run unreadable;
 };
 
 struct topic_table {

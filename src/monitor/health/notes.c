@@ -137,18 +137,20 @@ static bool find_topic_problem(const struct figures *f, struct note *note)
                         others ? format_text(" and %d more", others).text : "", first->problem);
 }
 
+#define UNREADABLE_MIN 10 /* a few records of junk are no reason to doubt the settings */
+
 /* A wrong path or format in the settings. The note ends with the first record that can be read. */
 static bool find_unreadable_records(const struct figures *f, struct note *note)
 {
     for (size_t i = 0; f->services && i < f->services->topics->count; i++) {
         const struct known_topic *t = f->services->topics->items[i];
 
-        if (t->is_read && t->unreadable.count > t->readable.count &&
-            t->unreadable.newest_ms >= t->readable.newest_ms)
-            return say(note,
-                       "The trace finds no order in most records of the topic %s: %s; check the "
-                       "settings of this topic in trace.topics",
-                       t->name, t->read_error);
+        if (t->is_read && t->unreadable.count >= (t->unreadable.readable_ms ? UNREADABLE_MIN : 1))
+            return say(
+                note,
+                "The trace finds no order in the newest records of the topic %s: %s; check the "
+                "settings of this topic in trace.topics",
+                t->name, t->unreadable.error);
     }
     return false;
 }

@@ -493,15 +493,16 @@ static bool is_caught_up(const struct figures *f)
            (f->activity->in_time >= 3 && (double)f->lag.messages <= 2 + 2 * f->rate_10s);
 }
 
-#define REMAINS "the warning remains for 15 minutes"
+#define REMAINS "the warning ends 15 minutes after that time"
 
 /* Says why something that is over is still an alarm. */
 static const char *after_delay(const struct figures *f, bool was_outage)
 {
     if (!is_caught_up(f))
-        return was_outage ? "this delayed orders" : NULL;
-    return was_outage ? "this delayed orders, but the tracker has now caught up; " REMAINS
-                      : "the tracker has now caught up; " REMAINS;
+        return was_outage ? "orders were delayed afterwards" : NULL;
+    return was_outage
+               ? "orders were delayed afterwards, but the tracker has now caught up; " REMAINS
+               : "the tracker has now caught up; " REMAINS;
 }
 
 /* What kept orders waiting is named for 15 minutes, for who comes later. */

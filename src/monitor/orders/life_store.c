@@ -155,7 +155,8 @@ void life_put(struct life_store *s, struct life *old, const struct life *head,
         fill_slots(s, s->slot_count ? 2 * s->slot_count : 1024);
     else
         set_slot(s, o, before);
-    if (o != old && s->left > s->used / 8) /* a million orders must fit into 150 MB */
+    /* With more gaps than that, a million orders would not fit into 150 MB. */
+    if (o != old && s->left > s->used / 8)
         life_store_tidy(s);
 }
 

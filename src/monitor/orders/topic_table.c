@@ -247,17 +247,19 @@ static uint8_t add_status(struct known_topic *topic, const struct journal_line *
     return number;
 }
 
-static void tally_record(struct known_topic *topic, const struct journal_line *line)
+/* Older lines may come after newer ones. */
+static void note_readability(struct unreadable_run *run, const struct journal_line *line)
 {
-    bool is_readable = line->error.kind != JSON_STRING;
-    struct record_tally *tally = is_readable ? &topic->readable : &topic->unreadable;
-
-    tally->count++;
-    if (line->timestamp_ms < tally->newest_ms)
+    if (line->error.kind != JSON_STRING) {
+        run->count = line->timestamp_ms >= run->newest_ms ? 0 : run->count;
+        run->readable_ms = MAX(run->readable_ms, line->timestamp_ms);
         return;
-    tally->newest_ms = line->timestamp_ms;
-    if (!is_readable)
-        scan_text(&line->error, topic->read_error, sizeof(topic->read_error));
+    }
+    run->count += line->timestamp_ms >= run->readable_ms;
+    if (line->timestamp_ms < run->newest_ms)
+        return;
+    run->newest_ms = line->timestamp_ms;
+    scan_text(&line->error, run->error, sizeof(run->error));
 }
 
 struct known_log *topic_table_add_record(struct topic_table *t, const struct journal_line *line)
@@ -272,7 +274,7 @@ struct known_log *topic_table_add_record(struct topic_table *t, const struct jou
     if (!record_list_add(&log->records, &r))
         return NULL;
     if (line->trace == TRACE_RECORD)
-        tally_record(log->topic, line);
+        note_readability(&log->topic->unreadable, line);
     t->record_count++;
     return log;
 }

@@ -717,6 +717,20 @@ TEST(a_timeout_after_a_malformed_answer_says_what_an_answer_needs)
     assert_non_null(strstr(fake_log_last(&f->log, EVENT_PROCESSOR_ENDED)->fields, "remedy"));
 }
 
+TEST(a_timeout_after_a_greeting_does_not_blame_the_greeting)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    open_command(f, EACH "echo connecting; " DONE);
+    ask(f, 0);
+    while (fake_log_count(&f->log, EVENT_PROCESSOR_ANSWER_IGNORED) == 0)
+        assert_int_equal(f->port.next_result(f->port.self, now(), &r), 0);
+    ahead_ms += PATIENCE_MS;
+    wait_result(f, &r);
+    assert_string_equal(r.text, "no answer in 3600000 ms");
+}
+
 TEST(what_it_writes_instead_is_cut_between_two_characters)
 {
     struct fixture *f = *state;

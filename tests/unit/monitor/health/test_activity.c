@@ -141,7 +141,7 @@ static void feed_delay(struct activity *d)
     }
 }
 
-#define CAUGHT_UP "the tracker has now caught up; the warning remains for 15 minutes"
+#define CAUGHT_UP "the tracker has now caught up; the warning ends 15 minutes after that time"
 
 TEST(what_kept_orders_waiting_is_named_after_it)
 {
@@ -173,7 +173,7 @@ TEST(what_kept_orders_waiting_is_named_after_it)
         feed_delay(d);
         f = take(d);
         snprintf(text, sizeof(text), "%s from 16:53 to 16:54: %s" CAUGHT_UP, cases[i].text,
-                 strstr(cases[i].text, "delayed") ? "" : "this delayed orders, but ");
+                 strstr(cases[i].text, "delayed") ? "" : "orders were delayed afterwards, but ");
         assert_string_equal(f.health.findings[HEALTH_LATENCY].text, text);
         assert_int_equal(f.health.findings[HEALTH_LATENCY].level, LEVEL_WARN);
         activity_free(d);

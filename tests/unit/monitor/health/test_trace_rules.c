@@ -353,15 +353,21 @@ TEST(a_service_whose_commits_are_hidden_is_unknown_and_not_stuck)
 
 TEST(a_topic_with_a_wrong_path_is_a_doubt_until_a_record_can_be_read)
 {
-    order(0);
-    RECORD("orders", NULL, .error = "no JSON");
-    assert_lacks(shop_check(), "finds no order");
     RECORD("orders", NULL, .error = "/idd: missing");
-    RECORD("orders", NULL, .error = "/idd: missing");
-    assert_has(shop_check(), "finds no order in most records of the topic orders: /idd: missing");
-    shop.now_ms += SECONDS(1);
+    assert_has(shop_check(), "no order in the newest records of the topic orders: /idd: missing");
     order(0);
     assert_lacks(shop_check(), "finds no order");
+}
+
+TEST(a_topic_whose_records_change_is_a_doubt_after_ten_of_them)
+{
+    for (int i = 0; i < 100; i++)
+        order(0);
+    for (int i = 0; i < 10; i++) {
+        assert_lacks(shop_check(), "finds no order");
+        RECORD("orders", NULL, .error = "/id: missing");
+    }
+    assert_has(shop_check(), "finds no order");
 }
 
 TEST(a_share_group_is_named_and_its_dead_letters_count)
