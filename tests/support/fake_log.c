@@ -1,6 +1,7 @@
 #include "support/fake_log.h"
 
 #include <inttypes.h>
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,6 +16,7 @@ static void write_entry(void *self, const struct log_entry *entry)
     for (size_t i = 0; i < entry->field_count; i++) {
         const struct log_field *f = &entry->fields[i];
 
+        assert(f->kind == LOG_FIELD_INT || f->text); /* the real log would crash */
         strbuf_addf(&fields, "%s=", f->name ? f->name : "");
         if (f->kind == LOG_FIELD_INT)
             strbuf_addf(&fields, "%" PRId64 " ", f->integer);
