@@ -229,9 +229,12 @@ static void note_member(void *ctx, const char *pointer, const struct json_node *
 
 static bool is_text(const struct message *v)
 {
-    for (size_t i = 0; i < v->value_len; i++)
-        if ((unsigned char)v->value[i] < 0x20 && !memchr("\t\r\n", v->value[i], 3))
+    for (size_t i = 0; i < v->value_len; i++) {
+        unsigned char c = (unsigned char)v->value[i];
+
+        if (c < 0x20 && c != '\t' && c != '\r' && c != '\n')
             return false;
+    }
     return true;
 }
 
