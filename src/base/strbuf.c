@@ -23,6 +23,7 @@ void strbuf_reserve(struct strbuf *sb, size_t extra)
     sb->data[sb->len] = '\0';
 }
 
+/* This function and strbuf_addc run very often, so both avoid the call of strbuf_reserve. */
 void strbuf_add(struct strbuf *sb, const char *bytes, size_t len)
 {
     if (sb->len + len >= sb->cap)

@@ -528,7 +528,7 @@ void kafka_read_headers(struct message *m, struct arena *arena)
     struct header *headers;
     const void *value;
 
-    /* It has none, or more than 100,000: librdkafka then drops them all. */
+    /* librdkafka also reports no headers for a record that has more than 100,000. */
     if (rd_kafka_message_headers(m->handle, &list))
         return;
     m->header_count = rd_kafka_header_cnt(list);

@@ -170,8 +170,9 @@ static int replace(struct kafka_source *s, struct source_event *ev)
 }
 
 /* A member that has lost its session can fence itself: when Kafka answers again, a commit of the
- * old session may arrive after the member has joined again. So it first tries its name once more.
- * If another program does have that name, one of the two is fenced again and takes a new one. */
+ * old session may arrive after the member has joined again. So the next member keeps the name.
+ * If another tracker does have that name, one of the two trackers is fenced again, and that
+ * tracker takes a new name. */
 static int replace_client(struct kafka_source *s, struct source_event *ev, const char *why)
 {
     replace(s, ev);

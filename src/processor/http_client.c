@@ -376,8 +376,8 @@ static bool end_call(struct http_call *c, CURLcode code)
 
 /* ---- sockets and timers ---- */
 
-/* libcurl calls this to have a socket watched. With epoll, it is later given only the sockets that
- * are ready, instead of checking each connection in each turn. */
+/* libcurl calls this to have a socket watched. Thanks to epoll, libcurl later gets only the sockets
+ * that are ready, and need not check each connection in each turn. */
 static int on_socket(CURL *easy, curl_socket_t fd, int what, void *ctx, void *unused)
 {
     const struct http *h = ctx;

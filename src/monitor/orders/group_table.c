@@ -202,8 +202,8 @@ const struct group_position *known_group_position(const struct known_group *g,
 }
 
 /* Returns the first offset that the group has not committed. A group without a commit may have
- * begun at the end, so it owes only the records that came after the trace first saw it. A
- * group whose commits are hidden may have taken everything since. */
+ * begun at the end, so it owes only the records that came after the trace first saw it.
+ * If the trace may not read the commits of a group, no record is known to be uncommitted. */
 static int64_t owes_from(const struct known_group *g, const struct known_log *log)
 {
     const struct group_position *p = known_group_position(g, log);
