@@ -113,7 +113,7 @@ soak: build $(OUT)/kafka-transact $(OUT)/kafka-topic ## random faults over a rea
 .PHONY: test-faults
 test-faults: ## a fault on each call of a short run, over a real Kafka; SEED=s
 	@FAULTS_ALL=1 FAULTS_SEED='$(SEED)' T=faults tests/run.sh e2e; status=$$?; \
-		sed -n 's/^# //p' build/test-logs/e2e-faults.tap; exit $$status
+		sed -n 's/^# //p' build/test-logs/e2e-journal-faults.tap; exit $$status
 
 A ?=
 B ?=

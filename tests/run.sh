@@ -5,8 +5,9 @@
 #   [T=NAME] [SAN=...] tests/run.sh [--short] [STAGE]...
 #
 # --short leaves out the end-to-end tests without the tag `short`. T selects programs and files and runs all of them
-# (T=order or T=test_order: test_order.c in any folder; T='avro topics': two files of tests/e2e/; T=perf: the stage perf). SAN
-# is that of the Makefile; e2e ignores it, and perf is then skipped. With UPDATE=1 perf writes its budget again. Missing
+# (T=order or T=test_order: test_order.c in any folder; T='avro topics': two files in tests/e2e/; T=e2e/trace: a folder;
+# T=perf: the stage perf).
+# SAN is that of the Makefile; e2e ignores it, and perf is then skipped. With UPDATE=1 perf writes its budget again. Missing
 # packages are installed by apt-get; with NO_INSTALL=1 they are only listed. The last line is 'N passed, N failed'. The
 # complete output is in build/test-logs/.
 # Exit status: 0 all passed, 1 a test failed or none ran, 2 wrong usage.
@@ -64,13 +65,16 @@ c_items() {
 # e2e_items: prints the selected files, the slowest first, so that none of them runs alone at the end. The two files with
 # three brokers each do not start together.
 e2e_items() {
-  local name longest=(lifecycle soak tracker scripts faults brokers topics connect redrive security watch dead_letters http
+  local name file item longest=(lifecycle soak tracker scripts faults brokers topics connect redrive security watch dead_letters http
     membership avro package producer processing released monitor monitor_live page manual_operate manual_follow manual_start manual_process manual_observe image orders unavailable versions
     formats leader settings listen prometheus retry)
-  { printf '%s\n' "${longest[@]}" && basename -s .bats tests/e2e/*.bats; } | awk '!seen[$0]++' |
-    while read -r name; do
-      ! wanted "$name" || { [ "$short" ] && ! grep -q '^# bats .*_tags=.*short' "tests/e2e/$name.bats"; } || echo "e2e/$name"
-    done
+  for name in "${longest[@]}" '*'; do
+    compgen -G "tests/e2e/*/$name.bats" | sort
+  done | awk '!seen[$0]++' | while read -r file; do
+    item=${file#tests/} item=${item%.bats}
+    wanted "${item##*/}" || wanted "${item%/*}" || continue
+    [ "$short" ] && ! grep -q '^# bats .*_tags=.*short' "$file" || echo "$item"
+  done
 }
 
 # ---- running
@@ -107,7 +111,7 @@ side_by_side() {
 
 # for_shared_kafka COMMAND...: runs a function of support/kafka.bash for the Kafka that most e2e files share.
 for_shared_kafka() (
-  export BATS_TEST_DIRNAME=$ROOT/tests/e2e BATS_FILE_TMPDIR=$shared
+  export BATS_FILE_TMPDIR=$shared
   # shellcheck source=tests/support/common.bash
   . tests/support/common.bash
   # shellcheck source=tests/support/kafka.bash
@@ -194,8 +198,8 @@ add_tap() {
 # what_is_left_out: for the end of a short run.
 what_is_left_out() {
   local all chosen
-  all=$(cat tests/e2e/*.bats | grep -c '^@test')
-  chosen=$(cat tests/e2e/*.bats | grep -c '^# bats test_tags=short$')
+  all=$(cat tests/e2e/*/*.bats | grep -c '^@test')
+  chosen=$(cat tests/e2e/*/*.bats | grep -c '^# bats test_tags=short$')
   echo "left out: $((all - chosen)) of $all end-to-end tests, and the budget of instructions; make test-all runs everything"
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The monitor's page in a browser. tests/e2e/page.bats runs this file; `tests/page/test_page.py -k WORD` runs a part.
+"""The monitor's page in a browser. tests/e2e/monitor/page.bats runs this file; `tests/page/test_page.py -k WORD` runs a part.
 
 With PICTURES=FOLDER, each view that is checked for accessibility is also saved there."""
 

@@ -3,7 +3,7 @@
 
     KAFKA_BROKER=HOST:PORT answers.py CHECKOUT [CASE]...
 
-The file `answers` has the lines that it printed with the released versions; e2e/released.bats compares them with those
+The file `answers` has the lines that it printed with the released versions; e2e/journal/released.bats compares them with those
 of today. For a line that changes on purpose, `changes` has a row: a regular expression for it, a tab, and words of
 docs/upgrading.md about it. A line that shows a fault of a release, such as a tracker that hangs, is left out.
 """

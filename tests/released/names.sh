@@ -4,7 +4,7 @@
 #
 #   KAFKA_BROKER=HOST:PORT names.sh CHECKOUT
 #
-# names/ has the lists that it made of the released commits. e2e/released.bats compares them with those of today: a name
+# names/ has the lists that it made of the released commits. e2e/journal/released.bats compares them with those of today: a name
 # may be added, none may disappear.
 set -euo pipefail
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Lets the programs of a released checkout write the files that e2e/released.bats opens, into the folder NAME next to
+# Lets the programs of a released checkout write the files that e2e/journal/released.bats opens, into the folder NAME next to
 # this script. It needs an empty Kafka, and build/kafka-fill of this checkout:
 #
 #   KAFKA_BROKER=HOST:PORT record.sh CHECKOUT NAME

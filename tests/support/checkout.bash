@@ -1,5 +1,5 @@
 # For tests of start.sh and stop.sh. Each test has a built copy of this checkout, so that it touches neither the
-# files nor the processes of the developer. Load ../support/common before it.
+# files nor the processes of the developer. Load common before it.
 
 # copy_checkout DIR: copies the sources, including new and changed ones, and the build with its timestamps, so that
 # make has nothing to do. Leaves out the other files of .gitignore. Does not ask git, which refuses a checkout of

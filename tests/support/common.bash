@@ -1,10 +1,10 @@
-# For each e2e file: `load ../support/common`. Paths, waiting, and background processes.
+# For each e2e file: `load ../../support/common`. Paths, waiting, and background processes.
 #
 # wait_for repeats its check several times a second, so a long limit costs time only when a test fails. This one is far
 # above what a wait takes, also on a busy machine. Programs that run for minutes have their own limits.
 WAIT_SECONDS=180
 
-ROOT=$(cd "$BATS_TEST_DIRNAME/../.." && pwd -P)
+ROOT=$(cd "${BASH_SOURCE[0]%/*}/../.." && pwd -P)
 export ROOT
 
 # The user's settings must not affect the programs under test.

@@ -1,4 +1,4 @@
-# Producer and tracker with their own topics, group and files for each test. `load ../support/flow` after common
+# Producer and tracker with their own topics, group and files for each test. `load ../../support/flow` after common
 # and kafka, and call use_own_flow in setup.
 
 # use_own_flow: all programs started after it use the topics, the group and the files of this test.

@@ -1,5 +1,5 @@
 # Other versions of librdkafka than the installed one. They come out of the Python package that contains them.
-# `load ../support/librdkafka` after common.
+# `load ../../support/librdkafka` after common.
 
 # have_librdkafka VERSION: downloads it unless it is there. A test that needs one begins with
 # `have_librdkafka 2.8.0 || skip "..."`.

@@ -1,4 +1,4 @@
-# Creates lines of a journal and of a log without a tracker: `load ../support/lines`.
+# Creates lines of a journal and of a log without a tracker: `load ../../support/lines`.
 
 # now_ms [SECONDS]: prints the time that many seconds ago.
 now_ms() {

@@ -1,5 +1,5 @@
 # Follows a page of the manual as a reader would: each command of each ```sh block is typed, in the order of the page,
-# in a copy of the checkout. Load ../support/common and ../support/checkout before it.
+# in a copy of the checkout. Load common and checkout before it.
 #
 # A test first says what is special about some commands, and then calls `follow PAGE`. GLOB is matched against a whole
 # command as the page has it. `follow` fails if a GLOB has matched no command, so these lists cannot become outdated.

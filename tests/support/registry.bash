@@ -1,4 +1,4 @@
-# A real schema registry (Apicurio, with the API of Confluent's), in memory. `load ../support/registry` after common and
+# A real schema registry (Apicurio, with the API of Confluent's), in memory. `load ../../support/registry` after common and
 # kafka. Maven fetches it once (100 MB) into the folder of Kafka's jars. Version 3 has another path; of it, this is the
 # last one that Java 17 runs.
 

@@ -1,4 +1,4 @@
-# A Kafka with a listener for each way to connect. `load ../support/secure_kafka` after common and kafka, and call
+# A Kafka with a listener for each way to connect. `load ../../support/secure_kafka` after common and kafka, and call
 # start_secure_kafka in setup_file. openssl creates the certificates in $CERTIFICATES.
 #
 #   $PORT_PLAIN        no TLS, no login; everybody may do everything

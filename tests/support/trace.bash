@@ -1,4 +1,4 @@
-# A trace with its own topics, groups and files for each test. `load ../support/trace` after flow, and call
+# A trace with its own topics, groups and files for each test. `load ../../support/trace` after flow, and call
 # use_own_trace in setup.
 
 # shellcheck disable=SC2034 # for the tests

@@ -1,0 +1,195 @@
+#!/usr/bin/env bats
+# What the releases before this one have stored is opened whole: tests/released/COMMIT has files that their own programs
+# wrote, with the records that they are about. tests/released/record.sh makes such a folder.
+
+# flow.bash sets these variables; jq uses those in single quotes.
+# shellcheck disable=SC2016,SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/flow_on_kafka
+
+RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd)
+
+# use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
+use_files() {
+  mkdir -p "$BATS_TEST_TMPDIR/$1-$2"
+  cd "$BATS_TEST_TMPDIR/$1-$2" || return
+  cp "$ROOT/tests/released/$1/$2/"* .
+  journal=$PWD/tracker.events log=$PWD/tracker.log
+  export TRACKER_EVENTS_FILE=$journal TRACKER_LOG_FILE=$log
+  export KAFKA_TOPIC=$1-$2 DLQ_TOPIC=$1-$2-dlq KAFKA_CONSUMER_GROUP=$1-$2-group
+}
+
+# restore_flow COMMIT SCENE: the same, and Kafka has its topics and commits as they were. The state file names its
+# cluster and its journal by numbers, which are others here.
+restore_flow() {
+  local cluster group topic partition offset metadata
+  use_files "$1" "$2"
+  make_topics 2 2
+  "$ROOT/build/kafka-fill" "$KAFKA_TOPIC" <topic.jsonl
+  [ ! -f dead_letters.jsonl ] || "$ROOT/build/kafka-fill" "$DLQ_TOPIC" <dead_letters.jsonl
+  while read -r group topic partition offset metadata; do
+    "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" commit "$group" "$topic" "$partition" "$offset" "$metadata"
+  done <commits
+  cluster=$(sed -n 's/^cluster.id=//p' "$running_kafka/data/meta.properties")
+  jq -c --arg cluster "$cluster" --arg path "$journal" --arg device "$(stat -c %d tracker.events)" \
+    --arg inode "$(stat -c %i tracker.events)" '.cluster_id = $cluster | .device = $device | .inode = $inode |
+    if .path then .path = $path else . end' tracker.events.state >state
+  mv state tracker.events.state
+}
+
+@test "the monitor says of their files what their own monitor said" {
+  local release
+  for release in "${RELEASES[@]}"; do
+    use_files "$release" stopped
+    "$ROOT/bin/monitor" --json | jq '{state, received_total, ok_total, failed_total, dlq_total, retried_total, gaps_total,
+      dups_total, partitions: [.partitions[] | {topic, p, offset, high, received_total, failed_total, gaps, dups}]}' >now.json
+    diff monitor.json now.json
+  done
+}
+
+# The tracker keeps running when only the monitor is replaced.
+@test "the monitor sees an outage in the log of a running tracker of 493f350" {
+  use_files 493f350 away
+  run /usr/bin/python3 - "$ROOT/bin/monitor" <<'END'
+import datetime, fcntl, re, struct, subprocess, sys
+F_OFD_SETLK = 37
+now, form = datetime.datetime.utcnow(), "%Y-%m-%dT%H:%M:%S.%f"
+def shifted(path, past):
+    text = open(path).read()
+    return re.sub(r'"timestamp":"([^"]*)Z"', lambda m: '"timestamp":"%sZ"' %
+                  (datetime.datetime.strptime(m[1], form) + past).strftime(form)[:-3], text)
+last = re.findall(r'"timestamp":"([^"]*)Z"', open("tracker.log").read())[-1]
+past = now - datetime.datetime.strptime(last, form)
+for path in "tracker.log", "tracker.events":
+    text = shifted(path, past)
+    open(path, "w").write(text)
+journal = open("tracker.events", "r+")  # a running tracker holds its lock
+fcntl.fcntl(journal, F_OFD_SETLK, struct.pack("hhqqi4x", fcntl.F_WRLCK, 0, 0, 0, 0))
+sys.exit(subprocess.run([sys.argv[1], "--check"]).returncode)
+END
+  [ "$status" -eq 2 ] || fail "$status: $output"
+  [[ $output == *"Kafka is unavailable"* ]] || fail "$output"
+}
+
+# redriven_is_the_rest: the dead letters that their last redrive, with --reason PROCESS, left were sent once.
+redriven_is_the_rest() {
+  kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -o beginning -f '%h\n' 2>/dev/null |
+    sed -n 's/.*dlq\.id=\([^,]*\),.*/\1/p' | sort >sent
+  jq -r '.headers | [range(0; length; 2) as $i | {(.[$i]): .[$i + 1]}] | add |
+    select(.["dlq.reason"] != "PROCESS")["dlq.id"]' dead_letters.jsonl | sort | diff - sent && [ -s sent ]
+}
+
+@test "a tracker continues after their last line, a redrive with what theirs has not sent" {
+  local release before
+  for release in "${RELEASES[@]}"; do
+    restore_flow "$release" stopped
+    before=$(line_count "$journal")
+    produce -n 20
+    drain
+    tail -n "+$((before + 1))" "$journal" | journal_offsets /dev/stdin >added
+    topic_offsets "$KAFKA_TOPIC" | sort >all
+    jq -r '"\(.partition) \(.offset)"' topic.jsonl | sort | comm -13 - all | sort -n | diff - added
+    [ "$(line_count added)" -eq 20 ]
+    jq -se 'map(select(.event == "journal.opened")) | last.metadata | .scanned_lines == 0 and .after_clean_stop' "$log"
+    "$ROOT/bin/producer" --redrive --quiet
+    "$ROOT/bin/producer" --redrive --quiet
+    redriven_is_the_rest
+  done
+}
+
+had_short_ids() { # RELEASE
+  [[ $1 == 493f350 || $1 == bc34e8d ]]
+}
+
+# keeps_ids RELEASE: the order that was in progress at the crash, those that follow, and all of them after a reset of the
+# group have the id of their first time: up to 0.1.0 a short one.
+keeps_ids() {
+  local partition offset count
+  produce -n 20 --seed 3
+  drain
+  for partition in 0 1; do
+    "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" commit "$KAFKA_CONSUMER_GROUP" "$KAFKA_TOPIC" "$partition" 0
+  done
+  drain
+  jq -r '"\(.partition) \(.offset) \(.id | split("/") | length)"' requests | sort -u >parts
+  jq -r '"\(.partition) \(.offset)"' topic.jsonl | sort >theirs
+  [ "$(line_count parts)" -gt 20 ]
+  while read -r partition offset count; do
+    if had_short_ids "$1" && grep -qx "$partition $offset" theirs; then
+      [ "$count" -eq 3 ]
+    else
+      [ "$count" -eq 5 ]
+    fi || fail "$1: the id of $partition/$offset has $count parts"
+  done <parts
+}
+
+@test "a tracker continues after a crash of theirs: each record has one line, in the rotated journal or in the new one" {
+  local release
+  for release in "${RELEASES[@]}"; do
+    restore_flow "$release" crashed
+    export PROCESSOR_KIND=command PROCESSOR_COMMAND="tee -a $PWD/requests | jq -c --unbuffered '{id, result: \"ok\"}'"
+    drain
+    cat tracker.events.1 tracker.events >both
+    journal_offsets both | diff <(topic_offsets "$KAFKA_TOPIC") -
+    has_logged journal.torn_line
+    keeps_ids "$release"
+  done
+}
+
+# `requests` and `posts` are what a program and an endpoint got of their trackers for the records in topic.jsonl. If a
+# later version adds a member to the requests of a program, take it out here before the comparison.
+@test "programs and endpoints that were written for them get the same, byte for byte, but for new headers" {
+  local release lost
+  for release in "${RELEASES[@]:1}"; do # the first had no handlers
+    use_files "$release" handler
+    ! had_short_ids "$release" || export PROCESSOR_SHORT_ID=true
+    make_topics 1
+    "$ROOT/build/kafka-fill" "$KAFKA_TOPIC" <topic.jsonl
+    echo '{id, result: (if .attempt == 1 and .key == "retry" then "retry" else "ok" end)}' >handler.jq
+    PROCESSOR_KIND=command PROCESSOR_COMMAND="tee -a read | jq --unbuffered -c -f handler.jq" drain
+    diff <(sort requests) <(sort read)
+
+    rm tracker.events*
+    echo '[{"offset": 3, "attempt": 1, "status": 503}]' >rules
+    start_in_background endpoint.out /usr/bin/python3 "$ROOT/tests/support/http_endpoint.py" 0 rules posted
+    wait_for test -f posted.port
+    KAFKA_CONSUMER_GROUP=$release-http PROCESSOR_KIND=http \
+      PROCESSOR_URL=http://127.0.0.1:$(<posted.port)/orders drain
+    lost=$(jq -r -f "$ROOT/tests/released/posted_parts.jq" posted | LC_ALL=C sort | LC_ALL=C comm -13 - posts)
+    [ -z "$lost" ] || fail "$release: $lost"
+    unset PROCESSOR_SHORT_ID
+  done
+}
+
+@test "no name that programs and scripts rely on has disappeared" {
+  local list missing
+  mkdir names
+  cd names
+  "$ROOT/tests/released/names.sh" "$ROOT"
+  for list in "$ROOT"/tests/released/names/*; do
+    missing=$(LC_ALL=C comm -23 "$list" "${list##*/}")
+    [ -z "$missing" ] || fail "${list##*/}: these are missing: $missing"
+  done
+}
+
+@test "an order whose id f785677a took from a JSON key is found by the id in it, and as it was journaled" {
+  local id
+  use_files f785677a json_keys
+  for id in A-1 '"A-1"'; do
+    [ "$("$ROOT/bin/monitor" --order "$id" --json | wc -l)" -eq 3 ]
+  done
+}
+
+@test "settings, answers of the user's code, files and searches have the result that they had" {
+  local line pattern words known
+  LC_ALL=C comm -23 "$ROOT/tests/released/answers" <("$ROOT/tests/released/answers.py" "$ROOT") >differing
+  while read -r line; do
+    known=
+    while IFS=$'\t' read -r pattern words; do
+      [[ ! $line =~ $pattern ]] || known=$words
+    done <"$ROOT/tests/released/changes"
+    [ "$known" ] || fail "it was: $line"
+    tr '\n' ' ' <"$ROOT/docs/upgrading.md" | grep -qF "$known" || fail "docs/upgrading.md does not say: $known"
+  done <differing
+}

@@ -1,0 +1,22 @@
+#!/usr/bin/env bats
+# The shortest possible soak, with both assignors; the oracle checks the result. For a long run:
+# `make soak MINUTES=30 SEED=1`.
+
+# bats sets the variables that shellcheck reports as unset, and sees those that a test changes.
+# shellcheck disable=SC2030,SC2031,SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+
+@test "the oracle takes a good journal and objects by name to each kind of bad one" {
+  run timeout 300 python3 "$ROOT/tests/soak/test_oracle.py"
+  [ "$status" -eq 0 ] || fail "$output"
+}
+
+# Three brokers cause nearly all errors that one broker causes, and also lose leaders one by one. Sometimes the soak
+# kills all three, so that there is no Kafka at all. Each start of a tracker takes one of the two processors. The faults
+# are the same each time, so that a failure comes from the last change; other seeds are for `make soak`.
+@test "a minute of kills, freezes, rebalances and full disks, with a wild command and a wild endpoint: nothing lost, doubled or disordered" {
+  run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/soak/soak.py" --minutes 1 --seed 1 --processor command,http
+  [ "$status" -eq 0 ] || fail "$output"
+}

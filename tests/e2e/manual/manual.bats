@@ -1,0 +1,95 @@
+#!/usr/bin/env bats
+# What holds for the manual as a whole. The files manual_*.bats type the commands of its pages.
+
+# shellcheck disable=SC2154,SC2016 # set by the helpers; the backquotes are Markdown's
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+load ../../support/manual
+
+teardown() { :; } # no page is followed here
+
+# skeleton README: prints what a translation must have in common: levels of headings, commands without comments,
+# links and numbers.
+skeleton() {
+  sed -nE '/^```./,/^```$/{s/ +# .*//; p; d}; s/^(#+) .*/\1/p' "$1"
+  grep -oE '\]\([^)]*\)' "$1" | grep -v -e README -e "(#" # a section of the page itself has a translated name
+  sed '/^```./,/^```$/d' "$1" | grep -oE '[0-9][0-9 ,.]*[0-9]' | tr -d ' ,.'
+}
+
+# bats test_tags=short
+@test "the French README has the headings, commands, links and figures of the English one" {
+  diff <(skeleton "$ROOT/README.md") <(skeleton "$ROOT/README.fr.md")
+}
+
+# sections FILE: prints the anchors of its headings, as GitHub makes them.
+sections() {
+  sed -n '/^ *```/,/^ *```$/d; s/^##* //p' "$1" | tr '[:upper:]' '[:lower:]' | sed 's/[^[:alnum:] _-]//g; s/ /-/g'
+}
+
+# check_links: reads lines "FILE[#SECTION] WHERE", sorted, and fails with all that lead nowhere.
+check_links() {
+  local link where file='' anchors broken=()
+  while read -r link where; do
+    if [ "${link%%#*}" != "$file" ]; then
+      file=${link%%#*}
+      anchors=$'\n'$([[ $file != *.md ]] || sections "$file" 2>/dev/null)$'\n'
+    fi
+    [[ -e $file && ($link != *#* || $anchors == *$'\n'"${link#*#}"$'\n'*) ]] || broken+=("$where: $link")
+  done
+  [ "$file" ] || fail "no link was found"
+  [ ${#broken[@]} -eq 0 ] || fail "$(printf '%s\n' "${broken[@]}")"
+}
+
+links_of() { # PAGE
+  paste -s -d ' ' "$1" | grep -oE '\]\([^):]+' | cut -c 3- |
+    awk -v page="$1" -v folder="$(dirname "$1")" '{ print (/^#/ ? page : folder "/") $0, page }'
+}
+
+# bats test_tags=short
+@test "each link of the manual leads to a file, and to a section that it has" {
+  cd "$ROOT"
+  check_links < <(for page in *.md docs/*.md tests/README.md; do links_of "$page"; done | sort)
+}
+
+# bats test_tags=short
+@test "each page that a message, a comment or a script names exists, with the section" {
+  cd "$ROOT"
+  check_links < <(grep -roE 'docs/[a-z-]+\.md(#[a-z0-9_-]+)?' cmd src include scripts deploy examples docs/man docs/*.json \
+    tests/{e2e,integration,support,unit,mutants,soak,bench} ./*.sh Makefile config.yaml.example --binary-files=without-match |
+    awk -F : '{ print $2, $1 }' | sort -u)
+}
+
+@test "each row of a table is one line" {
+  cd "$ROOT"
+  run -1 grep -nE '^\|.*[^|]$' README*.md docs/*.md
+}
+
+@test "the README links to each page" {
+  cd "$ROOT"
+  for page in docs/*.md; do
+    grep -qF "]($page)" README.md || fail "$page"
+  done
+}
+
+@test "each page with commands has a test that types them, and no command hides in another kind of block" {
+  cd "$ROOT"
+  for page in README.md docs/*.md; do
+    [ -z "$(blocks sh "$page")" ] || grep -q "follow $page\$" tests/e2e/manual/*.bats || fail "no test follows $page"
+    ! grep -E '^ *```(bash|shell|console)' "$page" || fail "$page: mark commands as sh"
+  done
+}
+
+@test "the programs accept each example of a settings file" {
+  local page line count=0
+  cd "$BATS_TEST_TMPDIR"
+  for page in "$ROOT"/README.md "$ROOT"/docs/*.md; do
+    while IFS= read -r line; do
+      [ "$line" != '```' ] && echo "$line" >>example.yaml && continue
+      "$ROOT/bin/tracker" -c example.yaml --print-config >/dev/null || fail "$page: $(cat example.yaml)"
+      rm example.yaml
+      count=$((count + 1))
+    done < <(blocks yaml "$page")
+  done
+  [ "$count" -gt 0 ]
+}

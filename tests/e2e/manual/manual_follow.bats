@@ -1,0 +1,157 @@
+#!/usr/bin/env bats
+# Follows the guides about tracing, watching, and connecting a topic.
+
+# The helpers set the variables, and the code of `before` is expanded when it runs.
+# shellcheck disable=SC2154,SC2016,SC2030,SC2031
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+load ../../support/kafka
+load ../../support/checkout
+load ../../support/manual
+
+OWN_KAFKA=$BATS_FILE_TMPDIR/own
+
+setup_file() {
+  use_kafka
+  export BROKER=$KAFKA_BROKER # the setup of each test forgets KAFKA_BROKER, as a reader's shell has none
+}
+
+teardown_file() {
+  stop_kafka
+  KAFKA_DIR=$OWN_KAFKA stop_kafka
+}
+
+send() { # TOPIC [OPTION]... [FILE]...: each file, or each line of standard input, is a record
+  kcat -b "$BROKER" -P -X allow.auto.create.topics=true -t "$@"
+}
+
+# ---- docs/trace.md
+
+# The shop's Kafka serves as the reader's own. Discovery reads all topics, so the shared Kafka would not do.
+start_own_kafka() {
+  mv .kafka/local "$OWN_KAFKA"
+  KAFKA_DIR=$OWN_KAFKA run_kafka 0
+}
+
+shop_has_left_nothing() {
+  nothing_is_left
+  [ ! -e trace.yaml ] && [ ! -e trace.events ] && [ ! -e tracker.events ] && [ ! -s .kafka/arguments ]
+}
+
+has_caught_up() { # start.sh waits only 15 s for that
+  grep -q '"caught_up":true' "$1"
+}
+
+# bats test_tags=short
+@test "trace.md: the example shop, and then a Kafka of one's own" {
+  cd "$checkout"
+  replaces HOST:PORT '$(scripts/local_kafka.sh address "$OWN_KAFKA")'
+  replaces 9464 "$(random_free_port)"
+  replaces ORDER_ID 1007
+  replaces ORDER_TOPIC shop.payments
+  not_run 'kafka-acls *' "Kafka's tools are not installed; security.bats grants exactly these permissions"
+  not_run '*sudo *' 'needs root and the packages; package.bats tests the unit'
+
+  prints './start.sh --shop' '3 topics with orders, 3 services, 1 retry topic, 1 dead letter topic'
+  before '*shop.yaml --order 1007' 'wait_for has_caught_up shop.log'
+  prints '* --order 1007' 'shipping.*has no postcode.*created +shop.orders/0 @6.*refused.*shop.payments-dlq/0 @0'
+  prints '*.yaml --services' 'members +waiting +orders +longest +retrying +refused.*mail.*payment.*shipping.*has no postcode'
+  prints '* --by-cause' 'open at shipping: .*has no postcode'
+  endless '* --listen *'
+
+  before './start.sh --trace --kafka HOST:PORT' 'shop_has_left_nothing; start_own_kafka'
+  prints './start.sh --trace --kafka HOST:PORT' '3 topics with orders, 3 services.*see trace.yaml'
+  before '*trace.yaml --services' 'wait_for has_caught_up trace.log'
+  prints '*trace.yaml --refused' '1007.*shipping'
+  prints '* --order ORDER_ID' 'shipping.*has no postcode'
+  prints '* --preflight' 'ok +topic shop.orders: can be read.*ok +groups: '
+  prints ./start.sh 'the settings are those of trace.yaml'
+  before '*--discover >my-trace.yaml' 'grep -A 1 "The search began here" trace.yaml | grep -q "^    shop.payments:"'
+  endless '*/tracker -c my-trace.yaml'
+  prints '*/tracker -c my-trace.yaml' 'caught up'
+  prints '* --drain' 'caught up'
+  prints '* --services --json' '"name":"shipping"'
+  follow docs/trace.md
+  KAFKA_DIR=$OWN_KAFKA stop_kafka
+}
+
+# ---- docs/watch.md
+
+@test "watch.md: a watcher has the orders that a tracker processed and refused" {
+  cd "$checkout"
+  export KAFKA_TOPIC=guide-watch DLQ_TOPIC=guide-watch-dlq KAFKA_CONSUMER_GROUP=guide-watch-group
+  KAFKA_BROKER=$BROKER bin/producer -q -n 20 --interval-ms 0 --invalid-rate 0.2 --seed 1
+  KAFKA_BROKER=$BROKER bin/tracker -q --drain
+  replaces HOST:PORT "$BROKER"
+  replaces order-tracker-group "$KAFKA_CONSUMER_GROUP"
+  before '* --refused' 'wait_for has_lines watch-guide-watch-group.events 20'
+  prints '* --refused' 'refused by guide-watch-group .*4 orders refused'
+  prints '* --preflight *' 'group guide-watch-group: DESCRIBE is allowed'
+  follow docs/watch.md
+  diff <(jq -c '[.kafka_offset, .outcome]' tracker.events) <(jq -c '[.kafka_offset, .outcome]' watch-*.events)
+}
+
+# ---- docs/orders.md
+
+# shop_events: ten orders like the guide's first example. Four of them are paid, too.
+shop_events() {
+  blocks json "$ROOT/docs/orders.md" | sed '/^```/,$d' | jq -c '
+    range(10) as $n | .payload.orderId = "A-\(1001 + $n)" | .payload.userId = "u\(7 + $n)" |
+    (.timestamp = (now - 60 | todate)), (select($n < 4) | .eventType = "order.paid" | .timestamp = (now | todate))'
+}
+
+@test "orders.md: from a topic with JSON to the table of its orders" {
+  cd "$checkout"
+  shop_events | send guide-json
+  replaces HOST:PORT "$BROKER"
+  replaces shop-orders guide-json
+  replaces order-tracker-trial guide-json-trial
+  prints '* --detect' 'id_path: payload.orderId.*time_path: timestamp.*status_path: eventType.*total_path: payload.totalAmount'
+  prints '* --preflight' '14 of the newest 14 records fit'
+  prints '*=evenType' 'has a status at evenType; the nearest path in them is eventType'
+  before '* --orders' 'wait_for has_lines tracker.events 14'
+  prints '* --orders' 'created +6 .*paid +4 '
+  follow docs/orders.md
+}
+
+# ---- docs/avro-protobuf.md
+
+# A registry that only has to answer for schemas by their ids can be a folder.
+start_registry() {
+  registry_url=http://127.0.0.1:$(random_free_port)
+  mkdir -p registry/schemas/ids
+  echo '[]' >registry/subjects
+  jq -n '{type: "record", name: "Order", fields: [{name: ("orderId", "status"), type: "string"}]} | {schema: tojson}' \
+    >registry/schemas/ids/1
+  # A descriptor file is a list. Its only element follows a tag and a length of one byte each.
+  protoc -o /dev/stdout orders.proto | tail -c +3 | base64 -w 0 | jq -R '{schemaType: "PROTOBUF", schema: .}' \
+    >registry/schemas/ids/2
+  start_in_background registry.out python3 -m http.server -b 127.0.0.1 -d registry "${registry_url##*:}"
+  wait_for curl -sf "$registry_url/subjects"
+}
+
+# begin_with TOPIC VALUE: the first step of orders.md, for a topic with one record. printf expands the value.
+begin_with() {
+  printf '%b' "$2" >value
+  send "$1" value
+  printf 'kafka:\n  broker: %s\n  topic: %s\n' "$BROKER" "$1" >config.yaml
+}
+
+has_settings_for() { # FORMAT
+  grep -q "^  format: $1" config.yaml && grep -q '^  id_path: orderId  # for example A-1001' config.yaml &&
+    bin/tracker --preflight | grep '1 of the newest 1 records fit'
+}
+
+@test "avro-protobuf.md: each way to a schema gives settings that fit" {
+  cd "$checkout"
+  echo 'syntax = "proto3"; package shop; message Order { string order_id = 1; string status = 2; }' >orders.proto
+  start_registry
+  order='\n\x06A-1001\x12\x04paid'
+  replaces REGISTRY_URL "$registry_url"
+  before '*format=avro*' "begin_with guide-avro '\0\0\0\0\x01\x0cA-1001\x08paid'"
+  before '*format=protobuf*registry_url*' "has_settings_for avro; begin_with guide-registry '\0\0\0\0\x02\0$order'"
+  before 'protoc *' "has_settings_for protobuf; begin_with guide-descriptor '$order'"
+  follow docs/avro-protobuf.md
+  has_settings_for protobuf
+}

@@ -1,0 +1,95 @@
+#!/usr/bin/env bats
+# The commands of find-orders.md, monitor.md and routes.md, on the journal of a made-up shop. The monitor needs no Kafka.
+
+# bats and the helpers set the variables, and `replaces` evaluates what is in single quotes.
+# shellcheck disable=SC2016,SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+load ../../support/checkout
+load ../../support/manual
+
+setup() {
+  checkout=$BATS_TEST_TMPDIR/shop
+  mkdir -p "$checkout/fakes"
+  cd "$checkout" || return
+  ln -s "$ROOT/bin" "$ROOT/docs" .
+  fakes=$checkout/fakes
+  PATH=$fakes:$PATH
+  python3 "$ROOT/tests/page/shop.py" tracker 3 400
+  # The page needs an order that was refused, and one that has been paid for hours.
+  PYTHONPATH=$ROOT/tests/page python3 -B - <<'END'
+import time, shop
+journal = shop.Journal()
+journal.ends["shop"] = len(open("tracker.events").readlines())
+order = {"id": "SO-1", "customer": "C-1", "email": "one@shop.example", "total": 5, "currency": "EUR"}
+journal.event(time.time() - 5 * shop.HOUR, order | {"status": "paid"})
+journal.event(time.time(), order | {"status": "packed"}, "address has no postcode")
+END
+  port=$(random_free_port)
+}
+
+@test "find-orders.md" {
+  replaces SO-13297 SO-1
+  replaces C-1903 C-1
+  replaces c1903@shop.example One@shop.example
+  prints '*--order SO-*' '^order SO-1 .* paid since .* packed .* refused .*address has no postcode'
+  prints '*--order C-*' '^customer C-1.* SO-1 +paid'
+  prints '*monitor.fields*' '^E-mail One@shop.example.* SO-1 '
+  prints '*--orders' '^status +open +value +usual wait +oldest +overdue.*not followed: 0'
+  export ORDER_OVERDUE_AFTER='paid 4h'
+  prints './bin/monitor --overdue' 'SO-1  paid  since .*, limit 4 h 0 min\) .*last event refused'
+  prints '*paid 1s*' ' paid .* packed | packed .* paid '
+  prints '*select(.reason)*' '[0-9] address has no postcode'
+  prints 'head *' '^[0-9]+,"[-0-9]+ [0-9]+:00","processed"'
+  follow docs/find-orders.md
+  [ "$(find "$BATS_TEST_TMPDIR/cache/index" -type f | wc -l)" -gt 0 ]
+}
+
+@test "monitor.md" {
+  local chat
+  chat=$(random_free_port)
+  start_in_background chat.out python3 "$ROOT/tests/support/chat_server.py" "$chat"
+  wait_for connects "127.0.0.1:$chat"
+  echo "http://127.0.0.1:$chat/hook" >webhook.url
+  export MONITOR_NOTIFY_AFTER_SECONDS=0 MONITOR_STALE_SECONDS=3600
+  fake mail '{ echo "$*"; cat; } >mailed'
+  replaces 9464 "$port"
+  prints ./bin/monitor 'health: +WARN' # without a terminal; terminal.bats has the screen
+  endless '*--listen*'
+  prints '*--listen 9464' 'serving /metrics and /health'
+  prints '*page_key*' 'serving /, /metrics and /health'
+  prints '*notify_url*' 'serving'
+  exits './bin/monitor --check' 1
+  prints './bin/monitor --check' '^WARN dlq .* See docs/alarms.md#dlq \| rate='
+  prints '*--once' 'See docs/alarms.md#dlq'
+  prints '*jq -r .health' '^warn$'
+  follow docs/monitor.md
+  grep -qx -- '-s Orders: OK you@example.com' mailed
+  grep -q '^health: ' mailed
+  rm mailed
+  sh alarm.sh
+  [ ! -e mailed ]
+}
+
+@test "routes.md" {
+  replaces 9464 "$port"
+  keeps_running '*--listen*'
+  prints '*--listen*' serving
+  before 'curl *' 'wait_for lists_paid_orders'
+  prints 'curl *' '"count": [1-9].*"status": "paid"'
+  follow docs/routes.md
+}
+
+lists_paid_orders() {
+  curl -s "http://127.0.0.1:$port/list?status=paid&key=$MONITOR_PAGE_KEY" | jq -e '.count > 0' >/dev/null
+}
+
+@test "alarms.md has each alert of Prometheus, and each runbook leads to a heading" {
+  local name alerts=$ROOT/deploy/prometheus/alerts.yml
+  diff <(sed -n 's/^ *- alert: //p' "$alerts") <(sed -n 's/^| `\(Order[A-Za-z]*\)`.*/\1/p' docs/alarms.md)
+  [ "$(grep -c '^ *- alert: ' "$alerts")" -eq "$(grep -c '^ *runbook: .*/alarms.md#' "$alerts")" ]
+  while read -r name; do
+    grep -qix "## ${name//-/ }" docs/alarms.md || fail "no heading for $name"
+  done < <(sed -n 's/^ *runbook: .*#\([a-z-]*\)"$/\1/p' "$alerts")
+}

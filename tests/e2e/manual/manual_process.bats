@@ -1,0 +1,164 @@
+#!/usr/bin/env bats
+# The guides about handlers, retries, dead letters and the producer: their commands, typed in the order of each guide.
+
+# shellcheck disable=SC2154 # set by the helpers
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+load ../../support/kafka
+load ../../support/checkout
+load ../../support/manual
+
+setup_file() {
+  use_kafka
+}
+
+teardown_file() {
+  stop_kafka
+}
+
+# These guides need no start.sh, so the programs and the examples are enough of a checkout.
+setup() {
+  checkout=$BATS_TEST_TMPDIR/checkout
+  mkdir "$checkout"
+  cd "$checkout" || return
+  ln -s "$ROOT/bin" "$ROOT/examples" .
+  export KAFKA_TOPIC=manual-process-$BATS_TEST_NUMBER-$$
+  export DLQ_TOPIC=$KAFKA_TOPIC-dlq KAFKA_CONSUMER_GROUP=$KAFKA_TOPIC-group
+  export PRODUCER_FLUSH_TIMEOUT_MS=60000 PROCESSOR_TIMEOUT_MS=60000
+}
+
+first_settings() { # PAGE
+  blocks yaml "$ROOT/$1" | sed '/^```$/,$d'
+}
+
+drain() {
+  timeout "$WAIT_SECONDS" ./bin/tracker -q --drain "$@"
+}
+
+@test "command-handler.md" {
+  first_settings docs/command-handler.md >config.yaml
+  prints 'echo *' '"result": "reject", "error": "the total is above the credit limit"'
+  prints './bin/monitor --refused' 'above the credit limit.*2 orders refused'
+  prints 'tail -n 1000 *' '"result":"reject"'
+  follow docs/command-handler.md
+
+  printf '{"id":"%s","order":{"total":5}}\n' a b a | python3 booking.py >answers
+  [ "$(grep -c '"ok"' answers)" -eq 3 ]
+  [ "$(python3 -c 'import sqlite3; print(*sqlite3.connect("shop.db").execute("select sum(total) from bookings"))')" = '(10.0,)' ]
+}
+
+@test "the recipe for trying a handler gives each event of an order an id of its own" {
+  echo 'import sys; open("requests", "w").write(sys.stdin.read())' >handler.py
+  jq -nc 'range(3) | {kafka_topic: "t", kafka_partition: 0, kafka_offset: ., order_id: "A", order_full: {}}' >tracker.events
+  eval "$(blocks sh <(sed -n '/^## Try a new handler/,/^## /p' "$ROOT/docs/command-handler.md") | grep -v '^```')"
+  [ "$(jq -r .id requests | sort -u | wc -l)" -eq 3 ]
+}
+
+@test "http-endpoint.md" {
+  port=$(random_free_port)
+  first_settings docs/http-endpoint.md | sed "s/8080/$port/" >config.yaml
+  replaces 8080 "$port"
+  keeps_running 'python3 examples/receiver.py *'
+  prints 'jq *' '("kind":"http","status":20[01],.*"receipt":"booked .*){3}'
+  follow docs/http-endpoint.md
+}
+
+@test "retries.md" {
+  prints 'jq *' '"attempt":1,"delay_ms":([5-9][0-9]|100)[,}].*"attempt":2,"delay_ms":(1[0-9][0-9]|200)[,}]'
+  follow docs/retries.md
+  [ "$(jq -c 'select(.outcome) | [.outcome, .attempts]' retry-demo.events)" = '["dead_lettered",3]' ]
+}
+
+# refuse_orders: fills the inbox that the guide shows. Afterwards, the handler knows the product LAMP-9.
+refuse_orders() {
+  cat >handler.jq <<'END'
+{id} + (.order |
+  if .status != "paid" then {result: "ok"}
+  elif .postcode == null then {result: "reject", error: "address of \(.id) has no postcode"}
+  elif .product == env.UNKNOWN then {result: "reject", error: "unknown product \(.product)"}
+  else {result: "ok"} end)
+END
+  cat >config.yaml <<'END'
+order: {format: json, id_path: id, status_path: status, total_path: total, currency_path: currency}
+processor: {kind: command, command: jq --unbuffered -c -f handler.jq}
+END
+  ./bin/producer --init -q
+  {
+    jq -nrc 'def event: {total: 49.5, currency: "EUR", status: "paid", product: "DESK-1"} + . | "\(.id)|\(.)";
+      (range(101; 118) | {id: "SO-\(.)"} | event)'
+    printf '|{"test":%s}\n' 1 2 3
+  } | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -K '|' -Z
+  drain
+  jq -nc '{total: 51.5, currency: "EUR", product: "LAMP-9", postcode: "10115"} +
+    ((range(201; 209) | {id: "SO-\(.)", status: "paid"}), {id: "SO-208", status: "cancelled"})' |
+    ./bin/producer -q --input - --interval-ms 0
+  UNKNOWN=LAMP-9 drain
+}
+
+# trace_a_service: the service shipping has refused an order that billing has taken, and a trace has seen that.
+trace_a_service() {
+  local orders=$KAFKA_TOPIC-shop
+  DLQ_TOPIC=$orders-dlt create_topic "$orders" 1
+  create_topic "$orders-retry" 1
+  python3 - "$orders" <<'END'
+import os, struct, sys
+from confluent_kafka import Consumer, Producer, TopicPartition
+topic, kafka = sys.argv[1], {"bootstrap.servers": os.environ["KAFKA_BROKER"]}
+p = Producer(kafka)
+p.produce(topic, '{"id":"1007"}', "1007")
+p.produce(topic + "-dlt", '{"id":"1007"}', "1007", headers=[
+    ("kafka_dlt-original-topic", topic), ("kafka_dlt-original-partition", struct.pack(">i", 0)),
+    ("kafka_dlt-original-offset", struct.pack(">q", 0)), ("kafka_dlt-original-consumer-group", topic + "-shipping"),
+    ("kafka_dlt-exception-message", "the address has no postcode")])
+assert p.flush(60) == 0
+for service in ("-shipping", "-billing"):
+    c = Consumer({**kafka, "group.id": topic + service})
+    c.commit(offsets=[TopicPartition(topic, 0, 1)], asynchronous=False)
+    c.close()
+END
+  cat >trace.yaml <<END
+tracker: {events_file: trace.events, log_file: trace.log}
+trace:
+  topics:
+    $orders: {format: json, id_path: id}
+  dead_letter_topics:
+    $orders-dlt: {source: $orders}
+END
+  drain -c trace.yaml
+}
+
+@test "dead-letters.md" {
+  refuse_orders
+  prints './bin/monitor --refused --by-cause' "^8 open at [^ ]*: unknown product LAMP-9
+.*send again  \./bin/producer --redrive --cause 'unknown product LAMP-9' --skip-outdated
+ *dismiss     \./bin/monitor --dismiss .*17 open at .*28 refusals are open, with 3 causes"
+  prints '* --skip-outdated --dry-run' 'SO-208  paid.*7 would be sent'
+  prints '* --skip-outdated' 'sent 7, acknowledged 7'
+  before "* --cause 'order.id_path' *" drain
+  prints "* --cause 'order.id_path' *" '3 refusals dismissed, 18 open'
+  prints '* --reopen *' '1 refusal reopened, 18 open'
+
+  replaces '--service shipping' "--service $KAFKA_TOPIC-shop-shipping"
+  replaces shipping-retry "$KAFKA_TOPIC-shop-retry"
+  replaces orders-dlt "$KAFKA_TOPIC-shop-dlt"
+  before './bin/monitor -c trace.yaml *' trace_a_service
+  prints './bin/monitor -c trace.yaml *' '1 open at .*shipping: the address has no postcode'
+  prints "* 'no postcode' --dry-run" 'would also get records .*billing.*1 would be sent'
+  prints '* --to *' 'sent 1, acknowledged 1'
+
+  replaces 'localhost:9092 -t orders-dlq' "$KAFKA_BROKER -t $DLQ_TOPIC"
+  prints 'kcat *' 'SO-101 .*__dlq.errors.message=address of SO-101 has no postcode'
+  follow docs/dead-letters.md
+
+  drain
+  ./bin/monitor --refused | grep '^SO-101 .* processed in the end'
+}
+
+@test "producer.md" {
+  prints '* --count 1000 *' 'sent 1000, acknowledged 1000, failed 0'
+  prints '* --input orders.jsonl *' 'sent 3, acknowledged 3, failed 0'
+  prints 'jq *' 'sent 2, acknowledged 2'
+  prints '* --init' 'dlq: exists, 1 partition'
+  follow docs/producer.md
+}

@@ -1,0 +1,81 @@
+#!/usr/bin/env bats
+# The generated pages of the manual say what the code does. No test needs Kafka.
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+
+setup() {
+  cd "$BATS_TEST_TMPDIR" || return
+}
+
+# bats test_tags=short
+@test "the reference and config.yaml.example are up to date; make reference writes them" {
+  "$ROOT/scripts/reference.py" --check
+}
+
+@test "the reference follows a change of its sources, and keeps the text around the generated parts" {
+  mkdir -p scripts include/record
+  cp -r "$ROOT"/{docs,config.yaml.example} .
+  cp "$ROOT/scripts/reference.py" scripts
+  ln -s "$ROOT"/{bin,start.sh,stop.sh} .
+  sed 's/"tracker started"/"tracker began"/' "$ROOT/include/record/log_event.h" >include/record/log_event.h
+  echo 'A last sentence.' >>docs/log-events.md
+  run -1 scripts/reference.py --check
+  [[ $output == *'docs/log-events.md is out of date: run '?'make reference'* ]]
+  scripts/reference.py
+  grep -F 'INFO `tracker began`' docs/log-events.md
+  grep -Fx 'A last sentence.' docs/log-events.md
+  scripts/reference.py --check
+}
+
+# entry PAGE NAME: prints the text below the heading of a setting or an event.
+entry() {
+  awk -v heading="### \`$2\`" '/^#/ { is_inside = $0 == heading } is_inside' "$ROOT/docs/$1"
+}
+
+@test "each setting has an entry, with a program that uses it" {
+  local name
+  "$ROOT/bin/tracker" --print-config --porcelain | cut -f 1 >names
+  printf '%s\n' kafka.properties trace.topics.NAME.status trace.dead_letter_topics.NAME.service trace.groups >>names
+  while read -r name; do
+    entry settings.md "$name" | tr '\n' ' ' | grep -q 'Default:.*Used by:' || fail "$name: no entry, or no user"
+  done <names
+}
+
+# Finds the fields in the statements that name an event: log_with(log, EVENT_X, NULL, LOG_INT("partition", 3));
+@test "each log event has an entry, which names the members that the code writes" {
+  python3 - "$ROOT" <<'END'
+import pathlib, re, sys
+root = pathlib.Path(sys.argv[1])
+names = dict(re.findall(r'ROW\((EVENT_\w+), "(.*?)"', (root / "include/record/log_event.h").read_text()))
+entries = dict(re.findall(r"^### `(.*?)`(.*?)(?=^#)", (root / "docs/log-events.md").read_text(), re.M | re.S))
+assert entries.keys() == set(names.values()), entries.keys() ^ set(names.values())
+members = [(names[event], member)
+           for source in [*root.glob("src/*/*.c"), *root.glob("cmd/*/*.c")]
+           for statement in source.read_text().split(";\n")
+           for event in re.findall(r"\bEVENT_\w+", statement) if event in names
+           for member in re.findall(r'LOG_(?:TEXT|INT|JSON)\("(\w+)"', statement)]
+assert len(members) > 100
+missing = [(name, member) for name, member in members if f"`{member}`" not in entries[name]]
+assert not missing, f"the comments in log_event.h lack {missing}"
+END
+}
+
+@test "each label of a metric is in its help, and so in the reference" {
+  local kind
+  for kind in tracker trace; do
+    "$ROOT/tests/page/shop.py" "$kind" 1 50 >/dev/null
+  done
+  cp tracker.events second.events
+  cp tracker.log second.log
+  "$ROOT/bin/monitor" --metrics tracker.events second.events >metrics
+  "$ROOT/bin/monitor" --metrics trace.events >>metrics
+  grep -q '{tracker=' metrics
+  grep -q '{service=' metrics
+  awk '$2 == "HELP" { labels = index($0, " Labels: ") ? substr($0, index($0, " Labels: ")) : "" }
+    !/^#/ {
+      for (rest = $0; match(rest, /[{,][a-z]+="/); rest = substr(rest, RSTART + RLENGTH))
+        if (labels !~ " " substr(rest, RSTART + 1, RLENGTH - 3) "[,.]") { print "not in the help: " $0; is_wrong = 1 }
+    }
+    END { exit is_wrong }' metrics
+}

@@ -1,0 +1,138 @@
+#!/usr/bin/env bats
+# monitor.notify_url, with a webhook on 127.0.0.1. Without Kafka.
+
+# bats and the helpers set the variables that shellcheck reports as unset.
+# shellcheck disable=SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+load ../../support/lines
+
+setup() {
+  cd "$BATS_TEST_TMPDIR" || return
+  chat=$(random_free_port)
+  start_in_background chat.out python3 "$ROOT/tests/support/chat_server.py" "$chat"
+  wait_for connects "127.0.0.1:$chat"
+  port=$(random_free_port)
+  terminal=$BATS_TEST_TMPDIR/tmux
+  export MONITOR_NOTIFY_URL=http://127.0.0.1:$chat/hooks/sesame MONITOR_NOTIFY_AFTER_SECONDS=1
+  journal 9 1 >tracker.events
+  export MONITOR_NOW # the lines stay fresh
+  MONITOR_NOW=$(now_ms)
+}
+
+teardown() {
+  tmux -S "$terminal" kill-server 2>/dev/null || :
+  end_background
+}
+
+listen() {
+  start_in_background out "$ROOT/bin/monitor" --listen "127.0.0.1:$port" "$@"
+  listener=$started_pid
+  wait_for grep -q serving out
+}
+
+health() {
+  curl -sS --max-time 5 "http://127.0.0.1:$port/health"
+}
+
+health_has() { # TEXT
+  health | grep -qF "$1"
+}
+
+screen_has() { # TEXT
+  tmux -S "$terminal" capture-pane -p | grep -qF "$1"
+}
+
+log() { # LEVEL EVENT MESSAGE
+  jq -nc --arg at "$(stamp "$((MONITOR_NOW - 1000))")" --arg level "$1" --arg event "$2" --arg message "$3" \
+    '{timestamp: $at, level: $level, event: $event, message: $message, service: "order-tracker", metadata: {}}' >>tracker.log
+}
+
+stop_tracker() {
+  log INFO tracker.stopped stopped
+}
+
+start_tracker() {
+  log INFO tracker.started started
+}
+
+@test "an alarm and its end each send one message, and a renewed secret needs no restart" {
+  echo "$MONITOR_NOTIFY_URL" >secret
+  # shellcheck disable=SC2016 # a reference
+  MONITOR_NOTIFY_URL='${file:secret}' listen -s monitor.contact='the night shift'
+  stop_tracker
+  wait_for has_lines messages 1
+  echo "http://127.0.0.1:$chat/hooks/renewed" >secret
+  start_tracker
+  wait_for has_lines messages 2
+  [ "$(jq -r '"\(.previous_verdict) \(.verdict)"' messages)" = $'OK CRIT\nCRIT OK' ]
+  [ "$(cat requests)" = $'/hooks/sesame application/json\n/hooks/renewed application/json' ]
+  [[ $(jq -rs '.[0].text' messages) == *' `orders on '*'` is CRIT.'*'CRIT: '*stopped*'See: '*'alarms.md#freshness'*'Who helps: the night shift'* ]]
+  [[ $(jq -rs '.[1].text' messages) == *'` is OK after '*' of CRIT.' ]]
+}
+
+@test "what an order's error says stays text: no mention, link or markup" {
+  journal 200 1 | jq -c 'if .error then .error = "``` <!channel> @all <https://x.example|pay> [a](https://x.example) *b*\n# c" else . end' >tracker.events
+  MONITOR_NOW=$(now_ms)
+  start_in_background out "$ROOT/bin/monitor" --json --watch 60
+  wait_for has_lines messages 1
+  python3 - <<'END'
+import json
+message = json.loads(open("messages").readline())
+headline, code, rest = message["text"].split("```")
+assert "!channel" in code and "[a](https://x.example)" in code and "channel" not in headline and not rest, message
+assert "<" not in message["text"] and "`" not in code and "\n# c" not in code, message
+assert [block["text"]["type"] for block in message["blocks"]] == ["plain_text"] * 2, message
+assert message["blocks"][1]["text"]["text"] == code.strip(), message
+END
+}
+
+@test "a failure is shown without the secret, and tried again; only the newest message waits" {
+  echo 404 >answer
+  stop_tracker
+  listen
+  wait_for has_lines requests 2
+  start_tracker
+  wait_for health_has 'Messages to monitor.notify_url are not delivered: the server answers 404'
+  health >>out
+  wait_for has_lines requests 4
+  rm answer
+  wait_for grep -q 'the message is delivered' out
+  [ "$(jq -r .verdict messages)" = OK ]
+  grep -q '1 earlier message could not be delivered' messages
+  [ "$(grep -c 'answers 404.*; trying again' out)" = 1 ]
+  run -1 health_has notify_url
+  "$ROOT/bin/monitor" --print-config >>out
+  grep -qF 'notify_url: "********"' out
+  run -1 grep sesame out
+}
+
+@test "a webhook that hangs holds up neither the server nor its end" {
+  echo hang >answer
+  stop_tracker
+  listen
+  wait_for has_lines requests 1
+  start_tracker
+  wait_for health_has 'OK '
+  run -1 grep 'trying again' out # the request is still on its way
+  kill "$listener"
+  wait "$listener"
+}
+
+@test "the screen sends messages too, and shows a failure next to the alarm" {
+  echo 500 >answer
+  stop_tracker
+  tmux -S "$terminal" -f /dev/null new-session -d -x 100 -y 30 "exec '$ROOT/bin/monitor'"
+  wait_for screen_has 'not delivered: the server answers 500'
+  rm answer
+  wait_for has_lines messages 1
+}
+
+@test "a wrong URL stops a server at its start, without being shown; a single report ignores the setting" {
+  export MONITOR_NOTIFY_URL=127.0.0.1/hooks/sesame
+  run -2 "$ROOT/bin/monitor" --listen "127.0.0.1:$port"
+  [ "$output" = 'monitor: monitor.notify_url: not a URL (allowed: https://host/path, http://host/path)' ]
+  run -2 "$ROOT/bin/monitor" --metrics --watch 1
+  run -0 "$ROOT/bin/monitor" --check
+}

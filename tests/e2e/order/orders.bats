@@ -1,0 +1,211 @@
+#!/usr/bin/env bats
+# Orders in other formats than the built-in one, from the first contact with their topic on, on a real Kafka.
+
+bats_require_minimum_version 1.5.0
+load ../../support/flow_on_kafka
+
+# fill TOPIC [OPTION]...: sends the lines of standard input, as another program would.
+fill() {
+  kcat -b "$KAFKA_BROKER" -t "$1" -P -X allow.auto.create.topics=true "${@:2}"
+}
+
+shapes() {
+  /usr/bin/python3 "$ROOT/tests/support/shapes.py" "$@"
+}
+
+# The command keeps its requests in the file `handled`.
+keep_requests() {
+  cat >handler.py <<'END'
+import json, sys
+with open("handled", "a") as kept:
+    for line in sys.stdin:
+        kept.write(line)
+        print(json.dumps({"id": json.loads(line)["id"], "result": "ok"}), flush=True)
+END
+  export PROCESSOR_KIND=command PROCESSOR_COMMAND="python3 handler.py"
+}
+
+@test "whatever shape orders have: --detect proposes settings, and with them each order is processed as it was" {
+  keep_requests
+  for shape in $(shapes list); do
+    mkdir "$shape"
+    cd "$shape"
+    cp ../handler.py .
+    export KAFKA_TOPIC=shop-$shape KAFKA_CONSUMER_GROUP=$shape TRACKER_EVENTS_FILE=tracker.events TRACKER_LOG_FILE=tracker.log
+    shapes make "$shape" 100 | fill "$KAFKA_TOPIC"
+    printf 'retry:\n  max_attempts: 3' >config.yaml # the last line has no end
+    "$ROOT/bin/tracker" --detect >>config.yaml
+    drain
+    shapes judge "$shape" tracker.events handled
+    cd ..
+  done
+  [ "$(kcat -b "$KAFKA_BROKER" -L -J | jq '[.topics[].topic | select(startswith("shop-") and endswith("-dlq"))] | length')" -eq 0 ]
+  run ! has_records "$DLQ_TOPIC" 1
+}
+
+@test "--detect reads the newest records and changes nothing" {
+  shapes make plugin 1500 >older
+  shapes make flat 1000 >newer
+  fill "$KAFKA_TOPIC" <older
+  fill "$KAFKA_TOPIC" <newer
+  run --separate-stderr "$ROOT/bin/tracker" --detect
+  [ "$status" -eq 0 ]
+  [ "${lines[0]}" = "# The newest 1000 records of the topic $KAFKA_TOPIC" ]
+  [[ $output == *"id_path: orderId "* ]]
+  [ ! -e "$journal" ]
+  [ ! -e "$log" ]
+  has_records "$KAFKA_TOPIC" 2500
+  run ! has_records "$KAFKA_TOPIC" 2501
+  [ "$(kcat -b "$KAFKA_BROKER" -L -J | jq --arg t "$DLQ_TOPIC" '[.topics[] | select(.topic == $t)] | length')" -eq 0 ]
+  # a file that has the section already
+  "$ROOT/bin/tracker" --detect >config.yaml
+  run --separate-stderr "$ROOT/bin/tracker" --detect
+  [[ $stderr == *"config.yaml:4: there is a section order already"* ]]
+  cp config.yaml before
+  run ! bash -c "\"$ROOT/bin/tracker\" --detect >>config.yaml"
+  cmp before config.yaml
+  echo "order: {registry_url: 'http://localhost'}" | tee before >config.yaml
+  run ! bash -c "\"$ROOT/bin/tracker\" --detect >>config.yaml"
+  cmp before config.yaml
+}
+
+@test "--detect without an id, without records, without the topic and without Kafka says so" {
+  run "$ROOT/bin/tracker" --detect
+  [ "$status" -eq 1 ]
+  [[ $output == *"$KAFKA_TOPIC"*[Uu]"nknown topic"* ]]
+  make_topics 3
+  run "$ROOT/bin/tracker" --detect
+  [ "$status" -eq 1 ]
+  [[ $output == *"newest 0 records"* ]]
+  printf '{"folio":"F-%s","state":"NEW"}\n' 1 2 3 | fill "$KAFKA_TOPIC" -p 0 # so that F-1 is read first
+  run --separate-stderr "$ROOT/bin/tracker" --detect
+  [ "$status" -eq 1 ]
+  [ "$stderr" = "tracker: topic $KAFKA_TOPIC: no id was recognized; set order.format to json and order.id_path to the path of the id, perhaps folio (F-1)" ]
+  run ! grep -v '^#' <<<"$output"
+  KAFKA_BROKER=127.0.0.1:1 run "$ROOT/bin/tracker" --detect -s kafka.connect_timeout_ms=1000
+  [ "$status" -eq 1 ]
+  [[ $output == *"refused"* ]]
+}
+
+@test "a tracker that is started on a foreign topic leaves it as it is, and says why" {
+  # Whoever has tried the demonstration has a journal already.
+  KAFKA_TOPIC=$KAFKA_TOPIC-demo "$ROOT/bin/producer" --quiet --count 1 --invalid-rate 0
+  KAFKA_TOPIC=$KAFKA_TOPIC-demo drain
+  shapes make flat 5000 | fill "$KAFKA_TOPIC"
+  run --separate-stderr timeout "$WAIT_SECONDS" "$ROOT/bin/tracker"
+  [ "$status" -eq 2 ]
+  [[ $stderr == *"tracker --detect"*"ends the protection against outages"* ]]
+  [ "$(line_count "$journal")" -eq 1 ]
+  run ! has_records "$DLQ_TOPIC" 1
+  [[ $(tail -n 1 "$log" | jq -r .error) == *"tracker --detect"* ]]
+  run "$ROOT/bin/monitor" --check
+  [ "$status" -eq 2 ]
+  run "$ROOT/bin/monitor" --once
+  [[ $output == *"CRIT"*"tracker --detect"* ]]
+  # with the right settings it begins at the first order
+  "$ROOT/bin/tracker" --detect >config.yaml
+  drain
+  [ "$(count_where '.outcome == "processed"')" -eq 5001 ]
+}
+
+@test "producers change the format: the monitor names the settings that fit, and a redrive brings the orders back" {
+  export ORDER_FORMAT=json ORDER_ID_PATH=id TRACKER_EVENTS_FILE=tracker.events TRACKER_LOG_FILE=tracker.log
+  journal=$TRACKER_EVENTS_FILE
+  seq 100 | jq -c '{id: .}' | fill "$KAFKA_TOPIC"
+  drain
+  start_tracker
+  seq 101 5100 | jq -c '{number: .}' | fill "$KAFKA_TOPIC"
+  wait_for has_lines "$journal" 5100
+  wait_for alarms 'CRIT dlq ' # the monitor counts whole seconds
+  run "$ROOT/bin/monitor" --once
+  [[ $output == *"tracker --detect"*"producer --redrive"* ]] || fail "$output"
+  kill "$tracker"
+  ends_with 0 "$tracker"
+  [ "$(count_where '.outcome == "dead_lettered"')" -eq 5000 ]
+  "$ROOT/bin/producer" --redrive --quiet
+  drain -s order.id_path=number
+  [ "$(count_where '.outcome == "processed"')" -eq 5100 ]
+}
+
+@test "broken orders of ours become dead letters, however many, and --drain says how many" {
+  produce -n 500 --seed 5 --invalid-rate 1
+  drain 2>said
+  [ "$(count_where '.outcome == "dead_lettered"')" -eq 500 ]
+  grep "^tracker: 500 orders became dead letters in $DLQ_TOPIC;" said
+  produce -n 1 --seed 5 --invalid-rate 1
+  drain -s dlq.enabled=false 2>said
+  grep '^tracker: 1 order was dropped;' said
+  produce -n 1
+  drain 2>said
+  [ ! -s said ]
+}
+
+@test "preflight tells how many of the newest records fit" {
+  produce -n 10 --seed 1
+  run "$ROOT/bin/tracker" --preflight
+  [[ $output == *"ok       orders: 10 of the newest 10 records fit"* ]]
+  shapes make flat 1000 | fill "$KAFKA_TOPIC"
+  run "$ROOT/bin/tracker" --preflight
+  [ "$status" -eq 1 ]
+  [[ $output == *"wrong    orders: 0 of the newest 1000 records fit"*"tracker --detect"* ]]
+  export KAFKA_TOPIC=$KAFKA_TOPIC-text
+  echo 'order 7 is new' | kcat -b "$KAFKA_BROKER" -P -t "$KAFKA_TOPIC"
+  run "$ROOT/bin/tracker" --preflight
+  [[ $output == *"ok       orders: none among the newest 1 records; tracker --detect says what they are"* ]]
+}
+
+@test "preflight notes each path that matches no record, with the nearest one, and still succeeds" {
+  seq 5 | jq -c '{id: ., status: "paid", at: "2026-05-04 12:00", buyer: {id: "c"}, data: {total: 3}}' |
+    fill "$KAFKA_TOPIC" -H currency=EUR
+  echo '{"id": 6, "rarely": "x"}' | fill "$KAFKA_TOPIC"
+  export ORDER_FORMAT=json ORDER_ID_PATH=id
+  run -0 "$ROOT/bin/tracker" --preflight -s order.status_path=stauts -s 'order.time_path=$.at' \
+    -s order.customer_path=buyer -s order.total_path=/total -s order.currency_path=header:curency
+  diff - <(sed -n 's/^note  *order\.\(.*\): none of the newest 6 records has/\1/p' <<<"$output") <<'END'
+time_path a time with a zone at $.at; they have something else there
+status_path a status at stauts; the nearest path in them is status
+customer_path a customer at buyer; the nearest path in them is buyer.id
+total_path a plain number at /total; the nearest path in them is data.total
+currency_path a currency at header:curency; the nearest path in them is header:currency
+END
+  run -0 "$ROOT/bin/tracker" --preflight -s order.status_path=rarely
+  [[ $output != *"note     order."* ]]
+}
+
+@test "preflight names a topic with nearly the name of one that is missing or empty" {
+  local right=$KAFKA_TOPIC-of-the-shop
+  KAFKA_TOPIC=$right produce -n 1
+  export KAFKA_TOPIC=$KAFKA_TOPIC-of-teh-shop
+  run -0 "$ROOT/bin/tracker" --preflight
+  [[ $output == *"note     topic $KAFKA_TOPIC: "*"did you mean $right?"* ]]
+  "$ROOT/bin/producer" --init
+  run -0 "$ROOT/bin/tracker" --preflight --porcelain
+  [[ $output == *$'\nnote\ttopic.similar\t'*"did you mean $right?"* ]]
+  produce -n 1
+  run -0 "$ROOT/bin/tracker" --preflight
+  [[ $output != *"did you mean $right"* ]]
+}
+
+# bats test_tags=short
+@test "any bytes are processed, and null values too" {
+  keep_requests
+  printf 'k1\t<order/>\nk2\tcaf\351\nk3\t\n' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -K '	' -Z
+  ORDER_FORMAT=bytes drain
+  [ "$(jq -c '[.order_id, .outcome, .deserialized, .raw_message, has("order_full")]' "$journal")" = \
+    '["k1","processed",true,"<order/>",false]
+["k2","processed",true,"Y2Fm6Q==",false]
+["k3","processed",true,null,false]' ]
+  [ "$(jq -c '[.key, .value, .value_base64, has("order")]' handled)" = '["k1","<order/>",null,false]
+["k2",null,"Y2Fm6Q==",false]
+["k3",null,null,false]' ]
+}
+
+@test "JSON behind the five bytes of a schema registry is processed, and so are tombstones" {
+  keep_requests
+  printf 'k1\t\0\0\0\0\7{"id": 1, "total": "5.25"}\nk2\t\n' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -K '	' -Z
+  drain -s order.format=json -s order.id_path=id -s order.total_path=total
+  [ "$(jq -c '[.order_id, .outcome, .order_total, .order_full]' "$journal")" = '["1","processed",5.25,{"id":1,"total":"5.25"}]
+["k2","processed",null,null]' ]
+  [ "$(jq -c '[.key, .order]' handled)" = '["k1",{"id":1,"total":"5.25"}]
+["k2",null]' ]
+}

@@ -1,0 +1,209 @@
+#!/usr/bin/env bats
+# Tests the container image. The commands of deploy/Dockerfile build its file tree from the files that the Dockerfile
+# copies. The programs run as in a container: read-only, as the image's user, without capabilities. Where a container
+# engine can be started, it builds the rest of the Dockerfile and runs the image. Also checks the compose file and the
+# manifests against their schemas.
+
+# bats and the helpers set the variables that shellcheck reports as unset; another shell uses those in single
+# quotes.
+# shellcheck disable=SC2016,SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/flow_on_kafka
+
+DOCKERFILE=$ROOT/deploy/Dockerfile
+IMAGE=$BATS_FILE_TMPDIR/image
+
+# copied: prints what the Dockerfile copies from the source tree.
+copied() {
+  sed -n '/^FROM scratch/q; s/^COPY \([^ -][^ ]*\) .*/\1/p' "$DOCKERFILE"
+}
+
+build_image() {
+  local context=$BATS_FILE_TMPDIR/context
+  mkdir "$context"
+  (cd "$ROOT" && copied | xargs cp -r --parents -t "$context")
+  cd "$context"
+  # Not optimized, to save time.
+  CFLAGS=-O0 make -s -j2 build
+  deploy/image/tree.sh bin "$IMAGE"
+  mkdir -p "$IMAGE/var/lib/order-tracker"
+}
+
+setup_file() {
+  use_kafka
+  (set -e && build_image) >"$BATS_FILE_TMPDIR/image.log" 2>&1
+  [ -e "$IMAGE/var/lib/order-tracker" ] || fail "$(tail -n 20 "$BATS_FILE_TMPDIR/image.log")"
+}
+
+in_image=$ROOT/tests/support/in_image.sh
+
+teardown() {
+  end_background
+  umount engine-run/netns/default engine 2>/dev/null || : # the engine leaves them, the second when it cannot start
+}
+
+# start_engine: starts a container engine of its own, without a network. Fails if that is not possible here.
+start_engine() {
+  [ "$(id -u)" -eq 0 ] && [ -x /usr/sbin/dockerd ] || return 1
+  export DOCKER_HOST=unix://$PWD/engine.sock DOCKER_BUILDKIT=0
+  start_in_background engine.log /usr/sbin/dockerd --data-root "$PWD/engine" --exec-root "$PWD/engine-run" \
+    -H "$DOCKER_HOST" -p "$PWD/engine.pid" --bridge=none --iptables=false --ip6tables=false --ip-forward=false
+  engine=$started_pid
+  until /usr/bin/docker info >/dev/null 2>&1; do
+    ! is_gone "$engine" || return 1
+    sleep 0.1
+  done
+}
+
+@test "built and run by a container engine as documented: journal in the volume, exporter in a second container" {
+  local run settings port
+  start_engine || skip "no container engine can be started here: $(tail -n 1 engine.log 2>/dev/null)"
+  make_topics 1
+  mkdir context context/volumes context/volumes/order-tracker
+  cp -r "$IMAGE" context/image
+  rmdir context/image/var/lib/order-tracker
+  # The build stage of the Dockerfile has made these two folders.
+  { printf 'FROM scratch AS build\nCOPY . /\n' && sed -n '/^FROM scratch$/,$p' "$DOCKERFILE"; } >context/Dockerfile
+  /usr/bin/docker build -q -t order-tracker context
+  settings=(-e "KAFKA_BROKER=$KAFKA_BROKER" -e "KAFKA_TOPIC=$KAFKA_TOPIC" -e "DLQ_TOPIC=$DLQ_TOPIC")
+  run=$(sed -n '/\\$/N; s/ *\\\n */ /; s/^ *docker run --rm \(.*\) -e KAFKA_BROKER=.*/\1/p' "$ROOT/docs/operations.md")
+  [[ $run == *"-v orders:/var/lib/order-tracker" ]]
+  # shellcheck disable=SC2086
+  /usr/bin/docker run -d --name tracker --network host $run "${settings[@]}" order-tracker
+  /usr/bin/docker run --rm --network host --read-only --cap-drop ALL "${settings[@]}" order-tracker \
+    producer -q -n 100 --interval-ms 0
+  port=$(random_free_port)
+  /usr/bin/docker run -d --name exporter --network host --read-only --cap-drop ALL -v orders:/var/lib/order-tracker:ro \
+    order-tracker monitor --listen "$port"
+  is_exported() { curl -sS "http://127.0.0.1:$port/metrics" | grep -q '^order_tracker_records_total{outcome="processed"} 100$'; }
+  wait_for is_exported
+  /usr/bin/docker stop -t 60 tracker exporter
+  [ "$(/usr/bin/docker inspect -f '{{.State.ExitCode}}' tracker)" -eq 0 ]
+  [ "$(/usr/bin/docker logs tracker 2>&1 | tail -n 1 | jq -r .event)" = tracker.stopped ]
+  [ "$(/usr/bin/docker volume ls -q)" = orders ] # a producer leaves none
+  /usr/bin/docker rm tracker exporter
+}
+
+@test "the image names its system and packages, for scanners" {
+  grep -q '^ID=' "$IMAGE/etc/os-release"
+  grep -q '^Version: ' "$IMAGE"/var/lib/dpkg/status.d/librdkafka1
+  [ "$(cat "$IMAGE"/var/lib/dpkg/status.d/* | grep -c '^Package: ')" -gt 20 ]
+}
+
+@test "the Dockerfile runs the commands of this test" {
+  grep -q '^RUN make -s -j"$(nproc)" build; \\$' "$DOCKERFILE"
+  grep -q '^    deploy/image/tree.sh bin /image; \\$' "$DOCKERFILE"
+  # .dockerignore excludes nothing that the Dockerfile copies.
+  for path in $(copied); do
+    sed -n 's/^!//p' "$DOCKERFILE.dockerignore" | while read -r taken; do
+      [[ ${path%/}/ != "$taken"/* ]] || echo taken
+    done | grep -q taken || fail "$path is ignored"
+  done
+}
+
+@test "the image knows the time zones" {
+  cmp "$IMAGE/usr/share/zoneinfo/Europe/Berlin" /usr/share/zoneinfo/Europe/Berlin
+}
+
+@test "the image has at most 35 MB, and all three programs with all features" {
+  [ "$(du -sb "$IMAGE" | cut -f 1)" -le 35000000 ]
+  for program in tracker producer monitor; do
+    [ "$(chroot --userspec=10001:10001 "$IMAGE" "/usr/bin/$program" -V)" = "$("$ROOT/bin/$program" -V)" ]
+  done
+  [ -z "$(find "$IMAGE" -perm /6000)" ]
+}
+
+@test "read-only, as its user and without rights: orders are journaled, metrics served, and a stop takes a second" {
+  can_mount || skip "nothing can be mounted here"
+  local port
+  make_topics 1
+  mkdir volume
+  chown 10001:10001 volume
+  chmod 755 "$BATS_RUN_TMPDIR" "$BATS_FILE_TMPDIR" . "$(dirname "$BATS_TEST_TMPDIR")"
+  start_in_background out bash -c 'exec "$@" 2>err' _ "$in_image" "$IMAGE" volume tracker
+  tracker=$started_pid
+  timeout "$WAIT_SECONDS" "$in_image" "$IMAGE" volume producer -q -n 100 --interval-ms 0 -s producer.flush_timeout_ms=60000
+  wait_for has_lines volume/tracker.events 100
+  grep -q '"event":"tracker.started"' err
+  grep -q '^CapEff:[[:space:]]*0*$' "/proc/$tracker/status"
+  grep -q '^NoNewPrivs:[[:space:]]*1$' "/proc/$tracker/status"
+  [ "$(stat -c %u volume/tracker.events)" = 10001 ]
+  port=$(random_free_port)
+  start_in_background exporter.out "$in_image" "$IMAGE" volume monitor --listen "$port"
+  is_exported() { curl -sS "http://127.0.0.1:$port/metrics" | grep -q '^order_tracker_records_total{outcome="processed"} 100$'; }
+  wait_for is_exported
+  curl -sS "http://127.0.0.1:$port/metrics" | grep -q '^order_tracker_up 1$'
+  kill -TERM "$tracker"
+  WAIT_SECONDS=20 ends_with 0 "$tracker"
+  [ "$(tail -n 1 err | jq -r .event)" = tracker.stopped ]
+}
+
+@test "docker compose up starts only Kafka; the profile suite has the programs, read-only and without rights" {
+  /usr/bin/python3 - "$ROOT/docker-compose.yaml" <<'END'
+import sys, yaml
+services = yaml.safe_load(open(sys.argv[1]))["services"]
+assert [n for n, s in services.items() if not s.get("profiles")] == ["kafka"], services
+suite = {n: s for n, s in services.items() if s.get("profiles") == ["suite"]}
+assert {s["command"][0] for s in suite.values()} == {"producer", "tracker", "monitor"}
+# Several services that build one image at the same time disturb each other.
+assert [n for n, s in suite.items() if "build" in s] == ["topics"], suite
+for name, s in suite.items():
+    assert s["read_only"] and s["cap_drop"] == ["ALL"], name
+    assert all(p.startswith("127.0.0.1:") for p in s.get("ports", [])), name
+END
+}
+
+@test "the health check of docker-compose.yaml tells whether Kafka listens" {
+  local check
+  check=$(/usr/bin/python3 -c 'import sys, yaml
+test = yaml.safe_load(open(sys.argv[1]))["services"]["kafka"]["healthcheck"]["test"]
+assert test[:3] == ["CMD", "bash", "-c"]
+print(test[3])' "$ROOT/docker-compose.yaml")
+  bash -c "${check/9092/${KAFKA_BROKER##*:}}"
+  run ! bash -c "${check/9092/$(random_free_port)}"
+}
+
+@test "the manifests are what Kubernetes takes; each tracker has its journal, the exporter only reads it" {
+  /usr/bin/python3 - "$ROOT" <<'END'
+import json, sys, yaml
+from jsonschema import Draft202012Validator
+root = sys.argv[1]
+schema = json.load(open(root + "/tests/kubernetes/schema.json"))
+manifests = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/order-tracker.yaml")))
+watch = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/watch.yaml")))
+trace = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/trace.yaml")))
+for m in manifests + watch + trace:
+    errors = [e.message for e in Draft202012Validator(schema).iter_errors(m)]
+    assert not errors, (m["kind"], errors)
+bad = json.loads(json.dumps(manifests[-1]))
+bad["spec"]["template"]["spec"]["containers"][0]["redinessProbe"] = {}
+assert not Draft202012Validator(schema).is_valid(bad)
+kinds = {m["kind"]: m for m in manifests}
+spec = kinds["StatefulSet"]["spec"]
+pod = spec["template"]["spec"]
+labels = spec["template"]["metadata"]["labels"]
+for selector in (spec["selector"]["matchLabels"], kinds["Service"]["spec"]["selector"],
+                 kinds["PodDisruptionBudget"]["spec"]["selector"]["matchLabels"]):
+    assert selector.items() <= labels.items()
+for alone in watch, trace:
+    spec = alone[-1]["spec"]
+    assert spec["template"]["metadata"]["labels"] == spec["selector"]["matchLabels"] == alone[1]["spec"]["selector"]
+    assert spec["replicas"] == 1 and spec["strategy"] == {"type": "Recreate"}
+    for c in spec["template"]["spec"]["containers"]:
+        assert {m["name"] for m in c["volumeMounts"]} <= {v["name"] for v in spec["template"]["spec"]["volumes"]}
+spec = kinds["StatefulSet"]["spec"]
+assert pod["securityContext"]["runAsNonRoot"] and pod["terminationGracePeriodSeconds"] > 10
+volumes = {v["name"] for v in pod["volumes"]} | {v["metadata"]["name"] for v in spec["volumeClaimTemplates"]}
+tracker, exporter = pod["containers"]
+for c in tracker, exporter:
+    assert c["securityContext"] == {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True,
+                                    "capabilities": {"drop": ["ALL"]}}
+    assert {m["name"] for m in c["volumeMounts"]} <= volumes
+assert all(m.get("readOnly") for m in exporter["volumeMounts"])
+assert kinds["Service"]["spec"]["ports"][0]["targetPort"] == exporter["ports"][0]["name"]
+open("settings.yaml", "w").write(kinds["ConfigMap"]["data"]["order-tracker.yaml"])
+END
+  "$ROOT/bin/tracker" --config settings.yaml --print-config >/dev/null
+  "$ROOT/bin/monitor" --config settings.yaml --print-config >/dev/null
+}

@@ -1,0 +1,143 @@
+#!/usr/bin/env bats
+# tracker --discover and start.sh --trace, on a Kafka of their own: discovery looks at all topics. Each test adds to
+# what the tests before it have left there.
+
+# The helpers set and read variables, and each test exports its own.
+# shellcheck disable=SC2154,SC2034,SC2030,SC2031
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+load ../../support/kafka
+load ../../support/checkout
+load ../../support/registry
+load ../../support/trace
+
+setup_file() {
+  export BATS_NO_PARALLELIZE_WITHIN_FILE=true
+  start_kafka
+}
+
+teardown_file() {
+  stop_kafka
+}
+
+# The setup of checkout.bash forgets the broker, as a reader's shell has none.
+kafka_address() {
+  cat "$KAFKA_DIR/address"
+}
+
+in_own_folder() {
+  cd "$BATS_TEST_TMPDIR" || return
+  KAFKA_BROKER=$(kafka_address)
+  export KAFKA_BROKER
+}
+
+# sell PREFIX: ten orders in PREFIX.orders, and their payments. The group PREFIX-billing has taken six.
+sell() {
+  local n
+  for n in $(seq 10); do
+    echo "{\"orderId\":\"$1-$n\",\"status\":\"created\",\"total\":$n}"
+  done | send "$1.orders" -p 0
+  seq -f "{\"result\":\"paid\",\"for\":\"$1-%.0f\"}" 5 | send "$1.payments"
+  admin commit "$1-billing" "$1.orders" 0 6
+}
+
+# services_are FILE TEXT: name, waiting and refused of each service.
+services_are() {
+  [ "$("$ROOT/bin/monitor" -c "$1" --services --json | jq -r '[.services[] | "\(.name) \(.waiting) \(.refused)"] | join(", ")')" = "$2" ]
+}
+
+@test "without orders, discovery says what it saw, and start.sh leaves nothing behind" {
+  in_own_folder
+  echo '{"level":"INFO","text":"up"}' | send logs
+  run -1 --separate-stderr "$ROOT/bin/tracker" --discover
+  [ -z "$output" ]
+  [[ $stderr == *"logs: 1 record read, with level, text"*"name it with KAFKA_TOPIC=NAME"* ]]
+  run -1 "$ROOT/bin/tracker" --discover -s kafka.topic=nowhere
+  says "nowhere (kafka.topic): it does not exist"
+
+  start --trace --kafka "$KAFKA_BROKER"
+  failed_with 1
+  says "found no topic with orders"
+  [ ! -e "$checkout/trace.yaml" ]
+  nothing_is_left
+  [ "$(kcat -b "$KAFKA_BROKER" -L -J | jq -c '[.topics[].topic | select(startswith("__") | not)]')" = '["logs"]' ]
+}
+
+@test "start.sh --trace finds the flow, keeps the user's changes, and stays a trace" {
+  in_own_folder
+  sell web
+  unset KAFKA_BROKER
+  start --trace --kafka "$(kafka_address)"
+  succeeded
+  says "2 topics with orders, 1 service, 0 dead letter topics"
+  says "./bin/monitor -c trace.yaml --services"
+  cd "$checkout"
+  wait_for services_are trace.yaml "web-billing 4 0"
+  [ "$(stat -c %a trace.yaml)" = 600 ]
+  [ ! -e tracker.events ]
+  stop
+  says "trace (pid"
+  nothing_is_left
+
+  echo '# mine' >>trace.yaml
+  start
+  succeeded
+  says "the settings are those of trace.yaml"
+  [ "$(tail -n 1 trace.yaml)" = '# mine' ]
+  [ ! -e producer.pid ]
+  start
+  says "trace: already running"
+
+  cp .kafka/arguments remembered
+  start --trace --kafka "127.0.0.1:$START_KAFKA_PORT"
+  failed_with 1
+  says "the trace already runs on the Kafka at $(kafka_address), not at 127.0.0.1:$START_KAFKA_PORT"
+  cmp .kafka/arguments remembered
+  KAFKA_BROKER=127.0.0.1:$START_KAFKA_PORT start --trace
+  succeeded
+  says "The trace runs on the Kafka at $(kafka_address)."
+}
+
+@test "the settings repeat the login, but a password only from a file into a private file" {
+  in_own_folder
+  sell login
+  export KAFKA_TOPIC=login.orders KAFKA_PROPERTIES_SASL_USERNAME=ann
+  printf 'kafka:\n  properties:\n    sasl.password: "s3cret: #"\n' >config.yaml
+  (umask 022 && "$ROOT/bin/tracker" --discover >public.yaml)
+  (umask 077 && "$ROOT/bin/tracker" --discover >private.yaml)
+  run -1 grep s3cret public.yaml
+  grep -q '^    # sasl.password is left out .* config.yaml:3' public.yaml
+  grep -q '^    sasl.username: ann' public.yaml
+  grep -qF '    sasl.password: "s3cret: #"' private.yaml
+  "$ROOT/bin/tracker" -c public.yaml --print-config >/dev/null
+}
+
+@test "a topic that may not be read is named and left out" {
+  in_own_folder
+  sell secret
+  admin grant ANONYMOUS topic secret.payments describe
+  names_it() {
+    KAFKA_TOPIC=secret.orders "$ROOT/bin/tracker" --discover | grep 'Left out: secret.payments: this user may not READ it'
+  }
+  wait_for names_it
+}
+
+@test "with a registry, a topic of Avro is found beside one of JSON" {
+  in_own_folder
+  start_registry
+  schema=$(echo '{"type":"record","name":"Paid","fields":[{"name":"sale","type":"string"},{"name":"state","type":"string"}]}' |
+    register paid-value)
+  sell avro
+  for n in 1 2 3 4; do
+    printf '%b' "\\0\\0\\0\\0\\x$(printf %02x "$schema")\\x0cavro-$n\\x0cbooked" >value
+    send avro.ledger value
+  done
+  export KAFKA_TOPIC=avro.orders
+  "$ROOT/bin/tracker" --discover >trace.yaml
+  grep -q 'Left out: avro.ledger: its records need a schema registry' trace.yaml
+  ORDER_REGISTRY_URL=$registry_url "$ROOT/bin/tracker" --discover >trace.yaml
+  "$ROOT/bin/tracker" -c trace.yaml --drain
+  journal=trace.events
+  [ "$(facts trace.record 'select(.order_id == "avro-3").order_status' | sort | paste -s)" = $'booked\tcreated\tpaid' ]
+}
