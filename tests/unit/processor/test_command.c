@@ -165,6 +165,22 @@ static void assert_answer(struct fixture *f, int64_t offset, enum result_kind ki
     assert_int_equal(r.kind, kind);
 }
 
+/* Waits until the worker that has a request has read it, and the tracker knows it: until then, each turn
+ * moves the deadline. */
+static void wait_until_read(struct fixture *f)
+{
+    int64_t until = clock_now_ms() + WAIT_MS;
+    struct attempt_result r;
+    int64_t before;
+
+    do {
+        assert_true(clock_now_ms() < until);
+        before = f->port.deadline_ms(f->port.self);
+        poll(NULL, 0, 5);
+        assert_int_equal(f->port.next_result(f->port.self, now(), &r), 0);
+    } while (f->port.deadline_ms(f->port.self) != before);
+}
+
 EACH_TEST(set_up, tear_down)
 
 /* ---- answers ---- */
@@ -649,18 +665,53 @@ TEST(a_command_that_orders_end_is_started_again_at_once)
     }
 }
 
-TEST(a_process_that_needs_long_to_start_gets_more_time_for_its_first_answer)
+TEST(the_time_limit_begins_when_a_new_process_reads)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+    siginfo_t stopped;
+
+    open_command(f, "kill -STOP $$; read -r a; read -r b");
+    assert_int_equal(waitid(P_ALL, 0, &stopped, WSTOPPED), 0);
+    ask(f, 0);
+    for (int i = 0; i < 15; i++) {
+        ahead_ms += PATIENCE_MS;
+        assert_int_equal(f->port.next_result(f->port.self, now(), &r), 0);
+    }
+    ahead_ms += PATIENCE_MS / 2;
+    kill(stopped.si_pid, SIGCONT);
+    wait_until_read(f);
+    assert_in_range(f->port.deadline_ms(f->port.self) - now(), PATIENCE_MS - WAIT_MS, PATIENCE_MS);
+    ahead_ms += PATIENCE_MS;
+    assert_answer(f, 0, ATTEMPT_RETRY);
+}
+
+TEST(a_process_that_never_reads_is_killed_in_the_end)
 {
     struct fixture *f = *state;
 
-    f->settings.timeout_ms = 400;
-    open_command(f, "sleep 1; " EACH OK DONE);
+    open_command(f, "exec sleep 1000");
     ask(f, 0);
-    assert_answer(f, 0, ATTEMPT_RETRY); /* after 0.4 s, then after 0.8 s */
-    ask(f, 0);
+    ahead_ms += 17 * PATIENCE_MS;
     assert_answer(f, 0, ATTEMPT_RETRY);
-    ask(f, 0);
-    assert_answer(f, 0, ATTEMPT_OK);
+    assert_non_null(strstr(fake_log_last(&f->log, EVENT_PROCESSOR_ENDED)->error,
+                           "it has not read its standard input"));
+    command_close(f->command, now());
+    f->command = NULL;
+}
+
+TEST(a_process_that_reads_and_needs_long_to_start_gets_more_time_for_its_first_answer)
+{
+    struct fixture *f = *state;
+
+    open_command(f, "while read -r line; do :; done");
+    for (int64_t limit = PATIENCE_MS; limit <= 4 * PATIENCE_MS; limit *= 2) {
+        ask(f, 0);
+        wait_until_read(f);
+        assert_in_range(f->port.deadline_ms(f->port.self) - now(), limit - WAIT_MS, limit);
+        ahead_ms += limit;
+        assert_answer(f, 0, ATTEMPT_RETRY);
+    }
 }
 
 /* The first one may have started before there was an order: nobody knows how long it took. */
@@ -673,10 +724,12 @@ TEST(one_that_has_answered_before_gets_more_time_after_several_did_not)
     assert_answer(f, 0, ATTEMPT_OK);
     for (int i = 0; i < 3; i++) {
         ask(f, 1);
+        wait_until_read(f);
         ahead_ms += PATIENCE_MS + 60000;
         assert_answer(f, 1, ATTEMPT_RETRY);
     }
     ask(f, 1);
+    wait_until_read(f);
     assert_true(f->port.deadline_ms(f->port.self) > now() + PATIENCE_MS);
     ahead_ms += 2 * PATIENCE_MS + 60000;
     assert_answer(f, 1, ATTEMPT_RETRY); /* or the end of the test would wait for it */
@@ -837,12 +890,14 @@ TEST(a_worker_that_is_always_silent_while_another_answers_may_wait_for_that)
     assert_int_equal(start_keyed(f, 0, "b", &r), ATTEMPT_TAKEN);
     ask(f, 1); /* its key belongs to the other worker */
     assert_answer(f, 0, ATTEMPT_OK);
+    wait_until_read(f);
     ahead_ms += PATIENCE_MS;
     wait_result(f, &r);
     assert_int_equal(r.reason, RECORD_TIMEOUT);
     assert_string_equal(fake_log_last(&f->log, EVENT_PROCESSOR_ENDED)->error,
                         "did not answer an order within 3600000 ms, so the tracker killed it");
     ask(f, 2);
+    wait_until_read(f);
     ahead_ms += 2 * PATIENCE_MS; /* as at each start after a silent one */
     wait_result(f, &r);
     assert_string_equal(fake_log_last(&f->log, EVENT_PROCESSOR_ENDED)->error,
@@ -924,7 +979,7 @@ TEST(a_command_that_babbles_without_end_holds_no_turn_up_and_has_no_more_time)
     struct attempt_result r;
     int64_t until = clock_now_ms() + WAIT_MS;
 
-    open_command(f, "exec yes");
+    open_command(f, "read -r a; exec yes");
     ask(f, 0);
     while (f->port.load(f->port.self).answers_ignored < 100000) {
         assert_true(clock_now_ms() < until);
