@@ -142,6 +142,8 @@ static void note_path(struct preflight_report *r, const struct config *cfg, cons
         [ORDER_PATH_CUSTOMER] = {"order.customer_path", "a customer"},
         [ORDER_PATH_TOTAL] = {"order.total_path", "a plain number"},
         [ORDER_PATH_CURRENCY] = {"order.currency_path", "a currency"},
+        [ORDER_PATH_PART] = {"order.part_path", "an id"},
+        [ORDER_PATH_NUMBER] = {"order.number_path", "a number"},
     };
     LOCAL_STRBUF asked = {0}, advice = {0};
     struct suggestion s = {0};

@@ -117,7 +117,7 @@ static void check_records(struct preflight *p, const struct sample *s, const cha
 
 static void check_topic(struct preflight *p, const struct trace_topic *t)
 {
-    struct sample sample = {.topic = t, .format = order_format_make(t->format, t->paths)};
+    struct sample sample = {.topic = t, .format = order_format_of_topic(t)};
     struct cluster_topic found = {.name = t->name};
     enum cluster_read result = CLUSTER_READ_NOTHING;
     struct cluster_range range = {0};

@@ -72,8 +72,12 @@ enum order_path {
     ORDER_PATH_CUSTOMER,
     ORDER_PATH_TOTAL,
     ORDER_PATH_CURRENCY,
+    ORDER_PATH_PART,
+    ORDER_PATH_NUMBER,
 };
-#define ORDER_PATH_COUNT (ORDER_PATH_CURRENCY + 1)
+#define ORDER_PATH_COUNT (ORDER_PATH_NUMBER + 1)
+/* The records of one topic are enough to guess the paths before this one. */
+#define ORDER_PATH_DETECTED ORDER_PATH_PART
 
 /* Who says what the smallest unit of a currency is. Payment providers differ from ISO 4217. */
 enum minor_units {

@@ -15,6 +15,11 @@ enum topic_role {
 };
 #define TOPIC_ROLE_COUNT (TOPIC_DEAD_LETTER + 1)
 
+struct trace_names {
+    char **items;
+    size_t count;
+};
+
 /* A text is "" if it is not set. */
 struct trace_topic {
     char *name;
@@ -26,17 +31,16 @@ struct trace_topic {
     const char *paths[ORDER_PATH_COUNT];
     bool total_in_cents;
     enum minor_units minor_units;
-    char *message_type; /* for Protobuf with a descriptor file */
-    char *status;       /* of the records that have none at the path */
+    char *message_type;        /* for Protobuf with a descriptor file */
+    char *status;              /* of the records that have none at the path */
+    bool ignore_leading_zeros; /* of an id that has only digits */
+    bool sets_status;          /* false: its records are no steps of an order */
+    bool has_final;            /* `final` replaces the known words, even if it is empty */
+    struct trace_names final;  /* the statuses that finish an order on this topic */
 
     /* Of the other topics. */
     char *source;  /* the topic with orders whose records are copied to this one */
     char *service; /* the group that writes the copies */
-};
-
-struct trace_names {
-    char **items;
-    size_t count;
 };
 
 struct trace_settings {

@@ -40,7 +40,10 @@ int trace_section_part(struct trace_settings *s, const char *key, struct trace_p
 int trace_section_add_topic(struct trace_settings *s, const char *name, enum topic_role role,
                             const char *origin, struct err *e);
 
-/* Sets a key of the topic that was added last. Returns 0, or -1 for a wrong key or value. */
+/* Returns the list to fill if that key of the topic that was added last is a list, or else NULL. */
+struct trace_names *trace_section_list(struct trace_settings *s, const char *key);
+
+/* Sets another key of the topic that was added last. Returns 0, or -1 for a wrong key or value. */
 int trace_section_set(struct trace_settings *s, const char *key, const char *text, struct err *e);
 
 /* Checks the topics against each other and against the other sections. Returns 0 or -1. */

@@ -29,7 +29,6 @@ int cluster_reader_open(struct cluster_reader *r, const struct config *cfg, cons
 void cluster_reader_start(struct cluster_reader *r, const char *topic, int32_t partition,
                           int64_t offset);
 void cluster_reader_stop(struct cluster_reader *r, const char *topic, int32_t partition);
-void cluster_reader_skip_headers(struct cluster_reader *r, const char *topic);
 enum cluster_read cluster_reader_read(struct cluster_reader *r, struct message *m, int timeout_ms,
                                       struct err *e);
 

@@ -31,8 +31,8 @@ enum order_detect_result order_detect_report(struct order_detect *d, const char 
 /* The same findings as values. The texts are borrowed from the detector. */
 struct order_guess {
     enum order_kind format;
-    const char *paths[ORDER_PATH_COUNT];    /* JSON Pointers, or NULL; the id may be "key" */
-    const char *examples[ORDER_PATH_COUNT]; /* printable values from there */
+    const char *paths[ORDER_PATH_DETECTED];    /* JSON Pointers, or NULL; the id may be "key" */
+    const char *examples[ORDER_PATH_DETECTED]; /* printable values from there */
     /* A second status, such as that of the shipping, that takes over from the first; or NULL. */
     const char *later_status;
     bool is_in_cents;

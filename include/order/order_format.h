@@ -6,6 +6,7 @@
 #include "base/arena.h"
 #include "base/json_path.h"
 #include "base/settings.h"
+#include "base/trace_settings.h"
 #include "order/order.h"
 #include "order/order_schema.h"
 #include "order/outcome.h"
@@ -23,6 +24,10 @@ struct order_format {
     struct json_path paths[ORDER_PATH_COUNT]; /* without steps if unset */
     const char *status_list;                  /* order.status_path if it has a comma; else NULL */
     const char *id_path;                      /* as the user wrote it */
+    const char *part_path;                    /* likewise; NULL if unset */
+    bool is_key_the_id;                       /* and no path leads to it */
+    bool has_list;                            /* the path of the id may lead into one */
+    bool ignores_leading_zeros;               /* of the id; set by the caller */
     bool reads_headers;                       /* a path names one */
     bool is_in_cents;                         /* the total; set by the caller */
     enum minor_units minor_units;             /* set by the caller; a provider means cents, too */
@@ -39,9 +44,16 @@ const struct json_node *order_object(const struct order_format *f, const struct 
 /* Returns a format without paths for order_object: that of the record's schema, or else JSON. */
 const struct order_format *order_format_of(const struct message *v);
 
-/* `paths` are texts that json_path_parse accepts, or "". They must outlive the format. */
+/* `paths` are texts that json_path_parse accepts, "" or NULL. They must outlive the format. */
 struct order_format order_format_make(enum order_kind kind,
                                       const char *const paths[ORDER_PATH_COUNT]);
+
+/* Returns the format of a traced topic with orders, which must outlive it. */
+struct order_format order_format_of_topic(const struct trace_topic *t);
+
+/* For a record whose value names no order and no part: sets the one that its key is. Pure. */
+void order_take_key(const struct order_format *f, const struct message *v, struct arena *arena,
+                    struct order_facts *facts);
 
 /* Returns the id that the key of a record is, in the arena; NULL if it is none. A key that a
  * serializer wrote as JSON or Avro is the text or number in it: "A-2" is A-2, {"id":7} is 7. An

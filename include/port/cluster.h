@@ -111,8 +111,6 @@ struct cluster {
     void (*start)(void *self, const char *topic, int32_t partition, int64_t offset);
     /* After this, nothing of the partition comes any more. Accepts one that is not being read. */
     void (*stop)(void *self, const char *topic, int32_t partition);
-    /* From now on, the records of the topic come without headers: parsing them takes time. */
-    void (*skip_headers)(void *self, const char *topic);
     /* Waits up to `timeout_ms` for the next record of any partition. `m` is borrowed until the next
      * call of `read`. It has no schemas: see kafka/schema_registry.h. Call it at least once a
      * second, also while nothing is read, because it logs when Kafka is unavailable. */

@@ -50,6 +50,9 @@ struct journal_line {
     struct scan_value order_customer;
     struct scan_value order_total;
     struct scan_value order_currency;
+    struct scan_value order_part;   /* the payment, parcel or the like that the record is about */
+    struct scan_value order_number; /* another name of the order */
+    int64_t order_count; /* of the orders in the record, of which the line has the first; else 0 */
     struct scan_value order; /* the decoded order; JSON_NONE if not journaled */
     struct scan_value raw;   /* the message as received, likewise; it may be in base64 */
     struct scan_value end;   /* the place of the record again; JSON_NONE for the built-in orders */
@@ -59,6 +62,7 @@ struct journal_line {
     /* The lines of a trace, which have no outcome and never count as failed: see trace_line.h. */
     enum trace_kind trace;
     int32_t epoch;
+    int64_t order_time_ms;    /* when the event happened, by the topic's time_path; else -1 */
     uint64_t value_hash;      /* 0 for a null value */
     struct scan_value detail; /* the member `copy`, `group` or `topics` */
 };
@@ -70,7 +74,7 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len);
 
 #define ORDER_ID_SIZE 256 /* longer ones are cut */
 
-/* Writes the id of the line's order: its own or the record's key. False if there is none. Pure. */
+/* Writes the id of the line's order: its own, or the record's key unless the line is about a part. False if there is none. Pure. */
 bool journal_line_id(const struct journal_line *line, char id[ORDER_ID_SIZE]);
 
 /* Copies an id as journal_line_id writes it: without white space around it, and without the JSON

@@ -87,6 +87,10 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_ORDER_CUSTOMER, "order_customer") \
     ROW(JOURNAL_KEY_ORDER_TOTAL, "order_total") \
     ROW(JOURNAL_KEY_ORDER_CURRENCY, "order_currency") \
+    ROW(JOURNAL_KEY_ORDER_PART, "order_part") \
+    ROW(JOURNAL_KEY_ORDER_NUMBER, "order_number") \
+    ROW(JOURNAL_KEY_ORDER_COUNT, "order_count") \
+    ROW(JOURNAL_KEY_ORDER_TIME, "order_time_ms") \
     ROW(JOURNAL_KEY_DLQ, "dlq") \
     ROW(JOURNAL_KEY_REPLAY, "replay") \
     ROW(JOURNAL_KEY_SKIPPED, "offsets_skipped") \

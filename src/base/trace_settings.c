@@ -50,6 +50,7 @@ struct trace_topic *trace_settings_add(struct trace_settings *s, const char *nam
         .format = ORDER_JSON,
         .message_type = mem_strdup(""),
         .status = mem_strdup(""),
+        .sets_status = true,
         .source = mem_strdup(""),
         .service = mem_strdup(""),
     };
@@ -82,6 +83,7 @@ void trace_settings_release(struct trace_settings *s)
         free(t->message_type);
         free(t->source);
         free(t->service);
+        trace_names_release(&t->final);
         for (size_t k = 0; k < ORDER_PATH_COUNT; k++)
             free((char *)t->paths[k]);
     }

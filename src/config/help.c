@@ -23,12 +23,14 @@ static const struct {
      "trace.dead_letter_topics.NAME.source, trace.dead_letter_topics.NAME.service, "
      "trace.ignore_groups, trace.groups"},
     {"tracker", "app, kafka, order.format, order.id_path, order.time_path, order.status_path, "
-                "order.customer_path, order.total_path, order.currency_path, order.total_in_cents, "
+                "order.customer_path, order.total_path, order.currency_path, order.part_path, "
+                "order.number_path, order.total_in_cents, "
                 "order.minor_units, order.registry_url, order.registry_ca_file, "
                 "order.descriptor_file, order.message_type, tracker, retry, dlq, processor, "
                 "simulate, trace"},
     {"monitor", "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
                 "tracker.events_file, tracker.log_file, monitor, trace.topics, "
+                "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
                 "trace.ignore_groups, trace.groups"},
 };
 

@@ -351,26 +351,6 @@ static int refuse_trace_key(const struct file *f, const char *name)
     return refuse(f);
 }
 
-static int take_topic_key(struct file *f, const char *name, const yaml_node_t *value)
-{
-    const char *text = NULL;
-
-    if (is_null(value))
-        err_set(f->e, ERR_USAGE, "no value is given (leave the key out for its default)");
-    else
-        text = scalar_text(value, f->e);
-    if (!text || trace_section_set(&f->cfg->trace, name, text, f->e) < 0)
-        return refuse_trace_key(f, name);
-    return 0;
-}
-
-static int take_topic(struct file *f, const char *name, const yaml_node_t *value)
-{
-    if (trace_section_add_topic(&f->cfg->trace, name, f->role, place_of(f).text, f->e) < 0)
-        return refuse_within(f, f->within);
-    return descend(f, name, value, take_topic_key);
-}
-
 /* Takes a YAML list, or one text with commas as other settings have it. Returns 0, or -1 with an
  * error that lacks its place. */
 static int take_names(struct file *f, const yaml_node_t *list, struct trace_names *names)
@@ -400,6 +380,29 @@ static int take_names(struct file *f, const yaml_node_t *list, struct trace_name
         trace_names_add(names, name, strlen(name));
     }
     return 0;
+}
+
+static int take_topic_key(struct file *f, const char *name, const yaml_node_t *value)
+{
+    struct trace_names *list = trace_section_list(&f->cfg->trace, name);
+    const char *text = NULL;
+
+    if (is_null(value))
+        err_set(f->e, ERR_USAGE, "no value is given (leave the key out for its default)");
+    else if (list)
+        return take_names(f, value, list) < 0 ? refuse_trace_key(f, name) : 0;
+    else
+        text = scalar_text(value, f->e);
+    if (!text || trace_section_set(&f->cfg->trace, name, text, f->e) < 0)
+        return refuse_trace_key(f, name);
+    return 0;
+}
+
+static int take_topic(struct file *f, const char *name, const yaml_node_t *value)
+{
+    if (trace_section_add_topic(&f->cfg->trace, name, f->role, place_of(f).text, f->e) < 0)
+        return refuse_within(f, f->within);
+    return descend(f, name, value, take_topic_key);
 }
 
 static int take_trace_key(struct file *f, const char *name, const yaml_node_t *value)

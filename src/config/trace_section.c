@@ -34,7 +34,15 @@ static const struct {
                "trace.ignore_groups matches them. The trace finds all other groups automatically."},
 };
 
-enum value_type { VALUE_FORMAT, VALUE_UNITS, VALUE_BOOL, VALUE_PATH, VALUE_TEXT, VALUE_NAME };
+enum value_type {
+    VALUE_FORMAT,
+    VALUE_UNITS,
+    VALUE_BOOL,
+    VALUE_PATH,
+    VALUE_TEXT,
+    VALUE_NAME,
+    VALUE_LIST
+};
 
 /* The keys of one topic. */
 static const struct topic_key {
@@ -53,6 +61,10 @@ static const struct topic_key {
     {"customer_path", true, VALUE_PATH, AT(paths[ORDER_PATH_CUSTOMER]), NULL},
     {"total_path", true, VALUE_PATH, AT(paths[ORDER_PATH_TOTAL]), NULL},
     {"currency_path", true, VALUE_PATH, AT(paths[ORDER_PATH_CURRENCY]), NULL},
+    {"part_path", true, VALUE_PATH, AT(paths[ORDER_PATH_PART]), NULL},
+    {"number_path", true, VALUE_PATH, AT(paths[ORDER_PATH_NUMBER]), NULL},
+    {"ignore_leading_zeros", true, VALUE_BOOL, AT(ignore_leading_zeros),
+     "Whether this topic pads the order's id with zeros. If so, `0001007` is the order `1007`."},
     {"total_in_cents", true, VALUE_BOOL, AT(total_in_cents), NULL},
     {"minor_units", true, VALUE_UNITS, AT(minor_units), NULL},
     {"message_type", true, VALUE_TEXT, AT(message_type),
@@ -61,6 +73,14 @@ static const struct topic_key {
     {"status", true, VALUE_TEXT, AT(status),
      "The status for records that have none at `status_path`. If this setting is empty, the name "
      "of the topic is the status."},
+    {"final", true, VALUE_LIST, AT(final),
+     "The statuses that finish an order on this topic. `[]` means that none does, as on a topic of "
+     "payments. If you leave this setting out, order.final_statuses applies. A change applies to "
+     "all history."},
+    {"sets_status", true, VALUE_BOOL, AT(sets_status),
+     "Whether the records of this topic are steps of an order. Set it to `false` for a topic such "
+     "as sent mails: its records then appear in the story of an order, but do not change its "
+     "status. A change applies to all history."},
     {"source", false, VALUE_NAME, AT(source),
      "The topic with orders whose records are copied to this topic. Leave this setting empty if "
      "the copies come from several topics."},
@@ -89,6 +109,11 @@ static bool has_key(enum topic_role role, const struct topic_key *key)
 static const char *text_of(const struct trace_topic *t, const struct topic_key *key)
 {
     return *(char *const *)((const char *)t + key->offset);
+}
+
+static bool flag_of(const struct trace_topic *t, const struct topic_key *key)
+{
+    return *(const bool *)((const char *)t + key->offset);
 }
 
 /* ---- Reading ---- */
@@ -147,10 +172,22 @@ static int store(const struct topic_key *key, struct trace_topic *t, const char 
     case VALUE_NAME:
         rc = *text ? value_check_topic(text, e) : 0;
         break;
+    case VALUE_LIST:
+        return err_set(e, ERR_USAGE, "a list is expected here");
     }
     if (rc == 0)
         mem_replace(place, text);
     return rc;
+}
+
+struct trace_names *trace_section_list(struct trace_settings *s, const char *key)
+{
+    struct trace_topic *t = &s->topics[s->topic_count - 1];
+
+    if (t->role != TOPIC_ORDERS || strcmp(key, "final") != 0)
+        return NULL;
+    t->has_final = true;
+    return &t->final;
 }
 
 int trace_section_set(struct trace_settings *s, const char *key, const char *text, struct err *e)
@@ -251,13 +288,23 @@ int trace_section_check(const struct config *cfg, struct err *e)
 
 /* ---- Printing ---- */
 
+static void print_final(const struct trace_topic *t, struct strbuf *out)
+{
+    strbuf_addc(out, '[');
+    for (size_t i = 0; i < t->final.count; i++) {
+        strbuf_adds(out, i > 0 ? ", " : "");
+        yaml_string(out, t->final.items[i]);
+    }
+    strbuf_addc(out, ']');
+}
+
 static void print_topic(const struct trace_topic *t, struct strbuf *out)
 {
     strbuf_adds(out, "    ");
     yaml_string(out, t->name);
     strbuf_addf(out, ":  # %s\n", t->origin);
     for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++) {
-        if (!has_key(t->role, k))
+        if (!has_key(t->role, k) || (k->type == VALUE_LIST && !t->has_final))
             continue;
         strbuf_addf(out, "      %s: ", k->name);
         if (k->type == VALUE_FORMAT)
@@ -265,7 +312,9 @@ static void print_topic(const struct trace_topic *t, struct strbuf *out)
         else if (k->type == VALUE_UNITS)
             strbuf_adds(out, unit_names()[t->minor_units]);
         else if (k->type == VALUE_BOOL)
-            strbuf_adds(out, t->total_in_cents ? "true" : "false");
+            strbuf_adds(out, flag_of(t, k) ? "true" : "false");
+        else if (k->type == VALUE_LIST)
+            print_final(t, out);
         else
             yaml_string(out, text_of(t, k));
         strbuf_addc(out, '\n');
@@ -313,6 +362,9 @@ static void add_topic_key_help(const char *part, const struct topic_key *k, cons
         key = *key_find("order.minor_units");
     } else if (k->type == VALUE_BOOL) {
         key = *key_find("order.total_in_cents");
+        key.value = k->offset == offsetof(struct trace_topic, sets_status) ? "true" : "false";
+    } else if (k->type == VALUE_LIST) {
+        key = (struct key){.type = KEY_MAP, .value = "not set"};
     }
     strbuf_addf(&name, TRACE_SECTION ".%s.NAME.%s", part, k->name);
     strbuf_addf(&help, "The same as order.%s, for this topic.", k->name);

@@ -22,7 +22,6 @@ struct reader_topic {
     rd_kafka_topic_t *handle; /* its opaque is this struct */
     struct reader_partition *partitions;
     size_t partition_count;
-    bool skips_headers;
 };
 
 static const struct kafka_property role[] = {
@@ -110,13 +109,6 @@ void cluster_reader_start(struct cluster_reader *r, const char *topic, int32_t p
         rd_kafka_consume_start_queue(t->handle, partition, offset, r->queue) == 0;
 }
 
-void cluster_reader_skip_headers(struct cluster_reader *r, const char *topic)
-{
-    struct reader_topic *t = find_topic(r, topic);
-
-    (t ? t : add_topic(r, topic))->skips_headers = true;
-}
-
 /* ---- Reading ---- */
 
 static void drop_held(struct cluster_reader *r)
@@ -196,8 +188,7 @@ enum cluster_read cluster_reader_read(struct cluster_reader *r, struct message *
     result = classify(r->held, e);
     if (result == CLUSTER_READ_RECORD && !is_in_doubt(r, p)) {
         *m = kafka_message(rd_kafka_topic_name(t->handle), r->held);
-        if (!t->skips_headers)
-            kafka_read_headers(m, &r->headers);
+        kafka_read_headers(m, &r->headers);
         wake_fetchers(r, r->held);
         return result;
     }

@@ -29,11 +29,6 @@ static void stop(void *self, const char *topic, int32_t partition)
     cluster_reader_stop(&((struct kafka_observer *)self)->reader, topic, partition);
 }
 
-static void skip_headers(void *self, const char *topic)
-{
-    cluster_reader_skip_headers(&((struct kafka_observer *)self)->reader, topic);
-}
-
 static enum cluster_read read_next(void *self, struct message *m, int timeout_ms, struct err *e)
 {
     return cluster_reader_read(&((struct kafka_observer *)self)->reader, m, timeout_ms, e);
@@ -51,7 +46,6 @@ struct cluster kafka_observer_port(struct kafka_observer *o)
         .read_members = cluster_read_members,
         .start = start,
         .stop = stop,
-        .skip_headers = skip_headers,
         .read = read_next,
     };
 }

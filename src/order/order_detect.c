@@ -136,7 +136,7 @@ static void note_value(struct order_detect *d, const char *place, const struct j
     d->seen.last_noted = (size_t)(f - d->seen.fields);
     f->seen_in = d->seen.records;
     f->count++;
-    for (int path = 0; path < ORDER_PATH_COUNT; path++)
+    for (int path = 0; path < ORDER_PATH_DETECTED; path++)
         f->usable[path] += can_serve(n, type, (enum order_path)path);
     f->keys += key && strlen(key) == n->text_len && memcmp(key, n->text, n->text_len) == 0;
     f->has_fraction |= f->usable[ORDER_PATH_TOTAL] && memchr(n->text, '.', n->text_len);
@@ -308,7 +308,7 @@ static enum order_kind format_of_objects(const struct order_detect *d)
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess)
 {
     size_t values = d->seen.records - d->nulls;
-    const struct order_field *found[ORDER_PATH_COUNT], *later, *total;
+    const struct order_field *found[ORDER_PATH_DETECTED], *later, *total;
 
     *guess = (struct order_guess){.format = format_of_objects(d)};
     if (values > 0 && d->ours * 2 >= values)
@@ -317,7 +317,7 @@ void order_detect_guess(struct order_detect *d, const char *id, struct order_gue
         guess->format = ORDER_BYTES;
     order_choice_set_id(&d->seen,
                         id ? order_choice_find(&d->seen, id) : order_choice_find_id(&d->seen));
-    for (int path = 0; path < ORDER_PATH_COUNT; path++)
+    for (int path = 0; path < ORDER_PATH_DETECTED; path++)
         found[path] = path == ORDER_PATH_ID
                           ? d->seen.id
                           : order_choice_make(&d->seen, (enum order_path)path).best;
@@ -328,7 +328,7 @@ void order_detect_guess(struct order_detect *d, const char *id, struct order_gue
     }
     later = order_choice_later_status(&d->seen, &found[ORDER_PATH_STATUS]);
     guess->later_status = later ? later->path : NULL;
-    for (int path = 0; path < ORDER_PATH_COUNT; path++) {
+    for (int path = 0; path < ORDER_PATH_DETECTED; path++) {
         guess->paths[path] = found[path] ? found[path]->path : NULL;
         guess->examples[path] = found[path] ? found[path]->example : NULL;
     }
@@ -360,7 +360,7 @@ static void add_path(const struct order_field *f, struct strbuf *out)
 }
 
 /* What order.id_path and its like look for. */
-static const char *const names[ORDER_PATH_COUNT] = {
+static const char *const names[ORDER_PATH_DETECTED] = {
     [ORDER_PATH_ID] = "id",         [ORDER_PATH_TIME] = "time",
     [ORDER_PATH_STATUS] = "status", [ORDER_PATH_CUSTOMER] = "customer",
     [ORDER_PATH_TOTAL] = "total",   [ORDER_PATH_CURRENCY] = "currency",
@@ -369,7 +369,7 @@ static const char *const names[ORDER_PATH_COUNT] = {
 /* Says what counts instead, and why a value with the right name does not. */
 static void add_missing(enum order_path path, const struct order_field *unfit, struct strbuf *yaml)
 {
-    static const char *const instead[ORDER_PATH_COUNT] = {
+    static const char *const instead[ORDER_PATH_DETECTED] = {
         [ORDER_PATH_ID] = "; the key of the record is used as the id",
         [ORDER_PATH_TIME] = "; the timestamp of the record is used",
     };
@@ -484,7 +484,7 @@ static void add_places(const struct order_detect *d, const char *format, struct 
         const struct order_field *f = &d->seen.fields[i];
         double other = 0;
 
-        for (int path = ORDER_PATH_ID + 1; path < ORDER_PATH_COUNT; path++)
+        for (int path = ORDER_PATH_ID + 1; path < ORDER_PATH_DETECTED; path++)
             other += order_names_score((enum order_path)path, f->path);
         if (*f->path != '/' || other > 0 || f->usable[ORDER_PATH_TIME] || f->has_fraction ||
             order_choice_count_again(&d->seen, f, NULL) * 20 > 17 * f->count)
@@ -530,7 +530,7 @@ static enum order_detect_result report_objects(const struct order_detect *d,
     for (size_t i = 0; i < LOOK_COUNT; i++)
         add_others(d->looks[i], looks[i].what, yaml);
     strbuf_addf(&section, "order:\n  format: %s\n", name);
-    for (int i = d->seen.id ? ORDER_PATH_ID : ORDER_PATH_ID + 1; i < ORDER_PATH_COUNT; i++)
+    for (int i = d->seen.id ? ORDER_PATH_ID : ORDER_PATH_ID + 1; i < ORDER_PATH_DETECTED; i++)
         add_setting(d, (enum order_path)i, &section);
     add_schema_settings(schemas, kind, &section);
     for (char *rest = section.data, *line; (line = strsep(&rest, "\n")) && rest;)

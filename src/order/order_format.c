@@ -17,6 +17,7 @@
 
 /* Deeper than any order, and less than SCAN_MAX_DEPTH, which bounds the lines of the journal. */
 #define FOREIGN_MAX_DEPTH 200
+#define KEY               "key" /* as a path: the key of the record */
 #define HEADER            "header:"
 
 /* ---- JSON ---- */
@@ -139,7 +140,9 @@ static const char *text_at(const struct order_format *f, const struct json_node 
 
     if (!n)
         return NULL;
-    return path == ORDER_PATH_ID ? id_text(n, arena) : arena_strndup(arena, n->text, n->text_len);
+    return path == ORDER_PATH_ID || path == ORDER_PATH_PART || path == ORDER_PATH_NUMBER
+               ? id_text(n, arena)
+               : arena_strndup(arena, n->text, n->text_len);
 }
 
 /* Returns the first status at a list of paths. One like "unfulfilled" only counts if there is no
@@ -162,19 +165,69 @@ static const char *status_of_list(const char *list, const struct json_node *root
 }
 
 /* After a deletion, Debezium's "after" is null, and "before" has what was there. */
-static const char *deleted_id(const struct order_format *f, const struct json_node *root,
+static const char *deleted_id(const char *id_path, const struct json_node *root,
                               struct arena *arena)
 {
-    const char *after = f->id_path ? strstr(f->id_path, "after") : NULL;
+    const char *after = id_path ? strstr(id_path, "after") : NULL;
     struct order_format before = {0};
     LOCAL_STRBUF path = {0};
 
     if (!after)
         return NULL;
-    strbuf_addf(&path, "%.*sbefore%s", (int)(after - f->id_path), f->id_path,
-                after + strlen("after"));
+    strbuf_addf(&path, "%.*sbefore%s", (int)(after - id_path), id_path, after + strlen("after"));
     json_path_parse(&before.paths[ORDER_PATH_ID], path.data);
     return text_at(&before, root, ORDER_PATH_ID, arena);
+}
+
+static int compare_texts(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Counts the different ids that the path finds in the elements of a list, from `step` on. */
+static int64_t count_ids(const struct json_node *list, const struct json_path *path, size_t step,
+                         struct arena *arena)
+{
+    size_t count = 0;
+    int64_t different = 0;
+    const char **ids;
+
+    for (const struct json_node *n = list->child; n; n = n->next)
+        count++;
+    ids = arena_alloc(arena, count * sizeof(*ids));
+    count = 0;
+    for (const struct json_node *element = list->child; element; element = element->next) {
+        const struct json_node *n = element;
+
+        for (size_t i = step; n && i < path->count; i++)
+            n = json_tree_step(n, path, i);
+        if (n && (n->kind == JSON_STRING || n->kind == JSON_NUMBER))
+            ids[count++] = id_text(n, arena);
+    }
+    qsort(ids, count, sizeof(*ids), compare_texts);
+    for (size_t i = 0; i < count; i++)
+        different += i == 0 || strcmp(ids[i - 1], ids[i]) != 0;
+    return different;
+}
+
+/* A path such as data.0.order_id reads the first element of a list, whose other elements may be
+ * other orders. Returns how many orders there are, or 0 unless there are several. The id must have
+ * been looked up, which opens the JSON in strings. */
+static int64_t count_orders(const struct json_path *id, const struct json_node *n,
+                            struct arena *arena)
+{
+    for (size_t i = 0; n && i < id->count; n = json_tree_step(n, id, i++)) {
+        int64_t count;
+
+        if (n->kind == JSON_STRING && n->child)
+            n = n->child;
+        if (n->kind != JSON_ARRAY || id->steps[i].index != 0)
+            continue;
+        count = count_ids(n, id, i + 1, arena);
+        if (count > 1)
+            return count;
+    }
+    return 0;
 }
 
 /* Returns an amount of cents, or of what else the smallest unit of the currency is, in
@@ -267,6 +320,29 @@ const char *order_key_id(const struct message *v, struct arena *arena)
     return utf8_valid(v->key, v->key_len, NULL) ? arena_strndup(arena, v->key, v->key_len) : NULL;
 }
 
+/* The spelling with zeros remains a name by which the order is found. */
+static void drop_leading_zeros(const struct order_format *f, struct order_facts *facts)
+{
+    const char *id = facts->id;
+
+    if (!f->ignores_leading_zeros || !id || id[strspn(id, "0123456789")] != '\0')
+        return;
+    while (facts->id[0] == '0' && facts->id[1] != '\0')
+        facts->id++;
+    if (!facts->number && facts->id != id)
+        facts->number = id;
+}
+
+void order_take_key(const struct order_format *f, const struct message *v, struct arena *arena,
+                    struct order_facts *facts)
+{
+    if (f->part_path && !f->is_key_the_id)
+        facts->part = order_key_id(v, arena);
+    else
+        facts->id = order_key_id(v, arena);
+    drop_leading_zeros(f, facts);
+}
+
 const struct order_format *order_format_of(const struct message *v)
 {
     static const struct order_format formats[] = {
@@ -302,6 +378,7 @@ static void add_facts(const struct order_format *f, const struct message *v,
         facts->status = status_of_list(f->status_list, root, arena);
     facts->customer = text_at(f, root, ORDER_PATH_CUSTOMER, arena);
     facts->currency = text_at(f, root, ORDER_PATH_CURRENCY, arena);
+    facts->number = text_at(f, root, ORDER_PATH_NUMBER, arena);
     facts->total = total_at(f, root, arena);
     if (facts->total && (f->is_in_cents || f->minor_units != MINOR_UNITS_ISO))
         facts->total = from_cents(facts->total, facts->currency, f->minor_units, arena);
@@ -342,6 +419,27 @@ const struct json_node *order_object(const struct order_format *f, const struct 
     return f->reads_headers ? with_headers(tree.root, v, arena) : tree.root;
 }
 
+static const char *part_of(const struct order_format *f, const struct message *v,
+                           const struct json_node *root, struct arena *arena)
+{
+    const char *part;
+
+    if (f->paths[ORDER_PATH_PART].count == 0)
+        return order_key_id(v, arena);
+    part = text_at(f, root, ORDER_PATH_PART, arena);
+    return part ? part : deleted_id(f->part_path, root, arena);
+}
+
+/* The monitor takes the key of a record without any id for the order's, unless it is a part's. */
+static enum record_reason refuse(const struct order_format *f, const struct message *v,
+                                 struct arena *arena, struct order_facts *facts,
+                                 enum record_reason reason)
+{
+    if (f->part_path)
+        order_take_key(f, v, arena, facts);
+    return reason;
+}
+
 static enum record_reason read_json(const struct order_format *f, const struct message *v,
                                     struct arena *arena, struct order_facts *facts, struct err *e)
 {
@@ -352,23 +450,28 @@ static enum record_reason read_json(const struct order_format *f, const struct m
         facts->is_decoded = facts->is_compact = true;
         facts->body = "null";
         facts->body_len = 4;
-        facts->id = order_key_id(v, arena);
+        order_take_key(f, v, arena, facts);
         return RECORD_REASON_NONE;
     }
     root = order_object(f, v, arena, facts, e);
     if (!root)
-        return RECORD_DESERIALIZE;
+        return refuse(f, v, arena, facts, RECORD_DESERIALIZE);
     add_facts(f, v, root, arena, facts);
-    facts->id = text_at(f, root, ORDER_PATH_ID, arena);
+    facts->id = f->is_key_the_id ? order_key_id(v, arena) : text_at(f, root, ORDER_PATH_ID, arena);
+    if (facts->id && f->has_list)
+        facts->count = count_orders(&f->paths[ORDER_PATH_ID], root, arena);
     if (!facts->id)
-        facts->id = deleted_id(f, root, arena);
-    if (!facts->id && f->paths[ORDER_PATH_ID].count > 0) {
+        facts->id = deleted_id(f->id_path, root, arena);
+    if (f->part_path)
+        facts->part = part_of(f, v, root, arena);
+    drop_leading_zeros(f, facts);
+    if (facts->id || facts->part || f->is_key_the_id)
+        return RECORD_REASON_NONE;
+    if (f->paths[ORDER_PATH_ID].count > 0)
         err_set(e, ERR_RUNTIME, "no text or number at order.id_path (%s)", f->id_path);
-        return RECORD_VALIDATE;
-    }
-    if (!facts->id)
-        facts->id = order_key_id(v, arena);
-    return RECORD_REASON_NONE;
+    else
+        err_set(e, ERR_RUNTIME, "no text or number at order.part_path (%s)", f->part_path);
+    return refuse(f, v, arena, facts, RECORD_VALIDATE);
 }
 
 /* ---- any bytes ---- */
@@ -382,13 +485,41 @@ static enum record_reason read_bytes(const struct order_format *f, const struct 
         .is_decoded = true,
         .body = v->value,
         .body_len = v->value_len,
-        .id = order_key_id(v, arena),
         .time_ms = -1,
     };
+    order_take_key(f, v, arena, facts);
     return RECORD_REASON_NONE;
 }
 
 /* ---- the formats ---- */
+
+static bool is_set(const char *path)
+{
+    return path && *path;
+}
+
+/* Without a part, "key" is the name of a member like any other. */
+static void set_paths(struct order_format *f, const char *const paths[ORDER_PATH_COUNT])
+{
+    const char *id = paths[ORDER_PATH_ID], *status = paths[ORDER_PATH_STATUS];
+    const struct json_path *id_steps = &f->paths[ORDER_PATH_ID];
+
+    f->part_path = is_set(paths[ORDER_PATH_PART]) ? paths[ORDER_PATH_PART] : NULL;
+    f->is_key_the_id = f->part_path ? is_set(id) && strcmp(id, KEY) == 0 : !is_set(id);
+    for (int i = 0; i < ORDER_PATH_COUNT; i++) {
+        bool may_be_key = f->part_path && (i == ORDER_PATH_ID || i == ORDER_PATH_PART);
+
+        if (is_set(paths[i]) && !(may_be_key && strcmp(paths[i], KEY) == 0))
+            json_path_parse(&f->paths[i], paths[i]);
+        f->reads_headers |= strncmp(f->paths[i].names, HEADER, strlen(HEADER)) == 0;
+    }
+    for (size_t i = 0; i < id_steps->count; i++)
+        f->has_list |= id_steps->steps[i].index == 0;
+    if (status && strchr(status, ',')) {
+        f->status_list = status;
+        f->reads_headers |= strstr(status, HEADER) != NULL;
+    }
+}
 
 struct order_format order_format_make(enum order_kind kind,
                                       const char *const paths[ORDER_PATH_COUNT])
@@ -403,20 +534,25 @@ struct order_format order_format_make(enum order_kind kind,
     case ORDER_AVRO:
     case ORDER_PROTOBUF:
         f.read = read_json;
-        for (int i = 0; paths && i < ORDER_PATH_COUNT; i++) {
-            if (*paths[i])
-                json_path_parse(&f.paths[i], paths[i]);
-            f.reads_headers |= strncmp(f.paths[i].names, HEADER, strlen(HEADER)) == 0;
-        }
-        if (paths && strchr(paths[ORDER_PATH_STATUS], ',')) {
-            f.status_list = paths[ORDER_PATH_STATUS];
-            f.reads_headers |= strstr(f.status_list, HEADER) != NULL;
-        }
+        f.is_key_the_id = true;
+        if (paths)
+            set_paths(&f, paths);
         break;
     case ORDER_BYTES:
         f.read = read_bytes;
         break;
     }
+    return f;
+}
+
+struct order_format order_format_of_topic(const struct trace_topic *t)
+{
+    struct order_format f = order_format_make(t->format, t->paths);
+
+    f.is_in_cents = t->total_in_cents;
+    f.minor_units = t->minor_units;
+    f.message_type = t->message_type;
+    f.ignores_leading_zeros = t->ignore_leading_zeros;
     return f;
 }
 

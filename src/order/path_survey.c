@@ -57,6 +57,8 @@ void path_survey_add(struct path_survey *s, const struct order_format *f, const 
     s->has_value[ORDER_PATH_CUSTOMER] |= facts->customer != NULL;
     s->has_value[ORDER_PATH_TOTAL] |= facts->total != NULL;
     s->has_value[ORDER_PATH_CURRENCY] |= facts->currency != NULL;
+    s->has_value[ORDER_PATH_PART] |= facts->part != NULL;
+    s->has_value[ORDER_PATH_NUMBER] |= facts->number != NULL;
     for (int path = 0; path < ORDER_PATH_COUNT; path++)
         lacks_any |= path_survey_is_unmatched(s, f, (enum order_path)path);
     with_headers.reads_headers = true;

@@ -191,6 +191,10 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     line->order_customer = found[JOURNAL_KEY_ORDER_CUSTOMER];
     line->order_total = found[JOURNAL_KEY_ORDER_TOTAL];
     line->order_currency = found[JOURNAL_KEY_ORDER_CURRENCY];
+    line->order_part = found[JOURNAL_KEY_ORDER_PART];
+    line->order_number = found[JOURNAL_KEY_ORDER_NUMBER];
+    line->order_count = int_or(&found[JOURNAL_KEY_ORDER_COUNT], 0);
+    line->order_time_ms = int_or(&found[JOURNAL_KEY_ORDER_TIME], -1);
     line->order = found[JOURNAL_KEY_ORDER];
     line->raw = found[JOURNAL_KEY_RAW];
     line->end = found[JOURNAL_KEY_END];
@@ -224,8 +228,10 @@ bool journal_line_id(const struct journal_line *line, char id[ORDER_ID_SIZE])
     bool has_id = line->order_id.kind != JSON_NONE && line->order_id.kind != JSON_NULL;
     char text[ORDER_ID_SIZE];
     size_t len = scan_text(has_id ? &line->order_id : &line->key, text, sizeof(text));
+    bool is_key_unfit =
+        line->order_part.kind == JSON_STRING || (line->is_key_base64 && len < SHORT_KEY);
 
-    order_id_copy(id, !has_id && line->is_key_base64 && len < SHORT_KEY ? "" : text);
+    order_id_copy(id, !has_id && is_key_unfit ? "" : text);
     return *id;
 }
 

@@ -119,6 +119,12 @@ void journal_line_write_order(struct json_writer *w, const struct order_facts *o
         json_raw(w, KEY(ORDER_TOTAL), o->total, strlen(o->total));
     if (o->currency)
         json_string(w, KEY(ORDER_CURRENCY), o->currency);
+    if (o->part)
+        json_text(w, KEY(ORDER_PART), o->part);
+    if (o->number)
+        json_text(w, KEY(ORDER_NUMBER), o->number);
+    if (o->count > 1)
+        json_int(w, KEY(ORDER_COUNT), o->count);
 }
 
 static void write_result(struct json_writer *w, const struct record_line *r)

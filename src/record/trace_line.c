@@ -7,6 +7,7 @@
 
 #include "base/json_writer.h"
 #include "base/stable_hash.h"
+#include "record/record_id.h"
 
 /* Usually enough for all members of a line except the payloads. */
 #define MEMBERS_ROOM 512
@@ -61,6 +62,21 @@ static void write_hash(struct json_writer *w, const char *value, size_t len)
     json_string_n(w, KEY(VALUE_HASH), digits, sizeof(digits));
 }
 
+/* Only the dead letters of a tracker come back with a header that names their first place. */
+static void write_first(struct json_writer *w, const struct message *m)
+{
+    struct record_id id;
+
+    if (!header_find(m->headers, m->header_count, RECORD_ID_HEADER))
+        return;
+    id = record_id_of(m);
+    if (id.first_timestamp_ms <= 0)
+        return;
+    json_int(w, KEY(FIRST_TIMESTAMP), id.first_timestamp_ms);
+    json_int(w, KEY(FIRST_PARTITION), id.first_partition);
+    json_int(w, KEY(FIRST_OFFSET), id.first_offset);
+}
+
 static void write_record(struct json_writer *w, const struct trace_record *r,
                          const struct trace_copy *copy)
 {
@@ -74,6 +90,8 @@ static void write_record(struct json_writer *w, const struct trace_record *r,
     json_bool(w, KEY(DESERIALIZED), r->order->is_decoded);
     write_if_known(w, KEY(ERROR), copy ? NULL : r->error);
     json_known(w, KEY(KAFKA_TIMESTAMP), m->timestamp_ms);
+    if (!copy)
+        write_first(w, m);
     if (m->key)
         json_bytes(w, KEY(KEY), KEY(KEY_ENCODING), m->key, m->key_len);
     else
@@ -87,6 +105,8 @@ static void write_record(struct json_writer *w, const struct trace_record *r,
     journal_line_write_order(w, r->order);
     if (!r->order->status)
         write_if_known(w, KEY(ORDER_STATUS), r->step);
+    if (!copy && r->order->time_ms > 0)
+        json_int(w, KEY(ORDER_TIME), r->order->time_ms);
     if (r->skipped > 0)
         json_int(w, KEY(SKIPPED), r->skipped);
 }
@@ -204,6 +224,14 @@ void trace_line_write_group(const struct trace_group *group, struct strbuf *out)
     end_line(&w);
 }
 
+static void write_final(struct json_writer *w, const struct trace_line_topic *t)
+{
+    json_begin_array(w, "final");
+    for (size_t i = 0; i < t->final_count; i++)
+        json_text(w, NULL, t->final[i]);
+    json_end_array(w);
+}
+
 void trace_line_write_topics(const struct trace_line_topics *topics, struct strbuf *out)
 {
     struct json_writer w = begin_line(out, topics->timestamp_ms, TRACE_TOPICS);
@@ -220,6 +248,10 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
         write_if_known(&w, "problem", t->problem);
         if (t->lacks_oldest)
             json_bool(&w, "lacks_oldest", true);
+        if (t->has_final)
+            write_final(&w, t);
+        if (t->sets_no_status)
+            json_bool(&w, "sets_status", false);
         json_end_object(&w);
     }
     json_end_array(&w);
@@ -228,10 +260,9 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
 
 /* ---- Reading ---- */
 
-/* Returns the text of a member in the arena, or NULL if it is absent, empty or no string. */
-static const char *text_of(const struct scan_value *object, const char *key, struct arena *arena)
+/* Returns the text in the arena, or NULL if the value is absent, empty or no string. */
+static const char *text_in(struct scan_value v, struct arena *arena)
 {
-    struct scan_value v = scan_find(object, key);
     char *text;
 
     if (v.kind != JSON_STRING || v.len == 0)
@@ -239,6 +270,11 @@ static const char *text_of(const struct scan_value *object, const char *key, str
     text = arena_alloc(arena, v.len + 1);
     scan_text(&v, text, v.len + 1);
     return text;
+}
+
+static const char *text_of(const struct scan_value *object, const char *key, struct arena *arena)
+{
+    return text_in(scan_find(object, key), arena);
 }
 
 /* Returns -1 for anything but an integer from 0 to `max`. */
@@ -359,6 +395,20 @@ int trace_line_read_group(const struct journal_line *line, struct arena *arena,
     return group->name ? 0 : -1;
 }
 
+static void read_final(struct scan_value list, struct arena *arena, struct trace_line_topic *t)
+{
+    struct scan_value *elements;
+    size_t count = elements_of(list, arena, &elements);
+    const char **final = arena_alloc(arena, (count + 1) * sizeof(*final));
+
+    t->has_final = list.kind == JSON_ARRAY;
+    t->final = final;
+    for (size_t i = 0; i < count; i++) {
+        final[t->final_count] = text_in(elements[i], arena);
+        t->final_count += final[t->final_count] != NULL;
+    }
+}
+
 void trace_line_read_topics(const struct journal_line *line, struct arena *arena,
                             struct trace_line_topics *topics)
 {
@@ -375,7 +425,9 @@ void trace_line_read_topics(const struct journal_line *line, struct arena *arena
             .service = text_of(&elements[i], "service", arena),
             .problem = text_of(&elements[i], "problem", arena),
             .lacks_oldest = scan_find(&elements[i], "lacks_oldest").kind == JSON_TRUE,
+            .sets_no_status = scan_find(&elements[i], "sets_status").kind == JSON_FALSE,
         };
+        read_final(scan_find(&elements[i], "final"), arena, &list[topics->count]);
         topics->count += list[topics->count].name != NULL;
     }
 }

@@ -86,7 +86,7 @@ static bool may_have_copies(const struct found_topic *t)
 
 int discovery_start_score(const struct found_topic *t)
 {
-    bool has[ORDER_PATH_COUNT] = {0}, names_order = false;
+    bool has[ORDER_PATH_DETECTED] = {0}, names_order = false;
     const struct sample *s = &t->sample;
     int score = 0;
 
@@ -95,7 +95,7 @@ int discovery_start_score(const struct found_topic *t)
     for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
         if (*f->path != '/' || f->is_wrapped || f->count * 2 < s->count)
             continue;
-        for (enum order_path path = 0; path < ORDER_PATH_COUNT; path++) {
+        for (enum order_path path = 0; path < ORDER_PATH_DETECTED; path++) {
             bool fits = order_names_score(path, f->path) > 0 ||
                         order_names_score(path, strrchr(f->path, '/')) > 0;
 
@@ -103,7 +103,7 @@ int discovery_start_score(const struct found_topic *t)
             names_order |= fits && path == ORDER_PATH_ID && order_names_has_order_word(f->path);
         }
     }
-    for (int path = 0; path < ORDER_PATH_COUNT; path++)
+    for (int path = 0; path < ORDER_PATH_DETECTED; path++)
         score += has[path];
     if (order_names_is_order_topic(t->name))
         return score + 5 + 2 * names_order;
@@ -156,7 +156,7 @@ static size_t unique_percent(const struct sample *s, const struct sample_field *
 
 static bool could_be_id(const struct sample *s, const struct sample_field *f)
 {
-    for (int path = ORDER_PATH_ID + 1; path < ORDER_PATH_COUNT; path++)
+    for (int path = ORDER_PATH_ID + 1; path < ORDER_PATH_DETECTED; path++)
         if (order_names_score((enum order_path)path, f->path) > 0)
             return false;
     return !f->is_wrapped && f->count * 10 >= s->count * 9;

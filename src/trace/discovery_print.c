@@ -123,18 +123,18 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
                                           [ORDER_PROTOBUF] = "protobuf",
                                           [ORDER_BYTES] = "bytes"};
     /* No time_path: the times of Kafka's records are comparable across services. */
-    static const char *const keys[ORDER_PATH_COUNT] = {[ORDER_PATH_ID] = "id_path",
-                                                       [ORDER_PATH_STATUS] = "status_path",
-                                                       [ORDER_PATH_CUSTOMER] = "customer_path",
-                                                       [ORDER_PATH_TOTAL] = "total_path",
-                                                       [ORDER_PATH_CURRENCY] = "currency_path"};
+    static const char *const keys[ORDER_PATH_DETECTED] = {[ORDER_PATH_ID] = "id_path",
+                                                          [ORDER_PATH_STATUS] = "status_path",
+                                                          [ORDER_PATH_CUSTOMER] = "customer_path",
+                                                          [ORDER_PATH_TOTAL] = "total_path",
+                                                          [ORDER_PATH_CURRENCY] = "currency_path"};
     const struct order_guess *g = &t->guess;
     bool has_paths = order_kind_has_paths(g->format);
 
     add_order_comment(yaml, d, t);
     add_topic_key(yaml, t);
     add_setting(yaml, 6, "format", formats[g->format], NULL);
-    for (int i = 0; i < ORDER_PATH_COUNT && has_paths; i++) {
+    for (int i = 0; i < ORDER_PATH_DETECTED && has_paths; i++) {
         const char *pointer = i == ORDER_PATH_ID ? t->match.field->path : g->paths[i];
         LOCAL_STRBUF path = {0};
 

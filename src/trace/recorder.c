@@ -43,8 +43,8 @@ static bool write_record(struct recorder *rec, const struct traced_topic *t,
         is_read = t->format.read(&t->format, m, &rec->arena, &order, &why) == RECORD_REASON_NONE;
     else
         return false;
-    if (!order.id)
-        order.id = order_key_id(m, &rec->arena);
+    if (!order.id && !order.part)
+        order_take_key(&t->format, m, &rec->arena, &order);
     line.order = &order;
     line.step = t->step;
     line.error = is_read || !m->value ? NULL : why.text;
@@ -85,7 +85,8 @@ static enum search read_as_any(struct recorder *rec, const struct traced_topics 
     for (int by_key = 0; by_key <= 1; by_key++) {
         for (size_t i = 0; i < all->count && result == SEARCH_NOT_FOUND; i++) {
             const struct traced_topic *t = all->items[i];
-            bool has_path = t->format.kind == ORDER_BUILTIN || *t->format.id_path;
+            bool has_path =
+                t->format.kind == ORDER_BUILTIN || t->format.paths[ORDER_PATH_ID].count > 0;
 
             if (t->role == TOPIC_ORDERS && has_path != by_key)
                 result = read_as(rec, t, c);

@@ -58,10 +58,7 @@ void traced_topics_init(struct traced_topics *all, const struct trace_settings *
         const struct trace_topic *set = &settings->topics[i];
         struct traced_topic *t = add(all, set->name, set->role, survey);
 
-        t->format = order_format_make(set->format, set->paths);
-        t->format.is_in_cents = set->total_in_cents;
-        t->format.minor_units = set->minor_units;
-        t->format.message_type = set->message_type;
+        t->format = order_format_of_topic(set);
         t->step = *set->status ? set->status : set->name;
         t->service = *set->service ? set->service : NULL;
     }
@@ -89,6 +86,7 @@ void traced_topics_write(struct traced_topics *all, struct trace_env *env)
 
     for (size_t i = 0; i < all->count; i++) {
         const struct traced_topic *t = all->items[i];
+        const struct trace_topic *set = trace_settings_find(all->settings, t->name);
 
         list[i] = (struct trace_line_topic){.name = t->name,
                                             .role = t->role,
@@ -96,6 +94,12 @@ void traced_topics_write(struct traced_topics *all, struct trace_env *env)
                                             .service = t->service,
                                             .problem = problems[t->problem].text,
                                             .lacks_oldest = t->lacks_oldest};
+        if (set) {
+            list[i].has_final = set->has_final;
+            list[i].final = (const char *const *)set->final.items;
+            list[i].final_count = set->final.count;
+            list[i].sets_no_status = !set->sets_status;
+        }
         /* Refusals may be hidden behind it. Orders that are hidden have reached no service. */
         if (!list[i].problem && t->is_held && t->role != TOPIC_ORDERS)
             list[i].problem = "an open transaction holds back its newest records";
@@ -244,8 +248,6 @@ static bool take_list(struct traced_topics *all, struct survey *survey, const st
 static void set_partition_count(struct traced_topics *all, struct traced_topic *t, size_t count,
                                 struct trace_env *env)
 {
-    if (count > t->reading_count && t->role == TOPIC_ORDERS && !t->format.reads_headers)
-        env->cluster->skip_headers(env->cluster->self, t->name);
     if (count > t->reading_count) {
         t->partitions = mem_realloc_array(t->partitions, count, sizeof(*t->partitions));
         t->goals = mem_realloc_array(t->goals, count, sizeof(*t->goals));

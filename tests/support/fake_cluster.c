@@ -180,11 +180,6 @@ static void stop(void *self, const char *topic, int32_t partition)
     topic_named(self, topic)->partitions[partition].is_started = false;
 }
 
-static void skip_headers(void *self, const char *topic)
-{
-    topic_named(self, topic)->skips_headers = true;
-}
-
 static enum cluster_read read_partition(const struct fake_topic *t, struct fake_records *p,
                                         struct message *m)
 {
@@ -201,7 +196,6 @@ static enum cluster_read read_partition(const struct fake_topic *t, struct fake_
     if (p->position < end) {
         p->is_end_reported = false;
         *m = p->records[p->position++];
-        m->header_count = t->skips_headers ? 0 : m->header_count;
         return p->is_in_doubt ? CLUSTER_READ_DOUBT : CLUSTER_READ_RECORD;
     }
     if (p->is_end_reported)
@@ -244,7 +238,6 @@ struct cluster fake_cluster_port(struct fake_cluster *c)
         .read_members = read_members,
         .start = start,
         .stop = stop,
-        .skip_headers = skip_headers,
         .read = read_next,
     };
 }

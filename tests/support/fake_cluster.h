@@ -30,7 +30,6 @@ struct fake_topic {
     int32_t partition_count; /* 0: it does not exist */
     bool is_hidden;          /* no DESCRIBE permission */
     bool is_denied;          /* no READ permission */
-    bool skips_headers;
     struct fake_records partitions[FAKE_CLUSTER_PARTITIONS];
 };
 

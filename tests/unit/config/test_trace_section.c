@@ -9,15 +9,17 @@
 #define FILE_NAME "trace.yaml"
 #define ORDERS    "trace:\n  topics:\n    orders:\n"
 
-static const char shop[] = ORDERS "      id_path: orderId\n"
-                                  "      total_in_cents: true\n"
-                                  "    payments: {format: bytes, status: paid}\n"
-                                  "  retry_topics:\n"
-                                  "    again:\n"
-                                  "  dead_letter_topics:\n"
-                                  "    payments-dlt: {source: payments, service: shipping}\n"
-                                  "  ignore_groups: [console-*, 'a,b', 'old[1]']\n"
-                                  "  groups: console-mine, streams\n";
+static const char shop[] =
+    ORDERS "      id_path: orderId\n"
+           "      total_in_cents: true\n"
+           "      final: [DONE, 'a, b']\n"
+           "    payments: {format: bytes, status: paid, final: [], sets_status: false}\n"
+           "  retry_topics:\n"
+           "    again:\n"
+           "  dead_letter_topics:\n"
+           "    payments-dlt: {source: payments, service: shipping}\n"
+           "  ignore_groups: [console-*, 'a,b', 'old[1]']\n"
+           "  groups: console-mine, streams\n";
 
 static int leave_folder(void **state)
 {
@@ -47,6 +49,8 @@ static void assert_is_the_shop(const struct config *cfg)
     assert_int_equal(t[0].format, ORDER_JSON);
     assert_string_equal(t[0].paths[ORDER_PATH_ID], "orderId");
     assert_true(t[0].total_in_cents);
+    assert_true(t[0].sets_status && t[0].has_final && trace_names_has(&t[0].final, "a, b"));
+    assert_true(!t[1].sets_status && t[1].has_final && t[1].final.count == 0);
     assert_int_equal(t[1].format, ORDER_BYTES);
     assert_string_equal(t[1].paths[ORDER_PATH_ID], "");
     assert_string_equal(t[1].status, "paid");

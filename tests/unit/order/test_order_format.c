@@ -664,3 +664,62 @@ TEST(an_array_is_no_order_unless_a_path_leads_into_it)
     assert_int_equal(read_json(f, PATHS("id", "", "", "", "", ""), "[{}]"), RECORD_DESERIALIZE);
     assert_int_equal(read_json(f, PATHS("", "", "", "", "", ""), "[{}]"), RECORD_DESERIALIZE);
 }
+
+/* ---- Parts, and records with several orders ---- */
+
+TEST(a_record_about_a_part_needs_one_of_the_two_ids_and_its_key_is_no_order)
+{
+    static const struct {
+        const char *id_path, *part_path, *value;
+        enum record_reason reason;
+        const char *id, *part;
+    } cases[] = {
+        {"o", "p", "{\"o\":1,\"p\":2}", RECORD_REASON_NONE, "1", "2"},
+        {"o", "p", "{\"p\":2}", RECORD_REASON_NONE, NULL, "2"},
+        {"o", "p", "{\"o\":1}", RECORD_REASON_NONE, "1", NULL},
+        {"o", "p", "{}", RECORD_VALIDATE, NULL, "key-1"},
+        {"o", "p", "{", RECORD_DESERIALIZE, NULL, "key-1"},
+        {"o", "p", NULL, RECORD_REASON_NONE, NULL, "key-1"},
+        {"", "key", "{}", RECORD_REASON_NONE, NULL, "key-1"},
+        {"key", "p", "{\"p\":2}", RECORD_REASON_NONE, "key-1", "2"},
+        {"key", "", "{\"key\":3}", RECORD_REASON_NONE, "3", NULL},
+        {"after.o", "after.p", "{\"before\":{\"o\":1,\"p\":2}}", RECORD_REASON_NONE, "1", "2"},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        const char *const *paths = PATHS(cases[i].id_path, [ORDER_PATH_PART] = cases[i].part_path);
+
+        assert_int_equal(read_json(f, paths, cases[i].value), cases[i].reason);
+        assert_text(f->facts.id, cases[i].id);
+        assert_text(f->facts.part, cases[i].part);
+    }
+}
+
+TEST(the_different_orders_of_a_list_are_counted)
+{
+    struct fixture *f = *state;
+
+    read_json(f, PATHS("data.0.id"), "{\"data\":[{\"id\":1},{\"id\":2},{\"id\":1},{\"id\":3}]}");
+    assert_text(f->facts.id, "1");
+    assert_int_equal(f->facts.count, 3);
+    read_json(f, PATHS("ids.0"), "{\"ids\":[\"a\",\"b\"]}");
+    assert_int_equal(f->facts.count, 2);
+    read_json(f, PATHS("items.0.order"), "{\"items\":[{\"order\":1},{\"order\":1}]}");
+    assert_int_equal(f->facts.count, 0);
+}
+
+TEST(an_id_without_its_leading_zeros_keeps_them_as_its_number)
+{
+    struct fixture *f = *state;
+    struct order_format format = order_format_make(ORDER_JSON, PATHS(""));
+
+    format.ignores_leading_zeros = true;
+    format.read(&format, &(struct message){.key = "00107", .key_len = 5}, &f->arena, &f->facts,
+                NULL);
+    assert_text(f->facts.id, "107");
+    assert_text(f->facts.number, "00107");
+    format.read(&format, &(struct message){.key = "00a7", .key_len = 4}, &f->arena, &f->facts,
+                NULL);
+    assert_text(f->facts.id, "00a7");
+}

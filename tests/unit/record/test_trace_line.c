@@ -125,7 +125,7 @@ TEST(topics_are_read_as_they_were_written)
 {
     const struct trace_line_topic list[] = {
         {.name = "orders"},
-        {"orders-dlt", TOPIC_DEAD_LETTER, "orders", NULL, "it does not exist", false},
+        {"orders-dlt", TOPIC_DEAD_LETTER, "orders", .problem = "it does not exist"},
     };
     struct trace_line_topics topics = {NOON_MS, list, 2};
 
@@ -138,4 +138,56 @@ TEST(topics_are_read_as_they_were_written)
     assert_string_equal(topics.topics[1].source, "orders");
     assert_null(topics.topics[1].service);
     assert_string_equal(topics.topics[1].problem, "it does not exist");
+}
+
+TEST(the_key_of_a_record_about_a_part_is_no_order)
+{
+    struct trace_record r = record_with("{}");
+    char id[ORDER_ID_SIZE];
+
+    r.message.key = "pay-1";
+    r.message.key_len = 5;
+    r.order = &(struct order_facts){.part = "pay-1", .number = "N7", .count = 3, .time_ms = 5};
+    trace_line_write_record(&r, &text);
+    parse();
+    assert_false(journal_line_id(&line, id));
+    assert_true(scan_is(&line.order_part, "pay-1"));
+    assert_true(scan_is(&line.order_number, "N7"));
+    assert_int_equal(line.order_count, 3);
+    assert_int_equal(line.order_time_ms, 5);
+}
+
+TEST(a_redriven_dead_letter_of_a_tracker_names_its_first_place)
+{
+    static const struct header headers[] = {{"dlq.first-id", "orders/1/3/1000/5f0c2a9e", 24},
+                                            {"dlq.replay-count", "1", 1}};
+    struct trace_record r = record_with("{}");
+
+    r.message.headers = headers;
+    r.message.header_count = 2;
+    trace_line_write_record(&r, &text);
+    parse();
+    assert_int_equal(line.first_partition, 1);
+    assert_int_equal(line.first_offset, 3);
+    assert_int_equal(line.first_timestamp_ms, 1000);
+}
+
+TEST(an_empty_list_of_final_statuses_differs_from_none)
+{
+    const struct trace_line_topic written[] = {
+        {.name = "orders"},
+        {.name = "mails", .has_final = true, .sets_no_status = true},
+        {.name = "parcels", .has_final = true, .final = (const char *[]){"DONE"}, .final_count = 1},
+    };
+    struct trace_line_topics read;
+
+    trace_line_write_topics(&(struct trace_line_topics){NOON_MS, written, 3}, &text);
+    parse();
+    trace_line_read_topics(&line, &arena, &read);
+    for (size_t i = 0; i < 3; i++) {
+        assert_int_equal(read.topics[i].has_final, written[i].has_final);
+        assert_int_equal(read.topics[i].final_count, written[i].final_count);
+        assert_int_equal(read.topics[i].sets_no_status, written[i].sets_no_status);
+    }
+    assert_string_equal(read.topics[2].final[0], "DONE");
 }
