@@ -7,8 +7,11 @@
 #   stopped   a clean stop, after a rewind of the offsets and a redrive of one reason
 #   crashed   kill -9 after a rotation, with lines that the state file does not cover, the last of them torn
 #   handler   the requests that a command and an endpoint got
+#   inbox     a tracker's refusals in each state, with dismissals and a compressed journal file
+#   trace     the same for a trace, with the settings that discovery wrote and the progress of a redrive
 #
-# Then add NAME to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers.
+# Then add NAME to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers. Replace
+# outputs.jsonl by what outputs.py prints for CHECKOUT, and empty `corrections`.
 set -euo pipefail
 
 here=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
@@ -62,13 +65,17 @@ keep() { # FILE...
   cp topic.jsonl "$@" "$here/$name/$scene"
 }
 
+dump() { # TOPIC
+  kcat -b "$KAFKA_BROKER" -t "$1" -C -e -q -J | jq -c '{partition, offset, ts, headers, key, payload}'
+}
+
 record_stopped() {
   begin stopped 2
   fill <topic.jsonl
   SIMULATE_TRANSIENT_RATE=0.3 SIMULATE_PERMANENT_RATE=0.3 "$bin/tracker" -q --drain
   admin commit "$KAFKA_CONSUMER_GROUP" "$KAFKA_TOPIC" 0 5
   SIMULATE_TRANSIENT_RATE=0.3 SIMULATE_PERMANENT_RATE=0.3 "$bin/tracker" -q --drain
-  kcat -b "$KAFKA_BROKER" -t "$DLQ_TOPIC" -C -e -q -J | jq -c '{partition, offset, ts, headers, key, payload}' >dead_letters.jsonl
+  dump "$DLQ_TOPIC" >dead_letters.jsonl
   "$bin/producer" --redrive --quiet --reason PROCESS
   print_commits >commits
   print_commits "$KAFKA_CONSUMER_GROUP-redrive" "$DLQ_TOPIC" >>commits
@@ -113,6 +120,109 @@ record_handler() {
   keep requests posts
 }
 
+# events PREFIX STATUS MINUTES_AGO MORE NUMBER...: prints an event of each order for kafka-fill. MORE is a JSON object
+# with further members of the value.
+events() {
+  jq -nc --arg prefix "$1" --arg status "$2" --argjson ago "$3" --argjson more "$4" --argjson now "$began" '
+    $ARGS.positional[] | tonumber as $n | "\($prefix)-\($n)" as $id |
+    {partition: 0, ts: (($now - $ago * 60 + $n) * 1000), key: $id,
+     payload: ({orderId: $id, $status, customerId: "C-\($n % 5)", total: ($n * 10 + 0.5), currency: "EUR"} + $more | tojson)}' \
+    --args "${@:5}"
+}
+
+# A-1 stays refused, A-2 is sent again, A-3 is dismissed, A-4 is corrected, A-5 is cancelled, and A-6 is reopened.
+record_inbox() {
+  local -x CONFIG_FILE=config.yaml
+  scene=inbox
+  unset KAFKA_TOPIC DLQ_TOPIC KAFKA_CONSUMER_GROUP
+  mkdir "$work/$scene"
+  cd "$work/$scene"
+  cat >config.yaml <<END
+kafka: {topic: $name-inbox, consumer_group: $name-inbox-group, partitions: 1}
+dlq: {topic: $name-inbox-dlq}
+order: {format: json, id_path: orderId, status_path: status, customer_path: customerId, total_path: total,
+  currency_path: currency, overdue_after: paid 20m}
+processor: {kind: command, command: jq --unbuffered -c -f handler.jq}
+END
+  echo '{id} + if .order.bad then {result: "reject", error: .order.bad} else {result: "ok"} end' >handler.jq
+  "$bin/producer" --init --quiet
+  {
+    events A created 50 '{}' {1..9}
+    events A paid 40 '{"bad": "the address has no postcode"}' 1 3 4 5 6
+    events A paid 39 '{"bad": "unknown product LAMP-9"}' 2
+    events A paid 38 '{}' 7 8
+  } | "$here/../../build/kafka-fill" "$name-inbox"
+  "$bin/tracker" -q --drain
+  mv tracker.events tracker.events.1
+  gzip -n tracker.events.1
+  { events A paid 30 '{}' 4 && events A cancelled 20 '{}' 5 && events A delivered 10 '{}' 7; } |
+    "$here/../../build/kafka-fill" "$name-inbox"
+  "$bin/producer" --redrive --quiet --cause LAMP-9
+  echo '{id, result: "ok"}' >handler.jq
+  "$bin/tracker" -q --drain
+  "$bin/monitor" --dismiss --order A-3 --note 'a test order'
+  "$bin/monitor" --dismiss --order A-6
+  "$bin/monitor" --reopen --order A-6
+  dump "$name-inbox" >topic.jsonl
+  keep config.yaml tracker.*
+}
+
+# copies ERROR NUMBER...: prints what the service shipping writes about the payments of these orders.
+copies() {
+  dump "$name-payments" | jq -c --arg topic "$name-payments" --arg group "$name-shipping" --arg error "$1" '
+    .key as $id | select($id | ltrimstr("SO-") | IN($ARGS.positional[])) | .ts += 2000 |
+    .headers = ["original-topic", $topic, "original-partition", "0", "original-offset", "\(.offset)",
+      "consumer-group", $group, "error", ($error | sub("ID"; $id))]' --args "${@:2}"
+}
+
+# The same for SO-1 to SO-5. SO-6 is sent again and still waits, SO-7 waits for a retry, and the dead letter of SO-8
+# has no headers.
+record_trace() {
+  local topic group kafka_fill=$here/../../build/kafka-fill topics=("$name"-{orders,payments,payments-retry,payments-dlt})
+  unset KAFKA_TOPIC DLQ_TOPIC KAFKA_CONSUMER_GROUP
+  mkdir "$work/trace"
+  cd "$work/trace"
+  for topic in "${topics[@]}"; do
+    KAFKA_TOPIC=$topic DLQ_ENABLED=false KAFKA_PARTITIONS=1 "$bin/producer" --init --quiet
+  done
+  events SO created 50 '{}' {1..12} | "$kafka_fill" "$name-orders"
+  events SO paid 40 '{}' {1..10} | "$kafka_fill" "$name-payments"
+  copies 'the bank did not answer' 7 | "$kafka_fill" "$name-payments-retry"
+  {
+    copies 'the address of ID has no postcode' 1 3 4 5
+    copies 'the carrier did not answer' 2
+    copies 'ID is too heavy' 6
+    copies '' 8 | jq -c 'del(.headers)'
+  } | "$kafka_fill" "$name-payments-dlt"
+  admin commit "$name-payment" "$name-orders" 0 12
+  admin commit "$name-mail" "$name-orders" 0 9
+  admin commit "$name-shipping" "$name-payments" 0 10
+  KAFKA_TOPIC=$name-orders "$bin/tracker" --discover >trace.yaml
+
+  local -x CONFIG_FILE=trace.yaml KAFKA_CONSUMER_GROUP=$name-trace-group
+  "$bin/tracker" -q --drain
+  mv trace.events trace.events.1
+  events SO paid 30 '{"postcode": "10115"}' 4 | "$kafka_fill" "$name-payments"
+  { events SO cancelled 20 '{}' 5 && events SO delivered 10 '{}' 9; } | "$kafka_fill" "$name-orders"
+  "$bin/producer" --redrive --quiet --service "$name-shipping" --cause carrier
+  "$bin/producer" --redrive --quiet --service "$name-shipping" --cause heavy
+  admin commit "$name-payment" "$name-orders" 0 14
+  admin commit "$name-shipping" "$name-payments" 0 12
+  "$bin/tracker" -q --drain
+  "$bin/monitor" --dismiss --order SO-3 --note 'a test order'
+  for topic in "${topics[@]}"; do
+    dump "$topic" >"$topic.jsonl"
+    for group in $(admin groups | grep -E "^$name-(payment|mail|shipping|trace-group)"); do
+      print_commits "$group" "$topic"
+    done
+  done >commits
+  mkdir -p "$here/$name/trace"
+  cp commits ./*.jsonl trace.* "$here/$name/trace"
+}
+
+began=$(date +%s)
+record_trace # first, so that discovery sees no other topics
 record_stopped
 record_crashed
 record_handler
+record_inbox

@@ -8,7 +8,7 @@
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
 
-RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd)
+RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -20,21 +20,27 @@ use_files() {
   export KAFKA_TOPIC=$1-$2 DLQ_TOPIC=$1-$2-dlq KAFKA_CONSUMER_GROUP=$1-$2-group
 }
 
+restore_commits() {
+  local group topic partition offset metadata
+  while read -r group topic partition offset metadata; do
+    "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" commit "$group" "$topic" "$partition" "$offset" "$metadata"
+  done <commits
+}
+
 # restore_flow COMMIT SCENE: the same, and Kafka has its topics and commits as they were. The state file names its
-# cluster and its journal by numbers, which are others here.
+# cluster, its journal and the machine's boot by numbers, which are others here.
 restore_flow() {
-  local cluster group topic partition offset metadata
+  local cluster
   use_files "$1" "$2"
   make_topics 2 2
   "$ROOT/build/kafka-fill" "$KAFKA_TOPIC" <topic.jsonl
   [ ! -f dead_letters.jsonl ] || "$ROOT/build/kafka-fill" "$DLQ_TOPIC" <dead_letters.jsonl
-  while read -r group topic partition offset metadata; do
-    "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" commit "$group" "$topic" "$partition" "$offset" "$metadata"
-  done <commits
+  restore_commits
   cluster=$(sed -n 's/^cluster.id=//p' "$running_kafka/data/meta.properties")
   jq -c --arg cluster "$cluster" --arg path "$journal" --arg device "$(stat -c %d tracker.events)" \
-    --arg inode "$(stat -c %i tracker.events)" '.cluster_id = $cluster | .device = $device | .inode = $inode |
-    if .path then .path = $path else . end' tracker.events.state >state
+    --arg inode "$(stat -c %i tracker.events)" --arg boot "$(</proc/sys/kernel/random/boot_id)" '
+    .cluster_id = $cluster | .device = $device | .inode = $inode |
+    if .path then .path = $path else . end | if .boot_id then .boot_id = $boot else . end' tracker.events.state >state
   mv state tracker.events.state
 }
 
@@ -46,6 +52,11 @@ restore_flow() {
       dups_total, partitions: [.partitions[] | {topic, p, offset, high, received_total, failed_total, gaps, dups}]}' >now.json
     diff monitor.json now.json
   done
+}
+
+# bats test_tags=short
+@test "the monitor's output for programs is that of the latest release, except where that was wrong" {
+  "$ROOT/tests/released/outputs.py" check "$ROOT"
 }
 
 # The tracker keeps running when only the monitor is replaced.
@@ -96,6 +107,28 @@ redriven_is_the_rest() {
     "$ROOT/bin/producer" --redrive --quiet
     redriven_is_the_rest
   done
+}
+
+# record.sh says what has happened to each order.
+@test "a trace continues with their settings and files, a redrive with their progress and their dismissals" {
+  local file
+  use_files 08bcd211 trace
+  unset TRACKER_EVENTS_FILE TRACKER_LOG_FILE KAFKA_TOPIC DLQ_TOPIC
+  export CONFIG_FILE=trace.yaml KAFKA_CONSUMER_GROUP=08bcd211-trace-group
+  for file in *.jsonl; do
+    DLQ_TOPIC=none CONFIG_FILE='' create_topic "${file%.jsonl}" 1
+    "$ROOT/build/kafka-fill" "${file%.jsonl}" <"$file"
+  done
+  restore_commits
+  jq -c --arg device "$(stat -c %d trace.events)" --arg inode "$(stat -c %i trace.events)" \
+    '.device = $device | .inode = $inode' trace.events.state >state
+  mv state trace.events.state
+  "$ROOT/bin/monitor" --dismiss --order SO-5
+  "$ROOT/bin/producer" --redrive --quiet --service 08bcd211-shipping --skip-outdated
+  drain
+  tail -n "+$(($(line_count "$ROOT/tests/released/08bcd211/trace/trace.events") + 1))" trace.events |
+    jq -r 'select(.kafka_topic) | "\(.kafka_topic) \(.kafka_offset) \(.order_id)"' >added
+  printf '08bcd211-payments %s\n' '13 SO-1' '14 SO-8' | diff - added
 }
 
 had_short_ids() { # RELEASE

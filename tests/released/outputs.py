@@ -1,0 +1,139 @@
+#!/usr/bin/env python3
+"""The monitor's output for programs on the released journals: JSON, CSV, routes, metrics and exit statuses.
+
+    outputs.py print CHECKOUT    prints one line for each question; outputs.jsonl has those of the latest release
+    outputs.py check CHECKOUT    compares the answers with outputs.jsonl, and prints the differences
+
+A new member of an object, a new column and a new metric are no difference, and neither is a text for people. For an
+answer that was wrong, `corrections` has a row: a regular expression for the differences, a tab, and the reason.
+
+Exit status of check: 0 each difference has a row and each row has a difference, 1 otherwise.
+"""
+
+import csv
+import datetime
+import json
+import os
+import re
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(HERE.parent / "model"))
+from monitor import Monitor  # noqa: E402
+
+FOR_PEOPLE = {"text", "what", "remedy", "guide", "headline", "remark"}
+ABOUT_THE_RUN = {"reader", "disk_free_bytes"}
+REPORTS = ["--json", "--orders --json", "--overdue --json", "--refused --json", "--refused --by-cause --json",
+           "--services --json", "--metrics", "--check", "--order nobody --json"]
+ROUTES = ["/health", "/overdue", "/refused", "/refused?by=cause", "/services", "/list?sort=id", "/list?open&sort=-total",
+          "/list?status=paid&sort=id", "/list?customer=C-1&sort=id", "/list?refused&sort=id", "/list?refused&open&sort=id",
+          "/list.csv?sort=id", "/list.csv?refused&sort=id", "/order?id=C-1", "/order?id=nobody", "/order", "/nowhere"]
+
+
+def about_orders(*ids: str) -> list[str]:
+    return [question for id in ids for question in (f"--order {id} --json", f"/order?id={id}")]
+
+
+# Folder: the monitor's options, and the questions.
+SCENES = {
+    **{f"{release}/stopped": ([], ["--json", "--refused --json", "--check", *about_orders("o-3")])
+       for release in ("493f350", "bc34e8d", "f785677a", "44da7ca1", "8d879cdd")},
+    "08bcd211/stopped": ([], REPORTS + about_orders("o-3")),
+    "08bcd211/crashed": ([], REPORTS),
+    "08bcd211/inbox": ([], REPORTS + ROUTES + about_orders(*(f"A-{n}" for n in range(1, 8)))),
+    "08bcd211/trace": (["-c", "trace.yaml"], REPORTS + ROUTES + ["/list?waits_for=08bcd211-mail&sort=id"]
+                       + about_orders(*(f"SO-{n}" for n in range(1, 11)))),
+}
+
+
+def last_time(folder: Path) -> float:
+    text = "".join(path.read_text() for pattern in ("*.events", "*.log", "*.dismissed") for path in folder.glob(pattern))
+    latest = max(re.findall(r'"timestamp":"([^"]*)Z"', text))
+    return datetime.datetime.fromisoformat(latest + "+00:00").timestamp()
+
+
+def for_programs(value: object) -> object:
+    if isinstance(value, list):
+        return [for_programs(item) for item in value]
+    if not isinstance(value, dict):
+        return value
+    left_out = FOR_PEOPLE | ABOUT_THE_RUN | ({"cause"} if "rule" in value else set())
+    return {name: for_programs(member) for name, member in value.items() if name not in left_out}
+
+
+def parsed(question: str, text: str) -> object:
+    if question == "--metrics":
+        samples = dict(line.rsplit(" ", 1) for line in text.splitlines() if not line.startswith("#"))
+        return {name: float(value) for name, value in samples.items() if "build_info" not in name}
+    if ".csv" in question:
+        return list(csv.DictReader(text.splitlines()))
+    if question.startswith("--order "):  # whole journal lines
+        return ["{kafka_topic}/{kafka_partition} @{kafka_offset}".format_map(json.loads(line)) for line in text.splitlines()]
+    if text.startswith("{"):
+        return [for_programs(json.loads(line)) for line in text.splitlines()]
+    return [] if not text else None
+
+
+def answers(checkout: Path) -> dict[str, dict]:
+    found = {}
+    for scene, (options, questions) in SCENES.items():
+        with tempfile.TemporaryDirectory() as temporary:
+            folder = Path(shutil.copytree(HERE / scene, Path(temporary, "files")))
+            end = last_time(folder)
+            for path in folder.iterdir():
+                os.utime(path, (end, end))
+            monitor = Monitor(checkout / "bin" / "monitor", folder, options, Path(temporary, "store"), int(end + 30) * 1000)
+            for question in (q for q in questions if q.startswith("-")):
+                done = monitor.run(*question.split())
+                found[f"{scene} {question}"] = {"status": done.returncode, "answer": parsed(question, done.stdout)}
+            if routes := [q for q in questions if q.startswith("/")]:
+                with monitor.page() as page:
+                    page.wait_for_history()
+                    for route in routes:
+                        status, text = page.get(route)
+                        found[f"{scene} {route}"] = {"status": status, "answer": parsed(route, text)}
+    return found
+
+
+def differences(path: str, old: object, new: object) -> list[str]:
+    if isinstance(old, dict) and isinstance(new, dict):
+        return [line for name in old for line in differences(f"{path}.{name}", old[name], new.get(name, "(absent)"))]
+    if isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+        return [line for i, item in enumerate(old) for line in differences(f"{path}[{name_of(item, i)}]", item, new[i])]
+    return [] if old == new else [f"{path}: was {json.dumps(old)}, is {json.dumps(new)}"]
+
+
+def name_of(item: object, index: int) -> object:
+    return isinstance(item, dict) and (item.get("id") or item.get("name")) or index
+
+
+def check(checkout: Path) -> int:
+    today = answers(checkout)
+    released = map(json.loads, (HERE / "outputs.jsonl").read_text().splitlines())
+    found = [line for question, old in released for line in differences(f"{question} ", old, today[question])]
+    patterns = [row.split("\t")[0] for row in (HERE / "corrections").read_text().splitlines()]
+    faults = [line[:1000] for line in found if not any(re.search(pattern, line) for pattern in patterns)]
+    faults += [f"corrections: no difference matches {pattern}" for pattern in patterns
+               if not any(re.search(pattern, line) for line in found)]
+    print("\n".join(faults) or f"{len(today)} answers, with {len(found)} corrected values")
+    return 1 if faults else 0
+
+
+def main() -> int:
+    if len(sys.argv) != 3 or sys.argv[1] not in ("print", "check"):
+        print(__doc__, file=sys.stderr)
+        return 2
+    checkout = Path(sys.argv[2]).resolve()
+    if sys.argv[1] == "check":
+        return check(checkout)
+    for item in answers(checkout).items():
+        print(json.dumps(item, separators=(",", ":")))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
