@@ -24,7 +24,7 @@
 #   --watch GROUP      Process nothing, but keep one journal of what all trackers in the consumer group GROUP do.
 #                      The names of its files begin with watch-GROUP. If start.sh has to detect the format of the
 #                      orders, it saves all settings in watch-GROUP.yaml, which then replaces config.yaml. For
-#                      consumers that are not trackers, --trace shows more. See docs/watch.md.
+#                      consumers that are not trackers, --trace shows more. See docs/operations.md.
 #   --no-install       List the missing Debian packages instead of installing them.
 #   -h, --help         Print this help.
 #

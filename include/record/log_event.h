@@ -35,8 +35,7 @@
     ROW(EVENT_TRACKER_RESTARTING, "tracker.restarting", LOG_WARN, \
         "the topic was recreated, restarting the tracker because librdkafka cannot continue") \
     /* While the tracker was stopping, Kafka did not answer within 5 seconds. Another tracker
-     * of the group may [pass the last orders to your handler
-     * again](guarantee.md#when-your-handler-gets-an-order-twice). */ \
+     * of the group may pass the last orders to your handler again. */ \
     ROW(EVENT_TRACKER_GROUP_NOT_LEFT, "tracker.group_not_left", LOG_WARN, \
         "Kafka did not answer during the shutdown, the last records may be processed again") \
     /* A settings file contains a secret, and all users of the machine can read the file.
@@ -63,7 +62,7 @@
     /* No broker can be reached, or the login fails. The program keeps trying. The line is
      * written again when the reason changes.
      * Remedy: Follow `remedy`. If there is none, check `kafka.broker` and the network.
-     * Metadata: If the cause is known, [`reason`](troubleshooting.md#kafka-cannot-be-reached)
+     * Metadata: If the cause is known, [`reason`](alarms.md#kafka-cannot-be-reached)
      * and `remedy`. Otherwise, `broker`. */ \
     ROW(EVENT_KAFKA_UNAVAILABLE, "kafka.unavailable", LOG_WARN, "Kafka is unavailable, retrying") \
     /* The outage that `kafka.unavailable` reported is over. */ \
@@ -105,8 +104,8 @@
     ROW(EVENT_KAFKA_CONSUMER_REPLACED, "kafka.consumer_replaced", LOG_WARN, \
         "Kafka consumer failed, replacing it") \
     /* Two trackers used the same `group.instance.id`. This happens when you copy a tracker's
-     * files or clone its machine. The tracker has chosen a new id. Your handler may [get the
-     * uncommitted orders twice](guarantee.md#when-your-handler-gets-an-order-twice).
+     * files or clone its machine. The tracker has chosen a new id. Your handler may get the
+     * uncommitted orders twice.
      * Remedy: Give each new tracker an empty folder.
      * Metadata: `instance_id` (the new id). */ \
     ROW(EVENT_KAFKA_INSTANCE_RENEWED, "kafka.instance_renewed", LOG_WARN, \
@@ -130,9 +129,8 @@
     ROW(EVENT_KAFKA_FETCH_NOT_WOKEN, "kafka.fetch_not_woken", LOG_ERROR, \
         "fetching of a partition could not be resumed") \
     /* The Kafka client that writes orders or dead letters had a fatal error, so the program
-     * creates a new client. Records without an acknowledgment are sent again and [may then be in
-     * the topic twice](guarantee.md#when-your-handler-gets-an-order-twice). Two copies of a dead
-     * letter have the same `dlq.id` header.
+     * creates a new client. Records without an acknowledgment are sent again and may then be
+     * in the topic twice. Two copies of a dead letter have the same `dlq.id` header.
      * Metadata: `in_flight` (the number of records that are sent again). */ \
     ROW(EVENT_KAFKA_PRODUCER_REPLACED, "kafka.producer_replaced", LOG_WARN, \
         "Kafka producer failed, replacing it") \
@@ -167,14 +165,14 @@
      * noticed that the records in Kafka differ from those in its journal. The tracker
      * continues with the new records.
      * Remedy: If nobody recreated the topic, check the brokers. See also
-     * [Troubleshooting](troubleshooting.md#orders-are-skipped-or-repeated).
+     * [the guarantee](guarantee.md#because-of-another-program).
      * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
      * journal had reached). A trace has `topic`, and `to` instead of `journal`. */ \
     ROW(EVENT_TOPIC_RECREATED, "topic.recreated", LOG_ERROR, \
         "the topic was recreated or truncated, reading its new records") \
     /* The partition ends before the last offset in the journal. Kafka has lost records, for
-     * example in an unclean leader election. **Warning: [orders that the tracker had not read yet
-     * may be lost](guarantee.md#how-an-order-can-be-lost).**
+     * example in an unclean leader election. Orders that the tracker had not read yet may be
+     * lost.
      * Remedy: Check the brokers, and have any missing orders sent again from their source.
      * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
      * journal had reached). */ \
@@ -191,8 +189,7 @@
      * Metadata: `count` (the number of partitions). */ \
     ROW(EVENT_PARTITION_REVOKED, "partition.revoked", LOG_INFO, "partitions revoked") \
     /* The topic was deleted or replaced, and the tracker could not finish the orders that it
-     * had already read. They get no journal line. **Warning: [these orders can be
-     * lost](guarantee.md#how-an-order-can-be-lost).**
+     * had already read. They get no journal line. These orders can be lost.
      * Remedy: Check whether your handler has processed the orders. If not, send them again
      * from their source.
      * Metadata: `partition`, `from` and `to` (the unfinished offsets). */ \
@@ -200,8 +197,7 @@
         "gave up on unfinished records of a deleted or replaced topic") \
     /* The group has removed this tracker without a normal rebalance, usually because its
      * session timed out. The tracker could not commit, so the next owner of the partitions may
-     * [pass some orders to your handler
-     * again](guarantee.md#when-your-handler-gets-an-order-twice).
+     * pass some orders to your handler again.
      * Remedy: If this happens often, raise the librdkafka property `session.timeout.ms`.
      * Metadata: `count` (the number of partitions). */ \
     ROW(EVENT_PARTITION_LOST, "partition.lost", LOG_WARN, \
@@ -264,24 +260,22 @@
     ROW(EVENT_OFFSETS_QUERY_FAILED, "offsets.query_failed", LOG_WARN, \
         "cannot read partition offsets, retrying") \
     /* Kafka deleted records before the tracker had read them, or before a watched group had
-     * committed them. **Warning: [these orders are
-     * lost](guarantee.md#how-an-order-can-be-lost).**
+     * committed them. These orders are lost.
      * Remedy: Send the orders again from their source. To prevent this, raise `retention.ms`
      * of the topic, or add trackers.
      * Metadata: `partition`, `from` and `to` (the deleted offsets). A trace also has `topic`. */ \
     ROW(EVENT_OFFSETS_EXPIRED, "offsets.expired", LOG_WARN, \
         "retention deleted records before they were read, continuing after them") \
-    /* The oldest unfinished order has reached 80% of the retention time of the topic.
-     * **Warning: [the order can be lost](guarantee.md#how-an-order-can-be-lost)** when Kafka
-     * deletes it.
+    /* The oldest unfinished order has reached 80% of the retention time of the topic. The
+     * order can be lost when Kafka deletes it.
      * Remedy: Raise `retention.ms` of the topic now. Then repair the handler, or add trackers.
      * Metadata: `partition`, `offset`, `age_ms`, `retention_ms`, `remedy`. */ \
     ROW(EVENT_OFFSETS_EXPIRING, "offsets.expiring", LOG_WARN, \
         "retention will soon delete unprocessed orders") \
     /* Another program has moved the offset of the group forward, past records that the tracker
      * has not processed. Usually somebody has read the topic with the same
-     * `kafka.consumer_group`, or has reset its offsets. **Warning: [your handler does not get
-     * the skipped orders](guarantee.md#how-an-order-can-be-lost).**
+     * `kafka.consumer_group`, or has reset its offsets. Your handler does not get the skipped
+     * orders.
      * Remedy: If this was not intended, run the command in `remedy`, which moves the offset
      * back. Ignore the event if a tracker of version 0.1.0 in the same group has processed the
      * records.
@@ -289,9 +283,8 @@
      * orders also has `remedy`. */ \
     ROW(EVENT_OFFSETS_SKIPPED, "offsets.skipped", LOG_WARN, \
         "another program moved the group's offset forward, records were skipped") \
-    /* Somebody has reset the offset of the group to an earlier record. Your handler [gets
-     * these orders again](guarantee.md#when-your-handler-gets-an-order-twice), and their new
-     * journal lines have `"replay": true`.
+    /* Somebody has reset the offset of the group to an earlier record. Your handler gets these
+     * orders again, and their new journal lines have `"replay": true`.
      * Remedy: If this was not intended, stop the tracker. Then move the offset forward with
      * `kafka-consumer-groups --reset-offsets --to-offset N`, where N is `metadata.to`.
      * Metadata: `partition`, `from` and `to` (the offsets that are processed again). */ \
@@ -325,9 +318,8 @@
     ROW(EVENT_OFFSETS_CHECK_FAILED, "offsets.check_failed", LOG_WARN, \
         "the check for a replaced topic failed, retrying") \
     /* This tracker only simulates the processing, but its consumer group already has committed
-     * offsets. A tracker with a real handler may have committed them. **Warning: [your handler
-     * does not get the orders that a simulation
-     * commits](guarantee.md#how-an-order-can-be-lost).**
+     * offsets. A tracker with a real handler may have committed them. Your handler does not
+     * get the orders that a simulation commits.
      * Remedy: If the group belongs to your handler, stop the tracker and set `processor.kind`.
      * Metadata: `group`, `orders` (how many of the records in the topic the group has already
      * committed), `remedy`. */ \
@@ -335,8 +327,7 @@
         "this tracker only simulates processing, but its consumer group may belong to a real " \
         "handler") \
     /* The tracker now has a real handler, but a simulation has already committed orders in
-     * this consumer group. **Warning: [your handler does not get those
-     * orders](guarantee.md#how-an-order-can-be-lost).**
+     * this consumer group. Your handler does not get those orders.
      * Remedy: To process them, start the tracker with a new `kafka.consumer_group`.
      * Metadata: `group`, `orders` (how many were simulated), `remedy`. */ \
     ROW(EVENT_GROUP_SIMULATED, "group.simulated", LOG_WARN, \
@@ -344,8 +335,8 @@
     /* A member has joined or left the tracker's group, or the group that it watches.
      * Metadata: `others` (the names of the other members). */ \
     ROW(EVENT_GROUP_MEMBERS, "group.members", LOG_INFO, "other members of the group have changed") \
-    /* A tracker that [watches another group](watch.md) has found a change in the state of that
-     * group.
+    /* A tracker that [watches another group](operations.md#watch-a-group) has found a change in
+     * the state of that group.
      * Metadata: `watched`, as in [the metrics in the log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_GROUP_CHECKED, "group.checked", LOG_INFO, \
         "the state of the watched group has changed") \
@@ -364,16 +355,15 @@
      * Metadata: `records` (how many had no id), `remedy`. */ \
     ROW(EVENT_RECORD_WITHOUT_ID, "record.without_id", LOG_WARN, \
         "no order id found in the records, so their orders cannot be looked up") \
-    /* An attempt failed, and the order will [get another attempt](retries.md#retries). `error`
+    /* An attempt failed, and the order will [get another attempt](handlers.md#retries). `error`
      * has the reason.
      * Metadata: `partition`, `offset`, `attempt` (the number of the failed attempt),
      * `delay_ms` (the time until the next attempt). */ \
     ROW(EVENT_RECORD_RETRIED, "record.retried", LOG_WARN, "attempt failed, retrying") \
     /* The tracker counts the order as processed, but the answer of the endpoint is doubtful.
      * For example, a 2xx response contained an error message or a whole web page. A [409 that
-     * is assumed to mean success](http-endpoint.md#409-conflict) also causes this event.
-     * `error` has the answer. **Warning: if your system did not process the order, [the order
-     * is lost](guarantee.md#how-an-order-can-be-lost).**
+     * is assumed to mean success](protocol.md#409-conflict) also causes this event. `error`
+     * has the answer. If your system did not process the order, the order is lost.
      * Remedy: Look the order up in your system. Make the endpoint [answer
      * unambiguously](protocol.md#what-each-answer-causes).
      * Metadata: `partition`, `offset`. */ \
@@ -419,7 +409,7 @@
         "ignored a line from the command: an answer needs a result and the id of an open " \
         "request") \
     /* So many orders have failed that the handler seems to be down. The [circuit
-     * breaker](retries.md#the-circuit-breaker) now parks failing orders instead of writing
+     * breaker](handlers.md#the-circuit-breaker) now parks failing orders instead of writing
      * dead letters. Parked orders wait until any order succeeds. If one particular order keeps
      * failing, `error` identifies that order.
      * Remedy: Repair the handler. The parked orders are then processed automatically.
@@ -474,10 +464,10 @@
      * or -1. */ \
     ROW(EVENT_DEAD_LETTER_LATE, "dead_letter.late", LOG_WARN, \
         "a dead letter arrived after the commit, so the journal lists its order as taken") \
-    /* The dead letter topic was deleted and created again. **Warning: a redrive [cannot send
-     * the earlier dead letters](guarantee.md#how-an-order-can-be-lost).**
-     * Remedy: [Send the orders again](troubleshooting.md#the-dead-letter-topic-was-deleted)
-     * from the journal, if it has a copy of them.
+    /* The dead letter topic was deleted and created again. A redrive cannot send the earlier
+     * dead letters.
+     * Remedy: [Send the orders again](dead-letters.md#when-the-dead-letter-is-gone) from the
+     * journal, if it has a copy of them.
      * Metadata: `remedy`, `partition`, `from` and `to` (the offsets of the lost dead letters). */ \
     ROW(EVENT_DEAD_LETTER_TOPIC_RECREATED, "dead_letter.topic_recreated", LOG_WARN, \
         "the dead letter topic was deleted and created again, its earlier dead letters are lost") \
@@ -488,10 +478,10 @@
      * the partition). */ \
     ROW(EVENT_REDRIVE_TOPIC_RECREATED, "redrive.topic_recreated", LOG_WARN, \
         "the dead letter topic was recreated or truncated, reading all of it") \
-    /* Kafka deleted dead letters before `producer --redrive` had read them. **Warning: [these
-     * orders cannot be redriven](guarantee.md#how-an-order-can-be-lost).**
-     * Remedy: [Send the orders again](troubleshooting.md#the-dead-letter-topic-was-deleted)
-     * from the journal. To prevent this, raise `retention.ms` of the dead letter topic.
+    /* Kafka deleted dead letters before `producer --redrive` had read them. These orders
+     * cannot be redriven.
+     * Remedy: [Send the orders again](dead-letters.md#when-the-dead-letter-is-gone) from the
+     * journal. To prevent this, raise `retention.ms` of the dead letter topic.
      * Metadata: `partition`, `from` and `to` (the deleted offsets). */ \
     ROW(EVENT_REDRIVE_OFFSETS_EXPIRED, "redrive.offsets_expired", LOG_WARN, \
         "retention deleted dead letters before they were read, continuing after them") \
@@ -568,18 +558,18 @@
     ROW(EVENT_JOURNAL_REOPENED, "journal.reopened", LOG_INFO, "journal reopened") \
     /* The journal file was deleted or replaced while the tracker was running. Editors and `sed
      * -i` also replace a file. The lines of a deleted file are gone.
-     * Remedy: To [rotate the journal](disk.md#rotation), rename it and send SIGHUP. */ \
+     * Remedy: To [rotate the journal](operations.md#rotation), rename it and send SIGHUP. */ \
     ROW(EVENT_JOURNAL_REPLACED, "journal.replaced", LOG_ERROR, \
         "the journal was deleted or replaced, a new file was opened") \
     /* Something went wrong with the journal or its state file, and the tracker continues. For
      * example, the journal was renamed without a SIGHUP.
-     * Remedy: Read `error`, and see [Damaged files](disk.md#damaged-files). */ \
+     * Remedy: Read `error`, and see [Damaged files](alarms.md#damaged-files). */ \
     ROW(EVENT_JOURNAL_WARNING, "journal.warning", LOG_WARN, \
         "problem with the journal or its state file") \
     /* The journal cannot be written, usually because the disk is full. The tracker stops
      * reading and commits nothing. The orders wait in Kafka, and are safe until the retention
      * time of the topic ends.
-     * Remedy: [Free some disk space](disk.md#when-the-disk-is-full). The tracker then
+     * Remedy: [Free some disk space](alarms.md#disk). The tracker then
      * continues by itself.
      * Metadata: `remedy`. */ \
     ROW(EVENT_JOURNAL_BLOCKED, "journal.blocked", LOG_ERROR, \
@@ -587,7 +577,7 @@
     /* The problem that `journal.blocked` reported is over. */ \
     ROW(EVENT_JOURNAL_UNBLOCKED, "journal.unblocked", LOG_INFO, "journal can be written again") \
     /* The disk was already full when the tracker started.
-     * Remedy: [Free some disk space](disk.md#when-the-disk-is-full). The tracker then
+     * Remedy: [Free some disk space](alarms.md#disk). The tracker then
      * continues by itself. */ \
     ROW(EVENT_JOURNAL_NO_SPACE, "journal.no_space", LOG_ERROR, \
         "no disk space to open the journal, waiting") \
@@ -605,8 +595,8 @@
     ROW(EVENT_JOURNAL_TORN_LINE, "journal.torn_line", LOG_WARN, \
         "an incomplete line at the end of the journal was moved to another file") \
     /* The last lines of the journal may not have reached the disk intact, usually because of a
-     * power failure. The tracker reads those records from Kafka again, so your handler [gets
-     * the orders again](guarantee.md#when-your-handler-gets-an-order-twice).
+     * power failure. The tracker reads those records from Kafka again, so your handler gets
+     * the orders again.
      * Remedy: Nothing, if the machine has been rebooted since the last run, or if you have
      * moved the files to another machine. Otherwise, check the disk.
      * Metadata: `journal`, `moved_to`; `bytes` and `lines` count what was moved. */ \
@@ -635,9 +625,8 @@
      * had reached) instead. */ \
     ROW(EVENT_JOURNAL_OTHER_CLUSTER, "journal.other_cluster", LOG_WARN, \
         "the journal was written for another cluster, the offsets in it are ignored") \
-    /* `kafka.consumer_group` has changed since the journal was written. Your handler [gets the
-     * orders again](guarantee.md#when-your-handler-gets-an-order-twice), and their new journal
-     * lines have `"replay": true`.
+    /* `kafka.consumer_group` has changed since the journal was written. Your handler gets the
+     * orders again, and their new journal lines have `"replay": true`.
      * Remedy: Nothing, if you changed the group to process the orders again. Otherwise, use a
      * separate journal for each group.
      * Metadata: `partition`, `from` and `to` (the offsets that are processed again). */ \
@@ -648,7 +637,7 @@
     ROW(EVENT_LOG_REOPEN_FAILED, "log.reopen_failed", LOG_ERROR, "log file cannot be reopened") \
     /* The log file was deleted or replaced while the tracker was running. Lines that were
      * written before the tracker noticed this are lost.
-     * Remedy: To [rotate the log](disk.md#rotation), rename it and send SIGHUP. */ \
+     * Remedy: To [rotate the log](operations.md#rotation), rename it and send SIGHUP. */ \
     ROW(EVENT_LOG_REPLACED, "log.replaced", LOG_ERROR, \
         "the log file was deleted or replaced, a new file was opened") \
     /* The log file was renamed, and no SIGHUP followed. The tracker has opened a new file. No
@@ -656,12 +645,12 @@
     ROW(EVENT_LOG_RENAMED, "log.renamed", LOG_WARN, \
         "the log file was renamed without a SIGHUP, a new file was opened") \
     /* Some lines could not be written to the log, usually because the disk was full.
-     * Remedy: [Make room on the disk](disk.md#when-the-disk-is-full).
+     * Remedy: [Make room on the disk](alarms.md#disk).
      * Metadata: `lost` (the number of lines). */ \
     ROW(EVENT_LOG_LINES_LOST, "log.lines_lost", LOG_WARN, \
         "log lines were lost, the file could not be written") \
     /* After a SIGHUP, the tracker has closed and reopened its log and its journal. This is the
-     * normal end of a [rotation](disk.md#rotation). */ \
+     * normal end of a [rotation](operations.md#rotation). */ \
     ROW(EVENT_FILES_REOPENED, "files.reopened", LOG_INFO, "reopened the log and the journal")
 
 enum log_event_id {

@@ -89,7 +89,7 @@ static void check_dlq(struct lane_env *env, const struct sink_report *r)
         log_with(env->log, EVENT_DEAD_LETTER_TOPIC_RECREATED, NULL,
                  LOG_INT("partition", r->partition), LOG_INT("from", 0), LOG_INT("to", end->next),
                  LOG_TEXT("remedy", "send the orders again from the journal, if it has them; see "
-                                    "docs/troubleshooting.md"));
+                                    "docs/dead-letters.md#when-the-dead-letter-is-gone"));
     *end = (struct dlq_end){r->partition, r->offset + 1};
 }
 

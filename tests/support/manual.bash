@@ -1,8 +1,9 @@
 # Follows a page of the manual as a reader would: each command of each ```sh block is typed, in the order of the page,
 # in a copy of the checkout. Load common and checkout before it.
 #
-# A test first says what is special about some commands, and then calls `follow PAGE`. GLOB is matched against a whole
-# command as the page has it. `follow` fails if a GLOB has matched no command, so these lists cannot become outdated.
+# A test first says what is special about some commands, and then calls `follow PAGE`, or `follow PAGE HEADING...` for
+# some sections of a long page. GLOB is matched against a whole command as the page has it. `follow` fails if a GLOB has
+# matched no command, so these lists cannot become outdated.
 #
 #   replaces TEXT VALUE       the reader would type something else, such as an address for HOST:PORT
 #   not_run GLOB REASON       the command cannot run here
@@ -134,9 +135,16 @@ is_complete() { # COMMAND
   [[ $1 != *\\ ]] && [ -z "$(bash -n <<<"$1" 2>&1)" ]
 }
 
-follow() { # PAGE, as a path from the top of the repository
+# part_of PAGE [HEADING]...: prints the sections with these headings of the second level, or the whole page.
+part_of() {
+  awk -v wanted="|$(IFS='|' && echo "${*:2}")|" '
+    /^## / { is_wanted = index(wanted, "|" substr($0, 4) "|") }
+    is_wanted || wanted == "||"' "$ROOT/$1"
+}
+
+follow() { # PAGE [HEADING]...: the page as a path from the top of the repository
   local line lines command='' i
-  mapfile -t lines < <(blocks sh "$ROOT/$1")
+  mapfile -t lines < <(blocks sh <(part_of "$@"))
   [ ${#lines[@]} -gt 0 ] || fail "$1 has no commands"
   for line in "${lines[@]}"; do
     if [ "$line" = '```' ]; then

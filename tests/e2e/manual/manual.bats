@@ -65,17 +65,26 @@ links_of() { # PAGE
   run -1 grep -nE '^\|.*[^|]$' README*.md docs/*.md
 }
 
-@test "the README links to each page" {
+# Users have copied these addresses with the alerts and with the settings of a trace.
+@test "the addresses in the alarms and files of released versions still lead somewhere" {
+  cd "$ROOT"
+  check_links < <(printf 'docs/alarms.md#%s released\n' disk dlq errors freshness integrity latency overdue processor \
+    progress prometheus-alerts reader services success && echo docs/trace.md released)
+}
+
+@test "the README, or its list of the reference, links to each page" {
   cd "$ROOT"
   for page in docs/*.md; do
-    grep -qF "]($page)" README.md || fail "$page"
+    grep -qF "]($page)" README.md || part_of docs/concepts.md 'The reference' | grep -qF "](${page#docs/})" || fail "$page"
   done
 }
 
 @test "each page with commands has a test that types them, and no command hides in another kind of block" {
   cd "$ROOT"
   for page in README.md docs/*.md; do
-    [ -z "$(blocks sh "$page")" ] || grep -q "follow $page\$" tests/e2e/manual/*.bats || fail "no test follows $page"
+    while read -r heading; do
+      grep -qE "follow $page(\$| .*'$heading')" tests/e2e/manual/*.bats || fail "no test follows $page: $heading"
+    done < <(awk '/^## / { heading = substr($0, 4) } $1 == "```sh" { print heading }' "$page" | uniq)
     ! grep -E '^ *```(bash|shell|console)' "$page" || fail "$page: mark commands as sh"
   done
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# Follows the guides about tracing, watching, and connecting a topic.
+# Follows the guides about tracing and connecting a topic.
 
 # The helpers set the variables, and the code of `before` is expanded when it runs.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031
@@ -51,7 +51,6 @@ has_caught_up() { # start.sh waits only 15 s for that
   replaces ORDER_ID 1007
   replaces ORDER_TOPIC shop.payments
   not_run 'kafka-acls *' "Kafka's tools are not installed; security.bats grants exactly these permissions"
-  not_run '*sudo *' 'needs root and the packages; package.bats tests the unit'
 
   prints './start.sh --shop' '3 topics with orders, 3 services, 1 retry topic, 1 dead letter topic'
   before '*shop.yaml --order 1007' 'wait_for has_caught_up shop.log'
@@ -63,33 +62,14 @@ has_caught_up() { # start.sh waits only 15 s for that
   before './start.sh --trace --kafka HOST:PORT' 'shop_has_left_nothing; start_own_kafka'
   prints './start.sh --trace --kafka HOST:PORT' '3 topics with orders, 3 services.*see trace.yaml'
   before '*trace.yaml --services' 'wait_for has_caught_up trace.log'
-  prints '*trace.yaml --refused' '1007.*shipping'
   prints '* --order ORDER_ID' 'shipping.*has no postcode'
   prints '* --preflight' 'ok +topic shop.orders: can be read.*ok +groups: '
   prints ./start.sh 'the settings are those of trace.yaml'
   before '*--discover >my-trace.yaml' 'grep -A 1 "The search began here" trace.yaml | grep -q "^    shop.payments:"'
   endless '*/tracker -c my-trace.yaml'
   prints '*/tracker -c my-trace.yaml' 'caught up'
-  prints '* --drain' 'caught up'
-  prints '* --services --json' '"name":"shipping"'
   follow docs/trace.md
   KAFKA_DIR=$OWN_KAFKA stop_kafka
-}
-
-# ---- docs/watch.md
-
-@test "watch.md: a watcher has the orders that a tracker processed and refused" {
-  cd "$checkout"
-  export KAFKA_TOPIC=guide-watch DLQ_TOPIC=guide-watch-dlq KAFKA_CONSUMER_GROUP=guide-watch-group
-  KAFKA_BROKER=$BROKER bin/producer -q -n 20 --interval-ms 0 --invalid-rate 0.2 --seed 1
-  KAFKA_BROKER=$BROKER bin/tracker -q --drain
-  replaces HOST:PORT "$BROKER"
-  replaces order-tracker-group "$KAFKA_CONSUMER_GROUP"
-  before '* --refused' 'wait_for has_lines watch-guide-watch-group.events 20'
-  prints '* --refused' 'refused by guide-watch-group .*4 orders refused'
-  prints '* --preflight *' 'group guide-watch-group: DESCRIBE is allowed'
-  follow docs/watch.md
-  diff <(jq -c '[.kafka_offset, .outcome]' tracker.events) <(jq -c '[.kafka_offset, .outcome]' watch-*.events)
 }
 
 # ---- docs/orders.md
@@ -107,15 +87,13 @@ shop_events() {
   replaces HOST:PORT "$BROKER"
   replaces shop-orders guide-json
   replaces order-tracker-trial guide-json-trial
-  prints '* --detect' 'id_path: payload.orderId.*time_path: timestamp.*status_path: eventType.*total_path: payload.totalAmount'
   prints '* --preflight' '14 of the newest 14 records fit'
-  prints '*=evenType' 'has a status at evenType; the nearest path in them is eventType'
   before '* --orders' 'wait_for has_lines tracker.events 14'
   prints '* --orders' 'created +6 .*paid +4 '
-  follow docs/orders.md
+  prints '* --input *' 'sent 2, acknowledged 2, failed 0'
+  follow docs/orders.md 'Connect a JSON topic' 'Send orders from a file'
+  diff <(blocks yaml "$ROOT/docs/orders.md" | sed '/^```/,$d; s/ *#.*//') <(sed '/^order:/,$!d; /^ *#/d; s/ *#.*//' config.yaml | head -n 8)
 }
-
-# ---- docs/avro-protobuf.md
 
 # A registry that only has to answer for schemas by their ids can be a folder.
 start_registry() {
@@ -124,9 +102,6 @@ start_registry() {
   echo '[]' >registry/subjects
   jq -n '{type: "record", name: "Order", fields: [{name: ("orderId", "status"), type: "string"}]} | {schema: tojson}' \
     >registry/schemas/ids/1
-  # A descriptor file is a list. Its only element follows a tag and a length of one byte each.
-  protoc -o /dev/stdout orders.proto | tail -c +3 | base64 -w 0 | jq -R '{schemaType: "PROTOBUF", schema: .}' \
-    >registry/schemas/ids/2
   start_in_background registry.out python3 -m http.server -b 127.0.0.1 -d registry "${registry_url##*:}"
   wait_for curl -sf "$registry_url/subjects"
 }
@@ -143,15 +118,14 @@ has_settings_for() { # FORMAT
     bin/tracker --preflight | grep '1 of the newest 1 records fit'
 }
 
-@test "avro-protobuf.md: each way to a schema gives settings that fit" {
+@test "orders.md: each way to a schema gives settings that fit" {
   cd "$checkout"
   echo 'syntax = "proto3"; package shop; message Order { string order_id = 1; string status = 2; }' >orders.proto
   start_registry
   order='\n\x06A-1001\x12\x04paid'
   replaces REGISTRY_URL "$registry_url"
   before '*format=avro*' "begin_with guide-avro '\0\0\0\0\x01\x0cA-1001\x08paid'"
-  before '*format=protobuf*registry_url*' "has_settings_for avro; begin_with guide-registry '\0\0\0\0\x02\0$order'"
-  before 'protoc *' "has_settings_for protobuf; begin_with guide-descriptor '$order'"
-  follow docs/avro-protobuf.md
+  before 'protoc *' "has_settings_for avro; begin_with guide-descriptor '$order'"
+  follow docs/orders.md 'Avro and Protobuf'
   has_settings_for protobuf
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The commands of find-orders.md, monitor.md and routes.md, on the journal of a made-up shop. The monitor needs no Kafka.
+# The commands of monitor.md and routes.md, on the journal of a made-up shop. The monitor needs no Kafka.
 
 # bats and the helpers set the variables, and `replaces` evaluates what is in single quotes.
 # shellcheck disable=SC2016,SC2154
@@ -29,24 +29,18 @@ END
   port=$(random_free_port)
 }
 
-@test "find-orders.md" {
+@test "monitor.md: questions about orders" {
   replaces SO-13297 SO-1
-  replaces C-1903 C-1
-  replaces c1903@shop.example One@shop.example
   prints '*--order SO-*' '^order SO-1 .* paid since .* packed .* refused .*address has no postcode'
-  prints '*--order C-*' '^customer C-1.* SO-1 +paid'
-  prints '*monitor.fields*' '^E-mail One@shop.example.* SO-1 '
-  prints '*--orders' '^status +open +value +usual wait +oldest +overdue.*not followed: 0'
+  prints '*--orders' '^status +open +value +usual wait +oldest +overdue'
   export ORDER_OVERDUE_AFTER='paid 4h'
   prints './bin/monitor --overdue' 'SO-1  paid  since .*, limit 4 h 0 min\) .*last event refused'
   prints '*paid 1s*' ' paid .* packed | packed .* paid '
   prints '*select(.reason)*' '[0-9] address has no postcode'
-  prints 'head *' '^[0-9]+,"[-0-9]+ [0-9]+:00","processed"'
-  follow docs/find-orders.md
-  [ "$(find "$BATS_TEST_TMPDIR/cache/index" -type f | wc -l)" -gt 0 ]
+  follow docs/monitor.md 'Find one order' 'Count the orders in each status' 'Find out why an order is stuck' 'Ask your own questions'
 }
 
-@test "monitor.md" {
+@test "monitor.md: the screen, the page and the alarms" {
   local chat
   chat=$(random_free_port)
   start_in_background chat.out python3 "$ROOT/tests/support/chat_server.py" "$chat"
@@ -62,9 +56,7 @@ END
   prints '*notify_url*' 'serving'
   exits './bin/monitor --check' 1
   prints './bin/monitor --check' '^WARN dlq .* See docs/alarms.md#dlq \| rate='
-  prints '*--once' 'See docs/alarms.md#dlq'
-  prints '*jq -r .health' '^warn$'
-  follow docs/monitor.md
+  follow docs/monitor.md 'The screen' 'The page' 'Check from a script' 'Notifications'
   grep -qx -- '-s Orders: OK you@example.com' mailed
   grep -q '^health: ' mailed
   rm mailed

@@ -38,22 +38,21 @@ use_whole_checkout() {
   make_topics 1 # start.sh takes longer without them
 }
 
-@test "install.md" {
+@test "operations.md: installing" {
   use_whole_checkout
-  not_run 'sudo *' 'needs root: package.bats installs the packages, install.bats the programs'
+  not_run 'sudo *' 'needs root and systemd: package.bats installs the packages, and runs the commands of the units'
   not_run 'make deb' 'builds everything again: package.bats does it'
-  not_run 'docker *' 'needs Docker: image.bats builds the image'
+  not_run 'docker *' 'needs Docker: image.bats builds the image and runs it'
   not_run '*/opt/librdkafka*' 'needs another librdkafka: versions.bats runs the programs with two'
   replaces '$HOME' "$BATS_TEST_TMPDIR"
-  prints ./start.sh 'it is configured'
-  prints '*--version' "$(grep -o '^tracker [0-9.]* ' "$ROOT/docs/install.md")"
-  follow docs/install.md
+  prints '*--version' "$(grep -o '^tracker [0-9.]* ' "$ROOT/docs/operations.md")"
+  follow docs/operations.md 'Install' 'systemd' 'Containers'
 }
 
-@test "install.md lists the packages that start.sh installs" {
+@test "options.md lists the packages that start.sh installs" {
   local use package
   while read -r use package _; do
-    [[ $use != @(build|java|shop) ]] || grep -q "^|.*\`$package\`" "$ROOT/docs/install.md" || fail "lacks $package"
+    [[ $use != @(build|java|shop) ]] || grep -q "^|.*\`$package\`" "$ROOT/docs/options.md" || fail "lacks $package"
   done < <(. "$ROOT/scripts/lib/packages.sh" && echo "$PACKAGES")
 }
 
@@ -68,48 +67,42 @@ use_whole_checkout() {
   replaces -importkeystore '-importkeystore -srcstorepass secret -deststorepass secret'
   replaces 'openssl pkcs12' 'openssl pkcs12 -passin pass:secret'
   prints '*--preflight' "ok +Kafka: $KAFKA_BROKER answers"
-  prints '*--print-config*' 'sasl.password: "\*+".*ssl.key.password: "\$\{env:KEY_PASSWORD\}"'
   follow docs/security.md
   openssl x509 -in user.pem -noout
   openssl pkey -in user.pem -noout
 }
 
-@test "operations.md" {
+@test "operations.md: settings, the preflight check and metrics" {
   local port
   port=$(random_free_port)
-  use_whole_checkout
-  not_run 'sudo *' 'needs root and systemd: package.bats runs the commands of the units'
-  not_run 'docker *' 'needs Docker: image.bats runs the first command, and checks the Compose file'
-  not_run 'kubectl *' 'needs Kubernetes: image.bats checks the manifests'
+  make_topics 1
+  produce -n 100
+  drain
   replaces 9464 "$port"
   replaces /var/lib/node_exporter "$BATS_TEST_TMPDIR"
-  replaces '&& ./start.sh' '&& ./start.sh --no-producer' # so that the metrics stay at 100 orders
   prints '*orders.yaml*--print-config*' 'max_attempts: 8  # env RETRY_MAX_ATTEMPTS.*200  # orders.yaml:3.*full  # flag -s'
   prints '*--preflight' "ok +group $KAFKA_CONSUMER_GROUP: READ is allowed"
   keeps_running '*--listen*'
   has_counters() { curl -s "http://127.0.0.1:$port/metrics" | grep '^order_tracker_records_total' >/dev/null; }
   before 'curl *' 'wait_for has_counters'
   prints 'curl *' 'outcome="processed"\} 100'
-  keeps_running '*--output*'
-  before '*--porcelain*' 'wait_for grep -qs ^order_tracker_records_total "$BATS_TEST_TMPDIR/orders.prom"'
-  prints '*--porcelain*' '^3$'
-  follow docs/operations.md
+  replaces ' --watch 15' ''
+  follow docs/operations.md 'Where settings come from' 'Check before you start' 'Prometheus and Grafana'
+  grep -q ^order_tracker_records_total "$BATS_TEST_TMPDIR/orders.prom"
 }
 
-@test "disk.md" {
+@test "options.md" {
+  prints '*--porcelain*' '^3$'
+  follow docs/options.md
+}
+
+@test "operations.md: a rotation loses and repeats no line" {
   use_whole_checkout
-  echo 'app: {env: moved}' >config.yaml
-  gzip </dev/null >tracker.events.9.gz
-  touch -d '100 days ago' tracker.events.9.gz
   ./start.sh
-  replaces HOST:PORT "$KAFKA_BROKER"
-  before 'tar -xzf*' 'rm tracker.* config.yaml; produce -n 10'
-  follow docs/disk.md
-  [ ! -e tracker.events.9.gz ]
+  follow docs/operations.md 'Files and disk space'
   gzip -t tracker.events.2*.gz
   ./stop.sh
   drain
-  # Neither the rotation nor the move has lost or repeated a line.
   ./bin/monitor --merge tracker.events >merged 2>problems
   [ ! -s problems ] || fail "$(cat problems)"
   diff <(journal_offsets merged) <(topic_offsets "$KAFKA_TOPIC")
@@ -126,18 +119,25 @@ has_all_orders() {
 send_to_both() {
   wait_for has_partitions a.log
   wait_for has_partitions b.log
-  produce -n 100
+  produce -n 100 --invalid-rate 0.2 --seed 1
   wait_for has_all_orders
 }
 
-@test "scaling.md" {
+@test "operations.md: several trackers, and a watcher that has the orders of both" {
+  rm bin
+  copy_checkout "$checkout"
   make_topics 4
   keeps_running './bin/tracker *'
-  before '*--events b.events*' send_to_both
-  exits '*--check' 0 1 2 # on a busy machine the orders are slow
+  before '*--check' send_to_both
+  exits '*--check' 0 1 2 # some orders are refused, and on a busy machine the others are slow
   prints '*--check' '^(OK|WARN|CRIT) .* lag='
-  follow docs/scaling.md
-  [ "$(line_count all.jsonl)" -eq 100 ]
+  replaces HOST:PORT "$KAFKA_BROKER"
+  replaces order-tracker-group "$KAFKA_CONSUMER_GROUP"
+  before '* --refused' 'wait_for has_lines "watch-$KAFKA_CONSUMER_GROUP.events" 100'
+  prints '* --refused' "refused by $KAFKA_CONSUMER_GROUP .* orders refused"
+  follow docs/operations.md 'Several trackers'
+  outcomes() { jq -c 'select(.outcome) | [.kafka_partition, .kafka_offset, .outcome]' "$@" | sort; }
+  diff <(outcomes all.jsonl) <(outcomes watch-*.events)
 }
 
 @test "upgrading.md" {
@@ -149,33 +149,36 @@ send_to_both() {
   follow docs/upgrading.md
 }
 
-@test "troubleshooting.md" {
+@test "alarms.md: the two commands that find most problems" {
   make_topics 1
-  produce -n 3
-  drain -s dlq.enabled=false -s simulate.permanent_rate=1
   produce -n 1
   start_tracker -s processor.kind=command -s processor.command=./handler.sh -s tracker.drain_timeout_ms=0
   wait_for has_logged processor.unavailable
   prints '*--preflight' 'ok +Kafka'
-  prints '*--once' 'health: '
   prints 'jq *' 'processor.unavailable.command ended with exit status 127'
-  follow docs/troubleshooting.md
-  kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -f '%k\n' >keys
-  diff <(head -n 3 keys) <(tail -n +5 keys) # the dropped orders have come again, in their order
+  follow docs/alarms.md
 }
 
-# is_quoted OPTION...: the tracker exits with a message that troubleshooting.md shows, apart from its numbers. Of a long
-# message, the guide shows the beginning and "...".
+@test "dead-letters.md: dropped orders come again from the journal, in their order" {
+  make_topics 1
+  produce -n 3
+  drain -s dlq.enabled=false -s simulate.permanent_rate=1
+  follow docs/dead-letters.md 'When the dead letter is gone'
+  kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -f '%k\n' >keys
+  diff <(head -n 3 keys) <(tail -n +4 keys)
+}
+
+# is_quoted OPTION...: the tracker exits with a message of which alarms.md quotes a part.
 is_quoted() {
   local message quote
-  message=$(drain "$@" 2>&1 | sed -n "s/$KAFKA_CONSUMER_GROUP/order-tracker-group/; s/[0-9]\+/N/g; 1p")
+  message=$(drain "$@" 2>&1 | sed -n 1p)
   while read -r quote; do
-    [[ $message != "${quote%...}"* ]] || return 0
-  done < <(sed -n 's/[0-9]\+/N/g; /^tracker: /p' "$ROOT/docs/troubleshooting.md")
-  fail "troubleshooting.md lacks: $message"
+    [[ $message != *"$quote"* ]] || return 0
+  done < <(sed -n '/^### The tracker exits/,/^#/s/^| `\([^`]*\)` |.*/\1/p' "$ROOT/docs/alarms.md")
+  fail "alarms.md lacks: $message"
 }
 
-@test "troubleshooting.md quotes the messages that the tracker prints" {
+@test "alarms.md quotes the messages that the tracker prints" {
   local reason
   make_topics 1
   is_quoted -s retry.max_atempts=5
@@ -191,6 +194,6 @@ is_quoted() {
 
   # The names of the reasons are the only texts of this form in their table.
   while read -r reason; do
-    grep -q "^| \`$reason\` |" "$ROOT/docs/troubleshooting.md" || fail "troubleshooting.md lacks the reason $reason"
+    grep -q "^| \`$reason\` |" "$ROOT/docs/alarms.md" || fail "alarms.md lacks the reason $reason"
   done < <(grep -oE '"[a-z]+(_[a-z]+)+"' "$ROOT/src/kafka/kafka_reason.c" | tr -d '"' | sort -u)
 }

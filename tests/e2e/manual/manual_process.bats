@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The guides about handlers, retries, dead letters and the producer: their commands, typed in the order of each guide.
+# The guides about handlers and dead letters: their commands, typed in the order of each guide.
 
 # shellcheck disable=SC2154 # set by the helpers
 
@@ -28,21 +28,12 @@ setup() {
   export PRODUCER_FLUSH_TIMEOUT_MS=60000 PROCESSOR_TIMEOUT_MS=60000
 }
 
-first_settings() { # PAGE
-  blocks yaml "$ROOT/$1" | sed '/^```$/,$d'
-}
-
 drain() {
   timeout "$WAIT_SECONDS" ./bin/tracker -q --drain "$@"
 }
 
-@test "command-handler.md" {
-  first_settings docs/command-handler.md >config.yaml
-  prints 'echo *' '"result": "reject", "error": "the total is above the credit limit"'
-  prints './bin/monitor --refused' 'above the credit limit.*2 orders refused'
-  prints 'tail -n 1000 *' '"result":"reject"'
-  follow docs/command-handler.md
-
+@test "handlers.md: the idempotent handler books a repeated order once" {
+  blocks python "$ROOT/docs/handlers.md" | grep -v '^```' >booking.py
   printf '{"id":"%s","order":{"total":5}}\n' a b a | python3 booking.py >answers
   [ "$(grep -c '"ok"' answers)" -eq 3 ]
   [ "$(python3 -c 'import sqlite3; print(*sqlite3.connect("shop.db").execute("select sum(total) from bookings"))')" = '(10.0,)' ]
@@ -51,23 +42,19 @@ drain() {
 @test "the recipe for trying a handler gives each event of an order an id of its own" {
   echo 'import sys; open("requests", "w").write(sys.stdin.read())' >handler.py
   jq -nc 'range(3) | {kafka_topic: "t", kafka_partition: 0, kafka_offset: ., order_id: "A", order_full: {}}' >tracker.events
-  eval "$(blocks sh <(sed -n '/^## Try a new handler/,/^## /p' "$ROOT/docs/command-handler.md") | grep -v '^```')"
+  follow docs/handlers.md 'Try a new handler on old orders'
   [ "$(jq -r .id requests | sort -u | wc -l)" -eq 3 ]
 }
 
-@test "http-endpoint.md" {
+@test "handlers.md: the example endpoint gets orders with the settings of the guide" {
   port=$(random_free_port)
-  first_settings docs/http-endpoint.md | sed "s/8080/$port/" >config.yaml
+  blocks yaml <(part_of docs/handlers.md 'Use an HTTP endpoint') | sed "/^\`/d; s/8080/$port/" >config.yaml
   replaces 8080 "$port"
-  keeps_running 'python3 examples/receiver.py *'
-  prints 'jq *' '("kind":"http","status":20[01],.*"receipt":"booked .*){3}'
-  follow docs/http-endpoint.md
-}
-
-@test "retries.md" {
-  prints 'jq *' '"attempt":1,"delay_ms":([5-9][0-9]|100)[,}].*"attempt":2,"delay_ms":(1[0-9][0-9]|200)[,}]'
-  follow docs/retries.md
-  [ "$(jq -c 'select(.outcome) | [.outcome, .attempts]' retry-demo.events)" = '["dead_lettered",3]' ]
+  replaces python3 'start_in_background receiver.out python3'
+  follow docs/handlers.md 'Use an HTTP endpoint'
+  ./bin/producer -q --count 3 --interval-ms 0
+  drain
+  [ "$(grep -c '"receipt":"booked ' tracker.events)" -eq 3 ]
 }
 
 # refuse_orders: fills the inbox that the guide shows. Afterwards, the handler knows the product LAMP-9.
@@ -137,28 +124,14 @@ END
   prints '* --skip-outdated' 'sent 7, acknowledged 7'
   before "* --cause 'order.id_path' *" drain
   prints "* --cause 'order.id_path' *" '3 refusals dismissed, 18 open'
-  prints '* --reopen *' '1 refusal reopened, 18 open'
 
   replaces '--service shipping' "--service $KAFKA_TOPIC-shop-shipping"
   replaces shipping-retry "$KAFKA_TOPIC-shop-retry"
-  replaces orders-dlt "$KAFKA_TOPIC-shop-dlt"
-  before './bin/monitor -c trace.yaml *' trace_a_service
-  prints './bin/monitor -c trace.yaml *' '1 open at .*shipping: the address has no postcode'
+  before "* 'no postcode' --dry-run" trace_a_service
   prints "* 'no postcode' --dry-run" 'would also get records .*billing.*1 would be sent'
   prints '* --to *' 'sent 1, acknowledged 1'
-
-  replaces 'localhost:9092 -t orders-dlq' "$KAFKA_BROKER -t $DLQ_TOPIC"
-  prints 'kcat *' 'SO-101 .*__dlq.errors.message=address of SO-101 has no postcode'
-  follow docs/dead-letters.md
+  follow docs/dead-letters.md 'The inbox' 'Send orders again' 'Dismiss a refusal' 'Correct an order and send it' 'Dead letters of your services'
 
   drain
   ./bin/monitor --refused | grep '^SO-101 .* processed in the end'
-}
-
-@test "producer.md" {
-  prints '* --count 1000 *' 'sent 1000, acknowledged 1000, failed 0'
-  prints '* --input orders.jsonl *' 'sent 3, acknowledged 3, failed 0'
-  prints 'jq *' 'sent 2, acknowledged 2'
-  prints '* --init' 'dlq: exists, 1 partition'
-  follow docs/producer.md
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The commands of README.md and of the tutorial. manual.bats checks that README.fr.md has the same ones.
+# The commands of README.md and of the first half of handlers.md. manual.bats checks that README.fr.md has the same ones.
 
 # shellcheck disable=SC2154,SC2016 # set by the helpers; code for later
 
@@ -38,50 +38,40 @@ has_status() { # STATUS
   replaces 9464 "$(random_free_port)"
   not_run 'make test *' 'it would run this test; tests/fresh_machine.sh types it'
   not_run '*trace.yaml*' 'it searches all topics, so it needs a Kafka of its own; the test of docs/trace.md types it'
-  before './bin/monitor --orders*' 'wait_for has_status paid'
-  prints './bin/monitor --orders*' 'usual wait.*paid'
+  before './bin/monitor  *' 'wait_for has_status paid'
   endless '*--listen*'
   prints '*--listen*' '127\.0\.0\.1'
-  endless 'tail -f *'
-  prints 'tail -f tracker.events*' '"outcome":"processed".*"kind":"command"'
-  prints 'tail -f tracker.log*' '"event": '
+  not_run 'tail -f *' 'has_status has read this file'
   follow README.md
+  blocks python "$ROOT/README.md" | grep -v '^```' >handler.py
+  [ "$(echo '{"id":"a","order":{}}' | python3 handler.py)" = '{"id": "a", "result": "ok"}' ]
 }
 
-@test "docs/tutorial.md" {
+@test "handlers.md: a handler refuses an order, gets it again, and survives a kill" {
+  cd "$checkout"
+  export KAFKA_BROKER=$MANUAL_BROKER
+  replaces ': tutorial-' ": tutorial-$$-"
+  before './bin/monitor --order 1001' 'has_outcomes 3'
+  prints './bin/monitor --order 1001' '49\.90.*created .*processed.*paid .*processed'
+  prints '* --by-cause' '1 open at .*: unknown product LAMP-9'
+  prints '* --redrive' 'sent 1,'
+  before './bin/monitor --order 1002' 'has_outcomes 4'
+  prints './bin/monitor --order 1002' 'refused .*unknown product LAMP-9.*processed'
+  before 'jq -r *' 'has_outcomes 5'
+  prints 'jq -r *' $'^0\t1001\tcreated\tprocessed\n1\t1001\tpaid\tprocessed\n2\t1002\tcreated\tdead_lettered\n'
+  prints 'jq -r *' $'\n3\t1002\tcreated\tprocessed\n4\t1001\tshipped\tprocessed$'
+  follow docs/handlers.md 'Write a handler' 'Connect it' 'Send orders' 'Repair a refused order' 'Kill the tracker'
+}
+
+@test "operations.md: the programs by hand" {
   cd "$checkout"
   use_demonstration "demonstration-$$"
-  replaces ': tutorial-' ": tutorial-$$-"
-  before 'mkdir tutorial' 'redrives=0'
-
-  before './bin/monitor --orders' 'wait_for has_status paid'
-  prints './bin/monitor --orders' 'usual wait.*paid'
-  prints 'tail -n 1 *' '"outcome": "processed"'
-  before 'export CONFIG_FILE=*' 'unset KAFKA_TOPIC DLQ_TOPIC KAFKA_CONSUMER_GROUP'
-
-  before './bin/monitor --order 1001' 'has_outcomes 2'
-  prints './bin/monitor --order 1001' '49\.90 EUR.*created .*processed.*paid .*processed'
-  before 'touch tutorial/closed' 'has_outcomes 3'
-  prints './bin/monitor --order 1003' 'refused .*3 attempts .*the warehouse is closed'
-  before './bin/monitor --order 1003' 'has_outcomes $((4 + redrives))'
-  prints './bin/producer --redrive*' 'sent 1,'
-  before './bin/producer --redrive*' 'redrives=$((redrives + 1))'
-  before './bin/monitor --refused --by-cause' 'has_outcomes $((4 + redrives))'
-  prints './bin/monitor --refused --by-cause' '2 refusals are open, with 2 causes|No refusal is open'
-
-  before './bin/monitor --check' 'wait_for alarms "The tracker was killed"'
-  exits './bin/monitor --check' 2
-  before 'jq -r *' 'has_outcomes 7'
-  prints 'jq -r *' $'^0\t1001\tcreated\tprocessed\n1\t1001\tpaid\tprocessed\n2\t1002\tcreated\tdead_lettered\n'
-  prints 'jq -r *' $'\n3\t1003\tcreated\tdead_lettered\n4\t1003\tcreated\tprocessed\n5\t1002\tcreated\tprocessed\n'
-  prints 'jq -r *' $'\n6\t1001\tshipped\tprocessed$'
-
   not_run 'docker *' 'it needs Docker; lifecycle.bats checks the names in docker-compose.yaml'
   not_run 'scripts/local_kafka.sh *' 'it needs port 9092; the Kafka of this test was started with this script'
-  before make "use_demonstration demonstration-$$ && unset PRODUCER_LIFE_CYCLE"
-  endless '*./bin/tracker *'
-  endless './bin/producer  *'
-  before './bin/monitor  *' 'wait_for has_status pending'
+  endless './bin/tracker *'
+  endless './bin/producer *'
+  before './bin/monitor *' 'wait_for has_status paid'
   endless 'tail -f *'
-  follow docs/tutorial.md
+  prints 'tail -f *' '"event": '
+  follow docs/operations.md 'Run the programs by hand'
 }
