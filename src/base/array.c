@@ -1,0 +1,24 @@
+#include "base/array.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+
+void *array_grow(void *items, size_t count, size_t *capacity, size_t size)
+{
+    if (count == *capacity) {
+        *capacity = 2 * *capacity + 4;
+        items = mem_realloc_array(items, *capacity, size);
+    }
+    memset((char *)items + count * size, 0, size);
+    return items;
+}
+
+/* qsort must not get the NULL of an empty array. */
+void array_sort_items(void *items, size_t count, size_t size,
+                      int (*compare)(const void *, const void *))
+{
+    if (count > 1)
+        qsort(items, count, size, compare);
+}
