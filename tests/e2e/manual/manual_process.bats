@@ -88,7 +88,7 @@ trace_a_service() {
   local orders=$KAFKA_TOPIC-shop
   DLQ_TOPIC=$orders-dlt create_topic "$orders" 1
   create_topic "$orders-retry" 1
-  python3 - "$orders" <<'END'
+  /usr/bin/python3 - "$orders" <<'END'
 import os, struct, sys
 from confluent_kafka import Consumer, Producer, TopicPartition
 topic, kafka = sys.argv[1], {"bootstrap.servers": os.environ["KAFKA_BROKER"]}
