@@ -20,6 +20,10 @@ void cause_make(char out[CAUSE_SIZE], const char *exception, const char *error);
 /* Makes the wording of one failure: its cause, but with all words as they are. */
 void cause_word(char out[CAUSE_WORDING_SIZE], const char *exception, const char *error);
 
+/* The same, from nothing but the first line of the error. The condition `not-cause` in the progress
+ * of a redrive is about this wording, so its result must never change. */
+void cause_word_first_line(char out[CAUSE_WORDING_SIZE], const char *exception, const char *error);
+
 /* Reduces a wording to what it shares with another one of the same cause. Words that differ become
  * #, and so does each e-mail address. Given all wordings of a cause, this leaves a text for people:
  *
@@ -34,6 +38,9 @@ void cause_share(char shared[CAUSE_WORDING_SIZE], const char *wording);
  * WARNING: a redrive stores such texts in its progress. If a later version finds a text in more
  * dead letters, it takes them for sent. */
 bool cause_contains(const char *wording, const char *error, const char *text);
+
+/* Returns the error without the lines about the listener that Spring may put in front of it. */
+const char *cause_skip_details(const char *error);
 
 /* Returns the part of an error that people want to read, and its length: the first line, without
  * what a framework has put in front. `error` may be NULL. */

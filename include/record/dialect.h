@@ -20,10 +20,12 @@
 struct copy_facts {
     const char *dialect;   /* such as "spring" or "hand-made"; NULL if the copy says nothing */
     const char *topic;     /* of the original */
+    bool is_topic_certain; /* a member called "topic", for example, may mean anything */
     int32_t partition;     /* -1 unless both partition and offset are known */
     int64_t offset;        /* the same */
     const char *group;     /* the consumer group that gave up */
-    const char *error;     /* as the program wrote it; see record/cause.h */
+    const char *error;     /* see record/cause.h */
+    const char *raw_error; /* the same, but not decoded */
     const char *exception; /* the class of the exception's cause */
     int attempts;          /* that have failed; 0 if unknown */
     const char *wrapped;   /* the bytes of the original value, if the copy's value only wraps it */
@@ -33,6 +35,11 @@ struct copy_facts {
 
 /* Reads the headers of a copy and, if they are in no known dialect, its value. */
 void dialect_read(const struct message *copy, struct arena *arena, struct copy_facts *facts);
+
+/* For a copy that names a topic which the caller does not follow. Returns true if the copy certainly
+ * belongs to that topic. Otherwise removes topic and place from the facts, so that the copy is
+ * matched by its content: no refusal may be hidden because of a guess. */
+bool dialect_settle_other_topic(struct copy_facts *facts);
 
 /* Reads the order in a copy, by the format of the topic that the original is on. `original` becomes
  * the copy with the key and value of the original, as far as they are known. Returns false if no id

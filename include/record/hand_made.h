@@ -25,6 +25,13 @@ enum copy_field {
 const struct header *hand_made_find(const struct header *headers, size_t count,
                                     enum copy_field field);
 
+/* True if the name of a header says that it is about the original: x-original-topic, sourceTopic. */
+bool hand_made_names_original(const struct header *h);
+
+/* Returns the bytes of a text in base64 with either alphabet, in the arena, or NULL. */
+const char *hand_made_from_base64(const char *encoded, size_t text_len, struct arena *arena,
+                                  size_t *len);
+
 /* What is in the value of a copy. */
 struct wrapper {
     const struct header *members; /* texts and numbers, named as in "error.message" */

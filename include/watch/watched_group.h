@@ -18,7 +18,7 @@ struct waiting_record {
 
 struct watched_partition {
     struct group_commit commit;
-    int64_t end;
+    int64_t first, end;
     int64_t first_seen_ms; /* of the first sighting, */
     int64_t first_commit;  /* and what it showed */
     int64_t first_end;

@@ -25,6 +25,14 @@ static const struct {
 static const char *const wrapper_classes[] = {"ListenerExecutionFailedException",
                                               "MessageHandlingException", "TimestampedException"};
 
+/* Spring describes the listener in three more lines, and only then gives the error. For a payload
+ * that is not valid, it then names the method once more. */
+#define SPRING_DETAILS   "\nEndpoint handler details:\nMethod ["
+#define SPRING_BEAN      "]\nBean ["
+#define SPRING_BEAN_END  "]; "
+#define SPRING_PARAMETER "Could not resolve method parameter at index "
+#define SPRING_ERRORS    " error(s): "
+
 static const char BETWEEN_WORDS[] = " \t()[]{}<>\"'`=;";
 static const char AFTER_WORDS[] = ".,:!?";
 
@@ -49,9 +57,31 @@ static size_t prefix_len(const char *text, size_t len, const char *word)
     return strlen(word) <= len && memcmp(text, word, strlen(word)) == 0 ? strlen(word) : 0;
 }
 
+/* Returns what follows Spring's description of the listener, or NULL if the text has none. */
+static const char *after_spring_details(const char *text)
+{
+    const char *at = text + strcspn(text, "\n");
+
+    at = prefix_len(at, strlen(at), SPRING_DETAILS) ? strstr(at, SPRING_BEAN) : NULL;
+    at = at ? strstr(at, SPRING_BEAN_END) : NULL;
+    return at && at[strlen(SPRING_BEAN_END)] ? at + strlen(SPRING_BEAN_END) : NULL;
+}
+
+const char *cause_skip_details(const char *error)
+{
+    const char *text = error, *errors;
+
+    for (const char *after; (after = after_spring_details(text));)
+        text = after;
+    errors = text != error && prefix_len(text, strlen(text), SPRING_PARAMETER)
+                 ? memmem(text, strcspn(text, "\n"), SPRING_ERRORS, strlen(SPRING_ERRORS))
+                 : NULL;
+    return errors ? errors + strlen(SPRING_ERRORS) : text;
+}
+
 const char *cause_message(const char *error, size_t *len)
 {
-    const char *text = error ? error + strspn(error, " \t\r\n") : "";
+    const char *text = error ? cause_skip_details(error + strspn(error, " \t\r\n")) : "";
 
     *len = strcspn(text, "\r\n");
     for (size_t skip = 1; skip > 0; text += skip, *len -= skip) {
@@ -127,6 +157,15 @@ void cause_make(char out[CAUSE_SIZE], const char *exception, const char *error)
 void cause_word(char out[CAUSE_WORDING_SIZE], const char *exception, const char *error)
 {
     make(out, CAUSE_WORDING_SIZE, exception, error, false);
+}
+
+void cause_word_first_line(char out[CAUSE_WORDING_SIZE], const char *exception, const char *error)
+{
+    const char *text = error ? error + strspn(error, " \t\r\n") : "";
+    LOCAL_STRBUF line = {0};
+
+    strbuf_add(&line, text, strcspn(text, "\r\n"));
+    cause_word(out, exception, strbuf_text(&line));
 }
 
 /* The result is never longer than `shared` was, so it is written in place. */

@@ -2,6 +2,7 @@
 
 #include <limits.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/json_reader.h"
 #include "base/strbuf.h"
@@ -28,6 +29,7 @@ struct dialect {
     bool is_newest_first;     /* a record that failed again has its new headers in front */
     bool names_first_origin;  /* but the last origin is the one that is no retry topic */
     bool counts_next_attempt;
+    bool passes_origin_on; /* headers of these names that the original has replace its own */
 };
 
 static const struct dialect dialects[] = {
@@ -91,8 +93,9 @@ static const struct dialect dialects[] = {
      .needs = "original_consumer_group"},
     {.name = "benthos",
      .fields = {"kafka_topic", "kafka_partition", "kafka_offset", NULL, "fallback_error"},
-     .prefixes = "fallback_error",
-     .needs = "fallback_error"},
+     .prefixes = "fallback_error kafka_topic kafka_partition kafka_offset",
+     .needs = "fallback_error",
+     .passes_origin_on = true},
     {.name = "watermill",
      .fields = {"topic_poisoned", NULL, NULL, NULL, "reason_poisoned"},
      .prefixes = "topic_poisoned reason_poisoned handler_poisoned subscriber_poisoned"},
@@ -187,14 +190,45 @@ static void read_fields(const struct header *const found[COPY_FIELD_COUNT], cons
     bool has_place = partition >= 0 && partition <= INT32_MAX && offset >= 0;
 
     facts->topic = is_topic_name(topic) ? topic : NULL;
+    facts->is_topic_certain =
+        facts->topic && !d->passes_origin_on &&
+        (d->fields[COPY_TOPIC] || has_place || hand_made_names_original(found[COPY_TOPIC]));
     facts->partition = has_place ? (int32_t)partition : -1;
     facts->offset = has_place ? offset : -1;
     facts->group = read_text(found[COPY_GROUP], d->group_prefix, arena);
-    facts->error = read_text(found[COPY_ERROR], NULL, arena);
+    facts->error = facts->raw_error = read_text(found[COPY_ERROR], NULL, arena);
     facts->exception = read_text(found[COPY_EXCEPTION], NULL, arena);
     facts->attempts = attempts > 0 && attempts <= INT_MAX ? (int)attempts : 0;
     if (facts->topic || has_place || facts->group || facts->error || facts->exception)
         facts->dialect = d->name;
+}
+
+/* Knative adds the service's answer to the event: its body in base64, and its HTTP status. They are
+ * headers in the binary mode of CloudEvents, and members in the structured one. */
+static void read_knative_error(const struct message *event, struct arena *arena,
+                               struct copy_facts *facts)
+{
+    const struct header *body =
+        find_named(event, "ce_knativeerrordata ce-knativeerrordata knativeerrordata", false);
+    const struct header *status =
+        find_named(event, "ce_knativeerrorcode ce-knativeerrorcode knativeerrorcode", false);
+    struct header decoded = {0};
+    const char *error;
+
+    if (body)
+        decoded.value =
+            hand_made_from_base64(body->value, body->value_len, arena, &decoded.value_len);
+    error = decoded.value ? read_text(&decoded, NULL, arena) : NULL;
+    /* Some versions write plain text, which may look like base64. A long body is cut anywhere. */
+    if (!error ||
+        !utf8_valid(decoded.value, decoded.value_len - MIN(decoded.value_len / 8, 3), NULL))
+        error = read_text(body, NULL, arena);
+    if (!error)
+        error = read_text(status, "the service answered with HTTP status ", arena);
+    if (!error)
+        return;
+    facts->error = error;
+    facts->dialect = DIALECT_HAND_MADE;
 }
 
 void dialect_read(const struct message *copy, struct arena *arena, struct copy_facts *facts)
@@ -222,6 +256,21 @@ void dialect_read(const struct message *copy, struct arena *arena, struct copy_f
     *facts =
         (struct copy_facts){.wrapped = w.value, .wrapped_len = w.value_len, .wrapped_key = w.key};
     read_fields(found, d ? d : &hand_made, arena, facts);
+    if (d)
+        return;
+    read_knative_error(&(struct message){.headers = w.members, .header_count = w.member_count},
+                       arena, facts);
+    read_knative_error(copy, arena, facts);
+}
+
+bool dialect_settle_other_topic(struct copy_facts *facts)
+{
+    if (facts->is_topic_certain)
+        return true;
+    facts->topic = NULL;
+    facts->partition = -1;
+    facts->offset = -1;
+    return false;
 }
 
 bool dialect_is_failure_header(const char *name)

@@ -13,7 +13,8 @@
 #define JSON_MAX_DEPTH 200
 
 /* Lists of words, separated by spaces. */
-static const char ORIGIN_WORDS[] = "orig source src from fail dlq dlt dead error poison consumer";
+static const char ORIGINAL_WORDS[] = "orig source src";
+static const char ORIGIN_WORDS[] = "from fail dlq dlt dead error poison consumer";
 static const char ERROR_WORDS[] = "error exception reason failure cause";
 static const char CLASS_ENDINGS[] = "class classname fqcn type name kind";
 static const char NO_ERROR_ENDINGS[] =
@@ -64,7 +65,7 @@ static int rank_origin(const char *name, const char *last_step, const char *endi
 
     if (len == 0)
         return 0;
-    if (has_word(name, "orig source src"))
+    if (has_word(name, ORIGINAL_WORDS))
         return 3;
     if (has_word(name, ORIGIN_WORDS))
         return 2;
@@ -132,6 +133,14 @@ const struct header *hand_made_find(const struct header *headers, size_t count,
     return best;
 }
 
+bool hand_made_names_original(const struct header *h)
+{
+    char name[NAME_SIZE];
+
+    simplify(h->name, strlen(h->name), name);
+    return has_word(name, ORIGINAL_WORDS);
+}
+
 /* ---- wrappers ---- */
 
 static const struct json_node *read_json(const char *text, size_t len, struct arena *arena)
@@ -149,11 +158,10 @@ static bool is_object(const char *text, size_t len, struct arena *arena)
     return root && root->kind == JSON_OBJECT;
 }
 
-/* Returns the bytes of a string in base64 with either alphabet, or NULL. */
-static const char *from_base64(const struct json_node *n, struct arena *arena, size_t *len)
+const char *hand_made_from_base64(const char *encoded, size_t text_len, struct arena *arena,
+                                  size_t *len)
 {
-    char *text = arena_strndup(arena, n->text, n->text_len);
-    size_t text_len = n->text_len;
+    char *text = arena_strndup(arena, encoded, text_len);
     LOCAL_STRBUF bytes = {0};
 
     while (text_len > 0 && text[text_len - 1] == '=')
@@ -175,7 +183,7 @@ static const char *object_in_string(const struct json_node *n, struct arena *are
     *len = n->text_len;
     if (is_object(n->text, n->text_len, arena))
         return n->text;
-    bytes = from_base64(n, arena, len);
+    bytes = hand_made_from_base64(n->text, n->text_len, arena, len);
     return bytes && is_object(bytes, *len, arena) ? bytes : NULL;
 }
 
@@ -291,7 +299,7 @@ struct wrapper hand_made_unwrap(const struct message *copy, struct arena *arena)
         return w;
     /* Spring's JsonSerializer writes bytes that could not be deserialized as a string in base64. */
     if (header_is(header_find(copy->headers, copy->header_count, "__TypeId__"), "[B"))
-        w.value = from_base64(root, arena, &w.value_len);
+        w.value = hand_made_from_base64(root->text, root->text_len, arena, &w.value_len);
     else
         w.value = object_in_string(root, arena, &w.value_len);
     if (!w.value)

@@ -44,6 +44,8 @@ static void note_partition(struct watched_partition *p, const struct sighted_par
         p->grown_ms = look->at_ms;
     if (now->end >= 0)
         p->end = now->end;
+    if (now->first >= 0)
+        p->first = now->first;
     if (now->commit < 0)
         p->commit = unseen.commit;
     else
@@ -137,6 +139,14 @@ static bool may_commit_one_less(const struct watched_group *g)
     return !g->is_of_trackers && group_pace_may_commit_one_less(&g->pace, is_at_an_end);
 }
 
+/* True if the group is behind the place at which the tracker began, as with auto.offset.reset set
+ * to latest. Nobody knows how old these records are. One offset may be the end of a transaction. */
+static bool owes_unread(const struct watched_partition *p)
+{
+    return p->commit.offset >= 0 && MAX(p->commit.offset, p->first) + 1 < p->first_end &&
+           p->journaled < 0 && (p->waiting_count == 0 || p->waiting[0].offset >= p->first_end);
+}
+
 /* Returns since when the group has owed a record of the partition, or -1 if it owes none. Without a
  * commit it may have begun at the end, so it owes only what has come since it was first seen. */
 static int64_t owes_since(const struct watched_partition *p, bool excuses_one)
@@ -145,7 +155,7 @@ static int64_t owes_since(const struct watched_partition *p, bool excuses_one)
 
     if (p->commit.offset < 0)
         return p->grown_ms ? p->grown_ms : -1;
-    if (from <= p->journaled) /* the group was set back */
+    if (from <= p->journaled || owes_unread(p)) /* it was set back, or began behind */
         return p->commit.since_ms;
     return waiting_since(p, from);
 }
@@ -179,6 +189,9 @@ static struct group_judgement judge_partition(const struct watched_group *g, int
         j.state = judge_trackers(g, MAX(j.since_ms, commit_ms), now_ms);
     else if (j.since_ms >= 0)
         j.state = group_pace_judge(&g->pace, j.since_ms, commit_ms, now_ms);
+    if (j.state == GROUP_KEEPS_UP && owes_unread(p) && group_pace_is_deserted(&g->pace) &&
+        has_had_nobody(g, commit_ms, now_ms))
+        j.state = GROUP_SILENT;
     if (j.state == GROUP_KEEPS_UP)
         return (struct group_judgement){0};
     if (g->is_of_trackers ? g->pace.members == 0 : group_pace_is_deserted(&g->pace))

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "base/utf8.h"
+#include "record/cause.h"
 #include "record/dialect.h"
 
 #define KEPT       100000 /* offsets in all windows together, and dead letters without a place */
@@ -19,7 +20,7 @@
 struct value_letter {
     uint64_t value_hash;
     uint64_t key_hash; /* 0: it has no key */
-    int64_t time_ms;
+    int64_t until_ms;  /* its record is no younger */
     bool is_used;
     struct watched_refusal refusal;
     struct value_letter *next;
@@ -95,13 +96,11 @@ static struct watched_refusal **find_place(const struct watched_letters *l, int3
 /* ---- dead letters ---- */
 
 /* Connect names the connector, not the group. That tells nothing if the group has its own name. */
-static bool is_foreign(const struct watched_letters *l, const struct copy_facts *facts)
+static bool is_of_another_group(const struct watched_letters *l, const struct copy_facts *facts)
 {
     bool is_renamed = facts->dialect && strcmp(facts->dialect, DIALECT_CONNECT) == 0 &&
                       strncmp(l->group, CONNECT_PREFIX, strlen(CONNECT_PREFIX)) != 0;
 
-    if (facts->topic && strcmp(facts->topic, l->topic) != 0)
-        return true;
     return facts->group && !is_renamed && strcmp(facts->group, l->group) != 0;
 }
 
@@ -115,24 +114,8 @@ static struct watched_refusal refusal_of(const struct message *letter,
         .dlq_offset = letter->offset};
     const char *error = facts->error ? facts->error : facts->exception;
 
-    utf8_copy(r.error, sizeof(r.error), error ? error : "");
+    utf8_copy(r.error, sizeof(r.error), error ? cause_skip_details(error) : "");
     return r;
-}
-
-/* Returns true if the record has its line already, and was not known to be refused. */
-static bool add_by_place(struct watched_letters *l, const struct message *letter,
-                         const struct copy_facts *facts)
-{
-    struct watched_refusal **place = find_place(l, facts->partition, facts->offset);
-
-    if (place && *place)
-        return false; /* a consumer that starts again may write a dead letter twice */
-    if (place) {
-        *place = mem_alloc(sizeof(**place));
-        **place = refusal_of(letter, facts);
-    }
-    return facts->partition < l->window_count &&
-           facts->offset <= l->windows[facts->partition].journaled;
 }
 
 static void keep_by_value(struct watched_letters *l, const struct value_letter *letter)
@@ -152,14 +135,13 @@ static void keep_by_value(struct watched_letters *l, const struct value_letter *
 
 /* Returns true if the dead letter is new, and a record with its value was journaled as taken. */
 static bool add_by_value(struct watched_letters *l, const struct message *letter,
-                         const struct copy_facts *facts, bool is_new)
+                         const struct copy_facts *facts, int64_t until_ms, bool is_new)
 {
     struct value_letter v = {.value_hash = hash_of(letter->value, letter->value_len),
                              .key_hash = hash_of(letter->key, letter->key_len),
-                             .time_ms = letter->timestamp_ms,
+                             .until_ms = until_ms,
                              .refusal = refusal_of(letter, facts)};
 
-    l->without_place++;
     if (facts->wrapped) {
         v.value_hash = hash_of(facts->wrapped, facts->wrapped_len);
         v.key_hash =
@@ -175,6 +157,24 @@ static bool add_by_value(struct watched_letters *l, const struct message *letter
     return false;
 }
 
+/* Returns true if the record has its line already, and was not known to be refused. */
+static bool add_by_place(struct watched_letters *l, const struct message *letter,
+                         const struct copy_facts *facts, bool is_new)
+{
+    struct watched_refusal **place = find_place(l, facts->partition, facts->offset);
+
+    /* A consumer that starts again may write a dead letter twice. But a record that was sent again
+     * may also have kept the headers of its first failure. */
+    if (place && *place)
+        return add_by_value(l, letter, facts, letter->timestamp_ms - 1, is_new);
+    if (place) {
+        *place = mem_alloc(sizeof(**place));
+        **place = refusal_of(letter, facts);
+    }
+    return facts->partition < l->window_count &&
+           facts->offset <= l->windows[facts->partition].journaled;
+}
+
 void watched_letters_add(struct watched_letters *l, const struct message *letter, bool is_new)
 {
     struct copy_facts facts;
@@ -182,13 +182,16 @@ void watched_letters_add(struct watched_letters *l, const struct message *letter
 
     arena_reset(&l->arena);
     dialect_read(letter, &l->arena, &facts);
-    if (is_foreign(l, &facts)) {
+    if ((facts.topic && strcmp(facts.topic, l->topic) != 0 && dialect_settle_other_topic(&facts)) ||
+        is_of_another_group(l, &facts)) {
         l->foreign++;
         return;
     }
     l->own++;
-    has_line = facts.offset >= 0 ? add_by_place(l, letter, &facts)
-                                 : add_by_value(l, letter, &facts, is_new);
+    l->without_place += facts.offset < 0;
+    has_line = facts.offset >= 0
+                   ? add_by_place(l, letter, &facts, is_new)
+                   : add_by_value(l, letter, &facts, letter->timestamp_ms + CLOCKS_MS, is_new);
     if (has_line && is_new) {
         l->late++;
         l->late_partition = facts.partition;
@@ -218,7 +221,7 @@ static bool take_by_value(struct watched_letters *l, const struct message *m,
     struct value_letter **found = tfind(&wanted, &l->by_value, by_hash);
 
     for (struct value_letter *v = found ? *found : NULL; v; v = v->next) {
-        if (v->is_used || v->time_ms + CLOCKS_MS < m->timestamp_ms ||
+        if (v->is_used || v->until_ms < m->timestamp_ms ||
             (v->key_hash && v->key_hash != hash_of(m->key, m->key_len)))
             continue;
         v->is_used = true;

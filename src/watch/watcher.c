@@ -311,16 +311,18 @@ static bool check_loss(const struct watcher *w, struct watcher_partition *p,
 }
 
 /* True if the record's dead letter may have been written and deleted before the tracker began.
- * Trackers commit right after a dead letter, but other programs may do so much later. */
+ * Trackers commit right after a dead letter. Other programs may do so much later, and may give it
+ * the time of their own clock or of its record. */
 static bool is_in_doubt(const struct watcher *w, const struct message *m, int64_t now_ms)
 {
     const struct watched_partition *seen = &w->group.partitions[m->partition];
 
-    if (w->deleted_ms == 0 || m->timestamp_ms >= w->deleted_ms)
+    if (w->deleted_ms == 0)
         return false;
     if (w->partitions[m->partition].covered.is_by_tracker)
-        return m->offset < seen->first_commit && now_ms - m->timestamp_ms >= RETAINED_MS;
-    return m->offset < seen->first_end;
+        return m->timestamp_ms < w->deleted_ms && m->offset < seen->first_commit &&
+               now_ms - m->timestamp_ms >= RETAINED_MS;
+    return m->timestamp_ms < w->deleted_ms + CLOCKS_MS && m->offset < seen->first_end;
 }
 
 static void fill_answer(struct watcher *w, const struct message *m, bool is_lost, int64_t now_ms,

@@ -4,6 +4,16 @@
 #include "record/cause.h"
 #include "support/test.h"
 
+#define DETAILS "\nEndpoint handler details:\nMethod [void a.B.c(byte[])]\nBean [a.B@5e1d03d7]"
+
+TEST(the_wording_that_old_redrives_have_stored_stays_the_same)
+{
+    char wording[CAUSE_WORDING_SIZE];
+
+    cause_word_first_line(wording, "shop.Late", "Async Fail" DETAILS "; too late");
+    assert_string_equal(wording, "Late: Async Fail");
+}
+
 TEST(a_cause_is_the_class_and_the_first_line_without_wrapper_and_numbers)
 {
     static const char *const cases[][3] = {
@@ -23,6 +33,15 @@ TEST(a_cause_is_the_class_and_the_first_line_without_wrapper_and_numbers)
         {NULL, "parcel (id=12) of 1,030.5 kg at 10:02:11.", "parcel (id=#) of # kg at #."},
         {NULL, "mailbox ann@example.org is full", "mailbox # is full"},
         {NULL, "HTTP 500: \x1b[2J", "HTTP #: ?[#"},
+        {"shop.Late", "Async Fail" DETAILS "; too late\n\tat a.b", "Late: too late"},
+        {"shop.Late",
+         "Listener method could not be invoked" DETAILS "; nested exception is shop.Late: too late",
+         "Late: too late"},
+        {NULL,
+         "Listener method could not be invoked" DETAILS "; Could not resolve method parameter at "
+         "index 0 in void a.B.c(a.D): 1 error(s): [Field error on field 'zip']",
+         "[Field error on field 'zip']"},
+        {"shop.Late", "Async Fail" DETAILS, "Late: Async Fail"},
         {"a.Utf8Exception", NULL, "Utf8Exception"},
         {NULL, "Listener failed; ", "Listener failed;"},
         {NULL, " \n", "no error text"},

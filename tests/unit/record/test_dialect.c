@@ -176,6 +176,52 @@ TEST(hand_made_headers_and_wrappers_are_read_by_their_names)
     assert_samples(samples, sizeof(samples) / sizeof(samples[0]));
 }
 
+TEST(the_error_of_knative_is_the_decoded_answer_or_else_its_status)
+{
+    static const struct sample samples[] = {
+        {"hand-made -/-1@-1 - - 'card declined' 0",
+         {H("ce_knativeerrordata", "Y2FyZCBkZWNsaW5lZA=="), H("ce_knativeerrorcode", "500"),
+          H("ce_knativeerrordest", "http://payment")},
+         NULL},
+        {"hand-made -/-1@-1 - - 'card declined' 0",
+         {{0}},
+         "{\"knativeerrordata\":\"Y2FyZCBkZWNsaW5lZA==\",\"knativeerrordest\":\"http://payment\","
+         "\"data\":" ORDER "}"},
+        {"hand-made -/-1@-1 - - 'declined' 0", {H("ce_knativeerrordata", "declined")}, NULL},
+        {"hand-made -/-1@-1 - - 'the service answered with HTTP status 503' 0",
+         {H("ce_knativeerrordata", ""), H("ce_knativeerrorcode", "503")},
+         NULL},
+    };
+
+    assert_samples(samples, sizeof(samples) / sizeof(samples[0]));
+}
+
+TEST(only_a_framework_a_place_or_the_word_original_makes_a_topic_certain)
+{
+    static const struct sample samples[] = {
+        {"pay", {H("topic_poisoned", "pay")}, NULL},
+        {"pay", {H("x-original-topic", "pay")}, NULL},
+        {"pay", {H("topic", "pay"), H("partition", "0"), H("offset", "7")}, NULL},
+        {"-", {H("topic", "pay")}, NULL},
+        {"-", {H("dlq-topic", "pay")}, NULL},
+        {"-",
+         {H("kafka_topic", "pay"), H("kafka_partition", "0"), H("kafka_offset", "7"),
+          H("fallback_error", "no")},
+         NULL},
+    };
+
+    for (size_t i = 0; i < sizeof(samples) / sizeof(samples[0]); i++) {
+        struct message m = message_of(&samples[i]);
+        struct arena arena = {0};
+        struct copy_facts f;
+
+        dialect_read(&m, &arena, &f);
+        assert_int_equal(dialect_settle_other_topic(&f), *samples[i].expected != '-');
+        assert_string_equal(or_dash(f.topic), samples[i].expected);
+        arena_release(&arena);
+    }
+}
+
 TEST(what_belongs_to_the_order_says_nothing_about_a_failure)
 {
     static const struct sample samples[] = {

@@ -255,6 +255,21 @@ TEST(the_lag_is_that_of_a_group_that_was_set_back_and_without_members_it_is_stuc
     assert_string_equal(f->w.report.why, "the group has no members (consumer group billing)");
 }
 
+TEST(a_group_without_members_that_is_behind_the_place_where_the_watch_began_is_an_alarm)
+{
+    struct world *f = *state;
+
+    send_orders(f, 700);
+    f->partitions[0].commit = 10;
+    f->next[0] = 700;
+    pass(f, 60);
+    assert_int_equal(f->worst, GROUP_KEEPS_UP);
+    f->seen.members = MEMBERS_NONE;
+    pass(f, 25);
+    assert_int_equal(f->w.report.state, GROUP_SILENT);
+    assert_has(f->w.report.why, "no members");
+}
+
 TEST(a_group_is_behind_the_lines_of_an_earlier_run_too)
 {
     struct world *f = *state;
@@ -395,6 +410,45 @@ TEST(an_old_record_of_another_program_is_in_doubt_also_if_its_commit_comes_later
     pass(f, 3);
     take_ten(f);
     assert_has(f->w.report.refusals_unknown, "Kafka has deleted the dead letters");
+}
+
+TEST(a_record_that_is_as_old_as_the_oldest_dead_letter_of_another_program_is_in_doubt)
+{
+    struct world *f = *state;
+
+    send_orders(f, 1);
+    f->seen.letters_deleted_ms = f->now_ms;
+    commit_all(f);
+    pass(f, 3);
+    assert_has(f->w.report.refusals_unknown, "Kafka has deleted");
+}
+
+TEST(a_dead_letter_whose_topic_may_mean_anything_counts_by_its_value)
+{
+    struct world *f = *state;
+
+    send_orders(f, 1);
+    LETTER(f, "order 0", H("topic", "billing-errors"), H("error", "no"));
+    commit_all(f);
+    pass(f, 3);
+    assert_int_equal(f->lines[0].kind, ATTEMPT_REJECT);
+}
+
+TEST(a_record_that_was_sent_again_is_refused_although_its_dead_letter_names_the_first_one)
+{
+    struct world *f = *state;
+
+    send_orders(f, 1);
+    LETTER(f, "order 1", OURS("0"));
+    commit_all(f);
+    pass(f, 3);
+    send_orders(f, 1);
+    pass(f, 1);
+    LETTER(f, "order 1", OURS("0"));
+    commit_all(f);
+    pass(f, 3);
+    assert_int_equal(f->lines[1].kind, ATTEMPT_REJECT);
+    assert_int_equal(f->lines[1].dlq_offset, 1);
 }
 
 TEST(dead_letters_of_any_dialect_count_with_their_error_and_reason)
