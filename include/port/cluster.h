@@ -64,6 +64,7 @@ struct cluster_group {
     enum cluster_answer members_answer;
     int32_t member_count;
     const struct cluster_place *assigned;
+    const uint64_t *assigned_to; /* for each of them, a hash of its member's id */
     size_t assigned_count;
 };
 

@@ -53,6 +53,10 @@ struct trace_copy {
     const char *group;    /* likewise; for Kafka Connect, "connect-" and the connector's name */
     const char *error;
     const char *error_class; /* the class of the exception's cause */
+    bool is_foreign;         /* it certainly belongs to a topic that is not traced */
+    /* The trace saw that the copy did not exist yet at this time, although its timestamp is older:
+     * Kafka Connect and Streams give it that of the original. Otherwise 0. */
+    int64_t written_after_ms;
     /* For the writer: the original value inside a wrapper, which is hashed instead of the copy's
      * own value; or NULL. */
     const char *wrapped;
@@ -84,7 +88,19 @@ struct trace_group_topic {
     int64_t first_seen_ms;                   /* when the trace first saw the group at this topic */
     const struct trace_position *partitions; /* all of the topic, by their numbers */
     size_t partition_count;
+    bool is_left; /* the group has members, or had them, and none of them reads the topic */
 };
+
+/* A partition of one of a group's own internal topics in which records wait. */
+struct trace_internal_place {
+    const char *topic;
+    int32_t partition;
+    int64_t commit;
+    int64_t since_ms; /* since when the trace has seen records wait behind this commit */
+};
+
+/* Why a group is no service any more. A line that is read has one of these pointers. */
+extern const char trace_group_deleted[], trace_group_replaced[], trace_group_ignored[];
 
 struct trace_group {
     int64_t timestamp_ms;
@@ -94,6 +110,12 @@ struct trace_group {
     const struct trace_group_topic *topics;
     size_t topic_count;
     bool is_denied; /* Kafka refuses to describe the group: the offsets are the last known ones */
+    int64_t idle_since_ms;   /* it has had no members and has committed nothing since; or 0 */
+    const char *retired;     /* NULL for a service */
+    const char *replaced_by; /* with trace_group_replaced: the group that runs instead */
+    /* The offsets that wait on its internal topics, such as repartition topics of Kafka Streams. */
+    int64_t internal_waiting;
+    struct trace_internal_place internal_oldest; /* zeroed if nothing waits */
 };
 
 void trace_line_write_group(const struct trace_group *group, struct strbuf *out);

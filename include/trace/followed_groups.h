@@ -8,9 +8,18 @@
 #include "trace/traced_topics.h"
 
 /* The consumer groups that read a traced topic, and the lines that say where they are. A group gets
- * a line when its commits, its members or the first offsets of its partitions have changed. When
- * Kafka expires a group's commits, the last known ones stay for another week. For that, the
- * journal's state file keeps the groups from one run to the next. */
+ * a line when its commits, its members or the first offsets of its partitions have changed. The
+ * journal's state file keeps the groups from one run to the next.
+ *
+ * A group is retired, and no service any more, if
+ *
+ *   - Kafka no longer has it. But Kafka also expires the commits of a service that has been dead
+ *     for a week, so a group that was idle that long stays a service for another week;
+ *   - it has no members, and a running group reads its topics under a name that differs only in a
+ *     generated part (group_name.h);
+ *   - `trace.ignore_groups` matches it.
+ *
+ * A group that `trace.groups` names is never retired. */
 
 struct followed_group;
 
@@ -22,19 +31,19 @@ struct followed_groups {
 };
 
 /* Takes the groups of an earlier run from the text of followed_groups_note, and adds them to the
- * survey. Leaves out what the settings no longer want. */
+ * survey. Leaves out the topics that are no longer traced. */
 void followed_groups_restore(struct followed_groups *all, const char *notes, struct survey *survey,
-                             const struct traced_topics *topics, const struct trace_env *env);
+                             const struct traced_topics *topics);
 
 /* Appends all groups, for the state file. */
 void followed_groups_note(struct followed_groups *all, struct strbuf *out);
 
 /* Takes the groups of the survey's last round, after the topics have taken it. Appends the lines of
  * those that have changed. */
-void followed_groups_take_survey(struct followed_groups *all, const struct survey *survey,
+void followed_groups_take_survey(struct followed_groups *all, struct survey *survey,
                                  const struct traced_topics *topics, struct trace_env *env);
 
-/* Returns how many of the groups are known to read a topic. One that the settings name may not. */
+/* Returns how many services are known to read a topic. One that the settings name may not. */
 size_t followed_groups_reading(const struct followed_groups *all);
 
 /* Appends a line for each group, as a new file needs them. */

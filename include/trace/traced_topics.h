@@ -19,6 +19,13 @@ enum topic_problem {
     TOPIC_DENIED, /* no READ permission */
 };
 
+/* What the trace knows about the end of a partition. */
+struct partition_end {
+    int64_t goal;    /* see traced_topics_set_goals */
+    int64_t high;    /* no record from this offset on existed */
+    int64_t wall_ms; /* at this time; 0: that is not known */
+};
+
 struct traced_topic {
     const char *name;
     size_t index; /* in the table, and among the survey's topics */
@@ -34,8 +41,8 @@ struct traced_topic {
     bool is_known;              /* Kafka has said whether it exists */
     struct reading *partitions; /* all that it ever had in this run, by their numbers */
     size_t reading_count;
-    size_t partition_count; /* how many of them it has now */
-    int64_t *goals;         /* for each of them, see traced_topics_set_goals */
+    size_t partition_count;     /* how many of them it has now */
+    struct partition_end *ends; /* for each of them */
 };
 
 struct traced_topics {
@@ -60,6 +67,9 @@ struct traced_topic *traced_topics_find(const struct traced_topics *all, const c
  * has taken up a topic, about which the round says nothing yet. Starts only if `may_start`. */
 bool traced_topics_take_survey(struct traced_topics *all, struct survey *survey, bool may_start,
                                struct trace_env *env);
+
+/* Returns `written_after_ms` of struct trace_copy for a record that has no line yet. */
+int64_t traced_topics_written_after(const struct traced_topic *t, const struct message *m);
 
 /* Logs a problem of a topic, or its end, if that is a change. */
 void traced_topics_set_problem(struct traced_topics *all, struct traced_topic *t,

@@ -1,6 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/stable_hash.h"
 #include "kafka/cluster_questions.h"
 #include "kafka/kafka_ask.h"
 
@@ -228,17 +229,23 @@ static void take_assignments(const rd_kafka_ConsumerGroupDescription_t *d, struc
 {
     size_t members = rd_kafka_ConsumerGroupDescription_member_count(d);
     struct cluster_place *assigned;
+    uint64_t *assigned_to;
     size_t total = 0;
 
     for (size_t i = 0; i < members; i++)
         total += assignment_of(d, i) ? (size_t)assignment_of(d, i)->cnt : 0;
     group->member_count = (int32_t)members;
     group->assigned = assigned = arena_alloc(arena, total * sizeof(*assigned));
+    group->assigned_to = assigned_to = arena_alloc(arena, total * sizeof(*assigned_to));
     for (size_t i = 0; i < members; i++) {
         const rd_kafka_topic_partition_list_t *list = assignment_of(d, i);
+        const char *id =
+            rd_kafka_MemberDescription_consumer_id(rd_kafka_ConsumerGroupDescription_member(d, i));
 
-        for (int k = 0; list && k < list->cnt; k++)
+        for (int k = 0; list && k < list->cnt; k++) {
+            assigned_to[group->assigned_count] = id ? stable_hash(0, id, strlen(id)) : 0;
             assigned[group->assigned_count++] = place_of(&list->elems[k], -1, arena);
+        }
     }
 }
 

@@ -15,7 +15,13 @@
 /* A stack trace may be in an error. Its beginning says enough, and the dead letter has it all. */
 #define ERROR_MAX_BYTES 1000
 
+#define TIME_MAX_MS INT64_C(253402300799999) /* the end of the year 9999 */
+
 #define KEY(key) journal_keys[JOURNAL_KEY_##key].name
+
+const char trace_group_deleted[] = "deleted";
+const char trace_group_replaced[] = "replaced";
+const char trace_group_ignored[] = "ignored";
 
 const char *topic_role_name(enum topic_role role)
 {
@@ -163,6 +169,10 @@ void trace_line_write_copy(const struct trace_record *r, const struct trace_copy
     write_if_known(&w, "group", copy->group);
     write_error(&w, copy->error);
     write_if_known(&w, "error_class", copy->error_class);
+    if (copy->is_foreign)
+        json_bool(&w, "foreign", true);
+    if (copy->written_after_ms > 0)
+        json_int(&w, "written_after_ms", copy->written_after_ms);
     json_end_object(&w);
     end_record(&w, r);
 }
@@ -204,6 +214,19 @@ static void write_group_topic(struct json_writer *w, const struct trace_group_to
             json_int(w, NULL, t->partitions[i].epoch);
         json_end_array(w);
     }
+    if (t->is_left)
+        json_bool(w, "left", true);
+    json_end_object(w);
+}
+
+static void write_internal(struct json_writer *w, const struct trace_group *group)
+{
+    json_begin_object(w, "internal");
+    json_int(w, "waiting", group->internal_waiting);
+    json_text(w, "topic", group->internal_oldest.topic);
+    json_int(w, "partition", group->internal_oldest.partition);
+    json_int(w, "commit", group->internal_oldest.commit);
+    json_int(w, "since_ms", group->internal_oldest.since_ms);
     json_end_object(w);
 }
 
@@ -220,6 +243,12 @@ void trace_line_write_group(const struct trace_group *group, struct strbuf *out)
     for (size_t i = 0; i < group->topic_count; i++)
         write_group_topic(&w, &group->topics[i]);
     json_end_array(&w);
+    if (group->idle_since_ms > 0)
+        json_int(&w, "idle_since_ms", group->idle_since_ms);
+    write_if_known(&w, "retired", group->retired);
+    write_if_known(&w, "replaced_by", group->replaced_by);
+    if (group->internal_waiting > 0)
+        write_internal(&w, group);
     json_end_object(&w);
     end_line(&w);
 }
@@ -292,6 +321,14 @@ static int64_t number_of(const struct scan_value *object, const char *key, int64
     return number_in(&v, max);
 }
 
+/* Returns 0 if there is none. */
+static int64_t time_of(const struct scan_value *object, const char *key)
+{
+    int64_t ms = number_of(object, key, TIME_MAX_MS);
+
+    return ms > 0 ? ms : 0;
+}
+
 static enum topic_role role_of(const struct scan_value *object, enum topic_role otherwise)
 {
     struct scan_value v = scan_find(object, "role");
@@ -336,6 +373,8 @@ void trace_line_read_copy(const struct journal_line *line, struct arena *arena,
         .group = text_of(v, "group", arena),
         .error = text_of(v, "error", arena),
         .error_class = text_of(v, "error_class", arena),
+        .is_foreign = scan_find(v, "foreign").kind == JSON_TRUE,
+        .written_after_ms = time_of(v, "written_after_ms"),
     };
 }
 
@@ -366,7 +405,36 @@ static void read_group_topic(const struct scan_value *v, struct arena *arena,
         .first_seen_ms = number_of(v, "first_seen_ms", INT64_MAX),
         .partitions = partitions,
         .partition_count = count,
+        .is_left = scan_find(v, "left").kind == JSON_TRUE,
     };
+}
+
+static const char *retired_of(const struct scan_value *group)
+{
+    static const char *const reasons[] = {trace_group_deleted, trace_group_replaced,
+                                          trace_group_ignored};
+    struct scan_value v = scan_find(group, "retired");
+
+    for (size_t i = 0; i < sizeof(reasons) / sizeof(*reasons); i++)
+        if (scan_is(&v, reasons[i]))
+            return reasons[i];
+    return NULL;
+}
+
+static void read_internal(struct scan_value v, struct arena *arena, struct trace_group *group)
+{
+    struct trace_internal_place oldest = {
+        .topic = text_of(&v, "topic", arena),
+        .partition = (int32_t)number_of(&v, "partition", INT32_MAX),
+        .commit = number_of(&v, "commit", INT64_MAX),
+        .since_ms = time_of(&v, "since_ms"),
+    };
+    int64_t waiting = number_of(&v, "waiting", INT64_MAX / 2);
+
+    if (waiting <= 0 || !oldest.topic || !oldest.since_ms)
+        return;
+    group->internal_waiting = waiting;
+    group->internal_oldest = oldest;
 }
 
 int trace_line_read_group(const struct journal_line *line, struct arena *arena,
@@ -383,7 +451,11 @@ int trace_line_read_group(const struct journal_line *line, struct arena *arena,
         .members = (int)number_of(v, "members", INT_MAX),
         .topics = topics,
         .is_denied = scan_find(v, "denied").kind == JSON_TRUE,
+        .idle_since_ms = time_of(v, "idle_since_ms"),
+        .retired = retired_of(v),
+        .replaced_by = text_of(v, "replaced_by", arena),
     };
+    read_internal(scan_find(v, "internal"), arena, group);
     for (size_t i = 0; i < count; i++) {
         struct trace_group_topic *t = &topics[group->topic_count];
 

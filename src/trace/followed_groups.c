@@ -6,9 +6,17 @@
 #include "base/mem.h"
 #include "record/log_event.h"
 #include "record/trace_line.h"
+#include "trace/group_name.h"
+#include "trace/internal_lag.h"
 
-#define ENDS_MS      30000 /* between two lines of a group for which only the ends have grown */
-#define FORGOTTEN_MS (INT64_C(2) * SURVEY_OTHER_MS) /* without news, after which none will come */
+#define MINUTE_MS INT64_C(60000)
+#define DAY_MS    (24 * 60 * MINUTE_MS)
+
+#define ENDS_MS 30000 /* between two lines of a group for which only the ends have grown */
+/* Kafka expires commits after seven days. The trace may have come a day too late to see the end. */
+#define EXPIRES_MS (6 * DAY_MS)
+#define KEPT_MS    (7 * DAY_MS)     /* after Kafka last listed a group */
+#define SETTLED_MS (10 * MINUTE_MS) /* longer than members overlap when a service is deployed */
 
 /* A topic that a group reads. */
 struct membership {
@@ -16,19 +24,32 @@ struct membership {
     int64_t first_seen_ms;
     struct trace_position *partitions;
     size_t partition_count;
+    bool has_moved; /* a commit has, since the members were last asked for */
+    bool is_left;
+    int64_t left_ms; /* since when; 0: since an earlier run */
+    /* A member that read other topics while this one was read, and since when it had; 0: none. */
+    uint64_t neighbour;
+    int64_t neighbour_ms;
+    bool is_neighbour_settled;
 };
 
 struct followed_group {
     char *name;
-    int members; /* -1 if that is not known */
+    char *pattern; /* of group_name_pattern; may be NULL */
+    int members;   /* -1 if that is not known */
     struct membership *topics;
     size_t topic_count;
+    struct internal_lag internal;
+    const char *retired; /* as in struct trace_group */
+    char *replaced_by;
     bool is_denied;
+    bool is_running;      /* Kafka says that it has members, even if it does not count them */
+    bool was_asked;       /* in this run */
     bool has_changed;     /* since its last line */
     bool have_ends_grown; /* likewise */
     int64_t written_ms;
-    int64_t surveyed_ms;
     int64_t listed_wall_ms; /* when Kafka last listed it */
+    int64_t active_wall_ms; /* when it last had members or committed, or was found */
 };
 
 /* ---- Lines ---- */
@@ -41,13 +62,18 @@ static void add_line(const struct followed_group *g, int64_t timestamp_ms, struc
                                      .members = g->members,
                                      .topics = topics,
                                      .topic_count = g->topic_count,
-                                     .is_denied = g->is_denied};
+                                     .is_denied = g->is_denied,
+                                     .idle_since_ms = g->members == 0 ? g->active_wall_ms : 0,
+                                     .retired = g->retired,
+                                     .replaced_by = g->replaced_by,
+                                     .internal_waiting = g->internal.waiting,
+                                     .internal_oldest = internal_lag_oldest(&g->internal)};
 
     for (size_t i = 0; i < g->topic_count; i++) {
         const struct membership *m = &g->topics[i];
 
         topics[i] = (struct trace_group_topic){m->topic->name, m->first_seen_ms, m->partitions,
-                                               m->partition_count};
+                                               m->partition_count, m->is_left};
     }
     if (g->topic_count > 0)
         trace_line_write_group(&line, out);
@@ -82,16 +108,34 @@ static struct followed_group *follow(struct followed_groups *all, const char *na
         if (strcmp(all->items[i].name, name) == 0)
             return &all->items[i];
     all->items = mem_realloc_array(all->items, all->count + 1, sizeof(*all->items));
-    all->items[all->count] = (struct followed_group){.name = mem_strdup(name), .members = -1};
+    all->items[all->count] = (struct followed_group){
+        .name = mem_strdup(name), .pattern = group_name_pattern(name), .members = -1};
     return &all->items[all->count++];
+}
+
+static void forget_topics(struct followed_group *g)
+{
+    for (; g->topic_count > 0; g->topic_count--)
+        free(g->topics[g->topic_count - 1].partitions);
 }
 
 static void release_group(struct followed_group *g)
 {
-    for (size_t i = 0; i < g->topic_count; i++)
-        free(g->topics[i].partitions);
+    forget_topics(g);
+    internal_lag_release(&g->internal);
     free(g->topics);
+    free(g->replaced_by);
+    free(g->pattern);
     free(g->name);
+}
+
+/* `why` is NULL for a group that is a service again. */
+static void set_retired(struct followed_group *g, const char *why, const char *replaced_by)
+{
+    g->has_changed |= why != g->retired;
+    g->retired = why;
+    free(g->replaced_by);
+    g->replaced_by = replaced_by ? mem_strdup(replaced_by) : NULL;
 }
 
 static struct membership *find_membership(const struct followed_group *g, const char *topic)
@@ -156,18 +200,87 @@ static void take_ranges(struct followed_group *g, struct membership *m,
     }
 }
 
-static void take_commits(struct followed_group *g, const struct cluster_group *asked)
+/* Returns true if a commit has moved. */
+static bool take_commits(struct followed_group *g, const struct cluster_group *asked)
 {
+    bool has_moved = false;
+
     for (size_t i = 0; i < asked->commit_count; i++) {
         const struct cluster_place *c = &asked->commits[i];
         struct membership *m = find_membership(g, c->topic);
 
-        if (!m || c->partition < 0 || (size_t)c->partition >= m->partition_count)
+        if (!m || c->partition < 0 || (size_t)c->partition >= m->partition_count ||
+            m->partitions[c->partition].commit == c->offset)
             continue;
-        g->has_changed |= m->partitions[c->partition].commit != c->offset;
         m->partitions[c->partition].commit = c->offset;
+        m->has_moved |= g->was_asked;
+        has_moved = true;
     }
+    g->has_changed |= has_moved;
+    return has_moved;
 }
+
+/* ---- Topics that a group has left ---- */
+
+/* True if the member has a partition of the topic. 0 is any member, and NULL any topic. */
+static bool is_assigned(const struct cluster_group *a, uint64_t member, const char *topic)
+{
+    for (size_t i = 0; i < a->assigned_count; i++)
+        if ((!member || a->assigned_to[i] == member) &&
+            (!topic || strcmp(a->assigned[i].topic, topic) == 0))
+            return true;
+    return false;
+}
+
+static bool is_neighbour(const struct cluster_group *a, uint64_t member, const char *topic)
+{
+    return member && is_assigned(a, member, NULL) && !is_assigned(a, member, topic);
+}
+
+static void note_neighbour(struct membership *m, const struct cluster_group *a, int64_t now_ms)
+{
+    if (!is_neighbour(a, m->neighbour, m->topic->name)) {
+        m->neighbour = 0;
+        m->neighbour_ms = now_ms;
+    }
+    for (size_t i = 0; i < a->assigned_count && !m->neighbour; i++)
+        if (strcmp(a->assigned[i].topic, m->topic->name) != 0 &&
+            is_neighbour(a, a->assigned_to[i], m->topic->name))
+            m->neighbour = a->assigned_to[i];
+    m->is_neighbour_settled = now_ms - m->neighbour_ms >= SETTLED_MS;
+}
+
+/* The listeners of a Spring application share a group. If one of them hangs, Kafka removes it, and
+ * its neighbours stay. A release that leaves a topic replaces them all. */
+static bool has_lost_its_reader(const struct membership *m, const struct cluster_group *a)
+{
+    return m->is_neighbour_settled && is_neighbour(a, m->neighbour, m->topic->name);
+}
+
+static void note_left(struct followed_group *g, struct membership *m, const struct cluster_group *a,
+                      int64_t now_ms)
+{
+    bool was_left = m->is_left;
+
+    if (g->members == 0) {
+        /* A service that is shutting down may leave one topic before the others. */
+        m->is_left &= m->left_ms == 0 || now_ms - m->left_ms >= SETTLED_MS;
+    } else if (a->members_answer == CLUSTER_OK && a->assigned_count > 0) {
+        bool is_read = is_assigned(a, 0, m->topic->name);
+
+        if (is_read)
+            note_neighbour(m, a, now_ms);
+        m->is_left = !is_read && !m->has_moved && m->topic->partition_count > 0 &&
+                     !has_lost_its_reader(m, a);
+        m->has_moved = false;
+    }
+    m->is_left &= !m->has_moved; /* somebody reads it without being a member */
+    if (m->is_left && !was_left)
+        m->left_ms = now_ms;
+    g->has_changed |= m->is_left != was_left;
+}
+
+/* ---- What Kafka says about a group ---- */
 
 static int members_of(const struct followed_group *g, const struct survey_group *found,
                       const struct trace_settings *settings)
@@ -198,16 +311,31 @@ static void note_denial(struct followed_group *g, bool is_denied, const struct t
     g->is_denied = is_denied;
 }
 
+static bool is_deleted(const struct followed_group *g, const struct survey_group *found,
+                       int64_t wall_ms)
+{
+    bool may_have_expired = wall_ms - g->active_wall_ms >= EXPIRES_MS;
+
+    return !found->is_listed && g->members == 0 && found->asked.commit_count == 0 &&
+           (!may_have_expired || wall_ms - g->listed_wall_ms > KEPT_MS);
+}
+
 static void take_group(struct followed_group *g, const struct survey_group *found,
                        const struct survey *survey, const struct traced_topics *topics,
                        struct trace_env *env)
 {
     const struct cluster_group *a = &found->asked;
     int members = members_of(g, found, topics->settings);
+    int64_t internal_before = g->internal.waiting;
 
+    if (g->retired == trace_group_deleted && found->is_listed) {
+        forget_topics(g); /* it is a new group of the same name */
+        set_retired(g, NULL, NULL);
+    }
     note_denial(g, a->commits_answer == CLUSTER_DENIED, env);
     g->has_changed |= members != g->members;
     g->members = members;
+    g->is_running = a->state == CLUSTER_GROUP_ACTIVE || members > 0;
     join(g, a->commits, a->commit_count, topics, env);
     join(g, a->assigned, a->assigned_count, topics, env);
     /* Without its commits, newer first offsets would say that the group has missed records. */
@@ -216,7 +344,18 @@ static void take_group(struct followed_group *g, const struct survey_group *foun
 
         take_ranges(g, m, m->topic, &survey->topics[m->topic->index]);
     }
-    take_commits(g, a);
+    if (take_commits(g, a) || members != 0 || g->active_wall_ms == 0) {
+        g->active_wall_ms = env->wall_ms;
+        set_retired(g, NULL, NULL);
+    }
+    for (size_t i = 0; i < g->topic_count; i++)
+        note_left(g, &g->topics[i], a, env->now_ms);
+    if (a->commit_count > 0)
+        g->has_changed |= internal_lag_take(&g->internal, found, env->wall_ms);
+    g->have_ends_grown |= g->internal.waiting != internal_before;
+    if (is_deleted(g, found, env->wall_ms))
+        set_retired(g, trace_group_deleted, NULL);
+    g->was_asked = true;
 }
 
 /* ---- All groups ---- */
@@ -226,53 +365,80 @@ size_t followed_groups_reading(const struct followed_groups *all)
     size_t count = 0;
 
     for (size_t i = 0; i < all->count; i++)
-        count += all->items[i].topic_count > 0;
+        count += all->items[i].topic_count > 0 && !all->items[i].retired;
     return count;
 }
 
-/* Drops the groups that the survey has forgotten. */
-static void forget_some(struct followed_groups *all, int64_t now_ms)
+static bool replaces(const struct followed_group *g, const struct followed_group *old)
+{
+    if (!g->is_running || !g->pattern || strcmp(g->pattern, old->pattern) != 0)
+        return false;
+    for (const struct membership *m = old->topics; m < old->topics + old->topic_count; m++) {
+        const struct membership *same = find_membership(g, m->topic->name);
+
+        if (!m->is_left && (!same || same->is_left))
+            return false;
+    }
+    return true;
+}
+
+static void find_replacement(struct followed_group *old, const struct followed_groups *all,
+                             const struct trace_settings *settings)
+{
+    if (!old->pattern || old->members != 0 || trace_names_has(&settings->groups, old->name))
+        return;
+    for (size_t i = 0; i < all->count && !old->retired; i++)
+        if (replaces(&all->items[i], old))
+            set_retired(old, trace_group_replaced, all->items[i].name);
+}
+
+/* Drops the groups that were retired long ago. Their last line must be durable before that. */
+static void forget_some(struct followed_groups *all, const struct trace_env *env)
 {
     size_t kept = 0;
 
-    for (size_t i = 0; i < all->count; i++) {
-        if (now_ms - all->items[i].surveyed_ms < FORGOTTEN_MS)
-            all->items[kept++] = all->items[i];
+    for (struct followed_group *g = all->items; g < all->items + all->count; g++) {
+        if (g->retired && env->wall_ms - g->listed_wall_ms > KEPT_MS &&
+            env->now_ms - g->written_ms > MINUTE_MS)
+            release_group(g);
         else
-            release_group(&all->items[i]);
+            all->items[kept++] = *g;
     }
     all->count = kept;
 }
 
-void followed_groups_take_survey(struct followed_groups *all, const struct survey *survey,
+void followed_groups_take_survey(struct followed_groups *all, struct survey *survey,
                                  const struct traced_topics *topics, struct trace_env *env)
 {
     for (size_t i = 0; i < survey->group_count; i++) {
         const struct survey_group *found = &survey->groups[i];
         struct followed_group *g = follow(all, found->asked.name);
 
-        g->surveyed_ms = env->now_ms;
         if (found->is_listed || g->listed_wall_ms == 0)
             g->listed_wall_ms = env->wall_ms;
         if (found->asked.commits_answer == CLUSTER_NO_ANSWER)
             continue;
         take_group(g, found, survey, topics, env);
+        if (g->retired)
+            survey_follow_group(survey, g->name, false);
+    }
+    for (struct followed_group *g = all->items; g < all->items + all->count; g++) {
+        if (!g->was_asked && !g->retired)
+            continue;
+        find_replacement(g, all, topics->settings);
         all->is_unnoted |= g->has_changed;
-        if (g->has_changed || (g->have_ends_grown && env->now_ms - g->written_ms >= ENDS_MS))
+        if (g->has_changed ||
+            (g->have_ends_grown && !g->retired && env->now_ms - g->written_ms >= ENDS_MS))
             write_group(g, env);
     }
-    if (survey->has_all_groups)
-        forget_some(all, env->now_ms);
+    forget_some(all, env);
 }
 
-static void restore_group(struct followed_groups *all, const struct trace_group *noted,
-                          const struct traced_topics *topics, const struct trace_env *env)
-{
-    struct followed_group *g = follow(all, noted->name);
+/* ---- The groups of an earlier run ---- */
 
-    g->surveyed_ms = env->now_ms;
-    g->listed_wall_ms = noted->timestamp_ms;
-    g->is_denied = noted->is_denied;
+static void restore_topics(struct followed_group *g, const struct trace_group *noted,
+                           const struct traced_topics *topics)
+{
     for (size_t i = 0; i < noted->topic_count; i++) {
         const struct trace_group_topic *from = &noted->topics[i];
         const struct traced_topic *t = traced_topics_find(topics, from->name);
@@ -281,35 +447,58 @@ static void restore_group(struct followed_groups *all, const struct trace_group 
         if (!t || find_membership(g, t->name))
             continue;
         m = add_membership(g, t, from->first_seen_ms);
+        m->is_left = from->is_left;
         m->partition_count = from->partition_count;
         m->partitions = mem_alloc_array(m->partition_count, sizeof(*m->partitions));
         memcpy(m->partitions, from->partitions, m->partition_count * sizeof(*m->partitions));
     }
 }
 
-static bool is_wanted(const struct trace_group *noted, const struct traced_topics *topics)
+static void restore_group(struct followed_group *g, const struct trace_group *noted,
+                          const struct traced_topics *topics)
+{
+    const struct trace_settings *settings = topics->settings;
+
+    g->listed_wall_ms = noted->timestamp_ms;
+    g->active_wall_ms = noted->idle_since_ms > 0 ? noted->idle_since_ms : noted->timestamp_ms;
+    g->is_denied = noted->is_denied;
+    restore_topics(g, noted, topics);
+    internal_lag_restore(&g->internal, noted);
+    if (trace_settings_ignores(settings, g->name)) {
+        set_retired(g, trace_group_ignored, NULL);
+    } else if (noted->retired && noted->retired != trace_group_ignored &&
+               !trace_names_has(&settings->groups, g->name)) {
+        set_retired(g, noted->retired, noted->replaced_by);
+        g->members = 0;
+    }
+}
+
+static bool reads_traced_topic(const struct trace_group *noted, const struct traced_topics *topics)
 {
     for (size_t i = 0; i < noted->topic_count; i++)
         if (traced_topics_find(topics, noted->topics[i].name))
-            return !trace_settings_ignores(topics->settings, noted->name);
+            return true;
     return false;
 }
 
 void followed_groups_restore(struct followed_groups *all, const char *notes, struct survey *survey,
-                             const struct traced_topics *topics, const struct trace_env *env)
+                             const struct traced_topics *topics)
 {
     struct arena arena = {0};
 
     for (const char *end; (end = strchr(notes, '\n')); notes = end + 1) {
         struct journal_line line;
         struct trace_group noted;
+        struct followed_group *g;
 
         if (journal_line_parse(&line, notes, (size_t)(end - notes)) < 0 ||
             line.trace != TRACE_GROUP || trace_line_read_group(&line, &arena, &noted) < 0 ||
-            !is_wanted(&noted, topics))
+            !reads_traced_topic(&noted, topics))
             continue;
-        restore_group(all, &noted, topics, env);
-        survey_add_group(survey, noted.name, env->now_ms - (env->wall_ms - noted.timestamp_ms) - 1);
+        g = follow(all, noted.name);
+        restore_group(g, &noted, topics);
+        if (!g->retired)
+            survey_follow_group(survey, g->name, true);
     }
     arena_release(&arena);
 }

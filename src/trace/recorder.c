@@ -139,12 +139,14 @@ static bool write_copy(struct recorder *rec, const struct traced_topics *all,
     dialect_read(is_too_large(rec, c.message) ? &headers_only : c.message, &rec->arena, &c.facts);
     named = c.facts.topic ? traced_topics_find(all, c.facts.topic) : NULL;
     /* A shared dead letter topic has other people's data too, which the journal must not keep. */
-    is_foreign = c.facts.topic && !named;
+    is_foreign = c.facts.topic && !named && dialect_settle_other_topic(&c.facts);
     if (!is_foreign && !is_too_large(rec, c.message))
         result = find_order(rec, all, t, named, &c);
     if (result == SEARCH_WAITS)
         return false;
     about = describe(t, &c.facts);
+    about.is_foreign = is_foreign;
+    about.written_after_ms = traced_topics_written_after(t, c.message);
     if (result == SEARCH_FOUND) {
         line.message.key = c.original.key;
         line.message.key_len = c.original.key_len;

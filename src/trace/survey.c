@@ -4,11 +4,11 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "trace/topic_name.h"
 
 #define ANSWER_MS  5000
 #define MEMBERS_MS 10000
 #define JOINING_MS 30000 /* a new member may take so long to get partitions, or to commit */
-#define GONE_MS    (INT64_C(7) * 24 * 3600 * 1000) /* until an unlisted service is forgotten */
 
 /* What the survey remembers of a group between its rounds. */
 struct known_group {
@@ -17,7 +17,7 @@ struct known_group {
     bool is_listed;
     bool is_named;      /* by the settings */
     bool reads_topic;   /* one of the survey's, now or earlier */
-    int64_t listed_ms;  /* when it was last in the list */
+    bool is_in_list;    /* of this round */
     int64_t joining_ms; /* until then it is asked in each round */
     int64_t commits_ms; /* when its commits are due; 0: now */
     int64_t members_ms; /* likewise */
@@ -27,8 +27,9 @@ struct known_group {
 
 void survey_repeat(struct survey *s)
 {
-    for (size_t i = 0; i < s->known_count; i++)
-        s->known[i].commits_ms = s->known[i].members_ms = 0;
+    for (struct known_group *g = s->known; g < s->known + s->known_count; g++)
+        if (g->reads_topic || g->is_named)
+            g->commits_ms = g->members_ms = 0;
 }
 
 void survey_add_topic(struct survey *s, const char *name)
@@ -36,7 +37,8 @@ void survey_add_topic(struct survey *s, const char *name)
     s->topics = mem_realloc_array(s->topics, s->topic_count + 1, sizeof(*s->topics));
     s->topics[s->topic_count++] = (struct survey_topic){.name = name};
     s->list_due_ms = 0;
-    survey_repeat(s);
+    for (size_t i = 0; i < s->known_count; i++)
+        s->known[i].commits_ms = s->known[i].members_ms = 0;
 }
 
 static struct survey_topic *find_topic(const struct survey *s, const char *name)
@@ -151,12 +153,12 @@ static struct known_group *know(struct survey *s, const char *name)
     return &s->known[from];
 }
 
-void survey_add_group(struct survey *s, const char *name, int64_t listed_ms)
+void survey_follow_group(struct survey *s, const char *name, bool is_followed)
 {
     struct known_group *g = know(s, name);
 
-    g->reads_topic = true;
-    g->listed_ms = listed_ms;
+    g->reads_topic = is_followed;
+    g->commits_ms = is_followed ? 0 : s->now_ms + SURVEY_OTHER_MS;
 }
 
 static void set_state(const struct survey *s, struct known_group *g, bool is_listed,
@@ -177,11 +179,9 @@ static void note_unlisted(struct survey *s)
     size_t kept = 0;
 
     for (struct known_group *g = s->known; g < s->known + s->known_count; g++) {
-        int64_t unlisted_ms = s->now_ms - g->listed_ms;
-
-        if (unlisted_ms > 0)
+        if (!g->is_in_list)
             set_state(s, g, false, CLUSTER_GROUP_UNKNOWN);
-        if (g->is_named || unlisted_ms <= (g->reads_topic ? GONE_MS : 0))
+        if (g->is_named || g->reads_topic || g->is_in_list)
             s->known[kept++] = *g;
         else
             free(g->name);
@@ -197,6 +197,8 @@ static bool list_groups(struct survey *s)
     size_t count = 0;
     int rc = c->list_groups(c->self, &s->arena, &listed, &count, ANSWER_MS, NULL);
 
+    for (size_t i = 0; i < s->known_count; i++)
+        s->known[i].is_in_list = false;
     for (size_t i = 0; i < s->settings->groups.count; i++)
         know(s, s->settings->groups.items[i])->is_named = true;
     for (size_t i = 0; rc >= 0 && i < count; i++) {
@@ -205,7 +207,7 @@ static bool list_groups(struct survey *s)
         if (trace_settings_ignores(s->settings, listed[i].name))
             continue;
         g = know(s, listed[i].name);
-        g->listed_ms = s->now_ms;
+        g->is_in_list = true;
         set_state(s, g, true, listed[i].state);
     }
     if (rc != 0)
@@ -265,6 +267,24 @@ static void schedule(const struct survey *s, struct known_group *g, const struct
     if (a->commits_answer != CLUSTER_NO_ANSWER && !is_joining && !is_followed &&
         !are_members_due(s, g))
         g->commits_ms = s->now_ms + SURVEY_OTHER_MS;
+    else
+        g->commits_ms = 0;
+}
+
+/* Makes it the turn of a few groups that have nothing to do with the topics, as far as is known. */
+static void choose_others(struct survey *s)
+{
+    size_t chosen = 0;
+
+    for (size_t i = 0; i < s->known_count && chosen < SURVEY_OTHERS_IN_A_ROUND; i++) {
+        struct known_group *g = &s->known[s->next_other % s->known_count];
+
+        s->next_other = s->next_other % s->known_count + 1;
+        if (g->commits_ms != 0 && s->now_ms >= g->commits_ms) {
+            g->commits_ms = 0;
+            chosen++;
+        }
+    }
 }
 
 static void ask_groups(struct survey *s)
@@ -273,8 +293,9 @@ static void ask_groups(struct survey *s)
     struct survey_group *found = arena_alloc(&s->arena, s->known_count * sizeof(*found));
     size_t count = 0;
 
+    choose_others(s);
     for (const struct known_group *g = s->known; g < s->known + s->known_count; g++)
-        if (s->now_ms >= g->commits_ms)
+        if (g->commits_ms == 0 || (g->reads_topic && s->now_ms >= g->commits_ms))
             due[count++] = (struct cluster_group){.name = g->name, .state = g->state};
     s->cluster->read_commits(s->cluster->self, &s->arena, due, count, ANSWER_MS);
     read_members(s, due, count);
@@ -287,9 +308,41 @@ static void ask_groups(struct survey *s)
         schedule(s, g, a);
         s->has_all_groups &= a->commits_answer != CLUSTER_NO_ANSWER;
         if (g->reads_topic || g->is_named)
-            found[s->group_count++] =
-                (struct survey_group){*a, g->is_listed || !s->has_listed_groups};
+            found[s->group_count++] = (struct survey_group){
+                .asked = *a, .is_listed = g->is_listed || !s->has_listed_groups};
     }
+}
+
+/* Kafka Streams begins the names of an application's topics with that of its group. */
+static bool is_internal_topic_of(const char *topic, const char *group)
+{
+    size_t len = strlen(group);
+
+    return strncmp(topic, group, len) == 0 && topic[len] == '-' && topic_name_is_internal(topic);
+}
+
+static void read_internal_ranges(struct survey *s)
+{
+    struct cluster_range *ranges;
+    size_t room = 0, count = 0;
+
+    for (size_t i = 0; i < s->group_count; i++)
+        room += s->groups[i].asked.commit_count;
+    ranges = arena_alloc(&s->arena, room * sizeof(*ranges));
+    for (struct survey_group *g = s->groups; g < s->groups + s->group_count; g++) {
+        g->internal =
+            arena_alloc(&s->arena, g->asked.commit_count * sizeof(struct cluster_range *));
+        for (size_t i = 0; i < g->asked.commit_count; i++) {
+            const struct cluster_place *c = &g->asked.commits[i];
+
+            g->internal[i] = NULL;
+            if (!is_internal_topic_of(c->topic, g->asked.name) || find_topic(s, c->topic))
+                continue;
+            ranges[count] = (struct cluster_range){.topic = c->topic, .partition = c->partition};
+            g->internal[i] = &ranges[count++];
+        }
+    }
+    s->cluster->read_ranges(s->cluster->self, ranges, count, ANSWER_MS);
 }
 
 /* ---- A round ---- */
@@ -320,6 +373,7 @@ void survey_run(void *survey)
     s->has_all_groups = list_groups(s);
     ask_groups(s);
     read_ranges(s);
+    read_internal_ranges(s);
 }
 
 void survey_release(struct survey *s)

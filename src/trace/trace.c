@@ -37,8 +37,7 @@ void trace_init(struct trace *t, const struct trace_options *options)
     };
     traced_topics_init(&t->topics, options->settings, options->journaled, &t->survey);
     if (options->journaled->groups)
-        followed_groups_restore(&t->groups, options->journaled->groups, &t->survey, &t->topics,
-                                &t->env);
+        followed_groups_restore(&t->groups, options->journaled->groups, &t->survey, &t->topics);
 }
 
 bool trace_release(struct trace *t)
@@ -184,6 +183,7 @@ static void take_groups(struct trace *t)
 static void begin_survey(struct trace *t)
 {
     t->survey.now_ms = t->survey_began_ms = t->env.now_ms;
+    t->survey.wall_ms = t->env.wall_ms;
     t->survey.must_list = t->is_survey_urgent;
     t->is_survey_urgent = false;
     t->env.has_new_epoch = false;

@@ -9,7 +9,8 @@
 #include "record/trace_line.h"
 #include "trace/topic_name.h"
 
-#define TEXT_SIZE 400 /* a topic's name and a sentence */
+#define TEXT_SIZE     400   /* a topic's name and a sentence */
+#define ON_ITS_WAY_MS 10000 /* a producer may take so long to deliver a record */
 
 /* Spring Cloud Stream calls its dead letter topics error.TOPIC.GROUP. */
 #define CLOUD_STREAM_PREFIX "error."
@@ -70,7 +71,7 @@ void traced_topics_release(struct traced_topics *all)
 {
     for (size_t i = 0; i < all->count; i++) {
         free(all->items[i]->partitions);
-        free(all->items[i]->goals);
+        free(all->items[i]->ends);
         free(all->items[i]);
     }
     free(all->items);
@@ -148,35 +149,28 @@ void traced_topics_note_held(struct traced_topics *all, const struct trace_env *
 
 /* ---- Other topics ---- */
 
-/* Returns the topic with orders that the name mentions, or NULL. Of orders and orders-paid, the
- * name orders-paid-dlt means the longer one. */
-static const struct traced_topic *mentioned_source(const struct traced_topics *all,
-                                                   const char *name)
+/* True if the name mentions `other` more exactly than `source`: orders-archive-dlt belongs to
+ * orders-archive, whether or not the trace reads that. */
+static bool is_more_exact(const char *name, const char *other, const char *source)
 {
-    const struct traced_topic *best = NULL;
-
-    for (size_t i = 0; i < all->count; i++) {
-        const struct traced_topic *t = all->items[i];
-
-        if (t->role == TOPIC_ORDERS && topic_name_mentions(name, t->name) &&
-            (!best || strlen(t->name) > strlen(best->name)))
-            best = t;
-    }
-    return best;
+    return strlen(other) > strlen(source) && topic_name_mentions(other, source) &&
+           topic_name_mentions(name, other);
 }
 
-/* True if the name mentions another topic of the cluster more exactly than it mentions `source`:
- * orders-archive-dlt belongs to orders-archive, although the trace only reads orders. */
-static bool is_of_another(const struct survey *survey, const char *name, const char *source)
+static bool is_named_after(const char *name, const struct traced_topic *source,
+                           const struct traced_topics *all, const struct survey *survey)
 {
-    for (size_t i = 0; i < survey->listed_count; i++) {
-        const char *other = survey->listed[i].name;
-
-        if (strlen(other) > strlen(source) && topic_name_hint(other) == TOPIC_HINT_NONE &&
-            topic_name_mentions(other, source) && topic_name_mentions(name, other))
-            return true;
-    }
-    return false;
+    if (source->role != TOPIC_ORDERS || !topic_name_mentions(name, source->name))
+        return false;
+    for (size_t i = 0; i < all->count; i++)
+        if (all->items[i]->role == TOPIC_ORDERS &&
+            is_more_exact(name, all->items[i]->name, source->name))
+            return false;
+    for (size_t i = 0; i < survey->listed_count; i++)
+        if (is_more_exact(name, survey->listed[i].name, source->name) &&
+            topic_name_hint(survey->listed[i].name) == TOPIC_HINT_NONE)
+            return false;
+    return true;
 }
 
 /* Returns the group in a name of the form error.SOURCE.GROUP, or NULL. */
@@ -190,23 +184,32 @@ static const char *cloud_stream_group(const char *name, const char *source)
     return name[prefix_len + len + 1] ? name + prefix_len + len + 1 : NULL;
 }
 
-/* Returns true if the name says that the topic has copies of a traced one, and it was added. */
+/* Returns true if the name says that the topic has copies of a traced one, and it was added. Groups
+ * are often named like topics. So if a name has two, only the copies can tell their source. */
 static bool take_up(struct traced_topics *all, const char *name, struct survey *survey,
                     const struct trace_env *env)
 {
     enum topic_hint hint = topic_name_hint(name);
-    const struct traced_topic *source = hint ? mentioned_source(all, name) : NULL;
+    const struct traced_topic *source = NULL, *of_cloud_stream = NULL;
     struct traced_topic *t;
+    size_t sources = 0;
 
-    if (!source || (hint == TOPIC_HINT_ERROR && !cloud_stream_group(name, source->name)) ||
-        is_of_another(survey, name, source->name))
+    for (size_t i = 0; hint != TOPIC_HINT_NONE && i < all->count; i++) {
+        if (!is_named_after(name, all->items[i], all, survey))
+            continue;
+        source = sources++ == 0 ? all->items[i] : NULL;
+        if (cloud_stream_group(name, all->items[i]->name))
+            of_cloud_stream = all->items[i];
+    }
+    if (sources == 0 || (hint == TOPIC_HINT_ERROR && !of_cloud_stream))
         return false;
     t = add(all, arena_strndup(&all->texts, name, strlen(name)),
             hint == TOPIC_HINT_RETRY ? TOPIC_RETRY : TOPIC_DEAD_LETTER, survey);
-    t->source = source;
-    t->service = cloud_stream_group(t->name, source->name);
+    t->source = of_cloud_stream ? of_cloud_stream : source;
+    t->service = of_cloud_stream ? cloud_stream_group(t->name, of_cloud_stream->name) : NULL;
     log_with(env->log, EVENT_TRACE_TOPIC_ADDED, NULL, LOG_TEXT("topic", name),
-             LOG_TEXT("role", topic_role_name(t->role)), LOG_TEXT("source", source->name));
+             LOG_TEXT("role", topic_role_name(t->role)),
+             LOG_TEXT("source", t->source ? t->source->name : ""));
     return true;
 }
 
@@ -250,14 +253,14 @@ static void set_partition_count(struct traced_topics *all, struct traced_topic *
 {
     if (count > t->reading_count) {
         t->partitions = mem_realloc_array(t->partitions, count, sizeof(*t->partitions));
-        t->goals = mem_realloc_array(t->goals, count, sizeof(*t->goals));
+        t->ends = mem_realloc_array(t->ends, count, sizeof(*t->ends));
     }
     for (; t->reading_count < count; t->reading_count++) {
         int32_t partition = (int32_t)t->reading_count;
 
         t->partitions[partition] =
             reading_make(t->name, partition, checkpoint_find(&all->journaled, t->name, partition));
-        t->goals[partition] = 0;
+        t->ends[partition] = (struct partition_end){0};
     }
     for (size_t i = count; i < t->partition_count; i++) {
         reading_pause(&t->partitions[i], env);
@@ -291,6 +294,28 @@ static void check_oldest(struct traced_topics *all, struct traced_topic *t,
     }
 }
 
+/* An end is kept until the trace has read all that came after it. */
+static void note_ends(struct traced_topic *t, const struct survey_topic *found, int64_t wall_ms)
+{
+    for (size_t k = 0; t->role != TOPIC_ORDERS && k < t->partition_count; k++) {
+        struct partition_end *end = &t->ends[k];
+        int64_t high = found->ranges[k].high;
+
+        if (high >= 0 && (!end->wall_ms || high <= end->high || high <= t->partitions[k].read_to)) {
+            end->high = high;
+            end->wall_ms = wall_ms;
+        }
+    }
+}
+
+int64_t traced_topics_written_after(const struct traced_topic *t, const struct message *m)
+{
+    const struct partition_end *end = &t->ends[m->partition];
+
+    return m->offset >= end->high && m->timestamp_ms < end->wall_ms - ON_ITS_WAY_MS ? end->wall_ms
+                                                                                    : 0;
+}
+
 bool traced_topics_take_survey(struct traced_topics *all, struct survey *survey, bool may_start,
                                struct trace_env *env)
 {
@@ -302,6 +327,7 @@ bool traced_topics_take_survey(struct traced_topics *all, struct survey *survey,
 
         take_answer(all, t, found, env);
         check_oldest(all, t, found);
+        note_ends(t, found, survey->wall_ms);
         for (size_t k = 0; k < t->partition_count; k++)
             if (is_tried || t->partitions[k].state != READING_WAITING)
                 reading_place(&t->partitions[k], &found->ranges[k], env);
@@ -334,7 +360,7 @@ bool traced_topics_set_goals(struct traced_topics *all)
         for (size_t k = 0; k < t->partition_count && !t->problem; k++) {
             if (t->partitions[k].high < 0)
                 return false;
-            t->goals[k] = t->partitions[k].high;
+            t->ends[k].goal = t->partitions[k].high;
         }
     }
     return true;
@@ -350,7 +376,7 @@ bool traced_topics_are_at_goals(const struct traced_topics *all)
 
             /* A partition without new records is fetched too: that shows a missing permission. */
             if (r->state != READING_RUNNING || !r->has_answered ||
-                (r->read_to < t->goals[k] && !r->is_held))
+                (r->read_to < t->ends[k].goal && !r->is_held))
                 return false;
         }
     }

@@ -131,6 +131,17 @@ static enum cluster_answer answer_about(const struct fake_cluster *c, const stru
     return g->is_denied ? CLUSTER_DENIED : CLUSTER_OK;
 }
 
+static size_t list_places(struct cluster_place one, struct cluster_place other, struct arena *arena,
+                          const struct cluster_place **out)
+{
+    struct cluster_place *places = arena_alloc(arena, 2 * sizeof(*places));
+
+    places[0] = one.topic ? one : other;
+    places[1] = other;
+    *out = places;
+    return (size_t)(one.topic != NULL) + (other.topic != NULL);
+}
+
 static void read_commits(void *self, struct arena *arena, struct cluster_group *groups,
                          size_t count, int timeout_ms)
 {
@@ -142,8 +153,9 @@ static void read_commits(void *self, struct arena *arena, struct cluster_group *
 
         g->questions++;
         a->commits_answer = answer_about(c, g);
-        a->commits = memcpy(arena_alloc(arena, sizeof(g->commit)), &g->commit, sizeof(g->commit));
-        a->commit_count = a->commits_answer == CLUSTER_OK && g->commit.topic;
+        a->commit_count = a->commits_answer == CLUSTER_OK
+                              ? list_places(g->commit, g->other_commit, arena, &a->commits)
+                              : 0;
     }
     if (c->after_commits)
         c->after_commits(c);
@@ -152,14 +164,19 @@ static void read_commits(void *self, struct arena *arena, struct cluster_group *
 static void read_members(void *self, struct arena *arena, struct cluster_group *groups,
                          size_t count, int timeout_ms)
 {
-    (void)arena, (void)timeout_ms;
+    (void)timeout_ms;
     for (struct cluster_group *a = groups; a < groups + count; a++) {
         const struct fake_group *g = group_named(self, a->name);
+        uint64_t *members = arena_alloc(arena, 2 * sizeof(*members));
 
         a->members_answer = answer_about(self, g);
         a->member_count = g->hides_members ? 0 : g->member_count;
-        a->assigned = &g->assigned;
-        a->assigned_count = a->members_answer == CLUSTER_OK && g->assigned.topic;
+        a->assigned_count = a->members_answer == CLUSTER_OK
+                                ? list_places(g->assigned, g->other_assigned, arena, &a->assigned)
+                                : 0;
+        members[0] = g->assigned.topic ? 1 : g->other_member;
+        members[1] = g->other_member;
+        a->assigned_to = members;
     }
 }
 

@@ -12,7 +12,7 @@
 #define FAKE_CLUSTER_TOPICS     8
 #define FAKE_CLUSTER_PARTITIONS 3
 #define FAKE_CLUSTER_OFFSETS    32
-#define FAKE_CLUSTER_GROUPS     4
+#define FAKE_CLUSTER_GROUPS     300
 
 struct fake_records {
     struct message records[FAKE_CLUSTER_OFFSETS]; /* by offset; one without `topic` is none */
@@ -40,8 +40,10 @@ struct fake_group {
     bool is_silent;     /* its coordinator does not answer */
     bool hides_members; /* as with KIP-848 */
     int32_t member_count;
-    struct cluster_place commit, assigned; /* none without `topic` */
-    int questions;                         /* about its commits */
+    struct cluster_place commit, assigned;             /* none without `topic` */
+    struct cluster_place other_commit, other_assigned; /* likewise */
+    uint64_t other_member; /* who has `other_assigned`; member 1 has `assigned` */
+    int questions;         /* about its commits */
 };
 
 struct fake_cluster {

@@ -156,9 +156,13 @@ void shop_group(const char *name, int members, const char *topic, const int64_t 
 {
     const struct shop_topic *t = shop_topic(topic);
     struct trace_position at[SHOP_PARTITIONS];
-    const struct trace_group_topic read = {topic, shop.now_ms, at, SHOP_PARTITIONS};
-    const struct trace_group line = {shop.now_ms, name, MAX(members, -1),
-                                     &read,       1,    members == DENIED};
+    const struct trace_group_topic read = {topic, shop.now_ms, at, SHOP_PARTITIONS, false};
+    const struct trace_group line = {.timestamp_ms = shop.now_ms,
+                                     .name = name,
+                                     .members = MAX(members, -1),
+                                     .topics = &read,
+                                     .topic_count = 1,
+                                     .is_denied = members == DENIED};
     size_t from = shop.journal.len;
 
     for (int i = 0; i < SHOP_PARTITIONS; i++)

@@ -101,8 +101,9 @@ TEST(a_copy_is_read_as_it_was_written_but_a_long_error_is_cut_between_characters
 TEST(a_group_is_read_as_it_was_written)
 {
     const struct trace_position partitions[] = {{5, 0, 9, 0}, {-1, 2, 4, 3}};
-    const struct trace_group_topic topic = {"orders", NOON_MS - 1, partitions, 2};
-    struct trace_group group = {NOON_MS, "mail", -1, &topic, 1, false};
+    const struct trace_group_topic topic = {"orders", NOON_MS - 1, partitions, 2, false};
+    struct trace_group group = {
+        .timestamp_ms = NOON_MS, .name = "mail", .members = -1, .topics = &topic, .topic_count = 1};
 
     trace_line_write_group(&group, &text);
     assert_non_null(strstr(text.data, "\"commits\":[5,null],\"first\":[0,2],\"end\":[9,4]"));

@@ -450,7 +450,50 @@ TEST(a_copy_is_read_as_its_origin_says_and_a_foreign_one_leaves_no_data)
     assert_int_equal(lines("secret"), 0);
 }
 
+TEST(a_copy_that_only_may_belong_to_another_topic_is_read_like_any_other)
+{
+    struct fake_topic *letters = fake_cluster_topic(&w.kafka, "orders-dlq", 1);
+
+    fake_cluster_send(&w.kafka, letters, 0,
+                      "{\"error\":\"no\",\"topic\":\"errors\",\"payload\":" ORDER("a") "}");
+    fake_cluster_send(&w.kafka, letters, 0,
+                      "{\"error\":\"no\",\"sourceTopic\":\"pay\",\"payload\":" ORDER("b") "}");
+    run(SOON_MS);
+    assert_string_equal(story(), "a ?");
+    assert_int_equal(lines("\"topic\":\"errors\",\"error\""), 0);
+    assert_int_equal(lines("\"foreign\":true"), 1);
+}
+
+TEST(a_dead_letter_with_an_old_timestamp_is_known_to_be_new_only_if_the_trace_saw_it_come)
+{
+    struct fake_topic *letters = fake_cluster_topic(&w.kafka, "orders-dlq", 1);
+
+    fake_cluster_send(&w.kafka, letters, 0, ORDER("old"));
+    run(LIST_MS);
+    fake_cluster_send(&w.kafka, letters, 0, ORDER("usual"))->timestamp_ms = w.time.wall;
+    fake_cluster_send(&w.kafka, letters, 0, ORDER("late"));
+    run(SOON_MS);
+    assert_int_equal(lines("written_after_ms"), 1);
+    assert_last_has("\"late\"", "\"written_after_ms\":180000001");
+}
+
 /* ---- Topics ---- */
+
+TEST(a_dead_letter_topic_is_taken_up_although_its_name_has_two_traced_topics)
+{
+    struct fake_topic *first = w.orders;
+
+    *first = (struct fake_topic){.name = "error.orders.payments", .partition_count = 1};
+    w.orders = fake_cluster_topic(&w.kafka, "orders", 1);
+    fake_cluster_topic(&w.kafka, "orders.payments.dlq", 1);
+    fake_cluster_topic(&w.kafka, "payments", 1);
+    set_topic("payments", TOPIC_ORDERS);
+    run(SOON_MS);
+    assert_last_has("trace.topics",
+                    "{\"name\":\"error.orders.payments\",\"role\":\"dead_letter\",\"source\":"
+                    "\"orders\",\"service\":\"payments\"},"
+                    "{\"name\":\"orders.payments.dlq\",\"role\":\"dead_letter\"}");
+}
 
 TEST(a_topic_that_may_not_be_read_is_named_once_and_left_out_until_it_may)
 {
@@ -600,8 +643,207 @@ TEST(a_service_stays_for_a_week_when_kafka_expires_it_also_across_restarts)
                     "\"members\":0,\"topics\":[{\"name\":\"orders\",\"first_seen_ms\""
                     ":1800000000000,\"commits\":[1],\"first\":[2]");
     fake_clock_advance(&w.time, 2 * DAY_MS);
+    start(false);
     run(SOON_MS);
+    assert_last_has("trace.group", "\"retired\":\"deleted\"");
+    run(2 * SURVEY_OTHER_MS);
     assert_int_equal(w.trace.groups.count, 0);
+    assert_int_equal(lines("retired"), 1);
+}
+
+TEST(thousands_of_other_groups_are_asked_in_turn_and_not_again_for_a_blocked_journal)
+{
+    static char names[FAKE_CLUSTER_GROUPS][8];
+    int questions = 0;
+
+    for (int i = 0; i < FAKE_CLUSTER_GROUPS; i++) {
+        snprintf(names[i], sizeof(names[i]), "g%03d", i);
+        service(names[i], 0)->commit.topic = "logs";
+    }
+    run(2 * SURVEY_OTHER_MS);
+    w.journal.state = JOURNAL_BLOCKED;
+    run(SURVEY_OTHER_MS);
+    w.journal.state = JOURNAL_RUNNING;
+    for (int i = 0; i < FAKE_CLUSTER_GROUPS; i++)
+        questions += w.kafka.groups[i].questions - 1;
+    assert_in_range(questions, 100,
+                    2 * SURVEY_OTHER_MS / TRACE_SURVEY_MS * SURVEY_OTHERS_IN_A_ROUND);
+    w.kafka.groups[0].commit.topic = w.kafka.groups[FAKE_CLUSTER_GROUPS - 1].commit.topic =
+        "orders";
+    run(FAKE_CLUSTER_GROUPS / SURVEY_OTHERS_IN_A_ROUND * TRACE_SURVEY_MS + SOON_MS);
+    assert_int_equal(lines("trace.group"), 2);
+}
+
+/* ---- Groups that are no services any more ---- */
+
+#define OLD "anonymous.6513270e-269e-4d37-b2a7-4de452e6b438"
+#define NEW "anonymous.d23f0824-128b-4f33-8c5c-7fd0a6a3a450"
+
+TEST(a_group_that_somebody_deletes_is_retired_until_it_comes_back)
+{
+    struct fake_group *mail = service("mail", 0);
+    int questions;
+
+    run(SOON_MS);
+    fake_clock_advance(&w.time, 5 * DAY_MS);
+    run(SOON_MS);
+    assert_int_equal(lines("retired"), 0);
+    *mail = (struct fake_group){.name = "mail", .is_unlisted = true};
+    run(SOON_MS);
+    assert_last_has("trace.group", "\"retired\":\"deleted\"");
+    questions = mail->questions;
+    start(true);
+    run(3 * SURVEY_OTHER_MS);
+    assert_last_has("trace.group", "\"retired\":\"deleted\"");
+    assert_int_equal(mail->questions, questions);
+    *mail = (struct fake_group){.name = "mail", .commit = {"orders", 0, 0}};
+    run(SOON_MS);
+    assert_null(strstr(last_line("trace.group"), "retired"));
+}
+
+TEST(a_dead_service_is_not_retired_when_kafka_expires_its_commits_or_hides_it)
+{
+    struct fake_group *dead = service("dead", 0);
+    struct fake_group *hidden = service("hidden", 0);
+    struct fake_group *streams = service("streams", 0);
+
+    run(SOON_MS);
+    hidden->is_denied = streams->is_unlisted = true;
+    for (int day = 0; day < 7; day++) {
+        fake_clock_advance(&w.time, DAY_MS);
+        start(false);
+        run(SOON_MS);
+    }
+    *dead = (struct fake_group){.name = "dead", .is_unlisted = true};
+    run(2 * SURVEY_OTHER_MS);
+    assert_int_equal(lines("retired"), 0);
+}
+
+TEST(a_group_stays_replaced_but_the_last_of_its_kind_is_a_service_when_it_dies)
+{
+    struct fake_group *old = service(OLD, 0), *new = service(NEW, 0);
+
+    run(SOON_MS);
+    assert_int_equal(lines("retired"), 0);
+    new->member_count = 1;
+    run(SOON_MS);
+    assert_last_has("\"name\":\"" OLD, "\"retired\":\"replaced\",\"replaced_by\":\"" NEW);
+    new->member_count = 0;
+    start(true);
+    run(3 * SURVEY_OTHER_MS);
+    assert_last_has("\"name\":\"" OLD, "\"retired\":\"replaced\"");
+    assert_null(strstr(last_line("\"name\":\"" NEW), "retired"));
+    assert_true(old->questions < 10);
+    old->member_count = 1;
+    run(SOON_MS);
+    assert_null(strstr(last_line("\"name\":\"" OLD), "retired"));
+}
+
+TEST(no_group_is_replaced_by_one_with_other_topics_or_another_name_or_if_the_settings_name_it)
+{
+    struct fake_group *new;
+
+    fake_cluster_topic(&w.kafka, "payments", 1);
+    set_topic("payments", TOPIC_ORDERS);
+    service(OLD, 0);
+    new = service(NEW, 0);
+    new->member_count = 1;
+    new->commit.topic = "payments";
+    service("billing-1", 0);
+    service("billing-2", 0)->member_count = 1;
+    service("mail-3f4e8a1b9c2d", 0);
+    service("mail-9c2d3f4e8a1b", 0)->member_count = 1;
+    trace_names_add(&w.settings.groups, "mail-3f4e8a1b9c2d", 17);
+    run(LIST_MS);
+    assert_int_equal(lines("trace.group"), 6);
+    assert_int_equal(lines("retired"), 0);
+}
+
+TEST(the_journal_says_that_the_settings_now_ignore_a_group)
+{
+    service("mail", 0);
+    run(SOON_MS);
+    trace_names_add(&w.settings.ignore_groups, "m*", 2);
+    start(false);
+    run(SOON_MS);
+    assert_last_has("trace.group", "\"retired\":\"ignored\"");
+    trace_names_release(&w.settings.ignore_groups);
+    start(false);
+    run(SOON_MS);
+    assert_null(strstr(last_line("trace.group"), "retired"));
+}
+
+/* A group whose member 1 reads orders, and whose member 2 reads another topic. */
+static struct fake_group *two_listeners(void)
+{
+    struct fake_group *g = service("shop", 0);
+
+    g->member_count = 2;
+    g->assigned = (struct cluster_place){"orders", 0, -1};
+    g->other_assigned = (struct cluster_place){"logs", 0, -1};
+    g->other_member = 2;
+    run(11 * SURVEY_OTHER_MS);
+    return g;
+}
+
+TEST(a_topic_that_a_new_release_does_not_read_is_left_also_while_the_service_restarts)
+{
+    struct fake_group *g = two_listeners();
+
+    g->assigned.topic = NULL;
+    g->other_member = 3;
+    run(LIST_MS);
+    assert_last_has("trace.group", "\"left\":true");
+    run(11 * SURVEY_OTHER_MS);
+    g->member_count = 0;
+    run(SOON_MS);
+    start(true);
+    run(SOON_MS);
+    assert_last_has("trace.group", "\"left\":true");
+    g->member_count = 1;
+    g->assigned.topic = "orders";
+    run(SOON_MS);
+    assert_null(strstr(last_line("trace.group"), "left"));
+}
+
+TEST(a_listener_that_hangs_a_rebalance_and_a_service_that_dies_leave_no_topic)
+{
+    struct fake_group *g = two_listeners();
+
+    g->assigned.topic = NULL;
+    run(11 * SURVEY_OTHER_MS);
+    g->other_assigned.topic = NULL;
+    run(LIST_MS);
+    assert_int_equal(lines("left"), 0);
+    g->other_assigned.topic = "logs";
+    g->other_member = 3;
+    run(LIST_MS);
+    g->member_count = 0;
+    run(SOON_MS);
+    assert_null(strstr(last_line("trace.group"), "left"));
+}
+
+TEST(what_waits_on_a_repartition_topic_is_counted_without_reading_it)
+{
+    struct fake_topic *inner = fake_cluster_topic(&w.kafka, "pricing-by-customer-repartition", 1);
+    struct fake_group *g = service("pricing", 0);
+
+    g->other_commit = (struct cluster_place){inner->name, 0, 4};
+    inner->partitions[0].high = 5; /* the marker of a transaction */
+    run(SOON_MS);
+    assert_int_equal(lines("internal"), 0);
+    inner->partitions[0].high = 9;
+    run(SOON_MS);
+    inner->partitions[0].high = 20;
+    start(true);
+    run(SOON_MS);
+    assert_last_has("trace.group",
+                    "\"internal\":{\"waiting\":16,\"topic\":\"pricing-by-customer-repartition\","
+                    "\"partition\":0,\"commit\":4,\"since_ms\":1800000004000}");
+    assert_false(inner->partitions[0].is_started);
+    g->other_commit.offset = 20;
+    run(SOON_MS);
+    assert_null(strstr(last_line("trace.group"), "internal"));
 }
 
 /* The group commits a new record, and Kafka deletes all, right after the commits were read. */
