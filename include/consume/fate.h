@@ -21,3 +21,7 @@ void fate_refuse(struct lane *lane, struct slot *slot, struct lane_env *env,
  * is parked until its deadline, and then compared with the settings again. */
 void fate_park_unfit(struct lane *lane, struct slot *slot, struct lane_env *env,
                      enum record_reason reason, const char *why);
+
+/* The record may be a valid order, but its schema cannot be used. The tracker stops before it. */
+void fate_halt(struct lane *lane, struct slot *slot, struct lane_env *env,
+               enum record_reason reason, const char *why);

@@ -29,7 +29,7 @@ enum slot_state {
     SLOT_PARKED,     /* it failed, and waits for evidence that the processor works */
     SLOT_SENDING,    /* its dead letter is not acknowledged yet */
     SLOT_BLOCKED,    /* its dead letter could not be sent, and is sent again at deadline_ms */
-    SLOT_HALTED,     /* it failed, and the user chose to stop at such a record */
+    SLOT_HALTED,     /* the tracker stops at it: the user chose so, or its schema is at fault */
     SLOT_SETTLED,    /* its line is written when all earlier ones are */
 };
 #define SLOT_STATE_COUNT (SLOT_SETTLED + 1)

@@ -18,7 +18,8 @@
 struct order_format {
     enum order_kind kind;
     /* Decodes and validates a value. Returns RECORD_REASON_NONE, or why it can never be processed,
-     * with `e`. Fills `facts` in both cases. Pure. */
+     * with `e`, which is ERR_USAGE if the record's schema is at fault. Fills `facts` in both cases.
+     * Pure. */
     enum record_reason (*read)(const struct order_format *f, const struct message *v,
                                struct arena *arena, struct order_facts *facts, struct err *e);
     struct json_path paths[ORDER_PATH_COUNT]; /* without steps if unset */

@@ -18,7 +18,7 @@
 /* Begins zeroed. */
 struct order_schema {
     bool is_known;
-    struct err error;     /* why it is not */
+    struct err error;     /* why it is not; ERR_USAGE: it exists, but cannot be used */
     enum order_kind kind; /* ORDER_AVRO or ORDER_PROTOBUF: which of the next two it is */
     struct avro_schema avro;
     struct protobuf_schema protobuf;
@@ -41,7 +41,8 @@ const struct protobuf_type *order_schema_message(const struct order_schema *s, c
                                                  struct err *e);
 
 /* Appends the bytes as JSON. The schema must be known. `message_type` replaces that of the schema,
- * unless it is NULL or "". Returns true, or false with `e`. */
+ * unless it is NULL or "". Returns true, or false with `e`, which is ERR_USAGE if the schema is
+ * at fault, and not the bytes. */
 bool order_schema_to_json(const struct order_schema *s, const char *message_type, const char *bytes,
                           size_t len, struct strbuf *json, struct err *e);
 

@@ -7,18 +7,19 @@
 /* The types that a schema may import without bringing them along: a schema registry knows Google's
  * and Confluent's common files by itself, and does not hand them out. */
 
-#define PROTOBUF_COMMON_FIELDS 6
+struct protobuf_common_field {
+    const char *name;
+    enum protobuf_kind kind;
+    const char *type_name;
+    bool is_repeated;
+    bool is_in_oneof; /* no common type has more than one oneof */
+};
 
 struct protobuf_common {
     const char *name;
     enum protobuf_form form;
-    /* The fields have the numbers 1, 2, 3 and so on. A NULL name ends the list. */
-    struct protobuf_common_field {
-        const char *name;
-        enum protobuf_kind kind;
-        const char *type_name;
-        bool is_repeated;
-    } fields[PROTOBUF_COMMON_FIELDS];
+    /* Fields are numbered from 1, and the values of an enum from 0. A NULL name ends the list. */
+    const struct protobuf_common_field *fields;
 };
 
 extern const struct protobuf_common protobuf_common_types[];

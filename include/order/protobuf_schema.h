@@ -93,6 +93,15 @@ void protobuf_schema_release(struct protobuf_schema *s);
 const struct protobuf_type *protobuf_schema_message(const struct protobuf_schema *s,
                                                     const char *name, size_t len);
 
+/* Returns the message at the top of the last file that has this name without its package, or NULL.
+ */
+const struct protobuf_type *protobuf_schema_top_message(const struct protobuf_schema *s,
+                                                        const char *name, size_t len);
+
+/* True if this is the value 0 of an enum, which a field has until it is set, and its name says that
+ * it means nothing else: STATUS_UNSPECIFIED or UNKNOWN, but not CREATED. */
+bool protobuf_schema_is_unset(const struct protobuf_schema *s, const char *name);
+
 /* Reads the "message indexes" with which Confluent's serializers say which message of the last file
  * follows. Returns false if they are malformed. `type` is NULL if the file has no such message. */
 bool protobuf_schema_read_indexes(const struct protobuf_schema *s, struct wire *w,

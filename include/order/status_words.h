@@ -8,7 +8,8 @@
 
 #define STATUS_SIZE 256 /* of a name and of a label */
 
-/* Writes the name in small words without the beginning "order": "payment received". */
+/* Writes the name in small words without the beginning "order": "payment received". The unset
+ * value of an enum, such as STATUS_UNSPECIFIED, gives "". */
 void status_label(const char *name, size_t len, char label[STATUS_SIZE]);
 
 /* True for two labels of the same status: accents and blanks do not matter. */

@@ -181,17 +181,19 @@ static void run_lanes(struct consume *c)
     }
 }
 
-/* Stops the flow if a record failed and the user chose to stop then. Returns true if so. */
+/* Stops the flow if a record failed and the user chose to stop then, or if its schema cannot be
+ * used. Returns true if so. */
 static bool halt(struct consume *c, const struct lane *lane)
 {
     const struct slot *slot = slots_first(&lane->slots, SLOT_HALTED);
+    bool is_chosen = c->policy.lane.halts;
 
     if (!slot)
         return false;
-    err_set(&c->failure, ERR_RUNTIME,
-            "stopped at %s/%" PRId32 " offset %" PRId64
-            ": %s (dlq.enabled is false, dlq.on_disabled is halt)",
-            slot->message.topic, lane->partition, slot->message.offset, slot->error);
+    err_set(&c->failure, is_chosen ? ERR_RUNTIME : ERR_USAGE,
+            "stopped at %s/%" PRId32 " offset %" PRId64 ": %s%s", slot->message.topic,
+            lane->partition, slot->message.offset, slot->error,
+            is_chosen ? " (dlq.enabled is false, dlq.on_disabled is halt)" : "");
     consume_abort(c);
     return true;
 }

@@ -43,6 +43,13 @@ void fate_park_unfit(struct lane *lane, struct slot *slot, struct lane_env *env,
     slots_park(&lane->slots, &env->pool, slot, env->now_ms + UNFIT_MS);
 }
 
+void fate_halt(struct lane *lane, struct slot *slot, struct lane_env *env,
+               enum record_reason reason, const char *why)
+{
+    note_failure(slot, env, reason, why);
+    slots_set(&lane->slots, slot, SLOT_HALTED);
+}
+
 /* The order has no deadline: parking.c releases it. */
 static void park(struct lane *lane, struct slot *slot, struct lane_env *env)
 {

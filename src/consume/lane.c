@@ -194,7 +194,9 @@ static bool read_order(struct lane *lane, struct slot *slot, struct lane_env *en
     if (reason == RECORD_REASON_NONE || env->policy->watches)
         return true;
     slot->line.attempts = 1;
-    if (fit == ORDER_IS_FOREIGN)
+    if (why.kind == ERR_USAGE)
+        fate_halt(lane, slot, env, reason, why.text);
+    else if (fit == ORDER_IS_FOREIGN)
         fate_park_unfit(lane, slot, env, reason, why.text);
     else
         fate_refuse(lane, slot, env, reason, why.text);

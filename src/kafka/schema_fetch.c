@@ -175,6 +175,23 @@ static void add_subject(struct fetch *f, const struct scan_value *reference, str
     free(name);
 }
 
+/* Karapace answers for a subject with the text of a Protobuf schema, which has a semicolon or a
+ * brace, unlike base64. It gives the descriptor only for the id in that answer. */
+static enum schema_answer ask_reference(struct fetch *f, const char *path, struct strbuf *body)
+{
+    enum schema_answer answer = ask(f, path, body);
+    const struct scan_value whole = {JSON_OBJECT, strbuf_text(body), body->len};
+    struct scan_value text = scan_find(&whole, "schema"), id = scan_find(&whole, "id");
+    LOCAL_STRBUF by_id = {0};
+
+    if (answer != SCHEMA_FOUND || f->schema->kind != ORDER_PROTOBUF || id.kind != JSON_NUMBER ||
+        text.kind != JSON_STRING ||
+        !(memchr(text.text, ';', text.len) || memchr(text.text, '{', text.len)))
+        return answer;
+    strbuf_addf(&by_id, "/schemas/ids/%.*s?" SERIALIZED, (int)id.len, id.text);
+    return ask(f, by_id.data, body);
+}
+
 /* Schemas that this one refers to have to be known first. */
 static enum schema_answer fetch_references(struct fetch *f, const struct scan_value *references)
 {
@@ -192,7 +209,11 @@ static enum schema_answer fetch_references(struct fetch *f, const struct scan_va
         if (strstr(strbuf_text(&f->seen), path.data)) /* others may refer to it, too */
             continue;
         strbuf_adds(&f->seen, path.data);
-        answer = ask(f, path.data, &body);
+        answer = ask_reference(f, path.data, &body);
+        if (answer == SCHEMA_MISSING) { /* the record's own schema exists, so the record waits */
+            err_wrap(f->e, "the schema refers to one that is missing");
+            return SCHEMA_UNAVAILABLE;
+        }
         if (answer == SCHEMA_FOUND)
             answer = read_answer(f, &body);
         if (answer != SCHEMA_FOUND)
@@ -251,8 +272,10 @@ static enum schema_answer read_answer(struct fetch *f, const struct strbuf *body
     len = scan_text(&text, schema.data, text.len + 1);
     if (f->schema->kind == ORDER_PROTOBUF)
         return add_descriptor(f, schema.data, len);
-    return avro_schema_add(&f->schema->avro, schema.data, len, f->e) < 0 ? SCHEMA_MISSING
-                                                                         : SCHEMA_FOUND;
+    if (avro_schema_add(&f->schema->avro, schema.data, len, f->e) == 0)
+        return SCHEMA_FOUND;
+    f->e->kind = ERR_USAGE; /* no record is at fault for it */
+    return SCHEMA_MISSING;
 }
 
 /* `body` is the answer to `path`. Only that answer says whether the schema is Protobuf, which has

@@ -195,9 +195,11 @@ static struct entry *add_entry(struct schema_registry *r, const struct name *nam
     if (name->bytes[0] == 0 && id == 0) {
         entry->answer = SCHEMA_MISSING;
         entry->ask_ms = INT64_MAX;
+        entry->schema.is_from_file = r->server.descriptors != NULL;
         err_set(&entry->schema.error, ERR_RUNTIME,
                 "the id of the schema has 8 bytes, as only Apicurio's serializers write it; let "
-                "them write 4 bytes, as Confluent's do (apicurio.registry.id-handler)");
+                "them write 4 bytes, as Confluent's do (apicurio.registry.id-handler)%s",
+                r->server.reads_protobuf ? ", or set order.descriptor_file" : "");
     }
     r->entries = mem_realloc_array(r->entries, r->entry_count + 1, sizeof(*r->entries));
     r->entries[r->entry_count++] = entry;

@@ -12,6 +12,7 @@
 #include "order/field_proposal.h"
 #include "order/order_choice.h"
 #include "order/order_text.h"
+#include "order/protobuf_money.h"
 #include "order/status_words.h"
 
 /* Notes every place in the records that has a text or a number, lets order_choice.c choose among
@@ -176,8 +177,21 @@ static bool can_be_set(const struct strbuf *pointer)
 struct walk {
     order_visit *visit;
     void *ctx;
+    bool visits_money; /* with a node that lasts only as long as the visit */
     struct strbuf path;
 };
+
+/* Google's Money is an object, and also a number. */
+static void visit_money(const struct walk *w, const struct json_node *n)
+{
+    struct protobuf_money money;
+    struct json_node number = {.kind = JSON_NUMBER, .text = money.amount};
+
+    if (!w->visits_money || !protobuf_money_read(n, &money) || !can_be_set(&w->path))
+        return;
+    number.text_len = strlen(money.amount);
+    w->visit(w->ctx, w->path.data, &number, NULL);
+}
 
 /* Recursive, as deep as order_object reads. */
 static void walk_members(struct walk *w, const struct json_node *object,
@@ -191,6 +205,7 @@ static void walk_members(struct walk *w, const struct json_node *object,
             member->kind == JSON_STRING && member->child ? member->child : member;
 
         add_step(&w->path, member->name, member->name_len);
+        visit_money(w, n);
         if (n->kind == JSON_ARRAY && n->child && !n->child->next && n->child->kind == JSON_OBJECT) {
             strbuf_adds(&w->path, "/0"); /* a list of one, as some webhooks send */
             walk_members(w, n->child, NULL);
@@ -223,6 +238,15 @@ static void note_member(void *ctx, const char *pointer, const struct json_node *
     struct order_detect *d = ctx;
 
     note_value(d, pointer, n, d->key, type);
+}
+
+static void note_members(struct order_detect *d, const struct json_node *object,
+                         const struct avro_node *type)
+{
+    struct walk w = {.visit = note_member, .ctx = d, .visits_money = true};
+
+    walk_members(&w, object, type);
+    strbuf_release(&w.path);
 }
 
 /* ---- other values ---- */
@@ -287,7 +311,7 @@ void order_detect_add(struct order_detect *d, const struct message *v)
             note_value(d, ORDER_FIELD_KEY, &id, id.text, NULL);
         d->key = id.text;
         json_embedded_open_all(object, &d->arena);
-        order_walk(object, type, note_member, d);
+        note_members(d, object, type);
         field_proposal_add(&d->for_page, object);
     } else {
         look = look_of(v);

@@ -13,6 +13,7 @@
 #include "base/utf8.h"
 #include "order/order_json.h"
 #include "order/order_text.h"
+#include "order/protobuf_money.h"
 #include "order/status_words.h"
 
 /* Deeper than any order, and less than SCAN_MAX_DEPTH, which bounds the lines of the journal. */
@@ -69,9 +70,10 @@ static const char *value_to_json(const struct order_format *f, const struct mess
         err_set(e, ERR_RUNTIME, "the schema is %s, not %s", order_schema_title(s->kind),
                 order_schema_title(f->kind));
     else if (s->head > 0)
-        err_set(e, ERR_RUNTIME, "schema %" PRIu32 ": %s", order_schema_id(v->value), s->error.text);
+        err_set(e, s->error.kind, "schema %" PRIu32 ": %s", order_schema_id(v->value),
+                s->error.text);
     else
-        err_set(e, ERR_RUNTIME, "%s", s->error.text);
+        err_set(e, s->error.kind, "%s", s->error.text);
     return NULL;
 }
 
@@ -264,6 +266,19 @@ static const char *total_at(const struct order_format *f, const struct json_node
     return number;
 }
 
+/* Google's Money is a total with its currency. */
+static void add_money(const struct order_format *f, const struct json_node *root,
+                      struct arena *arena, struct order_facts *facts)
+{
+    struct protobuf_money money;
+
+    if (!protobuf_money_read(json_embedded_find(root, &f->paths[ORDER_PATH_TOTAL], arena), &money))
+        return;
+    facts->total = arena_strndup(arena, money.amount, strlen(money.amount));
+    if (*money.currency)
+        facts->currency = arena_strndup(arena, money.currency, strlen(money.currency));
+}
+
 /* ---- keys ---- */
 
 /* Returns the text or number that a key consists of, also as the only member of an object, and
@@ -376,12 +391,17 @@ static void add_facts(const struct order_format *f, const struct message *v,
     facts->status = text_at(f, root, ORDER_PATH_STATUS, arena);
     if (!facts->status && f->status_list) /* second, since a name may have a comma in it */
         facts->status = status_of_list(f->status_list, root, arena);
+    if (facts->status && f->kind == ORDER_PROTOBUF &&
+        protobuf_schema_is_unset(&v->schema->protobuf, facts->status))
+        facts->status = NULL;
     facts->customer = text_at(f, root, ORDER_PATH_CUSTOMER, arena);
     facts->currency = text_at(f, root, ORDER_PATH_CURRENCY, arena);
     facts->number = text_at(f, root, ORDER_PATH_NUMBER, arena);
     facts->total = total_at(f, root, arena);
     if (facts->total && (f->is_in_cents || f->minor_units != MINOR_UNITS_ISO))
         facts->total = from_cents(facts->total, facts->currency, f->minor_units, arena);
+    if (!facts->total && f->paths[ORDER_PATH_TOTAL].count > 0)
+        add_money(f, root, arena, facts);
 }
 
 /* An array is an order only if a path leads into it. A format without `read` serves the detection,

@@ -1,10 +1,14 @@
 #include "order/order_schema.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "order/protobuf_value.h"
 
 #define CHOICES_SHOWN 8
+#define NAME_SIZE     256
+#define LONG_ID_BYTES 9 /* 0 and an id of eight bytes, as Apicurio 2 writes it */
+#define FIRST_TAG     8 /* no field begins with a smaller byte, since none has the number 0 */
 
 /* ---- descriptor files ---- */
 
@@ -42,6 +46,14 @@ static const struct protobuf_type *find_by_ending(const struct protobuf_schema *
     return found;
 }
 
+static const struct protobuf_type *find_message(const struct protobuf_schema *p, const char *name)
+{
+    const struct protobuf_type *t = protobuf_schema_message(p, name, strlen(name));
+
+    t = t ? t : protobuf_schema_top_message(p, name, strlen(name));
+    return t ? t : find_by_ending(p, name);
+}
+
 const struct protobuf_type *order_schema_message(const struct order_schema *s, const char *name,
                                                  struct err *e)
 {
@@ -50,8 +62,8 @@ const struct protobuf_type *order_schema_message(const struct order_schema *s, c
     LOCAL_STRBUF choices = {0};
     int count = 0;
 
-    if (*name && !(t = protobuf_schema_message(&s->protobuf, name, strlen(name))))
-        t = find_by_ending(&s->protobuf, name);
+    if (*name)
+        t = find_message(&s->protobuf, name);
     if (t)
         return t;
     for (t = first; t && count++ < CHOICES_SHOWN; t = t->sibling)
@@ -67,9 +79,68 @@ const struct protobuf_type *order_schema_message(const struct order_schema *s, c
 
 /* ---- values ---- */
 
-/* No Protobuf begins with a zero, since no field has the number 0. So a zero begins the id of a
- * schema, which the message indexes follow. With a descriptor file, the setting counts more than
- * the indexes: the file may have its messages in another order than the writer's had. */
+/* Apicurio's serializer writes a small message before the data, whose only field is the name of the
+ * data's message. Returns false, and leaves `w` as it is, if there is none. */
+static bool read_message_name(struct wire *w, char name[NAME_SIZE])
+{
+    struct wire rest = *w, head;
+    struct wire_field f;
+    uint64_t len;
+
+    if (!wire_number(&rest, WIRE_VARINT, &len) || len > wire_len(&rest) || len >= NAME_SIZE)
+        return false;
+    head = (struct wire){rest.p, rest.p + len};
+    if (wire_next(&head, &f) <= 0 || f.number != 1 || wire_len(&f.content) == 0 ||
+        wire_len(&head) > 0)
+        return false;
+    for (const char *p = f.content.p; p < f.content.end; p++)
+        if (!isalnum((unsigned char)*p) && *p != '_' && *p != '.')
+            return false;
+    *(char *)mempcpy(name, f.content.p, wire_len(&f.content)) = '\0';
+    w->p = head.end;
+    return true;
+}
+
+/* Moves behind the id of the schema, and behind what says which message follows: Confluent's
+ * indexes, Apicurio's name, or both. Returns false if neither is there. `type` is NULL if the
+ * schema has no such message. */
+static bool read_head(const struct protobuf_schema *p, struct wire *value,
+                      const struct protobuf_type **type)
+{
+    bool has_long_id = wire_len(value) > LONG_ID_BYTES && memcmp(value->p, "\0\0\0\0", 5) == 0;
+    struct wire named = {value->p + (has_long_id ? LONG_ID_BYTES : SCHEMA_ID_BYTES), value->end};
+    const struct protobuf_type *by_name, *by_indexes = NULL;
+    char name[NAME_SIZE];
+    bool has_indexes;
+
+    value->p += SCHEMA_ID_BYTES;
+    has_indexes = protobuf_schema_read_indexes(p, value, type);
+    if (!read_message_name(&named, name))
+        return has_indexes;
+    by_name = find_message(p, name);
+    if (!by_name && !has_long_id && has_indexes && *type) /* the indexes only look like a name */
+        return true;
+    *value = named;
+    if (wire_len(value) > 0 && (unsigned char)*value->p < FIRST_TAG &&
+        !protobuf_schema_read_indexes(p, value, &by_indexes))
+        return false;
+    *type = by_name ? by_name : by_indexes;
+    return true;
+}
+
+/* A descriptor file may be older than the record. A registry has the schema that the id names, so
+ * there the record is at fault, and so is one that is no Protobuf at all. */
+static void refuse_message(const struct order_schema *s, struct wire value, struct err *e)
+{
+    if (s->is_from_file && wire_len(&value) > 0 && wire_is_message(value))
+        err_set(e, ERR_USAGE, "the descriptor file lacks the record's message; " PROTOBUF_REMEDY);
+    else
+        err_set(e, ERR_RUNTIME, "the Protobuf schema has no message at the value's indexes");
+}
+
+/* No Protobuf begins with a zero, so a zero begins the id of a schema. With a descriptor file, the
+ * setting counts more than the record: the file may have its messages in another order than the
+ * writer's had. */
 static bool protobuf_to_json(const struct order_schema *s, const char *message_type,
                              struct wire value, struct strbuf *json, struct err *e)
 {
@@ -77,15 +148,15 @@ static bool protobuf_to_json(const struct order_schema *s, const char *message_t
     struct wire in_header = {s->indexes, s->indexes + SCHEMA_INDEXES_MAX};
     const struct protobuf_type *type = NULL;
 
-    value.p += has_id ? SCHEMA_ID_BYTES : 0;
-    if (!protobuf_schema_read_indexes(&s->protobuf, has_id ? &value : &in_header, &type)) {
+    if (has_id ? !read_head(&s->protobuf, &value, &type)
+               : !protobuf_schema_read_indexes(&s->protobuf, &in_header, &type)) {
         err_set(e, ERR_RUNTIME, "no message indexes follow the id of the Protobuf schema");
         return false;
     }
     if (s->is_from_file && (*message_type || !has_id))
         type = order_schema_message(s, message_type, e);
     else if (!type)
-        err_set(e, ERR_RUNTIME, "the Protobuf schema has no message at the value's indexes");
+        refuse_message(s, value, e);
     return type && protobuf_value_to_json(&s->protobuf, type, value, json, e);
 }
 

@@ -3,11 +3,13 @@
  *
  * protoc writes complete descriptors. Confluent's registry leaves out what can be derived: the
  * names for JSON, the packages of type names, and whether a named type is a message or an enum. So
- * all three are derived here. */
+ * all three are derived here. Karapace does the same, and also leaves the type of a map as the text
+ * of the .proto file. */
 
 #include "order/protobuf_schema.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -23,7 +25,7 @@ enum { NAME = 1, SET_FILE = 1 };
 enum { FILE_PACKAGE = 2, FILE_MESSAGE = 4, FILE_ENUM = 5, FILE_OPTIONS = 8, FILE_SYNTAX = 12 };
 enum { MESSAGE_FIELD = 2, MESSAGE_MESSAGE = 3, MESSAGE_ENUM = 4, MESSAGE_OPTIONS = 7 };
 enum { FIELD_NUMBER = 3, FIELD_LABEL, FIELD_KIND, FIELD_TYPE_NAME };
-enum { FIELD_OPTIONS = 8, FIELD_ONEOF, FIELD_JSON_NAME };
+enum { FIELD_OPTIONS = 8, FIELD_ONEOF, FIELD_JSON_NAME, FIELD_PROTO3_OPTIONAL = 17 };
 enum { ENUM_VALUE = 2, ENUM_OPTIONS = 3, VALUE_NUMBER = 2 };
 enum { MAP_ENTRY = 7, ENUM_FEATURES = 7, FIELD_FEATURES = 21, FILE_FEATURES = 50 }; /* of options */
 enum { FEATURE_PRESENCE = 1, FEATURE_ENUM_TYPE = 2 };
@@ -141,6 +143,47 @@ static uint64_t feature(struct wire descriptor, uint32_t options, uint32_t featu
     return wire_find(wire_find(in_options, features).content, which).bits;
 }
 
+static void add_map_field(struct protobuf_schema *s, struct protobuf_type *entry, const char *name,
+                          const char *type)
+{
+    static const char *const scalars[] = {
+        [PROTOBUF_DOUBLE] = "double",     [PROTOBUF_FLOAT] = "float",
+        [PROTOBUF_INT64] = "int64",       [PROTOBUF_UINT64] = "uint64",
+        [PROTOBUF_INT32] = "int32",       [PROTOBUF_FIXED64] = "fixed64",
+        [PROTOBUF_FIXED32] = "fixed32",   [PROTOBUF_BOOL] = "bool",
+        [PROTOBUF_STRING] = "string",     [PROTOBUF_BYTES] = "bytes",
+        [PROTOBUF_UINT32] = "uint32",     [PROTOBUF_SFIXED32] = "sfixed32",
+        [PROTOBUF_SFIXED64] = "sfixed64", [PROTOBUF_SINT32] = "sint32",
+        [PROTOBUF_SINT64] = "sint64",
+    };
+    struct protobuf_field f = {.number = (int32_t)entry->field_count + 1,
+                               .type_name = arena_strndup(&s->arena, type, strlen(type))};
+
+    for (int kind = 0; kind <= PROTOBUF_SINT64; kind++)
+        if (scalars[kind] && strcmp(scalars[kind], type) == 0)
+            f.kind = (enum protobuf_kind)kind;
+    set_json(s, &f, name, ":");
+    add_field(entry, &f);
+}
+
+/* Turns a field of the type "map<string, Item>" into the list of entries that protoc makes of it.
+ * The entry is named by the number of the field, so no type of the file can have its name. */
+static void expand_map(struct protobuf_schema *s, const char *scope, struct protobuf_field *f)
+{
+    char key[16], value[512];
+    LOCAL_STRBUF name = {0};
+    struct protobuf_type *entry;
+
+    if (sscanf(f->type_name, "map < %15[^, ] , %511[^> ]", key, value) != 2)
+        return;
+    strbuf_addf(&name, ".%s.%d", scope, (int)f->number);
+    f->type_name = arena_strndup(&s->arena, name.data, name.len);
+    f->is_repeated = true;
+    entry = add_type(s, f->type_name + 1, PROTOBUF_AS_MAP_ENTRY, 2);
+    add_map_field(s, entry, "key", key);
+    add_map_field(s, entry, "value", value);
+}
+
 static void read_field(const struct file *file, struct wire d, struct protobuf_type *t)
 {
     struct protobuf_schema *s = file->schema;
@@ -157,6 +200,8 @@ static void read_field(const struct file *file, struct wire d, struct protobuf_t
         .type_name = text_of(s, wire_find(d, FIELD_TYPE_NAME).content),
     };
 
+    f.has_presence |= wire_find(d, FIELD_PROTO3_OPTIONAL).bits != 0;
+    expand_map(s, t->name, &f);
     set_json(s, &f,
              json_name.number > 0 ? text_of(s, json_name.content)
                                   : to_camel_case(text_of(s, wire_find(d, NAME).content)),
@@ -303,26 +348,40 @@ static void link_field(const struct protobuf_schema *s, const char *scope, struc
     f->has_presence &= !f->is_repeated;
 }
 
-/* Our definition replaces that of a file, so the decoder can rely on the fields of these types. */
+/* Returns false if a file's own definition of a common type counts: it may be newer than ours. A
+ * type with a form of its own is removed instead, since the decoder relies on its fields. */
+static bool make_room_for(struct protobuf_schema *s, const struct protobuf_common *common)
+{
+    size_t kept = 0;
+
+    for (size_t i = 0; i < s->type_count; i++) {
+        if (strcmp(s->types[i]->name, common->name) != 0)
+            s->types[kept++] = s->types[i];
+        else if (common->form == PROTOBUF_AS_OBJECT || common->form == PROTOBUF_AS_ENUM)
+            return false;
+    }
+    s->type_count = kept;
+    return true;
+}
+
 static void add_common(struct protobuf_schema *s, const struct protobuf_common *common)
 {
     struct protobuf_type *t;
-    size_t kept = 0;
+    int32_t count = 0;
 
-    for (size_t i = 0; i < s->type_count; i++)
-        if (strcmp(s->types[i]->name, common->name) != 0)
-            s->types[kept++] = s->types[i];
-    s->type_count = kept;
-    t = add_type(s, common->name, common->form, PROTOBUF_COMMON_FIELDS);
-    for (int32_t i = 0; i < PROTOBUF_COMMON_FIELDS && common->fields[i].name; i++) {
+    while (common->fields[count].name)
+        count++;
+    t = add_type(s, common->name, common->form, (size_t)count);
+    for (int32_t i = 0; i < count; i++) {
         const struct protobuf_common_field *c = &common->fields[i];
-        struct protobuf_field f = {.number = i + 1,
+        char *name = arena_strndup(&s->arena, c->name, strlen(c->name));
+        struct protobuf_field f = {.number = is_enum(t) ? i : i + 1,
                                    .kind = c->kind,
                                    .is_repeated = c->is_repeated,
-                                   .oneof = common->form == PROTOBUF_AS_VALUE,
+                                   .oneof = c->is_in_oneof,
                                    .type_name = c->type_name};
 
-        set_json(s, &f, to_camel_case(arena_strndup(&s->arena, c->name, strlen(c->name))), ":");
+        set_json(s, &f, is_enum(t) ? name : to_camel_case(name), is_enum(t) ? "" : ":");
         add_field(t, &f);
     }
 }
@@ -363,7 +422,8 @@ static void link_messages(const struct protobuf_schema *s, struct protobuf_type 
 void protobuf_schema_link(struct protobuf_schema *s)
 {
     for (size_t i = 0; i < protobuf_common_count; i++)
-        add_common(s, &protobuf_common_types[i]);
+        if (make_room_for(s, &protobuf_common_types[i]))
+            add_common(s, &protobuf_common_types[i]);
     qsort((void *)s->types, s->type_count, sizeof(struct protobuf_type *), compare_types);
     for (size_t i = 0; i < s->type_count; i++)
         link_type(s, s->types[i]);
@@ -385,6 +445,46 @@ const struct protobuf_type *protobuf_schema_message(const struct protobuf_schema
     const struct protobuf_type *t = find_type(s, name, len);
 
     return t && !is_enum(t) ? t : NULL;
+}
+
+const struct protobuf_type *protobuf_schema_top_message(const struct protobuf_schema *s,
+                                                        const char *name, size_t len)
+{
+    for (const struct protobuf_type *t = s->messages; t; t = t->sibling) {
+        const char *dot = strrchr(t->name, '.');
+        const char *own = dot ? dot + 1 : t->name;
+
+        if (strlen(own) == len && memcmp(own, name, len) == 0)
+            return t;
+    }
+    return NULL;
+}
+
+static bool has_unset_word(const char *name)
+{
+    static const char *const words[] = {"UNSPECIFIED", "UNKNOWN", "UNDEFINED", "UNSET",
+                                        "NOT_SET",     "INVALID", "NONE"};
+
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+        if (strcasestr(name, words[i]))
+            return true;
+    return false;
+}
+
+bool protobuf_schema_is_unset(const struct protobuf_schema *s, const char *name)
+{
+    size_t len = strlen(name);
+
+    if (!has_unset_word(name))
+        return false;
+    for (size_t i = 0; i < s->type_count; i++) {
+        const struct protobuf_type *t = s->types[i];
+        const struct protobuf_field *zero = is_enum(t) ? protobuf_type_field(t, 0) : NULL;
+
+        if (zero && zero->json_len == len + 2 && memcmp(zero->json + 1, name, len) == 0)
+            return true;
+    }
+    return false;
 }
 
 /* The list is its length and then the indexes, all signed. An empty one means the first message. */

@@ -182,7 +182,8 @@ static bool write_one(struct reader *r, const struct protobuf_field *f, struct c
     static const struct wire_field zero = {0};
 
     if (f->kind == PROTOBUF_UNRESOLVED) {
-        err_set(r->e, ERR_RUNTIME, "the Protobuf schema lacks the type %s", f->type_name);
+        err_set(r->e, ERR_USAGE, "the Protobuf schema lacks the type %.100s; " PROTOBUF_REMEDY,
+                f->type_name);
         return false;
     }
     if (f->kind == PROTOBUF_MESSAGE)

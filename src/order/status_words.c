@@ -1,6 +1,7 @@
 #include "order/status_words.h"
 
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
@@ -89,6 +90,7 @@ void status_label(const char *name, size_t len, char label[STATUS_SIZE])
     /* of ORDER_STATUS_DELIVERED, and of WooCommerce's wc-completed */
     static const char *const kinds[] = {"orders ", "order ", "status ", "wc "};
     size_t begin, used, end = len;
+    const char *last;
 
     while (end > 2 && name[end - 1] >= '0' && name[end - 1] <= '9')
         end--;
@@ -102,6 +104,9 @@ void status_label(const char *name, size_t len, char label[STATUS_SIZE])
     for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
         if (strncmp(label, kinds[i], strlen(kinds[i])) == 0)
             memmove(label, label + strlen(kinds[i]), strlen(label + strlen(kinds[i])) + 1);
+    last = strrchr(label, ' ');
+    if (strcmp(last ? last + 1 : label, "unspecified") == 0) /* the unset value of an enum */
+        *label = '\0';
 }
 
 /* ---- what is the same ---- */
@@ -152,6 +157,25 @@ const char status_final_words[] =
     "delivered, completed, complete, closed, done, finished, fulfilled, cancelled, canceled, "
     "refunded, rejected, declined, expired, abandoned, voided, archived";
 
+/* Returns the label without the name of its enum: "booking state cancelled" is "cancelled". The
+ * name stays if the enum is about a part of the order, whose end is not the end of the order. */
+static const char *without_enum_name(const char *label)
+{
+    const char *value = label;
+    char word[STATUS_SIZE];
+
+    for (const char *p = label, *gap; (gap = strchr(p, ' ')); p = gap + 1) {
+        snprintf(word, sizeof(word), "%.*s", (int)(gap - p), p);
+        if (list_has("payment, charge, transaction, refund, return, invoice, item, line, stock, "
+                     "inventory, fraud, check, picking, packing, mail, email, sms, notification",
+                     word))
+            break;
+        if (list_has("status, state, stage, phase, type, event", word))
+            value = gap + 1;
+    }
+    return value;
+}
+
 bool status_is_final(const char *label)
 {
     static const char others[] =
@@ -170,6 +194,7 @@ bool status_is_final(const char *label)
         "配達完了, 配達済み, 配送完了, 取引完了, 完了, 返金済み, 注文取消し, キャンセル, "
         "キャンセル済み, 已签收, 已完成, 已取消, 已退款, 배송완료, 취소, वितरित, रद्द";
 
+    label = without_enum_name(label);
     return status_is_listed(status_final_words, label) || status_is_listed(others, label);
 }
 

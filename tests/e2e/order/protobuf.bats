@@ -82,3 +82,17 @@ start_registry() {
   drain -s order.descriptor_file=orders.desc
   messages compare expected "$journal"
 }
+
+@test "a type that the descriptor file lacks stops the tracker, and makes no dead letter" {
+  make_topics 1
+  printf '\n\003A-1' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -D '|'
+  protoc -I "$ROOT/tests/protobuf" -o without-imports.desc order.proto
+  echo 'order: {format: protobuf, descriptor_file: without-imports.desc, message_type: Order, id_path: orderId}' >config.yaml
+  drain
+  printf '\n\003A-2\142\000' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -D '|' # with an empty address
+  run -2 "$ROOT/bin/tracker" --drain
+  [[ $output == *"offset 1: the Protobuf schema lacks the type "*"Address; "*"--include_imports"* ]]
+  protoc -I "$ROOT/tests/protobuf" --include_imports -o orders.desc order.proto
+  drain -s order.descriptor_file=orders.desc
+  [ "$(jq -r '.order_id + " " + .outcome' "$journal" | xargs)" = "A-1 processed A-2 processed" ]
+}

@@ -266,6 +266,45 @@ TEST(a_schema_that_others_refer_to_is_fetched_once)
     assert_int_equal(f->requests, 4);
 }
 
+TEST(records_are_not_at_fault_for_a_missing_reference_or_a_broken_schema)
+{
+    static const struct page pages[] = {
+        {"/subjects", 200, "[\"a\"]"},
+        {"/schemas/ids/1", 200, ORDER(ID) ",\"references\":[" REFERENCE("A") "]}"},
+        {"/schemas/ids/2", 200, ORDER("{\\\"name\\\":\\\"a\\\",\\\"type\\\":\\\"A\\\"}") "}"},
+        {0}};
+    struct fixture *f = *state;
+    struct order_schema s = {0};
+
+    open_registry(f, pages);
+    assert_int_equal(schema_fetch(&f->server, "/schemas/ids/1", &s), SCHEMA_UNAVAILABLE);
+    assert_non_null(strstr(s.error.text, "refers to one that is missing"));
+    order_schema_release(&s);
+    assert_non_null(strstr(READ(f, "\0\0\0\0\2a"), "schema 2: Avro schema: "));
+    assert_int_equal(f->why.kind, ERR_USAGE);
+}
+
+TEST(karapace_gives_the_descriptor_of_a_reference_only_by_its_id)
+{
+#define PROTOBUF(text) "{\"schemaType\":\"PROTOBUF\",\"schema\":\"" text "\""
+    static const struct page pages[] = {
+        {"/schemas/ids/1", 200, PROTOBUF("message O {}") "}"},
+        {"/schemas/ids/1?format=serialized", 200,
+         PROTOBUF("IgMKAU8=") ",\"references\":[" REFERENCE("A") "]}"},
+        {"/subjects/A%20v/versions/1?deleted=true&format=serialized", 200,
+         PROTOBUF("message A {}") ",\"id\":2}"},
+        {"/schemas/ids/2?format=serialized", 200, PROTOBUF("IgMKAUE=") "}"},
+        {0}};
+    struct fixture *f = *state;
+    struct order_schema s = {0};
+
+    f->server.reads_protobuf = true;
+    open_registry(f, pages);
+    assert_int_equal(schema_fetch(&f->server, "/schemas/ids/1", &s), SCHEMA_FOUND);
+    assert_non_null(protobuf_schema_message(&s.protobuf, "A", 1));
+    order_schema_release(&s);
+}
+
 TEST(of_several_registries_one_that_answers_is_enough)
 {
     static const struct page pages[] = {{"/schemas/ids/1", 200, ORDER(ID) "}"}, {0}};

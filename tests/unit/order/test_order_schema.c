@@ -3,7 +3,9 @@
 #include <string.h>
 
 #include "base/json_doc.h"
+#include "order/order_format.h"
 #include "order/order_schema.h"
+#include "order/status_words.h"
 #include "support/test.h"
 
 /* Protobuf as JSON. tests/protobuf/messages.py has written the samples with Google's library: a
@@ -157,38 +159,150 @@ TEST(the_depth_has_a_limit)
     }
 }
 
-/* Confluent's registry gives neither the kind of a named type, nor its package, nor names for JSON,
- * and none of Google's files. */
-TEST(what_a_registry_leaves_out_of_a_descriptor_is_derived)
+struct named_field {
+    const char *name, *type;
+    const char *hex; /* the rest of its descriptor */
+};
+
+/* Replaces the schema by a proto3 file with the message a.b.O, whose fields are numbered from 1,
+ * and the enums State {NEW} and Step {STEP_UNKNOWN, LOST_UNKNOWN}. */
+static void use_fields(struct fixture *f, const struct named_field *fields)
 {
-    static const struct {
-        const char *name, *type;
-    } fields[] = {{"order_state", "State"},
-                  {"paid_at", "google.protobuf.Timestamp"},
-                  {"lost", "other.Missing"}};
-    struct fixture *f = *state;
-    LOCAL_STRBUF message = {0}, file = {0}, set = {0};
+    LOCAL_STRBUF message = {0}, file = {0}, set = {0}, step = {0};
 
     add_field(&message, 1, "O", 1);
-    for (char i = 0; i < 3; i++) {
+    for (const struct named_field *n = fields; n->name; n++) {
         LOCAL_STRBUF field = {0};
 
-        add_field(&field, 1, fields[+i].name, strlen(fields[+i].name));
-        strbuf_add(&field, (char[]){0x18, (char)(i + 1)}, 2);
-        add_field(&field, 6, fields[+i].type, strlen(fields[+i].type));
+        add_field(&field, 1, n->name, strlen(n->name));
+        strbuf_add(&field, (char[]){0x18, (char)(n - fields + 1)}, 2);
+        add_field(&field, 6, n->type, strlen(n->type));
+        add_hex(&field, n->hex);
         add_field(&message, 2, field.data, field.len);
     }
+    add_field(&step, 1, "Step", 4);
+    add_field(&step, 2, "\x0a\x0cSTEP_UNKNOWN", 14);
+    add_field(&step, 2, "\x0a\x0cLOST_UNKNOWN\x10\x01", 16);
     add_field(&file, 2, "a.b", 3);
     add_field(&file, 4, message.data, message.len);
     add_field(&file, 5, "\x0a\x05State\x12\x05\x0a\x03NEW", 14);
+    add_field(&file, 5, step.data, step.len);
     add_field(&file, 12, "proto3", 6);
     add_field(&set, 1, file.data, file.len);
     order_schema_release(&f->schema);
     assert_int_equal(order_schema_from_descriptors(&f->schema, &set, "", NULL), 0);
-    assert_string_equal(read_hex(f, "", "12020801"),
-                        "{\"orderState\":\"NEW\",\"paidAt\":\"1970-01-01T00:00:01Z\"}");
-    assert_string_equal(read_hex(f, "", "1a00"),
-                        "the Protobuf schema lacks the type other.Missing");
+}
+
+#define USE_FIELDS(f, ...) use_fields(f, (const struct named_field[]){__VA_ARGS__, {0}})
+
+/* Confluent's registry gives neither the kind of a named type, nor its package, nor names for JSON,
+ * and none of Google's files. */
+TEST(what_a_registry_leaves_out_of_a_descriptor_is_derived)
+{
+    struct fixture *f = *state;
+
+    USE_FIELDS(f, {"order_state", "State", ""}, {"paid_at", "google.protobuf.Timestamp", ""},
+               {"ship_to", ".google.type.PostalAddress", ""}, {"day", "google.type.DayOfWeek", ""},
+               {"phone", "google.type.PhoneNumber", ""});
+    assert_string_equal(read_hex(f, "", "12020801 2007 2a021200"),
+                        "{\"orderState\":\"NEW\",\"paidAt\":\"1970-01-01T00:00:01Z\","
+                        "\"day\":\"SUNDAY\",\"phone\":{\"shortCode\":{\"regionCode\":\"\","
+                        "\"number\":\"\"},\"extension\":\"\"}}");
+    assert_non_null(strstr(read_hex(f, "", "1a03 4a0161"), "\"addressLines\":[\"a\"]"));
+}
+
+TEST(karapaces_maps_and_optional_fields_are_read)
+{
+    struct fixture *f = *state;
+
+    USE_FIELDS(f, {"labels", "map<string, string>", "2001"}, {"by", "map<sint32, State>", "2001"},
+               {"discount", "", "2805 880101"});
+    assert_string_equal(read_hex(f, "", ""), "{\"labels\":{},\"by\":{}}");
+    assert_string_equal(read_hex(f, "", "0a06 0a0161 120162 1202 0801 1800"),
+                        "{\"labels\":{\"a\":\"b\"},\"by\":{\"-1\":\"NEW\"},\"discount\":0}");
+}
+
+TEST(apicurios_name_of_the_message_is_read)
+{
+    static const char *const heads[] = {
+        "0000000007 07 0a054f72646572",         /* "Order" */
+        "0000000007 07 0a054f72646572 0202",    /* and the indexes */
+        "000000000000000007 07 0a054f72646572", /* after an id of eight bytes */
+    };
+    struct fixture *f = *state;
+    char hex[100];
+
+    for (size_t i = 0; i < sizeof(heads) / sizeof(heads[0]); i++) {
+        snprintf(hex, sizeof(hex), "%s 0a0161", heads[i]);
+        assert_non_null(strstr(read_hex(f, "", hex), "{\"orderId\":\"a\""));
+        assert_non_null(strstr(read_hex(f, "shop.Order", hex), "{\"orderId\":\"a\""));
+    }
+    /* "Item" has an even length, with which the name also looks like three indexes. */
+    assert_non_null(strstr(read_hex(f, "", "0000000007 06 0a044974656d 0a0161"), "\"sku\":\"a\""));
+}
+
+TEST(a_gap_in_the_schema_is_no_fault_of_the_record)
+{
+    static const struct {
+        const char *hex, *part;
+        enum err_kind kind;
+    } cases[] = {
+        {"0a00", "lacks the type other.Missing; compile", ERR_USAGE},
+        {"0000000007 0202 0801", "lacks the record's message; compile", ERR_USAGE},
+        {"0000000007 03 0a0158 0801", "lacks the record's message; compile", ERR_USAGE},
+        {"0000000007 0202 ff", "no message at the value's indexes", ERR_RUNTIME},
+        {"0a05", "it is no Protobuf", ERR_RUNTIME},
+    };
+    struct fixture *f = *state;
+
+    USE_FIELDS(f, {"lost", "other.Missing", ""});
+    assert_string_equal(read_hex(f, "", ""), "{}");
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_non_null(strstr(read_hex(f, "", cases[i].hex), cases[i].part));
+        assert_int_equal(f->error.kind, cases[i].kind);
+    }
+}
+
+TEST(the_unset_value_of_an_enum_is_no_status)
+{
+    static const char *const paths[ORDER_PATH_COUNT] = {"", "", "step", "", "", ""};
+    const struct order_format format = order_format_make(ORDER_PROTOBUF, paths);
+    struct fixture *f = *state;
+    struct message m = {.value = "\x08\x01", .schema = &f->schema};
+    struct order_facts facts;
+    struct arena arena = {0};
+
+    USE_FIELDS(f, {"step", "Step", ""});
+    assert_int_equal(format.read(&format, &m, &arena, &facts, NULL), RECORD_REASON_NONE);
+    assert_null(facts.status);
+    m.value_len = 2;
+    format.read(&format, &m, &arena, &facts, NULL);
+    assert_string_equal(facts.status, "LOST_UNKNOWN");
+    assert_false(protobuf_schema_is_unset(&f->schema.protobuf, "NEW"));
+    arena_release(&arena);
+}
+
+TEST(the_name_of_an_enum_hides_no_final_word)
+{
+    static const struct {
+        const char *name;
+        bool is_final;
+    } cases[] = {
+        {"ORDER_STATE_DELIVERED", true},        {"STATE_CANCELLED", true},
+        {"FULFILLMENT_STATUS_DELIVERED", true}, {"ORDER_EVENT_TYPE_COMPLETED", true},
+        {"BOOKING_STATE_PAID", false},          {"PAYMENT_STATUS_COMPLETED", false},
+        {"STATE_PAYMENT_COMPLETED", false},     {"ORDER_STATE_NOT_DELIVERED", false},
+    };
+    char label[STATUS_SIZE];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        status_label(cases[i].name, strlen(cases[i].name), label);
+        if (status_is_final(label) != cases[i].is_final)
+            fail_msg("%s", cases[i].name);
+    }
+    status_label("ORDER_STATE_UNSPECIFIED", strlen("ORDER_STATE_UNSPECIFIED"), label);
+    assert_string_equal(label, "");
 }
 
 /* Each element has two bytes, and the long name of its field makes 1,000 of them. */
