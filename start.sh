@@ -3,9 +3,9 @@
 # its topics, the tracker, and a producer of sample orders. It installs missing Debian packages with apt-get,
 # which needs root or sudo. ./stop.sh stops everything that start.sh has started.
 #
-#   ./start.sh [--kafka auto|docker|java|embedded|HOST:PORT] [--no-producer] [--no-install]
+#   ./start.sh [--kafka auto|docker|java|embedded|HOST:PORT] [--no-producer] [--force] [--no-install]
 #   ./start.sh --trace [--kafka HOST:PORT] [KAFKA_TOPIC=NAME]
-#   ./start.sh --shop [--kafka docker|java|HOST:PORT]
+#   ./start.sh --shop [--kafka docker|java|HOST:PORT] [--force]
 #   ./start.sh --watch GROUP [--kafka HOST:PORT] [KAFKA_TOPIC=NAME] [DLQ_TOPIC=NAME]
 #
 #   --kafka auto       The default. Use the first of these that works: the broker in $KAFKA_BROKER or in the
@@ -25,12 +25,14 @@
 #                      The names of its files begin with watch-GROUP. If start.sh has to detect the format of the
 #                      orders, it saves all settings in watch-GROUP.yaml, which then replaces config.yaml. For
 #                      consumers that are not trackers, --trace shows more. See docs/operations.md.
+#   --force            Send made-up orders even to topics that may be somebody else's. Without it, start.sh stops if
+#                      it has not started the Kafka, and a topic has other readers or has held other records.
 #   --no-install       List the missing Debian packages instead of installing them.
 #   -h, --help         Print this help.
 #
-# Without arguments, start.sh repeats the arguments of the last start. To return to the defaults, run
-# ./start.sh --kafka auto. If the last start used docker, java or embedded, and kafka.broker is now set,
-# start.sh tries that broker first.
+# Without arguments, start.sh repeats the arguments of the last start, except --force. To return to the
+# defaults, run ./start.sh --kafka auto. If the last start used docker, java or embedded, and kafka.broker is
+# now set, start.sh tries that broker first.
 #
 # Environment variables:
 #   START_KAFKA        Used if you do not type --kafka. It also overrides the --kafka of the last start.
@@ -77,6 +79,7 @@ set -uo pipefail
 kafka=${START_KAFKA:-auto}
 port=${START_KAFKA_PORT:-9092}
 may_install=yes
+force=''
 no_producer='' # why the producer is left out
 as_asked="as asked by --no-producer"
 trace=''         # "trace" or "shop"
@@ -111,6 +114,7 @@ parse_arguments() {
       ;;
     --watch=?*) watch=${1#*=} ;;
     KAFKA_TOPIC=?* | DLQ_TOPIC=?*) export "${1?}" ;;
+    --force) force=yes ;;
     --no-install) may_install=no ;;
     -h | --help) manual "$ROOT/start.sh" && exit ;;
     *) usage "unknown argument '$1'" ;;
@@ -160,7 +164,11 @@ note_missing_settings_file() {
 # repeat_arguments [ARGUMENT]...: keeps them for the next start, or takes those of the last one. "Run ./start.sh again"
 # would otherwise choose another Kafka, or send demonstration orders to a topic that was to get none.
 repeat_arguments() {
-  local arguments
+  local argument arguments=()
+  for argument; do
+    [ "$argument" = --force ] || arguments+=("$argument") # the next start may find another Kafka at this address
+  done
+  set -- "${arguments[@]}"
   [ "$trace" != shop ] || return 0 # it leaves nobody else's Kafka to be chosen by mistake
   note_missing_settings_file
   [ $# -gt 0 ] || [ -s .kafka/arguments ] || recall_arguments >.kafka/arguments

@@ -25,6 +25,7 @@
 #include "kafka/kafka_source.h"
 #include "order/order_detect.h"
 #include "order/path_survey.h"
+#include "topic_use.h"
 #include "trace_preflight.h"
 #include "watch_preflight.h"
 
@@ -213,6 +214,9 @@ static int check_kafka(struct preflight_report *r, const struct config *cfg, con
     if (group_check(cfg, "", log, &why) < 0)
         preflight_say(r, PREFLIGHT_WRONG, "processor", "processor", "%s", why.text);
     check_orders(r, cfg);
+    /* Only start.sh needs this finding, and only for the format of its made-up orders. */
+    if (rc == 0 && r->is_porcelain && !cfg->watched && cfg->order.format == ORDER_BUILTIN)
+        rc = topic_use_report(cfg, log, r, e);
     return rc;
 }
 

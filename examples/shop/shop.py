@@ -10,7 +10,9 @@ Three things go wrong on purpose. The bank sometimes times out, and payment trie
 later. Some addresses have no postcode, and shipping refuses these orders. mail stops for good
 after its first 35 orders.
 
-Usage: shop.py HOST:PORT
+Usage: shop.py HOST:PORT [--force]
+
+Without --force, it does not open on a Kafka where somebody else uses one of its names.
 """
 
 import json
@@ -26,6 +28,8 @@ from confluent_kafka.admin import AdminClient, NewTopic
 
 ORDERS, PAYMENTS, SHIPMENTS = "shop.orders", "shop.payments", "shop.shipments"
 RETRIES, DEAD_LETTERS = "shop.orders-retry", "shop.payments-dlq"
+TOPICS = {ORDERS, PAYMENTS, SHIPMENTS, RETRIES, DEAD_LETTERS}
+GROUPS = {"payment", "payment-retry", "shipping", "mail"}
 FIRST_ID = 1001
 RETRY_SECONDS = 10
 TIMEOUT = 30
@@ -33,7 +37,7 @@ TIMEOUT = 30
 Json = Dict[str, Any]
 Headers = List[Tuple[str, str]]
 
-if len(sys.argv) != 2:
+if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["--force"]):
     sys.exit(__doc__)
 client = {"bootstrap.servers": sys.argv[1]}
 producer = Producer(client)
@@ -121,9 +125,21 @@ def serve(group: str, topic: str, handle: Callable[[Message], None], limit: Opti
 # ---- the customers
 
 
-def create_topics() -> None:
-    admin = AdminClient(client)
-    topics = [NewTopic(name, 1, -1) for name in (ORDERS, PAYMENTS, SHIPMENTS, RETRIES, DEAD_LETTERS)]
+def check_names(admin: AdminClient) -> None:
+    """The shop creates all its topics at once, so a Kafka that has all of them has run it before."""
+    topics = TOPICS & set(admin.list_topics(timeout=TIMEOUT).topics)
+    if topics == TOPICS:
+        return
+    taken = topics or GROUPS & {group.id for group in admin.list_groups(timeout=TIMEOUT)}
+    if taken:
+        sys.exit(
+            f"shop.py: this Kafka may be somebody else's: it already has {', '.join(sorted(taken))}.\n"
+            "To look at its orders, use ./start.sh --trace. To send made-up orders all the same, add --force."
+        )
+
+
+def create_topics(admin: AdminClient) -> None:
+    topics = [NewTopic(name, 1, -1) for name in TOPICS]
     for created in admin.create_topics(topics, operation_timeout=TIMEOUT).values():
         try:
             created.result()
@@ -174,7 +190,10 @@ def main() -> None:
     for stop in (signal.SIGINT, signal.SIGTERM):
         signal.signal(stop, lambda *_: closing.set())
     threading.excepthook = close_after_error
-    create_topics()
+    admin = AdminClient(client)
+    if "--force" not in sys.argv:
+        check_names(admin)
+    create_topics(admin)
     threads = [
         threading.Thread(target=checkout),
         threading.Thread(target=serve, args=("payment", ORDERS, payment)),

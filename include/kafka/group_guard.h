@@ -24,6 +24,9 @@ int group_allows(const struct config *cfg, const char *processor, struct err *e)
  * EVENT_NONE. Pure. */
 enum log_event_id group_judge(enum processor_kind kind, const struct group_past *past);
 
+/* Adds what Kafka tells within some seconds about the group of the settings to `past`. */
+void group_ask_past(const struct config *cfg, struct group_past *past);
+
 /* Asks Kafka about the group of the settings, unless `recorded`, the processor in the state file,
  * says enough. Waits for some seconds at most, or until a stop is requested. Logs the warning, and
  * returns 0, or -1 with `e`, see group_allows. */

@@ -7,6 +7,7 @@
 #   .kafka/given                the variables of the last start that processed orders
 #   .kafka/arguments            the arguments of the last start
 #   .kafka/config_file          the CONFIG_FILE of the last start; empty if it had none
+#   .kafka/demonstrated         the topics of other Kafkas that were accepted for made-up orders
 #   .kafka/run/                 output of the programs and of the steps
 #   .kafka/local/               rung java: Kafka's data, which is kept between starts
 

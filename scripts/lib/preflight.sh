@@ -2,10 +2,11 @@
 # What start.sh does with the findings of `tracker --preflight`. Sourced, not run, after settings.sh.
 #
 # The topic is checked before anything is created: if it has other messages than the settings say, it is somebody
-# else's, and start.sh proposes settings that fit. Permissions and files are checked before the tracker starts.
+# else's, and start.sh proposes settings that fit. On a Kafka that start.sh has not started, made-up orders also need a
+# topic that nobody else uses. Permissions and files are checked before the tracker starts.
 # Decisions depend on the state and the name of a check, never on its text.
 
-# start.sh and the other parts set $rung, $address, $watch, $watching and $own_settings.
+# start.sh and the other parts set $rung, $address, $watch, $watching, $own_settings, $no_producer and $force.
 # shellcheck disable=SC2154
 
 findings='' # lines of STATE, CHECK, WHAT and TEXT
@@ -33,6 +34,35 @@ check_orders() {
   run_preflight
   show_findings note
   ! found wrong orders.fit || propose_settings
+  [ "$no_producer" ] || [ "$rung" != given ] || running producer.pid producer . >/dev/null || check_use
+}
+
+# finding CHECK: prints what was checked, and the result. CHECK is a regular expression.
+finding() {
+  awk -F '\t' -v check="^($1)\$" '$2 ~ check { print $3 ": " $4 }' <<<"$findings"
+}
+
+# check_use: the Kafka may be production behind a tunnel. .kafka/demonstrated remembers the topics that were accepted,
+# because Kafka forgets a demonstration when its records and commits expire. It names the cluster by its id, since the
+# same address may lead to another cluster tomorrow.
+check_use() {
+  local cluster place use
+  cluster=$(finding connection)
+  place="${cluster##*, cluster } $(setting kafka.topic) $(setting dlq.topic)"
+  if found ok use.doubtful && grep -qsxF -- "$place" .kafka/demonstrated; then
+    return 0
+  fi
+  if [ -z "$force" ] && ! found ok use.demonstration; then
+    use=$(finding 'use[.].*')
+    [ "$use" ] || check_needs
+    stop_and_advise "the Kafka at $address may be somebody else's: ${use:-its topics cannot be checked}" "$(
+      printf 'nothing was changed in this Kafka. Choose one of these:\n'
+      printf '  %-52s # %s\n' "./start.sh --trace --kafka $address" "look at its orders, and write nothing" \
+        "./start.sh --kafka java" "run the demonstration on a Kafka of its own" \
+        "./start.sh --kafka $address --force" "send made-up orders to it all the same"
+    )"
+  fi
+  [[ $place == "without an id "* ]] || grep -qsxF -- "$place" .kafka/demonstrated || echo "$place" >>.kafka/demonstrated
 }
 
 # propose_settings: shows the settings that fit. A watching tracker can do no harm, so it takes them at once, unless

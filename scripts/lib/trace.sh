@@ -4,7 +4,7 @@
 # A trace has files of its own, so it can run beside the demonstration: trace.yaml, trace.events, trace.log and
 # trace.pid. With --shop, the first three begin with "shop", and do not get in the way of a trace of the real thing.
 
-# start.sh sets $trace (trace or shop), $kafka, $repeats_kafka and $may_install;
+# start.sh sets $trace (trace or shop), $kafka, $repeats_kafka, $force and $may_install;
 # the other parts read what is set here.
 # shellcheck disable=SC2034,SC2154
 
@@ -81,7 +81,8 @@ choose_shop_kafka() {
 start_shop() {
   need_packages .kafka/run/packages.log "$may_install" shop || die "$install_error"
   choose_shop_kafka
-  start_program shop examples/shop/shop.py "$address" || return 0
+  [ "$rung" = given ] || force=yes
+  start_program shop examples/shop/shop.py "$address" ${force:+--force} || return 0
   await_line 60 .kafka/run/shop.out 0 'the shop is open' shop || die "the shop does not open" "see .kafka/run/shop.out"
 }
 

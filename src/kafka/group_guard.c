@@ -51,7 +51,7 @@ static void take_answer(struct group_past *past, const struct offset_answer *ans
     }
 }
 
-static void ask(const struct config *cfg, struct group_past *past)
+void group_ask_past(const struct config *cfg, struct group_past *past)
 {
     rd_kafka_t *rk = kafka_guest_new(cfg, cfg->kafka.consumer_group, NULL);
     struct offset_query *query = rk ? offset_query_new(rk, NULL, cfg->kafka.topic, NULL, -1) : NULL;
@@ -80,7 +80,7 @@ int group_check(const struct config *cfg, const char *recorded, const struct log
 
     snprintf(past.processor, sizeof(past.processor), "%s", recorded);
     if (cfg->processor.kind != PROCESSOR_WATCH && !processor_is_code(recorded))
-        ask(cfg, &past);
+        group_ask_past(cfg, &past);
     if (group_allows(cfg, past.processor, e) < 0)
         return -1;
     warning = group_judge(cfg->processor.kind, &past);

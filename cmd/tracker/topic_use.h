@@ -1,0 +1,14 @@
+#pragma once
+
+#include "kafka/kafka_preflight.h"
+
+/* Tells start.sh whether the demonstration may write to kafka.topic and dlq.topic. Reports one of
+ * these findings, and never a wrong one, since a tracker can run in each case:
+ *
+ *   use.demonstration   nobody else uses the topics, or a demonstration has run on them
+ *   use.foreign         a topic holds records, and the producer has made up none of them
+ *   use.doubtful        something else shows that they may be somebody else's, or Kafka does not tell
+ *
+ * Call it when Kafka is available. Changes nothing there. Returns 0, or -1 with ERR_USAGE. */
+int topic_use_report(const struct config *cfg, const struct log *log, struct preflight_report *r,
+                     struct err *e);
