@@ -204,6 +204,7 @@ static void check_listed_groups(struct preflight *p)
     bool may_be_hidden = ask_group(p, ANY_GROUP).commits_answer == CLUSTER_DENIED;
     struct cluster_group *groups;
     size_t count, services = 0;
+    bool is_too_old = false;
     enum preflight_state state;
     struct err why;
 
@@ -214,9 +215,16 @@ static void check_listed_groups(struct preflight *p)
     c->read_commits(c->self, &p->arena, groups, count, p->timeout_ms);
     for (size_t i = 0; i < count; i++) {
         services += is_service(p, &groups[i]);
+        is_too_old |= groups[i].are_commits_named;
         if (is_service(p, &groups[i]) || groups[i].commits_answer == CLUSTER_DENIED)
             need_group(p, groups[i].name);
     }
+    if (is_too_old)
+        preflight_say(p->report, PREFLIGHT_NOTE, "groups", "groups",
+                      "the broker is too old to list the commits of a group (Kafka before 2.4 "
+                      "needs librdkafka 2.3 for that); the trace asks for those on its topics, and "
+                      "on others up to %d partitions",
+                      CLUSTER_NAMED_MAX);
     state = may_be_hidden || services == 0 ? PREFLIGHT_NOTE : PREFLIGHT_OK;
     if (may_be_hidden && services == 0 && p->cfg->trace.groups.count == 0)
         state = PREFLIGHT_WRONG;

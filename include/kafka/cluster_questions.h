@@ -10,6 +10,7 @@ struct cluster_questions {
     rd_kafka_t *rk;
     const struct rd_kafka_metadata *metadata; /* the last list of topics, for their leaders */
     struct strbuf brokers;                    /* as that list last named them: "host:port,..." */
+    bool lists_commits; /* Kafka has answered a question for all commits of a group with one */
 };
 
 /* Returns 0, or -1 with ERR_USAGE. */

@@ -51,6 +51,8 @@ struct cluster_place {
     int64_t offset; /* the commit; -1 in an assignment */
 };
 
+#define CLUSTER_NAMED_MAX 1000
+
 struct cluster_group {
     /* From list_groups. For a group that is not listed, the caller sets the name. */
     const char *name;
@@ -59,6 +61,9 @@ struct cluster_group {
     enum cluster_answer commits_answer;
     const struct cluster_place *commits;
     size_t commit_count;
+    /* The broker is too old to list the commits. They were asked for by name: those on the topics
+     * of the settings, and on others as far as CLUSTER_NAMED_MAX partitions go. */
+    bool are_commits_named;
     /* From read_members. Kafka describes a group of the protocol `consumer` (KIP-848) to older
      * clients as having no members, so only `state` tells that a group is empty. */
     enum cluster_answer members_answer;

@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/array.h"
 #include "record/trace_line.h"
 #include "trace/survey.h"
 
@@ -13,8 +14,7 @@
 
 /* Begins zeroed. */
 struct internal_lag {
-    struct trace_internal_place *places; /* the partitions in which records wait; owns the names */
-    size_t count;
+    ARRAY(struct trace_internal_place) places; /* in which records wait; owns the names */
     int64_t waiting;
 };
 

@@ -18,10 +18,11 @@
 
 /* One kind of question about one group. */
 struct question {
-    void (*send)(rd_kafka_t *rk, const char *group, const rd_kafka_AdminOptions_t *options,
-                 rd_kafka_queue_t *answers);
+    void (*send)(rd_kafka_t *rk, const char *group, const struct question *question,
+                 const rd_kafka_AdminOptions_t *options, rd_kafka_queue_t *answers);
     enum cluster_answer (*take)(rd_kafka_event_t *answer, struct arena *arena,
                                 struct cluster_group *group);
+    const rd_kafka_topic_partition_list_t *partitions; /* NULL: all */
 };
 
 static rd_kafka_AdminOptions_t *new_options(rd_kafka_t *rk, int timeout_ms, void *opaque)
@@ -142,7 +143,7 @@ static void ask_each(struct cluster_questions *q, const struct question *questio
         for (; sent < count && sent - taken < AT_ONCE_MAX; sent++) {
             rd_kafka_AdminOptions_t *options = new_options(q->rk, NEVER_MS, &groups[sent]);
 
-            question->send(q->rk, groups[sent].name, options, answers);
+            question->send(q->rk, groups[sent].name, question, options, answers);
             rd_kafka_AdminOptions_destroy(options);
         }
         answer = rd_kafka_queue_poll(answers, timeout_ms);
@@ -159,10 +160,11 @@ static void ask_each(struct cluster_questions *q, const struct question *questio
 
 /* ---- Commits ---- */
 
-static void ask_commits(rd_kafka_t *rk, const char *group, const rd_kafka_AdminOptions_t *options,
-                        rd_kafka_queue_t *answers)
+static void ask_commits(rd_kafka_t *rk, const char *group, const struct question *question,
+                        const rd_kafka_AdminOptions_t *options, rd_kafka_queue_t *answers)
 {
-    rd_kafka_ListConsumerGroupOffsets_t *all = rd_kafka_ListConsumerGroupOffsets_new(group, NULL);
+    rd_kafka_ListConsumerGroupOffsets_t *all =
+        rd_kafka_ListConsumerGroupOffsets_new(group, question->partitions);
 
     rd_kafka_ListConsumerGroupOffsets(rk, &all, 1, options, answers);
     rd_kafka_ListConsumerGroupOffsets_destroy(all);
@@ -195,24 +197,67 @@ static enum cluster_answer take_commits(rd_kafka_event_t *answer, struct arena *
     return group->commits_answer;
 }
 
+/* Adds the partitions of the topics that the settings name, or as many of the others as fit. */
+static void name_partitions(const struct cluster_questions *q, bool of_settings,
+                            rd_kafka_topic_partition_list_t *list)
+{
+    for (int i = 0; i < q->metadata->topic_cnt; i++) {
+        const struct rd_kafka_metadata_topic *t = &q->metadata->topics[i];
+        bool is_set = trace_settings_find(&q->cfg->trace, t->topic) != NULL;
+        bool fits = list->cnt + t->partition_cnt <= CLUSTER_NAMED_MAX;
+
+        if (t->partition_cnt > 0 && (of_settings ? is_set : !is_set && fits))
+            rd_kafka_topic_partition_list_add_range(list, t->topic, 0, t->partition_cnt - 1);
+    }
+}
+
+/* With a broker before Kafka 2.4, librdkafka before 2.3 asks for the commits of no topic instead of
+ * all. It does not tell the broker's version, so an answer without any commit is checked. */
+static void read_named_commits(struct cluster_questions *q, struct arena *arena,
+                               struct cluster_group *groups, size_t count, int timeout_ms)
+{
+    LOCAL_LIST *partitions = rd_kafka_topic_partition_list_new(0);
+    const struct question question = {ask_commits, take_commits, partitions};
+    struct cluster_topic *topics;
+    size_t topic_count;
+
+    if (!q->metadata && cluster_list_topics(q, arena, &topics, &topic_count, timeout_ms, NULL) < 0)
+        return;
+    name_partitions(q, true, partitions);
+    name_partitions(q, false, partitions);
+    if (partitions->cnt > 0)
+        ask_each(q, &question, arena, groups, count, timeout_ms);
+    for (size_t i = 0; i < count; i++)
+        groups[i].are_commits_named = groups[i].commit_count > 0;
+}
+
 void cluster_read_commits(void *self, struct arena *arena, struct cluster_group *groups,
                           size_t count, int timeout_ms)
 {
-    static const struct question question = {ask_commits, take_commits};
+    static const struct question question = {ask_commits, take_commits, NULL};
     struct cluster_questions *q = self;
+    bool have_all_answered = count > 0;
 
     for (size_t i = 0; i < count; i++) {
         groups[i].commits_answer = CLUSTER_NO_ANSWER;
         groups[i].commit_count = 0;
+        groups[i].are_commits_named = false;
     }
     ask_each(q, &question, arena, groups, count, timeout_ms);
+    for (size_t i = 0; i < count; i++) {
+        q->lists_commits |= groups[i].commit_count > 0;
+        have_all_answered &= groups[i].commits_answer != CLUSTER_NO_ANSWER;
+    }
+    if (!q->lists_commits && have_all_answered)
+        read_named_commits(q, arena, groups, count, timeout_ms);
 }
 
 /* ---- Members ---- */
 
-static void ask_members(rd_kafka_t *rk, const char *group, const rd_kafka_AdminOptions_t *options,
-                        rd_kafka_queue_t *answers)
+static void ask_members(rd_kafka_t *rk, const char *group, const struct question *question,
+                        const rd_kafka_AdminOptions_t *options, rd_kafka_queue_t *answers)
 {
+    (void)question;
     rd_kafka_DescribeConsumerGroups(rk, &group, 1, options, answers);
 }
 
@@ -272,7 +317,7 @@ static enum cluster_answer take_members(rd_kafka_event_t *answer, struct arena *
 void cluster_read_members(void *self, struct arena *arena, struct cluster_group *groups,
                           size_t count, int timeout_ms)
 {
-    static const struct question question = {ask_members, take_members};
+    static const struct question question = {ask_members, take_members, NULL};
     struct cluster_questions *q = self;
 
     for (size_t i = 0; i < count; i++) {

@@ -9,8 +9,7 @@
 static void add(struct internal_lag *lag, struct trace_internal_place place)
 {
     place.topic = mem_strdup(place.topic);
-    lag->places = mem_realloc_array(lag->places, lag->count + 1, sizeof(*lag->places));
-    lag->places[lag->count++] = place;
+    *array_add(&lag->places) = place;
 }
 
 static bool is_same(const struct trace_internal_place *a, const struct trace_internal_place *b)
@@ -23,9 +22,9 @@ struct trace_internal_place internal_lag_oldest(const struct internal_lag *lag)
 {
     struct trace_internal_place oldest = {0};
 
-    for (size_t i = 0; i < lag->count; i++)
-        if (!oldest.topic || lag->places[i].since_ms < oldest.since_ms)
-            oldest = lag->places[i];
+    for (size_t i = 0; i < lag->places.count; i++)
+        if (!oldest.topic || lag->places.items[i].since_ms < oldest.since_ms)
+            oldest = lag->places.items[i];
     return oldest;
 }
 
@@ -46,9 +45,9 @@ bool internal_lag_take(struct internal_lag *lag, const struct survey_group *foun
 
         if (waiting <= 1) /* the marker that ends a transaction is never committed */
             continue;
-        for (size_t k = 0; k < lag->count; k++)
-            if (is_same(&lag->places[k], &place))
-                place.since_ms = lag->places[k].since_ms;
+        ARRAY_EACH (earlier, &lag->places)
+            if (is_same(earlier, &place))
+                place.since_ms = earlier->since_ms;
         add(&now, place);
         now.waiting += waiting;
     }
@@ -68,8 +67,8 @@ void internal_lag_restore(struct internal_lag *lag, const struct trace_group *no
 
 void internal_lag_release(struct internal_lag *lag)
 {
-    for (size_t i = 0; i < lag->count; i++)
-        free((char *)lag->places[i].topic);
-    free(lag->places);
+    ARRAY_EACH (place, &lag->places)
+        free((char *)place->topic);
+    free(lag->places.items);
     *lag = (struct internal_lag){0};
 }

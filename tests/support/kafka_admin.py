@@ -8,6 +8,7 @@ requests. A module for cluster.py, and a command:
     kafka_admin.py HOST:PORT grant USER topic|group NAME read|write|create|describe
     kafka_admin.py HOST:PORT scram USER PASSWORD        lets the user log in with SCRAM-SHA-512
     kafka_admin.py HOST:PORT delete TOPIC               deletes it
+    kafka_admin.py HOST:PORT delete-group GROUP         deletes a group without members
     kafka_admin.py HOST:PORT groups                     prints the groups, one per line
     kafka_admin.py HOST:PORT commits GROUP TOPIC        prints the group's commits as tests/released/*/*/commits has them
     kafka_admin.py HOST:PORT commit GROUP TOPIC PARTITION OFFSET [METADATA]
@@ -27,7 +28,7 @@ import time
 
 OFFSET_COMMIT, OFFSET_FETCH, FIND_COORDINATOR, LIST_GROUPS = 8, 9, 10, 16
 LIST_OFFSETS, METADATA, CREATE_TOPICS, DELETE_TOPICS, CREATE_ACLS = 2, 3, 19, 20, 30
-ALTER_SCRAM_CREDENTIALS = 51
+DELETE_GROUPS, ALTER_SCRAM_CREDENTIALS = 42, 51
 DELETE_ACLS, CREATE_PARTITIONS, ELECT_LEADERS, INCREMENTAL_ALTER_CONFIGS, ALTER_REASSIGNMENTS = 31, 37, 43, 44, 45
 TOPIC, LITERAL = 2, 3
 SET, UNSET = 0, 1
@@ -252,6 +253,10 @@ def delete(address, topic):
     check_topics(ask(address, DELETE_TOPICS, 3, array([text(topic)]) + struct.pack(">i", ANSWER_MS)), False)
 
 
+def delete_group(address, group):
+    check_topics(ask(address, DELETE_GROUPS, 1, array([text(group)])), False)
+
+
 def commit(address, group, topic, partition, offset, metadata=""):
     place = struct.pack(">iq", int(partition), int(offset)) + text(metadata)
     wanted = text(group) + struct.pack(">i", -1) + text("") + struct.pack(">q", -1)
@@ -358,6 +363,7 @@ def main():
         "grant": (grant, 7),
         "scram": (scram, 5),
         "delete": (delete, 4),
+        "delete-group": (delete_group, 4),
         "groups": (print_groups, 3),
         "commits": (print_commits, 5),
         "commit": (commit, 7),
