@@ -218,17 +218,26 @@ static void read_named_commits(struct cluster_questions *q, struct arena *arena,
 {
     LOCAL_LIST *partitions = rd_kafka_topic_partition_list_new(0);
     const struct question question = {ask_commits, take_commits, partitions};
+    struct cluster_group *again = arena_alloc(arena, count * sizeof(*again));
     struct cluster_topic *topics;
-    size_t topic_count;
+    size_t topic_count, asked = 0;
 
-    if (!q->metadata && cluster_list_topics(q, arena, &topics, &topic_count, timeout_ms, NULL) < 0)
+    for (size_t i = 0; i < count; i++)
+        if (groups[i].commits_answer == CLUSTER_OK)
+            again[asked++] = groups[i];
+    if (asked == 0 || (!q->metadata &&
+                       cluster_list_topics(q, arena, &topics, &topic_count, timeout_ms, NULL) < 0))
         return;
     name_partitions(q, true, partitions);
     name_partitions(q, false, partitions);
     if (partitions->cnt > 0)
-        ask_each(q, &question, arena, groups, count, timeout_ms);
-    for (size_t i = 0; i < count; i++)
+        ask_each(q, &question, arena, again, asked, timeout_ms);
+    for (size_t i = 0; i < count; i++) {
+        if (groups[i].commits_answer != CLUSTER_OK)
+            continue;
+        groups[i] = *again++;
         groups[i].are_commits_named = groups[i].commit_count > 0;
+    }
 }
 
 void cluster_read_commits(void *self, struct arena *arena, struct cluster_group *groups,
