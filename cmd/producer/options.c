@@ -35,6 +35,7 @@ static int check_options(const struct options *o, const struct config *cfg, stru
         {"--reason", o->reason != NULL, REDRIVE, "--redrive"},
         {"--order", o->order != NULL, REDRIVE, "--redrive"},
         {"--cause", o->cause != NULL, REDRIVE, "--redrive"},
+        {"--exact-cause", o->exact_cause != NULL, REDRIVE, "--redrive"},
         {"--service", o->service != NULL, REDRIVE, "--redrive"},
         {"--to", o->to != NULL, REDRIVE, "--redrive"},
         {"--skip-outdated", o->skip_outdated, REDRIVE, "--redrive"},
@@ -101,16 +102,20 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
         arg_text(0, "cause", "TEXT", &o->cause,
                  "With --redrive: send only dead letters whose cause or error contains TEXT. A `#` "
                  "in TEXT matches any word that contains a digit."),
+        arg_text(0, "exact-cause", "TEXT", &o->exact_cause,
+                 "With --redrive: send only dead letters whose whole cause is TEXT, as in the "
+                 "commands that `monitor --refused --by-cause` prints."),
         arg_text(0, "service", "NAME", &o->service,
                  "With --redrive: send only the dead letters of this consumer group, even if a "
                  "program other than the tracker wrote them."),
         arg_flag(0, "skip-outdated", &o->skip_outdated,
-                 "With --redrive: skip an event if a later event of the same order has already "
-                 "been processed."),
+                 "With --redrive: skip an event if the service has taken a later event of the same "
+                 "order, or the order has reached a final status. A dead letter that no journal "
+                 "has is held back, and the exit status is 1."),
         arg_text(0, "to", "TOPIC", &o->to,
                  "With --redrive: send to this topic instead of the original topic."),
         {"events", 0, ARG_SETTING, "FILE",
-         "With --redrive: use this journal to find out which dead letters are dismissed or "
+         "With --redrive: use this journal to find out which dead letters are closed or "
          "outdated. FILE may be a pattern. Can be repeated.",
          "monitor.events_file", .list = &o->events},
         arg_flag(0, "all-groups", &o->all_groups,

@@ -21,11 +21,12 @@ struct options {
     /* With --redrive. */
     bool dry_run;
     bool all_groups;
-    const char *reason;  /* NULL: all reasons */
-    const char *order;   /* NULL: all orders */
-    const char *cause;   /* NULL: all causes */
-    const char *service; /* NULL: see all_groups */
-    const char *to;      /* NULL: to the original topics */
+    const char *reason;      /* NULL: all reasons */
+    const char *order;       /* NULL: all orders */
+    const char *cause;       /* NULL: all causes */
+    const char *exact_cause; /* likewise */
+    const char *service;     /* NULL: see all_groups */
+    const char *to;          /* NULL: to the original topics */
     bool skip_outdated;
     struct arg_list events; /* journals; none: monitor.events_file. The caller frees the array. */
     int64_t max;            /* dead letters to send; 0: no limit */

@@ -18,8 +18,10 @@
 #include "history.h"
 #include "kafka/kafka_dead_letters.h"
 #include "kafka/kafka_observer.h"
+#include "kafka/kafka_preflight.h"
 #include "kafka/kafka_sink.h"
 #include "produce/redrive.h"
+#include "record/cause.h"
 #include "redrive_report.h"
 
 #define DEFAULT_MAX_REPLAYS 3
@@ -30,10 +32,13 @@ struct run {
     const struct options *options;
     const struct log *log;
     struct history *history;
-    struct redrive redrive; /* of the current topic */
-    int64_t sent;           /* from the topics before it */
-    struct strbuf searched; /* the names of all topics so far */
+    struct redrive redrive;     /* of the current topic */
+    struct redrive_total total; /* of the topics before it */
+    bool has_total;             /* one of them has got far enough to count something */
+    struct strbuf searched;     /* the names of all topics so far */
     bool has_matches;
+    bool is_denied;  /* the current topic cannot be read, or its progress cannot be stored */
+    bool was_denied; /* one of them */
     int wake_fd;
     bool shows_progress;
     int64_t shown_ms;
@@ -87,6 +92,7 @@ static int run_all(struct run *run, struct kafka_dead_letters *reader, struct er
     struct err close_error = {0};
 
     redrive_end(&run->redrive);
+    run->is_denied = kafka_dead_letters_is_denied(reader);
     if (kafka_dead_letters_close(reader, timeout_ms, &close_error) < 0 && rc == 0) {
         *e = close_error;
         rc = -1;
@@ -114,17 +120,46 @@ static void add_readers(const struct run *run, struct strbuf *out)
         cluster.read_commits(cluster.self, &arena, groups, count, timeout_ms);
         redrive_report_readers(&run->redrive, groups, count, out);
     } else {
-        strbuf_addf(out, "cannot tell which other groups would get the records: %s\n", e.text);
+        strbuf_addf(out, "cannot tell which other groups get the records: %s\n", e.text);
     }
     kafka_observer_close(observer);
     arena_release(&arena);
 }
 
+/* Names the permissions that sending needs and the user lacks. Returns true if there are any. */
+static bool report_permissions(const struct run *run, const char *group)
+{
+    const struct redrive *r = &run->redrive;
+    struct trace_names topics = {0};
+    LOCAL_STRBUF missing = {0};
+
+    for (const struct redrive_topic *t = r->topics; t < r->topics + r->topic_count; t++)
+        if (redrive_topic_count(t, REDRIVE_SEND) + t->failed.count > 0)
+            trace_names_add(&topics, t->name, strlen(t->name));
+    kafka_preflight_redrive(run->cfg, run->log, group, r->policy.record.dlq_topic, &topics,
+                            &missing);
+    trace_names_release(&topics);
+    if (missing.len > 0)
+        fprintf(stderr, "producer: this user lacks permissions that %s needs:\n%s",
+                r->policy.is_dry ? "a run without --dry-run" : "a redrive", missing.data);
+    return missing.len > 0;
+}
+
 static bool has_failed(const struct redrive *r)
 {
     return r->counts.failed > 0 || redrive_in_flight(r) > 0 || r->full.count > 0 ||
-           r->altered.count > 0 ||
+           r->altered.count > 0 || r->totals[REDRIVE_UNJUDGED] > 0 ||
            (r->policy.takes_all_groups && r->totals[REDRIVE_OTHER_PROGRAM] > 0);
+}
+
+/* The text is the result of a dry run. A real run has done its work even if it cannot print. */
+static int print(const struct run *run, const struct strbuf *text, struct err *e)
+{
+    if (run->options->dry_run)
+        return text->len > 0 && standard_print(text, e) < 0 ? -1 : 0;
+    fputs(strbuf_text(text), stdout);
+    fflush(stdout);
+    return 0;
 }
 
 /* Returns the exit status, or -1 with `e`. */
@@ -134,32 +169,47 @@ static int report(struct run *run, struct err *e)
     struct redrive *r = &run->redrive;
     LOCAL_STRBUF text = {0};
     LOCAL_STRBUF errors = {0};
-    int rc = 0;
+    bool speaks = o->dry_run || !o->quiet;
+    int64_t sent = o->dry_run ? r->totals[REDRIVE_SEND] : r->counts.acknowledged;
+    int rc;
 
     if (run->shows_progress)
         fputs("\r\033[K", stderr);
-    if (r->policy.record.trace && (o->dry_run || !o->quiet))
-        strbuf_addf(&text, "%s:\n", r->policy.record.dlq_topic);
-    if (o->dry_run)
+    /* A trace may have many dead letter topics, of which most have nothing to do with this run. */
+    if (o->dry_run && (r->topic_count > 0 || !r->policy.record.trace))
         redrive_report_table(r, &text);
-    if (o->dry_run && r->policy.record.takes_foreign && r->totals[REDRIVE_SEND] > 0)
+    if (r->policy.record.trace && !o->dry_run && speaks && sent > 0)
+        strbuf_addf(&text, "%" PRId64 " sent again\n", sent);
+    if (speaks && r->policy.record.takes_foreign && sent > 0 && stop_count() == 0)
         add_readers(run, &text);
-    if (o->dry_run || !o->quiet) {
+    if (speaks)
         redrive_report_remarks(r, &text);
-        redrive_report_counts(r, stop_count() > 0, &text); /* scripts read the last line */
-    }
-    if (o->dry_run || !o->quiet || o->skip_outdated)
+    if (speaks || o->skip_outdated)
         redrive_report_unjudged(r, history_problem(run->history), &errors);
     redrive_report_left_out(r, o->quiet, &errors);
-    if (o->dry_run) {
-        rc = standard_print(&text, e) < 0 ? -1 : 0;
-    } else {
-        fputs(strbuf_text(&text), stdout);
-        fflush(stdout);
+    if (!o->dry_run)
         redrive_report_failures(r, &errors);
-    }
+    if (r->policy.record.trace && text.len > 0)
+        printf("%s:\n", r->policy.record.dlq_topic);
+    rc = print(run, &text, e);
     fputs(strbuf_text(&errors), stderr);
+    run->has_total = true;
     return o->dry_run ? rc : has_failed(r);
+}
+
+/* Scripts read the last line of standard output. */
+static int report_total(const struct run *run, struct err *e)
+{
+    const struct options *o = run->options;
+    const struct redrive_counts *c = &run->total.counts;
+    LOCAL_STRBUF text = {0};
+
+    if (!o->dry_run && (c->failed > 0 || run->was_denied) && c->acknowledged == 0 &&
+        c->sent <= c->failed)
+        fputs("producer: nothing was sent; the dead letters stay open\n", stderr);
+    if (run->has_total && (o->dry_run || !o->quiet))
+        redrive_report_total(&run->total, o->dry_run, stop_count() > 0, &text);
+    return print(run, &text, e);
 }
 
 /* Also says where it has searched, since the settings may be the wrong ones. */
@@ -167,10 +217,10 @@ static void report_nothing(const struct run *run, const struct redrive_policy *p
 {
     const struct options *o = run->options;
 
-    if (o->order && !o->reason && !o->cause)
+    if (o->order && !o->reason && !o->cause && !o->exact_cause)
         fprintf(stderr, "producer: order %s has no dead letter, or it was sent again already\n",
                 o->order);
-    else if (o->cause || o->service)
+    else if (o->cause || o->exact_cause || o->service)
         fputs("producer: no dead letter matches, or all were sent again already; monitor --refused "
               "--by-cause lists the causes\n",
               stderr);
@@ -202,6 +252,7 @@ static int make_policy(struct redrive_policy *policy, const struct config *cfg,
         .is_one_reason = o->reason != NULL,
         .order = o->order,
         .cause = o->cause,
+        .exact_cause = o->exact_cause,
         .service = o->service,
         .skips_outdated = o->skip_outdated,
         .max = o->max,
@@ -213,6 +264,8 @@ static int make_policy(struct redrive_policy *policy, const struct config *cfg,
     if (o->cause && (!*o->cause || strlen(o->cause) > REDRIVE_CAUSE_MAX_BYTES))
         return err_set(e, ERR_USAGE, "--cause: TEXT must have 1 to %d bytes",
                        REDRIVE_CAUSE_MAX_BYTES);
+    if (o->exact_cause && (!*o->exact_cause || strlen(o->exact_cause) >= CAUSE_SIZE))
+        return err_set(e, ERR_USAGE, "--exact-cause: TEXT must have 1 to %d bytes", CAUSE_SIZE - 1);
     if (o->service && !*o->service)
         return err_set(e, ERR_USAGE, "--service: NAME must not be empty");
     if (o->to && value_check_topic(o->to, e) < 0)
@@ -250,9 +303,15 @@ static int redrive_topic(struct run *run, const struct redrive_policy *policy, s
     letters = kafka_dead_letters_port(reader);
     redrive_init(r, policy, &letters, kafka ? &sink : NULL, run->log, clock_now_ms());
     rc = run_all(run, reader, e);
-    if (rc == 0 || r->counts.sent > 0)
+    if (rc == 0 || r->counts.sent > 0 || r->counts.failed > 0)
         status = report(run, e);
-    run->sent += policy->is_dry ? r->totals[REDRIVE_SEND] : r->counts.sent;
+    if (stop_count() == 0 && (run->is_denied || (policy->is_dry && r->totals[REDRIVE_SEND] > 0)) &&
+        report_permissions(run, group.data) && run->is_denied) {
+        status = 1; /* the report says more than the error would */
+        rc = 0;
+    }
+    run->was_denied |= run->is_denied;
+    redrive_total_add(&run->total, r);
     strbuf_addf(&run->searched, "%s%s", run->searched.len > 0 ? ", " : "topic ",
                 policy->record.dlq_topic);
     run->has_matches |= r->topic_count > 0 || r->other_groups.count > 0;
@@ -274,9 +333,9 @@ static int redrive_topics(struct run *run, struct redrive_policy policy,
         struct err e = {0};
         int rc;
 
-        if (t->role != TOPIC_DEAD_LETTER || (max > 0 && run->sent >= max))
+        if (t->role != TOPIC_DEAD_LETTER || (max > 0 && run->total.counts.sent >= max))
             continue;
-        policy.max = max > 0 ? max - run->sent : 0;
+        policy.max = max > 0 ? max - run->total.counts.sent : 0;
         policy.record.dlq_topic = t->name;
         policy.record.source = *t->source ? t->source : NULL;
         policy.record.service = *t->service ? t->service : NULL;
@@ -326,6 +385,8 @@ int redrive_run(const struct config *cfg, const struct options *o, const struct 
     run.wake_fd = wake_open();
     status =
         policy.record.trace ? redrive_trace(&run, &policy, e) : redrive_topic(&run, &policy, e);
+    if (report_total(&run, status < 0 ? NULL : e) < 0)
+        status = -1;
     if (status == 0 && !run.has_matches && stop_count() == 0)
         report_nothing(&run, &policy);
     strbuf_release(&run.searched);

@@ -47,10 +47,8 @@ void redrive_report_readers(const struct redrive *r, const struct cluster_group 
 {
     for (const struct redrive_topic *t = r->topics; t < r->topics + r->topic_count; t++) {
         LOCAL_STRBUF names = {0};
-        int64_t sent = 0;
+        int64_t sent = redrive_topic_count(t, REDRIVE_SEND);
 
-        for (int reason = 0; reason < RECORD_REASON_COUNT; reason++)
-            sent += t->counts[reason][REDRIVE_SEND];
         for (size_t i = 0; i < count && sent > 0; i++) {
             if (!is_other_reader(r, t, &groups[i]))
                 continue;
@@ -59,28 +57,39 @@ void redrive_report_readers(const struct redrive *r, const struct cluster_group 
         }
         if (names.len > 0)
             strbuf_addf(out,
-                        "these groups read %s, and would also get records that they have not "
-                        "refused: %s\n",
-                        t->name, names.data);
+                        "these groups read %s, and %s records that they have not refused: %s\n",
+                        t->name, r->policy.is_dry ? "would also get" : "also get", names.data);
     }
 }
 
-void redrive_report_counts(const struct redrive *r, bool was_stopped, struct strbuf *out)
+void redrive_total_add(struct redrive_total *total, const struct redrive *r)
 {
-    const int64_t *totals = r->totals;
+    const int64_t *fates = r->totals;
+    int64_t max = r->policy.max > 0 ? r->policy.max : INT64_MAX;
 
-    if (r->policy.is_dry) {
-        strbuf_addf(out, "%" PRId64 " would be sent\n",
-                    MIN(totals[REDRIVE_SEND], r->policy.max > 0 ? r->policy.max : INT64_MAX));
+    total->counts.sent += r->policy.is_dry ? MIN(fates[REDRIVE_SEND], max) : r->counts.sent;
+    total->counts.acknowledged += r->counts.acknowledged;
+    total->counts.failed += r->counts.failed;
+    total->over_limit += fates[REDRIVE_OVER_LIMIT];
+    total->unsendable += fates[REDRIVE_NO_VALUE] + fates[REDRIVE_FOREIGN] + fates[REDRIVE_ALTERED] +
+                         fates[REDRIVE_UNTRACED] + fates[REDRIVE_OTHER_PROGRAM] +
+                         fates[REDRIVE_UNJUDGED];
+}
+
+void redrive_report_total(const struct redrive_total *total, bool is_dry, bool was_stopped,
+                          struct strbuf *out)
+{
+    const struct redrive_counts *c = &total->counts;
+
+    if (is_dry) {
+        strbuf_addf(out, "%" PRId64 " would be sent\n", c->sent);
         return;
     }
     strbuf_addf(out,
                 "sent %" PRId64 ", acknowledged %" PRId64 ", over --max-replays %" PRId64
                 ", cannot be sent %" PRId64 ", failed %" PRId64 "%s\n",
-                r->counts.sent, r->counts.acknowledged, totals[REDRIVE_OVER_LIMIT],
-                totals[REDRIVE_NO_VALUE] + totals[REDRIVE_FOREIGN] + totals[REDRIVE_ALTERED] +
-                    totals[REDRIVE_UNTRACED] + totals[REDRIVE_OTHER_PROGRAM],
-                r->counts.failed, was_stopped ? ", stopped before the end" : "");
+                c->sent, c->acknowledged, total->over_limit, total->unsendable, c->failed,
+                was_stopped ? ", stopped before the end" : "");
 }
 
 static void add_names(const struct redrive_list *list, struct strbuf *out)
@@ -96,18 +105,23 @@ void redrive_report_remarks(const struct redrive *r, struct strbuf *out)
     const char *sent = r->policy.is_dry ? "would be sent" : "sent";
     int64_t dismissed = r->totals[REDRIVE_DISMISSED];
     int64_t resent = r->totals[REDRIVE_RESENT];
+    int64_t closed = r->totals[REDRIVE_CLOSED];
 
     if (dismissed > 0)
         strbuf_addf(out, "%" PRId64 " dismissed dead letter%s %s\n", dismissed, plural(dismissed),
                     left_out);
+    if (closed > 0)
+        strbuf_addf(out,
+                    "%" PRId64 " closed dead letter%s %s: the service has since taken the record, "
+                    "or a correction of it\n",
+                    closed, plural(closed), left_out);
     if (resent > 0)
         strbuf_addf(out, "%" PRId64 " dead letter%s %s: the record%s sent again already\n", resent,
                     plural(resent), left_out, are(resent));
     if (r->outdated.count > 0)
-        strbuf_addf(out, "%" PRId64 " outdated event%s %s: a later event of the order was %s%s\n",
+        strbuf_addf(out, "%" PRId64 " outdated event%s %s: the order has moved on since%s\n",
                     r->outdated.count, plural(r->outdated.count),
                     r->policy.skips_outdated ? left_out : sent,
-                    r->policy.record.takes_foreign ? "taken" : "processed",
                     r->policy.skips_outdated ? "" : "; --skip-outdated leaves such events out");
     add_names(&r->outdated, out);
     if (r->outdated.count > 0 && r->policy.skips_outdated)
@@ -118,12 +132,20 @@ void redrive_report_remarks(const struct redrive *r, struct strbuf *out)
 void redrive_report_unjudged(const struct redrive *r, const char *journal_problem,
                              struct strbuf *out)
 {
-    if (r->unjudged == 0)
+    int64_t held = r->totals[REDRIVE_UNJUDGED];
+    int64_t count = r->unjudged + held;
+
+    if (count == 0)
         return;
-    strbuf_addf(out, "producer: cannot tell whether %" PRId64 " event%s outdated: ", r->unjudged,
-                are(r->unjudged));
+    strbuf_addf(out, "producer: cannot tell whether %" PRId64 " event%s outdated: ", count,
+                are(count));
     printable_add(out, journal_problem, strlen(journal_problem), SIZE_MAX);
     strbuf_addc(out, '\n');
+    if (held > 0)
+        strbuf_addf(out,
+                    "producer: %" PRId64 " dead letter%s held back; a run without --skip-outdated "
+                    "sends such dead letters\n",
+                    held, are(held));
 }
 
 static void add_foreign(const struct redrive *r, struct strbuf *out)
@@ -153,6 +175,13 @@ static void add_foreign(const struct redrive *r, struct strbuf *out)
                     "with certainty; send the order again yourself:\n",
                     r->altered.count, are(r->altered.count));
     add_names(&r->altered, out);
+    if (r->headerless.count > 0)
+        strbuf_addf(out,
+                    "producer: %" PRId64 " record%s %s without headers: if the original had any, "
+                    "its dead letter has lost them:\n",
+                    r->headerless.count, plural(r->headerless.count),
+                    r->policy.is_dry ? "would be sent" : "sent");
+    add_names(&r->headerless, out);
 }
 
 static void add_over_limit(const struct redrive *r, struct strbuf *out)

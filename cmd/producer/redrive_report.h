@@ -11,16 +11,26 @@
 /* Appends the table of --dry-run. */
 void redrive_report_table(struct redrive *r, struct strbuf *out);
 
-/* Appends, for each topic that would get records, the groups that read it and have not refused
+/* Appends, for each topic that gets records, the groups that read it and have not refused
  * them. `groups` have their commits. */
 void redrive_report_readers(const struct redrive *r, const struct cluster_group *groups,
                             size_t count, struct strbuf *out);
 
-/* Appends which dead letters are dismissed, sent again already, or outdated. */
+/* Appends which dead letters are dismissed, closed, sent again already, or outdated. */
 void redrive_report_remarks(const struct redrive *r, struct strbuf *out);
 
+/* The sums over all dead letter topics. Begins zeroed. */
+struct redrive_total {
+    struct redrive_counts counts; /* in a dry run, `sent` is how many would be sent */
+    int64_t over_limit;
+    int64_t unsendable;
+};
+
+void redrive_total_add(struct redrive_total *total, const struct redrive *r);
+
 /* Appends the line that says how many were sent, or would be. */
-void redrive_report_counts(const struct redrive *r, bool was_stopped, struct strbuf *out);
+void redrive_report_total(const struct redrive_total *total, bool is_dry, bool was_stopped,
+                          struct strbuf *out);
 
 /* Appends, for standard error, of how many the journal does not tell whether they are outdated. */
 void redrive_report_unjudged(const struct redrive *r, const char *journal_problem,

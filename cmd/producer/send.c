@@ -210,7 +210,9 @@ static int report_file(const struct produce *p, const struct order_file *file, b
                 ": %s\n",
                 file->not_orders, file->items, has_lines ? "lines are" : "objects are",
                 has_lines ? "is" : "begins in", file->first_not_order, file->why.text);
-    return file->not_orders > 0 ? 1 : 0;
+    if (open != 0 && file->items == 0)
+        fputs("producer: stopped before the first order of the input\n", stderr);
+    return file->not_orders > 0 || open != 0 ? 1 : 0;
 }
 
 /* Returns the size of the sink's queue, as text in `text`, or NULL for the default. For each
@@ -249,8 +251,8 @@ int send_run(const struct config *cfg, const struct options *o, const struct log
      * librdkafka polls without a pause until it can send. A long linger time avoids that, and does
      * not delay orders that are generated without a pause, which fill a batch sooner. */
     bool is_fast = !o->input && cfg->producer.interval_ms == 0;
-    struct kafka_sink_options options = {.linger_ms = is_fast ? "50" : "5",
-                                         .topic_wait_ms = "30000"};
+    struct kafka_sink_options options = {
+        .linger_ms = is_fast ? "50" : "5", .topic_wait_ms = "30000", .is_demonstration = !o->input};
     char kbytes[16];
     struct sink sink;
     int status = -1;

@@ -5,6 +5,7 @@
 
 #include "base/err.h"
 #include "base/log.h"
+#include "base/strbuf.h"
 #include "config/config.h"
 #include "record/message.h"
 
@@ -34,6 +35,12 @@ void preflight_say(struct preflight_report *r, enum preflight_state state, const
  * is requested (base/stop.h). Returns 0 when all was reported, or -1 with ERR_USAGE. */
 int kafka_preflight_run(const struct config *cfg, const struct log *log, struct preflight_report *r,
                         struct err *e);
+
+/* Appends a line for each permission that a redrive certainly lacks: to commit in `group` what it
+ * has read of `dlq_topic`, and to write to `topics`. What cannot be checked gets no line. */
+void kafka_preflight_redrive(const struct config *cfg, const struct log *log, const char *group,
+                             const char *dlq_topic, const struct trace_names *topics,
+                             struct strbuf *missing);
 
 /* Reports a note if Kafka has a topic whose name is nearly that of kafka.topic. For a topic that
  * has no records: its name may be a typing error, which creating the topic has only hidden. */

@@ -7,11 +7,15 @@
 #include "config/config.h"
 #include "port/sink.h"
 
-/* The flow's sink: an idempotent producer with acks=all and zstd, and one report per record. It
+/* The flow's sink: an idempotent producer with acks=all, and one report per record. It
  * keeps each record that it takes until the report is read; records do not expire while the broker
  * is unavailable. It returns SEND_FULL while it holds queue.buffering.max.kbytes or more; a single
  * record may be larger than that. SINK_TOO_LARGE and SINK_INVALID are reported only for a record
- * that was alone in its batch: the fault is its own. */
+ * that was alone in its batch: the fault is its own.
+ *
+ * A consumer that lacks a codec stops for good at the first record that has it. So the sink does not
+ * compress, unless the user sets compression.type. Only after a record was too large for its topic
+ * does it use gzip. */
 struct kafka_sink;
 
 /* Values of librdkafka's properties as text. They must outlive the sink. */
@@ -22,6 +26,7 @@ struct kafka_sink_options {
                                   its first record, also while Kafka is unavailable */
     const char *queue_kbytes;  /* queue.buffering.max.kbytes unless the user sets it; NULL: 16384 */
     bool leaves_topics;        /* the broker must not create a topic that a record names */
+    bool is_demonstration;     /* the orders are made up for our own tracker, which reads zstd */
     bool waits;                /* keep the records until kafka_sink_start */
 };
 

@@ -20,6 +20,7 @@ enum sink_status {
 struct sink_report {
     uint64_t tag;
     enum sink_status status;
+    bool is_denied;    /* SINK_ERROR: the user may not write to the topic */
     int32_t partition; /* SINK_OK: where the record is; else -1 */
     int64_t offset;    /* likewise */
     char text[256];    /* the error, unless SINK_OK */

@@ -26,9 +26,10 @@ struct redrive_policy {
     bool takes_all_groups; /* also send dead letters of other consumer groups */
     bool is_one_reason;    /* send only dead letters with `reason` */
     enum record_reason reason;
-    const char *order;   /* send only the dead letters of the order with this id; NULL: of all */
-    const char *cause;   /* only those that contain this text, see cause_contains; NULL: all */
-    const char *service; /* only those of this consumer group; NULL: see takes_all_groups */
+    const char *order; /* send only the dead letters of the order with this id; NULL: of all */
+    const char *cause; /* only those that contain this text, see cause_contains; NULL: all */
+    const char *exact_cause; /* only those with this cause, see cause_make; NULL: all */
+    const char *service;     /* only those of this consumer group; NULL: see takes_all_groups */
     bool skips_outdated;
     int64_t max;  /* records to send; 0: no limit */
     int64_t rate; /* records per second; 0: no limit */
@@ -64,6 +65,9 @@ struct redrive_topic {
     char why[256];               /* the first error, or the one that made it unavailable */
 };
 
+/* Returns how many dead letters for this topic have the fate, whatever their reason. */
+int64_t redrive_topic_count(const struct redrive_topic *t, enum redrive_fate fate);
+
 #define REDRIVE_NAMED 10
 
 /* Counts dead letters that people should know about, and names the first ones. */
@@ -96,6 +100,7 @@ struct redrive {
     struct redrive_place full;         /* partitions given up: no room to describe what is open */
     struct redrive_list outdated;      /* sent, or left out if the policy says so */
     struct redrive_list altered;       /* see REDRIVE_ALTERED */
+    struct redrive_list headerless;    /* sent without the headers that the original may have had */
     int64_t unjudged;                  /* sent, although the journal has no line about them */
     int64_t unsure;                    /* left open, see REDRIVE_UNSURE */
     int64_t ownerless;                 /* left open because they may be of another service */

@@ -23,6 +23,7 @@ struct redrive_traits {
     bool is_foreign;             /* our tracker has not written it */
     const char *group;           /* as its headers say */
     const char *wording, *error; /* see cause_contains */
+    const char *cause;           /* see cause_make */
 
     const char *place, *original_place; /* see dismissal_place */
     int64_t timestamp_ms;
@@ -39,6 +40,7 @@ enum redrive_condition {
     REDRIVE_IF_FOREIGN,
     REDRIVE_IF_GROUP,
     REDRIVE_IF_NOT_CAUSE,
+    REDRIVE_IF_OTHER_CAUSE,
     REDRIVE_IF_DISMISSED, /* at a certain time */
     REDRIVE_IF_OUTDATED,  /* likewise */
     REDRIVE_CONDITIONS,
@@ -54,7 +56,7 @@ enum redrive_truth {
 #define REDRIVE_CAUSE_MAX_BYTES 300
 
 /* Appends a condition that holds for this dead letter. `cause` is the text that
- * REDRIVE_IF_NOT_CAUSE is about. */
+ * REDRIVE_IF_NOT_CAUSE or REDRIVE_IF_OTHER_CAUSE is about. */
 void redrive_condition_write(enum redrive_condition kind, const struct redrive_traits *traits,
                              const char *cause, struct strbuf *out);
 

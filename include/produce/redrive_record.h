@@ -19,8 +19,10 @@ enum redrive_fate {
     REDRIVE_OVER_LIMIT,    /* was already redriven --max-replays times */
     REDRIVE_NO_VALUE,      /* incomplete: it lacks the value, key or headers of the record */
     REDRIVE_DISMISSED,     /* somebody has said that nobody will repair it */
-    REDRIVE_OUTDATED,      /* a later event of its order was processed, and such ones are skipped */
+    REDRIVE_OUTDATED,      /* its order has moved on, and such ones are skipped */
+    REDRIVE_UNJUDGED,      /* outdated ones are skipped, and no journal tells whether it is one */
     REDRIVE_RESENT,        /* the record is on its topic again already */
+    REDRIVE_CLOSED,        /* the service has since taken the record, or a correction of it */
     REDRIVE_ALTERED,       /* it is not the original, which cannot be restored with certainty */
     REDRIVE_UNTRACED,      /* the topic of its record is not known, or not one of the trace */
     REDRIVE_OTHER_PROGRAM, /* our tracker has not written it, and nobody has asked for such ones */
@@ -33,10 +35,12 @@ struct redrive_history {
     int64_t read_ms; /* when the journal was read; 0: it has no line about this dead letter */
     const char *id, *status;
     const char *service;
+    const char *cause;   /* under which the monitor lists it */
     int64_t outdated_ms; /* see struct refusal */
+    bool is_resent;      /* see REDRIVE_RESENT */
+    bool is_closed;      /* see REDRIVE_CLOSED */
 
     /* Only a trace knows the rest. */
-    bool is_resent;
     const char *topic, *original_place;
     bool has_original;              /* then the next four are known */
     uint64_t value_hash, hash_mask; /* the bits of the value's stable_hash; 0 for a null value */
@@ -73,6 +77,7 @@ struct redrive_record {
     const char *topic;       /* to which it would be sent; NULL: not known */
     int32_t partition;       /* in that topic, -1 if unknown */
     bool is_hand_made;       /* it is in no dialect of a framework */
+    bool may_lack_headers;   /* its dialect need not copy the headers of the original */
     bool is_unwrapped;       /* its value was not the original, but had it inside */
     struct message original; /* the dead letter with the key and value of its record */
 };

@@ -129,6 +129,7 @@ static const char *canonical_name(const char *name)
     static const char prefix[] = "topic.";
     static const char *const names[][2] = {
         {"request.required.acks", "acks"},
+        {"compression.codec", "compression.type"},
         {"delivery.timeout.ms", "message.timeout.ms"},
     };
 

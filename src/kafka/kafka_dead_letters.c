@@ -4,6 +4,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "base/stop.h"
@@ -14,6 +15,7 @@
 
 #define FETCH_KBYTES   "16384" /* fetched ahead, for each partition */
 #define ASK_MS         5000    /* for one request, which is repeated */
+#define EARLIER_MS     3000    /* the same, for the group of an earlier version */
 #define COMMIT_MS      500     /* between two commits: even with a slow broker, one per second */
 #define TURN_MS        5
 #define TOPIC_PAUSE_MS 500 /* after an error */
@@ -38,6 +40,8 @@ struct progress {
     bool has_news;                           /* `wanted` is not committed yet */
     int64_t due_ms;                          /* when the next commit may begin */
     rd_kafka_resp_err_t failure;             /* of the last commit */
+    bool is_proven;                          /* a commit has succeeded */
+    bool is_denied;                          /* the first commit lacked a permission */
     struct async_call *call;                 /* the commit in progress, or NULL */
     /* Used by the call until it returns. */
     rd_kafka_topic_partition_list_t *known; /* what the group had before the last commit */
@@ -53,6 +57,7 @@ struct kafka_dead_letters {
     int timeout_ms;
     int64_t opened_ms;
     rd_kafka_resp_err_t error; /* the last one of the first request */
+    bool is_refused;           /* the consumer had an error that is_final */
     struct dead_letter_partition *partitions;
     size_t count;
     rd_kafka_topic_partition_list_t *committed; /* owns the descriptions of the partitions */
@@ -96,12 +101,16 @@ static bool is_answered(struct kafka_dead_letters *r, const char *name)
     return false;
 }
 
-/* A topic without leaders exists. */
+/* A topic without leaders exists. A redrive stores its progress once before it sends, and has to
+ * wait for that: if it could send but not store, each run would send the same dead letters. */
 static int find_topic(void *self, const char *name, struct err *e)
 {
     struct kafka_dead_letters *r = self;
 
-    if (!is_answered(r, name))
+    if (r->progress.is_denied)
+        return err_set(e, ERR_RUNTIME, "not tried, because the progress cannot be stored");
+    if (((r->progress.has_news || r->progress.call) && !r->progress.is_proven) ||
+        !is_answered(r, name))
         return 0;
     if (!r->answer || r->answer == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE)
         return 1;
@@ -139,10 +148,24 @@ static bool keep_partitions(struct kafka_dead_letters *r, const struct offset_an
     return is_new;
 }
 
+/* If this user may not look up the group's coordinator, a question about the group gets no answer,
+ * and the error comes in the consumer's queue. */
+static bool is_group_hidden(rd_kafka_t *rk)
+{
+    bool is_hidden = false;
+
+    for (rd_kafka_message_t *m; (m = rd_kafka_consumer_poll(rk, 0)); rd_kafka_message_destroy(m))
+        is_hidden |= m->err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED;
+    return is_hidden;
+}
+
 static void ask_earlier(struct earlier_group *g, int64_t deadline)
 {
     do
-        g->error = kafka_read_commits(g->rk, g->found, kafka_left_ms(deadline));
+        g->error =
+            is_group_hidden(g->rk)
+                ? RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED
+                : kafka_read_commits(g->rk, g->found, MIN(kafka_left_ms(deadline), EARLIER_MS));
     while (g->error && g->error != RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED &&
            clock_now_ms() + GROUP_PAUSE_MS < deadline && poll(NULL, 0, GROUP_PAUSE_MS) == 0);
     rd_kafka_destroy_flags(g->rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
@@ -288,8 +311,7 @@ static void begin_commit(struct progress *p)
 
 static bool is_permanent(rd_kafka_resp_err_t err)
 {
-    return err == RD_KAFKA_RESP_ERR_OFFSET_METADATA_TOO_LARGE ||
-           err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED;
+    return err == RD_KAFKA_RESP_ERR_OFFSET_METADATA_TOO_LARGE || kafka_is_denied(err);
 }
 
 /* Takes the next step of committing. Returns 0, or -1 with `e`, also at each later call, when
@@ -298,8 +320,10 @@ static int serve_progress(struct progress *p, struct err *e)
 {
     if (p->call && async_call_is_over(&p->call, 0)) {
         p->failure = p->error;
+        p->is_proven |= !p->failure && !p->is_overtaken;
+        p->is_denied = !p->is_proven && kafka_is_denied(p->failure);
         p->has_news |= p->failure || p->is_overtaken;
-        if (p->failure)
+        if (p->failure && !p->is_denied)
             log_plain(p->client->log, EVENT_OFFSETS_COMMIT_FAILED, rd_kafka_err2str(p->failure));
     } else if (!p->call && !p->is_overtaken && p->has_news && clock_now_ms() >= p->due_ms) {
         begin_commit(p);
@@ -337,15 +361,20 @@ static int serve(void *self, struct err *e)
 {
     struct kafka_dead_letters *r = self;
 
-    if (kafka_consumer_serve(&r->consumer, e) < 0)
+    if (kafka_consumer_serve(&r->consumer, e) < 0) {
+        r->is_refused = true;
         return err_wrap(e, "group %s", r->progress.group);
+    }
     if (!r->progress.wanted)
         return serve_start(r, e);
     if (r->awaits_earlier && serve_earlier(r, e) < 0)
         return -1;
     if (kafka_consumer_must_assign(&r->consumer))
         kafka_consumer_assign(&r->consumer, false);
-    return serve_progress(&r->progress, e);
+    /* Nothing is sent then, and reading on shows which topics would need a permission, too. */
+    if (!r->progress.is_denied && serve_progress(&r->progress, e) < 0 && !r->progress.is_denied)
+        return -1;
+    return 0;
 }
 
 static size_t partitions(void *self, struct dead_letter_partition **list)
@@ -434,6 +463,11 @@ struct kafka_dead_letters *kafka_dead_letters_open(const struct config *cfg, con
     r->timeout_ms = timeout_ms;
     r->opened_ms = clock_now_ms();
     return r;
+}
+
+bool kafka_dead_letters_is_denied(const struct kafka_dead_letters *r)
+{
+    return r->is_refused || r->progress.is_denied || kafka_is_denied(r->error);
 }
 
 int kafka_dead_letters_close(struct kafka_dead_letters *r, int timeout_ms, struct err *e)

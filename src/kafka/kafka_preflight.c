@@ -343,7 +343,7 @@ static rd_kafka_resp_err_t judge_description(rd_kafka_event_t *event)
 /* The description of a topic has the operations that this user is allowed. */
 static rd_kafka_resp_err_t ask_writing(struct preflight *p, void *arg)
 {
-    const char *names[] = {p->client.cfg->dlq.topic};
+    const char *names[] = {arg};
     void *topics = api.TopicCollection_of_topic_names(names, 1);
     rd_kafka_AdminOptions_t *options =
         rd_kafka_AdminOptions_new(p->client.rk, RD_KAFKA_ADMIN_OP_ANY);
@@ -351,7 +351,6 @@ static rd_kafka_resp_err_t ask_writing(struct preflight *p, void *arg)
     rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR__TIMED_OUT;
     rd_kafka_event_t *event;
 
-    (void)arg;
     rd_kafka_error_destroy(api.AdminOptions_set_include_authorized_operations(options, 1));
     api.DescribeTopics(p->client.rk, topics, options, answers);
     event = kafka_client_await(&p->client, answers, p->deadline);
@@ -380,15 +379,21 @@ static rd_kafka_resp_err_t ask_producer_id(struct preflight *p, void *arg)
     return err ? err : RD_KAFKA_RESP_ERR__TIMED_OUT;
 }
 
+/* Returns RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART if only a write would tell. */
+static rd_kafka_resp_err_t try_writing(struct preflight *p, char *topic)
+{
+    rd_kafka_resp_err_t err =
+        find_api() ? ask(p, ask_writing, topic) : RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+
+    return err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ? ask(p, ask_producer_id, NULL) : err;
+}
+
 static void check_writing(struct preflight *p, const char *resource)
 {
     bool can_ask = find_api();
     const char *why = NULL;
-    rd_kafka_resp_err_t err =
-        can_ask ? ask(p, ask_writing, NULL) : RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+    rd_kafka_resp_err_t err = try_writing(p, p->client.cfg->dlq.topic);
 
-    if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
-        err = ask(p, ask_producer_id, NULL);
     if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
         why = can_ask ? "the topic does not exist yet"
                       : "that needs librdkafka 2.3.0 or newer; this user may write to some topic, "
@@ -424,8 +429,7 @@ static void check_all(struct preflight *p)
         check_writing(p, letters);
 }
 
-int kafka_preflight_run(const struct config *cfg, const struct log *log, struct preflight_report *r,
-                        struct err *e)
+static int open_client(struct preflight *p, struct err *e)
 {
     static const struct kafka_property role[] = {
         {.name = "enable.idempotence", .value = "true", .is_fixed = true},
@@ -435,13 +439,59 @@ int kafka_preflight_run(const struct config *cfg, const struct log *log, struct 
         {.name = "statistics.interval.ms", .value = "200", .is_own = true},
         {0},
     };
+
+    return kafka_client_open(&p->client, RD_KAFKA_PRODUCER, kafka_conf_new(p->client.cfg, role, e),
+                             e);
+}
+
+int kafka_preflight_run(const struct config *cfg, const struct log *log, struct preflight_report *r,
+                        struct err *e)
+{
     struct preflight p = {.client = {.cfg = cfg, .log = log, .wake_fd = -1}, .report = r};
 
-    if (kafka_client_open(&p.client, RD_KAFKA_PRODUCER, kafka_conf_new(cfg, role, e), e) < 0)
+    if (open_client(&p, e) < 0)
         return -1;
     check_all(&p);
     rd_kafka_destroy(p.client.rk);
     return 0;
+}
+
+/* ---- a redrive ---- */
+
+static void add_missing(const char *operation, const char *kind, const char *name,
+                        struct strbuf *out)
+{
+    LOCAL_STRBUF resource = {0};
+    struct kafka_reason r;
+
+    strbuf_addf(&resource, "%s %s", kind, name);
+    kafka_reason_denied(&r, operation, resource.data);
+    strbuf_addf(out, "    %s: no %s permission; %s\n", resource.data, operation, r.remedy);
+}
+
+void kafka_preflight_redrive(const struct config *cfg, const struct log *log, const char *group,
+                             const char *dlq_topic, const struct trace_names *topics,
+                             struct strbuf *missing)
+{
+    struct preflight p = {.client = {.cfg = cfg, .log = log, .wake_fd = -1}};
+    rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR__FAIL;
+    rd_kafka_t *consumer;
+
+    if (open_client(&p, NULL) < 0)
+        return;
+    consumer = kafka_guest_new(cfg, group, NULL);
+    if (consumer) {
+        err = ask(&p, ask_commit, &(struct commit_check){consumer, dlq_topic});
+        rd_kafka_destroy_flags(consumer, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    }
+    if (err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
+        add_missing("READ", "group", group, missing);
+    if (err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED)
+        add_missing("READ", "topic", dlq_topic, missing);
+    for (size_t i = 0; i < topics->count; i++)
+        if (kafka_is_denied(try_writing(&p, topics->items[i])))
+            add_missing("WRITE", "topic", topics->items[i], missing);
+    rd_kafka_destroy(p.client.rk);
 }
 
 /* ---- records ---- */

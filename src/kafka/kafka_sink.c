@@ -20,6 +20,8 @@
 #define MAX_KBYTES_TEXT "2097151"
 #define ZSTD_LEVEL      "1" /* instead of zstd's default 3: orders get 4 % larger, for less CPU */
 
+#define LAST_RESORT "gzip" /* the only codec that every client can read without an extension */
+
 #define CLOSE_MS        1000
 #define BATCH_REDUCTION 10 /* factor by which batches shrink after one was too large */
 
@@ -45,6 +47,7 @@ struct kafka_sink {
     struct kafka_sink_options options;
     size_t queue_bytes;   /* limit for `bytes`: nothing more is taken once it is reached */
     size_t queue_records; /* limit for `count`: queue.buffering.max.messages */
+    const char *codec;    /* compression.type, unless the user has set it */
     size_t batch_bytes;   /* limit of one batch before compression; a larger record is sent alone */
     /* Set while the producer is being destroyed. This can take long, and the producer reads the
      * bytes of its records until the end: nothing is sent meanwhile. */
@@ -55,6 +58,7 @@ struct kafka_sink {
     size_t count;                  /* of records in all three lists */
     size_t bytes;                  /* of the same */
     size_t smaller_bytes;          /* the next batch_bytes, for the refused records */
+    const char *next_codec;        /* likewise */
     rd_kafka_resp_err_t fatal; /* error that ended the last producer, until the next is created */
     bool is_wanted;            /* the flow wanted to send while there was no producer */
     struct backoff retry;      /* until a record is acknowledged */
@@ -188,6 +192,7 @@ static void fill_report(struct kafka_sink *s, struct sink_report *r, uint64_t ta
                            : "";
 
     *r = (struct sink_report){.tag = tag, .status = classify(err), .partition = -1, .offset = -1};
+    r->is_denied = kafka_is_denied(err);
     if (err)
         snprintf(r->text, sizeof(r->text), "%s%s", rd_kafka_err2str(err), hint);
     note_denial(s, err);
@@ -203,10 +208,16 @@ static void queue_report(struct kafka_sink *s, struct pending_list *list,
 
 /* ---- batches that are refused ---- */
 
+/* The original of a dead letter may have fitted into its topic only because it was compressed. */
+static bool may_compress(const struct kafka_sink *s)
+{
+    return strcmp(s->codec, "none") == 0 && !kafka_has_property(s->client.cfg, "compression.type");
+}
+
 /* A broker accepts or refuses a batch as a whole, and seldom says which record is at fault: a batch
  * of good records may be too large. librdkafka does not split it, and reports an error for each of
  * its records. Returns true when the record was refused as part of a batch: it will be sent again,
- * in a smaller one. */
+ * in a smaller one. So will a record that is too large without compression. */
 static bool set_aside(struct kafka_sink *s, struct pending_record *sent, rd_kafka_resp_err_t err)
 {
     enum sink_status status = classify(err);
@@ -215,8 +226,14 @@ static bool set_aside(struct kafka_sink *s, struct pending_record *sent, rd_kafk
     /* librdkafka adds no record to a batch that would exceed batch.size with it. */
     bool was_alone = sent->record.key_len + sent->record.value_len + 1 >= s->batch_bytes;
 
-    if ((status != SINK_TOO_LARGE && status != SINK_INVALID) || was_alone)
+    if (status != SINK_TOO_LARGE && status != SINK_INVALID)
         return false;
+    if (was_alone && (status != SINK_TOO_LARGE || !may_compress(s)))
+        return false;
+    if (was_alone) {
+        s->next_codec = LAST_RESORT;
+        bytes = s->batch_bytes;
+    }
     if (TAILQ_EMPTY(&s->refused) || bytes < s->smaller_bytes)
         s->smaller_bytes = bytes;
     TAILQ_REMOVE(&s->in_flight, sent, link);
@@ -309,7 +326,7 @@ static rd_kafka_conf_t *make_conf(struct kafka_sink *s, struct err *e)
     const struct kafka_property role[] = {
         {.name = "enable.idempotence", .value = "true", .is_fixed = true},
         {.name = "acks", .value = "all", .is_fixed = true},
-        {.name = "compression.type", .value = "zstd"},
+        {.name = "compression.type", .value = s->codec},
         {.name = "linger.ms", .value = options->linger_ms},
         {.name = "topic.metadata.propagation.max.ms", .value = options->topic_wait_ms},
         {.name = "allow.auto.create.topics", .value = options->leaves_topics ? "false" : "true"},
@@ -342,8 +359,8 @@ static rd_kafka_conf_t *make_conf(struct kafka_sink *s, struct err *e)
 
 int kafka_sink_check(const struct config *cfg, struct err *e)
 {
-    struct kafka_sink s = {.client.cfg = cfg,
-                           .options = {.linger_ms = "0", .topic_wait_ms = "5000"}};
+    struct kafka_sink s = {
+        .client.cfg = cfg, .codec = "none", .options = {.linger_ms = "0", .topic_wait_ms = "5000"}};
     rd_kafka_conf_t *conf = make_conf(&s, e);
 
     if (!conf)
@@ -375,7 +392,9 @@ static void end_producer(struct kafka_sink *s)
         log_with(s->client.log, EVENT_KAFKA_PRODUCER_REPLACED, why,
                  LOG_INT("in_flight", (int64_t)s->count));
     } else {
-        log_with(s->client.log, EVENT_KAFKA_BATCH_REFUSED, NULL,
+        log_with(s->client.log, EVENT_KAFKA_BATCH_REFUSED,
+                 s->next_codec == s->codec ? NULL
+                                           : "a record is too large, so " LAST_RESORT " is tried",
                  LOG_INT("batch_bytes", (int64_t)s->smaller_bytes));
     }
 }
@@ -408,6 +427,7 @@ static void open_next(struct kafka_sink *s)
 
     if (!TAILQ_EMPTY(&s->refused))
         s->batch_bytes = s->smaller_bytes;
+    s->codec = s->next_codec;
     s->is_wanted = false;
     if (kafka_client_open(&s->client, RD_KAFKA_PRODUCER, make_conf(s, &e), &e) < 0) {
         back_off(s);
@@ -550,6 +570,7 @@ struct kafka_sink *kafka_sink_open(const struct config *cfg,
     *s =
         (struct kafka_sink){.client = {.cfg = cfg, .log = log, .wake_fd = wake_fd, .is_idle = true},
                             .options = *options};
+    s->codec = s->next_codec = options->is_demonstration ? "zstd" : "none";
     TAILQ_INIT(&s->in_flight);
     TAILQ_INIT(&s->refused);
     TAILQ_INIT(&s->reported);

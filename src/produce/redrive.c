@@ -16,6 +16,10 @@
 #define BURST         500             /* max. steps in a turn */
 #define CATCH_UP_US   INT64_C(200000) /* max. time to catch up with the rate */
 
+/* Kafka's own error may blame the cluster, if the user may write to no topic at all. */
+static const char NO_WRITE[] =
+    "no WRITE permission; allow this user WRITE on that topic (kafka-acls), or use another user";
+
 void redrive_init(struct redrive *r, const struct redrive_policy *policy,
                   const struct dead_letters *letters, const struct sink *sink,
                   const struct log *log, int64_t now_ms)
@@ -95,7 +99,7 @@ static void fail_one(struct redrive *r, const struct redrive_sent *sent,
     count_at(&t->failed, p, sent->offset);
     redrive_progress_keep_open(&p->now, sent->offset);
     if (t->failed.count == 1 || (is_topic_error && t->state != REDRIVE_TOPIC_UNAVAILABLE))
-        utf8_copy(t->why, sizeof(t->why), report->text);
+        utf8_copy(t->why, sizeof(t->why), report->is_denied ? NO_WRITE : report->text);
     if (is_topic_error)
         t->state = REDRIVE_TOPIC_UNAVAILABLE;
 }
@@ -170,10 +174,21 @@ static bool is_of_order(struct redrive *r)
 
 static void leave(struct redrive *r, struct redrive_partition *p, enum redrive_condition why)
 {
+    const char *cause = why == REDRIVE_IF_OTHER_CAUSE ? r->policy.exact_cause : r->policy.cause;
+    const struct redrive_traits *t = &r->record.traits;
     LOCAL_STRBUF condition = {0};
+    bool holds;
 
-    redrive_condition_write(why, &r->record.traits, r->policy.cause, &condition);
-    redrive_partition_leave(p, r->record.original.offset, &r->record.traits, condition.data);
+    redrive_condition_write(why, t, cause, &condition);
+    /* The journal may have decided otherwise than a later run without it would. */
+    holds = redrive_conditions_hold(condition.data, t) == REDRIVE_TRUE;
+    redrive_partition_leave(p, r->record.original.offset, t, holds ? condition.data : "");
+}
+
+/* The journal has the error as it was. In a header, a line break may have become a question mark. */
+static const char *cause_of(const struct redrive_record *record)
+{
+    return record->history.cause ? record->history.cause : record->traits.cause;
 }
 
 /* Returns true, and leaves the dead letter open, if this run is not asked for it. */
@@ -185,13 +200,16 @@ static bool leave_unwanted(struct redrive *r, struct redrive_partition *p)
     int64_t offset = r->record.original.offset;
     bool has_order = !policy->order || is_of_order(r);
     bool has_cause = !policy->cause || cause_contains(t->wording, t->error, policy->cause);
+    bool is_cause = !policy->exact_cause || strcmp(cause_of(&r->record), policy->exact_cause) == 0;
 
     if (t->is_other_group && !policy->takes_all_groups) {
         redrive_partition_leave_all(p, offset, REDRIVE_BY_GROUP, t);
-        if (has_order && has_cause)
+        if (has_order && has_cause && is_cause)
             count_at(&r->other_groups, p, offset);
     } else if (!has_cause) {
         leave(r, p, REDRIVE_IF_NOT_CAUSE);
+    } else if (!is_cause) {
+        leave(r, p, REDRIVE_IF_OTHER_CAUSE);
     } else if (!has_order) {
         redrive_partition_leave(p, offset, t, "");
     } else if (policy->service && (!service || strcmp(service, policy->service) != 0)) {
@@ -237,13 +255,15 @@ static enum redrive_fate fate_of(struct redrive *r)
 {
     enum redrive_fate fate = r->record.fate;
 
-    if (fate == REDRIVE_RESENT || fate == REDRIVE_FOREIGN)
+    if (fate == REDRIVE_RESENT || fate == REDRIVE_CLOSED || fate == REDRIVE_FOREIGN)
         return fate;
     if (redrive_is_dismissed(&r->record.traits, INT64_MAX))
         return REDRIVE_DISMISSED;
-    if (fate == REDRIVE_SEND && r->record.traits.outdated_ms && r->policy.skips_outdated)
-        return REDRIVE_OUTDATED;
-    return fate;
+    if (fate != REDRIVE_SEND || !r->policy.skips_outdated)
+        return fate;
+    if (!r->record.traits.journal_ms)
+        return REDRIVE_UNJUDGED;
+    return r->record.traits.outdated_ms ? REDRIVE_OUTDATED : REDRIVE_SEND;
 }
 
 /* Returns false if the open dead letter has to be sent. Otherwise settles it and returns true. */
@@ -272,6 +292,9 @@ static bool settle_open(struct redrive *r, struct redrive_partition *p)
         list_letter(r, &r->altered);
         leave(r, p, REDRIVE_IF_GROUP);
         break;
+    case REDRIVE_UNJUDGED:
+        leave(r, p, REDRIVE_IF_GROUP);
+        break;
     case REDRIVE_UNTRACED:
         leave(r, p, REDRIVE_IF_TOPIC);
         break;
@@ -283,6 +306,7 @@ static bool settle_open(struct redrive *r, struct redrive_partition *p)
         redrive_partition_pass(p, t);
         break;
     case REDRIVE_RESENT:
+    case REDRIVE_CLOSED:
     case REDRIVE_FOREIGN:
         redrive_partition_pass(p, t);
         break;
@@ -407,6 +431,8 @@ static void remark_on_held(struct redrive *r)
         trace_names_add(services, service, strlen(service));
     if (r->record.traits.outdated_ms)
         list_letter(r, &r->outdated);
+    if (r->record.may_lack_headers && r->held.header_count == 0)
+        list_letter(r, &r->headerless);
     r->unjudged += !r->record.traits.journal_ms;
 }
 
@@ -562,6 +588,15 @@ void redrive_stop(struct redrive *r)
     drop_held(r);
 }
 
+int64_t redrive_topic_count(const struct redrive_topic *t, enum redrive_fate fate)
+{
+    int64_t count = 0;
+
+    for (int reason = 0; reason < RECORD_REASON_COUNT; reason++)
+        count += t->counts[reason][fate];
+    return count;
+}
+
 static int compare_names(const void *a, const void *b)
 {
     return strcmp(((const struct redrive_topic *)a)->name, ((const struct redrive_topic *)b)->name);
@@ -576,7 +611,9 @@ void redrive_write_table(struct redrive *r, struct strbuf *out)
         [REDRIVE_NO_VALUE] = "incomplete",
         [REDRIVE_DISMISSED] = "dismissed",
         [REDRIVE_OUTDATED] = "outdated",
+        [REDRIVE_UNJUDGED] = "not in the journal",
         [REDRIVE_RESENT] = "sent again already",
+        [REDRIVE_CLOSED] = "closed",
         [REDRIVE_ALTERED] = "not the original",
         [REDRIVE_UNTRACED] = "topic unknown",
         [REDRIVE_OTHER_PROGRAM] = "of another program",
@@ -612,6 +649,7 @@ void redrive_release(struct redrive *r)
     tdestroy(r->sent_records, free);
     strbuf_release(&r->outdated.names);
     strbuf_release(&r->altered.names);
+    strbuf_release(&r->headerless.names);
     free(r->topics);
     free(r->partitions);
     arena_release(&r->arena);

@@ -171,6 +171,7 @@ static void judge_foreign(const struct redrive_record_policy *policy,
         out->topic = facts->topic;
         return;
     }
+    out->may_lack_headers = out->is_hand_made || find(&out->original, "__dlq.errors.topic");
     out->topic = source_of(policy, first_text(out->history.topic, facts->topic, policy->source));
     if (out->topic && facts->topic && strcmp(out->topic, facts->topic) == 0)
         out->partition = facts->partition;
@@ -192,8 +193,10 @@ static void read_traits(const struct redrive_record_policy *policy, const struct
     const struct header *group = find(m, "__dlq.errors.group");
     const struct header *reason = find(m, "dlq.reason");
     char *wording = arena_alloc(arena, CAUSE_WORDING_SIZE);
+    char *cause = arena_alloc(arena, CAUSE_SIZE);
 
     cause_word(wording, facts->exception, facts->error);
+    cause_make(cause, facts->exception, facts->error);
     *t = (struct redrive_traits){
         .is_other_group = group && !header_is(group, policy->group),
         /* A record that we have sent again keeps our id when it fails in another program. */
@@ -201,6 +204,7 @@ static void read_traits(const struct redrive_record_policy *policy, const struct
         .group = facts->group,
         .wording = wording,
         .error = facts->error,
+        .cause = cause,
         .place = place_in(arena, policy->dlq_topic, m->partition, m->offset),
         .timestamp_ms = m->timestamp_ms,
         .dismissals = policy->journal.dismissals};
@@ -232,8 +236,8 @@ void redrive_record_judge(const struct redrive_record_policy *policy, const stru
         judge_foreign(policy, &facts, arena, out);
     else
         judge_own(policy, m, arena, out);
-    if (out->history.is_resent && out->fate != REDRIVE_OTHER_PROGRAM)
-        out->fate = REDRIVE_RESENT;
+    if ((out->history.is_closed || out->history.is_resent) && out->fate != REDRIVE_OTHER_PROGRAM)
+        out->fate = out->history.is_closed ? REDRIVE_CLOSED : REDRIVE_RESENT;
 }
 
 const char *redrive_record_id(const struct redrive_record_policy *policy,

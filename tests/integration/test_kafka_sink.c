@@ -242,7 +242,8 @@ TEST(what_the_broker_refuses_is_reported_by_its_kind)
         enum sink_status status;
     } cases[] = {
         {RD_KAFKA_RESP_ERR_POLICY_VIOLATION, 1, SINK_ERROR},
-        {RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE, ALONE_AT_LAST, SINK_TOO_LARGE},
+        /* The last attempt is compressed. */
+        {RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE, ALONE_AT_LAST + 1, SINK_TOO_LARGE},
         /* Once is enough here: the batches stay small after the first refusal. */
         {RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE, 1, SINK_TOO_LARGE},
         {RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE, 1, SINK_TOO_LARGE},
@@ -346,6 +347,7 @@ TEST(only_the_record_at_fault_is_reported_as_too_large)
 
     large.value_len = 1 << 20;
     large.value = mem_alloc(large.value_len);
+    config_set_property(&f->kafka.cfg, "compression.type", "none", "test");
     open_lingering(f);
     rd_kafka_mock_push_request_errors(f->kafka.cluster, MOCK_PRODUCE, 2,
                                       RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE,

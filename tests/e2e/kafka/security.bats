@@ -99,6 +99,29 @@ missing() {
   [[ $output != *"$KAFKA_TOPIC"* ]] || fail "$output"
 }
 
+@test "a redrive sends nothing that it cannot record, and names each permission that it lacks" {
+  local plain=127.0.0.1:$PORT_PLAIN group=$KAFKA_CONSUMER_GROUP-redrive
+  redrives() { # STATUS PATTERN [OPTION]...: what it prints, until Kafka applies a new permission
+    run "$ROOT/bin/producer" --redrive -F guest.properties "${@:3}"
+    # shellcheck disable=SC2053
+    [[ $status -eq $1 && $output == $2 ]]
+  }
+  KAFKA_BROKER=$plain make_topics 1
+  KAFKA_BROKER=$plain produce -n 6 --invalid-rate 1 --seed 4
+  KAFKA_BROKER=$plain drain
+  export KAFKA_BROKER=localhost:$PORT_TLS_LOGIN
+  grant topic "$DLQ_TOPIC" read
+  grant topic "$KAFKA_TOPIC" read
+  wait_for redrives 1 "*group $group: no READ permission; allow*nothing was sent*" || fail "$output"
+  grant group "$group" describe
+  wait_for redrives 0 "*group $group: no READ permission; allow*6 would be sent" --dry-run || fail "$output"
+  grant topic "$KAFKA_TOPIC" write
+  redrives 1 "*group $group: no READ permission; allow*nothing was sent*" || fail "$output"
+  [ "$(KAFKA_BROKER=$plain count_records "$KAFKA_TOPIC")" -eq 6 ]
+  grant group "$group" read
+  wait_for redrives 0 "*sent 6, acknowledged 6*" || fail "$output"
+}
+
 # The programs are built with one version of librdkafka and run with another.
 @test "preflight asks for the permission to write as soon as librdkafka can" {
   have_librdkafka 2.8.0 || skip "no package with librdkafka 2.8.0"

@@ -187,7 +187,7 @@ orders() {
   printf '\n{"order_id":"k1"}\n' >&7
   wait_for has_records "$KAFKA_TOPIC" 1
   kill -TERM "$producer"
-  ends_with 0 "$producer"
+  ends_with 1 "$producer"
   exec 7>&-
   grep -q '^sent 1, acknowledged 1, failed 0' producer.out
   grep -q '^producer: line 3 of this input is the first that was not acknowledged$' producer.out
@@ -198,7 +198,7 @@ orders() {
   start_producer --interval-ms 2 --input file -s producer.flush_timeout_ms=60000
   wait_for has_records "$KAFKA_TOPIC" 50
   kill -INT "$producer"
-  ends_with 0 "$producer"
+  ends_with 1 "$producer"
   line=$(sed -n 's/^producer: line \([0-9]*\) is the first.*/\1/p' producer.out)
   [ "$line" -gt 50 ]
   [ "$line" -le 50000 ]

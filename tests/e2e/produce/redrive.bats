@@ -173,6 +173,47 @@ ends_behind() { # COUNT
   diff before after
 }
 
+# codecs TOPIC [KCAT-OPTION]...: prints the kinds of compression that a consumer has to read.
+codecs() {
+  kcat -b "$KAFKA_BROKER" -t "$1" -C -e -o beginning -f '' -d fetch "${@:2}" 2>&1 |
+    sed -n 's/.*Enqueue [1-9][0-9]* message.* aborted msgsets, \([a-z0-9]*\)).*/\1/p' | sort -u | paste -sd ' '
+}
+
+@test "a file, dead letters and a redrive are compressed only on request, or with gzip if a record is too large" {
+  topics 1
+  export ORDER_FORMAT=bytes
+  printf '{"id":"%0999d"}\n' 1 2 3 >file
+  "$producer" --input file --interval-ms 0 --quiet
+  fail_all
+  redrive 0 "sent 3, acknowledged 3, *"
+  [ "$(codecs "$KAFKA_TOPIC") $(codecs "$DLQ_TOPIC")" = "uncompressed uncompressed" ]
+  fail_all
+  redrive 0 "sent 3, acknowledged 3, *" -X compression.codec=lz4
+  [ "$(codecs "$KAFKA_TOPIC" -o 6)" = lz4 ]
+  fail_all
+  printf '{"id":"%03000000d"}\n' 4 >file
+  "$producer" --input file --quiet
+  TRACKER_MAX_MESSAGE_BYTES=4000000 fail_all
+  [ "$(codecs "$KAFKA_TOPIC" -o 9) $(codecs "$DLQ_TOPIC" -o 9)" = "gzip gzip" ]
+  [ "$(dump "$DLQ_TOPIC" '%S' -o 9)" -eq 3000009 ]
+}
+
+@test "a run over the topics of a trace names other readers and lost headers, and ends with one total" {
+  topics 1
+  create_topic "$DLQ_TOPIC-idle" 1
+  printf '%s\n' 'trace:' "  topics: {$KAFKA_TOPIC: {id_path: id}}" '  dead_letter_topics:' \
+    "    $DLQ_TOPIC: {source: $KAFKA_TOPIC}" "    $DLQ_TOPIC-idle: {source: $KAFKA_TOPIC}" >trace.yaml
+  echo '{"id":"A"}' | kcat_record "$DLQ_TOPIC" -k A -H "__dlq.errors.topic=$KAFKA_TOPIC" -H __dlq.errors.group=stock
+  admin commit "$KAFKA_CONSUMER_GROUP-mail" "$KAFKA_TOPIC" 0 0
+  redrive 1 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 1, failed 0" -c trace.yaml --skip-outdated
+  [[ $stderr == *"cannot tell whether 1 event is outdated: "*"1 dead letter is held back"* ]]
+  redrive 0 "$DLQ_TOPIC:
+1 sent again
+these groups read $KAFKA_TOPIC, and also get records that they have not refused: $KAFKA_CONSUMER_GROUP-mail
+sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c trace.yaml
+  [[ $stderr == *"1 record sent without headers: "*"$DLQ_TOPIC/0 @0  A"* ]]
+}
+
 @test "an interrupted run loses nothing and repeats nothing" {
   topics 3
   "$producer" -n 300 --interval-ms 0 --quiet
@@ -296,7 +337,7 @@ ends_behind() { # COUNT
     echo "$output / $stderr"
     [ "$status" -eq 1 ]
     [[ $output == "sent $((2 - before)), acknowledged $((2 - before)), over --max-replays 0, cannot be sent 0, failed 1" ]]
-    [ "${stderr_lines[-1]}" = "producer: 1 dead letter was not acknowledged: $DLQ_TOPIC partition 0 offset 1: topic $KAFKA_TOPIC: Broker: Message size too large" ]
+    grep -qx "producer: 1 dead letter was not acknowledged: $DLQ_TOPIC partition 0 offset 1: topic $KAFKA_TOPIC: Broker: Message size too large" <<<"$stderr"
   done
   redrive 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0"
   [ "$(redriven_ids | tr '\n' ' ')" = "1 2 3 " ]
@@ -378,8 +419,9 @@ ends_behind() { # COUNT
   letters "$KAFKA_TOPIC-closed" PROCESS c4
   # No more are sent once the refusal is known.
   redrive 1 "sent [3-6], acknowledged 2, over --max-replays 0, cannot be sent 0, failed 4"
-  [ "${stderr_lines[-1]}" = "producer: 4 dead letters were not acknowledged: $DLQ_TOPIC partition 0 offset 0: topic $KAFKA_TOPIC-closed: Broker: Topic authorization failed" ]
+  [[ ${stderr_lines[-1]} == "producer: 4 dead letters were not acknowledged: $DLQ_TOPIC partition 0 offset 0: topic $KAFKA_TOPIC-closed: no WRITE permission; allow "* ]]
   redrive 1 "sent [1-4], acknowledged 0, over --max-replays 0, cannot be sent 0, failed 4"
+  [ "${stderr_lines[-1]}" = "producer: nothing was sent; the dead letters stay open" ]
   admin allow "$KAFKA_TOPIC-closed"
   redrive 0 "sent 4, acknowledged 4, over --max-replays 0, cannot be sent 0, failed 0"
   [ "$(redriven_ids | tr '\n' ' ')" = "a b " ]

@@ -1135,6 +1135,102 @@ TEST(twenty_thousand_interleaved_dead_letters_are_sent_cause_by_cause)
     assert_string_equal(f->partitions[0].text, "v1 next=0");
 }
 
+static size_t run_for_exact_cause(struct fixture *f, const char *cause)
+{
+    size_t count;
+
+    f->policy.exact_cause = cause;
+    count = run(f);
+    f->policy.exact_cause = NULL;
+    assert_int_equal(f->redrive.full.count, 0);
+    return count;
+}
+
+static void add_failure(struct fixture *f, const char *error)
+{
+    struct letter l = process;
+
+    l.error = error;
+    add(f, 0, &l);
+}
+
+TEST(an_exact_cause_selects_no_longer_one_and_leaves_the_others_open)
+{
+    struct fixture *f = *state;
+
+    for (int i = 0; i < 3000; i++) {
+        add_failure(f, "timeout");
+        add_failure(f, "timeout after charging 5 & more");
+        add_failure(f, "a timeout");
+    }
+    assert_int_equal(run_for_exact_cause(f, "time"), 0);
+    assert_int_equal(run_for_exact_cause(f, "timeout"), 3000);
+    assert_int_equal(run_for_exact_cause(f, "timeout"), 0);
+    assert_int_equal(run_for_exact_cause(f, "timeout after charging # & more"), 3000);
+    assert_int_equal(run_for_cause(f, "timeout"), 3000);
+    assert_int_equal(check_sent(f), 9000);
+}
+
+/* The journal of these tests has an entry for each offset of partition 0. */
+static struct redrive_history find_in(const void *entries, const struct redrive_traits *traits)
+{
+    long offset = strtol(strchr(traits->place, '@') + 1, NULL, 10);
+
+    return ((const struct redrive_history *)entries)[offset];
+}
+
+TEST(the_cause_in_the_journal_counts_and_a_run_without_it_still_finds_the_rest)
+{
+    static struct redrive_history journal[400];
+    struct fixture *f = *state;
+
+    for (int i = 0; i < 400; i++) {
+        journal[i] = (struct redrive_history){.read_ms = 1, .cause = i % 2 ? "no" : "other"};
+        add_failure(f, i % 2 ? "no?second line" : "no");
+    }
+    f->policy.record.journal = (struct redrive_journal){.self = journal, .find = find_in};
+    assert_int_equal(run_for_exact_cause(f, "no"), 200);
+    assert_string_equal(sent_id(f, 0), "0/1");
+    f->policy.record.journal.find = NULL;
+    assert_int_equal(run(f), 200);
+    assert_int_equal(check_sent(f), 400);
+}
+
+TEST(a_plain_run_sends_no_refusal_that_is_closed_or_sent_again)
+{
+    static const struct redrive_history journal[] = {
+        {.read_ms = 1, .is_closed = true}, {.read_ms = 1, .is_resent = true}, {.read_ms = 1}, {0}};
+    struct fixture *f = *state;
+
+    for (int i = 0; i < 4; i++)
+        add(f, 0, &process);
+    f->policy.record.journal = (struct redrive_journal){.self = journal, .find = find_in};
+    assert_int_equal(run(f), 2);
+    assert_string_equal(sent_id(f, 0), "0/2");
+    assert_int_equal(f->redrive.totals[REDRIVE_CLOSED], 1);
+    assert_int_equal(f->redrive.totals[REDRIVE_RESENT], 1);
+    f->policy.record.journal.find = NULL;
+    assert_int_equal(run(f), 0);
+}
+
+TEST(what_may_be_outdated_is_held_back_and_stays_open)
+{
+    static struct redrive_history journal[] = {
+        {0}, {.read_ms = 9}, {.read_ms = 9, .outdated_ms = 5}};
+    struct fixture *f = *state;
+
+    for (int i = 0; i < 3; i++)
+        add(f, 0, &process);
+    f->policy.record.journal = (struct redrive_journal){.self = journal, .find = find_in};
+    f->policy.skips_outdated = true;
+    assert_int_equal(run(f), 1);
+    assert_string_equal(sent_id(f, 0), "0/1");
+    assert_int_equal(f->redrive.totals[REDRIVE_UNJUDGED], 1);
+    journal[0].read_ms = 10;
+    assert_int_equal(run(f), 1);
+    assert_string_equal(sent_id(f, 1), "0/0");
+}
+
 static void dismiss_every_other(struct dismissals *all, int count, int64_t at_ms,
                                 bool is_taken_back)
 {

@@ -388,3 +388,19 @@ TEST(the_empty_dead_letter_of_a_share_group_is_not_sent_as_a_tombstone)
     judge(f, headers, 1);
     assert_int_equal(f->record.fate, REDRIVE_NO_VALUE);
 }
+
+TEST(share_groups_and_hand_made_dead_letters_may_lack_the_headers_of_the_original)
+{
+    const struct header share[] = {TEXT("__dlq.errors.topic", "orders")};
+    const struct header spring[] = {TEXT("kafka_dlt-original-topic", "orders")};
+    struct fixture *f = *state;
+
+    f->policy.takes_foreign = true;
+    f->policy.source = "orders";
+    build(f, share, 1);
+    assert_true(f->record.may_lack_headers);
+    build(f, NULL, 0);
+    assert_true(f->record.may_lack_headers);
+    build(f, spring, 1);
+    assert_false(f->record.may_lack_headers);
+}
