@@ -1,6 +1,7 @@
 #include "discover.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -19,20 +20,33 @@
 #include "trace/discover.h"
 
 #define SCHEMA_WAIT_MS 10000
+#define TERMINAL_MS    200 /* between two counts */
+#define FILE_MS        10000
 
-struct schemas {
+struct search {
     struct format format;
     bool is_unavailable; /* then no further record waits for the registry */
+    bool is_terminal;    /* standard error */
+    bool shows_count;    /* in a line that has no end yet */
+    int64_t counted_ms;
 };
+
+static void clear_count(struct search *s)
+{
+    if (s->shows_count)
+        fputs("\r\033[K", stderr);
+    s->shows_count = false;
+}
 
 static void find_schemas(void *ctx, struct message *m)
 {
-    struct schemas *s = ctx;
+    struct search *s = ctx;
 
     if (!s->format.registry || schema_registry_is_ready(s->format.registry, m) || s->is_unavailable)
         return;
     schema_registry_await(s->format.registry, m, SCHEMA_WAIT_MS);
     s->is_unavailable = !schema_registry_is_ready(s->format.registry, m);
+    clear_count(s);
     if (s->is_unavailable)
         fputs("tracker: the schema registry does not answer, so records with a schema cannot be "
               "read; check "
@@ -42,8 +56,27 @@ static void find_schemas(void *ctx, struct message *m)
 
 static void show_progress(void *ctx, const char *text)
 {
-    (void)ctx;
+    struct search *s = ctx;
+
+    clear_count(s);
     fprintf(stderr, "tracker: %s\n", text);
+}
+
+/* On a terminal, the count stays in one line. A file gets a line now and then. */
+static void show_count(void *ctx, const char *what, size_t done, size_t count)
+{
+    struct search *s = ctx;
+    int64_t now_ms = clock_now_ms();
+
+    if (done == count)
+        clear_count(s);
+    if (done == count || now_ms - s->counted_ms < (s->is_terminal ? TERMINAL_MS : FILE_MS))
+        return;
+    clear_count(s);
+    fprintf(stderr, "tracker: %s: %zu of %zu partitions%s", what, done, count,
+            s->is_terminal ? "" : "\n");
+    s->shows_count = s->is_terminal;
+    s->counted_ms = now_ms;
 }
 
 static bool must_stop(void *ctx)
@@ -52,13 +85,17 @@ static bool must_stop(void *ctx)
     return stop_count() > 0;
 }
 
-static int explain_failure(const struct discovery *d, const char *topic, struct err *e)
+static int explain_failure(const struct discovery *d, const struct discover_options *o,
+                           struct err *e)
 {
+    const char *topic = o->start_topic;
     const struct found_topic *t = topic ? discovery_find_topic(d, topic) : NULL;
     LOCAL_STRBUF seen = {0};
 
     discovery_explain_failure(d, &seen);
     fprintf(stderr, "tracker: %s", seen.data);
+    if (o->topics)
+        fprintf(stderr, "tracker: the topics that --topics does not match were not searched\n");
     if (!topic)
         return err_set(e, ERR_RUNTIME,
                        "found no topic with orders; if there is one, name it with "
@@ -142,22 +179,29 @@ static int print_settings(const struct config *cfg, const struct discovery *d, s
     add_connection(&connection, cfg, discovery_has_schemas(d));
     discovery_print(d, connection.data, &yaml);
     discovery_summarize(d, &summary);
-    show_progress(NULL, summary.data);
+    fprintf(stderr, "tracker: %s\n", summary.data);
     return standard_print(&yaml, e);
 }
 
-static int discover_in(const struct config *cfg, struct cluster cluster, struct err *e)
+static int discover_in(const struct config *cfg, const char *topics, struct cluster cluster,
+                       struct err *e)
 {
     const char *id_path = cfg->order.paths[ORDER_PATH_ID];
-    struct schemas schemas = {0};
+    const char *term = getenv("TERM");
+    struct search search = {
+        .is_terminal = isatty(STDERR_FILENO) && !(term && strcmp(term, "dumb") == 0),
+        .counted_ms = clock_now_ms(),
+    };
     const struct discover_options options = {
         .cluster = &cluster,
         .clock = clock_system(),
         .start_topic = config_is_set(cfg, "kafka.topic") ? cfg->kafka.topic : NULL,
         .id_path = *id_path ? id_path : NULL,
-        .ctx = &schemas,
+        .topics = topics,
+        .ctx = &search,
         .find_schemas = find_schemas,
         .progress = show_progress,
+        .count = show_count,
         .must_stop = must_stop,
     };
     struct config any_format = *cfg;
@@ -168,17 +212,18 @@ static int discover_in(const struct config *cfg, struct cluster cluster, struct 
     any_format.order.format = format_for_any(cfg);
     any_format.order.paths[ORDER_PATH_ID] = "";
     rc = format_check(&any_format, e) < 0 ? -1
-                                          : format_open(&schemas.format, &any_format, -1, NULL, e);
+                                          : format_open(&search.format, &any_format, -1, NULL, e);
     if (rc == 0)
         rc = discover(&options, &d, e);
+    clear_count(&search);
     if (rc == 0)
-        rc = d.start ? print_settings(cfg, &d, e) : explain_failure(&d, options.start_topic, e);
+        rc = d.start ? print_settings(cfg, &d, e) : explain_failure(&d, &options, e);
     discovery_release(&d);
-    format_close(&schemas.format);
+    format_close(&search.format);
     return rc;
 }
 
-int discover_run(const struct config *cfg, struct err *e)
+int discover_run(const struct config *cfg, const char *topics, struct err *e)
 {
     static struct log log; /* librdkafka's threads may outlive this function */
     struct log_file *file = log_file_open(&(struct log_file_options){.service = "order-tracker",
@@ -195,7 +240,7 @@ int discover_run(const struct config *cfg, struct err *e)
     observer = kafka_observer_open(cfg, &log, e);
     rc = observer ? kafka_observer_reach(observer, cfg->kafka.connect_timeout_ms, e) : -1;
     if (rc == 0)
-        rc = discover_in(cfg, kafka_observer_port(observer), e);
+        rc = discover_in(cfg, topics, kafka_observer_port(observer), e);
     if (kafka_observer_close(observer))
         log_file_close(file);
     return rc;

@@ -5,4 +5,4 @@
 
 /* tracker --discover: prints the settings of a trace, and its progress on standard error. Returns
  * 0, or -1 with `e`, also if it finds no orders. */
-int discover_run(const struct config *cfg, struct err *e);
+int discover_run(const struct config *cfg, const char *topics, struct err *e);

@@ -12,12 +12,16 @@ struct discover_options {
     const struct clock *clock;
     const char *start_topic; /* where the orders are; NULL: search for them */
     const char *id_path;     /* where their id is in that topic; NULL: search for it */
+    const char *topics;      /* a list of patterns for the topics to search; NULL: all */
 
-    void *ctx; /* of the three functions */
+    void *ctx; /* of the four functions */
     /* Sets the schemas of a record, if a registry knows them. May be NULL. */
     void (*find_schemas)(void *ctx, struct message *m);
     /* Gets a line for people who wait. */
     void (*progress)(void *ctx, const char *text);
+    /* Is called often while partitions are read, and at last with `done` equal to `count`. May be
+     * NULL. */
+    void (*count)(void *ctx, const char *what, size_t done, size_t count);
     bool (*must_stop)(void *ctx);
 };
 

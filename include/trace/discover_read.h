@@ -31,7 +31,14 @@ enum window_side {
 size_t windows_add_topic(struct windows *w, struct found_topic *t, enum window_side side,
                          size_t records);
 
+/* Adds windows of the newest `records` records in as few partitions as possible. Returns as above.
+ */
+size_t windows_add_fullest(struct windows *w, struct found_topic *t, size_t records);
+
 void windows_add(struct windows *w, struct window window);
+
+/* The `problem` of a topic that this user may not read. */
+extern const char windows_denied[];
 
 /* Reads the windows, of which a partition may have only one, and leaves `w` empty. A topic that
  * cannot be read gets a `problem`. `what` names the work in the progress, unless it is NULL.

@@ -42,7 +42,8 @@ struct sample {
     struct sample_record *records;
     size_t count;
     size_t capacity;
-    bool is_whole; /* the topic has no other records; set by the caller */
+    bool is_whole;  /* the topic has no other records; set by the caller */
+    bool is_glance; /* only a few of the newest records were read; set by the caller */
     struct sample_field *fields;
     size_t field_count;
     struct sample_origin *origins;

@@ -1,5 +1,6 @@
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "kafka/cluster_questions.h"
@@ -8,8 +9,9 @@
 
 /* The client that asks, and its questions about topics and their offsets. */
 
-#define NO_LEADER (-1)
-#define CLOSE_MS  1000
+#define NO_LEADER    (-1)
+#define CLOSE_MS     1000
+#define QUESTION_MAX 2000 /* partitions; librdkafka's time grows with the square of their number */
 
 static const struct kafka_property role[] = {
     {.name = "allow.auto.create.topics", .value = "false", .is_own = true},
@@ -154,26 +156,25 @@ static int32_t find_leader(const struct rd_kafka_metadata *md, struct cluster_ra
     return NO_LEADER;
 }
 
-/* Asks for the ranges that have the same leader as the first, and takes them out of `leaders`.
- * librdkafka fails a whole question if one broker is silent, so each broker gets its own. */
-static void ask_leader(rd_kafka_t *rk, struct cluster_range *ranges, int32_t *leaders, size_t count,
-                       int timeout_ms)
-{
-    LOCAL_LIST *lows = rd_kafka_topic_partition_list_new(1), *highs = NULL;
-    int32_t leader = leaders[0];
+/* Partitions that are asked for in one question. */
+struct question {
+    struct cluster_range **ranges;
+    size_t count;
+};
 
-    for (size_t i = 0; i < count; i++) {
-        if (leaders[i] != leader)
-            continue;
-        rd_kafka_topic_partition_list_add(lows, ranges[i].topic, ranges[i].partition)->opaque =
-            &ranges[i];
-        leaders[i] = NO_LEADER;
-    }
+static rd_kafka_resp_err_t ask_offsets(rd_kafka_t *rk, struct question q, int timeout_ms)
+{
+    LOCAL_LIST *lows = rd_kafka_topic_partition_list_new((int)q.count), *highs = NULL;
+    rd_kafka_resp_err_t err;
+
+    for (size_t i = 0; i < q.count; i++)
+        rd_kafka_topic_partition_list_add(lows, q.ranges[i]->topic, q.ranges[i]->partition)
+            ->opaque = q.ranges[i];
     highs = rd_kafka_topic_partition_list_copy(lows);
-    if (kafka_find_offsets(rk, lows, RD_KAFKA_OFFSET_BEGINNING, timeout_ms) ||
-        kafka_find_offsets(rk, highs, RD_KAFKA_OFFSET_END, timeout_ms))
-        return;
-    for (int i = 0; i < lows->cnt; i++) {
+    err = kafka_find_offsets(rk, lows, RD_KAFKA_OFFSET_BEGINNING, timeout_ms);
+    if (!err)
+        err = kafka_find_offsets(rk, highs, RD_KAFKA_OFFSET_END, timeout_ms);
+    for (int i = 0; !err && i < lows->cnt; i++) {
         struct cluster_range *range = lows->elems[i].opaque;
 
         if (lows->elems[i].offset < 0 || highs->elems[i].offset < lows->elems[i].offset)
@@ -182,6 +183,58 @@ static void ask_leader(rd_kafka_t *rk, struct cluster_range *ranges, int32_t *le
         range->low = lows->elems[i].offset;
         range->high = highs->elems[i].offset;
     }
+    return err;
+}
+
+/* librdkafka's own errors are negative: the broker has not answered. */
+static bool is_about_partition(rd_kafka_resp_err_t err)
+{
+    return err > 0 || err == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+}
+
+/* librdkafka fails a whole question if one of its partitions has an error, and does not say which.
+ * So such a question is asked again in two halves, the largest first, as long as there is time. */
+static void ask_in_parts(rd_kafka_t *rk, struct question all, int timeout_ms)
+{
+    struct question *queue = mem_alloc_array(2 * all.count, sizeof(*queue));
+    int64_t deadline = INT64_MAX;
+    size_t queued = 0, first_parts;
+
+    for (size_t at = 0; at < all.count; at += QUESTION_MAX)
+        queue[queued++] = (struct question){all.ranges + at, MIN(all.count - at, QUESTION_MAX)};
+    first_parts = queued;
+    for (size_t i = 0; i < queued && (i < first_parts || clock_now_ms() < deadline); i++) {
+        struct question q = queue[i];
+        rd_kafka_resp_err_t err = ask_offsets(rk, q, timeout_ms);
+
+        if (err && !is_about_partition(err))
+            break;
+        if (i < first_parts)
+            deadline = clock_now_ms() + timeout_ms;
+        if (!err || q.count == 1)
+            continue;
+        queue[queued++] = (struct question){q.ranges, q.count / 2};
+        queue[queued++] = (struct question){q.ranges + q.count / 2, q.count - q.count / 2};
+    }
+    free(queue);
+}
+
+/* Asks for the ranges that have the same leader as the first, and takes them out of `leaders`.
+ * librdkafka fails a whole question if one broker is silent, so each broker gets its own. */
+static void ask_leader(rd_kafka_t *rk, struct cluster_range *ranges, int32_t *leaders, size_t count,
+                       int timeout_ms)
+{
+    struct question all = {mem_alloc_array(count, sizeof(struct cluster_range *)), 0};
+    int32_t leader = leaders[0];
+
+    for (size_t i = 0; i < count; i++) {
+        if (leaders[i] != leader)
+            continue;
+        all.ranges[all.count++] = &ranges[i];
+        leaders[i] = NO_LEADER;
+    }
+    ask_in_parts(rk, all, timeout_ms);
+    free((void *)all.ranges);
 }
 
 void cluster_read_ranges(void *self, struct cluster_range *ranges, size_t count, int timeout_ms)

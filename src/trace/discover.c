@@ -1,25 +1,28 @@
 /* The steps of discovery, each of which reads something from the cluster:
  *
  *   list_topics     the topics and their offsets
- *   take_samples    the oldest and the newest records of each
+ *                   (discover_sample_begin reads a little of each, and more where orders may be)
  *   choose_start    the topic that looks most like orders, and the place of their id
  *   read_ids        the ids in that topic, far back
- *                   (discovery_follow_orders finds the other topics in the samples)
+ *                   (discover_sample_complete reads more of the topics that may have them,
+ *                   and discovery_follow_orders finds them in the samples)
  *   guess_formats   the format and the paths of each topic with orders
  *   list_groups     who reads these topics, and who has long stopped doing so */
 
 #include "trace/discover.h"
 
+#include <fnmatch.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/json_path.h"
+#include "base/list.h"
 #include "trace/discover_read.h"
+#include "trace/discover_sample.h"
 #include "trace/topic_name.h"
 
 #define TIMEOUT_MS     15000
-#define SAMPLE_RECORDS 1000 /* at each end of a topic */
 #define ID_RECORDS     100000
 #define CANDIDATES_MAX 5
 #define JOINS_MAX      2 /* that count for a candidate: customers are in many topics, too */
@@ -50,7 +53,7 @@ static void *make_array(struct discovery *d, size_t count, size_t size)
     return memset(arena_alloc(&d->arena, count * size + 1), 0, count * size);
 }
 
-/* ---- topics and their samples ---- */
+/* ---- topics ---- */
 
 static void read_ranges(const struct run *r, size_t partition_count)
 {
@@ -69,6 +72,28 @@ static void read_ranges(const struct run *r, size_t partition_count)
                 t->problem = "Kafka did not report the offsets of all its partitions";
 }
 
+static bool matches_any(const char *patterns, const char *name)
+{
+    const char *item;
+    size_t len;
+
+    while (list_next(&patterns, &item, &len)) {
+        LOCAL_STRBUF pattern = {0};
+
+        strbuf_add(&pattern, item, len);
+        if (fnmatch(strbuf_text(&pattern), name, 0) == 0)
+            return true;
+    }
+    return false;
+}
+
+static bool is_searched(const struct discover_options *o, const char *topic)
+{
+    if (o->start_topic && strcmp(topic, o->start_topic) == 0)
+        return true;
+    return !topic_name_is_internal(topic) && (!o->topics || matches_any(o->topics, topic));
+}
+
 static int list_topics(const struct run *r, struct err *e)
 {
     const struct cluster *c = r->o->cluster;
@@ -82,44 +107,21 @@ static int list_topics(const struct run *r, struct err *e)
     for (const struct cluster_topic *t = listed; t < listed + count; t++) {
         size_t own = t->answer == CLUSTER_OK ? (size_t)t->partition_count : 0;
 
-        if (topic_name_is_internal(t->name) &&
-            !(r->o->start_topic && strcmp(t->name, r->o->start_topic) == 0))
+        if (!is_searched(r->o, t->name))
             continue;
         d->topics[d->topic_count++] = (struct found_topic){
             .name = t->name, .partition_count = own, .problem = own ? NULL : "it is unavailable"};
         partitions += own;
     }
-    say(r, "reading the oldest and the newest records of %zu topic%s", d->topic_count,
-        d->topic_count == 1 ? "" : "s");
+    if (r->o->topics && d->topic_count == 0)
+        return err_set(e, ERR_RUNTIME,
+                       "--topics matches none of the %zu topics that this user may DESCRIBE; the "
+                       "wildcards are * and ?",
+                       count);
+    say(r, "searching %zu topic%s%s", d->topic_count, d->topic_count == 1 ? "" : "s",
+        r->o->topics ? " that --topics names" : "");
     read_ranges(r, partitions);
     return 0;
-}
-
-static void add_to_sample(void *ctx, struct found_topic *t, const struct message *m)
-{
-    struct run *r = ctx;
-
-    sample_add(&t->sample, m, &r->scratch);
-    arena_reset(&r->scratch);
-}
-
-static int take_samples(struct run *r, struct err *e)
-{
-    struct windows oldest = {0}, newest = {0};
-    int rc;
-
-    for (struct found_topic *t = r->d->topics; t < r->d->topics + r->d->topic_count; t++) {
-        size_t capacity = windows_add_topic(&oldest, t, WINDOW_OLDEST, SAMPLE_RECORDS) +
-                          windows_add_topic(&newest, t, WINDOW_NEWEST, SAMPLE_RECORDS);
-        int64_t all = 0;
-
-        for (size_t i = 0; i < t->partition_count; i++)
-            all += t->ranges[i].high - t->ranges[i].low;
-        sample_init(&t->sample, capacity);
-        t->sample.is_whole = (int64_t)capacity == all;
-    }
-    rc = windows_read(&oldest, r->o, "the oldest records", add_to_sample, r, e);
-    return windows_read(&newest, r->o, "the newest records", add_to_sample, r, e) < 0 ? -1 : rc;
 }
 
 /* ---- formats ---- */
@@ -135,7 +137,7 @@ static void want_detector(struct windows *w, struct found_topic *t)
     if (t->detect)
         return;
     t->detect = order_detect_new();
-    windows_add_topic(w, t, WINDOW_NEWEST, SAMPLE_RECORDS);
+    windows_add_topic(w, t, WINDOW_NEWEST, DISCOVER_SAMPLE_RECORDS);
 }
 
 static int guess_formats(struct run *r, struct err *e)
@@ -343,11 +345,11 @@ static int list_groups(struct run *r, struct err *e)
 
 static int run_steps(struct run *r, struct err *e)
 {
-    if (list_topics(r, e) < 0 || take_samples(r, e) < 0 || choose_start(r, e) < 0)
+    if (list_topics(r, e) < 0 || discover_sample_begin(r->o, r->d, e) < 0 || choose_start(r, e) < 0)
         return -1;
     if (!r->d->start)
         return 0;
-    if (read_ids(r, e) < 0)
+    if (read_ids(r, e) < 0 || discover_sample_complete(r->o, r->d, e) < 0)
         return -1;
     discovery_follow_orders(r->d);
     if (guess_formats(r, e) < 0 || list_groups(r, e) < 0)

@@ -1,8 +1,8 @@
 #include "trace/discover_read.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 
@@ -10,7 +10,8 @@
 #define SHARE_MIN      10 /* records of a partition */
 #define POLL_MS        100
 #define SILENCE_MAX_MS 10000
-#define PROGRESS_MS    2000
+
+const char windows_denied[] = "this user may not READ it";
 
 void windows_add(struct windows *w, struct window window)
 {
@@ -40,6 +41,31 @@ size_t windows_add_topic(struct windows *w, struct found_topic *t, enum window_s
         windows_add(w, window);
         covered += window.end > window.from ? (size_t)(window.end - window.from) : 0;
     }
+    return covered;
+}
+
+static int compare_sizes(const void *first, const void *second)
+{
+    const struct cluster_range *a = first, *b = second;
+    int64_t a_size = a->high - a->low, b_size = b->high - b->low;
+
+    return a_size != b_size ? (a_size < b_size) - (a_size > b_size) : a->partition - b->partition;
+}
+
+size_t windows_add_fullest(struct windows *w, struct found_topic *t, size_t records)
+{
+    struct cluster_range *sorted = mem_alloc_array(t->partition_count, sizeof(*sorted));
+    size_t covered = 0;
+
+    memcpy(sorted, t->ranges, t->partition_count * sizeof(*sorted));
+    qsort(sorted, t->partition_count, sizeof(*sorted), compare_sizes);
+    for (const struct cluster_range *r = sorted; r < sorted + t->partition_count; r++) {
+        int64_t share = MIN(r->high - r->low, (int64_t)(records - covered));
+
+        windows_add(w, (struct window){t, r->partition, r->high - share, r->high});
+        covered += (size_t)share;
+    }
+    free(sorted);
     return covered;
 }
 
@@ -74,7 +100,7 @@ static const char *problem_of(enum cluster_read result)
 {
     switch (result) {
     case CLUSTER_READ_DENIED:
-        return "this user may not READ it";
+        return windows_denied;
     case CLUSTER_READ_MISSING:
         return "it was deleted meanwhile";
     case CLUSTER_READ_FAILED:
@@ -89,20 +115,12 @@ static const char *problem_of(enum cluster_read result)
     return NULL;
 }
 
-static void report(const struct discover_options *o, const char *what, size_t done, size_t count)
-{
-    char text[128];
-
-    snprintf(text, sizeof(text), "%s: %zu of %zu partitions", what, done, count);
-    o->progress(o->ctx, text);
-}
-
 int windows_read(struct windows *w, const struct discover_options *o, const char *what,
                  void (*take)(void *ctx, struct found_topic *t, const struct message *m), void *ctx,
                  struct err *e)
 {
     struct batch b = {.cluster = o->cluster};
-    int64_t heard_ms = clock_mono_ms(o->clock), reported_ms = heard_ms;
+    int64_t heard_ms = clock_mono_ms(o->clock);
     size_t next = 0;
 
     while ((next < w->count || b.count > 0) && !o->must_stop(o->ctx)) {
@@ -137,10 +155,8 @@ int windows_read(struct windows *w, const struct discover_options *o, const char
                 close_window(&b, 0, "Kafka did not send its records in time");
             heard_ms = now_ms;
         }
-        if (what && now_ms - reported_ms >= PROGRESS_MS) {
-            report(o, what, next - b.count, w->count);
-            reported_ms = now_ms;
-        }
+        if (what && o->count)
+            o->count(o->ctx, what, next - b.count, w->count);
     }
     while (b.count > 0)
         close_window(&b, 0, NULL);

@@ -79,6 +79,20 @@ TEST(a_coordinator_may_come_back_after_a_question_was_given_up)
     MOCK_WAIT(ask_commits(10 * SHORT_MS) == CLUSTER_OK, );
 }
 
+TEST(the_error_of_one_partition_does_not_hide_the_offsets_of_others)
+{
+    struct cluster_range ranges[] = {{.topic = "other"}, {.topic = "orders"}};
+
+    mock_kafka_create(&f.kafka, "other", 1);
+    mock_kafka_write(&f.kafka, "orders", 0, "k", "a", 1, NULL, 0);
+    for (int i = 0; i < 2; i++) /* the question for both, and that for the first alone */
+        mock_kafka_delay(&f.kafka, MOCK_LIST_OFFSETS, 0, RD_KAFKA_RESP_ERR_POLICY_VIOLATION);
+    f.cluster.read_ranges(f.cluster.self, ranges, 2, MOCK_PATIENCE_MS);
+    assert_int_equal(ranges[0].answer, CLUSTER_NO_ANSWER);
+    assert_int_equal(ranges[1].answer, CLUSTER_OK);
+    assert_int_equal(ranges[1].high, 1);
+}
+
 TEST(after_a_new_connection_no_record_comes_before_a_doubt)
 {
     struct message m;

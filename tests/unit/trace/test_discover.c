@@ -23,6 +23,7 @@ static struct {
         size_t count;
         int64_t next; /* -1: it is not being read */
         bool is_denied;
+        size_t read; /* how many records were */
     } topics[TOPICS_MAX];
     size_t topic_count;
     struct cluster_group groups[GROUPS_MAX];
@@ -30,6 +31,7 @@ static struct {
     size_t group_count;
     struct arena arena;
     struct rng rng;
+    const char *patterns;
     struct discovery found;
     struct strbuf yaml;
 } w;
@@ -96,6 +98,7 @@ static enum cluster_read read_next(void *self, struct message *m, int timeout_ms
         if (t->is_denied || (size_t)t->next >= t->count)
             return t->is_denied ? CLUSTER_READ_DENIED : CLUSTER_READ_END;
         *m = t->records[t->next++];
+        t->read++;
         return CLUSTER_READ_RECORD;
     }
     fail_msg("it waits although no partition is being read");
@@ -223,6 +226,7 @@ static void run_from(const char *start_topic)
     const struct discover_options o = {.cluster = &cluster,
                                        .clock = clock_system(),
                                        .start_topic = start_topic,
+                                       .topics = w.patterns,
                                        .progress = ignore_progress,
                                        .must_stop = never};
 
@@ -360,6 +364,46 @@ TEST(the_ids_are_read_further_back_than_the_sample)
     for (int n = 2000; n < 2100; n++)
         add("slow", time_of(n + 2900), "{'orderId':%d}", n);
     assert_flow("orders:/orderId slow:/orderId");
+}
+
+TEST(only_topics_that_may_have_the_orders_are_read_beyond_a_glance)
+{
+    for (int n = 1; n <= 3000; n++) {
+        add("orders", time_of(n), ORDER, 500000 + 7 * n, n, n);
+        add("parcels", time_of(n) + 900, "{'about':%d}", 500000 + 7 * n);
+        add("clicks", time_of(n), "{'page':'/p/%d'}", n);
+        add("clicks-dlq", time_of(n), "{'page':'/p/%d'}", n);
+        if (n <= 50)
+            add("dlq", time_of(n), ORDER, 500000 + 7 * n, n, n);
+        else
+            add("dlq", time_of(n), "{'page':'/p/%d'}", n);
+    }
+    assert_flow("orders:/orderId parcels:/about dlq<orders");
+    assert_int_equal(topic("clicks")->read, 100);
+    assert_int_equal(topic("clicks-dlq")->read, 100);
+    assert_int_equal(discovery_find_topic(&w.found, "parcels")->sample.count, 2000);
+}
+
+TEST(a_topic_that_fell_silent_before_the_known_ids_is_found_by_its_oldest_records)
+{
+    for (int n = 1; n <= 105000; n++) {
+        add("orders", time_of(n), ORDER, 500000 + 7 * n, n, n);
+        if (n <= 4000)
+            add("parcels", time_of(n) + 900, "{'about':%d}", 500000 + 7 * n);
+    }
+    assert_flow("orders:/orderId parcels:/about");
+}
+
+TEST(patterns_limit_the_topics_that_are_searched)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add_order("orders", n, 0);
+        add("shop.paid", time_of(n) + 900, "{'orderId':%d}", n);
+        add("billing", time_of(n) + 900, "{'orderId':%d}", n);
+    }
+    w.patterns = "shop.*, order?";
+    assert_flow("orders:/orderId shop.paid:/orderId");
+    assert_int_equal(topic("billing")->read, 0);
 }
 
 TEST(the_search_may_begin_in_the_middle_of_the_flow)
