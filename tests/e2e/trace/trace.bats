@@ -107,7 +107,7 @@ END
   orders_from 5 5 >open
   # shellcheck disable=SC2016 # for the inner shell
   start_in_background open.out sh -c 'exec "$0" open "$1" 0 <open' "$ROOT/build/kafka-topic" "$letters"
-  wait_for has_lines open.out 1
+  wait_for grep -qx open open.out
   orders_from 3 3 | send "$letters"
   run -0 drain
   [[ $output == *"topic $letters: an open transaction holds back its newest records"* ]]

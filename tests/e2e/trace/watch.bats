@@ -214,7 +214,7 @@ lag_is() { # COUNT
   echo x >open
   # shellcheck disable=SC2016 # for the inner shell
   start_in_background open.out sh -c 'exec "$0" open "$1" 0 <open' "$ROOT/build/kafka-topic" "$DLQ_TOPIC"
-  wait_for has_lines open.out 1
+  wait_for grep -qx open open.out
   produce -n 5
   letter 7
   commit 10
