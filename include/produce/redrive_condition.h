@@ -9,7 +9,7 @@
 
 /* Conditions say in a few words which of many dead letters a redrive has left out:
  *
- *     not-cause:no+postcode&reason:PROCESS
+ *     not-text:no+postcode&reason:PROCESS
  *
  * They are committed with the progress (produce/redrive_progress.h), so a condition must mean the
  * same for a dead letter in every later run, and in every later version. Pure. */
@@ -23,7 +23,8 @@ struct redrive_traits {
     bool is_foreign;             /* our tracker has not written it */
     const char *group;           /* as its headers say */
     const char *wording, *error; /* see cause_contains */
-    const char *cause;           /* see cause_make */
+    const char *first_wording, *raw_error; /* likewise, for REDRIVE_IF_NOT_FIRST_LINE */
+    const char *cause;                     /* see cause_make */
 
     const char *place, *original_place; /* see dismissal_place */
     int64_t timestamp_ms;
@@ -40,6 +41,7 @@ enum redrive_condition {
     REDRIVE_IF_FOREIGN,
     REDRIVE_IF_GROUP,
     REDRIVE_IF_NOT_CAUSE,
+    REDRIVE_IF_NOT_FIRST_LINE, /* the same, as earlier versions have judged it; only read */
     REDRIVE_IF_OTHER_CAUSE,
     REDRIVE_IF_DISMISSED, /* at a certain time */
     REDRIVE_IF_OUTDATED,  /* likewise */

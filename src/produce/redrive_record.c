@@ -193,9 +193,11 @@ static void read_traits(const struct redrive_record_policy *policy, const struct
     const struct header *group = find(m, "__dlq.errors.group");
     const struct header *reason = find(m, "dlq.reason");
     char *wording = arena_alloc(arena, CAUSE_WORDING_SIZE);
+    char *first_wording = arena_alloc(arena, CAUSE_WORDING_SIZE);
     char *cause = arena_alloc(arena, CAUSE_SIZE);
 
     cause_word(wording, facts->exception, facts->error);
+    cause_word_first_line(first_wording, facts->exception, facts->raw_error);
     cause_make(cause, facts->exception, facts->error);
     *t = (struct redrive_traits){
         .is_other_group = group && !header_is(group, policy->group),
@@ -204,6 +206,8 @@ static void read_traits(const struct redrive_record_policy *policy, const struct
         .group = facts->group,
         .wording = wording,
         .error = facts->error,
+        .first_wording = first_wording,
+        .raw_error = facts->raw_error,
         .cause = cause,
         .place = place_in(arena, policy->dlq_topic, m->partition, m->offset),
         .timestamp_ms = m->timestamp_ms,

@@ -404,3 +404,24 @@ TEST(share_groups_and_hand_made_dead_letters_may_lack_the_headers_of_the_origina
     build(f, spring, 1);
     assert_false(f->record.may_lack_headers);
 }
+
+/* Otherwise the progress of an earlier version would count other dead letters as sent. */
+TEST(a_stored_text_of_an_earlier_version_is_found_in_the_same_dead_letters_as_then)
+{
+    static const char error[] = "Async Fail\nEndpoint handler details:\nMethod [a]\nBean [b]; late";
+    static const struct header spring[] = {
+        {"kafka_dlt-original-topic", "orders", 6},
+        {"kafka_dlt-exception-cause-fqcn", "a.Slow", 6},
+        {"kafka_dlt-exception-message", error, sizeof(error) - 1}};
+    static const struct header knative[] = {{"ce_knativeerrordata", "bGF0ZQ==", 8}};
+    struct fixture *f = *state;
+    const struct redrive_traits *traits = &f->record.traits;
+
+    judge(f, spring, 3);
+    assert_int_equal(redrive_conditions_hold("not-cause:Slow:+Async", traits), REDRIVE_FALSE);
+    assert_int_equal(redrive_conditions_hold("not-cause:Slow:+late", traits), REDRIVE_TRUE);
+    assert_int_equal(redrive_conditions_hold("not-text:Slow:+late", traits), REDRIVE_FALSE);
+    judge(f, knative, 1);
+    assert_int_equal(redrive_conditions_hold("not-cause:late", traits), REDRIVE_TRUE);
+    assert_int_equal(redrive_conditions_hold("not-text:late", traits), REDRIVE_FALSE);
+}
