@@ -206,16 +206,20 @@ check_files() {
 # prepare [ARGUMENT]...: the producer and the tracker are built first. They read the settings, and connect to a Kafka that
 # needs TLS or a login.
 prepare() {
-  local watched
+  local watched is_first=''
   echo "Preparing"
   check_files
   repeat_arguments "$@"
   echo >.kafka/run/build.log || die "$ROOT/.kafka/run cannot be written" "see the line above"
   need_packages .kafka/run/packages.log "$may_install" build || die "$install_error"
   [ -z "$installed_packages" ] || note "installed: $installed_packages"
-  [ -x bin/tracker ] || note "the first build takes up to a minute"
-  make_here build-producer build-tracker ||
-    die "the programs do not build" "fix the errors above, then run ./start.sh again"
+  [ -x bin/tracker ] || is_first=yes
+  begin_make build-producer build-tracker
+  if [ "$is_first" ]; then
+    note "the first build takes up to a minute"
+    launch_kafka_early
+  fi
+  await_make || die "the programs do not build" "fix the errors above, then run ./start.sh again"
   [ -x bin/producer ] || die "bin/producer: Permission denied" "$ROOT is mounted with noexec: use a checkout elsewhere"
   [ -z "$trace" ] || return 0
   if [ -e "$own_settings" ]; then
@@ -239,7 +243,8 @@ prepare() {
 
 start_kafka() {
   step "1/6  Start Kafka"
-  choose_as_before || choose_kafka
+  [ "$rung" ] || choose_as_before || choose_kafka
+  note_kafka
   launch_kafka
 }
 

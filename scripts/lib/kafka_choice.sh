@@ -12,10 +12,11 @@
 #
 # The scripts neither start nor stop a Kafka of the rung "given". While a flow runs, it keeps its Kafka.
 
-# The arguments of start.sh: $kafka, $port, $watch, $no_producer, $as_asked, $may_install and $repeats_kafka.
+# The arguments of start.sh: $kafka, $port, $trace, $watch, $no_producer, $as_asked, $may_install and $repeats_kafka.
 # shellcheck disable=SC2154
 
 rung='' address='' why='' # the choice
+ladder='configured running docker java embedded' # the rungs that are still to be tried
 
 # answers HOST:PORT: with the configured login. Otherwise $last has the reason.
 answers() {
@@ -102,19 +103,25 @@ choose_port() {
   address=127.0.0.1:$chosen
 }
 
+climb() { # RUNG...: takes the first one that holds
+  local candidate
+  for candidate; do
+    [ -z "$watch" ] || [ "$candidate" != docker ] || break
+    "try_$candidate" && return
+    [ -z "$why_not" ] || note "not $candidate: $why_not"
+  done
+  return 1
+}
+
 choose_kafka() {
-  local candidate candidates='configured running docker java embedded'
   if [ "$repeats_kafka" ] && ! is_default kafka.broker; then
-    case $kafka in docker | java | embedded) candidates="configured $kafka" ;; esac
+    case $kafka in docker | java | embedded) ladder="configured $kafka" ;; esac
     kafka=auto
   fi
   case $kafka in
   auto)
-    for candidate in $candidates; do
-      [ -z "$watch" ] || [ "$candidate" != docker ] || break
-      "try_$candidate" && return
-      [ -z "$why_not" ] || note "not $candidate: $why_not"
-    done
+    # shellcheck disable=SC2086 # several words
+    climb $ladder && return
     die "no Kafka available" "see the reasons above, or name a Kafka: ./start.sh --kafka HOST:PORT"
     ;;
   java) have_java 17 || need_packages .kafka/run/packages.log "$may_install" java || die "$install_error" ;;
@@ -152,14 +159,14 @@ choose_as_before() {
   [ "$rung" != given ] || [ "$(state no_producer)" != "$as_asked" ] || no_producer=$as_asked
 }
 
+note_kafka() {
+  note "$rung, at $address: $why"
+}
+
 # launch_kafka: starts the chosen Kafka, unless it runs already or is somebody else's.
 launch_kafka() {
-  note "$rung, at $address: $why"
   export KAFKA_BROKER=$address
-  kafka_runs || case $rung in
-    given) ;;
-    *) started+=(kafka) ;;
-  esac
+  [ "$rung" = given ] || kafka_runs || [[ " ${started[*]} " == *" kafka "* ]] || started+=(kafka)
   printf 'rung %s\naddress %s\nno_producer %s\nwatch %s\n' "$rung" "$address" "$no_producer" "$watch" >.kafka/state ||
     die "$ROOT/.kafka/state cannot be written" "see the line above"
   case $rung in
@@ -182,6 +189,19 @@ launch_kafka() {
     note "for a real Kafka: ./stop.sh, then ./start.sh --kafka java, which installs Java"
     ;;
   esac
+}
+
+# launch_kafka_early: downloads and starts Kafka while the programs are built for the first time. Only they can read
+# settings and talk to a Kafka, so this does nothing where a setting or a Kafka that runs could change the choice.
+launch_kafka_early() {
+  local KAFKA_BROKER=${KAFKA_BROKER-} # launch_kafka sets it, and the settings are still to be read
+  [ -z "$watch$KAFKA_BROKER${CONFIG_FILE-}" ] && [ "$trace" != trace ] && [ ! -e config.yaml ] || return 0
+  ! flow_runs && ! connects "localhost:$port" && ! scripts/local_kafka.sh status .kafka/local 2>/dev/null || return 0
+  case $kafka in
+  auto) climb docker java || ladder=embedded ;;
+  docker | java) "try_$kafka" ;;
+  esac
+  [ -z "$rung" ] || launch_kafka
 }
 
 await_kafka() {

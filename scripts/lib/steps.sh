@@ -10,6 +10,7 @@
 
 step=preparation failure=interrupted remedy=''
 started=() # what to stop if a step fails: programs, and "kafka"
+builder='' # the pid of a make that runs in the background
 log=''     # the tracker's log file, once it is known
 
 step() {
@@ -34,6 +35,7 @@ on_exit() {
   local status=$? i
   trap '' HUP INT PIPE TERM
   [ "$status" -ne 0 ] || return 0
+  [ -z "$builder" ] || { kill "$builder" 2>/dev/null; wait "$builder"; }
   {
     echo
     echo "start.sh: ${ending:-$step failed}: $failure"
@@ -84,10 +86,24 @@ size_of() { # FILE
   stat -c %s "$1" 2>/dev/null || echo 0
 }
 
-# make_here TARGET...: even if start.sh is called by another make or with SAN exported.
-make_here() {
-  logged build.log env -u MAKEFLAGS -u MFLAGS -u GNUMAKEFLAGS -u MAKEFILES -u MAKELEVEL make -j "$(nproc)" SAN= "$@" ||
-    { show .kafka/run/build.log 15 && return 1; }
+# begin_make TARGET...: in the background, and even if start.sh is called by another make or with SAN exported.
+begin_make() {
+  env -u MAKEFLAGS -u MFLAGS -u GNUMAKEFLAGS -u MAKEFILES -u MAKELEVEL make -j "$(nproc)" SAN= "$@" \
+    >.kafka/run/build.log 2>&1 8>&- &
+  builder=$!
+}
+
+await_make() {
+  local status=0
+  wait "$builder" || status=$?
+  builder=''
+  [ "$status" -eq 0 ] || show .kafka/run/build.log 15
+  return "$status"
+}
+
+make_here() { # TARGET...
+  begin_make "$@"
+  await_make
 }
 
 # start_program PROGRAM COMMAND...: its output goes to .kafka/run/PROGRAM.out. Returns 1 if it runs already.

@@ -64,14 +64,15 @@ choose_traced_kafka() {
 choose_shop_kafka() {
   if [[ $kafka == *:* ]]; then
     rung=given address=$kafka
-  elif flow_runs; then
+  elif [ -z "$rung" ] && flow_runs; then
     if ! kafka_runs || [ "$(state rung)" = embedded ]; then
       die "the shop needs a real Kafka of its own, and the flow here has none" "./stop.sh first"
     fi
     rung=$(state rung) address=$(state address)
   else
-    [ "$kafka" != auto ] || try_docker || kafka=java
+    [ "$rung" ] || [ "$kafka" != auto ] || try_docker || kafka=java
     [ "$rung" ] || choose_kafka
+    note_kafka
     launch_kafka
     await_kafka
   fi

@@ -472,6 +472,57 @@ each_processed_order_was_handled() {
   nothing_is_left
 }
 
+# first_build THEN: the build lasts until Kafka takes clients, and goes on with the shell code THEN.
+first_build() {
+  rm "$checkout/bin/tracker"
+  fake make 'for _ in {1..1800}; do grep -qs "Kafka Server started" .kafka/local/kafka.log && { '"$1"'; }; sleep 0.1; done; exit 1'
+}
+
+@test "Kafka starts while the programs are built for the first time" {
+  first_build "exec $(command -v make) \"\$@\""
+  start
+  succeeded
+  says "java, at 127.0.0.1:$START_KAFKA_PORT: Java is here"
+  says_not "given at"
+  flow_runs
+  stop
+  nothing_is_left
+  rm "$checkout/bin/tracker" "$checkout/.kafka/local/kafka.log"
+  start --shop
+  succeeded
+  stop
+  nothing_is_left
+}
+
+@test "when the first build fails, the Kafka that has started meanwhile is stopped again" {
+  first_build 'echo broken on purpose; exit 1'
+  start
+  failed_with 1
+  says "broken on purpose"
+  says "Kafka (java): stopped"
+  nothing_is_left
+}
+
+@test "an empty trace.yaml is searched for again, and one without topics starts nothing" {
+  KAFKA_DIR=$BATS_TEST_TMPDIR/kafka
+  start_kafka
+  seq -f '{"orderId":"A-%.0f","status":"created","total":5}' 10 | kcat -b "$KAFKA_BROKER" -t orders -P
+  for text in '\n' '# nothing\n' 'trace:\n' 'trace:\n  topics:\n'; do
+    printf %b "$text" >"$checkout/trace.yaml"
+    start --trace
+    failed_with 1
+    says trace.yaml
+    nothing_is_left
+  done
+  : >"$checkout/trace.yaml"
+  start --trace
+  succeeded
+  grep -q '^trace:' "$checkout/trace.yaml"
+  stop
+  [ "$(kcat -b "$KAFKA_BROKER" -L -J | jq -c '[.topics[].topic | select(startswith("__") | not)]')" = '["orders"]' ]
+  stop_kafka
+}
+
 @test "when the tracker cannot start, it is said why, and all is stopped again" {
   TRACKER_EVENTS_FILE=/no/such/folder/events start --kafka embedded
   failed_with 1
