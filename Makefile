@@ -34,7 +34,8 @@ TEST_CFLAGS := $(call cflags,cmocka)
 TEST_LIBS := $(shell $(PKG_CONFIG) --libs cmocka 2>/dev/null)
 
 # -O3 and -flto are no faster, see docs/performance.md for how to measure.
-CFLAGS ?= $(if $(SAN),-O0,-O2) -g
+# -g1 is enough for a backtrace, and builds faster. For a debugger: make CFLAGS='-O0 -g'
+CFLAGS ?= $(if $(SAN),-O0 -g,-O2 -g1)
 # A new compiler may have new warnings, so only CI and `make lint` treat them as errors.
 WERROR ?=
 # What is an error since GCC 14, as in Debian 13, is one for all.
@@ -47,6 +48,8 @@ SAN_FLAGS := $(if $(SAN),-fsanitize=$(SAN) -fno-omit-frame-pointer -fno-sanitize
 ALL_CFLAGS = -std=c11 -D_GNU_SOURCE $(LFS_CFLAGS) -Iinclude $(WARNINGS) $(HARDENING) $(SAN_FLAGS) $(CFLAGS) \
 	$(CORE_CFLAGS) -MMD -MP
 ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN_FLAGS) $(LDFLAGS)
+# There are more than a hundred test programs, and gold links one in half of the time.
+TEST_LINKER := $(if $(SAN),,$(if $(shell command -v ld.gold),-fuse-ld=gold))
 
 NEEDS_CURL := src/base/web.c src/processor/http.c src/processor/http_client.c src/kafka/schema_fetch.c \
 	src/monitor/notify/webhook.c
@@ -278,7 +281,7 @@ endef
 $(foreach p,$(PROGRAMS),$(eval $(call program_rule,$(p))))
 
 $(UNIT_TESTS) $(INTEGRATION_TESTS): $(OUT)/%: $(OUT)/%.o $(SUPPORT_OBJECTS) $(PARTS) $(CORE)
-	$(CC) $(ALL_LDFLAGS) $(TEST_LDFLAGS) -o $@ $^ $(TEST_LIBS) $(CORE_LIBS) $(HTTPD_LIBS) $(SQLITE_LIBS)
+	$(CC) $(TEST_LINKER) $(ALL_LDFLAGS) $(TEST_LDFLAGS) -o $@ $^ $(TEST_LIBS) $(CORE_LIBS) $(HTTPD_LIBS) $(SQLITE_LIBS)
 
 # Fuzz targets built without libFuzzer: each runs its corpus once.
 $(FUZZ_REPLAYS): %: %.o $(OUT)/tests/fuzz/replay.o $(CORE)

@@ -52,7 +52,7 @@ wanted() {
 # c_items STAGE: prints the selected programs, the slowest first. The unit tests include the fuzz targets, which run
 # their corpora.
 c_items() {
-  local source slow='kafka_source*|flow|kafka_sink|recovery|command|breaker|order_table|redrive'
+  local source slow='kafka_source*|flow|kafka_sink|recovery|command|http|breaker|order_table|redrive'
   # shellcheck disable=SC2206 # a pattern
   local sources=(tests/"$1"/**/test_@($slow).c tests/"$1"/**/test_!($slow).c)
   [ "$1" != unit ] || sources+=(tests/fuzz/fuzz_*.c)
@@ -65,8 +65,8 @@ c_items() {
 # e2e_items: prints the selected files, the slowest first, so that none of them runs alone at the end. The two files with
 # three brokers each do not start together.
 e2e_items() {
-  local name file item longest=(lifecycle soak tracker scripts faults brokers topics connect redrive security watch dead_letters http
-    membership avro package producer processing released monitor monitor_live page manual_operate manual_follow manual_start manual_process manual_observe image orders unavailable versions
+  local name file item longest=(lifecycle manual_follow soak tracker scripts faults brokers topics connect redrive security watch dead_letters http
+    membership avro package producer processing released demonstration monitor monitor_live page manual_operate manual_start manual_process manual_observe image orders unavailable versions
     formats leader settings listen prometheus retry)
   for name in "${longest[@]}" '*'; do
     compgen -G "tests/e2e/*/$name.bats" | sort
@@ -132,6 +132,19 @@ end_shared_kafka() {
   rm -rf "$shared"
 }
 
+# install_needs: the programs are built meanwhile, if their own packages are there. Errors of this build come again in
+# build_waiting.
+install_needs() {
+  early_build=
+  if [ ${#files[@]} -gt 0 ] && [ -z "$(missing_packages build)" ]; then
+    make -j "$CORES" SAN= build >/dev/null 2>&1 &
+    early_build=$!
+  fi
+  need_packages "$LOGS/packages.log" "$([ "${NO_INSTALL-}" ] && echo no || echo yes)" "${uses[@]}" && return
+  [ -z "$early_build" ] || { kill "$early_build" 2>/dev/null; wait "$early_build"; }
+  return 1
+}
+
 # build_waiting: what the items that mostly wait need. The shared Kafka starts meanwhile.
 build_waiting() {
   local kafka=
@@ -141,6 +154,7 @@ build_waiting() {
     start_shared_kafka >"$LOGS/kafka.log" 2>&1 &
     kafka=$!
   fi
+  [ -z "$early_build" ] || wait "$early_build" || :
   [ ${#files[@]} -eq 0 ] || make -j "$CORES" SAN= build "${E2E_TOOLS[@]}" || return
   [ ${#waiting[@]} -eq 0 ] || make -j "$CORES" SAN="$SAN" "${waiting[@]/#/$OUT/tests/}" || return
   [ -z "$kafka" ] || wait "$kafka" || { cat "$LOGS/kafka.log" && return 1; }
@@ -249,7 +263,7 @@ mkdir -p "$LOGS"
 for item in "${items[@]}"; do
   rm -f "$LOGS/${item//\//-}".tap*
 done
-if ! need_packages "$LOGS/packages.log" "$([ "${NO_INSTALL-}" ] && echo no || echo yes)" "${uses[@]}"; then
+if ! install_needs; then
   fail "packages: $install_error"
 elif echo building && ! build_waiting >"$LOGS/build.log" 2>&1; then
   tail -n 60 "$LOGS/build.log"

@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # Debian packages: finds and installs those that are missing for a use. Sourced, not run.
 
+# The use e2e is what `make test` needs, and all is what the other end-to-end tests add to that.
+#
 # Use, package, and how to check for it. The check looks for a command, library or file and not for the
 # package, so it also finds a librdkafka in PKG_CONFIG_PATH or a JDK that was unpacked by hand.
 PACKAGES='
@@ -26,14 +28,14 @@ e2e     bats                  command bats
 e2e     jq                    command jq
 e2e     kcat                  command kcat
 e2e     tmux                  command tmux
-e2e     locales               file    /usr/share/i18n/locales/de_DE
+all     locales               file    /usr/share/i18n/locales/de_DE
 e2e     procps                command ps
 e2e     perl                  command prove
 e2e     python3-jsonschema    python  jsonschema
-e2e     logrotate             command logrotate
+all     logrotate             command logrotate
 e2e     python3               command python3
-e2e     python3-pip           command pip3
-e2e     zsh                   command zsh
+all     python3-pip           command pip3
+all     zsh                   command zsh
 e2e     groff-base            command groff
 e2e     bsdextrautils         command col
 e2e     python3-prometheus-client python prometheus_client
@@ -44,10 +46,10 @@ all     dpkg-dev              command dpkg-source
 all     build-essential       file    /usr/share/build-essential
 all     docker.io             file    /usr/sbin/dockerd
 e2e     python3-confluent-kafka python confluent_kafka
-e2e     python3-yaml          python  yaml
+all     python3-yaml          python  yaml
 all     python3-seccomp       python  seccomp
 e2e     openssl               command openssl
-e2e     nginx-light           file    /usr/sbin/nginx
+all     nginx-light           file    /usr/sbin/nginx
 all     protobuf-compiler     command protoc
 all     libprotobuf-dev       file    /usr/include/google/protobuf/timestamp.proto
 all     debhelper             command dh

@@ -63,7 +63,7 @@ def here():
     kind = "clang" if "clang" in compiler else "gcc"
     major = re.search(r"(\d+)\.\d+", compiler)
     library = " ".join(platform.libc_ver())
-    flags = os.environ.get("CFLAGS") or "-O2 -g"
+    flags = " ".join(f for f in (os.environ.get("CFLAGS") or "-O2").split() if not f.startswith("-g"))
     return f"{platform.machine()}, {kind} {major[1] if major else '?'}, {library}, {flags}"
 
 
