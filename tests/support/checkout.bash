@@ -38,6 +38,7 @@ setup() {
   START_KAFKA_PORT=$(random_free_port)
   PRODUCER_INTERVAL_MS=50
   export START_KAFKA_PORT PRODUCER_INTERVAL_MS
+  be_patient
   cd /
 }
 

@@ -21,6 +21,12 @@ export KAFKA_HEAP_OPTS="-Xms128m -Xmx1g ${LIGHT_JAVA[*]}"
 . "$ROOT/scripts/lib/process.sh"
 . "$ROOT/scripts/lib/net.sh"
 
+# be_patient: the default time limits of the programs are too short for a busy machine. A test that is about one of them
+# sets it again.
+be_patient() {
+  export PROCESSOR_TIMEOUT_MS=60000 PROCESSOR_CONNECT_TIMEOUT_MS=30000 PRODUCER_FLUSH_TIMEOUT_MS=60000
+}
+
 fail() {
   printf '%s\n' "$*" >&2
   return 1

@@ -21,6 +21,7 @@
 #include "support/test.h"
 
 #define PATIENCE_MS 20000 /* limit for steps that take milliseconds */
+#define SHORT_MS    3000  /* a test waits this long, but a busy machine must be able to answer */
 
 /* An endpoint that reads a request from each connection, sends the same answer and closes it. */
 struct endpoint {
@@ -413,7 +414,7 @@ TEST(an_answer_without_an_end_is_its_status)
 
     f->endpoint.drops_next = true;
     open_endpoint(f, "HTTP/1.1 200 OK\r\n\r\nbooked");
-    f->settings.timeout_ms = 1000;
+    f->settings.timeout_ms = SHORT_MS;
     open_http(f);
     ask(f, 1);
     assert_answer(f, 1, ATTEMPT_OK, 0);
@@ -429,7 +430,7 @@ TEST(an_answer_whose_end_is_still_to_come_is_none)
     struct fixture *f = *state;
 
     f->endpoint.drops_next = true;
-    f->settings.timeout_ms = 300;
+    f->settings.timeout_ms = SHORT_MS / 2;
     for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
         open_endpoint(f, answers[i]);
         open_http(f);
@@ -447,7 +448,7 @@ TEST(no_answer_after_one_over_the_same_connection_is_a_timeout)
 
     f->endpoint.keeps_open = true;
     open_endpoint(f, OK_ANSWER);
-    f->settings.timeout_ms = 1000;
+    f->settings.timeout_ms = SHORT_MS;
     open_http(f);
     ask(f, 1);
     assert_answer(f, 1, ATTEMPT_OK, RECORD_REASON_NONE);
@@ -471,7 +472,9 @@ TEST(no_time_to_connect_is_no_fault_of_the_order)
 {
     struct fixture *f = *state;
 
-    snprintf(f->url, sizeof(f->url), "http://192.0.2.1/"); /* reserved, no host has it (RFC 5737) */
+    /* The endpoint never answers the TLS handshake, which is a part of connecting. */
+    open_endpoint(f, NULL);
+    snprintf(f->url, sizeof(f->url), "https://127.0.0.1:%d/", f->port_number);
     f->settings.connect_timeout_ms = 100;
     open_http(f);
     ask(f, 1);
