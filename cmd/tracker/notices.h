@@ -7,8 +7,7 @@
 #include "config/config.h"
 #include "record/journal_line_write.h"
 
-/* What the tracker says on standard error, also with --quiet, about a run that would otherwise look
- * like a success. */
+/* What the tracker says on standard error about a run that would otherwise look like a success. */
 
 /* A watching tracker refuses no record, so nothing else shows that the settings do not fit the
  * topic. Begins zeroed. */

@@ -34,10 +34,8 @@ void drain_serve(struct consume *c);
 
 /* ---- first_contact.c: no record of the topic has fitted the settings yet ---- */
 
-#define FIRST_CONTACT_REMEDY                                                                    \
-    "tracker --detect proposes the order.* settings that fit the newest records; to make dead " \
-    "letters of them after all, run once with -s dlq.breaker_consecutive=1000000000, but do "   \
-    "not keep that setting: it ends the protection against outages"
+/* Says what to do about records that are held back. */
+const char *first_contact_remedy(const struct consume *c);
 
 /* Ends the flow if none of the first records fits. If one does, notes that for the next run. */
 void first_contact_check(struct consume *c);

@@ -25,13 +25,14 @@ enum result_kind {
     ATTEMPT_AGAIN,       /* it ended in order before this attempt, and has started again */
 };
 
-/* What else the processor knows about a failure. The flow knows no HTTP status, only these. */
+/* What else the processor knows about an answer. The flow knows no HTTP status, only these. */
 enum result_hint {
     HINT_NONE,
     HINT_BUSY,             /* ATTEMPT_RETRY: it has too much to do, and wants fewer orders */
     HINT_NO_ANSWER,        /* it got the order and may have done the work, but gave no answer */
     HINT_STILL_RUNNING,    /* ATTEMPT_RETRY: it is working on an earlier request for this order */
     HINT_HAS_ORDER,        /* ATTEMPT_RETRY: after HINT_NO_ANSWER, this may count as a success */
+    HINT_SAYS_FAILED,      /* ATTEMPT_OK: but the rest of the answer says that the order failed */
     HINT_DOUBTFUL_REFUSAL, /* ATTEMPT_REJECT: the processor may answer this to every order */
 };
 

@@ -327,9 +327,11 @@
         "this tracker only simulates processing, but its consumer group may belong to a real " \
         "handler") \
     /* The tracker now has a real handler, but a simulation has already committed orders in
-     * this consumer group. Your handler does not get those orders.
-     * Remedy: To process them, start the tracker with a new `kafka.consumer_group`.
-     * Metadata: `group`, `orders` (how many were simulated), `remedy`. */ \
+     * this consumer group. Your handler does not get those orders. Unless `format` is
+     * `builtin`, the monitor shows this as a note until the orders are read again.
+     * Remedy: To process them, follow `remedy`.
+     * Metadata: `group`, `orders` (how many were simulated), `format` (the value of
+     * `order.format`), `remedy`. */ \
     ROW(EVENT_GROUP_SIMULATED, "group.simulated", LOG_WARN, \
         "earlier orders in this group were only simulated, your handler will not get them") \
     /* A member has joined or left the tracker's group, or the group that it watches.

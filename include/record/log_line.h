@@ -24,6 +24,7 @@ struct log_line {
     const char *processor; /* its processor.kind */
     const char *topic;
     int64_t partition, from, to;  /* the offsets that the line is about; -1: unknown */
+    int64_t orders;               /* how many the line is about; -1: unknown */
     const struct cJSON *metadata; /* an object, or NULL */
     struct cJSON *doc;            /* owns the texts above and the metadata */
 };

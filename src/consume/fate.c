@@ -1,5 +1,6 @@
 #include "consume/fate.h"
 
+#include <string.h>
 #include <sys/param.h>
 
 #include "base/utf8.h"
@@ -190,6 +191,8 @@ static void succeed(struct lane *lane, struct slot *slot, struct lane_env *env,
         log_with(env->log, EVENT_RECORD_ASSUMED, r->text, LOG_INT("partition", lane->partition),
                  LOG_INT("offset", slot->message.offset));
     slot->line.assumed = r->kind == ATTEMPT_OK ? NULL : ASSUMED;
+    if (r->hint == HINT_SAYS_FAILED)
+        slot->line.assumed = arena_strndup(&slot->arena, r->text, strlen(r->text));
     slot->line.reason = RECORD_REASON_NONE;
     slot->error[0] = '\0';
     if (slot->message.value) /* a tombstone fits each format, so it shows nothing */

@@ -7,6 +7,18 @@
 
 #define FIRST_RECORDS 100
 
+#define EMPTY_FILE                                                                               \
+    "if you wanted a trace, check that the settings file is not empty, as it is after a failed " \
+    "tracker --discover; otherwise "
+#define DETECT                                                                                  \
+    "tracker --detect proposes the order.* settings that fit the newest records; to make dead " \
+    "letters of them after all, run once with -s dlq.wait_for_first_order=false"
+
+const char *first_contact_remedy(const struct consume *c)
+{
+    return c->policy.lane.format.kind == ORDER_BUILTIN ? EMPTY_FILE DETECT : DETECT;
+}
+
 void first_contact_check(struct consume *c)
 {
     const struct slot *slot = NULL;
@@ -32,6 +44,6 @@ void first_contact_check(struct consume *c)
     if (!slot || (waiting < FIRST_RECORDS && can_read))
         return;
     err_set(&c->failure, ERR_USAGE, "none of %zu records fits the settings: %s; %s", waiting,
-            slot->error, FIRST_CONTACT_REMEDY);
+            slot->error, first_contact_remedy(c));
     consume_abort(c);
 }

@@ -177,6 +177,22 @@ static enum record_reason decode(struct slot *slot, struct lane_env *env, struct
     return policy->format.read(&policy->format, m, &slot->arena, &slot->order, e);
 }
 
+/* Whoever has set no format may not have meant to start a consumer at all. Then no invalid record
+ * is taken for a broken order, unless our own producer has written it. */
+static enum order_fit fit_of(struct slot *slot, const struct lane_env *env,
+                             enum record_reason reason)
+{
+    const struct order_format *format = &env->policy->format;
+    struct message *m = &slot->message;
+
+    if (format->kind == ORDER_BUILTIN && reason != RECORD_REASON_NONE) {
+        env->source->read_headers(env->source->self, m, &slot->arena);
+        if (!header_is(header_find(m->headers, m->header_count, "ce_source"), "producer-service"))
+            return ORDER_IS_FOREIGN;
+    }
+    return order_format_fit(format, m, reason);
+}
+
 /* Returns false if the record can never be processed. Then its fate is decided, but it waits while
  * the settings may be wrong for the whole topic. */
 static bool read_order(struct lane *lane, struct slot *slot, struct lane_env *env)
@@ -188,7 +204,7 @@ static bool read_order(struct lane *lane, struct slot *slot, struct lane_env *en
     slots_count_order(&lane->slots, &env->pool, slot, env->window_bytes);
     slot->is_forgotten = false;
     if (env->is_first_contact)
-        fit = order_format_fit(&env->policy->format, &slot->message, reason);
+        fit = fit_of(slot, env, reason);
     if (fit == ORDER_FITS || env->policy->watches)
         env->is_first_contact = false;
     if (reason == RECORD_REASON_NONE || env->policy->watches)

@@ -76,7 +76,7 @@ static void log_parked(const struct consume *c, const struct lane *lane, const s
              LOG_INT("pause_ms", p->pause_ms),
              LOG_INT("waiting", (int64_t)lane->slots.counts[SLOT_PARKED]),
              LOG_TEXT("remedy",
-                      slot->line.reason < RECORD_PROCESS ? FIRST_CONTACT_REMEDY : remedy.data));
+                      slot->line.reason < RECORD_PROCESS ? first_contact_remedy(c) : remedy.data));
 }
 
 /* Logs once that the partition has parked orders, and once that all of them have ended.

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/stop.h"
+#include "config/key.h"
 #include "kafka/kafka_ask.h"
 #include "kafka/kafka_internal.h"
 #include "kafka/offset_query.h"
@@ -72,6 +73,23 @@ void group_ask_past(const struct config *cfg, struct group_past *past)
         rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
 }
 
+/* The monitor repeats the remedy, unless the format is that of the demonstration. */
+static void log_simulated(const struct config *cfg, int64_t orders, const struct log *log)
+{
+    LOCAL_STRBUF remedy = {0};
+
+    strbuf_addf(&remedy,
+                "to process them, and all later orders again, stop the tracker, run "
+                "kafka-consumer-groups --bootstrap-server %s --group '%s' --topic %s "
+                "--reset-offsets --to-earliest --execute, and start it again; without Kafka's "
+                "tools, start it with a new kafka.consumer_group instead",
+                cfg->kafka.broker, cfg->kafka.consumer_group, cfg->kafka.topic);
+    log_with(log, EVENT_GROUP_SIMULATED, NULL, LOG_INT("orders", orders),
+             LOG_TEXT("group", cfg->kafka.consumer_group),
+             LOG_TEXT("format", key_find("order.format")->choices[cfg->order.format]),
+             LOG_TEXT("remedy", remedy.data));
+}
+
 int group_check(const struct config *cfg, const char *recorded, const struct log *log,
                 struct err *e)
 {
@@ -84,12 +102,11 @@ int group_check(const struct config *cfg, const char *recorded, const struct log
     if (group_allows(cfg, past.processor, e) < 0)
         return -1;
     warning = group_judge(cfg->processor.kind, &past);
-    if (warning != EVENT_NONE)
+    if (warning == EVENT_GROUP_SIMULATED)
+        log_simulated(cfg, past.records, log);
+    else if (warning != EVENT_NONE)
         log_with(log, warning, NULL, LOG_INT("orders", past.records),
                  LOG_TEXT("group", cfg->kafka.consumer_group),
-                 LOG_TEXT("remedy", warning == EVENT_GROUP_SIMULATED
-                                        ? "to process them, set another kafka.consumer_group"
-                                        : "if your code has, stop this tracker, and set "
-                                          "processor.kind"));
+                 LOG_TEXT("remedy", "if your code has, stop this tracker, and set processor.kind"));
     return 0;
 }

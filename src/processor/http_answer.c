@@ -116,7 +116,8 @@ static bool is_login(const struct strbuf *body)
 }
 
 /* An API that answers 200 whatever happens says in the body that it refused the order. PHP warns if
- * a script looks for the order in $_POST, where it is not. This guess only causes a warning. */
+ * a script looks for the order in $_POST, where it is not. This guess only makes the order
+ * unconfirmed. */
 static bool tells_failure(const struct http_answer *a)
 {
     const struct strbuf *body = &a->body;
@@ -297,7 +298,11 @@ static void judge_answer(const struct http_answer *a, enum assume_success assume
         r->receipt = receipt.value;
         r->receipt_len = receipt.value_len;
     }
-    if (r->kind == ATTEMPT_OK && (result.value_len > 0 || !(is_page(&a->body) || tells_failure(a))))
+    if (r->kind == ATTEMPT_OK && result.value_len > 0)
+        return;
+    if (r->kind == ATTEMPT_OK && tells_failure(a))
+        r->hint = HINT_SAYS_FAILED;
+    else if (r->kind == ATTEMPT_OK && !is_page(&a->body))
         return;
     describe(a, &result, r->text, sizeof(r->text));
     if (r->kind == ATTEMPT_RETRY)

@@ -141,8 +141,10 @@ bool checkpoint_set_cluster(struct checkpoint *s, const char *cluster_id)
         if (end > 0)
             s->entries[i].other_next = end;
     }
-    if (is_other)
+    if (is_other) {
         s->processor[0] = '\0';
+        s->had_order = false;
+    }
     snprintf(s->cluster_id, sizeof(s->cluster_id), "%s", cluster_id);
     return is_other;
 }

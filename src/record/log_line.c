@@ -67,6 +67,7 @@ static int read_members(struct log_line *line)
     line->topic = find_text(line->metadata, "topic");
     line->others = find_text(line->metadata, "others");
     line->partition = rounded_or_unknown(line->metadata, "partition");
+    line->orders = rounded_or_unknown(line->metadata, "orders");
     line->from = rounded_or_unknown(line->metadata, "from");
     line->to = rounded_or_unknown(line->metadata, "to");
     return 0;

@@ -24,9 +24,9 @@ static void fill_result(const struct attempt *a, const struct fake_answer *answe
                                  .retry_after_ms = answer->retry_after_ms,
                                  .is_alone = answer->is_alone,
                                  .hint = answer->hint};
-    if (kind == ATTEMPT_OK)
+    if (kind == ATTEMPT_OK && answer->hint != HINT_SAYS_FAILED)
         return;
-    if (kind != ATTEMPT_UNAVAILABLE)
+    if (kind != ATTEMPT_OK && kind != ATTEMPT_UNAVAILABLE)
         r->reason = answer->reason ? answer->reason : RECORD_PROCESS;
     if (answer->text)
         snprintf(r->text, sizeof(r->text), "%s", answer->text);

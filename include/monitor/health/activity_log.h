@@ -40,8 +40,10 @@ struct activity_log {
     struct spell retries;  /* failed attempts */
     struct spell skips;    /* records that were not processed, or are again, by the log */
     int64_t expired_to[LOG_METRICS_PARTITIONS]; /* by partition, modulo their number */
-    int64_t dlq_lost_ms; /* when the dead letter topic was found to be a new one; 0: never */
-    int64_t expiring_ms; /* when retention last came close to orders that wait; 0: never */
+    int64_t dlq_lost_ms;    /* when the dead letter topic was found to be a new one; 0: never */
+    int64_t expiring_ms;    /* when retention last came close to orders that wait; 0: never */
+    int64_t only_simulated; /* orders in the user's format that the handler has not got; or 0 */
+    char simulated_remedy[600];
     int errors_in_a_row;
     char error[240];                  /* the text of the newest ERROR line */
     const struct spell *error_outage; /* the outage that it reports; NULL: none */

@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/json_doc.h"
 #include "base/utf8.h"
 
 static void add_reading(struct activity_log *log, int64_t at_ms)
@@ -201,6 +202,20 @@ static void take_memory(struct activity_log *log, const struct log_line *line)
     }
 }
 
+/* The tracker says this once, when the handler first starts. It holds until the orders are read
+ * again: after a reset of the offsets, or by another group. */
+static void take_simulated(struct activity_log *log, const struct log_line *line)
+{
+    const char *format = json_doc_text(line->metadata, "format");
+
+    if (line->event == EVENT_OFFSETS_REWOUND || line->event == EVENT_JOURNAL_OTHER_GROUP)
+        log->only_simulated = 0;
+    if (line->event != EVENT_GROUP_SIMULATED || !format || strcmp(format, "builtin") == 0)
+        return;
+    log->only_simulated = line->orders;
+    utf8_copy(log->simulated_remedy, sizeof(log->simulated_remedy), line->remedy);
+}
+
 static void take_error(struct activity_log *log, const struct log_line *line, const char *summary)
 {
     log->errors_in_a_row = line->level == LOG_ERROR ? log->errors_in_a_row + 1 : 0;
@@ -254,5 +269,6 @@ void activity_log_take(struct activity_log *log, const struct log_line *line, co
     take_processor(log, line);
     take_journal(log, line);
     take_memory(log, line);
+    take_simulated(log, line);
     take_watch_report(log, line);
 }

@@ -353,6 +353,21 @@ static bool find_simulated(const struct figures *f, struct note *note)
                                      "until processor.kind is set");
 }
 
+static bool find_only_simulated(const struct figures *f, struct note *note)
+{
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++) {
+        const struct activity_log *log = &t->activity->log;
+
+        if (log->only_simulated > 0)
+            return say(note, "%s order%s only simulated before the handler started; %s",
+                       format_count(log->only_simulated).text,
+                       log->only_simulated == 1 ? " was" : "s were", log->simulated_remedy);
+    }
+    return false;
+}
+
 static bool find_progress(const struct figures *f, struct note *note)
 {
     if (f->history_left > 0 && f->index_left > 0)
@@ -406,6 +421,9 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_UNREAD_LINES] = {.name = "unread_lines", .find = find_unread_lines, .is_on_screen = true},
     [NOTE_UNKNOWN_STATUS] = {.name = "unknown_status", .find = find_unknown_status},
     [NOTE_SIMULATED] = {.name = "simulated", .find = find_simulated, .is_on_screen = true},
+    [NOTE_ONLY_SIMULATED] = {.name = "only_simulated",
+                             .find = find_only_simulated,
+                             .is_doubt = true},
     [NOTE_PROGRESS] = {.name = "progress", .find = find_progress},
 };
 

@@ -95,6 +95,7 @@ VALIDATE message.received.validation_error 1 true" ]
 
 # bats test_tags=short
 @test "the headers of a dead letter, after the original ones" {
+  export DLQ_WAIT_FOR_FIRST_ORDER=false
   make_topics 1
   printf 'k1\tno order\n' |
     kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -K '\t' -H first=1 -H error=old -H dlq.id=old -H twice=a -H twice=b -H attempts=77
@@ -129,6 +130,7 @@ VALIDATE message.received.validation_error 1 true" ]
 }
 
 @test "keys: null, empty and binary ones arrive as they were" {
+  export DLQ_WAIT_FOR_FIRST_ORDER=false
   make_topics 1
   printf 'no key\n' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P
   printf '\tempty key\n\377\200x\tbinary key\n' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -K '\t'
@@ -159,8 +161,9 @@ VALIDATE message.received.validation_error 1 true" ]
 # A record of the maximum size leaves no room for more headers. The dead letter then has a pointer to the record
 # instead of its value.
 @test "too large for the dead letter topic: a pointer to the record" {
+  export DLQ_WAIT_FOR_FIRST_ORDER=false
   make_topics 1
-  # Incompressible; the headers of a dead letter make it too large. It must not begin like JSON or another format.
+  # Incompressible; the headers of a dead letter make it too large.
   (printf noise && head -c 1048295 /dev/urandom) >large
   size=$(wc -c <large)
   printf 'small\n' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P
@@ -181,6 +184,7 @@ noise() {
 }
 
 @test "too large without its value: without its headers, and then without its key" {
+  export DLQ_WAIT_FOR_FIRST_ORDER=false
   local headers=() i
   make_topics 1
   ask config NAME max.message.bytes=20000
@@ -223,6 +227,7 @@ noise() {
 }
 
 @test "a dead letter topic that takes next to nothing: its partition waits and names the limit, then the whole goes" {
+  export DLQ_WAIT_FOR_FIRST_ORDER=false
   make_topics 1
   ask config NAME max.message.bytes=100
   echo 'no order' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -k key -H a=b
@@ -239,6 +244,7 @@ noise() {
 
 # Dead letters of 24 partitions wait for the same batch. The topic accepts each of them, but not the batch.
 @test "a batch of dead letters that is too large for the topic: each goes with its value" {
+  export DLQ_WAIT_FOR_FIRST_ORDER=false
   make_topics 24 1
   ask config NAME max.message.bytes=16000
   for ((i = 0; i < 240; i++)); do

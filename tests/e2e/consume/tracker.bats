@@ -240,7 +240,7 @@ END
 
 @test "dropped records keep their bytes whatever events_payload says" {
   printf 'caf\351\n' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P
-  drain -s dlq.enabled=false -s tracker.events_payload=failures
+  drain -s dlq.enabled=false -s tracker.events_payload=failures -s dlq.wait_for_first_order=false
   jq -e '.outcome == "dropped" and .raw_encoding == "base64"' "$journal"
   jq -r .raw_message "$journal" | base64 -d | cmp - <(printf 'caf\351')
 }

@@ -120,7 +120,7 @@ later() { # MINUTES COMMAND...: the monitor's clock is so far ahead
 
 # spring_letters COUNT: Spring's dead letters of three causes in turn, all in one partition.
 spring_letters() {
-  python3 - "$1" <<'END'
+  /usr/bin/python3 - "$1" <<'END'
 import os, struct, sys
 from confluent_kafka import Producer
 p = Producer({"bootstrap.servers": os.environ["KAFKA_BROKER"]})
@@ -138,7 +138,7 @@ END
   make_topics 1
   spring_letters 30000
   run -0 "$ROOT/bin/producer" --redrive
-  [[ $output == *"sent 0, "*"30000 dead letters are of other programs"* ]]
+  [[ $output == *"30000 dead letters are of other programs"*"sent 0, "* ]]
   run -1 "$ROOT/bin/producer" --redrive --all-groups
   run -0 "$ROOT/bin/producer" --redrive --service mail
   [[ $output == *"sent 0, "* ]]
@@ -164,6 +164,6 @@ END
     '{"id":"3"}' | send "$letters"
   drain
   run -1 "$ROOT/bin/producer" --redrive --to "$payments"
-  [[ $output == *"sent 2, "*"1 dead letter is not the original"*"$letters/0 @1  2"* ]]
+  [[ $output == *"1 dead letter is not the original"*"$letters/0 @1  2"*"sent 2, "* ]]
   [ "$(kcat -b "$KAFKA_BROKER" -t "$payments" -C -e -q -f '%k %s,')" = '1 {"id":"1"},3 {"id":"3"},' ]
 }

@@ -94,7 +94,7 @@ END
   shapes make flat 5000 | fill "$KAFKA_TOPIC"
   run --separate-stderr timeout "$WAIT_SECONDS" "$ROOT/bin/tracker"
   [ "$status" -eq 2 ]
-  [[ $stderr == *"tracker --detect"*"ends the protection against outages"* ]]
+  [[ $stderr == *"settings file is not empty"*"tracker --detect"*"dlq.wait_for_first_order=false"* ]]
   [ "$(line_count "$journal")" -eq 1 ]
   run ! has_records "$DLQ_TOPIC" 1
   [[ $(tail -n 1 "$log" | jq -r .error) == *"tracker --detect"* ]]
@@ -106,6 +106,22 @@ END
   "$ROOT/bin/tracker" --detect >config.yaml
   drain
   [ "$(count_where '.outcome == "processed"')" -eq 5001 ]
+}
+
+@test "with an empty settings file, no record becomes a dead letter and nothing is committed, unless that is asked for" {
+  make_topics 1
+  printf '%s\n' 'k|order 7 is new' $'k|\x12\x03abc' 'k|' 'k|{"order_id":"7","sequence":1}' 'k|{"customer_info":{}}' |
+    fill "$KAFKA_TOPIC" -K '|' -Z
+  : >empty.yaml
+  for _ in 1 2; do
+    run -2 drain -c empty.yaml
+    [[ $output == *"none of 5 records fits"*"settings file is not empty"* ]]
+  done
+  run ! has_records "$DLQ_TOPIC" 1
+  [ "$(after_the_commits -s dlq.wait_for_first_order=false)" -eq 5 ]
+  fill "$KAFKA_TOPIC" <<<'order 8 is new'
+  drain -s dlq.breaker_consecutive=1000000000
+  [ "$(count_where '.outcome == "dead_lettered"')" -eq 1 ]
 }
 
 @test "producers change the format: the monitor names the settings that fit, and a redrive brings the orders back" {
@@ -127,15 +143,15 @@ END
   [ "$(count_where '.outcome == "processed"')" -eq 5100 ]
 }
 
-@test "broken orders of ours become dead letters, however many, and --drain says how many" {
+@test "broken orders of ours become dead letters, however many, and --drain says how many unless it is quiet" {
   produce -n 500 --seed 5 --invalid-rate 1
-  drain 2>said
+  "$ROOT/bin/tracker" --drain 2>said
   [ "$(count_where '.outcome == "dead_lettered"')" -eq 500 ]
   grep "^tracker: 500 orders became dead letters in $DLQ_TOPIC;" said
   produce -n 1 --seed 5 --invalid-rate 1
-  drain -s dlq.enabled=false 2>said
+  "$ROOT/bin/tracker" --drain -s dlq.enabled=false 2>said
   grep '^tracker: 1 order was dropped;' said
-  produce -n 1
+  produce -n 1 --seed 5 --invalid-rate 1
   drain 2>said
   [ ! -s said ]
 }

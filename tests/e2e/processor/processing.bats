@@ -85,6 +85,26 @@ refuses_to_simulate() {
   [ "$(count_where '.outcome == "processed" and (.processor | not)')" -eq 80 ]
 }
 
+@test "the monitor says how many orders of the user's format were only simulated, until they are processed" {
+  make_topics 1
+  export ORDER_FORMAT=json ORDER_ID_PATH=id
+  seq 7 | jq -c '{id: .}' | produce --input -
+  drain
+  export PROCESSOR_KIND=command PROCESSOR_COMMAND="sh '$ROOT/examples/handler.sh'"
+  drain 2>noted
+  grep "orders=7.*--group '$KAFKA_CONSUMER_GROUP' --topic $KAFKA_TOPIC --reset-offsets --to-earliest" noted
+  echo '{"id":8}' | produce --input -
+  drain
+  drain
+  run "$ROOT/bin/monitor" --once
+  [[ $output == *"7 orders were only simulated"* ]] || fail "$output"
+  "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" commit "$KAFKA_CONSUMER_GROUP" "$KAFKA_TOPIC" 0 0
+  drain
+  [ "$(count_where '.processor')" -eq 9 ]
+  run "$ROOT/bin/monitor" --once
+  [[ $output != *"only simulated"* ]] || fail "$output"
+}
+
 # A process whose parent has ended belongs to process 1, which in a container is the tracker.
 @test "as process 1 the tracker leaves no zombies, and still obeys signals" {
   unshare --pid --fork --mount-proc true 2>/dev/null || skip "no PID namespace can be created here"

@@ -1317,6 +1317,18 @@ TEST(the_line_counts_every_request_and_the_attempts_of_the_last_round)
     assert_null(strstr(f->line.data, "\"assumed\""));
 }
 
+TEST(a_success_whose_answer_says_failed_is_unconfirmed)
+{
+    struct fixture *f = *state;
+
+    f->policy.processor = "http";
+    f->processor.otherwise =
+        (struct fake_answer){.kind = ATTEMPT_OK, .hint = HINT_SAYS_FAILED, .text = "no article"};
+    take(f, VALID_ORDER);
+    assert_int_equal(f->last.outcome, RECORD_PROCESSED);
+    assert_non_null(strstr(f->line.data, "\"assumed\":\"no article\""));
+}
+
 TEST(the_line_says_that_a_success_is_only_assumed)
 {
     static const struct fake_answer first = {.kind = ATTEMPT_RETRY, .hint = HINT_NO_ANSWER};

@@ -179,6 +179,8 @@ TEST(a_page_or_an_error_is_doubtful_and_a_login_is_no_answer)
         http_answer_judge(&a, ASSUME_BARE_409, &r);
         assert_int_equal(r.kind, cases[i].kind);
         assert_int_equal(*r.text != '\0', cases[i].has_text);
+        if (r.kind == ATTEMPT_OK && *cases[i].body == '{')
+            assert_int_equal(r.hint == HINT_SAYS_FAILED, cases[i].has_text);
         release(&a);
     }
 }
