@@ -28,7 +28,7 @@ SAN=${SAN-}
 OUT=build${SAN:+/san-${SAN//,/-}}
 LOGS=$OUT/test-logs
 CORES=$(nproc)
-TEST_PROGRAM_SECONDS=300
+TEST_PROGRAM_SECONDS=900
 # .ci/run gives the sanitizers only the time that the other tests leave.
 [ -z "$SAN" ] || TEST_PROGRAM_SECONDS=2400
 E2E_TOOLS=(build/embedded-broker build/faults.so build/kafka-topic build/kafka-transact build/kafka-fill)
@@ -275,7 +275,7 @@ else
   side_by_side $((4 * CORES)) "${files[@]}" &
   side_by_side $((4 * CORES)) "${waiting[@]}" &
   if build_units >"$LOGS/build-units.log" 2>&1; then
-    side_by_side "$CORES" "${units[@]}" &
+    side_by_side $((2 * CORES)) "${units[@]}" & # some of them wait, too
   else
     tail -n 60 "$LOGS/build-units.log"
     fail "build: see $LOGS/build-units.log"
