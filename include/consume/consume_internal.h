@@ -34,6 +34,9 @@ void drain_serve(struct consume *c);
 
 /* ---- first_contact.c: no record of the topic has fitted the settings yet ---- */
 
+/* True while no record has fitted the default format: perhaps nobody wanted this consumer. */
+bool first_contact_is_unasked(const struct consume *c);
+
 /* Says what to do about records that are held back. */
 const char *first_contact_remedy(const struct consume *c);
 

@@ -64,10 +64,11 @@ struct lane_policy {
  * consume/placement.h. */
 struct lane {
     int32_t partition;
-    uint32_t epoch;  /* part of each tag: tells late answers to an earlier lane from ours */
-    bool is_revoked; /* reads nothing more */
-    bool came_later; /* not with the first partitions: another tracker may have had it */
-    bool is_ending;  /* its log is gone. It begins again when all its records have a line */
+    uint32_t epoch;         /* part of each tag: tells late answers to an earlier lane from ours */
+    bool is_revoked;        /* reads nothing more */
+    bool came_later;        /* not with the first partitions: another tracker may have had it */
+    bool is_start_deferred; /* first_contact.c commits where the lane has started */
+    bool is_ending;         /* its log is gone. It begins again when all its records have a line */
 
     int64_t position;     /* next offset to read, -1 until known */
     int64_t expected;     /* next offset to journal, -1 until known; the offsets between it and the

@@ -14,9 +14,32 @@
     "tracker --detect proposes the order.* settings that fit the newest records; to make dead " \
     "letters of them after all, run once with -s dlq.wait_for_first_order=false"
 
+bool first_contact_is_unasked(const struct consume *c)
+{
+    return c->env.is_first_contact && c->policy.lane.format.kind == ORDER_BUILTIN;
+}
+
 const char *first_contact_remedy(const struct consume *c)
 {
-    return c->policy.lane.format.kind == ORDER_BUILTIN ? EMPTY_FILE DETECT : DETECT;
+    return first_contact_is_unasked(c) ? EMPTY_FILE DETECT : DETECT;
+}
+
+/* Even a commit of the first offset would leave a group behind that seems to lag for ever. So it
+ * waits until a record has fitted, unless the partitions are empty. */
+static void commit_starts(struct consume *c)
+{
+    const struct source *s = c->ports.source;
+
+    for (size_t i = 0; c->env.is_first_contact && i < c->lane_count; i++)
+        if (c->lanes[i]->is_start_deferred && c->lanes[i]->end > c->lanes[i]->watermark.durable)
+            return;
+    for (size_t i = 0; i < c->lane_count; i++) {
+        struct lane *lane = c->lanes[i];
+
+        if (lane->is_start_deferred && !lane->is_revoked)
+            s->store(s->self, lane->partition, lane->watermark.durable, &lane->watermark.last);
+        lane->is_start_deferred = false;
+    }
 }
 
 void first_contact_check(struct consume *c)
@@ -27,6 +50,7 @@ void first_contact_check(struct consume *c)
 
     if (!c->policy.is_first_contact)
         return;
+    commit_starts(c);
     if (!c->env.is_first_contact) {
         c->ports.journal->note_order(c->ports.journal->self);
         c->policy.is_first_contact = false;

@@ -178,8 +178,11 @@ static void start_lane(struct consume *c, struct lane *lane, const struct placem
     /* Commits the start even if no record follows: after a crash between journal and commit, at the
      * very first start, since auto.offset.reset=latest would give a later one next time, and if a
      * commit lacks a text, by which others see that this release was here. */
-    if ((start.kind == START_NORMAL && start.offset > a->committed) ||
-        a->author == COMMIT_BY_OTHERS)
+    if (first_contact_is_unasked(c) && start.kind == START_NORMAL && a->committed < 0 &&
+        start.offset == a->low)
+        lane->is_start_deferred = true;
+    else if ((start.kind == START_NORMAL && start.offset > a->committed) ||
+             a->author == COMMIT_BY_OTHERS)
         watermark_add(&lane->watermark, c->last_batch + (c->env.lines.len > 0), start.offset);
     lane->watermark.mark.begins_again = start.kind != START_NORMAL && start.kind != START_GAP;
     lane->watermark.mark.committed = is_other_log ? -1 : start.offset;

@@ -109,7 +109,7 @@ END
 }
 
 @test "with an empty settings file, no record becomes a dead letter and nothing is committed, unless that is asked for" {
-  make_topics 1
+  make_topics 3
   printf '%s\n' 'k|order 7 is new' $'k|\x12\x03abc' 'k|' 'k|{"order_id":"7","sequence":1}' 'k|{"customer_info":{}}' |
     fill "$KAFKA_TOPIC" -K '|' -Z
   : >empty.yaml
@@ -118,6 +118,13 @@ END
     [[ $output == *"none of 5 records fits"*"settings file is not empty"* ]]
   done
   run ! has_records "$DLQ_TOPIC" 1
+  /usr/bin/python3 - <<'END'
+import os
+from confluent_kafka import Consumer, TopicPartition
+group = Consumer({"bootstrap.servers": os.environ["KAFKA_BROKER"], "group.id": os.environ["KAFKA_CONSUMER_GROUP"]})
+commits = group.committed([TopicPartition(os.environ["KAFKA_TOPIC"], p) for p in range(3)], 60)
+assert all(c.offset < 0 for c in commits), commits
+END
   [ "$(after_the_commits -s dlq.wait_for_first_order=false)" -eq 5 ]
   fill "$KAFKA_TOPIC" <<<'order 8 is new'
   drain -s dlq.breaker_consecutive=1000000000
