@@ -196,7 +196,8 @@ static int report_file(const struct produce *p, const struct order_file *file, b
     char how[64] = "";
     uint64_t open = produce_first_open(p);
 
-    if (open == 0 && produce_was_cut_short(p))
+    /* A signal may come in the pause after the last order. */
+    if (open == 0 && produce_was_cut_short(p) && (file->total == 0 || file->items < file->total))
         open = (uint64_t)(has_lines ? file->lines : file->items) + 1;
     /* A pipe may carry only a part of a file, so its line numbers may differ. */
     if (!is_pipe && has_lines && !file->is_converted)

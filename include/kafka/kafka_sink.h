@@ -13,9 +13,9 @@
  * record may be larger than that. SINK_TOO_LARGE and SINK_INVALID are reported only for a record
  * that was alone in its batch: the fault is its own.
  *
- * A consumer that lacks a codec stops for good at the first record that has it. So the sink does not
- * compress, unless the user sets compression.type. Only after a record was too large for its topic
- * does it use gzip. */
+ * A consumer that lacks a codec stops for good at the first record that has it. So the sink does
+ * not compress, unless the user sets compression.type. Only after a record was too large for its
+ * topic does it use gzip. */
 struct kafka_sink;
 
 /* Values of librdkafka's properties as text. They must outlive the sink. */

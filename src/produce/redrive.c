@@ -185,7 +185,7 @@ static void leave(struct redrive *r, struct redrive_partition *p, enum redrive_c
     redrive_partition_leave(p, r->record.original.offset, t, holds ? condition.data : "");
 }
 
-/* The journal has the error as it was. In a header, a line break may have become a question mark. */
+/* The journal has the error as it was. In a header, a line break became a question mark. */
 static const char *cause_of(const struct redrive_record *record)
 {
     return record->history.cause ? record->history.cause : record->traits.cause;

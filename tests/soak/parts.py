@@ -482,6 +482,7 @@ class Producers:
         self.started = 0
         self.acknowledged = 0
         self.problems = []
+        self.is_stopping = False
 
     def start(self, *arguments):
         self.started += 1
@@ -506,10 +507,13 @@ class Producers:
                 text = f.read()
             counts = re.search(r"acknowledged (\d+), failed (\d+)", text)
             self.acknowledged += int(counts[1]) if counts else 0
-            if process.returncode != 0 or not counts:
+            # A producer that is stopped in the middle of its file exits with 1, although it has lost nothing.
+            was_cut_short = self.is_stopping and "--input" in process.args and not re.search(r"orders? w\w+ not ack", text)
+            if process.returncode not in ((0, 1) if was_cut_short else (0,)) or not counts:
                 self.problems.append(f"{os.path.basename(path)}: status {process.returncode}: {text[-300:]}")
 
     def stop(self):
+        self.is_stopping = True
         for process, _ in self.running:
             process.terminate()
         deadline = time.monotonic() + FLUSH_SECONDS + 30

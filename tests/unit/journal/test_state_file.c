@@ -307,8 +307,10 @@ TEST(another_group_or_cluster_has_no_processor_yet)
     checkpoint_set_group(&s, "other");
     assert_string_equal(s.processor, "");
     snprintf(s.processor, sizeof(s.processor), "http");
+    s.had_order = true;
     checkpoint_set_cluster(&s, "other");
     assert_string_equal(s.processor, "");
+    assert_false(s.had_order); /* the settings may not fit its topic of the same name */
     checkpoint_release(&s);
 }
 
