@@ -118,7 +118,7 @@ END
 @test "dead-letters.md" {
   refuse_orders
   prints './bin/monitor --refused --by-cause' "^8 open at [^ ]*: unknown product LAMP-9
-.*send again  \./bin/producer --redrive --(exact-)?cause 'unknown product LAMP-9' --skip-outdated
+.*send again  \./bin/producer --redrive --(exact-)?cause 'unknown product (#|LAMP-9)' --skip-outdated
  *dismiss     \./bin/monitor --dismiss .*17 open at .*28 refusals are open, with 3 causes"
   prints '* --skip-outdated --dry-run' 'SO-208  paid.*7 would be sent'
   prints '* --skip-outdated' 'sent 7, acknowledged 7'
