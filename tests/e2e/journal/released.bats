@@ -174,6 +174,7 @@ keeps_ids() {
 # later version adds a member to the requests of a program, take it out here before the comparison.
 @test "programs and endpoints that were written for them get the same, byte for byte, but for new headers" {
   local release lost
+  unset PROCESSOR_TIMEOUT_MS # the requests contain its default
   for release in "${RELEASES[@]:1}"; do # the first had no handlers
     use_files "$release" handler
     ! had_short_ids "$release" || export PROCESSOR_SHORT_ID=true
