@@ -85,17 +85,44 @@ static bool must_stop(void *ctx)
     return stop_count() > 0;
 }
 
+static int ask_for_family(const struct discovery *d, struct err *e)
+{
+    LOCAL_STRBUF names = {0};
+
+    ARRAY_EACH (t, &d->twins)
+        strbuf_addf(&names, "%s%s", names.len > 0 ? ", " : "", (*t)->name);
+    return err_set(e, ERR_RUNTIME,
+                   "cannot tell which orders you mean; name one of these topics with "
+                   "KAFKA_TOPIC=NAME: %s",
+                   names.data);
+}
+
+/* Returns a topic whose name says "order" but whose records lack their schema, or NULL. */
+static const struct found_topic *find_unreadable(const struct discovery *d)
+{
+    for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
+        if (order_names_has_order_word(t->name) && discovery_schema_advice(d, t))
+            return t;
+    return NULL;
+}
+
+/* The advice never asks for what the user has given. */
 static int explain_failure(const struct discovery *d, const struct discover_options *o,
                            struct err *e)
 {
     const char *topic = o->start_topic;
-    const struct found_topic *t = topic ? discovery_find_topic(d, topic) : NULL;
+    const struct found_topic *t = topic ? discovery_find_topic(d, topic) : find_unreadable(d);
     LOCAL_STRBUF seen = {0};
 
+    if (d->twins.count > 1)
+        return ask_for_family(d, e);
     discovery_explain_failure(d, &seen);
     fprintf(stderr, "tracker: %s", seen.data);
     if (o->topics)
         fprintf(stderr, "tracker: the topics that --topics does not match were not searched\n");
+    if (t && discovery_schema_advice(d, t))
+        return err_set(e, ERR_RUNTIME, "cannot read the topic %s: %s", t->name,
+                       discovery_schema_advice(d, t));
     if (!topic)
         return err_set(e, ERR_RUNTIME,
                        "found no topic with orders; if there is one, name it with "
@@ -105,6 +132,16 @@ static int explain_failure(const struct discovery *d, const struct discover_opti
                        !t           ? "it does not exist, or this user may not DESCRIBE it"
                        : t->problem ? t->problem
                                     : "it is empty");
+    if (t->sample.field_count == 0)
+        return err_set(e, ERR_RUNTIME,
+                       "the records of the topic %s have no keys and are not JSON objects; "
+                       "tracker --detect says what they are",
+                       topic);
+    if (o->id_path)
+        return err_set(e, ERR_RUNTIME,
+                       "no record of the topic %s has a text or a number at %s (order.id_path); "
+                       "tracker --detect lists the places that could have the id",
+                       topic, o->id_path);
     return err_set(e, ERR_RUNTIME,
                    "found no id in the records of the topic %s; name its place with "
                    "ORDER_ID_PATH=PATH",
@@ -172,15 +209,29 @@ static void add_connection(struct strbuf *yaml, const struct config *cfg, bool h
     add_key(yaml, cfg, "order.message_type");
 }
 
+static void show_summary(const struct discovery *d)
+{
+    LOCAL_STRBUF text = {0}, doubts = {0};
+
+    discovery_summarize(d, &text);
+    strbuf_addc(&text, '\n');
+    discovery_tell_flow(d, &text);
+    discovery_tell_doubts(d, &doubts);
+    if (doubts.len > 0)
+        strbuf_addf(&text, "\nPlease check:\n%s", doubts.data);
+    fprintf(stderr, "tracker: %s", text.data);
+}
+
 static int print_settings(const struct config *cfg, const struct discovery *d, struct err *e)
 {
-    LOCAL_STRBUF connection = {0}, yaml = {0}, summary = {0};
+    LOCAL_STRBUF connection = {0}, yaml = {0};
 
     add_connection(&connection, cfg, discovery_has_schemas(d));
     discovery_print(d, connection.data, &yaml);
-    discovery_summarize(d, &summary);
-    fprintf(stderr, "tracker: %s\n", summary.data);
-    return standard_print(&yaml, e);
+    if (standard_print(&yaml, e) < 0)
+        return -1;
+    show_summary(d);
+    return 0;
 }
 
 static int discover_in(const struct config *cfg, const char *topics, struct cluster cluster,
@@ -205,7 +256,8 @@ static int discover_in(const struct config *cfg, const char *topics, struct clus
         .must_stop = must_stop,
     };
     struct config any_format = *cfg;
-    struct discovery d = {0};
+    struct discovery d = {.has_registry = *cfg->order.registry_url != '\0',
+                          .has_descriptor = *cfg->order.descriptor_file != '\0'};
     int rc;
 
     /* With a registry, every record that names a schema is read by it, and so is its key. */

@@ -27,7 +27,7 @@
 /* A loop in which `e` points to each element. The array must not grow meanwhile. */
 // NOLINTBEGIN(bugprone-macro-parentheses): `e` is the name of a declaration
 #define ARRAY_EACH(e, a) \
-    for (__typeof__((a)->items) e = (a)->items; e && e < (a)->items + (a)->count; e++)
+    for (__typeof__(*(a)->items) *e = (a)->items; e && e < (a)->items + (a)->count; e++)
 
 // NOLINTEND(bugprone-macro-parentheses)
 #define array_sort(a, compare) \

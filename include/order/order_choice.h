@@ -24,7 +24,10 @@ struct order_field {
     bool may_be_status;              /* by its name */
     size_t vague;                    /* values such as "updated", which name no status */
     size_t moves;                    /* events in which such a field is another than before */
+    size_t operations;               /* values such as INSERT, before the first other one */
+    size_t old, recent; /* times long before the timestamp of the record, and near it */
     char *example;
+    bool is_vague[ORDER_FIELD_VALUES];   /* for each record: a value such as OrderStateChanged */
     uint32_t values[ORDER_FIELD_VALUES]; /* a hash for each record; 0: it lacks the field */
 };
 
@@ -81,6 +84,14 @@ const struct order_field *order_choice_status_by_value(const struct order_fields
  * another one, it is returned, and that one takes its place. */
 const struct order_field *order_choice_later_status(const struct order_fields *all,
                                                     const struct order_field **status);
+
+/* True if `f` has the new state in the events whose `type` only says that a state has changed. */
+bool order_choice_is_new_state(const struct order_fields *all, const struct order_field *type,
+                               const struct order_field *f);
+
+/* Return the paths for the members of struct order_guess with these names. */
+const char *order_choice_old_time(const struct order_fields *all);
+const char *order_choice_row_time(const struct order_fields *all);
 
 /* Chooses the field for a path. All but the id need order_choice_set_id first. */
 struct order_choice order_choice_make(const struct order_fields *all, enum order_path path);

@@ -33,8 +33,11 @@ struct order_guess {
     enum order_kind format;
     const char *paths[ORDER_PATH_DETECTED];    /* JSON Pointers, or NULL; the id may be "key" */
     const char *examples[ORDER_PATH_DETECTED]; /* printable values from there */
-    /* A second status, such as that of the shipping, that takes over from the first; or NULL. */
-    const char *later_status;
+    /* What status_path has before the status, such as "shipping.state, "; or "". */
+    const char *statuses_before;
+    /* The time of the events if many are far older than their records, or NULL. */
+    const char *old_time;
+    const char *row_time; /* when a row of a database was last changed, or NULL */
     bool is_in_cents;
     bool may_be_in_cents;    /* nothing says so, but all amounts are whole numbers */
     const char *minor_units; /* the value for that setting, or NULL for the default */
@@ -43,12 +46,16 @@ struct order_guess {
 /* `id` is the place of the id if the caller knows it, or NULL. */
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess);
 
+/* True if a value that could not be read looks like Protobuf without the id of a schema. Pure. */
+bool order_detect_is_protobuf(const struct message *v);
+
 /* The comment for `may_be_in_cents`. */
 #define ORDER_CENTS_HINT \
     "all amounts are whole numbers; if they are cents, add total_in_cents: true"
 
 /* Calls `visit` for each text and number in an object of order_object, with its JSON Pointer and
- * its type if that is Avro. What is in arrays belongs to the items of an order and is left out, as
+ * its type if that is Avro. What is in arrays belongs to the items of an order and is left out,
+ * except for a single object and the first of several orders or ids. Also left out
  * are places that no path in the settings can name. It enters the strings that are open (see
  * json_embedded.h). */
 typedef void order_visit(void *ctx, const char *pointer, const struct json_node *n,
@@ -77,6 +84,10 @@ double order_names_score_nested(enum order_path path, const char *pointer);
 bool order_names_is_in_part(const char *pointer);     /* /items/0/total, /shipping/amount */
 bool order_names_is_in_list(const char *pointer);     /* /payments/0/id, but not /orders/0/id */
 bool order_names_is_in_envelope(const char *pointer); /* directly: /data/id, /order/id */
+
+/* True for a name such as data or recordIds: the first element of such a list may be the order, or
+ * its id. Pure. */
+bool order_names_is_list_of_orders(const char *name, size_t len);
 
 /* True if the name of an amount says that it is in cents, or in another smallest unit. Pure. */
 bool order_names_is_cents(const char *pointer);

@@ -24,6 +24,19 @@ bool status_is_listed(const char *list, const char *label);
 extern const char status_final_words[];
 bool status_is_final(const char *label);
 
+/* The last three are the final words. */
+enum status_meaning {
+    STATUS_UNKNOWN,
+    STATUS_WAITING,   /* pending, on hold: more is to come */
+    STATUS_ENDED,     /* completed, declined: said of a payment as well as of an order */
+    STATUS_CANCELLED, /* also rejected and refunded */
+    STATUS_DELIVERED,
+};
+enum status_meaning status_meaning(const char *label);
+
+/* True for what happened to a row of a database, such as INSERT or Debezium's "u". */
+bool status_is_operation(const char *name, size_t len);
+
 /* True for the name of an event that changes no status, such as "address.changed" or
  * "order.viewed". But "viewed" is a status. */
 bool status_is_event(const char *name);

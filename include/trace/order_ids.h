@@ -33,12 +33,20 @@ enum match_evidence {
     MATCH_BY_VALUE,  /* ids that nothing else would have */
 };
 
+/* When the records of a topic come, compared with the orders that have their ids. */
+enum match_timing {
+    TIMING_PLAUSIBLE, /* or the times tell nothing */
+    TIMING_LATER,     /* after them, but at any distance */
+    TIMING_UNRELATED, /* many before them, at any distance */
+};
+
 struct id_match {
     enum match_evidence evidence;
     const struct sample_field *field; /* NULL with MATCH_NONE */
     size_t matched;                   /* records that have an id of the orders there */
     int64_t delay_ms;                 /* the usual time from the order's first record to these */
     int64_t spread_ms;                /* of the middle half of the delays */
+    enum match_timing timing;
 };
 
 bool id_match_is_certain(const struct id_match *m);

@@ -13,15 +13,20 @@
 #define SAMPLE_KEY "key" /* the path of the record's key; all others are JSON Pointers */
 
 /* Returns the code of a text or number, never 0. An integer of up to nine digits has a code of its
- * own, and the next integer has the next code. Other texts are hashed. */
+ * own, and the next integer has the next code. Other texts are hashed. Zeros in front of an integer or after
+ * a fraction, and the case of a UUID, do not matter. */
 uint32_t sample_code(const char *text, size_t len);
 bool sample_code_is_integer(uint32_t code);
+
+#define SAMPLE_RANDOM_LEN 20 /* an id of this length is no counter that another system has, too */
 
 /* A place in the records where texts or numbers were seen. */
 struct sample_field {
     char *path;
     bool is_wrapped; /* the path begins at the original value in a wrapper */
     size_t count;    /* of the records that have it */
+    size_t padded;   /* and of those with an integer that has zeros in front */
+    size_t longest;  /* of its texts, in bytes */
     uint32_t *codes; /* one for each record; 0 if it lacks the field */
 };
 
@@ -53,6 +58,7 @@ struct sample {
     size_t with_failure;   /* do so, and have an error or the headers of a framework */
     size_t with_error;     /* have an error in a header, or beside a string with the original */
     size_t with_schema_id; /* begin like Avro with the id of a schema, but could not be read */
+    size_t with_protobuf;  /* look like Protobuf without such an id, and could not be read */
     const char *dialect;   /* of the last record with an origin */
     size_t next_field;     /* to try first: members mostly come in the same order */
 };

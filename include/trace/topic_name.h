@@ -23,3 +23,18 @@ bool topic_name_mentions(const char *name, const char *other);
 
 /* True if the name mentions the group outside of the name of `source`, which may be NULL. */
 bool topic_name_mentions_group(const char *name, const char *source, const char *group);
+
+/* The one word in which two names differ, in small letters. One of the two may be "". */
+struct name_difference {
+    char ours[32], theirs[32];
+};
+
+/* True if the names are the same but for one word, as prod.orders and dev.orders, or orders and
+ * orders-eu. */
+bool topic_name_differs(const char *ours, const char *theirs, struct name_difference *n);
+
+/* True if the name speaks of mails or other reports about orders. */
+bool topic_name_is_of_messages(const char *name);
+
+/* True if it speaks of the items, addresses or notes of orders. */
+bool topic_name_is_of_details(const char *name);

@@ -156,11 +156,26 @@ static double weigh_status(const struct order_fields *all, const struct order_fi
 {
     size_t changes = order_choice_count_changes(all, f);
 
+    if (f->operations == f->count)
+        return 0;
     if (score < TYPE_SCORE && changes == 0 && strcasecmp(f->example, "order") == 0)
         return 0;
     if (all->max_moves >= 2 && (f->may_be_status ? f->moves : changes) * 4 < all->max_moves)
         return score / 20;
     return score;
+}
+
+/* Often only the first event of an order has its customer and its total. */
+static bool is_in_first_events(const struct order_fields *all, const struct order_field *f,
+                               enum order_path path)
+{
+    size_t first = 0;
+
+    if (path != ORDER_PATH_CUSTOMER && path != ORDER_PATH_TOTAL && path != ORDER_PATH_CURRENCY)
+        return false;
+    for (size_t i = 0; all->id && i < count_compared(all); i++)
+        first += f->values[i] != 0 && all->previous[i] < 0;
+    return all->events > 0 && first > 0 && first * 5 >= count_compared(all) - all->events;
 }
 
 /* A field that many orders lack is worth less. A value that is the key of the records too is the
@@ -175,7 +190,9 @@ static double score_of(const struct order_fields *all, const struct order_field 
     if (path == ORDER_PATH_ID && is_key(all, f) && *f->path == '/' &&
         order_names_score(ORDER_PATH_CUSTOMER, f->path) <= 0)
         score += score > 0 ? 30 : 60;
-    if (score <= 0 || count * 2 < all->objects || count * 10 < f->count * 9)
+    if (score <= 0 || count * 10 < f->count * 9)
+        return 0;
+    if (count * 2 < all->objects && !is_in_first_events(all, f, path))
         return 0;
     if (path == ORDER_PATH_ID && !can_be_id(all, f))
         return 0;
@@ -306,7 +323,8 @@ static int rank_as_status(const struct order_fields *all, const struct order_fie
     size_t len;
 
     if (*f->path != '/' || order_path_is_header(f->path) || strcasestr(f->path, "reason") ||
-        f->count * 10 < all->objects * 9 || strpbrk(f->example, "0123456789") ||
+        f->operations == f->count || f->count * 10 < all->objects * 9 ||
+        strpbrk(f->example, "0123456789") ||
         (order_choice_count_again(all, f, NULL) * 2 < f->count && f->count >= 4))
         return 0;
     if (all->events * 4 > all->objects &&
@@ -346,6 +364,10 @@ static struct order_choice choose_status(const struct order_fields *all)
 
     if (by_value)
         return (struct order_choice){.best = by_value};
+    /* A state that only some events have comes before their type, and does not replace it. */
+    for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++)
+        if (c.best && f->may_be_status && order_choice_is_new_state(all, f, c.best))
+            return (struct order_choice){.best = f};
     return c;
 }
 
@@ -395,6 +417,63 @@ const struct order_field *order_choice_later_status(const struct order_fields *a
             *status = f;
     }
     return *status == best ? NULL : best;
+}
+
+bool order_choice_is_new_state(const struct order_fields *all, const struct order_field *type,
+                               const struct order_field *f)
+{
+    static const char *const earlier[] = {"/old", "/prev", "/from", "/before", "/prior"};
+    bool is_named = f->may_be_status || strcmp(f->path, "/to") == 0;
+    size_t with_change = 0;
+
+    for (size_t i = 0; i < sizeof(earlier) / sizeof(earlier[0]); i++)
+        is_named &= !strcasestr(f->path, earlier[i]);
+    for (size_t i = 0; is_named && i < count_compared(all); i++)
+        with_change += type->is_vague[i] && f->values[i] != 0;
+    return f != type && f->vague == 0 && !strchr(f->path, ',') && with_change > 0 &&
+           with_change * 10 >= f->count * 9 && f->count < type->count;
+}
+
+/* ---- times ---- */
+
+/* Returns the time of an event with the best name for which `fits` is true, or NULL. */
+static const char *find_time(const struct order_fields *all,
+                             bool (*fits)(const struct order_field *f))
+{
+    const char *best = NULL;
+    double best_score = 0;
+
+    for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++) {
+        double score = fits(f) ? score_of(all, f, ORDER_PATH_TIME) : 0;
+
+        if (score > best_score &&
+            score_by_name(all, f, ORDER_PATH_TIME) >= ORDER_NAMES_EVENT_TIME) {
+            best = f->path;
+            best_score = score;
+        }
+    }
+    return best;
+}
+
+static bool is_often_old(const struct order_field *f)
+{
+    return f->old * 20 >= f->count;
+}
+
+/* A column without a time zone is hours away from its records. */
+static bool is_recent_column(const struct order_field *f)
+{
+    return strstr(f->path, "/after/") && f->recent * 2 >= f->count;
+}
+
+const char *order_choice_old_time(const struct order_fields *all)
+{
+    return find_time(all, is_often_old);
+}
+
+const char *order_choice_row_time(const struct order_fields *all)
+{
+    return find_time(all, is_recent_column);
 }
 
 struct order_choice order_choice_make(const struct order_fields *all, enum order_path path)

@@ -19,8 +19,11 @@
  * them, and writes the result as settings. */
 
 #define FIELDS_MAX  1000
-#define PLACES_MAX  5  /* that are named as possible ids */
-#define EXAMPLE_MAX 60 /* bytes */
+#define PLACES_MAX  5        /* that are named as possible ids */
+#define EXAMPLE_MAX 60       /* bytes */
+#define OLD_MS      86400000 /* more than a wrong time zone explains */
+#define RECENT_MS   300000
+#define BEFORE_MAX  80 /* bytes of the paths that come before that of the status */
 #define OTHERS_MAX  3  /* other statuses that are named */
 
 /* What a value looks like that is no JSON object. */
@@ -52,9 +55,11 @@ struct order_detect {
     size_t decoded;             /* objects that a schema has made, */
     enum order_kind decoded_as; /* and the format of the last one */
     size_t looks[LOOK_COUNT];
-    uint32_t schema_id; /* of the last LOOK_SCHEMA */
-    struct err why;     /* why the last value could not be read by its schema */
-    const char *key;    /* the id that the key of the current record is, or NULL */
+    uint32_t schema_id;            /* of the last LOOK_SCHEMA */
+    struct err why;                /* why the last value could not be read by its schema */
+    const char *key;               /* the id that the key of the current record is, or NULL */
+    int64_t record_ms;             /* its timestamp */
+    struct strbuf statuses_before; /* of the last guess */
     struct field_proposal for_page;
     struct arena arena;
 };
@@ -76,6 +81,7 @@ void order_detect_free(struct order_detect *d)
         free(d->seen.fields[i].example);
     }
     free(d->seen.fields);
+    strbuf_release(&d->statuses_before);
     arena_release(&d->arena);
     free(d);
 }
@@ -120,9 +126,19 @@ static void note_status(struct order_detect *d, struct order_field *f, const str
 {
     const char *text = arena_strndup(&d->arena, n->text, n->text_len);
 
-    f->vague += (n->text_len == 1 && *text >= 'a') || status_is_event(text); /* Debezium's "u" */
+    f->is_vague[d->seen.records - 1] = status_is_event(text);
+    f->vague += (n->text_len == 1 && *text >= 'a') || f->is_vague[d->seen.records - 1];
     if (status_is_not_yet(n->text, n->text_len))
         f->values[d->seen.records - 1] = ORDER_FIELD_NOT_YET;
+}
+
+static void note_time(const struct order_detect *d, struct order_field *f,
+                      const struct json_node *n)
+{
+    int64_t time_ms = order_time_read(n->text, n->text_len);
+
+    f->old += time_ms >= 0 && d->record_ms - time_ms > OLD_MS;
+    f->recent += time_ms >= 0 && llabs(d->record_ms - time_ms) < RECENT_MS;
 }
 
 /* `key`: the id that the record's key is. `type`: that of the value, if it is Avro. */
@@ -139,6 +155,10 @@ static void note_value(struct order_detect *d, const char *place, const struct j
     f->count++;
     for (int path = 0; path < ORDER_PATH_DETECTED; path++)
         f->usable[path] += can_serve(n, type, (enum order_path)path);
+    if (f->usable[ORDER_PATH_TIME] > 0)
+        note_time(d, f, n);
+    if (f->operations + 1 == f->count) /* only while all values are such */
+        f->operations += status_is_operation(n->text, n->text_len);
     f->keys += key && strlen(key) == n->text_len && memcmp(key, n->text, n->text_len) == 0;
     f->has_fraction |= f->usable[ORDER_PATH_TOTAL] && memchr(n->text, '.', n->text_len);
     if (d->seen.records <= ORDER_FIELD_VALUES)
@@ -193,6 +213,15 @@ static void visit_money(const struct walk *w, const struct json_node *n)
     w->visit(w->ctx, w->path.data, &number, NULL);
 }
 
+/* Some webhooks send a list of one object, and some tools a list of the orders that have changed. */
+static bool is_entered(const struct json_node *member, const struct json_node *list)
+{
+    if (list->kind != JSON_ARRAY || !list->child)
+        return false;
+    return (!list->child->next && list->child->kind == JSON_OBJECT) ||
+           order_names_is_list_of_orders(member->name, member->name_len);
+}
+
 /* Recursive, as deep as order_object reads. */
 static void walk_members(struct walk *w, const struct json_node *object,
                          const struct avro_node *type)
@@ -206,10 +235,12 @@ static void walk_members(struct walk *w, const struct json_node *object,
 
         add_step(&w->path, member->name, member->name_len);
         visit_money(w, n);
-        if (n->kind == JSON_ARRAY && n->child && !n->child->next && n->child->kind == JSON_OBJECT) {
-            strbuf_adds(&w->path, "/0"); /* a list of one, as some webhooks send */
-            walk_members(w, n->child, NULL);
-        } else if (n->kind == JSON_OBJECT)
+        if (is_entered(member, n)) {
+            strbuf_adds(&w->path, "/0");
+            n = n->child;
+            inner = NULL;
+        }
+        if (n->kind == JSON_OBJECT)
             walk_members(w, n, inner);
         else if ((n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0 &&
                  can_be_set(&w->path))
@@ -275,6 +306,11 @@ static size_t look_of(const struct message *v)
                                                                              : LOOK_BINARY;
 }
 
+bool order_detect_is_protobuf(const struct message *v)
+{
+    return v->value_len > 0 && look_of(v) == LOOK_PROTOBUF;
+}
+
 /* ---- one record ---- */
 
 void order_detect_add(struct order_detect *d, const struct message *v)
@@ -288,6 +324,7 @@ void order_detect_add(struct order_detect *d, const struct message *v)
     size_t look;
 
     d->seen.records++;
+    d->record_ms = v->timestamp_ms;
     if (!v->value) {
         d->nulls++;
         return;
@@ -329,6 +366,21 @@ static enum order_kind format_of_objects(const struct order_detect *d)
     return d->decoded * 2 > d->seen.objects ? d->decoded_as : ORDER_JSON;
 }
 
+/* Appends the paths that status_path has before `status`, each with its comma. `later` is a second
+ * status that takes over, or NULL. */
+static void add_statuses_before(const struct order_detect *d, const struct order_field *status,
+                                const struct order_field *later, struct strbuf *out)
+{
+    for (const struct order_field *f = d->seen.fields; f < d->seen.fields + d->seen.field_count;
+         f++) {
+        if (f != later &&
+            !(status && out->len < BEFORE_MAX && order_choice_is_new_state(&d->seen, status, f)))
+            continue;
+        order_path_add(out, f->path);
+        strbuf_adds(out, ", ");
+    }
+}
+
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess)
 {
     size_t values = d->seen.records - d->nulls;
@@ -351,7 +403,11 @@ void order_detect_guess(struct order_detect *d, const char *id, struct order_gue
         found[ORDER_PATH_STATUS] = by_value ? by_value : found[ORDER_PATH_STATUS];
     }
     later = order_choice_later_status(&d->seen, &found[ORDER_PATH_STATUS]);
-    guess->later_status = later ? later->path : NULL;
+    strbuf_reset(&d->statuses_before);
+    add_statuses_before(d, found[ORDER_PATH_STATUS], later, &d->statuses_before);
+    guess->statuses_before = strbuf_text(&d->statuses_before);
+    guess->old_time = order_choice_old_time(&d->seen);
+    guess->row_time = order_choice_row_time(&d->seen);
     for (int path = 0; path < ORDER_PATH_DETECTED; path++) {
         guess->paths[path] = found[path] ? found[path]->path : NULL;
         guess->examples[path] = found[path] ? found[path]->example : NULL;
@@ -459,11 +515,9 @@ static void add_setting(const struct order_detect *d, enum order_path path, stru
         add_missing(path, c.unfit, yaml);
         return;
     }
-    if (later) {
-        order_path_add(&text, later->path);
-        strbuf_adds(&text, ", ");
-        c.other = NULL;
-    }
+    if (path == ORDER_PATH_STATUS)
+        add_statuses_before(d, c.best, later, &text);
+    c.other = text.len > 0 ? NULL : c.other;
     order_path_add(&text, c.best->path);
     strbuf_addf(yaml, "  %s_path: ", names[path]);
     yaml_string(yaml, strbuf_text(&text));

@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/list.h"
 #include "base/strbuf.h"
@@ -56,11 +57,11 @@ static const struct rank groups[] = {
 static const struct rank ids[] = {
     {100, "orderid orderid.value ordernumber orderno ordernr orderuuid orderguid amazonorderid "
           "salesorderid purchaseorderid orderidentifier salesordernumber purchaseordernumber "
-          "orderref orderreference ordercode"},
+          "orderref orderreference ordercode orderids.0"},
     {90, "incrementid aggregateid eventaggregateid salesorder ponumber belegnummer belegnr "
          "documentnumber "
          "belnr"},
-    {80, "id id.oid id.value uuid guid"},
+    {80, "id id.oid id.value uuid guid changeeventheader.recordids.0"},
     {70, "orderkey receiptid merchantreference"},
     {60, "number clientorderid externalorderid bookingid reference entityid numero "
          "nummer numer referencia riferimento cislo"},
@@ -95,7 +96,6 @@ static const struct rank statuses[] = {
     {60, "paymentstatus phase fulfillmentstatus deliverystatus stage"},
     {50, "eventtype eventname type event eventcode messagetype typeid"},
     {40, "action update"},
-    {30, "op"},
     {25, "result outcome decision verdict step milestone kind"},
     {0},
 };
@@ -152,10 +152,19 @@ static const struct rank currencies[] = {
     {0},
 };
 
+/* What customers read in their confirmation. */
+static const struct rank numbers[] = {
+    {100, "ordernumber orderno ordernr ordernum ordercode orderreference orderref ordername "
+          "incrementid displayid confirmationnumber confirmationcode"},
+    {60, "number reference code nummer numero numer nr no ref publicid shortid friendlyid"},
+    {0},
+};
+
 static const struct rank *const tables[ORDER_PATH_COUNT] = {
     [ORDER_PATH_ID] = ids,          [ORDER_PATH_TIME] = times,
     [ORDER_PATH_STATUS] = statuses, [ORDER_PATH_CUSTOMER] = customers,
     [ORDER_PATH_TOTAL] = totals,    [ORDER_PATH_CURRENCY] = currencies,
+    [ORDER_PATH_NUMBER] = numbers,
 };
 
 /* Appends the small letters and digits of a name. Letters with an accent lose it. */
@@ -271,6 +280,13 @@ static bool ends_like_status(const struct strbuf *name)
             !strstr(text, "ing") && !strstr(text, "address"));
 }
 
+/* Frameworks put their own name first: X-Event-Type, axon-message-type. */
+static bool ends_like_type(const struct strbuf *name)
+{
+    return strstr(strbuf_text(name), "eventtype") || strstr(strbuf_text(name), "eventname") ||
+           strstr(strbuf_text(name), "messagetype");
+}
+
 bool order_names_is_cents(const char *pointer)
 {
     const char *last = strrchr(pointer, '/');
@@ -306,7 +322,7 @@ double order_names_score(enum order_path path, const char *pointer)
     double more = is_header ? -5 : 0;
     double score;
 
-    if (*pointer != '/')
+    if (*pointer != '/' || !tables[path])
         return 0;
     if (is_header) /* also one of CloudEvents: ce_type */
         pointer += strncmp(pointer + 8, "ce_", 3) == 0 ? 10 : 7;
@@ -339,6 +355,8 @@ double order_names_score(enum order_path path, const char *pointer)
                   find(customers, rest.data + 5, rest.len - 5, &score)
             : path != ORDER_PATH_TIME && find_compound(tables[path], last, &score))
         return score + 38 + more;
+    if (path == ORDER_PATH_STATUS && is_header && ends_like_type(&rest))
+        return 40;
     if (path == ORDER_PATH_STATUS && !is_header && ends_like_status(&rest))
         return 28;
     return path == ORDER_PATH_ID && find(orders, last, strlen(last), &score) ? 55 + more : 0;
@@ -371,6 +389,11 @@ static bool names_an_envelope(const char *name, size_t len)
 
     simplify(name, len, &simple);
     return is_order_word(&simple) || find(envelopes, strbuf_text(&simple), simple.len, &score);
+}
+
+bool order_names_is_list_of_orders(const char *name, size_t len)
+{
+    return names_an_envelope(name, len) || (len >= 3 && strncasecmp(name + len - 3, "ids", 3) == 0);
 }
 
 static bool names_the_customer(const char *name, size_t len)

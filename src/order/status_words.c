@@ -1,5 +1,6 @@
 #include "order/status_words.h"
 
+#include <ctype.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
@@ -64,6 +65,24 @@ static void write_words(const char *name, size_t len, char label[STATUS_SIZE])
     label[used] = '\0';
 }
 
+/* Returns where the class begins in a name such as shop.events.PaymentFailed, or 0. In
+ * payment.Completed, the package is a part of what happened. */
+static size_t find_class(const char *name, size_t len)
+{
+    size_t at = len;
+    char words[STATUS_SIZE];
+
+    while (at > 0 && !strchr(".$", name[at - 1]))
+        at--;
+    if (at == 0 || len - at < 2 || !isupper((unsigned char)name[at]) ||
+        !islower((unsigned char)name[at + 1]) || memchr(name, ' ', len))
+        return 0;
+    write_words(name + at, len - at, words);
+    if (strchr(words, ' '))
+        return at;
+    return memchr(name, '.', at - 1) && memcmp(name + len - 2, "ed", 2) != 0 ? at : 0;
+}
+
 /* Returns where a name such as com.example.shop.order.shipped says what happened: at the last part
  * that begins with "order", or after a domain. */
 static size_t find_event(const char *name, size_t len)
@@ -96,7 +115,8 @@ void status_label(const char *name, size_t len, char label[STATUS_SIZE])
         end--;
     if (end < len && end > 2 && (name[end - 1] | 0x20) == 'v' && strchr("._-/: ", name[end - 2]))
         len = end - 2; /* a version: shipped.v2 */
-    begin = find_event(name, len);
+    begin = find_class(name, len);
+    begin = begin > 0 ? begin : find_event(name, len);
     write_words(name + begin, len - begin, label);
     used = strlen(label);
     if (used > strlen(event) && strcmp(label + used - strlen(event), event) == 0)
@@ -176,26 +196,66 @@ static const char *without_enum_name(const char *label)
     return value;
 }
 
-bool status_is_final(const char *label)
+/* True if one of the label's words is in the list. */
+static bool has_word(const char *label, const char *list)
 {
-    static const char others[] =
-        "shipment delivered, parcel delivered, fulfillment delivered, cancelled by customer, "
-        "canceled by customer, cancelled by seller, auto cancelled, fully refunded, zugestellt, "
-        "geliefert, abgeschlossen, komplett abgeschlossen, erledigt, storniert, fertiggestellt, "
-        "geschlossen, rückerstattet, erstattet, livré, livrée, colis livré, commande livrée, "
-        "clôturé, clôturée, terminé, terminée, annulé, annulée, remboursé, remboursée, entregado, "
-        "entregada, completado, completada, cancelado, cancelada, anulado, reembolsado, "
-        "consegnato, consegnata, completato, annullato, annullata, rimborsato, dostarczone, "
-        "dostarczono, doręczone, zrealizowane, anulowane, anulowano, zwrócone, entregue, "
-        "concluído, concluída, afgeleverd, geleverd, bezorgd, voltooid, afgerond, geannuleerd, "
-        "terugbetaald, levererad, slutförd, annullerad, avbeställd, återbetald, färdigbehandlad, "
-        "avbruten, doručeno, dokončeno, vyřízeno, zrušeno, stornováno, доставлено, виконано, "
-        "завершено, скасовано, доставлен, отменен, отменён, отменено, teslim edildi, iptal edildi, "
-        "配達完了, 配達済み, 配送完了, 取引完了, 完了, 返金済み, 注文取消し, キャンセル, "
-        "キャンセル済み, 已签收, 已完成, 已取消, 已退款, 배송완료, 취소, वितरित, रद्द";
+    char words[STATUS_SIZE], *rest = words;
+
+    utf8_copy(words, sizeof(words), label);
+    for (const char *word; (word = strsep(&rest, " "));)
+        if (list_has(list, word))
+            return true;
+    return false;
+}
+
+enum status_meaning status_meaning(const char *label)
+{
+    static const char delivered[] =
+        "delivered, shipment delivered, parcel delivered, fulfillment delivered, zugestellt, "
+        "geliefert, livré, livrée, colis livré, commande livrée, entregado, entregada, consegnato, "
+        "consegnata, dostarczone, dostarczono, doręczone, entregue, afgeleverd, geleverd, bezorgd, "
+        "levererad, doručeno, доставлено, доставлен, teslim edildi, 配達完了, 配達済み, 配送完了, "
+        "已签收, 배송완료, वितरित";
+    static const char cancelled[] =
+        "cancelled, canceled, refunded, rejected, cancelled by customer, canceled by customer, "
+        "cancelled by seller, auto cancelled, fully refunded, storniert, rückerstattet, erstattet, "
+        "annulé, annulée, remboursé, remboursée, cancelado, cancelada, anulado, reembolsado, "
+        "annullato, annullata, rimborsato, anulowane, anulowano, zwrócone, geannuleerd, "
+        "terugbetaald, annullerad, avbeställd, återbetald, avbruten, zrušeno, stornováno, "
+        "скасовано, отменен, отменён, отменено, iptal edildi, 返金済み, 注文取消し, キャンセル, "
+        "キャンセル済み, 已取消, 已退款, 취소, रद्द";
+    static const char ended[] =
+        "abgeschlossen, komplett abgeschlossen, erledigt, fertiggestellt, geschlossen, clôturé, "
+        "clôturée, terminé, terminée, completado, completada, completato, zrealizowane, concluído, "
+        "concluída, voltooid, afgerond, slutförd, färdigbehandlad, dokončeno, vyřízeno, виконано, "
+        "завершено, 取引完了, 完了, 已完成";
+    static const char waiting[] =
+        "new, open, pending, waiting, awaiting, hold, review, processing, progress, started, "
+        "initiated, requested, retry, retrying, backorder, backordered, delayed, transit, "
+        "exception, customs, stuck, blocked";
 
     label = without_enum_name(label);
-    return status_is_listed(status_final_words, label) || status_is_listed(others, label);
+    if (status_is_listed(delivered, label))
+        return STATUS_DELIVERED;
+    if (status_is_listed(cancelled, label))
+        return STATUS_CANCELLED;
+    if (status_is_listed(status_final_words, label) || status_is_listed(ended, label))
+        return STATUS_ENDED;
+    return has_word(label, waiting) ? STATUS_WAITING : STATUS_UNKNOWN;
+}
+
+bool status_is_final(const char *label)
+{
+    return status_meaning(label) >= STATUS_ENDED;
+}
+
+bool status_is_operation(const char *name, size_t len)
+{
+    char words[STATUS_SIZE];
+
+    write_words(name, len, words);
+    return list_has("insert, update, delete, create, read, upsert, replace", words) ||
+           (len == 1 && strchr("cudr", *name));
 }
 
 bool status_is_event(const char *name)

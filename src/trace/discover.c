@@ -7,7 +7,8 @@
  *                   (discover_sample_complete reads more of the topics that may have them,
  *                   and discovery_follow_orders finds them in the samples)
  *   guess_formats   the format and the paths of each topic with orders
- *   list_groups     who reads these topics, and who has long stopped doing so */
+ *   list_groups     who reads these topics, and who has long stopped doing so
+ *   read_flow       the newest events of these topics, to see how an order goes through them */
 
 #include "trace/discover.h"
 
@@ -24,6 +25,8 @@
 
 #define TIMEOUT_MS     15000
 #define ID_RECORDS     100000
+#define FLOW_RECORDS   20000 /* of each topic with orders */
+#define BUSY_RECORDS   100   /* the oldest of fewer does not tell when the deleted ones end */
 #define CANDIDATES_MAX 5
 #define JOINS_MAX      2 /* that count for a candidate: customers are in many topics, too */
 #define STALE_MS       INT64_C(86400000)
@@ -33,8 +36,9 @@ struct run {
     struct discovery *d;
     struct arena scratch;
     struct order_format id_format;
-    int64_t *oldest_ms; /* read_ids: of each partition */
-    int64_t record_ms;  /* is_stale: of the newest record that was read */
+    int64_t *oldest_ms;          /* read_ids: of each partition */
+    struct flow_reader *readers; /* read_flow: of each topic */
+    int64_t record_ms;           /* is_stale: of the newest record that was read */
 };
 
 __attribute__((format(printf, 2, 3))) static void say(const struct run *r, const char *fmt, ...)
@@ -343,18 +347,77 @@ static int list_groups(struct run *r, struct err *e)
     return 0;
 }
 
+/* ---- the flow ---- */
+
+/* How one topic is read, and how far back. */
+struct flow_reader {
+    struct order_format format;
+    size_t records;
+    int64_t oldest_ms;
+    bool lacks_oldest; /* they were deleted, or are too many */
+};
+
+static void add_to_flow(void *ctx, struct found_topic *t, const struct message *m)
+{
+    struct run *r = ctx;
+    struct flow_reader *reader = &r->readers[t - r->d->topics];
+    struct order_facts facts;
+
+    if (reader->records++ == 0 || m->timestamp_ms < reader->oldest_ms)
+        reader->oldest_ms = m->timestamp_ms;
+    if (reader->format.read(&reader->format, m, &r->scratch, &facts, NULL) == RECORD_REASON_NONE) {
+        found_flow_add(&r->d->flow, t, m, &facts);
+        t->with_several += facts.count > 1;
+    }
+    arena_reset(&r->scratch);
+}
+
+static int read_flow(struct run *r, struct err *e)
+{
+    struct discovery *d = r->d;
+    struct windows w = {0};
+
+    r->readers = make_array(d, d->topic_count, sizeof(*r->readers));
+    for (size_t i = 0; i < d->topic_count; i++) {
+        struct found_topic *t = &d->topics[i];
+
+        if (!discovery_has_orders(t))
+            continue;
+        r->readers[i].format = order_format_make(t->guess.format, t->paths);
+        r->readers[i].format.is_in_cents = t->guess.is_in_cents;
+        r->readers[i].format.ignores_leading_zeros = t->ignores_zeros;
+        windows_add_topic(&w, t, WINDOW_NEWEST, FLOW_RECORDS);
+    }
+    for (size_t i = 0; i < w.count; i++)
+        r->readers[w.items[i].topic - d->topics].lacks_oldest |= w.items[i].from > 0;
+    if (windows_read(&w, r->o, "the flow", add_to_flow, r, e) < 0)
+        return -1;
+    for (const struct flow_reader *reader = r->readers; reader < r->readers + d->topic_count;
+         reader++)
+        if (reader->lacks_oldest && reader->records >= BUSY_RECORDS &&
+            reader->oldest_ms > d->flow.complete_from_ms)
+            d->flow.complete_from_ms = reader->oldest_ms;
+    return 0;
+}
+
 static int run_steps(struct run *r, struct err *e)
 {
     if (list_topics(r, e) < 0 || discover_sample_begin(r->o, r->d, e) < 0 || choose_start(r, e) < 0)
         return -1;
+    if (r->d->start)
+        discovery_choose_family(r->d, r->o->start_topic != NULL);
     if (!r->d->start)
         return 0;
     if (read_ids(r, e) < 0 || discover_sample_complete(r->o, r->d, e) < 0)
         return -1;
     discovery_follow_orders(r->d);
-    if (guess_formats(r, e) < 0 || list_groups(r, e) < 0)
+    if (guess_formats(r, e) < 0)
+        return -1;
+    discovery_choose_paths(r->d);
+    if (list_groups(r, e) < 0 || read_flow(r, e) < 0)
         return -1;
     discovery_explain_copies(r->d);
+    discovery_judge_flow(r->d, clock_wall_ms(r->o->clock));
     return 0;
 }
 

@@ -1,7 +1,9 @@
 /* The rules of discovery. The orders are the ids of one topic, the start. Every other topic ends as
  * one of three:
  *
- *   a topic with orders   most of its records have one of these ids (order_ids.c)
+ *   a topic with orders   most of its records have one of these ids (order_ids.c) and do not only
+ *                         look alike (discovery_rivals.c), or they have the id of a part of such an
+ *                         order (discovery_parts.c)
  *   a topic of copies     its records name a topic with orders as their origin, or repeat that
  *                         topic's values under a name or a header that speaks of failure
  *   left out              everything else
@@ -29,6 +31,9 @@ void discovery_release(struct discovery *d)
         order_detect_free(d->topics[i].detect);
     }
     order_ids_release(&d->ids);
+    found_flow_release(&d->flow);
+    free((void *)d->twins.items);
+    free((void *)d->ranked.items);
     arena_release(&d->arena);
     *d = (struct discovery){0};
 }
@@ -41,7 +46,7 @@ struct found_topic *discovery_find_topic(const struct discovery *d, const char *
     return NULL;
 }
 
-static bool has_orders(const struct found_topic *t)
+bool discovery_has_orders(const struct found_topic *t)
 {
     return t && t->is_traced && t->role == TOPIC_ORDERS;
 }
@@ -70,7 +75,8 @@ bool discovery_is_service(const struct discovery *d, const struct found_group *g
         if (fnmatch(*pattern, g->group->name, 0) == 0)
             return false;
     for (size_t i = 0; i < d->topic_count && g->behind_ms == 0; i++)
-        if (has_orders(&d->topics[i]) && discovery_group_reads(g->group, d->topics[i].name))
+        if (discovery_has_orders(&d->topics[i]) &&
+            discovery_group_reads(g->group, d->topics[i].name))
             return true;
     return false;
 }
@@ -78,7 +84,7 @@ bool discovery_is_service(const struct discovery *d, const struct found_group *g
 /* ---- the start ---- */
 
 /* Records that were sent again keep the headers of their failure, so a few of them mean nothing. */
-static bool may_have_copies(const struct found_topic *t)
+bool discovery_may_have_copies(const struct found_topic *t)
 {
     return topic_name_hint(t->name) != TOPIC_HINT_NONE || is_most(t->sample.with_failure, t) ||
            is_most(t->sample.with_error, t);
@@ -90,7 +96,7 @@ int discovery_start_score(const struct found_topic *t)
     const struct sample *s = &t->sample;
     int score = 0;
 
-    if (s->count == 0 || may_have_copies(t))
+    if (s->count == 0 || discovery_may_have_copies(t))
         return 0;
     for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
         if (*f->path != '/' || f->is_wrapped || f->count * 2 < s->count)
@@ -127,7 +133,7 @@ size_t discovery_count_joins(const struct discovery *d, const struct found_topic
     for (const struct found_topic *other = d->topics; other < d->topics + d->topic_count; other++) {
         struct id_match m;
 
-        if (other == t || may_have_copies(other))
+        if (other == t || discovery_may_have_copies(other))
             continue;
         m = order_ids_match(&ids, other->name, &other->sample);
         joins += id_match_is_certain(&m);
@@ -205,7 +211,8 @@ const struct sample_field *discovery_choose_id(const struct discovery *d,
 static bool join(struct discovery *d, struct found_topic *t)
 {
     t->match = order_ids_match(&d->ids, t->name, &t->sample);
-    if (!id_match_is_certain(&t->match) || t->match.field->is_wrapped)
+    if (!id_match_is_certain(&t->match) || t->match.field->is_wrapped ||
+        discovery_is_look_alike(d, t))
         return false;
     t->match.field = order_ids_widen(&t->sample, t->match.field);
     t->is_traced = true;
@@ -222,7 +229,7 @@ static void join_unsuspicious(struct discovery *d)
     do {
         known = d->ids.count;
         for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
-            if (!t->is_traced && !may_have_copies(t))
+            if (!t->is_traced && !t->family && !t->objection && !discovery_may_have_copies(t))
                 join(d, t);
     } while (d->ids.count > known);
 }
@@ -249,9 +256,9 @@ static struct sources sources_by_headers(const struct discovery *d, const struct
     for (size_t i = 0; i < t->sample.origin_count; i++) {
         const struct found_topic *origin = discovery_find_topic(d, t->sample.origins[i].topic);
 
-        if (origin && origin->is_traced && !has_orders(origin))
+        if (origin && origin->is_traced && !discovery_has_orders(origin))
             origin = origin->source;
-        if (has_orders(origin))
+        if (discovery_has_orders(origin))
             add_source(&s, origin);
     }
     return s;
@@ -264,11 +271,11 @@ static const struct found_topic *source_by_name(const struct discovery *d,
     const struct found_topic *best = NULL;
 
     for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++)
-        if (o != t && (has_orders(o) || !may_have_copies(o)) &&
+        if (o != t && (discovery_has_orders(o) || !discovery_may_have_copies(o)) &&
             topic_name_mentions(t->name, o->name) &&
             (!best || strlen(o->name) > strlen(best->name)))
             best = o;
-    return has_orders(best) ? best : NULL;
+    return discovery_has_orders(best) ? best : NULL;
 }
 
 /* A service that passes records on unchanged leaves the same values in two topics. Then the name
@@ -282,7 +289,7 @@ static struct sources sources_by_values(const struct discovery *d, const struct 
 
     *repeated = 0;
     for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++) {
-        size_t count = has_orders(o) ? sample_count_repeats(&t->sample, &o->sample) : 0;
+        size_t count = discovery_has_orders(o) ? sample_count_repeats(&t->sample, &o->sample) : 0;
 
         if (count > 0)
             add_source(&s, o);
@@ -343,9 +350,11 @@ void discovery_follow_orders(struct discovery *d)
 
     d->start->is_traced = true;
     d->start->role = TOPIC_ORDERS;
+    discovery_find_look_alikes(d);
     join_unsuspicious(d);
+    discovery_join_replies(d);
     for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
-        if (!t->is_traced && may_have_copies(t))
+        if (!t->is_traced && !t->family && discovery_may_have_copies(t))
             suspects[count++] = t;
     /* payment-failed comes before payment-failed-dlq. */
     qsort(suspects, count, sizeof(struct found_topic *), compare_name_lengths);
@@ -413,8 +422,8 @@ static bool behaves_as_retry(const struct discovery *d, const struct found_topic
     if (t->sample.dialect && strcmp(t->sample.dialect, DIALECT_SMALLRYE_RETRY) == 0)
         return is_read(d, t);
     for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++)
-        if (o != t && o->is_traced && !has_orders(o) && o->source == t->source && is_read(d, t) &&
-            is_followed_by(t, o))
+        if (o != t && o->is_traced && !discovery_has_orders(o) && o->source == t->source &&
+            is_read(d, t) && is_followed_by(t, o))
             return true;
     return false;
 }
@@ -423,10 +432,11 @@ void discovery_explain_copies(struct discovery *d)
 {
     for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
         enum topic_hint hint = topic_name_hint(t->name);
-        bool is_unclaimed = !t->is_traced && hint == TOPIC_HINT_DEAD && t->sample.count == 0;
+        bool is_unclaimed =
+            !t->is_traced && !t->family && hint == TOPIC_HINT_DEAD && t->sample.count == 0;
         const struct cluster_group *service;
 
-        if (has_orders(t) || (!t->is_traced && !is_unclaimed))
+        if (discovery_has_orders(t) || (!t->is_traced && !is_unclaimed))
             continue;
         service = service_by_name(d, t);
         t->service = service ? service->name : NULL;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/duration.h"
 #include "base/json_writer.h"
 #include "base/utf8.h"
 #include "trace/discovery.h"
@@ -14,6 +15,7 @@
 #define NAME_MAX_BYTES  80
 #define SEEN_TOPICS_MAX 40
 #define SEEN_FIELDS_MAX 6
+#define TIMED_ORDERS    10 /* that have gone on after a step, to propose a limit for it */
 #define DAY_MS          INT64_C(86400000)
 
 static const char *plural(size_t count)
@@ -41,13 +43,10 @@ static void add_comment(struct strbuf *yaml, int indent, const char *text)
     }
 }
 
-static void add_setting(struct strbuf *yaml, int indent, const char *key, const char *value,
-                        const char *example)
+static void add_setting(struct strbuf *yaml, int indent, const char *key, const char *value)
 {
     strbuf_addf(yaml, "%*s%s: ", indent, "", key);
     yaml_string(yaml, value);
-    if (example)
-        strbuf_addf(yaml, "  # for example %s", example);
     strbuf_addc(yaml, '\n');
 }
 
@@ -67,13 +66,31 @@ static void add_place(struct strbuf *out, const struct sample_field *f)
     add_name(out, *f->path == '/' ? strbuf_text(&path) : "the key");
 }
 
+const char *discovery_schema_advice(const struct discovery *d, const struct found_topic *t)
+{
+    if (t->sample.with_schema_id * 2 > t->sample.count)
+        return d->has_registry
+                   ? "its records name schemas that the registry did not provide; check that "
+                     "ORDER_REGISTRY_URL is the registry of this cluster"
+                   : "its records need a schema registry; to read them, set ORDER_REGISTRY_URL=URL";
+    if (t->sample.with_protobuf * 2 <= t->sample.count)
+        return NULL;
+    return d->has_descriptor
+               ? "its records look like Protobuf, but could not be read with the descriptor file; "
+                 "name their message with ORDER_MESSAGE_TYPE=NAME"
+               : "its records look like Protobuf; to read them, run protoc --include_imports -o "
+                 "FILE on their .proto file, and set ORDER_DESCRIPTOR_FILE=FILE";
+}
+
 /* ---- topics with orders ---- */
 
 static void add_match(struct strbuf *out, const struct found_topic *t)
 {
-    strbuf_addf(out, "%zu of %zu records have the id of an order at ", t->match.matched,
-                t->sample.count);
+    strbuf_addf(out, "%zu of %zu records have %s at ", t->match.matched, t->sample.count,
+                t->request ? "no order id, but an id" : "the id of an order");
     add_place(out, t->match.field);
+    if (t->request)
+        strbuf_addf(out, " that %s has beside the order id", t->request->name);
 }
 
 static void add_readers(struct strbuf *out, const struct discovery *d, const struct found_topic *t)
@@ -108,10 +125,92 @@ static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
                     t->match.delay_ms < 0 ? "before" : "after");
     strbuf_addc(&text, '.');
     add_readers(&text, d, t);
-    if (t->sample.with_schema_id * 2 > t->sample.count)
-        strbuf_adds(&text, " Its records need a schema registry. To read them, run the discovery "
-                           "again with ORDER_REGISTRY_URL=URL.");
+    if (discovery_schema_advice(d, t))
+        strbuf_addf(&text, " Note that %s.", discovery_schema_advice(d, t));
+    if (t->with_several > 0)
+        strbuf_addf(&text,
+                    " %zu record%s several orders, of which the trace follows only the first.",
+                    t->with_several, t->with_several == 1 ? " has" : "s have");
     add_comment(yaml, 4, text.data);
+}
+
+/* Appends the comment at the end of the line of a path, if it has one. */
+static void add_evidence(struct strbuf *out, const struct found_topic *t, enum order_path path)
+{
+    if (path == ORDER_PATH_TIME)
+        strbuf_adds(out, "  # some events are much older than their records");
+    else if (path == ORDER_PATH_NUMBER)
+        strbuf_adds(out, "  # each order has one, and can be found by it");
+    else if (path == ORDER_PATH_PART && t->part_count > 0)
+        strbuf_addf(out, "  # %zu such id%s in %zu order%s", t->part_count, plural(t->part_count),
+                    t->part_orders, plural(t->part_orders));
+    else if (path == ORDER_PATH_PART)
+        strbuf_adds(out, "  # it ties requests and replies together");
+    else if (t->guess.examples[path])
+        strbuf_addf(out, "  # for example %s", t->guess.examples[path]);
+}
+
+static void add_paths(struct strbuf *yaml, const struct found_topic *t)
+{
+    static const char *const keys[ORDER_PATH_COUNT] = {
+        [ORDER_PATH_ID] = "id_path",         [ORDER_PATH_TIME] = "time_path",
+        [ORDER_PATH_STATUS] = "status_path", [ORDER_PATH_CUSTOMER] = "customer_path",
+        [ORDER_PATH_TOTAL] = "total_path",   [ORDER_PATH_CURRENCY] = "currency_path",
+        [ORDER_PATH_PART] = "part_path",     [ORDER_PATH_NUMBER] = "number_path"};
+    const struct order_guess *g = &t->guess;
+
+    for (enum order_path path = 0; path < ORDER_PATH_COUNT; path++) {
+        if (!*t->paths[path])
+            continue;
+        strbuf_addf(yaml, "      %s: ", keys[path]);
+        yaml_string(yaml, t->paths[path]);
+        add_evidence(yaml, t, path);
+        strbuf_addc(yaml, '\n');
+    }
+    if (g->is_in_cents)
+        strbuf_adds(yaml, "      total_in_cents: true\n");
+    if (g->minor_units)
+        add_setting(yaml, 6, "minor_units", g->minor_units);
+    if (g->may_be_in_cents)
+        strbuf_adds(yaml, "      # " ORDER_CENTS_HINT "\n");
+}
+
+static void add_step_evidence(struct strbuf *text, const struct found_step *s)
+{
+    strbuf_adds(text, text->len > 0 ? " " : "");
+    if (s->go_on == 0)
+        strbuf_addf(text, "None of %zu order%s went on after ", s->orders, plural(s->orders));
+    else
+        strbuf_addf(text, "%zu of %zu orders went on after ", s->go_on, s->orders);
+    add_name(text, s->status);
+    strbuf_adds(text, s->is_final || s->go_on > 0 ? "." : ", but it is not what finishes them.");
+}
+
+/* A list replaces the known words, also those that no order has had yet. So it is only a comment
+ * where it would change nothing. */
+static void add_final(struct strbuf *yaml, const struct discovery *d, const struct found_topic *t)
+{
+    LOCAL_STRBUF list = {0}, text = {0};
+    bool is_needed = false;
+
+    ARRAY_EACH (item, &d->flow.steps) {
+        const struct found_step *s = *item;
+        bool is_known = status_is_final(s->label);
+
+        if (s->topic != t || (!s->is_final && !is_known))
+            continue;
+        is_needed |= s->is_final != is_known;
+        add_step_evidence(&text, s);
+        if (s->is_final) {
+            strbuf_adds(&list, list.len > 0 ? ", " : "");
+            yaml_string(&list, s->status);
+        }
+    }
+    if (text.len == 0)
+        return;
+    add_comment(yaml, 6, text.data);
+    strbuf_addf(yaml, "      %sfinal: [%s]%s\n", is_needed ? "" : "# ", strbuf_text(&list),
+                is_needed ? "" : "  # not needed: the monitor knows these words");
 }
 
 static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
@@ -122,41 +221,82 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
                                           [ORDER_AVRO] = "avro",
                                           [ORDER_PROTOBUF] = "protobuf",
                                           [ORDER_BYTES] = "bytes"};
-    /* No time_path: the times of Kafka's records are comparable across services. */
-    static const char *const keys[ORDER_PATH_DETECTED] = {[ORDER_PATH_ID] = "id_path",
-                                                          [ORDER_PATH_STATUS] = "status_path",
-                                                          [ORDER_PATH_CUSTOMER] = "customer_path",
-                                                          [ORDER_PATH_TOTAL] = "total_path",
-                                                          [ORDER_PATH_CURRENCY] = "currency_path"};
-    const struct order_guess *g = &t->guess;
-    bool has_paths = order_kind_has_paths(g->format);
+    static const char *const silences[] = {
+        [SILENCE_ECHO] = "most orders get the same status here after each step",
+        [SILENCE_MESSAGES] = "by its name, it has messages about orders",
+        [SILENCE_DETAILS] = "it has no status, and by its name it has details of orders"};
 
     add_order_comment(yaml, d, t);
     add_topic_key(yaml, t);
-    add_setting(yaml, 6, "format", formats[g->format], NULL);
-    for (int i = 0; i < ORDER_PATH_DETECTED && has_paths; i++) {
-        const char *pointer = i == ORDER_PATH_ID ? t->match.field->path : g->paths[i];
-        LOCAL_STRBUF path = {0};
-
-        if (!keys[i] || !pointer || *pointer != '/')
-            continue;
-        if (i == ORDER_PATH_STATUS && g->later_status) {
-            order_path_add(&path, g->later_status);
-            strbuf_adds(&path, ", ");
-        }
-        order_path_add(&path, pointer);
-        add_setting(yaml, 6, keys[i], strbuf_text(&path), g->examples[i]);
+    add_setting(yaml, 6, "format", formats[t->guess.format]);
+    if (order_kind_has_paths(t->guess.format))
+        add_paths(yaml, t);
+    if (t->ignores_zeros)
+        strbuf_adds(
+            yaml,
+            "      ignore_leading_zeros: true  # other topics have the ids with fewer zeros\n");
+    if (t->silence != SILENCE_NONE) {
+        strbuf_addf(yaml, "      sets_status: false  # %s\n", silences[t->silence]);
+        return;
     }
-    if (has_paths && g->is_in_cents)
-        strbuf_adds(yaml, "      total_in_cents: true\n");
-    if (has_paths && g->minor_units)
-        add_setting(yaml, 6, "minor_units", g->minor_units, NULL);
-    if (has_paths && g->may_be_in_cents)
-        strbuf_adds(yaml, "      # " ORDER_CENTS_HINT "\n");
-    if (g->format != ORDER_BUILTIN && (!has_paths || !g->paths[ORDER_PATH_STATUS]))
+    if (t->guess.format != ORDER_BUILTIN && !*t->paths[ORDER_PATH_STATUS])
         add_comment(yaml, 6,
                     "No status was recognized, so the name of the topic is used as the status. To "
                     "choose another status, add \"status: NAME\".");
+    add_final(yaml, d, t);
+}
+
+/* ---- limits ---- */
+
+/* Returns a round limit that leaves twice the time which nearly all orders need. */
+static const char *round_limit(int64_t wait_ms)
+{
+    static const char *const limits[] = {"5m", "15m", "30m", "1h", "2h",  "4h",  "12h",
+                                         "1d", "2d",  "4d",  "7d", "14d", "30d", "90d"};
+    size_t i = 0;
+    int64_t ms;
+
+    while (i + 1 < sizeof(limits) / sizeof(limits[0]) &&
+           duration_read(limits[i], strlen(limits[i]), &ms) == 0 && ms < 2 * wait_ms)
+        i++;
+    return limits[i];
+}
+
+static bool is_timed(const struct found_step *s)
+{
+    return !s->is_final && s->go_on >= TIMED_ORDERS && *s->label;
+}
+
+/* A limit is for a status on all topics, so the slowest of them counts. */
+static bool is_slowest(const struct discovery *d, const struct found_step *s)
+{
+    const struct found_step *slowest = NULL;
+
+    ARRAY_EACH (o, &d->flow.steps)
+        if (is_timed(*o) && status_is_same((*o)->label, s->label) &&
+            (!slowest || (*o)->wait_ms > slowest->wait_ms))
+            slowest = *o;
+    return slowest == s;
+}
+
+static void add_limits(struct strbuf *yaml, const struct discovery *d)
+{
+    LOCAL_STRBUF limits = {0};
+
+    ARRAY_EACH (s, &d->flow.steps)
+        if (is_slowest(d, *s))
+            strbuf_addf(&limits, "%s%s %s", limits.len > 0 ? ", " : "", (*s)->label,
+                        round_limit((*s)->wait_ms));
+    if (limits.len == 0)
+        return;
+    strbuf_addc(yaml, '\n');
+    add_comment(
+        yaml, 0,
+        "Overdue orders raise an alarm only if you set limits. These leave at least twice "
+        "the time that 95 of 100 orders needed. To use them, remove the # of the next line.");
+    strbuf_adds(yaml, "# order.overdue_after: ");
+    yaml_string(yaml, limits.data);
+    strbuf_addc(yaml, '\n');
 }
 
 /* ---- topics of copies ---- */
@@ -187,9 +327,9 @@ static void add_copy_topic(struct strbuf *yaml, const struct found_topic *t)
     add_comment(yaml, 4, text.data);
     add_topic_key(yaml, t);
     if (t->source)
-        add_setting(yaml, 6, "source", t->source->name, NULL);
+        add_setting(yaml, 6, "source", t->source->name);
     if (t->service)
-        add_setting(yaml, 6, "service", t->service, NULL);
+        add_setting(yaml, 6, "service", t->service);
 }
 
 static size_t count_role(const struct discovery *d, enum topic_role role)
@@ -280,16 +420,18 @@ static void add_ignored_topics(struct strbuf *yaml, const struct discovery *d)
 }
 
 /* Appends why a topic is left out. Returns false if there is nothing to say but "no order ids". */
-static bool add_doubt(struct strbuf *out, const struct found_topic *t)
+static bool add_doubt(struct strbuf *out, const struct discovery *d, const struct found_topic *t)
 {
     if (t->problem) {
         strbuf_adds(out, t->problem);
+    } else if (t->objection) {
+        strbuf_addf(out, "its records have the ids of these orders, but %s%s", t->objection,
+                    t->rival ? t->rival->name : "");
     } else if (t->match.evidence == MATCH_TOO_FEW) {
         strbuf_adds(out, "only ");
         add_match(out, t);
-    } else if (t->sample.with_schema_id * 2 > t->sample.count) {
-        strbuf_adds(out,
-                    "its records need a schema registry; to read them, set ORDER_REGISTRY_URL=URL");
+    } else if (discovery_schema_advice(d, t)) {
+        strbuf_adds(out, discovery_schema_advice(d, t));
     } else if (discovery_start_score(t) > DISCOVERY_WEAK_START) {
         strbuf_adds(out,
                     "it may contain different orders; to begin the search there, set kafka.topic");
@@ -300,18 +442,20 @@ static bool add_doubt(struct strbuf *out, const struct found_topic *t)
 }
 
 /* Topics that are left out for the same reason share a comment. */
-enum left_out { LEFT_BY_CHANCE, LEFT_EMPTY, LEFT_UNRELATED, LEFT_COUNT };
+enum left_out { LEFT_FAMILY, LEFT_BY_CHANCE, LEFT_EMPTY, LEFT_UNRELATED, LEFT_COUNT };
 
 static void add_to_list(struct strbuf lists[LEFT_COUNT], const struct found_topic *t)
 {
     static const char *const reasons[LEFT_COUNT] = {
+        [LEFT_FAMILY] = "their names belong to another stage, country or shop",
         [LEFT_BY_CHANCE] = "their numbers seem to match the order ids only by chance",
         [LEFT_EMPTY] = "they are empty",
         [LEFT_UNRELATED] = "they contain none of these orders",
     };
-    enum left_out why = t->match.evidence == MATCH_BY_CHANCE ? LEFT_BY_CHANCE
-                        : t->sample.count == 0               ? LEFT_EMPTY
-                                                             : LEFT_UNRELATED;
+    enum left_out why = t->family                              ? LEFT_FAMILY
+                        : t->match.evidence == MATCH_BY_CHANCE ? LEFT_BY_CHANCE
+                        : t->sample.count == 0                 ? LEFT_EMPTY
+                                                               : LEFT_UNRELATED;
     struct strbuf *list = &lists[why];
 
     if (list->len == 0)
@@ -336,7 +480,7 @@ static void add_left_out(struct strbuf *yaml, const struct discovery *d)
         if (t->is_traced)
             continue;
         strbuf_addf(&text, "Left out: %s: ", t->name);
-        if (add_doubt(&text, t)) {
+        if (!t->family && add_doubt(&text, d, t)) {
             strbuf_addc(&text, '.');
             add_comment(&comments, 0, text.data);
         } else {
@@ -381,20 +525,19 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
                       "and correct any\n# that are wrong. docs/trace.md explains them.\n");
     strbuf_adds(yaml, connection);
     strbuf_adds(yaml, "trace:\n  topics:\n");
-    add_order_topic(yaml, d, d->start);
-    for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
-        if (t->is_traced && t->role == TOPIC_ORDERS && t != d->start)
-            add_order_topic(yaml, d, t);
+    ARRAY_EACH (t, &d->ranked)
+        add_order_topic(yaml, d, *t);
     add_copy_topics(yaml, d, TOPIC_RETRY, "retry_topics");
     add_copy_topics(yaml, d, TOPIC_DEAD_LETTER, "dead_letter_topics");
     add_ignored_topics(yaml, d);
     add_groups(yaml, d);
+    add_limits(yaml, d);
     add_left_out(yaml, d);
 }
 
 /* ---- no orders ---- */
 
-static void add_seen(struct strbuf *out, const struct found_topic *t)
+static void add_seen(struct strbuf *out, const struct discovery *d, const struct found_topic *t)
 {
     const struct sample *s = &t->sample;
 
@@ -410,9 +553,8 @@ static void add_seen(struct strbuf *out, const struct found_topic *t)
     }
     if (s->field_count > SEEN_FIELDS_MAX)
         strbuf_adds(out, ", ...");
-    if (s->with_schema_id * 2 > s->count)
-        strbuf_adds(
-            out, "; the records need a schema registry: to read them, set ORDER_REGISTRY_URL=URL");
+    if (discovery_schema_advice(d, t))
+        strbuf_addf(out, "; %s", discovery_schema_advice(d, t));
     strbuf_addc(out, '\n');
 }
 
@@ -421,7 +563,7 @@ void discovery_explain_failure(const struct discovery *d, struct strbuf *out)
     strbuf_addf(out, "%zu topic%s visible; Kafka hides those that this user may not DESCRIBE%s\n",
                 d->topic_count, d->topic_count == 1 ? " is" : "s are", d->topic_count ? ":" : ".");
     for (size_t i = 0; i < d->topic_count && i < SEEN_TOPICS_MAX; i++)
-        add_seen(out, &d->topics[i]);
+        add_seen(out, d, &d->topics[i]);
     if (d->topic_count > SEEN_TOPICS_MAX)
         strbuf_addf(out, "  and %zu more\n", d->topic_count - SEEN_TOPICS_MAX);
 }

@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "base/stable_hash.h"
@@ -91,9 +92,11 @@ struct tally {
     size_t unknowable;  /* other records from the time of which not all orders are known */
     size_t after;       /* matched records that come after their order's first record */
     size_t before;
-    uint32_t lowest;           /* of the matched codes */
-    int64_t first_ms, last_ms; /* of the matched records */
+    uint32_t lowest;                       /* of the matched codes */
+    int64_t first_ms, last_ms;             /* of the matched records */
+    int64_t first_order_ms, last_order_ms; /* of their orders */
     int64_t delay_ms, spread_ms;
+    int64_t later_spread_ms; /* as spread_ms, but only of the records that come after */
 };
 
 static int compare_delays(const void *a, const void *b)
@@ -106,7 +109,7 @@ static int compare_delays(const void *a, const void *b)
 static struct tally count_matches(const struct order_ids *ids, const struct sample *s,
                                   const struct sample_field *f)
 {
-    struct tally t = {.first_ms = INT64_MAX};
+    struct tally t = {.first_ms = INT64_MAX, .first_order_ms = INT64_MAX};
     uint32_t *codes = mem_alloc_array(s->count, sizeof(*codes));
     int64_t *delays = mem_alloc_array(s->count, sizeof(*delays));
 
@@ -126,6 +129,8 @@ static struct tally count_matches(const struct order_ids *ids, const struct samp
         t.before += time_ms - id->first_ms <= CLOCK_SKEW_MS;
         t.first_ms = time_ms < t.first_ms ? time_ms : t.first_ms;
         t.last_ms = time_ms > t.last_ms ? time_ms : t.last_ms;
+        t.first_order_ms = MIN(t.first_order_ms, id->first_ms);
+        t.last_order_ms = MAX(t.last_order_ms, id->first_ms);
     }
     if (t.matched > 0) {
         t.distinct = sample_count_distinct(codes, t.matched);
@@ -133,6 +138,8 @@ static struct tally count_matches(const struct order_ids *ids, const struct samp
         qsort(delays, t.matched, sizeof(*delays), compare_delays);
         t.delay_ms = delays[t.matched / 2];
         t.spread_ms = delays[t.matched * 3 / 4] - delays[t.matched / 4];
+        t.later_spread_ms =
+            delays[t.matched - 1 - t.after / 4] - delays[t.matched - 1 - t.after * 3 / 4];
     }
     free(codes);
     free(delays);
@@ -159,6 +166,21 @@ static bool follows_at_once(const struct tally *t, const struct sample_field *f)
 {
     return t->distinct >= FEW_IDS && t->after == f->count && t->lowest > 2 * t->distinct + 100 &&
            t->delay_ms + t->spread_ms < AT_ONCE_MS;
+}
+
+/* A snapshot of a database gives all old orders one time, which is after that of their payments. */
+static enum match_timing judge_timing(const struct tally *t)
+{
+    int64_t orders_ms = t->last_order_ms - t->first_order_ms;
+    int64_t span_ms = MAX(orders_ms, t->last_ms - t->first_ms);
+
+    if (t->distinct < ENOUGH_IDS || t->spread_ms * 4 < span_ms || t->spread_ms < AT_ONCE_MS ||
+        orders_ms * 100 < t->spread_ms)
+        return TIMING_PLAUSIBLE;
+    if (t->after * 4 >= t->matched * 3)
+        return TIMING_LATER;
+    return t->after >= ENOUGH_IDS && t->later_spread_ms * 50 < orders_ms ? TIMING_PLAUSIBLE
+                                                                         : TIMING_UNRELATED;
 }
 
 /* orderId says so; sortOrder and orderCount do not. So do id in the topic orders and the key in the
@@ -250,7 +272,12 @@ struct id_match order_ids_match(const struct order_ids *ids, const char *topic,
 
     for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
         struct tally t = count_matches(ids, s, f);
-        struct id_match m = {judge(&t, topic, s, f), f, t.matched, t.delay_ms, t.spread_ms};
+        struct id_match m = {judge(&t, topic, s, f),
+                             f,
+                             t.matched,
+                             t.delay_ms,
+                             t.spread_ms,
+                             t.matched > 0 ? judge_timing(&t) : TIMING_PLAUSIBLE};
 
         if (m.evidence != MATCH_NONE && is_better(&m, &best))
             best = m;

@@ -1,5 +1,6 @@
 #include "trace/sample.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,6 +10,7 @@
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "base/strbuf.h"
+#include "base/uuid.h"
 #include "order/order_detect.h"
 #include "record/dialect.h"
 #include "record/hand_made.h"
@@ -16,23 +18,55 @@
 #define FIELDS_MAX    200 /* there are more when the names of members are ids */
 #define ORIGINS_MAX   64
 #define DIGITS_MAX    9
-#define PADDED        (UINT32_C(1) << 30) /* an integer with zeros in front is another id */
 #define HASHED        (UINT32_C(1) << 31)
 #define ALIKE_MEMBERS 4  /* with fewer, different events look alike */
 #define FEW_VALUES    12 /* a field with no more than these is a status or the like */
 
-uint32_t sample_code(const char *text, size_t len)
+static size_t count_digits(const char *text, size_t len)
 {
-    uint32_t number = 0;
     size_t digits = 0;
 
-    if (len > 2 && text[len - 2] == '.' && text[len - 1] == '0')
-        len -= 2; /* an id is the same whether a program writes 1001 or 1001.0 */
-    while (digits < len && digits < DIGITS_MAX && text[digits] >= '0' && text[digits] <= '9')
-        number = number * 10 + (uint32_t)(text[digits++] - '0');
-    if (len == 0 || digits < len)
+    while (digits < len && text[digits] >= '0' && text[digits] <= '9')
+        digits++;
+    return digits;
+}
+
+static bool is_padded(const char *text, size_t len)
+{
+    return len > 1 && *text == '0' && count_digits(text, len) == len;
+}
+
+/* A number is the same whether a program writes 1001 or 1001.0, and 12.5 or 12.50. */
+static size_t without_last_zeros(const char *text, size_t len)
+{
+    size_t whole = count_digits(text, len);
+
+    if (whole == len || text[whole] != '.' ||
+        whole + 1 + count_digits(text + whole + 1, len - whole - 1) < len)
+        return len;
+    while (text[len - 1] == '0')
+        len--;
+    return len - (text[len - 1] == '.');
+}
+
+uint32_t sample_code(const char *text, size_t len)
+{
+    char small[UUID_SIZE - 1];
+    uint32_t number = 0;
+
+    len = without_last_zeros(text, len);
+    while (is_padded(text, len))
+        text++, len--;
+    if (len == sizeof(small) && text[8] == '-') {
+        for (size_t i = 0; i < len; i++)
+            small[i] = (char)tolower((unsigned char)text[i]);
+        text = small;
+    }
+    if (len == 0 || len > DIGITS_MAX || count_digits(text, len) < len)
         return (uint32_t)(stable_hash(0, text, len) >> 32) | HASHED;
-    return (number + 1) | (len > 1 && *text == '0' ? PADDED : 0);
+    for (size_t i = 0; i < len; i++)
+        number = number * 10 + (uint32_t)(text[i] - '0');
+    return number + 1;
 }
 
 bool sample_code_is_integer(uint32_t code)
@@ -73,7 +107,8 @@ const struct sample_field *sample_find(const struct sample *s, const char *path,
     return NULL;
 }
 
-static void note_value(struct sample *s, const char *path, bool is_wrapped, uint32_t code)
+static void note_value(struct sample *s, const char *path, bool is_wrapped, const char *text,
+                       size_t len)
 {
     const struct sample_field *known = sample_find(s, path, is_wrapped);
     size_t index = known ? (size_t)(known - s->fields) : s->field_count;
@@ -88,7 +123,10 @@ static void note_value(struct sample *s, const char *path, bool is_wrapped, uint
                                   .codes = mem_alloc_array(s->capacity, sizeof(uint32_t))};
     }
     s->fields[index].count += s->fields[index].codes[s->count] == 0;
-    s->fields[index].codes[s->count] = code;
+    s->fields[index].codes[s->count] = sample_code(text, len);
+    s->fields[index].padded += is_padded(text, len);
+    if (len > s->fields[index].longest)
+        s->fields[index].longest = len;
     s->next_field = index + 1;
 }
 
@@ -104,7 +142,7 @@ static void note_leaf(void *ctx, const char *pointer, const struct json_node *n,
 
     (void)type;
     if (strlen(pointer) <= JSON_PATH_MAX_BYTES)
-        note_value(w->sample, pointer, w->is_wrapped, sample_code(n->text, n->text_len));
+        note_value(w->sample, pointer, w->is_wrapped, n->text, n->text_len);
 }
 
 /* Returns false if the value is no object. */
@@ -160,10 +198,12 @@ void sample_add(struct sample *s, const struct message *m, struct arena *scratch
         .group = facts.group ? sample_code(facts.group, strlen(facts.group)) : 0,
     };
     if (key)
-        note_value(s, SAMPLE_KEY, false, sample_code(key, strlen(key)));
+        note_value(s, SAMPLE_KEY, false, key, strlen(key));
     /* The order in a string of a dead letter is a copy, and must not look like an event. */
-    if (m->value && !note_object(s, m, false, !facts.wrapped, scratch))
+    if (m->value && !note_object(s, m, false, !facts.wrapped, scratch)) {
         s->with_schema_id += m->value_len > 5 && *m->value == '\0';
+        s->with_protobuf += order_detect_is_protobuf(m);
+    }
     if (facts.wrapped)
         note_object(s, &(struct message){.value = facts.wrapped, .value_len = facts.wrapped_len},
                     true, true, scratch);

@@ -1,8 +1,11 @@
 #include "trace/topic_name.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
+
+#include "base/list.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -82,4 +85,74 @@ bool topic_name_mentions_group(const char *name, const char *source, const char 
         if (!begin || p < begin || p + strlen(group) > begin + strlen(source))
             return true;
     return false;
+}
+
+/* Copies the text from `begin` to `end` without separators around it. Returns false unless it is
+ * one word, or none. */
+static bool copy_word(char *word, size_t size, const char *name, size_t begin, size_t end)
+{
+    while (begin < end && !isalnum((unsigned char)name[begin]))
+        begin++;
+    while (end > begin && !isalnum((unsigned char)name[end - 1]))
+        end--;
+    if (end - begin >= size)
+        return false;
+    for (size_t i = begin; i < end; i++) {
+        if (i > begin && is_boundary(name, i))
+            return false;
+        *word++ = (char)tolower((unsigned char)name[i]);
+    }
+    *word = '\0';
+    return true;
+}
+
+bool topic_name_differs(const char *ours, const char *theirs, struct name_difference *n)
+{
+    size_t our_len = strlen(ours), their_len = strlen(theirs);
+    size_t shorter = our_len < their_len ? our_len : their_len, head = 0, tail = 0;
+
+    while (head < shorter && ours[head] == theirs[head])
+        head++;
+    while (!is_boundary(ours, head) || !is_boundary(theirs, head))
+        head--;
+    while (head + tail < shorter && ours[our_len - tail - 1] == theirs[their_len - tail - 1])
+        tail++;
+    while (!is_boundary(ours, our_len - tail) || !is_boundary(theirs, their_len - tail))
+        tail--;
+    return head + tail > 0 && copy_word(n->ours, sizeof(n->ours), ours, head, our_len - tail) &&
+           copy_word(n->theirs, sizeof(n->theirs), theirs, head, their_len - tail) &&
+           strcmp(n->ours, n->theirs) != 0;
+}
+
+/* True if the name has one of the words, or its plural. */
+static bool has_any(const char *name, const char *list)
+{
+    const char *item;
+    size_t len;
+
+    while (list_next(&list, &item, &len)) {
+        char word[32];
+
+        snprintf(word, sizeof(word), "%.*ss", (int)len, item);
+        if (topic_name_mentions(name, word))
+            return true;
+        word[len] = '\0';
+        if (topic_name_mentions(name, word))
+            return true;
+    }
+    return false;
+}
+
+/* The notifications of a bank or a carrier come to the shop, and do say how far an order is. */
+bool topic_name_is_of_messages(const char *name)
+{
+    return has_any(name, "mail, email, mailer, sms, push, communication, audit, analytics") ||
+           (has_any(name, "notification, notify, notifier") &&
+            !has_any(name, "payment, psp, bank, carrier, shipment, shipping, delivery, webhook"));
+}
+
+bool topic_name_is_of_details(const char *name)
+{
+    return has_any(
+        name, "item, line, lineitem, position, detail, product, address, addresses, note, comment");
 }

@@ -554,3 +554,308 @@ TEST(text_from_kafka_cannot_add_settings)
     assert_null(strstr(w.yaml.data, "\nevil"));
     assert_null(strstr(w.yaml.data, "\xe2\x80\xa8"));
 }
+
+/* ---- what an order is ---- */
+
+#define SECOND_MS INT64_C(1000)
+
+static void add_step(const char *name, int n, int64_t delay_ms, const char *status)
+{
+    add(name, time_of(n) + delay_ms, "{'orderId':%d,'status':'%s'}", n, status);
+}
+
+/* Compares the values of a key in the settings: TOPIC=VALUE for each topic that has it. */
+static void assert_setting(const char *key, const char *expected)
+{
+    LOCAL_STRBUF found = {0}, start = {0};
+    const char *name = "";
+
+    if (!w.found.topics)
+        run_from(NULL);
+    strbuf_addf(&start, "      %s: ", key);
+    for (const char *line = w.yaml.data; *line; line = strchr(line, '\n') + 1) {
+        const char *value, *end;
+
+        if (strspn(line, " ") == 4 && line[4] != '#')
+            name = line + 4;
+        if (strncmp(line, start.data, start.len) != 0)
+            continue;
+        value = line + start.len;
+        end = value + strcspn(value, "#\n");
+        strbuf_addf(&found, "%s%.*s=%.*s", found.len ? " " : "", (int)strcspn(name, ":"), name,
+                    (int)(end - value) - (*end == '#' ? 2 : 0), value);
+    }
+    if (strcmp(strbuf_text(&found), expected) != 0)
+        fail_msg("%s is '%s' and not '%s' in:\n%s", key, strbuf_text(&found), expected,
+                 w.yaml.data);
+}
+
+static void assert_doubts(const char *text)
+{
+    discovery_tell_doubts(&w.found, &w.yaml);
+    assert_says(text);
+}
+
+TEST(a_completed_payment_does_not_finish_an_order_that_goes_on)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        if (n % 20 != 0) {
+            add_step("shipments", n, 600 * SECOND_MS, "SHIPPED");
+            add_step("shipments", n, 3000 * SECOND_MS, "DELIVERED");
+        }
+        add_step("payments", n, 4 * SECOND_MS, "COMPLETED");
+        if (n % 10 == 3)
+            add_step("refunds", n, 5000 * SECOND_MS, "COMPLETED");
+    }
+    assert_setting("final", "payments=[] refunds=[]");
+    assert_setting("format", "orders=json payments=json shipments=json refunds=json");
+    assert_says("190 of 200 orders went on after COMPLETED.");
+    assert_says("# order.overdue_after: \"created 5m, completed 30m, shipped 2h\"");
+}
+
+/* As piomin/sample-spring-kafka-microservices: a join in Kafka Streams answers with the time of the
+ * later reply, and loses the orders whose replies are far apart. */
+TEST(the_statuses_in_which_orders_stop_are_final_whatever_they_are_called)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        bool is_paid = n % 4 != 0, is_stocked = n % 5 != 0, is_lost = n > 130;
+
+        add_order("orders", n, 0);
+        add_step("stock-orders", n, 20 + n % 2 * 20, is_stocked ? "ACCEPT" : "REJECT");
+        add_step("payment-orders", n, is_lost ? 50000 : 30, is_paid ? "ACCEPT" : "REJECT");
+        if (!is_lost)
+            add_step("orders", n, 30 + n % 2 * 10,
+                     is_paid != is_stocked ? "ROLLBACK"
+                     : is_paid             ? "CONFIRMED"
+                                           : "REJECTED");
+    }
+    assert_setting("final", "orders=[CONFIRMED, REJECTED, ROLLBACK]");
+    assert_doubts("Final only because orders stop there: confirmed, rollback.");
+}
+
+TEST(a_cancelled_order_is_finished_although_its_payment_is_then_released)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add_order("orders", n, 0);
+        add_step("payments", n, SECOND_MS, "AUTHORIZED");
+        add_step("orders", n, 9 * SECOND_MS,
+                 n % 5    ? "DELIVERED"
+                 : n % 10 ? "CANCELLED"
+                          : "ON_HOLD");
+        if (n % 10 == 5)
+            add_step("payments", n, 10 * SECOND_MS, "RELEASED");
+    }
+    assert_setting("final", "");
+    assert_says("# final: [CANCELLED, DELIVERED]  # not needed");
+}
+
+TEST(if_orders_take_longer_than_what_was_read_no_unknown_word_is_final)
+{
+    for (int n = 1; n <= 21000; n++) {
+        add_order("orders", n, 0);
+        add_step("payments", n, SECOND_MS, "COMPLETED");
+        add_step("shipments", n, 30000 * MINUTE_MS, "DELIVERED");
+    }
+    for (int n = 21001; n <= 51000; n++) {
+        add_order("orders", n, 0);
+        add_step("payments", n, SECOND_MS, "COMPLETED");
+    }
+    assert_setting("final", "payments=[]");
+    assert_doubts("Orders take longer");
+}
+
+TEST(orders_with_one_event_are_not_finished_by_it)
+{
+    add_orders(ORDERS);
+    assert_setting("final", "");
+    assert_doubts("No order has a second event");
+}
+
+TEST(mails_and_items_set_no_status)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        add("order_items", time_of(n), "{'op':'c','after':{'id':%d,'order_id':%d}}", 900 + n, n);
+        add_step("payment-notifications", n, 4 * SECOND_MS, "PAID");
+        add_step("outreach", n, 5 * SECOND_MS, "SENT");
+        add_step("shipments", n, 20 * SECOND_MS, "HANDED_OVER");
+        add_step("outreach", n, 21 * SECOND_MS, "SENT");
+        add_step("sent-emails", n, 22 * SECOND_MS, "DELIVERED");
+    }
+    assert_setting("sets_status", "order_items=false outreach=false sent-emails=false");
+    assert_setting("final", "shipments=[HANDED_OVER]");
+}
+
+TEST(the_id_of_a_parcel_is_a_part_and_that_of_an_event_is_not)
+{
+    static const char event[] =
+        "{'id':'e%d-%d','orderId':%d,'paymentId':'P%d','parcelNo':'S%d-%d','status':'%s'}";
+
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        for (int k = 0; k < (n % 5 ? 2 : 4); k++)
+            add("shipments", time_of(n) + 100 + k, event, n, k, n, n, n, k / 2,
+                k % 2 ? "DELIVERED" : "SHIPPED");
+        for (int k = 0; k < 2; k++)
+            add("checks", time_of(n) + k, "{'checkId':'c%d-%d','orderId':%d,'status':'%s'}", n, k,
+                n, k ? "PASSED" : "STARTED");
+    }
+    assert_setting("part_path", "shipments=parcelNo");
+    assert_says("240 such ids in 200 orders");
+}
+
+TEST(a_reply_without_an_order_id_is_joined_by_the_id_of_its_request)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        set_key(add("credit.request", time_of(n) + 1, "{'orderId':%d}", n), 70000 + 13 * n);
+        set_key(add("pay.request", time_of(n) + 10, "{'orderId':%d}", n), 70000 + 13 * n);
+        set_key(add("pay.response", time_of(n) + 90, "{'status':'OK'}"), 70000 + 13 * n);
+    }
+    assert_setting("part_path", "credit.request=key pay.request=key pay.response=key");
+    assert_setting("id_path", "orders=orderId credit.request=orderId pay.request=orderId");
+    assert_setting("final", "pay.response=[OK]");
+}
+
+TEST(topics_with_equal_times_are_in_the_order_of_the_services)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        add_step("fraud-checked", n, 0, "APPROVED");
+        add_step("orders-validated", n, 0, "VALIDATED");
+    }
+    add_group("fraud", "orders-validated", ORDERS, CLUSTER_GROUP_EMPTY);
+    assert_setting("format", "orders=json orders-validated=json fraud-checked=json");
+    assert_setting("final", "fraud-checked=[APPROVED]");
+}
+
+TEST(an_id_may_have_capitals_or_zeros_and_an_order_a_number)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), "{'id':'%08x-aaaa-4bbb-8ccc-dddddddddddd','orderNumber':%d}", n,
+            7000 + n);
+        add("parcels", time_of(n) + 9, "{'for':'%08X-AAAA-4BBB-8CCC-DDDDDDDDDDDD'}", n);
+    }
+    assert_flow("orders:/id parcels:/for");
+    assert_setting("number_path", "orders=orderNumber");
+}
+
+TEST(leading_zeros_are_ignored_where_other_topics_lack_them)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++)
+        add("erp", time_of(n) + 9, "{'orderId':'%010d','status':'BOOKED'}", n);
+    assert_setting("ignore_leading_zeros", "erp=true");
+    assert_setting("final", "erp=[BOOKED]");
+}
+
+TEST(the_first_event_has_the_total_and_a_later_one_names_the_new_state)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), "{'orderId':%d,'type':'OrderCreated','customerId':7,'total':9.5}",
+            n);
+        add("orders", time_of(n) + 1, "{'orderId':%d,'type':'OrderPacked'}", n);
+        add("orders", time_of(n) + 1,
+            "{'orderId':%d,'type':'OrderStateChanged','orderState':'Confirmed'}", n);
+        add("orders", time_of(n) + 2,
+            "{'orderId':%d,'type':'OrderStateChanged','orderState':'Complete','oldOrderState':'"
+            "Open'}",
+            n);
+    }
+    assert_setting("status_path", "orders=\"orderState, type\"");
+    assert_setting("total_path", "orders=total");
+    assert_setting("customer_path", "orders=customerId");
+}
+
+TEST(a_snapshot_has_the_times_of_its_rows_and_op_is_no_status)
+{
+    for (int n = 1; n <= ORDERS; n++)
+        add("orders", time_of(n), "{'op':'%s','ts_ms':%lld,'after':{'id':%d,'updated_at':%lld}}",
+            n < 100 ? "r" : "u", (long long)time_of(n), n % 100,
+            (long long)time_of(n < 100 ? n - 90000 : n));
+    assert_setting("time_path", "orders=after.updated_at");
+    assert_setting("status_path", "");
+}
+
+TEST(records_with_several_orders_are_mentioned)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), "{'orderIds':[%d],'status':'NEW'}", n);
+        if (n % 2 == 0)
+            add("orders", time_of(n) + 1, "{'orderIds':[%d,%d],'status':'DONE'}", n - 1, n);
+    }
+    assert_flow("orders:/orderIds/0");
+    assert_doubts("several orders, and only the first is followed: orders");
+}
+
+/* ---- topics that only look alike ---- */
+
+/* A shop whose orders count from 1, `pace` times as slowly as those of add_orders. */
+static void add_family(const char *orders, const char *payments, int count, int pace)
+{
+    for (int n = 1; n <= count; n++) {
+        add(orders, time_of(n * pace), ORDER, n, any(90), any(50));
+        add(payments, time_of(n * pace) + any(900), "{'orderId':%d}", n);
+    }
+}
+
+TEST(production_is_traced_even_if_a_test_is_busier)
+{
+    add_family("dev.orders", "dev.payments", ORDERS, 1);
+    add_family("prod.orders", "prod.payments", 50, 1);
+    add_order("dev.orders-dlq", 1, 5);
+    assert_flow("prod.orders:/orderId prod.payments:/orderId");
+    assert_says("another stage, country or shop: dev.orders, dev.payments,");
+}
+
+TEST(the_family_that_the_user_names_is_traced)
+{
+    add_family("orders", "payments", ORDERS, 1);
+    add_family("staging-orders", "staging-payments", 50, 2);
+    run_from("staging-orders");
+    assert_flow("staging-orders:/orderId staging-payments:/orderId");
+}
+
+TEST(of_two_countries_the_clearly_busier_one_is_traced)
+{
+    add_family("shop.at.orders", "shop.at.payments", 40, 5);
+    add_family("shop.de.orders", "shop.de.payments", ORDERS, 1);
+    assert_flow("shop.de.orders:/orderId shop.de.payments:/orderId");
+}
+
+TEST(between_equal_families_discovery_does_not_choose)
+{
+    add_family("orders_de", "payments_de", ORDERS, 1);
+    add_family("orders_fr", "payments_fr", 150, 1);
+    assert_flow("");
+    assert_int_equal(w.found.twins.count, 2);
+}
+
+TEST(equal_ids_with_other_customers_are_other_orders_and_so_are_their_payments)
+{
+    add_family("orders", "payments", ORDERS, 1);
+    add_family("wholesale", "remittances", 100, 2);
+    assert_flow("orders:/orderId payments:/orderId");
+    assert_says(
+        "wholesale: its records have the ids of these orders, but the customers are others");
+    assert_string_equal(discovery_find_topic(&w.found, "remittances")->rival->name, "wholesale");
+}
+
+TEST(equal_ids_from_long_before_the_orders_are_other_orders)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++)
+        add("procurement", time_of(n * 9 - 1700), "{'purchaseOrderId':%d,'supplier':7}", n);
+    assert_flow("orders:/orderId");
+    assert_says("their times do not fit");
+}
+
+TEST(binary_records_lead_to_the_descriptor_file)
+{
+    add("orders", BEGIN_MS,
+        "\n\x02"
+        "ab\x10\x07");
+    assert_flow("");
+    assert_says("set ORDER_DESCRIPTOR_FILE=FILE");
+}

@@ -1,0 +1,382 @@
+/* The other ids in the records of an order: those of its parts, such as a payment or a parcel, and
+ * the number that customers know. A value that belongs to one order may be any of three things:
+ *
+ *   the id of an event   it is new in each record
+ *   the id of a part     it comes again when the part gets another status
+ *   a number             the order has only one, and the name of the field says so */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "base/list.h"
+#include "trace/discovery.h"
+#include "trace/topic_name.h"
+
+#define NUMBER_SCORE 60 /* of the name "number" */
+#define SKEW_MS      1000
+
+/* How the values of a field go with the orders of a topic. */
+struct relation {
+    size_t records;  /* that have both */
+    size_t same;     /* of these, those in which the value is the order's id */
+    size_t values;   /* different ones */
+    size_t pairs;    /* different pairs of an order and a value */
+    size_t orders;   /* different ones */
+    size_t changing; /* orders with several statuses */
+    size_t lasting;  /* pairs with several statuses */
+};
+
+struct triple {
+    uint32_t order, value, status;
+};
+
+static int compare_triples(const void *a, const void *b)
+{
+    const struct triple *x = a, *y = b;
+
+    return x->order != y->order   ? COMPARE(x->order, y->order)
+           : x->value != y->value ? COMPARE(x->value, y->value)
+                                  : COMPARE(x->status, y->status);
+}
+
+/* Counts the triples of one order, which begin at `first`. Returns their end. */
+static const struct triple *count_order(const struct triple *first, const struct triple *end,
+                                        struct relation *r)
+{
+    const struct triple *pair = first, *t = first;
+    bool changes = false;
+
+    for (; t < end && t->order == first->order; t++) {
+        pair = t->value == pair->value ? pair : t;
+        r->pairs += pair == t;
+        r->lasting += t->status != pair->status && t[-1].status == pair->status;
+        changes |= t->status != first->status;
+    }
+    r->orders++;
+    r->changing += changes;
+    return t;
+}
+
+/* Without a `status`, each record counts as one of its own. */
+static struct relation relate(const struct found_topic *t, const struct sample_field *f,
+                              const struct sample_field *status)
+{
+    const uint32_t *orders = t->match.field->codes;
+    ARRAY(struct triple) all = {0};
+    ARRAY(uint32_t) values = {0};
+    struct relation r = {0};
+
+    for (size_t i = 0; i < t->sample.count; i++) {
+        if (!orders[i] || !f->codes[i] || !t->sample.records[i].value)
+            continue;
+        *array_add(&all) = (struct triple){orders[i], f->codes[i],
+                                           status ? status->codes[i] : t->sample.records[i].value};
+        *array_add(&values) = f->codes[i];
+        r.same += orders[i] == f->codes[i];
+    }
+    if (all.count > 0) {
+        array_sort(&all, compare_triples);
+        for (const struct triple *p = all.items; p < all.items + all.count;)
+            p = count_order(p, all.items + all.count, &r);
+        r.records = all.count;
+        r.values = sample_count_distinct(values.items, values.count);
+    }
+    free(all.items);
+    free(values.items);
+    return r;
+}
+
+/* Each value belongs to one order. In a young shop, the counter of payments may equal that of the
+ * orders; it is then of no use yet. */
+static bool belongs_to_orders(const struct relation *r)
+{
+    return r->values > 0 && r->same * 10 < r->records * 9 && r->values * 20 >= r->pairs * 19;
+}
+
+static bool is_of_events(const struct relation *r)
+{
+    return r->changing * 2 > r->orders && r->lasting * 2 < r->changing;
+}
+
+/* ---- names ---- */
+
+enum part_name {
+    NAME_OTHER,
+    NAME_ID,    /* the key, "id", or the id of a conversation between services */
+    NAME_PART,  /* paymentId */
+    NAME_TOPIC, /* paymentId on the topic payments */
+};
+
+/* Returns the label without its last word if that means "id", or else NULL. */
+static const char *noun_of(char *label)
+{
+    char *last = strrchr(label, ' ');
+    const char *noun;
+
+    if (!list_has("id, uuid, guid, number, no, nr, ref, reference, code", last ? last + 1 : label))
+        return NULL;
+    *(last ? last : label) = '\0';
+    noun = strrchr(label, ' ');
+    noun = noun ? noun + 1 : label;
+    return list_has("after, data, payload, object, value", noun) ? "" : noun;
+}
+
+static enum part_name name_of(const struct found_topic *t, const struct sample_field *f)
+{
+    static const char parts[] =
+        "payment, charge, intent, transaction, refund, invoice, shipment, parcel, package, "
+        "consignment, tracking, delivery, fulfillment, fulfilment, return, reservation, item, line";
+    char label[STATUS_SIZE];
+    const char *noun;
+
+    if (*f->path != '/')
+        return NAME_ID;
+    status_label(f->path, strlen(f->path), label);
+    noun = noun_of(label);
+    if (!noun || f->is_wrapped || strstr(f->path, "/before/") || strstr(f->path, "/0/") ||
+        order_names_score(ORDER_PATH_CUSTOMER, f->path) > 0)
+        return NAME_OTHER;
+    if (list_has("saga, correlation, request", noun) || (!*noun && !order_path_is_header(f->path)))
+        return NAME_ID;
+    if (strlen(noun) > 2 && strcasestr(t->name, noun) && !list_has("event, order, shop", noun))
+        return NAME_TOPIC;
+    return list_has(parts, noun) ? NAME_PART : NAME_OTHER;
+}
+
+static bool is_in_nearly_all(const struct sample *s, const struct sample_field *f)
+{
+    size_t with_value = 0, with_field = 0;
+
+    for (size_t i = 0; i < s->count; i++) {
+        with_value += s->records[i].value != 0;
+        with_field += s->records[i].value != 0 && f->codes[i] != 0;
+    }
+    return with_field * 10 >= with_value * 7; /* a row that was deleted lacks it */
+}
+
+/* ---- replies ---- */
+
+static bool is_the_customer(const struct sample *s, const struct sample_field *f)
+{
+    for (const struct sample_field *c = s->fields; c < s->fields + s->field_count; c++)
+        if (order_names_score(ORDER_PATH_CUSTOMER, c->path) > 0 &&
+            memcmp(c->codes, f->codes, s->count * sizeof(*c->codes)) == 0)
+            return true;
+    return false;
+}
+
+static bool may_get_replies(const struct found_topic *t, const struct sample_field *f)
+{
+    struct relation r;
+
+    if (t->part)
+        return f == t->part;
+    if (f->is_wrapped || !is_in_nearly_all(&t->sample, f) || is_the_customer(&t->sample, f) ||
+        (name_of(t, f) == NAME_OTHER && order_names_score(ORDER_PATH_ID, f->path) < NUMBER_SCORE))
+        return false;
+    r = relate(t, f, NULL);
+    return belongs_to_orders(&r) && !is_of_events(&r);
+}
+
+static void join_replies_to(struct discovery *d, struct found_topic *request,
+                            const struct sample_field *f)
+{
+    struct order_ids parts = {0};
+
+    order_ids_add_field(&parts, &request->sample, f);
+    for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        struct id_match m;
+
+        if ((t->is_traced && !t->request) || t->family || t->objection ||
+            discovery_may_have_copies(t))
+            continue;
+        m = order_ids_match(&parts, "", &t->sample);
+        if (!id_match_is_certain(&m) || m.field->is_wrapped || m.delay_ms < -SKEW_MS ||
+            (m.evidence == MATCH_BY_NAME && !order_names_has_order_word(f->path)))
+            continue;
+        if (t->request && m.field != t->part)
+            continue;
+        request->part = f; /* an order may get only to the first of several requests */
+        if (t->request && m.delay_ms >= t->match.delay_ms)
+            continue;
+        t->is_traced = true;
+        t->role = TOPIC_ORDERS;
+        t->match = m;
+        t->part = m.field;
+        t->request = request;
+    }
+    order_ids_release(&parts);
+}
+
+void discovery_join_replies(struct discovery *d)
+{
+    for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        const struct sample *s = &t->sample;
+
+        if (!discovery_has_orders(t) || t->request)
+            continue;
+        for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++)
+            if (may_get_replies(t, f))
+                join_replies_to(d, t, f);
+    }
+}
+
+/* ---- parts ---- */
+
+/* A field that only says "id" is worth a setting if orders would be wrong without it: some have
+ * several parts, or some records lack the order's id. */
+static bool is_needed(const struct found_topic *t, const struct relation *r)
+{
+    return (r->pairs > r->orders && r->lasting > 0) || t->match.field->count < t->sample.count;
+}
+
+/* Of the id of a shipment and that of its payment, the one counts that tells more records apart. */
+static bool is_better(const struct relation *a, enum part_name a_name, const struct relation *b,
+                      enum part_name b_name)
+{
+    if ((a->lasting > 0) != (b->lasting > 0))
+        return a->lasting > 0;
+    if (a_name != NAME_TOPIC && b_name != NAME_TOPIC &&
+        a->pairs - a->orders != b->pairs - b->orders)
+        return a->pairs - a->orders > b->pairs - b->orders;
+    return a_name > b_name;
+}
+
+static void find_part(struct found_topic *t)
+{
+    const struct sample *s = &t->sample;
+    const char *status_path = t->guess.paths[ORDER_PATH_STATUS];
+    const struct sample_field *status = status_path ? sample_find(s, status_path, false) : NULL;
+    enum part_name best_name = NAME_OTHER;
+    struct relation best = {0};
+
+    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
+        enum part_name name = name_of(t, f);
+        struct relation r;
+
+        if (name == NAME_OTHER || !is_in_nearly_all(s, f) || is_the_customer(s, f))
+            continue;
+        r = relate(t, f, status ? status : t->match.field);
+        if (!belongs_to_orders(&r) || is_of_events(&r) || (name == NAME_ID && !is_needed(t, &r)))
+            continue;
+        if (!t->part || is_better(&r, name, &best, best_name)) {
+            t->part = f;
+            best = r;
+            best_name = name;
+        }
+    }
+    t->part_count = best.values;
+    t->part_orders = best.orders;
+}
+
+/* ---- numbers ---- */
+
+static const struct sample_field *find_number(const struct found_topic *t, bool is_start)
+{
+    const struct sample *s = &t->sample;
+    const struct sample_field *best = NULL;
+    double best_score = 0;
+
+    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
+        double score = order_names_score(ORDER_PATH_NUMBER, f->path);
+        struct relation r;
+
+        if (score <= best_score || f->is_wrapped || f->longest >= SAMPLE_RANDOM_LEN ||
+            !(is_start || order_names_has_order_word(f->path)))
+            continue;
+        r = relate(t, f, NULL);
+        if (belongs_to_orders(&r) && r.pairs == r.orders) {
+            best = f;
+            best_score = score;
+        }
+    }
+    return best;
+}
+
+/* ---- spellings ---- */
+
+/* If all topics pad the ids to the same width, the zeros belong to the id. */
+static bool pads_differently(const struct discovery *d, const struct sample_field *id)
+{
+    for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++)
+        if (discovery_has_orders(o) && !o->request && id->padded > 0 &&
+            (o->match.field->padded == 0 || o->match.field->longest != id->longest))
+            return true;
+    return false;
+}
+
+/* ---- the paths as the settings have them ---- */
+
+static const char *spell(struct discovery *d, const char *before, const char *pointer)
+{
+    LOCAL_STRBUF path = {0};
+
+    if (!pointer)
+        return "";
+    strbuf_adds(&path, before ? before : "");
+    if (*pointer == '/' && strcmp(pointer + 1, SAMPLE_KEY) != 0)
+        order_path_add(&path, pointer);
+    else
+        strbuf_adds(&path, pointer);
+    return arena_strndup(&d->arena, path.data, path.len);
+}
+
+static void set_paths(struct discovery *d, struct found_topic *t, const struct sample_field *number)
+{
+    const struct order_guess *g = &t->guess;
+    const char *id = t->match.field->path;
+    const char *pointers[ORDER_PATH_COUNT] = {
+        [ORDER_PATH_ID] = t->request || (*id != '/' && !t->part) ? NULL : id,
+        /* Otherwise the times of Kafka's records are better: they are comparable across services. */
+        [ORDER_PATH_TIME] = g->old_time,
+        [ORDER_PATH_STATUS] = g->paths[ORDER_PATH_STATUS],
+        [ORDER_PATH_CUSTOMER] = g->paths[ORDER_PATH_CUSTOMER],
+        [ORDER_PATH_TOTAL] = g->paths[ORDER_PATH_TOTAL],
+        [ORDER_PATH_CURRENCY] = g->paths[ORDER_PATH_CURRENCY],
+        [ORDER_PATH_PART] = t->part ? t->part->path : NULL,
+        [ORDER_PATH_NUMBER] = number ? number->path : NULL,
+    };
+
+    for (int i = 0; i < ORDER_PATH_COUNT; i++)
+        t->paths[i] = spell(d, i == ORDER_PATH_STATUS ? g->statuses_before : NULL,
+                            order_kind_has_paths(g->format) ? pointers[i] : NULL);
+}
+
+static bool is_snapshot(const struct sample *s)
+{
+    const struct sample_field *op = sample_find(s, "/op", false);
+
+    op = op ? op : sample_find(s, "/payload/op", false);
+    for (size_t i = 0; op && i < s->count; i++)
+        if (op->codes[i] == sample_code("r", 1))
+            return true;
+    return false;
+}
+
+void discovery_choose_paths(struct discovery *d)
+{
+    const struct sample_field *number = find_number(d->start, true);
+    bool has_number = number != NULL;
+
+    for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        const struct sample_field *own = t == d->start ? number : NULL;
+
+        if (!discovery_has_orders(t))
+            continue;
+        if (!order_kind_has_paths(t->guess.format) && t->request) {
+            t->is_traced = false; /* its keys would be taken for orders */
+            t->problem = "its records cannot be read, and their keys are not the ids of orders";
+            continue;
+        }
+        if (!t->part && t != d->start)
+            find_part(t);
+        if (!has_number && !t->request)
+            own = find_number(t, false);
+        has_number |= own != NULL;
+        if (!t->guess.old_time && is_snapshot(&t->sample))
+            t->guess.old_time = t->guess.row_time;
+        t->ignores_zeros = !t->request && pads_differently(d, t->match.field);
+        set_paths(d, t, own);
+    }
+}
