@@ -4,7 +4,10 @@
     checkout -> shop.orders -+-> payment -> shop.payments -> shipping -> shop.shipments
                              |     ^  |                         |
                              |     shop.orders-retry            shop.payments-dlq
-                             +-> mail
+                             +-> mail -> shop.mails
+
+Each payment and each parcel has an id and a status of its own. Every tenth order, from 1003 on,
+leaves in two parcels, and the second one takes five minutes.
 
 Three things go wrong on purpose. The bank sometimes times out, and payment tries again ten seconds
 later. Some addresses have no postcode, and shipping refuses these orders. mail stops for good
@@ -21,17 +24,19 @@ import signal
 import sys
 import threading
 import time
+import uuid
 from typing import Any, Callable, Dict, List, Optional, Tuple
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
-ORDERS, PAYMENTS, SHIPMENTS = "shop.orders", "shop.payments", "shop.shipments"
+ORDERS, PAYMENTS, SHIPMENTS, MAILS = "shop.orders", "shop.payments", "shop.shipments", "shop.mails"
 RETRIES, DEAD_LETTERS = "shop.orders-retry", "shop.payments-dlq"
-TOPICS = {ORDERS, PAYMENTS, SHIPMENTS, RETRIES, DEAD_LETTERS}
+TOPICS = {ORDERS, PAYMENTS, SHIPMENTS, MAILS, RETRIES, DEAD_LETTERS}
 GROUPS = {"payment", "payment-retry", "shipping", "mail"}
 FIRST_ID = 1001
 RETRY_SECONDS = 10
+SECOND_PARCEL_SECONDS = 300
 TIMEOUT = 30
 
 Json = Dict[str, Any]
@@ -43,6 +48,7 @@ client = {"bootstrap.servers": sys.argv[1]}
 producer = Producer(client)
 closing = threading.Event()
 has_refused = threading.Event()
+has_mailed = threading.Event()
 
 
 def send(topic: str, key: Optional[bytes], value: bytes, headers: Optional[Headers] = None) -> None:
@@ -73,7 +79,8 @@ def give_up(record: Message, topic: str, group: str, error: str) -> None:
 
 def charge(order: Json) -> None:
     paid = {"id": order["orderId"], "amount": order["total"], "currency": order["currency"]}
-    publish(PAYMENTS, order["orderId"], {"status": "paid", "order": paid, "shipTo": order["address"]})
+    event = {"paymentId": f"P-{uuid.uuid4().hex[:8]}", "status": "completed", "order": paid, "shipTo": order["address"]}
+    publish(PAYMENTS, order["orderId"], event)
 
 
 def payment(record: Message) -> None:
@@ -90,18 +97,38 @@ def payment_again(record: Message) -> None:
     charge(json.loads(record.value()))
 
 
+def ship(order_id: int, number: int, seconds: int) -> None:
+    """Sends a parcel that arrives after so many seconds, or when the shop closes."""
+    parcel = {"parcelId": f"{order_id}-{number}", "orderId": order_id, "carrier": random.choice(["DHL", "UPS"])}
+
+    def arrive() -> None:
+        closing.wait(seconds)
+        publish(SHIPMENTS, order_id, {**parcel, "status": "delivered"})
+
+    publish(SHIPMENTS, order_id, {**parcel, "status": "shipped"})
+    if seconds:
+        threading.Thread(target=arrive).start()
+    else:
+        arrive()
+
+
 def shipping(record: Message) -> None:
     paid = json.loads(record.value())
     order_id = paid["order"]["id"]
     if paid["shipTo"]["postcode"]:
-        publish(SHIPMENTS, order_id, {"status": "delivered", "carrier": random.choice(["DHL", "UPS"])})
+        ship(order_id, 1, 0)
+        if order_id % 10 == 3:
+            ship(order_id, 2, SECOND_PARCEL_SECONDS)
     else:
         give_up(record, DEAD_LETTERS, "shipping", f"the address of order {order_id} has no postcode")
         has_refused.set()
 
 
 def mail(record: Message) -> None:
-    """A real one would confirm the order to the customer."""
+    order_id = json.loads(record.value())["orderId"]
+    publish(MAILS, order_id, {"orderId": order_id, "status": "sent", "template": "confirmation"})
+    if order_id % 10 == 0:
+        has_mailed.set()
 
 
 def serve(group: str, topic: str, handle: Callable[[Message], None], limit: Optional[int] = None) -> None:
@@ -128,7 +155,7 @@ def serve(group: str, topic: str, handle: Callable[[Message], None], limit: Opti
 def check_names(admin: AdminClient) -> None:
     """The shop creates all its topics at once, so a Kafka that has all of them has run it before."""
     topics = TOPICS & set(admin.list_topics(timeout=TIMEOUT).topics)
-    if topics == TOPICS:
+    if topics | {MAILS} == TOPICS:  # an earlier version had no mails
         return
     taken = topics or GROUPS & {group.id for group in admin.list_groups(timeout=TIMEOUT)}
     if taken:
@@ -203,9 +230,9 @@ def main() -> None:
     ]
     for thread in threads:
         thread.start()
-    while not closing.is_set() and not has_refused.wait(0.2):
-        pass
-    if has_refused.is_set():
+    while not closing.is_set() and not (has_refused.is_set() and has_mailed.is_set()):
+        closing.wait(0.2)
+    if not closing.is_set():
         print("the shop is open, and shipping has refused an order", flush=True)
     for thread in threads:
         thread.join()

@@ -52,7 +52,7 @@ has_caught_up() { # start.sh waits only 15 s for that
   replaces ORDER_TOPIC shop.payments
   not_run 'kafka-acls *' "Kafka's tools are not installed; security.bats grants exactly these permissions"
 
-  prints './start.sh --shop' '3 topics with orders, 3 services, 1 retry topic, 1 dead letter topic'
+  prints './start.sh --shop' '4 topics with orders, 3 services, 1 retry topic, 1 dead letter topic'
   before '*shop.yaml --order 1007' 'wait_for has_caught_up shop.log'
   prints '* --order 1007' 'shipping.*has no postcode.*created +shop.orders/0 @6.*refused.*shop.payments-dlq/0 @0'
   prints '*.yaml --services' 'members +waiting +orders +longest +retrying +refused.*mail.*payment.*shipping.*has no postcode'
@@ -60,7 +60,7 @@ has_caught_up() { # start.sh waits only 15 s for that
   endless '* --listen *'
 
   before './start.sh --trace --kafka HOST:PORT' 'shop_has_left_nothing; start_own_kafka'
-  prints './start.sh --trace --kafka HOST:PORT' '3 topics with orders, 3 services.*see trace.yaml'
+  prints './start.sh --trace --kafka HOST:PORT' '4 topics with orders, 3 services.*see trace.yaml'
   before '*trace.yaml --services' 'wait_for has_caught_up trace.log'
   prints '* --order ORDER_ID' 'shipping.*has no postcode'
   prints '* --preflight' 'ok +topic shop.orders: can be read.*ok +groups: '
