@@ -141,3 +141,28 @@ services_are() {
   journal=trace.events
   [ "$(facts trace.record 'select(.order_id == "avro-3").order_status' | sort | paste -s)" = $'booked\tcreated\tpaid' ]
 }
+
+@test "--read-again applies a corrected path to old records, and keeps the dismissals" {
+  in_own_folder
+  sell again
+  echo '{"orderId":"again-2","status":"created","total":2}' | send again.orders-dlq -H error=broken
+  KAFKA_TOPIC=again.orders "$ROOT/bin/tracker" --discover | grep -v total_path >trace.yaml
+  export CONFIG_FILE=trace.yaml journal=trace.events
+  "$ROOT/bin/tracker" --drain
+  "$ROOT/bin/monitor" --dismiss --order again-2
+  mv trace.events trace.events.1
+  sed -i 's/^    again.orders:$/&\n      total_path: total/' trace.yaml
+  run -0 "$ROOT/bin/tracker" --read-again
+  grep -q again-7 old-trace-*/trace.events.1
+  [ ! -e trace.events.1 ]
+  [ "$(facts trace.record 'select(.order_id == "again-7").order_total')" = 7 ]
+  [ "$("$ROOT/bin/monitor" --refused --json | jq -c '[.id, .open]')" = '["again-2",false]' ]
+
+  start_in_background trace.out "$ROOT/bin/tracker"
+  wait_for grep -q 'caught up' trace.out
+  run -1 "$ROOT/bin/tracker" --read-again
+  says "--read-again: trace.events"
+  [ -s trace.events ]
+  end_background
+  run -2 "$ROOT/bin/tracker" -c /dev/null --read-again
+}

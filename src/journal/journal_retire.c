@@ -1,0 +1,90 @@
+#include "journal/journal_retire.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/disk.h"
+#include "base/rfc3339.h"
+#include "base/trace_settings.h"
+#include "journal/journal_file.h"
+#include "journal/rotation.h"
+#include "journal/state_file.h"
+
+#define FOLDER_MODE 0750
+
+static void note_file(void *names, const char *file, const char *packing)
+{
+    LOCAL_STRBUF name = {0};
+
+    strbuf_addf(&name, "%s%s", file, packing);
+    if (access(name.data, F_OK) == 0)
+        trace_names_add(names, name.data, name.len);
+}
+
+/* A tracker that processes orders needs its journal to know what it has done. */
+static int check_owner(const char *path, struct err *e)
+{
+    struct checkpoint state = {0};
+    bool is_foreign = state_file_read(path, &state, NULL) > 0 && state.group &&
+                      strcmp(state.group, CHECKPOINT_TRACE) != 0;
+
+    checkpoint_release(&state);
+    return is_foreign ? err_set(e, ERR_USAGE, "%s is not the journal of a trace", path) : 0;
+}
+
+static int make_folder(const char *path, int64_t wall_ms, struct strbuf *folder, struct err *e)
+{
+    char now[RFC3339_SIZE];
+
+    rfc3339_format(wall_ms, now);
+    strbuf_addf(folder, "%.*sold-trace-", (int)(basename(path) - path), path);
+    for (const char *p = now; *p; p++)
+        if (*p != ':')
+            strbuf_addc(folder, *p);
+    if (mkdir(folder->data, FOLDER_MODE) < 0)
+        return err_set(e, ERR_RUNTIME, "creating %s: %s", folder->data, strerror(errno));
+    return 0;
+}
+
+static int move_files(const struct trace_names *files, const char *folder, struct err *e)
+{
+    for (size_t i = 0; i < files->count; i++) {
+        LOCAL_STRBUF target = {0};
+
+        strbuf_addf(&target, "%s/%s", folder, basename(files->items[i]));
+        if (rename(files->items[i], target.data) < 0)
+            return err_set(e, ERR_RUNTIME, "moving %s to %s: %s", files->items[i], folder,
+                           strerror(errno));
+    }
+    return 0;
+}
+
+int journal_retire(const char *path, int64_t wall_ms, struct strbuf *folder, struct err *e)
+{
+    LOCAL_FD fd = open(path, O_WRONLY | O_CLOEXEC | O_NONBLOCK);
+    struct trace_names files = {0};
+    int rc = 0;
+
+    if (fd < 0 && errno != ENOENT)
+        return err_set(e, ERR_RUNTIME, "%s: %s", path, strerror(errno));
+    if (fd >= 0 && journal_lock_take(fd) < 0) {
+        journal_lock_refuse(fd, e);
+        return err_wrap(e, "%s", path);
+    }
+    if (check_owner(path, e) < 0)
+        return -1;
+    if (rotation_search(path, note_file, &files) < 0 && errno != ENOENT)
+        rc = err_set(e, ERR_RUNTIME, "looking for older files of %s: %s", path, strerror(errno));
+    /* The journal is last: until it has moved, its lock keeps other trackers out. */
+    note_file(&files, path, ".state");
+    note_file(&files, path, "");
+    if (rc == 0 && files.count > 0)
+        rc = make_folder(path, wall_ms, folder, e) < 0 || move_files(&files, folder->data, e) < 0
+                 ? -1
+                 : 1;
+    trace_names_release(&files);
+    return rc;
+}
