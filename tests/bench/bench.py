@@ -3,10 +3,10 @@
 
     bench.py [--rounds N] [--orders N] [--json FILE] [WHAT]...
 
-WHAT: tracker, producer, processing, latency, startup, recovery, memory, idle, trace, monitor, month; default: all. Starts
-a Kafka of its own and stops it at the end. Contenders take turns, round by round (A B C A B C). Prints tables in Markdown
-and writes all rounds to FILE (default: build/bench.json). The variable MONTH has options for month.py, as in
-`make bench B=month MONTH="--orders-a-day 100000"`.
+WHAT: tracker, producer, processing, latency, startup, recovery, memory, idle, trace, monitor, month, large_cluster;
+default: all. Starts a Kafka of its own and stops it at the end. Contenders take turns, round by round (A B C A B C).
+Prints tables in Markdown and writes all rounds to FILE (default: build/bench.json). The variable MONTH has options for
+month.py, as in `make bench B=month MONTH="--orders-a-day 100000"`, and LARGE_CLUSTER has those for large_cluster.py.
 
 The orders are those of `bin/producer --seed 1`, and all consumers find them in memory. All senders use the producer's
 settings of librdkafka; each record has a key and seven headers, about 280 bytes. Columns, medians of all rounds:
@@ -191,7 +191,7 @@ def bench_producer(bench):
 
 
 def run_own_program(bench: Bench, name: str, *options: str) -> None:
-    """The parts about the monitor are programs of their own."""
+    """The parts about the monitor and about a large cluster are programs of their own."""
     status = subprocess.run([os.path.join(HERE, f"{name}.py"), *options], stdin=subprocess.DEVNULL, check=False).returncode
     if status != 0:
         bench.problem(name, name, Failed(f"status {status}"))
@@ -210,6 +210,8 @@ BENCHES = {
     "trace": (tracing.trace, ("catching up", RUN_COLUMNS, tracing.TRACE), True),
     "monitor": (lambda bench: run_own_program(bench, "monitor"), None, False),
     "month": (lambda bench: run_own_program(bench, "month", *shlex.split(os.environ.get("MONTH", ""))), None, False),
+    "large_cluster": (lambda bench: run_own_program(bench, "large_cluster", *shlex.split(os.environ.get("LARGE_CLUSTER", ""))),
+                      None, False),
 }
 
 
