@@ -36,9 +36,10 @@ function joined(a, b) { return a == "" ? b : a " " b }
 
 { gsub(/`/, "") }
 /^Usage: / { program = $2; operands = $4; part = "summary"; next } # "[JOURNAL]..."
-/^Options:$/ || /^Common options:$/ { part = "options"; next }
+/^Examples:$/ { part = "examples"; next } # the pages have longer ones of their own
 /^Settings / { part = "settings"; next }
 /^Exit status/ { part = "exit"; next }
+part != "settings" && /^[A-Z].*:$/ { part = "options"; group[n + 1] = substr($0, 1, length($0) - 1); next }
 
 part == "options" && /^  (-[A-Za-z], |    )--/ {
   n++
@@ -66,6 +67,8 @@ part == "settings" && sub(/^      +/, "") {
     allowed[k] = $0
   else if (sub(/^Variable: /, ""))
     variable[k] = $0
+  else if (sub(/^Used by: /, ""))
+    users[k] = $0
   else
     key_help[k] = key_help[k] (/^- / ? ".br\n" : "") roff($0) "\n"
 }
@@ -86,6 +89,8 @@ function put_man(  i) {
   printf ".SH SYNOPSIS\n.B %s\n[\\fIoptions\\fR]%s\n", program, operands == "" ? "" : " " roff(operands)
   printf ".SH DESCRIPTION\n%s\n.SH OPTIONS\n", roff(summary)
   for (i = 1; i <= n; i++) {
+    if (group[i] != "")
+      printf ".SS \"%s\"\n", roff(group[i])
     printf ".TP\n"
     if (letter[i] != "")
       printf "\\fB\\-%s\\fR, ", letter[i]
@@ -121,6 +126,7 @@ function put_settings(  i, section, last) {
       printf ".br\nAllowed: %s.\n", roff(allowed[i])
     if (variable[i] != "")
       printf ".br\nEnvironment: %s.\n", variable[i]
+    printf ".br\nUsed by: %s.\n", users[i]
   }
   more()
   printf ".SH \"SEE ALSO\"\n.BR tracker (1),\n.BR producer (1),\n.BR monitor (1)\n"

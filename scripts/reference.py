@@ -5,7 +5,7 @@
 
 A page has its own text, and parts between <!-- generated: NAME --> and <!-- end -->. Only these parts are replaced:
 
-    settings.md, options.md, config.yaml.example   from --help of the programs and scripts
+    settings.md, options.md, config.yaml.example   from --help all of the programs, and --help of the scripts
     log-events.md                                  from the table in include/record/log_event.h
     metrics.md                                     from monitor --metrics, and from docs/log.schema.json
 
@@ -91,31 +91,32 @@ class Setting:
     choices: list[str]  # the list at the end of the help
     allowed: str
     variable: str
+    users: str
 
 
 def read_settings(help_text: str) -> list[Setting]:
     settings = []
     for name, default, body in re.findall(r"^  ([\w.]+) = (.*)\n((?: {6}.*\n)+)", help_text, re.MULTILINE):
-        text, *rest = re.split(r"^ {6}(Allowed|Variable): ", body, flags=re.MULTILINE)
+        text, *rest = re.split(r"^ {6}(Allowed|Variable|Used by): ", body, flags=re.MULTILINE)
         facts = dict(zip(rest[::2], map(one_line, rest[1::2])))
         meaning, *choices = map(one_line, re.split(r"^ {6}- ", text, flags=re.MULTILINE))
-        settings.append(Setting(name, default, meaning, choices, facts.get("Allowed", ""), facts.get("Variable", "")))
+        settings.append(Setting(name, default, meaning, choices, facts.get("Allowed", ""), facts.get("Variable", ""),
+                                facts["Used by"]))
     return settings
 
 
-def describe_setting(setting: Setting, users: list[str]) -> str:
+def describe_setting(setting: Setting) -> str:
     def as_code(words: str) -> str:
         return re.sub(r"\b(?!to\b|or\b)\w+\*?|-1", r"`\g<0>`", words)
 
     facts = {"Default": "empty" if setting.default == '""' else f"`{setting.default}`",
-             "Allowed": as_code(setting.allowed), "Variable": as_code(setting.variable), "Used by": ", ".join(users)}
+             "Allowed": as_code(setting.allowed), "Variable": as_code(setting.variable), "Used by": setting.users}
     return paragraphs(wrapped(marked_up(setting.meaning)), bullets([marked_up(choice) for choice in setting.choices]),
                       wrapped(" · ".join(f"*{fact}:* {value}" for fact, value in facts.items() if value)))
 
 
 def settings_parts(settings: list[Setting]) -> Parts:
-    used = {program: {s.name for s in read_settings(output_of(f"bin/{program}", "--help"))} for program in PROGRAMS}
-    return by_section([(s.name, describe_setting(s, [p for p in PROGRAMS if s.name in used[p]])) for s in settings])
+    return by_section([(s.name, describe_setting(s)) for s in settings])
 
 
 EXAMPLE_HEAD = """\
@@ -147,19 +148,24 @@ def example_file(settings: list[Setting]) -> str:
 # ---- Options
 
 
-def options_table(help_text: str, heading: str) -> str:
-    block = help_text.split(f"\n{heading}:\n")[1].split("\n\n")[0]
-    options = re.findall(r"^ {2,6}(-.*?)(?:  |\n)(.*(?:\n {7}.*)*)", block, re.MULTILINE)
-    return table(["Option", "Meaning"], [[f"`{name}`", marked_up(one_line(text))] for name, text in options])
+def option_groups(help_text: str) -> Parts:
+    """Returns a table for each group of options, by its title."""
+    groups = {}
+    for title, block in re.findall(r"^(\w.*):\n( +-.*\n(?: .*\n)*)", help_text.split("\nSettings ")[0], re.MULTILINE):
+        options = re.findall(r"^ {2,6}(-.*?)(?:  |\n)(.*(?:\n {7}.*)*)", block, re.MULTILINE)
+        groups[title] = table([marked_up(title), "Meaning"],
+                              [[f"`{name}`", marked_up(one_line(text))] for name, text in options])
+    return groups
 
 
 def options_parts() -> Parts:
-    parts = {"common": options_table(output_of("bin/tracker", "--help"), "Common options")}
+    parts = {}
     for program in PROGRAMS:
-        help_text = output_of(f"bin/{program}", "--help")
+        help_text = output_of(f"bin/{program}", "--help", "all")
         usage, summary = help_text.split("\n\n")[:2]
-        parts[program] = paragraphs(f"```text\n{usage}\n```", wrapped(marked_up(one_line(summary))),
-                                    options_table(help_text, "Options"))
+        groups = option_groups(help_text)
+        parts["common"] = groups.pop("Common options")
+        parts[program] = paragraphs(f"```text\n{usage}\n```", wrapped(marked_up(one_line(summary))), *groups.values())
     for script in ("start.sh", "stop.sh"):
         parts[script] = f"```text\n{output_of(script, '--help')}```"
     return parts

@@ -68,79 +68,98 @@ static int check_options(const struct options *o, const struct config *cfg, stru
     return 0;
 }
 
-enum args_result options_read(int argc, char **argv, struct options *o, struct config *cfg,
-                              struct err *e)
+static const struct arg_program producer = {
+    .name = "producer",
+    .summary = "Sends orders to a Kafka topic. By default, the producer generates "
+               "demonstration orders. It can also send the orders in a file, or send dead "
+               "letters to their original topics again.",
+    .examples = {{"--init", "Create the topics."},
+                 {"-n 100", "Send 100 generated orders."},
+                 {"--input orders.jsonl", "Send the orders in a file."},
+                 {"--redrive --dry-run", "Show which dead letters would be sent."},
+                 {"--redrive --order A-7", "Send one refused order again."}},
+};
+
+static enum args_result parse_args(int argc, char **argv, struct options *o, struct config *cfg,
+                                   struct err *e)
 {
     const struct arg args[] = {
+        arg_group("Send orders"),
         arg_int('n', "count", "N", 0, INT64_MAX, &o->count,
                 "Send N orders, then exit. With 0, the default, the producer sends until you stop "
                 "it or until --input ends."),
-        arg_setting("interval-ms", "N", "producer.interval_ms"),
+        {"interval-ms", 0, ARG_SETTING, "N",
+         "Pause N milliseconds between two orders. With 0, the producer sends at full speed. This "
+         "option sets producer.interval_ms.",
+         .setting = "producer.interval_ms"},
         arg_text(0, "input", "FILE|-", &o->input,
-                 "Send the orders in FILE instead of generating orders. With `-`, read them from "
+                 "Send the orders in FILE instead of generated ones. With `-`, read them from "
                  "standard input. The input may be JSON Lines, a JSON array, or a sequence of JSON "
                  "objects."),
         arg_int(0, "seed", "N", 0, INT64_MAX, &o->seed,
                 "Seed the generator of orders. The same N generates the same orders."),
-        arg_setting("invalid-rate", "R", "producer.invalid_rate"),
-        arg_flag(0, "init", &o->init, "Wait for Kafka, create the missing topics, then exit."),
+        {"invalid-rate", 0, ARG_SETTING, "R",
+         "Make this fraction of the generated orders invalid. For example, 0.1 is one order in "
+         "ten. This option sets producer.invalid_rate.",
+         .setting = "producer.invalid_rate"},
+        arg_flag(0, "init", &o->init,
+                 "Create the missing topics, then exit. The producer first waits for Kafka."),
         arg_int(0, "timeout-ms", "N", 0, 86400000, &o->timeout_ms,
-                "With --init or --redrive: wait at most N milliseconds for Kafka. The default is "
-                "kafka.connect_timeout_ms."),
+                "Wait at most N milliseconds for Kafka. This applies to --init and --redrive. The "
+                "default is kafka.connect_timeout_ms."),
         arg_flag('q', "quiet", &o->quiet, "Print no progress and no summary."),
+
+        arg_group("Send dead letters again, with --redrive"),
         arg_flag(0, "redrive", &o->redrive,
-                 "Send dead letters to their original topics again, then exit. The dead letters "
-                 "also stay in the dead letter topic."),
-        arg_flag(0, "dry-run", &o->dry_run,
-                 "With --redrive: show what would be sent, but change nothing."),
-        arg_text(
-            0, "reason", "CODE", &o->reason,
-            "With --redrive: send only dead letters with this reason. CODE is DESERIALIZE, "
-            "VALIDATE, NULL_VALUE, TOO_LARGE, PROCESS, TIMEOUT, or OTHER for any other reason."),
-        arg_text(0, "order", "ID", &o->order,
-                 "With --redrive: send only the dead letters of this order."),
-        arg_text(0, "cause", "TEXT", &o->cause,
-                 "With --redrive: send only dead letters whose cause or error contains TEXT. A `#` "
-                 "in TEXT matches any word that contains a digit."),
-        arg_text(0, "exact-cause", "TEXT", &o->exact_cause,
-                 "With --redrive: send only dead letters whose whole cause is TEXT, as in the "
-                 "commands that `monitor --refused --by-cause` prints."),
-        arg_text(0, "service", "NAME", &o->service,
-                 "With --redrive: send only the dead letters of this consumer group, even if a "
-                 "program other than the tracker wrote them."),
-        arg_flag(0, "skip-outdated", &o->skip_outdated,
-                 "With --redrive: skip an event if the service has taken a later event of the same "
-                 "order, or the order has reached a final status. A dead letter that no journal "
-                 "has is held back, and the exit status is 1."),
-        arg_text(0, "to", "TOPIC", &o->to,
-                 "With --redrive: send to this topic instead of the original topic."),
+                 "Send dead letters to their topics again, then exit. The dead letters also stay "
+                 "in the dead letter topic."),
+        arg_flag(0, "dry-run", &o->dry_run, "Show what would be sent, but change nothing."),
+        arg_text(0, "to", "TOPIC", &o->to, "Send to this topic instead of the original one."),
+        arg_int(0, "max", "N", 1, INT64_MAX, &o->max, "Send at most N dead letters."),
+        arg_int(0, "rate", "N", 1, 1000000, &o->rate, "Send at most N dead letters per second."),
         {"events", 0, ARG_SETTING, "FILE",
-         "With --redrive: use this journal to find out which dead letters are closed or "
-         "outdated. FILE may be a pattern. Can be repeated.",
+         "Look up the dead letters in this journal. It says which of them are closed or outdated. "
+         "FILE may be a pattern. Can be repeated.",
          "monitor.events_file", .list = &o->events},
+
+        arg_group("Choose the dead letters, with --redrive"),
+        arg_text(0, "order", "ID", &o->order, "Send only the dead letters of this order."),
+        arg_text(0, "cause", "TEXT", &o->cause,
+                 "Send only those whose cause or error contains TEXT. A `#` in TEXT matches any "
+                 "word that contains a digit."),
+        arg_text(0, "exact-cause", "TEXT", &o->exact_cause,
+                 "Send only those whose whole cause is TEXT. The commands that `monitor --refused "
+                 "--by-cause` prints have this option."),
+        arg_text(0, "reason", "CODE", &o->reason,
+                 "Send only those with this reason. CODE is DESERIALIZE, VALIDATE, NULL_VALUE, "
+                 "TOO_LARGE, PROCESS, TIMEOUT, or OTHER for any other reason."),
+        arg_text(0, "service", "NAME", &o->service,
+                 "Send only those of this consumer group. This includes dead letters that a "
+                 "program other than the tracker wrote."),
         arg_flag(0, "all-groups", &o->all_groups,
-                 "With --redrive: also send the dead letters that trackers in other consumer "
-                 "groups wrote. For the dead letters of other programs, use --service."),
-        arg_int(0, "max", "N", 1, INT64_MAX, &o->max,
-                "With --redrive: send at most N dead letters."),
-        arg_int(0, "rate", "N", 1, 1000000, &o->rate,
-                "With --redrive: send at most N dead letters per second."),
+                 "Also send those of trackers in other groups. For the dead letters of other "
+                 "programs, use --service."),
+        arg_flag(0, "skip-outdated", &o->skip_outdated,
+                 "Skip an event if its order has moved on. That is so if the service has taken a "
+                 "later event of the same order, or the order has reached a final status. A dead "
+                 "letter that no journal has is held back, and the exit status is 1."),
         arg_int(0, "max-replays", "N", 1, 1000000, &o->max_replays,
-                "With --redrive: skip an order that N earlier redrives have already sent. The "
-                "default is 3."),
+                "Skip an order that N earlier redrives have sent. The default is 3."),
     };
-    const struct arg_program program = {
-        .name = "producer",
-        .summary = "Sends orders to a Kafka topic. By default, the producer generates "
-                   "demonstration orders. It can also send the orders in a file, or send dead "
-                   "letters to their original topics again.",
-        .args = args,
-        .arg_count = sizeof(args) / sizeof(args[0]),
-    };
+    struct arg_program program = producer;
+
+    program.args = args;
+    program.arg_count = sizeof(args) / sizeof(args[0]);
+    return args_load(&program, argc, argv, kafka_library_version(), cfg, e);
+}
+
+enum args_result options_read(int argc, char **argv, struct options *o, struct config *cfg,
+                              struct err *e)
+{
     enum args_result result;
 
     *o = (struct options){.count = -1, .seed = -1, .timeout_ms = -1};
-    result = args_load(&program, argc, argv, kafka_library_version(), cfg, e);
+    result = parse_args(argc, argv, o, cfg, e);
     if (result != ARGS_RUN)
         return result;
     if (check_options(o, cfg, e) < 0)

@@ -15,6 +15,10 @@ enum arg_kind {
     ARG_INT,     /* sets *integer, min..max */
     ARG_SETTING, /* sets the key `setting` of struct config */
 
+    /* No options, but the heading of those that follow in the table. */
+    ARG_GROUP,
+    ARG_RARE_GROUP, /* --help has only the names of its options */
+
     /* Only for the common options. */
     ARG_HELP,        /* may have the value "all" */
     ARG_ANY_SETTING, /* section.key=value */
@@ -32,13 +36,16 @@ struct arg {
     char letter;      /* short name, or 0 */
     enum arg_kind kind;
     const char *operand; /* what --help calls the value: "N", "FILE"; NULL for a flag */
-    const char *help;    /* see config/help.h; NULL: the help of the key `setting` */
+    /* See config/help.h. --help shows only the first sentence, for which a line has 52 characters.
+     * NULL: the help of the key `setting`. */
+    const char *help;
     const char *setting;
     int64_t min, max;
     bool *flag;
     const char **text;
     int64_t *integer;
-    struct arg_list *list; /* ARG_SETTING: collects every value; NULL: only the last one counts */
+    struct arg_list *list;   /* ARG_SETTING: collects every value; NULL: only the last one counts */
+    const struct arg *group; /* set by args_load */
 };
 
 /* Rows of the table. `letter` is 0 if there is no short name. */
@@ -51,10 +58,20 @@ struct arg {
                   .integer = (to)})
 #define arg_setting(name, operand, key) \
     ((struct arg){name, 0, ARG_SETTING, operand, .setting = (key)})
+#define arg_group(title)      ((struct arg){.kind = ARG_GROUP, .help = (title)})
+#define arg_rare_group(title) ((struct arg){.kind = ARG_RARE_GROUP, .help = (title)})
+
+#define ARG_EXAMPLES 5
+
+struct arg_example {
+    const char *arguments;
+    const char *purpose;
+};
 
 struct arg_program {
-    const char *name;     /* "producer" */
-    const char *summary;  /* for --help; the first sentence is the title of the manual page */
+    const char *name;    /* "producer" */
+    const char *summary; /* for --help; the first sentence is the title of the manual page */
+    struct arg_example examples[ARG_EXAMPLES];
     const char *features; /* optional features of this build, for --version: "http"; or NULL */
     const struct arg *args;
     int arg_count;

@@ -3,7 +3,7 @@
 #include "base/strbuf.h"
 #include "config/key.h"
 
-/* The layout of --help. scripts/manual.awk and scripts/reference.py read that layout.
+/* The layout of --help all. scripts/manual.awk and scripts/reference.py read that layout.
  *
  * A help text consists of whole sentences, with literal values in `backticks`. It may end with a
  * list, whose items each begin with "\n- ". */
@@ -12,6 +12,6 @@
  * line, which must be shorter than `indent`, the text begins in that line. */
 void help_add_text(const char *text, int indent, struct strbuf *out);
 
-/* Appends the name and default of a setting, its help, its allowed values and its variable. Appends
- * nothing if `program` does not use the setting; NULL stands for all programs. */
-void help_add_setting(const struct key *key, const char *program, struct strbuf *out);
+/* Appends the name and default of a setting, its help, its allowed values, its variable, and the
+ * programs that use it. */
+void help_add_setting(const struct key *key, struct strbuf *out);

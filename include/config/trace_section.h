@@ -52,5 +52,5 @@ int trace_section_check(const struct config *cfg, struct err *e);
 /* Appends the section as YAML for load_file; nothing if it has no topics. */
 void trace_section_print(const struct trace_settings *s, struct strbuf *out);
 
-/* Appends the keys that `program` uses (NULL: all keys), for --help. */
-void trace_section_help(const char *program, struct strbuf *out);
+/* Appends all keys, for --help all. */
+void trace_section_help(struct strbuf *out);

@@ -13,15 +13,13 @@
 #include "base/strbuf.h"
 #include "base/utf8.h"
 #include "base/version.h"
-#include "config/help.h"
 #include "config/key.h"
 #include "config/suggest.h"
-#include "config/trace_section.h"
+#include "config/usage.h"
 #include "config/value.h"
 
 #define DEFAULT_FILE "config.yaml"
 #define HELP_ALL     "all"
-#define HELP_COLUMN  30
 
 enum {
     COMMON = 8, /* number of common options */
@@ -52,36 +50,56 @@ struct command_line {
     bool wants_print, wants_porcelain, wants_help, wants_all_help, wants_version;
 };
 
+/* Copies the options of a table to `next`, each with its group. Returns the place after them. */
+static struct arg *add_rows(struct arg *next, const struct arg *rows, int count)
+{
+    const struct arg *group = NULL;
+
+    for (int i = 0; i < count; i++) {
+        if (rows[i].kind == ARG_GROUP || rows[i].kind == ARG_RARE_GROUP) {
+            group = &rows[i];
+            continue;
+        }
+        *next = rows[i];
+        next++->group = group;
+    }
+    return next;
+}
+
 static void init(struct command_line *cl, const struct arg_program *program, int argc, char **argv)
 {
+    static const struct arg common_group = {.kind = ARG_GROUP, .help = "Common options"};
     const struct arg common[COMMON] = {
         arg_text('c', "config", "FILE", &cl->config_file,
                  "Read the settings from this YAML file. The default is $CONFIG_FILE, or "
                  "`./config.yaml` if that file exists."),
         {"set", 's', ARG_ANY_SETTING, "section.key=value",
-         .help = "Set one setting, for example `-s retry.max_attempts=5`. Can be repeated."},
+         .help = "Set one setting. For example: `-s retry.max_attempts=5`. Can be repeated."},
         {"property", 'X', ARG_PROPERTY, "name=value",
          .help = "Set one librdkafka property. Can be repeated."},
         arg_text('F', "properties", "FILE", &cl->properties_file,
-                 "Read librdkafka properties from a file that has one `name=value` per line."),
+                 "Read librdkafka properties from this file. It has one `name=value` per line."),
         arg_flag(0, "print-config", &cl->wants_print,
-                 "Print the value of each setting and where it comes from, then exit."),
+                 "Print each setting and its origin, then exit."),
         arg_flag(0, "porcelain", &cl->wants_porcelain,
-                 "With --print-config or `tracker --preflight`: print tab-separated columns for "
-                 "scripts."),
+                 "Print tab-separated columns for scripts. This applies to --print-config and to "
+                 "`tracker --preflight`."),
         {"help", 'h', ARG_HELP, "[all]",
-         .help = "Print the help, then exit. With `all`, include the settings that only the other "
-                 "programs use."},
+         .help = "Print the help, then exit. With `all`, print all about each option, and the "
+                 "settings."},
         arg_flag('V', "version", &cl->wants_version,
-                 "Print the versions of the program and of librdkafka, then exit."),
+                 "Print the version, then exit. The line also has the version of librdkafka."),
     };
+    struct arg *next;
 
     *cl = (struct command_line){.program = program, .argc = argc, .argv = argv, .next = 1};
     cl->settings = mem_alloc_array((size_t)argc, sizeof(*cl->settings));
     assert(program->arg_count + COMMON <= ARGS_MAX);
-    for (int i = 0; i < program->arg_count; i++)
-        cl->args[i] = program->args[i];
-    memcpy(&cl->args[program->arg_count], common, sizeof(common));
+    next = add_rows(cl->args, program->args, program->arg_count);
+    for (int i = 0; i < COMMON; i++) {
+        next[i] = common[i];
+        next[i].group = &common_group;
+    }
 }
 
 /* Finds an option by its letter, or by its name of `len` bytes if `letter` is 0. */
@@ -173,6 +191,9 @@ static int take_option(struct command_line *cl, const struct given *o, struct er
         break;
     case ARG_HELP:
         return take_help(cl, o, e);
+    case ARG_GROUP:
+    case ARG_RARE_GROUP:
+        return 0;
     }
     cl->settings[cl->setting_count++] = *o;
     return 0;
@@ -321,71 +342,6 @@ static int set_all(const struct command_line *cl, struct config *cfg, struct err
 
 /* ---- --help, --version, --print-config ---- */
 
-static void add_option(const struct arg *arg, struct strbuf *out)
-{
-    LOCAL_STRBUF help = {0};
-    size_t start = out->len;
-
-    if (arg->letter)
-        strbuf_addf(out, "  -%c, ", arg->letter);
-    else
-        strbuf_adds(out, "      ");
-    strbuf_addf(out, "--%s", arg->name);
-    if (arg->operand)
-        strbuf_addf(out, " %s", arg->operand);
-    if (out->len - start > HELP_COLUMN - 2)
-        strbuf_addc(out, '\n');
-    strbuf_adds(&help, arg->help ? arg->help : key_find(arg->setting)->help);
-    if (!arg->help)
-        strbuf_addf(&help, " This option sets %s.", arg->setting);
-    help_add_text(help.data, HELP_COLUMN, out);
-}
-
-/* `program` is NULL for the settings of all programs. */
-static void add_settings(const char *program, struct strbuf *out)
-{
-    if (program)
-        strbuf_addf(
-            out,
-            "\nSettings that the %s uses, with their defaults. --help all shows every setting.\n",
-            program);
-    else
-        strbuf_adds(out, "\nSettings of the three programs, with their defaults.\n");
-    help_add_text("An option overrides an environment variable, a variable overrides the "
-                  "properties file (-F), and that file overrides the YAML file.",
-                  0, out);
-    for (size_t i = 0; i < key_count; i++)
-        help_add_setting(&key_table[i], program, out);
-    strbuf_adds(out, "\nSettings of a trace, with their defaults.\n");
-    help_add_text("You can set these only in the YAML file. NAME stands for the name of a topic. "
-                  "`tracker --discover` proposes them.",
-                  0, out);
-    trace_section_help(program, out);
-}
-
-static void add_usage(const struct command_line *cl, struct strbuf *out)
-{
-    const struct arg_program *program = cl->program;
-
-    strbuf_addf(out, "Usage: %s [options]", program->name);
-    if (program->operand)
-        strbuf_addf(out, " [%s]...", program->operand);
-    strbuf_adds(out, "\n\n");
-    help_add_text(program->summary, 0, out);
-    for (int i = 0; cl->args[i].name; i++) {
-        if (i == 0 || i == program->arg_count)
-            strbuf_addf(out, "\n%s:\n", i < program->arg_count ? "Options" : "Common options");
-        add_option(&cl->args[i], out);
-    }
-    add_settings(cl->wants_all_help ? NULL : program->name, out);
-    strbuf_addf(out,
-                "\nExit status%s:\n"
-                "  0  The program succeeded.\n"
-                "  1  The program failed while it was running.\n"
-                "  2  An option or a setting is wrong.\n",
-                program->exit_scope ? program->exit_scope : "");
-}
-
 static void warn_of_variables(const char *program)
 {
     struct key_variable meant;
@@ -407,7 +363,7 @@ static int prepare(struct command_line *cl, const char *library_version, struct 
     const char *features = cl->program->features;
 
     if (cl->wants_help) {
-        add_usage(cl, answer);
+        usage_add(cl->program, cl->args, cl->wants_all_help, answer);
         return 0;
     }
     if (cl->wants_version) {

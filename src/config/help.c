@@ -7,7 +7,7 @@
 #include "base/list.h"
 #include "config/value.h"
 
-#define WIDTH          100
+#define WIDTH          80
 #define SETTING_INDENT 6
 
 /* The sections and single settings that each program uses. */
@@ -15,6 +15,12 @@ static const struct {
     const char *program;
     const char *settings;
 } users[] = {
+    {"tracker", "app, kafka, order.format, order.id_path, order.time_path, order.status_path, "
+                "order.customer_path, order.total_path, order.currency_path, order.part_path, "
+                "order.number_path, order.total_in_cents, "
+                "order.minor_units, order.registry_url, order.registry_ca_file, "
+                "order.descriptor_file, order.message_type, tracker, retry, dlq, processor, "
+                "simulate, trace"},
     {"producer",
      "app, kafka, order.format, order.id_path, order.time_path, producer, "
      "tracker.events_file, dlq.enabled, dlq.topic, monitor.events_file, "
@@ -22,28 +28,21 @@ static const struct {
      "trace.topics.NAME.time_path, trace.dead_letter_topics, "
      "trace.dead_letter_topics.NAME.source, trace.dead_letter_topics.NAME.service, "
      "trace.ignore_groups, trace.groups"},
-    {"tracker", "app, kafka, order.format, order.id_path, order.time_path, order.status_path, "
-                "order.customer_path, order.total_path, order.currency_path, order.part_path, "
-                "order.number_path, order.total_in_cents, "
-                "order.minor_units, order.registry_url, order.registry_ca_file, "
-                "order.descriptor_file, order.message_type, tracker, retry, dlq, processor, "
-                "simulate, trace"},
     {"monitor", "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
                 "tracker.events_file, tracker.log_file, monitor, trace.topics, "
                 "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
                 "trace.ignore_groups, trace.groups"},
 };
 
-static bool is_used_by(const struct key *key, const char *program)
+static void add_users(const struct key *key, struct strbuf *out)
 {
-    LOCAL_STRBUF section = {0};
+    LOCAL_STRBUF section = {0}, names = {0};
 
     strbuf_add(&section, key->name, key_section_len(key));
     for (size_t i = 0; i < sizeof(users) / sizeof(users[0]); i++)
-        if (strcmp(users[i].program, program) == 0)
-            return list_has(users[i].settings, section.data) ||
-                   list_has(users[i].settings, key->name);
-    return false;
+        if (list_has(users[i].settings, section.data) || list_has(users[i].settings, key->name))
+            strbuf_addf(&names, "%s%s", names.len > 0 ? ", " : "", users[i].program);
+    strbuf_addf(out, "%*sUsed by: %s\n", SETTING_INDENT, "", strbuf_text(&names));
 }
 
 static int column_of(const struct strbuf *out)
@@ -54,12 +53,16 @@ static int column_of(const struct strbuf *out)
     return (int)strlen(newline ? newline + 1 : text);
 }
 
-/* Returns how much of the first line of `text` fits into `room` without breaking a word. */
+/* Returns how much of the first line of `text` fits into `room` without breaking a word. If
+ * possible, the next line does not begin with a dash, with which it would look like an option. */
 static size_t fitting_len(const char *text, size_t room)
 {
     size_t len = strcspn(text, "\n");
     const char *space = len > room ? memrchr(text, ' ', room + 1) : NULL;
 
+    for (const char *p = space; p; p = memrchr(text, ' ', (size_t)(p - text)))
+        if (p[1] != '-')
+            return (size_t)(p - text);
     return space ? (size_t)(space - text) : len;
 }
 
@@ -100,12 +103,10 @@ static void add_variable(const struct key *key, struct strbuf *out)
     strbuf_addc(out, '\n');
 }
 
-void help_add_setting(const struct key *key, const char *program, struct strbuf *out)
+void help_add_setting(const struct key *key, struct strbuf *out)
 {
     LOCAL_STRBUF allowed = {0};
 
-    if (program && !is_used_by(key, program))
-        return;
     strbuf_addf(out, "  %s = ", key->name);
     if (key->type == KEY_TEXT)
         yaml_string(out, key->value);
@@ -118,4 +119,5 @@ void help_add_setting(const struct key *key, const char *program, struct strbuf 
         strbuf_addf(out, "%*sAllowed: %s\n", SETTING_INDENT, "", allowed.data);
     if (key_find(key->name)) /* the settings of a trace have no variables */
         add_variable(key, out);
+    add_users(key, out);
 }

@@ -349,8 +349,7 @@ void trace_section_print(const struct trace_settings *s, struct strbuf *out)
 
 /* ---- Help ---- */
 
-static void add_topic_key_help(const char *part, const struct topic_key *k, const char *program,
-                               struct strbuf *out)
+static void add_topic_key_help(const char *part, const struct topic_key *k, struct strbuf *out)
 {
     LOCAL_STRBUF name = {0}, help = {0};
     struct key key = {.type = KEY_TEXT, .value = ""};
@@ -370,10 +369,10 @@ static void add_topic_key_help(const char *part, const struct topic_key *k, cons
     strbuf_addf(&help, "The same as order.%s, for this topic.", k->name);
     key.name = name.data;
     key.help = k->help ? k->help : help.data;
-    help_add_setting(&key, program, out);
+    help_add_setting(&key, out);
 }
 
-void trace_section_help(const char *program, struct strbuf *out)
+void trace_section_help(struct strbuf *out)
 {
     for (int i = 0; i < PART_COUNT; i++) {
         bool has_topics = i < TOPIC_ROLE_COUNT;
@@ -384,9 +383,9 @@ void trace_section_help(const char *program, struct strbuf *out)
                                        .type = KEY_MAP,
                                        .value = has_topics ? "{}" : "[]",
                                        .help = parts[i].help},
-                         program, out);
+                         out);
         for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++)
             if (has_topics && has_key((enum topic_role)i, k))
-                add_topic_key_help(parts[i].name, k, program, out);
+                add_topic_key_help(parts[i].name, k, out);
     }
 }

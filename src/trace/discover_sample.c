@@ -20,7 +20,7 @@
 #include "trace/topic_name.h"
 
 #define GLANCE_RECORDS 100
-#define NEAR_BEST      2 /* a topic whose score is this much below the best may still be the start */
+#define NEAR_BEST      2 /* a topic with this much less than the best score may be the start */
 
 struct sampling {
     const struct discover_options *o;

@@ -20,7 +20,7 @@ save() { # NAME
 # ---- command line and settings
 
 for program in producer tracker monitor; do
-  "$bin/$program" --help | awk -v program="$program" '/^Settings/ { is_past = 1 }
+  "$bin/$program" --help all | awk -v program="$program" '/^Settings/ { is_past = 1 }
     !is_past && match($0, /^ +(-[A-Za-z], )?--[a-z-]+/) { n = split(substr($0, 1, RLENGTH), word, /[ ,]+/)
       for (i = 1; i <= n; i++) if (word[i]) print program, word[i] }'
 done | save options
@@ -71,7 +71,7 @@ run_with() {
     PROCESSOR_KIND=$1 "$bin/tracker" -q --drain "${@:2}"
 }
 touch requests.command requests.http
-if "$bin/tracker" --help | grep -q processor.kind; then
+if "$bin/tracker" --help all | grep -q processor.kind; then
   run_with command -s "processor.command=tee -a requests.command | jq -c --unbuffered '{id, result: \"ok\", receipt: \"r\"}'"
   echo '[]' >rules
   /usr/bin/python3 -B "$here/support/http_endpoint.py" 0 rules requests.http &

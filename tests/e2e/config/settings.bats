@@ -311,19 +311,30 @@ END
 }
 
 # The sources say what a program reads: cfg->retry.max_attempts.
-@test "help names every setting that the program reads" {
+@test "help all says which program uses each setting that the program reads" {
   local program key count
   for program in "${PROGRAMS[@]}"; do
-    run_program "$program" --help
-    [ "$status" -eq 0 ]
-    [ -z "$stderr" ]
+    run_program "$program" --help all
     count=0
     while read -r key; do
-      grep -q "^  ${key//./\\.} = " <<<"$output" || fail "$program --help: no $key"
+      sed -n "/^  ${key//./\\.} = /,/Used by:/p" <<<"$output" | grep -q "Used by:.*$program" || fail "$program does not use $key"
       count=$((count + 1))
     done < <(grep -ohE 'cfg->[a-z]+\.[a-z_]+' "$ROOT/cmd/$program"/*.c |
       sed 's/cfg->//; s/order.paths/order.id_path/; s/property_count/properties/; s/topic_count/topics/' | sort -u)
     [ "$count" -gt 10 ] || fail "$program reads only $count settings?"
+  done
+}
+
+@test "help fits two screens, with five examples and every option" {
+  local program option
+  for program in producer tracker; do
+    run_program "$program" --help
+    [ "$(wc -l <<<"$output")" -le 70 ]
+    [ "$(wc -L <<<"$output")" -le 80 ]
+    [ "$(grep -c "^  $program\b" <<<"$output")" -eq 5 ]
+    while read -r option; do
+      grep -qwe "$option" <<<"$output" || fail "$program --help: no $option"
+    done < <("$ROOT/bin/$program" --help all | sed -n '/^Settings /q; s/^ \{2,6\}\(-., \)\{0,1\}\(--[a-z-]*\).*/\2/p')
   done
 }
 

@@ -376,83 +376,72 @@ TEST(a_file_in_the_folder_that_cannot_be_read_is_not_passed_over)
 
 /* ---- answers ---- */
 
-TEST(help_names_options_settings_and_exit_statuses)
+static void print_help(const char *option, const char *scope, struct strbuf *out)
 {
-    static const char *const parts[] = {
-        "Usage: tester [options]\n",
-        "Tests arguments.",
-        "  -n, --count N               how many\n",
-        "      --interval-ms N         The pause between two orders",
-        "  -q, --quiet                 say less\n",
-        "  -c, --config FILE ",
-        "  -s, --set section.key=value\n",
-        "  -X, --property name=value ",
-        "      --print-config ",
-        "  -h, --help [all] ",
-        "  -V, --version ",
-        "  0  The program succeeded.\n",
-        "  2  An option or a setting is wrong.\n",
+    bool flag;
+    const struct arg args[] = {
+        arg_group("Usual"),
+        arg_flag('q', "quiet", &flag, "Say less. It still says errors."),
+        arg_setting("interval-ms", "N", "producer.interval_ms"),
+        arg_rare_group("Rare"),
+        arg_flag(0, "one", &flag, "Do one thing."),
+        arg_flag(0, "two", &flag, "Do another thing."),
     };
-    struct strbuf out = {0};
-    struct run r;
-
-    (void)state;
-    run_to(&r, (const char *const[]){"--help", NULL}, "out", &out);
-    assert_int_equal(r.result, ARGS_DONE);
-    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
-        if (!strstr(strbuf_text(&out), parts[i]))
-            fail_msg("no \"%s\" in\n%s", parts[i], strbuf_text(&out));
-    }
-    strbuf_release(&out);
-    config_release(&r.cfg);
-}
-
-static bool shows_setting(const char *program, const char *option, const char *scope,
-                          const char *setting)
-{
-    const struct arg_program p = {.name = program, .summary = "x"};
+    const struct arg_program p = {.name = "tester",
+                                  .summary = "Tests arguments.",
+                                  .examples = {{"-q", "Run quietly."}},
+                                  .args = args,
+                                  .arg_count = sizeof(args) / sizeof(args[0])};
     char *argv[] = {"x", (char *)option, (char *)scope, NULL};
-    struct strbuf out = {0}, line = {0};
     struct config cfg;
     struct err e = {0};
-    bool is_there;
     int kept = begin_output("out");
 
     assert_int_equal(args_load(&p, scope ? 3 : 2, argv, "9.8.7", &cfg, &e), ARGS_DONE);
-    end_output(kept, "out", &out);
-    strbuf_addf(&line, "\n  %s = ", setting);
-    is_there = strstr(strbuf_text(&out), strbuf_text(&line));
-    strbuf_release(&line);
-    strbuf_release(&out);
+    end_output(kept, "out", out);
     config_release(&cfg);
-    return is_there;
 }
 
-TEST(help_shows_what_the_program_reads_and_help_all_every_setting)
+static void assert_has(const struct strbuf *out, const char *part)
 {
-    static const struct {
-        const char *program, *reads, *ignores;
-    } cases[] = {
-        {"producer", "producer.interval_ms", "retry.max_attempts"},
-        {"producer", "order.id_path", "order.total_path"},
-        {"tracker", "retry.max_attempts", "producer.interval_ms"},
-        {"tracker", "dlq.breaker_share", "monitor.ui_update_ms"},
-        {"monitor", "monitor.ui_update_ms", "processor.kind"},
-        {"monitor", "tracker.events_file", "tracker.fsync"},
-        {"tracker", "trace.topics.NAME.id_path", "order.overdue_after"},
-        {"monitor", "trace.ignore_groups", "trace.ignore_topics"},
-    };
+    if (!strstr(strbuf_text(out), part))
+        fail_msg("no \"%s\" in\n%s", part, strbuf_text(out));
+}
+
+TEST(help_has_examples_and_the_first_sentence_of_each_option)
+{
+    LOCAL_STRBUF out = {0};
 
     (void)state;
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        assert_true(shows_setting(cases[i].program, "--help", NULL, cases[i].reads));
-        assert_false(shows_setting(cases[i].program, "--help", NULL, cases[i].ignores));
-        assert_false(shows_setting(cases[i].program, "--help", "else", cases[i].ignores));
-    }
-    for (size_t i = 0; i < key_count; i++) {
-        assert_true(shows_setting("monitor", "--help", "all", key_table[i].name));
-        assert_true(shows_setting("producer", "--help=all", NULL, key_table[i].name));
-        assert_true(shows_setting("tracker", "-h", "all", key_table[i].name));
+    print_help("--help", "else", &out);
+    assert_has(&out, "Usage: tester [options]\n\nTests arguments.\n\n"
+                     "Examples:\n  tester -q                       Run quietly.\n\n"
+                     "Usual:\n  -q, --quiet               Say less.\n");
+    assert_has(&out, "\nRare:\n      --one, --two\n\nCommon options:\n  -c, --config FILE ");
+    assert_has(&out, "`tester --help all`");
+    assert_null(strstr(out.data, "producer.interval_ms"));
+}
+
+TEST(help_all_has_whole_texts_every_setting_and_the_exit_statuses)
+{
+    static const char *const words[][2] = {{"--help", "all"}, {"--help=all"}, {"-h", "all"}};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        LOCAL_STRBUF out = {0};
+
+        print_help(words[i][0], words[i][1], &out);
+        assert_has(&out, "Say less. It still says errors.\n");
+        assert_has(&out, "      --two                 Do another thing.\n");
+        assert_has(&out, "Variable: RETRY_MAX_ATTEMPTS\n      Used by: tracker\n");
+        assert_has(&out, "  2  An option or a setting is wrong.\n");
+        assert_null(strstr(out.data, "Used by: \n"));
+        for (size_t k = 0; k < key_count; k++) {
+            LOCAL_STRBUF line = {0};
+
+            strbuf_addf(&line, "\n  %s = ", key_table[k].name);
+            assert_has(&out, line.data);
+        }
     }
 }
 
