@@ -36,9 +36,9 @@ struct copy_facts {
 /* Reads the headers of a copy and, if they are in no known dialect, its value. */
 void dialect_read(const struct message *copy, struct arena *arena, struct copy_facts *facts);
 
-/* For a copy that names a topic which the caller does not follow. Returns true if the copy certainly
- * belongs to that topic. Otherwise removes topic and place from the facts, so that the copy is
- * matched by its content: no refusal may be hidden because of a guess. */
+/* For a copy that names a topic which the caller does not follow. Returns true if the copy
+ * certainly belongs to that topic. Otherwise removes topic and place from the facts, so that the
+ * copy is matched by its content: no refusal may be hidden because of a guess. */
 bool dialect_settle_other_topic(struct copy_facts *facts);
 
 /* Reads the order in a copy, by the format of the topic that the original is on. `original` becomes

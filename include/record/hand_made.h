@@ -25,7 +25,7 @@ enum copy_field {
 const struct header *hand_made_find(const struct header *headers, size_t count,
                                     enum copy_field field);
 
-/* True if the name of a header says that it is about the original: x-original-topic, sourceTopic. */
+/* True if a header's name says that it is about the original: x-original-topic, sourceTopic. */
 bool hand_made_names_original(const struct header *h);
 
 /* Returns the bytes of a text in base64 with either alphabet, in the arena, or NULL. */

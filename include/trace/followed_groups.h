@@ -43,6 +43,11 @@ void followed_groups_note(struct followed_groups *all, struct strbuf *out);
 void followed_groups_take_survey(struct followed_groups *all, struct survey *survey,
                                  const struct traced_topics *topics, struct trace_env *env);
 
+/* Takes a group that a copy names. If the settings ignore it, appends a line that says so, once:
+ * a monitor without these settings would take it for a service. */
+void followed_groups_note_named(struct followed_groups *all, const char *name,
+                                const struct trace_settings *settings, struct trace_env *env);
+
 /* Returns how many services are known to read a topic. One that the settings name may not. */
 size_t followed_groups_reading(const struct followed_groups *all);
 

@@ -16,7 +16,8 @@ struct recorder {
     /* Gives an Avro record its schemas. Returns false if they are not available now. */
     bool (*find_schemas)(void *ctx, struct message *m);
     void *schemas_ctx;
-    struct arena arena; /* begins zeroed */
+    const char *named_group; /* by the copy that was written last, until the next one; or NULL */
+    struct arena arena;      /* begins zeroed */
 };
 
 /* Appends the line of `m`, which `r` has just read of the topic `t`. Returns false, and appends

@@ -8,15 +8,15 @@
 #include "record/trace_line.h"
 #include "trace/group_name.h"
 #include "trace/internal_lag.h"
+#include "trace/topic_use.h"
 
-#define MINUTE_MS INT64_C(60000)
-#define DAY_MS    (24 * 60 * MINUTE_MS)
+#define MINUTE_MS 60000
+#define DAY_MS    INT64_C(86400000)
 
 #define ENDS_MS 30000 /* between two lines of a group for which only the ends have grown */
 /* Kafka expires commits after seven days. The trace may have come a day too late to see the end. */
 #define EXPIRES_MS (6 * DAY_MS)
-#define KEPT_MS    (7 * DAY_MS)     /* after Kafka last listed a group */
-#define SETTLED_MS (10 * MINUTE_MS) /* longer than members overlap when a service is deployed */
+#define KEPT_MS    (7 * DAY_MS) /* after Kafka last listed a group */
 
 /* A topic that a group reads. */
 struct membership {
@@ -24,13 +24,7 @@ struct membership {
     int64_t first_seen_ms;
     struct trace_position *partitions;
     size_t partition_count;
-    bool has_moved; /* a commit has, since the members were last asked for */
-    bool is_left;
-    int64_t left_ms; /* since when; 0: since an earlier run */
-    /* A member that read other topics while this one was read, and since when it had; 0: none. */
-    uint64_t neighbour;
-    int64_t neighbour_ms;
-    bool is_neighbour_settled;
+    struct topic_use use;
 };
 
 struct followed_group {
@@ -73,9 +67,9 @@ static void add_line(const struct followed_group *g, int64_t timestamp_ms, struc
         const struct membership *m = &g->topics[i];
 
         topics[i] = (struct trace_group_topic){m->topic->name, m->first_seen_ms, m->partitions,
-                                               m->partition_count, m->is_left};
+                                               m->partition_count, m->use.is_left};
     }
-    if (g->topic_count > 0)
+    if (g->topic_count > 0 || g->retired == trace_group_ignored)
         trace_line_write_group(&line, out);
     free(topics);
 }
@@ -213,71 +207,11 @@ static bool take_commits(struct followed_group *g, const struct cluster_group *a
             m->partitions[c->partition].commit == c->offset)
             continue;
         m->partitions[c->partition].commit = c->offset;
-        m->has_moved |= g->was_asked;
+        m->use.has_committed |= g->was_asked;
         has_moved = true;
     }
     g->has_changed |= has_moved;
     return has_moved;
-}
-
-/* ---- Topics that a group has left ---- */
-
-/* True if the member has a partition of the topic. 0 is any member, and NULL any topic. */
-static bool is_assigned(const struct cluster_group *a, uint64_t member, const char *topic)
-{
-    for (size_t i = 0; i < a->assigned_count; i++)
-        if ((!member || a->assigned_to[i] == member) &&
-            (!topic || strcmp(a->assigned[i].topic, topic) == 0))
-            return true;
-    return false;
-}
-
-static bool is_neighbour(const struct cluster_group *a, uint64_t member, const char *topic)
-{
-    return member && is_assigned(a, member, NULL) && !is_assigned(a, member, topic);
-}
-
-static void note_neighbour(struct membership *m, const struct cluster_group *a, int64_t now_ms)
-{
-    if (!is_neighbour(a, m->neighbour, m->topic->name)) {
-        m->neighbour = 0;
-        m->neighbour_ms = now_ms;
-    }
-    for (size_t i = 0; i < a->assigned_count && !m->neighbour; i++)
-        if (strcmp(a->assigned[i].topic, m->topic->name) != 0 &&
-            is_neighbour(a, a->assigned_to[i], m->topic->name))
-            m->neighbour = a->assigned_to[i];
-    m->is_neighbour_settled = now_ms - m->neighbour_ms >= SETTLED_MS;
-}
-
-/* The listeners of a Spring application share a group. If one of them hangs, Kafka removes it, and
- * its neighbours stay. A release that leaves a topic replaces them all. */
-static bool has_lost_its_reader(const struct membership *m, const struct cluster_group *a)
-{
-    return m->is_neighbour_settled && is_neighbour(a, m->neighbour, m->topic->name);
-}
-
-static void note_left(struct followed_group *g, struct membership *m, const struct cluster_group *a,
-                      int64_t now_ms)
-{
-    bool was_left = m->is_left;
-
-    if (g->members == 0) {
-        /* A service that is shutting down may leave one topic before the others. */
-        m->is_left &= m->left_ms == 0 || now_ms - m->left_ms >= SETTLED_MS;
-    } else if (a->members_answer == CLUSTER_OK && a->assigned_count > 0) {
-        bool is_read = is_assigned(a, 0, m->topic->name);
-
-        if (is_read)
-            note_neighbour(m, a, now_ms);
-        m->is_left = !is_read && !m->has_moved && m->topic->partition_count > 0 &&
-                     !has_lost_its_reader(m, a);
-        m->has_moved = false;
-    }
-    m->is_left &= !m->has_moved; /* somebody reads it without being a member */
-    if (m->is_left && !was_left)
-        m->left_ms = now_ms;
-    g->has_changed |= m->is_left != was_left;
 }
 
 /* ---- What Kafka says about a group ---- */
@@ -348,8 +282,9 @@ static void take_group(struct followed_group *g, const struct survey_group *foun
         g->active_wall_ms = env->wall_ms;
         set_retired(g, NULL, NULL);
     }
-    for (size_t i = 0; i < g->topic_count; i++)
-        note_left(g, &g->topics[i], a, env->now_ms);
+    for (struct membership *m = g->topics; m < g->topics + g->topic_count; m++)
+        if (m->topic->partition_count > 0) /* nobody is assigned a missing topic */
+            g->has_changed |= topic_use_note(&m->use, m->topic->name, a, members != 0, env->now_ms);
     if (a->commit_count > 0)
         g->has_changed |= internal_lag_take(&g->internal, found, env->wall_ms);
     g->have_ends_grown |= g->internal.waiting != internal_before;
@@ -369,6 +304,20 @@ size_t followed_groups_reading(const struct followed_groups *all)
     return count;
 }
 
+void followed_groups_note_named(struct followed_groups *all, const char *name,
+                                const struct trace_settings *settings, struct trace_env *env)
+{
+    struct followed_group *g;
+
+    if (!trace_settings_ignores(settings, name))
+        return;
+    g = follow(all, name);
+    g->listed_wall_ms = env->wall_ms;
+    set_retired(g, trace_group_ignored, NULL);
+    if (g->has_changed)
+        write_group(g, env);
+}
+
 static bool replaces(const struct followed_group *g, const struct followed_group *old)
 {
     if (!g->is_running || !g->pattern || strcmp(g->pattern, old->pattern) != 0)
@@ -376,7 +325,7 @@ static bool replaces(const struct followed_group *g, const struct followed_group
     for (const struct membership *m = old->topics; m < old->topics + old->topic_count; m++) {
         const struct membership *same = find_membership(g, m->topic->name);
 
-        if (!m->is_left && (!same || same->is_left))
+        if (!m->use.is_left && (!same || same->use.is_left))
             return false;
     }
     return true;
@@ -447,7 +396,7 @@ static void restore_topics(struct followed_group *g, const struct trace_group *n
         if (!t || find_membership(g, t->name))
             continue;
         m = add_membership(g, t, from->first_seen_ms);
-        m->is_left = from->is_left;
+        m->use.is_left = from->is_left;
         m->partition_count = from->partition_count;
         m->partitions = mem_alloc_array(m->partition_count, sizeof(*m->partitions));
         memcpy(m->partitions, from->partitions, m->partition_count * sizeof(*m->partitions));

@@ -146,6 +146,7 @@ static bool write_copy(struct recorder *rec, const struct traced_topics *all,
         return false;
     about = describe(t, &c.facts);
     about.is_foreign = is_foreign;
+    rec->named_group = is_foreign ? NULL : about.group ? about.group : about.service;
     about.written_after_ms = traced_topics_written_after(t, c.message);
     if (result == SEARCH_FOUND) {
         line.message.key = c.original.key;
@@ -174,6 +175,7 @@ bool recorder_write(struct recorder *rec, const struct traced_topics *all,
     };
 
     arena_reset(&rec->arena);
+    rec->named_group = NULL;
     return t->role == TOPIC_ORDERS ? write_record(rec, t, line, &env->lines)
                                    : write_copy(rec, all, t, line, &env->lines);
 }

@@ -225,6 +225,9 @@ static void take_record(struct trace *t, struct traced_topic *topic, struct read
         reading_pause(r, &t->env);
         return;
     }
+    if (t->options.recorder.named_group)
+        followed_groups_note_named(&t->groups, t->options.recorder.named_group, t->options.settings,
+                                   &t->env);
     reading_advance(r, m);
     t->records++;
     t->progress_ms = t->env.now_ms;

@@ -773,6 +773,19 @@ TEST(the_journal_says_that_the_settings_now_ignore_a_group)
     assert_null(strstr(last_line("trace.group"), "retired"));
 }
 
+TEST(the_journal_says_once_that_the_group_of_a_dead_letter_is_ignored)
+{
+    struct fake_topic *letters = fake_cluster_topic(&w.kafka, "orders-dlq", 1);
+
+    trace_names_add(&w.settings.ignore_groups, "test-*", 6);
+    for (int i = 0; i < 2; i++)
+        fake_cluster_send(&w.kafka, letters, 0, "{\"error\":\"no\",\"group\":\"test-1\"}");
+    fake_cluster_send(&w.kafka, letters, 0, "{\"error\":\"no\",\"group\":\"mail\"}");
+    run(SOON_MS);
+    assert_int_equal(lines("trace.group"), 1);
+    assert_last_has("\"name\":\"test-1\"", "\"retired\":\"ignored\"");
+}
+
 /* A group whose member 1 reads orders, and whose member 2 reads another topic. */
 static struct fake_group *two_listeners(void)
 {
