@@ -26,7 +26,7 @@ enum copy_evidence {
 enum silence {
     SILENCE_NONE,
     SILENCE_ECHO,     /* it repeats one status after the steps of other topics */
-    SILENCE_MESSAGES, /* its name speaks of mails or the like */
+    SILENCE_MESSAGES, /* its name or its fields speak of mails or the like */
     SILENCE_DETAILS,  /* it has no status, and its name speaks of items or the like */
 };
 
@@ -159,6 +159,9 @@ void discovery_choose_paths(struct discovery *d);
 /* Ranks the topics, and decides which set no status and which steps are final. It needs the events
  * in `flow`, and the groups. */
 void discovery_judge_flow(struct discovery *d, int64_t now_ms);
+
+/* True if neither the records of the topic nor its name, such as order-shipped, give a status. */
+bool discovery_lacks_status(const struct found_topic *t);
 
 /* ---- discovery_print.c ---- */
 

@@ -80,6 +80,10 @@ int64_t found_flow_delay_ms(const struct found_flow *f, const struct found_topic
  * on other topics. */
 bool found_flow_is_echo(const struct found_flow *f, const struct found_topic *t);
 
+/* True if the first amount of most orders on `t` differs from their first on `start`. */
+bool found_flow_has_other_totals(const struct found_flow *f, const struct found_topic *start,
+                                 const struct found_topic *t);
+
 /* Fills in the figures of the steps. It needs the rank of each topic, and leaves out the topics that
  * set no status. */
 void found_flow_count(struct found_flow *f, const struct found_topic *start, int64_t now_ms);

@@ -83,16 +83,67 @@ static void rank_topics(struct discovery *d)
 
 /* ---- topics that set no status ---- */
 
+/* True for a field such as templateId, and for a channel that is mostly EMAIL or SMS. */
+static bool is_field_of_messages(const struct sample *s, const struct sample_field *f)
+{
+    static const char *const channels[] = {"email", "EMAIL", "sms", "SMS", "push", "PUSH"};
+    size_t count = 0;
+
+    if (strcasestr(f->path, "template"))
+        return f->count * 2 > s->count;
+    if (!strcasestr(f->path, "channel") && !strcasestr(f->path, "kanal") &&
+        !strcasestr(f->path, "canal"))
+        return false;
+    for (size_t k = 0; k < sizeof(channels) / sizeof(channels[0]); k++) {
+        uint32_t code = sample_code(channels[k], strlen(channels[k]));
+
+        for (size_t i = 0; i < s->count; i++)
+            count += f->codes[i] == code;
+    }
+    return count * 10 >= s->count * 9;
+}
+
+static bool has_messages(const struct found_topic *t)
+{
+    for (size_t i = 0; i < t->sample.field_count; i++)
+        if (is_field_of_messages(&t->sample, &t->sample.fields[i]))
+            return true;
+    return topic_name_is_of_messages(t->name);
+}
+
 static enum silence silence_of(const struct discovery *d, const struct found_topic *t)
 {
     if (t == d->start)
         return SILENCE_NONE;
     if (found_flow_is_echo(&d->flow, t))
         return SILENCE_ECHO;
-    if (topic_name_is_of_messages(t->name))
+    if (has_messages(t))
         return SILENCE_MESSAGES;
     return !*t->paths[ORDER_PATH_STATUS] && topic_name_is_of_details(t->name) ? SILENCE_DETAILS
                                                                               : SILENCE_NONE;
+}
+
+bool discovery_lacks_status(const struct found_topic *t)
+{
+    char label[STATUS_SIZE];
+    size_t len;
+
+    if (*t->paths[ORDER_PATH_STATUS] || t->guess.format == ORDER_BUILTIN ||
+        t->silence != SILENCE_NONE)
+        return false;
+    status_label(t->name, strlen(t->name), label);
+    len = strlen(label);
+    return !status_is_final(label) && (len < 2 || strcmp(label + len - 2, "ed") != 0);
+}
+
+/* The price of an item or of a label must not become the total of an order whose first event comes
+ * later, or is gone. */
+static void drop_other_total(const struct discovery *d, struct found_topic *t)
+{
+    if (t->silence == SILENCE_NONE &&
+        (t->rank <= d->start->rank || !found_flow_has_other_totals(&d->flow, d->start, t)))
+        return;
+    t->paths[ORDER_PATH_TOTAL] = t->paths[ORDER_PATH_CURRENCY] = "";
 }
 
 /* ---- final statuses ---- */
@@ -141,7 +192,7 @@ static bool is_final(const struct discovery *d, const struct found_step *s)
 
     if (s->meaning >= STATUS_CANCELLED)
         return s->is_final;
-    if (s->meaning == STATUS_WAITING || (s->arrive >= FEW_ORDERS && s->arrive * 20 > s->settled))
+    if (s->arrive >= FEW_ORDERS && s->arrive * 20 > s->settled)
         return false;
     /* A refund that is completed leaves a delivered order delivered. */
     if (s->topic != d->start && found_flow_count_finished(f, s, false) * 2 > s->orders)
@@ -153,7 +204,7 @@ static bool is_final(const struct discovery *d, const struct found_step *s)
         return false;
     if (found_flow_count_finished(f, s, true) * 2 > s->orders)
         return true; /* else it would open the order again */
-    if (d->is_cut || is_beginning(s) || s->settled < FEW_ORDERS)
+    if (s->meaning == STATUS_WAITING || d->is_cut || is_beginning(s) || s->settled < FEW_ORDERS)
         return false;
     /* The usual way of an order has only one end. */
     return (s->orders - s->begin) * 2 <= f->moving ||
@@ -164,8 +215,10 @@ void discovery_judge_flow(struct discovery *d, int64_t now_ms)
 {
     found_flow_gather(&d->flow);
     rank_topics(d);
-    ARRAY_EACH (t, &d->ranked)
+    ARRAY_EACH (t, &d->ranked) {
         (*t)->silence = silence_of(d, *t);
+        drop_other_total(d, *t);
+    }
     found_flow_count(&d->flow, d->start, now_ms);
     d->is_cut = is_cut(&d->flow);
     ARRAY_EACH (s, &d->flow.steps)

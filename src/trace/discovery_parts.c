@@ -103,6 +103,7 @@ static bool is_of_events(const struct relation *r)
 
 enum part_name {
     NAME_OTHER,
+    NAME_ANY,   /* the id of something unknown */
     NAME_ID,    /* the key, "id", or the id of a conversation between services */
     NAME_PART,  /* paymentId */
     NAME_TOPIC, /* paymentId on the topic payments */
@@ -114,6 +115,8 @@ static const char *noun_of(char *label)
     char *last = strrchr(label, ' ');
     const char *noun;
 
+    if (strstr(last ? last : label, "nummer")) /* sendungsnummer */
+        return "nummer";
     if (!list_has("id, uuid, guid, number, no, nr, ref, reference, code", last ? last + 1 : label))
         return NULL;
     *(last ? last : label) = '\0';
@@ -141,7 +144,7 @@ static enum part_name name_of(const struct found_topic *t, const struct sample_f
         return NAME_ID;
     if (strlen(noun) > 2 && strcasestr(t->name, noun) && !list_has("event, order, shop", noun))
         return NAME_TOPIC;
-    return list_has(parts, noun) ? NAME_PART : NAME_OTHER;
+    return list_has(parts, noun) ? NAME_PART : NAME_ANY;
 }
 
 static bool is_in_nearly_all(const struct sample *s, const struct sample_field *f)
@@ -168,12 +171,17 @@ static bool is_the_customer(const struct sample *s, const struct sample_field *f
 
 static bool may_get_replies(const struct found_topic *t, const struct sample_field *f)
 {
+    enum part_name name = name_of(t, f);
     struct relation r;
 
     if (t->part)
         return f == t->part;
-    if (f->is_wrapped || !is_in_nearly_all(&t->sample, f) || is_the_customer(&t->sample, f) ||
-        (name_of(t, f) == NAME_OTHER && order_names_score(ORDER_PATH_ID, f->path) < NUMBER_SCORE))
+    if (f->is_wrapped || is_the_customer(&t->sample, f))
+        return false;
+    /* A parcel may get its tracking number late. */
+    if (name < NAME_PART && !is_in_nearly_all(&t->sample, f))
+        return false;
+    if (name < NAME_ID && order_names_score(ORDER_PATH_ID, f->path) < NUMBER_SCORE)
         return false;
     r = relate(t, f, NULL);
     return belongs_to_orders(&r) && !is_of_events(&r);
@@ -224,11 +232,14 @@ void discovery_join_replies(struct discovery *d)
 
 /* ---- parts ---- */
 
-/* A field that only says "id" is worth a setting if orders would be wrong without it: some have
- * several parts, or some records lack the order's id. */
-static bool is_needed(const struct found_topic *t, const struct relation *r)
+/* A name that does not speak of a part needs the records on its side. Without a status they cannot
+ * show anything, but the key of a deleted item must not be taken for an order. */
+static bool is_supported(const struct found_topic *t, enum part_name name, const struct relation *r)
 {
-    return (r->pairs > r->orders && r->lasting > 0) || t->match.field->count < t->sample.count;
+    if (name == NAME_ANY)
+        return r->pairs > r->orders && r->lasting * 2 > r->orders;
+    return name != NAME_ID || r->lasting > 0 || t->match.field->count < t->sample.count ||
+           (!t->guess.paths[ORDER_PATH_STATUS] && r->pairs > r->orders);
 }
 
 /* Of the id of a shipment and that of its payment, the one counts that tells more records apart. */
@@ -258,7 +269,7 @@ static void find_part(struct found_topic *t)
         if (name == NAME_OTHER || !is_in_nearly_all(s, f) || is_the_customer(s, f))
             continue;
         r = relate(t, f, status ? status : t->match.field);
-        if (!belongs_to_orders(&r) || is_of_events(&r) || (name == NAME_ID && !is_needed(t, &r)))
+        if (!belongs_to_orders(&r) || is_of_events(&r) || !is_supported(t, name, &r))
             continue;
         if (!t->part || is_better(&r, name, &best, best_name)) {
             t->part = f;

@@ -167,6 +167,8 @@ static void add_paths(struct strbuf *yaml, const struct found_topic *t)
         add_evidence(yaml, t, path);
         strbuf_addc(yaml, '\n');
     }
+    if (!*t->paths[ORDER_PATH_TOTAL])
+        return;
     if (g->is_in_cents)
         strbuf_adds(yaml, "      total_in_cents: true\n");
     if (g->minor_units)
@@ -223,7 +225,7 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
                                           [ORDER_BYTES] = "bytes"};
     static const char *const silences[] = {
         [SILENCE_ECHO] = "most orders get the same status here after each step",
-        [SILENCE_MESSAGES] = "by its name, it has messages about orders",
+        [SILENCE_MESSAGES] = "by its name or its fields, it has messages about orders",
         [SILENCE_DETAILS] = "it has no status, and by its name it has details of orders"};
 
     add_order_comment(yaml, d, t);
@@ -239,7 +241,7 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
         strbuf_addf(yaml, "      sets_status: false  # %s\n", silences[t->silence]);
         return;
     }
-    if (t->guess.format != ORDER_BUILTIN && !*t->paths[ORDER_PATH_STATUS])
+    if (discovery_lacks_status(t))
         add_comment(yaml, 6,
                     "No status was recognized, so the name of the topic is used as the status. To "
                     "choose another status, add \"status: NAME\".");

@@ -156,8 +156,7 @@ static void tell_topics(const struct discovery *d, struct strbuf *out)
     list_end(&list, out,
              "- Some records have several orders, and only the first is followed: ", "");
     ARRAY_EACH (t, &d->ranked)
-        if (!*(*t)->paths[ORDER_PATH_STATUS] && (*t)->guess.format != ORDER_BUILTIN &&
-            (*t)->silence == SILENCE_NONE)
+        if (discovery_lacks_status(*t))
             list_add(&list, (*t)->name);
     list_end(&list, out, "- No status was found, so the topic's name is the status: ", "");
     if (d->start->guess.may_be_in_cents)

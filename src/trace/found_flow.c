@@ -188,18 +188,21 @@ static const struct found_event *first_with(const struct found_order *o, const s
     return e;
 }
 
+/* Only the last event counts: a parcel may be in transit again and again, but then it arrives. */
 static bool has_echo(const struct found_order *o, const struct found_topic *t)
 {
     const struct found_event *news = o->begin; /* the latest new step on another topic */
+    bool is_echo = false;
 
     for (const struct found_event *e = o->begin; e < o->end; e++) {
         const struct found_event *first = first_with(o, e->step);
 
-        if (e->step->topic == t && first < news)
-            return true;
-        news = e->step->topic != t && first == e ? e : news;
+        if (e->step->topic == t)
+            is_echo = first < news;
+        else if (first == e)
+            news = e;
     }
-    return false;
+    return is_echo;
 }
 
 bool found_flow_is_echo(const struct found_flow *f, const struct found_topic *t)
@@ -211,6 +214,22 @@ bool found_flow_is_echo(const struct found_flow *f, const struct found_topic *t)
         echoes += has_echo(o, t);
     }
     return echoes * 2 > orders;
+}
+
+bool found_flow_has_other_totals(const struct found_flow *f, const struct found_topic *start,
+                                 const struct found_topic *t)
+{
+    size_t pairs = 0, others = 0;
+
+    ARRAY_EACH (o, &f->orders) {
+        const struct found_event *a = first_on(o, start), *b = first_on(o, t);
+
+        if (!a || !b || !a->total || !b->total)
+            continue;
+        pairs++;
+        others += code_of(a->total) != code_of(b->total);
+    }
+    return others * 2 > pairs;
 }
 
 /* ---- steps ---- */

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/list.h"
+#include "order/order_detect.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -146,9 +147,11 @@ static bool has_any(const char *name, const char *list)
 /* The notifications of a bank or a carrier come to the shop, and do say how far an order is. */
 bool topic_name_is_of_messages(const char *name)
 {
+    if (has_any(name, "carrier, tracking, parcel") || order_names_is_order_topic(name))
+        return false; /* royal-mail-tracking, mail-orders */
     return has_any(name, "mail, email, mailer, sms, push, communication, audit, analytics") ||
            (has_any(name, "notification, notify, notifier") &&
-            !has_any(name, "payment, psp, bank, carrier, shipment, shipping, delivery, webhook"));
+            !has_any(name, "payment, psp, bank, shipment, shipping, delivery, webhook"));
 }
 
 bool topic_name_is_of_details(const char *name)

@@ -859,3 +859,51 @@ TEST(binary_records_lead_to_the_descriptor_file)
     assert_flow("");
     assert_says("set ORDER_DESCRIPTOR_FILE=FILE");
 }
+
+TEST(a_carrier_is_joined_by_the_tracking_number_that_a_parcel_gets_late)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        add("wms", time_of(n) + 10, "{'orderId':%d,'status':'PACKED','price':4.95}", n);
+        add("wms", time_of(n) + 20, "{'orderId':%d,'status':'SENT','trackingNo':'Z%d'}", n, n);
+        add("carrier", time_of(n) + 30, "{'trackingNo':'Z%d','status':'DELIVERED'}", n);
+        add("outbox", time_of(n) + 40, "{'orderId':%d,'channel':'SMS','status':'OK'}", n);
+    }
+    assert_setting("part_path", "wms=trackingNo carrier=trackingNo");
+    assert_setting("final", "");
+    assert_setting("sets_status", "outbox=false");
+    assert_setting("total_path", "orders=total");
+}
+
+TEST(a_part_with_an_unknown_name_is_known_by_its_statuses)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++)
+        for (int k = 0; k < (n % 5 ? 2 : 4); k++)
+            add("lager", time_of(n) + k, "{'orderId':%d,'kollinummer':'K%d-%d','status':'%s'}", n,
+                n, k / 2, k % 2 ? "ZUGESTELLT" : "VERSANDT");
+    assert_setting("part_path", "lager=kollinummer");
+}
+
+TEST(what_follows_a_final_status_on_its_topic_does_not_open_the_order_for_ever)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add_order("orders", n, 0);
+        add_step("orders", n, 10, "DELIVERED");
+        if (n % 3 == 0)
+            add_step("orders", n, 20, "REVIEW_REQUESTED");
+    }
+    assert_setting("final", "orders=[DELIVERED, REVIEW_REQUESTED]");
+}
+
+TEST(a_carrier_that_repeats_a_status_is_no_topic_of_mails)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add_order("orders", n, 0);
+        add_step("royal-mail-tracking", n, 10, "IN_TRANSIT");
+        add_step("orders", n, 20, "SHIPPED");
+        add_step("royal-mail-tracking", n, 30, "IN_TRANSIT");
+        add_step("royal-mail-tracking", n, 40, "DELIVERED");
+    }
+    assert_setting("sets_status", "");
+}

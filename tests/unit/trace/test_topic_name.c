@@ -37,3 +37,28 @@ TEST(the_topics_of_kafka_and_of_streams_are_internal)
     assert_true(topic_name_is_internal("app-orders-store-changelog"));
     assert_false(topic_name_is_internal("_orders"));
 }
+
+TEST(the_names_of_two_families_differ_in_one_word)
+{
+    static const char *const cases[][4] = {
+        {"prod.orders", "dev.orders", "prod", "dev"},
+        {"shop.de.orders", "shop.dk.orders", "de", "dk"},
+        {"orders", "orders-EU", "", "eu"},
+        {"stagingOrders", "prodOrders", "staging", "prod"},
+        {"shop.orders", "shop.test.orders", "", "test"},
+        {"orders", "payments"},
+        {"prod.orders", "dev.payments"},
+        {"orders", "orders"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct name_difference n;
+
+        assert_int_equal(topic_name_differs(cases[i][0], cases[i][1], &n), cases[i][2] != NULL);
+        if (cases[i][2]) {
+            assert_string_equal(n.ours, cases[i][2]);
+            assert_string_equal(n.theirs, cases[i][3]);
+        }
+    }
+}
