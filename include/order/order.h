@@ -96,10 +96,9 @@ struct order_facts {
     const char *customer;
     const char *total; /* a JSON number; ORDER_BUILTIN: in cents, else with the order's digits */
     const char *currency;
-    const char *part;   /* the id of the payment, parcel or the like that the record is about */
-    const char *number; /* another name of the order */
-    int64_t
-        count; /* of the orders in the record if it has several, else 0; these facts are of the first */
+    const char *part;       /* the id of the payment, parcel or the like that the record is about */
+    const char *number;     /* another name of the order */
+    int64_t count;          /* 0, or how many orders the record has; these facts are of the first */
     int64_t time_ms;        /* since 1970; -1 if unknown */
     const char *event_type; /* the next three are of ORDER_BUILTIN only */
     const char *correlation_id;

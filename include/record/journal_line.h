@@ -74,7 +74,8 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len);
 
 #define ORDER_ID_SIZE 256 /* longer ones are cut */
 
-/* Writes the id of the line's order: its own, or the record's key unless the line is about a part. False if there is none. Pure. */
+/* Writes the id of the line's order: its own, or the record's key unless the line is about a part.
+ * False if there is none. Pure. */
 bool journal_line_id(const struct journal_line *line, char id[ORDER_ID_SIZE]);
 
 /* Copies an id as journal_line_id writes it: without white space around it, and without the JSON

@@ -138,7 +138,8 @@ void discovery_explain_copies(struct discovery *d);
  * choices. */
 void discovery_choose_family(struct discovery *d, bool is_start_given);
 
-/* Gives an objection to the topics whose records contradict those of the start with the same ids. */
+/* Gives an objection to the topics whose records contradict those of the start with the same
+ * ids. */
 void discovery_find_look_alikes(struct discovery *d);
 
 /* The same for one topic that has its `match`. It also objects if the topic belongs to a topic with

@@ -84,10 +84,11 @@ bool found_flow_is_echo(const struct found_flow *f, const struct found_topic *t)
 bool found_flow_has_other_totals(const struct found_flow *f, const struct found_topic *start,
                                  const struct found_topic *t);
 
-/* Fills in the figures of the steps. It needs the rank of each topic, and leaves out the topics that
- * set no status. */
+/* Fills in the figures of the steps. It needs the rank of each topic, and leaves out the topics
+ * that set no status. */
 void found_flow_count(struct found_flow *f, const struct found_topic *start, int64_t now_ms);
 
-/* Returns how many orders are finished when they reach the step: by its own topic, or by another. */
+/* Returns how many orders are finished when they reach the step: by its own topic, or by
+ * another. */
 size_t found_flow_count_finished(const struct found_flow *f, const struct found_step *s,
                                  bool by_own_topic);

@@ -13,8 +13,8 @@
 #define SAMPLE_KEY "key" /* the path of the record's key; all others are JSON Pointers */
 
 /* Returns the code of a text or number, never 0. An integer of up to nine digits has a code of its
- * own, and the next integer has the next code. Other texts are hashed. Zeros in front of an integer or after
- * a fraction, and the case of a UUID, do not matter. */
+ * own, and the next integer has the next code. Other texts are hashed. Zeros in front of an integer
+ * or after a fraction, and the case of a UUID, do not matter. */
 uint32_t sample_code(const char *text, size_t len);
 bool sample_code_is_integer(uint32_t code);
 

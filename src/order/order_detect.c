@@ -213,7 +213,8 @@ static void visit_money(const struct walk *w, const struct json_node *n)
     w->visit(w->ctx, w->path.data, &number, NULL);
 }
 
-/* Some webhooks send a list of one object, and some tools a list of the orders that have changed. */
+/* Some webhooks send a list of one object, and some tools a list of the orders that have
+ * changed. */
 static bool is_entered(const struct json_node *member, const struct json_node *list)
 {
     if (list->kind != JSON_ARRAY || !list->child)

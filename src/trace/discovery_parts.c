@@ -339,7 +339,8 @@ static void set_paths(struct discovery *d, struct found_topic *t, const struct s
     const char *id = t->match.field->path;
     const char *pointers[ORDER_PATH_COUNT] = {
         [ORDER_PATH_ID] = t->request || (*id != '/' && !t->part) ? NULL : id,
-        /* Otherwise the times of Kafka's records are better: they are comparable across services. */
+        /* Otherwise the times of Kafka's records are better: they are comparable across
+         * services. */
         [ORDER_PATH_TIME] = g->old_time,
         [ORDER_PATH_STATUS] = g->paths[ORDER_PATH_STATUS],
         [ORDER_PATH_CUSTOMER] = g->paths[ORDER_PATH_CUSTOMER],

@@ -8,7 +8,8 @@
 #include "trace/discovery.h"
 #include "trace/topic_name.h"
 
-#define PAIRS_MIN  5     /* of records with the same id, to compare their other values */
+#define PAIRS_MIN  5 /* of records with the same id, to compare their other values */
+#define MOVES_MAX  4
 #define CLOSELY_MS 60000 /* a service that answers within this time has read the order */
 
 /* ---- records ---- */
@@ -265,29 +266,39 @@ static void mark_family(struct discovery *d, const struct found_topic *twin)
             t->family = twin;
 }
 
+/* Moves the start to the best of its twins, or unsets it. Returns true if it has moved. */
+static bool move_start(struct discovery *d, bool is_start_given)
+{
+    struct found_topic *former = d->start;
+    const char *id_path = former->match.field->path;
+
+    d->twins.count = 0;
+    *array_add(&d->twins) = former;
+    for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
+        if (t != former && is_twin(d, t) && sample_find(&t->sample, id_path, false))
+            *array_add(&d->twins) = t;
+    d->start = is_start_given ? former : clear_choice(d);
+    if (!d->start || d->start == former)
+        return false;
+    d->start->match.field = sample_find(&d->start->sample, id_path, false);
+    d->start->guess.format = former->guess.format;
+    former->match.field = NULL;
+    return true;
+}
+
 void discovery_choose_family(struct discovery *d, bool is_start_given)
 {
-    const char *id_path = d->start->match.field->path;
-    struct found_topic *chosen;
     struct name_difference n;
 
-    *array_add(&d->twins) = d->start;
-    for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
-        if (t != d->start && is_twin(d, t) && sample_find(&t->sample, id_path, false))
-            *array_add(&d->twins) = t;
-    chosen = is_start_given ? d->start : clear_choice(d);
-    if (chosen && chosen != d->start) {
-        chosen->match.field = sample_find(&chosen->sample, id_path, false);
-        chosen->guess.format = d->start->guess.format;
-        d->start->match.field = NULL;
-    }
-    d->start = chosen;
-    if (!chosen)
+    /* Each move changes one word: from dev.us.orders to prod.us.orders, and to prod.eu.orders. */
+    for (int moves = 0; moves < MOVES_MAX && move_start(d, is_start_given);)
+        moves++;
+    if (!d->start)
         return;
     ARRAY_EACH (twin, &d->twins)
         mark_family(d, *twin);
     /* A stage may have an empty topic of orders, or another format. */
     for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
-        if (topic_name_differs(chosen->name, t->name, &n) && names_a_stage(&n))
+        if (topic_name_differs(d->start->name, t->name, &n) && names_a_stage(&n))
             mark_family(d, t);
 }

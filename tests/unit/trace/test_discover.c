@@ -907,3 +907,11 @@ TEST(a_carrier_that_repeats_a_status_is_no_topic_of_mails)
     }
     assert_setting("sets_status", "");
 }
+
+TEST(families_may_differ_in_their_stage_and_in_their_country)
+{
+    add_family("dev.at.orders", "dev.at.payments", 30, 1);
+    add_family("prod.at.orders", "prod.at.payments", 40, 5);
+    add_family("prod.de.orders", "prod.de.payments", ORDERS, 1);
+    assert_flow("prod.de.orders:/orderId prod.de.payments:/orderId");
+}
