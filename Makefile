@@ -265,7 +265,7 @@ $(OUT)/%.o: %.c $(OUT)/flags
 	$(CC) $(ALL_CFLAGS) $(EXTRA_CFLAGS) -c -o $@ $< \
 		$(if $(MISSING),|| { echo 'Missing packages: $(MISSING)' >&2; exit 1; })
 
-$(OUT)/src/monitor/index/index_file.o: EXTRA_CFLAGS = $(SQLITE_CFLAGS)
+$(OUT)/src/monitor/store/db.o: EXTRA_CFLAGS = $(SQLITE_CFLAGS)
 $(OUT)/src/monitor/screen/term.o: EXTRA_CFLAGS = $(CURSES_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: EXTRA_CFLAGS = $(HTTPD_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: $(OUT)/features
@@ -276,7 +276,7 @@ $(OUT)/tests/%.o: EXTRA_CFLAGS = $(TEST_CFLAGS) -Itests -Icmd -O0
 define program_rule
 $$(BIN)/$(1): $$(call program_objects,$(1)) $$(CORE)
 	@mkdir -p $$(@D)
-	$$(CC) $$(ALL_LDFLAGS) -o $$@ $$^ $$(CORE_LIBS) $(if $(filter monitor,$(1)),$$(CURSES_LIBS) $$(HTTPD_LIBS) $$(SQLITE_LIBS))
+	$$(CC) $$(ALL_LDFLAGS) -o $$@ $$^ $$(CORE_LIBS) $$(SQLITE_LIBS) $(if $(filter monitor,$(1)),$$(CURSES_LIBS) $$(HTTPD_LIBS))
 endef
 $(foreach p,$(PROGRAMS),$(eval $(call program_rule,$(p))))
 

@@ -68,12 +68,12 @@ check_includes() {
       may("monitor/text", "order")
       may("monitor/orders", "order record monitor/text")
       may("monitor/health", "order record monitor/text monitor/orders")
-      may("monitor/read", "order record journal monitor/text monitor/orders monitor/health monitor/report")
-      may("monitor/index", "record monitor/orders monitor/read")
+      may("monitor/read", "order record journal monitor/text monitor/orders monitor/health")
+      may("monitor/store", "order record journal monitor/orders monitor/read monitor/report")
       may("monitor/report", "order record monitor/text monitor/orders monitor/health")
       may("monitor/screen", "order record monitor/text monitor/orders monitor/health monitor/report")
       may("monitor/notify", "config order record monitor/text monitor/orders monitor/health")
-      may("monitor/web", "config order record monitor/text monitor/orders monitor/health monitor/read monitor/report")
+      may("monitor/web", "config order record monitor/text monitor/orders monitor/health monitor/store monitor/report")
       # The only file that may include the library.
       place["yaml.h"] = "src/config/load.c"
       place["cjson/"] = "include/base/json_doc.h"
@@ -81,7 +81,7 @@ check_includes() {
       place["librdkafka/"] = "include/kafka/kafka_internal.h"
       place["curses.h"] = place["ncurses.h"] = place["ncursesw/"] = "src/monitor/screen/term.c"
       place["zlib.h"] = "src/monitor/read/line_file.c"
-      place["sqlite3.h"] = "src/monitor/index/index_file.c"
+      place["sqlite3.h"] = "src/monitor/store/db.c"
       place["microhttpd.h"] = "src/monitor/web/httpd.c"
     }
     FNR == 1 {

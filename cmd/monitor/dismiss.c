@@ -27,53 +27,70 @@ static struct text_buffer user_name(void)
 static bool is_of_order(const struct refusal *r, const char *typed)
 {
     char id[ORDER_ID_SIZE];
+    char key[ORDER_ID_SIZE];
 
     order_id_copy(id, typed);
-    return (r->id && strcmp(r->id, id) == 0) || strcmp(r->place, id) == 0;
+    if (strcmp(r->place, id) == 0)
+        return true;
+    fact_key_of(id, id);
+    fact_key_of(key, r->id ? r->id : "");
+    return r->id && strcmp(key, id) == 0;
+}
+
+/* A printed command has the name as it can be printed, and "" for the unknown service. */
+static bool is_of_service(const struct refusal *r, const char *typed)
+{
+    const char *name = r->service ? r->service : "";
+    LOCAL_STRBUF printed = {0};
+
+    printable_add(&printed, name, strlen(name), SIZE_MAX);
+    return strcmp(name, typed) == 0 || strcmp(strbuf_text(&printed), typed) == 0;
 }
 
 static bool is_chosen(const struct refusal *r, const struct options *o)
 {
     return (o->reopen ? r->dismissal != NULL : refusal_is_open(r)) &&
            (!o->cause || cause_contains(r->wording, r->error, o->cause)) &&
-           (!o->order || is_of_order(r, o->order)) &&
-           (!o->service || (r->service && strcmp(r->service, o->service) == 0));
+           (!o->exact_cause || strcmp(r->cause, o->exact_cause) == 0) &&
+           (!o->order || is_of_order(r, o->order)) && (!o->service || is_of_service(r, o->service));
 }
 
-static void add_lines(const struct refusal *r, struct dismissal d, struct strbuf *out)
+static void add_line(const struct refusal *r, struct dismissal d, struct strbuf *out)
 {
+    char record[DISMISSAL_PLACE_SIZE];
+    char letter[DISMISSAL_PLACE_SIZE];
+
     d.id = r->id;
     d.status = r->status;
     d.service = r->service;
     d.cause = r->cause;
-    for (const struct failed_record *f = r->records; f; f = f->next) {
-        d.record = f->record;
-        d.dead_letter = f->dead_letter;
-        d.failed_ms = f->failed_ms;
-        dismissal_write(&d, out);
-    }
+    d.record = record_place_text(record, r->record);
+    d.dead_letter = record_place_text(letter, r->dead_letter);
+    d.failed_ms = r->refused_ms;
+    dismissal_write(&d, out);
 }
 
 /* Returns how many refusals of this journal were chosen, or -1 with `e`. */
 static int64_t write_journal(const struct monitor *m, int journal, const struct dismissal *d,
                              struct err *e)
 {
-    const struct inbox_summary *s = m->figures.inbox;
+    const struct inbox *s = m->figures.inbox;
     const char *path = m->trackers.items[journal]->activity->events_reader.path;
     LOCAL_STRBUF lines = {0};
     int64_t count = 0;
 
-    for (size_t i = s->refusal_count; i-- > 0;) {
-        if (s->refusals[i]->tracker != journal || !is_chosen(s->refusals[i], m->options))
+    for (size_t i = s->refusals.count; i-- > 0;) {
+        if (s->refusals.items[i]->journal != journal ||
+            !is_chosen(s->refusals.items[i], m->options))
             continue;
-        add_lines(s->refusals[i], *d, &lines);
+        add_line(s->refusals.items[i], *d, &lines);
         count++;
     }
     return count > 0 && dismissal_file_append(path, &lines, e) < 0 ? -1 : count;
 }
 
 /* A text may be a part of more causes than its author has thought of. */
-static void add_causes(const struct inbox_summary *s, const struct options *o, struct strbuf *out)
+static void add_causes(const struct inbox *s, const struct options *o, struct strbuf *out)
 {
     for (const struct inbox_cause *c = s->causes; c < s->causes + s->cause_count; c++) {
         size_t count = 0;
@@ -91,10 +108,10 @@ static void add_causes(const struct inbox_summary *s, const struct options *o, s
 int dismiss_run(struct monitor *m, struct err *e)
 {
     const struct options *o = m->options;
-    const struct inbox_summary *s = m->figures.inbox;
+    const struct inbox *s = m->figures.inbox;
     struct text_buffer user = user_name();
     /* The newest line decides, also after the clock was set back. */
-    int64_t newest_ms = inbox_dismissals(trackers_inbox(&m->trackers))->newest_ms;
+    int64_t newest_ms = store_dismissals(m->store)->newest_ms;
     const struct dismissal d = {.at_ms = MAX(m->figures.now_ms, newest_ms + 1),
                                 .is_taken_back = o->reopen,
                                 .by = user.text,

@@ -10,7 +10,9 @@
 
 #include "base/disk.h"
 #include "base/stop.h"
+#include "base/utf8.h"
 #include "monitor/health/health.h"
+#include "monitor/report/search_report.h"
 #include "monitor/screen/describe.h"
 #include "monitor/screen/paint.h"
 #include "monitor/screen/term.h"
@@ -22,55 +24,18 @@
 #define FIRST_MS  100  /* longest wait for data before the first frame */
 #define NOTICE_MS 30000
 #define SHORT_MS  5000 /* for notices that answer a key */
-#define DAY_MS    86400000
 
 /* The state of the loop: mostly what decides when to draw again. */
 struct loop {
-    int64_t drawn_ms; /* when the last frame was drawn; monotonic */
-    uint64_t rows;    /* lines counted by then */
-    int left_out;     /* journals reported as left out */
-    int wait_ms;      /* until the next poll of the files; 0: new lines are waiting */
-    bool has_key;     /* a key was pressed since the last frame */
-    bool has_mouse;   /* the mouse wheel moves the cursor */
-    int64_t frames;   /* drawn so far */
+    int64_t drawn_ms;    /* when the last frame was drawn; monotonic */
+    uint64_t rows;       /* lines counted by then */
+    size_t problems_len; /* of the problems with files that were reported */
+    int left_out;        /* journals reported as left out */
+    int wait_ms;         /* until the next poll of the files; 0: new lines are waiting */
+    bool has_key;        /* a key was pressed since the last frame */
+    bool has_mouse;      /* the mouse wheel moves the cursor */
+    int64_t frames;      /* drawn so far */
 };
-
-bool monitor_read_all(struct monitor *m)
-{
-    while (stop_count() == 0 && trackers_poll(&m->trackers) != TRACKERS_IDLE_MS)
-        ;
-    return stop_count() == 0;
-}
-
-bool monitor_read_present(struct monitor *m)
-{
-    while (stop_count() == 0 && trackers_poll(&m->trackers) == 0)
-        ;
-    return stop_count() == 0;
-}
-
-void monitor_take(struct monitor *m)
-{
-    int64_t now = clock_wall_ms(m->clock);
-    int64_t offset_ms = INT64_C(1000) * clock_utc_offset(now);
-    int64_t midnight = now - (now + offset_ms) % DAY_MS;
-
-    midnight += offset_ms - INT64_C(1000) * clock_utc_offset(midnight); /* summer time */
-    m->activity = trackers_activity(&m->trackers);
-    if (m->trackers.order_table)
-        order_table_take(m->trackers.order_table, now, midnight);
-    figures_take(&m->figures, m->activity, &m->settings, now);
-    figures_take_services(&m->figures, m->trackers.services);
-    if (m->options->listen) { /* the screen has a bar for this, and the reports wait */
-        m->figures.history_left = 100 - trackers_percent(&m->trackers);
-        m->figures.index_left = 100 - indexing_percent(&m->indexing);
-    }
-    health_take(&m->figures);
-    m->ui.is_trace = m->figures.services != NULL;
-    m->view.waited_ms = clock_mono_ms(m->clock) - m->started_ms;
-    m->view.tiles = figures_take_at_stop(&m->at_stop, &m->figures);
-    verdict_update(&m->verdict, m->figures.health.level, m->figures.health.at_once, now);
-}
 
 /* Measures how fast the part of the journal is read whose progress the screen shows. */
 static void measure_reading(struct monitor *m)
@@ -100,33 +65,46 @@ void monitor_screen_text(const struct monitor *m, int width, int height, struct 
 
 /* ---- the story of an order ---- */
 
-static bool search(struct monitor *m)
+/* If only one id is similar, its story is shown, and the text says that it is another id. */
+static void add_story(struct monitor *m, struct strbuf *lines)
 {
-    if (!m->ui.shows_story)
-        order_search_release(&m->search);
-    if (!m->search.story.id || order_search_percent(&m->search) == 100)
-        return false;
-    order_search_turn(&m->search);
-    return true;
+    struct rect size = term_size();
+    struct search found;
+
+    store_search(m->store, m->story_id, m->trackers.since_ms, &found);
+    if (found.similar.count == 1) {
+        char id[ORDER_ID_SIZE];
+
+        memcpy(id, found.similar.items[0].id, sizeof(id));
+        strbuf_adds(lines, "No order ");
+        printable_add(lines, found.id, strlen(found.id), SIZE_MAX);
+        strbuf_adds(lines, " is known. This is the only similar id:\n");
+        search_release(&found);
+        store_search(m->store, id, m->trackers.since_ms, &found);
+    }
+    search_report_text(&found, paint_page_width(size.width, size.height), m->figures.now_ms,
+                       clock_utc_offset, lines);
+    search_release(&found);
 }
 
+/* The story of a customer may take a while to find, so it gets a tenth of the time at most. */
 static void update_story(struct monitor *m)
 {
+    const struct store_status *status = store_status(m->store);
+    int64_t began_ms = clock_mono_ms(m->clock);
     LOCAL_STRBUF lines = {0};
-    int percent = order_search_percent(&m->search);
-    struct rect size = term_size();
 
-    if (!m->search.story.id || !m->ui.shows_story)
+    if (!m->ui.shows_story)
+        *m->story_id = '\0';
+    if (!*m->story_id || began_ms < m->story_due_ms)
         return;
-    m->search.width = paint_page_width(size.width, size.height);
-    order_search_text(&m->search, &lines);
-    strbuf_adds(&lines, strbuf_text(&m->search.files.problems));
-    if (percent < 100)
-        strbuf_addf(&lines, "searching: %d %%\n", percent);
-    else if (m->figures.services && trackers_percent(&m->trackers) < 100)
-        strbuf_addf(&lines, "reading history, %d %% done: the states may still change\n",
-                    trackers_percent(&m->trackers));
+    if (status->is_complete)
+        add_story(m, &lines);
+    else
+        strbuf_addf(&lines, "reading history, %d %% done\n", status->percent);
+    strbuf_adds(&lines, strbuf_text(&status->problems));
     ui_show_story(&m->ui, strbuf_text(&lines));
+    m->story_due_ms = began_ms + 10 * (clock_mono_ms(m->clock) - began_ms);
 }
 
 /* ---- the loop's steps ---- */
@@ -186,12 +164,12 @@ static void notice_file(struct monitor *m, struct follow *t, int64_t until)
 static void notice_files(struct monitor *m, struct loop *l)
 {
     int64_t until = clock_wall_ms(m->clock) + NOTICE_MS;
-    LOCAL_STRBUF problems = {0};
+    const struct strbuf *problems = &store_status(m->store)->problems;
 
-    trackers_take_problems(&m->trackers, &problems);
-    if (problems.len)
-        ui_notice(&m->ui, until, "%.*s   Esc dismisses", (int)strcspn(problems.data, "\n"),
-                  problems.data);
+    if (problems->len > l->problems_len)
+        ui_notice(&m->ui, until, "%.*s   Esc dismisses", (int)strcspn(problems->data, "\n"),
+                  problems->data);
+    l->problems_len = problems->len;
     for (int i = 0; i < m->trackers.count; i++)
         notice_file(m, m->trackers.items[i], until);
     if (m->trackers.left_out > l->left_out)
@@ -235,47 +213,36 @@ static void show_detail(struct monitor *m)
                   has_line ? "that line is no longer there" : "this list is empty");
 }
 
-/* Begins to search for the order of a journal line. Returns 0, or -1 with `e`. */
-static int search_order_of(struct monitor *m, const struct strbuf *line, struct err *e)
+/* Writes the id of the order that is chosen. Returns why there is none, or NULL. */
+static const char *find_chosen_order(const struct monitor *m, char id[ORDER_ID_SIZE])
 {
+    LOCAL_STRBUF line = {0};
+    LOCAL_STRBUF description = {0};
+    bool has_row = read_chosen(m, &description, &line) || description.len;
     struct journal_line parsed;
-    char id[ORDER_ID_SIZE];
 
-    if (journal_line_parse(&parsed, strbuf_text(line), line->len) < 0 ||
-        parsed.kind != JOURNAL_MESSAGE || !journal_line_id(&parsed, id))
-        return err_set(e, ERR_RUNTIME, "this row is about no order");
-    if (order_search_begin(&m->search, &m->trackers, id, m->trackers.since_ms, e) < 0)
-        return -1;
-    story_add(&m->search.story, line->data, line->len); /* the search will take longer */
-    return 0;
+    if (!line.len && ui_chosen_order(&m->ui, m->activity, id)) /* it may be in a rotated file */
+        return NULL;
+    if (has_row)
+        return journal_line_parse(&parsed, strbuf_text(&line), line.len) == 0 &&
+                       parsed.kind == JOURNAL_MESSAGE && journal_line_id(&parsed, id)
+                   ? NULL
+                   : "this row is about no order";
+    order_id_copy(id, m->ui.filter); /* no row has it, but perhaps an older journal */
+    return *id ? NULL : "this list is empty";
 }
 
 static void show_story(struct monitor *m)
 {
-    LOCAL_STRBUF line = {0};
-    LOCAL_STRBUF description = {0};
-    char id[ORDER_ID_SIZE];
-    struct err e = {0};
-    bool has_row;
+    const char *why_not = find_chosen_order(m, m->story_id);
 
-    order_search_release(&m->search);
-    has_row = read_chosen(m, &description, &line) || description.len;
-    if (!line.len &&
-        ui_chosen_order(&m->ui, m->activity, id)) /* the line may be in a rotated file */
-        order_search_begin(&m->search, &m->trackers, id, m->trackers.since_ms, &e);
-    else if (has_row)
-        search_order_of(m, &line, &e);
-    else if (m->ui.filter[0]) /* no row has it, but perhaps an older journal */
-        order_search_begin(&m->search, &m->trackers, m->ui.filter, m->trackers.since_ms, &e);
+    m->story_due_ms = 0;
+    if (why_not)
+        *m->story_id = '\0';
+    if (!why_not || m->ui.shows_detail)
+        ui_show_story(&m->ui, why_not ? why_not : "");
     else
-        err_set(&e, ERR_RUNTIME, "this list is empty");
-    m->search.takes_similar = true;
-    if (e.kind != ERR_NONE)
-        order_search_release(&m->search);
-    if (e.kind == ERR_NONE || m->ui.shows_detail)
-        ui_show_story(&m->ui, e.text);
-    else
-        ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS, "%.150s", e.text);
+        ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS, "%s", why_not);
 }
 
 static void copy_chosen(struct monitor *m)
@@ -397,16 +364,11 @@ int live_run(struct monitor *m)
 {
     struct loop loop = {0};
 
-    m->trackers.also = (struct tail_sink){.line = order_search_line, .self = &m->search};
     while (stop_count() == 0) {
         if (!wait_for_input(loop.wait_ms) || !take_keys(m, &loop))
             break;
-        loop.wait_ms = trackers_poll(&m->trackers);
+        loop.wait_ms = monitor_poll(m);
         m->activity = trackers_activity(&m->trackers);
-        if (search(m)) {
-            loop.wait_ms = 0;
-            loop.has_key = true; /* the answer to the key is not complete yet */
-        }
         notice_files(m, &loop);
         monitor_notify(m);
         if (!is_due(m, &loop))

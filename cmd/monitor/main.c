@@ -18,24 +18,20 @@
 #include "base/disk.h"
 #include "base/duration.h"
 #include "base/err.h"
+#include "base/mem.h"
 #include "base/standard.h"
 #include "base/stop.h"
 #include "monitor.h"
 #include "monitor/health/health.h"
-#include "monitor/index/index_guide.h"
 #include "monitor/read/merge.h"
-#include "monitor/read/order_search.h"
 #include "monitor/report/openmetrics.h"
-#include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
-#include "monitor/report/services_report.h"
 #include "monitor/screen/term.h"
 #include "monitor/text/format.h"
 #include "options.h"
 #include "trace_hint.h"
 
-#define MINUTE_MS 60000
-#define QUICK_MS  1000 /* for so long --check and --no-history search for old refusals */
+#define QUICK_MS 2000 /* for so long --check and --no-history wait for the store */
 
 /* ---- what the terminal can show ---- */
 
@@ -80,17 +76,6 @@ static void add_report(const struct monitor *m, const struct options *o, struct 
         report_short_check(&m->figures, out);
     else if (o->metrics)
         openmetrics_write(&m->figures, o->output ? METRICS_CLASSIC : METRICS_BOTH, out);
-    else if (o->orders)
-        report_orders(m->figures.order_table, m->figures.now_ms, o->json, out);
-    else if (o->overdue)
-        report_overdue(m->trackers.order_table, SIZE_MAX, m->figures.now_ms, clock_utc_offset,
-                       o->json, out);
-    else if (o->services)
-        services_report(services_last(m->trackers.services), m->figures.now_ms, o->json, out);
-    else if (o->by_cause)
-        refused_list_causes(m->figures.inbox, clock_utc_offset, o->json, out);
-    else if (o->refused)
-        refused_list(m->figures.inbox, 0, clock_utc_offset, o->json, out);
     else if (o->json)
         report_json(&m->figures, out);
     else if (o->size)
@@ -125,24 +110,17 @@ static void follow_for(struct monitor *m, int64_t seconds)
     int64_t until = clock_mono_ms(m->clock) + seconds * 1000;
 
     while (stop_count() == 0 && clock_mono_ms(m->clock) < until) {
-        poll(NULL, 0, trackers_poll(&m->trackers));
+        poll(NULL, 0, monitor_poll(m));
         monitor_notify(m);
     }
 }
 
-static int report_no_trace(const struct monitor *m, struct err *e)
+/* A health check must be quick. A tracker's verdict needs the history only if a setting makes an
+ * alarm of something old. */
+static bool needs_history(const struct monitor *m)
 {
-    const struct reader *r = &m->figures.events_reader;
-    bool has_hint =
-        trace_hint_applies(m->cfg, m->options); /* trace_hint_print gives better advice */
-
-    if (r->state == READER_WAITING)
-        return err_set(e, ERR_RUNTIME, "%s not found%s", r->path,
-                       has_hint ? "" : "; -c FILE names the settings of a trace");
-    if (r->error)
-        return err_set(e, ERR_RUNTIME, "%s: %s", r->path, strerror(r->error));
-    return err_set(e, ERR_RUNTIME, "%s has no line of a trace%s", r->path,
-                   has_hint ? "" : "; tracker --discover sets one up");
+    return !m->options->no_history && (!m->options->check || m->activity->is_trace ||
+                                       *m->cfg->order.overdue_after || m->settings.refused_warn_ms);
 }
 
 static int run_reports(struct monitor *m, const struct options *o, struct err *e)
@@ -154,68 +132,23 @@ static int run_reports(struct monitor *m, const struct options *o, struct err *e
     if (o->watch_seconds && monitor_begin_notify(m, e) < 0)
         return -1;
     do {
-        if (!monitor_read_all(m))
+        if (!monitor_read_all(m, QUICK_MS) ||
+            (!store_status(m->store)->is_complete && needs_history(m) && !monitor_read_all(m, 0)))
             return has_reported ? 0 : stop_early_status();
+        if (!has_reported && (o->since || m->figures.services))
+            fputs(strbuf_text(&store_status(m->store)->problems), stderr);
         has_reported = true;
         strbuf_reset(&out);
-        trackers_take_problems(&m->trackers, &out);
-        fputs(strbuf_text(&out), stderr);
-        strbuf_reset(&out);
-        monitor_take(m);
-        if ((o->services || o->refused) && !m->figures.services)
-            return report_no_trace(m, e);
         add_report(m, o, &out);
         status = o->output ? replace_file(o->output, &out, e) : standard_print(&out, e);
         status = status == 0 ? stop_exit_status() : status;
         if (o->watch_seconds && status == 0)
             follow_for(m, o->watch_seconds);
     } while (o->watch_seconds && status == 0 && stop_count() == 0);
-    if ((o->orders || o->overdue) && status == 0 && m->figures.state == FLOW_WAITING &&
-        m->figures.events_reader.state == READER_WAITING) /* an empty list is no good news */
-        return err_set(e, ERR_RUNTIME, "%s not found; --events names the journal of the tracker",
-                       m->figures.events_reader.path);
     if (!o->check || status != 0 ||
         (o->fail_on && strcmp(o->fail_on, "crit") == 0 && m->figures.health.level != LEVEL_CRIT))
         return status;
     return level_statuses[m->figures.health.level];
-}
-
-/* A table of orders has no place for a note. */
-static void report_unread(const struct figures *f)
-{
-    const struct note *note = notes_find(&f->health.notes, NOTE_UNREAD_LINES);
-
-    if (note)
-        fprintf(stderr, "monitor: %s\n", note->text);
-}
-
-/* What waits in Kafka for more than a second is in no journal: an order may have gone on. */
-static void report_waiting(struct monitor *m)
-{
-    if (m->options->order) /* the newest line of the log has the lag */
-        monitor_read_present(m);
-    else
-        monitor_read_all(m);
-    monitor_take(m);
-    if (!m->options->order) /* a search reads the files itself, and reports what it leaves out */
-        report_unread(&m->figures);
-    if (m->options->overdue && m->figures.order_table->not_followed)
-        fprintf(stderr, "monitor: %s open orders are not followed: raise monitor.max_orders\n",
-                format_count(m->figures.order_table->not_followed).text);
-    if (m->figures.services && (m->figures.state == FLOW_STOPPED || m->figures.state == FLOW_GONE))
-        fprintf(stderr,
-                "monitor: the tracker of the trace does not run, and has seen nothing since %s: "
-                "orders may be further than shown\n",
-                figures_moment(&m->figures, m->figures.services->known_until_ms, TO_MINUTES).text);
-    else if (m->figures.services &&
-             m->figures.services->known_until_ms < m->figures.now_ms - MINUTE_MS)
-        fprintf(stderr,
-                "monitor: the trace has seen nothing since %s: orders may be further than shown\n",
-                figures_moment(&m->figures, m->figures.services->known_until_ms, TO_MINUTES).text);
-    else if (m->figures.lag.messages > 0 && !(m->figures.lag.messages < m->figures.rate_10s))
-        fprintf(stderr,
-                "monitor: %s events are waiting in Kafka: orders may be further than shown\n",
-                format_count(m->figures.lag.messages).text);
 }
 
 /* ---- what the options ask for ---- */
@@ -238,23 +171,6 @@ static int run_live(struct monitor *m, const struct options *o, struct err *e)
     return status;
 }
 
-static bool ignores_group(const void *settings, const char *group)
-{
-    return trace_settings_ignores(settings, group);
-}
-
-static void prepare_searches(struct monitor *m)
-{
-    field_list_parse(&m->fields, m->cfg->monitor.fields);
-    index_folder_init(&m->index_folder, m->cfg->monitor.index_folder, &m->fields);
-    m->guide = index_guide_of(&m->index_folder);
-    m->trackers.fields = &m->fields;
-    m->trackers.guide = &m->guide;
-    m->indexing.indexer = (struct indexer){.folder = &m->index_folder, .trackers = &m->trackers};
-}
-
-/* ---- the inbox ---- */
-
 /* The commands that the inbox offers must find the same settings and journals as this monitor. */
 static void name_options(struct inbox *box, const struct config *cfg, const struct options *o)
 {
@@ -264,55 +180,6 @@ static void name_options(struct inbox *box, const struct config *cfg, const stru
     for (int i = 0; i < o->source_count; i++)
         if (o->events.count || strcmp(o->sources[i].events, cfg->monitor.events_file) != 0)
             inbox_add_option(box, "--events", o->sources[i].events);
-}
-
-static void prepare_inbox(struct monitor *m)
-{
-    const struct options *o = m->options;
-    const char *limit = m->cfg->monitor.refused_warn_after;
-    struct inbox *box = trackers_inbox(&m->trackers);
-    bool is_asked_for = o->refused || o->dismiss || o->reopen;
-
-    if (*limit)
-        duration_read(limit, strlen(limit), &m->settings.refused_warn_ms);
-    name_options(box, m->cfg, o);
-    if (!is_asked_for)
-        inbox_limit(box, m->cfg->monitor.max_orders);
-    inbox_reader_begin(&m->inbox_reader, &m->trackers);
-    m->inbox_reader.prints_problems = o->listen != NULL; /* /refused cannot say what it lacks */
-    if (!is_asked_for && (o->no_history || (o->check && !*limit)))
-        m->inbox_reader.limit_ms = QUICK_MS;
-    if (m->trackers.is_trace || !(o->order || o->orders || o->overdue)) {
-        m->trackers.when_idle.turn = inbox_reader_turn;
-        m->trackers.when_idle.self = &m->inbox_reader;
-    }
-}
-
-/* --refused --by-cause, --dismiss and --reopen. Only a trace needs all lines for these. */
-static int run_inbox(struct monitor *m, const struct options *o, struct err *e)
-{
-    struct inbox_reader *reader = &m->inbox_reader;
-    LOCAL_STRBUF out = {0};
-    int status;
-
-    if (m->trackers.is_trace)
-        monitor_read_all(m);
-    while (stop_count() == 0 && inbox_reader_turn(reader))
-        ;
-    if (stop_count() > 0)
-        return stop_early_status();
-    monitor_take(m);
-    if (m->trackers.is_trace && !m->figures.services)
-        return report_no_trace(m, e);
-    *e = reader->error.kind != ERR_NONE ? reader->error : reader->dismissals_error;
-    if (e->kind != ERR_NONE)
-        return -1;
-    fputs(strbuf_text(&reader->problems), stderr);
-    if (!o->refused)
-        return dismiss_run(m, e);
-    add_report(m, o, &out);
-    status = standard_print(&out, e);
-    return status == 0 ? reader->problems.len > 0 : status;
 }
 
 static struct figures_settings settings_of(const struct config *cfg, const char *alarms_guide)
@@ -334,78 +201,83 @@ static struct figures_settings settings_of(const struct config *cfg, const char 
     };
 }
 
+/* The store and the figures read the journals each for itself: the store all of them, once, and the
+ * figures the present. Only reports with totals need the rest of the newest file, too. */
+static void open_journals(struct monitor *m, const char **paths, bool is_question)
+{
+    const struct config *cfg = m->cfg;
+    const struct options *o = m->options;
+    int64_t since_ms = o->since ? clock_wall_ms(m->clock) - o->since_ago_ms : 0;
+    bool shows_no_totals = o->no_history || o->check || is_question;
+
+    for (int i = 0; i < o->source_count; i++)
+        paths[i] = o->sources[i].events;
+    field_list_parse(&m->fields, cfg->monitor.fields);
+    m->store = store_new(&(struct store_options){
+        .folder = cfg->monitor.index_folder,
+        .sources = paths,
+        .source_count = o->source_count,
+        .final_statuses = cfg->order.final_statuses,
+        .overdue_after = cfg->order.overdue_after,
+        .trace = &cfg->trace,
+        .fields = &m->fields,
+        .since_ms = (o->order && !o->dismiss && !o->reopen) || o->index ? 0 : since_ms,
+        .clock = m->clock});
+    name_options(&store_answers(m->store)->inbox, cfg, o);
+    m->trackers =
+        (struct trackers){.sources = o->sources,
+                          .source_count = o->source_count,
+                          .events_kept = (size_t)cfg->monitor.max_recent_events,
+                          .logs_kept = (size_t)cfg->monitor.max_recent_logs,
+                          .starts_near_end = shows_no_totals || !(o->once || o->json || o->metrics),
+                          .skips_history = shows_no_totals,
+                          .since_ms = since_ms,
+                          .late_ms = cfg->monitor.latency_warn_ms,
+                          .answers = store_answers(m->store),
+                          .clock = m->clock};
+    trackers_open(&m->trackers);
+    m->activity = trackers_activity(&m->trackers);
+}
+
 static int run_monitor(const struct config *cfg, const struct options *o, struct err *e)
 {
-    const struct clock *clock = choose_clock();
-    bool is_report = o->dismiss || o->reopen || o->merge || o->order || o->once || o->json ||
-                     o->check || o->metrics || o->orders || o->overdue || o->refused || o->services;
-    bool is_trace = trackers_find_trace(o->sources, o->source_count) ||
-                    (config_is_trace(cfg) && !o->events.count);
-    bool is_inbox = o->dismiss || o->reopen || (o->by_cause && !is_trace);
-    bool is_search = o->order || (o->refused && !is_trace);
-    bool shows_no_totals = o->order || (o->check && !*cfg->order.overdue_after);
+    bool is_question = o->order || o->orders || o->overdue || o->refused || o->services || o->sql ||
+                       o->dismiss || o->reopen || o->index;
+    bool is_report = o->once || o->json || o->check || o->metrics;
+    const char *limit = cfg->monitor.refused_warn_after;
+    const char **paths = mem_alloc_array((size_t)o->source_count, sizeof(*paths));
     char *alarms_guide = guide_find();
     struct monitor m = {
         .view = {.figures = &m.figures, .ui = &m.ui, .verdict = &m.verdict},
-        .clock = clock,
+        .scope = STORE_RECENT_REFUSALS,
+        .clock = choose_clock(),
         .cfg = cfg,
         .options = o,
         .ascii = needs_ascii(o),
-        .started_ms = clock_mono_ms(clock),
         .settings = settings_of(cfg, alarms_guide),
-        .trackers = {.sources = o->sources,
-                     .source_count = o->source_count,
-                     .events_kept = (size_t)cfg->monitor.max_recent_events,
-                     .logs_kept = (size_t)cfg->monitor.max_recent_logs,
-                     .starts_near_end =
-                         !is_report || o->no_history || (!is_trace && (o->check || o->order)),
-                     .skips_history = o->no_history || (shows_no_totals && !is_trace),
-                     .services = services_new(cfg->monitor.max_orders),
-                     .is_trace = is_trace,
-                     .since_ms = o->since ? clock_wall_ms(clock) - o->since_ago_ms : 0,
-                     .needs_older = o->since || o->orders || o->overdue || is_trace,
-                     .late_ms = cfg->monitor.latency_warn_ms,
-                     .clock = clock},
     };
     int status;
 
-    services_ignore(m.trackers.services, ignores_group, &cfg->trace);
-    if (!o->merge && (is_trace || (!o->refused && (!o->check || *cfg->order.overdue_after))))
-        m.trackers.order_table = order_table_new(cfg->order.final_statuses,
-                                                 cfg->order.overdue_after, cfg->monitor.max_orders);
-    prepare_searches(&m);
-    if (m.trackers.order_table)
-        order_table_use_services(m.trackers.order_table, m.trackers.services);
-    trackers_open(&m.trackers);
-    prepare_inbox(&m);
+    m.started_ms = clock_mono_ms(m.clock);
+    if (*limit)
+        duration_read(limit, strlen(limit), &m.settings.refused_warn_ms);
+    open_journals(&m, paths, is_question);
     if (m.trackers.left_out && !o->merge && !o->order)
         fprintf(stderr, "monitor: %d journals beyond the first %d are left out\n",
                 m.trackers.left_out, ACTIVITY_PARTS);
-    m.activity = trackers_activity(&m.trackers);
     ui_init(&m.ui);
-    status = o->merge    ? merge_run(&m.trackers, e)
-             : o->index  ? indexing_run(&m.index_folder, &m.trackers, e)
-             : is_inbox  ? run_inbox(&m, o, e)
-             : is_search ? search_run(&m, e)
-             : is_report ? run_reports(&m, o, e)
-             : o->listen ? serve_run(&m, &o->endpoint, e)
-                         : run_live(&m, o, e);
-    if (o->refused && !is_inbox && m.inbox_reader.dismissals_error.kind != ERR_NONE)
-        fprintf(stderr, "monitor: %s\n", m.inbox_reader.dismissals_error.text);
-    if ((o->order && !is_inbox) || o->orders || o->overdue || o->services ||
-        (o->refused && is_trace))
-        report_waiting(&m);
+    status = o->merge      ? merge_run(&m.trackers, e)
+             : is_question ? questions_run(&m, e)
+             : is_report   ? run_reports(&m, o, e)
+             : o->listen   ? serve_run(&m, &o->endpoint, e)
+                           : run_live(&m, o, e);
     notifier_free(m.notifier);
-    order_search_release(&m.search);
-    inbox_reader_release(&m.inbox_reader);
-    indexer_release(&m.indexing.indexer);
-    index_folder_release(&m.index_folder);
     ui_release(&m.ui);
     figures_release(&m.figures);
     figures_release(&m.at_stop);
     trackers_release(&m.trackers);
-    order_table_free(m.trackers.order_table);
-    services_free(m.trackers.services);
+    store_free(m.store);
+    free(paths);
     free(alarms_guide);
     return status;
 }

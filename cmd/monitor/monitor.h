@@ -3,22 +3,18 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "indexing.h"
-#include "monitor/read/inbox_reader.h"
 #include "monitor/notify/notifier.h"
-#include "monitor/read/order_search.h"
 #include "monitor/screen/panel.h"
+#include "monitor/store/store.h"
 #include "options.h"
 
 /* The state that screen, reports and HTTP server share. */
 struct monitor {
     struct trackers trackers;
     struct field_list fields;
-    struct index_folder index_folder;
-    struct journal_guide guide;
-    struct indexing indexing;  /* only --listen does it */
+    struct store *store;
+    enum store_scope scope;    /* of the refusals that are shown */
     struct activity *activity; /* what is shown: the result of trackers_activity */
-    struct inbox_reader inbox_reader;
     struct figures figures;
     struct figures at_stop;
     struct figures_settings settings;
@@ -28,19 +24,29 @@ struct monitor {
     const struct clock *clock;
     const struct config *cfg;
     const struct options *options;
-    bool ascii;                 /* what the terminal can show; may be true without the option */
-    int64_t started_ms;         /* monotonic */
-    struct order_search search; /* for the story that the screen shows; zeroed when it is done */
-    int64_t measured_ms;        /* monotonic: for view.read_rate */
-    int64_t measured_bytes;     /* read by then */
-    struct notifier *notifier;  /* NULL: nobody gets messages */
-    int64_t notified_ms;        /* monotonic: the notifier's last turn */
-    bool has_screen;            /* so nothing may be printed */
+    bool ascii;                   /* what the terminal can show; may be true without the option */
+    int64_t started_ms;           /* monotonic */
+    char story_id[ORDER_ID_SIZE]; /* of the order whose story the screen shows; or "" */
+    int64_t story_due_ms;         /* monotonic: when to search for it again */
+    int64_t measured_ms;          /* monotonic: for view.read_rate */
+    int64_t measured_bytes;       /* read by then */
+    struct notifier *notifier;    /* NULL: nobody gets messages */
+    int64_t notified_ms;          /* monotonic: the notifier's last turn */
+    bool is_behind;               /* new lines are waiting for the figures */
+    bool has_warned;              /* about the store */
+    bool has_screen;              /* so nothing may be printed */
 };
 
-/* Read all that is in the files, or all but the history. They return false if a signal came. */
-bool monitor_read_all(struct monitor *m);
-bool monitor_read_present(struct monitor *m);
+/* Reads what is new in the files for a moment, for the figures and for the store. Returns how many
+ * milliseconds to wait before the next call. */
+int monitor_poll(struct monitor *m);
+
+/* The same for the store alone. Returns true if more remains. */
+bool monitor_update_store(struct monitor *m, int64_t slice_ms);
+
+/* Reads all that is in the files, and calls monitor_take. The store may remain incomplete after
+ * `patience_ms`, unless that is 0. Returns false if a signal came. */
+bool monitor_read_all(struct monitor *m, int64_t patience_ms);
 
 /* Computes the figures and the verdict from all lines read so far. */
 void monitor_take(struct monitor *m);
@@ -61,8 +67,8 @@ void monitor_screen_text(const struct monitor *m, int width, int height, struct 
 /* Shows the screen, after term_open, until the user quits or a signal comes. Returns the status. */
 int live_run(struct monitor *m);
 
-/* --order, and --refused without a trace. Returns as order_search_print does. */
-int search_run(struct monitor *m, struct err *e);
+/* The options that ask about orders, and --index. Returns the exit status, or -1 with `e`. */
+int questions_run(struct monitor *m, struct err *e);
 
 /* --dismiss and --reopen, after monitor_take with the whole inbox. Returns 0, or -1 with `e`. */
 int dismiss_run(struct monitor *m, struct err *e);

@@ -42,7 +42,7 @@ static void add_files_and_reports(struct table *t, struct options *o)
         arg_flag(0, "once", &o->once, "Print one report as text, then exit."),
         arg_flag(0, "json", &o->json,
                  "Print one report as a JSON object, then exit. This option also selects JSON for "
-                 "--order, --orders, --overdue, --refused and --services."),
+                 "--order, --orders, --overdue, --refused, --services and --sql."),
         arg_flag(0, "check", &o->check,
                  "Print the verdict in one line, as a Nagios plugin does. The exit status is 0 for "
                  "OK, 1 for WARN, 2 for CRIT and 3 for UNKNOWN."),
@@ -70,6 +70,8 @@ static void add_questions_about_orders(struct table *t, struct options *o)
     const struct arg args[] = {
         arg_flag(0, "orders", &o->orders,
                  "Print how many open orders are in each status, then exit."),
+        arg_text(0, "status", "NAME", &o->status,
+                 "With --orders: list the orders in this status, the oldest first."),
         arg_flag(0, "overdue", &o->overdue, "List the overdue orders, then exit."),
         arg_flag(0, "refused", &o->refused,
                  "List the refused orders and show which of them were processed later, then exit. "
@@ -84,6 +86,8 @@ static void add_questions_about_orders(struct table *t, struct options *o)
         arg_text(
             0, "cause", "TEXT", &o->cause,
             "With --dismiss or --reopen: select the refusals whose cause or error contains TEXT."),
+        arg_text(0, "exact-cause", "TEXT", &o->exact_cause,
+                 "With --dismiss or --reopen: select the refusals whose cause is exactly TEXT."),
         arg_text(0, "service", "NAME", &o->service,
                  "With --dismiss or --reopen: select only the refusals of this consumer group."),
         arg_text(0, "note", "TEXT", &o->note,
@@ -95,9 +99,13 @@ static void add_questions_about_orders(struct table *t, struct options *o)
                  "Print what happened to this order, then exit. If ID is a customer's id or a "
                  "value of one of monitor.fields, list the matching orders. The search includes "
                  "rotated journal files. With --json, print the journal lines of the order."),
+        arg_text(0, "sql", "QUERY", &o->sql,
+                 "Run a SELECT on the views `orders`, `events`, `refusals` and `services`, print "
+                 "its result, then exit."),
+        arg_flag(0, "csv", &o->csv, "With --sql: print CSV for a spreadsheet."),
         arg_flag(0, "index", &o->index,
-                 "Update the index that makes --order and --refused fast, then exit. A monitor "
-                 "that serves the web page does this automatically."),
+                 "Bring the store up to date, then exit. Every question does this first, so this "
+                 "option only saves the next question some time."),
     };
 
     add_args(t, args, sizeof(args) / sizeof(args[0]));
@@ -192,35 +200,41 @@ static int check_dismissal(const struct options *o, struct err *e)
     const char *action = o->dismiss ? "--dismiss" : "--reopen";
 
     if (!o->dismiss && !o->reopen)
-        return o->cause || o->service || o->note
+        return o->cause || o->exact_cause || o->service || o->note
                    ? err_set(e, ERR_USAGE,
                              "--cause, --service and --note need --dismiss or --reopen")
                    : 0;
     if ((o->dismiss && o->reopen) || o->once || o->json || o->check || o->metrics || o->merge ||
-        o->orders || o->overdue || o->refused || o->services || o->listen || o->index)
+        o->orders || o->overdue || o->refused || o->services || o->listen || o->index || o->sql)
         return err_set(e, ERR_USAGE, "%s changes the inbox: run the other option after it", action);
-    if ((!o->cause && !o->order) || (o->cause && !*o->cause) || (o->order && !*o->order))
+    if ((!o->cause && !o->exact_cause && !o->order) || (o->cause && !*o->cause) ||
+        (o->order && !*o->order))
         return err_set(e, ERR_USAGE, "%s needs --cause TEXT or --order ID", action);
     return 0;
 }
 
 static int check_options(struct options *o, struct err *e)
 {
-    bool has_form =
-        o->order || o->orders || o->overdue || o->refused || o->services; /* --json is their form */
+    bool has_form = o->order || o->orders || o->overdue || o->refused || o->services ||
+                    o->sql; /* --json is their form */
 
     if (o->once + (o->json && !has_form) + o->check + o->metrics + o->merge + (o->order != NULL) +
-            o->orders + o->overdue + o->refused + o->services + (o->listen != NULL) >
+            o->orders + o->overdue + o->refused + o->services + (o->listen != NULL) +
+            (o->sql != NULL) >
         1)
         return err_set(e, ERR_USAGE,
                        "--once, --json, --check, --metrics, --listen, --merge, --order, --orders, "
-                       "--overdue, --refused and --services: only one of them at a time");
+                       "--overdue, --refused, --services and --sql: only one of them at a time");
     if (o->index &&
         (has_form || o->once || o->json || o->check || o->metrics || o->merge || o->listen))
         return err_set(e, ERR_USAGE,
-                       "--index only writes the index: run the other option after it");
+                       "--index only updates the store: run the other option after it");
     if (o->by_cause && !o->refused)
         return err_set(e, ERR_USAGE, "--by-cause needs --refused");
+    if (o->status && !o->orders)
+        return err_set(e, ERR_USAGE, "--status needs --orders");
+    if (o->csv && (!o->sql || o->json))
+        return err_set(e, ERR_USAGE, "--csv needs --sql, and no --json");
     if (o->output && !o->metrics)
         return err_set(e, ERR_USAGE, "--output needs --metrics");
     if (o->fail_on && !o->check)

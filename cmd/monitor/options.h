@@ -28,6 +28,10 @@ struct options {
     bool dismiss;
     bool reopen;
     const char *cause;
+    const char *exact_cause;
+    const char *status;
+    const char *sql;
+    bool csv;
     const char *service;
     const char *note;
     bool services;

@@ -1,5 +1,5 @@
-/* --listen: one loop reads the files, continues the searches or the index, and answers the
- * requests, so each answer covers everything that was read so far. */
+/* --listen: one loop reads the files and answers the requests, so each answer covers everything
+ * that was read so far. */
 
 #include "monitor.h"
 
@@ -12,6 +12,7 @@
 
 /* The first answer waits for up to this many unread bytes. They take only a moment to read. */
 #define AWAITED_BYTES ((int64_t)4 << 20)
+#define FIRST_MS      500 /* and for so long for the store */
 
 #define NO_PAGE "; outside a terminal, the page needs an access key: set monitor.page_key"
 
@@ -59,8 +60,8 @@ static bool read_to_present(struct trackers *t)
 
 int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
 {
-    struct site site = {.trackers = &m->trackers,
-                        .searches = {.trackers = &m->trackers},
+    struct site site = {.store = m->store,
+                        .fields = &m->fields,
                         .shows_messages = m->cfg->monitor.show_message,
                         .take = take_figures,
                         .self = m};
@@ -72,7 +73,7 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
     if (!h)
         return err_wrap(e, "--listen %s:%s", at->host, at->port);
     site.is_in_past = !read_to_present(&m->trackers);
-    m->trackers.also = (struct tail_sink){.line = searches_line, .self = &site.searches};
+    monitor_update_store(m, FIRST_MS);
     rc = choose_key(&site.login, m->cfg->monitor.page_key, at, e);
     if (rc == 0)
         rc = monitor_begin_notify(m, e);
@@ -80,18 +81,13 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
         fprintf(stderr, "monitor: serving %s/metrics and /health on %s port %s%s\n",
                 site.login.key ? "/, " : "", at->host, at->port, site.login.key ? "" : NO_PAGE);
     while (rc == 0 && stop_count() == 0) {
-        int wait_ms = trackers_poll(&m->trackers);
-        /* Somebody waits for a search, so it comes first. Only the page needs an index. */
-        bool has_work =
-            searches_turn(&site.searches) || (site.login.key && indexing_turn(&m->indexing));
+        int wait_ms = monitor_poll(m);
 
-        site.is_in_past &= wait_ms == 0;
+        site.is_in_past &= m->is_behind;
         monitor_notify(m);
-        httpd_wait(h, has_work ? 0 : wait_ms);
+        httpd_wait(h, wait_ms);
     }
-    m->trackers.also = (struct tail_sink){0};
     httpd_close(h);
-    searches_release(&site.searches);
     login_release(&site.login);
     return rc;
 }

@@ -17,6 +17,9 @@ struct histogram {
 /* Adds one value. A negative one counts as 0, one above HISTOGRAM_LARGEST as HISTOGRAM_LARGEST. */
 void histogram_add(struct histogram *h, int64_t value);
 
+/* Returns the value that stands for all those of the same bucket. */
+int64_t histogram_round(int64_t value);
+
 /* Adds a value `by` times, or takes it out if `by` is negative. */
 void histogram_change(struct histogram *h, int64_t value, int by);
 

@@ -2,6 +2,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 /* What the names of statuses mean: shops write them as DELIVERED, order.delivered, OrderDelivered
  * or "delivered". Pure. */
@@ -14,6 +15,9 @@ void status_label(const char *name, size_t len, char label[STATUS_SIZE]);
 
 /* True for two labels of the same status: accents and blanks do not matter. */
 bool status_is_same(const char *a, const char *b);
+
+/* Returns a hash that is equal for the labels of the same status. */
+uint64_t status_key(const char *label);
 
 /* True if the list has the label, however it is written there. After a name there may be a
  * duration, as in order.overdue_after. */

@@ -38,6 +38,9 @@ void group_pace_note(struct group_pace *p, const struct group_look *look);
 /* How long records usually wait for a commit at most; -1 before the first commit was seen. */
 int64_t group_pace_usual_ms(const struct group_pace *p);
 
+/* For how long a record may wait before that says anything about the group. */
+int64_t group_pace_patience_ms(const struct group_pace *p);
+
 /* True if the group has no members, and is not one that works without them. */
 bool group_pace_is_deserted(const struct group_pace *p);
 

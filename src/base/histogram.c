@@ -28,6 +28,11 @@ static int64_t middle_of(int bucket)
     return low + (INT64_C(1) << octave);
 }
 
+int64_t histogram_round(int64_t value)
+{
+    return middle_of(bucket_of(value));
+}
+
 void histogram_change(struct histogram *h, int64_t value, int by)
 {
     h->buckets[bucket_of(value)] += (uint64_t)by;

@@ -8,6 +8,7 @@
 
 #include "base/duration.h"
 #include "base/list.h"
+#include "base/stable_hash.h"
 #include "base/utf8.h"
 
 static bool is_capital(uint32_t c)
@@ -142,9 +143,9 @@ static uint32_t take_letter(const char **label, const char *end)
     return utf8_without_accent(c);
 }
 
-bool status_is_same(const char *a, const char *b)
+static bool has_same_letters(const char *a, size_t a_len, const char *b)
 {
-    const char *a_end = a + strlen(a);
+    const char *a_end = a + a_len;
     const char *b_end = b + strlen(b);
     uint32_t x, y;
 
@@ -153,6 +154,33 @@ bool status_is_same(const char *a, const char *b)
         y = take_letter(&b, b_end);
     } while (x && x == y);
     return x == y;
+}
+
+bool status_is_same(const char *a, const char *b)
+{
+    return has_same_letters(a, strlen(a), b);
+}
+
+uint64_t status_key(const char *label)
+{
+    const char *end = label + strlen(label);
+    uint64_t hash = 0;
+
+    for (uint32_t c; (c = take_letter(&label, end));)
+        hash = stable_hash_number(hash + c);
+    return hash;
+}
+
+/* For a list that has only labels, which is much quicker than status_is_listed. */
+static bool has_label(const char *list, const char *label)
+{
+    const char *item;
+    size_t len;
+
+    while (list_next(&list, &item, &len))
+        if (has_same_letters(item, len, label))
+            return true;
+    return false;
 }
 
 bool status_is_listed(const char *list, const char *label)
@@ -235,11 +263,11 @@ enum status_meaning status_meaning(const char *label)
         "exception, customs, stuck, blocked";
 
     label = without_enum_name(label);
-    if (status_is_listed(delivered, label))
+    if (has_label(delivered, label))
         return STATUS_DELIVERED;
-    if (status_is_listed(cancelled, label))
+    if (has_label(cancelled, label))
         return STATUS_CANCELLED;
-    if (status_is_listed(status_final_words, label) || status_is_listed(ended, label))
+    if (has_label(status_final_words, label) || has_label(ended, label))
         return STATUS_ENDED;
     return has_word(label, waiting) ? STATUS_WAITING : STATUS_UNKNOWN;
 }

@@ -44,6 +44,12 @@ int64_t group_pace_usual_ms(const struct group_pace *p)
     return p->commits >= KNOWN_AFTER ? second : longest;
 }
 
+int64_t group_pace_patience_ms(const struct group_pace *p)
+{
+    return MAX(group_pace_usual_ms(p) * 5 / 2,
+               p->commits >= KNOWN_AFTER ? STUCK_MIN_MS : SILENT_MS);
+}
+
 bool group_pace_is_deserted(const struct group_pace *p)
 {
     return p->has_looked && p->members == 0 && !p->commits_without_members;

@@ -4,7 +4,8 @@
  * The scanner must accept the same texts as cJSON and read the same values, member by member. All
  * spans must lie within the line. Text must be cut between characters, however small the buffer.
  *
- * An input may also have several lines. Those of a trace must give services with sane counts. */
+ * An input may also have several lines. They are taken for those of one order, whose story must
+ * be sound. */
 
 #include <math.h>
 #include <stdbool.h>
@@ -15,7 +16,7 @@
 
 #include "base/scan.h"
 #include "base/utf8.h"
-#include "monitor/orders/services.h"
+#include "monitor/orders/story.h"
 #include "record/journal_line.h"
 
 #include "expect.h"
@@ -170,37 +171,59 @@ static void expect_line(const struct input *in)
     EXPECT(isfinite(order.total));
 }
 
-static void add_lines(const struct input *in, struct services *s, bool asks)
+static int64_t never(void *self, const struct partition_log *log, int64_t offset)
 {
-    for (size_t at = 0, len; at < in->len; at += len + 1) {
-        const char *end = memchr(in->text + at, '\n', in->len - at);
-        struct journal_line line;
-        size_t count;
+    (void)self, (void)log, (void)offset;
+    return -1;
+}
 
-        len = end ? (size_t)(end - in->text) - at : in->len - at;
-        if (journal_line_parse(&line, in->text + at, len) < 0)
-            continue;
-        if (asks && line.trace == TRACE_RECORD)
-            free(services_of(s, &line, &count));
-        else if (!asks)
-            services_add(s, &line);
+static void add_line(struct story *s, struct catalog *catalog, const struct journal_line *line)
+{
+    struct trace_line_topics topics;
+    struct trace_group group;
+    char key[ORDER_ID_SIZE];
+    struct fact *f;
+
+    if (line->trace == TRACE_TOPICS) {
+        trace_line_read_topics(line, &s->arena, &topics);
+        topics_add_list(&catalog->topics, &topics, 0);
+    } else if (line->trace == TRACE_GROUP) {
+        if (trace_line_read_group(line, &s->arena, &group) == 0)
+            groups_add(&catalog->groups, &catalog->topics, &group, 1,
+                       &(struct waiting_since){never, NULL});
+    } else if (line->kind == JOURNAL_MESSAGE) {
+        f = arena_alloc(&s->arena, sizeof(*f));
+        fact_read(f, key, line, catalog, &s->arena);
+        f->line = (int64_t)s->facts.count + 1;
+        *array_add(&s->facts) = f;
     }
 }
 
-static void expect_services(const struct input *in)
+static void expect_story(const struct input *in)
 {
-    const int64_t now_ms = INT64_C(1795345200000);
-    struct services *s = services_new(0);
-    const struct service_summary *all;
+    static const struct field_list no_fields;
+    struct catalog catalog = {.statuses = {.final_statuses = "", .overdue_after = ""},
+                              .fields = &no_fields};
+    struct story s = {.catalog = &catalog, .key = "1"};
 
-    add_lines(in, s, false);
-    all = services_take(s, now_ms, now_ms);
-    for (const struct service *v = all->services; v < all->services + all->count; v++) {
-        EXPECT(v->waiting >= 0 && v->missed >= 0);
-        EXPECT(v->waiting_orders <= v->waiting && v->refused <= all->refused);
+    for (size_t at = 0, len; at < in->len; at += len + 1) {
+        const char *end = memchr(in->text + at, '\n', in->len - at);
+        struct journal_line line;
+
+        len = end ? (size_t)(end - in->text) - at : in->len - at;
+        if (journal_line_parse(&line, in->text + at, len) == 0)
+            add_line(&s, &catalog, &line);
     }
-    add_lines(in, s, true);
-    services_free(s);
+    statuses_judge(&catalog.statuses);
+    if (s.facts.count)
+        story_decide(&s);
+    EXPECT(s.event_count <= s.facts.count && s.refusals.count <= s.facts.count);
+    ARRAY_EACH (r, &s.refusals)
+        EXPECT((*r)->first_ms <= (*r)->refused_ms);
+    story_release(&s);
+    statuses_release(&catalog.statuses);
+    groups_release(&catalog.groups);
+    topics_release(&catalog.topics);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -214,6 +237,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         walk(&in, tree->child);
     cJSON_Delete(tree);
     expect_line(&in);
-    expect_services(&in);
+    expect_story(&in);
     return 0;
 }

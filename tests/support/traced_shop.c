@@ -5,11 +5,11 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "monitor/orders/journey.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
+#include "monitor/report/search_report.h"
 #include "monitor/report/services_report.h"
-#include "monitor/report/story_report.h"
+#include "monitor/report/trace_story.h"
 #include "support/feed_log.h"
 #include "support/test.h"
 #include "support/usual_settings.h"
@@ -26,30 +26,28 @@ static void forget(void)
 {
     figures_release(&shop.figures);
     activity_free(shop.activity);
-    order_table_free(shop.orders);
-    services_free(shop.services);
+    stored_journal_close(&shop.stored);
 }
 
 static void read_lines(const char *text)
 {
+    stored_journal_add(&shop.stored, text);
     for (const char *end; (end = strchr(text, '\n')); text = end + 1) {
         struct journal_line line;
 
         assert_int_equal(journal_line_parse(&line, text, (size_t)(end - text)), 0);
-        services_add(shop.services, &line);
         activity_event(shop.activity, &line, &(struct place){0}, shop.now_ms);
     }
 }
 
-void shop_read(const char *lines, int64_t max_orders)
+void shop_read(const char *lines, const struct store_options *options)
 {
     struct activity *d;
 
     forget();
     d = shop.activity = activity_new(100, 100);
-    d->services = shop.services = services_new(max_orders);
-    d->order_table = shop.orders = order_table_new(NULL, NULL, max_orders);
-    order_table_use_services(shop.orders, shop.services);
+    stored_journal_open(&shop.stored, options);
+    d->answers = store_answers(shop.stored.store);
     d->events_reader = (struct reader){.path = "./trace.events",
                                        .state = READER_OPEN,
                                        .was_at_end = true,
@@ -66,7 +64,7 @@ int shop_begin(void **state)
 {
     (void)state;
     shop = (struct traced_shop){.now_ms = SHOP_START_MS};
-    shop_read("", 100000);
+    shop_read("", NULL);
     return 0;
 }
 
@@ -179,9 +177,9 @@ const struct figures *shop_take(void)
     if (!shop.activity->log.stopped_ms && shop.activity->log.metrics_ms < shop.now_ms)
         feed_log(shop.activity, shop.now_ms, "INFO", log_events[EVENT_TRACKER_METRICS].message,
                  "{\"lag\":0,\"caught_up\":true,\"groups_age_ms\":1000}");
-    order_table_take(shop.orders, shop.now_ms, shop.now_ms - shop.now_ms % HOURS(24));
+    stored_journal_take(&shop.stored, shop.now_ms);
     figures_take(&shop.figures, shop.activity, &usual_settings, shop.now_ms);
-    figures_take_services(&shop.figures, shop.services);
+    figures_take_services(&shop.figures, store_answers(shop.stored.store));
     health_take(&shop.figures);
     strbuf_reset(&shop.answer);
     return &shop.figures;
@@ -189,12 +187,7 @@ const struct figures *shop_take(void)
 
 const struct service *shop_service(const char *name)
 {
-    const struct service_summary *s = shop_take()->services;
-
-    for (size_t i = 0; i < s->count; i++)
-        if (strcmp(s->services[i].name, name) == 0)
-            return &s->services[i];
-    return NULL;
+    return service_summary_find(shop_take()->services, name);
 }
 
 const char *shop_check(void)
@@ -203,71 +196,64 @@ const char *shop_check(void)
     return shop.answer.data;
 }
 
-static void search(struct story *s, const char *id)
+static void search(struct search *s, const char *id)
 {
     shop_take();
-    story_init(s, id, shop.orders);
-    s->services = shop.services;
-    for (const char *text = shop.journal.data, *end; (end = strchr(text, '\n')); text = end + 1)
-        story_add(s, text, (size_t)(end - text));
+    store_search(shop.stored.store, id, 0, s);
 }
 
-static const char *ask_journey(const char *id, void (*ask)(const struct journey *j))
+static void add_states(const struct story *s, size_t at)
 {
-    struct story s;
-    struct journey j;
-    size_t count;
-    struct story_part *parts;
+    const struct fact *f = s->facts.items[at];
+    struct service_views views = {0};
 
-    search(&s, id);
-    parts = story_parts(&s, &count);
-    assert_int_equal(count, 1);
-    journey_take(&j, &s, parts);
-    ask(&j);
-    journey_release(&j);
-    free(parts);
-    story_release(&s);
-    return strbuf_text(&shop.answer);
-}
-
-static void add_states(const struct journey *j)
-{
-    for (const struct journey_step *step = j->steps; step < j->steps + j->count; step++) {
-        strbuf_adds(&shop.answer, step > j->steps ? "; " : "");
-        if (step->stray)
-            strbuf_addf(&shop.answer, "stray %s", service_state_name(step->stray->state));
-        for (size_t i = 0; i < step->visit_count; i++)
-            strbuf_addf(&shop.answer, "%s%s %s", i ? ", " : "", step->visits[i].service->name,
-                        service_state_name(step->visits[i].state));
+    if (f->kind == FACT_RECORD) {
+        strbuf_adds(&shop.answer, at ? "; " : "");
+        story_services(s, at, &views);
+    } else if (story_is_stray(s, at)) {
+        strbuf_addf(&shop.answer, "%sstray %s", at ? "; " : "", service_state_name(f->state));
     }
+    ARRAY_EACH (v, &views)
+        strbuf_addf(&shop.answer, "%s%s %s", v > views.items ? ", " : "", v->name,
+                    service_state_name(v->state));
+    free(views.items);
 }
 
 const char *shop_states(const char *id)
 {
-    return ask_journey(id, add_states);
-}
+    struct search s;
 
-static void add_headline(const struct journey *j)
-{
-    journey_add_headline(j, shop.now_ms, &shop.answer);
+    search(&s, id);
+    assert_int_equal(s.orders.count, 1);
+    for (size_t i = 0; i < s.orders.items->facts.count; i++)
+        add_states(s.orders.items, i);
+    search_release(&s);
+    return strbuf_text(&shop.answer);
 }
 
 const char *shop_headline(const char *id)
 {
-    return ask_journey(id, add_headline);
+    struct search s;
+
+    search(&s, id);
+    assert_int_equal(s.orders.count, 1);
+    trace_story_add_headline(&(struct trace_story){s.orders.items, s.answers, shop.now_ms},
+                             &shop.answer);
+    search_release(&s);
+    return strbuf_text(&shop.answer);
 }
 
 const char *shop_story(const char *id, bool as_json)
 {
-    struct story s;
+    struct search s;
 
     search(&s, id);
     if (as_json)
-        story_object(&s, &(struct story){0}, shop.now_ms, &shop.answer);
+        search_report_object(&s, &(struct strbuf){0}, true, shop.now_ms, utc, &shop.answer);
     else
-        story_text(&s, utc, &shop.answer);
-    story_release(&s);
-    return shop.answer.data;
+        search_report_text(&s, 0, shop.now_ms, utc, &shop.answer);
+    search_release(&s);
+    return strbuf_text(&shop.answer);
 }
 
 const char *shop_services(bool as_json)

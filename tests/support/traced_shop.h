@@ -2,6 +2,7 @@
 
 #include "monitor/health/health.h"
 #include "record/trace_line.h"
+#include "support/stored_journal.h"
 
 /* A trace as the monitor sees it. A test writes the lines of the journal with the real writers, at
  * times that it chooses, and asks what a user would ask. Texts that these functions return are
@@ -23,8 +24,7 @@ struct traced_shop {
     int64_t now_ms;
     struct shop_topic topics[8];
     struct strbuf journal;
-    struct services *services;
-    struct order_table *orders;
+    struct stored_journal stored;
     struct activity *activity;
     struct figures figures;
     struct strbuf answer;
@@ -36,8 +36,8 @@ extern struct traced_shop shop;
 int shop_begin(void **state);
 int shop_end(void **state);
 
-/* Forgets what was read, and reads these lines instead, with room for so many orders. */
-void shop_read(const char *lines, int64_t max_orders);
+/* Forgets what was read, and reads these lines instead. `options` may be NULL. */
+void shop_read(const char *lines, const struct store_options *options);
 
 struct shop_topic *shop_topic(const char *name);
 

@@ -12,9 +12,7 @@
 #include "monitor/health/partition.h"
 #include "monitor/health/spell.h"
 #include "monitor/health/time_counts.h"
-#include "monitor/orders/inbox.h"
-#include "monitor/orders/order_table.h"
-#include "monitor/orders/services.h"
+#include "monitor/orders/answers.h"
 #include "record/journal_line.h"
 #include "record/log_line.h"
 
@@ -49,13 +47,10 @@ struct activity {
     struct activity *whole;                 /* of a part; else NULL */
     struct activity *parts[ACTIVITY_PARTS]; /* of a whole; borrowed */
     int part_count;
-    int number;       /* of a part: its index in `parts` */
-    int64_t since_ms; /* the caller leaves out earlier lines; 0: none */
-    struct order_table
-        *order_table; /* of the orders of all trackers; borrowed. NULL: they are not followed */
-    const struct services *services; /* of all traces, filled by the caller; may be NULL */
-    struct inbox *inbox;             /* a part borrows that of the whole */
-    bool is_trace;                   /* it has had a line of a trace */
+    int number;                    /* of a part: its index in `parts` */
+    int64_t since_ms;              /* the caller leaves out earlier lines; 0: none */
+    const struct answers *answers; /* about the orders of all trackers; borrowed, or NULL */
+    bool is_trace;                 /* it has had a line of a trace */
 
     struct ring events;
     struct ring logs;

@@ -162,7 +162,8 @@ struct figures {
     double read_share;   /* of the journal */
     int64_t read_bytes;  /* of `read_size`: the newest lines until all are read, then the history */
     int64_t read_size;
-    int history_left, index_left; /* percent still to do; only --listen sets them */
+    int history_left; /* percent of the journals that the store still lacks; set by the caller */
+    const char *store_problem; /* why the answers about orders are missing; or NULL. Likewise. */
 
     double rate_10s, rate_60s,
         rate_15m;       /* per second; NAN until one complete second was observed */
@@ -189,10 +190,10 @@ struct figures {
     bool is_backlog;      /* the newest order was made before the last start of the tracker */
 
     struct figure_latency latency;
-    struct order_report orders;              /* of the last 60 complete seconds */
-    const struct order_summary *order_table; /* the last one; NULL: not followed, or this is_part */
-    const struct service_summary *services;  /* NULL unless it is a trace: figures_take_services */
-    const struct inbox_summary *inbox;       /* of all trackers; health_take brings it up to date */
+    struct order_report orders;                /* of the last 60 complete seconds */
+    const struct order_summary *order_summary; /* NULL: there are no answers, or this is_part */
+    const struct service_summary *services; /* NULL unless it is a trace: figures_take_services */
+    const struct inbox *inbox;              /* of all trackers; never NULL */
     int64_t order_count;
     double mean_items, top_share; /* items per order; share of the most frequent item */
     double skewed;                /* share of orders with a timestamp later than their line's */
@@ -241,9 +242,9 @@ void figures_take(struct figures *f, const struct activity *d,
                   const struct figures_settings *settings, int64_t now_ms);
 void figures_release(struct figures *f);
 
-/* Sums up the services of a trace, and adds them to the figures of all trackers and of each. Call
+/* Judges the services of a trace, and adds them to the figures of all trackers and of each. Call
  * it between figures_take and health_take. Does nothing for a journal that is no trace. */
-void figures_take_services(struct figures *f, struct services *services);
+void figures_take_services(struct figures *f, struct answers *answers);
 
 /* Computes the figures as they were when the tracker ended. Tiles and charts show these from then
  * on: a minute later, when somebody comes to look, the current time windows are empty. `now` are

@@ -1,17 +1,16 @@
 #pragma once
 
+#include <math.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include "monitor/orders/inbox.h"
-#include "monitor/orders/order_table.h"
-#include "monitor/orders/service_summary.h"
+#include "monitor/orders/order_summary.h"
 
-/* One page of a list of orders or refusals: narrowed, sorted, and counted. Each list reads all
- * orders once, and keeps only as many rows as its page needs. Pure. */
+/* One page of a list of orders or refusals: narrowed, sorted, and counted. The store makes it. */
 
-#define LIST_IDS_MAX 100
+#define LIST_NAMES_MAX 100
 
 enum list_sort {
     /* Refused, then overdue, then other open orders, of each those that wait longest first; then
@@ -27,13 +26,13 @@ enum list_sort {
 struct list_query {
     bool of_refusals; /* the open ones always come first */
     bool only_open;
-    const char *ids[LIST_IDS_MAX]; /* none: any */
+    const char *ids[LIST_NAMES_MAX]; /* none: any */
     size_t id_count;
     const char *customer; /* NULL: any */
 
     /* Only for orders. */
-    bool has_statuses;
-    bool statuses[ORDER_TABLE_STATUSES];
+    const char *statuses[LIST_NAMES_MAX]; /* in any spelling; none: any */
+    size_t status_count;
     bool only_overdue;
     const char *waits_for; /* a service of a trace, or NULL */
 
@@ -45,31 +44,33 @@ struct list_query {
     enum list_sort sort;
     bool is_descending;
     size_t skip, max_rows;
+    bool needs_sums; /* `count` and `values` of the list */
 };
 
-/* Texts are borrowed, never NULL, and not safe to print. */
+/* A query for the orders that have been in their status for longest. */
+#define LIST_OLDEST(rows, ...) \
+    (&(struct list_query){     \
+        .min = NAN, .max = NAN, .sort = SORT_SINCE, .max_rows = rows, __VA_ARGS__})
+
+/* Texts are never NULL, and not safe to print. */
 struct list_row {
     const char *id; /* "" for a refused record that has none */
-    const char *status, *customer, *currency;
+    const char *status, *label, *customer, *currency;
     double total;     /* NAN: unknown */
     int64_t since_ms; /* of the status, or of the refusal */
+    int64_t usual_ms; /* how long orders usually have the status; -1: not known */
     int64_t limit_ms; /* after which it is overdue; 0: none */
     bool is_open, is_overdue;
     const struct refusal *refusal; /* in a list of orders the latest open one, or NULL */
 };
 
+/* It owns all that it points to. */
 struct order_list {
-    struct list_row *rows;
-    size_t row_count;
+    ARRAY(struct list_row) rows;
     size_t count; /* of all rows that the query matches */
     /* Their value. Only of orders, since one order may have several refusals. */
-    struct inbox_value values[ORDER_TABLE_CURRENCIES];
-    size_t value_count;
+    ARRAY(struct inbox_value) values;
+    struct arena arena;
 };
 
-/* Makes the list from the last order_table_take and the two summaries; `services` may be NULL. It
- * is valid until the next line is added to any of them. */
-void order_list_take(struct order_list *list, const struct list_query *q,
-                     const struct order_table *orders, const struct inbox_summary *inbox,
-                     const struct service_summary *services);
 void order_list_release(struct order_list *list);

@@ -1,58 +1,71 @@
 #pragma once
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 
-#include "record/dismissal.h"
+#include "monitor/orders/fact.h"
 
-/* One refused event of an order: its payment may be processed and its shipment refused. An event
- * that fails again is still one refusal. Its texts are not safe to print. Pure. */
+/* One record that one service has refused. If the record is sent again and fails again, that is
+ * still the same refusal. Its texts are not safe to print. Pure. */
 
-/* A record that has failed. Places are written as "orders/0 @17". */
-struct failed_record {
-    const char *record;      /* NULL if a trace does not know the original */
-    const char *dead_letter; /* NULL if there is none */
-    int64_t failed_ms;
-    struct failed_record *next;
+enum refusal_state {
+    REFUSAL_REFUSED,    /* nothing has happened since */
+    REFUSAL_SENT_AGAIN, /* the record is on a topic again, and the service has not taken it yet */
+    REFUSAL_PROCESSED,  /* the service has taken the record that was sent again */
+    REFUSAL_CORRECTED,  /* it has taken a later event with the same order, part and status */
+    REFUSAL_DISMISSED,
 };
 
+/* Returns "refused", "sent again", and so on. */
+const char *refusal_state_name(enum refusal_state state);
+
 struct refusal {
+    enum refusal_state state;
     const char *id;         /* NULL: the record has none */
-    const char *place;      /* of the record when it first failed, or else of its dead letter */
+    const char *part;       /* NULL: it has none */
     const char *status;     /* may be "" */
+    const char *place;      /* of the record when it first failed, or else of its dead letter */
     const char *service;    /* the consumer group that refused it; NULL: not known */
     const char *refused_by; /* in a trace: the service, or "one of billing, mail"; else NULL */
-    const char *error;      /* of the latest failure */
-    const char *wording;    /* its cause with all numbers: see cause_word */
-    const char *cause;      /* see cause_make */
-    const char *order;      /* order_full of the line; NULL: not kept, or none */
     double total;           /* NAN: unknown */
     const char *currency;   /* may be "" */
 
+    /* Of the latest failure. */
+    const char *error;
+    const char *wording;        /* its cause with all numbers: see cause_word */
+    const char *cause;          /* see cause_make */
+    struct record_place record; /* may be unknown, as may the next */
+    struct record_place dead_letter;
+    int64_t line; /* the store's number for its line */
+    int journal;
+    bool is_foreign;    /* the dead letter is not one of our tracker's */
+    bool is_by_handler; /* the user's code has refused it */
+    bool is_unread;     /* the record is no order in the configured format */
+    const char *order;  /* order_full of the line; NULL: not read, or none */
+
+    /* A time of 0 means never. */
     int64_t first_ms;     /* the first failure */
     int64_t refused_ms;   /* the latest failure */
-    int64_t resent_ms;    /* when a trace saw it come again; 0: never */
-    int64_t processed_ms; /* in a trace: the time of the record that the service took; 0: never */
-    int64_t assumed_ms;   /* a success that is only assumed, which closes nothing; 0: none */
-    int64_t outdated_ms;  /* since when a later event of the order is processed; 0: none is */
+    int64_t resent_ms;    /* when a trace saw the record come again after that */
+    int64_t processed_ms; /* of the event that has closed it */
+    int64_t assumed_ms;   /* of a success that is only assumed, which closes nothing */
+    int64_t outdated_ms;  /* when the journal first showed that the order has moved on */
     const struct dismissal *dismissal; /* NULL unless it is dismissed */
-
-    struct failed_record *records;      /* several if the shop has sent the same event twice */
-    const struct failed_record *latest; /* the one of them that has failed last */
-    int tracker;                        /* the number of the journal that has the latest failure */
-    bool is_foreign;                    /* its dead letter is not one of our tracker's */
-    bool is_by_handler;                 /* the user's code has refused it */
-    bool is_unread;                     /* the record is no order in the configured format */
 };
-
-/* The times of the journal lines decide this, not those of the events as in life.h. */
-static inline bool refusal_is_processed(const struct refusal *r)
-{
-    return r->processed_ms > r->refused_ms;
-}
 
 static inline bool refusal_is_open(const struct refusal *r)
 {
-    return !refusal_is_processed(r) && !r->dismissal;
+    return r->state <= REFUSAL_SENT_AGAIN;
 }
+
+static inline bool refusal_is_processed(const struct refusal *r)
+{
+    return r->state == REFUSAL_PROCESSED || r->state == REFUSAL_CORRECTED;
+}
+
+/* Returns the dismissal that covers the latest failure, or NULL. */
+const struct dismissal *refusal_find_dismissal(const struct refusal *r,
+                                               const struct dismissals *all);
+
+/* Writes "orders/0 @17" and returns `out`; returns NULL if the place is not known. */
+const char *record_place_text(char out[DISMISSAL_PLACE_SIZE], struct record_place place);

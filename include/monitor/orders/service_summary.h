@@ -4,72 +4,104 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "monitor/orders/setbacks.h"
+#include "monitor/orders/fact.h"
 
-/* The figures of each service of a trace. Counts are records unless they say otherwise, and a time
- * of 0 means none. Pure. */
+/* The figures of each service of a trace: a consumer group that reads a topic with orders. The
+ * store counts, and service_summary_judge says whether the service keeps up. Counts are records
+ * unless they say otherwise, and a time of 0 means none. Pure. */
 
 #define SERVICE_BEHIND_MS INT64_C(900000) /* longer than even Flink takes between two commits */
 
-struct service {
-    const struct known_group *group;
-    const char *name;
-    const char **topics; /* those with orders that it reads, by name */
-    size_t topic_count;
+struct waiting_record {
+    int64_t offset;
+    int64_t time_ms; /* of the Kafka record; 0: there is no such record */
+    /* Since when it has been there. That may be long after its own time: Kafka Streams and mirrors
+     * pass on the time of their input. */
+    int64_t since_ms;
+    const char *order; /* "" if it has no id */
+};
 
-    bool knows_progress; /* its commits can be read; otherwise nothing counts as waiting */
+/* A service in one partition. */
+struct service_partition {
+    const char *topic;
+    int32_t partition, epoch;
+    bool is_replaced;
+    struct group_commit commit;
+    int64_t first_seen_ms; /* of the service at this topic */
     int64_t waiting;
-    int64_t waiting_orders;
-    bool has_more_orders; /* some records are too old to tell their orders */
-    int64_t oldest_waiting_ms;
-    uint64_t oldest_order; /* the hash of the id in that record */
+    struct waiting_record oldest[2];
+    bool has_passed;   /* a record is before the commit */
+    int64_t passed_ms; /* the time of the record right before the commit */
+
+    enum group_state state; /* set by service_summary_judge */
+};
+
+struct service {
+    const char *name;
+    struct group_facts group;
+    ARRAY(const char *) topics; /* those with orders that it reads, by name */
+    ARRAY(struct service_partition) partitions;
+
+    int64_t waiting, waiting_orders;
     int64_t retrying;
     int64_t missed;
     int64_t missed_ms; /* when the trace saw the latest of them go */
 
-    int64_t refused;     /* without those that were sent again */
+    int64_t refused;     /* its open refusals, */
+    int64_t sent_again;  /* and those of them whose record is on its topic again */
     bool knows_refusals; /* it has a dead letter topic that the trace can read */
-    const char *cause;   /* the most frequent one of its refusals; or NULL */
+    const char *cause;   /* the most frequent one of its open refusals; or NULL */
     int64_t cause_count;
+    const char *refused_order; /* of the latest one; or NULL */
 
-    bool commits_one_less;             /* perhaps: one record in each partition raises no alarm */
-    bool excuses_one;                  /* surely: that record does not count as the oldest either */
-    enum group_state state;            /* the worst of its partitions */
-    int64_t stuck_since_ms;            /* of the oldest record in those that do not keep up */
-    int stuck_partitions;              /* how many these are, */
-    const struct known_log *stuck_log; /* and the one that has that record */
-    bool keeps_up_elsewhere;           /* it has committed in another partition since */
+    /* Set by service_summary_judge. */
+    bool knows_progress; /* its commits can be read; otherwise nothing counts as waiting */
+    int64_t oldest_waiting_ms;
+    const char *oldest_order; /* or NULL */
+    bool commits_one_less;    /* perhaps: one record in each partition raises no alarm */
+    bool excuses_one;         /* surely: that record does not count as the oldest either */
+    enum group_state state;   /* the worst of its partitions */
+    int64_t stuck_since_ms;   /* of the oldest record in those that do not keep up */
+    int stuck_partitions;     /* how many these are, */
+    const struct service_partition *stuck; /* and the one that has that record */
+    bool keeps_up_elsewhere;               /* it has committed in another partition since */
     bool is_behind; /* it is not stuck, but a record has waited for more than SERVICE_BEHIND_MS */
-    const struct known_log *beyond_log; /* where its commit is beyond the end; or NULL */
+    const struct service_partition *beyond; /* where its commit is beyond the end; or NULL */
 };
 
+/* It owns all that it points to. A zeroed struct is empty. */
 struct service_summary {
-    int64_t now_ms, known_until_ms; /* see services_take */
-    struct service *services;       /* by name */
-    size_t count;
-    const struct setback **refusals; /* all setbacks with a dead letter, the latest first */
-    size_t refusal_count;
-    int64_t refused;           /* those that are still refused, */
-    int64_t refused_by_nobody; /* and of them, those whose service is not known */
-    int64_t forgotten;         /* dead letters for which there was no room */
-    const struct topic_table *topics;
-    const struct group_table *groups;
-    const struct setbacks *setbacks;
+    ARRAY(struct service) all;        /* by name */
+    ARRAY(struct topic_facts) topics; /* of the trace, by name */
+    int64_t listed_ms;                /* of the newest list of topics; 0: there was none */
+    int64_t groups_ms;                /* of the newest line about a group; 0: there was none */
+    bool has_refusals;                /* also closed ones */
+    int64_t refused;                  /* the open ones, */
+    int64_t refused_by_nobody;        /* and of them, those whose service is not known */
+    int64_t known_until_ms;           /* see service_summary_judge */
+    struct arena arena;
 };
 
-/* Replaces the summary, except for its two times and `forgotten`, which the caller sets first. */
-void service_summary_take(struct service_summary *s, const struct topic_table *topics,
-                          const struct group_table *groups, const struct setbacks *setbacks);
 void service_summary_release(struct service_summary *s);
 
-/* Returns the hash of the order that shows best what is wrong with a service: the one that has
- * waited longest if it is stuck, else the latest that it has refused. 0 if there is none. */
-uint64_t service_summary_example(const struct service_summary *s, const struct service *service);
+/* `known_until_ms` is the present, or the time at which the trace stopped seeing the groups. */
+void service_summary_judge(struct service_summary *s, int64_t known_until_ms);
 
-/* Calls `visit` for each record that waits for the service. Returns false if some are forgotten. */
-bool service_each_waiting(const struct service *service,
-                          void (*visit)(void *self, const struct listed_record *r), void *self);
+/* Returns the service, or NULL. */
+const struct service *service_summary_find(const struct service_summary *s, const char *name);
 
-/* Judges one partition of a service. */
-enum group_state service_judge(const struct service *service, const struct known_log *log,
-                               int64_t now_ms);
+/* True if the trace reads a dead letter topic, or has done so. */
+bool service_summary_knows_refusals(const struct service_summary *s);
+
+/* Returns the id of the order that shows best what is wrong with a service: the one that has waited
+ * longest if it is stuck, else the latest that it has refused. Returns "" if there is none. */
+const char *service_example(const struct service *v);
+
+/* Why a record waits for a service. */
+struct service_wait {
+    bool is_stuck;   /* the service does not keep up in the record's partition */
+    bool is_beyond;  /* because its commit is beyond the end */
+    bool is_excused; /* the service commits one offset less than it should, so it has the record */
+};
+struct service_wait service_summary_wait(const struct service_summary *s, const char *service,
+                                         const struct fact *record);

@@ -4,75 +4,101 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/field_list.h"
-#include "monitor/orders/line_fields.h"
-#include "monitor/orders/order_table.h"
-#include "monitor/orders/services.h"
-#include "monitor/orders/unconfirmed.h"
-#include "record/journal_line.h"
+#include "base/strbuf.h"
+#include "monitor/orders/fact.h"
+#include "monitor/orders/refusal.h"
 
-/* What happened to one order: the journal lines about it, in the order in which it happened. Or the
- * orders of one customer, or those with one value in a field: where each one is. Pure. */
+/* The story of one order: its facts, and what follows from them. story_decide is the only place
+ * that says what an order's status, total and refusals are. The store saves its result for the
+ * lists, and `monitor --order` words the same result. Pure. */
 
-#define STORY_MAX_EVENTS 10000
+/* A line is compared with so many of the order's lines before and after it. Only a wrong id_path
+ * gives an order more, and then the time must not grow with their square. */
+#define STORY_NEAR 250
 
-struct story_event {
-    struct life_event life;
-    char *line; /* as it is in the journal, without newline */
-    size_t len;
-    struct journal_line parsed; /* points into `line` */
-    char *order;                /* its id */
-    bool has_field; /* a line of this order, perhaps another one, has the value in a field */
+/* A time that an order, or a part of it, has spent in one status. */
+struct stay {
+    const struct status *step; /* NULL: no status yet */
+    int64_t since_ms;
+    bool is_first; /* nothing came before it, or the order was deleted in between */
+};
+
+/* A payment, a parcel or an item. */
+struct story_part {
+    const char *id;
+    const struct fact *latest; /* its latest event with a status */
+    int steps;                 /* how many statuses it has had */
+    int64_t since_ms;
 };
 
 struct story {
-    char *id;                        /* of the order or customer */
-    struct order_table *order_table; /* borrowed; knows the statuses */
-    const struct services *services; /* borrowed, or NULL; knows the states in a trace */
-    const struct field_list *fields; /* borrowed, or NULL; monitor.fields */
-    bool is_customer;                /* set by the caller after story_init, as are its neighbours */
-    bool shows_messages;             /* story_object has the message of each event of an order */
-    int64_t since_ms;                /* older events are ignored */
-    const char *field; /* the name of the first field that had the id as its value, or NULL */
-    struct story_event *events; /* those of one order are next to each other */
-    size_t count;
-    struct unconfirmed unconfirmed; /* of the events; filled by story_parts */
-    bool is_sorted;
-    bool is_full; /* there are more than STORY_MAX_EVENTS */
+    /* Set by the caller. The arena holds the facts and all texts. */
+    const struct catalog *catalog;
+    const char *key;            /* see fact_read */
+    ARRAY(struct fact *) facts; /* story_decide sorts them as they happened, and drops repeats */
+    struct arena arena;
+
+    const char *id; /* NULL: the lines have none, so this is no order */
+    bool exists;    /* false if it was deleted, or if only copies are known */
+    struct stay now;
+    const struct fact *event;      /* that has given it this status, or NULL */
+    const char *customer, *number; /* may be NULL */
+    double total;                  /* NAN: unknown */
+    const char *currency;          /* may be "" */
+    size_t event_count;
+    ARRAY(struct stay) stays;           /* the statuses that it has had */
+    ARRAY(const struct status *) steps; /* all that it has reached, each once, in their order */
+    ARRAY(struct story_part) parts;
+    ARRAY(struct refusal *) refusals; /* the oldest first */
 };
 
-/* Begins the story of the order `id`, which is copied. */
-void story_init(struct story *s, const char *id, struct order_table *order_table);
+void story_decide(struct story *s);
+
+/* Empties the story and keeps its catalog and its memory. */
+void story_reset(struct story *s);
 void story_release(struct story *s);
 
-/* Adds the journal line if it is about this order or customer. A line that is there already, as in
- * a copy of the journal, is ignored. Returns the id of the line's order if that is new in the
- * story, else NULL; it is valid until the next line is added. */
-const char *story_add(struct story *s, const char *line, size_t len);
+static inline bool story_is_final(const struct story *s)
+{
+    return s->exists && s->now.step && s->now.step->is_final;
+}
 
-/* One order of a story, and where it is. */
-struct story_part {
-    const struct story_event *events; /* to show: of a customer's order only the latest one */
-    size_t count;
-    const struct story_event *all; /* of the order; in a trace, its copies are among them */
-    size_t all_count;
-    struct journal_order with_total, with_customer; /* the events that say them; or empty */
-    struct life_stay stay;
-    int64_t at_ms; /* since when it is there */
+/* Returns the open refusal that has failed last, or NULL. */
+const struct refusal *story_open_refusal(const struct story *s);
+
+/* True if the fact assumes a success, and no other line about its record confirms that. */
+bool story_is_unconfirmed(const struct story *s, size_t fact);
+
+/* True if a trace has written one of its lines. */
+bool story_is_traced(const struct story *s);
+
+/* ---- The state of a traced record at a service: story_copies.c ---- */
+
+struct service_view {
+    const char *name;
+    const struct group *group; /* NULL: only a copy names the service */
+    enum service_state state;
+    const struct fact *copy; /* the service's newest one, or one that may be its own; or NULL */
+    int retries;
+};
+struct service_views {
+    struct service_view *items;
+    size_t count, capacity;
 };
 
-/* Sorts the events, and returns the orders by the time of their status. Only the story of a
- * customer has several. The caller frees the array, which points into `s`. */
-struct story_part *story_parts(struct story *s, size_t *count);
+/* Adds the services that read the record with this place among the facts, or have made a copy of
+ * it, by name. */
+void story_services(const struct story *s, size_t record, struct service_views *out);
 
-/* Writes for each field the value that it has in the latest of the events that have one. The story
- * has fields. */
-void story_fields(const struct story *s, const struct story_part *part, struct line_fields *out);
+/* True if the copy at this place is the newest one that its service has made of its record. */
+bool story_is_newest_copy(const struct story *s, size_t copy);
 
-/* Appends the JSON of a field that is an array or an object, such as the items, from the latest
- * event that has it. Returns false if none has. */
-bool story_add_field_json(const struct story *s, const struct story_part *part, size_t field,
-                          struct strbuf *out);
+/* How many copies on retry topics belong together with the copy at this place. */
+int story_count_retries(const struct story *s, size_t copy);
 
-/* True if the story has a line of a trace, and `services` can explain it. */
-bool story_is_traced(const struct story *s);
+/* True if story_services does not show this dead letter: its original is not known, or no service
+ * could have written it. */
+bool story_is_stray(const struct story *s, size_t copy);
+
+/* Appends "shipping", "one of billing, mail", or "an unknown service". */
+void story_add_owner(const struct story *s, const struct fact *copy, struct strbuf *out);

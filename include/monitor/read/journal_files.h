@@ -7,7 +7,6 @@
 #include "base/clock.h"
 #include "base/err.h"
 #include "base/strbuf.h"
-#include "monitor/read/journal_guide.h"
 #include "monitor/read/line_file.h"
 #include "monitor/read/tail.h"
 
@@ -35,13 +34,6 @@ struct journal_files {
     size_t at;              /* the file that is being read */
     struct line_file *text; /* NULL before it is opened */
     int64_t offset;         /* of the next line in it */
-
-    /* With these two, which the caller may set, parts without any of the keys are skipped. */
-    const struct journal_guide *guide;
-    const struct search_keys *keys;
-    bool has_skipped;
-    struct journal_tour *tour; /* NULL: the rest of the file is read */
-    int64_t part_end;          /* of the part to which the tour has led */
 };
 
 /* Opens the files of one journal and adds them, except those that it has already. Returns 0, or -1

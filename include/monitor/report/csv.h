@@ -19,6 +19,9 @@ struct csv csv_begin(struct strbuf *out, bool has_decimal_comma);
 /* A text that a spreadsheet would run (=1+1) or change (007, 3-4) begins with an apostrophe. */
 void csv_text(struct csv *c, const char *text);
 
+/* A number that is written already, with a decimal point. */
+void csv_number(struct csv *c, const char *digits);
+
 /* With two decimals; an empty cell for NAN. */
 void csv_amount(struct csv *c, double amount);
 

@@ -9,8 +9,7 @@
 /* A list of orders or refusals, for the page and for spreadsheets. Pure. */
 
 /* Appends one JSON object and a newline. */
-void list_report_json(const struct order_list *list, const struct order_summary *orders,
-                      struct strbuf *out);
+void list_report_json(const struct order_list *list, struct strbuf *out);
 
 /* Writes the titles and the rows. Times are `offset_s` seconds ahead of UTC. */
 void list_report_csv(const struct order_list *list, bool of_refusals, int offset_s, struct csv *c);

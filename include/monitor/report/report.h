@@ -3,7 +3,6 @@
 #include "base/json_writer.h"
 #include "base/strbuf.h"
 #include "monitor/health/figures.h"
-#include "monitor/orders/flow.h"
 
 /* The figures as text, for use without a screen. All functions append to `out`. */
 
@@ -17,16 +16,13 @@ void report_json(const struct figures *f, struct strbuf *out);
  * escaped, and U+FFFD for what is not valid UTF-8. */
 void report_add_line(struct strbuf *out, const struct strbuf *json);
 
-/* The member "steps": how many orders went from each status to each other one. With `flow`, each
- * step also has its usual time. */
-void report_put_steps(struct json_writer *w, const struct order_summary *r,
-                      const struct flow *flow);
+/* The member "steps": how many orders went from each status to each other one. */
+void report_put_steps(struct json_writer *w, const struct order_summary *r, bool with_times);
 
-/* What happens to the orders, and those that wait too long, one a line, at most `max`; for
- * people or as JSON. */
+/* The orders by status, and the orders of a list, one a line; for people or as JSON. */
 void report_orders(const struct order_summary *r, int64_t now_ms, bool as_json, struct strbuf *out);
-void report_overdue(const struct order_table *l, size_t max, int64_t now_ms,
-                    int (*offset_at)(int64_t ms), bool as_json, struct strbuf *out);
+void report_list(const struct order_list *list, int64_t now_ms, int (*offset_at)(int64_t ms),
+                 bool as_json, struct strbuf *out);
 
 /* One line for Nagios: the level, the alarms, and after a "|" some figures with their limits. The
  * exit status that goes with it is in level_statuses. The short form is for those who can ask

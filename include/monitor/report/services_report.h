@@ -5,12 +5,10 @@
 
 #include "base/json_writer.h"
 #include "base/strbuf.h"
-#include "monitor/orders/order_table.h"
-#include "monitor/orders/services.h"
+#include "monitor/orders/service_summary.h"
 #include "monitor/text/format.h"
 
-/* The services of a trace and their refusals, for people and for programs. All functions use the
- * last services_take. `offset_at` is clock_utc_offset. Pure. */
+/* The services of a trace, for people and for programs, after service_summary_judge. Pure. */
 
 /* The figures of a service for people, which the screen and `monitor --services` share. */
 struct service_cells {
@@ -31,10 +29,3 @@ void services_report(const struct service_summary *s, int64_t now_ms, bool as_js
 
 /* Writes the members of that object. */
 void services_report_put(struct json_writer *w, const struct service_summary *s, int64_t now_ms);
-
-/* Appends "payments-dlt/0 @3". */
-void services_report_add_place(const struct known_log *log, int64_t offset, struct strbuf *out);
-
-/* Writes the place and the time of a copy as an object. */
-void services_report_put_copy(struct json_writer *w, const char *key,
-                              const struct known_copy *copy);

@@ -117,8 +117,8 @@ void ui_notice(struct ui *ui, int64_t until_ms, const char *fmt, ...)
 struct ui_table {
     int count;
     const void *
-        *rows; /* inbox_cause, figure_partition, figures, status_summary, listed_order or service */
-    struct listed_order *orders;
+        *rows; /* inbox_cause, figure_partition, figures, status_summary, list_row or service */
+    struct order_list orders;
 };
 struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum panel panel);
 void ui_table_release(struct ui_table *t);
@@ -131,7 +131,7 @@ const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t);
 bool ui_has_list(const struct activity *d, enum panel panel);
 
 /* The id of the chosen event or order, as ui_keep_row has found it; of a status, the order that
- * waits longest; of a service, see service_summary_example; of a cause, its latest order. Returns
+ * waits longest; of a service, see service_example; of a cause, its latest order. Returns
  * false if there is none, or another list is active. */
 bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDER_ID_SIZE]);
 

@@ -1,21 +1,20 @@
 #pragma once
 
 #include "monitor/health/figures.h"
-#include "monitor/read/trackers.h"
+#include "monitor/store/store.h"
 #include "monitor/web/httpd.h"
 #include "monitor/web/login.h"
-#include "monitor/web/searches.h"
 
 /* What the monitor answers to each HTTP request. */
 
 /* Everything that the answers are made of. */
 struct site {
-    const struct trackers *trackers;
+    struct store *store;
+    const struct field_list *fields;
     struct login login;
-    struct searches searches;
     bool shows_messages; /* monitor.show_message */
     bool is_in_past;     /* --since reads the oldest lines first, and has not reached the end yet */
-    /* Computes the figures and the order summary from all lines read so far. */
+    /* Computes the figures and the answers of the store from all lines read so far. */
     const struct figures *(*take)(void *self);
     void *self;
 };

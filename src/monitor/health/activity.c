@@ -20,13 +20,10 @@
 #include "base/utf8.h"
 #include "record/cause.h"
 
-_Static_assert(ACTIVITY_PARTS <= REFUSED_JOURNALS, "the inbox knows a journal by its number");
-
 struct activity *activity_new(size_t events_kept, size_t logs_kept)
 {
     struct activity *d = mem_alloc(sizeof(*d));
 
-    d->inbox = inbox_new();
     d->events.kept = events_kept;
     d->logs.kept = logs_kept;
     d->latency = mem_alloc_array(ACTIVITY_LATENCY_SECONDS, sizeof(*d->latency));
@@ -41,8 +38,6 @@ void activity_free(struct activity *d)
     partition_table_release(&d->partitions);
     ring_release(&d->events);
     ring_release(&d->logs);
-    if (!d->whole)
-        inbox_free(d->inbox);
     free(d->latency);
     free(d);
 }
@@ -51,8 +46,6 @@ void activity_free(struct activity *d)
 
 void activity_join(struct activity *whole, struct activity *part)
 {
-    inbox_free(part->inbox);
-    part->inbox = whole->inbox;
     part->whole = whole;
     part->number = whole->part_count;
     whole->parts[whole->part_count++] = part;
@@ -161,8 +154,10 @@ static void add_message_row(struct activity *d, const struct journal_line *line,
         scan_text(&line->reason, row->text, sizeof(row->text));
     if (line->trace == TRACE_COPY)
         describe_copy(row, line);
-    if (line->trace) /* when the trace has read it says nothing about the order */
-        row->at_ms = listed_record_of(line).time_ms;
+    /* When the trace has read a record says nothing about the order. */
+    if (line->trace && line->kafka_timestamp_ms > 0 &&
+        line->kafka_timestamp_ms < line->timestamp_ms)
+        row->at_ms = line->kafka_timestamp_ms;
 }
 
 /* ---- counters ---- */
@@ -319,11 +314,8 @@ static void count_placed(struct activity *d, const struct journal_line *line,
     struct partition_change change = partition_count(p, line, d->number, !place, false);
     struct journal_order order = {.has_total = false};
 
-    if (line->kind == JOURNAL_MESSAGE && (d->order_table || (place && !line->is_failed)))
+    if (line->kind == JOURNAL_MESSAGE && place && !line->is_failed)
         journal_line_order(line, &order);
-    if (d->order_table)
-        order_table_add(d->order_table, line, &order);
-    refused_add(inbox_lines(d->inbox), line, d->number);
     count_line(d, line, &order, p->topic, place, now_ms);
     if (line->kind == JOURNAL_MESSAGE && p->is_rewound)
         spell_add(&d->repeated, line->timestamp_ms, 1);
@@ -403,7 +395,6 @@ void activity_log_line(struct activity *d, const struct log_line *line, const st
     if (line->event == EVENT_TRACKER_STARTED) {
         d->is_watched = strcmp(d->log.kind, "watch") == 0;
         utf8_copy(d->topic, sizeof(d->topic), line->topic);
-        refused_name_group(inbox_lines(d->inbox), d->number, d->log.group);
     }
     if (line->event == EVENT_TRACKER_STOPPED || line->event == EVENT_TRACKER_METRICS)
         add_waiting(d);

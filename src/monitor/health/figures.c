@@ -278,6 +278,8 @@ static void take_trackers(struct figures *f, const struct activity *d)
         figures_take(&f->trackers[i], d->parts[i], f->settings, f->now_ms);
 }
 
+static const struct inbox no_inbox = {.is_complete = true};
+
 void figures_take(struct figures *f, const struct activity *d,
                   const struct figures_settings *settings, int64_t now_ms)
 {
@@ -290,9 +292,8 @@ void figures_take(struct figures *f, const struct activity *d,
                           .since_ms = d->since_ms,
                           .largest_skew_ms = d->largest_skew_ms,
                           .is_part = is_part,
-                          .inbox = inbox_last(d->inbox),
-                          .order_table =
-                              d->order_table && !is_part ? order_table_last(d->order_table) : NULL,
+                          .inbox = d->answers ? &d->answers->inbox : &no_inbox,
+                          .order_summary = d->answers && !is_part ? &d->answers->orders : NULL,
                           .partitions = f->partitions,
                           .trackers = f->trackers,
                           .tracker_count = f->tracker_count};
@@ -312,10 +313,9 @@ void figures_take(struct figures *f, const struct activity *d,
 #define GROUPS_LATE_MS 15000 /* a trace asks for the commits every few seconds */
 
 /* A trace that has ended, or cannot reach Kafka, would take every service for stuck. */
-static int64_t known_until(const struct figures *f, const struct services *services)
+static int64_t known_until(const struct figures *f, int64_t groups_ms)
 {
     int64_t sign_ms = figures_min_known(f->log_age_ms, f->event_age_ms);
-    int64_t groups_ms = services_groups_ms(services);
 
     if (groups_ms > 0 && groups_ms < last_started(f->activity)->started_ms)
         return groups_ms; /* this run has not looked at them yet */
@@ -328,11 +328,12 @@ static int64_t known_until(const struct figures *f, const struct services *servi
     return MIN(MAX(sign_ms < 0 ? 0 : f->now_ms - sign_ms, groups_ms), f->now_ms);
 }
 
-void figures_take_services(struct figures *f, struct services *services)
+void figures_take_services(struct figures *f, struct answers *answers)
 {
-    if (!services_are_traced(services))
+    if (!answers->is_traced)
         return;
-    f->services = services_take(services, f->now_ms, known_until(f, services));
+    service_summary_judge(&answers->services, known_until(f, answers->services.groups_ms));
+    f->services = &answers->services;
     for (int i = 0; i < f->tracker_count; i++)
         f->trackers[i].services = f->trackers[i].activity->is_trace ? f->services : NULL;
 }

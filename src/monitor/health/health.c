@@ -138,9 +138,8 @@ void health_judge(struct health *h, const struct figures *f)
 void health_take(struct figures *f)
 {
     if (!f->is_part)
-        inbox_take(f->activity->inbox, f->activity->services, f->activity->order_table, f->now_ms);
-    for (int i = 0; i < f->tracker_count; i++)
-        health_take(&f->trackers[i]);
+        for (int i = 0; i < f->tracker_count; i++)
+            health_take(&f->trackers[i]);
     health_judge(&f->health, f);
 }
 

@@ -9,7 +9,6 @@
 #include "monitor/health/figures.h"
 #include "monitor/health/watch_rules.h"
 #include "monitor/orders/inbox.h"
-#include "monitor/orders/unconfirmed.h"
 
 /* Writes the text. Returns true, so that a rule can end with it. */
 __attribute__((format(printf, 2, 3))) static bool say(struct note *note, const char *fmt, ...)
@@ -124,14 +123,14 @@ static bool find_unread_topic(const struct figures *f, struct note *note)
 
 static bool find_topic_problem(const struct figures *f, struct note *note)
 {
-    const struct known_topic *first = NULL;
+    const struct topic_facts *first = NULL;
     int others = 0;
 
-    for (size_t i = 0; f->services && i < f->services->topics->count; i++) {
-        const struct known_topic *topic = f->services->topics->items[i];
+    for (size_t i = 0; f->services && i < f->services->topics.count; i++) {
+        const struct topic_facts *topic = &f->services->topics.items[i];
 
-        others += topic->problem && first;
-        first = topic->problem && !first ? topic : first;
+        others += *topic->problem && first;
+        first = *topic->problem && !first ? topic : first;
     }
     return first && say(note, "The trace cannot read the topic %s%s: %s", first->name,
                         others ? format_text(" and %d more", others).text : "", first->problem);
@@ -142,10 +141,11 @@ static bool find_topic_problem(const struct figures *f, struct note *note)
 /* A wrong path or format in the settings. The note ends with the first record that can be read. */
 static bool find_unreadable_records(const struct figures *f, struct note *note)
 {
-    for (size_t i = 0; f->services && i < f->services->topics->count; i++) {
-        const struct known_topic *t = f->services->topics->items[i];
+    for (size_t i = 0; f->services && i < f->services->topics.count; i++) {
+        const struct topic_facts *t = &f->services->topics.items[i];
 
-        if (t->is_read && t->unreadable.count >= (t->unreadable.readable_ms ? UNREADABLE_MIN : 1))
+        if (!t->is_dropped &&
+            t->unreadable.count >= (t->unreadable.readable_ms ? UNREADABLE_MIN : 1))
             return say(
                 note,
                 "The trace finds no order in the newest records of the topic %s: %s; check the "
@@ -157,7 +157,7 @@ static bool find_unreadable_records(const struct figures *f, struct note *note)
 
 static bool find_no_services(const struct figures *f, struct note *note)
 {
-    return f->services && f->services->count == 0 &&
+    return f->services && f->services->all.count == 0 &&
            say(note,
                "The trace has seen no consumer group that reads its topics; Kafka hides groups "
                "from a user without the permission DESCRIBE");
@@ -166,7 +166,7 @@ static bool find_no_services(const struct figures *f, struct note *note)
 /* An alarm of the rule dlq has the number already. */
 static bool find_open_refusals(const struct figures *f, struct note *note)
 {
-    const struct inbox_summary *s = f->inbox;
+    const struct inbox *s = f->inbox;
 
     if (s->open == 0 || f->is_part || f->health.findings[HEALTH_DLQ].level >= LEVEL_WARN)
         return false;
@@ -182,15 +182,9 @@ static bool find_unread_dismissals(const struct figures *f, struct note *note)
     return *f->inbox->problem && say(note, "Dismissals are missing: %s", f->inbox->problem);
 }
 
-static bool find_forgotten_refusals(const struct figures *f, struct note *note)
+static bool find_no_store(const struct figures *f, struct note *note)
 {
-    if (f->inbox->is_cut)
-        return say(note, "The oldest open refusals are left out; raise monitor.max_orders");
-    return f->services && f->services->forgotten > 0 &&
-           say(note,
-               "The %s oldest dead letters are left out, so their records seem taken; raise "
-               "monitor.max_orders",
-               format_count(f->services->forgotten).text);
+    return f->store_problem && say(note, "Orders and refusals are unknown: %s", f->store_problem);
 }
 
 #define EXPIRED_NOTE_MS INT64_C(86400000)
@@ -198,8 +192,8 @@ static bool find_forgotten_refusals(const struct figures *f, struct note *note)
 /* Most dead letter topics have lost some records, so the note does not stay for ever. */
 static bool find_expired_refusals(const struct figures *f, struct note *note)
 {
-    for (size_t i = 0; f->services && i < f->services->topics->count; i++) {
-        const struct known_topic *topic = f->services->topics->items[i];
+    for (size_t i = 0; f->services && i < f->services->topics.count; i++) {
+        const struct topic_facts *topic = &f->services->topics.items[i];
 
         if (topic->lacks_oldest_ms > 0 && f->now_ms - topic->lacks_oldest_ms < EXPIRED_NOTE_MS)
             return say(note,
@@ -218,9 +212,9 @@ static bool add_services(const struct figures *f, bool (*is_meant)(const struct 
 {
     int count = 0;
 
-    for (size_t i = 0; f->services && i < f->services->count; i++)
-        if (is_meant(&f->services->services[i]) && count++ < NAMES_MAX)
-            strbuf_addf(out, "%s%.100s", count > 1 ? ", " : "", f->services->services[i].name);
+    for (size_t i = 0; f->services && i < f->services->all.count; i++)
+        if (is_meant(&f->services->all.items[i]) && count++ < NAMES_MAX)
+            strbuf_addf(out, "%s%.100s", count > 1 ? ", " : "", f->services->all.items[i].name);
     if (count > NAMES_MAX)
         strbuf_addf(out, " and %d more", count - NAMES_MAX);
     return count > 0;
@@ -228,7 +222,7 @@ static bool add_services(const struct figures *f, bool (*is_meant)(const struct 
 
 static bool has_no_commits(const struct service *v)
 {
-    return v->group->line_ms == 0;
+    return v->group.line_ms == 0;
 }
 
 static bool find_unread_groups(const struct figures *f, struct note *note)
@@ -244,7 +238,7 @@ static bool find_unread_groups(const struct figures *f, struct note *note)
 
 static bool is_denied(const struct service *v)
 {
-    return v->group->is_denied;
+    return v->group.is_denied;
 }
 
 static bool find_denied_groups(const struct figures *f, struct note *note)
@@ -302,14 +296,13 @@ static bool find_missing_lines(const struct figures *f, struct note *note)
 static bool find_assumed(const struct figures *f, struct note *note)
 {
     const struct spell *assumed = &f->activity->assumed;
-    struct inbox *inbox = f->activity->inbox;
-    size_t open = inbox ? unconfirmed_of(inbox_lines(inbox))->open : 0;
+    int64_t open = f->inbox->unconfirmed;
     bool is_recent = assumed->count > 0 && f->now_ms - assumed->last_ms < ACTIVITY_SPELL_MS;
 
     return open > 0 && !f->is_part &&
            say(note,
                "%s order%s unconfirmed: the success was only assumed%s; see monitor --refused",
-               format_count((int64_t)open).text, open == 1 ? " is" : "s are",
+               format_count(open).text, open == 1 ? " is" : "s are",
                is_recent ? ", also in the last 15 minutes" : "");
 }
 
@@ -336,7 +329,7 @@ static bool find_unread_lines(const struct figures *f, struct note *note)
 /* After a typing error in the setting, no order of that status would ever be overdue. */
 static bool find_unknown_status(const struct figures *f, struct note *note)
 {
-    const struct order_summary *orders = f->order_table;
+    const struct order_summary *orders = f->order_summary;
 
     return orders && *orders->unknown_limit && !*orders->lacks &&
            say(note, "order.overdue_after names the status \"%s\", which no order has had",
@@ -370,14 +363,8 @@ static bool find_only_simulated(const struct figures *f, struct note *note)
 
 static bool find_progress(const struct figures *f, struct note *note)
 {
-    if (f->history_left > 0 && f->index_left > 0)
-        return say(note, "Reading the history, %d %% done; indexing it, %d %% done",
-                   100 - f->history_left, 100 - f->index_left);
-    if (f->history_left > 0)
-        return say(note, "Reading the history, %d %% done", 100 - f->history_left);
-    return f->index_left > 0 &&
-           say(note, "Indexing the history, %d %% done; until then, a search takes longer",
-               100 - f->index_left);
+    return f->history_left > 0 &&
+           say(note, "Reading the history, %d %% done", 100 - f->history_left);
 }
 
 static bool find_notify_fails(const struct figures *f, struct note *note)
@@ -402,9 +389,7 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_NO_SERVICES] = {.name = "no_services", .find = find_no_services, .is_doubt = true},
     [NOTE_DENIED_GROUPS] = {.name = "denied_groups", .find = find_denied_groups, .is_doubt = true},
     [NOTE_OPEN_REFUSALS] = {.name = "open_refusals", .find = find_open_refusals, .is_doubt = true},
-    [NOTE_FORGOTTEN_REFUSALS] = {.name = "forgotten_refusals",
-                                 .find = find_forgotten_refusals,
-                                 .is_doubt = true},
+    [NOTE_NO_STORE] = {.name = "no_store", .find = find_no_store, .is_doubt = true},
     [NOTE_EXPIRED_REFUSALS] = {.name = "expired_refusals", .find = find_expired_refusals},
     [NOTE_HIDDEN_REFUSALS] = {.name = "hidden_refusals",
                               .find = find_hidden_refusals,

@@ -16,7 +16,7 @@ const struct inbox_cause *refusal_alarm_cause(const struct figures *f, int64_t s
         const struct inbox_cause *c = &f->inbox->causes[i];
 
         for (size_t k = 0; k < c->open && c->refusals[k]->refused_ms >= since_ms; k++)
-            if (!f->is_part || c->refusals[k]->tracker == f->activity->number)
+            if (!f->is_part || c->refusals[k]->journal == f->activity->number)
                 return c;
     }
     return NULL;
@@ -27,9 +27,9 @@ int refusal_alarm_tracker(const struct figures *f)
     const struct inbox_cause *c = f->inbox->cause_count ? f->inbox->causes : NULL;
 
     for (size_t i = 1; c && i < c->open; i++)
-        if (c->refusals[i]->tracker != c->refusals[0]->tracker)
+        if (c->refusals[i]->journal != c->refusals[0]->journal)
             return -1;
-    return c ? c->refusals[0]->tracker : -1;
+    return c ? c->refusals[0]->journal : -1;
 }
 
 struct text_buffer refusal_alarm_open(const struct figures *f, const struct inbox_cause *named)
@@ -124,7 +124,7 @@ struct health_finding refusal_alarm(const struct figures *f, const struct inbox_
 
 struct health_finding refusal_alarm_overdue(const struct figures *f, struct health_finding quiet)
 {
-    const struct inbox_summary *s = f->inbox;
+    const struct inbox *s = f->inbox;
     int64_t limit_ms = f->settings->refused_warn_ms;
     const struct inbox_cause *oldest = s->causes;
     struct text_buffer what;

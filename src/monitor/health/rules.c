@@ -601,40 +601,31 @@ static struct health_finding judge_disk(const struct figures *f)
 /* Only the shop knows which delay is bad: without order.overdue_after there is no alarm. */
 static struct health_finding judge_overdue(const struct figures *f)
 {
-    bool is_set = f->order_table && *f->order_table->overdue_after;
+    bool is_set = f->order_summary && *f->order_summary->overdue_after;
     char text[200];
 
-    if (!f->order_table || (!is_set && (!f->order_table->overdue || *f->order_table->lacks)))
+    if (!f->order_summary || (!is_set && (!f->order_summary->overdue || *f->order_summary->lacks)))
         return finding_make(LEVEL_OK, "no alarm: order.overdue_after is not set");
-    if (*f->order_table->lacks)
+    if (*f->order_summary->lacks)
         return finding_unjudged(
-            finding_make(LEVEL_OK, "unknown, as these journals lack %s", f->order_table->lacks));
-    if (!f->order_table->overdue && f->order_table->not_followed) /* those that wait longest */
-        return finding_alarm(
-            f, (struct alarm){
-                   .level = LEVEL_WARN,
-                   .what = format_text("%s open orders are not followed",
-                                       format_count(f->order_table->not_followed).text)
-                               .text,
-                   .count = f->order_table->not_followed,
-                   .remedy = "raise monitor.max_orders",
-               });
-    if (!f->order_table->overdue && *f->order_table->unknown_limit)
+            finding_make(LEVEL_OK, "unknown, as these journals lack %s", f->order_summary->lacks));
+    if (!f->order_summary->overdue && *f->order_summary->unknown_limit)
         return finding_make(LEVEL_OK, "no order was ever \"%s\", as order.overdue_after says",
-                            f->order_table->unknown_limit);
-    if (!f->order_table->overdue)
+                            f->order_summary->unknown_limit);
+    if (!f->order_summary->overdue)
         return finding_make(LEVEL_OK, "no order is overdue");
-    order_summary_longest_overdue(f->order_table, f->now_ms, text, sizeof(text));
+    order_summary_longest_overdue(f->order_summary, f->now_ms, text, sizeof(text));
     return finding_alarm(
-        f, (struct alarm){
-               .level = is_set ? LEVEL_WARN : LEVEL_OK,
-               .what = format_text("%s order%s overdue", format_count(f->order_table->overdue).text,
-                                   f->order_table->overdue == 1 ? " is" : "s are")
-                           .text,
-               .count = f->order_table->overdue,
-               .cause = text,
-               .remedy = is_set ? NULL : "no alarm: order.overdue_after is not set",
-           });
+        f,
+        (struct alarm){
+            .level = is_set ? LEVEL_WARN : LEVEL_OK,
+            .what = format_text("%s order%s overdue", format_count(f->order_summary->overdue).text,
+                                f->order_summary->overdue == 1 ? " is" : "s are")
+                        .text,
+            .count = f->order_summary->overdue,
+            .cause = text,
+            .remedy = is_set ? NULL : "no alarm: order.overdue_after is not set",
+        });
 }
 
 const struct health_rule health_rules[HEALTH_RULES] = {

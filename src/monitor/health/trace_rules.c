@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/health/finding.h"
 #include "monitor/health/refusal_alarm.h"
@@ -36,16 +37,14 @@ struct health_finding trace_rules_freshness(const struct figures *f)
 }
 
 /* One topic that cannot be read is a note. Without any, the trace has nothing to judge by. */
-static bool lacks_all_orders(const struct topic_table *topics)
+static bool lacks_all_orders(const struct service_summary *s)
 {
     bool lacks_some = false;
 
-    for (size_t i = 0; i < topics->count; i++) {
-        const struct known_topic *t = topics->items[i];
-
-        if (!t->is_read || t->role != TOPIC_ORDERS)
+    ARRAY_EACH (t, &s->topics) {
+        if (t->is_dropped || t->role != TOPIC_ORDERS)
             continue;
-        if (!t->problem)
+        if (!*t->problem)
             return false;
         lacks_some = true;
     }
@@ -61,9 +60,9 @@ struct health_finding trace_rules_progress(const struct figures *f)
         return finding_alarm(f, (struct alarm){LEVEL_CRIT, "The trace cannot read records",
                                                f->now_ms - f->processor_down_ms, .waits = true,
                                                .cause = log->processor.why});
-    if (lacks_all_orders(f->services->topics) && f->state < FLOW_STOPPED)
+    if (lacks_all_orders(f->services) && f->state < FLOW_STOPPED)
         return blindness(f, "The trace has been unable to read any topic with orders",
-                         figures_age(f->now_ms, f->services->topics->listed_ms));
+                         figures_age(f->now_ms, f->services->listed_ms));
     if (blind_ms > MINUTE_MS && f->state < FLOW_STOPPED && f->log_metrics &&
         (f->start_age_ms < 0 || f->start_age_ms > MINUTE_MS))
         return blindness(f, "Kafka has not told where the groups are", blind_ms);
@@ -87,7 +86,7 @@ static bool has_missed_lately(const struct figures *f, const struct service *v)
 
 static enum level level_of(const struct figures *f, const struct service *v)
 {
-    if (v->beyond_log || v->state == GROUP_STUCK)
+    if (v->beyond || v->state == GROUP_STUCK)
         return LEVEL_CRIT;
     return v->state == GROUP_SILENT || has_missed_lately(f, v) ? LEVEL_WARN : LEVEL_OK;
 }
@@ -97,8 +96,8 @@ static const struct service *find_worst(const struct figures *f)
 {
     const struct service *worst = NULL;
 
-    for (size_t i = 0; i < f->services->count; i++) {
-        const struct service *v = &f->services->services[i];
+    for (size_t i = 0; i < f->services->all.count; i++) {
+        const struct service *v = &f->services->all.items[i];
 
         if (!worst || level_of(f, v) > level_of(f, worst) ||
             (level_of(f, v) == level_of(f, worst) && v->waiting_orders > worst->waiting_orders))
@@ -109,13 +108,13 @@ static const struct service *find_worst(const struct figures *f)
 
 static void add_why_stuck(const struct service *v, struct strbuf *out)
 {
-    int64_t usual_ms = group_pace_usual_ms(&v->group->pace);
+    int64_t usual_ms = group_pace_usual_ms(&v->group.pace);
 
-    if (group_pace_is_deserted(&v->group->pace))
+    if (group_pace_is_deserted(&v->group.pace))
         strbuf_adds(out, "it has no members");
     else if (v->keeps_up_elsewhere && v->stuck_partitions == 1)
-        strbuf_addf(out, "it does not get past %s/%" PRId32 " @%" PRId64, v->stuck_log->topic->name,
-                    v->stuck_log->partition, known_group_waits_from(v->group, v->stuck_log));
+        strbuf_addf(out, "it does not get past %s/%" PRId32 " @%" PRId64, v->stuck->topic,
+                    v->stuck->partition, MAX(v->stuck->commit.offset, 0));
     else if (v->keeps_up_elsewhere)
         strbuf_addf(out, "it commits nothing in %d partitions", v->stuck_partitions);
     else if (usual_ms >= 0)
@@ -128,8 +127,8 @@ static void add_others(const struct figures *f, const struct service *worst, str
 {
     int count = 0;
 
-    for (size_t i = 0; i < f->services->count; i++) {
-        const struct service *v = &f->services->services[i];
+    for (size_t i = 0; i < f->services->all.count; i++) {
+        const struct service *v = &f->services->all.items[i];
 
         if (v != worst && level_of(f, v) > LEVEL_OK && count++ < OTHERS_NAMED)
             strbuf_addf(out, "%s%s", count == 1 ? "; also in trouble: " : ", ", v->name);
@@ -145,10 +144,10 @@ static struct health_finding judge_service(const struct figures *f, const struct
     struct alarm alarm = {.level = level_of(f, v), .service = v->name};
     int64_t since_ms = v->stuck_since_ms;
 
-    if (v->beyond_log) {
-        since_ms = known_group_position(v->group, v->beyond_log)->commit.beyond_since_ms;
+    if (v->beyond) {
+        since_ms = v->beyond->commit.beyond_since_ms;
         strbuf_addf(&what, "The commit of %s has been beyond the end of %s/%" PRId32, v->name,
-                    v->beyond_log->topic->name, v->beyond_log->partition);
+                    v->beyond->topic, v->beyond->partition);
         strbuf_adds(&cause, "the service may skip orders");
         alarm.remedy = "reset its offsets";
     } else if (v->state == GROUP_KEEPS_UP) {
@@ -161,7 +160,6 @@ static struct health_finding judge_service(const struct figures *f, const struct
                     v->state == GROUP_STUCK ? "has been" : "seems to have been");
         alarm.waits = true;
         alarm.count = v->waiting_orders;
-        alarm.is_minimum = v->has_more_orders;
         add_why_stuck(v, &cause);
     }
     add_others(f, v, &cause);
@@ -174,7 +172,7 @@ static struct health_finding judge_service(const struct figures *f, const struct
 struct health_finding trace_rules_services(const struct figures *f)
 {
     const struct service *worst = find_worst(f);
-    size_t count = f->services->count;
+    size_t count = f->services->all.count;
     struct health_finding found;
 
     if (!worst)
@@ -191,16 +189,13 @@ struct health_finding trace_rules_services(const struct figures *f)
 
 /* ---- refusals ---- */
 
-/* How many records the trace has read in the last minute from the topic of a place; from all topics
- * without a place. */
-static double read_in_minute(const struct figures *f, const char *place)
+/* How many records the trace has read in the last minute from a topic; with NULL from all. */
+static double read_in_minute(const struct figures *f, const char *topic)
 {
-    size_t len = place ? strcspn(place, "/") : 0;
     double count = 0;
 
     for (int i = 0; i < f->partition_count && f->minute_seconds > 0; i++)
-        if (!place || (strlen(f->partitions[i].topic) == len &&
-                       memcmp(f->partitions[i].topic, place, len) == 0))
+        if (!topic || strcmp(f->partitions[i].topic, topic) == 0)
             count += f->partitions[i].per_second * f->minute_seconds;
     return count;
 }
@@ -208,7 +203,7 @@ static double read_in_minute(const struct figures *f, const char *place)
 /* True if the service of this cause refuses much of what it reads, for whatever causes. */
 static bool is_flood(const struct figures *f, const struct inbox_cause *newest)
 {
-    const struct inbox_summary *s = f->inbox;
+    const struct inbox *s = f->inbox;
     int64_t count = 0;
 
     for (const struct inbox_cause *c = s->causes; c < s->causes + s->cause_count; c++) {
@@ -219,18 +214,7 @@ static bool is_flood(const struct figures *f, const struct inbox_cause *newest)
     }
     return count >= BURST_MIN &&
            (double)count * 100 >
-               f->settings->dlq_crit * read_in_minute(f, newest->refusals[0]->latest->record);
-}
-
-static bool knows_refusals(const struct service_summary *s)
-{
-    for (size_t i = 0; i < s->topics->count; i++) {
-        const struct known_topic *t = s->topics->items[i];
-
-        if (t->is_read && t->role == TOPIC_DEAD_LETTER && !t->problem)
-            return true;
-    }
-    return s->refusal_count > 0;
+               f->settings->dlq_crit * read_in_minute(f, newest->refusals[0]->record.topic);
 }
 
 struct health_finding trace_rules_refusals(const struct figures *f)
@@ -239,7 +223,7 @@ struct health_finding trace_rules_refusals(const struct figures *f)
 
     if (c)
         return refusal_alarm(f, c, is_flood(f, c) ? LEVEL_CRIT : LEVEL_WARN, false);
-    if (!knows_refusals(f->services))
+    if (!service_summary_knows_refusals(f->services))
         return finding_unjudged(finding_make(LEVEL_OK, "the trace reads no dead letter topic"));
     return refusal_alarm_overdue(f, finding_make(LEVEL_OK, "no open refusal of the last 15 min"));
 }

@@ -1,23 +1,17 @@
+#include "monitor/orders/order_summary.h"
+
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/duration.h"
 #include "base/list.h"
 #include "base/utf8.h"
-#include "monitor/orders/order_summary.h"
 #include "monitor/text/format.h"
 
-/* The statuses of a report: their names, limits and order. */
-
-#define FINAL_PLACES 8  /* of ORDER_TABLE_OTHER, so that done orders are known as such */
-#define USUAL_COUNT  20 /* so many orders must have left a status to know how long is usual */
-#define LOADED_MS    10 /* orders that leave a status faster were loaded from a file */
-#define HOUR_MS      3600000
-
-static bool is_final(const struct order_summary *r, const char *label)
-{
-    return *r->final_statuses ? status_is_listed(r->final_statuses, label) : status_is_final(label);
-}
+#define USUAL_COUNT 20 /* so many orders must have left a status to know how long is usual */
+#define LOADED_MS   10 /* orders that leave a status faster were loaded from a file */
+#define HOUR_MS     3600000
 
 /* Reads the next limit of order.overdue_after. */
 static bool next_limit(const char **rest, char label[STATUS_SIZE], int64_t *ms)
@@ -50,68 +44,48 @@ static int64_t limit_of(const struct order_summary *r, const char *label)
     return limit_ms;
 }
 
-static bool is_of_topic(const struct status_summary *s, const char *topic)
+int order_summary_add_status(struct order_summary *r, const struct status *step,
+                             const struct groups *groups)
 {
-    return s->is_final || strcmp(s->topic, topic) == 0;
-}
+    struct status_summary *s = &r->statuses[r->status_count];
 
-/* Finds the status with this name, or adds it. Of several spellings it has the last one by the
- * alphabet, which prefers small letters. */
-uint8_t order_summary_add_status(struct order_summary *r, const char *name, const char *topic)
-{
-    struct status_summary *s = r->statuses;
-    struct status_summary *end = s + r->status_count;
-    char label[STATUS_SIZE];
-
-    for (int i = 0; i < r->status_count; i++) /* most names came before */
-        if (strcmp(r->statuses[i].name, name) == 0 && is_of_topic(&r->statuses[i], topic))
-            return (uint8_t)i;
-    status_label(name, strlen(name), label);
-    if (!*label || list_has("null, none, undefined", label)) /* as programs write "no value" */
-        return LIFE_NO_STATUS;
-    while (s < end && !(status_is_same(s->label, label) && is_of_topic(s, topic)))
-        s++;
-    if (s == end) {
-        if (!is_final(r, label) && !status_is_listed(r->overdue_after, label) &&
-            status_is_event(name))
-            return LIFE_NO_STATUS;
-        if (r->status_count >= ORDER_TABLE_OTHER - (is_final(r, label) ? 0 : FINAL_PLACES))
-            return ORDER_TABLE_OTHER;
-        s->is_final = is_final(r, label);
-        s->limit_ms = limit_of(r, label);
-        utf8_copy(s->topic, sizeof(s->topic), s->is_final ? "" : topic);
-        r->status_count++;
+    s->number = step->number;
+    s->is_final = step->is_final;
+    utf8_copy(s->name, sizeof(s->name), step->step_name);
+    status_label(s->name, strlen(s->name), s->label);
+    if (step->topic && !step->is_final)
+        utf8_copy(s->topic, sizeof(s->topic), step->topic->facts.name);
+    s->limit_ms = limit_of(r, s->label);
+    ARRAY_EACH (g, &groups->all) {
+        if (group_reads(*g, step->topic))
+            s->min_limit_ms = MAX(s->min_limit_ms, group_pace_patience_ms(&(*g)->facts.pace));
     }
-    if (strcmp(name, s->name) > 0) {
-        utf8_copy(s->name, sizeof(s->name), name);
-        utf8_copy(s->label, sizeof(s->label), label);
-    }
-    return (uint8_t)(s - r->statuses);
+    return r->status_count++;
 }
 
 int order_summary_add_currency(struct order_summary *r, const char *name)
 {
     int i = 0;
 
-    while (i < r->currency_count && strcasecmp(r->currencies[i], name) != 0)
+    while (i < r->currency_count && strcmp(r->currencies[i], name) != 0)
         i++;
-    if (i == ORDER_TABLE_CURRENCIES)
+    if (i == SUMMARY_CURRENCIES)
         return -1;
     if (i == r->currency_count)
-        for (char *c = r->currencies[r->currency_count++]; *name; name++)
-            *c++ = *name >= 'a' && *name <= 'z' ? (char)(*name - 'a' + 'A') : *name;
+        utf8_copy(r->currencies[r->currency_count++], sizeof(*r->currencies), name);
     return i;
 }
 
-void order_summary_init(struct order_summary *r, const char *final_statuses,
-                        const char *overdue_after)
+void order_summary_begin(struct order_summary *r, const char *final_statuses,
+                         const char *overdue_after)
 {
-    r->final_statuses = final_statuses ? final_statuses : "";
-    r->overdue_after = overdue_after ? overdue_after : "";
-    for (int i = ORDER_TABLE_OTHER; i < ORDER_TABLE_STATUSES; i++) {
+    memset(r, 0, sizeof(*r));
+    r->final_statuses = final_statuses;
+    r->overdue_after = overdue_after;
+    for (int i = STATUS_ROW_OTHER; i < STATUS_ROWS; i++) {
         struct status_summary *s = &r->statuses[i];
 
-        utf8_copy(s->name, sizeof(s->name), i == LIFE_NO_STATUS ? "no status yet" : "other");
+        utf8_copy(s->name, sizeof(s->name), i == STATUS_ROW_NONE ? "no status yet" : "other");
         utf8_copy(s->label, sizeof(s->label), s->name);
         s->limit_ms = limit_of(r, s->label);
     }
@@ -129,9 +103,9 @@ static void find_unknown_limit(struct order_summary *r)
     while (!*r->unknown_limit && r->orders && next_limit(&rest, name, &ms)) {
         int i = 0;
 
-        while (i < ORDER_TABLE_STATUSES && *name && !status_is_same(r->statuses[i].label, name))
+        while (i < STATUS_ROWS && *name && !status_is_same(r->statuses[i].label, name))
             i++;
-        if (i == ORDER_TABLE_STATUSES)
+        if (i == STATUS_ROWS)
             utf8_copy(r->unknown_limit, sizeof(r->unknown_limit), name);
     }
 }
@@ -144,7 +118,7 @@ static void fill_status(const struct order_summary *r, struct status_summary *s)
     s->is_last = !s->is_final && histogram_share_staying(&s->stays, &s->waits) > 0.5;
     if (!*r->overdue_after && s->stays.count >= USUAL_COUNT && s->p95_ms >= LOADED_MS &&
         !s->is_last)
-        s->limit_ms = 3 * s->p95_ms;
+        s->limit_ms = MAX(3 * s->p95_ms, s->min_limit_ms);
 }
 
 /* In the order in which orders reach them, final ones last. */
@@ -180,11 +154,15 @@ static void add_topic(char name[STATUS_SIZE], const char *topic)
 
 static void tell_namesakes_apart(struct order_summary *r)
 {
-    bool has_namesake[ORDER_TABLE_STATUSES] = {false};
+    bool has_namesake[STATUS_ROWS] = {false};
 
-    for (int i = 0; i < r->status_count; i++)
-        for (int k = 0; k < r->status_count && *r->statuses[i].topic; k++)
-            has_namesake[i] |= k != i && status_is_same(r->statuses[i].label, r->statuses[k].label);
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct status_summary *s = &r->statuses[r->shown[i]];
+
+        for (int k = 0; k < r->shown_count && *s->topic; k++)
+            has_namesake[r->shown[i]] |=
+                k != i && status_is_same(s->label, r->statuses[r->shown[k]].label);
+    }
     for (int i = 0; i < r->status_count; i++) {
         if (!has_namesake[i])
             continue;
@@ -193,27 +171,119 @@ static void tell_namesakes_apart(struct order_summary *r)
     }
 }
 
+/* A step is drawn after those that precede it in nearly all orders that have both. */
+static void find_columns(struct order_summary *r)
+{
+    for (int i = 0; i < r->shown_count; i++) {
+        struct status_summary *s = &r->statuses[r->shown[i]];
+
+        for (int k = 0; k < i; k++) {
+            int64_t before = r->steps[r->shown[k]][r->shown[i]].later;
+
+            if (before > 19 * r->steps[r->shown[i]][r->shown[k]].later)
+                s->column = MAX(s->column, r->statuses[r->shown[k]].column + 1);
+        }
+    }
+}
+
 void order_summary_finish(struct order_summary *r)
 {
     r->open = r->orders - r->done;
-    for (int i = 0; i < ORDER_TABLE_STATUSES; i++)
+    for (int i = 0; i < STATUS_ROWS; i++)
         fill_status(r, &r->statuses[i]);
-    for (int i = 0; i < LIFE_NO_STATUS; i++)
+    for (int i = 0; i < STATUS_ROW_NONE; i++)
         if (r->statuses[i].visits || r->statuses[i].orders)
             show(r, i);
-    if (r->shown_count && r->statuses[LIFE_NO_STATUS].orders)
-        show(r, LIFE_NO_STATUS);
+    if (r->shown_count && r->statuses[STATUS_ROW_NONE].orders)
+        show(r, STATUS_ROW_NONE);
     for (int i = 0; i < r->currency_count; i++)
         if (r->in_currency[i] > r->in_currency[r->main_currency])
             r->main_currency = i;
+    find_columns(r);
     find_unknown_limit(r);
     tell_namesakes_apart(r);
 }
 
+/* ---- one order ---- */
+
+const struct status_summary *order_summary_status(const struct order_summary *r,
+                                                  const struct status *step)
+{
+    for (int i = 0; step && i < r->status_count; i++)
+        if (r->statuses[i].number == step->number)
+            return &r->statuses[i];
+    return &r->statuses[step ? STATUS_ROW_OTHER : STATUS_ROW_NONE];
+}
+
+const char *order_summary_name(const struct order_summary *r, const struct status *step)
+{
+    const struct status_summary *s = order_summary_status(r, step);
+
+    return step && s == &r->statuses[STATUS_ROW_OTHER] ? step->step_name : s->name;
+}
+
+bool order_summary_is_overdue(const struct order_summary *r, const struct story *s, int64_t now_ms)
+{
+    int64_t limit_ms = order_summary_status(r, s->now.step)->limit_ms;
+
+    return s->exists && !story_is_final(s) && limit_ms > 0 && now_ms - s->now.since_ms > limit_ms;
+}
+
+static int row_of(const struct order_summary *r, const struct status *step)
+{
+    return (int)(order_summary_status(r, step) - r->statuses);
+}
+
+/* Two thirds of the orders that have gone on from the status `now` have the step, too. It may come
+ * before `now` if two services work side by side, but not before the order's first known step: the
+ * journal may just begin too late for that. */
+static bool is_expected(const struct order_summary *r, int first, int now, int step)
+{
+    int64_t gone_on = r->steps[now][now].later - r->statuses[now].orders;
+    int64_t both = r->steps[now][step].later + r->steps[step][now].later;
+
+    return both > 0 && 3 * both >= 2 * gone_on &&
+           r->steps[first][step].later > r->steps[step][first].later;
+}
+
+int order_summary_lacking(const struct order_summary *r, const struct story *s,
+                          const struct status_summary *rows[STATUS_ROWS])
+{
+    int now = row_of(r, s->now.step);
+    int first = s->steps.count ? row_of(r, s->steps.items[0]) : now;
+    bool has[STATUS_ROWS] = {false};
+    int usual = -1;
+    int count = 0;
+
+    ARRAY_EACH (step, &s->steps)
+        has[row_of(r, *step)] = true;
+    for (int i = 0; i < r->shown_count; i++) {
+        int step = r->shown[i];
+        const struct status_summary *row = &r->statuses[step];
+
+        if (has[step] || step >= STATUS_ROW_OTHER)
+            continue;
+        if (r->steps[now][step].count > (usual < 0 ? 0 : r->steps[now][usual].count))
+            usual = step;
+        if (!is_expected(r, first, now, step) || (count > 0 && row->column > rows[0]->column))
+            continue;
+        count = count > 0 && row->column < rows[0]->column ? 0 : count;
+        rows[count++] = row;
+    }
+    /* Where the flow branches, no next step is that of most orders. */
+    if (usual >= 0 && (count == 0 || rows[0]->column > r->statuses[usual].column)) {
+        rows[0] = &r->statuses[usual];
+        count = 1;
+    }
+    return count;
+}
+
+/* ---- words ---- */
+
 bool order_summary_may_be_final(const struct order_summary *r, const struct status_summary *s,
                                 int64_t now_ms)
 {
-    return !*r->overdue_after && s < r->statuses + ORDER_TABLE_OTHER && s->overdue >= USUAL_COUNT &&
+    return !*r->overdue_after && s < r->statuses + STATUS_ROW_OTHER && s->overdue >= USUAL_COUNT &&
            s->overdue * 10 >= s->visits && now_ms - s->oldest_since_ms > HOUR_MS;
 }
 
@@ -222,7 +292,7 @@ void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms
 {
     const struct status_summary *first = r->statuses;
 
-    for (const struct status_summary *s = r->statuses; s < r->statuses + ORDER_TABLE_STATUSES; s++)
+    for (const struct status_summary *s = r->statuses; s < r->statuses + STATUS_ROWS; s++)
         if (s->overdue && (!first->overdue || s->oldest_since_ms < first->oldest_since_ms))
             first = s;
     snprintf(out, size, "%s, %s %s ago%s", first->oldest_id, first->label,

@@ -1,191 +1,290 @@
-#include "monitor/orders/story.h"
+/* Where an order is. The rules, with the events in the order of story_sort:
+ *
+ *   - The latest event with a status gives the order its status. A record that a tracker has
+ *     refused gives none, unless the order has no other.
+ *   - Once the order is finished, only another final status changes that, or an event on the topic
+ *     that finished it.
+ *   - If some parts on a topic are finished and others are not, the order has the status of the
+ *     part that is furthest behind.
+ *   - A tombstone deletes its part; without a part, it deletes the order.
+ *   - Total, customer and number come from the first topic that gives them. */
 
+#include "monitor/orders/story_steps.h"
+
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/mem.h"
+#define STEPS_MAX 16 /* of one order; the store counts each pair of them */
 
-void story_init(struct story *s, const char *id, struct order_table *order_table)
+void story_reset(struct story *s)
 {
-    char copy[ORDER_ID_SIZE];
-
-    order_id_copy(copy, id);
-    *s = (struct story){.id = mem_strdup(copy), .order_table = order_table};
-}
-
-static void drop_first(struct story *s, size_t count)
-{
-    for (size_t i = 0; i < count; i++) {
-        free(s->events[i].line);
-        free(s->events[i].order);
-    }
-    s->count -= count;
-    if (s->count)
-        memmove(s->events, s->events + count, s->count * sizeof(*s->events));
+    s->facts.count = s->stays.count = s->steps.count = s->parts.count = s->refusals.count = 0;
+    arena_reset(&s->arena);
 }
 
 void story_release(struct story *s)
 {
-    drop_first(s, s->count);
-    unconfirmed_release(&s->unconfirmed);
-    free(s->events);
-    free(s->id);
+    free(s->facts.items);
+    free(s->stays.items);
+    free(s->steps.items);
+    free(s->parts.items);
+    free(s->refusals.items);
+    arena_release(&s->arena);
     *s = (struct story){0};
 }
 
-/* ---- which lines are about the order ---- */
+/* ---- parts ---- */
 
-/* Events of one order are next to each other. Returns the number after its last one, or 0. */
-static size_t end_of(const struct story *s, const char *order)
+static bool is_finished(const struct story_part *part)
 {
-    size_t i = s->count;
-
-    while (i > 0 && strcmp(s->events[i - 1].order, order) != 0)
-        i--;
-    return i;
+    return part->latest->status->is_final;
 }
 
-static bool has_line(const struct story *s, const char *line, size_t len)
+static struct story_part *find_part(const struct story *s, const struct fact *f)
 {
-    for (size_t i = s->count; i-- > 0;)
-        if (s->events[i].len == len && memcmp(s->events[i].line, line, len) == 0)
-            return true;
-    return false;
-}
-
-/* Later events of an order often leave out the customer. Those that name another one are about
- * another shop's order with the same id. Sets `event->has_field`, and `*field` if it has one. */
-static bool is_about(const struct story *s, struct story_event *event, const char *order,
-                     const char *customer, const char **field)
-{
-    size_t end;
-
-    if (!s->is_customer)
-        return strcmp(order, s->id) == 0;
-    if (strcmp(customer, s->id) == 0 && *customer)
-        return true;
-    if (*customer && !(s->fields && s->fields->count))
-        return false;
-    end = end_of(s, order);
-    *field = line_fields_find(s->fields, &event->parsed, s->id);
-    event->has_field = *field;
-    for (size_t i = end; i > 0 && strcmp(s->events[i - 1].order, order) == 0; i--)
-        event->has_field |= s->events[i - 1].has_field;
-    return event->has_field || (!*customer && end > 0);
-}
-
-const char *story_add(struct story *s, const char *line, size_t len)
-{
-    struct story_event event = {.len = len};
-    struct journal_order order;
-    char id[ORDER_ID_SIZE];
-    const char *field = NULL;
-    size_t end;
-    size_t at;
-
-    if (journal_line_parse(&event.parsed, line, len) < 0 || event.parsed.kind != JOURNAL_MESSAGE ||
-        !journal_line_id(&event.parsed, id))
-        return NULL;
-    journal_line_order(&event.parsed, &order);
-    if (!is_about(s, &event, id, order.customer, &field))
-        return NULL;
-    if (event.parsed.trace == TRACE_COPY) /* it is no step of the order */
-        order.status[0] = '\0';
-    event.life = order_table_event(s->order_table, &event.parsed, &order);
-    event.life.is_deletion &= event.parsed.trace != TRACE_COPY;
-    if (event.life.at_ms < s->since_ms || has_line(s, line, len))
-        return NULL;
-    s->field = s->field ? s->field : field;
-    if (s->count == STORY_MAX_EVENTS) { /* the newest events tell where an order is */
-        s->is_full = true;
-        drop_first(s, STORY_MAX_EVENTS / 10);
+    ARRAY_EACH (part, &s->parts) {
+        if (part->latest->log->topic == f->log->topic && strcmp(part->id, f->part) == 0)
+            return part;
     }
-    event.line = mem_strndup(line, len);
-    event.order = mem_strdup(id);
-    journal_line_parse(&event.parsed, event.line, len);
-    end = end_of(s, id);
-    at = end ? end : s->count;
-    s->events = mem_realloc_array(s->events, s->count + 1, sizeof(*s->events));
-    memmove(&s->events[at + 1], &s->events[at], (s->count - at) * sizeof(*s->events));
-    s->events[at] = event;
-    s->count++;
-    s->is_sorted = false;
-    return end ? NULL : event.order;
+    return NULL;
 }
 
-/* ---- where an order is ---- */
-
-static int by_time(const void *a, const void *b)
+static void note_part(struct story *s, const struct fact *f)
 {
-    const struct story_part *x = a;
-    const struct story_part *y = b;
+    struct story_part *part = find_part(s, f);
 
-    return (x->at_ms > y->at_ms) - (x->at_ms < y->at_ms);
+    if (!part && s->parts.count == STORY_NEAR)
+        return;
+    if (!part)
+        part = array_add(&s->parts);
+    if (!part->latest || part->latest->status->key != f->status->key) {
+        part->steps++;
+        part->since_ms = f->at_ms;
+    }
+    part->id = f->part;
+    part->latest = f;
 }
 
-struct story_part *story_parts(struct story *s, size_t *count)
+static void delete_part(struct story *s, const struct fact *f)
 {
-    struct story_part *parts = mem_alloc_array(s->count + 1, sizeof(*parts));
+    struct story_part *part = find_part(s, f);
 
-    *count = 0;
-    for (size_t from = 0, end = 0; from < s->count; from = end) {
-        struct story_event *events = &s->events[from];
-        struct story_part *p = &parts[(*count)++];
-        struct life_details at;
+    if (part)
+        memmove(part, part + 1, (size_t)(s->parts.items + --s->parts.count - part) * sizeof(*part));
+}
 
-        while (end < s->count && strcmp(s->events[end].order, events->order) == 0)
-            end++;
-        if (!s->is_sorted)
-            life_sort(events, end - from, sizeof(*events));
-        p->events = p->all = events;
-        p->count = p->all_count = end - from;
-        p->stay = life_follow(events, p->count, sizeof(*events), NULL, NULL);
-        p->at_ms = p->stay.is_there ? p->stay.since_ms : life_time(&events[p->count - 1].life);
-        at = life_details(events, p->count, sizeof(*events));
-        if (at.total >= 0)
-            journal_line_order(&events[at.total].parsed, &p->with_total);
-        if (at.customer >= 0)
-            journal_line_order(&events[at.customer].parsed, &p->with_customer);
-        if (!s->is_customer)
+/* Returns the part whose status is that of its topic, or NULL if the topic has none with a step. */
+static const struct story_part *leading_part(const struct story *s, const struct topic *topic)
+{
+    const struct story_part *latest = NULL;
+    const struct story_part *behind = NULL;
+    bool has_finished = false;
+
+    ARRAY_EACH (part, &s->parts) {
+        if (part->latest->log->topic != topic || !fact_step(part->latest))
             continue;
-        p->events += p->count - 1;
-        p->count = 1;
-        while (p->events > events && !life_is_step(&p->events->life))
-            p->events--;
+        has_finished |= is_finished(part);
+        if (!latest || part->latest->at_ms >= latest->latest->at_ms)
+            latest = part;
+        if (!is_finished(part) && (!behind || part->steps < behind->steps))
+            behind = part;
     }
-    qsort(parts, *count, sizeof(*parts), by_time);
-    for (size_t i = 0; !s->is_sorted && i < 2 * s->count; i++)
-        unconfirmed_add(&s->unconfirmed, &s->events[i % s->count].parsed);
-    s->is_sorted = true;
-    return parts;
+    return has_finished && behind ? behind : latest;
 }
 
-void story_fields(const struct story *s, const struct story_part *part, struct line_fields *out)
-{
-    struct line_fields found;
+/* ---- the status ---- */
 
-    *out = (struct line_fields){0};
-    for (size_t i = 0; i < part->all_count; i++) {
-        line_fields_read(&found, s->fields, &part->all[i].parsed);
-        for (size_t k = 0; k < s->fields->count; k++)
-            if (*found.values[k])
-                memcpy(out->values[k], found.values[k], sizeof(found.values[k]));
+static void note_step(struct story *s, const struct status *step)
+{
+    ARRAY_EACH (known, &s->steps) {
+        if (*known == step)
+            return;
+    }
+    if (s->steps.count < STEPS_MAX)
+        *array_add(&s->steps) = step;
+}
+
+static void move_to(struct story *s, const struct fact *event, int64_t since_ms)
+{
+    const struct status *step = fact_step(event);
+    bool is_elsewhere = s->event && s->event->log->topic != event->log->topic;
+
+    if (s->exists && (!step || (story_is_final(s) && !step->is_final && is_elsewhere)))
+        return;
+    if (s->exists && step == s->now.step)
+        return;
+    s->now = (struct stay){step, since_ms, !s->exists};
+    s->event = event;
+    s->exists = true;
+    *array_add(&s->stays) = s->now;
+}
+
+static void take_tombstone(struct story *s, const struct fact *f)
+{
+    const struct story_part *part;
+
+    if (f->part) {
+        delete_part(s, f);
+        part = s->event && s->event->log->topic == f->log->topic ? leading_part(s, f->log->topic)
+                                                                 : NULL;
+        if (part)
+            move_to(s, part->latest, part->since_ms);
+    } else if (f->kind == FACT_OUTCOME || !topic_rules_of(f->log->topic)->sets_no_status) {
+        s->exists = false;
+        s->event = NULL;
+        s->now = (struct stay){0};
+        s->parts.count = 0;
     }
 }
 
-bool story_add_field_json(const struct story *s, const struct story_part *part, size_t field,
-                          struct strbuf *out)
+static void take_event(struct story *s, const struct fact *f)
 {
-    for (size_t i = part->all_count; i-- > 0;)
-        if (line_fields_add_json(&s->fields->items[field].path, &part->all[i].parsed, out))
-            return true;
-    return false;
+    const struct story_part *part = NULL;
+
+    if (fact_step(f))
+        note_step(s, fact_step(f));
+    if (f->part && f->status)
+        note_part(s, f);
+    if (f->part && fact_step(f))
+        part = leading_part(s, f->log->topic);
+    if (part && !is_finished(part) && part->latest->at_ms < f->at_ms)
+        move_to(s, part->latest, part->since_ms);
+    else
+        move_to(s, part && !is_finished(part) && f->status->is_final ? part->latest : f, f->at_ms);
+}
+
+static void follow(struct story *s)
+{
+    const struct fact *refused = NULL; /* the first such event: people ask about it, too */
+
+    ARRAY_EACH (each, &s->facts) {
+        const struct fact *f = *each;
+
+        if (!f->is_step)
+            continue;
+        s->event_count++;
+        if (fact_is(f, FACT_IS_TOMBSTONE)) {
+            take_tombstone(s, f);
+            refused = s->exists ? refused : NULL;
+        } else if (!fact_is(f, FACT_IS_REFUSAL)) {
+            take_event(s, f);
+        } else if (!refused && fact_step(f)) {
+            refused = f;
+        }
+    }
+    if (s->exists || !refused)
+        return;
+    s->exists = true;
+    s->event = refused;
+    s->now = (struct stay){fact_step(refused), refused->at_ms, true};
+}
+
+/* ---- total, customer and number ---- */
+
+/* True if the fact is on the first topic that has given a value. */
+static bool may_give(const struct topic **source, const struct fact *f)
+{
+    if (!*source)
+        *source = f->log->topic;
+    return *source == f->log->topic;
+}
+
+static void take_details(struct story *s, bool of_copies)
+{
+    const struct topic *total = NULL;
+    const struct topic *customer = NULL;
+    bool needs_total = isnan(s->total);
+    bool needs_customer = !s->customer;
+
+    ARRAY_EACH (each, &s->facts) {
+        const struct fact *f = *each;
+
+        if (of_copies ? f->kind != FACT_COPY : !f->is_step)
+            continue;
+        if (needs_total && !isnan(f->total) && may_give(&total, f))
+            s->total = f->total;
+        if (needs_total && f->currency && total == f->log->topic)
+            s->currency = f->currency;
+        if (needs_customer && f->customer && may_give(&customer, f))
+            s->customer = f->customer;
+        if (!s->number && f->names && f->names[0] == NAME_NUMBER)
+            s->number = arena_strndup(&s->arena, f->names + 1, strcspn(f->names + 1, "\n"));
+    }
+}
+
+/* A UUID is shown in capitals only if no line has it in small letters. */
+static const char *id_of(struct story *s)
+{
+    bool has_capitals = false;
+    char *id;
+
+    if (*s->key == ' ')
+        return NULL;
+    ARRAY_EACH (f, &s->facts) {
+        if (!fact_is(*f, FACT_HAS_CAPITALS) && !fact_is(*f, FACT_IS_UNREAD))
+            return s->key;
+        has_capitals |= fact_is(*f, FACT_HAS_CAPITALS);
+    }
+    id = arena_strndup(&s->arena, s->key, strlen(s->key));
+    for (char *c = id; has_capitals && *c; c++)
+        *c = *c >= 'a' && *c <= 'f' ? (char)(*c - 'a' + 'A') : *c;
+    return id;
+}
+
+void story_decide(struct story *s)
+{
+    s->exists = false;
+    s->now = (struct stay){0};
+    s->event = NULL;
+    s->customer = s->number = NULL;
+    s->total = NAN;
+    s->currency = "";
+    s->event_count = 0;
+    s->id = id_of(s);
+    story_join_lines(s);
+    story_match_copies(s);
+    story_sort(s);
+    if (s->id) {
+        follow(s);
+        take_details(s, false);
+    }
+    if (s->id && s->event_count == 0)
+        take_details(s, true);
+    story_find_refusals(s);
+}
+
+/* ---- questions ---- */
+
+const struct refusal *story_open_refusal(const struct story *s)
+{
+    const struct refusal *latest = NULL;
+
+    ARRAY_EACH (r, &s->refusals) {
+        if (refusal_is_open(*r) && (!latest || (*r)->refused_ms >= latest->refused_ms))
+            latest = *r;
+    }
+    return latest;
+}
+
+bool story_is_unconfirmed(const struct story *s, size_t fact)
+{
+    const struct fact *f = s->facts.items[fact];
+
+    if (!fact_is(f, FACT_IS_ASSUMED))
+        return false;
+    STORY_EACH_NEAR (i, s, fact) {
+        if (s->facts.items[i]->first == f->first && fact_is(s->facts.items[i], FACT_IS_CONFIRMED))
+            return false;
+    }
+    return true;
 }
 
 bool story_is_traced(const struct story *s)
 {
-    for (size_t i = 0; s->services && i < s->count; i++)
-        if (s->events[i].parsed.trace != TRACE_NONE)
+    ARRAY_EACH (f, &s->facts) {
+        if ((*f)->kind != FACT_OUTCOME)
             return true;
+    }
     return false;
 }

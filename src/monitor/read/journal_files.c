@@ -64,7 +64,8 @@ static int add_rotated(struct journal_files *f, const char *journal, const char 
     if (access(plain, F_OK) == 0)
         rc = add(f, journal, plain, e);
     if (rc < 0 && access(plain, F_OK) < 0) {
-        *e = (struct err){0};
+        if (e)
+            *e = (struct err){0};
         strbuf_addf(&packed, "%s%s", plain, gzip_end);
         rc = add(f, journal, strbuf_text(&packed), e);
     }
@@ -111,16 +112,8 @@ static void close_file(struct journal_file *file)
     free(file->path);
 }
 
-static void end_tour(struct journal_files *f)
-{
-    if (f->tour)
-        f->guide->end(f->tour);
-    f->tour = NULL;
-}
-
 void journal_files_release(struct journal_files *f)
 {
-    end_tour(f);
     line_file_close(f->text);
     for (size_t i = 0; i < f->count; i++)
         close_file(&f->items[i]);
@@ -184,7 +177,7 @@ void journal_files_sort(struct journal_files *f, const char *journal, int64_t si
         memmove(file, file + 1, (--kept - i) * sizeof(*file));
     }
     f->count = kept;
-    for (size_t i = 0; i < f->count; i++) /* the page keeps dozens of searches */
+    for (size_t i = 0; i < f->count; i++)
         strbuf_release(&f->items[i].head);
 }
 
@@ -235,27 +228,6 @@ static void pass_last_line(const struct journal_files *f, const struct tail_sink
         sink->line(sink->self, &line);
 }
 
-/* Goes to the next part that the guide names. Returns false if the file has no more. Where the
- * guide fails, the rest of the file is read. */
-static bool follow_guide(struct journal_files *f)
-{
-    struct journal_part part;
-    int rc = f->guide->next(f->tour, f->keys, &part);
-    bool must_jump = rc > 0 && part.from->offset != f->offset;
-
-    f->has_skipped |= rc == 0 || must_jump;
-    if (rc == 0)
-        return false;
-    if (rc < 0 || part.from->offset < f->offset ||
-        (must_jump && line_file_seek(f->text, part.from) < 0)) {
-        end_tour(f);
-        return true;
-    }
-    f->offset = part.from->offset;
-    f->part_end = part.to;
-    return true;
-}
-
 /* Returns 1, 0 if the file has ended, or -1 with `e`. */
 static int read_block(struct journal_files *f, const struct tail_sink *sink, struct err *e)
 {
@@ -263,10 +235,6 @@ static int read_block(struct journal_files *f, const struct tail_sink *sink, str
     int64_t max = BLOCK;
     int rc;
 
-    if (f->tour && f->offset >= f->part_end && !follow_guide(f))
-        return 0;
-    if (f->tour && f->part_end > f->text->end)
-        max = MIN(max, f->part_end - f->text->end);
     if (file->end)
         max = MIN(max, file->end - line_file_position(f->text));
     rc = max > 0 ? line_file_read(f->text, (size_t)max, e) : 0;
@@ -285,9 +253,8 @@ bool journal_files_read(struct journal_files *f, const struct tail_sink *sink)
     if (f->at == f->count)
         return false;
     if (!f->text) {
-        f->tour = f->guide ? f->guide->begin(f->guide->self, file) : NULL;
         f->text = line_file_open(file->fd);
-        f->offset = f->part_end = 0;
+        f->offset = 0;
         file->fd = -1;
     }
     rc = read_block(f, sink, &e);
@@ -295,7 +262,6 @@ bool journal_files_read(struct journal_files *f, const struct tail_sink *sink)
         return true;
     if (rc < 0)
         strbuf_addf(&f->problems, "monitor: %s: %s\n", file->path, e.text);
-    end_tour(f);
     line_file_close(f->text);
     f->text = NULL;
     return ++f->at < f->count;

@@ -19,7 +19,6 @@
 #include "record/log_line.h"
 
 #define SEARCH_EVERY_MS 1000
-#define HEAD_BYTES      64 /* of a journal: its first timestamp and event_type */
 #define HISTORY_MS      20 /* pause between two slices of history: limits them to half a core */
 
 /* ---- what a pattern matches ---- */
@@ -77,32 +76,6 @@ static void find_matches(struct matches *m, const char *pattern)
     globfree(&found);
 }
 
-static bool begins_with_trace(const char *path)
-{
-    LOCAL_FD fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    LOCAL_STRBUF head = {0};
-
-    return fd >= 0 && disk_read(fd, 0, HEAD_BYTES, &head) > 0 &&
-           strstr(head.data, "Z\",\"event_type\":\"trace.");
-}
-
-bool trackers_find_trace(const struct tracker_source *sources, int count)
-{
-    bool is_found = false;
-
-    for (int i = 0; i < count; i++) {
-        struct matches m = {0};
-
-        find_matches(&m, sources[i].events);
-        for (size_t k = 0; k < m.count; k++) {
-            is_found |= begins_with_trace(m.paths[k]);
-            free(m.paths[k]);
-        }
-        free(m.paths);
-    }
-    return is_found;
-}
-
 /* ---- one tracker ---- */
 
 static const char *path_of(const struct follow *f)
@@ -132,18 +105,7 @@ static void count_event(void *self, const struct tail_line *line)
     /* A line about a group holds until the next one, however old it is. */
     if (parsed.timestamp_ms < f->activity->since_ms && parsed.kind != JOURNAL_STATE)
         return;
-    if (f->all->services)
-        services_add(f->all->services, &parsed);
     activity_event(f->activity, &parsed, &place, now_ms);
-}
-
-static void on_event(void *self, const struct tail_line *line)
-{
-    const struct follow *f = self;
-
-    if (f->all->also.line)
-        f->all->also.line(f->all->also.self, line);
-    count_event(self, line);
 }
 
 static void on_log_line(void *self, const struct tail_line *line)
@@ -181,8 +143,7 @@ static struct follow *follow(const struct trackers *t, const struct tracker_sour
     activity->name = f->name = tracker_path_name(path);
     activity->since_ms = t->since_ms;
     activity->late_ms = t->late_ms;
-    activity->order_table = t->order_table;
-    activity->services = t->services;
+    activity->answers = t->answers;
     free(log);
     return f;
 }
@@ -206,24 +167,15 @@ static void follow_free(struct follow *f)
 #define RECENT_ROWS 2000
 #define WEEK_MS     INT64_C(604800000)
 
-/* Lines of the history are in the first of the older files. */
 static void on_old_event(void *self, const struct tail_line *line)
 {
     struct follow *f = self;
     struct journal_line parsed;
-    struct journal_order order = {.has_total = false};
-    bool is_valid = journal_line_parse(&parsed, line->text, line->len) == 0;
 
-    if (is_valid && f->all->services)
-        services_add(f->all->services, &parsed);
-    if (f->activity->history.is_reading && f->older.at == 0) {
-        if (is_valid)
-            activity_event(f->activity, &parsed, NULL, clock_wall_ms(f->all->clock));
-    } else if (is_valid) {
-        journal_line_order(&parsed, &order);
-        order_table_add(f->activity->order_table, &parsed, &order);
-    }
-    f->activity->events_reader.malformed += !is_valid;
+    if (journal_line_parse(&parsed, line->text, line->len) == 0)
+        activity_event(f->activity, &parsed, NULL, clock_wall_ms(f->all->clock));
+    else
+        f->activity->events_reader.malformed++;
 }
 
 /* Starts near the end of a big journal, so that the monitor can show the present immediately. */
@@ -262,14 +214,13 @@ static void skip_history(struct follow *f)
         return;
     f->activity->history.is_skipped = true;
     activity_end_history(f->activity);
-    if (f->older.count == 1) /* else the orders still need it: it is later than the other files */
-        journal_files_release(&f->older);
+    journal_files_release(&f->older);
 }
 
 /* Reads the new lines of both files, for at most 20 ms each. Returns true if more is waiting. */
 static bool follow_poll(struct follow *f)
 {
-    const struct tail_sink events = {.line = on_event, .self = f};
+    const struct tail_sink events = {.line = count_event, .self = f};
     const struct tail_sink older = {.line = count_event, .self = f};
     const struct tail_sink log = {.line = on_log_line, .self = f};
     bool more = f->log && tail_poll(f->log, f->all->clock, &log);
@@ -308,7 +259,6 @@ static bool is_followed(const struct trackers *t, const char *path)
 static void add(struct trackers *t, const struct tracker_source *source, const char *path)
 {
     struct follow *f;
-    struct err e = {0};
 
     if (t->count == ACTIVITY_PARTS) {
         t->left_out++;
@@ -324,15 +274,11 @@ static void add(struct trackers *t, const struct tracker_source *source, const c
     t->items[t->count++] = f;
     if (t->whole)
         activity_join(t->whole, f->activity);
-    refused_name_group(inbox_lines(f->activity->inbox), f->activity->number,
-                       f->activity->log.group);
-    if (t->since_ms || (t->order_table && !t->skips_history)) {
-        /* The journal's reader reports if there is none. */
-        if (journal_files_add(&f->older, path, &e) < 0 && f->older.count > 0)
-            strbuf_addf(&f->older.problems, "monitor: %s: %s\n", path, e.text);
+    if (t->since_ms) {
+        journal_files_add(&f->older, path, NULL); /* the store reports what cannot be read */
         journal_files_sort(&f->older, path, t->since_ms);
     }
-    if (t->since_ms ? !t->is_trace : t->starts_near_end)
+    if (t->since_ms || t->starts_near_end)
         start_near_end(f);
     if (t->skips_history)
         skip_history(f);
@@ -416,8 +362,7 @@ void trackers_open(struct trackers *t)
         t->whole = activity_new(t->events_kept, t->logs_kept);
         t->whole->since_ms = t->since_ms;
         t->whole->late_ms = t->late_ms;
-        t->whole->order_table = t->order_table;
-        t->whole->services = t->services;
+        t->whole->answers = t->answers;
     }
     search(t);
     if (t->count == 0)
@@ -439,33 +384,8 @@ struct activity *trackers_activity(const struct trackers *t)
     return t->count == 1 ? t->items[0]->activity : t->whole;
 }
 
-struct inbox *trackers_inbox(const struct trackers *t)
+void trackers_find_lacks(const struct trackers *t, bool had_others, char *out, size_t size)
 {
-    return t->whole ? t->whole->inbox : trackers_activity(t)->inbox;
-}
-
-int trackers_number_of(const struct trackers *t, const char *path)
-{
-    size_t len = strlen(path);
-    char *plain = mem_strndup(path, len > 3 && strcmp(path + len - 3, ".gz") == 0 ? len - 3 : len);
-    int number = 0;
-
-    for (int i = 0; i < t->count; i++) {
-        if (tracker_path_is_older(plain, path_of(t->items[i])))
-            number = i;
-    }
-    for (int i = 0; i < t->count; i++) {
-        if (strcmp(path, path_of(t->items[i])) == 0)
-            number = i;
-    }
-    free(plain);
-    return number;
-}
-
-/* What was not read yet of the orders, or is only in the journals of other trackers. */
-static void find_lacks(const struct trackers *t, char *out, size_t size)
-{
-    bool is_partial = false;
     bool is_behind = false;
     bool runs = false;
     int64_t here = 0;
@@ -475,20 +395,18 @@ static void find_lacks(const struct trackers *t, char *out, size_t size)
     for (int i = 0; i < t->count; i++) {
         const struct activity_log *log = &t->items[i]->activity->log;
 
-        is_partial |= t->items[i]->older.at < t->items[i]->older.count;
         is_behind |= log->metrics.is_catching_up;
         runs |= !log->stopped_ms;
         *(log->stopped_ms ? &before : &here) += log->metrics.assigned;
         all = log->metrics.topic_partitions > all ? log->metrics.topic_partitions : all;
     }
     here = runs ? here : before;
-    if (is_partial)
-        snprintf(out, size, "older lines, which are being read");
-    else if (is_behind)
+    *out = '\0';
+    if (is_behind)
         snprintf(out, size, "records that the trace is still reading");
     else if (here < all)
         snprintf(out, size, "%" PRId64 " of %" PRId64 " partitions", all - here, all);
-    else if (t->count == 1 && order_table_last(t->order_table)->had_others)
+    else if (t->count == 1 && had_others)
         snprintf(out, size, "what other trackers did with these partitions");
 }
 
@@ -496,7 +414,6 @@ int trackers_poll(struct trackers *t)
 {
     bool is_behind = false;
     bool has_history = false;
-    char lacks[80] = "";
 
     if (clock_mono_ms(t->clock) >= t->next_search_ms)
         search(t);
@@ -510,12 +427,6 @@ int trackers_poll(struct trackers *t)
         is_behind |= follow_poll(t->items[i]);
     for (int i = 0; !is_behind && i < t->count; i++)
         has_history |= read_older(t->items[i]);
-    if (!is_behind && !has_history && t->when_idle.turn)
-        has_history = t->when_idle.turn(t->when_idle.self);
-    if (t->order_table) {
-        find_lacks(t, lacks, sizeof(lacks));
-        order_table_set_lacks(t->order_table, lacks);
-    }
     if (t->whole)
         activity_sum_readers(t->whole);
     return is_behind ? 0 : has_history ? HISTORY_MS : TRACKERS_IDLE_MS;
@@ -527,47 +438,20 @@ void trackers_skip_history(struct trackers *t)
         skip_history(t->items[i]);
 }
 
-int trackers_percent(const struct trackers *t)
+int trackers_check(const struct trackers *t, const char *purpose, struct err *e)
 {
-    int64_t done = 0;
-    int64_t all = 0;
-    bool is_read = true;
-
-    for (int i = 0; i < t->count; i++) {
-        const struct follow *f = t->items[i];
-        const struct reader *r = &f->activity->events_reader;
-        int64_t size;
-
-        done += journal_files_position(&f->older, &size) + r->size - r->behind;
-        all += size + r->size;
-        is_read &= f->older.at == f->older.count && (r->was_at_end || r->state != READER_OPEN);
-    }
-    return is_read ? 100 : done < all ? (int)(done * 100 / all) : 99;
-}
-
-bool trackers_lack_services(const struct trackers *t)
-{
-    return (t->is_trace || services_are_traced(t->services)) && trackers_percent(t) < 100;
-}
-
-void trackers_take_problems(struct trackers *t, struct strbuf *out)
-{
-    for (int i = 0; i < t->count; i++) {
-        if (t->needs_older)
-            strbuf_adds(out, strbuf_text(&t->items[i]->older.problems));
-        strbuf_reset(&t->items[i]->older.problems);
-    }
+    if (t->left_out)
+        return err_set(e, ERR_USAGE, "%s: more than %d journals", purpose, ACTIVITY_PARTS);
+    if (t->count == 0)
+        return err_set(e, ERR_RUNTIME, "%s: no journal matches", t->sources[0].events);
+    return 0;
 }
 
 int trackers_open_files(const struct trackers *t, const char *purpose, struct journal_files *f,
                         struct err *e)
 {
-    int rc = 0;
+    int rc = trackers_check(t, purpose, e);
 
-    if (t->left_out)
-        return err_set(e, ERR_USAGE, "%s: more than %d journals", purpose, ACTIVITY_PARTS);
-    if (t->count == 0)
-        return err_set(e, ERR_RUNTIME, "%s: no journal matches", t->sources[0].events);
     for (int i = 0; rc == 0 && i < t->count; i++)
         rc = journal_files_add(f, t->items[i]->activity->events_reader.path, e);
     return rc;

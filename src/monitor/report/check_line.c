@@ -180,9 +180,9 @@ static void check_services(const struct figures *f, struct strbuf *out)
     int64_t waiting = 0;
     int64_t retrying = 0;
 
-    for (size_t i = 0; i < f->services->count; i++) {
-        waiting += f->services->services[i].waiting;
-        retrying += f->services->services[i].retrying;
+    for (size_t i = 0; i < f->services->all.count; i++) {
+        waiting += f->services->all.items[i].waiting;
+        retrying += f->services->all.items[i].retrying;
     }
     check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
     check_number(out, "waiting", (double)waiting, 0, ";;;0");

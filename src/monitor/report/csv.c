@@ -68,6 +68,12 @@ void csv_text(struct csv *c, const char *text)
     strbuf_addc(c->out, '"');
 }
 
+void csv_number(struct csv *c, const char *digits)
+{
+    begin_cell(c);
+    strbuf_adds(c->out, digits);
+}
+
 void csv_amount(struct csv *c, double amount)
 {
     begin_cell(c);

@@ -6,13 +6,10 @@
 #include "base/json_writer.h"
 #include "monitor/text/format.h"
 
+/* Programs know a corrected refusal as "processed". */
 static const char *state_of(const struct refusal *r)
 {
-    if (refusal_is_processed(r))
-        return "processed";
-    if (r->dismissal)
-        return "dismissed";
-    return r->resent_ms > r->refused_ms ? "sent again" : "refused";
+    return refusal_state_name(refusal_is_processed(r) ? REFUSAL_PROCESSED : r->state);
 }
 
 static const char *error_of(const struct refusal *r)
@@ -57,25 +54,24 @@ static void put_row(struct json_writer *w, const struct list_row *row)
     json_end_object(w);
 }
 
-void list_report_json(const struct order_list *list, const struct order_summary *orders,
-                      struct strbuf *out)
+void list_report_json(const struct order_list *list, struct strbuf *out)
 {
     struct json_writer w = json_writer_on(out);
 
     json_begin_object(&w, NULL);
     json_int(&w, "count", (int64_t)list->count);
-    json_int(&w, "forgotten", orders->forgotten + orders->not_followed);
+    json_int(&w, "forgotten", 0); /* for programs that know the member */
     json_begin_array(&w, "value");
-    for (size_t i = 0; i < list->value_count; i++) {
+    for (size_t i = 0; i < list->values.count; i++) {
         json_begin_object(&w, NULL);
-        json_text(&w, "currency", list->values[i].currency);
-        json_number(&w, "total", list->values[i].total, 2);
+        json_text(&w, "currency", list->values.items[i].currency);
+        json_number(&w, "total", list->values.items[i].total, 2);
         json_end_object(&w);
     }
     json_end_array(&w);
     json_begin_array(&w, "rows");
-    for (size_t i = 0; i < list->row_count; i++)
-        put_row(&w, &list->rows[i]);
+    for (size_t i = 0; i < list->rows.count; i++)
+        put_row(&w, &list->rows.items[i]);
     json_end_array(&w);
     json_end_object(&w);
     strbuf_addc(out, '\n');
@@ -115,7 +111,7 @@ static const char *refuser_of(const struct refusal *r)
 void list_report_csv(const struct order_list *list, bool of_refusals, int offset_s, struct csv *c)
 {
     add_titles(of_refusals, offset_s, c);
-    for (const struct list_row *row = list->rows; row < list->rows + list->row_count; row++) {
+    ARRAY_EACH (row, &list->rows) {
         const struct refusal *r = row->refusal;
 
         csv_text(c, *row->id || !r ? row->id : r->place);

@@ -287,8 +287,8 @@ static void write_logged(struct writer *w)
 /* The orders of each status but the final ones. */
 static void write_orders(struct writer *w)
 {
-    const struct order_summary *r = w->all->order_table;
-    const struct status_summary *open[ORDER_TABLE_STATUSES];
+    const struct order_summary *r = w->all->order_summary;
+    const struct status_summary *open[STATUS_ROWS];
     int count = 0;
 
     for (int i = 0; r && !*r->lacks && i < r->shown_count; i++)
@@ -345,12 +345,12 @@ static int64_t missed_of(const struct service *v)
 
 static int64_t members_of(const struct service *v)
 {
-    return v->group->pace.members;
+    return v->group.pace.members;
 }
 
 static int64_t stuck_of(const struct service *v)
 {
-    return v->knows_progress ? v->state == GROUP_STUCK || v->beyond_log : -1;
+    return v->knows_progress ? v->state == GROUP_STUCK || v->beyond : -1;
 }
 
 static const struct {
@@ -381,7 +381,7 @@ static const struct {
 /* The refusals of a trace come from its history, which may have been skipped. */
 static bool knows_open_refusals(const struct figures *f)
 {
-    return f->inbox->is_complete && !f->inbox->is_cut && (!f->services || f->totals_complete);
+    return f->inbox->is_complete && (!f->services || f->totals_complete);
 }
 
 /* While history is read, the counts are too small, and would look like a recovery. */
@@ -389,19 +389,19 @@ static void write_services(struct writer *w)
 {
     const struct service_summary *s = w->all->services;
     bool is_whole =
-        w->all->totals_complete && !(w->all->order_table && *w->all->order_table->lacks);
-    size_t count = is_whole ? s->count : 0;
+        w->all->totals_complete && !(w->all->order_summary && *w->all->order_summary->lacks);
+    size_t count = is_whole ? s->all.count : 0;
 
     for (size_t k = 0; k < sizeof(service_gauges) / sizeof(*service_gauges); k++) {
         begin(w, service_gauges[k].family, "gauge", service_gauges[k].help);
         for (size_t i = 0; i < count; i++)
-            add_labelled(w, "service", s->services[i].name,
-                         service_gauges[k].value(&s->services[i]));
+            add_labelled(w, "service", s->all.items[i].name,
+                         service_gauges[k].value(&s->all.items[i]));
     }
     begin(w, "service_oldest_waiting_seconds", "gauge",
           "Age of the oldest record that the service has not committed yet. It is 0 if no record "
           "waits. Labels: service.");
-    for (const struct service *v = s->services; v < s->services + count; v++) {
+    for (const struct service *v = s->all.items; v < s->all.items + count; v++) {
         int64_t age_ms =
             v->oldest_waiting_ms ? figures_age(s->known_until_ms, v->oldest_waiting_ms) : 0;
 

@@ -5,12 +5,10 @@
 
 #include "base/json_writer.h"
 #include "base/mem.h"
-#include "monitor/orders/flow.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 
 #define CAUSES_MAX 100
-#define PERIODS    (8 * 96 + 8) /* the last day, the week before it, and a change of the clocks */
 
 /* ---- the flow ---- */
 
@@ -24,32 +22,33 @@ static void put_statuses(struct json_writer *w, const struct order_summary *r)
         json_text(w, "status", r->statuses[status].name);
         json_text(w, "label", r->statuses[status].label);
         json_text(w, "topic", r->statuses[status].topic);
+        json_int(w, "column", r->statuses[status].column);
         json_end_object(w);
     }
     json_end_array(w);
 }
 
-static void put_arrivals(struct json_writer *w, const struct flow *flow,
-                         const struct inbox_summary *inbox, int64_t now_ms)
+static void put_arrivals(struct json_writer *w, const struct order_summary *r,
+                         const struct inbox *inbox)
 {
-    int64_t first = now_ms / FLOW_PERIOD_MS - PERIODS + 1;
-    int64_t refused[PERIODS] = {0};
+    int64_t first = r->first_period;
+    int64_t refused[ARRIVAL_PERIODS] = {0};
 
-    for (size_t i = 0; i < inbox->refusal_count; i++) {
-        int64_t at = inbox->refusals[i]->first_ms / FLOW_PERIOD_MS - first;
+    for (size_t i = 0; i < inbox->refusals.count; i++) {
+        int64_t at = inbox->refusals.items[i]->first_ms / ARRIVAL_PERIOD_MS - first;
 
-        if (at >= 0 && at < PERIODS)
+        if (at >= 0 && at < ARRIVAL_PERIODS)
             refused[at]++;
     }
     json_begin_object(w, "arrivals");
-    json_time(w, "from", first * FLOW_PERIOD_MS);
-    json_int(w, "period_ms", FLOW_PERIOD_MS);
+    json_time(w, "from", first * ARRIVAL_PERIOD_MS);
+    json_int(w, "period_ms", ARRIVAL_PERIOD_MS);
     json_begin_array(w, "orders");
-    for (int i = 0; i < PERIODS; i++)
-        json_int(w, NULL, flow_arrivals(flow, first + i));
+    for (int i = 0; i < ARRIVAL_PERIODS; i++)
+        json_int(w, NULL, r->arrivals[i]);
     json_end_array(w);
     json_begin_array(w, "refused");
-    for (int i = 0; i < PERIODS; i++)
+    for (int i = 0; i < ARRIVAL_PERIODS; i++)
         json_int(w, NULL, refused[i]);
     json_end_array(w);
     json_end_object(w);
@@ -120,8 +119,7 @@ static size_t join_tallies(struct cause_tally *all, size_t count)
     return kept;
 }
 
-static void put_cause(struct json_writer *w, const struct inbox_summary *inbox,
-                      const struct cause_tally *t)
+static void put_cause(struct json_writer *w, const struct inbox *inbox, const struct cause_tally *t)
 {
     json_begin_object(w, NULL);
     if (t->open) {
@@ -137,18 +135,17 @@ static void put_cause(struct json_writer *w, const struct inbox_summary *inbox,
     json_end_object(w);
 }
 
-static void put_causes(struct json_writer *w, const struct inbox_summary *inbox,
-                       int64_t midnight_ms)
+static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t midnight_ms)
 {
     struct cause_tally *all =
-        mem_alloc_array(inbox->cause_count + inbox->refusal_count + 1, sizeof(*all));
+        mem_alloc_array(inbox->cause_count + inbox->refusals.count + 1, sizeof(*all));
     size_t count = 0;
 
     for (const struct inbox_cause *c = inbox->causes; count < inbox->cause_count; c++)
         all[count++] = (struct cause_tally){.open = c, .latest = c->refusals[0]};
-    for (size_t i = 0; i < inbox->refusal_count; i++)
-        if (inbox->refusals[i]->refused_ms >= midnight_ms)
-            all[count++] = (struct cause_tally){.latest = inbox->refusals[i], .today = 1};
+    for (size_t i = 0; i < inbox->refusals.count; i++)
+        if (inbox->refusals.items[i]->refused_ms >= midnight_ms)
+            all[count++] = (struct cause_tally){.latest = inbox->refusals.items[i], .today = 1};
     count = join_tallies(all, count);
     qsort(all, count, sizeof(*all), by_rank);
     json_int(w, "cause_count", (int64_t)count);
@@ -159,11 +156,9 @@ static void put_causes(struct json_writer *w, const struct inbox_summary *inbox,
     free(all);
 }
 
-void overview_report(const struct order_table *orders, const struct inbox_summary *inbox,
-                     const struct field_list *fields, int64_t now_ms, struct strbuf *out)
+void overview_report(const struct answers *a, const struct field_list *fields, struct strbuf *out)
 {
-    const struct order_summary *r = order_table_last(orders);
-    const struct flow *flow = order_table_flow(orders);
+    const struct order_summary *r = &a->orders;
     struct json_writer w = json_writer_on(out);
 
     json_begin_object(&w, NULL);
@@ -173,9 +168,9 @@ void overview_report(const struct order_table *orders, const struct inbox_summar
         json_text(&w, NULL, fields->items[i].name);
     json_end_array(&w);
     put_statuses(&w, r);
-    report_put_steps(&w, r, flow);
-    put_arrivals(&w, flow, inbox, now_ms);
-    put_causes(&w, inbox, r->midnight_ms);
+    report_put_steps(&w, r, true);
+    put_arrivals(&w, r, &a->inbox);
+    put_causes(&w, &a->inbox, r->midnight_ms);
     json_end_object(&w);
     strbuf_addc(out, '\n');
 }

@@ -27,20 +27,18 @@ static void add_line(struct strbuf *out, struct strbuf *line)
 
 /* ---- each refusal ---- */
 
-/* Takes "payments-dlt/0 @3" apart again. */
-static void put_dead_letter(struct json_writer *w, const struct failed_record *failure)
+void refused_list_put_place(struct json_writer *w, const char *key, struct record_place place,
+                            int64_t at_ms)
 {
-    const char *slash = failure->dead_letter ? strrchr(failure->dead_letter, '/') : NULL;
-
-    if (!slash) {
-        json_null(w, "dead_letter");
+    if (!place.topic) {
+        json_null(w, key);
         return;
     }
-    json_begin_object(w, "dead_letter");
-    json_text_n(w, "topic", failure->dead_letter, (size_t)(slash - failure->dead_letter));
-    json_int(w, "partition", strtoll(slash + 1, NULL, 10));
-    json_int(w, "offset", strtoll(strchr(slash, '@') + 1, NULL, 10));
-    json_time(w, "time", failure->failed_ms);
+    json_begin_object(w, key);
+    json_text(w, "topic", place.topic);
+    json_int(w, "partition", place.partition);
+    json_int(w, "offset", place.offset);
+    json_time(w, "time", at_ms);
     json_end_object(w);
 }
 
@@ -71,6 +69,8 @@ static void add_refusal_json(const struct refusal *r, struct strbuf *out)
     json_text(&w, "error", r->error);
     json_known_time(&w, "processed", refusal_is_processed(r) && !is_traced ? r->processed_ms : 0);
     json_bool(&w, "open", refusal_is_open(r));
+    json_string(&w, "state", refusal_state_name(r->state));
+    json_text(&w, "part", r->part);
     json_text(&w, "service", r->service);
     if (is_traced)
         json_text(&w, "refused_by", r->refused_by);
@@ -78,7 +78,7 @@ static void add_refusal_json(const struct refusal *r, struct strbuf *out)
     json_number(&w, "total", r->total, currency_decimals(r->currency));
     json_text(&w, "currency", *r->currency ? r->currency : NULL);
     put_dismissal(&w, r->dismissal);
-    put_dead_letter(&w, r->latest);
+    refused_list_put_place(&w, "dead_letter", r->dead_letter, r->refused_ms);
     if (is_traced) {
         json_known_time(&w, "resent", r->resent_ms);
         json_known_time(&w, "taken", refusal_is_processed(r) ? r->processed_ms : 0);
@@ -97,7 +97,7 @@ static void add_end(const struct refusal *r, int (*offset_at)(int64_t ms), struc
         strbuf_addf(line, "dismissed %s%s%s%s%s", minute(d->at_ms, offset_at).text,
                     d->by ? " by " : "", d->by ? d->by : "", d->note ? ": " : "",
                     d->note ? d->note : "");
-    else if (r->resent_ms)
+    else if (r->resent_ms && r->state != REFUSAL_CORRECTED)
         strbuf_addf(line, "sent again %s%s", minute(r->resent_ms, offset_at).text,
                     refusal_is_processed(r) ? "" : ", NOT TAKEN YET");
     else if (refusal_is_processed(r))
@@ -116,8 +116,10 @@ static void add_refusal_text(const struct refusal *r, int (*offset_at)(int64_t m
 {
     LOCAL_STRBUF line = {0};
 
-    strbuf_addf(&line, "%s  %s%srefused ", r->id ? r->id : r->place, r->status,
-                *r->status || !r->refused_by ? "  " : "");
+    strbuf_addf(&line, "%s  ", r->id ? r->id : r->place);
+    if (r->part)
+        strbuf_addf(&line, "%s  ", r->part);
+    strbuf_addf(&line, "%s%srefused ", r->status, *r->status || !r->refused_by ? "  " : "");
     if (r->refused_by || (r->is_foreign && r->service))
         strbuf_addf(&line, "by %s ", r->refused_by ? r->refused_by : r->service);
     strbuf_addf(&line, "%s: %s  ", minute(r->refused_ms, offset_at).text,
@@ -132,15 +134,15 @@ static bool was_resent(const struct refusal *r)
     return r->resent_ms != 0 || (r->refused_by && r->first_ms < r->refused_ms);
 }
 
-static void add_sum(const struct inbox_summary *s, struct strbuf *out)
+static void add_sum(const struct inbox *s, struct strbuf *out)
 {
-    int64_t count = (int64_t)s->refusal_count;
+    int64_t count = (int64_t)s->refusals.count;
     int64_t resent = 0;
     int64_t unprocessed;
     int64_t orders = inbox_count_orders(s, 0, -1, &unprocessed);
 
-    for (size_t i = 0; i < s->refusal_count; i++)
-        resent += was_resent(s->refusals[i]);
+    for (size_t i = 0; i < s->refusals.count; i++)
+        resent += was_resent(s->refusals.items[i]);
     if (s->is_trace)
         strbuf_addf(out, "%" PRId64 " refusal%s, %" PRId64 " of them sent again", count,
                     count == 1 ? "" : "s", resent);
@@ -152,11 +154,11 @@ static void add_sum(const struct inbox_summary *s, struct strbuf *out)
     strbuf_addc(out, '\n');
 }
 
-void refused_list(const struct inbox_summary *s, int64_t closed_since_ms,
-                  int (*offset_at)(int64_t ms), bool as_json, struct strbuf *out)
+void refused_list(const struct inbox *s, int64_t closed_since_ms, int (*offset_at)(int64_t ms),
+                  bool as_json, struct strbuf *out)
 {
-    for (size_t i = 0; i < s->refusal_count; i++) {
-        const struct refusal *r = s->refusals[i];
+    for (size_t i = 0; i < s->refusals.count; i++) {
+        const struct refusal *r = s->refusals.items[i];
 
         if (!refusal_is_open(r) && r->refused_ms < closed_since_ms)
             continue;
@@ -171,7 +173,7 @@ void refused_list(const struct inbox_summary *s, int64_t closed_since_ms,
 
 /* ---- by cause ---- */
 
-void refused_list_put_cause(struct json_writer *w, const struct inbox_summary *s,
+void refused_list_put_cause(struct json_writer *w, const struct inbox *s,
                             const struct inbox_cause *c)
 {
     const struct refusal *example = c->refusals[0];
@@ -205,15 +207,14 @@ void refused_list_put_cause(struct json_writer *w, const struct inbox_summary *s
     json_text(w, "dismiss", command.data);
 }
 
-static void put_cause(struct json_writer *w, const struct inbox_summary *s,
-                      const struct inbox_cause *c)
+static void put_cause(struct json_writer *w, const struct inbox *s, const struct inbox_cause *c)
 {
     json_begin_object(w, NULL);
     refused_list_put_cause(w, s, c);
     json_end_object(w);
 }
 
-static void add_cause_text(const struct inbox_summary *s, const struct inbox_cause *c,
+static void add_cause_text(const struct inbox *s, const struct inbox_cause *c,
                            int (*offset_at)(int64_t ms), struct strbuf *out)
 {
     const struct refusal *example = c->refusals[0];
@@ -241,7 +242,7 @@ static void add_cause_text(const struct inbox_summary *s, const struct inbox_cau
     strbuf_adds(out, "\n\n");
 }
 
-void refused_list_causes(const struct inbox_summary *s, int (*offset_at)(int64_t ms), bool as_json,
+void refused_list_causes(const struct inbox *s, int (*offset_at)(int64_t ms), bool as_json,
                          struct strbuf *out)
 {
     bool needs_legend = false;
@@ -272,13 +273,13 @@ void refused_list_causes(const struct inbox_summary *s, int (*offset_at)(int64_t
     strbuf_addc(out, '\n');
 }
 
-void refused_list_put_summary(struct json_writer *w, const char *key, const struct inbox_summary *s)
+void refused_list_put_summary(struct json_writer *w, const char *key, const struct inbox *s)
 {
     json_begin_object(w, key);
     json_int(w, "open", s->open);
     json_int(w, "dismissed", s->dismissed);
     json_known_time(w, "oldest", s->oldest_ms);
-    json_bool(w, "is_complete", s->is_complete && !s->is_cut);
+    json_bool(w, "is_complete", s->is_complete);
     json_int(w, "cause_count", (int64_t)s->cause_count);
     json_begin_array(w, "causes");
     for (size_t i = 0; i < MIN(s->cause_count, CAUSES_IN_JSON); i++)
@@ -289,25 +290,24 @@ void refused_list_put_summary(struct json_writer *w, const char *key, const stru
 
 /* ---- successes that are only assumed ---- */
 
-void unconfirmed_list(struct unconfirmed *u, int (*offset_at)(int64_t ms), struct strbuf *out)
+void refused_list_unconfirmed(const struct inbox *s, int (*offset_at)(int64_t ms),
+                              struct strbuf *out)
 {
-    size_t count;
-    const struct assumption *const *items = unconfirmed_latest_first(u, &count);
+    size_t count = s->assumptions.count;
+    LOCAL_STRBUF line = {0};
 
     if (count == 0)
         return;
     strbuf_addc(out, '\n');
-    for (size_t i = 0; i < count; i++) {
-        const struct assumption *a = items[i];
-        LOCAL_STRBUF line = {0};
+    ARRAY_EACH (a, &s->assumptions) {
+        char place[DISMISSAL_PLACE_SIZE] = "";
 
-        if (*a->id)
+        record_place_text(place, a->record);
+        if (a->id)
             strbuf_addf(&line, "%s  %s  ", a->id, a->status);
-        strbuf_addf(&line, "%s/%" PRId32 " @%" PRId64 "  UNCONFIRMED %s: %s", a->topic,
-                    a->partition, a->offset,
-                    format_minute(a->assumed_ms, offset_at(a->assumed_ms)).text, a->why);
-        printable_add(out, line.data, line.len, SIZE_MAX);
-        strbuf_addc(out, '\n');
+        strbuf_addf(&line, "%s  UNCONFIRMED %s: %s", place, minute(a->assumed_ms, offset_at).text,
+                    a->why);
+        add_line(out, &line);
     }
     strbuf_addf(out,
                 "%zu unconfirmed: the success is only assumed; check that your system has %s\n",

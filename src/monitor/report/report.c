@@ -12,7 +12,7 @@
 #include "base/utf8.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
-#include "monitor/report/order_table_text.h"
+#include "monitor/report/orders_text.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/services_report.h"
 #include "monitor/text/format.h"
@@ -316,21 +316,21 @@ static void add_status(struct json_writer *w, const struct order_summary *r,
     json_end_object(w);
 }
 
-void report_put_steps(struct json_writer *w, const struct order_summary *r, const struct flow *flow)
+void report_put_steps(struct json_writer *w, const struct order_summary *r, bool with_times)
 {
     json_begin_array(w, "steps");
     for (int i = 0; i < r->shown_count * r->shown_count; i++) {
         int from = r->shown[i / r->shown_count];
         int to = r->shown[i % r->shown_count];
 
-        if (!r->steps[from][to])
+        if (!r->steps[from][to].count)
             continue;
         json_begin_object(w, NULL);
         json_text(w, "from", r->statuses[from].name);
         json_text(w, "to", r->statuses[to].name);
-        json_int(w, "count", r->steps[from][to]);
-        if (flow)
-            json_known(w, "usual_ms", flow_usual_ms(flow, from, to));
+        json_int(w, "count", r->steps[from][to].count);
+        if (with_times)
+            json_int(w, "usual_ms", r->steps[from][to].usual_ms);
         json_end_object(w);
     }
     json_end_array(w);
@@ -343,14 +343,14 @@ static void add_order_summary(struct json_writer *w, const char *key, const stru
     json_int(w, "open", r->open);
     json_int(w, "done", r->done);
     json_int(w, "overdue", r->overdue);
-    json_int(w, "not_followed", r->not_followed);
+    json_int(w, "not_followed", 0); /* for programs that know the member */
     json_text(w, "lacks", *r->lacks ? r->lacks : NULL);
     json_known_time(w, "since", r->since_ms);
     json_begin_array(w, "statuses");
     for (int i = 0; i < r->shown_count; i++)
         add_status(w, r, &r->statuses[r->shown[i]]);
     json_end_array(w);
-    report_put_steps(w, r, NULL);
+    report_put_steps(w, r, false);
     json_end_object(w);
 }
 
@@ -401,8 +401,8 @@ void report_json(const struct figures *f, struct strbuf *out)
     add_object(&w, "lag", figures_of_lag, f);
     add_object(&w, "processor", figures_of_processor, f);
     add_orders(&w, f);
-    if (f->order_table)
-        add_order_summary(&w, "orders", f->order_table);
+    if (f->order_summary)
+        add_order_summary(&w, "orders", f->order_summary);
     refused_list_put_summary(&w, "refusals", f->inbox);
     if (f->services) {
         json_begin_object(&w, "trace");
@@ -427,19 +427,20 @@ void report_json(const struct figures *f, struct strbuf *out)
 
 /* ---- overdue orders ---- */
 
-static void overdue_json(const struct listed_order *order, int64_t now_ms, struct json_writer *w)
+static void put_order(const struct list_row *order, int64_t now_ms, struct json_writer *w)
 {
     json_begin_object(w, NULL);
     json_text(w, "id", order->id);
-    json_text(w, "status", order->status->name);
+    json_text(w, "status", order->status);
     json_known_time(w, "since", order->since_ms);
     json_int(w, "waits_ms", now_ms - order->since_ms);
-    json_known(w, "usual_ms", order->status->median_ms);
-    json_int(w, "limit_ms", order->status->limit_ms);
+    json_known(w, "usual_ms", order->usual_ms);
+    json_known(w, "limit_ms", order->limit_ms ? order->limit_ms : -1);
     json_text(w, "customer", *order->customer ? order->customer : NULL);
     json_number(w, "total", order->total, 2);
     json_text(w, "currency", isfinite(order->total) ? order->currency : NULL);
-    json_bool(w, "refused", order->is_refused);
+    json_bool(w, "refused", order->refusal != NULL);
+    json_bool(w, "is_overdue", order->is_overdue);
     json_end_object(w);
 }
 
@@ -449,29 +450,26 @@ void report_orders(const struct order_summary *r, int64_t now_ms, bool as_json, 
     struct json_writer w = json_writer_on(&text);
 
     if (!as_json) {
-        order_table_text(r, now_ms, out);
+        orders_text(r, now_ms, out);
         return;
     }
     add_order_summary(&w, NULL, r);
     report_add_line(out, &text);
 }
 
-void report_overdue(const struct order_table *l, size_t max, int64_t now_ms,
-                    int (*offset_at)(int64_t ms), bool as_json, struct strbuf *out)
+void report_list(const struct order_list *list, int64_t now_ms, int (*offset_at)(int64_t ms),
+                 bool as_json, struct strbuf *out)
 {
-    struct listed_order *orders;
-    size_t count = order_table_list(l, -1, max, &orders);
     LOCAL_STRBUF text = {0};
 
-    for (size_t i = 0; i < count; i++) {
+    ARRAY_EACH (order, &list->rows) {
         struct json_writer w = json_writer_on(&text);
 
         strbuf_reset(&text);
         if (as_json)
-            overdue_json(&orders[i], now_ms, &w);
+            put_order(order, now_ms, &w);
         else
-            order_table_add_order(&orders[i], now_ms, offset_at(orders[i].since_ms), &text);
+            orders_text_add_order(order, now_ms, offset_at(order->since_ms), &text);
         report_add_line(out, &text);
     }
-    free(orders);
 }

@@ -12,21 +12,6 @@
 
 #define NAME_MAX_WIDTH 40
 
-void services_report_add_place(const struct known_log *log, int64_t offset, struct strbuf *out)
-{
-    strbuf_addf(out, "%s/%" PRId32 " @%" PRId64, log->topic->name, log->partition, offset);
-}
-
-void services_report_put_copy(struct json_writer *w, const char *key, const struct known_copy *copy)
-{
-    json_begin_object(w, key);
-    json_text(w, "topic", copy->log->topic->name);
-    json_int(w, "partition", copy->log->partition);
-    json_int(w, "offset", copy->self.offset);
-    json_time(w, "time", copy->self.time_ms);
-    json_end_object(w);
-}
-
 static void add_line(struct strbuf *out, const struct strbuf *text)
 {
     printable_add(out, strbuf_text(text), text->len, SIZE_MAX);
@@ -37,8 +22,8 @@ static void add_line(struct strbuf *out, const struct strbuf *text)
 
 void services_report_add_topics(const struct service *v, struct strbuf *out)
 {
-    for (size_t i = 0; i < v->topic_count; i++)
-        strbuf_addf(out, "%s%s", i ? ", " : "", v->topics[i]);
+    for (size_t i = 0; i < v->topics.count; i++)
+        strbuf_addf(out, "%s%s", i ? ", " : "", v->topics.items[i]);
 }
 
 static struct text_buffer count_or_unknown(bool is_known, int64_t count)
@@ -49,13 +34,11 @@ static struct text_buffer count_or_unknown(bool is_known, int64_t count)
 struct service_cells services_report_cells(const struct service *v, int64_t now_ms)
 {
     const struct text_buffer none = {"-"};
-    struct text_buffer orders =
-        format_text("%s%s", v->has_more_orders ? ">" : "", format_count(v->waiting_orders).text);
 
     return (struct service_cells){
-        .members = count_or_unknown(v->group->pace.members >= 0, v->group->pace.members),
+        .members = count_or_unknown(v->group.pace.members >= 0, v->group.pace.members),
         .waiting = count_or_unknown(v->knows_progress, v->waiting),
-        .orders = v->knows_progress ? orders : none,
+        .orders = v->knows_progress ? format_count(v->waiting_orders) : none,
         .longest = v->oldest_waiting_ms ? format_wait(MAX(now_ms - v->oldest_waiting_ms, 0)) : none,
         .retrying = format_count(v->retrying),
         .refused = count_or_unknown(v->knows_refusals || v->refused > 0, v->refused),
@@ -76,11 +59,11 @@ static struct widths widths_of(const struct service_summary *s)
 {
     struct widths w = {width_of("service"), width_of("reads")};
 
-    for (size_t i = 0; i < s->count; i++) {
+    for (size_t i = 0; i < s->all.count; i++) {
         LOCAL_STRBUF topics = {0};
 
-        services_report_add_topics(&s->services[i], &topics);
-        w.name = MAX(w.name, MIN(width_of(s->services[i].name), NAME_MAX_WIDTH));
+        services_report_add_topics(&s->all.items[i], &topics);
+        w.name = MAX(w.name, MIN(width_of(s->all.items[i].name), NAME_MAX_WIDTH));
         w.topics = MAX(w.topics, MIN(width_of(strbuf_text(&topics)), NAME_MAX_WIDTH));
     }
     return w;
@@ -109,22 +92,22 @@ static const char *separator(const struct strbuf *out, size_t from)
 
 void services_report_add_remark(const struct service *v, int64_t now_ms, struct strbuf *out)
 {
-    const struct group_pace *pace = &v->group->pace;
+    const struct group_pace *pace = &v->group.pace;
     size_t from = out->len;
 
-    if (v->beyond_log)
-        strbuf_addf(out, "its commit in %s/%" PRId32 " is beyond the end",
-                    v->beyond_log->topic->name, v->beyond_log->partition);
+    if (v->beyond)
+        strbuf_addf(out, "its commit in %s/%" PRId32 " is beyond the end", v->beyond->topic,
+                    v->beyond->partition);
     else if (v->state != GROUP_KEEPS_UP)
         strbuf_adds(out, v->state == GROUP_STUCK ? "stuck" : "seems stuck");
     else if (v->is_behind)
         strbuf_adds(out, "behind");
-    if (!v->beyond_log && v->keeps_up_elsewhere && v->stuck_partitions == 1)
-        strbuf_addf(out, " in %s/%" PRId32, v->stuck_log->topic->name, v->stuck_log->partition);
-    if (v->group->line_ms == 0)
+    if (!v->beyond && v->keeps_up_elsewhere && v->stuck_partitions == 1)
+        strbuf_addf(out, " in %s/%" PRId32, v->stuck->topic, v->stuck->partition);
+    if (v->group.line_ms == 0)
         strbuf_addf(out, "%sits commits cannot be read, as those of a share group",
                     separator(out, from));
-    else if (v->group->is_denied)
+    else if (v->group.is_denied)
         strbuf_addf(out, "%sthe trace has no permission to read its commits", separator(out, from));
     else if (group_pace_is_deserted(pace) && pace->empty_since_ms)
         strbuf_addf(out, "%sstopped %s ago", separator(out, from),
@@ -135,6 +118,8 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
         strbuf_addf(out, "%scommits without members", separator(out, from));
     if (v->missed > 0)
         strbuf_addf(out, "%s%s missed", separator(out, from), format_count(v->missed).text);
+    if (v->sent_again > 0)
+        strbuf_addf(out, "%s%s sent again", separator(out, from), format_count(v->sent_again).text);
     if (v->cause)
         strbuf_addf(out, "%s%s (%s)", separator(out, from), v->cause,
                     format_count(v->cause_count).text);
@@ -145,7 +130,7 @@ static void add_legend(const struct service_summary *s, struct strbuf *out)
     bool has_unknown = false;
     bool has_placeholder = false;
 
-    for (const struct service *v = s->services; v < s->services + s->count; v++) {
+    ARRAY_EACH (v, &s->all) {
         has_unknown |= !v->knows_refusals && v->refused == 0;
         has_placeholder |= v->cause && strchr(v->cause, '#');
     }
@@ -164,18 +149,18 @@ static void add_table(const struct service_summary *s, int64_t now_ms, struct st
 
     add_row(widths, "service", "reads", &titles, out);
     strbuf_addc(out, '\n');
-    for (size_t i = 0; i < s->count; i++) {
-        struct service_cells cells = services_report_cells(&s->services[i], now_ms);
+    for (size_t i = 0; i < s->all.count; i++) {
+        struct service_cells cells = services_report_cells(&s->all.items[i], now_ms);
         LOCAL_STRBUF topics = {0};
         LOCAL_STRBUF remark = {0};
 
-        services_report_add_topics(&s->services[i], &topics);
-        add_row(widths, s->services[i].name, strbuf_text(&topics), &cells, out);
-        services_report_add_remark(&s->services[i], now_ms, &remark);
+        services_report_add_topics(&s->all.items[i], &topics);
+        add_row(widths, s->all.items[i].name, strbuf_text(&topics), &cells, out);
+        services_report_add_remark(&s->all.items[i], now_ms, &remark);
         strbuf_adds(out, remark.len ? "   " : "");
         add_line(out, &remark);
     }
-    if (s->count == 0)
+    if (s->all.count == 0)
         strbuf_adds(out, "The trace has seen no consumer group that reads its topics.\n");
     if (s->refused_by_nobody > 0)
         strbuf_addf(out, "%s refused by a service that the dead letter does not name\n",
@@ -197,23 +182,24 @@ static void put_service(struct json_writer *w, const struct service *v, int64_t 
     json_begin_object(w, NULL);
     json_text(w, "name", v->name);
     json_begin_array(w, "topics");
-    for (size_t i = 0; i < v->topic_count; i++)
-        json_text(w, NULL, v->topics[i]);
+    for (size_t i = 0; i < v->topics.count; i++)
+        json_text(w, NULL, v->topics.items[i]);
     json_end_array(w);
-    json_known(w, "members", v->group->pace.members);
+    json_known(w, "members", v->group.pace.members);
     json_int(w, "waiting", v->waiting);
     json_int(w, "retrying", v->retrying);
     json_int(w, "refused", v->refused);
+    json_int(w, "sent_again", v->sent_again);
     json_int(w, "missed", v->missed);
     json_string(w, "state",
                 !v->knows_progress ? "unknown"
-                : v->beyond_log    ? "stuck"
+                : v->beyond        ? "stuck"
                                    : states[v->state]);
     json_known_time(w, "stuck_since", v->stuck_since_ms);
     json_bool(w, "is_behind", v->is_behind);
     json_int(w, "waiting_orders", v->waiting_orders);
     json_known_time(w, "oldest_waiting", v->oldest_waiting_ms);
-    json_known(w, "usual_wait_ms", group_pace_usual_ms(&v->group->pace));
+    json_known(w, "usual_wait_ms", group_pace_usual_ms(&v->group.pace));
     json_bool(w, "knows_refusals", v->knows_refusals);
     json_text(w, "cause", v->cause);
     json_text(w, "remark", strbuf_text(&remark));
@@ -223,8 +209,8 @@ static void put_service(struct json_writer *w, const struct service *v, int64_t 
 void services_report_put(struct json_writer *w, const struct service_summary *s, int64_t now_ms)
 {
     json_begin_array(w, "services");
-    for (size_t i = 0; i < s->count; i++)
-        put_service(w, &s->services[i], now_ms);
+    for (size_t i = 0; i < s->all.count; i++)
+        put_service(w, &s->all.items[i], now_ms);
     json_end_array(w);
     json_int(w, "refused", s->refused);
     json_int(w, "refused_by_unknown", s->refused_by_nobody);

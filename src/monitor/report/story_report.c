@@ -2,15 +2,12 @@
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/json_writer.h"
-#include "base/mem.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
-#include "monitor/report/journey_report.h"
+#include "monitor/report/trace_story.h"
 #include "monitor/text/format.h"
 #include "monitor/text/screen.h"
 
@@ -19,15 +16,21 @@
 #define GAP        "   "
 #define DAY_MS     INT64_C(86400000)
 
-/* The member of a journal line that struct journal_line does not have. */
-static struct scan_value member(const char *line, size_t len, const char *name)
+struct table {
+    const struct search *search;
+    int64_t now_ms;
+    int (*offset_at)(int64_t ms);
+    bool is_related; /* each row is an order, and not an event */
+    bool is_short;
+    struct strbuf rows; /* cells for text_align */
+    int64_t day;        /* of the last row, in local time */
+    int64_t before_ms;  /* the time of the last row */
+};
+
+static void add_printable(struct strbuf *out, const char *text)
 {
-    const struct scan_value whole = {.kind = JSON_OBJECT, .text = line, .len = len};
-
-    return scan_find(&whole, name);
+    printable_add(out, text, strlen(text), CELL_MAX);
 }
-
-/* ---- for people ---- */
 
 static void add_value(struct strbuf *out, const struct scan_value *v)
 {
@@ -39,7 +42,7 @@ static void add_value(struct strbuf *out, const struct scan_value *v)
     printable_add(out, text, len, sizeof(text));
 }
 
-static const char *outcome_of(const struct journal_line *line)
+const char *story_report_outcome(const struct journal_line *line)
 {
     static const char *const names[] = {[RECORD_PROCESSED] = "processed",
                                         [RECORD_DEAD_LETTERED] = "refused",
@@ -54,39 +57,19 @@ static const char *outcome_of(const struct journal_line *line)
     return line->has_outcome ? names[line->outcome] : line->is_failed ? "refused" : "processed";
 }
 
-static void add_place(struct strbuf *out, const struct scan_value *topic, int64_t partition,
-                      int64_t offset)
+void story_report_add_status(const struct fact *f, struct strbuf *out)
 {
-    add_value(out, topic);
-    strbuf_addf(out, "/%" PRId64 " @%" PRId64, partition, offset);
+    strbuf_adds(out, fact_is(f, FACT_IS_TOMBSTONE) ? "deleted" : f->status ? f->status->name : "");
+    if (f->part)
+        strbuf_addf(out, " %s", f->part);
 }
 
-/* Appends the place of the dead letter in its topic. */
-static void add_dead_letter(struct strbuf *out, const struct story_event *event)
+static void add_place(struct strbuf *out, struct record_place place)
 {
-    struct scan_value dlq = member(event->line, event->len, "dlq");
-    struct scan_value topic = scan_find(&dlq, "topic");
-    struct scan_value partition = scan_find(&dlq, "partition");
-    struct scan_value offset = scan_find(&dlq, "offset");
-    int64_t numbers[2];
+    char text[DISMISSAL_PLACE_SIZE];
 
-    if (scan_int(&partition, &numbers[0]) < 0 || scan_int(&offset, &numbers[1]) < 0)
-        return;
-    add_place(out, &topic, numbers[0], numbers[1]);
-    strbuf_adds(out, GAP);
-}
-
-static void add_error(struct strbuf *out, const struct journal_line *line)
-{
-    bool has_reason = line->reason.kind == JSON_STRING;
-
-    if (!line->is_failed)
-        return;
-    add_value(out, &line->reason);
-    if (has_reason && line->error.kind == JSON_STRING)
-        strbuf_adds(out, ": ");
-    add_value(out, &line->error);
-    strbuf_adds(out, GAP);
+    if (record_place_text(text, place))
+        add_printable(out, text);
 }
 
 static void add_time(struct strbuf *out, int64_t local_ms, bool has_date)
@@ -98,186 +81,125 @@ static void add_time(struct strbuf *out, int64_t local_ms, bool has_date)
     strbuf_addf(out, "%.*s%.12s", has_date ? 11 : 0, text, text + 11);
 }
 
-static void add_headline(struct strbuf *out, const struct story *s, const struct story_part *p)
-{
-    LOCAL_STRBUF headline = {0};
-    struct journey j;
+/* ---- rows ---- */
 
-    journey_take(&j, s, p);
-    journey_add_headline(&j, services_last(s->services)->now_ms, &headline);
-    printable_add(out, headline.data, headline.len, CELL_MAX);
-    journey_release(&j);
+/* A short row has each remark on a row of its own. */
+static struct strbuf *begin_remark(struct table *t)
+{
+    strbuf_adds(&t->rows, t->is_short ? "\n\t" : t->rows.data[t->rows.len - 1] == ' ' ? "" : GAP);
+    return &t->rows;
 }
 
-static void add_remarks(struct strbuf *out, const struct story_event *event)
+static void add_failure(struct table *t, const struct fact *f)
 {
-    const struct journal_line *line = &event->parsed;
-    struct scan_value processor = member(event->line, event->len, "processor");
+    const struct journal_line *line = &f->text->parsed;
+
+    add_value(begin_remark(t), &line->reason);
+    if (line->reason.kind == JSON_STRING && line->error.kind == JSON_STRING)
+        strbuf_adds(&t->rows, ": ");
+    add_value(&t->rows, &line->error);
+    if (f->detail->other.topic)
+        add_place(begin_remark(t), f->detail->other);
+    if (line->has_outcome && line->outcome == RECORD_DROPPED)
+        strbuf_adds(begin_remark(t), "dropped");
+    if (f->refusal->state == REFUSAL_DISMISSED || f->refusal->state == REFUSAL_CORRECTED)
+        strbuf_adds(begin_remark(t), refusal_state_name(f->refusal->state));
+}
+
+static void add_remarks(struct table *t, const struct fact *f)
+{
+    const struct journal_line *line = &f->text->parsed;
+    const struct scan_value whole = {
+        .kind = JSON_OBJECT, .text = f->text->text, .len = f->text->len};
+    struct scan_value processor = scan_find(&whole, "processor");
     struct scan_value receipt = scan_find(&processor, "receipt");
 
-    if (line->attempts > 1)
-        strbuf_addf(out, "%" PRId64 " attempts" GAP, line->attempts);
-    if (line->is_assumed) {
-        strbuf_adds(out, "the success is assumed: ");
-        add_value(out, &line->assumed);
-        strbuf_adds(out, GAP);
+    if (!t->is_short && line->watched_group.kind == JSON_STRING) {
+        strbuf_adds(begin_remark(t), "group ");
+        add_value(&t->rows, &line->watched_group);
     }
-    add_error(out, line);
-    add_dead_letter(out, event);
-    if (line->has_outcome && line->outcome == RECORD_DROPPED)
-        strbuf_adds(out, "dropped" GAP);
+    if (line->attempts > 1)
+        strbuf_addf(begin_remark(t), "%" PRId64 " attempts", line->attempts);
+    if (line->is_assumed) {
+        strbuf_adds(begin_remark(t), "the success is assumed: ");
+        add_value(&t->rows, &line->assumed);
+    }
+    if (f->refusal)
+        add_failure(t, f);
     if (receipt.kind == JSON_STRING) {
-        strbuf_adds(out, "receipt ");
-        add_value(out, &receipt);
-        strbuf_adds(out, GAP);
+        strbuf_adds(begin_remark(t), "receipt ");
+        add_value(&t->rows, &receipt);
     }
     if (line->is_replay)
-        strbuf_adds(out, "reprocessed");
+        strbuf_adds(begin_remark(t), "reprocessed");
 }
 
-/* Appends two cells: the time since the event before, or a customer's order; and the status. */
-static void add_step(struct strbuf *out, const struct story *s, const struct story_part *p,
-                     size_t i)
+/* A short row has only the time of day, and the date gets a row of its own. */
+static void add_time_cell(struct table *t, int64_t at_ms)
 {
-    const struct story_event *event = &p->events[i];
-    int64_t wait_ms = i > 0 ? life_time(&event->life) - life_time(&event[-1].life) : 0;
-    struct journal_order order;
-    const char *status = event->parsed.has_null_value ? "deleted" : order.status;
+    int offset_s = t->offset_at(at_ms);
+    int64_t day = (at_ms + offset_s * INT64_C(1000)) / DAY_MS;
 
-    journal_line_order(&event->parsed, &order);
-    if (s->is_customer && p->stay.is_there)
-        status = order_table_status(s->order_table, &p->stay)->name;
-    if (s->is_customer)
-        printable_add(out, event->order, strlen(event->order), CELL_MAX);
-    else if (wait_ms > 0)
-        strbuf_addf(out, "+%s", format_latency(wait_ms).text);
-    strbuf_addc(out, '\t');
-    printable_add(out, status, strlen(status), CELL_MAX);
-    strbuf_addc(out, '\t');
+    if (t->is_short && day != t->day)
+        strbuf_addf(&t->rows, "%.10s\n", format_minute(at_ms, offset_s).text);
+    t->day = day;
+    if (t->is_short)
+        strbuf_adds(&t->rows, format_time(at_ms, offset_s).text);
+    else
+        add_time(&t->rows, at_ms + offset_s * INT64_C(1000), true); /* an order may take weeks */
+    strbuf_addc(&t->rows, '\t');
 }
 
-/* Appends the cells of the event for text_align. */
-static void add_event(struct strbuf *out, const struct story *s, const struct story_part *p,
-                      size_t i, int (*offset_at)(int64_t ms))
+static void add_outcome_cells(struct table *t, const struct fact *f)
 {
-    const struct story_event *event = &p->events[i];
-    const struct journal_line *line = &event->parsed;
-    int64_t at_ms = s->is_customer ? p->at_ms : life_time(&event->life);
-    int64_t read_ms = line->timestamp_ms + offset_at(line->timestamp_ms) * INT64_C(1000);
+    int64_t read_ms = f->line_ms + t->offset_at(f->line_ms) * INT64_C(1000);
 
-    at_ms += offset_at(at_ms) * INT64_C(1000);
-    add_time(out, at_ms, true); /* an order may take weeks */
-    strbuf_addc(out, '\t');
-    add_step(out, s, p, i);
-    if (line->trace && s->services) { /* of a customer: an order's story is a journey */
-        add_headline(out, s, p);
+    if (!t->is_short && !t->is_related) {
+        strbuf_adds(&t->rows, "read ");
+        add_time(&t->rows, read_ms, read_ms / DAY_MS != t->day);
+    }
+    strbuf_addf(&t->rows, "%s%s\t", t->is_short ? "" : "\t",
+                story_report_outcome(&f->text->parsed));
+    if (!t->is_short || !t->is_related)
+        add_place(&t->rows,
+                  (struct record_place){f->log->topic->facts.name, f->log->partition, f->offset});
+    strbuf_adds(&t->rows, t->is_short ? "" : "\t ");
+    add_remarks(t, f);
+}
+
+static void add_row(struct table *t, const struct story *s, const struct fact *f)
+{
+    const struct answers *answers = t->search->answers;
+    bool is_of_order = t->is_related && s->exists;
+    int64_t at_ms = is_of_order ? s->now.since_ms : f->at_ms;
+    LOCAL_STRBUF text = {0};
+
+    if (!f->text)
         return;
+    add_time_cell(t, at_ms);
+    if (t->is_related)
+        add_printable(&t->rows, s->id ? s->id : "");
+    else if (at_ms > t->before_ms)
+        strbuf_addf(&t->rows, "+%s", format_latency(at_ms - t->before_ms).text);
+    t->before_ms = at_ms;
+    strbuf_addc(&t->rows, '\t');
+    if (is_of_order)
+        strbuf_adds(&text, order_summary_name(&answers->orders, s->now.step));
+    else
+        story_report_add_status(f, &text);
+    add_printable(&t->rows, strbuf_text(&text));
+    strbuf_addc(&t->rows, '\t');
+    if (story_is_traced(s)) {
+        strbuf_reset(&text);
+        trace_story_add_headline(&(struct trace_story){s, answers, t->now_ms}, &text);
+        add_printable(&t->rows, text.data);
+    } else {
+        add_outcome_cells(t, f);
     }
-    if (!s->is_customer) {
-        strbuf_adds(out, "read ");
-        add_time(out, read_ms, read_ms / DAY_MS != at_ms / DAY_MS);
-    }
-    strbuf_addf(out, "\t%s\t", outcome_of(line));
-    add_place(out, &line->topic, line->partition, line->offset);
-    strbuf_adds(out, "\t ");
-    if (line->watched_group.kind == JSON_STRING) {
-        strbuf_adds(out, "group ");
-        add_value(out, &line->watched_group);
-        strbuf_adds(out, GAP);
-    }
-    add_remarks(out, event);
+    strbuf_addc(&t->rows, '\n');
 }
 
-/* The same in a short row, which is followed by one for each remark. `day` is the local day of the
- * event before. */
-static void add_short_event(struct strbuf *out, const struct story *s, const struct story_part *p,
-                            size_t i, int (*offset_at)(int64_t ms), int64_t *day)
-{
-    const struct story_event *event = &p->events[i];
-    const struct journal_line *line = &event->parsed;
-    int64_t at_ms = s->is_customer ? p->at_ms : life_time(&event->life);
-    int offset_s = offset_at(at_ms);
-    int64_t local_day = (at_ms + offset_s * INT64_C(1000)) / DAY_MS;
-    LOCAL_STRBUF remarks = {0};
-
-    if (local_day != *day)
-        strbuf_addf(out, "%.10s\n", format_minute(at_ms, offset_s).text);
-    *day = local_day;
-    strbuf_addf(out, "%s\t", format_time(at_ms, offset_s).text);
-    add_step(out, s, p, i);
-    if (line->trace && s->services) {
-        add_headline(out, s, p);
-        return;
-    }
-    strbuf_addf(out, "%s\t", outcome_of(line));
-    if (!s->is_customer)
-        add_place(out, &line->topic, line->partition, line->offset);
-    add_remarks(&remarks, event);
-    for (const char *at = strbuf_text(&remarks); *(at += strspn(at, " "));) {
-        const char *gap = strstr(at, GAP);
-        size_t len = gap ? (size_t)(gap - at) : strlen(at);
-
-        strbuf_addf(out, "\n\t%.*s", (int)len, at);
-        at += len;
-    }
-}
-
-static bool has_unconfirmed(const struct story *s)
-{
-    for (size_t i = 0; i < s->count; i++)
-        if (unconfirmed_has(&s->unconfirmed, &s->events[i].parsed))
-            return true;
-    return false;
-}
-
-static bool shows_fields(const struct story *s)
-{
-    return !s->is_customer && s->fields && s->fields->count > 0;
-}
-
-/* Appends a line with the fields of monitor.fields, if any of them has a value. */
-static void add_fields(struct strbuf *out, const struct story *s, const struct story_part *p)
-{
-    LOCAL_STRBUF line = {0};
-    struct line_fields found;
-
-    story_fields(s, p, &found);
-    for (size_t i = 0; i < s->fields->count; i++)
-        if (*found.values[i])
-            strbuf_addf(&line, "%s%s %s", line.len ? GAP : "", s->fields->items[i].name,
-                        found.values[i]);
-    if (line.len == 0)
-        return;
-    printable_add(out, line.data, line.len, SIZE_MAX);
-    strbuf_addc(out, '\n');
-}
-
-static void add_title(struct strbuf *out, const struct story *s, const struct story_part *p,
-                      int (*offset_at)(int64_t ms))
-{
-    LOCAL_STRBUF title = {0};
-
-    strbuf_addf(&title, "%s %s",
-                s->field         ? s->field
-                : s->is_customer ? "customer"
-                                 : "order",
-                s->id);
-    if (!s->is_customer && p->with_customer.customer[0])
-        strbuf_addf(&title, GAP "customer %s", p->with_customer.customer);
-    if (!s->is_customer && p->with_total.has_total)
-        strbuf_addf(&title, GAP "%s",
-                    format_amount(p->with_total.total, p->with_total.currency).text);
-    if (!s->is_customer && p->stay.is_there && !story_is_traced(s))
-        strbuf_addf(&title, GAP "%s since %s", order_table_status(s->order_table, &p->stay)->name,
-                    format_minute(p->stay.since_ms, offset_at(p->stay.since_ms)).text);
-    if (!s->is_customer && has_unconfirmed(s))
-        strbuf_adds(&title, GAP "UNCONFIRMED");
-    printable_add(out, title.data, title.len, SIZE_MAX);
-    strbuf_addc(out, '\n');
-}
-
-/* Appends rows of cells, lined up, and returns the width of the widest. Changes `rows`. */
-static int add_aligned(struct strbuf *out, struct strbuf *rows)
+int story_report_align(struct strbuf *rows, int max, struct strbuf *out)
 {
     const char *end = strbuf_text(rows) + rows->len;
     int widths[TEXT_CELLS] = {0};
@@ -286,12 +208,12 @@ static int add_aligned(struct strbuf *out, struct strbuf *rows)
     for (size_t i = 0; i < rows->len; i++)
         rows->data[i] = rows->data[i] == '\n' ? '\0' : rows->data[i];
     for (const char *row = strbuf_text(rows); row < end; row += strlen(row) + 1)
-        text_measure(row, COLUMN_MAX, widths);
+        text_measure(row, max, widths);
     for (const char *row = strbuf_text(rows); row < end; row += strlen(row) + 1) {
         size_t from = out->len;
 
         text_align(row, widths, out);
-        while (out->data[out->len - 1] == ' ')
+        while (out->len > from && out->data[out->len - 1] == ' ')
             strbuf_cut(out, out->len - 1);
         widest = MAX(widest, text_width(out->data + from, out->len - from, false));
         strbuf_addc(out, '\n');
@@ -299,221 +221,101 @@ static int add_aligned(struct strbuf *out, struct strbuf *rows)
     return widest;
 }
 
-static int add_events(struct strbuf *out, const struct story *s, const struct story_part *parts,
-                      size_t count, int (*offset_at)(int64_t ms), bool is_short)
+/* Appends the events of an order, or with NULL the related orders. */
+static void add_table(struct table t, const struct story *s, int width, struct strbuf *out)
 {
-    LOCAL_STRBUF rows = {0};
-    int64_t day = INT64_MIN;
+    size_t from = out->len;
 
-    for (const struct story_part *p = parts; p < parts + count; p++)
-        for (size_t i = 0; i < p->count; i++) {
-            if (is_short)
-                add_short_event(&rows, s, p, i, offset_at, &day);
-            else
-                add_event(&rows, s, p, i, offset_at);
-            strbuf_addc(&rows, '\n');
-        }
-    return add_aligned(out, &rows);
-}
+    t.is_related = !s;
+    t.day = INT64_MIN;
+    t.before_ms = INT64_MAX;
+    for (size_t i = 0; s && i < s->facts.count; i++)
+        add_row(&t, s, s->facts.items[i]);
+    for (size_t i = 0; !s && i < t.search->related.count; i++) {
+        const struct story *related = &t.search->related.items[i];
 
-void story_text_within(struct story *s, int width, int (*offset_at)(int64_t ms), struct strbuf *out)
-{
-    size_t count;
-    struct story_part *parts = story_parts(s, &count);
-    struct journey j;
-
-    add_title(out, s, parts, offset_at);
-    if (shows_fields(s))
-        add_fields(out, s, parts);
-    if (!s->is_customer && story_is_traced(s)) {
-        journey_take(&j, s, parts);
-        journey_text(&j, services_last(s->services)->now_ms, offset_at, out);
-        journey_release(&j);
-    } else {
-        size_t from = out->len;
-
-        if (add_events(out, s, parts, count, offset_at, false) > width && width > 0) {
-            strbuf_cut(out, from);
-            add_events(out, s, parts, count, offset_at, true);
-        }
+        add_row(&t, related, related->facts.items[search_latest(related)]);
     }
-    free(parts);
-    if (s->is_full)
-        strbuf_addf(out, "There are more than %d events; the oldest ones are left out.\n",
-                    STORY_MAX_EVENTS);
+    t.is_short = story_report_align(&t.rows, COLUMN_MAX, out) > width && width > 0;
+    strbuf_release(&t.rows);
+    if (!t.is_short)
+        return;
+    strbuf_cut(out, from);
+    add_table(t, s, 0, out);
 }
 
-void story_text(struct story *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+/* ---- an order ---- */
+
+static void add_line(struct strbuf *out, const struct strbuf *line)
 {
-    story_text_within(s, 0, offset_at, out);
+    if (line->len == 0)
+        return;
+    printable_add(out, line->data, line->len, SIZE_MAX);
+    strbuf_addc(out, '\n');
 }
 
-void story_json(struct story *s, struct strbuf *out)
+static void add_title(const struct table *t, const struct story *s, struct strbuf *out)
 {
-    size_t count;
+    LOCAL_STRBUF title = {0};
+    size_t i = 0;
 
-    free(story_parts(s, &count));
-    for (size_t i = 0; i < s->count; i++) {
-        strbuf_add(out, s->events[i].line, s->events[i].len);
-        strbuf_addc(out, '\n');
-    }
+    strbuf_addf(&title, "order %s", s->id ? s->id : t->search->id);
+    if (s->number)
+        strbuf_addf(&title, GAP "number %s", s->number);
+    if (s->customer)
+        strbuf_addf(&title, GAP "customer %s", s->customer);
+    if (!isnan(s->total))
+        strbuf_addf(&title, GAP "%s", format_amount(s->total, s->currency).text);
+    if (s->exists && !story_is_traced(s))
+        strbuf_addf(&title, GAP "%s since %s",
+                    order_summary_name(&t->search->answers->orders, s->now.step),
+                    format_minute(s->now.since_ms, t->offset_at(s->now.since_ms)).text);
+    while (i < s->facts.count && !story_is_unconfirmed(s, i))
+        i++;
+    if (i < s->facts.count)
+        strbuf_adds(&title, GAP "UNCONFIRMED");
+    add_line(out, &title);
 }
 
-/* ---- for the page of the monitor ---- */
-
-/* A text of the journal line, with its quotes, or null. */
-static void put_value(struct json_writer *w, const char *key, const struct scan_value *v)
+/* Appends a line with the fields of monitor.fields, and one with the parts. */
+static void add_details(const struct search *search, const struct story *s, struct strbuf *out)
 {
-    if (v->kind == JSON_STRING)
-        json_raw(w, key, v->text - 1, v->len + 2);
-    else
-        json_null(w, key);
-}
-
-/* Where the order is, and how long orders usually are there. */
-static void put_stay(struct json_writer *w, const struct story *s, const struct life_stay *stay,
-                     const struct journey *j, int64_t now_ms)
-{
-    const struct status_summary *status = order_table_status(s->order_table, stay);
-    bool waits = stay->is_there && !status->is_final;
-
-    json_text(w, "status", stay->is_there ? status->name : NULL);
-    json_known(w, "waits_ms", waits ? now_ms - stay->since_ms : -1);
-    json_known(w, "usual_ms", waits && !status->is_last ? status->median_ms : -1);
-    json_bool(w, "is_final", stay->is_there && status->is_final);
-    json_bool(w, "is_overdue", waits && order_table_is_too_long(status, now_ms - stay->since_ms));
-    json_bool(w, "refused", j ? j->holdup == HOLDUP_REFUSED : stay->is_refused);
-    json_known_time(w, "since", stay->is_there ? stay->since_ms : 0);
-    if (j)
-        journey_put_order(w, j, now_ms);
-}
-
-static void put_total(struct json_writer *w, const struct journal_order *order)
-{
-    json_number(w, "total", order->has_total ? order->total : (double)NAN, 2);
-    json_string(w, "currency", order->currency);
-}
-
-static void put_fields(struct json_writer *w, const struct story *s, const struct story_part *p)
-{
+    LOCAL_STRBUF line = {0};
     struct line_fields found;
 
-    story_fields(s, p, &found);
-    json_begin_array(w, "fields");
-    for (size_t i = 0; i < s->fields->count; i++) {
-        LOCAL_STRBUF json = {0};
-
-        if (!*found.values[i] && !story_add_field_json(s, p, i, &json))
-            continue;
-        json_begin_object(w, NULL);
-        json_string(w, "name", s->fields->items[i].name);
-        json_text(w, "value", json.len ? json.data : found.values[i]);
-        if (json.len)
-            json_bool(w, "is_json", true);
-        json_end_object(w);
-    }
-    json_end_array(w);
+    search_fields(search, s, &found);
+    for (size_t i = 0; i < search->fields->count; i++)
+        if (*found.values[i])
+            strbuf_addf(&line, "%s%s %s", line.len ? GAP : "", search->fields->items[i].name,
+                        found.values[i]);
+    add_line(out, &line);
+    strbuf_reset(&line);
+    ARRAY_EACH (part, &s->parts)
+        strbuf_addf(&line, "%s%s %s", line.len ? ", " : "parts ", part->id,
+                    part->latest->status->name);
+    add_line(out, &line);
 }
 
-/* As a text, so that the reader sees long numbers as they were sent. */
-static void put_message(struct json_writer *w, const struct journal_line *line)
+void story_report_text(const struct search *s, int width, int64_t now_ms,
+                       int (*offset_at)(int64_t ms), struct strbuf *out)
 {
-    if (line->order.kind != JSON_NONE)
-        json_text_n(w, "message", line->order.text, line->order.len);
-    else if (line->raw.kind == JSON_STRING)
-        put_value(w, "message", &line->raw);
-}
+    const struct table t = {.search = s, .now_ms = now_ms, .offset_at = offset_at};
+    LOCAL_STRBUF title = {0};
 
-static void put_event(struct json_writer *w, const struct story *s, const struct story_part *p,
-                      size_t i, const struct journey *j, int64_t now_ms)
-{
-    const struct story_event *event = &p->events[i];
-    const struct journal_line *line = &event->parsed;
-    struct journal_order order;
-
-    journal_line_order(line, &order);
-    json_begin_object(w, NULL);
-    if (s->is_customer) {
-        json_string(w, "id", event->order);
-        json_begin_object(w, "now");
-        put_stay(w, s, &p->stay, j, now_ms);
-        json_end_object(w);
-        put_total(w, &p->with_total);
-        if (s->fields && s->fields->count > 0)
-            put_fields(w, s, p);
-    } else if (s->shows_messages) {
-        put_message(w, line);
+    ARRAY_EACH (story, &s->orders) {
+        add_title(&t, story, out);
+        add_details(s, story, out);
+        if (story_is_traced(story))
+            trace_story_text(&(struct trace_story){story, s->answers, now_ms}, offset_at, out);
+        else
+            add_table(t, story, width, out);
     }
-    json_time(w, "time", life_time(&event->life));
-    json_string(w, "status", order.status);
-    if (line->trace)
-        json_null(w, "outcome");
-    else
-        json_string(w, "outcome",
-                    line->has_outcome ? record_outcome_name(line->outcome) : outcome_of(line));
-    if (line->is_taken)
-        json_bool(w, "taken", true);
-    if (line->watched_group.kind == JSON_STRING)
-        put_value(w, "group", &line->watched_group);
-    if (unconfirmed_has(&s->unconfirmed, line))
-        put_value(w, "assumed", &line->assumed);
-    put_value(w, "reason", &line->reason);
-    put_value(w, "error", &line->error);
-    json_int(w, "attempts", line->attempts);
-    json_time(w, "read", line->timestamp_ms);
-    put_value(w, "topic", &line->topic);
-    json_int(w, "partition", line->partition);
-    json_int(w, "offset", line->offset);
-    if (j)
-        journey_put_event(w, j, event, now_ms);
-    json_end_object(w);
-}
-
-/* `j` is NULL unless the story is traced. Copies are no events, but may stand for a customer's
- * order. */
-static void put_events(struct json_writer *w, const struct story *s, const struct story_part *p,
-                       const struct journey *j, int64_t now_ms)
-{
-    for (size_t i = 0; i < p->count; i++)
-        if (s->is_customer || p->events[i].parsed.trace != TRACE_COPY)
-            put_event(w, s, p, i, j, now_ms);
-}
-
-void story_object(struct story *s, struct story *customer, int64_t now_ms, struct strbuf *out)
-{
-    struct json_writer w = json_writer_on(out);
-    LOCAL_STRBUF orders = {0};
-    size_t count;
-    struct story_part *parts = story_parts(s, &count);
-    struct journey *journeys =
-        story_is_traced(s) ? mem_alloc_array(count, sizeof(*journeys)) : NULL;
-
-    for (size_t k = 0; journeys && k < count; k++)
-        journey_take(&journeys[k], s, &parts[k]);
-    json_begin_object(&w, NULL);
-    json_string(&w, "id", s->id);
-    if (!s->is_customer) {
-        put_stay(&w, s, &parts->stay, journeys, now_ms);
-        json_string(&w, "customer", parts->with_customer.customer);
-        put_total(&w, &parts->with_total);
+    if (s->related.count > 0) {
+        strbuf_addf(&title, "%s %s", s->field ? s->field : "customer", s->id);
+        add_line(out, &title);
+        add_table(t, NULL, width, out);
     }
-    if (shows_fields(s))
-        put_fields(&w, s, parts);
-    if (s->field)
-        json_string(&w, "field", s->field);
-    json_bool(&w, "is_whole", !s->is_full);
-    json_begin_array(&w, "events");
-    for (size_t k = 0; k < count; k++)
-        put_events(&w, s, &parts[k], journeys ? &journeys[k] : NULL, now_ms);
-    json_end_array(&w);
-    if (s != customer && customer->count) {
-        story_object(customer, customer, now_ms, &orders);
-        json_raw(&w, "same_customer", orders.data, orders.len - 1);
-    }
-    json_end_object(&w);
-    strbuf_addc(out, '\n');
-    for (size_t k = 0; journeys && k < count; k++)
-        journey_release(&journeys[k]);
-    free(journeys);
-    free(parts);
+    if (s->is_cut)
+        strbuf_addf(out, "There are more than %d events; the oldest ones are left out.\n",
+                    SEARCH_EVENTS_MAX);
 }

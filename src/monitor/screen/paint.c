@@ -149,7 +149,7 @@ static int spare_rows(const struct view *v, const struct layout *layout)
     const struct layout_row *row = row_of(layout, PANEL_SERVICES);
     const struct service_summary *all = v->figures->services;
 
-    return row && all ? MAX(row->height - LIST_EDGES - MAX((int)all->count, 1), 0) : 0;
+    return row && all ? MAX(row->height - LIST_EDGES - MAX((int)all->all.count, 1), 0) : 0;
 }
 
 static void paint_layout(struct screen *s, const struct view *v, const struct layout *layout,

@@ -143,12 +143,12 @@ static void add_services(struct fields *t, const struct view *v)
     int64_t stuck = 0;
     int64_t behind = 0;
 
-    for (size_t i = 0; i < s->count; i++) {
-        stuck += s->services[i].state != GROUP_KEEPS_UP || s->services[i].beyond_log;
-        behind += s->services[i].is_behind;
+    for (size_t i = 0; i < s->all.count; i++) {
+        stuck += s->all.items[i].state != GROUP_KEEPS_UP || s->all.items[i].beyond;
+        behind += s->all.items[i].is_behind;
     }
     row->style = judged(v, HEALTH_SERVICES);
-    field_add(row, "%zu", s->count);
+    field_add(row, "%zu", s->all.count);
     field_add(row, "%s stuck", stuck ? format_count(stuck).text : "none");
     if (behind)
         field_add(row, "%s behind", format_count(behind).text);

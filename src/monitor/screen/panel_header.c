@@ -87,7 +87,7 @@ static int put_verdict(struct screen *s, const struct view *v)
  * left may end. */
 static int put_refused(struct screen *s, const struct figures *f, int end)
 {
-    const struct inbox_summary *inbox = f->inbox;
+    const struct inbox *inbox = f->inbox;
     bool is_unknown = inbox->open == 0 && f->services && f->health.findings[HEALTH_DLQ].is_unjudged;
     struct text_buffer text =
         format_text("%s%s refused", inbox->is_complete || is_unknown ? "" : ">= ",

@@ -39,7 +39,7 @@ static void say_hidden(const struct ui *ui, bool is_log, size_t rows, struct str
 
 static void say_none_open(const struct view *v, struct strbuf *out)
 {
-    const struct inbox_summary *inbox = v->figures->inbox;
+    const struct inbox *inbox = v->figures->inbox;
 
     if (inbox->cause_count)
         strbuf_addf(out, "no cause with \"%s\"   Esc shows all", v->ui->filter);
@@ -126,7 +126,7 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
 {
     static const char *const sorts[] = {"partition", "waiting", "rate", "refused"};
     const struct ui *ui = v->ui;
-    const struct order_summary *l = v->figures->order_table;
+    const struct order_summary *l = v->figures->order_summary;
     bool has_filter = panel <= PANEL_REFUSED && (ui->is_typing || ui->filter[0]);
 
     if (has_filter)
@@ -136,13 +136,11 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
     else if (panel == PANEL_REFUSED && v->figures->inbox->open)
         strbuf_addf(out, "%s open", format_count(v->figures->inbox->open).text);
     else if (panel == PANEL_SERVICES && v->figures->services)
-        strbuf_addf(out, "%zu in all", v->figures->services->count);
+        strbuf_addf(out, "%zu in all", v->figures->services->all.count);
     else if (panel == PANEL_ORDERS && l && ui->status >= 0)
         strbuf_adds(out, l->statuses[ui->status].label);
     else if (panel == PANEL_ORDERS && l && *l->lacks)
         strbuf_addf(out, "lacks %s", l->lacks);
-    else if (panel == PANEL_ORDERS && l && l->not_followed)
-        strbuf_addf(out, "%s more not followed", format_count(l->not_followed).text);
     else if (panel == PANEL_ORDERS && l)
         strbuf_addf(out, "since %s", figures_moment(v->figures, l->since_ms, TO_SECONDS).text);
     else if (panel <= PANEL_LOGS)

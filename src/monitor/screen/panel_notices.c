@@ -101,9 +101,9 @@ static void collect(struct notices *all, const struct view *v, bool only_answer)
         add_history(all, v);
     if (!f->is_catching_up)
         add_verdict(all, v);
-    if (f->order_table && f->order_table->overdue > 0 && !*f->order_table->lacks &&
+    if (f->order_summary && f->order_summary->overdue > 0 && !*f->order_summary->lacks &&
         !is_reason(v, HEALTH_OVERDUE)) {
-        order_summary_first_overdue(f->order_table, f->now_ms, text, sizeof(text));
+        order_summary_first_overdue(f->order_summary, f->now_ms, text, sizeof(text));
         add(all, "i", STYLE_NOTE, "%s; v lists them", text);
     }
 }

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "monitor/report/order_table_text.h"
+#include "monitor/report/orders_text.h"
 #include "monitor/screen/fields.h"
 
 #define BAR_MAX 40
@@ -33,8 +33,8 @@ static void add_status(struct table *t, const struct view *v, const struct statu
                        bool has_usual_wait)
 {
     const struct figures *f = v->figures;
-    struct text_buffer value = order_table_money(f->order_table, of->value);
-    int64_t overdue = count_overdue(f->order_table, of);
+    struct text_buffer value = orders_text_money(f->order_summary, of->value);
+    int64_t overdue = count_overdue(f->order_summary, of);
     bool has_value = value.text[0] != '-' || value.text[1] != '\0';
 
     table_add_row(t);
@@ -94,7 +94,7 @@ static void put_statuses(struct screen *s, const struct view *v, struct rect r,
         add_status(&t, v, rows->items[i], has_usual_wait);
     table_put(&t, s, r, rows->has_titles, -1);
     for (int i = 0; i < rows->count; i++)
-        put_bar(s, &t, y + i, v->figures->order_table, rows->items[i]);
+        put_bar(s, &t, y + i, v->figures->order_summary, rows->items[i]);
     if (rows->cursor >= 0)
         screen_mark_row(s, r, y + rows->cursor);
     table_release(&t);
@@ -102,7 +102,7 @@ static void put_statuses(struct screen *s, const struct view *v, struct rect r,
 
 /* ---- the lists ---- */
 
-static void add_order(struct table *t, const struct view *v, const struct listed_order *order)
+static void add_order(struct table *t, const struct view *v, const struct list_row *order)
 {
     const struct figures *f = v->figures;
 
@@ -114,8 +114,8 @@ static void add_order(struct table *t, const struct view *v, const struct listed
     table_add(t, STYLE_TEXT, "%s",
               isfinite(order->total) ? format_amount(order->total, order->currency).text : "");
     table_add(t, STYLE_TEXT, "%s", order->customer);
-    table_add(t, order->is_refused ? STYLE_ERROR : STYLE_WARN, "%s",
-              order->is_refused   ? "REFUSED"
+    table_add(t, order->refusal ? STYLE_ERROR : STYLE_WARN, "%s",
+              order->refusal      ? "REFUSED"
               : order->is_overdue ? "overdue"
                                   : "");
 }
@@ -156,7 +156,7 @@ static bool shows_empty(const struct order_summary *all, int room)
 /* Fills `chosen` with up to `room` statuses that are not final, in their order. Those with
  * overdue orders get a row first. Returns how many are left out. */
 static int choose_statuses(const struct order_summary *all, int room, struct table_rows *rows,
-                           const void *chosen[ORDER_TABLE_STATUSES])
+                           const void *chosen[STATUS_ROWS])
 {
     bool with_empty = shows_empty(all, room);
     int for_others = room;
@@ -182,7 +182,7 @@ static int choose_statuses(const struct order_summary *all, int room, struct tab
 /* Appends "today 2 140 delivered, 31 cancelled", the most frequent status first. */
 static void add_done_today(const struct order_summary *all, struct strbuf *out)
 {
-    bool is_added[ORDER_TABLE_STATUSES] = {false};
+    bool is_added[STATUS_ROWS] = {false};
 
     for (;;) {
         int max = -1;
@@ -223,10 +223,10 @@ static void put_footer(struct screen *s, struct rect r, const struct order_summa
 
 static void put_life_cycle(struct screen *s, const struct view *v, struct rect r)
 {
-    const struct order_summary *all = v->figures->order_table;
-    const void *chosen[ORDER_TABLE_STATUSES];
+    const struct order_summary *all = v->figures->order_summary;
+    const void *chosen[STATUS_ROWS];
     struct table_rows rows = {.items = chosen, .cursor = -1, .has_titles = true};
-    struct text_buffer value = order_table_money(all, all->open_value);
+    struct text_buffer value = orders_text_money(all, all->open_value);
     struct text_buffer note = format_text("%s open", format_count(all->open).text);
     struct rect inside;
     int left_out;
@@ -245,7 +245,7 @@ static void put_life_cycle(struct screen *s, const struct view *v, struct rect r
 static void put_sales(struct screen *s, const struct view *v, struct rect r)
 {
     const struct order_report *o = &v->tiles->orders;
-    const struct order_summary *all = v->figures->order_table;
+    const struct order_summary *all = v->figures->order_summary;
     bool is_frozen = v->tiles != v->figures && o->orders > 0;
     struct fields fields = {.count = 0};
 
@@ -270,7 +270,7 @@ static void put_sales(struct screen *s, const struct view *v, struct rect r)
 
 void panel_orders(struct screen *s, const struct view *v, struct rect r)
 {
-    const struct order_summary *all = v->figures->order_table;
+    const struct order_summary *all = v->figures->order_summary;
 
     if (all && all->shown_count > 1)
         put_life_cycle(s, v, r);

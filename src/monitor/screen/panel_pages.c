@@ -67,7 +67,7 @@ static const struct {
 static unsigned current(const struct view *v)
 {
     const struct ui *ui = v->ui;
-    const struct order_summary *order_table = v->figures->order_table;
+    const struct order_summary *order_table = v->figures->order_summary;
 
     if (ui->is_typing)
         return ON_FILTER;

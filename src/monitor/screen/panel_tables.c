@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "monitor/report/order_table_text.h"
+#include "monitor/report/orders_text.h"
 
 /* A count that is worth a look unless it is 0. */
 static void add_count(struct table *t, enum style style, int64_t count)
@@ -20,7 +20,7 @@ static struct text_buffer value_of(const struct inbox_cause *c)
 
     if (c->value_count > 0)
         first = format_amount(c->values[0].total, c->values[0].currency);
-    return order_table_and_currencies(first, (int)c->value_count - 1);
+    return orders_text_and_currencies(first, (int)c->value_count - 1);
 }
 
 void panel_refused_put(struct screen *s, const struct view *v, struct rect r,
@@ -34,7 +34,7 @@ void panel_refused_put(struct screen *s, const struct view *v, struct rect r,
         {"FIRST", 0, 0, COLUMN_RIGHT, 4},
         {"LATEST", 0, 0, COLUMN_RIGHT, 2},
     };
-    const struct inbox_summary *inbox = v->figures->inbox;
+    const struct inbox *inbox = v->figures->inbox;
     struct table t = TABLE_ON(columns);
     int64_t now = v->figures->now_ms;
 

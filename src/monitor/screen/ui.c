@@ -105,8 +105,8 @@ static int collect(const struct ui *ui, const struct activity *d, bool is_log, i
 bool ui_has_list(const struct activity *d, enum panel panel)
 {
     if (panel == PANEL_SERVICES)
-        return services_are_traced(d->services);
-    return panel == PANEL_TRACKERS ? d->part_count > 1 : panel != PANEL_ORDERS || d->order_table;
+        return d->answers && d->answers->is_traced;
+    return panel == PANEL_TRACKERS ? d->part_count > 1 : panel != PANEL_ORDERS || d->answers;
 }
 
 static void choose_panel(struct ui *ui, const struct activity *d, enum panel panel)
@@ -149,9 +149,9 @@ static void choose_status(struct ui *ui, const struct activity *d, int row)
 {
     const struct order_summary *all;
 
-    if (ui->panel != PANEL_ORDERS || ui->status >= 0 || !d->order_table)
+    if (ui->panel != PANEL_ORDERS || ui->status >= 0 || !d->answers)
         return;
-    all = order_table_last(d->order_table);
+    all = &d->answers->orders;
     if (all->shown_count == 0)
         return;
     ui->chosen_at = ui->lists[PANEL_ORDERS].cursor = MIN(row, all->shown_count - 1);
@@ -161,7 +161,7 @@ static void choose_status(struct ui *ui, const struct activity *d, int row)
 /* Goes back from the orders of a status to its row. */
 static void close_status(struct ui *ui, const struct activity *d)
 {
-    const struct order_summary *all = order_table_last(d->order_table);
+    const struct order_summary *all = &d->answers->orders;
     int row = 0;
 
     while (row < all->shown_count && all->shown[row] != ui->status)
@@ -416,8 +416,8 @@ static enum ui_action open_order(struct ui *ui, const struct activity *d)
 
     if (ui->status >= 0)
         return UI_STORY;
-    if (d->order_table && row < order_table_last(d->order_table)->shown_count)
-        ui->status = order_table_last(d->order_table)->shown[row];
+    if (d->answers && row < d->answers->orders.shown_count)
+        ui->status = d->answers->orders.shown[row];
     ui->row_count = TO_THE_END;
     list->cursor = -1;
     return UI_NOTHING;
@@ -500,7 +500,7 @@ static int compare_causes(const void *a, const void *b)
     return c->open != d->open ? (c->open < d->open ? 1 : -1) : (c > d) - (c < d);
 }
 
-static void add_causes(struct ui_table *t, const struct inbox_summary *inbox, const char *filter)
+static void add_causes(struct ui_table *t, const struct inbox *inbox, const char *filter)
 {
     for (size_t i = 0; i < inbox->cause_count; i++)
         if (strcasestr(inbox->causes[i].text, filter))
@@ -513,7 +513,6 @@ struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum pane
 {
     int cursor = ui->lists[panel].cursor;
     struct ui_table t = {0};
-    int count;
 
     if (panel == PANEL_REFUSED) {
         add_causes(&t, f->inbox, ui->filter);
@@ -524,14 +523,19 @@ struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum pane
         add_items(&t, f->trackers, f->tracker_count, sizeof(*f->trackers));
     } else if (panel == PANEL_SERVICES) {
         if (f->services)
-            add_items(&t, f->services->services, (int)f->services->count, sizeof(struct service));
+            add_items(&t, f->services->all.items, (int)f->services->all.count,
+                      sizeof(struct service));
     } else if (ui->status >= 0) {
-        count = (int)order_table_list(f->activity->order_table, ui->status,
-                                      (size_t)MAX(cursor, 0) + MORE_ROWS, &t.orders);
-        add_items(&t, t.orders, count, sizeof(*t.orders));
+        const struct answers *a = f->activity->answers;
+
+        a->list(a->self,
+                LIST_OLDEST((size_t)MAX(cursor, 0) + MORE_ROWS, .only_open = true,
+                            .statuses = {a->orders.statuses[ui->status].name}, .status_count = 1),
+                &t.orders);
+        add_items(&t, t.orders.rows.items, (int)t.orders.rows.count, sizeof(struct list_row));
     } else {
-        for (int i = 0; f->order_table && i < f->order_table->shown_count; i++)
-            add_items(&t, &f->order_table->statuses[f->order_table->shown[i]], 1, 0);
+        for (int i = 0; f->order_summary && i < f->order_summary->shown_count; i++)
+            add_items(&t, &f->order_summary->statuses[f->order_summary->shown[i]], 1, 0);
     }
     return t;
 }
@@ -539,7 +543,7 @@ struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum pane
 void ui_table_release(struct ui_table *t)
 {
     free(t->rows);
-    free(t->orders);
+    order_list_release(&t->orders);
 }
 
 const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t)
@@ -565,7 +569,7 @@ static void name_row(const struct ui *ui, const void *row, char name[ORDER_ID_SI
                   ui->panel == PANEL_TRACKERS   ? ((const struct figures *)row)->name
                   : ui->panel == PANEL_SERVICES ? ((const struct service *)row)->name
                   : ui->status < 0              ? ((const struct status_summary *)row)->name
-                                                : ((const struct listed_order *)row)->id);
+                                                : ((const struct list_row *)row)->id);
 }
 
 static void keep_example(struct ui *ui, const struct inbox_cause *c)
@@ -600,18 +604,14 @@ void ui_keep_row(struct ui *ui, const struct figures *f)
 
 static const char *example_of(const char *service, const struct activity *d)
 {
-    const struct service_summary *s = services_last(d->services);
-    const char *id = NULL;
+    const struct service *v = service_summary_find(&d->answers->services, service);
 
-    for (size_t i = 0; d->order_table && i < s->count; i++)
-        if (strcmp(s->services[i].name, service) == 0)
-            id = order_table_id_of(d->order_table, service_summary_example(s, &s->services[i]));
-    return id ? id : "";
+    return v ? service_example(v) : "";
 }
 
 bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDER_ID_SIZE])
 {
-    const struct order_summary *r = d->order_table ? order_table_last(d->order_table) : NULL;
+    const struct order_summary *r = d->answers ? &d->answers->orders : NULL;
     const struct row *event;
 
     *id = '\0';

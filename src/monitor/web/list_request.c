@@ -9,7 +9,7 @@
 #define PAGES_MAX       1000000
 #define OFFSET_MAX_MINS 1440
 
-_Static_assert(LIST_IDS_MAX >= HTTPD_ARGUMENTS_MAX, "each argument may be an id");
+_Static_assert(LIST_NAMES_MAX >= HTTPD_ARGUMENTS_MAX, "each argument may be an id");
 
 static int read_amount(const struct httpd_pair *a, double *amount, struct err *e)
 {
@@ -53,26 +53,13 @@ static int read_sort(const char *value, struct list_query *q, struct err *e)
     return err_set(e, ERR_USAGE, "sort must be id, status, customer, since or total");
 }
 
-/* Any spelling of the status will do. One that no order has had matches no order. */
-static void add_status(const char *name, const struct order_summary *orders, struct list_query *q)
-{
-    char label[STATUS_SIZE];
-
-    status_label(name, strlen(name), label);
-    q->has_statuses = true;
-    for (int i = 0; i < ORDER_TABLE_STATUSES; i++)
-        q->statuses[i] |= strcmp(orders->statuses[i].name, name) == 0 ||
-                          status_is_same(orders->statuses[i].label, label);
-}
-
 static bool is(const struct httpd_pair *a, const char *name)
 {
     return strcmp(a->name, name) == 0;
 }
 
 /* Takes an argument whose value cannot be wrong. */
-static void read_choice(const struct httpd_pair *a, const struct order_summary *orders,
-                        struct list_request *out)
+static void read_choice(const struct httpd_pair *a, struct list_request *out)
 {
     struct list_query *q = &out->query;
 
@@ -81,7 +68,7 @@ static void read_choice(const struct httpd_pair *a, const struct order_summary *
     q->only_overdue |= is(a, "overdue");
     out->has_decimal_comma |= is(a, "decimal_comma");
     if (is(a, "status"))
-        add_status(a->value, orders, q);
+        q->statuses[q->status_count++] = a->value;
     else if (is(a, "id"))
         q->ids[q->id_count++] = a->value;
     else if (is(a, "customer"))
@@ -95,7 +82,7 @@ static void read_choice(const struct httpd_pair *a, const struct order_summary *
 }
 
 int list_request_read(struct list_request *out, const struct httpd_arguments *arguments,
-                      bool is_csv, const struct order_summary *orders, struct err *e)
+                      bool is_csv, struct err *e)
 {
     struct list_query *q = &out->query;
     long page = 1;
@@ -103,7 +90,7 @@ int list_request_read(struct list_request *out, const struct httpd_arguments *ar
     long offset_mins = 0;
     int rc = 0;
 
-    *out = (struct list_request){.query = {.min = NAN, .max = NAN}};
+    *out = (struct list_request){.query = {.min = NAN, .max = NAN, .needs_sums = !is_csv}};
     for (size_t i = 0; i < arguments->count && rc == 0; i++) {
         const struct httpd_pair *a = &arguments->items[i];
 
@@ -120,7 +107,7 @@ int list_request_read(struct list_request *out, const struct httpd_arguments *ar
         else if (is(a, "utc_offset"))
             rc = read_whole(a, -OFFSET_MAX_MINS, OFFSET_MAX_MINS, &offset_mins, e);
         else
-            read_choice(a, orders, out);
+            read_choice(a, out);
     }
     if (rc < 0)
         return -1;

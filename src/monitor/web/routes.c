@@ -19,7 +19,7 @@
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "monitor/report/services_report.h"
-#include "monitor/report/story_report.h"
+#include "monitor/report/search_report.h"
 #include "monitor/web/list_request.h"
 #include "monitor/web/page_files.h"
 
@@ -33,36 +33,24 @@ static void refuse(struct httpd_answer *answer, int status, const char *why)
     strbuf_addf(&answer->body, "%s\n", why);
 }
 
-static void answer_later(struct httpd_answer *answer, int percent)
+static int percent_of(const struct site *site)
+{
+    return MIN(store_status(site->store)->percent, 99);
+}
+
+static void answer_later(const struct site *site, struct httpd_answer *answer)
 {
     answer->status = 202;
-    strbuf_addf(&answer->body, "{\"percent\":%d}\n", percent);
-}
-
-static void answer_after_history(const struct site *site, struct httpd_answer *answer)
-{
     answer->type = "application/json";
-    answer_later(answer, MIN(trackers_percent(site->trackers), 99));
-}
-
-/* Returns false, with the answer, while a trace's history is read: any line may change a state. */
-static bool knows_services(const struct site *site, struct httpd_answer *answer)
-{
-    if (!trackers_lack_services(site->trackers))
-        return true;
-    answer_after_history(site, answer);
-    return false;
+    strbuf_addf(&answer->body, "{\"percent\":%d}\n", percent_of(site));
 }
 
 static void answer_services(struct site *site, const struct httpd_request *r,
                             struct httpd_answer *answer)
 {
-    const struct figures *f;
+    const struct figures *f = site->take(site->self);
 
     (void)r;
-    if (!knows_services(site, answer))
-        return;
-    f = site->take(site->self);
 
     answer->type = "application/json";
     if (f->services)
@@ -75,16 +63,10 @@ static void answer_refusals(struct site *site, const struct httpd_request *r,
                             struct httpd_answer *answer)
 {
     const char *by = httpd_argument(r, "by");
-    const struct figures *f;
-
-    if (!knows_services(site, answer))
-        return;
-    f = site->take(site->self);
+    const struct figures *f = site->take(site->self);
 
     answer->type = "application/x-ndjson";
-    if (!f->inbox->is_complete && !site->trackers->skips_history)
-        answer_later(answer, MIN(trackers_percent(site->trackers), 99));
-    else if (by && strcmp(by, "cause") == 0)
+    if (by && strcmp(by, "cause") == 0)
         refused_list_causes(f->inbox, NULL, true, &answer->body);
     else
         refused_list(f->inbox, f->now_ms - DAY_MS, NULL, true, &answer->body);
@@ -93,35 +75,20 @@ static void answer_refusals(struct site *site, const struct httpd_request *r,
 static void answer_search(struct site *site, const char *id, bool wants_json,
                           struct httpd_answer *answer)
 {
-    struct search *s = searches_ask(&site->searches, id);
-    struct story *found;
+    const struct figures *f = site->take(site->self);
+    struct search found;
 
-    if (!s) {
-        refuse(answer, 503, "too many searches, try again");
-        return;
-    }
-    if (s->is_done && s->orders.story.count + s->orders.customer.count > 0)
-        site->take(site->self);
-    found = s->orders.story.count ? &s->orders.story : &s->orders.customer;
-    answer->status = found->is_customer ? 404 : 200; /* there is no such order */
-    answer->type = "application/json";
-    if (s->e.kind) {
-        refuse(answer, 503, s->e.text);
-    } else if (!s->is_done) {
-        answer_later(answer, s->orders.trackers ? MIN(order_search_percent(&s->orders), 99) : 0);
-    } else if (!search_take_services(s)) {
-        answer_after_history(site, answer);
-    } else if (found->count && (wants_json || !found->is_customer)) {
-        found->shows_messages = site->shows_messages;
-        story_object(found, &s->orders.customer, clock_wall_ms(site->trackers->clock),
-                     &answer->body);
-    } else if (wants_json) {
-        order_search_object(&s->orders, &answer->body);
+    store_search(site->store, id, f->since_ms, &found);
+    answer->status = found.orders.count > 0 ? 200 : 404;
+    answer->type = found.orders.count > 0 || wants_json ? "application/json" : NULL;
+    if (answer->type) {
+        search_report_object(&found, &store_status(site->store)->problems, site->shows_messages,
+                             f->now_ms, f->settings->offset_at, &answer->body);
     } else {
-        answer->type = NULL;
-        strbuf_adds(&answer->body, strbuf_text(&s->orders.files.problems));
-        order_search_text(&s->orders, &answer->body);
+        strbuf_adds(&answer->body, strbuf_text(&store_status(site->store)->problems));
+        search_report_text(&found, 0, f->now_ms, f->settings->offset_at, &answer->body);
     }
+    search_release(&found);
 }
 
 static void answer_order(struct site *site, const struct httpd_request *r,
@@ -139,11 +106,15 @@ static void answer_overdue(struct site *site, const struct httpd_request *r,
                            struct httpd_answer *answer)
 {
     const char *first = httpd_argument(r, "first");
+    size_t rows = first ? strtoul(first, NULL, 10) : SIZE_MAX;
     const struct figures *f = site->take(site->self);
+    const struct answers *a = store_answers(site->store);
+    struct order_list list;
 
     answer->type = "application/x-ndjson";
-    report_overdue(site->trackers->order_table, first ? strtoul(first, NULL, 10) : SIZE_MAX,
-                   f->now_ms, NULL, true, &answer->body);
+    a->list(a->self, LIST_OLDEST(rows, .only_overdue = true), &list);
+    report_list(&list, f->now_ms, NULL, true, &answer->body);
+    order_list_release(&list);
 }
 
 static void answer_json(struct site *site, const struct httpd_request *r,
@@ -157,18 +128,16 @@ static void answer_json(struct site *site, const struct httpd_request *r,
 static void answer_overview(struct site *site, const struct httpd_request *r,
                             struct httpd_answer *answer)
 {
-    const struct figures *f = site->take(site->self);
-
     (void)r;
+    site->take(site->self);
     answer->type = "application/json";
-    overview_report(site->trackers->order_table, f->inbox, site->trackers->fields, f->now_ms,
-                    &answer->body);
+    overview_report(store_answers(site->store), site->fields, &answer->body);
 }
 
 static void answer_list(struct site *site, const struct httpd_request *r,
                         struct httpd_answer *answer)
 {
-    const struct figures *f = site->take(site->self);
+    const struct answers *a = store_answers(site->store);
     bool is_csv = strcmp(r->path, "/list.csv") == 0;
     struct httpd_arguments arguments;
     struct list_request request;
@@ -176,15 +145,16 @@ static void answer_list(struct site *site, const struct httpd_request *r,
     struct err e = {0};
 
     httpd_arguments(r, &arguments);
-    if (list_request_read(&request, &arguments, is_csv, f->order_table, &e) < 0) {
+    if (list_request_read(&request, &arguments, is_csv, &e) < 0) {
         refuse(answer, 400, e.text);
         return;
     }
-    if (is_csv && trackers_percent(site->trackers) < 100 && !site->trackers->skips_history) {
+    if (is_csv && !store_status(site->store)->is_complete) {
         refuse(answer, 503, "the journals are still being read, so the file would lack orders");
         return;
     }
-    order_list_take(&list, &request.query, site->trackers->order_table, f->inbox, f->services);
+    site->take(site->self);
+    a->list(a->self, &request.query, &list);
     if (is_csv) {
         struct csv csv = csv_begin(&answer->body, request.has_decimal_comma);
 
@@ -194,7 +164,7 @@ static void answer_list(struct site *site, const struct httpd_request *r,
         list_report_csv(&list, request.query.of_refusals, request.offset_s, &csv);
     } else {
         answer->type = "application/json";
-        list_report_json(&list, f->order_table, &answer->body);
+        list_report_json(&list, &answer->body);
     }
     order_list_release(&list);
 }
@@ -202,10 +172,10 @@ static void answer_list(struct site *site, const struct httpd_request *r,
 static const struct {
     const char *path;
     void (*answer)(struct site *site, const struct httpd_request *r, struct httpd_answer *answer);
-    bool needs_present; /* in the past, it would list orders that have long moved on */
+    bool needs_history; /* without it, the answer would be wrong and could not say so */
 } data_routes[] = {
     {"/json", answer_json, false},        {"/overdue", answer_overdue, true},
-    {"/order", answer_order, false},      {"/refused", answer_refusals, true},
+    {"/order", answer_order, true},       {"/refused", answer_refusals, true},
     {"/services", answer_services, true}, {"/overview", answer_overview, false},
     {"/list", answer_list, true},         {"/list.csv", answer_list, false},
 };
@@ -214,15 +184,24 @@ static const struct {
 static bool answer_data(struct site *site, const struct httpd_request *r,
                         struct httpd_answer *answer)
 {
+    const struct store_status *status = store_status(site->store);
+
     for (size_t i = 0; i < sizeof(data_routes) / sizeof(data_routes[0]); i++) {
         if (strcmp(r->path, data_routes[i].path) != 0)
             continue;
         if (!login_allows(&site->login, r))
             refuse(answer, 401, "this needs the key of monitor.page_key");
-        else if (site->is_in_past && data_routes[i].needs_present)
-            answer_after_history(site, answer);
+        else if (data_routes[i].needs_history && status->failure.kind != ERR_NONE)
+            refuse(answer, 503, status->failure.text);
+        else if (data_routes[i].needs_history && (site->is_in_past || !status->is_complete))
+            answer_later(site, answer);
         else
             data_routes[i].answer(site, r, answer);
+        if (data_routes[i].needs_history && answer->status != 401 &&
+            store_must_recover(site->store)) {
+            strbuf_reset(&answer->body);
+            answer_later(site, answer);
+        }
         return true;
     }
     return false;
@@ -286,7 +265,7 @@ void routes_answer(void *self, const struct httpd_request *r, struct httpd_answe
     if (site->is_in_past && (strcmp(r->path, "/metrics") == 0 || strcmp(r->path, "/health") == 0)) {
         answer->status = 503;
         strbuf_addf(&answer->body, "%s reading history, %d %% done\n", level_names[LEVEL_UNKNOWN],
-                    MIN(trackers_percent(site->trackers), 99));
+                    percent_of(site));
     } else if (strcmp(r->path, "/metrics") == 0) {
         answer->type = is_open ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
                                : "text/plain; version=0.0.4; charset=utf-8";

@@ -13,20 +13,27 @@
 #include "record/journal_line_write.h"
 #include "support/facts.h"
 #include "support/feed_log.h"
+#include "support/stored_journal.h"
 #include "support/test.h"
 #include "support/usual_settings.h"
 
 #define NOW INT64_C(1795367071402) /* 2026-11-22T17:04:31.402Z */
 
+static struct stored_journal stored; /* has the lines that the activity has been fed */
+
 static int set_up(void **state)
 {
-    *state = activity_new(100, 20);
+    struct activity *d = *state = activity_new(100, 20);
+
+    stored_journal_open(&stored, NULL);
+    d->answers = store_answers(stored.store);
     return 0;
 }
 
 static int tear_down(void **state)
 {
     activity_free(*state);
+    stored_journal_close(&stored);
     return 0;
 }
 
@@ -89,6 +96,8 @@ static void feed_text(struct activity *d, const char *text, size_t len)
 
     assert_int_equal(journal_line_parse(&line, text, len), 0);
     activity_event(d, &line, &place, NOW);
+    if (d->answers)
+        stored_journal_add_line(&stored, text, len);
 }
 
 static void feed(struct activity *d, struct record_line r)
@@ -104,6 +113,8 @@ static struct figures take(const struct activity *d)
 {
     struct figures f = {0};
 
+    if (d->answers)
+        stored_journal_take(&stored, NOW);
     figures_take(&f, d, &usual_settings, NOW);
     health_take(&f);
     free(f.partitions);
@@ -827,9 +838,10 @@ TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
         feed(d, r);
     }
     f = take(d);
-    assert_string_equal(f.health.findings[HEALTH_DLQ].text,
-                        "1 order has been refused since 17:03: no answer in 2000 ms; "
-                        "monitor --refused lists them");
+    assert_string_equal(
+        f.health.findings[HEALTH_DLQ].text,
+        "1 order has been refused since 17:03: no answer in 2000 ms; 5 more refusals "
+        "are open with other causes; monitor --refused --by-cause lists them");
     feed(d, message(0, 6, NOW - 1000));
     f = take(d);
     assert_int_equal(f.health.findings[HEALTH_DLQ].level, LEVEL_WARN);
@@ -856,8 +868,8 @@ TEST(a_refusal_by_the_handler_says_so)
     feed_refusal(*state, NOW - 5000, "unknown product P-1007 (Pen)");
     assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
                         "1 order has been refused since 17:04: your software says: unknown product "
-                        "P-1007 (Pen); once that is corrected, producer --redrive --cause "
-                        "'unknown product P-1007 (Pen)' --skip-outdated sends them again");
+                        "P-1007 (Pen); once that is corrected, producer --redrive --exact-cause "
+                        "'unknown product # (Pen)' --skip-outdated sends them again");
 }
 
 TEST(a_command_runs_its_old_code_until_the_tracker_is_restarted)
@@ -867,7 +879,7 @@ TEST(a_command_runs_its_old_code_until_the_tracker_is_restarted)
     assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
                         "1 order has been refused since 17:04: your software says: no stock; once "
                         "that is corrected (restart the tracker for new code), producer --redrive "
-                        "--cause 'no stock' --skip-outdated sends them again");
+                        "--exact-cause 'no stock' --skip-outdated sends them again");
 }
 
 TEST(an_old_refusal_is_a_note_and_with_the_setting_an_alarm)

@@ -13,14 +13,14 @@
 static struct activity activity;
 
 /* An inbox with one open refusal. */
-static const struct inbox_summary *one_refusal(void)
+static const struct inbox *one_refusal(void)
 {
-    static const struct failed_record record = {.record = "orders/0 @1"};
-    static const struct refusal refusal = {.refused_ms = INT64_C(1795367071000), .latest = &record};
+    static const struct refusal refusal = {.refused_ms = INT64_C(1795367071000),
+                                           .place = "orders/0 @1"};
     static const struct refusal *refusals[] = {&refusal};
     static const struct inbox_cause cause = {
         .text = "no stock", .refusals = refusals, .open = 1, .orders = 1};
-    static const struct inbox_summary inbox = {
+    static const struct inbox inbox = {
         .open = 1, .is_complete = true, .causes = &cause, .cause_count = 1, .problem = ""};
 
     return &inbox;
@@ -29,7 +29,7 @@ static const struct inbox_summary *one_refusal(void)
 /* A healthy pipeline. */
 static struct figures healthy(void)
 {
-    static const struct inbox_summary empty = {.is_complete = true, .problem = ""};
+    static const struct inbox empty = {.is_complete = true, .problem = ""};
 
     activity = (struct activity){0};
     return (struct figures){
@@ -895,7 +895,7 @@ TEST(orders_that_wait_too_long_are_named_also_without_an_alarm)
     struct order_summary order_table = {.overdue = 1};
     struct health h;
 
-    f.order_table = &order_table;
+    f.order_summary = &order_table;
     order_table.statuses[0] = (struct status_summary){
         .label = "paid", .overdue = 1, .oldest_id = "SO-7", .oldest_since_ms = f.now_ms - 7200000};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

@@ -6,6 +6,7 @@
 #include "monitor/screen/paint.h"
 #include "monitor/screen/panel.h"
 #include "support/feed_log.h"
+#include "support/stored_journal.h"
 #include "support/test.h"
 #include "support/usual_settings.h"
 
@@ -17,6 +18,8 @@ struct fixture {
     struct figures figures;
     struct strbuf out;
 };
+
+static struct stored_journal stored;
 
 static int set_up(void **state)
 {
@@ -36,7 +39,7 @@ static int tear_down(void **state)
 
     figures_release(&f->figures);
     strbuf_release(&f->out);
-    order_table_free(f->d->order_table);
+    stored_journal_close(&stored);
     activity_free(f->d);
     return 0;
 }
@@ -67,10 +70,12 @@ static void record(struct activity *d, const char *time, const char *topic)
                        "{\"timestamp\":\"2026-11-22T%s.000Z\",\"event_type\":\"message.received\","
                        "\"kafka_topic\":\"%s\",\"kafka_partition\":0,\"kafka_offset\":0,"
                        "\"deserialized\":true,\"outcome\":\"processed\",\"order_id\":\"1\","
-                       "\"order_status\":\"paid\"}",
+                       "\"order_status\":\"paid\"}\n",
                        time, topic);
 
-    assert_int_equal(journal_line_parse(&line, text, (size_t)len), 0);
+    assert_int_equal(journal_line_parse(&line, text, (size_t)len - 1), 0);
+    if (stored.store)
+        stored_journal_add(&stored, text);
     activity_event(d, &line, &(struct place){.tracker = d->number}, NOW);
 }
 
@@ -194,10 +199,10 @@ TEST(a_simulation_and_a_misspelt_status_are_noted)
 {
     struct fixture *f = *state;
 
-    f->d->order_table = order_table_new("", "payed 2h", 10);
+    stored_journal_open(&stored, &(struct store_options){.overdue_after = "payed 2h"});
     start(f->d, "shop", "simulate");
     record(f->d, "17:04:30", "shop");
-    order_table_take(f->d->order_table, NOW, 0);
+    f->d->answers = stored_journal_take(&stored, NOW);
     assert_string_equal(take(f), "unknown_status simulated ");
 }
 
@@ -221,12 +226,12 @@ TEST(the_check_accounts_for_each_rule_that_has_not_passed)
         "few orders so far), overdue (unknown, as these journals lack 2 of 3 partitions) |";
     struct fixture *f = *state;
 
-    f->d->order_table = order_table_new("", "2h", 10);
+    stored_journal_open(&stored, &(struct store_options){.overdue_after = "2h"});
     start(f->d, "shop", "http");
     metrics(f->d, 0, 3, 1);
     record(f->d, "17:04:30", "shop");
-    order_table_set_lacks(f->d->order_table, "2 of 3 partitions");
-    order_table_take(f->d->order_table, NOW, 0);
+    f->d->answers = stored_journal_take(&stored, NOW);
+    strcpy(store_answers(stored.store)->orders.lacks, "2 of 3 partitions");
     take(f);
     report(f, report_check);
     strbuf_cut(&f->out, strcspn(f->out.data, "|") + 1);

@@ -124,6 +124,7 @@ TEST(a_partition_without_records_or_with_old_ones_and_no_commit_raises_no_alarm)
 /* Kafka Streams, for one, gives its output the time of its input. */
 TEST(a_record_that_comes_with_an_old_time_neither_raises_an_alarm_nor_delays_later_ones)
 {
+    SHOP_TOPICS({.name = "orders"});
     run((struct habit){5, 1, 1, 0}, 2);
     for (int i = 0; i < 2; i++) {
         shop.now_ms += HOURS(1);
@@ -418,5 +419,5 @@ TEST(an_order_that_is_finished_in_the_millisecond_of_its_previous_step_does_not_
     RECORD("right", "1", "delivered");
     RECORD("right", "2", "paid");
     RECORD("left", "2", "delivered");
-    assert_int_equal(shop_take()->order_table->open, 0);
+    assert_int_equal(shop_take()->order_summary->open, 0);
 }

@@ -1,5 +1,3 @@
-#include "monitor/orders/services.h"
-
 #include <stdlib.h>
 #include <string.h>
 
@@ -126,21 +124,20 @@ TEST(a_group_that_reads_only_copies_or_is_ignored_or_reads_a_former_topic_is_no_
     GROUP("former", 1, "old", 0);
     later();
     SHOP_TOPICS({.name = "orders"}, {.name = "dlt", TOPIC_DEAD_LETTER, "orders"});
-    assert_int_equal(shop_take()->services->count, 1);
-}
-
-static bool is_console(const void *self, const char *group)
-{
-    return strcmp(group, self) == 0;
+    assert_int_equal(shop_take()->services->all.count, 1);
 }
 
 TEST(the_lines_of_an_ignored_group_are_left_out)
 {
-    services_ignore(shop.services, is_console, "console");
+    struct trace_settings settings = {0};
+
+    trace_names_add(&settings.ignore_groups, "cons*", 5);
+    shop_read("", &(struct store_options){.trace = &settings});
     DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "console");
     GROUP("console", 0, "orders", 0);
-    assert_int_equal(shop_take()->services->count, 0);
+    assert_int_equal(shop_take()->services->all.count, 0);
     assert_int_equal(shop_take()->services->refused, 0);
+    trace_settings_release(&settings);
 }
 
 /* ---- by the copies ---- */
@@ -164,7 +161,7 @@ TEST(a_record_is_retried_until_a_group_commits_the_copy_and_then_it_may_be_refus
     shop.now_ms += MINUTES(14);
     assert_string_equal(shop_headline("1"), "Refused by stock 14 min ago: no postcode");
     assert_has(shop_story("1", false), "refused after 1 retry");
-    assert_int_equal(shop_take()->services->count, 1);
+    assert_int_equal(shop_take()->services->all.count, 1);
 }
 
 TEST(a_dead_letter_counts_before_the_commit_and_after_the_group_was_set_back)
@@ -184,7 +181,7 @@ TEST(what_one_service_refuses_is_not_ended_by_another_that_takes_it)
     assert_has(shop_refusals(false), "STILL REFUSED");
 }
 
-TEST(the_same_value_again_ends_a_refusal_and_is_an_event_of_its_own)
+TEST(the_same_value_again_ends_a_refusal_once_the_service_has_taken_it)
 {
     DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "mail");
     later();
@@ -193,8 +190,10 @@ TEST(the_same_value_again_ends_a_refusal_and_is_an_event_of_its_own)
     assert_string_equal(shop_states("1"), "mail refused");
     order("1");
     assert_string_equal(shop_states("1"), "mail resent; mail waiting");
-    assert_int_equal(shop_service("mail")->refused, 0);
+    assert_int_equal(shop_service("mail")->sent_again, 1);
     assert_has(shop_refusals(false), "1 refusal, 1 of them sent again");
+    GROUP("mail", 1, "orders", AT_END);
+    assert_int_equal(shop_service("mail")->refused, 0);
 }
 
 TEST(a_record_that_was_sent_again_with_its_old_origin_fails_as_itself)
@@ -294,7 +293,7 @@ TEST(a_copy_that_fits_nothing_is_listed_and_one_about_another_topic_is_not)
 
     order("1");
     DEAD_LETTER("dlt", junk, .error = "junk");
-    DEAD_LETTER("dlt", junk, .topic = "logs", .error = "foreign");
+    DEAD_LETTER("dlt", junk, .topic = "logs", .is_foreign = true, .error = "foreign");
     assert_has(shop_refusals(true), "{\"id\":null,\"record\":\"dlt/0 @0\"");
     assert_lacks(shop_refusals(true), "foreign");
 }
@@ -367,7 +366,9 @@ TEST(an_order_that_does_not_go_on_has_no_culprit)
     }
     GROUP("payment", 1, "orders", AT_END);
     GROUP("mail", 1, "orders", AT_END);
-    assert_has(shop_headline("7"), "Overdue: created 1 min ago, taken by mail and payment; "
+    assert_has(shop_headline("7"), "Last seen: created 1 min ago"); /* a commit takes its time */
+    shop.now_ms += MINUTES(30);
+    assert_has(shop_headline("7"), "Overdue: created 31 min ago, taken by mail and payment; "
                                    "paid usually follows within ");
 }
 
@@ -383,7 +384,7 @@ TEST(a_status_on_two_topics_is_two_steps_unless_it_is_final)
     RECORD("stock", "1", "ACCEPT");
     RECORD("credit", "2", "cancelled");
     RECORD("stock", "3", "cancelled");
-    all = shop_take()->order_table;
+    all = shop_take()->order_summary;
     for (int i = 0; i < all->shown_count; i++)
         strbuf_addf(&names, "%s: %d, ", all->statuses[all->shown[i]].name,
                     (int)all->statuses[all->shown[i]].orders);
@@ -391,18 +392,31 @@ TEST(a_status_on_two_topics_is_two_steps_unless_it_is_final)
                         "created: 0, ACCEPT (credit): 0, ACCEPT (stock): 1, cancelled: 2, ");
 }
 
-TEST(lists_mark_an_order_while_it_is_refused)
+static bool is_listed_as_refused(const char *id)
 {
-    struct listed_order listed;
+    const struct answers *a = shop_take()->activity->answers;
+    struct order_list list;
+    bool is_refused;
 
+    a->list(a->self, LIST_OLDEST(1, .ids = {id}, .id_count = 1), &list);
+    assert_int_equal(list.rows.count, 1);
+    is_refused = list.rows.items->refusal != NULL;
+    order_list_release(&list);
+    return is_refused;
+}
+
+TEST(lists_mark_an_order_until_the_service_has_taken_it)
+{
     DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "mail");
     order("2");
-    shop_take();
-    assert_true(order_table_find(shop.orders, "1", &listed) && listed.is_refused);
-    assert_true(order_table_find(shop.orders, "2", &listed) && !listed.is_refused);
+    GROUP("mail", 1, "orders", AT_END);
+    assert_true(is_listed_as_refused("1"));
+    assert_false(is_listed_as_refused("2"));
     order("1");
-    shop_take();
-    assert_true(order_table_find(shop.orders, "1", &listed) && !listed.is_refused);
+    assert_true(is_listed_as_refused("1"));
+    later();
+    GROUP("mail", 1, "orders", AT_END);
+    assert_false(is_listed_as_refused("1"));
 }
 
 /* ---- in any order, and in any amount ---- */
@@ -448,7 +462,7 @@ static void add_all_states(struct strbuf *out)
         strbuf_addf(out, "%d: %s\n", i, shop_states(format_text("%d", i).text));
     strbuf_adds(out, shop_refusals(true));
     for (size_t i = 0; i < 2; i++) {
-        const struct service *v = &shop_take()->services->services[i];
+        const struct service *v = &shop_take()->services->all.items[i];
 
         strbuf_addf(out, "%s %d %d %d %d\n", v->name, (int)v->waiting, (int)v->retrying,
                     (int)v->refused, (int)v->missed);
@@ -481,6 +495,16 @@ static int count_of(const char *text, const char *part)
     return count;
 }
 
+static int count_open_refusals(const char *service)
+{
+    const struct inbox *inbox = shop_take()->inbox;
+    int count = 0;
+
+    ARRAY_EACH (r, &inbox->refusals)
+        count += refusal_is_open(*r) && (*r)->service && strcmp((*r)->service, service) == 0;
+    return count;
+}
+
 TEST(lines_in_any_order_give_the_same_states_and_the_counts_agree_with_them)
 {
     for (uint64_t seed = 1; seed <= 10; seed++) {
@@ -489,6 +513,7 @@ TEST(lines_in_any_order_give_the_same_states_and_the_counts_agree_with_them)
         LOCAL_STRBUF lines = {0};
         struct rng rng;
         char *copy;
+        int refused;
 
         rng_seed(&rng, seed);
         shop_end(state);
@@ -497,37 +522,25 @@ TEST(lines_in_any_order_give_the_same_states_and_the_counts_agree_with_them)
         add_all_states(&in_order);
         assert_int_equal(shop_service("mail")->waiting, count_of(in_order.data, "mail waiting"));
         assert_int_equal(shop_service("mail")->missed, count_of(in_order.data, "mail missed"));
-        assert_int_equal(shop_service("mail")->refused, count_of(in_order.data, "mail refused"));
+        refused = count_open_refusals("mail");
+        assert_int_equal(shop_service("mail")->refused, refused);
         assert_int_equal(shop_service("mail")->retrying, count_of(in_order.data, "mail retrying"));
         copy = mem_strdup(shop.journal.data);
         shuffle_lines(&rng, copy, &lines);
         free(copy);
-        shop_read(lines.data, 100000);
+        shop_read(lines.data, NULL);
         add_all_states(&shuffled);
         assert_string_equal(shuffled.data, in_order.data);
     }
 }
 
-TEST(records_for_which_there_is_no_room_are_still_counted_and_keep_their_refusals)
+TEST(no_record_and_no_refusal_is_forgotten)
 {
-    shop_read("", 1000);
-    DEAD_LETTER("dlt", order("first"), .source = "orders", .group = "mail");
-    for (int i = 1; i < 30000; i++)
-        order(format_text("%d", i).text);
-    GROUP("mail", 1, "orders", 100);
-    assert_true(shop_take()->services->topics->record_count <= 13000);
-    assert_int_equal(shop_service("mail")->waiting, 29900);
-    assert_true(shop_service("mail")->has_more_orders);
-    assert_string_equal(shop_states("first"), "mail refused");
-    assert_string_equal(shop_states("99"), "mail taken");
-    assert_string_equal(shop_states("100"), "mail waiting");
-}
-
-TEST(dead_letters_for_which_there_is_no_room_are_named_in_a_note)
-{
-    shop_read("", 1000);
     for (int i = 0; i < 11000; i++)
-        DEAD_LETTER("dlt", order(format_text("%d", i).text), .topic = NAMED, .group = "mail");
-    assert_int_equal(shop_take()->services->refused + shop.figures.services->forgotten, 11000);
-    assert_has(shop_check(), "raise monitor.max_orders");
+        DEAD_LETTER("dlt", order(format_text("%d", i).text), .topic = NAMED, .group = "billing");
+    GROUP("mail", 1, "orders", 100);
+    assert_int_equal(shop_service("mail")->waiting_orders, 10900);
+    assert_int_equal(shop_service("billing")->refused, 11000);
+    assert_string_equal(shop_states("0"), "billing refused, mail taken");
+    assert_string_equal(shop_states("100"), "billing refused, mail waiting");
 }

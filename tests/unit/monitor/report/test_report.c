@@ -13,11 +13,14 @@
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "support/feed_log.h"
+#include "support/stored_journal.h"
 #include "support/test.h"
 #include "support/usual_settings.h"
 
 #define SCHEMA "docs/monitor.schema.json" /* tests run in the root of the repository */
 #define NOW    INT64_C(1795367071402)
+
+static struct stored_journal stored;
 
 static void read_whole(const char *path, struct strbuf *text)
 {
@@ -125,13 +128,13 @@ static void assert_fits(const cJSON *schema, const cJSON *property, const cJSON 
     assert_null(one);
 }
 
-static void assert_report_fits(const cJSON *schema, const struct activity *d)
+static void assert_report_fits(const cJSON *schema, struct activity *d)
 {
     struct figures f = {0};
     struct strbuf out = {0};
     cJSON *report;
 
-    order_table_take(d->order_table, NOW, 0);
+    d->answers = stored_journal_take(&stored, NOW);
     figures_take(&f, d, &usual_settings, NOW);
     health_take(&f);
     report_json(&f, &out);
@@ -150,6 +153,8 @@ static void feed_event(struct activity *d, const char *text)
 
     assert_int_equal(journal_line_parse(&line, text, strlen(text)), 0);
     activity_event(d, &line, &place, NOW);
+    if (stored.store)
+        stored_journal_add_line(&stored, text, strlen(text));
 }
 
 /* First nothing is known, then the journal is, then the log too. */
@@ -159,7 +164,7 @@ TEST(the_report_is_what_its_schema_says)
     struct activity *d = activity_new(10, 10);
 
     (void)state;
-    d->order_table = order_table_new("", "", 10);
+    stored_journal_open(&stored, NULL);
     d->events_reader.path = d->log_reader.path = "file";
     assert_report_fits(schema, d);
     feed_event(d, "{\"timestamp\":\"2026-11-22T17:04:29.402Z\",\"event_type\":\"message.received\","
@@ -180,7 +185,7 @@ TEST(the_report_is_what_its_schema_says)
              "[{\"partition\":0,\"offset\":9,\"high_watermark\":12,\"lag\":3}]}");
     assert_report_fits(schema, d);
     cJSON_Delete(schema);
-    order_table_free(d->order_table);
+    stored_journal_close(&stored);
     activity_free(d);
 }
 
@@ -191,19 +196,19 @@ TEST(bytes_that_are_no_text_do_not_stop_the_report)
     struct strbuf out = {0};
 
     (void)state;
-    d->order_table = order_table_new("", "", 10);
+    stored_journal_open(&stored, NULL);
     feed_event(d, "{\"timestamp\":\"2026-11-22T17:04:29.402Z\",\"event_type\":\"message.received\","
                   "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":7,"
                   "\"deserialized\":true,\"error\":\"no\xfft\",\"outcome\":\"dead_lettered\","
                   "\"order_id\":\"a\",\"order_status\":\"new\",\"order_total\":9.5,"
                   "\"order_currency\":\"E\xff\"}");
-    report_orders(order_table_take(d->order_table, NOW, 0), NOW, true, &out);
-    refused_list(inbox_take(d->inbox, NULL, NULL, NOW), 0, NULL, true, &out);
+    report_orders(&stored_journal_take(&stored, NOW)->orders, NOW, true, &out);
+    refused_list(&store_answers(stored.store)->inbox, 0, NULL, true, &out);
     assert_non_null(strstr(strbuf_text(&out), "\"E\uFFFD\":9.50"));
     assert_non_null(strstr(strbuf_text(&out), "\"error\":\"no\uFFFDt\""));
     assert_true(utf8_valid(out.data, out.len, NULL));
     strbuf_release(&out);
-    order_table_free(d->order_table);
+    stored_journal_close(&stored);
     activity_free(d);
 }
 

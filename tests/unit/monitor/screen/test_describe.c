@@ -7,6 +7,7 @@
 #include "monitor/health/health.h"
 #include "monitor/screen/describe.h"
 #include "monitor/screen/panel.h"
+#include "support/stored_journal.h"
 #include "support/test.h"
 #include "support/usual_settings.h"
 
@@ -21,6 +22,8 @@ struct stage {
     const struct place *example; /* of the row described last */
 };
 
+static struct stored_journal stored;
+
 static void feed(struct activity *d, int partition, int offset, const char *error)
 {
     char text[256];
@@ -34,6 +37,7 @@ static void feed(struct activity *d, int partition, int offset, const char *erro
 
     assert_int_equal(journal_line_parse(&line, text, (size_t)len), 0);
     activity_event(d, &line, &place, NOW);
+    stored_journal_add_line(&stored, text, (size_t)len);
 }
 
 static int set_up(void **state)
@@ -50,6 +54,7 @@ static int set_up(void **state)
     s->us->events_reader.path = s->us->log_reader.path = "us/file";
     activity_join(s->whole, s->eu);
     activity_join(s->whole, s->us);
+    stored_journal_open(&stored, NULL);
     ui_init(&s->ui);
     s->view = (struct view){.figures = &s->figures, .ui = &s->ui, .verdict = &s->verdict};
     return 0;
@@ -64,6 +69,7 @@ static int tear_down(void **state)
     activity_free(s->eu);
     activity_free(s->us);
     activity_free(s->whole);
+    stored_journal_close(&stored);
     free(s);
     return 0;
 }
@@ -72,6 +78,7 @@ static int tear_down(void **state)
 static void describe(struct stage *s, const char *keys, struct strbuf *out)
 {
     activity_sum_readers(s->whole);
+    s->whole->answers = stored_journal_take(&stored, NOW);
     figures_take(&s->figures, s->whole, &usual_settings, NOW);
     health_take(&s->figures);
     for (; *keys; keys++)
@@ -108,7 +115,7 @@ TEST(a_cause_comes_with_its_refusals_and_the_most_frequent_one_is_first)
     describe(s, "x", &out);
     assert_non_null(strstr(strbuf_text(&out), "cause: bad #\n"));
     assert_non_null(strstr(strbuf_text(&out), "open: 2\n"));
-    assert_non_null(strstr(strbuf_text(&out), "\n    monitor --dismiss --cause "));
+    assert_non_null(strstr(strbuf_text(&out), "\n    monitor --dismiss --exact-cause "));
     assert_non_null(strstr(strbuf_text(&out), "/1 @9 "));
     assert_null(strstr(strbuf_text(&out), "/1 @10 "));
     describe(s, "jjjjj", &out);

@@ -29,7 +29,7 @@
 
 struct stage {
     struct activity *activity;
-    struct services *services; /* of a trace; else NULL */
+    struct stored_journal stored; /* not used for a trace: the shop has one */
     struct figures figures;
     struct figures at_stop;
     struct verdict verdict;
@@ -41,6 +41,7 @@ struct stage {
 static void stage_init(struct stage *s)
 {
     *s = (struct stage){.activity = activity_new(1000, 100), .now_ms = NOW};
+    stored_journal_open(&s->stored, NULL);
     ui_init(&s->ui);
     s->activity->events_reader.path = "./tracker.events";
     s->activity->log_reader.path = "./tracker.log";
@@ -52,6 +53,7 @@ static void stage_release(struct stage *s)
     figures_release(&s->at_stop);
     ui_release(&s->ui);
     activity_free(s->activity);
+    stored_journal_close(&s->stored);
 }
 
 static void open_files(struct stage *s)
@@ -71,6 +73,7 @@ static void feed(struct stage *s, const struct record_line *r)
     journal_line_write(r, &text);
     assert_int_equal(journal_line_parse(&line, text.data, text.len - 1), 0);
     activity_event(s->activity, &line, &place, s->now_ms);
+    stored_journal_add(&s->stored, text.data);
     strbuf_release(&text);
 }
 
@@ -155,8 +158,11 @@ static void paint_text(struct stage *s, int width, int height, bool ascii, struc
         .read_rate = 8e8,
     };
 
+    if (s->stored.store)
+        s->activity->answers = stored_journal_take(&s->stored, s->now_ms);
     figures_take(&s->figures, s->activity, &usual_settings, s->now_ms);
-    figures_take_services(&s->figures, s->services);
+    figures_take_services(&s->figures,
+                          store_answers((s->stored.store ? s->stored : shop.stored).store));
     s->ui.is_trace = s->figures.services != NULL;
     health_take(&s->figures);
     view.tiles = figures_take_at_stop(&s->at_stop, &s->figures);
@@ -297,7 +303,7 @@ TEST(trace)
         shop.now_ms += SECONDS(30);
     }
     shop_take();
-    s = (struct stage){.activity = shop.activity, .services = shop.services, .now_ms = shop.now_ms};
+    s = (struct stage){.activity = shop.activity, .now_ms = shop.now_ms};
     ui_init(&s.ui);
     compare(&s, "trace");
     s.activity = NULL;
@@ -715,11 +721,10 @@ TEST(no_order_is_called_overdue_while_lines_are_missing_that_may_move_it_on)
             RECORD("orders", format_text("%d", i).text, "delivered");
     }
     shop_take();
-    s = (struct stage){.activity = shop.activity, .services = shop.services, .now_ms = shop.now_ms};
+    s = (struct stage){.activity = shop.activity, .now_ms = shop.now_ms};
     ui_init(&s.ui);
     assert_says(&s, 120, 40, "▲ 1 25 min ");
-    order_table_set_lacks(shop.orders, "the history");
-    shop_take();
+    strcpy(store_answers(shop.stored.store)->orders.lacks, "the history");
     assert_says(&s, 120, 40, "■ ? 25 min ");
     s.activity = NULL;
     stage_release(&s);

@@ -6,17 +6,21 @@
 #include "monitor/screen/paint.h"
 #include "monitor/screen/panel.h"
 #include "monitor/screen/ui.h"
+#include "support/stored_journal.h"
 #include "support/test.h"
 
 #define PAGE 5
+#define NOW  INT64_C(1795367071402)
 
 static struct activity *activity;
+static struct stored_journal stored;
 static struct ui ui;
 
 static int set_up(void **state)
 {
     (void)state;
     activity = activity_new(100, 100);
+    stored_journal_open(&stored, NULL);
     ui_init(&ui);
     return 0;
 }
@@ -26,6 +30,7 @@ static int tear_down(void **state)
     (void)state;
     ui_release(&ui);
     activity_free(activity);
+    stored_journal_close(&stored);
     return 0;
 }
 
@@ -39,11 +44,12 @@ static void feed(int from, int count)
         int len = snprintf(text, sizeof(text),
                            "{\"timestamp\":\"2026-11-22T17:04:31.402Z\",\"event_type\":\"x\","
                            "\"kafka_partition\":0,\"kafka_offset\":%d,\"deserialized\":%s,"
-                           "\"error\":\"%s\",\"order_id\":\"id-%d\"}",
+                           "\"error\":\"%s\",\"order_id\":\"id-%d\"}\n",
                            i, i % 10 ? "true" : "false", i % 10 ? "" : "Broken order", i);
 
-        assert_int_equal(journal_line_parse(&line, text, (size_t)len), 0);
-        activity_event(activity, &line, &place, INT64_C(1795367071402));
+        assert_int_equal(journal_line_parse(&line, text, (size_t)len - 1), 0);
+        activity_event(activity, &line, &place, NOW);
+        stored_journal_add(&stored, text);
     }
 }
 
@@ -53,13 +59,18 @@ static void press(const char *keys)
         ui_press(&ui, activity, (unsigned char)*keys, PAGE);
 }
 
+static struct figures take(void)
+{
+    struct answers *a = stored_journal_take(&stored, NOW);
+
+    activity->answers = a;
+    return (struct figures){.activity = activity, .inbox = &a->inbox, .order_summary = &a->orders};
+}
+
 /* What each frame does. */
 static void keep_row(void)
 {
-    struct figures f = {.activity = activity,
-                        .inbox = inbox_take(activity->inbox, NULL, NULL, 0),
-                        .order_table =
-                            activity->order_table ? order_table_last(activity->order_table) : NULL};
+    struct figures f = take();
 
     ui_keep_row(&ui, &f);
 }
@@ -215,19 +226,25 @@ TEST(the_order_of_a_row_is_known_even_if_its_line_is_gone)
     assert_false(ui_chosen_order(&ui, activity, id));
 }
 
+static void add_order(int second, const char *id, const char *status)
+{
+    char text[300];
+
+    snprintf(text, sizeof(text),
+             "{\"timestamp\":\"2026-11-22T17:04:%02d.000Z\",\"event_type\":\"message.received\","
+             "\"kafka_partition\":0,\"kafka_offset\":%d,\"deserialized\":true,"
+             "\"order_id\":\"%s\",\"order_status\":\"%s\"}\n",
+             second, second, id, status);
+    stored_journal_add(&stored, text);
+}
+
 TEST(g_goes_to_the_order_that_has_been_in_its_status_for_longest)
 {
-    struct order_table *l = activity->order_table = order_table_new("", "", 100);
     char id[ORDER_ID_SIZE];
 
-    for (int i = 0; i < 2; i++) {
-        const struct journal_line line = {.timestamp_ms = 1000 + i,
-                                          .offset = i,
-                                          .order_id = {JSON_STRING, i ? "younger" : "older", 5}};
-
-        order_table_add(l, &line, &(struct journal_order){.status = "PAID"});
-    }
-    order_table_take(l, 5000, 0);
+    add_order(1, "older", "PAID");
+    add_order(2, "younger", "PAID");
+    take();
     press("v\nG");
     keep_row();
     assert_true(ui_chosen_order(&ui, activity, id));
@@ -235,38 +252,25 @@ TEST(g_goes_to_the_order_that_has_been_in_its_status_for_longest)
     keep_row();
     assert_true(ui_chosen_order(&ui, activity, id));
     assert_string_equal(id, "older");
-    order_table_free(l);
-}
-
-static void add_order(struct order_table *l, int64_t at_ms, const char *id, const char *status)
-{
-    static int64_t offset;
-    struct journal_line line = {
-        .timestamp_ms = at_ms, .offset = offset++, .order_id = {JSON_STRING, id, 4}};
-    const struct journal_order order = {.status = "PAID"};
-
-    order_table_add(l, &line,
-                    *status == 'P' ? &order : &(struct journal_order){.status = "DELIVERED"});
-    order_table_take(l, at_ms + 10000, 0);
 }
 
 TEST(the_cursor_stays_on_its_order_while_others_leave_the_list)
 {
-    struct order_table *l = activity->order_table = order_table_new("", "", 100);
     char id[ORDER_ID_SIZE];
 
-    add_order(l, 1000, "SO-1", "P");
-    add_order(l, 2000, "SO-2", "P");
-    add_order(l, 3000, "SO-3", "P");
-    add_order(l, 4000, "SO-4", "P");
+    add_order(1, "SO-1", "PAID");
+    add_order(2, "SO-2", "PAID");
+    add_order(3, "SO-3", "PAID");
+    add_order(4, "SO-4", "PAID");
+    take();
     press("v\njjj");
     keep_row();
-    add_order(l, 5000, "SO-1", "D");
+    add_order(5, "SO-1", "DELIVERED");
     keep_row();
     assert_int_equal(ui.lists[PANEL_ORDERS].cursor, 1);
     assert_true(ui_chosen_order(&ui, activity, id));
     assert_string_equal(id, "SO-3");
-    add_order(l, 6000, "SO-3", "D");
+    add_order(6, "SO-3", "DELIVERED");
     assert_true(ui_chosen_order(&ui, activity, id)); /* what the last picture shows */
     assert_string_equal(id, "SO-3");
     keep_row();
@@ -276,32 +280,28 @@ TEST(the_cursor_stays_on_its_order_while_others_leave_the_list)
     keep_row();
     assert_true(ui_chosen_order(&ui, activity, id));
     assert_string_equal(id, "SO-2");
-    order_table_free(l);
 }
 
 TEST(the_cursor_stays_on_its_status_when_a_new_one_appears_above_it)
 {
-    struct order_table *l = activity->order_table = order_table_new("", "", 100);
-    const struct journal_line first = {
-        .timestamp_ms = 500, .offset = 9000, .order_id = {JSON_STRING, "SO-3", 4}};
     const struct order_summary *all;
 
-    add_order(l, 1000, "SO-1", "P");
-    add_order(l, 2000, "SO-1", "D");
+    add_order(1, "SO-1", "PAID");
+    add_order(2, "SO-1", "DELIVERED");
+    take();
     press("v");
     keep_row();
     press("j"); /* the new status comes between this key and the next picture */
-    order_table_add(l, &first, &(struct journal_order){.status = "CREATED"});
-    add_order(l, 3000, "SO-3", "P");
+    add_order(0, "SO-3", "CREATED");
+    add_order(3, "SO-3", "PAID");
     keep_row();
-    all = order_table_last(l);
+    all = &activity->answers->orders;
     assert_string_equal(all->statuses[all->shown[0]].name, "CREATED");
     assert_string_equal(ui.chosen, "PAID");
     assert_int_equal(ui.lists[PANEL_ORDERS].cursor, 1);
     press("\n\033"); /* into its orders, and back */
     keep_row();
     assert_string_equal(ui.chosen, "PAID");
-    order_table_free(l);
 }
 
 TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
@@ -319,7 +319,7 @@ TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
     assert_int_equal(ui.lists[ui.panel].cursor, 0); /* there is only one group */
     press("t");
     assert_int_equal(ui.panel, PANEL_REFUSED);
-    press("\t\t");
+    press("\t\t\t");
     assert_int_equal(ui.panel, PANEL_EVENTS);
     activity_join(whole, a);
     activity_join(whole, b);
@@ -458,11 +458,8 @@ TEST(the_chosen_line_is_the_one_under_the_cursor)
 
 static int count_causes(void)
 {
-    struct ui_table t =
-        ui_table(&ui,
-                 &(struct figures){.activity = activity,
-                                   .inbox = inbox_take(activity->inbox, NULL, NULL, 0)},
-                 PANEL_REFUSED);
+    struct figures f = take();
+    struct ui_table t = ui_table(&ui, &f, PANEL_REFUSED);
 
     ui_table_release(&t);
     return t.count;

@@ -1,0 +1,149 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/arena.h"
+#include "base/field_list.h"
+#include "monitor/orders/groups.h"
+#include "monitor/orders/statuses.h"
+#include "record/dismissal.h"
+#include "record/journal_line.h"
+
+/* A fact is what one journal line says about a record, without the payload. Pure. */
+
+/* All that the journals say beyond single orders. */
+struct catalog {
+    struct topics topics;
+    struct groups groups;
+    struct statuses statuses;
+    struct dismissals dismissals;
+    const struct field_list *fields; /* borrowed; monitor.fields */
+};
+
+enum fact_kind {
+    FACT_OUTCOME, /* of a tracker or a watcher: a record, and what one service did with it */
+    FACT_RECORD,  /* of a trace: a record on a topic with orders */
+    FACT_COPY,    /* of a trace: a record on a retry or dead letter topic */
+};
+
+enum fact_flag {
+    FACT_IS_TOMBSTONE = 1 << 0,
+    FACT_HAS_CAPITALS = 1 << 1, /* its id is a UUID in capitals */
+    FACT_IS_UNREAD = 1 << 2,    /* the value has no id; the key may stand in for it */
+    FACT_IS_LIVE = 1 << 3,      /* a trace has read the record as soon as it was there */
+    FACT_IS_REFUSAL = 1 << 4,   /* a failed outcome, or a copy that is a dead letter */
+    FACT_IS_FOREIGN = 1 << 5,   /* a copy that is certain of the topic that it names */
+    FACT_IS_WATCHED = 1 << 6,
+    FACT_IS_ASSUMED = 1 << 7,   /* a success that the user's code has never stated */
+    FACT_IS_CONFIRMED = 1 << 8, /* a success that it has stated */
+    FACT_IS_BY_HANDLER = 1 << 9,
+    FACT_IS_REPLAY = 1 << 10, /* it was processed again after a reset of the offsets */
+};
+
+/* The place of a record. `topic` is NULL, and the numbers are -1, where they are not known. */
+struct record_place {
+    const char *topic;
+    int64_t partition, offset;
+};
+
+/* What the line of a copy, a refusal or an assumed success adds. A missing text is NULL. */
+struct fact_detail {
+    const char *error; /* or why the success is assumed */
+    const char *error_class;
+    struct record_place other; /* the original that a copy names; the dead letter of an outcome */
+    const char *source, *service; /* of a copy, by the settings */
+};
+
+/* The first byte of an entry in `names`. A field of monitor.fields has NAME_FIELD + its number. */
+enum name_kind { NAME_CUSTOMER = 'c', NAME_PART = 'p', NAME_NUMBER = 'n', NAME_FIELD = '0' };
+
+/* A journal line that was read again, to be shown. */
+struct fact_line {
+    const char *text; /* without its newline */
+    size_t len;
+    struct journal_line parsed;
+};
+
+struct fact {
+    enum fact_kind kind;
+    unsigned flags;
+    int64_t line; /* the store's number for it */
+    int journal;
+    const struct partition_log *log;
+    int64_t offset;
+
+    int64_t line_ms;
+    int64_t record_ms; /* of the Kafka record, but not later than the line */
+    int64_t own_ms;    /* the order's own time, but not later than the record's first writing */
+
+    /* Where and when a record that was sent again was first written; 0 and -1 if it is not known. */
+    int64_t first_ms, first_partition, first_offset;
+
+    /* Hashes; 0: there is none. A tracker's line has no hash of the value, so an outcome has one of
+     * the record's topic, first timestamp and size instead. */
+    uint64_t value, key;
+
+    const struct status *status; /* may be NULL, as may all texts */
+    const char *part, *customer, *currency;
+    double total;      /* NAN: unknown */
+    const char *names; /* further names of the order; each has its kind first and a newline last */
+    const char *group; /* of an outcome: whose it is. Of a copy: as its headers say. */
+    const struct fact_detail *detail; /* may be NULL */
+    const struct fact_line *text;     /* NULL unless a search has read it */
+
+    /* Set by story_decide. */
+    int64_t at_ms;              /* when it happened */
+    struct fact *first;         /* the first line about the same record, which may be this one */
+    bool is_step;               /* it stands for its record in the order's history */
+    struct fact *original;      /* of a copy; NULL: not known */
+    const struct topic *source; /* of a copy: the topic of its original; NULL: not known */
+    const char *owner;          /* of a copy: the service that made it; NULL: not known */
+    enum service_state state;   /* of a copy: resent, refused, retrying, missed or taken */
+    struct refusal *refusal;    /* to which a dead letter or a failed outcome belongs */
+};
+
+static inline bool fact_is(const struct fact *f, enum fact_flag flag)
+{
+    return (f->flags & flag) != 0;
+}
+
+/* When the record was first written. */
+static inline int64_t fact_first_ms(const struct fact *f)
+{
+    return f->first_ms ? f->first_ms : f->record_ms;
+}
+
+/* The step of an order that the fact stands for, or NULL. */
+static inline const struct status *fact_step(const struct fact *f)
+{
+    return f->status && f->kind != FACT_COPY ? f->status->step : NULL;
+}
+
+/* Makes the fact of a line about a record; its texts are in the arena. Writes the key of its order:
+ * the id, and a UUID in small letters. A line without an id gets a key that begins with a blank,
+ * which no id does, and which is the same for the lines that belong together. */
+void fact_read(struct fact *f, char key[ORDER_ID_SIZE], const struct journal_line *line,
+               struct catalog *catalog, struct arena *arena);
+
+/* Writes the key for an id. Returns true if that differs from the id. */
+bool fact_key_of(char key[ORDER_ID_SIZE], const char *id);
+
+/* True if the two are about one record, or one is about a redrive of the other. */
+bool fact_is_same_record(const struct fact *a, const struct fact *b);
+
+/* Returns the topic with orders whose record a copy is of, or NULL if that is not known. */
+const struct topic *fact_source(const struct fact *copy, const struct topics *topics);
+
+/* True if a copy names the partition and the offset of its original in that topic. */
+bool fact_names_place(const struct fact *copy, const struct topics *topics);
+
+/* True if a copy is certainly about a topic without orders. */
+bool fact_is_foreign(const struct fact *copy, const struct topics *topics);
+
+#define FACT_SKEW_MS 10000 /* by so much, the clock of a service may be behind that of a producer */
+
+/* How well a record fits as the original of a copy; 0: not at all. Of equal fits, the later record
+ * is the original. `is_of_order`: the two have the same id. */
+int fact_fit(const struct fact *copy, const struct fact *record, bool is_of_order,
+             const struct topics *topics);

@@ -1,0 +1,102 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "monitor/orders/topics.h"
+#include "record/group_commit.h"
+#include "record/group_pace.h"
+
+/* The consumer groups of a trace, and how far each has come in each partition. The newest line
+ * about a group counts, in whatever order the lines are added. Only its habits are learned from
+ * lines that come in the order of their times. Groups keep their addresses. Pure. */
+
+/* The state of a record at a service. The first that applies counts. */
+enum service_state {
+    SERVICE_RESENT,   /* it was refused, and later it came again */
+    SERVICE_REFUSED,  /* the newest copy is a dead letter */
+    SERVICE_RETRYING, /* the newest copy waits on a retry topic */
+    SERVICE_UNKNOWN,  /* several services may have refused it, or no commit tells */
+    SERVICE_MISSED,   /* Kafka deleted it before the group had committed it */
+    SERVICE_WAITING,
+    SERVICE_TAKEN, /* the commit is beyond it, which does not say that it succeeded */
+};
+
+/* Returns "resent", "refused", and so on. */
+const char *service_state_name(enum service_state state);
+
+/* The store saves the bytes of the next four structs as they are, so they have no pointers. */
+
+struct group_facts {
+    int64_t line_ms;        /* of the newest line; 0: only a dead letter names the group */
+    int64_t file;           /* the store's number for the file that has this line */
+    bool is_denied;         /* the trace may not ask for its commits any more */
+    struct group_pace pace; /* has its members, too */
+};
+
+struct group_topic {
+    int topic; /* its number */
+    bool has_commit;
+    int64_t first_seen_ms, last_seen_ms;
+};
+
+/* Where a group is in one log. */
+struct group_position {
+    struct group_commit commit;
+    int64_t missed_ms; /* when the trace last saw unread records go; 0: before it began */
+};
+
+/* Offsets that Kafka deleted before the group had committed them. They are kept, because the commit
+ * jumps over them when the group continues. The ranges of one log do not touch each other. */
+struct group_gap {
+    int log;
+    int64_t from, to;
+};
+
+struct group {
+    struct group_facts facts;
+    ARRAY(struct group_topic) topics;
+    ARRAY(struct group_position) positions; /* by the number of the log */
+    ARRAY(struct group_gap) gaps;
+    bool is_changed; /* since the store has saved it */
+    char name[];
+};
+
+struct groups {
+    ARRAY(struct group *) all;
+    struct hash_table by_name;
+};
+
+void groups_release(struct groups *g);
+
+/* groups_get adds a group that is new. groups_find returns NULL for that, and for NULL. */
+struct group *groups_get(struct groups *g, const char *name);
+const struct group *groups_find(const struct groups *g, const char *name);
+
+/* Returns since when the first record from an offset on has been waiting, or -1 without one. */
+struct waiting_since {
+    int64_t (*find)(void *self, const struct partition_log *log, int64_t offset);
+    void *self;
+};
+
+/* Takes what a line in this file says about a group. */
+void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line,
+                int64_t file, const struct waiting_since *since);
+
+/* Returns NULL unless the group reads the topic: it has had a commit there, or is assigned now. */
+const struct group_topic *group_reads(const struct group *g, const struct topic *topic);
+
+/* Never NULL. */
+const struct group_position *group_position(const struct group *g, const struct partition_log *log);
+
+/* The records of a log that a group has yet to commit: those from `offset` on that are not older
+ * than `since_ms`. Kafka has deleted the ones before `waits_from`. */
+struct group_debt {
+    int64_t offset, since_ms, waits_from;
+};
+struct group_debt group_debt(const struct group *g, const struct partition_log *log);
+
+/* The state of a record as far as the commits tell: unknown, missed, waiting or taken. */
+enum service_state group_state_of(const struct group *g, const struct partition_log *log,
+                                  int64_t offset, int64_t record_ms);

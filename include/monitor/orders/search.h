@@ -1,0 +1,52 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "monitor/orders/answers.h"
+#include "monitor/orders/line_fields.h"
+#include "monitor/orders/similar_ids.h"
+#include "monitor/orders/story.h"
+
+/* What the store has found for an id that somebody has typed. The stories borrow from the store,
+ * and are valid until its next update. Pure. */
+
+#define SEARCH_EVENTS_MAX 10000 /* older ones are not shown */
+
+struct stories {
+    struct story *items;
+    size_t count, capacity;
+};
+
+struct search {
+    char id[ORDER_ID_SIZE];
+    int64_t since_ms; /* older events are left out; 0: none are */
+    const struct answers *answers;
+    const struct field_list *fields;
+
+    /* The order with this id, number or part. There are two if two shops use the same id. The
+     * lines of its facts have been read. */
+    struct stories orders;
+
+    /* The orders with this id as their customer or in a field, by the time of their status. Of each,
+     * the line of search_latest has been read; with monitor.fields, all lines have. */
+    struct stories related;
+    const char *field; /* the name of the field; NULL for a customer */
+
+    bool is_cut;                /* there are more than SEARCH_EVENTS_MAX */
+    bool is_older;              /* the id is known, but only from before `since_ms` */
+    struct similar_ids similar; /* only if nothing was found */
+};
+
+void search_release(struct search *s);
+
+/* The fact that stands for an order in a list: its latest event, or else its latest copy. */
+size_t search_latest(const struct story *s);
+
+/* Writes for each field the value that it has in the latest of the lines that have one. */
+void search_fields(const struct search *s, const struct story *story, struct line_fields *out);
+
+/* Appends the JSON of a field that is an array or an object, such as the items, from the latest
+ * line that has it. Returns false if none has. */
+bool search_add_field_json(const struct search *s, const struct story *story, size_t field,
+                           struct strbuf *out);

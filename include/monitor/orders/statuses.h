@@ -1,0 +1,48 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "monitor/orders/topics.h"
+
+/* The statuses that records have, and the step of an order that each one stands for. Several
+ * spellings are one step. In a trace, two services may each answer ACCEPT on a topic of their own,
+ * and these are two steps; only a final status is the same step on every topic. Pure. */
+
+struct status {
+    int number;                /* from 1, as they appear */
+    const struct topic *topic; /* NULL outside a trace */
+    const char *name;          /* as in the journal: "ORDER_PAYMENT_RECEIVED" */
+    uint64_t key;              /* the same for all spellings */
+    bool is_final;
+
+    /* The first status of the same step. NULL if this one says nothing about where an order is,
+     * such as "address.changed", or any on a topic that sets no status. */
+    const struct status *step;
+    const char
+        *step_name; /* of a step: its last spelling by the alphabet, which has small letters */
+};
+
+/* Begins zeroed, except for the two settings of order.*, which are borrowed and not NULL. */
+struct statuses {
+    const char *final_statuses, *overdue_after;
+    ARRAY(struct status *) all; /* by number, less 1 */
+    struct hash_table by_name, steps;
+};
+
+void statuses_release(struct statuses *s);
+
+/* Returns the status, which is added if it is new. Returns NULL for "". */
+const struct status *statuses_get(struct statuses *s, const struct topic *topic, const char *name);
+
+/* Returns the status with this number, or NULL. */
+const struct status *statuses_at(const struct statuses *s, int64_t number);
+
+/* Judges all statuses again, after the rules of a topic have changed. */
+void statuses_judge(struct statuses *s);
+
+/* Returns 0 for NULL. */
+static inline int status_number(const struct status *status)
+{
+    return status ? status->number : 0;
+}

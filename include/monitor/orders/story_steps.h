@@ -1,0 +1,35 @@
+#pragma once
+
+#include <sys/param.h>
+
+#include "monitor/orders/story.h"
+
+/* The steps of story_decide, in their order. Each has a source file of its own. */
+
+/* Drops repeated lines, sorts the rest by the time of their records, and sets `first` for the lines
+ * about one record. */
+void story_join_lines(struct story *s);
+
+/* Finds the original, the owner and the state of each copy. A record whose value comes again after
+ * a dead letter gets the `first` of the original. */
+void story_match_copies(struct story *s);
+
+/* Sorts the facts as they happened, and sets `at_ms` and `is_step`. */
+void story_sort(struct story *s);
+
+void story_find_refusals(struct story *s);
+
+/* A loop over the facts within STORY_NEAR places of the fact at `at`. */
+#define STORY_EACH_NEAR(i, s, at)               \
+    for (size_t i = (at)-MIN((at), STORY_NEAR); \
+         (i) < MIN((s)->facts.count, (at) + STORY_NEAR + 1); (i)++)
+
+/* True if a record has the value of a dead letter or of its original, and came after both. */
+bool story_is_resend(const struct fact *record, const struct fact *letter);
+
+/* True if the service of a dead letter has taken the traced record at this place. If the service is
+ * not known, all that may be meant must have. */
+bool story_has_taken(const struct story *s, const struct fact *letter, size_t record);
+
+/* True if the commits of the service of a dead letter are known. Those of a share group are not. */
+bool story_follows_owner(const struct story *s, const struct fact *letter);

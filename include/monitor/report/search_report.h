@@ -1,0 +1,27 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/strbuf.h"
+#include "monitor/orders/search.h"
+
+/* The result of a search in its three forms, also if it has found nothing. `offset_at` is
+ * clock_utc_offset. Pure. */
+
+/* For people; see story_report_text. */
+void search_report_text(const struct search *s, int width, int64_t now_ms,
+                        int (*offset_at)(int64_t ms), struct strbuf *out);
+
+/* One JSON object for the page: the order, or else the related orders, or else the similar ids with
+ * the `problems` of the journals. It has the messages themselves only with `shows_messages`. */
+void search_report_object(const struct search *s, const struct strbuf *problems,
+                          bool shows_messages, int64_t now_ms, int (*offset_at)(int64_t ms),
+                          struct strbuf *out);
+
+/* The journal lines of the order. */
+void search_report_lines(const struct search *s, struct strbuf *out);
+
+/* Appends why there is no such order, for an error message. `paths` are those of the journals. */
+void search_report_add_error(const struct search *s, const char *paths,
+                             int (*offset_at)(int64_t ms), struct strbuf *out);

@@ -1,0 +1,112 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/hash_table.h"
+
+/* SQLite for the store, and the only module that includes it.
+ *
+ *     struct db_rows rows = db_select(db, "SELECT n, name FROM topics WHERE n > ?", DB_INT(7));
+ *
+ *     while (db_next(&rows)) {
+ *         int64_t n = db_int(&rows);
+ *         const char *name = db_text(&rows);
+ *     }
+ *
+ * The first error stays in the struct, and all later calls do nothing and find no rows. So only the
+ * end of a transaction has to check. */
+
+enum db_error {
+    DB_OK,
+    DB_DAMAGED, /* the file is no database, or its content makes no sense */
+    DB_FAILED,  /* it cannot be opened, read or written */
+};
+
+struct db {
+    struct sqlite3 *handle;
+    struct hash_table statements; /* by the address of their text */
+    enum db_error error;
+    char why[400];
+};
+
+enum db_kind { DB_NULL, DB_INTEGER, DB_NUMBER, DB_STRING, DB_BYTES };
+
+/* Texts and bytes are borrowed until the rows have been read. A NULL text and NAN are NULL. */
+struct db_value {
+    enum db_kind kind;
+    int64_t integer; /* or the number of bytes */
+    double number;
+    const void *data;
+};
+#define DB_INT(n)     ((struct db_value){DB_INTEGER, .integer = (int64_t)(n)})
+#define DB_REAL(x)    ((struct db_value){DB_NUMBER, .number = (x)})
+#define DB_TEXT(text) ((struct db_value){DB_STRING, .data = (text)})
+#define DB_BLOB(bytes, len) \
+    ((struct db_value){DB_BYTES, .integer = (int64_t)(len), .data = (bytes)})
+
+struct db_rows {
+    struct db *db;
+    struct sqlite3_stmt *statement;
+    int column; /* the next one */
+};
+
+/* Opens a file, or with "" a temporary database. Close `db` also after an error. */
+void db_open(struct db *db, const char *path);
+void db_close(struct db *db);
+
+/* Sets the error, unless there is one. */
+void db_fail(struct db *db, enum db_error error, const char *why);
+
+/* Runs statements that have no parameters. */
+void db_script(struct db *db, const char *sql);
+
+/* Begins a transaction. Returns false after an error, or if another program is writing. */
+bool db_begin(struct db *db, bool writes);
+
+/* Commits it, or after an error takes it back. Returns true if there was no error. */
+bool db_end(struct db *db);
+
+/* These take a statement and a value for each of its parameters. The statement must be a literal:
+ * it is prepared once. So do not use it again while its rows are being read. */
+#define db_select(db, sql, ...) db_rows_of(db, sql, (const struct db_value[]){{0}, __VA_ARGS__})
+#define db_run(db, sql, ...)    ((void)db_number(db, sql, __VA_ARGS__))
+/* Returns the first column of the first row; 0 if there is none. */
+#define db_number(db, sql, ...) db_first(db_select(db, sql, __VA_ARGS__))
+
+/* The same for a statement that was put together; free it with db_free. `values[0]` is not used. */
+struct db_rows db_select_once(struct db *db, const char *sql, const struct db_value *values);
+void db_free(struct db_rows *rows);
+
+/* Goes to the next row; false after the last one. */
+bool db_next(struct db_rows *rows);
+
+/* Each reads the next column of the row. Texts and bytes are valid until the next row. */
+int64_t db_int(struct db_rows *rows);
+double db_real(struct db_rows *rows);      /* NAN for NULL */
+const char *db_text(struct db_rows *rows); /* NULL for NULL */
+const void *db_blob(struct db_rows *rows, size_t *len);
+const char *db_keep(struct db_rows *rows, struct arena *arena); /* a copy of db_text */
+
+/* The number of the row that was inserted last. */
+int64_t db_inserted(const struct db *db);
+
+/* Adds a function of one integer to SQL. `f` is borrowed. */
+struct db_function {
+    const char *name;
+    struct db_value (*call)(void *self, int64_t argument);
+    void *self;
+};
+void db_add_function(struct db *db, const struct db_function *f);
+
+/* Prepares a statement of the user's; free it with db_free. It may only read, and a signal ends
+ * it. */
+struct db_rows db_select_foreign(struct db *db, const char *sql);
+int db_column_count(const struct db_rows *rows);
+const char *db_column_name(const struct db_rows *rows, int column);
+enum db_kind db_next_kind(const struct db_rows *rows);
+
+/* For the macros. */
+struct db_rows db_rows_of(struct db *db, const char *sql, const struct db_value *values);
+int64_t db_first(struct db_rows rows);

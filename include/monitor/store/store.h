@@ -1,0 +1,96 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/clock.h"
+#include "base/err.h"
+#include "monitor/orders/answers.h"
+#include "monitor/orders/search.h"
+#include "monitor/report/sql_report.h"
+
+/* The store: all that the journals say about orders, in one SQLite file. Reports, screen, page and
+ * redrive all ask here. It is a cache. Every answer follows from the journal files, the dismissals
+ * and the settings, so the file may be deleted at any time. docs/internals.md describes it. */
+
+/* All pointers are borrowed. */
+struct store_options {
+    const char *folder;         /* monitor.index_folder */
+    const char *const *sources; /* the paths or patterns of the journals, as they were given */
+    int source_count;
+    const char *final_statuses, *overdue_after; /* of order.*; not NULL */
+    const struct trace_settings *trace;         /* may be NULL */
+    const struct field_list *fields;            /* not NULL */
+    int64_t since_ms; /* leave out older lines, which needs a temporary store; 0: none */
+    const struct clock *clock;
+};
+
+struct store;
+
+/* Never NULL. It opens nothing before the first update. */
+struct store *store_new(const struct store_options *options);
+void store_free(struct store *s);
+
+/* Names a journal, and its consumer group or "". Call it again when the group becomes known. The
+ * journals are numbered from 0 as they are named. */
+void store_name_journal(struct store *s, const char *path, const char *group);
+
+/* Reads what is new in the journals for about so long. Returns true if more remains. If the file
+ * of the store is damaged, it begins again; if that cannot be written, it takes a temporary one. */
+bool store_update(struct store *s, int64_t slice_ms);
+
+/* Makes the next update look at all files, even if the journals seem to be unchanged. */
+void store_look_again(struct store *s);
+
+struct store_status {
+    bool is_complete;   /* nothing is missing but the lines of the last moment */
+    int percent;        /* 100 only if it is complete */
+    bool is_waiting;    /* another program is writing into the store */
+    const char *path;   /* NULL if the store is temporary */
+    char warning[700];  /* why it is temporary although it should not be; or "" */
+    struct err failure; /* why there is no store at all, so that the answers are empty */
+
+    struct err journals;    /* why a journal cannot be opened */
+    struct err dismissals;  /* why some dismissals are missing */
+    struct strbuf problems; /* lines for standard error, about files that were left out */
+    int64_t bad_lines;
+};
+const struct store_status *store_status(const struct store *s);
+
+/* True if a question has met an error, and so may have a wrong answer. Update, and ask again. */
+bool store_must_recover(const struct store *s);
+
+/* ---- Questions ---- */
+
+enum store_scope {
+    STORE_NO_REFUSALS,     /* the inbox stays empty */
+    STORE_RECENT_REFUSALS, /* the open ones, and those of the last nine days */
+    STORE_ALL_REFUSALS,
+    STORE_WHOLE_REFUSALS, /* all, each with the order as it came */
+};
+
+/* The answers belong to the store, and their address never changes. store_take sums them up again;
+ * `midnight_ms` is when the local day began. If that takes long, they may be a few seconds old. */
+struct answers *store_answers(struct store *s);
+void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t midnight_ms);
+
+/* Searches for an order or a customer, without the events before `since_ms`. The stories are judged
+ * by the last store_take. The caller releases `out`. */
+void store_search(struct store *s, const char *id, int64_t since_ms, struct search *out);
+
+/* Appends the paths of all files of the journals, with commas. */
+void store_add_paths(const struct store *s, struct strbuf *out);
+
+/* Finds the failure whose dead letter is at this place; with `is_record`, that of the record there.
+ * It leaves out failures before `since_ms`, and those of another service than `group`, which may be
+ * NULL. Returns the fact, which has a refusal, or NULL. It is valid until the next question. */
+const struct fact *store_find_failure(struct store *s, const char *place, bool is_record,
+                                      const char *group, int64_t since_ms);
+
+/* Valid until the next update. */
+const struct dismissals *store_dismissals(const struct store *s);
+
+/* Runs a query of the user's on the views, after store_take. Returns 0, or -1 with `e`. The caller
+ * releases `out`, which begins zeroed, in any case. */
+int store_sql(struct store *s, const char *query, struct sql_result *out, struct err *e);

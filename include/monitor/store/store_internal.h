@@ -1,0 +1,232 @@
+#pragma once
+
+#include "monitor/read/journal_files.h"
+#include "monitor/store/db.h"
+#include "monitor/store/store.h"
+
+/* What the source files of the store share. store_schema.c describes the tables. */
+
+/* A line is numbered by its file and its offset in the file. */
+#define LINE_BITS                 40
+#define LINE_NUMBER(file, offset) ((int64_t)((uint64_t)(file) << LINE_BITS) + (offset))
+#define LINE_FILE(line)           ((line) >> LINE_BITS)
+#define LINE_OFFSET(line)         ((line) & ((INT64_C(1) << LINE_BITS) - 1))
+
+struct store_journal {
+    char *path, *group; /* as the caller has named them */
+    char *absolute;
+    uint64_t dismissals; /* the version of its file */
+};
+
+/* A row of the table `files`, and the file that it stands for now. */
+struct store_file {
+    int64_t number;
+    int64_t journal; /* its row in `journals` */
+    int64_t first_ms;
+    uint64_t head;  /* a hash of the first line */
+    uint64_t stamp; /* of inode, size and time, when the file was last looked at */
+    uint64_t shape; /* of inode and size alone */
+    bool is_packed, is_read, is_trace;
+    int64_t read_to;           /* in the uncompressed text */
+    int64_t mark_at, mark_len; /* the end of the last line that was read, */
+    uint64_t mark;             /* and a hash of its last bytes */
+
+    const struct journal_file *file; /* NULL: it is not among those of this monitor */
+};
+
+/* What a file adds to the summary. */
+struct file_sums {
+    int64_t first_ms, bad_lines;
+    bool had_others;
+};
+
+struct store {
+    struct store_options options;
+    struct store_status status;
+    struct db db;
+    char *path;
+    int lock_fd; /* while it is open, nobody sweeps the file away */
+    int repairs;
+    int64_t busy_since_ms, retry_ms; /* monotonic */
+    int64_t busy_version;
+    ARRAY(struct store_journal) journals;
+
+    /* A copy of the small tables. It is read again when another program has written. */
+    struct catalog catalog;
+    struct journal_row {
+        const char *group;
+        int number; /* among `journals`; 0 if it is not there */
+    } * journal_rows;
+    size_t journal_row_count;
+    struct arena journal_texts;
+    int64_t data_version;
+    size_t saved_statuses;
+    bool has_settled; /* some lines have been matched, and a new line may change that */
+
+    /* A round reads the files as far as they go at its start, and then derives the orders. */
+    bool is_in_round;
+    int64_t round_ms;   /* monotonic: when the last one began */
+    uint64_t signature; /* of the journals then */
+    struct journal_files listed;
+    ARRAY(struct store_file) files; /* the oldest first */
+    int64_t round_bytes, round_orders, done_orders;
+    struct line_file *text; /* of the file that is being read */
+    int64_t text_file, text_offset;
+
+    /* Of the present transaction. */
+    int64_t deadline_ms;
+    struct hash_table recent_orders;
+    struct hash_table tallies;
+    ARRAY(struct tally_change *) changes;
+    struct story story;
+
+    /* For questions. */
+    struct answers answers;
+    int64_t now_ms, taken_ms, good_for_ms;
+    bool was_complete;
+    struct db_function functions[3];
+    struct line_file *reader; /* of the line that was read last */
+    int64_t reader_file, reader_offset;
+};
+
+static inline bool store_has_time(const struct store *s)
+{
+    return !s->db.error && clock_mono_ms(s->options.clock) < s->deadline_ms;
+}
+
+/* ---- store.c ---- */
+
+/* Begins a transaction with the catalog up to date. A question ends with db_end. */
+bool store_begin(struct store *s, bool writes);
+
+/* ---- store_folder.c ---- */
+
+/* Returns the path of the store's file, which the caller frees; NULL if there is to be none. */
+char *store_folder_path(const struct store_options *options);
+
+/* Creates the file and its folders, and marks it as used. Before it creates a file, it removes the
+ * stores that nobody needs any more. Returns a descriptor that keeps other monitors from removing
+ * this one, or -1 with errno. */
+int store_folder_claim(const char *path, const struct store_options *options);
+void store_folder_remove(const char *path);
+
+/* Returns the path with its folder resolved; the caller frees it. */
+char *store_folder_absolute(const char *path);
+
+/* ---- store_schema.c ---- */
+
+extern const uint64_t store_version; /* changes with the tables and with the saved structs */
+
+/* Creates the tables in a new file. */
+void store_schema_create(struct db *db);
+
+/* Empty all tables, or only the derived ones; then all orders are stale. */
+void store_schema_clear(struct db *db);
+void store_schema_clear_derived(struct db *db);
+
+int64_t store_state(struct db *db, const char *name);
+
+/* Returns true if the value is a new one. */
+bool store_set_state(struct db *db, const char *name, uint64_t value);
+
+/* ---- store_catalog.c ---- */
+
+void store_catalog_release(struct store *s);
+void store_catalog_load(struct store *s);
+void store_catalog_save(struct store *s);
+
+/* Gives each journal its row. Returns the row of the one with this number. */
+void store_catalog_add_journals(struct store *s);
+int64_t store_catalog_journal(struct store *s, size_t number);
+
+/* Makes the orders stale that a change of the rules, the services or the dismissals concerns. */
+void store_catalog_compare(struct store *s);
+
+/* ---- store_files.c and store_read.c ---- */
+
+/* Lists the files of the journals, and removes from the store what is no longer in them. */
+void store_files_list(struct store *s);
+void store_files_release(struct store *s);
+void store_files_save(struct store *s, const struct store_file *f);
+void store_files_drop(struct store *s, struct store_file *f);
+
+/* How many bytes, as they are on disk, have yet to be read. */
+int64_t store_files_unread(const struct store *s);
+
+#define MARK_BYTES 1024
+
+/* Reads for the rest of the slice. Returns true if all files have been read. */
+bool store_read(struct store *s);
+
+/* Reads one line again into the arena. Returns NULL if it is no longer there. */
+const struct fact_line *store_read_line(struct store *s, int64_t line, struct arena *arena);
+
+/* ---- store_lines.c ---- */
+
+/* Takes a line of any kind. */
+void store_lines_add(struct store *s, const struct store_file *f, int64_t offset,
+                     const struct journal_line *line);
+
+/* Returns the order of this key, which is added if it is new, and makes it stale. */
+int64_t store_lines_order(struct store *s, const char *key, const struct fact *f);
+
+/* The columns of a fact, of the table `lines`. */
+#define FACT_COLUMNS                                                                       \
+    "n, kind, flags, journal, log, offset, read_after, record_ms, made_before, first_ms, " \
+    "first_partition, "                                                                    \
+    "first_offset, value, key, status, part, customer, currency, total, names, service"
+
+/* Since when the record of a row has been in Kafka. 8 is FACT_IS_LIVE. */
+#define WAITING_SINCE "record_ms + (flags & 8 != 0) * read_after"
+
+/* Reads these columns. Returns NULL if they make no sense. */
+struct fact *store_lines_fact(struct store *s, struct db_rows *rows, struct arena *arena);
+
+/* Fills a story that is empty with the facts of an order, but not those before `since_ms`, and
+ * decides it. Returns false if there are none. */
+bool store_lines_story(struct store *s, int64_t order, int64_t since_ms, struct story *story);
+
+/* ---- store_match.c ---- */
+
+/* Notes a new line that may belong to another order than its own, or may draw such lines. */
+void store_match_note(struct store *s, const struct fact *f, const char *key);
+void store_match_note_order(struct store *s, const char *key);
+
+/* Works for the rest of the slice. Returns true if all lines have their order. */
+bool store_match(struct store *s);
+
+/* ---- store_derive.c ---- */
+
+enum tally_kind {
+    TALLY_ORDERS,   /* in the status a, with a total in `currency`; `amount` is their value */
+    TALLY_NO_TOTAL, /* in the status a */
+    TALLY_VISITS,   /* of the status a; `amount` counts the statuses before */
+    TALLY_STAYS,    /* in the status a for c ms, and then in b */
+    TALLY_PAIRS,    /* orders that have reached the step a, and b after it or as well if a is b */
+    TALLY_ARRIVALS, /* new orders in the period a */
+    TALLY_MOVING,   /* orders with more than one event */
+};
+#define TALLY_UNIT 10000.0 /* of a currency; sums of whole numbers can be taken back exactly */
+
+/* Works for the rest of the slice. Returns true if no order is stale. */
+bool store_derive(struct store *s);
+
+/* ---- the questions, within a transaction ---- */
+
+void store_take_orders(struct store *s, int64_t midnight_ms);
+void store_take_services(struct store *s, bool with_refusals);
+void store_take_inbox(struct store *s, enum store_scope scope);
+
+/* Adds the functions status_name, status_is_open and status_deadline to SQL. */
+void store_list_add_functions(struct store *s);
+void store_list(void *self, const struct list_query *q, struct order_list *out);
+
+/* The columns of a refusal, of the table `refusal_rows r`. */
+#define REFUSAL_COLUMNS                                                                        \
+    "r.state, r.id, r.part, r.status, r.place, r.service, r.refused_by, r.total, r.currency, " \
+    "r.error, r.wording, r.cause, r.record_topic, r.record_partition, r.record_offset, "       \
+    "r.letter_topic, r.letter_partition, r.letter_offset, r.line, r.journal, r.flags, "        \
+    "r.first_ms, r.refused_ms, r.resent_ms, r.processed_ms, r.assumed_ms, r.outdated_ms"
+
+void store_refusal_save(struct store *s, int64_t order, const struct refusal *r);
+struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct arena *arena);

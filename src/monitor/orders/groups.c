@@ -1,0 +1,205 @@
+#include "monitor/orders/groups.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+static const struct group_position nowhere = {.commit = GROUP_COMMIT_NONE};
+
+const char *service_state_name(enum service_state state)
+{
+    static const char *const names[] = {
+        [SERVICE_RESENT] = "resent",     [SERVICE_REFUSED] = "refused",
+        [SERVICE_RETRYING] = "retrying", [SERVICE_UNKNOWN] = "unknown",
+        [SERVICE_MISSED] = "missed",     [SERVICE_WAITING] = "waiting",
+        [SERVICE_TAKEN] = "taken",
+    };
+
+    return names[state];
+}
+
+void groups_release(struct groups *g)
+{
+    ARRAY_EACH (group, &g->all) {
+        free((*group)->topics.items);
+        free((*group)->positions.items);
+        free((*group)->gaps.items);
+    }
+    free(g->all.items);
+    hash_table_release(&g->by_name);
+    *g = (struct groups){0};
+}
+
+const struct group *groups_find(const struct groups *g, const char *name)
+{
+    return name ? hash_table_find(&g->by_name, name, strlen(name)) : NULL;
+}
+
+struct group *groups_get(struct groups *g, const char *name)
+{
+    size_t len = strlen(name);
+    struct group *group = hash_table_get(&g->by_name, name, len, sizeof(*group) + len + 1);
+
+    if (g->by_name.count == g->all.count)
+        return group;
+    memcpy(group->name, name, len + 1);
+    group->facts.pace.members = -1;
+    *array_add(&g->all) = group;
+    return group;
+}
+
+/* ---- what a line says ---- */
+
+static struct group_topic *find_topic(const struct group *g, const struct topic *topic)
+{
+    ARRAY_EACH (t, &g->topics) {
+        if (t->topic == topic->number)
+            return t;
+    }
+    return NULL;
+}
+
+static struct group_position *get_position(struct group *g, const struct partition_log *log)
+{
+    while (g->positions.count <= (size_t)log->number)
+        *array_add(&g->positions) = nowhere;
+    return &g->positions.items[log->number];
+}
+
+/* Joins the gap with those that it touches. Returns where the known gaps of its log ended. */
+static int64_t add_gap(struct group *g, struct group_gap gap)
+{
+    int64_t known = -1;
+    size_t kept = 0;
+
+    ARRAY_EACH (other, &g->gaps) {
+        if (other->log == gap.log)
+            known = MAX(known, other->to);
+        if (other->log == gap.log && other->to >= gap.from && other->from <= gap.to)
+            gap = (struct group_gap){gap.log, MIN(gap.from, other->from), MAX(gap.to, other->to)};
+        else
+            g->gaps.items[kept++] = *other;
+    }
+    g->gaps.count = kept;
+    *array_add(&g->gaps) = gap;
+    return known;
+}
+
+static void note_commit(struct group *g, struct partition_log *log,
+                        const struct trace_position *now, struct group_look *look,
+                        const struct waiting_since *since)
+{
+    struct group_position *p = get_position(g, log);
+    struct group_commit before = p->commit;
+    bool has_advanced = before.offset >= 0 && now->commit > before.offset;
+
+    if (now->commit < now->first) {
+        int64_t known = add_gap(g, (struct group_gap){log->number, now->commit, now->first});
+
+        if (before.offset >= 0 && look->at_ms > before.seen_ms && now->first > known)
+            p->missed_ms = look->at_ms;
+        partition_log_move(log, MAX(now->commit, MIN(known, now->first)), now->first);
+    }
+    group_commit_note(
+        &p->commit, now->commit, now->end,
+        has_advanced ? since->find(since->self, log, group_commit_waits_from(&before)) : -1, look);
+    /* Without a commit, the time of a record says whether it waits. */
+    if ((before.offset < 0) != (p->commit.offset < 0) ||
+        group_commit_is_beyond(&before) != group_commit_is_beyond(&p->commit))
+        partition_log_move(log, 0, INT64_MAX);
+    else
+        partition_log_move(log, before.offset, p->commit.offset);
+}
+
+static void add_topic(struct group *g, struct topics *topics, const struct trace_group_topic *line,
+                      struct group_look *look, const struct waiting_since *since)
+{
+    struct topic *topic = topics_get(topics, line->name);
+    struct group_topic *t = find_topic(g, topic);
+
+    if (!t) {
+        t = array_add(&g->topics);
+        t->topic = topic->number;
+        t->first_seen_ms = INT64_MAX;
+    }
+    t->first_seen_ms = MIN(t->first_seen_ms, line->first_seen_ms);
+    t->last_seen_ms = MAX(t->last_seen_ms, look->at_ms);
+    for (size_t i = 0; i < line->partition_count; i++) {
+        const struct trace_position *now = &line->partitions[i];
+        struct partition_log *log = topics_get_log(topics, topic, (int32_t)i, now->epoch);
+
+        if (now->first > log->first) {
+            partition_log_move(log, log->first, now->first);
+            log->first = now->first;
+            log->is_changed = true;
+        }
+        if (now->commit < 0)
+            continue; /* the last one stays, also when Kafka has expired it */
+        t->has_commit = true;
+        note_commit(g, log, now, look, since);
+    }
+}
+
+void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line,
+                int64_t file, const struct waiting_since *since)
+{
+    struct group *group = groups_get(g, line->name);
+    struct group_look look = {.at_ms = line->timestamp_ms, .members = line->members, .wait_ms = -1};
+
+    group->is_changed = true;
+    for (size_t i = 0; i < line->topic_count; i++)
+        add_topic(group, topics, &line->topics[i], &look, since);
+    if (line->timestamp_ms < group->facts.line_ms)
+        return;
+    group->facts.line_ms = line->timestamp_ms;
+    group->facts.file = file;
+    group->facts.is_denied = line->is_denied;
+    group_pace_note(&group->facts.pace, &look);
+}
+
+/* ---- what follows from it ---- */
+
+const struct group_topic *group_reads(const struct group *g, const struct topic *topic)
+{
+    const struct group_topic *t = topic ? find_topic(g, topic) : NULL;
+
+    return t && (t->has_commit || t->last_seen_ms == g->facts.line_ms) ? t : NULL;
+}
+
+const struct group_position *group_position(const struct group *g, const struct partition_log *log)
+{
+    return (size_t)log->number < g->positions.count ? &g->positions.items[log->number] : &nowhere;
+}
+
+/* A group without a commit may have begun at the end, so it owes only the records that came after
+ * the trace first saw it. If the trace may not read the commits, no record is known to be owed. */
+struct group_debt group_debt(const struct group *g, const struct partition_log *log)
+{
+    const struct group_commit *c = &group_position(g, log)->commit;
+    const struct group_topic *t = find_topic(g, log->topic);
+    struct group_debt debt = {.offset = MAX(c->offset, 0)};
+
+    if (!t || g->facts.is_denied || log->topic->facts.is_dropped)
+        debt.offset = INT64_MAX;
+    else if (c->offset < 0 && !group_commit_is_beyond(c))
+        debt.since_ms = t->first_seen_ms;
+    debt.waits_from = log->is_replaced ? INT64_MAX : MAX(debt.offset, log->first);
+    return debt;
+}
+
+enum service_state group_state_of(const struct group *g, const struct partition_log *log,
+                                  int64_t offset, int64_t record_ms)
+{
+    struct group_debt debt;
+
+    ARRAY_EACH (gap, &g->gaps) {
+        if (gap->log == log->number && offset >= gap->from && offset < gap->to)
+            return SERVICE_MISSED;
+    }
+    if (offset < group_position(g, log)->commit.offset)
+        return SERVICE_TAKEN;
+    debt = group_debt(g, log);
+    if (offset < debt.offset || record_ms < debt.since_ms)
+        return SERVICE_UNKNOWN;
+    return offset < debt.waits_from ? SERVICE_MISSED : SERVICE_WAITING;
+}

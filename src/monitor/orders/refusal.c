@@ -1,0 +1,351 @@
+/* The refusals of an order, and the one state of each. A tracker's failed line and a dead letter in
+ * a trace are both failures here. The failures of one record at one service make one refusal, and
+ * its state follows from what that service did after the latest of them. */
+
+#include "monitor/orders/refusal.h"
+
+#include <string.h>
+
+#include "base/json_reader.h"
+#include "base/utf8.h"
+#include "monitor/orders/story_steps.h"
+#include "record/cause.h"
+
+#define OUTCOME_ERROR_SIZE 200
+#define COPY_ERROR_SIZE    300
+
+/* A refusal, and the facts from which it is made. */
+struct draft {
+    struct refusal refusal; /* it comes first, so that a pointer to it points to the draft */
+    const struct fact *first, *latest;
+    size_t at; /* of the latest failure among the facts */
+};
+
+const char *refusal_state_name(enum refusal_state state)
+{
+    static const char *const names[] = {
+        [REFUSAL_REFUSED] = "refused",     [REFUSAL_SENT_AGAIN] = "sent again",
+        [REFUSAL_PROCESSED] = "processed", [REFUSAL_CORRECTED] = "corrected",
+        [REFUSAL_DISMISSED] = "dismissed",
+    };
+
+    return names[state];
+}
+
+const char *record_place_text(char out[DISMISSAL_PLACE_SIZE], struct record_place place)
+{
+    if (!place.topic || place.offset < 0)
+        return NULL;
+    dismissal_place(out, place.topic, (int32_t)place.partition, place.offset);
+    return out;
+}
+
+const struct dismissal *refusal_find_dismissal(const struct refusal *r,
+                                               const struct dismissals *all)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+    const struct dismissal *d = NULL;
+
+    if (record_place_text(place, r->dead_letter))
+        d = dismissals_of_dead_letter(all, place, INT64_MAX);
+    else if (record_place_text(place, r->record))
+        d = dismissals_of_record(all, place, r->service, INT64_MAX);
+    return d && d->failed_ms >= r->refused_ms ? d : NULL;
+}
+
+/* ---- failures ---- */
+
+static const char *service_of(const struct fact *failure)
+{
+    return failure->kind == FACT_COPY ? failure->owner : failure->group;
+}
+
+static int64_t failed_ms(const struct fact *failure)
+{
+    return failure->kind == FACT_COPY ? failure->record_ms : failure->line_ms;
+}
+
+/* The record that has failed; NULL if a trace does not know it. */
+static const struct fact *record_of(const struct fact *failure)
+{
+    return failure->kind == FACT_COPY ? failure->original : failure;
+}
+
+static bool may_be_same(const char *service, const char *other)
+{
+    return !service || !other || strcmp(service, other) == 0;
+}
+
+/* True if the fact is about the refused record, perhaps after that was sent again. */
+static bool is_about(const struct fact *f, const struct draft *d)
+{
+    const struct fact *record = record_of(d->first);
+
+    return record ? f->first == record->first : story_is_resend(f, d->first);
+}
+
+static bool belongs_to(const struct fact *failure, const struct draft *d)
+{
+    const struct fact *record = record_of(failure);
+    const char *service = service_of(failure);
+    const char *other = service_of(d->latest);
+
+    if (!may_be_same(service, other))
+        return false;
+    /* Two dead letters of one record are those of two services, unless both name the same. */
+    if (!service != !other && failure->kind == FACT_COPY && d->latest->kind == FACT_COPY &&
+        record == d->latest->original)
+        return false;
+    if (record)
+        return is_about(record, d);
+    return !record_of(d->first) && failure->source && failure->source == d->first->source &&
+           failure->detail->other.offset >= 0 &&
+           failure->detail->other.offset == d->first->detail->other.offset &&
+           failure->detail->other.partition == d->first->detail->other.partition;
+}
+
+static struct draft *draft_for(struct story *s, const struct fact *failure)
+{
+    struct draft *d;
+
+    for (size_t i = s->refusals.count; i-- > 0 && s->refusals.count - i <= STORY_NEAR;)
+        if (belongs_to(failure, (struct draft *)s->refusals.items[i]))
+            return (struct draft *)s->refusals.items[i];
+    d = arena_alloc(&s->arena, sizeof(*d));
+    *d = (struct draft){.first = failure, .latest = failure};
+    d->refusal.first_ms = failed_ms(failure);
+    *array_add(&s->refusals) = &d->refusal;
+    return d;
+}
+
+static void add_failure(struct story *s, size_t at)
+{
+    struct fact *failure = s->facts.items[at];
+    struct draft *d = draft_for(s, failure);
+
+    failure->refusal = &d->refusal;
+    d->refusal.first_ms = MIN(d->refusal.first_ms, failed_ms(failure));
+    if (failed_ms(failure) < failed_ms(d->latest))
+        return;
+    d->latest = failure;
+    d->at = at;
+}
+
+/* ---- what the refusal says ---- */
+
+static const char *keep(struct story *s, const char *text)
+{
+    return text ? arena_strndup(&s->arena, text, strlen(text)) : NULL;
+}
+
+static struct record_place place_of(const struct fact *f)
+{
+    return f ? (struct record_place){f->log->topic->facts.name, f->log->partition, f->offset}
+             : (struct record_place){NULL, -1, -1};
+}
+
+static void take_error(struct story *s, struct refusal *r, const struct fact *f)
+{
+    const struct fact_detail *detail = f->detail;
+    char text[CAUSE_WORDING_SIZE];
+
+    if (f->kind == FACT_COPY) {
+        size_t len;
+        const char *message = cause_message(detail->error, &len);
+
+        json_copy_text(message, len, false, text, COPY_ERROR_SIZE);
+    } else {
+        utf8_copy(text, OUTCOME_ERROR_SIZE, detail->error ? detail->error : "");
+    }
+    r->error = keep(s, text);
+    cause_word(text, detail->error_class, detail->error);
+    r->wording = keep(s, text);
+    cause_make(text, detail->error_class, detail->error);
+    r->cause = keep(s, text);
+}
+
+static void describe(struct story *s, struct draft *d)
+{
+    const struct fact *f = d->latest;
+    const struct fact *record = record_of(f) ? record_of(f) : f;
+    struct refusal *r = &d->refusal;
+    struct record_place first = place_of(record);
+    char place[DISMISSAL_PLACE_SIZE];
+
+    r->id = s->id;
+    r->part = record->part;
+    r->status = record->status ? record->status->name : "";
+    r->service = service_of(f);
+    r->record = place_of(record_of(f));
+    r->dead_letter = f->kind == FACT_COPY ? place_of(f) : f->detail->other;
+    r->line = f->line;
+    r->journal = f->journal;
+    r->refused_ms = failed_ms(f);
+    r->is_foreign = f->kind == FACT_COPY || fact_is(f, FACT_IS_WATCHED);
+    r->is_by_handler = fact_is(f, FACT_IS_BY_HANDLER);
+    r->is_unread = f->kind == FACT_OUTCOME && fact_is(f, FACT_IS_UNREAD);
+    r->total = f->kind == FACT_COPY ? s->total : f->total;
+    r->currency = f->kind == FACT_COPY ? s->currency : f->currency ? f->currency : "";
+    take_error(s, r, f);
+    if (f->kind == FACT_COPY) {
+        LOCAL_STRBUF owner = {0};
+
+        story_add_owner(s, f, &owner);
+        r->refused_by = keep(s, owner.data);
+    } else if (f->first_offset >= 0) {
+        first = (struct record_place){first.topic, f->first_partition, f->first_offset};
+    } else {
+        first = place_of(f->first);
+    }
+    r->place = keep(s, record_place_text(place, first));
+}
+
+/* ---- what became of it ---- */
+
+static void keep_earliest(int64_t *ms, int64_t other_ms)
+{
+    if (!*ms || other_ms < *ms)
+        *ms = other_ms;
+}
+
+/* True if the refusing service has taken the fact at this place. */
+static bool is_taken(const struct story *s, const struct draft *d, size_t at)
+{
+    const struct fact *f = s->facts.items[at];
+
+    if (f->kind == FACT_RECORD)
+        return d->latest->kind == FACT_COPY && story_has_taken(s, d->latest, at);
+    /* Only a tracker's own journal says what it did; a dead letter without owner may be another's. */
+    if (d->latest->kind == FACT_COPY && !(f->group && d->refusal.service))
+        return false;
+    return !fact_is(f, FACT_IS_REFUSAL) && may_be_same(f->group, d->refusal.service);
+}
+
+static bool corrects(const struct fact *f, const struct fact *refused, const struct draft *d)
+{
+    if (f->kind == FACT_RECORD && d->latest->source != f->log->topic)
+        return false;
+    if (!f->status || !refused->status || f->status->key != refused->status->key)
+        return false;
+    /* "order.updated" says nothing about where an order is, so two of them are different events. */
+    if (!f->status->step && !(f->status->topic && topic_rules_of(f->status->topic)->sets_no_status))
+        return false;
+    return f->part && refused->part ? strcmp(f->part, refused->part) == 0
+                                    : !f->part && !refused->part;
+}
+
+/* Takes a fact about the refused record itself. */
+static void take_repeat(const struct story *s, struct draft *d, size_t at)
+{
+    const struct fact *f = s->facts.items[at];
+    struct refusal *r = &d->refusal;
+
+    if (f->kind == FACT_OUTCOME ? f->line_ms <= r->refused_ms
+                                : d->latest->kind != FACT_COPY || !story_is_resend(f, d->latest))
+        return;
+    if (f->kind == FACT_RECORD)
+        keep_earliest(&r->resent_ms, f->record_ms);
+    if (!is_taken(s, d, at))
+        return;
+    /* A success that is only assumed is a guess, so somebody still has to look at the refusal. */
+    if (fact_is(f, FACT_IS_ASSUMED)) {
+        r->assumed_ms = MAX(r->assumed_ms, f->line_ms);
+        return;
+    }
+    if (r->state != REFUSAL_PROCESSED)
+        r->processed_ms = f->kind == FACT_RECORD ? f->record_ms : f->line_ms;
+    r->state = REFUSAL_PROCESSED;
+}
+
+/* Takes an event that came after the refused one. */
+static void take_later(const struct story *s, struct draft *d, size_t at)
+{
+    const struct fact *f = s->facts.items[at];
+    const struct fact *refused = record_of(d->latest) ? record_of(d->latest) : d->latest;
+    struct refusal *r = &d->refusal;
+
+    if (f == s->event && story_is_final(s) && !fact_is(f, FACT_IS_REFUSAL | FACT_IS_ASSUMED) &&
+        !(f->part && refused->part && f->log->topic == refused->log->topic))
+        keep_earliest(&r->outdated_ms, f->line_ms);
+    if (!is_taken(s, d, at))
+        return;
+    if (fact_is(f, FACT_IS_ASSUMED)) {
+        if (corrects(f, refused, d))
+            r->assumed_ms = MAX(r->assumed_ms, f->line_ms);
+        return;
+    }
+    /* The second payment of an order does not take the place of the first. */
+    if (!f->part || !refused->part || strcmp(f->part, refused->part) == 0 ||
+        f->log->topic != refused->log->topic)
+        keep_earliest(&r->outdated_ms, f->line_ms);
+    if (r->state != REFUSAL_REFUSED || !corrects(f, refused, d))
+        return;
+    r->state = REFUSAL_CORRECTED;
+    r->processed_ms = f->kind == FACT_RECORD ? f->record_ms : f->line_ms;
+}
+
+/* Somebody may send a dead letter to a retry topic, too. */
+static void take_retry(const struct story *s, struct draft *d, size_t at)
+{
+    const struct fact *copy = s->facts.items[at];
+    struct refusal *r = &d->refusal;
+
+    if (fact_is(copy, FACT_IS_REFUSAL) || !copy->original ||
+        copy->original != d->latest->original || copy->record_ms <= r->refused_ms ||
+        !may_be_same(copy->owner, r->service) || !story_is_newest_copy(s, at))
+        return;
+    keep_earliest(&r->resent_ms, copy->record_ms);
+    if (copy->state != SERVICE_TAKEN)
+        return;
+    r->state = REFUSAL_PROCESSED;
+    r->processed_ms = copy->record_ms;
+}
+
+static void follow(const struct story *s, struct draft *d)
+{
+    const struct fact *refused = record_of(d->first) ? record_of(d->first)->first : d->first;
+    struct refusal *r = &d->refusal;
+    bool is_later = d->at > STORY_NEAR;
+
+    STORY_EACH_NEAR (i, s, d->at)
+        is_later &= s->facts.items[i] != refused;
+    STORY_EACH_NEAR (i, s, d->at) {
+        const struct fact *f = s->facts.items[i];
+
+        if (f->kind == FACT_COPY)
+            take_retry(s, d, i);
+        else if (is_about(f, d))
+            take_repeat(s, d, i);
+        else if (is_later && s->id)
+            take_later(s, d, i);
+        is_later |= f == refused;
+    }
+    /* Without the commits of the service, no more will become known. */
+    if (r->state == REFUSAL_REFUSED && r->resent_ms && !story_follows_owner(s, d->latest)) {
+        r->state = REFUSAL_PROCESSED;
+        r->processed_ms = r->resent_ms;
+    }
+    if (r->state != REFUSAL_REFUSED) {
+        r->processed_ms = MAX(r->processed_ms, r->refused_ms + 1);
+        return;
+    }
+    r->dismissal = refusal_find_dismissal(r, &s->catalog->dismissals);
+    r->state = r->dismissal ? REFUSAL_DISMISSED : r->resent_ms ? REFUSAL_SENT_AGAIN : r->state;
+}
+
+void story_find_refusals(struct story *s)
+{
+    const struct trace_settings *settings = s->catalog->topics.settings;
+
+    for (size_t i = 0; i < s->facts.count; i++) {
+        const struct fact *f = s->facts.items[i];
+
+        if (fact_is(f, FACT_IS_REFUSAL) &&
+            !(f->owner && settings && trace_settings_ignores(settings, f->owner)))
+            add_failure(s, i);
+    }
+    ARRAY_EACH (r, &s->refusals) {
+        describe(s, (struct draft *)*r);
+        follow(s, (struct draft *)*r);
+    }
+}

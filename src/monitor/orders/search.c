@@ -1,0 +1,57 @@
+#include "monitor/orders/search.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static void release_stories(struct stories *stories)
+{
+    ARRAY_EACH (story, stories)
+        story_release(story);
+    free(stories->items);
+}
+
+void search_release(struct search *s)
+{
+    release_stories(&s->orders);
+    release_stories(&s->related);
+    *s = (struct search){0};
+}
+
+size_t search_latest(const struct story *s)
+{
+    for (size_t i = s->facts.count; i-- > 0;) {
+        const struct fact *f = s->facts.items[i];
+
+        if (f->kind != FACT_COPY &&
+            (fact_step(f) || fact_is(f, FACT_IS_REFUSAL | FACT_IS_TOMBSTONE)))
+            return i;
+    }
+    return s->facts.count - 1;
+}
+
+void search_fields(const struct search *s, const struct story *story, struct line_fields *out)
+{
+    struct line_fields found;
+
+    *out = (struct line_fields){0};
+    ARRAY_EACH (f, &story->facts) {
+        if (!(*f)->text)
+            continue;
+        line_fields_read(&found, s->fields, &(*f)->text->parsed);
+        for (size_t k = 0; k < s->fields->count; k++)
+            if (*found.values[k])
+                memcpy(out->values[k], found.values[k], sizeof(found.values[k]));
+    }
+}
+
+bool search_add_field_json(const struct search *s, const struct story *story, size_t field,
+                           struct strbuf *out)
+{
+    for (size_t i = story->facts.count; i-- > 0;) {
+        const struct fact_line *line = story->facts.items[i]->text;
+
+        if (line && line_fields_add_json(&s->fields->items[field].path, &line->parsed, out))
+            return true;
+    }
+    return false;
+}

@@ -1,0 +1,383 @@
+/* The copies of an order in a trace: the records on retry and dead letter topics.
+ *
+ * The original of a copy is the record that fits best (fact_fit). The copy belongs to the group in
+ * its headers; otherwise to the service that the settings or the name of its topic give; otherwise
+ * to the only service that has committed beyond the original. If several have, the copy has no
+ * owner, and each of them is a suspect. */
+
+#include "monitor/orders/story_steps.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static bool is_letter(const struct fact *f)
+{
+    return f->kind == FACT_COPY && fact_is(f, FACT_IS_REFUSAL);
+}
+
+static bool is_same_name(const char *a, const char *b)
+{
+    return a && b ? strcmp(a, b) == 0 : a == b;
+}
+
+static enum service_state state_by_commit(const struct group *g, const struct fact *f)
+{
+    return group_state_of(g, f->log, f->offset, f->record_ms);
+}
+
+/* ---- whose copy is it? ---- */
+
+static bool has_passed(const struct group *g, const struct fact *copy)
+{
+    return copy->original && group_reads(g, copy->source) &&
+           state_by_commit(g, copy->original) == SERVICE_TAKEN;
+}
+
+static bool has_any_passed(const struct groups *groups, const struct fact *copy)
+{
+    ARRAY_EACH (g, &groups->all) {
+        if (has_passed(*g, copy))
+            return true;
+    }
+    return false;
+}
+
+/* A service may write the copy before it commits. So while none has committed, all are suspects. */
+static bool is_suspect(const struct groups *groups, const struct group *g, const struct fact *copy)
+{
+    return !copy->owner && group_reads(g, copy->source) &&
+           (has_passed(g, copy) || !has_any_passed(groups, copy));
+}
+
+static const char *only_suspect(const struct groups *groups, const struct fact *copy)
+{
+    const char *found = NULL;
+
+    ARRAY_EACH (g, &groups->all) {
+        if (!is_suspect(groups, *g, copy))
+            continue;
+        if (found)
+            return NULL;
+        found = (*g)->name;
+    }
+    return found;
+}
+
+static bool reads_only_copies(const struct catalog *c, const struct group *g)
+{
+    ARRAY_EACH (t, &g->topics) {
+        if (c->topics.all.items[t->topic]->facts.has_orders)
+            return false;
+    }
+    return g->topics.count > 0;
+}
+
+/* Spring reads each retry topic in a group of its own, such as stock-retry-2000 for stock. Returns
+ * NULL for such a group if its name does not tell the service. */
+static const char *service_behind(const struct catalog *c, const struct fact *copy)
+{
+    const struct group *named = groups_find(&c->groups, copy->group);
+    const char *longest = NULL;
+
+    if (named ? !reads_only_copies(c, named) : !strstr(copy->group, "retry"))
+        return copy->group;
+    ARRAY_EACH (g, &c->groups.all) {
+        const char *name = (*g)->name;
+
+        if (group_reads(*g, copy->source) && strncmp(copy->group, name, strlen(name)) == 0 &&
+            (!longest || strlen(name) > strlen(longest)))
+            longest = name;
+    }
+    return longest || named ? longest : copy->group;
+}
+
+static const char *owner_of(const struct catalog *c, const struct fact *copy)
+{
+    const char *owner = copy->group ? service_behind(c, copy) : NULL;
+
+    if (!owner)
+        owner = copy->detail->service;
+    return owner ? owner : only_suspect(&c->groups, copy);
+}
+
+static int by_text(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+void story_add_owner(const struct story *s, const struct fact *copy, struct strbuf *out)
+{
+    ARRAY(const char *) names = {0};
+
+    ARRAY_EACH (g, &s->catalog->groups.all) {
+        if (is_suspect(&s->catalog->groups, *g, copy))
+            *array_add(&names) = (*g)->name;
+    }
+    array_sort(&names, by_text);
+    ARRAY_EACH (name, &names)
+        strbuf_addf(out, "%s%s", name == names.items ? "one of " : ", ", *name);
+    if (names.count == 0)
+        strbuf_adds(out, copy->owner ? copy->owner : "an unknown service");
+    free(names.items);
+}
+
+/* ---- what is it a copy of? ---- */
+
+static void find_original(const struct story *s, size_t at)
+{
+    struct fact *copy = s->facts.items[at];
+    int best = 1;
+
+    STORY_EACH_NEAR (i, s, at) {
+        struct fact *record = s->facts.items[i];
+        int fit = fact_fit(copy, record, s->id != NULL, &s->catalog->topics);
+
+        if (fit < best ||
+            (fit == best && copy->original && record->record_ms < copy->original->record_ms))
+            continue;
+        best = fit;
+        copy->original = record;
+    }
+    copy->source =
+        copy->original ? copy->original->log->topic : fact_source(copy, &s->catalog->topics);
+}
+
+bool story_is_resend(const struct fact *record, const struct fact *letter)
+{
+    const struct fact *original = letter->original;
+
+    if (record->kind != FACT_RECORD || record->log->topic != letter->source || record == original)
+        return false;
+    if (original && (record->log == original->log ? record->offset < original->offset
+                                                  : record->record_ms <= original->record_ms))
+        return false;
+    if (original && record->first_ms && record->first == original->first)
+        return true;
+    return record->record_ms >= letter->record_ms && record->value &&
+           (record->value == letter->value || (original && record->value == original->value));
+}
+
+/* Some frameworks keep the old origin in the headers of a record that was sent again, so its next
+ * copies still name the first record. But a service that has refused a record is done with it. */
+static void correct_old_origin(const struct story *s, size_t at)
+{
+    struct fact *copy = s->facts.items[at];
+    const struct fact *refusal = NULL;
+    struct fact *again = NULL;
+
+    STORY_EACH_NEAR (i, s, at) {
+        const struct fact *f = s->facts.items[i];
+
+        if (i < at && !refusal && is_letter(f) && f->original == copy->original &&
+            is_same_name(f->owner, copy->owner))
+            refusal = f;
+    }
+    STORY_EACH_NEAR (i, s, at) {
+        struct fact *f = s->facts.items[i];
+
+        if (refusal && story_is_resend(f, refusal) && f->record_ms <= copy->record_ms &&
+            (!again || f->record_ms >= again->record_ms))
+            again = f;
+    }
+    if (again)
+        copy->original = again;
+}
+
+static void join_resends(const struct story *s, size_t at)
+{
+    struct fact *letter = s->facts.items[at];
+
+    letter->state = SERVICE_REFUSED;
+    STORY_EACH_NEAR (i, s, at) {
+        struct fact *resent = s->facts.items[i]->first;
+
+        if (!story_is_resend(s->facts.items[i], letter))
+            continue;
+        letter->state = SERVICE_RESENT;
+        if (letter->original && resent != letter->original->first)
+            resent->first = letter->original->first;
+    }
+}
+
+static enum service_state state_of_retry(const struct groups *groups, const struct fact *copy)
+{
+    ARRAY_EACH (g, &groups->all) {
+        if (state_by_commit(*g, copy) == SERVICE_TAKEN)
+            return SERVICE_TAKEN;
+    }
+    return copy->log->is_replaced || copy->offset < copy->log->first ? SERVICE_MISSED
+                                                                     : SERVICE_RETRYING;
+}
+
+void story_match_copies(struct story *s)
+{
+    for (size_t i = 0; i < s->facts.count; i++) {
+        struct fact *copy = s->facts.items[i];
+
+        if (copy->kind != FACT_COPY)
+            continue;
+        find_original(s, i);
+        copy->owner = owner_of(s->catalog, copy);
+        if (copy->original && fact_names_place(copy, &s->catalog->topics))
+            correct_old_origin(s, i);
+        if (!is_letter(copy)) {
+            copy->state = state_of_retry(&s->catalog->groups, copy);
+            continue;
+        }
+        join_resends(s, i);
+        STORY_EACH_NEAR (k, s, i)
+            s->facts.items[k]->first = s->facts.items[k]->first->first;
+    }
+    ARRAY_EACH (f, &s->facts) {
+        while ((*f)->first != (*f)->first->first)
+            (*f)->first = (*f)->first->first;
+    }
+}
+
+/* ---- the state of a record at a service ---- */
+
+static bool are_of_one_record(const struct fact *a, const struct fact *b)
+{
+    const struct record_place *x = &a->detail->other;
+    const struct record_place *y = &b->detail->other;
+
+    if (a->original || b->original)
+        return a->original == b->original;
+    return a == b || (a->source && a->source == b->source && x->offset >= 0 &&
+                      x->offset == y->offset && x->partition == y->partition);
+}
+
+/* Some programs give all copies the time of the original. Then a dead letter is newer than a retry,
+ * and a retry that waits is newer than one that is over. */
+bool story_is_newest_copy(const struct story *s, size_t copy)
+{
+    const struct fact *f = s->facts.items[copy];
+
+    STORY_EACH_NEAR (i, s, copy) {
+        const struct fact *other = s->facts.items[i];
+        int order = COMPARE(other->record_ms, f->record_ms);
+
+        if (other->kind != FACT_COPY || !are_of_one_record(f, other) ||
+            !is_same_name(f->owner, other->owner))
+            continue;
+        if (!order)
+            order = COMPARE(f->state, other->state);
+        if (order ? order > 0 : i > copy)
+            return false;
+    }
+    return true;
+}
+
+int story_count_retries(const struct story *s, size_t copy)
+{
+    const struct fact *f = s->facts.items[copy];
+    int count = 0;
+
+    STORY_EACH_NEAR (i, s, copy) {
+        const struct fact *other = s->facts.items[i];
+
+        count += other->kind == FACT_COPY && !is_letter(other) && are_of_one_record(f, other) &&
+                 is_same_name(f->owner, other->owner);
+    }
+    return count;
+}
+
+/* The service's own copy counts before one that it is only suspected of. */
+static void take_copies(const struct story *s, size_t record, struct service_view *v)
+{
+    STORY_EACH_NEAR (i, s, record) {
+        const struct fact *copy = s->facts.items[i];
+        bool is_own = is_same_name(copy->owner, v->name);
+
+        if (copy->original != s->facts.items[record] || !story_is_newest_copy(s, i))
+            continue;
+        if (!is_own && (v->copy || !v->group || copy->state == SERVICE_TAKEN ||
+                        !is_suspect(&s->catalog->groups, v->group, copy)))
+            continue;
+        v->copy = copy;
+        v->retries = story_count_retries(s, i);
+    }
+    if (v->copy && v->copy->owner && v->copy->state != SERVICE_TAKEN)
+        v->state = v->copy->state;
+    else if (v->copy && !v->copy->owner && v->state == SERVICE_TAKEN)
+        v->state = SERVICE_UNKNOWN;
+}
+
+static struct service_view view_of(const struct story *s, size_t record, const char *name)
+{
+    const struct fact *f = s->facts.items[record];
+    struct service_view v = {
+        .name = name, .group = groups_find(&s->catalog->groups, name), .state = SERVICE_UNKNOWN};
+
+    if (v.group && group_reads(v.group, f->log->topic))
+        v.state = state_by_commit(v.group, f);
+    take_copies(s, record, &v);
+    return v;
+}
+
+static int by_name(const void *a, const void *b)
+{
+    return strcmp(((const struct service_view *)a)->name, ((const struct service_view *)b)->name);
+}
+
+static bool is_ignored(const struct catalog *c, const char *group)
+{
+    return c->topics.settings && trace_settings_ignores(c->topics.settings, group);
+}
+
+void story_services(const struct story *s, size_t record, struct service_views *out)
+{
+    const struct fact *f = s->facts.items[record];
+
+    ARRAY_EACH (g, &s->catalog->groups.all) {
+        if (group_reads(*g, f->log->topic))
+            *array_add(out) = view_of(s, record, (*g)->name);
+    }
+    STORY_EACH_NEAR (i, s, record) {
+        const struct fact *copy = s->facts.items[i];
+        const struct group *g = groups_find(&s->catalog->groups, copy->owner);
+
+        if (copy->original == f && copy->owner && !(g && group_reads(g, f->log->topic)) &&
+            !is_ignored(s->catalog, copy->owner) && story_is_newest_copy(s, i))
+            *array_add(out) = view_of(s, record, copy->owner);
+    }
+    array_sort(out, by_name);
+}
+
+bool story_is_stray(const struct story *s, size_t copy)
+{
+    const struct fact *f = s->facts.items[copy];
+    bool has_service = f->owner != NULL;
+
+    if (f->kind != FACT_COPY || !f->refusal || !story_is_newest_copy(s, copy))
+        return false;
+    ARRAY_EACH (g, &s->catalog->groups.all)
+        has_service |= is_suspect(&s->catalog->groups, *g, f);
+    return !f->original || !has_service;
+}
+
+bool story_has_taken(const struct story *s, const struct fact *letter, size_t record)
+{
+    const struct groups *groups = &s->catalog->groups;
+    bool is_read = false;
+
+    ARRAY_EACH (g, &groups->all) {
+        if (!group_reads(*g, s->facts.items[record]->log->topic) ||
+            !(is_same_name(letter->owner, (*g)->name) || is_suspect(groups, *g, letter)))
+            continue;
+        if (view_of(s, record, (*g)->name).state != SERVICE_TAKEN)
+            return false;
+        is_read = true;
+    }
+    return is_read;
+}
+
+bool story_follows_owner(const struct story *s, const struct fact *letter)
+{
+    ARRAY_EACH (g, &s->catalog->groups.all) {
+        if ((!letter->owner || strcmp(letter->owner, (*g)->name) == 0) &&
+            group_reads(*g, letter->source))
+            return true;
+    }
+    return false;
+}

@@ -1,0 +1,195 @@
+#include "monitor/report/orders_text.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "monitor/text/format.h"
+#include "monitor/text/screen.h"
+
+#define HOUR_MS     3600000
+#define TABLE_WIDTH 75
+#define VALUE_END   41
+#define WIDER_VALUE 15 /* room for " + 2 currencies" */
+
+/* "18.2 k EUR". */
+static struct text_buffer short_amount(double n, const char *currency)
+{
+    double shown = n / (fabs(n) < 1e6 ? 1e3 : 1e6);
+
+    return format_text("%.*f %c%s%.8s", fabs(shown) < 100 ? 1 : 0, shown, fabs(n) < 1e6 ? 'k' : 'M',
+                       *currency ? " " : "", currency);
+}
+
+struct text_buffer orders_text_and_currencies(struct text_buffer amount, int others)
+{
+    if (others <= 0)
+        return amount;
+    return format_text("%s + %d %s", amount.text, others, others == 1 ? "currency" : "currencies");
+}
+
+struct text_buffer orders_text_money(const struct order_summary *r, const double *value)
+{
+    int shown = r->main_currency;
+    int others = -1;
+    struct text_buffer text;
+
+    for (int i = 0; i < r->currency_count; i++) {
+        others += value[i] != 0;
+        if (value[i] != 0 && value[shown] == 0)
+            shown = i;
+    }
+    if (others < 0)
+        return format_text("-");
+    if (fabs(value[shown]) >= 1000)
+        text = short_amount(value[shown], r->currencies[shown]);
+    else if (others > 0)
+        text = format_text("%.0f %.8s", value[shown], r->currencies[shown]);
+    else
+        text = format_amount(value[shown], r->currencies[shown]);
+    return orders_text_and_currencies(text, others);
+}
+
+static void put_status(struct screen *s, int y, const struct order_summary *r,
+                       const struct status_summary *of, int64_t now_ms)
+{
+    enum style style = of && of->overdue ? STYLE_WARN : STYLE_TEXT;
+    struct text_buffer count = format_count(of ? of->orders : 0);
+    int wider = s->width - TABLE_WIDTH;
+
+    if (!of) {
+        screen_put(s, 0, y, VALUE_END, STYLE_TITLE, "status                 open");
+        screen_put_right(s, s->width, y, TABLE_WIDTH - VALUE_END + 5, STYLE_TITLE,
+                         "value  usual wait       oldest  overdue");
+        return;
+    }
+    screen_put(s, 0, y, 26 - (int)strlen(count.text), style, of->label);
+    screen_put_right(s, 27, y, 9, style, count.text);
+    screen_put_right(s, VALUE_END + wider, y, 14 + wider, STYLE_TEXT,
+                     orders_text_money(r, of->value).text);
+    if (of->is_final)
+        return;
+    screen_put_right(s, 53 + wider, y, 12, STYLE_TEXT, format_wait(of->median_ms).text);
+    screen_put_right(s, 66 + wider, y, 13, style,
+                     format_wait(of->oldest_since_ms ? now_ms - of->oldest_since_ms : -1).text);
+    screen_put_right(s, s->width, y, 9, style, format_count(of->overdue).text);
+}
+
+/* Names the statuses that orders had the time to leave and did not: they may be final. The setting
+ * replaces the usual words, so the hint names them, too. */
+static void add_never_left(const struct order_summary *r, int64_t now_ms, struct strbuf *out)
+{
+    const char *list = *r->final_statuses ? r->final_statuses : status_final_words;
+    LOCAL_STRBUF last = {0};
+    LOCAL_STRBUF final = {0};
+    bool are_most = true;
+
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct status_summary *s = &r->statuses[r->shown[i]];
+
+        if ((s->is_last && r->shown[i] < STATUS_ROW_OTHER &&
+             now_ms - s->oldest_since_ms > HOUR_MS) ||
+            order_summary_may_be_final(r, s, now_ms)) {
+            strbuf_addf(&last, "%s, ", s->label);
+            are_most &= s->is_last;
+        }
+        if (s->is_final && !status_is_listed(list, s->label))
+            strbuf_addf(&final, "%s, ", s->label);
+    }
+    if (last.len)
+        strbuf_addf(out,
+                    "%s orders never left: %.*s; if that is the end, set order.final_statuses "
+                    "to: %s%s%s\n",
+                    are_most ? "most" : "many", (int)last.len - 2, last.data, last.data,
+                    strbuf_text(&final), list);
+}
+
+/* Where orders have one status at most, there is no life cycle. */
+static void add_summary(const struct order_summary *r, int64_t now_ms, struct strbuf *out)
+{
+    const struct status_summary *most = NULL; /* of those with done orders */
+    int64_t orders = r->orders;
+    LOCAL_STRBUF others = {0};
+
+    if (r->shown_count < 2) {
+        strbuf_addf(out, "%s order%s%s\n", format_count(orders).text, orders == 1 ? "" : "s",
+                    r->shown_count ? "; all have the same status, so there is no life cycle to show"
+                    : r->orders    ? "; none has a status (the setting order.status_path names it)"
+                                   : "");
+        return;
+    }
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct status_summary *s = &r->statuses[r->shown[i]];
+
+        if (s->is_final && (!most || s->today > most->today))
+            most = s;
+    }
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct status_summary *s = &r->statuses[r->shown[i]];
+
+        if (s->is_final && s != most)
+            strbuf_addf(&others, "%s%s %s", others.len ? ", " : " (", format_count(s->today).text,
+                        s->label);
+    }
+    if (most)
+        strbuf_addf(out, "%s %s today%s%s%s", format_count(most->today).text, most->label,
+                    strbuf_text(&others), others.len ? ")" : "", *r->lacks ? "; " : "\n");
+    if (*r->lacks)
+        strbuf_addf(out, "lacks %s\n", r->lacks);
+    add_never_left(r, now_ms, out);
+}
+
+void orders_text(const struct order_summary *r, int64_t now_ms, struct strbuf *out)
+{
+    struct status_summary open = {.orders = r->open, .overdue = r->overdue, .median_ms = -1};
+    LOCAL_STRBUF summary = {0};
+    struct screen s = {0};
+    int row = 1;
+
+    screen_init(&s, TABLE_WIDTH + (r->currency_count > 1 ? WIDER_VALUE : 0), r->shown_count + 2,
+                false);
+    put_status(&s, 0, r, NULL, now_ms);
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct status_summary *of = &r->statuses[r->shown[i]];
+
+        if (of->is_final)
+            continue;
+        put_status(&s, row++, r, of, now_ms);
+        if (of->orders && (open.oldest_since_ms == 0 || of->oldest_since_ms < open.oldest_since_ms))
+            open.oldest_since_ms = of->oldest_since_ms;
+    }
+    strcpy(open.label, "open");
+    memcpy(open.value, r->open_value, sizeof(open.value));
+    put_status(&s, row++, r, &open, now_ms);
+    s.height = row;
+    if (r->shown_count > 1)
+        screen_text(&s, out);
+    screen_release(&s);
+    add_summary(r, now_ms, &summary);
+    for (char *line = summary.data, *end; line && *line; line = end + 1) {
+        end = strchr(line, '\n');
+        printable_add(out, line, (size_t)(end - line), SIZE_MAX);
+        strbuf_addc(out, '\n');
+    }
+}
+
+void orders_text_add_order(const struct list_row *order, int64_t now_ms, int utc_offset_s,
+                           struct strbuf *out)
+{
+    LOCAL_STRBUF line = {0};
+
+    strbuf_addf(&line, "%s  %s  since %s (%s", order->id, order->label,
+                format_minute(order->since_ms, utc_offset_s).text,
+                format_wait(now_ms - order->since_ms).text);
+    if (order->is_open && order->usual_ms >= 0)
+        strbuf_addf(&line, ", usual %s", format_wait(order->usual_ms).text);
+    if (order->limit_ms > 0)
+        strbuf_addf(&line, ", limit %s", format_wait(order->limit_ms).text);
+    strbuf_addc(&line, ')');
+    if (isfinite(order->total))
+        strbuf_addf(&line, "   %s", format_amount(order->total, order->currency).text);
+    strbuf_addf(&line, "%s%s%s", *order->customer ? "   " : "", order->customer,
+                order->refusal ? "   refused" : "");
+    printable_add(out, line.data, line.len, SIZE_MAX);
+}

@@ -1,0 +1,341 @@
+#include "monitor/report/search_report.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "base/json_writer.h"
+#include "base/utf8.h"
+#include "monitor/report/story_report.h"
+#include "monitor/report/trace_story.h"
+#include "monitor/text/format.h"
+
+/* ---- nothing was found ---- */
+
+static void add_printable(struct strbuf *out, const char *text)
+{
+    printable_add(out, text, strlen(text), SIZE_MAX);
+}
+
+static void add_similar_ids(const struct search *s, struct strbuf *out)
+{
+    for (int i = 0; i < s->similar.count; i++) {
+        strbuf_adds(out, i ? ", " : "; similar: ");
+        add_printable(out, s->similar.items[i].id);
+    }
+}
+
+static void add_older(const struct search *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    strbuf_adds(out, "All events of ");
+    add_printable(out, s->id);
+    strbuf_addf(out, " are from before %s, and --since leaves them out",
+                format_minute(s->since_ms, offset_at(s->since_ms)).text);
+}
+
+/* Who has only a name must not read that there is no such customer. */
+static void add_none(const struct search *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    const struct field_list *fields = s->fields;
+    bool has_example = !s->similar.count && *s->similar.example;
+    bool is_name = has_example && (strchr(s->id, '@') || !strpbrk(s->id, "0123456789"));
+
+    if (s->is_older) {
+        add_older(s, offset_at, out);
+        return;
+    }
+    strbuf_adds(out, is_name ? "No order " : "No order and no customer ");
+    add_printable(out, s->id);
+    strbuf_adds(out, " is known");
+    if (has_example) {
+        strbuf_adds(out, ". Customers are found by their number, as ");
+        add_printable(out, s->similar.example);
+        strbuf_adds(out, fields->count > 0 ? "." : ", not by name or e-mail address.");
+    }
+    for (size_t i = 0; has_example && i < fields->count; i++)
+        strbuf_addf(out, "%s%s%s",
+                    i ? ", " : " Also searched, except for lists: ", fields->items[i].name,
+                    i + 1 == fields->count ? "." : "");
+    add_similar_ids(s, out);
+}
+
+void search_report_add_error(const struct search *s, const char *paths,
+                             int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    if (s->field) {
+        strbuf_addf(out, "%s is no order, but a value of the field %s", s->id, s->field);
+    } else if (s->related.count > 0) {
+        strbuf_addf(out, "%s is no order, but the id of a customer", s->id);
+    } else if (s->is_older) {
+        add_older(s, offset_at, out);
+    } else {
+        strbuf_addf(out,
+                    "order %s: no journal has a line about it, nor about such a customer; "
+                    "searched: %s",
+                    s->id, paths);
+        add_similar_ids(s, out);
+    }
+}
+
+static void put_similar(struct json_writer *w, const struct search *s, int i)
+{
+    const char *id = s->similar.items[i].id;
+    struct order_list list = {0};
+
+    if (!s->similar.items[i].is_customer)
+        s->answers->list(s->answers->self, LIST_OLDEST(1, .ids = {id}, .id_count = 1), &list);
+    json_begin_object(w, NULL);
+    json_string(w, "id", id);
+    json_bool(w, "is_customer", s->similar.items[i].is_customer);
+    ARRAY_EACH (order, &list.rows) {
+        json_string(w, "status", order->status);
+        json_time(w, "since", order->since_ms);
+    }
+    json_end_object(w);
+    order_list_release(&list);
+}
+
+static void put_none(struct json_writer *w, const struct search *s, const struct strbuf *problems,
+                     int (*offset_at)(int64_t ms))
+{
+    LOCAL_STRBUF text = {0};
+
+    strbuf_adds(&text, strbuf_text(problems));
+    add_none(s, offset_at, &text);
+    json_string(w, "id", s->id);
+    json_string(w, "text", strbuf_text(&text));
+    json_bool(w, "is_whole", s->similar.count < SIMILAR_IDS_MAX);
+    json_begin_array(w, "similar");
+    for (int i = 0; i < s->similar.count; i++)
+        put_similar(w, s, i);
+    json_end_array(w);
+}
+
+void search_report_text(const struct search *s, int width, int64_t now_ms,
+                        int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    if (s->orders.count + s->related.count > 0) {
+        story_report_text(s, width, now_ms, offset_at, out);
+        return;
+    }
+    add_none(s, offset_at, out);
+    strbuf_addc(out, '\n');
+}
+
+void search_report_lines(const struct search *s, struct strbuf *out)
+{
+    ARRAY_EACH (story, &s->orders) {
+        ARRAY_EACH (f, &story->facts) {
+            if (!(*f)->text)
+                continue;
+            strbuf_add(out, (*f)->text->text, (*f)->text->len);
+            strbuf_addc(out, '\n');
+        }
+    }
+}
+
+/* ---- an order for the page ---- */
+
+struct writing {
+    struct json_writer *w;
+    const struct search *search;
+    struct trace_story order;
+    bool shows_messages;
+};
+
+/* A text of the journal line, with its quotes, or null. */
+static void put_value(struct json_writer *w, const char *key, const struct scan_value *v)
+{
+    if (v->kind == JSON_STRING)
+        json_raw(w, key, v->text - 1, v->len + 2);
+    else
+        json_null(w, key);
+}
+
+/* Where the order is, and how long orders usually are there. */
+static void put_status(const struct writing *x)
+{
+    const struct story *s = x->order.story;
+    const struct order_summary *orders = &x->search->answers->orders;
+    const struct status_summary *status = order_summary_status(orders, s->now.step);
+    bool waits = s->exists && !story_is_final(s);
+
+    json_text(x->w, "status", s->exists ? order_summary_name(orders, s->now.step) : NULL);
+    json_known(x->w, "waits_ms", waits ? x->order.now_ms - s->now.since_ms : -1);
+    json_known(x->w, "usual_ms", waits && !status->is_last ? status->median_ms : -1);
+    json_bool(x->w, "is_final", story_is_final(s));
+    json_bool(x->w, "is_overdue", order_summary_is_overdue(orders, s, x->order.now_ms));
+    json_bool(x->w, "refused", story_open_refusal(s) != NULL);
+    json_known_time(x->w, "since", s->exists ? s->now.since_ms : 0);
+    if (story_is_traced(s))
+        trace_story_put_order(x->w, &x->order);
+}
+
+static void put_fields(const struct writing *x)
+{
+    const struct field_list *fields = x->search->fields;
+    struct line_fields found;
+
+    if (fields->count == 0)
+        return;
+    search_fields(x->search, x->order.story, &found);
+    json_begin_array(x->w, "fields");
+    for (size_t i = 0; i < fields->count; i++) {
+        LOCAL_STRBUF json = {0};
+
+        if (!*found.values[i] && !search_add_field_json(x->search, x->order.story, i, &json))
+            continue;
+        json_begin_object(x->w, NULL);
+        json_string(x->w, "name", fields->items[i].name);
+        json_text(x->w, "value", json.len ? json.data : found.values[i]);
+        if (json.len)
+            json_bool(x->w, "is_json", true);
+        json_end_object(x->w);
+    }
+    json_end_array(x->w);
+}
+
+static void put_total(const struct writing *x)
+{
+    json_number(x->w, "total", x->order.story->total, 2);
+    json_string(x->w, "currency", x->order.story->currency);
+    put_fields(x);
+}
+
+/* As a text, so that the reader sees long numbers as they were sent. */
+static void put_message(struct json_writer *w, const struct journal_line *line)
+{
+    if (line->order.kind != JSON_NONE)
+        json_text_n(w, "message", line->order.text, line->order.len);
+    else if (line->raw.kind == JSON_STRING)
+        put_value(w, "message", &line->raw);
+}
+
+/* Writes the members of an event whose line has been read. */
+static void put_event(const struct writing *x, size_t at)
+{
+    const struct fact *f = x->order.story->facts.items[at];
+    const struct journal_line *line = &f->text->parsed;
+    struct json_writer *w = x->w;
+
+    if (x->shows_messages)
+        put_message(w, line);
+    json_time(w, "time", f->at_ms);
+    json_string(w, "status", f->status ? f->status->name : "");
+    if (f->part)
+        json_text(w, "part", f->part);
+    if (line->trace)
+        json_null(w, "outcome");
+    else
+        json_string(w, "outcome",
+                    line->has_outcome ? record_outcome_name(line->outcome)
+                                      : story_report_outcome(line));
+    if (line->is_taken)
+        json_bool(w, "taken", true);
+    if (line->watched_group.kind == JSON_STRING)
+        put_value(w, "group", &line->watched_group);
+    if (story_is_unconfirmed(x->order.story, at))
+        put_value(w, "assumed", &line->assumed);
+    if (f->kind == FACT_OUTCOME && f->refusal)
+        json_string(w, "refusal", refusal_state_name(f->refusal->state));
+    put_value(w, "reason", &line->reason);
+    put_value(w, "error", &line->error);
+    json_int(w, "attempts", line->attempts);
+    json_time(w, "read", line->timestamp_ms);
+    put_value(w, "topic", &line->topic);
+    json_int(w, "partition", line->partition);
+    json_int(w, "offset", line->offset);
+    if (story_is_traced(x->order.story))
+        trace_story_put_event(w, &x->order, at);
+}
+
+static void put_parts(const struct writing *x)
+{
+    json_begin_array(x->w, "parts");
+    ARRAY_EACH (part, &x->order.story->parts) {
+        json_begin_object(x->w, NULL);
+        json_text(x->w, "id", part->id);
+        json_text(x->w, "topic", part->latest->log->topic->facts.name);
+        json_text(x->w, "status", part->latest->status->name);
+        json_time(x->w, "since", part->since_ms);
+        json_end_object(x->w);
+    }
+    json_end_array(x->w);
+}
+
+static void put_order(struct writing x, const struct story *s)
+{
+    x.order.story = s;
+    json_string(x.w, "id", s->id ? s->id : x.search->id);
+    json_text(x.w, "number", s->number);
+    put_status(&x);
+    json_string(x.w, "customer", s->customer ? s->customer : "");
+    put_total(&x);
+    put_parts(&x);
+    json_bool(x.w, "is_whole", s->facts.count <= SEARCH_EVENTS_MAX);
+    json_begin_array(x.w, "events");
+    for (size_t i = 0; i < s->facts.count; i++) {
+        if (s->facts.items[i]->kind == FACT_COPY || !s->facts.items[i]->text)
+            continue;
+        json_begin_object(x.w, NULL);
+        put_event(&x, i);
+        json_end_object(x.w);
+    }
+    json_end_array(x.w);
+}
+
+/* Each order is one event here: its latest. */
+static void put_related(struct writing x)
+{
+    x.shows_messages = false;
+    json_string(x.w, "id", x.search->id);
+    if (x.search->field)
+        json_string(x.w, "field", x.search->field);
+    json_bool(x.w, "is_whole", !x.search->is_cut);
+    json_begin_array(x.w, "events");
+    ARRAY_EACH (s, &x.search->related) {
+        if (!s->facts.items[search_latest(s)]->text)
+            continue;
+        x.order.story = s;
+        json_begin_object(x.w, NULL);
+        json_text(x.w, "id", s->id);
+        json_begin_object(x.w, "now");
+        put_status(&x);
+        json_end_object(x.w);
+        put_total(&x);
+        put_event(&x, search_latest(s));
+        json_end_object(x.w);
+    }
+    json_end_array(x.w);
+}
+
+void search_report_object(const struct search *s, const struct strbuf *problems,
+                          bool shows_messages, int64_t now_ms, int (*offset_at)(int64_t ms),
+                          struct strbuf *out)
+{
+    struct json_writer w = json_writer_on(out);
+    const struct writing x = {&w, s, {.answers = s->answers, .now_ms = now_ms}, shows_messages};
+
+    json_begin_object(&w, NULL);
+    if (s->orders.count > 0)
+        put_order(x, &s->orders.items[0]);
+    else if (s->related.count > 0)
+        put_related(x);
+    else
+        put_none(&w, s, problems, offset_at);
+    if (s->orders.count > 1) {
+        json_begin_array(&w, "same_id");
+        for (size_t i = 1; i < s->orders.count; i++) {
+            json_begin_object(&w, NULL);
+            put_order(x, &s->orders.items[i]);
+            json_end_object(&w);
+        }
+        json_end_array(&w);
+    }
+    if (s->orders.count > 0 && s->related.count > 0) {
+        json_begin_object(&w, "same_customer");
+        put_related(x);
+        json_end_object(&w);
+    }
+    json_end_object(&w);
+    strbuf_addc(out, '\n');
+}

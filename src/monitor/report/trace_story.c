@@ -1,0 +1,445 @@
+#include "monitor/report/trace_story.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/json_reader.h"
+#include "base/utf8.h"
+#include "monitor/orders/holdup.h"
+#include "monitor/orders/search.h"
+#include "monitor/report/refused_list.h"
+#include "monitor/report/story_report.h"
+#include "monitor/text/format.h"
+#include "monitor/text/screen.h"
+#include "record/cause.h"
+
+#define CELL_MAX   400 /* bytes of a text from the journal */
+#define COLUMN_MAX 40
+#define ERROR_SIZE 300
+#define DAY_MS     INT64_C(86400000)
+
+/* ---- words ---- */
+
+static struct text_buffer age_of(const struct trace_story *t, int64_t at_ms)
+{
+    return format_wait(MAX(t->now_ms - at_ms, 0));
+}
+
+static const char *error_of(const struct fact *copy, char error[ERROR_SIZE])
+{
+    size_t len;
+    const char *message = cause_message(copy->detail->error, &len);
+
+    json_copy_text(message, len, false, error, ERROR_SIZE);
+    return error;
+}
+
+static struct service_wait wait_of(const struct trace_story *t, const struct service_view *v,
+                                   size_t at)
+{
+    return v->state == SERVICE_WAITING
+               ? service_summary_wait(&t->answers->services, v->name, t->story->facts.items[at])
+               : (struct service_wait){false};
+}
+
+/* Returns why a record waits, if the commits show a reason; else NULL. */
+static const char *why_waiting(const struct trace_story *t, const struct service_view *v, size_t at)
+{
+    struct service_wait wait = wait_of(t, v, at);
+
+    if (v->state != SERVICE_WAITING)
+        return NULL;
+    if (wait.is_beyond)
+        return "its commit is beyond the end of the partition";
+    if (wait.is_excused)
+        return "the service seems to commit one offset less than it should";
+    if (group_pace_is_deserted(&v->group->facts.pace))
+        return "the service has no members";
+    return wait.is_stuck ? "the service has stopped committing" : NULL;
+}
+
+/* Appends what became of a dead letter, unless nothing has happened since. */
+static void add_fate(const struct fact *letter, struct strbuf *out)
+{
+    const struct refusal *r = letter->refusal;
+
+    if (letter->state == SERVICE_RESENT)
+        strbuf_adds(out, ", and sent again");
+    else if (r && r->state == REFUSAL_PROCESSED)
+        strbuf_adds(out, ", and processed later");
+    else if (r && !refusal_is_open(r))
+        strbuf_addf(out, ", and %s", refusal_state_name(r->state));
+}
+
+static void add_state(const struct trace_story *t, const struct service_view *v, size_t at,
+                      struct strbuf *out)
+{
+    switch (v->state) {
+    case SERVICE_RESENT:
+    case SERVICE_REFUSED:
+    case SERVICE_TAKEN:
+        strbuf_adds(out, v->state == SERVICE_TAKEN ? "taken" : "refused");
+        if (v->retries > 0 && v->state != SERVICE_RESENT)
+            strbuf_addf(out, " after %d %s", v->retries, v->retries == 1 ? "retry" : "retries");
+        if (v->state != SERVICE_TAKEN)
+            add_fate(v->copy, out);
+        break;
+    case SERVICE_RETRYING:
+        strbuf_addf(out, "waiting for retry %d", v->retries);
+        break;
+    case SERVICE_UNKNOWN:
+        if (!v->copy || v->copy->state == SERVICE_TAKEN) {
+            strbuf_adds(out, "unknown: the trace has seen no commit that tells");
+            break;
+        }
+        strbuf_addf(out, "unknown: %s by ",
+                    v->copy->state == SERVICE_RETRYING  ? "being retried"
+                    : fact_is(v->copy, FACT_IS_REFUSAL) ? "refused"
+                                                        : "retried");
+        story_add_owner(t->story, v->copy, out);
+        break;
+    case SERVICE_MISSED:
+        strbuf_adds(out, "missed: Kafka deleted it before the service had committed it");
+        break;
+    case SERVICE_WAITING:
+        strbuf_addf(out, "waiting for %s", age_of(t, t->story->facts.items[at]->record_ms).text);
+        break;
+    }
+}
+
+/* ---- the headline ---- */
+
+/* Appends "billing, mail and stock": the services at which a record has this state. */
+static void add_names(const struct trace_story *t, size_t at, enum service_state state,
+                      const char *before, struct strbuf *out)
+{
+    struct service_views views = {0};
+    size_t count = 0;
+
+    story_services(t->story, at, &views);
+    ARRAY_EACH (v, &views) {
+        if (v->state == state && !wait_of(t, v, at).is_excused)
+            views.items[count++] = *v;
+    }
+    for (size_t i = 0; i < count; i++)
+        strbuf_addf(out, "%s%s",
+                    i == 0           ? before
+                    : i + 1 == count ? " and "
+                                     : ", ",
+                    views.items[i].name);
+    free(views.items);
+}
+
+/* Appends the steps that the order lacks, and how soon they come. */
+static void add_lacking(const struct trace_story *t, struct strbuf *out)
+{
+    const struct status_summary *now =
+        order_summary_status(&t->answers->orders, t->story->now.step);
+    const struct status_summary *rows[STATUS_ROWS];
+    int count = order_summary_lacking(&t->answers->orders, t->story, rows);
+
+    if (count == 0 || now->p95_ms < 0 || now->is_last)
+        return;
+    for (int i = 0; i < count; i++)
+        strbuf_addf(out, "%s%s", i == 0 ? "; " : i + 1 == count ? " and " : ", ", rows[i]->name);
+    strbuf_addf(out, " usually follow%s within %s", count == 1 ? "s" : "",
+                format_wait(MAX(now->p95_ms, 1000)).text);
+}
+
+static size_t count_parts(const struct story *s, const struct topic *topic)
+{
+    size_t count = 0;
+
+    ARRAY_EACH (part, &s->parts)
+        count += part->latest->log->topic == topic;
+    return count;
+}
+
+/* Kafka does not say who writes to a topic, so an order that does not go on has no culprit. */
+static void add_status(const struct trace_story *t, const struct holdup *h, struct strbuf *out)
+{
+    const struct story *s = t->story;
+    const struct order_summary *orders = &t->answers->orders;
+    size_t at = s->facts.count;
+
+    if (!s->exists) {
+        strbuf_adds(out, s->event_count ? "The order was deleted"
+                                        : "Only copies of the order are known");
+        return;
+    }
+    strbuf_addf(out, "%s: %s",
+                story_is_final(s)                                ? "Done"
+                : order_summary_is_overdue(orders, s, t->now_ms) ? "Overdue"
+                                                                 : "Last seen",
+                order_summary_name(orders, s->now.step));
+    if (!story_is_final(s) && s->event->part && count_parts(s, s->event->log->topic) > 1)
+        strbuf_addf(out, " (%s)", s->event->part);
+    strbuf_addf(out, " %s ago", age_of(t, s->now.since_ms).text);
+    while (at > 0 && s->facts.items[at - 1]->first != s->event->first)
+        at--;
+    if (at > 0 && s->facts.items[at - 1]->kind == FACT_RECORD)
+        add_names(t, at - 1, SERVICE_TAKEN, ", taken by ", out);
+    if (h->kind == HOLDUP_WAITING)
+        add_names(t, h->record, SERVICE_WAITING, "; waiting for ", out);
+    else if (!story_is_final(s))
+        add_lacking(t, out);
+}
+
+static void add_refusal(const struct trace_story *t, const struct refusal *r, struct strbuf *out)
+{
+    const char *by = r->refused_by ? r->refused_by : r->service ? r->service : "the tracker";
+
+    strbuf_addf(out, "Refused by %s %s ago", by, age_of(t, r->refused_ms).text);
+    if (r->state == REFUSAL_SENT_AGAIN)
+        strbuf_addf(out, ", sent again %s ago and not taken yet", age_of(t, r->resent_ms).text);
+    if (*r->error)
+        strbuf_addf(out, ": %s", r->error);
+}
+
+static void add_holdup(const struct trace_story *t, const struct holdup *h, struct strbuf *out)
+{
+    char error[ERROR_SIZE];
+    const char *why;
+
+    switch (h->kind) {
+    case HOLDUP_REFUSED:
+        add_refusal(t, h->refusal, out);
+        break;
+    case HOLDUP_RETRYING:
+        strbuf_adds(out, "Being retried by ");
+        story_add_owner(t->story, h->view.copy, out);
+        strbuf_addf(out, ", which failed %s ago", age_of(t, h->view.copy->record_ms).text);
+        if (*error_of(h->view.copy, error))
+            strbuf_addf(out, ": %s", error);
+        break;
+    case HOLDUP_MISSED:
+        add_names(t, h->record, SERVICE_MISSED, "Missed by ", out);
+        strbuf_adds(out, ": Kafka deleted the record before it was committed");
+        break;
+    case HOLDUP_STUCK:
+        strbuf_addf(out, "Stuck at %s, where it has waited for %s", h->view.name,
+                    age_of(t, t->story->facts.items[h->record]->record_ms).text);
+        if ((why = why_waiting(t, &h->view, h->record)))
+            strbuf_addf(out, ": %s", why);
+        break;
+    case HOLDUP_WAITING:
+    case HOLDUP_NONE:
+        add_status(t, h, out);
+        break;
+    }
+}
+
+void trace_story_add_headline(const struct trace_story *t, struct strbuf *out)
+{
+    struct holdup h = holdup_find(t->story, &t->answers->services);
+    /* Somebody who reads only "Stuck at mail" would tell the customer that the parcel is late. */
+    bool is_done = h.kind > HOLDUP_WAITING && story_is_final(t->story);
+    size_t begin;
+
+    if (is_done)
+        strbuf_addf(out, "Done (%s), but ",
+                    order_summary_name(&t->answers->orders, t->story->now.step));
+    begin = out->len;
+    add_holdup(t, &h, out);
+    if (is_done)
+        out->data[begin] += 'a' - 'A';
+}
+
+/* ---- the table ---- */
+
+struct table {
+    struct strbuf rows; /* cells for text_align */
+    int64_t day;        /* of the last row with a time, in local time */
+    int (*offset_at)(int64_t ms);
+};
+
+/* Appends a text of strangers and the end of its cell. */
+static void add_cell(struct table *table, const char *text, char end)
+{
+    struct strbuf *out = &table->rows;
+    size_t from = out->len;
+
+    printable_add(out, text, strlen(text), CELL_MAX);
+    for (size_t i = from; i < out->len; i++)
+        out->data[i] = out->data[i] == '\t' || out->data[i] == '\n' ? ' ' : out->data[i];
+    strbuf_addc(out, end);
+}
+
+/* A remark has a row of its own, so that the table fits 80 columns. */
+static void add_remark(struct table *table, const char *text)
+{
+    if (!text || !*text)
+        return;
+    strbuf_addc(&table->rows, '\t');
+    add_cell(table, text, '\n');
+}
+
+static void add_place(const struct fact *f, struct strbuf *out)
+{
+    strbuf_addf(out, "%s/%" PRId32 " @%" PRId64, f->log->topic->facts.name, f->log->partition,
+                f->offset);
+}
+
+/* A date is a row of its own, too. */
+static void add_event_cells(struct table *table, const struct fact *f)
+{
+    int offset_s = table->offset_at(f->at_ms);
+    int64_t day = (f->at_ms + offset_s * INT64_C(1000)) / DAY_MS;
+    LOCAL_STRBUF text = {0};
+
+    if (day != table->day)
+        strbuf_addf(&table->rows, "%.10s\n", format_minute(f->at_ms, offset_s).text);
+    table->day = day;
+    add_cell(table, format_time(f->at_ms, offset_s).text, '\t');
+    story_report_add_status(f, &text);
+    add_cell(table, strbuf_text(&text), '\t');
+    strbuf_reset(&text);
+    add_place(f, &text);
+    add_cell(table, text.data, '\t');
+}
+
+static void add_stray(struct table *table, const struct trace_story *t, const struct fact *letter)
+{
+    LOCAL_STRBUF text = {0};
+    char error[ERROR_SIZE];
+
+    add_event_cells(table, letter);
+    strbuf_adds(&text, "refused by ");
+    story_add_owner(t->story, letter, &text);
+    add_fate(letter, &text);
+    if (!letter->original)
+        strbuf_adds(&text, "; the original is in no journal");
+    add_cell(table, text.data, '\n');
+    add_remark(table, error_of(letter, error));
+}
+
+static void add_record(struct table *table, const struct trace_story *t, size_t at)
+{
+    struct service_views views = {0};
+    const struct fact *shown = NULL;
+
+    story_services(t->story, at, &views);
+    add_event_cells(table, t->story->facts.items[at]);
+    if (views.count == 0)
+        strbuf_adds(&table->rows, "no service reads it\n");
+    ARRAY_EACH (v, &views) {
+        LOCAL_STRBUF text = {0};
+        char error[ERROR_SIZE];
+
+        add_state(t, v, at, &text);
+        strbuf_adds(&table->rows, v > views.items ? "\t\t\t" : "");
+        add_cell(table, v->name, '\t');
+        add_cell(table, text.data, '\n');
+        add_remark(table, why_waiting(t, v, at));
+        if (!v->copy || v->copy == shown || v->state == SERVICE_TAKEN)
+            continue;
+        shown = v->copy;
+        strbuf_reset(&text);
+        add_place(shown, &text);
+        if (*error_of(shown, error))
+            strbuf_addf(&text, ": %s", error);
+        add_remark(table, text.data);
+    }
+    free(views.items);
+}
+
+/* A tracker has the order, too. */
+static void add_outcome(struct table *table, const struct fact *f)
+{
+    add_event_cells(table, f);
+    add_cell(table, f->group ? f->group : "tracker", '\t');
+    add_cell(table, f->text ? story_report_outcome(&f->text->parsed) : "", '\n');
+    add_remark(table, f->detail ? f->detail->error : NULL);
+}
+
+void trace_story_text(const struct trace_story *t, int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    const struct story *s = t->story;
+    struct table table = {.day = -1, .offset_at = offset_at};
+    LOCAL_STRBUF headline = {0};
+
+    trace_story_add_headline(t, &headline);
+    printable_add(out, headline.data, headline.len, SIZE_MAX);
+    strbuf_adds(out, "\n\n");
+    for (size_t i = s->facts.count - MIN(s->facts.count, SEARCH_EVENTS_MAX); i < s->facts.count;
+         i++) {
+        if (s->facts.items[i]->kind == FACT_RECORD)
+            add_record(&table, t, i);
+        else if (s->facts.items[i]->kind == FACT_OUTCOME)
+            add_outcome(&table, s->facts.items[i]);
+        else if (story_is_stray(s, i))
+            add_stray(&table, t, s->facts.items[i]);
+    }
+    story_report_align(&table.rows, COLUMN_MAX, out);
+    strbuf_release(&table.rows);
+}
+
+/* ---- for programs ---- */
+
+static void put_copy(struct json_writer *w, const struct fact *copy, int retries)
+{
+    char text[MAX(ERROR_SIZE, CAUSE_SIZE)];
+
+    json_text(w, "error", copy && *error_of(copy, text) ? text : NULL);
+    if (!copy)
+        return;
+    cause_make(text, copy->detail->error_class, copy->detail->error);
+    json_text(w, "cause", text);
+    json_int(w, "retries", retries);
+    json_text(w, "refusal", copy->refusal ? refusal_state_name(copy->refusal->state) : NULL);
+    refused_list_put_place(
+        w, "copy",
+        (struct record_place){copy->log->topic->facts.name, copy->log->partition, copy->offset},
+        copy->record_ms);
+}
+
+void trace_story_put_order(struct json_writer *w, const struct trace_story *t)
+{
+    const struct story *s = t->story;
+    struct holdup h = holdup_find(s, &t->answers->services);
+    LOCAL_STRBUF headline = {0};
+
+    trace_story_add_headline(t, &headline);
+    json_text(w, "headline", headline.data);
+    json_text(w, "holdup", holdup_name(h.kind));
+    json_text(w, "service", h.service);
+    json_begin_array(w, "dead_letters");
+    for (size_t i = 0; i < s->facts.count; i++) {
+        if (!story_is_stray(s, i))
+            continue;
+        json_begin_object(w, NULL);
+        json_text(w, "name", s->facts.items[i]->owner);
+        json_string(w, "state", service_state_name(s->facts.items[i]->state));
+        put_copy(w, s->facts.items[i], story_count_retries(s, i));
+        json_end_object(w);
+    }
+    json_end_array(w);
+}
+
+void trace_story_put_event(struct json_writer *w, const struct trace_story *t, size_t at)
+{
+    struct service_views views = {0};
+
+    if (t->story->facts.items[at]->kind == FACT_RECORD)
+        story_services(t->story, at, &views);
+    json_begin_array(w, "services");
+    ARRAY_EACH (v, &views) {
+        const char *why = why_waiting(t, v, at);
+        LOCAL_STRBUF text = {0};
+
+        add_state(t, v, at, &text);
+        if (why)
+            strbuf_addf(&text, "; %s", why);
+        json_begin_object(w, NULL);
+        json_text(w, "name", v->name);
+        json_string(w, "state", service_state_name(v->state));
+        json_text(w, "text", text.data);
+        json_bool(w, "is_stuck", wait_of(t, v, at).is_stuck);
+        put_copy(w, v->copy, v->retries);
+        json_end_object(w);
+    }
+    json_end_array(w);
+    free(views.items);
+}

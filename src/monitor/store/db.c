@@ -1,0 +1,311 @@
+#include "monitor/store/db.h"
+
+#include <math.h>
+#include <sqlite3.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/stop.h"
+
+#define OPENING_MS 2000 /* another monitor may be creating the file just now */
+#define READING_MS 1000 /* a reader waits only while another program recovers the log */
+
+/* With NORMAL, a power loss may undo the last transactions, but damages nothing. */
+static const char settings[] = "PRAGMA page_size = 8192;"
+                               "PRAGMA synchronous = NORMAL;"
+                               "PRAGMA cache_size = -32768;"
+                               "PRAGMA wal_autocheckpoint = 4000;"
+                               "PRAGMA journal_size_limit = 67108864;"
+                               "PRAGMA secure_delete = FAST;";
+
+void db_fail(struct db *db, enum db_error error, const char *why)
+{
+    if (db->error)
+        return;
+    db->error = error;
+    snprintf(db->why, sizeof(db->why), "%s", why);
+}
+
+/* A statement of ours can only be wrong if the tables are not as we have made them. */
+static bool check(struct db *db, int code)
+{
+    int kind = code & 0xff;
+
+    if (kind == SQLITE_OK || kind == SQLITE_ROW || kind == SQLITE_DONE)
+        return true;
+    db_fail(db,
+            kind == SQLITE_CORRUPT || kind == SQLITE_NOTADB || kind == SQLITE_ERROR ||
+                    kind == SQLITE_CONSTRAINT
+                ? DB_DAMAGED
+                : DB_FAILED,
+            db->handle ? sqlite3_errmsg(db->handle) : sqlite3_errstr(code));
+    return false;
+}
+
+/* SO-9 comes before SO-10. */
+static int compare_versions(void *self, int a_len, const void *a, int b_len, const void *b)
+{
+    char x[256];
+    char y[256];
+
+    (void)self;
+    snprintf(x, sizeof(x), "%.*s", a_len, (const char *)a);
+    snprintf(y, sizeof(y), "%.*s", b_len, (const char *)b);
+    return strverscmp(x, y);
+}
+
+/* SQLite does not wait for the lock that this needs. */
+static void use_write_ahead_log(struct db *db)
+{
+    int code = SQLITE_BUSY;
+
+    for (int ms = 0; code == SQLITE_BUSY && ms < OPENING_MS; ms++) {
+        code = sqlite3_exec(db->handle, "PRAGMA journal_mode = WAL", NULL, NULL, NULL);
+        if (code == SQLITE_BUSY)
+            sqlite3_sleep(1);
+    }
+    check(db, code);
+}
+
+void db_open(struct db *db, const char *path)
+{
+    /* Counting the memory takes a lock for each allocation. */
+    sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+    *db = (struct db){0};
+    if (!check(db, sqlite3_open_v2(path, &db->handle,
+                                   SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX,
+                                   NULL)))
+        return;
+    sqlite3_busy_timeout(db->handle, READING_MS);
+    db_script(db, settings);
+    if (*path && !db->error)
+        use_write_ahead_log(db);
+    check(db, sqlite3_create_collation(db->handle, "version", SQLITE_UTF8, NULL, compare_versions));
+}
+
+void db_close(struct db *db)
+{
+    for (sqlite3_stmt *s; db->handle && (s = sqlite3_next_stmt(db->handle, NULL));)
+        sqlite3_finalize(s);
+    sqlite3_close(db->handle);
+    hash_table_release(&db->statements);
+    *db = (struct db){0};
+}
+
+void db_script(struct db *db, const char *sql)
+{
+    if (!db->error)
+        check(db, sqlite3_exec(db->handle, sql, NULL, NULL, NULL));
+}
+
+bool db_begin(struct db *db, bool writes)
+{
+    int code;
+
+    if (db->error || !db->handle)
+        return false;
+    sqlite3_busy_timeout(db->handle, writes ? 0 : READING_MS);
+    code = sqlite3_exec(db->handle, writes ? "BEGIN IMMEDIATE" : "BEGIN", NULL, NULL, NULL);
+    sqlite3_busy_timeout(db->handle, READING_MS);
+    return code != SQLITE_BUSY && check(db, code);
+}
+
+bool db_end(struct db *db)
+{
+    for (sqlite3_stmt *s = NULL; db->handle && (s = sqlite3_next_stmt(db->handle, s));)
+        sqlite3_reset(s);
+    db_script(db, "COMMIT");
+    if (db->error && db->handle)
+        sqlite3_exec(db->handle, "ROLLBACK", NULL, NULL, NULL);
+    return !db->error;
+}
+
+/* ---- statements ---- */
+
+static int bind(sqlite3_stmt *s, int i, const struct db_value *v)
+{
+    switch (v->kind) {
+    case DB_NULL:
+        break;
+    case DB_INTEGER:
+        return sqlite3_bind_int64(s, i, v->integer);
+    case DB_NUMBER:
+        return sqlite3_bind_double(s, i, v->number);
+    case DB_STRING:
+        return sqlite3_bind_text(s, i, v->data, -1, SQLITE_STATIC);
+    case DB_BYTES:
+        return sqlite3_bind_blob64(s, i, v->data, (uint64_t)v->integer, SQLITE_STATIC);
+    }
+    return sqlite3_bind_null(s, i);
+}
+
+static struct db_rows bind_all(struct db *db, sqlite3_stmt *s, const struct db_value *values)
+{
+    for (int i = sqlite3_bind_parameter_count(s); i > 0; i--)
+        check(db, bind(s, i, &values[i]));
+    return (struct db_rows){.db = db, .statement = s};
+}
+
+struct db_rows db_rows_of(struct db *db, const char *sql, const struct db_value *values)
+{
+    sqlite3_stmt **s = hash_table_get(&db->statements, &sql, sizeof(sql), sizeof(sqlite3_stmt *));
+
+    if (*s)
+        sqlite3_reset(*s);
+    else if (!db->error)
+        check(db, sqlite3_prepare_v3(db->handle, sql, -1, SQLITE_PREPARE_PERSISTENT, s, NULL));
+    return bind_all(db, *s, values);
+}
+
+struct db_rows db_select_once(struct db *db, const char *sql, const struct db_value *values)
+{
+    sqlite3_stmt *s = NULL;
+
+    if (!db->error)
+        check(db, sqlite3_prepare_v2(db->handle, sql, -1, &s, NULL));
+    return bind_all(db, s, values);
+}
+
+void db_free(struct db_rows *rows)
+{
+    sqlite3_finalize(rows->statement);
+    rows->statement = NULL;
+    sqlite3_set_authorizer(rows->db->handle, NULL, NULL);
+    sqlite3_progress_handler(rows->db->handle, 0, NULL, NULL);
+}
+
+bool db_next(struct db_rows *rows)
+{
+    int code = rows->db->error ? SQLITE_DONE : sqlite3_step(rows->statement);
+
+    rows->column = 0;
+    return check(rows->db, code) && code == SQLITE_ROW;
+}
+
+int64_t db_first(struct db_rows rows)
+{
+    int64_t n = db_next(&rows) ? db_int(&rows) : 0;
+
+    sqlite3_reset(rows.statement);
+    return n;
+}
+
+int64_t db_inserted(const struct db *db)
+{
+    return sqlite3_last_insert_rowid(db->handle);
+}
+
+/* ---- columns ---- */
+
+int64_t db_int(struct db_rows *rows)
+{
+    return sqlite3_column_int64(rows->statement, rows->column++);
+}
+
+double db_real(struct db_rows *rows)
+{
+    bool is_null = db_next_kind(rows) == DB_NULL;
+    double number = sqlite3_column_double(rows->statement, rows->column++);
+
+    return is_null ? (double)NAN : number;
+}
+
+const char *db_text(struct db_rows *rows)
+{
+    return (const char *)sqlite3_column_text(rows->statement, rows->column++);
+}
+
+const void *db_blob(struct db_rows *rows, size_t *len)
+{
+    const void *bytes = sqlite3_column_blob(rows->statement, rows->column);
+
+    *len = (size_t)sqlite3_column_bytes(rows->statement, rows->column++);
+    return bytes;
+}
+
+const char *db_keep(struct db_rows *rows, struct arena *arena)
+{
+    const char *text = db_text(rows);
+
+    return text ? arena_strndup(arena, text, strlen(text)) : NULL;
+}
+
+enum db_kind db_next_kind(const struct db_rows *rows)
+{
+    static const enum db_kind kinds[] = {[SQLITE_INTEGER] = DB_INTEGER,
+                                         [SQLITE_FLOAT] = DB_NUMBER,
+                                         [SQLITE_TEXT] = DB_STRING,
+                                         [SQLITE_BLOB] = DB_BYTES,
+                                         [SQLITE_NULL] = DB_NULL};
+
+    return kinds[sqlite3_column_type(rows->statement, rows->column)];
+}
+
+int db_column_count(const struct db_rows *rows)
+{
+    return sqlite3_column_count(rows->statement);
+}
+
+const char *db_column_name(const struct db_rows *rows, int column)
+{
+    return sqlite3_column_name(rows->statement, column);
+}
+
+/* ---- functions, and the user's queries ---- */
+
+static void call(sqlite3_context *context, int count, sqlite3_value **arguments)
+{
+    const struct db_function *f = sqlite3_user_data(context);
+    struct db_value v = f->call(f->self, sqlite3_value_int64(arguments[0]));
+
+    (void)count;
+    if (v.kind == DB_INTEGER)
+        sqlite3_result_int64(context, v.integer);
+    if (v.kind == DB_STRING)
+        sqlite3_result_text(context, v.data, -1, SQLITE_TRANSIENT);
+}
+
+void db_add_function(struct db *db, const struct db_function *f)
+{
+    if (!db->error)
+        check(db, sqlite3_create_function(db->handle, f->name, 1, SQLITE_UTF8, (void *)(uintptr_t)f,
+                                          call, NULL, NULL));
+}
+
+static int allow_reading(void *self, int action, const char *a, const char *b, const char *c,
+                         const char *d)
+{
+    (void)self, (void)a, (void)b, (void)c, (void)d;
+    return action == SQLITE_SELECT || action == SQLITE_READ || action == SQLITE_FUNCTION ||
+                   action == SQLITE_RECURSIVE
+               ? SQLITE_OK
+               : SQLITE_DENY;
+}
+
+static int is_stopped(void *self)
+{
+    (void)self;
+    return stop_count() > 0;
+}
+
+struct db_rows db_select_foreign(struct db *db, const char *sql)
+{
+    struct db_rows rows = {.db = db};
+    sqlite3_stmt *second = NULL;
+    const char *rest = "";
+    int code;
+
+    if (db->error)
+        return rows;
+    sqlite3_set_authorizer(db->handle, allow_reading, NULL);
+    sqlite3_progress_handler(db->handle, 10000, is_stopped, NULL);
+    code = sqlite3_prepare_v2(db->handle, sql, -1, &rows.statement, &rest);
+    if (code == SQLITE_AUTH || (code == SQLITE_OK && !sqlite3_stmt_readonly(rows.statement)))
+        db_fail(db, DB_FAILED, "only SELECT is allowed");
+    else if (check(db, code) && !rows.statement)
+        db_fail(db, DB_FAILED, "the query is empty");
+    else if (!db->error && (sqlite3_prepare_v2(db->handle, rest, -1, &second, NULL) || second))
+        db_fail(db, DB_FAILED, "only one statement is allowed");
+    sqlite3_finalize(second);
+    return rows;
+}

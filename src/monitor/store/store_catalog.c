@@ -1,0 +1,338 @@
+/* The small tables, which the store also keeps in memory: journals, topics, logs, groups and
+ * statuses. Their rows are numbered without gaps, so adding them in that order gives the catalog
+ * the same numbers. */
+
+#include "monitor/store/store_internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/stable_hash.h"
+#include "journal/dismissal_file.h"
+
+void store_catalog_release(struct store *s)
+{
+    statuses_release(&s->catalog.statuses);
+    groups_release(&s->catalog.groups);
+    topics_release(&s->catalog.topics);
+    free(s->journal_rows);
+    s->journal_rows = NULL;
+    s->journal_row_count = 0;
+    arena_release(&s->journal_texts);
+}
+
+/* ---- structs as bytes ---- */
+
+/* Structs are saved as they are, with a hash that shows whether they have come back whole. */
+static struct db_value pack(struct strbuf *out, const void *bytes, size_t len)
+{
+    uint64_t hash = stable_hash(0, bytes, len);
+
+    strbuf_add(out, (const char *)&hash, sizeof(hash));
+    if (len > 0)
+        strbuf_add(out, bytes, len);
+    return DB_BLOB(out->data, out->len);
+}
+
+/* Returns a copy of the structs in the next column, which the caller frees, and their number. */
+static void *unpack(struct db_rows *rows, size_t size, size_t *count)
+{
+    size_t len;
+    const char *bytes = db_blob(rows, &len);
+    uint64_t hash =
+        len < sizeof(hash) ? 0 : stable_hash(0, bytes + sizeof(hash), len - sizeof(hash));
+
+    *count = 0;
+    if (len < sizeof(hash) || memcmp(&hash, bytes, sizeof(hash)) != 0 ||
+        (len - sizeof(hash)) % size != 0) {
+        db_fail(rows->db, DB_DAMAGED, "a saved struct has changed");
+        return NULL;
+    }
+    *count = (len - sizeof(hash)) / size;
+    return *count ? mem_strndup(bytes + sizeof(hash), *count * size) : NULL;
+}
+
+static void unpack_one(struct db_rows *rows, void *out, size_t size)
+{
+    size_t count;
+    void *bytes = unpack(rows, size, &count);
+
+    if (bytes)
+        memcpy(out, bytes, size);
+    free(bytes);
+}
+
+#define PACK_ARRAY(out, a) pack(out, (a)->items, (a)->count * sizeof(*(a)->items))
+#define UNPACK_ARRAY(rows, a) \
+    ((a)->items = unpack(rows, sizeof(*(a)->items), &(a)->count), (a)->capacity = (a)->count)
+
+/* ---- loading ---- */
+
+static bool expect(struct store *s, bool is_right)
+{
+    if (!is_right)
+        db_fail(&s->db, DB_DAMAGED, "a row of the catalog is missing");
+    return is_right;
+}
+
+static void load_journals(struct store *s)
+{
+    struct db_rows rows = db_select(&s->db, "SELECT path, service FROM journals ORDER BY n", );
+
+    s->journal_row_count = 0;
+    while (db_next(&rows)) {
+        const char *path = db_text(&rows);
+        struct journal_row row = {.group = db_keep(&rows, &s->journal_texts)};
+
+        for (size_t i = 0; path && i < s->journals.count; i++)
+            if (strcmp(s->journals.items[i].absolute, path) == 0)
+                row.number = (int)i;
+        s->journal_rows = mem_realloc_array(s->journal_rows, s->journal_row_count + 1, sizeof(row));
+        s->journal_rows[s->journal_row_count++] = row;
+    }
+}
+
+static struct topic *topic_at(const struct store *s, int64_t n)
+{
+    const struct topics *t = &s->catalog.topics;
+
+    return n >= 0 && (uint64_t)n < t->all.count ? t->all.items[n] : NULL;
+}
+
+static void load_topics(struct store *s)
+{
+    struct topics *t = &s->catalog.topics;
+    struct db_rows rows = db_select(&s->db, "SELECT n, facts FROM topics ORDER BY n", );
+
+    while (db_next(&rows)) {
+        int64_t n = db_int(&rows);
+        struct topic_facts facts = {.name = ""};
+        struct topic *topic;
+
+        unpack_one(&rows, &facts, sizeof(facts));
+        topic = topics_get(t, facts.name);
+        topic->facts = facts;
+        topic->is_changed = !expect(s, topic->number == n);
+    }
+    rows = db_select(&s->db, "SELECT n, topic, part, epoch, first FROM logs ORDER BY n", );
+    while (db_next(&rows)) {
+        int64_t n = db_int(&rows);
+        struct topic *topic = topic_at(s, db_int(&rows));
+        int32_t partition = (int32_t)db_int(&rows);
+        struct partition_log *log;
+
+        if (!expect(s, topic))
+            return;
+        log = topics_get_log(t, topic, partition, (int32_t)db_int(&rows));
+        log->first = db_int(&rows);
+        log->is_changed = !expect(s, log->number == n);
+    }
+}
+
+static void load_groups(struct store *s)
+{
+    struct db_rows rows =
+        db_select(&s->db, "SELECT name, facts, topics, positions, gaps FROM groups", );
+
+    while (db_next(&rows)) {
+        const char *name = db_text(&rows);
+        struct group *g = groups_get(&s->catalog.groups, name ? name : "");
+
+        if (!expect(s, g->facts.line_ms == 0))
+            return;
+        unpack_one(&rows, &g->facts, sizeof(g->facts));
+        UNPACK_ARRAY(&rows, &g->topics);
+        UNPACK_ARRAY(&rows, &g->positions);
+        UNPACK_ARRAY(&rows, &g->gaps);
+        ARRAY_EACH (t, &g->topics)
+            expect(s, topic_at(s, t->topic));
+    }
+}
+
+static void load_statuses(struct store *s)
+{
+    struct db_rows rows = db_select(&s->db, "SELECT n, topic, name FROM statuses ORDER BY n", );
+
+    while (db_next(&rows)) {
+        int64_t n = db_int(&rows);
+        const struct topic *topic = topic_at(s, db_int(&rows));
+        const char *name = db_text(&rows);
+
+        expect(s, status_number(statuses_get(&s->catalog.statuses, topic, name ? name : "")) == n);
+    }
+    s->saved_statuses = s->catalog.statuses.all.count;
+}
+
+void store_catalog_load(struct store *s)
+{
+    store_catalog_release(s);
+    load_journals(s);
+    load_topics(s);
+    load_groups(s);
+    load_statuses(s);
+    s->has_settled = store_state(&s->db, "has_settled");
+    if (s->db.error)
+        store_catalog_release(s);
+}
+
+/* ---- saving ---- */
+
+static void save_log(struct store *s, struct partition_log *log)
+{
+    if (log->is_changed)
+        db_run(&s->db, "REPLACE INTO logs VALUES (?, ?, ?, ?, ?)", DB_INT(log->number),
+               DB_INT(log->topic->number), DB_INT(log->partition), DB_INT(log->epoch),
+               DB_INT(log->first));
+    if (log->moved_from < log->moved_to)
+        db_run(&s->db,
+               "INSERT OR IGNORE INTO stale SELECT order_n FROM watched"
+               " WHERE log = ? AND offset >= ? AND offset < ?",
+               DB_INT(log->number), DB_INT(log->moved_from), DB_INT(log->moved_to));
+    log->is_changed = false;
+    log->moved_from = log->moved_to = 0;
+}
+
+static void save_group(struct store *s, struct group *g)
+{
+    LOCAL_STRBUF facts = {0}, topics = {0}, positions = {0}, gaps = {0};
+
+    db_run(&s->db, "REPLACE INTO groups VALUES (?, ?, ?, ?, ?, ?)", DB_TEXT(g->name),
+           DB_INT(g->facts.file), pack(&facts, &g->facts, sizeof(g->facts)),
+           PACK_ARRAY(&topics, &g->topics), PACK_ARRAY(&positions, &g->positions),
+           PACK_ARRAY(&gaps, &g->gaps));
+    g->is_changed = false;
+}
+
+void store_catalog_save(struct store *s)
+{
+    const struct catalog *c = &s->catalog;
+
+    ARRAY_EACH (each, &c->topics.all) {
+        struct topic *t = *each;
+        LOCAL_STRBUF facts = {0};
+
+        if (t->is_changed)
+            db_run(&s->db, "REPLACE INTO topics VALUES (?, ?, ?)", DB_INT(t->number),
+                   DB_TEXT(t->facts.name), pack(&facts, &t->facts, sizeof(t->facts)));
+        t->is_changed = false;
+    }
+    ARRAY_EACH (log, &c->topics.logs)
+        save_log(s, *log);
+    ARRAY_EACH (g, &c->groups.all) {
+        if ((*g)->is_changed)
+            save_group(s, *g);
+    }
+    for (; s->saved_statuses < c->statuses.all.count; s->saved_statuses++) {
+        const struct status *status = c->statuses.all.items[s->saved_statuses];
+
+        db_run(&s->db, "INSERT INTO statuses VALUES (?, ?, ?)", DB_INT(status->number),
+               DB_INT(status->topic ? status->topic->number : -1), DB_TEXT(status->name));
+    }
+}
+
+/* ---- journals ---- */
+
+int64_t store_catalog_journal(struct store *s, size_t number)
+{
+    return db_number(&s->db, "SELECT n FROM journals WHERE path = ?",
+                     DB_TEXT(s->journals.items[number].absolute));
+}
+
+void store_catalog_add_journals(struct store *s)
+{
+    ARRAY_EACH (j, &s->journals) {
+        db_run(&s->db, "INSERT OR IGNORE INTO journals (path) VALUES (?)", DB_TEXT(j->absolute));
+        db_run(&s->db,
+               "UPDATE journals SET service = ?1 WHERE path = ?2 AND ?1 != ''"
+               " AND service IS NOT ?1",
+               DB_TEXT(j->group), DB_TEXT(j->absolute));
+    }
+    arena_reset(&s->journal_texts);
+    load_journals(s);
+}
+
+/* ---- what all orders depend on ---- */
+
+static uint64_t add_text(uint64_t hash, const char *text)
+{
+    return stable_hash(hash, text ? text : "", text ? strlen(text) : 0);
+}
+
+static uint64_t hash_of_rules(const struct catalog *c)
+{
+    uint64_t sum = 0;
+
+    ARRAY_EACH (t, &c->topics.all) {
+        const struct topic_rules *r = topic_rules_of(*t);
+        uint64_t hash = 4 * (uint64_t)r->rank + 2U * r->has_final + r->sets_no_status;
+
+        sum += r->rank ? add_text(add_text(hash, (*t)->facts.name), r->final) : 0;
+    }
+    return sum;
+}
+
+/* Of all that the copies of an order depend on, except the commits. It is a sum, so the order of
+ * the groups does not matter. */
+static uint64_t hash_of_services(const struct store *s)
+{
+    const struct catalog *c = &s->catalog;
+    uint64_t sum = c->topics.logs.count;
+
+    ARRAY_EACH (each, &c->topics.all) {
+        const struct topic_facts *t = &(*each)->facts;
+
+        sum += add_text(add_text(t->has_orders + 2U * t->has_copies + 4U * t->is_dropped, t->name),
+                        t->source);
+    }
+    ARRAY_EACH (g, &c->groups.all) {
+        uint64_t hash = add_text((*g)->facts.is_denied, (*g)->name);
+
+        ARRAY_EACH (t, &(*g)->topics)
+            hash = stable_hash_number(hash + !group_reads(*g, c->topics.all.items[t->topic]));
+        sum += hash;
+    }
+    for (size_t i = 0; i < s->journal_row_count; i++)
+        sum += add_text(i, s->journal_rows[i].group);
+    return sum;
+}
+
+static uint64_t read_dismissals(struct store *s)
+{
+    bool has_changed = false;
+    uint64_t sum = 0;
+
+    ARRAY_EACH (j, &s->journals) {
+        uint64_t version = dismissal_file_version(j->path);
+
+        has_changed |= version != j->dismissals;
+        sum += j->dismissals = version;
+    }
+    if (!has_changed)
+        return sum;
+    s->status.dismissals = (struct err){0};
+    s->good_for_ms = 0;
+    dismissals_release(&s->catalog.dismissals);
+    ARRAY_EACH (j, &s->journals) {
+        struct err e = {0};
+
+        if (dismissal_file_read(j->path, &s->catalog.dismissals, &e) < 0)
+            s->status.dismissals = e;
+    }
+    return sum;
+}
+
+void store_catalog_compare(struct store *s)
+{
+    uint64_t dismissals = read_dismissals(s) + s->catalog.dismissals.count;
+
+    if (store_set_state(&s->db, "rules", hash_of_rules(&s->catalog))) {
+        statuses_judge(&s->catalog.statuses);
+        store_schema_clear_derived(&s->db);
+    }
+    if (store_set_state(&s->db, "services", hash_of_services(s) + dismissals))
+        db_script(&s->db, "INSERT OR IGNORE INTO stale SELECT order_n FROM watched;"
+                          "INSERT OR IGNORE INTO stale SELECT order_n FROM refusal_rows;"
+                          "INSERT OR IGNORE INTO stale SELECT order_n FROM lines"
+                          " WHERE kind = 2 AND n IN (SELECT line FROM guests)");
+}

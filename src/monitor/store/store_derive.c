@@ -1,0 +1,329 @@
+/* Derives the rows of the stale orders: story_decide says what an order is, and this saves it. The
+ * sums over all orders are tallies. An order takes out what it has added before, and adds again. */
+
+#include "monitor/store/store_internal.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/histogram.h"
+
+#define BATCH     200
+#define TOTAL_MAX 1e13 /* a larger total is no price, and would not fit into a sum */
+
+/* ---- tallies ---- */
+
+struct tally_change {
+    struct tally_key {
+        int64_t a, b, c;
+        int32_t kind;
+        char currency[12];
+    } key;
+    int64_t count;
+    uint64_t amount;
+};
+
+static void tally(struct store *s, struct tally_key key, int by, int64_t amount)
+{
+    struct tally_change *change = hash_table_get(&s->tallies, &key, sizeof(key), sizeof(*change));
+
+    if (s->tallies.count > s->changes.count) {
+        change->key = key;
+        *array_add(&s->changes) = change;
+    }
+    change->count += by;
+    change->amount += (uint64_t)(by * amount);
+}
+
+static void save_tallies(struct store *s)
+{
+    ARRAY_EACH (each, &s->changes) {
+        const struct tally_change *c = *each;
+
+        if (c->count == 0 && c->amount == 0)
+            continue;
+        db_run(&s->db,
+               "INSERT INTO tallies VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)"
+               " ON CONFLICT (kind, a, b, c, currency)"
+               " DO UPDATE SET count = count + ?6, amount = amount + ?7",
+               DB_INT(c->key.kind), DB_INT(c->key.a), DB_INT(c->key.b), DB_INT(c->key.c),
+               DB_TEXT(c->key.currency), DB_INT(c->count), DB_INT(c->amount));
+        if (c->count < 0)
+            db_run(&s->db,
+                   "DELETE FROM tallies WHERE kind = ? AND a = ? AND b = ? AND c = ? AND count = 0",
+                   DB_INT(c->key.kind), DB_INT(c->key.a), DB_INT(c->key.b), DB_INT(c->key.c));
+    }
+    s->changes.count = 0;
+    hash_table_release(&s->tallies);
+}
+
+/* What an order has gone through, as the column `past` has it. */
+struct __attribute__((packed)) past_entry {
+    enum __attribute__((packed)) {
+        PAST_ARRIVAL,
+        PAST_SECOND_EVENT,
+        PAST_FIRST_STAY,
+        PAST_STAY,
+        PAST_STEP, /* these come last */
+    } kind;
+    int32_t status;
+    int64_t ms;
+};
+
+static void tally_past(struct store *s, const struct past_entry *past, size_t count, int by)
+{
+    int64_t stays = 0;
+
+    for (const struct past_entry *e = past; e < past + count; e++) {
+        if (e->kind == PAST_ARRIVAL)
+            tally(s, (struct tally_key){e->ms / ARRIVAL_PERIOD_MS, .kind = TALLY_ARRIVALS}, by, 0);
+        if (e->kind == PAST_SECOND_EVENT)
+            tally(s, (struct tally_key){.kind = TALLY_MOVING}, by, 0);
+        if (e->kind == PAST_FIRST_STAY || e->kind == PAST_STAY)
+            tally(s, (struct tally_key){e->status, .kind = TALLY_VISITS}, by, stays++);
+        if (e->kind == PAST_STAY && e > past)
+            tally(s,
+                  (struct tally_key){e[-1].status, e->status, histogram_round(e->ms - e[-1].ms),
+                                     .kind = TALLY_STAYS},
+                  by, 0);
+        for (const struct past_entry *b = e; e->kind == PAST_STEP && b < past + count; b++)
+            tally(s, (struct tally_key){e->status, b->status, .kind = TALLY_PAIRS}, by, 0);
+    }
+}
+
+static void tally_order(struct store *s, int64_t status, double total, const char *currency, int by)
+{
+    struct tally_key key = {status,
+                            .kind = fabs(total) < TOTAL_MAX ? TALLY_ORDERS : TALLY_NO_TOTAL};
+
+    for (size_t i = 0; key.kind == TALLY_ORDERS && currency && currency[i] && i < 11; i++)
+        key.currency[i] = currency[i];
+    tally(s, key, by, key.kind == TALLY_ORDERS ? llround(total * TALLY_UNIT) : 0);
+}
+
+static void add_entry(struct strbuf *past, struct past_entry entry)
+{
+    strbuf_add(past, (const char *)&entry, sizeof(entry));
+}
+
+static void write_past(const struct story *story, struct strbuf *past)
+{
+    if (story->stays.count > 0 || story->exists)
+        add_entry(past, (struct past_entry){PAST_ARRIVAL, 0,
+                                            story->stays.count ? story->stays.items[0].since_ms
+                                                               : story->now.since_ms});
+    if (story->event_count > 1)
+        add_entry(past, (struct past_entry){.kind = PAST_SECOND_EVENT});
+    ARRAY_EACH (stay, &story->stays)
+        add_entry(past, (struct past_entry){stay->is_first ? PAST_FIRST_STAY : PAST_STAY,
+                                            status_number(stay->step), stay->since_ms});
+    ARRAY_EACH (step, &story->steps)
+        add_entry(past, (struct past_entry){PAST_STEP, (*step)->number, 0});
+}
+
+/* ---- names ---- */
+
+static void add_name(struct strbuf *names, int kind, const char *name, size_t len)
+{
+    size_t from = names->len;
+
+    if (memchr(name, '\n', len))
+        return;
+    strbuf_addc(names, '\n');
+    strbuf_addc(names, (char)kind);
+    strbuf_add(names, name, len);
+    strbuf_addc(names, '\n');
+    /* With the newline in front, only a whole entry is found. */
+    if (memmem(names->data, from, names->data + from, len + 3))
+        strbuf_cut(names, from);
+}
+
+/* The newest lines come first, since the list has a limit. */
+static void write_names(const struct story *story, struct strbuf *names)
+{
+    for (size_t i = story->facts.count; i-- > 0 && names->len < 65536;) {
+        const struct fact *f = story->facts.items[i];
+
+        if (f->customer)
+            add_name(names, NAME_CUSTOMER, f->customer, strlen(f->customer));
+        if (f->part)
+            add_name(names, NAME_PART, f->part, strlen(f->part));
+        for (const char *at = f->names, *end; at && (end = strchr(at, '\n')); at = end + 1)
+            if (end > at)
+                add_name(names, *at, at + 1, (size_t)(end - at - 1));
+    }
+}
+
+static void change_names(struct store *s, int64_t order, const char *names, bool adds)
+{
+    char *copy = arena_strndup(&s->story.arena, names, strlen(names));
+
+    for (char *rest, *name = strtok_r(copy, "\n", &rest); name; name = strtok_r(NULL, "\n", &rest))
+        db_run(&s->db,
+               adds ? "INSERT OR IGNORE INTO names VALUES (?, ?, ?)"
+                    : "DELETE FROM names WHERE name = ? AND kind = ? AND order_n = ?",
+               DB_TEXT(name + 1), DB_INT(*name), DB_INT(order));
+}
+
+/* ---- failures ---- */
+
+static void save_copy(struct store *s, int64_t order, size_t at)
+{
+    const struct fact *copy = s->story.facts.items[at];
+    const struct fact *original = copy->original;
+    const struct group *g = groups_find(&s->catalog.groups, copy->owner);
+    enum service_state by_commit = SERVICE_UNKNOWN;
+
+    if (!copy->owner || copy->state == SERVICE_TAKEN || !story_is_newest_copy(&s->story, at))
+        return;
+    if (g && original && topic_is_traced(copy->source) && group_reads(g, copy->source))
+        by_commit = group_state_of(g, original->log, original->offset, original->record_ms);
+    if (!fact_is(copy, FACT_IS_REFUSAL) || by_commit == SERVICE_WAITING ||
+        by_commit == SERVICE_MISSED)
+        db_run(&s->db, "INSERT INTO overruled VALUES (?, ?, ?, ?, ?, ?)", DB_INT(order),
+               DB_TEXT(copy->owner), DB_INT(copy->state), DB_INT(by_commit),
+               DB_INT(original ? original->log->number : 0),
+               DB_INT(original ? original->offset : -1));
+}
+
+/* Of several lines that assume the success of one record, the last one counts. */
+static bool is_last_assumption(const struct story *story, size_t at)
+{
+    const struct fact *f = story->facts.items[at];
+
+    for (size_t i = at + 1; i < story->facts.count && story->facts.items[i]->first == f->first; i++)
+        if (fact_is(story->facts.items[i], FACT_IS_ASSUMED))
+            return false;
+    return true;
+}
+
+/* Returns true if it may have written any row. */
+static bool save_failures(struct store *s, int64_t order)
+{
+    const struct story *story = &s->story;
+    bool has_copies = false;
+    bool has_any = false;
+
+    ARRAY_EACH (f, &story->facts) {
+        has_copies |= (*f)->kind == FACT_COPY;
+        has_any |= (*f)->detail != NULL;
+    }
+    for (size_t i = 0; has_any && i < story->facts.count; i++) {
+        const struct fact *f = story->facts.items[i];
+
+        if (has_copies && f->kind != FACT_OUTCOME)
+            db_run(&s->db, "INSERT OR IGNORE INTO watched VALUES (?, ?, ?)", DB_INT(f->log->number),
+                   DB_INT(f->offset), DB_INT(order));
+        if (f->kind == FACT_COPY)
+            save_copy(s, order, i);
+        if (story_is_unconfirmed(story, i) && is_last_assumption(story, i))
+            db_run(&s->db, "INSERT INTO unconfirmed VALUES (?, ?)", DB_INT(order), DB_INT(f->line));
+    }
+    ARRAY_EACH (r, &story->refusals)
+        store_refusal_save(s, order, *r);
+    return has_any;
+}
+
+/* ---- one order ---- */
+
+/* Takes out what the order has added. Returns its names, which stay; "" if it had no row. */
+static const char *take_back(struct store *s, int64_t order)
+{
+    struct db_rows rows = db_select(&s->db,
+                                    "SELECT status NOTNULL, status, total, currency, past, names,"
+                                    " has_failures FROM order_rows WHERE n = ?",
+                                    DB_INT(order));
+    bool exists;
+    int64_t status;
+    double total;
+    const char *text;
+    const void *past;
+    size_t len;
+
+    if (!db_next(&rows))
+        return "";
+    exists = db_int(&rows);
+    status = db_int(&rows);
+    total = db_real(&rows);
+    text = db_text(&rows);
+    if (exists)
+        tally_order(s, status, total, text, -1);
+    past = db_blob(&rows, &len);
+    if (past)
+        tally_past(s, past, len / sizeof(struct past_entry), -1);
+    text = db_keep(&rows, &s->story.arena);
+    if (db_int(&rows)) {
+        db_run(&s->db, "DELETE FROM refusal_rows WHERE order_n = ?", DB_INT(order));
+        db_run(&s->db, "DELETE FROM unconfirmed WHERE order_n = ?", DB_INT(order));
+        db_run(&s->db, "DELETE FROM overruled WHERE order_n = ?", DB_INT(order));
+    }
+    return text ? text : "";
+}
+
+static void save_order(struct store *s, int64_t order, struct strbuf *past, const char *names)
+{
+    const struct story *story = &s->story;
+    int status = status_number(story->now.step);
+    bool has_failures = save_failures(s, order);
+    char currency[12] = "";
+
+    for (size_t i = 0; story->currency[i] && i < sizeof(currency) - 1; i++) {
+        char c = story->currency[i];
+
+        currency[i] = c >= 'a' && c <= 'z' ? (char)(c - 'a' + 'A') : c;
+    }
+    strbuf_reset(past);
+    write_past(story, past);
+    tally_past(s, (const void *)strbuf_text(past), past->len / sizeof(struct past_entry), 1);
+    if (story->exists)
+        tally_order(s, status, story->total, currency, 1);
+    db_run(&s->db, "REPLACE INTO order_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+           DB_INT(order), story->exists ? DB_INT(status) : DB_TEXT(NULL),
+           DB_INT(story->now.since_ms), DB_INT(story_open_refusal(story) != NULL),
+           DB_REAL(story->total), DB_TEXT(currency), DB_TEXT(story->id), DB_TEXT(story->customer),
+           DB_INT(has_failures), DB_BLOB(past->data, past->len), DB_TEXT(names));
+}
+
+static void derive(struct store *s, int64_t order, struct strbuf *past, struct strbuf *names)
+{
+    const char *old_names = take_back(s, order);
+
+    strbuf_reset(names);
+    if (store_lines_story(s, order, 0, &s->story)) {
+        if (s->story.id)
+            write_names(&s->story, names);
+        save_order(s, order, past, strbuf_text(names));
+    } else {
+        db_run(&s->db, "DELETE FROM order_rows WHERE n = ?", DB_INT(order));
+        db_run(&s->db, "DELETE FROM ids WHERE n = ?", DB_INT(order));
+    }
+    if (strcmp(old_names, strbuf_text(names)) != 0) {
+        change_names(s, order, old_names, false);
+        change_names(s, order, strbuf_text(names), true);
+    }
+    story_reset(&s->story);
+}
+
+bool store_derive(struct store *s)
+{
+    LOCAL_STRBUF past = {0};
+    LOCAL_STRBUF names = {0};
+    int64_t orders[BATCH];
+    size_t count;
+
+    do {
+        struct db_rows rows =
+            db_select(&s->db, "SELECT n FROM stale ORDER BY n LIMIT ?", DB_INT(BATCH));
+
+        for (count = 0; db_next(&rows); count++)
+            orders[count] = db_int(&rows);
+        for (size_t i = 0; i < count; i++)
+            derive(s, orders[i], &past, &names);
+        if (count > 0)
+            db_run(&s->db, "DELETE FROM stale WHERE n <= ?", DB_INT(orders[count - 1]));
+        s->done_orders += (int64_t)count;
+    } while (count == BATCH && store_has_time(s));
+    save_tallies(s);
+    return count < BATCH;
+}

@@ -1,0 +1,313 @@
+/* Which row of the table `files` is which file. Rotation renames a file and compresses it, so a file
+ * is known by its first line. A tracker only appends to a journal, but logrotate, a recovery or an
+ * editor may do anything. So a file must also still have the last line that was read from it. */
+
+#include "monitor/store/store_internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/disk.h"
+#include "base/stable_hash.h"
+#include "journal/state_file.h"
+
+#define HEAD_BYTES 4096
+
+/* A file of a journal as it is now. */
+struct listed {
+    struct store_file now; /* without what reading finds */
+    bool has_row;
+};
+struct listing {
+    struct listed *items;
+    size_t count, capacity;
+};
+
+void store_files_release(struct store *s)
+{
+    line_file_close(s->text);
+    line_file_close(s->reader);
+    s->text = s->reader = NULL;
+    journal_files_release(&s->listed);
+    s->files.count = 0;
+    s->is_in_round = false;
+}
+
+/* ---- rows ---- */
+
+static void load_rows(struct store *s)
+{
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT n, journal, first_ms, head, stamp, shape, is_packed, is_read,"
+                  " is_trace, read_to, mark_at, mark_len, mark FROM files", );
+
+    s->files.count = 0;
+    while (db_next(&rows)) {
+        struct store_file *f = array_add(&s->files);
+
+        f->number = db_int(&rows);
+        f->journal = db_int(&rows);
+        f->first_ms = db_int(&rows);
+        f->head = (uint64_t)db_int(&rows);
+        f->stamp = (uint64_t)db_int(&rows);
+        f->shape = (uint64_t)db_int(&rows);
+        f->is_packed = db_int(&rows);
+        f->is_read = db_int(&rows);
+        f->is_trace = db_int(&rows);
+        f->read_to = db_int(&rows);
+        f->mark_at = db_int(&rows);
+        f->mark_len = db_int(&rows) % (MARK_BYTES + 1);
+        f->mark = (uint64_t)db_int(&rows);
+    }
+}
+
+void store_files_save(struct store *s, const struct store_file *f)
+{
+    db_run(&s->db,
+           "UPDATE files SET journal = ?, first_ms = ?, head = ?, stamp = ?, shape = ?,"
+           " is_packed = ?, is_read = ?, is_trace = ?, read_to = ?, mark_at = ?, mark_len = ?,"
+           " mark = ? WHERE n = ?",
+           DB_INT(f->journal), DB_INT(f->first_ms), DB_INT(f->head), DB_INT(f->stamp),
+           DB_INT(f->shape), DB_INT(f->is_packed), DB_INT(f->is_read), DB_INT(f->is_trace),
+           DB_INT(f->read_to), DB_INT(f->mark_at), DB_INT(f->mark_len), DB_INT(f->mark),
+           DB_INT(f->number));
+}
+
+/* What is known of a group comes from all its lines in their order. That stays true without the
+ * oldest lines, but not without any others. */
+static bool needs_new_start(const struct store *s, const struct store_file *gone)
+{
+    bool has_later = false;
+
+    ARRAY_EACH (f, &s->files) {
+        if (f == gone || f->journal != gone->journal || !f->file)
+            continue;
+        if (f->first_ms <= gone->first_ms)
+            return gone->is_trace;
+        has_later = true;
+    }
+    return gone->is_trace && !has_later;
+}
+
+void store_files_drop(struct store *s, struct store_file *f)
+{
+    static const char *const steps[] = {
+        "INSERT OR IGNORE INTO stale SELECT order_n FROM lines WHERE n >= ?1 AND n < ?2",
+        "DELETE FROM lines WHERE n >= ?1 AND n < ?2",
+        "DELETE FROM details WHERE line >= ?1 AND line < ?2",
+        "DELETE FROM guests WHERE line >= ?1 AND line < ?2",
+        "DELETE FROM clues WHERE line >= ?1 AND line < ?2",
+        "DELETE FROM points WHERE line >= ?1 AND line < ?2",
+    };
+
+    store_catalog_save(s);
+    if (needs_new_start(s, f)) {
+        store_schema_clear(&s->db);
+    } else {
+        for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++)
+            db_run(&s->db, steps[i], DB_INT(LINE_NUMBER(f->number, 0)),
+                   DB_INT(LINE_NUMBER(f->number + 1, 0)));
+        db_run(&s->db, "DELETE FROM files WHERE n = ?", DB_INT(f->number));
+        db_run(&s->db, "DELETE FROM groups WHERE file = ?", DB_INT(f->number));
+        db_script(&s->db, "INSERT OR IGNORE INTO unmatched SELECT kind, n FROM lines"
+                          " WHERE n IN (SELECT line FROM guests) AND +order_n IN stale;"
+                          "DELETE FROM watched WHERE order_n IN stale");
+    }
+    hash_table_release(&s->recent_orders);
+    store_catalog_load(s);
+}
+
+/* ---- the files ---- */
+
+static void read_head(struct store_file *f)
+{
+    struct line_file *text = line_file_open(dup(f->file->fd));
+    const struct strbuf *head = &text->text.text;
+    const char *end;
+
+    line_file_read(text, HEAD_BYTES, NULL); /* reading it again will give the error */
+    end = memchr(strbuf_text(head), '\n', head->len);
+    f->head = stable_hash(0, strbuf_text(head), end ? (size_t)(end - head->data) : head->len);
+    f->first_ms = journal_line_time(strbuf_text(head), head->len);
+    f->is_packed = text->gzip != NULL;
+    line_file_close(text);
+}
+
+static void add_listed(struct listing *out, int64_t journal, const struct journal_file *file)
+{
+    const struct stat *st = &file->st;
+    uint64_t shape = stable_hash_number(stable_hash_number(st->st_ino) + (uint64_t)st->st_size);
+    uint64_t time = (uint64_t)st->st_mtim.tv_sec * 1000000000 + (uint64_t)st->st_mtim.tv_nsec;
+
+    array_add(out)->now = (struct store_file){.journal = journal,
+                                              .shape = shape,
+                                              .stamp = stable_hash_number(shape + time),
+                                              .file = file};
+}
+
+static void list_files(struct store *s, struct listing *out)
+{
+    journal_files_release(&s->listed);
+    s->status.journals = (struct err){0};
+    out->count = 0;
+    ARRAY_EACH (j, &s->journals) {
+        struct err e = {0};
+
+        if (journal_files_add(&s->listed, j->path, &e) < 0 && !s->status.journals.kind)
+            s->status.journals = e;
+    }
+    for (size_t i = 0; i < s->listed.count; i++) {
+        const struct journal_file *file = &s->listed.items[i];
+        size_t j = 0;
+
+        while (strcmp(s->journals.items[j].path, file->journal) != 0)
+            j++;
+        if (file->st.st_size > 0 && journal_file_is_since(file, s->options.since_ms))
+            add_listed(out, store_catalog_journal(s, j), file);
+    }
+}
+
+/* A compressed file is checked while it is read. */
+static bool continues(const struct store_file *row, const struct store_file *now)
+{
+    LOCAL_STRBUF bytes = {0};
+
+    if (row->journal != now->journal || row->head != now->head || row->shape == now->shape)
+        return false;
+    if (now->is_packed || row->mark_len <= 0)
+        return true;
+    disk_read_range(now->file->fd, row->mark_at - row->mark_len, row->mark_at, &bytes);
+    return stable_hash(0, strbuf_text(&bytes), bytes.len) == row->mark &&
+           now->file->st.st_size >= row->read_to;
+}
+
+/* Gives each row its file: first the unchanged ones, then the plain ones, then the rest. */
+static void find_rows(struct store *s, struct listing *listing)
+{
+    for (int pass = 0; pass < 3; pass++) {
+        ARRAY_EACH (l, listing) {
+            if (pass == 1 && !l->has_row)
+                read_head(&l->now);
+            if (l->has_row || (pass > 0 && l->now.is_packed != (pass == 2)))
+                continue;
+            ARRAY_EACH (row, &s->files) {
+                if (l->has_row || row->file ||
+                    !(pass ? continues(row, &l->now)
+                           : row->journal == l->now.journal && row->stamp == l->now.stamp))
+                    continue;
+                l->has_row = true;
+                row->file = l->now.file;
+            }
+        }
+    }
+}
+
+/* Another monitor with the same pattern may have found a journal that this one has not seen yet. */
+static bool is_gone(struct store *s, const struct store_file *row)
+{
+    struct db_rows rows =
+        db_select(&s->db, "SELECT path FROM journals WHERE n = ?", DB_INT(row->journal));
+    const char *path = db_next(&rows) ? db_text(&rows) : NULL;
+
+    ARRAY_EACH (j, &s->journals) {
+        if (path && strcmp(j->absolute, path) == 0)
+            return true;
+    }
+    return !path || (access(path, F_OK) < 0 && !state_file_exists(path));
+}
+
+/* Of several, the oldest goes first. */
+static struct store_file *find_gone(struct store *s)
+{
+    struct store_file *oldest = NULL;
+
+    ARRAY_EACH (row, &s->files) {
+        if (!row->file && is_gone(s, row) && (!oldest || row->first_ms < oldest->first_ms))
+            oldest = row;
+    }
+    return oldest;
+}
+
+static void take_file(struct store *s, struct listed *l)
+{
+    struct store_file *row = s->files.items;
+
+    if (!l->has_row) {
+        db_run(&s->db, "INSERT INTO files DEFAULT VALUES", );
+        l->now.number = db_inserted(&s->db);
+        *array_add(&s->files) = l->now;
+        store_files_save(s, &l->now);
+        return;
+    }
+    while (row->file != l->now.file)
+        row++;
+    if (row->stamp == l->now.stamp)
+        return;
+    db_run(&s->db, "DELETE FROM points WHERE line >= ? AND line < ?",
+           DB_INT(LINE_NUMBER(row->number, 0)), DB_INT(LINE_NUMBER(row->number + 1, 0)));
+    row->stamp = l->now.stamp;
+    row->shape = l->now.shape;
+    row->is_packed = l->now.is_packed;
+    row->is_read = false;
+    store_files_save(s, row);
+}
+
+static int oldest_first(const void *left, const void *right)
+{
+    const struct store_file *a = left;
+    const struct store_file *b = right;
+
+    if (a->first_ms != b->first_ms || !a->file || !b->file)
+        return COMPARE(a->first_ms, b->first_ms);
+    return a->file->st.st_mtime != b->file->st.st_mtime
+               ? COMPARE(a->file->st.st_mtime, b->file->st.st_mtime)
+               : strverscmp(b->file->path, a->file->path);
+}
+
+void store_files_list(struct store *s)
+{
+    struct listing listing = {0};
+    struct store_file *gone;
+
+    store_files_release(s);
+    /* A listing in the middle of a rotation may miss a file. So a file is gone only if a second
+     * listing lacks it, too. */
+    for (int i = 0; !s->db.error; i++) {
+        list_files(s, &listing);
+        load_rows(s);
+        find_rows(s, &listing);
+        gone = find_gone(s);
+        if (!gone)
+            break;
+        if (i > 0)
+            store_files_drop(s, gone);
+    }
+    ARRAY_EACH (l, &listing)
+        take_file(s, l);
+    array_sort(&s->files, oldest_first);
+    free(listing.items);
+}
+
+int64_t store_files_unread(const struct store *s)
+{
+    int64_t bytes = 0;
+
+    ARRAY_EACH (f, &s->files) {
+        if (!f->file || f->is_read)
+            continue;
+        bytes += f->file->st.st_size;
+        if (s->text && s->text_file == f->number)
+            bytes -= line_file_position(s->text);
+        else if (!f->is_packed)
+            bytes -= f->read_to;
+    }
+    return bytes;
+}
+
+void store_add_paths(const struct store *s, struct strbuf *out)
+{
+    for (size_t i = 0; i < s->listed.count; i++)
+        strbuf_addf(out, "%s%s", i ? ", " : "", s->listed.items[i].path);
+}

@@ -1,0 +1,252 @@
+/* Fills the summary of the orders from the tallies, and from the index of the open orders. */
+
+#include "monitor/store/store_internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/utf8.h"
+
+/* What is counted of one status before it has a row in the summary. */
+struct counts {
+    const struct status *step; /* NULL: no status yet, or not a step */
+    int64_t visits, steps_before, orders;
+    int row;
+};
+
+struct taking {
+    struct store *store;
+    struct order_summary *summary;
+    struct counts *counts; /* by the number of the status */
+    size_t count;
+};
+
+static struct counts *counts_of(const struct taking *t, int64_t status)
+{
+    return &t->counts[(uint64_t)status < t->count ? status : 0];
+}
+
+static struct db_rows select_tallies(const struct taking *t, enum tally_kind kind)
+{
+    return db_select(&t->store->db,
+                     "SELECT a, b, c, count, amount, currency FROM tallies WHERE kind = ?",
+                     DB_INT(kind));
+}
+
+struct tally_row {
+    int64_t a, b, c, count, amount;
+};
+
+static bool next_tally(struct db_rows *rows, struct tally_row *t)
+{
+    if (!db_next(rows))
+        return false;
+    t->a = db_int(rows);
+    t->b = db_int(rows);
+    t->c = db_int(rows);
+    t->count = db_int(rows);
+    t->amount = db_int(rows);
+    return true;
+}
+
+/* ---- which statuses get a row ---- */
+
+static int by_worth(const void *left, const void *right)
+{
+    const struct counts *a = *(const struct counts *const *)left;
+    const struct counts *b = *(const struct counts *const *)right;
+
+    if (a->step->is_final != b->step->is_final)
+        return a->step->is_final ? -1 : 1;
+    return a->visits != b->visits ? COMPARE(b->visits, a->visits)
+                                  : strcmp(a->step->step_name, b->step->step_name);
+}
+
+/* A wrong status_path gives each order a status of its own. Then the rarest ones share a row. */
+static void choose_rows(const struct taking *t)
+{
+    ARRAY(struct counts *) steps = {0};
+
+    t->counts[0].row = STATUS_ROW_NONE;
+    for (size_t i = 1; i < t->count; i++) {
+        t->counts[i].row = STATUS_ROW_OTHER;
+        if (t->counts[i].step)
+            *array_add(&steps) = &t->counts[i];
+    }
+    if (steps.count > STATUS_ROW_OTHER)
+        array_sort(&steps, by_worth);
+    for (size_t i = 0; i < steps.count && i < STATUS_ROW_OTHER; i++)
+        steps.items[i]->row = 0;
+    for (size_t i = 1; i < t->count; i++)
+        if (t->counts[i].row == 0)
+            t->counts[i].row =
+                order_summary_add_status(t->summary, t->counts[i].step, &t->store->catalog.groups);
+    free(steps.items);
+}
+
+static void take_visits(const struct taking *t)
+{
+    struct db_rows rows = select_tallies(t, TALLY_VISITS);
+    struct tally_row tally;
+
+    ARRAY_EACH (status, &t->store->catalog.statuses.all)
+        t->counts[(*status)->number].step = (*status)->step == *status ? *status : NULL;
+    while (next_tally(&rows, &tally)) {
+        counts_of(t, tally.a)->visits = tally.count;
+        counts_of(t, tally.a)->steps_before = tally.amount;
+    }
+    choose_rows(t);
+    for (const struct counts *c = t->counts; c < t->counts + t->count; c++) {
+        t->summary->statuses[c->row].visits += c->visits;
+        t->summary->statuses[c->row].steps_before += c->steps_before;
+    }
+}
+
+/* ---- the tallies ---- */
+
+static void take_totals(const struct taking *t, enum tally_kind kind)
+{
+    struct order_summary *r = t->summary;
+    struct db_rows rows = select_tallies(t, kind);
+    struct tally_row tally;
+
+    while (next_tally(&rows, &tally)) {
+        struct counts *c = counts_of(t, tally.a);
+        bool is_final = c->step && c->step->is_final;
+        const char *name = db_text(&rows);
+        int currency = kind == TALLY_ORDERS && name ? order_summary_add_currency(r, name) : -1;
+
+        c->orders += tally.count;
+        r->statuses[c->row].orders += tally.count;
+        r->orders += tally.count;
+        r->done += is_final ? tally.count : 0;
+        if (currency < 0)
+            continue;
+        r->statuses[c->row].value[currency] += (double)tally.amount / TALLY_UNIT;
+        r->open_value[currency] += is_final ? 0 : (double)tally.amount / TALLY_UNIT;
+        r->in_currency[currency] += tally.count;
+    }
+}
+
+/* The rows come step by step, so one histogram serves all steps. */
+static void take_stays(const struct taking *t)
+{
+    struct order_summary *r = t->summary;
+    struct db_rows rows = select_tallies(t, TALLY_STAYS);
+    struct histogram *times = mem_alloc(sizeof(*times));
+    struct order_step *step = NULL;
+    struct tally_row tally;
+
+    while (next_tally(&rows, &tally)) {
+        int from = counts_of(t, tally.a)->row;
+        struct order_step *next = &r->steps[from][counts_of(t, tally.b)->row];
+
+        if (step && next != step) {
+            step->usual_ms = histogram_median(times);
+            memset(times, 0, sizeof(*times));
+        }
+        step = next;
+        step->count += tally.count;
+        histogram_change(times, tally.c, (int)tally.count);
+        histogram_change(&r->statuses[from].stays, tally.c, (int)tally.count);
+    }
+    if (step)
+        step->usual_ms = histogram_median(times);
+    free(times);
+}
+
+static void take_other_tallies(const struct taking *t)
+{
+    struct order_summary *r = t->summary;
+    struct db_rows rows = select_tallies(t, TALLY_PAIRS);
+    struct tally_row tally;
+
+    while (next_tally(&rows, &tally))
+        r->steps[counts_of(t, tally.a)->row][counts_of(t, tally.b)->row].later += tally.count;
+    r->first_period = t->store->now_ms / ARRIVAL_PERIOD_MS - ARRIVAL_PERIODS + 1;
+    rows = select_tallies(t, TALLY_ARRIVALS);
+    while (next_tally(&rows, &tally))
+        if (tally.a >= r->first_period && tally.a < r->first_period + ARRIVAL_PERIODS)
+            r->arrivals[tally.a - r->first_period] = tally.count;
+    rows = select_tallies(t, TALLY_MOVING);
+    r->moving = next_tally(&rows, &tally) ? tally.count : 0;
+}
+
+/* ---- the orders in one status ---- */
+
+static int64_t count_between(struct db *db, size_t status, int64_t from_ms, int64_t to_ms)
+{
+    return db_number(db,
+                     "SELECT count(*) FROM order_rows WHERE status = ? AND since_ms >= ?"
+                     " AND since_ms < ?",
+                     DB_INT(status), DB_INT(from_ms), DB_INT(to_ms));
+}
+
+static void take_oldest(const struct taking *t, size_t status, struct status_summary *s)
+{
+    struct db_rows rows =
+        db_select(&t->store->db,
+                  "SELECT since_ms, min(id) FROM order_rows WHERE status = ?1 AND since_ms ="
+                  " (SELECT min(since_ms) FROM order_rows WHERE status = ?1)",
+                  DB_INT(status));
+    int64_t since_ms = db_next(&rows) ? db_int(&rows) : 0;
+    const char *id = since_ms ? db_text(&rows) : NULL;
+
+    if (!id ||
+        (*s->oldest_id && (since_ms > s->oldest_since_ms ||
+                           (since_ms == s->oldest_since_ms && strcmp(id, s->oldest_id) > 0))))
+        return;
+    s->oldest_since_ms = since_ms;
+    utf8_copy(s->oldest_id, sizeof(s->oldest_id), id);
+}
+
+static void take_orders(const struct taking *t, size_t status, int64_t midnight_ms)
+{
+    struct status_summary *s = &t->summary->statuses[t->counts[status].row];
+    struct db_rows rows;
+
+    s->today += count_between(&t->store->db, status, midnight_ms, INT64_MAX);
+    take_oldest(t, status, s);
+    if (s->is_final || s->stays.count == 0) /* the waits are only compared with the stays */
+        return;
+    rows = db_select(&t->store->db, "SELECT since_ms FROM order_rows WHERE status = ?",
+                     DB_INT(status));
+    while (db_next(&rows))
+        histogram_add(&s->waits, t->store->now_ms - db_int(&rows));
+}
+
+static void take_overdue(const struct taking *t, size_t status)
+{
+    const struct counts *c = &t->counts[status];
+    struct status_summary *s = &t->summary->statuses[c->row];
+    int64_t count;
+
+    if (c->orders == 0 || s->limit_ms == 0 || (c->step && c->step->is_final))
+        return;
+    count = count_between(&t->store->db, status, INT64_MIN, t->store->now_ms - s->limit_ms);
+    s->overdue += count;
+    t->summary->overdue += count;
+}
+
+void store_take_orders(struct store *s, int64_t midnight_ms)
+{
+    struct taking t = {s, &s->answers.orders, .count = s->catalog.statuses.all.count + 1};
+
+    t.counts = mem_alloc_array(t.count, sizeof(*t.counts));
+    t.summary->since_ms = db_number(&s->db, "SELECT min(oldest_ms) FROM files WHERE oldest_ms < ?",
+                                    DB_INT(INT64_MAX));
+    t.summary->had_others = db_number(&s->db, "SELECT max(had_others) FROM files", );
+    take_visits(&t);
+    take_totals(&t, TALLY_ORDERS);
+    take_totals(&t, TALLY_NO_TOTAL);
+    take_stays(&t);
+    take_other_tallies(&t);
+    for (size_t i = 0; i < t.count; i++)
+        if (t.counts[i].orders > 0)
+            take_orders(&t, i, midnight_ms);
+    order_summary_finish(t.summary);
+    for (size_t i = 0; i < t.count; i++)
+        take_overdue(&t, i);
+    free(t.counts);
+}

@@ -1,0 +1,238 @@
+/* Reads the lines of the files: all new ones for the store, and single ones again for a story. A
+ * compressed file can only be entered at its points, so these are noted on the way. */
+
+#include "monitor/store/store_internal.h"
+
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "base/stable_hash.h"
+
+#define BLOCK_BYTES ((size_t)256 << 10) /* a search unpacks that in about a millisecond */
+#define LINE_BYTES  ((size_t)16 << 10)
+
+/* Opens the file at the line with this offset, or before it. Sets `*at` to where that is. */
+static struct line_file *open_at(struct store *s, const struct store_file *f, int64_t offset,
+                                 int64_t *at)
+{
+    struct line_file *text = line_file_open(dup(f->file->fd));
+    struct line_point point = {.offset = offset};
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT line, bit, begun, window FROM points WHERE line BETWEEN ? AND ?"
+                  " ORDER BY line DESC LIMIT 1",
+                  DB_INT(LINE_NUMBER(f->number, 0)), DB_INT(LINE_NUMBER(f->number, offset)));
+
+    if (text->gzip && db_next(&rows)) {
+        size_t len;
+        const char *window;
+
+        point.offset = LINE_OFFSET(db_int(&rows));
+        point.bit = db_int(&rows);
+        point.begun = db_int(&rows);
+        window = db_blob(&rows, &len);
+        strbuf_add(&point.window, len ? window : "", len);
+    }
+    *at = line_file_seek(text, &point) == 0 ? point.offset : 0;
+    strbuf_release(&point.window);
+    return text;
+}
+
+/* ---- new lines ---- */
+
+static void set_mark(struct store_file *f, const char *text, size_t len, int64_t offset)
+{
+    f->mark_len = (int64_t)MIN(len, MARK_BYTES);
+    f->mark_at = offset + (int64_t)len;
+    f->mark = stable_hash(0, text + len - f->mark_len, (size_t)f->mark_len);
+}
+
+/* Takes a line that the store has already, on the way to the new ones in a compressed file. Returns
+ * false if the file does not end that part with the line that was read last. */
+static bool is_as_before(const struct store_file *f, const char *text, size_t len, int64_t offset)
+{
+    struct store_file now = *f;
+
+    if (offset + (int64_t)len < f->mark_at || offset >= f->mark_at)
+        return true;
+    set_mark(&now, text, len, offset);
+    return now.mark_at == f->mark_at && now.mark == f->mark;
+}
+
+/* Returns false if the line cannot be parsed. */
+static bool take_line(struct store *s, struct store_file *f, const char *text, size_t len,
+                      int64_t offset, struct file_sums *sums)
+{
+    struct journal_line line;
+
+    for (; len > 0 && *text == '\0';
+         len--, offset++) /* a hole: truncated while the tracker wrote */
+        text++;
+    if (len == 0)
+        return true;
+    if (journal_line_parse(&line, text, len) < 0)
+        return false;
+    f->is_trace |= line.trace != TRACE_NONE;
+    /* A line about a group holds until the next one, however old it is. */
+    if (line.kind != JOURNAL_STATE && line.timestamp_ms < s->options.since_ms)
+        return true;
+    sums->first_ms = MIN(sums->first_ms, MAX(line.timestamp_ms, s->options.since_ms));
+    sums->had_others |= line.elsewhere > 0;
+    store_lines_add(s, f, offset, &line);
+    return true;
+}
+
+/* Takes the whole lines of the block. Returns false if the file is not the one that its row says. */
+static bool take_lines(struct store *s, struct store_file *f, struct file_sums *sums)
+{
+    const char *text;
+    const char *last = NULL;
+    size_t len;
+    size_t last_len = 0;
+    int64_t last_offset = 0;
+
+    for (; line_reader_next(&s->text->text, &text, &len); s->text_offset += (int64_t)len + 1) {
+        if (s->text_offset < f->read_to) {
+            if (!is_as_before(f, text, len, s->text_offset))
+                return false;
+            continue;
+        }
+        sums->bad_lines += !take_line(s, f, text, len, s->text_offset, sums);
+        if (len > 0) {
+            last = text;
+            last_len = len;
+            last_offset = s->text_offset;
+        }
+    }
+    if (last)
+        set_mark(f, last, last_len, last_offset);
+    f->read_to = MAX(f->read_to, s->text_offset);
+    return true;
+}
+
+/* An editor may save a file without its last newline. A line that a tracker is still writing cannot
+ * be parsed, and is read again later. */
+static void take_rest(struct store *s, struct store_file *f, struct file_sums *sums)
+{
+    const struct line_reader *r = &s->text->text;
+    size_t len = r->text.len - r->taken;
+
+    if (len == 0 || s->text_offset < f->read_to ||
+        !take_line(s, f, r->text.data + r->taken, len, s->text_offset, sums))
+        return;
+    set_mark(f, r->text.data + r->taken, len, s->text_offset);
+    f->read_to = f->mark_at;
+}
+
+static void note_point(struct store *s, const struct store_file *f)
+{
+    struct line_point point;
+
+    if (line_file_point(s->text, &point))
+        db_run(&s->db, "REPLACE INTO points VALUES (?, ?, ?, ?)",
+               DB_INT(LINE_NUMBER(f->number, point.offset)), DB_INT(point.bit), DB_INT(point.begun),
+               DB_BLOB(point.window.data, point.window.len));
+    strbuf_release(&point.window);
+}
+
+/* Reads one block. Returns false if the file is not the one that its row says. */
+static bool read_block(struct store *s, struct store_file *f)
+{
+    struct file_sums sums = {.first_ms = INT64_MAX};
+    struct err e = {0};
+    int64_t left;
+    int rc;
+
+    if (!s->text) {
+        s->text = open_at(s, f, f->read_to, &s->text_offset);
+        s->text_file = f->number;
+    }
+    left = f->file->st.st_size - line_file_position(s->text);
+    if (f->is_packed)
+        rc = line_file_read_to_point(s->text, BLOCK_BYTES, &e);
+    else
+        rc = left > 0 ? line_file_read(s->text, (size_t)MIN(left, (int64_t)BLOCK_BYTES), &e) : 0;
+    if (!take_lines(s, f, &sums) || (rc <= 0 && s->text->end < f->read_to))
+        return false;
+    if (rc > 0 && f->is_packed)
+        note_point(s, f);
+    if (rc == 0)
+        take_rest(s, f, &sums);
+    f->is_read = rc <= 0;
+    store_files_save(s, f);
+    db_run(
+        &s->db,
+        "UPDATE files SET oldest_ms = min(?1, ifnull(oldest_ms, ?1)), bad_lines = bad_lines + ?2,"
+        " had_others = had_others OR ?3, problem = ?4 WHERE n = ?5",
+        DB_INT(sums.first_ms), DB_INT(sums.bad_lines), DB_INT(sums.had_others),
+        DB_TEXT(rc < 0 ? e.text : NULL), DB_INT(f->number));
+    return true;
+}
+
+bool store_read(struct store *s)
+{
+    ARRAY_EACH (f, &s->files) {
+        while (f->file && !f->is_read) {
+            if (!read_block(s, f)) {
+                store_files_drop(s, f);
+                store_files_release(s);
+                return false;
+            }
+            if (f->is_read) {
+                line_file_close(s->text);
+                s->text = NULL;
+            }
+            if (!store_has_time(s))
+                return false;
+        }
+    }
+    return true;
+}
+
+/* ---- one line again ---- */
+
+static bool find_line(struct store *s, int64_t offset, const char **text, size_t *len)
+{
+    const struct line_reader *r = &s->reader->text;
+
+    do {
+        while (line_reader_next(&s->reader->text, text, len)) {
+            s->reader_offset += (int64_t)*len + 1;
+            if (s->reader_offset > offset)
+                return true;
+        }
+    } while (line_file_read(s->reader, LINE_BYTES, NULL) > 0);
+    *len = r->text.len - r->taken;
+    *text = strbuf_text(&r->text) + r->taken;
+    s->reader_offset = INT64_MAX;
+    return *len > 0;
+}
+
+const struct fact_line *store_read_line(struct store *s, int64_t line, struct arena *arena)
+{
+    const struct store_file *f = NULL;
+    int64_t offset = LINE_OFFSET(line);
+    struct fact_line *found;
+    const char *text;
+    size_t len;
+
+    ARRAY_EACH (each, &s->files)
+        f = each->number == LINE_FILE(line) && each->file ? each : f;
+    if (!f)
+        return NULL;
+    if (!s->reader || s->reader_file != f->number || offset < s->reader_offset ||
+        offset - s->reader_offset > (int64_t)BLOCK_BYTES) {
+        line_file_close(s->reader);
+        s->reader = open_at(s, f, offset, &s->reader_offset);
+        s->reader_file = f->number;
+    }
+    if (!find_line(s, offset, &text, &len))
+        return NULL;
+    for (; len > 0 && *text == '\0'; len--)
+        text++;
+    found = arena_alloc(arena, sizeof(*found));
+    found->text = arena_strndup(arena, text, len);
+    found->len = len;
+    return journal_line_parse(&found->parsed, found->text, len) == 0 ? found : NULL;
+}

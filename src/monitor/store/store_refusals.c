@@ -1,0 +1,204 @@
+/* The table of refusals, the inbox that is made of it, and the questions of a redrive. */
+
+#include "monitor/store/store_internal.h"
+
+#include <string.h>
+
+#define RECENT_MS (ARRIVAL_PERIODS * ARRIVAL_PERIOD_MS) /* the page has a chart of so long */
+
+_Static_assert(REFUSAL_SENT_AGAIN == 1, "the SQL has the numbers of the open states");
+
+enum { IS_FOREIGN = 1, IS_BY_HANDLER = 2, IS_UNREAD = 4 };
+
+void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
+{
+    db_run(
+        &s->db,
+        "INSERT INTO refusal_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?,"
+        " ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        DB_INT(order), DB_INT(r->state), DB_TEXT(r->id), DB_TEXT(r->part), DB_TEXT(r->status),
+        DB_TEXT(r->place), DB_TEXT(r->service), DB_TEXT(r->refused_by), DB_REAL(r->total),
+        DB_TEXT(r->currency), DB_TEXT(r->error), DB_TEXT(r->wording), DB_TEXT(r->cause),
+        DB_TEXT(r->record.topic), DB_INT(r->record.partition), DB_INT(r->record.offset),
+        DB_TEXT(r->dead_letter.topic), DB_INT(r->dead_letter.partition),
+        DB_INT(r->dead_letter.offset), DB_INT(r->line), DB_INT(r->journal),
+        DB_INT(r->is_foreign * IS_FOREIGN + r->is_by_handler * IS_BY_HANDLER +
+               r->is_unread * IS_UNREAD),
+        DB_INT(r->first_ms), DB_INT(r->refused_ms), DB_INT(r->resent_ms), DB_INT(r->processed_ms),
+        DB_INT(r->assumed_ms), DB_INT(r->outdated_ms));
+}
+
+static const char *keep_or_empty(struct db_rows *rows, struct arena *arena)
+{
+    const char *text = db_keep(rows, arena);
+
+    return text ? text : "";
+}
+
+static struct record_place load_place(struct db_rows *rows, struct arena *arena)
+{
+    struct record_place place = {.topic = db_keep(rows, arena)};
+
+    place.partition = db_int(rows);
+    place.offset = db_int(rows);
+    return place;
+}
+
+/* The dismissals may be read again while the refusal is still in use. */
+static const struct dismissal *keep_dismissal(const struct dismissal *d, struct arena *arena)
+{
+    struct dismissal *copy;
+
+    if (!d)
+        return NULL;
+    copy = arena_alloc(arena, sizeof(*copy));
+    *copy =
+        (struct dismissal){.at_ms = d->at_ms,
+                           .by = d->by ? arena_strndup(arena, d->by, strlen(d->by)) : NULL,
+                           .note = d->note ? arena_strndup(arena, d->note, strlen(d->note)) : NULL};
+    return copy;
+}
+
+struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct arena *arena)
+{
+    struct refusal *r = memset(arena_alloc(arena, sizeof(*r)), 0, sizeof(*r));
+    uint64_t journal;
+    int64_t flags;
+
+    r->state = (enum refusal_state)((uint64_t)db_int(rows) % (REFUSAL_DISMISSED + 1));
+    r->id = db_keep(rows, arena);
+    r->part = db_keep(rows, arena);
+    r->status = keep_or_empty(rows, arena);
+    r->place = keep_or_empty(rows, arena);
+    r->service = db_keep(rows, arena);
+    r->refused_by = db_keep(rows, arena);
+    r->total = db_real(rows);
+    r->currency = keep_or_empty(rows, arena);
+    r->error = keep_or_empty(rows, arena);
+    r->wording = keep_or_empty(rows, arena);
+    r->cause = keep_or_empty(rows, arena);
+    r->record = load_place(rows, arena);
+    r->dead_letter = load_place(rows, arena);
+    r->line = db_int(rows);
+    journal = (uint64_t)db_int(rows) - 1;
+    r->journal = journal < s->journal_row_count ? s->journal_rows[journal].number : 0;
+    flags = db_int(rows);
+    r->is_foreign = flags & IS_FOREIGN;
+    r->is_by_handler = flags & IS_BY_HANDLER;
+    r->is_unread = flags & IS_UNREAD;
+    r->first_ms = db_int(rows);
+    r->refused_ms = db_int(rows);
+    r->resent_ms = db_int(rows);
+    r->processed_ms = db_int(rows);
+    r->assumed_ms = db_int(rows);
+    r->outdated_ms = db_int(rows);
+    if (r->state == REFUSAL_DISMISSED)
+        r->dismissal = keep_dismissal(refusal_find_dismissal(r, &s->catalog.dismissals), arena);
+    return r;
+}
+
+/* ---- the inbox ---- */
+
+static int by_line(const void *a, const void *b)
+{
+    return COMPARE((*(const struct refusal *const *)a)->line,
+                   (*(const struct refusal *const *)b)->line);
+}
+
+/* In the order of the lines, so that a compressed file is unpacked once. */
+static void read_orders(struct store *s, struct inbox *box)
+{
+    array_sort(&box->refusals, by_line);
+    ARRAY_EACH (each, &box->refusals) {
+        struct refusal *r = *each;
+        const struct fact_line *line =
+            r->refused_by ? NULL : store_read_line(s, r->line, &s->story.arena);
+
+        if (line && line->parsed.order.kind == JSON_OBJECT)
+            r->order = arena_strndup(&box->arena, line->parsed.order.text, line->parsed.order.len);
+        arena_reset(&s->story.arena);
+    }
+}
+
+static void take_unconfirmed(struct store *s, struct inbox *box)
+{
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT o.id, t.name, topics.name, logs.part, l.offset, record_ms + read_after,"
+                  " d.error FROM unconfirmed u JOIN lines l ON l.n = u.line"
+                  " JOIN order_rows o ON o.n = u.order_n JOIN details d ON d.line = u.line"
+                  " JOIN logs ON logs.n = log JOIN topics ON topics.n = logs.topic"
+                  " LEFT JOIN statuses t ON t.n = l.status ORDER BY 6 DESC, 5 DESC", );
+
+    while (db_next(&rows)) {
+        struct assumption *a = array_add(&box->assumptions);
+
+        a->id = db_keep(&rows, &box->arena);
+        a->status = keep_or_empty(&rows, &box->arena);
+        a->record = load_place(&rows, &box->arena);
+        a->assumed_ms = db_int(&rows);
+        a->why = keep_or_empty(&rows, &box->arena);
+    }
+}
+
+void store_take_inbox(struct store *s, enum store_scope scope)
+{
+    struct inbox *box = &s->answers.inbox;
+    struct db_rows rows;
+
+    if (scope == STORE_NO_REFUSALS)
+        return;
+    rows = db_select(&s->db,
+                     "SELECT " REFUSAL_COLUMNS " FROM refusal_rows r WHERE state < 2"
+                     " OR refused_ms >= ?",
+                     DB_INT(scope == STORE_RECENT_REFUSALS ? s->now_ms - RECENT_MS : INT64_MIN));
+    while (db_next(&rows))
+        *array_add(&box->refusals) = store_refusal_load(s, &rows, &box->arena);
+    if (scope == STORE_WHOLE_REFUSALS)
+        read_orders(s, box);
+    if (scope >= STORE_ALL_REFUSALS)
+        take_unconfirmed(s, box);
+    box->is_trace = s->answers.is_traced;
+    box->unconfirmed = db_number(&s->db, "SELECT count(*) FROM unconfirmed", );
+    box->dismissed = db_number(&s->db, "SELECT count(*) FROM refusal_rows WHERE state = ?",
+                               DB_INT(REFUSAL_DISMISSED));
+    inbox_sum_up(box);
+}
+
+/* ---- for a redrive ---- */
+
+static const struct fact *find_in_story(struct store *s, int64_t order, int64_t line)
+{
+    story_reset(&s->story);
+    store_lines_story(s, order, 0, &s->story);
+    ARRAY_EACH (f, &s->story.facts) {
+        if ((*f)->line == line && (*f)->refusal)
+            return *f;
+    }
+    return NULL;
+}
+
+const struct fact *store_find_failure(struct store *s, const char *place, bool is_record,
+                                      const char *group, int64_t since_ms)
+{
+    const struct fact *found = NULL;
+    struct db_rows rows;
+
+    if (!store_begin(s, false))
+        return NULL;
+    rows = db_select(&s->db,
+                     is_record ? "SELECT order_n, n FROM details JOIN lines ON n = line WHERE"
+                                 " record = ? AND record_ms + read_after >= ? ORDER BY n DESC"
+                               : "SELECT order_n, n FROM details JOIN lines ON n = line WHERE"
+                                 " letter = ? AND record_ms + read_after >= ? ORDER BY n DESC",
+                     DB_TEXT(place), DB_INT(since_ms));
+    while (!found && db_next(&rows)) {
+        int64_t order = db_int(&rows);
+
+        found = find_in_story(s, order, db_int(&rows));
+        if (found && group && found->refusal->service &&
+            strcmp(found->refusal->service, group) != 0)
+            found = NULL;
+    }
+    return db_end(&s->db) ? found : NULL;
+}

@@ -1,0 +1,126 @@
+/* The tables. The first group holds what the journals say, and the second what follows from that.
+ * The views that users may rely on are in store_sql.c. */
+
+#include "monitor/store/store_internal.h"
+
+/* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
+#define SCHEMA_VERSION 1
+
+const uint64_t store_version =
+    SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
+                            1000000 * sizeof(struct group_topic));
+
+static const char facts[] =
+    "CREATE TABLE state (name TEXT PRIMARY KEY, value INT) WITHOUT ROWID;"
+    "CREATE TABLE journals (n INTEGER PRIMARY KEY, path TEXT UNIQUE, service TEXT);"
+
+    /* See struct store_file and struct file_sums. A number is never used twice. */
+    "CREATE TABLE files (n INTEGER PRIMARY KEY AUTOINCREMENT, journal INT, first_ms INT, head INT,"
+    " stamp INT, shape INT, is_packed INT, is_read INT, is_trace INT, read_to INT, mark_at INT,"
+    " mark_len INT, mark INT, oldest_ms INT, bad_lines INT DEFAULT 0, had_others INT DEFAULT 0,"
+    " problem TEXT);"
+    /* Where reading can begin in a compressed file: see struct line_point. */
+    "CREATE TABLE points (line INTEGER PRIMARY KEY, bit INT, begun INT, window BLOB);"
+
+    /* The catalog. */
+    "CREATE TABLE topics (n INTEGER PRIMARY KEY, name TEXT, facts BLOB);"
+    "CREATE TABLE logs (n INTEGER PRIMARY KEY, topic INT, part INT, epoch INT, first INT);"
+    "CREATE TABLE groups (name TEXT PRIMARY KEY, file INT, facts BLOB, topics BLOB,"
+    " positions BLOB, gaps BLOB);"
+    "CREATE TABLE statuses (n INTEGER PRIMARY KEY, topic INT, name TEXT);"
+
+    /* One row for each order, and for lines that have no id but belong together. A tracker's order
+     * has its topic and customer here, since two shops may use the same id. */
+    "CREATE TABLE ids (n INTEGER PRIMARY KEY, key TEXT, topic INT, customer TEXT);"
+    "CREATE INDEX ids_by_key ON ids (key);"
+
+    /* One row for each line about a record: see struct fact. Kind 1 is FACT_RECORD. The times of the
+     * line and of the order are stored as differences from that of the record, which are short. */
+    "CREATE TABLE lines (n INTEGER PRIMARY KEY, order_n INT, kind INT, flags INT, journal INT,"
+    " log INT, offset INT, read_after INT, record_ms INT, made_before INT, first_ms INT,"
+    " first_partition INT, first_offset INT, value INT, key INT, status INT, part TEXT,"
+    " customer TEXT, currency TEXT, total REAL, names TEXT, service TEXT);"
+    "CREATE INDEX lines_by_order ON lines (order_n);"
+    "CREATE INDEX records ON lines (log, offset, order_n, record_ms) WHERE kind = 1;"
+
+    /* See struct fact_detail. A redrive finds a failure by one of the two places. */
+    "CREATE TABLE details (line INTEGER PRIMARY KEY, error TEXT, error_class TEXT, topic TEXT,"
+    " part INT, offset INT, source TEXT, service TEXT, letter TEXT, record TEXT);"
+    "CREATE INDEX details_by_letter ON details (letter) WHERE letter NOT NULL;"
+    "CREATE INDEX details_by_record ON details (record) WHERE record NOT NULL;"
+
+    /* See store_match.c. */
+    "CREATE TABLE guests (line INTEGER PRIMARY KEY, key TEXT);"
+    "CREATE TABLE clues (clue INT, is_host INT, line INT, PRIMARY KEY (clue, is_host, line))"
+    " WITHOUT ROWID;"
+    "CREATE TABLE unmatched (kind INT, line INT, PRIMARY KEY (kind, line)) WITHOUT ROWID;"
+
+    /* The orders whose derived rows are out of date. */
+    "CREATE TABLE stale (n INTEGER PRIMARY KEY);";
+
+static const char derived[] =
+    /* `status` is NULL if the order does not exist, and 0 if it has no status yet. `past` is what it
+     * has added to the tallies, and `names` are its rows in that table. */
+    "CREATE TABLE order_rows (n INTEGER PRIMARY KEY, status INT, since_ms INT, is_refused INT,"
+    " total REAL, currency TEXT, id TEXT, customer TEXT, has_failures INT, past BLOB, names TEXT);"
+    "CREATE INDEX orders_by_status ON order_rows (status, since_ms);"
+    "CREATE TABLE names (name TEXT COLLATE NOCASE, kind INT, order_n INT,"
+    " PRIMARY KEY (name, kind, order_n)) WITHOUT ROWID;"
+    "CREATE TABLE tallies (kind INT, a INT, b INT, c INT, currency TEXT, count INT, amount INT,"
+    " PRIMARY KEY (kind, a, b, c, currency)) WITHOUT ROWID;"
+
+    /* See struct refusal. States below 2 are open. */
+    "CREATE TABLE refusal_rows (order_n INT, state INT, id TEXT, part TEXT, status TEXT,"
+    " place TEXT, service TEXT, refused_by TEXT, total REAL, currency TEXT, error TEXT,"
+    " wording TEXT, cause TEXT, record_topic TEXT, record_partition INT, record_offset INT,"
+    " letter_topic TEXT, letter_partition INT, letter_offset INT, line INT, journal INT, flags INT,"
+    " first_ms INT, refused_ms INT, resent_ms INT, processed_ms INT, assumed_ms INT,"
+    " outdated_ms INT);"
+    "CREATE INDEX refusals_by_order ON refusal_rows (order_n);"
+    "CREATE TABLE unconfirmed (order_n INT, line INT, PRIMARY KEY (order_n, line)) WITHOUT ROWID;"
+
+    /* Where a copy gives a record another state at a service than the commit does. */
+    "CREATE TABLE overruled (order_n INT, service TEXT, state INT, by_commit INT, log INT,"
+    " offset INT);"
+    "CREATE INDEX overruled_by_order ON overruled (order_n);"
+
+    /* The records of orders with copies. A commit that passes one makes its order stale. */
+    "CREATE TABLE watched (log INT, offset INT, order_n INT, PRIMARY KEY (log, offset, order_n))"
+    " WITHOUT ROWID;";
+
+void store_schema_create(struct db *db)
+{
+    if (db_number(db, "SELECT count(*) FROM sqlite_master", ) > 0)
+        return;
+    db_script(db, facts);
+    db_script(db, derived);
+}
+
+void store_schema_clear_derived(struct db *db)
+{
+    db_script(db, "DELETE FROM order_rows; DELETE FROM names; DELETE FROM tallies;"
+                  "DELETE FROM refusal_rows; DELETE FROM unconfirmed; DELETE FROM overruled;"
+                  "DELETE FROM watched; INSERT OR IGNORE INTO stale SELECT n FROM ids");
+}
+
+void store_schema_clear(struct db *db)
+{
+    db_script(db, "DELETE FROM state; DELETE FROM files; DELETE FROM points; DELETE FROM topics;"
+                  "DELETE FROM logs; DELETE FROM groups; DELETE FROM statuses; DELETE FROM ids;"
+                  "DELETE FROM lines; DELETE FROM details; DELETE FROM guests; DELETE FROM clues;"
+                  "DELETE FROM unmatched; DELETE FROM stale");
+    store_schema_clear_derived(db);
+}
+
+int64_t store_state(struct db *db, const char *name)
+{
+    return db_number(db, "SELECT value FROM state WHERE name = ?", DB_TEXT(name));
+}
+
+bool store_set_state(struct db *db, const char *name, uint64_t value)
+{
+    if (store_state(db, name) == (int64_t)value)
+        return false;
+    db_run(db, "REPLACE INTO state VALUES (?, ?)", DB_TEXT(name), DB_INT(value));
+    return true;
+}

@@ -1,0 +1,306 @@
+/* Counts what waits for each service. That is a range of offsets above its commit, so a commit
+ * changes no row of a record. */
+
+#include "monitor/store/store_internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+
+static const char *keep(struct store *s, const char *text)
+{
+    return arena_strndup(&s->answers.services.arena, text, strlen(text));
+}
+
+/* ---- by the commits ---- */
+
+/* A bit for each order. */
+struct order_set {
+    uint8_t *bits;
+    int64_t size;
+};
+
+/* Returns true if the order is new. */
+static bool add_order(const struct order_set *set, int64_t order)
+{
+    uint8_t bit = (uint8_t)(1 << (order & 7));
+
+    if (order < 0 || order >= set->size || set->bits[order / 8] & bit)
+        return false;
+    set->bits[order / 8] |= bit;
+    return true;
+}
+
+static int64_t count_records(struct store *s, const struct partition_log *log, int64_t from,
+                             int64_t to, int64_t since_ms)
+{
+    if (from >= to)
+        return 0;
+    return db_number(&s->db,
+                     "SELECT count(DISTINCT offset) FROM lines INDEXED BY records WHERE kind = 1"
+                     " AND log = ? AND offset >= ? AND offset < ? AND record_ms >= ?",
+                     DB_INT(log->number), DB_INT(from), DB_INT(to), DB_INT(since_ms));
+}
+
+static void take_record(struct store *s, int64_t line, struct waiting_record *r)
+{
+    struct db_rows rows = db_select(&s->db,
+                                    "SELECT offset, record_ms, " WAITING_SINCE ", (SELECT id FROM"
+                                    " order_rows WHERE n = order_n) FROM lines WHERE n = ?",
+                                    DB_INT(line));
+    const char *id;
+
+    if (!db_next(&rows))
+        return;
+    r->offset = db_int(&rows);
+    r->time_ms = db_int(&rows);
+    r->since_ms = db_int(&rows);
+    id = db_text(&rows);
+    r->order = keep(s, id ? id : "");
+}
+
+/* A record of which the service has made a copy does not wait for it, even above its commit. */
+static void take_waiting(struct store *s, struct service *v, const struct partition_log *log,
+                         struct group_debt debt, const struct order_set *orders)
+{
+    struct service_partition *p = &v->partitions.items[v->partitions.count - 1];
+    struct db_rows rows = db_select(
+        &s->db,
+        "SELECT offset, order_n, n FROM lines INDEXED BY records WHERE kind = 1"
+        " AND log = ? AND offset >= ? AND record_ms >= ? AND offset NOT IN"
+        " (SELECT offset FROM overruled WHERE service = ? AND log = ?1) ORDER BY offset",
+        DB_INT(log->number), DB_INT(debt.waits_from), DB_INT(debt.since_ms), DB_TEXT(v->name));
+
+    for (int64_t last = -1, offset; db_next(&rows); last = offset) {
+        offset = db_int(&rows);
+        if (offset == last) /* the journal is there twice */
+            continue;
+        v->waiting_orders += add_order(orders, db_int(&rows));
+        if (p->waiting < 2)
+            take_record(s, db_int(&rows), &p->oldest[p->waiting]);
+        p->waiting++;
+    }
+    v->waiting += p->waiting;
+}
+
+static void take_partition(struct store *s, struct service *v, const struct group *g,
+                           const struct partition_log *log, const struct order_set *orders)
+{
+    const struct group_position *position = group_position(g, log);
+    struct group_debt debt = group_debt(g, log);
+    struct service_partition *p = array_add(&v->partitions);
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT offset, record_ms FROM lines INDEXED BY records WHERE"
+                  " kind = 1 AND log = ? AND offset < ? ORDER BY offset DESC LIMIT 1",
+                  DB_INT(log->number), DB_INT(position->commit.offset));
+
+    *p = (struct service_partition){.topic = v->topics.items[v->topics.count - 1],
+                                    .partition = log->partition,
+                                    .epoch = log->epoch,
+                                    .is_replaced = log->is_replaced,
+                                    .commit = position->commit,
+                                    .first_seen_ms = group_reads(g, log->topic)->first_seen_ms,
+                                    .has_passed = db_next(&rows)};
+    if (p->has_passed && db_int(&rows) == p->commit.offset - 1)
+        p->passed_ms = db_int(&rows);
+    take_waiting(s, v, log, debt, orders);
+    v->missed_ms = MAX(v->missed_ms, position->missed_ms);
+    v->missed += count_records(s, log, debt.offset, debt.waits_from, debt.since_ms);
+    ARRAY_EACH (gap, &g->gaps) {
+        if (gap->log == log->number)
+            v->missed += count_records(s, log, gap->from, MIN(gap->to, debt.offset), 0);
+    }
+}
+
+static int by_place(const void *left, const void *right)
+{
+    const struct service_partition *a = left;
+    const struct service_partition *b = right;
+
+    if (a->topic != b->topic)
+        return strcmp(a->topic, b->topic);
+    return a->partition != b->partition ? COMPARE(a->partition, b->partition)
+                                        : COMPARE(a->epoch, b->epoch);
+}
+
+static int by_text(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+static void take_group(struct store *s, const struct group *g, const struct order_set *orders)
+{
+    struct service v = {.name = keep(s, g->name), .group = g->facts};
+
+    ARRAY_EACH (t, &g->topics) {
+        const struct topic *topic = s->catalog.topics.all.items[t->topic];
+
+        if (!topic_is_traced(topic) || !group_reads(g, topic))
+            continue;
+        *array_add(&v.topics) = keep(s, topic->facts.name);
+        ARRAY_EACH (log, &topic->logs)
+            take_partition(s, &v, g, *log, orders);
+    }
+    if (v.topics.count == 0)
+        return;
+    if (v.waiting > 0)
+        memset(orders->bits, 0, (size_t)orders->size / 8 + 1);
+    array_sort(&v.topics, by_text);
+    array_sort(&v.partitions, by_place);
+    *array_add(&s->answers.services.all) = v;
+}
+
+/* ---- by the copies ---- */
+
+static int by_name(const void *a, const void *b)
+{
+    return strcmp(((const struct service *)a)->name, ((const struct service *)b)->name);
+}
+
+/* Adds the service if only its copies name it, as with a share group. Returns NULL for an ignored
+ * one. The other services may move. */
+static struct service *service_named(struct store *s, const char *name)
+{
+    struct service_summary *all = &s->answers.services;
+    const struct group *g = groups_find(&s->catalog.groups, name);
+
+    if (!name || (s->options.trace && trace_settings_ignores(s->options.trace, name)))
+        return NULL;
+    if (!service_summary_find(all, name)) {
+        *array_add(&all->all) =
+            (struct service){.name = keep(s, name),
+                             .group = g ? g->facts : (struct group_facts){.pace.members = -1}};
+        array_sort(&all->all, by_name);
+    }
+    return &all->all.items[service_summary_find(all, name) - all->all.items];
+}
+
+/* The commit has counted the record in one state, and the copy overrules it. */
+static void take_overruled(struct store *s)
+{
+    struct db_rows rows = db_select(
+        &s->db, "SELECT service, state, by_commit, count(*) FROM overruled GROUP BY 1, 2, 3", );
+
+    while (db_next(&rows)) {
+        struct service *v = service_named(s, db_text(&rows));
+        int64_t state = db_int(&rows);
+        int64_t by_commit = db_int(&rows);
+        int64_t count = db_int(&rows);
+
+        if (!v)
+            continue;
+        v->missed -= by_commit == SERVICE_MISSED ? MIN(count, v->missed) : 0;
+        v->retrying += state == SERVICE_RETRYING ? count : 0;
+        v->missed += state == SERVICE_MISSED ? count : 0;
+    }
+}
+
+static bool is_readable(const struct topic *t)
+{
+    return t && !t->facts.is_dropped && !*t->facts.problem;
+}
+
+static void take_refusals(struct store *s)
+{
+    struct service_summary *all = &s->answers.services;
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT service, letter_topic, sum(state < 2), sum(state = 1) FROM refusal_rows"
+                  " WHERE refused_by NOTNULL GROUP BY 1, 2", );
+
+    while (db_next(&rows)) {
+        struct service *v = service_named(s, db_text(&rows));
+        const struct topic *letters = topics_find(&s->catalog.topics, db_text(&rows));
+        int64_t open = db_int(&rows);
+
+        all->has_refusals = true;
+        all->refused += open;
+        *(v ? &v->refused : &all->refused_by_nobody) += open;
+        if (!v)
+            continue;
+        v->sent_again += db_int(&rows);
+        v->knows_refusals |= is_readable(letters);
+    }
+    rows = db_select(&s->db,
+                     "SELECT service, cause, count(*), id, max(refused_ms) FROM refusal_rows"
+                     " WHERE refused_by NOTNULL AND state < 2 GROUP BY 1, 2 ORDER BY 5", );
+    while (db_next(&rows)) {
+        struct service *v = service_named(s, db_text(&rows));
+        const char *cause = db_keep(&rows, &all->arena);
+        int64_t count = db_int(&rows);
+
+        if (!v || !cause)
+            continue;
+        v->refused_order = db_keep(&rows, &all->arena);
+        if (count > v->cause_count || (count == v->cause_count && strcmp(cause, v->cause) < 0)) {
+            v->cause = cause;
+            v->cause_count = count;
+        }
+    }
+}
+
+/* An empty dead letter topic is that of a service only if nobody else could own it. */
+static const char *owner_of(const struct store *s, const struct topic_facts *letters)
+{
+    const struct topic *source = topics_find(&s->catalog.topics, letters->source);
+    const char *found = NULL;
+
+    if (*letters->service || !*letters->source)
+        return letters->service;
+    ARRAY_EACH (g, &s->catalog.groups.all) {
+        if (!group_reads(*g, source))
+            continue;
+        if (found)
+            return "";
+        found = (*g)->name;
+    }
+    return found ? found : "";
+}
+
+static int by_topic(const void *a, const void *b)
+{
+    return strcmp(((const struct topic_facts *)a)->name, ((const struct topic_facts *)b)->name);
+}
+
+static void take_topics(struct store *s)
+{
+    struct service_summary *all = &s->answers.services;
+
+    ARRAY_EACH (each, &s->catalog.topics.all) {
+        const struct topic_facts *t = &(*each)->facts;
+
+        if (!t->has_orders && !t->has_copies)
+            continue;
+        *array_add(&all->topics) = *t;
+        all->listed_ms = MAX(all->listed_ms, t->listed_ms);
+        if (t->role == TOPIC_DEAD_LETTER && is_readable(*each) &&
+            service_summary_find(all, owner_of(s, t)))
+            service_named(s, owner_of(s, t))->knows_refusals = true;
+    }
+    array_sort(&all->topics, by_topic);
+}
+
+void store_take_services(struct store *s, bool with_refusals)
+{
+    struct service_summary *all = &s->answers.services;
+    struct order_set orders = {.size = db_number(&s->db, "SELECT max(n) + 1 FROM ids", )};
+
+    service_summary_release(all);
+    if (!s->answers.is_traced)
+        return;
+    orders.size = MIN(MAX(orders.size, 0), INT32_MAX);
+    orders.bits = mem_alloc((size_t)orders.size / 8 + 1);
+    ARRAY_EACH (g, &s->catalog.groups.all) {
+        all->groups_ms = MAX(all->groups_ms, (*g)->facts.line_ms);
+        take_group(s, *g, &orders);
+    }
+    free(orders.bits);
+    array_sort(&all->all, by_name);
+    take_overruled(s);
+    if (with_refusals)
+        take_refusals(s);
+    take_topics(s);
+}

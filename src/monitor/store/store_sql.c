@@ -1,0 +1,94 @@
+/* `monitor --sql`. The views are a promise to users, and docs/formats.md describes them. The tables
+ * behind them are not. */
+
+#include "monitor/store/store_internal.h"
+
+#include <string.h>
+
+#define TIME(ms) "strftime('%Y-%m-%dT%H:%M:%fZ', (" ms ") / 1000.0, 'unixepoch')"
+#define PLACE(r) r "_topic || '/' || " r "_partition || ' @' || " r "_offset"
+
+_Static_assert(FACT_IS_REFUSAL == 16 && FACT_IS_ASSUMED == 128 && REFUSAL_DISMISSED == 4,
+               "the SQL has these numbers");
+
+// clang-format off
+static const char views[] =
+    "CREATE TEMP VIEW orders AS SELECT id, status_name(status) AS status,"
+    " status_is_open(status) AS is_open, since_ms < status_deadline(status) AS is_overdue,"
+    " is_refused, " TIME("since_ms") " AS since, customer, total, nullif(currency, '') AS currency"
+    " FROM order_rows WHERE order_rows.status NOTNULL;"
+
+    /* A journal may be there twice. */
+    "CREATE TEMP VIEW events AS SELECT DISTINCT o.id AS order_id, l.part, s.name AS status,"
+    " " TIME("record_ms") " AS time, t.name AS topic, logs.part AS \"partition\", l.offset,"
+    " CASE WHEN kind = 1 THEN NULL WHEN flags & 16 THEN 'refused' WHEN flags & 128 THEN 'assumed'"
+    " ELSE 'processed' END AS outcome"
+    " FROM lines l JOIN order_rows o ON o.n = order_n JOIN logs ON logs.n = log"
+    " JOIN topics t ON t.n = logs.topic LEFT JOIN statuses s ON s.n = l.status WHERE kind != 2;"
+
+    "CREATE TEMP VIEW refusals AS SELECT id AS order_id, part, nullif(status, '') AS status, service,"
+    " CASE state WHEN 0 THEN 'refused' WHEN 1 THEN 'sent again' WHEN 2 THEN 'processed'"
+    " WHEN 3 THEN 'corrected' ELSE 'dismissed' END AS state, state < 2 AS is_open,"
+    " state < 2 AND outdated_ms > 0 AS is_outdated, cause, error, " TIME("refused_ms") " AS refused,"
+    " " PLACE("record") " AS record, " PLACE("letter") " AS dead_letter, total,"
+    " nullif(currency, '') AS currency FROM refusal_rows;"
+
+    "CREATE TEMP TABLE services (name TEXT, members INT, waiting INT, waiting_orders INT,"
+    " retrying INT, refused INT, missed INT, oldest_waiting TEXT);";
+// clang-format on
+
+static void add_services(struct store *s)
+{
+    ARRAY_EACH (v, &s->answers.services.all)
+        db_run(&s->db,
+               "INSERT INTO services VALUES (?, nullif(?, -1), ?, ?, ?, ?, ?, " TIME(
+                   "nullif(?, 0)") ")",
+               DB_TEXT(v->name), DB_INT(v->group.pace.members), DB_INT(v->waiting),
+               DB_INT(v->waiting_orders), DB_INT(v->retrying), DB_INT(v->refused),
+               DB_INT(v->missed), DB_INT(v->oldest_waiting_ms));
+}
+
+static void take_rows(struct db_rows *rows, struct sql_result *out)
+{
+    out->columns = (size_t)db_column_count(rows);
+    for (int i = 0; i < db_column_count(rows); i++) {
+        const char *name = db_column_name(rows, i);
+
+        array_add(&out->cells)->text = arena_strndup(&out->arena, name, strlen(name));
+    }
+    while (db_next(rows)) {
+        for (size_t i = 0; i < out->columns; i++) {
+            struct sql_cell *cell = array_add(&out->cells);
+
+            cell->is_number = db_next_kind(rows) == DB_INTEGER || db_next_kind(rows) == DB_NUMBER;
+            cell->text = db_keep(rows, &out->arena);
+        }
+    }
+}
+
+int store_sql(struct store *s, const char *query, struct sql_result *out, struct err *e)
+{
+    struct db_rows rows;
+
+    if (!store_begin(s, false))
+        return err_set(e, ERR_RUNTIME, "--sql: the journals have no line yet");
+    db_script(&s->db, views);
+    add_services(s);
+    if (s->db.error) {
+        db_end(&s->db);
+        return err_set(e, ERR_RUNTIME, "--sql: %s", s->db.why);
+    }
+    rows = db_select_foreign(&s->db, query);
+    take_rows(&rows, out);
+    db_free(&rows);
+    if (s->db.error)
+        err_set(e, ERR_USAGE, "--sql: %s; the views are orders, events, refusals and services",
+                s->db.why);
+    /* The mistake is the user's, unless SQLite has found damage on the way. */
+    if (!strstr(s->db.why, "malformed"))
+        s->db.error = DB_OK;
+    db_script(&s->db,
+              "DROP VIEW orders; DROP VIEW events; DROP VIEW refusals; DROP TABLE services");
+    db_end(&s->db);
+    return e->kind == ERR_NONE ? 0 : -1;
+}

@@ -1,0 +1,64 @@
+#include "support/stored_journal.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "support/test.h"
+
+#define DAY_MS 86400000
+
+void stored_journal_open(struct stored_journal *j, const struct store_options *options)
+{
+    static const struct field_list no_fields;
+    struct store_options o = options ? *options : (struct store_options){0};
+    const char *folder = getenv("TMPDIR");
+
+    snprintf(j->path, sizeof(j->path), "%s/journal-XXXXXX", folder ? folder : "/tmp");
+    assert_int_equal(close(mkstemp(j->path)), 0);
+    o.folder = "-";
+    o.final_statuses = o.final_statuses ? o.final_statuses : "";
+    o.overdue_after = o.overdue_after ? o.overdue_after : "";
+    o.fields = o.fields ? o.fields : &no_fields;
+    o.clock = clock_system();
+    j->store = store_new(&o);
+    store_name_journal(j->store, j->path, "");
+}
+
+void stored_journal_close(struct stored_journal *j)
+{
+    if (j->store)
+        unlink(j->path);
+    store_free(j->store);
+    j->store = NULL;
+}
+
+static void append(struct stored_journal *j, const char *text, size_t len, const char *end)
+{
+    FILE *file = fopen(j->path, "ae");
+
+    assert_non_null(file);
+    fprintf(file, "%.*s%s", (int)len, text, end);
+    assert_int_equal(fclose(file), 0);
+}
+
+void stored_journal_add(struct stored_journal *j, const char *lines)
+{
+    append(j, lines, strlen(lines), "");
+}
+
+void stored_journal_add_line(struct stored_journal *j, const char *text, size_t len)
+{
+    append(j, text, len, "\n");
+}
+
+struct answers *stored_journal_take(struct stored_journal *j, int64_t now_ms)
+{
+    store_look_again(j->store);
+    while (store_update(j->store, 1000))
+        ;
+    store_take(j->store, STORE_WHOLE_REFUSALS, now_ms, now_ms - now_ms % DAY_MS);
+    assert_false(store_must_recover(j->store));
+    return store_answers(j->store);
+}

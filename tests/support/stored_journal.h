@@ -1,0 +1,23 @@
+#pragma once
+
+#include "monitor/store/store.h"
+
+/* A journal in a temporary file, and a temporary store that reads it. */
+struct stored_journal {
+    char path[256];
+    struct store *store;
+};
+
+/* Of `options`, which may be NULL, the settings for orders count; those left out have their
+ * defaults. */
+void stored_journal_open(struct stored_journal *j, const struct store_options *options);
+void stored_journal_close(struct stored_journal *j);
+
+/* Appends whole lines. */
+void stored_journal_add(struct stored_journal *j, const char *lines);
+
+/* Appends one line and its newline. */
+void stored_journal_add_line(struct stored_journal *j, const char *text, size_t len);
+
+/* Reads all that is new, and sums up. The day begins at midnight UTC. */
+struct answers *stored_journal_take(struct stored_journal *j, int64_t now_ms);
