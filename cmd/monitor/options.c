@@ -27,36 +27,89 @@ static void add_args(struct table *t, const struct arg *args, size_t count)
     t->count += (int)count;
 }
 
-static void add_files_and_reports(struct table *t, struct options *o)
+static void add_questions_about_orders(struct table *t, struct options *o)
 {
     const struct arg args[] = {
+        arg_group("Ask about orders, then exit"),
+        arg_text(0, "order", "ID", &o->order,
+                 "Print what happened to this order. If ID is a customer's id or a value of one of "
+                 "monitor.fields, list the matching orders. The search includes rotated journal "
+                 "files. With --json, print the journal lines of the order."),
+        arg_flag(0, "orders", &o->orders, "Print how many open orders are in each status."),
+        arg_text(0, "status", "NAME", &o->status,
+                 "With --orders: list the orders in this status. The oldest is first."),
+        arg_flag(0, "overdue", &o->overdue, "List the overdue orders."),
+        arg_flag(0, "refused", &o->refused,
+                 "List the refused orders. The list shows which of them were processed later. "
+                 "Without --json, it also has the orders whose success is only assumed."),
+        arg_flag(0, "by-cause", &o->by_cause, "With --refused: group the open refusals by cause."),
+        arg_flag(0, "services", &o->services,
+                 "List the services of a trace. The list shows how many records wait for each."),
+        arg_text(0, "sql", "QUERY", &o->sql,
+                 "Print the result of a SELECT. The views are `orders`, `events`, `refusals` and "
+                 "`services`."),
+        arg_flag(0, "csv", &o->csv, "With --sql: print CSV for a spreadsheet."),
+        arg_flag(0, "json", &o->json,
+                 "Print JSON. This applies to --order, --orders, --overdue, --refused, --services "
+                 "and --sql. By itself, this option prints one report as a JSON object."),
+        arg_text(0, "since", "DURATION", &o->since,
+                 "Ignore lines that are older, such as `15m` or `2h`. Other examples are `90s` and "
+                 "`1d12h`. The time counts back from the start of the monitor, and also applies to "
+                 "the screen and the page. Rotated journal files are read as far back as needed."),
+
+        arg_group("Close refusals"),
+        arg_flag(0, "dismiss", &o->dismiss,
+                 "Close refusals without sending their orders again. Select the refusals with "
+                 "--cause or --order."),
+        arg_flag(0, "reopen", &o->reopen,
+                 "Undo --dismiss. Select the refusals with --cause or --order."),
+        arg_text(0, "cause", "TEXT", &o->cause, "Select those whose cause or error contains TEXT."),
+        arg_text(0, "exact-cause", "TEXT", &o->exact_cause,
+                 "Select those whose cause is exactly TEXT."),
+        arg_text(0, "service", "NAME", &o->service, "Select only those of this consumer group."),
+        arg_text(0, "note", "TEXT", &o->note, "Record TEXT as your reason."),
+    };
+
+    add_args(t, args, sizeof(args) / sizeof(args[0]));
+}
+
+static void add_reports_and_files(struct table *t, struct options *o)
+{
+    const struct arg args[] = {
+        arg_group("Watch the health"),
+        arg_text(0, "listen", "HOST:PORT", &o->listen,
+                 "Serve the web page, `/metrics` and `/health`. The monitor then shows no screen. "
+                 "If you give only PORT, it listens on 127.0.0.1. See monitor.page_key for the "
+                 "access key of the page."),
+        arg_flag(0, "once", &o->once, "Print one report as text, then exit."),
+        arg_flag(0, "check", &o->check,
+                 "Print the verdict in one line, as for Nagios. The exit status is 0 for OK, 1 for "
+                 "WARN, 2 for CRIT and 3 for UNKNOWN."),
+        arg_text(0, "fail-on", "LEVEL", &o->fail_on,
+                 "With --check: fail from `warn` or from `crit` on. With `warn`, the default, all "
+                 "verdicts except OK give a nonzero exit status. With `crit`, only CRIT does."),
+        arg_flag(0, "metrics", &o->metrics, "Print the metrics for Prometheus, then exit."),
+        arg_text(0, "output", "FILE", &o->output,
+                 "With --metrics: replace FILE instead of printing. FILE is replaced atomically, "
+                 "and gets the classic text format of Prometheus, which node_exporter reads."),
+        arg_int(0, "watch", "SECONDS", 1, 86400, &o->watch_seconds,
+                "Repeat --once, --json or --metrics at this interval."),
+
+        arg_rare_group("Journals"),
         {"events", 0, ARG_SETTING, "FILE",
          "Read this journal. This is the same as the argument JOURNAL. FILE may be a quoted "
-         "pattern, such as "
-         "`'logs/*/tracker.events'`. Can be repeated.",
+         "pattern, such as `'logs/*/tracker.events'`. Can be repeated.",
          "monitor.events_file", .list = &o->events},
         {"log", 0, ARG_SETTING, "FILE",
          "Read this log. With several journals, give one --log for each, in the same order. With "
          "`-`, read no log. The default is the `.log` file next to the journal.",
          "monitor.log_file", .list = &o->logs},
-        arg_flag(0, "once", &o->once, "Print one report as text, then exit."),
-        arg_flag(0, "json", &o->json,
-                 "Print one report as a JSON object, then exit. This option also selects JSON for "
-                 "--order, --orders, --overdue, --refused, --services and --sql."),
-        arg_flag(0, "check", &o->check,
-                 "Print the verdict in one line, as a Nagios plugin does. The exit status is 0 for "
-                 "OK, 1 for WARN, 2 for CRIT and 3 for UNKNOWN."),
-        arg_text(0, "fail-on", "LEVEL", &o->fail_on,
-                 "With --check: choose which verdicts give a nonzero exit status. With `warn`, the "
-                 "default, all verdicts except OK do. With `crit`, only CRIT does."),
-        arg_flag(0, "metrics", &o->metrics, "Print the metrics for Prometheus, then exit."),
-        arg_text(0, "output", "FILE", &o->output,
-                 "With --metrics: replace FILE atomically instead of printing. FILE gets the "
-                 "classic text format of Prometheus, which node_exporter reads."),
-        arg_text(0, "listen", "HOST:PORT", &o->listen,
-                 "Serve the web page, `/metrics` and `/health` over HTTP instead of showing the "
-                 "screen. If you give only PORT, the monitor listens on 127.0.0.1. See "
-                 "monitor.page_key for the access key of the page."),
+        arg_flag(0, "no-history", &o->no_history,
+                 "Start faster by reading only the end of a large journal. The counts may then be "
+                 "too low."),
+        arg_flag(0, "index", &o->index,
+                 "Bring the store up to date, then exit. Every question does this first, so this "
+                 "option only saves the next question some time."),
         arg_flag(0, "merge", &o->merge,
                  "Merge the journals and their rotated files into one journal on standard output, "
                  "with one line for each record."),
@@ -65,76 +118,22 @@ static void add_files_and_reports(struct table *t, struct options *o)
     add_args(t, args, sizeof(args) / sizeof(args[0]));
 }
 
-static void add_questions_about_orders(struct table *t, struct options *o)
-{
-    const struct arg args[] = {
-        arg_flag(0, "orders", &o->orders,
-                 "Print how many open orders are in each status, then exit."),
-        arg_text(0, "status", "NAME", &o->status,
-                 "With --orders: list the orders in this status, the oldest first."),
-        arg_flag(0, "overdue", &o->overdue, "List the overdue orders, then exit."),
-        arg_flag(0, "refused", &o->refused,
-                 "List the refused orders and show which of them were processed later, then exit. "
-                 "Without --json, the list also has the orders whose success is only assumed."),
-        arg_flag(0, "by-cause", &o->by_cause,
-                 "With --refused: group the open refusals by their cause."),
-        arg_flag(0, "dismiss", &o->dismiss,
-                 "Close refusals without sending their orders again. Select the refusals with "
-                 "--cause or --order."),
-        arg_flag(0, "reopen", &o->reopen,
-                 "Undo --dismiss. Select the refusals with --cause or --order."),
-        arg_text(
-            0, "cause", "TEXT", &o->cause,
-            "With --dismiss or --reopen: select the refusals whose cause or error contains TEXT."),
-        arg_text(0, "exact-cause", "TEXT", &o->exact_cause,
-                 "With --dismiss or --reopen: select the refusals whose cause is exactly TEXT."),
-        arg_text(0, "service", "NAME", &o->service,
-                 "With --dismiss or --reopen: select only the refusals of this consumer group."),
-        arg_text(0, "note", "TEXT", &o->note,
-                 "With --dismiss or --reopen: record TEXT as your reason."),
-        arg_flag(
-            0, "services", &o->services,
-            "List the services of a trace and how many records wait for each service, then exit."),
-        arg_text(0, "order", "ID", &o->order,
-                 "Print what happened to this order, then exit. If ID is a customer's id or a "
-                 "value of one of monitor.fields, list the matching orders. The search includes "
-                 "rotated journal files. With --json, print the journal lines of the order."),
-        arg_text(0, "sql", "QUERY", &o->sql,
-                 "Run a SELECT on the views `orders`, `events`, `refusals` and `services`, print "
-                 "its result, then exit."),
-        arg_flag(0, "csv", &o->csv, "With --sql: print CSV for a spreadsheet."),
-        arg_flag(0, "index", &o->index,
-                 "Bring the store up to date, then exit. Every question does this first, so this "
-                 "option only saves the next question some time."),
-    };
-
-    add_args(t, args, sizeof(args) / sizeof(args[0]));
-}
-
 static void add_display_and_limits(struct table *t, struct options *o)
 {
     const struct arg args[] = {
-        arg_text(
-            0, "since", "DURATION", &o->since,
-            "Ignore lines that are older than DURATION when the monitor starts, for example "
-            "`90s`, `15m`, `2h` or `1d12h`. Rotated journal files are read as far back as needed."),
-        arg_flag(0, "no-history", &o->no_history,
-                 "Start faster by reading only the end of a large journal. The counts may then be "
-                 "too low."),
-        arg_int(0, "watch", "SECONDS", 1, 86400, &o->watch_seconds,
-                "With --once, --json or --metrics: repeat the output at this interval instead of "
-                "exiting."),
-        arg_text(0, "size", "WxH", &o->size,
-                 "With --once: print the screen as text, W columns wide and H rows high."),
+        arg_rare_group("The screen"),
         arg_text(0, "color", "WHEN", &o->color,
                  "Choose when the screen uses colors: `always`, `never` or `auto`. With `auto`, "
                  "the default, the variable NO_COLOR turns colors off."),
         arg_flag(0, "ascii", &o->ascii, "Draw with ASCII characters only."),
-        arg_flag(
-            0, "sync", &o->sync,
-            "Ask the terminal to draw each update of the screen in one piece. Use this option if "
-            "the screen flickers."),
+        arg_flag(0, "sync", &o->sync,
+                 "Ask the terminal to draw each update of the screen in one piece. Use this option "
+                 "if the screen flickers."),
+        arg_text(0, "size", "WxH", &o->size,
+                 "With --once: print the screen as text, W columns wide and H rows high."),
         arg_int(0, "frames", "N", 1, 1000000, &o->frames, "Exit after N updates of the screen."),
+
+        arg_rare_group("Limits of the verdict"),
         arg_setting("warn-success", "PERCENT", "monitor.success_warn"),
         arg_setting("crit-success", "PERCENT", "monitor.success_crit"),
         arg_setting("warn-latency", "MS", "monitor.latency_warn_ms"),
@@ -156,14 +155,19 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
         .summary = "Shows where your orders are and whether they are flowing. The monitor reads "
                    "the journal and the log of a tracker, and does not connect to Kafka. By "
                    "default, it shows a live screen in the terminal.",
+        .examples = {{"-c trace.yaml", "Show the live screen of a trace."},
+                     {"--listen 8080", "Serve the web page."},
+                     {"--order A-7", "Find out where one order is, and why."},
+                     {"--refused --by-cause", "See why orders were refused."},
+                     {"--check", "Get the verdict for an alarm."}},
         .features = httpd_open ? "listen" : NULL,
         .exit_scope = " without --check",
         .operands = &o->events,
         .operand = "JOURNAL",
     };
 
-    add_files_and_reports(&table, o);
     add_questions_about_orders(&table, o);
+    add_reports_and_files(&table, o);
     add_display_and_limits(&table, o);
     program.args = table.args;
     program.arg_count = table.count;

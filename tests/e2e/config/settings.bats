@@ -327,7 +327,7 @@ END
 
 @test "help fits two screens, with five examples and every option" {
   local program option
-  for program in producer tracker; do
+  for program in "${PROGRAMS[@]}"; do
     run_program "$program" --help
     [ "$(wc -l <<<"$output")" -le 70 ]
     [ "$(wc -L <<<"$output")" -le 80 ]
