@@ -21,13 +21,14 @@ static const struct {
                 "order.minor_units, order.registry_url, order.registry_ca_file, "
                 "order.descriptor_file, order.message_type, tracker, retry, dlq, processor, "
                 "simulate, trace"},
-    {"producer",
-     "app, kafka, order.format, order.id_path, order.time_path, producer, "
-     "tracker.events_file, dlq.enabled, dlq.topic, monitor.events_file, "
-     "monitor.max_orders, trace.topics, trace.topics.NAME.format, trace.topics.NAME.id_path, "
-     "trace.topics.NAME.time_path, trace.dead_letter_topics, "
-     "trace.dead_letter_topics.NAME.source, trace.dead_letter_topics.NAME.service, "
-     "trace.ignore_groups, trace.groups"},
+    {"producer", "app, kafka, order.format, order.id_path, order.time_path, producer, "
+                 "order.final_statuses, order.overdue_after, monitor.fields, monitor.index_folder, "
+                 "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
+                 "tracker.events_file, dlq.enabled, dlq.topic, monitor.events_file, "
+                 "trace.topics, trace.topics.NAME.format, trace.topics.NAME.id_path, "
+                 "trace.topics.NAME.time_path, trace.dead_letter_topics, "
+                 "trace.dead_letter_topics.NAME.source, trace.dead_letter_topics.NAME.service, "
+                 "trace.ignore_groups, trace.groups"},
     {"monitor", "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
                 "tracker.events_file, tracker.log_file, monitor, trace.topics, "
                 "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
