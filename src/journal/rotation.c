@@ -10,7 +10,8 @@
 int rotation_search(const char *path,
                     void (*take)(void *ctx, const char *file, const char *packing), void *ctx)
 {
-    size_t folder_len = (size_t)(basename(path) - path);
+    const char *name = basename(path);
+    size_t folder_len = (size_t)(name - path);
     LOCAL_STRBUF file = {0};
     struct dirent *entry;
     DIR *folder;
@@ -22,6 +23,8 @@ int rotation_search(const char *path,
         const char *packing = "";
         char end[sizeof(entry->d_name)];
 
+        if (strncmp(entry->d_name, name, strcspn(name, ".")) != 0) /* the patterns are slow */
+            continue;
         if (dot && tracker_path_is_other_file(entry->d_name)) {
             packing = memcpy(end, dot, strlen(dot) + 1);
             *dot = '\0';

@@ -59,7 +59,8 @@ struct order_summary {
     char lacks[80];             /* what the journals lack, such as "8 of 12 partitions"; or "" */
     const char *final_statuses; /* this setting and the next one; may be "" */
     const char *overdue_after;
-    char unknown_limit[64]; /* a status in it that no order has had, or "" */
+    char unknown_limit[64];             /* a status in it that no order has had, or "" */
+    char goes_on[700], never_left[500]; /* see contradictions.h; "" if there is nothing to say */
     int64_t overdue;
     int status_count;
     struct status_summary statuses[STATUS_ROWS];
@@ -100,10 +101,10 @@ bool order_summary_is_overdue(const struct order_summary *r, const struct story 
 int order_summary_lacking(const struct order_summary *r, const struct story *s,
                           const struct status_summary *rows[STATUS_ROWS]);
 
-/* True if so many orders are overdue in a status, by a limit that was only learned, that it may be
- * where they end. It is a guess for a hint: the orders stay overdue. */
-bool order_summary_may_be_final(const struct order_summary *r, const struct status_summary *s,
-                                int64_t now_ms);
+/* True if orders had the time to leave a status, and most or many did not. They may end there. It
+ * is a guess for a hint: the orders stay open. */
+bool order_summary_is_never_left(const struct order_summary *r, const struct status_summary *s,
+                                 int64_t now_ms);
 
 /* Names the overdue order that has waited longest: "SO-000118, payment received 5 h 12 min ago". */
 void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms, char *out,

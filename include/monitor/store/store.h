@@ -40,7 +40,8 @@ void store_name_journal(struct store *s, const char *path, const char *group);
  * of the store is damaged, it begins again; if that cannot be written, it takes a temporary one. */
 bool store_update(struct store *s, int64_t slice_ms);
 
-/* Makes the next update look at all files, even if the journals seem to be unchanged. */
+/* Makes the next update look at all files, even if the journals seem to be unchanged, and the next
+ * store_take sum up again. */
 void store_look_again(struct store *s);
 
 struct store_status {

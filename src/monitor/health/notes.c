@@ -265,6 +265,56 @@ static bool find_unknown_refusals(const struct figures *f, struct note *note)
            say(note, "Refusals by %s are unknown without a dead letter topic", names.data);
 }
 
+/* ---- do the orders fit the settings? ---- */
+
+/* With order.overdue_after, the rule overdue raises an alarm instead. */
+static bool find_overdue_orders(const struct figures *f, struct note *note)
+{
+    const struct order_summary *orders = f->order_summary;
+
+    return orders && orders->overdue > 0 && !*orders->overdue_after && !*orders->lacks &&
+           say(note, "%s order%s overdue by an estimate; see monitor --overdue",
+               format_count(orders->overdue).text, orders->overdue == 1 ? " is" : "s are");
+}
+
+static bool find_early_final(const struct figures *f, struct note *note)
+{
+    return f->order_summary && *f->order_summary->goes_on && !*f->order_summary->lacks &&
+           say(note, "%s", f->order_summary->goes_on);
+}
+
+static bool find_missing_final(const struct figures *f, struct note *note)
+{
+    return f->order_summary && *f->order_summary->never_left && !*f->order_summary->lacks &&
+           say(note, "%s", f->order_summary->never_left);
+}
+
+#define SINGLE_EVENTS_MIN 10
+
+static bool find_single_events(const struct figures *f, struct note *note)
+{
+    const struct order_summary *orders = f->order_summary;
+
+    return f->services && orders && orders->orders >= SINGLE_EVENTS_MIN && orders->moving == 0 &&
+           !*orders->lacks &&
+           say(note, "No order has a second event; if orders have more, check id_path and the "
+                     "topics in trace.topics");
+}
+
+static bool find_several_orders(const struct figures *f, struct note *note)
+{
+    for (size_t i = 0; f->services && i < f->services->topics.count; i++) {
+        const struct topic_facts *topic = &f->services->topics.items[i];
+
+        if (topic->has_several_orders && !topic->is_dropped)
+            return say(note,
+                       "Some records of the topic %s have several orders, and only the first one "
+                       "of each is followed",
+                       topic->name);
+    }
+    return false;
+}
+
 /* ---- what a tracker that watches cannot see ---- */
 
 static bool find_hidden_refusals(const struct figures *f, struct note *note)
@@ -389,6 +439,15 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_NO_SERVICES] = {.name = "no_services", .find = find_no_services, .is_doubt = true},
     [NOTE_DENIED_GROUPS] = {.name = "denied_groups", .find = find_denied_groups, .is_doubt = true},
     [NOTE_OPEN_REFUSALS] = {.name = "open_refusals", .find = find_open_refusals, .is_doubt = true},
+    [NOTE_OVERDUE_ORDERS] = {.name = "overdue_orders",
+                             .find = find_overdue_orders,
+                             .is_on_screen = true},
+    [NOTE_EARLY_FINAL] = {.name = "early_final", .find = find_early_final, .is_doubt = true},
+    [NOTE_MISSING_FINAL] = {.name = "missing_final", .find = find_missing_final},
+    [NOTE_SINGLE_EVENTS] = {.name = "single_events", .find = find_single_events},
+    [NOTE_SEVERAL_ORDERS] = {.name = "several_orders",
+                             .find = find_several_orders,
+                             .is_doubt = true},
     [NOTE_NO_STORE] = {.name = "no_store", .find = find_no_store, .is_doubt = true},
     [NOTE_EXPIRED_REFUSALS] = {.name = "expired_refusals", .find = find_expired_refusals},
     [NOTE_HIDDEN_REFUSALS] = {.name = "hidden_refusals",

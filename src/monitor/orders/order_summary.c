@@ -280,11 +280,13 @@ int order_summary_lacking(const struct order_summary *r, const struct story *s,
 
 /* ---- words ---- */
 
-bool order_summary_may_be_final(const struct order_summary *r, const struct status_summary *s,
-                                int64_t now_ms)
+bool order_summary_is_never_left(const struct order_summary *r, const struct status_summary *s,
+                                 int64_t now_ms)
 {
-    return !*r->overdue_after && s < r->statuses + STATUS_ROW_OTHER && s->overdue >= USUAL_COUNT &&
-           s->overdue * 10 >= s->visits && now_ms - s->oldest_since_ms > HOUR_MS;
+    bool are_many = !*r->overdue_after && s->overdue >= USUAL_COUNT && s->overdue * 10 >= s->visits;
+
+    return (s->is_last || are_many) && s < r->statuses + STATUS_ROW_OTHER &&
+           now_ms - s->oldest_since_ms > HOUR_MS;
 }
 
 void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms, char *out,
@@ -297,7 +299,7 @@ void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms
             first = s;
     snprintf(out, size, "%s, %s %s ago%s", first->oldest_id, first->label,
              format_wait(now_ms - first->oldest_since_ms).text,
-             order_summary_may_be_final(r, first, now_ms)
+             !*r->overdue_after && !*first->topic && order_summary_is_never_left(r, first, now_ms)
                  ? " (if orders end there, set order.final_statuses)"
                  : "");
     utf8_trim(out);

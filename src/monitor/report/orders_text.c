@@ -8,7 +8,6 @@
 #include "monitor/text/format.h"
 #include "monitor/text/screen.h"
 
-#define HOUR_MS     3600000
 #define TABLE_WIDTH 75
 #define VALUE_END   41
 #define WIDER_VALUE 15 /* room for " + 2 currencies" */
@@ -76,8 +75,8 @@ static void put_status(struct screen *s, int y, const struct order_summary *r,
     screen_put_right(s, s->width, y, 9, style, format_count(of->overdue).text);
 }
 
-/* Names the statuses that orders had the time to leave and did not: they may be final. The setting
- * replaces the usual words, so the hint names them, too. */
+/* The setting replaces the usual words, so the hint names them, too. A trace has a setting for each
+ * topic instead. */
 static void add_never_left(const struct order_summary *r, int64_t now_ms, struct strbuf *out)
 {
     const char *list = *r->final_statuses ? r->final_statuses : status_final_words;
@@ -88,9 +87,7 @@ static void add_never_left(const struct order_summary *r, int64_t now_ms, struct
     for (int i = 0; i < r->shown_count; i++) {
         const struct status_summary *s = &r->statuses[r->shown[i]];
 
-        if ((s->is_last && r->shown[i] < STATUS_ROW_OTHER &&
-             now_ms - s->oldest_since_ms > HOUR_MS) ||
-            order_summary_may_be_final(r, s, now_ms)) {
+        if (!*s->topic && order_summary_is_never_left(r, s, now_ms)) {
             strbuf_addf(&last, "%s, ", s->label);
             are_most &= s->is_last;
         }
@@ -138,6 +135,10 @@ static void add_summary(const struct order_summary *r, int64_t now_ms, struct st
     if (*r->lacks)
         strbuf_addf(out, "lacks %s\n", r->lacks);
     add_never_left(r, now_ms, out);
+    if (*r->goes_on)
+        strbuf_addf(out, "%s\n", r->goes_on);
+    if (*r->never_left)
+        strbuf_addf(out, "%s\n", r->never_left);
 }
 
 void orders_text(const struct order_summary *r, int64_t now_ms, struct strbuf *out)

@@ -104,6 +104,7 @@ void store_name_journal(struct store *s, const char *path, const char *group)
 
 void store_look_again(struct store *s)
 {
+    s->good_for_ms = 0;
     s->round_ms = 0;
     s->is_in_round = false;
 }

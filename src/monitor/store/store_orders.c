@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "monitor/orders/contradictions.h"
 #include "base/utf8.h"
 
 /* What is counted of one status before it has a row in the summary. */
@@ -248,5 +249,6 @@ void store_take_orders(struct store *s, int64_t midnight_ms)
     order_summary_finish(t.summary);
     for (size_t i = 0; i < t.count; i++)
         take_overdue(&t, i);
+    contradictions_find(t.summary, &s->catalog.statuses, s->now_ms);
     free(t.counts);
 }

@@ -1,0 +1,90 @@
+#include "monitor/orders/contradictions.h"
+
+#include "base/strbuf.h"
+#include "base/utf8.h"
+
+#define ENOUGH_ORDERS 20
+
+/* Of the topics that have the status of this row, returns the one that is first in the settings. */
+static const struct topic *topic_of(const struct statuses *all, const struct status_summary *row)
+{
+    const struct topic *first = NULL;
+
+    ARRAY_EACH (each, &all->all) {
+        const struct status *s = *each;
+
+        if (s->topic && s->step && s->step->number == row->number &&
+            (!first || topic_rules_of(s->topic)->rank < topic_rules_of(first)->rank))
+            first = s->topic;
+    }
+    return first;
+}
+
+/* Appends the setting with which the status of this row is final if it was not, and the other way
+ * round. The setting replaces the known words, so it names the other final statuses, too. */
+static void add_other_final(const struct statuses *all, const struct status_summary *row,
+                            struct strbuf *out)
+{
+    const struct topic *topic = topic_of(all, row);
+    const char *separator = "";
+
+    strbuf_addf(out, "write \"final: [");
+    ARRAY_EACH (each, &all->all) {
+        const struct status *s = *each;
+
+        if (s->topic != topic || !s->step || s->is_final == (s->step->number == row->number))
+            continue;
+        strbuf_addf(out, "%s%s", separator, s->name);
+        separator = ", ";
+    }
+    strbuf_addf(out, "]\" for the topic %s in trace.topics", topic->facts.name);
+}
+
+static void find_goes_on(const struct order_summary *r, const struct statuses *all, int final,
+                         struct strbuf *out)
+{
+    const struct status_summary *row = &r->statuses[final];
+    const struct topic *topic = topic_of(all, row);
+    int64_t reached = r->steps[final][final].later;
+
+    for (int i = 0; topic && reached >= ENOUGH_ORDERS && i < r->status_count; i++) {
+        const struct status_summary *next = &r->statuses[i];
+        const struct topic *other = topic_of(all, next);
+
+        if (next == row || !other || (next->is_final && other == topic) ||
+            r->steps[final][i].later * 2 <= reached)
+            continue;
+        strbuf_addf(out,
+                    "Most orders go on to \"%s\" after the final status \"%s\". If that does "
+                    "not end an order, ",
+                    next->label, row->label);
+        add_other_final(all, row, out);
+        if (other != topic)
+            strbuf_addf(out, "; if it does, write \"sets_status: false\" for the topic %s",
+                        other->facts.name);
+        return;
+    }
+}
+
+void contradictions_find(struct order_summary *r, const struct statuses *statuses, int64_t now_ms)
+{
+    LOCAL_STRBUF goes_on = {0};
+    LOCAL_STRBUF never_left = {0};
+
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct status_summary *row = &r->statuses[r->shown[i]];
+
+        if (row->is_final && goes_on.len == 0)
+            find_goes_on(r, statuses, r->shown[i], &goes_on);
+        if (!order_summary_is_never_left(r, row, now_ms) || row->steps_before == 0 ||
+            row->orders < ENOUGH_ORDERS || !topic_of(statuses, row))
+            continue;
+        strbuf_reset(&never_left); /* the last such step is the likeliest end */
+        strbuf_addf(&never_left,
+                    "Most orders never leave the status \"%s\". If that ends an order, ",
+                    row->label);
+        add_other_final(statuses, row, &never_left);
+    }
+    utf8_copy(r->goes_on, sizeof(r->goes_on), strbuf_text(&goes_on));
+    utf8_copy(r->never_left, sizeof(r->never_left), strbuf_text(&never_left));
+}

@@ -1,0 +1,58 @@
+#include "support/test.h"
+#include "support/traced_shop.h"
+
+EACH_TEST(shop_begin, shop_end)
+
+/* Each of 30 orders gets an event. */
+static void all_orders(const char *topic, const char *status)
+{
+    for (int i = 0; i < 30; i++)
+        RECORD(topic, format_text("%d", i).text, status);
+    shop.now_ms += MINUTES(1);
+}
+
+TEST(orders_that_go_on_after_a_final_status_get_a_line_for_the_settings)
+{
+    SHOP_TOPICS({.name = "orders"}, {.name = "payments"}, {.name = "shipments"});
+    all_orders("orders", "CREATED");
+    all_orders("payments", "COMPLETED");
+    RECORD("payments", "other", "CANCELLED");
+    assert_lacks(shop_check(), "final");
+    all_orders("shipments", "SHIPPED");
+    assert_has(shop_check(), "write \"final: [CANCELLED]\" for the topic payments in trace.topics; "
+                             "if it does, write \"sets_status: false\" for the topic shipments");
+    SHOP_TOPICS({.name = "orders"}, {.name = "payments", .has_final = true}, {.name = "shipments"});
+    assert_lacks(shop_check(), "final");
+}
+
+TEST(orders_that_end_in_another_status_get_a_line_and_stay_open)
+{
+    all_orders("orders", "NEW");
+    shop.now_ms += HOURS(2);
+    assert_lacks(shop_check(), "final");
+    all_orders("orders", "BOOKED");
+    RECORD("orders", "other", "CANCELLED");
+    assert_lacks(shop_check(), "final");
+    shop.now_ms += HOURS(2);
+    assert_has(shop_check(), "write \"final: [BOOKED, CANCELLED]\" for the topic orders");
+    assert_int_equal(shop_take()->order_summary->open, 30);
+}
+
+TEST(it_is_said_if_no_order_has_a_second_event)
+{
+    all_orders("orders", "NEW");
+    assert_has(shop_check(), "No order has a second event");
+    RECORD("payments", "1", "PAID");
+    assert_lacks(shop_check(), "second event");
+}
+
+TEST(overdue_orders_are_named_without_an_alarm)
+{
+    RECORD("orders", "lost", "NEW");
+    all_orders("orders", "NEW");
+    all_orders("orders", "DELIVERED");
+    assert_lacks(shop_check(), "overdue");
+    shop.now_ms += HOURS(1);
+    assert_has(shop_check(), "OK ");
+    assert_has(shop_check(), "1 order is overdue");
+}
