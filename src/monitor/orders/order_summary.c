@@ -9,8 +9,9 @@
 #include "base/utf8.h"
 #include "monitor/text/format.h"
 
-#define USUAL_COUNT 20 /* so many orders must have left a status to know how long is usual */
-#define LOADED_MS   10 /* orders that leave a status faster were loaded from a file */
+#define USUAL_COUNT 20    /* so many orders must have left a status to know how long is usual */
+#define LOADED_MS   10    /* orders that leave a status faster were loaded from a file */
+#define TRACED_MS   30000 /* no estimated limit of a trace is shorter */
 #define HOUR_MS     3600000
 
 /* Reads the next limit of order.overdue_after. */
@@ -56,6 +57,7 @@ int order_summary_add_status(struct order_summary *r, const struct status *step,
     if (step->topic && !step->is_final)
         utf8_copy(s->topic, sizeof(s->topic), step->topic->facts.name);
     s->limit_ms = limit_of(r, s->label);
+    s->min_limit_ms = step->topic ? TRACED_MS : 0;
     ARRAY_EACH (g, &groups->all) {
         if (group_reads(*g, step->topic))
             s->min_limit_ms = MAX(s->min_limit_ms, group_pace_patience_ms(&(*g)->facts.pace));

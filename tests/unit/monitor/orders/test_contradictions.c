@@ -56,3 +56,16 @@ TEST(overdue_orders_are_named_without_an_alarm)
     assert_has(shop_check(), "OK ");
     assert_has(shop_check(), "1 order is overdue");
 }
+
+TEST(no_estimated_limit_is_shorter_than_a_commit_takes)
+{
+    RECORD("orders", "young", "NEW");
+    for (int i = 0; i < 30; i++) {
+        RECORD("orders", format_text("%d", i).text, "NEW");
+        shop.now_ms += 100;
+        RECORD("orders", format_text("%d", i).text, "DELIVERED");
+    }
+    assert_int_equal(shop_take()->order_summary->overdue, 0);
+    shop.now_ms += MINUTES(1);
+    assert_int_equal(shop_take()->order_summary->overdue, 1);
+}
