@@ -152,17 +152,23 @@ void shop_copy(const char *topic, struct shop_record of, struct trace_copy says)
 
 void shop_group(const char *name, int members, const char *topic, const int64_t *commits)
 {
+    shop_group_line(name, members, topic, commits, false, (struct trace_group){0});
+}
+
+void shop_group_line(const char *name, int members, const char *topic, const int64_t *commits,
+                     bool is_left, struct trace_group line)
+{
     const struct shop_topic *t = shop_topic(topic);
     struct trace_position at[SHOP_PARTITIONS];
-    const struct trace_group_topic read = {topic, shop.now_ms, at, SHOP_PARTITIONS, false};
-    const struct trace_group line = {.timestamp_ms = shop.now_ms,
-                                     .name = name,
-                                     .members = MAX(members, -1),
-                                     .topics = &read,
-                                     .topic_count = 1,
-                                     .is_denied = members == DENIED};
+    const struct trace_group_topic read = {topic, shop.now_ms, at, SHOP_PARTITIONS, is_left};
     size_t from = shop.journal.len;
 
+    line.timestamp_ms = shop.now_ms;
+    line.name = name;
+    line.members = MAX(members, -1);
+    line.topics = &read;
+    line.topic_count = 1;
+    line.is_denied = members == DENIED;
     for (int i = 0; i < SHOP_PARTITIONS; i++)
         at[i] = (struct trace_position){commits[i] == AT_END ? t->end[i] : commits[i], t->first[i],
                                         t->end[i], t->epoch};

@@ -75,6 +75,16 @@ void shop_copy(const char *topic, struct shop_record of, struct trace_copy says)
     shop_group(name, members, topic, (const int64_t[SHOP_PARTITIONS]){__VA_ARGS__})
 void shop_group(const char *name, int members, const char *topic, const int64_t *commits);
 
+/* The same with further members of the line, or for a topic that the group has left. */
+#define GROUP_WITH(name, members, topic, commit, ...)                                      \
+    shop_group_line(name, members, topic, (const int64_t[SHOP_PARTITIONS]){commit}, false, \
+                    (struct trace_group){__VA_ARGS__})
+#define GROUP_LEFT(name, members, topic, commit)                                          \
+    shop_group_line(name, members, topic, (const int64_t[SHOP_PARTITIONS]){commit}, true, \
+                    (struct trace_group){0})
+void shop_group_line(const char *name, int members, const char *topic, const int64_t *commits,
+                     bool is_left, struct trace_group line);
+
 /* Computes figures and verdict, for a trace that runs and has nothing left to read. */
 const struct figures *shop_take(void);
 

@@ -26,18 +26,40 @@ enum service_state {
 /* Returns "resent", "refused", and so on. */
 const char *service_state_name(enum service_state state);
 
-/* The store saves the bytes of the next four structs as they are, so they have no pointers. */
+/* Why a group is no service any more: see trace/followed_groups.h. */
+enum group_end {
+    GROUP_END_NONE,
+    GROUP_END_DELETED,
+    GROUP_END_REPLACED,
+    GROUP_END_IGNORED,
+};
+
+#define GROUP_TEXT_SIZE 256
+
+/* The store saves the bytes of the next five structs as they are, so they have no pointers. */
+
+/* What waits on a group's own internal topics, as in struct trace_group. */
+struct group_internal {
+    int64_t waiting;
+    char topic[GROUP_TEXT_SIZE];
+    int32_t partition;
+    int64_t commit, since_ms;
+};
 
 struct group_facts {
     int64_t line_ms;        /* of the newest line; 0: only a dead letter names the group */
     int64_t file;           /* the store's number for the file that has this line */
     bool is_denied;         /* the trace may not ask for its commits any more */
     struct group_pace pace; /* has its members, too */
+    enum group_end end;
+    char replaced_by[GROUP_TEXT_SIZE];
+    struct group_internal internal;
 };
 
 struct group_topic {
     int topic; /* its number */
     bool has_commit;
+    bool is_left; /* also if the group has ended */
     int64_t first_seen_ms, last_seen_ms;
 };
 
@@ -84,8 +106,16 @@ struct waiting_since {
 void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line,
                 int64_t file, const struct waiting_since *since);
 
-/* Returns NULL unless the group reads the topic: it has had a commit there, or is assigned now. */
+/* Returns NULL unless the group reads the topic or did so: it has had a commit there, or is assigned
+ * now. An ignored group reads nothing. */
 const struct group_topic *group_reads(const struct group *g, const struct topic *topic);
+
+/* True if it reads the topic and has not left it, so that records may wait for it. */
+bool group_still_reads(const struct group *g, const struct topic *topic);
+
+/* True if the journal or the settings, which may be NULL, say so. */
+bool groups_is_ignored(const struct groups *g, const struct trace_settings *settings,
+                       const char *name);
 
 /* Never NULL. */
 const struct group_position *group_position(const struct group *g, const struct partition_log *log);

@@ -40,9 +40,11 @@ struct service {
     const char *name;
     struct group_facts group;
     ARRAY(const char *) topics; /* those with orders that it reads, by name */
+    ARRAY(const char *) left;   /* those that it no longer reads, by name */
     ARRAY(struct service_partition) partitions;
 
-    int64_t waiting, waiting_orders;
+    int64_t waiting;        /* with the offsets on its internal topics, */
+    int64_t waiting_orders; /* whose orders are not known */
     int64_t retrying;
     int64_t missed;
     int64_t missed_ms; /* when the trace saw the latest of them go */
@@ -64,21 +66,29 @@ struct service {
     int64_t stuck_since_ms;   /* of the oldest record in those that do not keep up */
     int stuck_partitions;     /* how many these are, */
     const struct service_partition *stuck; /* and the one that has that record */
+    bool is_stuck_inside;                  /* the worst of them is one of its internal topics */
     bool keeps_up_elsewhere;               /* it has committed in another partition since */
     bool is_behind; /* it is not stuck, but a record has waited for more than SERVICE_BEHIND_MS */
     const struct service_partition *beyond; /* where its commit is beyond the end; or NULL */
 };
 
+/* A group that was a service. If `group.end` is GROUP_END_NONE, it has left all traced topics. */
+struct former_service {
+    const char *name;
+    struct group_facts group;
+};
+
 /* It owns all that it points to. A zeroed struct is empty. */
 struct service_summary {
-    ARRAY(struct service) all;        /* by name */
-    ARRAY(struct topic_facts) topics; /* of the trace, by name */
-    int64_t listed_ms;                /* of the newest list of topics; 0: there was none */
-    int64_t groups_ms;                /* of the newest line about a group; 0: there was none */
-    bool has_refusals;                /* also closed ones */
-    int64_t refused;                  /* the open ones, */
-    int64_t refused_by_nobody;        /* and of them, those whose service is not known */
-    int64_t known_until_ms;           /* see service_summary_judge */
+    ARRAY(struct service) all;           /* by name */
+    ARRAY(struct former_service) former; /* by name; in `all` too while refusals are open */
+    ARRAY(struct topic_facts) topics;    /* of the trace, by name */
+    int64_t listed_ms;                   /* of the newest list of topics; 0: there was none */
+    int64_t groups_ms;                   /* of the newest line about a group; 0: there was none */
+    bool has_refusals;                   /* also closed ones */
+    int64_t refused;                     /* the open ones, */
+    int64_t refused_by_nobody;           /* and of them, those whose service is not known */
+    int64_t known_until_ms;              /* see service_summary_judge */
     struct arena arena;
 };
 

@@ -108,10 +108,17 @@ static const struct service *find_worst(const struct figures *f)
 
 static void add_why_stuck(const struct service *v, struct strbuf *out)
 {
+    const struct group_internal *inside = &v->group.internal;
     int64_t usual_ms = group_pace_usual_ms(&v->group.pace);
 
     if (group_pace_is_deserted(&v->group.pace))
         strbuf_adds(out, "it has no members");
+    else if (v->is_stuck_inside)
+        strbuf_addf(out,
+                    "%s records wait on its internal topics, and it does not get past %s/%" PRId32
+                    " @%" PRId64,
+                    format_count(inside->waiting).text, inside->topic, inside->partition,
+                    inside->commit);
     else if (v->keeps_up_elsewhere && v->stuck_partitions == 1)
         strbuf_addf(out, "it does not get past %s/%" PRId32 " @%" PRId64, v->stuck->topic,
                     v->stuck->partition, MAX(v->stuck->commit.offset, 0));
@@ -158,8 +165,8 @@ static struct health_finding judge_service(const struct figures *f, const struct
     } else {
         strbuf_addf(&what, "The service %s %s stuck", v->name,
                     v->state == GROUP_STUCK ? "has been" : "seems to have been");
-        alarm.waits = true;
-        alarm.count = v->waiting_orders;
+        alarm.waits = !v->is_stuck_inside;
+        alarm.count = alarm.waits ? v->waiting_orders : 0;
         add_why_stuck(v, &cause);
     }
     add_others(f, v, &cause);

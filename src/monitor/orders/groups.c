@@ -4,6 +4,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/utf8.h"
+
 static const struct group_position nowhere = {.commit = GROUP_COMMIT_NONE};
 
 const char *service_state_name(enum service_state state)
@@ -123,6 +125,8 @@ static void add_topic(struct group *g, struct topics *topics, const struct trace
         t->first_seen_ms = INT64_MAX;
     }
     t->first_seen_ms = MIN(t->first_seen_ms, line->first_seen_ms);
+    if (look->at_ms >= t->last_seen_ms)
+        t->is_left = line->is_left;
     t->last_seen_ms = MAX(t->last_seen_ms, look->at_ms);
     for (size_t i = 0; i < line->partition_count; i++) {
         const struct trace_position *now = &line->partitions[i];
@@ -140,6 +144,30 @@ static void add_topic(struct group *g, struct topics *topics, const struct trace
     }
 }
 
+static enum group_end end_of(const struct trace_group *line)
+{
+    if (line->retired == trace_group_deleted)
+        return GROUP_END_DELETED;
+    if (line->retired == trace_group_replaced)
+        return GROUP_END_REPLACED;
+    return line->retired == trace_group_ignored ? GROUP_END_IGNORED : GROUP_END_NONE;
+}
+
+static void take_newest(struct group_facts *facts, const struct trace_group *line)
+{
+    const struct trace_internal_place *oldest = &line->internal_oldest;
+
+    facts->line_ms = line->timestamp_ms;
+    facts->is_denied = line->is_denied;
+    facts->end = end_of(line);
+    utf8_copy(facts->replaced_by, GROUP_TEXT_SIZE, line->replaced_by ? line->replaced_by : "");
+    facts->internal = (struct group_internal){.waiting = line->internal_waiting,
+                                              .partition = oldest->partition,
+                                              .commit = oldest->commit,
+                                              .since_ms = oldest->since_ms};
+    utf8_copy(facts->internal.topic, GROUP_TEXT_SIZE, oldest->topic ? oldest->topic : "");
+}
+
 void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line,
                 int64_t file, const struct waiting_since *since)
 {
@@ -147,13 +175,16 @@ void groups_add(struct groups *g, struct topics *topics, const struct trace_grou
     struct group_look look = {.at_ms = line->timestamp_ms, .members = line->members, .wait_ms = -1};
 
     group->is_changed = true;
-    for (size_t i = 0; i < line->topic_count; i++)
-        add_topic(group, topics, &line->topics[i], &look, since);
+    for (size_t i = 0; i < line->topic_count; i++) {
+        struct trace_group_topic topic = line->topics[i];
+
+        topic.is_left |= line->retired != NULL; /* a new group of its name may read other topics */
+        add_topic(group, topics, &topic, &look, since);
+    }
     if (line->timestamp_ms < group->facts.line_ms)
         return;
-    group->facts.line_ms = line->timestamp_ms;
+    take_newest(&group->facts, line);
     group->facts.file = file;
-    group->facts.is_denied = line->is_denied;
     group_pace_note(&group->facts.pace, &look);
 }
 
@@ -161,9 +192,26 @@ void groups_add(struct groups *g, struct topics *topics, const struct trace_grou
 
 const struct group_topic *group_reads(const struct group *g, const struct topic *topic)
 {
-    const struct group_topic *t = topic ? find_topic(g, topic) : NULL;
+    const struct group_topic *t =
+        topic && g->facts.end != GROUP_END_IGNORED ? find_topic(g, topic) : NULL;
 
     return t && (t->has_commit || t->last_seen_ms == g->facts.line_ms) ? t : NULL;
+}
+
+bool group_still_reads(const struct group *g, const struct topic *topic)
+{
+    const struct group_topic *t = group_reads(g, topic);
+
+    return t && !t->is_left;
+}
+
+bool groups_is_ignored(const struct groups *g, const struct trace_settings *settings,
+                       const char *name)
+{
+    const struct group *group = groups_find(g, name);
+
+    return (group && group->facts.end == GROUP_END_IGNORED) ||
+           (settings && trace_settings_ignores(settings, name));
 }
 
 const struct group_position *group_position(const struct group *g, const struct partition_log *log)
@@ -179,7 +227,7 @@ struct group_debt group_debt(const struct group *g, const struct partition_log *
     const struct group_topic *t = find_topic(g, log->topic);
     struct group_debt debt = {.offset = MAX(c->offset, 0)};
 
-    if (!t || g->facts.is_denied || log->topic->facts.is_dropped)
+    if (!t || t->is_left || g->facts.is_denied || log->topic->facts.is_dropped)
         debt.offset = INT64_MAX;
     else if (c->offset < 0 && !group_commit_is_beyond(c))
         debt.since_ms = t->first_seen_ms;

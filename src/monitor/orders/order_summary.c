@@ -59,7 +59,7 @@ int order_summary_add_status(struct order_summary *r, const struct status *step,
     s->limit_ms = limit_of(r, s->label);
     s->min_limit_ms = step->topic ? TRACED_MS : 0;
     ARRAY_EACH (g, &groups->all) {
-        if (group_reads(*g, step->topic))
+        if (group_still_reads(*g, step->topic))
             s->min_limit_ms = MAX(s->min_limit_ms, group_pace_patience_ms(&(*g)->facts.pace));
     }
     return r->status_count++;

@@ -341,7 +341,7 @@ void story_find_refusals(struct story *s)
         const struct fact *f = s->facts.items[i];
 
         if (fact_is(f, FACT_IS_REFUSAL) &&
-            !(f->owner && settings && trace_settings_ignores(settings, f->owner)))
+            !(f->owner && groups_is_ignored(&s->catalog->groups, settings, f->owner)))
             add_failure(s, i);
     }
     ARRAY_EACH (r, &s->refusals) {

@@ -11,9 +11,11 @@ void service_summary_release(struct service_summary *s)
 {
     ARRAY_EACH (v, &s->all) {
         free(v->topics.items);
+        free(v->left.items);
         free(v->partitions.items);
     }
     free(s->all.items);
+    free(s->former.items);
     free(s->topics.items);
     arena_release(&s->arena);
     *s = (struct service_summary){0};
@@ -61,6 +63,20 @@ static void judge_partition(struct service *v, struct service_partition *p, int6
     }
 }
 
+static void judge_internal(struct service *v, int64_t now_ms)
+{
+    int64_t since_ms = v->group.internal.since_ms;
+    enum group_state state = group_pace_judge(&v->group.pace, since_ms, since_ms, now_ms);
+
+    if (!v->oldest_waiting_ms || since_ms < v->oldest_waiting_ms)
+        v->oldest_waiting_ms = since_ms;
+    if (state <= v->state)
+        return;
+    v->state = state;
+    v->stuck_since_ms = since_ms;
+    v->is_stuck_inside = true;
+}
+
 /* A batch job that is between two runs is not behind: it has not committed lately. */
 static bool is_behind(const struct service *v, const struct service_partition *p, int64_t now_ms)
 {
@@ -81,12 +97,14 @@ static void judge(struct service *v, int64_t now_ms)
     v->state = GROUP_KEEPS_UP;
     v->stuck_partitions = 0;
     v->stuck = v->beyond = NULL;
-    v->keeps_up_elsewhere = v->is_behind = false;
+    v->keeps_up_elsewhere = v->is_behind = v->is_stuck_inside = false;
     ARRAY_EACH (p, &v->partitions)
         judge_partition(v, p, now_ms);
+    if (v->knows_progress && v->group.internal.waiting > 0)
+        judge_internal(v, now_ms);
     ARRAY_EACH (p, &v->partitions) {
-        v->keeps_up_elsewhere |=
-            v->stuck && p->state == GROUP_KEEPS_UP && p->passed_ms > v->stuck_since_ms;
+        v->keeps_up_elsewhere |= v->stuck && !v->is_stuck_inside && p->state == GROUP_KEEPS_UP &&
+                                 p->passed_ms > v->stuck_since_ms;
         v->is_behind |= is_behind(v, p, now_ms);
     }
 }

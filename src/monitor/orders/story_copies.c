@@ -46,7 +46,8 @@ static bool has_any_passed(const struct groups *groups, const struct fact *copy)
 static bool is_suspect(const struct groups *groups, const struct group *g, const struct fact *copy)
 {
     return !copy->owner && group_reads(g, copy->source) &&
-           (has_passed(g, copy) || !has_any_passed(groups, copy));
+           (has_passed(g, copy) ||
+            (group_still_reads(g, copy->source) && !has_any_passed(groups, copy)));
 }
 
 static const char *only_suspect(const struct groups *groups, const struct fact *copy)
@@ -320,25 +321,27 @@ static int by_name(const void *a, const void *b)
     return strcmp(((const struct service_view *)a)->name, ((const struct service_view *)b)->name);
 }
 
-static bool is_ignored(const struct catalog *c, const char *group)
-{
-    return c->topics.settings && trace_settings_ignores(c->topics.settings, group);
-}
-
 void story_services(const struct story *s, size_t record, struct service_views *out)
 {
     const struct fact *f = s->facts.items[record];
 
     ARRAY_EACH (g, &s->catalog->groups.all) {
-        if (group_reads(*g, f->log->topic))
-            *array_add(out) = view_of(s, record, (*g)->name);
+        struct service_view v;
+
+        if (!group_reads(*g, f->log->topic))
+            continue;
+        /* A group that has left the topic is only in the stories of the records that it has had. */
+        v = view_of(s, record, (*g)->name);
+        if (group_still_reads(*g, f->log->topic) || v.copy || v.state == SERVICE_TAKEN)
+            *array_add(out) = v;
     }
     STORY_EACH_NEAR (i, s, record) {
         const struct fact *copy = s->facts.items[i];
         const struct group *g = groups_find(&s->catalog->groups, copy->owner);
 
         if (copy->original == f && copy->owner && !(g && group_reads(g, f->log->topic)) &&
-            !is_ignored(s->catalog, copy->owner) && story_is_newest_copy(s, i))
+            !groups_is_ignored(&s->catalog->groups, s->catalog->topics.settings, copy->owner) &&
+            story_is_newest_copy(s, i))
             *array_add(out) = view_of(s, record, copy->owner);
     }
     array_sort(out, by_name);
@@ -356,18 +359,34 @@ bool story_is_stray(const struct story *s, size_t copy)
     return !f->original || !has_service;
 }
 
+/* Returns the group that the record was left to: `g` or one that has replaced it, or NULL if all of
+ * them had ended before it. */
+static const struct group *reader_of(const struct groups *groups, const struct group *g,
+                                     const struct fact *record)
+{
+    for (size_t steps = 0; g && steps < groups->all.count; steps++) {
+        if (group_still_reads(g, record->log->topic) || state_by_commit(g, record) == SERVICE_TAKEN)
+            return g;
+        g = groups_find(groups, g->facts.replaced_by);
+    }
+    return NULL;
+}
+
 bool story_has_taken(const struct story *s, const struct fact *letter, size_t record)
 {
     const struct groups *groups = &s->catalog->groups;
     bool is_read = false;
 
     ARRAY_EACH (g, &groups->all) {
+        const struct group *reader;
+
         if (!group_reads(*g, s->facts.items[record]->log->topic) ||
             !(is_same_name(letter->owner, (*g)->name) || is_suspect(groups, *g, letter)))
             continue;
-        if (view_of(s, record, (*g)->name).state != SERVICE_TAKEN)
+        reader = reader_of(groups, *g, s->facts.items[record]);
+        if (reader && view_of(s, record, reader->name).state != SERVICE_TAKEN)
             return false;
-        is_read = true;
+        is_read |= reader != NULL;
     }
     return is_read;
 }

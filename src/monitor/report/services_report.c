@@ -11,6 +11,7 @@
 #include "record/cause.h"
 
 #define NAME_MAX_WIDTH 40
+#define FORMER_SHOWN   10
 
 static void add_line(struct strbuf *out, const struct strbuf *text)
 {
@@ -90,6 +91,16 @@ static const char *separator(const struct strbuf *out, size_t from)
     return out->len > from ? "; " : "";
 }
 
+static void add_why_former(const struct group_facts *group, struct strbuf *out)
+{
+    if (group->end == GROUP_END_REPLACED)
+        strbuf_addf(out, "replaced by %s", group->replaced_by);
+    else if (group->end == GROUP_END_DELETED)
+        strbuf_adds(out, "Kafka has deleted the group");
+    else
+        strbuf_adds(out, "it no longer reads a topic with orders");
+}
+
 void services_report_add_remark(const struct service *v, int64_t now_ms, struct strbuf *out)
 {
     const struct group_pace *pace = &v->group.pace;
@@ -107,6 +118,8 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
     if (v->group.line_ms == 0)
         strbuf_addf(out, "%sits commits cannot be read, as those of a share group",
                     separator(out, from));
+    else if (v->group.end != GROUP_END_NONE && v->topics.count == 0)
+        add_why_former(&v->group, out);
     else if (v->group.is_denied)
         strbuf_addf(out, "%sthe trace has no permission to read its commits", separator(out, from));
     else if (group_pace_is_deserted(pace) && pace->empty_since_ms)
@@ -116,6 +129,12 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
         strbuf_addf(out, "%sno members", separator(out, from));
     else if (pace->members == 0)
         strbuf_addf(out, "%scommits without members", separator(out, from));
+    if (v->knows_progress && v->group.internal.waiting > 0)
+        strbuf_addf(out, "%s%s wait on its internal topics", separator(out, from),
+                    format_count(v->group.internal.waiting).text);
+    for (size_t i = 0; i < v->left.count; i++)
+        strbuf_addf(out, "%s%s%s", i ? ", " : separator(out, from), i ? "" : "no longer reads ",
+                    v->left.items[i]);
     if (v->missed > 0)
         strbuf_addf(out, "%s%s missed", separator(out, from), format_count(v->missed).text);
     if (v->sent_again > 0)
@@ -141,6 +160,19 @@ static void add_legend(const struct service_summary *s, struct strbuf *out)
         strbuf_adds(out, "In a cause, " CAUSE_LEGEND ".\n");
 }
 
+static void add_former(const struct service_summary *s, struct strbuf *out)
+{
+    for (size_t i = 0; i < MIN(s->former.count, FORMER_SHOWN); i++) {
+        LOCAL_STRBUF line = {0};
+
+        strbuf_addf(&line, "%s is no service any more: ", s->former.items[i].name);
+        add_why_former(&s->former.items[i].group, &line);
+        add_line(out, &line);
+    }
+    if (s->former.count > FORMER_SHOWN)
+        strbuf_addf(out, "--json lists all %zu former services.\n", s->former.count);
+}
+
 static void add_table(const struct service_summary *s, int64_t now_ms, struct strbuf *out)
 {
     static const struct service_cells titles = {{"members"}, {"waiting"},  {"orders"},
@@ -160,7 +192,8 @@ static void add_table(const struct service_summary *s, int64_t now_ms, struct st
         strbuf_adds(out, remark.len ? "   " : "");
         add_line(out, &remark);
     }
-    if (s->all.count == 0)
+    add_former(s, out);
+    if (s->all.count + s->former.count == 0)
         strbuf_adds(out, "The trace has seen no consumer group that reads its topics.\n");
     if (s->refused_by_nobody > 0)
         strbuf_addf(out, "%s refused by a service that the dead letter does not name\n",
@@ -185,8 +218,13 @@ static void put_service(struct json_writer *w, const struct service *v, int64_t 
     for (size_t i = 0; i < v->topics.count; i++)
         json_text(w, NULL, v->topics.items[i]);
     json_end_array(w);
+    json_begin_array(w, "left_topics");
+    for (size_t i = 0; i < v->left.count; i++)
+        json_text(w, NULL, v->left.items[i]);
+    json_end_array(w);
     json_known(w, "members", v->group.pace.members);
     json_int(w, "waiting", v->waiting);
+    json_int(w, "waiting_internal", v->knows_progress ? v->group.internal.waiting : 0);
     json_int(w, "retrying", v->retrying);
     json_int(w, "refused", v->refused);
     json_int(w, "sent_again", v->sent_again);
@@ -206,11 +244,32 @@ static void put_service(struct json_writer *w, const struct service *v, int64_t 
     json_end_object(w);
 }
 
+static void put_former(struct json_writer *w, const struct former_service *v)
+{
+    bool is_replaced = v->group.end == GROUP_END_REPLACED;
+    LOCAL_STRBUF remark = {0};
+
+    add_why_former(&v->group, &remark);
+    json_begin_object(w, NULL);
+    json_text(w, "name", v->name);
+    json_string(w, "reason",
+                is_replaced                         ? "replaced"
+                : v->group.end == GROUP_END_DELETED ? "deleted"
+                                                    : "left");
+    json_text(w, "replaced_by", is_replaced ? v->group.replaced_by : NULL);
+    json_text(w, "remark", remark.data);
+    json_end_object(w);
+}
+
 void services_report_put(struct json_writer *w, const struct service_summary *s, int64_t now_ms)
 {
     json_begin_array(w, "services");
     for (size_t i = 0; i < s->all.count; i++)
         put_service(w, &s->all.items[i], now_ms);
+    json_end_array(w);
+    json_begin_array(w, "former_services");
+    ARRAY_EACH (v, &s->former)
+        put_former(w, v);
     json_end_array(w);
     json_int(w, "refused", s->refused);
     json_int(w, "refused_by_unknown", s->refused_by_nobody);

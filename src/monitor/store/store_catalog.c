@@ -286,10 +286,13 @@ static uint64_t hash_of_services(const struct store *s)
                         t->source);
     }
     ARRAY_EACH (g, &c->groups.all) {
-        uint64_t hash = add_text((*g)->facts.is_denied, (*g)->name);
+        uint64_t hash = add_text((*g)->facts.is_denied + 2U * (*g)->facts.end, (*g)->name);
+
+        hash = add_text(hash, (*g)->facts.replaced_by);
 
         ARRAY_EACH (t, &(*g)->topics)
-            hash = stable_hash_number(hash + !group_reads(*g, c->topics.all.items[t->topic]));
+            hash = stable_hash_number(hash + 2U * t->is_left +
+                                      !group_reads(*g, c->topics.all.items[t->topic]));
         sum += hash;
     }
     for (size_t i = 0; i < s->journal_row_count; i++)

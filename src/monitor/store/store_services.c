@@ -140,15 +140,25 @@ static void take_group(struct store *s, const struct group *g, const struct orde
 
         if (!topic_is_traced(topic) || !group_reads(g, topic))
             continue;
+        if (t->is_left) {
+            *array_add(&v.left) = keep(s, topic->facts.name);
+            continue;
+        }
         *array_add(&v.topics) = keep(s, topic->facts.name);
         ARRAY_EACH (log, &topic->logs)
             take_partition(s, &v, g, *log, orders);
     }
-    if (v.topics.count == 0)
+    if (v.topics.count == 0) {
+        if (v.left.count > 0)
+            *array_add(&s->answers.services.former) = (struct former_service){v.name, g->facts};
+        free(v.left.items);
         return;
+    }
+    v.waiting += g->facts.is_denied ? 0 : g->facts.internal.waiting;
     if (v.waiting > 0)
         memset(orders->bits, 0, (size_t)orders->size / 8 + 1);
     array_sort(&v.topics, by_text);
+    array_sort(&v.left, by_text);
     array_sort(&v.partitions, by_place);
     *array_add(&s->answers.services.all) = v;
 }
@@ -167,7 +177,7 @@ static struct service *service_named(struct store *s, const char *name)
     struct service_summary *all = &s->answers.services;
     const struct group *g = groups_find(&s->catalog.groups, name);
 
-    if (!name || (s->options.trace && trace_settings_ignores(s->options.trace, name)))
+    if (!name || groups_is_ignored(&s->catalog.groups, s->options.trace, name))
         return NULL;
     if (!service_summary_find(all, name)) {
         *array_add(&all->all) =
@@ -251,7 +261,7 @@ static const char *owner_of(const struct store *s, const struct topic_facts *let
     if (*letters->service || !*letters->source)
         return letters->service;
     ARRAY_EACH (g, &s->catalog.groups.all) {
-        if (!group_reads(*g, source))
+        if (!group_still_reads(*g, source))
             continue;
         if (found)
             return "";
@@ -283,6 +293,28 @@ static void take_topics(struct store *s)
     array_sort(&all->topics, by_topic);
 }
 
+static int by_former_name(const void *a, const void *b)
+{
+    return strcmp(((const struct former_service *)a)->name,
+                  ((const struct former_service *)b)->name);
+}
+
+/* The copies of a former service name it for ever, but it matters only while one is open. */
+static void drop_former(struct service_summary *all)
+{
+    size_t kept = 0;
+
+    array_sort(&all->former, by_former_name);
+    ARRAY_EACH (v, &all->all) {
+        const struct former_service key = {.name = v->name};
+
+        if (v->topics.count > 0 || v->refused + v->retrying > 0 || all->former.count == 0 ||
+            !bsearch(&key, all->former.items, all->former.count, sizeof(key), by_former_name))
+            all->all.items[kept++] = *v;
+    }
+    all->all.count = kept;
+}
+
 void store_take_services(struct store *s, bool with_refusals)
 {
     struct service_summary *all = &s->answers.services;
@@ -302,5 +334,6 @@ void store_take_services(struct store *s, bool with_refusals)
     take_overruled(s);
     if (with_refusals)
         take_refusals(s);
+    drop_former(all);
     take_topics(s);
 }

@@ -81,6 +81,11 @@ export function servicesCard({ report }) {
  * @returns {Child[]}
  */
 export function servicesView({ report }) {
+  const former = report.trace?.former_services ?? [];
   return [h('h1', null, 'Services'), h('div.card.services', null, report.trace
-    ? servicesTable(report.trace.services, true) : empty('Only a trace knows the services. This monitor shows a tracker.'))];
+    ? servicesTable(report.trace.services, true) : empty('Only a trace knows the services. This monitor shows a tracker.')),
+  former.length > 0 && card('former', 'No services any more', null, table([
+    { title: 'Group', kind: 'long', cell: (g) => g.name },
+    { title: 'Why', kind: 'long', cell: (g) => g.remark },
+  ], former, (g) => g.name))];
 }

@@ -19,7 +19,7 @@
  * @property {{topic: string}[]} partitions
  * @property {Orders} orders
  * @property {{open: number, is_complete: boolean}} refusals
- * @property {?{services: Service[]}} trace
+ * @property {?{services: Service[], former_services: {name: string, remark: string}[]}} trace
  */
 
 /**

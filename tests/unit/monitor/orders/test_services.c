@@ -140,7 +140,99 @@ TEST(the_lines_of_an_ignored_group_are_left_out)
     trace_settings_release(&settings);
 }
 
+/* ---- groups that are no services any more ---- */
+
+TEST(nothing_waits_for_a_group_that_has_ended_but_a_dead_one_is_stuck)
+{
+    order("1");
+    order("2");
+    GROUP("back", 0, "orders", 1);
+    GROUP("ignored", 0, "orders", 1);
+    later();
+    GROUP_WITH("back", 0, "orders", 1, .retired = trace_group_deleted);
+    GROUP_WITH("ignored", -1, "orders", 1, .retired = trace_group_ignored);
+    GROUP_WITH("old", 0, "orders", 0, .retired = trace_group_replaced, .replaced_by = "new");
+    GROUP_LEFT("moved", 1, "orders", 0);
+    GROUP("new", 1, "orders", AT_END);
+    shop.now_ms += HOURS(1);
+    assert_has(shop_check(), "OK ");
+    assert_string_equal(shop_states("1"), "back taken, new taken");
+    assert_string_equal(shop_states("2"), "new taken");
+    assert_has(shop_services(false), "back is no service any more: Kafka has deleted the group\n"
+                                     "moved is no service any more: it no longer reads a topic "
+                                     "with orders\nold is no service any more: replaced by new\n");
+    assert_lacks(shop_services(true), "ignored");
+    GROUP("back", 0, "orders", 1);
+    assert_has(shop_check(), "CRIT services The service back has been stuck");
+}
+
+TEST(a_service_that_has_left_one_topic_is_judged_by_the_other)
+{
+    order("1");
+    RECORD("payments", "1");
+    GROUP_LEFT("shipping", 1, "orders", 0);
+    GROUP("shipping", 1, "payments", 0);
+    assert_int_equal(shop_service("shipping")->waiting, 1);
+    assert_has(shop_services(false), "no longer reads orders");
+    assert_has(shop_services(true), "\"topics\":[\"payments\"],\"left_topics\":[\"orders\"]");
+}
+
+TEST(the_refusal_of_a_replaced_group_stays_open_until_its_successor_takes_the_record)
+{
+    DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "old");
+    GROUP_WITH("old", 0, "orders", 1, .retired = trace_group_replaced, .replaced_by = "new");
+    GROUP("new", 1, "orders", 1);
+    assert_int_equal(shop_service("old")->refused, 1);
+    assert_has(shop_services(true), "\"remark\":\"replaced by new;");
+    order("1");
+    assert_int_equal(shop_take()->services->refused, 1);
+    GROUP("new", 1, "orders", AT_END);
+    assert_int_equal(shop_take()->services->refused, 0);
+    assert_int_equal(shop_take()->services->all.count, 1);
+}
+
+TEST(a_group_that_had_ended_before_a_record_is_not_suspected_of_its_dead_letter)
+{
+    GROUP_WITH("gone", 0, "orders", 0, .retired = trace_group_deleted);
+    GROUP("mail", 1, "orders", 0);
+    DEAD_LETTER("dlt", order("1"), .topic = NAMED);
+    assert_string_equal(shop_states("1"), "mail refused");
+}
+
+TEST(the_dead_letters_of_a_group_that_the_journal_calls_ignored_are_left_out)
+{
+    DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "console");
+    assert_int_equal(shop_take()->services->refused, 1);
+    GROUP_WITH("console", -1, "orders", 0, .retired = trace_group_ignored);
+    assert_int_equal(shop_take()->services->refused, 0);
+    assert_int_equal(shop_take()->services->all.count, 0);
+}
+
+TEST(a_service_is_stuck_if_its_commit_on_an_internal_topic_does_not_move)
+{
+    order("1");
+    GROUP_WITH("pricing", 1, "orders", AT_END, .internal_waiting = 16,
+               .internal_oldest = {"pricing-a-repartition", 2, 4, shop.now_ms});
+    assert_int_equal(shop_service("pricing")->waiting, 16);
+    assert_has(shop_check(), "OK ");
+    shop.now_ms += MINUTES(16);
+    assert_has(shop_check(), "CRIT services The service pricing has been stuck since 10:00: 16 "
+                             "records wait on its internal topics, and it does not get past "
+                             "pricing-a-repartition/2 @4");
+    GROUP("pricing", 1, "orders", AT_END);
+    assert_has(shop_check(), "OK ");
+}
+
 /* ---- by the copies ---- */
+
+TEST(a_dead_letter_with_an_old_timestamp_is_an_alarm_if_the_trace_saw_it_come)
+{
+    struct shop_record late = RECORD("orders", "1", .ago_ms = MINUTES(20));
+
+    GROUP("sink", 1, "orders", AT_END);
+    DEAD_LETTER("dlt", late, .topic = NAMED, .written_after_ms = shop.now_ms - 2000);
+    assert_has(shop_check(), "WARN dlq");
+}
 
 TEST(a_record_is_retried_until_a_group_commits_the_copy_and_then_it_may_be_refused)
 {
