@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "support/fake_clock.h"
 #include "support/test.h"
 
 #define DAY_MS 86400000
@@ -12,6 +13,8 @@
 void stored_journal_open(struct stored_journal *j, const struct store_options *options)
 {
     static const struct field_list no_fields;
+    static struct fake_clock time;
+    static struct clock clock;
     struct store_options o = options ? *options : (struct store_options){0};
     const char *folder = getenv("TMPDIR");
 
@@ -21,7 +24,10 @@ void stored_journal_open(struct stored_journal *j, const struct store_options *o
     o.final_statuses = o.final_statuses ? o.final_statuses : "";
     o.overdue_after = o.overdue_after ? o.overdue_after : "";
     o.fields = o.fields ? o.fields : &no_fields;
-    o.clock = clock_system();
+    /* The store reuses answers that took long, so its clock stands still. */
+    time = (struct fake_clock){.wall = clock_wall_ms(clock_system()), .mono = 1000000};
+    clock = fake_clock_port(&time);
+    o.clock = &clock;
     j->store = store_new(&o);
     store_name_journal(j->store, j->path, "");
 }
