@@ -153,7 +153,6 @@ static void take_copy(struct history *h, const struct fact *letter, struct redri
     known->original_place = keep(h, place);
     known->has_original = true;
     known->value_hash = original->value;
-    known->hash_mask = UINT64_MAX;
     known->has_other_key = original->key && original->key != letter->key;
     known->key = keep(h, key_of(original, known->id));
 }

@@ -42,10 +42,10 @@ struct redrive_history {
 
     /* Only a trace knows the rest. */
     const char *topic, *original_place;
-    bool has_original;              /* then the next four are known */
-    uint64_t value_hash, hash_mask; /* the bits of the value's stable_hash; 0 for a null value */
-    bool has_other_key;             /* than the dead letter; */
-    const char *key;                /* that key, if it is known */
+    bool has_original;   /* then the next three are known */
+    uint64_t value_hash; /* the value's stable_hash; 0 for a null value */
+    bool has_other_key;  /* than the dead letter; */
+    const char *key;     /* that key, if it is known */
 };
 
 struct redrive_journal {

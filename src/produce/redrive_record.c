@@ -89,8 +89,7 @@ static void judge_own(const struct redrive_record_policy *policy, const struct m
 
 static bool is_original(const struct redrive_history *h, const char *value, size_t len)
 {
-    return h->has_original &&
-           (value ? stable_hash(0, value, len) & h->hash_mask : 0) == h->value_hash;
+    return h->has_original && (value ? stable_hash(0, value, len) : 0) == h->value_hash;
 }
 
 /* Spring writes bytes that it could not read in base64, and calls their type "[B". */

@@ -214,6 +214,22 @@ sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c tra
   [[ $stderr == *"1 record sent without headers: "*"$DLQ_TOPIC/0 @0  A"* ]]
 }
 
+@test "the command that the monitor prints under a cause sends that cause alone, whatever its text" {
+  topics 1
+  export PATH=$ROOT/bin:$PATH ORDER_FORMAT=json ORDER_ID_PATH=id PROCESSOR_KIND=command
+  export PROCESSOR_COMMAND="jq -c --unbuffered '{id, result: \"reject\", error: .order.why}'"
+  jq -nc '["timeout", "timeout after charging", "two\nlines", "-it\u0027s $HOME & 100%", "no 7" + " word" * 200] |
+    to_entries[] | {id: .key, why: .value}' | "$producer" --input - --interval-ms 0 --quiet
+  tracker --drain --quiet
+  monitor --refused --by-cause --json | jq -r .redrive >commands
+  [ "$(wc -l <commands)" -eq 5 ]
+  while read -r command; do
+    run -0 bash -c "$command" </dev/null
+    [[ $output == "sent 1, acknowledged 1, "* ]] || fail "$command: $output"
+  done <commands
+  diff <(redriven_ids) <(dead_ids)
+}
+
 @test "an interrupted run loses nothing and repeats nothing" {
   topics 3
   "$producer" -n 300 --interval-ms 0 --quiet
