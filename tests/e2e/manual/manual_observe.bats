@@ -34,9 +34,10 @@ END
   prints '*--order SO-*' '^order SO-1 .* paid since .* packed .* refused .*address has no postcode'
   prints '*--orders' '^status +open +value +usual wait +oldest +overdue'
   export ORDER_OVERDUE_AFTER='paid 4h'
-  prints './bin/monitor --overdue' 'SO-1  paid  since .*, limit 4 h 0 min\) .*last event refused'
-  prints '*paid 1s*' ' paid .* packed | packed .* paid '
-  prints '*select(.reason)*' '[0-9] address has no postcode'
+  prints './bin/monitor --overdue' 'SO-1  paid  since .*, limit 4 h 0 min\) .*refused'
+  prints '*FROM refusals*' 'day +cause +refusals.*address has no postcode +[1-9]'
+  prints '*WHERE is_overdue*' 'customer +total +currency.*C-[0-9]+ +[0-9.]+ +EUR'
+  prints '*--csv*' 'hour.?,.?events.*:00.?,[1-9]'
   follow docs/monitor.md 'Find one order' 'Count the orders in each status' 'Find out why an order is stuck' 'Ask your own questions'
 }
 
