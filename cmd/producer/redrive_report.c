@@ -175,13 +175,11 @@ static void add_foreign(const struct redrive *r, struct strbuf *out)
                     "with certainty; send the order again yourself:\n",
                     r->altered.count, are(r->altered.count));
     add_names(&r->altered, out);
-    if (r->headerless.count > 0)
+    if (r->headerless > 0)
         strbuf_addf(out,
-                    "producer: %" PRId64 " record%s %s without headers: if the original had any, "
-                    "its dead letter has lost them:\n",
-                    r->headerless.count, plural(r->headerless.count),
-                    r->policy.is_dry ? "would be sent" : "sent");
-    add_names(&r->headerless, out);
+                    "producer: %" PRId64 " dead letter%s no headers of the original; that matters "
+                    "only if your records have headers, which are then not sent again\n",
+                    r->headerless, r->headerless == 1 ? " has" : "s have");
 }
 
 static void add_over_limit(const struct redrive *r, struct strbuf *out)

@@ -100,7 +100,7 @@ struct redrive {
     struct redrive_place full;         /* partitions given up: no room to describe what is open */
     struct redrive_list outdated;      /* sent, or left out if the policy says so */
     struct redrive_list altered;       /* see REDRIVE_ALTERED */
-    struct redrive_list headerless;    /* sent without the headers that the original may have had */
+    int64_t headerless;                /* sent without the headers that the original may have had */
     int64_t unjudged;                  /* sent, although the journal has no line about them */
     int64_t unsure;                    /* left open, see REDRIVE_UNSURE */
     int64_t ownerless;                 /* left open because they may be of another service */

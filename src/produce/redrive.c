@@ -431,8 +431,7 @@ static void remark_on_held(struct redrive *r)
         trace_names_add(services, service, strlen(service));
     if (r->record.traits.outdated_ms)
         list_letter(r, &r->outdated);
-    if (r->record.may_lack_headers && r->held.header_count == 0)
-        list_letter(r, &r->headerless);
+    r->headerless += r->record.may_lack_headers && r->held.header_count == 0;
     r->unjudged += !r->record.traits.journal_ms;
 }
 
@@ -649,7 +648,6 @@ void redrive_release(struct redrive *r)
     tdestroy(r->sent_records, free);
     strbuf_release(&r->outdated.names);
     strbuf_release(&r->altered.names);
-    strbuf_release(&r->headerless.names);
     free(r->topics);
     free(r->partitions);
     arena_release(&r->arena);

@@ -211,7 +211,7 @@ codecs() {
 1 sent again
 these groups read $KAFKA_TOPIC, and also get records that they have not refused: $KAFKA_CONSUMER_GROUP-mail
 sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c trace.yaml
-  [[ $stderr == *"1 record sent without headers: "*"$DLQ_TOPIC/0 @0  A"* ]]
+  [[ $stderr == *"1 dead letter has no headers of the original; "* ]]
 }
 
 @test "the command that the monitor prints under a cause sends that cause alone, whatever its text" {
