@@ -131,7 +131,7 @@ screen_shows() { # TEXT
   run -2 --separate-stderr "$monitor" --once --events ''
   [ "$stderr" = "monitor: --events: FILE must not be empty" ]
   run -2 --separate-stderr "$monitor" --once --json
-  [ "$stderr" = "monitor: --once, --json, --check, --metrics, --listen, --merge, --order, --orders, --overdue, --refused and --services: only one of them at a time" ]
+  [ "$stderr" = "monitor: --once, --json, --check, --metrics, --listen, --merge, --order, --orders, --overdue, --refused, --services and --sql: only one of them at a time" ]
   run -3 --separate-stderr "$monitor" --check --events .
   [[ $output == "UNKNOWN monitor: "*"is a directory"* ]] # Nagios reads no standard error
   run -2 --separate-stderr "$monitor" --color sometimes

@@ -49,7 +49,7 @@ status                 open         value  usual wait       oldest  overdue
 created                   1      7.00 EUR  1 h 15 min       10 min        0
 payment received          1     12.50 EUR           -    4 h 0 min        0
 open                      2     19.50 EUR           -    4 h 0 min        0
-1 delivered today     not followed: 0
+1 delivered today
 most orders never left: payment received; if that is the end, set order.final_statuses to: payment received, delivered, completed, complete, closed, done, finished, fulfilled, cancelled, canceled, refunded, rejected, declined, expired, abandoned, voided, archived
 END
   "$monitor" --orders --json 'us/*' eu/tracker.events >table
@@ -97,7 +97,7 @@ log_line() {
   log_line tracker.metrics 1 >eu/tracker.log
   "$monitor" --orders eu/tracker.events us/tracker.events | grep "lacks 1 of 2 partitions"
   log_line tracker.stopped 1 >eu/tracker.log
-  "$monitor" --orders eu/tracker.events us/tracker.events | grep "not followed: 0$"
+  "$monitor" --orders eu/tracker.events us/tracker.events | grep -x "1 delivered today"
 }
 
 @test "a journal that is not there is an error, not an empty list" {
@@ -122,23 +122,18 @@ log_line() {
   [[ $output == "WARN overdue 1 order is overdue: a, payment received 3 h 51 min ago. See "*"docs/alarms.md#overdue |"* ]]
 }
 
-@test "open orders for which monitor.max_orders has no room are counted, and no reason to say that all is well" {
+@test "monitor.max_orders is still accepted, and no answer depends on it" {
   local at offset=0
   for at in 05:00 06:00 11:58 11:59; do
     event "$at" "$((offset++))" "$at" "$([ "$at" = 11:58 ] && echo paid || echo created)"
   done >tracker.events
   export MONITOR_MAX_ORDERS=2 ORDER_OVERDUE_AFTER=3h
   run -0 --separate-stderr "$monitor" --overdue
-  [ -z "$output" ]
-  [ "$stderr" = "monitor: 2 open orders are not followed: raise monitor.max_orders" ]
+  [ "$(cut -d ' ' -f 1 <<<"$output" | paste -sd ' ')" = "05:00 06:00" ]
+  [ -z "$stderr" ]
   run -1 "$monitor" --check
-  [[ $output == "WARN overdue 2 open orders are not followed; raise monitor.max_orders. See "* ]]
-  "$monitor" --orders | grep "not followed: 2"
-  "$monitor" --json | jq -e '.orders | .open == 2 and .not_followed == 2'
-  tmux -L "$terminal" -f /dev/null new-session -d -x 80 -y 24 "$monitor"
-  wait_for screen_shows 'v Orders'
-  tmux -L "$terminal" send-keys v
-  wait_for screen_shows '2 more not followed'
+  [[ $output == "WARN overdue 2 orders are overdue"* ]]
+  "$monitor" --json | jq -e '.orders | .open == 4 and .not_followed == 0'
 }
 
 @test "the screen shows the statuses, their orders and the story of one" {

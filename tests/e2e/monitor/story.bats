@@ -148,12 +148,13 @@ END
 @test "a file that cannot be read is named, the others are searched" {
   event 20T22:00:00.000Z 1 '"1001"' >tracker.events
   seq 100000 | gzip | head -c 5000 >tracker.events.1.gz
+  whole=$({ zcat tracker.events.1.gz 2>/dev/null || :; } | wc -l)
   echo packed >tracker.events.2.xz
   order 1001
   [ "$status" -eq 1 ]
   [ "${#lines[@]}" -eq 2 ]
-  diff - <(sort <<<"$stderr") <<'END'
-monitor: at least 1 line cannot be read, so orders may be missing; a journal has one JSON object on each line
+  diff - <(sort <<<"$stderr") <<END
+monitor: $whole lines cannot be read, so orders may be missing; a journal has one JSON object on each line
 monitor: tracker.events.1.gz: the compressed file is cut off
 monitor: tracker.events.2.xz: is compressed and left out; unpack it first
 END
