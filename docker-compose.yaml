@@ -78,6 +78,7 @@ services:
         condition: service_completed_successfully
     volumes:
       - orders:/var/lib/order-tracker
+      - index:/var/cache/order-tracker
     stop_grace_period: 30s
     healthcheck:
       test: ["CMD", "monitor", "--check", "--fail-on", "crit"]
@@ -97,7 +98,9 @@ services:
       - "127.0.0.1:9464:9464"
     volumes:
       - orders:/var/lib/order-tracker:ro
+      - index:/var/cache/order-tracker
 
 volumes:
   orders:
+  index:
   kafka-data:

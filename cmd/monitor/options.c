@@ -205,8 +205,9 @@ static int check_dismissal(const struct options *o, struct err *e)
 
     if (!o->dismiss && !o->reopen)
         return o->cause || o->exact_cause || o->service || o->note
-                   ? err_set(e, ERR_USAGE,
-                             "--cause, --service and --note need --dismiss or --reopen")
+                   ? err_set(
+                         e, ERR_USAGE,
+                         "--cause, --exact-cause, --service and --note need --dismiss or --reopen")
                    : 0;
     if ((o->dismiss && o->reopen) || o->once || o->json || o->check || o->metrics || o->merge ||
         o->orders || o->overdue || o->refused || o->services || o->listen || o->index || o->sql)

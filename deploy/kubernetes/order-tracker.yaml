@@ -152,7 +152,12 @@ spec:
             - name: config
               mountPath: /etc/order-tracker
               readOnly: true
+            - name: index
+              mountPath: /var/cache/order-tracker
       volumes:
+        # A cache: a new pod builds it again.
+        - name: index
+          emptyDir: {}
         - name: config
           configMap:
             name: order-tracker

@@ -52,7 +52,8 @@ struct db_rows {
     int column; /* the next one */
 };
 
-/* Opens a file, or with "" a temporary database. Close `db` also after an error. */
+/* Opens a file, or with "" a temporary database. That is in memory if no temporary folder can be
+ * written. Close `db` also after an error. */
 void db_open(struct db *db, const char *path);
 void db_close(struct db *db);
 
@@ -67,6 +68,9 @@ bool db_begin(struct db *db, bool writes);
 
 /* Commits it, or after an error takes it back. Returns true if there was no error. */
 bool db_end(struct db *db);
+
+/* Ends the transaction and drops its changes. */
+void db_roll_back(struct db *db);
 
 /* These take a statement and a value for each of its parameters. The statement must be a literal:
  * it is prepared once. So do not use it again while its rows are being read. */

@@ -3,7 +3,9 @@
 #include <math.h>
 #include <sqlite3.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/stop.h"
 
@@ -17,6 +19,9 @@ static const char settings[] = "PRAGMA page_size = 8192;"
                                "PRAGMA wal_autocheckpoint = 4000;"
                                "PRAGMA journal_size_limit = 67108864;"
                                "PRAGMA secure_delete = FAST;";
+
+/* 160 MiB. A store that is full gives a message, but a container that is full gets killed. */
+static const char memory_limit[] = "PRAGMA max_page_count = 20480";
 
 void db_fail(struct db *db, enum db_error error, const char *why)
 {
@@ -67,17 +72,35 @@ static void use_write_ahead_log(struct db *db)
     check(db, code);
 }
 
+/* A read-only container has none of these folders, and SQLite would find out only when its cache is
+ * full. */
+static bool has_temporary_folder(void)
+{
+    const char *const folders[] = {getenv("SQLITE_TMPDIR"), getenv("TMPDIR"), "/var/tmp", "/tmp"};
+
+    for (size_t i = 0; i < sizeof(folders) / sizeof(*folders); i++)
+        if (folders[i] && access(folders[i], W_OK | X_OK) == 0)
+            return true;
+    return false;
+}
+
 void db_open(struct db *db, const char *path)
 {
+    bool has_folder = has_temporary_folder();
+
     /* Counting the memory takes a lock for each allocation. */
     sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
     *db = (struct db){0};
-    if (!check(db, sqlite3_open_v2(path, &db->handle,
+    if (!check(db, sqlite3_open_v2(*path || has_folder ? path : ":memory:", &db->handle,
                                    SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX,
                                    NULL)))
         return;
     sqlite3_busy_timeout(db->handle, READING_MS);
     db_script(db, settings);
+    if (!has_folder)
+        db_script(db, "PRAGMA temp_store = MEMORY");
+    if (!has_folder && !*path)
+        db_script(db, memory_limit);
     if (*path && !db->error)
         use_write_ahead_log(db);
     check(db, sqlite3_create_collation(db->handle, "version", SQLITE_UTF8, NULL, compare_versions));
@@ -110,13 +133,26 @@ bool db_begin(struct db *db, bool writes)
     return code != SQLITE_BUSY && check(db, code);
 }
 
-bool db_end(struct db *db)
+static void reset_statements(struct db *db)
 {
     for (sqlite3_stmt *s = NULL; db->handle && (s = sqlite3_next_stmt(db->handle, s));)
         sqlite3_reset(s);
-    db_script(db, "COMMIT");
-    if (db->error && db->handle)
+}
+
+/* After some errors, SQLite has rolled back already. */
+void db_roll_back(struct db *db)
+{
+    reset_statements(db);
+    if (db->handle)
         sqlite3_exec(db->handle, "ROLLBACK", NULL, NULL, NULL);
+}
+
+bool db_end(struct db *db)
+{
+    reset_statements(db);
+    db_script(db, "COMMIT");
+    if (db->error)
+        db_roll_back(db);
     return !db->error;
 }
 

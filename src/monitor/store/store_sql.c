@@ -87,8 +87,6 @@ int store_sql(struct store *s, const char *query, struct sql_result *out, struct
     /* The mistake is the user's, unless SQLite has found damage on the way. */
     if (!strstr(s->db.why, "malformed"))
         s->db.error = DB_OK;
-    db_script(&s->db,
-              "DROP VIEW orders; DROP VIEW events; DROP VIEW refusals; DROP TABLE services");
-    db_end(&s->db);
+    db_roll_back(&s->db); /* this removes the views */
     return e->kind == ERR_NONE ? 0 : -1;
 }
