@@ -264,8 +264,12 @@ static void take_later(const struct story *s, struct draft *d, size_t at)
     const struct fact *refused = record_of(d->latest) ? record_of(d->latest) : d->latest;
     struct refusal *r = &d->refusal;
 
-    if (f == s->event && story_is_final(s) && !fact_is(f, FACT_IS_REFUSAL | FACT_IS_ASSUMED) &&
-        !(f->part && refused->part && f->log->topic == refused->log->topic))
+    /* The second payment of an order does not take the place of the first. */
+    if (f->part && refused->part && f->log->topic == refused->log->topic &&
+        strcmp(f->part, refused->part) != 0)
+        return;
+    if (story_is_final(s) && fact_step(f) && f->status->is_final &&
+        !fact_is(f, FACT_IS_REFUSAL | FACT_IS_ASSUMED))
         keep_earliest(&r->outdated_ms, f->line_ms);
     if (!is_taken(s, d, at))
         return;
@@ -274,10 +278,7 @@ static void take_later(const struct story *s, struct draft *d, size_t at)
             r->assumed_ms = MAX(r->assumed_ms, f->line_ms);
         return;
     }
-    /* The second payment of an order does not take the place of the first. */
-    if (!f->part || !refused->part || strcmp(f->part, refused->part) == 0 ||
-        f->log->topic != refused->log->topic)
-        keep_earliest(&r->outdated_ms, f->line_ms);
+    keep_earliest(&r->outdated_ms, f->line_ms);
     if (r->state != REFUSAL_REFUSED || !corrects(f, refused, d))
         return;
     r->state = REFUSAL_CORRECTED;
