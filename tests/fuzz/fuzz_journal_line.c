@@ -189,7 +189,7 @@ static void add_line(struct story *s, struct catalog *catalog, const struct jour
         topics_add_list(&catalog->topics, &topics, 0);
     } else if (line->trace == TRACE_GROUP) {
         if (trace_line_read_group(line, &s->arena, &group) == 0)
-            groups_add(&catalog->groups, &catalog->topics, &group, 1,
+            groups_add(&catalog->groups, &catalog->topics, &group,
                        &(struct waiting_since){never, NULL});
     } else if (line->kind == JOURNAL_MESSAGE) {
         f = arena_alloc(&s->arena, sizeof(*f));

@@ -48,7 +48,6 @@ struct group_internal {
 
 struct group_facts {
     int64_t line_ms;        /* of the newest line; 0: only a dead letter names the group */
-    int64_t file;           /* the store's number for the file that has this line */
     bool is_denied;         /* the trace may not ask for its commits any more */
     struct group_pace pace; /* has its members, too */
     enum group_end end;
@@ -102,9 +101,9 @@ struct waiting_since {
     void *self;
 };
 
-/* Takes what a line in this file says about a group. */
+/* Takes what a line says about a group. */
 void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line,
-                int64_t file, const struct waiting_since *since);
+                const struct waiting_since *since);
 
 /* Returns NULL unless the group reads the topic or did so: it has had a commit there, or is assigned
  * now. An ignored group reads nothing. */

@@ -28,6 +28,7 @@ struct store_file {
     uint64_t shape; /* of inode and size alone */
     bool is_packed, is_read, is_trace;
     int64_t read_to;           /* in the uncompressed text */
+    int64_t groups_to;         /* less than that while the lines about groups are taken again */
     int64_t mark_at, mark_len; /* the end of the last line that was read, */
     uint64_t mark;             /* and a hash of its last bytes */
 

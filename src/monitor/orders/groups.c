@@ -169,7 +169,7 @@ static void take_newest(struct group_facts *facts, const struct trace_group *lin
 }
 
 void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line,
-                int64_t file, const struct waiting_since *since)
+                const struct waiting_since *since)
 {
     struct group *group = groups_get(g, line->name);
     struct group_look look = {.at_ms = line->timestamp_ms, .members = line->members, .wait_ms = -1};
@@ -184,7 +184,6 @@ void groups_add(struct groups *g, struct topics *topics, const struct trace_grou
     if (line->timestamp_ms < group->facts.line_ms)
         return;
     take_newest(&group->facts, line);
-    group->facts.file = file;
     group_pace_note(&group->facts.pace, &look);
 }
 

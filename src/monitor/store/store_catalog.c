@@ -197,10 +197,9 @@ static void save_group(struct store *s, struct group *g)
 {
     LOCAL_STRBUF facts = {0}, topics = {0}, positions = {0}, gaps = {0};
 
-    db_run(&s->db, "REPLACE INTO groups VALUES (?, ?, ?, ?, ?, ?)", DB_TEXT(g->name),
-           DB_INT(g->facts.file), pack(&facts, &g->facts, sizeof(g->facts)),
-           PACK_ARRAY(&topics, &g->topics), PACK_ARRAY(&positions, &g->positions),
-           PACK_ARRAY(&gaps, &g->gaps));
+    db_run(&s->db, "REPLACE INTO groups VALUES (?, ?, ?, ?, ?)", DB_TEXT(g->name),
+           pack(&facts, &g->facts, sizeof(g->facts)), PACK_ARRAY(&topics, &g->topics),
+           PACK_ARRAY(&positions, &g->positions), PACK_ARRAY(&gaps, &g->gaps));
     g->is_changed = false;
 }
 

@@ -41,7 +41,7 @@ static void load_rows(struct store *s)
     struct db_rows rows =
         db_select(&s->db,
                   "SELECT n, journal, first_ms, head, stamp, shape, is_packed, is_read,"
-                  " is_trace, read_to, mark_at, mark_len, mark FROM files", );
+                  " is_trace, read_to, groups_to, mark_at, mark_len, mark FROM files", );
 
     s->files.count = 0;
     while (db_next(&rows)) {
@@ -57,6 +57,7 @@ static void load_rows(struct store *s)
         f->is_read = db_int(&rows);
         f->is_trace = db_int(&rows);
         f->read_to = db_int(&rows);
+        f->groups_to = db_int(&rows);
         f->mark_at = db_int(&rows);
         f->mark_len = db_int(&rows) % (MARK_BYTES + 1);
         f->mark = (uint64_t)db_int(&rows);
@@ -67,16 +68,15 @@ void store_files_save(struct store *s, const struct store_file *f)
 {
     db_run(&s->db,
            "UPDATE files SET journal = ?, first_ms = ?, head = ?, stamp = ?, shape = ?,"
-           " is_packed = ?, is_read = ?, is_trace = ?, read_to = ?, mark_at = ?, mark_len = ?,"
-           " mark = ? WHERE n = ?",
+           " is_packed = ?, is_read = ?, is_trace = ?, read_to = ?, groups_to = ?, mark_at = ?,"
+           " mark_len = ?, mark = ? WHERE n = ?",
            DB_INT(f->journal), DB_INT(f->first_ms), DB_INT(f->head), DB_INT(f->stamp),
            DB_INT(f->shape), DB_INT(f->is_packed), DB_INT(f->is_read), DB_INT(f->is_trace),
-           DB_INT(f->read_to), DB_INT(f->mark_at), DB_INT(f->mark_len), DB_INT(f->mark),
-           DB_INT(f->number));
+           DB_INT(f->read_to), DB_INT(f->groups_to), DB_INT(f->mark_at), DB_INT(f->mark_len),
+           DB_INT(f->mark), DB_INT(f->number));
 }
 
-/* What is known of a group comes from all its lines in their order. That stays true without the
- * oldest lines, but not without any others. */
+/* What is known of the topics comes from the newest lines, which only a later file makes up for. */
 static bool needs_new_start(const struct store *s, const struct store_file *gone)
 {
     bool has_later = false;
@@ -89,6 +89,13 @@ static bool needs_new_start(const struct store *s, const struct store_file *gone
         has_later = true;
     }
     return gone->is_trace && !has_later;
+}
+
+/* The habits of a group come from all its lines in their order, so no line can be taken back. */
+static void learn_groups_again(struct store *s)
+{
+    db_script(&s->db, "DELETE FROM groups; UPDATE logs SET first = 0;"
+                      "UPDATE files SET groups_to = 0, is_read = 0 WHERE is_trace");
 }
 
 void store_files_drop(struct store *s, struct store_file *f)
@@ -110,7 +117,8 @@ void store_files_drop(struct store *s, struct store_file *f)
             db_run(&s->db, steps[i], DB_INT(LINE_NUMBER(f->number, 0)),
                    DB_INT(LINE_NUMBER(f->number + 1, 0)));
         db_run(&s->db, "DELETE FROM files WHERE n = ?", DB_INT(f->number));
-        db_run(&s->db, "DELETE FROM groups WHERE file = ?", DB_INT(f->number));
+        if (f->is_trace)
+            learn_groups_again(s);
         db_script(&s->db, "INSERT OR IGNORE INTO unmatched SELECT kind, n FROM lines"
                           " WHERE n IN (SELECT line FROM guests) AND +order_n IN stale;"
                           "DELETE FROM watched WHERE order_n IN stale");
@@ -301,7 +309,7 @@ int64_t store_files_unread(const struct store *s)
         if (s->text && s->text_file == f->number)
             bytes -= line_file_position(s->text);
         else if (!f->is_packed)
-            bytes -= f->read_to;
+            bytes -= f->groups_to;
     }
     return bytes;
 }

@@ -116,14 +116,21 @@ static void add_fact(struct store *s, const struct store_file *file, int64_t off
     store_match_note(s, &f, key);
 }
 
+struct look {
+    struct db *db;
+    int64_t at_ms; /* of the line about the group */
+};
+
+/* A record whose line came later does not count, although the store may have it already. */
 static int64_t find_waiting_since(void *self, const struct partition_log *log, int64_t offset)
 {
-    struct store *s = self;
+    const struct look *look = self;
     int64_t since_ms =
-        db_number(&s->db,
-                  "SELECT " WAITING_SINCE " FROM lines INDEXED BY records"
+        db_number(look->db,
+                  "SELECT (" WAITING_SINCE ") * (record_ms + read_after <= ?)"
+                  " FROM lines INDEXED BY records"
                   " WHERE kind = 1 AND log = ? AND offset >= ? ORDER BY offset LIMIT 1",
-                  DB_INT(log->number), DB_INT(offset));
+                  DB_INT(look->at_ms), DB_INT(log->number), DB_INT(offset));
 
     return since_ms ? since_ms : -1;
 }
@@ -134,6 +141,7 @@ void store_lines_add(struct store *s, const struct store_file *f, int64_t offset
     const struct trace_settings *settings = s->options.trace;
     struct arena *arena = &s->story.arena;
     struct trace_line_topics topics;
+    struct look look = {&s->db, line->timestamp_ms};
     struct trace_group group;
 
     if (line->trace == TRACE_TOPICS) {
@@ -142,8 +150,8 @@ void store_lines_add(struct store *s, const struct store_file *f, int64_t offset
     } else if (line->trace == TRACE_GROUP) {
         if (trace_line_read_group(line, arena, &group) == 0 &&
             !(settings && trace_settings_ignores(settings, group.name)))
-            groups_add(&s->catalog.groups, &s->catalog.topics, &group, f->number,
-                       &(struct waiting_since){find_waiting_since, s});
+            groups_add(&s->catalog.groups, &s->catalog.topics, &group,
+                       &(struct waiting_since){find_waiting_since, &look});
     } else if (line->kind == JOURNAL_MESSAGE) {
         add_fact(s, f, offset, line);
     }

@@ -83,6 +83,16 @@ static bool take_line(struct store *s, struct store_file *f, const char *text, s
     return true;
 }
 
+static void take_group_again(struct store *s, struct store_file *f, const char *text, size_t len)
+{
+    static const char type[] = "\"trace.group\"";
+    struct journal_line line;
+
+    if (memmem(text, len, type, sizeof(type) - 1) && journal_line_parse(&line, text, len) == 0 &&
+        line.trace == TRACE_GROUP)
+        store_lines_add(s, f, s->text_offset, &line);
+}
+
 /* Takes the whole lines of the block. Returns false if the file is not the one that its row says. */
 static bool take_lines(struct store *s, struct store_file *f, struct file_sums *sums)
 {
@@ -96,6 +106,8 @@ static bool take_lines(struct store *s, struct store_file *f, struct file_sums *
         if (s->text_offset < f->read_to) {
             if (!is_as_before(f, text, len, s->text_offset))
                 return false;
+            if (s->text_offset >= f->groups_to)
+                take_group_again(s, f, text, len);
             continue;
         }
         sums->bad_lines += !take_line(s, f, text, len, s->text_offset, sums);
@@ -108,6 +120,7 @@ static bool take_lines(struct store *s, struct store_file *f, struct file_sums *
     if (last)
         set_mark(f, last, last_len, last_offset);
     f->read_to = MAX(f->read_to, s->text_offset);
+    f->groups_to = MAX(f->groups_to, s->text_offset);
     return true;
 }
 
@@ -122,7 +135,7 @@ static void take_rest(struct store *s, struct store_file *f, struct file_sums *s
         !take_line(s, f, r->text.data + r->taken, len, s->text_offset, sums))
         return;
     set_mark(f, r->text.data + r->taken, len, s->text_offset);
-    f->read_to = f->mark_at;
+    f->read_to = f->groups_to = f->mark_at;
 }
 
 static void note_point(struct store *s, const struct store_file *f)
@@ -145,7 +158,7 @@ static bool read_block(struct store *s, struct store_file *f)
     int rc;
 
     if (!s->text) {
-        s->text = open_at(s, f, f->read_to, &s->text_offset);
+        s->text = open_at(s, f, f->groups_to, &s->text_offset);
         s->text_file = f->number;
     }
     left = f->file->st.st_size - line_file_position(s->text);

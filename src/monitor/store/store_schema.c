@@ -4,7 +4,7 @@
 #include "monitor/store/store_internal.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 1
+#define SCHEMA_VERSION 2
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -16,17 +16,17 @@ static const char facts[] =
 
     /* See struct store_file and struct file_sums. A number is never used twice. */
     "CREATE TABLE files (n INTEGER PRIMARY KEY AUTOINCREMENT, journal INT, first_ms INT, head INT,"
-    " stamp INT, shape INT, is_packed INT, is_read INT, is_trace INT, read_to INT, mark_at INT,"
-    " mark_len INT, mark INT, oldest_ms INT, bad_lines INT DEFAULT 0, had_others INT DEFAULT 0,"
-    " problem TEXT);"
+    " stamp INT, shape INT, is_packed INT, is_read INT, is_trace INT, read_to INT, groups_to INT,"
+    " mark_at INT, mark_len INT, mark INT, oldest_ms INT, bad_lines INT DEFAULT 0,"
+    " had_others INT DEFAULT 0, problem TEXT);"
     /* Where reading can begin in a compressed file: see struct line_point. */
     "CREATE TABLE points (line INTEGER PRIMARY KEY, bit INT, begun INT, window BLOB);"
 
     /* The catalog. */
     "CREATE TABLE topics (n INTEGER PRIMARY KEY, name TEXT, facts BLOB);"
     "CREATE TABLE logs (n INTEGER PRIMARY KEY, topic INT, part INT, epoch INT, first INT);"
-    "CREATE TABLE groups (name TEXT PRIMARY KEY, file INT, facts BLOB, topics BLOB,"
-    " positions BLOB, gaps BLOB);"
+    "CREATE TABLE groups (name TEXT PRIMARY KEY, facts BLOB, topics BLOB, positions BLOB,"
+    " gaps BLOB);"
     "CREATE TABLE statuses (n INTEGER PRIMARY KEY, topic INT, name TEXT);"
 
     /* One row for each order, and for lines that have no id but belong together. A tracker's order
