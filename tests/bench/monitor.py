@@ -94,7 +94,7 @@ class Watcher:
         self.pid, self.terminal = pty.fork()
         if self.pid == 0:
             os.chdir(folder)
-            os.environ.update(TERM="xterm-256color", LC_ALL="C.UTF-8", HOME=folder)
+            os.environ.update(TERM="xterm-256color", LC_ALL="C.UTF-8", HOME=folder, MONITOR_INDEX_FOLDER="store")
             time.sleep(0.1)  # until the size of the terminal is set
             try:
                 os.execvp(command[0], command)

@@ -1,120 +1,130 @@
-"""The journals of a made-up shop, for the benchmark month.py and for the tests of the index.
+#!/usr/bin/env python3
+"""Writes the journals that the trace of a made-up shop has after some days, and the truth about them.
 
-Each order has five events of about 2 kB. The shop keeps one journal a day, and all but the latest two are compressed."""
+    month_shop.py [--orders-a-day N] [--days N] [--values] FOLDER
 
+There is a journal file for each day, and all but the latest two are compressed. Order n of day d is SO-d-n. It passes
+five topics, and a service reads each of the first four. The service mail also reads the first topic, and stops two hours
+before the end. Of each thousand orders, shipping refuses four: see FATES. With --values, the lines have the records'
+values, with the field customer.email.
+"""
+
+import argparse
 import gzip
 import json
-import random
 import time
-import zlib
+from collections import Counter
 from functools import lru_cache
-from itertools import islice
 from pathlib import Path
 from typing import Iterator
 
 DAY_SECONDS = 86400
-STATUSES = {b"created": 0, b"paid": 900, b"packed": 9000, b"shipped": 18000, b"delivered": 32000}  # seconds after the order
-SERVICES = (b"billing", b"mail", b"shipping")  # of a trace
-COMMIT_SECONDS = 5
-REFUSED_EVERY = 10007  # events
-CARTS = 20000  # so many that gzip hardly ever meets the same one again
-
-MESSAGE = b'{"id":"%s","status":"%s","customer":{"id":"%s","email":"%s@shop.example"},"items":[%s]}'
-QUOTED = json.dumps(MESSAGE.decode()).encode()
-LINE = (b'{"timestamp":"%s","event_type":"%s","kafka_topic":"%s","kafka_partition":0,"kafka_offset":%d,'
-        b'"message_size":%d,"deserialized":true,"kafka_timestamp_ms":%d,"kafka_key":"%s",%s,'
-        b'"order_id":"%s","order_status":"%s","order_customer":"%s","order_total":42.5,'
-        b'"order_currency":"EUR","raw_message":%s,"order_full":%s,"end":"0/%d"}\n')
-OUTCOME = b'"outcome":"%s","attempts":1,"latency_ms":3'
-COPY = b',"copy":{"role":"dead_letter","topic":"orders","partition":0,"offset":%d,"group":"mail","error":"no address"}'
-TOPICS = (b'{"timestamp":"%s","event_type":"trace.topics",'
-          b'"topics":[{"name":"orders","role":"orders"},{"name":"orders-dlt","role":"dead_letter"}]}\n')
-GROUP = (b'{"timestamp":"%s","event_type":"trace.group","group":{"name":"%s","members":1,'
-         b'"topics":[{"name":"orders","first_seen_ms":1,"commits":[%d],"first":[0],"end":[%d]}]}}\n')
+PARTITIONS = 3
+COMMIT_SECONDS = 30
+MAIL_STOPS_SECONDS = 7200
+DEAD_LETTERS = "packing-dlt"
+SERVICES = {"payment": "orders", "mail": "orders", "warehouse": "payments", "shipping": "packing", "tracking": "shipments"}
+# A record is the seconds since its order began, a topic and a status.
+USUAL = [(0, "orders", "created"), (600, "payments", "paid"), (7200, "packing", "packed"),
+         (14400, "shipments", "shipped"), (30000, "deliveries", "delivered")]
+REFUSED = [*USUAL[:3], (7205, DEAD_LETTERS, "packed")]
+# By the last three digits of an order's number: the cause of its refusal, and its records.
+FATES = {1: ("the address of # has no postcode", REFUSED),
+         2: ("the carrier did not answer for #", REFUSED + [(at + 3600, *rest) for at, *rest in USUAL[2:]]),
+         3: ("the address of # has no postcode", REFUSED + [(10800, "orders", "cancelled")]),
+         4: ("# is too heavy", REFUSED)}
 
 
 @lru_cache(maxsize=1)
-def stamp(at: int) -> bytes:
-    return time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(at)).encode()
+def stamp(at: int) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(at))
 
 
-def new_cart(rng: random.Random) -> tuple[bytes, bytes]:
-    """The items of an order: as JSON, and as a part of a JSON string."""
-    items = b",".join(b'{"sku":"A-%d","name":"Something %x for the kitchen table","count":%d,"price":%.2f}'
-                      % (rng.randrange(9999), rng.getrandbits(40), rng.randint(1, 4), rng.random() * 99) for _ in range(7))
-    return items, items.replace(b'"', b'\\"')
-
-
-def group_lines(at: int, commit: int) -> Iterator[bytes]:
-    return (GROUP % (stamp(at), name, commit, commit) for name in SERVICES)
+def line_about(at: int, kind: str, facts: object) -> str:
+    return json.dumps({"timestamp": stamp(at), "event_type": f"trace.{kind}", kind: facts}, separators=(",", ":")) + "\n"
 
 
 class Shop:
-    def __init__(self, folder: Path, orders: int, days: int, is_trace: bool = False) -> None:
-        self.folder = folder
-        self.orders = orders
-        self.days = days
-        self.is_trace = is_trace
-        self.journal = folder / "tracker.events"
+    def __init__(self, orders: int, days: int, has_values: bool) -> None:
+        self.orders, self.days, self.has_values = orders, days, has_values
+        self.end = int(time.time())
+        self.began = self.end - days * DAY_SECONDS
+        self.ends = {topic: [0] * PARTITIONS for topic in [topic for _, topic, _ in USUAL] + [DEAD_LETTERS]}
+        self.commits = {}
+        self.coming = []
+        self.statuses, self.packed_at, self.open_refusals = {}, {}, {}
 
-    def order_id(self, day: int, number: int) -> str:
-        return f"SO-{day * self.orders + number + 100000}"
+    def group_lines(self, at: int) -> Iterator[str]:
+        for service, topic in SERVICES.items():
+            is_running = service != "mail" or at < self.end - MAIL_STOPS_SECONDS
+            if is_running:
+                self.commits[service] = list(self.ends[topic])
+            yield line_about(at, "group", {"name": service, "members": int(is_running), "topics": [{
+                "name": topic, "first_seen_ms": self.began * 1000, "commits": self.commits[service],
+                "first": [0] * PARTITIONS, "end": self.ends[topic]}]})
 
-    def any_order(self, rng: random.Random) -> str:
-        return self.order_id(rng.randrange(self.days), rng.randrange(self.orders))
+    def record_line(self, at: int, topic: str, status: str, day: int, number: int) -> str:
+        order, partition = f"SO-{day}-{number}", number % PARTITIONS
+        offset = self.ends[topic][partition]
+        self.ends[topic][partition] += 1
+        mixed = (day * self.orders + number + 1) * 0x9E3779B97F4A7C15 % 2 ** 64
+        customer, value = f"C{(mixed >> 32) % (self.orders * 5)}", mixed * int.from_bytes(status.encode(), "big") % (2 ** 64 - 59)
+        more = ""
+        if topic == DEAD_LETTERS:
+            cause = self.open_refusals[order] = FATES[number % 1000][0]
+            more = (f',"copy":{{"role":"dead_letter","source":"packing","topic":"packing","partition":{partition},'
+                    f'"offset":{self.packed_at[order]},"group":"shipping","error":"{cause.replace("#", order)}"}}')
+        else:
+            self.statuses[order] = status
+        if topic == "packing" and number % 1000 in FATES:
+            self.packed_at[order] = offset
+            self.open_refusals.pop(order, None)
+        if self.has_values:
+            more += f',"order_full":{{"id":"{order}","status":"{status}","customer":{{"email":"{customer.lower()}@shop.example"}}}}'
+        return (f'{{"timestamp":"{stamp(at)}","event_type":"trace.{"copy" if topic == DEAD_LETTERS else "record"}",'
+                f'"kafka_topic":"{topic}","kafka_partition":{partition},"kafka_offset":{offset},"message_size":300,'
+                f'"deserialized":true,"kafka_timestamp_ms":{at}000,"kafka_key":"{order}","value_hash":"{value:016x}",'
+                f'"order_id":"{order}","order_status":"{status}","order_customer":"{customer}",'
+                f'"order_total":{(500 + (mixed >> 40) % 29500) / 100},"order_currency":"EUR"{more},"end":"{partition}/{offset}"}}\n')
 
-    def any_customer(self, rng: random.Random) -> str:
-        return f"C{rng.randrange(self.orders * 5)}"
-
-    def files(self) -> list[Path]:
-        return sorted(self.folder.glob("tracker.events*"))
-
-    def uncompressed_bytes(self) -> int:
-        """A compressed file ends with the size of its text, which is right up to 4 GiB."""
-        total = 0
-        for path in self.files():
-            with open(path, "rb") as file:
-                size = file.seek(-4, 2) + 4
-                total += int.from_bytes(file.read(), "little") if path.suffix == ".gz" else size
-        return total
-
-    def lines(self, day: int, start: int, carts: list[tuple[bytes, bytes]]) -> Iterator[bytes]:
-        rng = random.Random(day)
-        events = []
+    def lines(self, day: int) -> Iterator[str]:
+        start = self.began + day * DAY_SECONDS
         for number in range(self.orders):
-            order = self.order_id(day, number).encode(), self.any_customer(rng).encode(), carts[number % len(carts)]
-            events += [(start + number * 50000 // self.orders + after, status, order) for status, after in STATUSES.items()]
-        events.sort(key=lambda event: event[0])
-        committed_at = 0
-        if self.is_trace:
-            yield TOPICS % stamp(start)
-        for offset, (at, status, (order, customer, (items, quoted_items))) in enumerate(events, day * len(events)):
-            message = MESSAGE % (order, status, customer, customer.lower(), items)
-            quoted = QUOTED % (order, status, customer, customer.lower(), quoted_items)
-            is_refused = offset % REFUSED_EVERY == 0
-            if self.is_trace:
-                members = b'"value_hash":"%016x"' % (offset << 32 | zlib.crc32(message))
-                records = [(b"trace.record", b"orders", offset, members)]
-                records += [(b"trace.copy", b"orders-dlt", offset // REFUSED_EVERY, members + COPY % offset)] * is_refused
-            else:
-                members = OUTCOME % (b"dead_lettered" if is_refused else b"processed")
-                records = [(b"message.received", b"orders", offset, members)]
-            if self.is_trace and at >= committed_at + COMMIT_SECONDS:
-                yield from group_lines(committed_at := at, offset)
-            for kind, topic, place, members in records:
-                yield LINE % (stamp(at), kind, topic, place, len(message), at * 1000, order, members, order, status,
-                              customer, quoted, message, place)
-        if self.is_trace:
-            yield from group_lines(events[-1][0], (day + 1) * len(events))
+            ordered = start + number * DAY_SECONDS // self.orders
+            records = FATES[number % 1000][1] if number % 1000 in FATES else USUAL
+            self.coming += [(ordered + after, topic, status, day, number) for after, topic, status in records]
+        self.coming.sort(reverse=True)
+        yield line_about(start, "topics", [{"name": topic, "role": "orders"} for _, topic, _ in USUAL]
+                         + [{"name": DEAD_LETTERS, "role": "dead_letter", "source": "packing"}])
+        for at in range(start, start + DAY_SECONDS + 1, COMMIT_SECONDS):
+            while self.coming and self.coming[-1][0] < at:
+                yield self.record_line(*self.coming.pop())
+            yield from self.group_lines(at)
 
-    def write(self) -> None:
-        now = int(time.time())
-        rng = random.Random(0)
-        carts = [new_cart(rng) for _ in range(min(self.orders, CARTS))]
+    def write(self, folder: Path) -> None:
+        """truth.json comes last, so a folder that has it is complete."""
+        folder.mkdir(parents=True, exist_ok=True)
         for day in range(self.days):
-            age = self.days - 1 - day
-            path = f"{self.journal}.{age}" if age else self.journal
-            lines = self.lines(day, now - (age + 1) * DAY_SECONDS, carts)
-            with gzip.open(f"{path}.gz", "wb", compresslevel=1) if age > 1 else open(path, "wb") as out:
-                while chunk := b"".join(islice(lines, 200)):
-                    out.write(chunk)
+            age, text = self.days - 1 - day, "".join(self.lines(day)).encode()
+            name = "trace.events" + (f".{age}" if age else "") + (".gz" if age > 1 else "")
+            (folder / name).write_bytes(gzip.compress(text, 1) if age > 1 else text)
+        topics = "".join(f"    {topic}: {{id_path: id, status_path: status}}\n" for _, topic, _ in USUAL)
+        (folder / "trace.yaml").write_text(f"trace:\n  topics:\n{topics}  dead_letter_topics:\n    {DEAD_LETTERS}: {{source: packing}}\n")
+        (folder / "truth.json").write_text(json.dumps({
+            "end_ms": self.end * 1000, "orders_by_status": Counter(self.statuses.values()),
+            "open_by_cause": Counter(self.open_refusals.values()),
+            "waiting_for_mail": sum(self.ends["orders"]) - sum(self.commits["mail"])}))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--orders-a-day", type=int, default=10000)
+    parser.add_argument("--days", type=int, default=30)
+    parser.add_argument("--values", action="store_true")
+    parser.add_argument("folder", type=Path)
+    options = parser.parse_args()
+    Shop(options.orders_a_day, options.days, options.values).write(options.folder)
+
+
+if __name__ == "__main__":
+    main()

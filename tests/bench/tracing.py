@@ -83,7 +83,7 @@ def run_monitor(bench: "Bench", records: int) -> Figures:
     run_trace(bench, records)
     folder = os.path.join(bench.folder, "run")
     words = [os.path.join(ROOT, "bin", "monitor"), "-c", "trace.yaml", "--services", "--json"]
-    return measure(Job(words, env=clean_environment()), folder, RUN_SECONDS)
+    return measure(Job(words, env=clean_environment(MONITOR_INDEX_FOLDER="store")), folder, RUN_SECONDS)
 
 
 def catch_up(bench: "Bench") -> None:

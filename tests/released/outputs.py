@@ -22,8 +22,8 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(HERE.parent / "model"))
-from monitor import Monitor  # noqa: E402
+sys.path.insert(0, str(HERE.parent / "support"))
+from ask_monitor import Monitor  # noqa: E402
 
 FOR_PEOPLE = {"text", "what", "remedy", "guide", "headline", "remark"}
 ABOUT_THE_RUN = {"reader", "disk_free_bytes"}

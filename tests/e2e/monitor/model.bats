@@ -1,0 +1,34 @@
+#!/usr/bin/env bats
+# The monitor's answers on random histories, against the oracle in tests/model. Without Kafka. The seeds are the same
+# each time, so that a failure comes from the last change. For other seeds: tests/model/check.py --help.
+
+load ../../support/common
+
+check() { # ARGUMENT...
+  TMPDIR=$BATS_TEST_TMPDIR "$ROOT/tests/model/check.py" "$@"
+}
+
+# bats test_tags=short
+@test "with trackers, a watcher and a trace, all views have the oracle's answers, also after reading in steps" {
+  check --first-seed 2 --seeds 1 --orders 120 views steps
+}
+
+@test "all views have the oracle's answers on many histories" {
+  check --first-seed 4 --seeds 8 --orders 150 views
+}
+
+@test "reading while files grow, rotate and vanish gives the same answers as reading them at once" {
+  check --first-seed 4 --seeds 8 steps
+}
+
+@test "a store that is deleted, damaged or turned off gives the same answers" {
+  check --seeds 3 damage
+}
+
+@test "monitors that are killed, or that run at the same time, give the same answers" {
+  check --first-seed 2 --seeds 1 --orders 2000 kills together
+}
+
+@test "a full disk gives a clear message and no wrong answer" {
+  check --first-seed 2 --seeds 1 --orders 1000 full_disk
+}

@@ -1,0 +1,110 @@
+"""Writes a history into journal files, step by step, as trackers and logrotate do."""
+
+import gzip
+import json
+import random
+from pathlib import Path
+from typing import Iterator
+
+from history import COPY_TOPICS, NOW_MS, TOPICS, TRACKER_GROUP, History, stamp
+
+
+def text_of(lines: list[dict]) -> bytes:
+    return "".join(json.dumps(line, separators=(",", ":")) + "\n" for line in lines).encode()
+
+
+class Journal:
+    def __init__(self, folder: Path, lines: list[dict], dismissals: list[dict]) -> None:
+        self.path = folder / "tracker.events"
+        self.lines, self.dismissals = list(lines), list(dismissals)
+        self.rest = b""  # of a line that is half written
+        self.headings = {}  # the lines that a trace repeats at the top of each file
+        folder.mkdir()
+        self.path.touch()
+        if folder.name.startswith("tracker"):
+            self.path.with_suffix(".log").write_bytes(text_of([{
+                "timestamp": stamp(NOW_MS - 86400_000), "level": "INFO", "event": "tracker.started", "message": "started",
+                "service": "order-tracker", "metadata": {"topic": "shop", "group": TRACKER_GROUP}}]))
+            Path(f"{self.path}.state").write_bytes(text_of([{
+                "version": 1, "cluster_id": "", "group": TRACKER_GROUP, "device": "0", "inode": "0", "length": 0,
+                "tail_hash": "0", "saved_ms": NOW_MS, "clean": True, "partitions": []}]))
+
+    def append(self, count: int, held_back: int = 0) -> None:
+        lines, self.lines = self.lines[:count], self.lines[count:]
+        self.headings |= {line.get("group", {}).get("name"): line for line in lines if "kafka_topic" not in line}
+        text = self.rest + text_of(lines)
+        cut = max(0, len(text) - held_back)
+        with open(self.path, "ab") as file:
+            file.write(text[:cut])
+        self.rest = text[cut:]
+        until = self.lines[0]["timestamp"] if self.lines else stamp(NOW_MS)
+        if due := [line for line in self.dismissals if line["timestamp"] <= until]:
+            del self.dismissals[:len(due)]
+            with open(f"{self.path}.dismissed", "ab") as file:
+                file.write(text_of(due))
+
+    def rotated(self) -> list[Path]:
+        """The oldest comes first."""
+        return sorted(self.path.parent.glob("tracker.events.[0-9]*"), key=lambda path: -int(path.name.split(".")[2]))
+
+    def rotate(self) -> None:
+        self.append(0)
+        for path in self.rotated():
+            words = path.name.split(".")
+            words[2] = str(int(words[2]) + 1)
+            path.rename(path.with_name(".".join(words)))
+        self.path.rename(f"{self.path}.1")
+        self.path.touch()
+        if self.lines:
+            self.lines[:0] = [{**line, "timestamp": self.lines[0]["timestamp"]} for line in self.headings.values()]
+
+    def compress(self) -> None:
+        for path in self.rotated():
+            if path.suffix != ".gz":
+                Path(f"{path}.gz").write_bytes(gzip.compress(path.read_bytes(), 1))
+                path.unlink()
+                return
+
+    def delete_oldest(self) -> None:
+        for path in self.rotated()[:1]:
+            path.unlink()
+
+
+class Files:
+    def __init__(self, history: History, folder: Path, seed: int) -> None:
+        self.folder, self.rng = folder, random.Random(seed)
+        self.journals = [Journal(folder / name, history.lines[name], history.dismissals[name])
+                         for name in sorted(history.lines)]
+        self.options = [word for journal in self.journals for word in ("--events", str(journal.path.relative_to(folder)))]
+        if "trace" in history.lines:
+            self.options += ["-c", "trace.yaml"]
+            self.write_settings(TOPICS)
+
+    def write_settings(self, topics: dict) -> None:
+        copies = {f"{role}_topics": {name: {key: topic[key] for key in topic if key != "role"}
+                                     for name, topic in COPY_TOPICS.items() if topic["role"] == role}
+                  for role in ("retry", "dead_letter")}
+        (self.folder / "trace.yaml").write_text(json.dumps({"trace": {"topics": topics, **copies}}))
+
+    def steps(self) -> Iterator[str]:
+        """Changes the files, and says what it did. After the last step they have the whole history."""
+        share = sum(len(journal.lines) for journal in self.journals) // 6 + 2
+        while unfinished := [journal for journal in self.journals if journal.lines]:
+            journal = self.rng.choice(unfinished)
+            journal.append(self.rng.randrange(1, share), self.rng.choice([0, 0, 30]))
+            done = ["append"]
+            for change, chance in (journal.rotate, 0.4), (journal.compress, 0.3):
+                if self.rng.random() < chance:
+                    if self.rng.random() < 0.5:
+                        yield f"{journal.path.parent.name}: {', '.join(done)}"
+                        done = []
+                    change()
+                    done.append(change.__name__)
+            yield f"{journal.path.parent.name}: {', '.join(done)}"
+        for journal in self.journals:
+            journal.append(0)
+        yield "the last lines are complete"
+
+    def write_all(self) -> None:
+        for _ in self.steps():
+            pass
