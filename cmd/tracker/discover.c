@@ -14,6 +14,7 @@
 #include "base/utf8.h"
 #include "config/key.h"
 #include "config/secret.h"
+#include "example_order.h"
 #include "format.h"
 #include "journal/log_file.h"
 #include "kafka/kafka_observer.h"
@@ -216,6 +217,7 @@ static void show_summary(const struct discovery *d)
     discovery_summarize(d, &text);
     strbuf_addc(&text, '\n');
     discovery_tell_flow(d, &text);
+    example_order_tell(d, &text);
     discovery_tell_doubts(d, &doubts);
     if (doubts.len > 0)
         strbuf_addf(&text, "\nPlease check:\n%s", doubts.data);

@@ -123,6 +123,16 @@ static enum silence silence_of(const struct discovery *d, const struct found_top
                                                                               : SILENCE_NONE;
 }
 
+/* The id of each mail would only make the story longer. */
+static void drop_idle_part(struct found_topic *t)
+{
+    const char *id = t->match.field->path;
+
+    if (t->silence != SILENCE_NONE && t->silence != SILENCE_DETAILS && t->part_count > 0 &&
+        *id == '/' && t->match.field->count == t->sample.count)
+        t->paths[ORDER_PATH_PART] = "";
+}
+
 bool discovery_lacks_status(const struct found_topic *t)
 {
     char label[STATUS_SIZE];
@@ -218,6 +228,7 @@ void discovery_judge_flow(struct discovery *d, int64_t now_ms)
     ARRAY_EACH (t, &d->ranked) {
         (*t)->silence = silence_of(d, *t);
         drop_other_total(d, *t);
+        drop_idle_part(*t);
     }
     found_flow_count(&d->flow, d->start, now_ms);
     d->is_cut = is_cut(&d->flow);

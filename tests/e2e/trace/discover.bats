@@ -71,6 +71,8 @@ services_are() {
   start --trace --kafka "$(kafka_address)"
   succeeded
   says "2 topics with orders, 1 service, 0 dead letter topics"
+  says "Flow: created (web.orders) -> paid (web.payments)"
+  says "Done: paid"
   says "./bin/monitor -c trace.yaml --services"
   cd "$checkout"
   wait_for services_are trace.yaml "web-billing 4 0"
