@@ -107,7 +107,7 @@ static int64_t write_record(const char *topic, const struct shop_record *r,
     struct shop_topic *t = shop_topic(topic);
     size_t from = shop.journal.len;
     struct order_facts order = {
-        .kind = ORDER_JSON, .is_decoded = true, .id = r->id, .status = r->status};
+        .kind = ORDER_JSON, .is_decoded = true, .id = r->id, .part = r->part, .status = r->status};
     struct text_buffer value = format_text("%s %s", r->id ? r->id : "", r->status);
     struct trace_record line = {
         .timestamp_ms = shop.now_ms,

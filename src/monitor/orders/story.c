@@ -5,7 +5,8 @@
  *   - Once the order is finished, only another final status changes that, or an event on the topic
  *     that finished it.
  *   - If some parts on a topic are finished and others are not, the order has the status of the
- *     part that is furthest behind.
+ *     part that is furthest behind. A part that is still on an earlier topic counts, too, if
+ *     another part has come from there.
  *   - A tombstone deletes its part; without a part, it deletes the order.
  *   - Total, customer and number come from the first topic that gives them. */
 
@@ -15,7 +16,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define STEPS_MAX 16 /* of one order; the store counts each pair of them */
+#define COUNTER_DIGITS 9  /* a tracking number has more */
+#define STEPS_MAX      16 /* of one order; the store counts each pair of them */
 
 void story_reset(struct story *s)
 {
@@ -41,13 +43,18 @@ static bool is_finished(const struct story_part *part)
     return part->latest->status->is_final;
 }
 
-static struct story_part *find_part(const struct story *s, const struct fact *f)
+static struct story_part *part_on(const struct story *s, const struct topic *topic, const char *id)
 {
     ARRAY_EACH (part, &s->parts) {
-        if (part->latest->log->topic == f->log->topic && strcmp(part->id, f->part) == 0)
+        if (part->latest->log->topic == topic && strcmp(part->id, id) == 0)
             return part;
     }
     return NULL;
+}
+
+static struct story_part *find_part(const struct story *s, const struct fact *f)
+{
+    return part_on(s, f->log->topic, f->part);
 }
 
 static void note_part(struct story *s, const struct fact *f)
@@ -74,6 +81,38 @@ static void delete_part(struct story *s, const struct fact *f)
         memmove(part, part + 1, (size_t)(s->parts.items + --s->parts.count - part) * sizeof(*part));
 }
 
+/* Payment 7 and shipment 7 are two parts. */
+static bool is_counter(const char *id)
+{
+    size_t digits = strspn(id, "0123456789");
+
+    return digits <= COUNTER_DIGITS && id[digits] == '\0';
+}
+
+static bool shares_parts(const struct story *s, const struct topic *a, const struct topic *b)
+{
+    ARRAY_EACH (part, &s->parts) {
+        if (part->latest->log->topic == a && !is_counter(part->id) && part_on(s, b, part->id))
+            return true;
+    }
+    return false;
+}
+
+/* Returns a part that has not yet followed the others from its topic to this one, or NULL. */
+static const struct story_part *awaited_part(const struct story *s, const struct topic *topic)
+{
+    const struct story_part *awaited = NULL;
+
+    ARRAY_EACH (part, &s->parts) {
+        if (!fact_step(part->latest) || is_finished(part) || part_on(s, topic, part->id) ||
+            !shares_parts(s, topic, part->latest->log->topic))
+            continue;
+        if (!awaited || part->latest->at_ms >= awaited->latest->at_ms)
+            awaited = part;
+    }
+    return awaited;
+}
+
 /* Returns the part whose status is that of its topic, or NULL if the topic has none with a step. */
 static const struct story_part *leading_part(const struct story *s, const struct topic *topic)
 {
@@ -90,6 +129,8 @@ static const struct story_part *leading_part(const struct story *s, const struct
         if (!is_finished(part) && (!behind || part->steps < behind->steps))
             behind = part;
     }
+    if (has_finished && !behind)
+        behind = awaited_part(s, topic);
     return has_finished && behind ? behind : latest;
 }
 
@@ -112,8 +153,11 @@ static void move_to(struct story *s, const struct fact *event, int64_t since_ms)
 
     if (s->exists && (!step || (story_is_final(s) && !step->is_final && is_elsewhere)))
         return;
-    if (s->exists && step == s->now.step)
+    if (s->exists && step == s->now.step) {
+        s->event =
+            event->part && !is_elsewhere ? event : s->event; /* the part that is behind now */
         return;
+    }
     s->now = (struct stay){step, since_ms, !s->exists};
     s->event = event;
     s->exists = true;
@@ -146,7 +190,7 @@ static void take_event(struct story *s, const struct fact *f)
         note_step(s, fact_step(f));
     if (f->part && f->status)
         note_part(s, f);
-    if (f->part && fact_step(f))
+    if (f->part && f->status && fact_step(f))
         part = leading_part(s, f->log->topic);
     if (part && !is_finished(part) && part->latest->at_ms < f->at_ms)
         move_to(s, part->latest, part->since_ms);
