@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "journal/dismissal_file.h"
 #include "support/fake_clock.h"
 #include "support/test.h"
 
@@ -34,8 +35,13 @@ void stored_journal_open(struct stored_journal *j, const struct store_options *o
 
 void stored_journal_close(struct stored_journal *j)
 {
-    if (j->store)
-        unlink(j->path);
+    char dismissals[sizeof(j->path) + sizeof(DISMISSAL_FILE_END)];
+
+    if (!j->store)
+        return;
+    snprintf(dismissals, sizeof(dismissals), "%s" DISMISSAL_FILE_END, j->path);
+    unlink(dismissals);
+    unlink(j->path);
     store_free(j->store);
     j->store = NULL;
 }
@@ -57,6 +63,21 @@ void stored_journal_add(struct stored_journal *j, const char *lines)
 void stored_journal_add_line(struct stored_journal *j, const char *text, size_t len)
 {
     append(j, text, len, "\n");
+}
+
+void stored_journal_dismiss(struct stored_journal *j, const struct refusal *r, int64_t at_ms,
+                            bool is_taken_back)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+    LOCAL_STRBUF line = {0};
+
+    dismissal_write(&(struct dismissal){.at_ms = at_ms,
+                                        .is_taken_back = is_taken_back,
+                                        .by = "anna",
+                                        .dead_letter = record_place_text(place, r->dead_letter),
+                                        .failed_ms = r->refused_ms},
+                    &line);
+    assert_int_equal(dismissal_file_append(j->path, &line, &(struct err){0}), 0);
 }
 
 struct answers *stored_journal_take(struct stored_journal *j, int64_t now_ms)

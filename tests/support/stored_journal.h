@@ -19,5 +19,9 @@ void stored_journal_add(struct stored_journal *j, const char *lines);
 /* Appends one line and its newline. */
 void stored_journal_add_line(struct stored_journal *j, const char *text, size_t len);
 
+/* Dismisses a refusal in the name of anna, or takes that back. */
+void stored_journal_dismiss(struct stored_journal *j, const struct refusal *r, int64_t at_ms,
+                            bool is_taken_back);
+
 /* Reads all that is new, and sums up. The day begins at midnight UTC. */
 struct answers *stored_journal_take(struct stored_journal *j, int64_t now_ms);

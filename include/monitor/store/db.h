@@ -27,6 +27,7 @@ enum db_error {
 struct db {
     struct sqlite3 *handle;
     struct hash_table statements; /* by the address of their text */
+    bool runs_foreign;            /* a statement of the user's, whose mistakes are DB_FAILED */
     enum db_error error;
     char why[400];
 };

@@ -12,13 +12,14 @@
 #define OPENING_MS 2000 /* another monitor may be creating the file just now */
 #define READING_MS 1000 /* a reader waits only while another program recovers the log */
 
-/* With NORMAL, a power loss may undo the last transactions, but damages nothing. */
+/* With NORMAL, a power loss may undo the last transactions, but damages nothing. Deleted rows
+ * have personal data, so they are overwritten. */
 static const char settings[] = "PRAGMA page_size = 8192;"
                                "PRAGMA synchronous = NORMAL;"
                                "PRAGMA cache_size = -32768;"
                                "PRAGMA wal_autocheckpoint = 4000;"
                                "PRAGMA journal_size_limit = 67108864;"
-                               "PRAGMA secure_delete = FAST;";
+                               "PRAGMA secure_delete = ON;";
 
 /* 160 MiB. A store that is full gives a message, but a container that is full gets killed. */
 static const char memory_limit[] = "PRAGMA max_page_count = 20480";
@@ -35,14 +36,12 @@ void db_fail(struct db *db, enum db_error error, const char *why)
 static bool check(struct db *db, int code)
 {
     int kind = code & 0xff;
+    bool is_wrong = !db->runs_foreign && (kind == SQLITE_ERROR || kind == SQLITE_CONSTRAINT);
 
     if (kind == SQLITE_OK || kind == SQLITE_ROW || kind == SQLITE_DONE)
         return true;
     db_fail(db,
-            kind == SQLITE_CORRUPT || kind == SQLITE_NOTADB || kind == SQLITE_ERROR ||
-                    kind == SQLITE_CONSTRAINT
-                ? DB_DAMAGED
-                : DB_FAILED,
+            kind == SQLITE_CORRUPT || kind == SQLITE_NOTADB || is_wrong ? DB_DAMAGED : DB_FAILED,
             db->handle ? sqlite3_errmsg(db->handle) : sqlite3_errstr(code));
     return false;
 }
@@ -206,6 +205,7 @@ void db_free(struct db_rows *rows)
 {
     sqlite3_finalize(rows->statement);
     rows->statement = NULL;
+    rows->db->runs_foreign = false;
     sqlite3_set_authorizer(rows->db->handle, NULL, NULL);
     sqlite3_progress_handler(rows->db->handle, 0, NULL, NULL);
 }
@@ -333,6 +333,7 @@ struct db_rows db_select_foreign(struct db *db, const char *sql)
 
     if (db->error)
         return rows;
+    db->runs_foreign = true;
     sqlite3_set_authorizer(db->handle, allow_reading, NULL);
     sqlite3_progress_handler(db->handle, 10000, is_stopped, NULL);
     code = sqlite3_prepare_v2(db->handle, sql, -1, &rows.statement, &rest);

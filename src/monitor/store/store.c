@@ -16,6 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "base/disk.h"
 #include "base/mem.h"
@@ -189,7 +190,8 @@ static uint64_t signature_of_journals(const struct store *s)
     return hash;
 }
 
-/* A monitor that waits for its first journal leaves nothing in the cache. */
+/* A monitor that waits for its first journal leaves nothing in the cache. But a store that exists
+ * must lose the rows of a journal that has gone. */
 static bool has_any_file(struct store *s)
 {
     bool has_any;
@@ -199,7 +201,7 @@ static bool has_any_file(struct store *s)
         journal_files_add(&s->listed, j->path, &s->status.journals);
     has_any = s->listed.count > 0;
     journal_files_release(&s->listed);
-    return has_any;
+    return has_any || (s->status.path && access(s->path, F_OK) == 0);
 }
 
 static void begin_round(struct store *s)
@@ -305,11 +307,13 @@ bool store_update(struct store *s, int64_t slice_ms)
     }
     s->busy_since_ms = 0;
     s->deadline_ms = now_ms + slice_ms;
+    story_reset(&s->story); /* store_find_failure leaves its facts there */
     is_done = work(s);
     store_catalog_save(s);
     hash_table_release(&s->recent_orders);
     is_done &= db_end(&s->db);
-    s->status.is_complete |= is_done;
+    /* Reading gives up the round if a file turns out to be another one, and has dropped its rows. */
+    s->status.is_complete = is_done || (s->status.is_complete && s->is_in_round);
     s->status.percent = s->status.is_complete ? 100 : percent_of(s);
     return !is_done;
 }

@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#define RESULT_BYTES_MAX ((size_t)1 << 30) /* a recursive query may have no end */
+
 #define TIME(ms) "strftime('%Y-%m-%dT%H:%M:%fZ', (" ms ") / 1000.0, 'unixepoch')"
 #define PLACE(r) r "_topic || '/' || " r "_partition || ' @' || " r "_offset"
 
@@ -50,6 +52,8 @@ static void add_services(struct store *s)
 
 static void take_rows(struct db_rows *rows, struct sql_result *out)
 {
+    size_t bytes = 0;
+
     out->columns = (size_t)db_column_count(rows);
     for (int i = 0; i < db_column_count(rows); i++) {
         const char *name = db_column_name(rows, i);
@@ -62,7 +66,10 @@ static void take_rows(struct db_rows *rows, struct sql_result *out)
 
             cell->is_number = db_next_kind(rows) == DB_INTEGER || db_next_kind(rows) == DB_NUMBER;
             cell->text = db_keep(rows, &out->arena);
+            bytes += sizeof(*cell) + (cell->text ? strlen(cell->text) : 0);
         }
+        if (bytes > RESULT_BYTES_MAX)
+            db_fail(rows->db, DB_FAILED, "the result is larger than 1 GiB, so add a LIMIT");
     }
 }
 
@@ -85,7 +92,7 @@ int store_sql(struct store *s, const char *query, struct sql_result *out, struct
         err_set(e, ERR_USAGE, "--sql: %s; the views are orders, events, refusals and services",
                 s->db.why);
     /* The mistake is the user's, unless SQLite has found damage on the way. */
-    if (!strstr(s->db.why, "malformed"))
+    if (s->db.error != DB_DAMAGED)
         s->db.error = DB_OK;
     db_roll_back(&s->db); /* this removes the views */
     return e->kind == ERR_NONE ? 0 : -1;
