@@ -52,7 +52,7 @@ wanted() {
 # c_items STAGE: prints the selected programs, the slowest first. The unit tests include the fuzz targets, which run
 # their corpora.
 c_items() {
-  local source slow='kafka_source*|flow|kafka_sink|recovery|command|http|breaker|order_table|redrive'
+  local source slow='kafka_source*|flow|kafka_sink|recovery|command|http|breaker|store|redrive'
   # shellcheck disable=SC2206 # a pattern
   local sources=(tests/"$1"/**/test_@($slow).c tests/"$1"/**/test_!($slow).c)
   [ "$1" != unit ] || sources+=(tests/fuzz/fuzz_*.c)

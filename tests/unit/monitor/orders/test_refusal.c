@@ -1,0 +1,216 @@
+/* The one state of a refusal, for a tracker and for a trace. */
+
+#include "monitor/orders/refusal.h"
+
+#include <string.h>
+
+#include "support/test.h"
+#include "support/tracked_shop.h"
+
+/* Returns the states of all refusals, the oldest first: "refused, corrected". */
+static const char *states_of(const struct inbox *box)
+{
+    static char text[200];
+
+    *text = '\0';
+    for (size_t i = box->refusals.count; i-- > 0;) {
+        const struct refusal *r = box->refusals.items[i];
+
+        strcat(text, refusal_state_name(r->state));
+        strcat(text, refusal_is_open(r) && r->outdated_ms ? " and outdated" : "");
+        strcat(text, i ? ", " : "");
+    }
+    return text;
+}
+
+/* ---- a tracker ---- */
+
+EACH_TEST(tracked_begin, tracked_end)
+
+#define assert_tracked(states) assert_string_equal(states_of(&tracked_take()->inbox), states)
+
+TEST(a_record_that_is_sent_again_is_one_refusal_until_it_is_processed)
+{
+    struct tracked_event first = EVENT("A", "paid", .error = "no stock");
+
+    EVENT("A", "paid", .error = "no stock", .first = &first);
+    assert_tracked("refused");
+    assert_int_equal(tracked_take()->inbox.oldest_ms, first.record_ms);
+    EVENT("A", "paid", .first = &first);
+    assert_tracked("processed");
+}
+
+TEST(records_without_an_id_that_fail_again_are_counted_once)
+{
+    struct tracked_event junk[3];
+
+    for (int i = 0; i < 3; i++) /* all were sent in the same millisecond */
+        junk[i] = EVENT(NULL, .error = "no JSON", .record_ms = SHOP_START_MS);
+    for (int i = 0; i < 3; i++)
+        EVENT(NULL, .error = "no JSON", .first = &junk[i]);
+    assert_tracked("refused, refused, refused");
+    EVENT("A", "paid", .first = &junk[1]); /* the settings were corrected */
+    assert_tracked("refused, processed, refused");
+}
+
+TEST(only_the_same_status_in_the_same_group_corrects_a_refusal)
+{
+    EVENT("A", "paid", .error = "no stock");
+    EVENT("A", "paid", .journal = 1);
+    assert_tracked("refused");
+    EVENT("A", "shipped");
+    assert_tracked("refused and outdated");
+    EVENT("A", "PAID", .journal = 2);
+    assert_tracked("corrected");
+}
+
+TEST(an_earlier_event_that_comes_late_corrects_nothing)
+{
+    EVENT("A", "paid", AGO(HOURS(1)), AGO(SECONDS(2)), .error = "no stock");
+    EVENT("A", "paid", AGO(HOURS(2)), AGO(SECONDS(1)));
+    assert_tracked("refused");
+}
+
+TEST(without_a_status_a_later_event_corrects_nothing)
+{
+    EVENT("A", NULL, .error = "no stock");
+    EVENT("A", NULL);
+    EVENT("B", "order.updated", .error = "no stock");
+    EVENT("B", "order.updated");
+    assert_tracked("refused and outdated, refused and outdated");
+}
+
+TEST(a_second_payment_neither_corrects_nor_outdates_the_first)
+{
+    EVENT("A", "paid", .part = "P1", .error = "no account");
+    EVENT("A", "paid", .part = "P2");
+    assert_tracked("refused");
+    EVENT("A", "paid", .part = "P1");
+    assert_tracked("corrected");
+}
+
+TEST(an_earlier_event_that_is_sent_again_outdates_nothing)
+{
+    struct tracked_event created = EVENT("A", "created", .error = "no stock");
+
+    EVENT("A", "paid", .error = "no stock");
+    EVENT("A", "created", .first = &created);
+    assert_tracked("processed, refused");
+    EVENT("A", "cancelled");
+    assert_int_equal(tracked_take()->inbox.refusals.items[0]->outdated_ms, tracked.now_ms);
+}
+
+TEST(a_success_that_is_only_assumed_closes_nothing_and_outdates_nothing)
+{
+    struct tracked_event first = EVENT("A", "paid", .error = "no stock");
+
+    EVENT("B", "paid", .error = "no stock");
+    EVENT("A", "paid", .first = &first, .assumed = "status 409");
+    EVENT("B", "paid", .assumed = "status 409");
+    EVENT("B", "delivered", .assumed = "status 409");
+    assert_tracked("refused, refused");
+    assert_int_equal(tracked_take()->inbox.unconfirmed, 3);
+    EVENT("A", "paid", .first = &first);
+    assert_tracked("processed, refused");
+    assert_int_equal(tracked_take()->inbox.unconfirmed, 2);
+}
+
+static void dismiss(bool is_taken_back)
+{
+    stored_journal_dismiss(&tracked.stored, tracked_take()->inbox.refusals.items[0],
+                           ++tracked.now_ms, is_taken_back);
+}
+
+TEST(a_dismissal_holds_until_it_is_taken_back_or_the_record_fails_again)
+{
+    struct tracked_event first = EVENT("A", "paid", .error = "no stock");
+
+    dismiss(false);
+    assert_tracked("dismissed");
+    assert_null(story_open_refusal(tracked_story("A")));
+    dismiss(true);
+    assert_tracked("refused");
+    dismiss(false);
+    assert_tracked("dismissed");
+    EVENT("A", "paid", .error = "no stock", .first = &first);
+    assert_tracked("refused");
+}
+
+/* ---- a trace ---- */
+
+EACH_TEST(shop_begin, shop_end)
+
+#define assert_traced(states) assert_string_equal(states_of(shop_take()->inbox), states)
+
+static void take_all(const char *group)
+{
+    shop.now_ms += SECONDS(1);
+    GROUP(group, 1, "orders", AT_END);
+}
+
+static void refuse(struct shop_record r)
+{
+    shop.now_ms += SECONDS(1);
+    DEAD_LETTER("orders-dlt", r, .topic = NAMED, .group = "stock", .error = "no stock");
+    take_all("stock");
+}
+
+TEST(a_traced_refusal_is_open_until_its_service_has_taken_the_record_again)
+{
+    refuse(RECORD("orders", "1"));
+    assert_traced("refused");
+    RECORD("orders", "1");
+    take_all("mail");
+    assert_traced("sent again");
+    assert_has(shop_refusals(false), "NOT TAKEN YET");
+    take_all("stock");
+    assert_traced("processed");
+}
+
+TEST(a_traced_record_that_fails_again_is_one_refusal)
+{
+    refuse(RECORD("orders", "1"));
+    refuse(RECORD("orders", "1"));
+    assert_traced("refused");
+    assert_int_equal(shop_take()->inbox->oldest_ms, SHOP_START_MS + SECONDS(1));
+}
+
+TEST(a_later_traced_event_corrects_with_the_same_status_and_outdates_with_another)
+{
+    refuse(RECORD("orders", "1", "paid"));
+    refuse(RECORD("orders", "2", "paid"));
+    RECORD("orders", "1", "paid", "corrected");
+    RECORD("orders", "2", "packed");
+    take_all("mail");
+    assert_traced("refused, refused");
+    take_all("stock");
+    assert_traced("corrected, refused and outdated");
+}
+
+TEST(a_final_status_outdates_a_refusal_although_the_service_never_sees_it)
+{
+    refuse(RECORD("orders", "1", "paid"));
+    RECORD("returns", "1", "requested");
+    assert_traced("refused");
+    RECORD("returns", "1", "cancelled");
+    assert_traced("refused and outdated");
+}
+
+TEST(an_earlier_traced_event_that_is_sent_again_outdates_nothing)
+{
+    refuse(RECORD("orders", "1", "created"));
+    refuse(RECORD("orders", "1", "paid"));
+    RECORD("orders", "1", "created");
+    take_all("stock");
+    assert_traced("processed, refused");
+}
+
+TEST(a_dismissed_refusal_raises_no_alarm_in_a_trace)
+{
+    refuse(RECORD("orders", "1"));
+    assert_has(shop_check(), "1 record has been refused by stock");
+    stored_journal_dismiss(&shop.stored, shop_take()->inbox->refusals.items[0], shop.now_ms, false);
+    assert_traced("dismissed");
+    assert_lacks(shop_check(), "been refused");
+    assert_has(shop_refusals(false), "by anna");
+}
