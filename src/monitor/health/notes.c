@@ -157,7 +157,7 @@ static bool find_unreadable_records(const struct figures *f, struct note *note)
 
 static bool find_no_services(const struct figures *f, struct note *note)
 {
-    return f->services && f->services->all.count == 0 &&
+    return f->services && f->services->all.count + f->services->former.count == 0 &&
            say(note,
                "The trace has seen no consumer group that reads its topics; Kafka hides groups "
                "from a user without the permission DESCRIBE");

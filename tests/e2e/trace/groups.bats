@@ -23,6 +23,11 @@ member() { # GROUP TOPIC
   start_in_background "$1.out" kcat -b "$KAFKA_BROKER" -G "$1" -X auto.commit.interval.ms=100 "$2"
 }
 
+is_waiting_only_for() { # GROUP
+  env -u CONFIG_FILE "$ROOT/bin/monitor" "$journal" --services --json >services
+  [ "$(jq -r '.services[] | select(.waiting > 0) | .name' services)" = "$1" ]
+}
+
 @test "a trace tells deleted, replaced and ignored groups, and a topic that was left, from a service that has died" {
   local old=$group-3f4e8a1b9c2d new=$group-9c2d3f4e8a1b name
   for name in "$old" "$new" "$group"-{dead,deleted,ignored,moved}; do
@@ -42,6 +47,11 @@ member() { # GROUP TOPIC
   group_is "$group-deleted" .retired deleted
   group_is "$group-ignored" .retired ignored
   group_is "$group-dead" '[.retired, .topics[0].left]' '[null,null]'
+
+  # As the shipped unit does, the monitor reads no settings.
+  wait_for is_waiting_only_for "$group-dead"
+  [ "$(jq -c '[.former_services[].reason]' services)" = '["replaced","deleted","left"]' ]
+  env -u CONFIG_FILE "$ROOT/bin/monitor" "$journal" --json | /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/monitor.schema.json"
   /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/journal.schema.json" <"$journal"
 }
 
@@ -53,6 +63,7 @@ member() { # GROUP TOPIC
   admin commit "$group" "$inner" 0 0
   "$ROOT/bin/tracker" --drain
   group_is "$group" '[.internal.waiting, .internal.topic]' "[3,\"$inner\"]"
+  is_waiting_only_for "$group"
   /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/journal.schema.json" <"$journal"
 }
 
