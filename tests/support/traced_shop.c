@@ -106,8 +106,15 @@ static int64_t write_record(const char *topic, const struct shop_record *r,
 {
     struct shop_topic *t = shop_topic(topic);
     size_t from = shop.journal.len;
-    struct order_facts order = {
-        .kind = ORDER_JSON, .is_decoded = true, .id = r->id, .part = r->part, .status = r->status};
+    struct order_facts order = {.kind = ORDER_JSON,
+                                .is_decoded = true,
+                                .id = r->id,
+                                .part = r->part,
+                                .status = r->is_tombstone ? NULL : r->status,
+                                .number = r->number,
+                                .customer = r->customer,
+                                .total = r->total,
+                                .currency = r->total ? "EUR" : NULL};
     struct text_buffer value = format_text("%s %s", r->id ? r->id : "", r->status);
     struct trace_record line = {
         .timestamp_ms = shop.now_ms,
@@ -124,6 +131,8 @@ static int64_t write_record(const char *topic, const struct shop_record *r,
     };
 
     line.message.value_len = strlen(line.message.value);
+    if (r->is_tombstone)
+        line.message.value = NULL;
     if (copy)
         trace_line_write_copy(&line, copy, &shop.journal);
     else

@@ -51,7 +51,9 @@ struct shop_record {
     const char *status; /* default: the topic */
     const char *value;  /* default: made of id and status */
     const char *key;
-    const char *part;
+    const char *part, *number, *customer;
+    const char *total; /* in EUR */
+    bool is_tombstone;
     const char *error; /* why the trace cannot read it */
     int32_t partition;
     int64_t ago_ms; /* how old the record is when the trace reads it */

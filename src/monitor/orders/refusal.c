@@ -234,6 +234,14 @@ static bool corrects(const struct fact *f, const struct fact *refused, const str
                                     : !f->part && !refused->part;
 }
 
+/* An event may have been refused for a time that is missing or in the future. It then has the time
+ * of its record, and its correction, which has the true time, comes before it in the story. */
+static bool corrects_time(const struct fact *f, const struct fact *refused, const struct draft *d)
+{
+    return refused->own_ms == fact_first_ms(refused) && fact_first_ms(f->first) > refused->own_ms &&
+           corrects(f, refused, d);
+}
+
 /* Takes a fact about the refused record itself. */
 static void take_repeat(const struct story *s, struct draft *d, size_t at)
 {
@@ -317,7 +325,7 @@ static void follow(const struct story *s, struct draft *d)
             take_retry(s, d, i);
         else if (is_about(f, d))
             take_repeat(s, d, i);
-        else if (is_later && s->id)
+        else if (s->id && (is_later || corrects_time(f, refused, d)))
             take_later(s, d, i);
         is_later |= f == refused;
     }

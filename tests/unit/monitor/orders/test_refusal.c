@@ -64,6 +64,14 @@ TEST(only_the_same_status_in_the_same_group_corrects_a_refusal)
     assert_tracked("corrected");
 }
 
+TEST(a_correction_may_have_the_time_that_the_refused_event_lacked)
+{
+    EVENT("A", "created", AGO(HOURS(2)));
+    EVENT("A", "paid", .error = "the time is missing");
+    EVENT("A", "paid", AGO(HOURS(1)), tracked.now_ms + 1);
+    assert_tracked("corrected");
+}
+
 TEST(an_earlier_event_that_comes_late_corrects_nothing)
 {
     EVENT("A", "paid", AGO(HOURS(1)), AGO(SECONDS(2)), .error = "no stock");
