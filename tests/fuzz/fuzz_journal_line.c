@@ -16,10 +16,10 @@
 
 #include "base/scan.h"
 #include "base/utf8.h"
-#include "monitor/orders/story.h"
 #include "record/journal_line.h"
 
 #include "expect.h"
+#include "one_story.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -171,59 +171,25 @@ static void expect_line(const struct input *in)
     EXPECT(isfinite(order.total));
 }
 
-static int64_t never(void *self, const struct partition_log *log, int64_t offset)
-{
-    (void)self, (void)log, (void)offset;
-    return -1;
-}
-
-static void add_line(struct story *s, struct catalog *catalog, const struct journal_line *line)
-{
-    struct trace_line_topics topics;
-    struct trace_group group;
-    char key[ORDER_ID_SIZE];
-    struct fact *f;
-
-    if (line->trace == TRACE_TOPICS) {
-        trace_line_read_topics(line, &s->arena, &topics);
-        topics_add_list(&catalog->topics, &topics, 0);
-    } else if (line->trace == TRACE_GROUP) {
-        if (trace_line_read_group(line, &s->arena, &group) == 0)
-            groups_add(&catalog->groups, &catalog->topics, &group,
-                       &(struct waiting_since){never, NULL});
-    } else if (line->kind == JOURNAL_MESSAGE) {
-        f = arena_alloc(&s->arena, sizeof(*f));
-        fact_read(f, key, line, catalog, &s->arena);
-        f->line = (int64_t)s->facts.count + 1;
-        *array_add(&s->facts) = f;
-    }
-}
-
 static void expect_story(const struct input *in)
 {
-    static const struct field_list no_fields;
-    struct catalog catalog = {.statuses = {.final_statuses = "", .overdue_after = ""},
-                              .fields = &no_fields};
-    struct story s = {.catalog = &catalog, .key = "1"};
+    struct one_story one;
+    const struct story *s;
 
+    one_story_init(&one);
     for (size_t at = 0, len; at < in->len; at += len + 1) {
         const char *end = memchr(in->text + at, '\n', in->len - at);
         struct journal_line line;
 
         len = end ? (size_t)(end - in->text) - at : in->len - at;
         if (journal_line_parse(&line, in->text + at, len) == 0)
-            add_line(&s, &catalog, &line);
+            one_story_add(&one, &line);
     }
-    statuses_judge(&catalog.statuses);
-    if (s.facts.count)
-        story_decide(&s);
-    EXPECT(s.event_count <= s.facts.count && s.refusals.count <= s.facts.count);
-    ARRAY_EACH (r, &s.refusals)
+    s = one_story_decide(&one);
+    EXPECT(s->event_count <= s->facts.count && s->refusals.count <= s->facts.count);
+    ARRAY_EACH (r, &s->refusals)
         EXPECT((*r)->first_ms <= (*r)->refused_ms);
-    story_release(&s);
-    statuses_release(&catalog.statuses);
-    groups_release(&catalog.groups);
-    topics_release(&catalog.topics);
+    one_story_release(&one);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -103,9 +103,6 @@ struct error_group {
     int32_t partition; /* of the newest record in the group */
     int64_t offset;
     struct place place;    /* its `len` is 0 if the record belongs to the history */
-    bool is_unread;        /* that has no id in this format */
-    bool is_by_handler;    /* the user's code refused it */
-    bool on_several;       /* seen in more than one partition */
     struct tally seconds;  /* 1 s each, for the last minute */
     struct tally quarters; /* 15 s each, for the last 15 minutes */
 };
@@ -118,12 +115,6 @@ struct error_groups {
 /* Counts the line of a failed record in its group. */
 void error_groups_count(struct error_groups *t, const struct journal_line *line,
                         const struct place *place);
-
-/* The group with most failures in the last 15 minutes; NULL if there is no group. */
-const struct error_group *error_groups_first(const struct error_groups *t, int64_t now_ms);
-
-/* The group of the newest failure; NULL if there is none. */
-const struct error_group *error_groups_latest(const struct error_groups *t);
 
 /* How many records of the group failed in the last minute, and in the last 15 minutes. */
 uint32_t error_group_last_minute(const struct error_group *g, int64_t now_ms);

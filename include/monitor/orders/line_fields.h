@@ -19,8 +19,3 @@ void line_fields_read(struct line_fields *out, const struct field_list *fields,
  * field is shown on the page, but no order is found by it. */
 bool line_fields_add_json(const struct json_path *path, const struct journal_line *line,
                           struct strbuf *out);
-
-/* Returns the name of the first field that has this value, or NULL. People write e-mail addresses
- * in capitals or not, so the case of ASCII letters does not matter. `fields` may be NULL. */
-const char *line_fields_find(const struct field_list *fields, const struct journal_line *line,
-                             const char *value);

@@ -14,13 +14,6 @@ struct simple_id {
     size_t len;
 };
 
-void simple_id_make(struct simple_id *out, const char *id, size_t len);
-
-/* People leave out the letters of CUST-11579, and the year of 2026-0118. So each part of an id that
- * begins with a number and goes on to the end is an ending. Writes the next one, and returns false
- * if there is none. `*rest` begins as the id. */
-bool simple_id_next_ending(struct simple_id *out, const char **rest);
-
 /* One way to read what was typed. */
 struct id_reading {
     struct simple_id id;

@@ -49,7 +49,7 @@ void journal_files_release(struct journal_files *f);
 bool journal_file_is_since(const struct journal_file *file, int64_t since_ms);
 
 /* Sorts the files by the time of their lines. Removes `journal` itself, copies, and files without
- * lines since `since_ms`; with NULL none. */
+ * lines since `since_ms`. */
 void journal_files_sort(struct journal_files *f, const char *journal, int64_t since_ms);
 
 /* Reads the next block of at most a megabyte and passes its lines on, which are of the file `at`.

@@ -126,7 +126,7 @@ static struct error_group *find_or_add(struct error_groups *t, const char *text,
     }
     if (t->count < ERROR_GROUPS_MAX)
         g = &t->items[t->count++];
-    *g = (struct error_group){.first_ms = line->timestamp_ms, .partition = line->partition};
+    *g = (struct error_group){.first_ms = line->timestamp_ms};
     memcpy(g->text, text, strlen(text) + 1);
     return g;
 }
@@ -145,7 +145,6 @@ void error_groups_count(struct error_groups *t, const struct journal_line *line,
     fold_digits(text);
     g = find_or_add(t, text, line);
     g->total++;
-    g->on_several |= g->partition != line->partition;
     g->first_ms = MIN(g->first_ms, line->timestamp_ms);
     if (line->timestamp_ms >= g->last_ms) {
         memcpy(g->example, example, sizeof(example));
@@ -153,21 +152,9 @@ void error_groups_count(struct error_groups *t, const struct journal_line *line,
         g->partition = line->partition;
         g->offset = line->offset;
         g->place = place ? *place : (struct place){0};
-        g->is_unread = line->order_id.kind == JSON_NONE || line->order_id.kind == JSON_NULL;
-        g->is_by_handler = line->processor.kind != JSON_NONE && scan_is(&line->reason, "PROCESS");
     }
     tally_add(&g->seconds, line->timestamp_ms / 1000, 1, 0);
     tally_add(&g->quarters, line->timestamp_ms / 15000, 1, 0);
-}
-
-const struct error_group *error_groups_latest(const struct error_groups *t)
-{
-    const struct error_group *latest = t->count ? t->items : NULL;
-
-    for (int i = 1; i < t->count; i++)
-        if (t->items[i].last_ms > latest->last_ms)
-            latest = &t->items[i];
-    return latest;
 }
 
 uint32_t error_group_last_minute(const struct error_group *g, int64_t now_ms)
@@ -178,17 +165,6 @@ uint32_t error_group_last_minute(const struct error_group *g, int64_t now_ms)
 uint32_t error_group_last_quarter(const struct error_group *g, int64_t now_ms)
 {
     return (uint32_t)tally_sum(&g->quarters, now_ms / 15000 - 59, now_ms / 15000).count;
-}
-
-const struct error_group *error_groups_first(const struct error_groups *t, int64_t now_ms)
-{
-    const struct error_group *first = error_groups_latest(t);
-
-    for (int i = 0; i < t->count; i++)
-        if (error_group_last_quarter(&t->items[i], now_ms) >
-            error_group_last_quarter(first, now_ms))
-            first = &t->items[i];
-    return first;
 }
 
 /* By text if all counts are equal, so that the order does not depend on which line came first. */

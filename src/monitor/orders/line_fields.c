@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "base/strbuf.h"
-#include "base/text_find.h"
 
 /* Returns the member or element that one step of the path names; of kind JSON_NONE without one. */
 static struct scan_value descend(const struct scan_value *parent, const struct json_path *path,
@@ -86,19 +85,4 @@ bool line_fields_add_json(const struct json_path *path, const struct journal_lin
         return false;
     strbuf_add(out, value.text, value.len);
     return true;
-}
-
-const char *line_fields_find(const struct field_list *fields, const struct journal_line *line,
-                             const char *value)
-{
-    size_t len = strlen(value);
-    struct line_fields found;
-
-    if (!fields || len == 0)
-        return NULL;
-    line_fields_read(&found, fields, line);
-    for (size_t i = 0; i < fields->count; i++)
-        if (strlen(found.values[i]) == len && text_find(found.values[i], len, value, len))
-            return fields->items[i].name;
-    return NULL;
 }

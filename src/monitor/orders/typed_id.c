@@ -31,7 +31,7 @@ static bool begins_with_digit(const char *text)
     return (*text >= '0' && *text <= '9') || *text == '\xef';
 }
 
-void simple_id_make(struct simple_id *out, const char *id, size_t len)
+static void simple_id_make(struct simple_id *out, const char *id, size_t len)
 {
     bool is_first = true; /* of a number */
     size_t n = 0;
@@ -54,7 +54,10 @@ void simple_id_make(struct simple_id *out, const char *id, size_t len)
     out->len = n;
 }
 
-bool simple_id_next_ending(struct simple_id *out, const char **rest)
+/* People leave out the letters of CUST-11579, and the year of 2026-0118. So each part of an id that
+ * begins with a number and goes on to the end is an ending. Writes the next one, and returns false
+ * if there is none. `*rest` begins as the id. */
+static bool simple_id_next_ending(struct simple_id *out, const char **rest)
 {
     const char *number = strpbrk(*rest, digits);
 

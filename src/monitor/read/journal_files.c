@@ -162,12 +162,12 @@ void journal_files_sort(struct journal_files *f, const char *journal, int64_t si
         line_file_read(text, HEAD_BYTES, NULL); /* reading it again will give the error */
         strbuf_add(&file->head, strbuf_text(&text->text.text), text->text.text.len);
         file->first_ms = journal_line_time(strbuf_text(&file->head), file->head.len);
-        file->is_journal = journal && strcmp(file->path, journal) == 0;
+        file->is_journal = strcmp(file->path, journal) == 0;
         line_file_close(text);
     }
     if (f->count)
         qsort(f->items, f->count, sizeof(*f->items), compare);
-    for (size_t i = journal ? f->count : 0; i-- > 0;) {
+    for (size_t i = f->count; i-- > 0;) {
         struct journal_file *file = &f->items[i];
 
         if (!file->is_journal && journal_file_is_since(file, since_ms) &&

@@ -144,6 +144,15 @@ TEST(a_dismissal_holds_until_it_is_taken_back_or_the_record_fails_again)
     assert_tracked("refused");
 }
 
+TEST(a_dismissal_does_not_cover_a_later_dead_letter_at_the_same_place)
+{
+    EVENT("A", "paid", .error = "no stock");
+    dismiss(false);
+    tracked.next_offset = 0; /* the topics were created again */
+    EVENT("B", "paid", .error = "no stock");
+    assert_tracked("dismissed, refused");
+}
+
 /* ---- a trace ---- */
 
 EACH_TEST(shop_begin, shop_end)
