@@ -7,7 +7,7 @@
  *
  *   use.demonstration   nobody else uses the topics, or a demonstration has run on them
  *   use.foreign         a topic holds records, and the producer has made up none of them
- *   use.doubtful        something else shows that they may be somebody else's, or Kafka does not tell
+ *   use.doubtful        other signs say that they may be somebody else's, or Kafka does not tell
  *
  * Call it when Kafka is available. Changes nothing there. Returns 0, or -1 with ERR_USAGE. */
 int topic_use_report(const struct config *cfg, const struct log *log, struct preflight_report *r,

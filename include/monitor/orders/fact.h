@@ -77,7 +77,7 @@ struct fact {
     int64_t record_ms; /* of the Kafka record, but not later than the line */
     int64_t own_ms;    /* the order's own time, but not later than the record's first writing */
 
-    /* Where and when a record that was sent again was first written; 0 and -1 if it is not known. */
+    /* Where and when a record that was sent again was first written; 0 and -1 if not known. */
     int64_t first_ms, first_partition, first_offset;
 
     /* Hashes; 0: there is none. A tracker's line has no hash of the value, so an outcome has one of

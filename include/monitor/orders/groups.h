@@ -105,8 +105,8 @@ struct waiting_since {
 void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line,
                 const struct waiting_since *since);
 
-/* Returns NULL unless the group reads the topic or did so: it has had a commit there, or is assigned
- * now. An ignored group reads nothing. */
+/* Returns NULL unless the group reads the topic or did so: it has had a commit there, or is
+ * assigned now. An ignored group reads nothing. */
 const struct group_topic *group_reads(const struct group *g, const struct topic *topic);
 
 /* True if it reads the topic and has not left it, so that records may wait for it. */

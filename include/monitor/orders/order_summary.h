@@ -17,7 +17,7 @@
 
 /* Time zones differ by quarters of an hour, so any reader's hours can be made of these. */
 #define ARRIVAL_PERIOD_MS INT64_C(900000)
-#define ARRIVAL_PERIODS   (8 * 96 + 8) /* the last day, the week before, and a change of the clocks */
+#define ARRIVAL_PERIODS   (8 * 96 + 8) /* a day, the week before, and a change of the clocks */
 
 /* A status, and the orders that are in it. Unknown times are -1. */
 struct status_summary {
@@ -89,7 +89,8 @@ int order_summary_add_currency(struct order_summary *r, const char *name);
 /* Computes what depends on all orders, after the last one was counted. */
 void order_summary_finish(struct order_summary *r);
 
-/* The row of a step, which may be NULL, and its name: with the topic if another step has it, too. */
+/* The row of a step, which may be NULL, and its name: with the topic if another step has it,
+ * too. */
 const struct status_summary *order_summary_status(const struct order_summary *r,
                                                   const struct status *step);
 const char *order_summary_name(const struct order_summary *r, const struct status *step);

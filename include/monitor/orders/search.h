@@ -28,8 +28,8 @@ struct search {
      * lines of its facts have been read. */
     struct stories orders;
 
-    /* The orders with this id as their customer or in a field, by the time of their status. Of each,
-     * the line of search_latest has been read; with monitor.fields, all lines have. */
+    /* The orders with this id as their customer or in a field, by the time of their status. Of
+     * each, the line of search_latest has been read; with monitor.fields, all lines have. */
     struct stories related;
     const char *field; /* the name of the field; NULL for a customer */
 

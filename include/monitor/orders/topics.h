@@ -77,7 +77,8 @@ struct topics {
 
 void topics_release(struct topics *t);
 
-/* The `get` functions add what is not there yet. topics_find returns NULL for that, and for NULL. */
+/* The `get` functions add what is not there yet. topics_find returns NULL for that, and for
+ * NULL. */
 struct topic *topics_get(struct topics *t, const char *name);
 struct topic *topics_find(const struct topics *t, const char *name);
 struct partition_log *topics_get_log(struct topics *t, struct topic *topic, int32_t partition,

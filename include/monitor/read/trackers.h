@@ -74,7 +74,8 @@ void trackers_skip_history(struct trackers *t);
  * `had_others`: other trackers have processed records between the lines of these. */
 void trackers_find_lacks(const struct trackers *t, bool had_others, char *out, size_t size);
 
-/* Returns 0, or -1 with `e` if there is no journal, or too many. `purpose` is what needs them all. */
+/* Returns 0, or -1 with `e` if there is no journal, or too many. `purpose` is what needs them
+ * all. */
 int trackers_check(const struct trackers *t, const char *purpose, struct err *e);
 
 /* Checks that, and opens all files of the journals (journal_files.h); each is taken once, whatever

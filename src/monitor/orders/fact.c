@@ -11,7 +11,7 @@
 #include "monitor/orders/line_fields.h"
 
 #define YEAR_2001_MS INT64_C(978307200000) /* an earlier record has no real time */
-#define STARTING_MS  60000 /* what a trace reads so soon after its start may have come long before */
+#define STARTING_MS  60000 /* what a trace reads so soon after its start may be much older */
 #define ERROR_SIZE   1100  /* a dead letter has 1 KiB of its error */
 #define UUID_LEN     36
 

@@ -215,7 +215,8 @@ static bool is_taken(const struct story *s, const struct draft *d, size_t at)
 
     if (f->kind == FACT_RECORD)
         return d->latest->kind == FACT_COPY && story_has_taken(s, d->latest, at);
-    /* Only a tracker's own journal says what it did; a dead letter without owner may be another's. */
+    /* Only a tracker's own journal says what it did; a dead letter without owner may be
+     * another's. */
     if (d->latest->kind == FACT_COPY && !(f->group && d->refusal.service))
         return false;
     return !fact_is(f, FACT_IS_REFUSAL) && may_be_same(f->group, d->refusal.service);

@@ -312,7 +312,8 @@ bool store_update(struct store *s, int64_t slice_ms)
     store_catalog_save(s);
     hash_table_release(&s->recent_orders);
     is_done &= db_end(&s->db);
-    /* Reading gives up the round if a file turns out to be another one, and has dropped its rows. */
+    /* Reading gives up the round if a file turns out to be another one, and has dropped its
+     * rows. */
     s->status.is_complete = is_done || (s->status.is_complete && s->is_in_round);
     s->status.percent = s->status.is_complete ? 100 : percent_of(s);
     return !is_done;

@@ -1,6 +1,7 @@
-/* Which row of the table `files` is which file. Rotation renames a file and compresses it, so a file
- * is known by its first line. A tracker only appends to a journal, but logrotate, a recovery or an
- * editor may do anything. So a file must also still have the last line that was read from it. */
+/* Which row of the table `files` is which file. Rotation renames a file and compresses it, so a
+ * file is known by its first line. A tracker only appends to a journal, but logrotate, a recovery
+ * or an editor may do anything. So a file must also still have the last line that was read from
+ * it. */
 
 #include "monitor/store/store_internal.h"
 

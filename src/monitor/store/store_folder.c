@@ -5,7 +5,8 @@
  *         81a3...07.db       a store; the name is a hash of the settings that it depends on
  *
  * So monitors with different settings do not undo each other's work. Only the owner may read any of
- * it. The user may have named a folder that has other files, so only names like ours are removed. */
+ * it. The user may have named a folder that has other files, so only names like ours are
+ * removed. */
 
 #include "monitor/store/store_internal.h"
 

@@ -19,8 +19,8 @@ struct recent_order {
 };
 
 /* It is one order, wherever its events come from. But if two trackers' topics name two customers,
- * two shops use the same id. The topics of a trace belong to one shop, which may write its customers
- * in several ways. */
+ * two shops use the same id. The topics of a trace belong to one shop, which may write its
+ * customers in several ways. */
 static int64_t find_order(struct store *s, const char *key, int topic, const char *customer)
 {
     struct db_rows rows =

@@ -6,8 +6,8 @@
  *   a record with only the id of a part     a record with that part and an order
  *   a failure that could not be read        a later line about the same record
  *
- * Lines come in any order. So each guest leaves a clue, a hash by which a later host finds it, and is
- * matched again then. */
+ * Lines come in any order. So each guest leaves a clue, a hash by which a later host finds it, and
+ * is matched again then. */
 
 #include "monitor/store/store_internal.h"
 

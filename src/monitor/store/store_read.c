@@ -93,7 +93,8 @@ static void take_group_again(struct store *s, struct store_file *f, const char *
         store_lines_add(s, f, s->text_offset, &line);
 }
 
-/* Takes the whole lines of the block. Returns false if the file is not the one that its row says. */
+/* Takes the whole lines of the block. Returns false if the file is not the one that its row
+ * says. */
 static bool take_lines(struct store *s, struct store_file *f, struct file_sums *sums)
 {
     const char *text;

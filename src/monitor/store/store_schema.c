@@ -34,8 +34,9 @@ static const char facts[] =
     "CREATE TABLE ids (n INTEGER PRIMARY KEY, key TEXT, topic INT, customer TEXT);"
     "CREATE INDEX ids_by_key ON ids (key);"
 
-    /* One row for each line about a record: see struct fact. Kind 1 is FACT_RECORD. The times of the
-     * line and of the order are stored as differences from that of the record, which are short. */
+    /* One row for each line about a record: see struct fact. Kind 1 is FACT_RECORD. The times of
+     * the line and of the order are stored as differences from that of the record, which are
+     * short. */
     "CREATE TABLE lines (n INTEGER PRIMARY KEY, order_n INT, kind INT, flags INT, journal INT,"
     " log INT, offset INT, read_after INT, record_ms INT, made_before INT, first_ms INT,"
     " first_partition INT, first_offset INT, value INT, key INT, status INT, part TEXT,"
@@ -59,8 +60,8 @@ static const char facts[] =
     "CREATE TABLE stale (n INTEGER PRIMARY KEY);";
 
 static const char derived[] =
-    /* `status` is NULL if the order does not exist, and 0 if it has no status yet. `past` is what it
-     * has added to the tallies, and `names` are its rows in that table. */
+    /* `status` is NULL if the order does not exist, and 0 if it has no status yet. `past` is what
+     * it has added to the tallies, and `names` are its rows in that table. */
     "CREATE TABLE order_rows (n INTEGER PRIMARY KEY, status INT, since_ms INT, is_refused INT,"
     " total REAL, currency TEXT, id TEXT, customer TEXT, has_failures INT, past BLOB, names TEXT);"
     "CREATE INDEX orders_by_status ON order_rows (status, since_ms);"

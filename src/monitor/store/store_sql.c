@@ -28,10 +28,11 @@ static const char views[] =
     " FROM lines l JOIN order_rows o ON o.n = order_n JOIN logs ON logs.n = log"
     " JOIN topics t ON t.n = logs.topic LEFT JOIN statuses s ON s.n = l.status WHERE kind != 2;"
 
-    "CREATE TEMP VIEW refusals AS SELECT id AS order_id, part, nullif(status, '') AS status, service,"
-    " CASE state WHEN 0 THEN 'refused' WHEN 1 THEN 'sent again' WHEN 2 THEN 'processed'"
-    " WHEN 3 THEN 'corrected' ELSE 'dismissed' END AS state, state < 2 AS is_open,"
-    " state < 2 AND outdated_ms > 0 AS is_outdated, cause, error, " TIME("refused_ms") " AS refused,"
+    "CREATE TEMP VIEW refusals AS SELECT id AS order_id, part, nullif(status, '') AS status,"
+    " service, CASE state WHEN 0 THEN 'refused' WHEN 1 THEN 'sent again'"
+    " WHEN 2 THEN 'processed' WHEN 3 THEN 'corrected' ELSE 'dismissed' END AS state,"
+    " state < 2 AS is_open, state < 2 AND outdated_ms > 0 AS is_outdated, cause, error,"
+    " " TIME("refused_ms") " AS refused,"
     " " PLACE("record") " AS record, " PLACE("letter") " AS dead_letter, total,"
     " nullif(currency, '') AS currency FROM refusal_rows;"
 

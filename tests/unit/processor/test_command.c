@@ -165,8 +165,8 @@ static void assert_answer(struct fixture *f, int64_t offset, enum result_kind ki
     assert_int_equal(r.kind, kind);
 }
 
-/* Waits until the worker that has a request has read it, and the tracker knows it: until then, each turn
- * moves the deadline. */
+/* Waits until the worker that has a request has read it, and the tracker knows it: until then, each
+ * turn moves the deadline. */
 static void wait_until_read(struct fixture *f)
 {
     int64_t until = clock_now_ms() + WAIT_MS;
