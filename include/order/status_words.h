@@ -47,3 +47,7 @@ bool status_is_event(const char *name);
 
 /* True for a name that only says that something has not happened yet, such as "not_fulfilled". */
 bool status_is_not_yet(const char *name, size_t len);
+
+/* Returns where the class begins if the name is that of a Java class, and otherwise the name. A
+ * remark in brackets may follow the class. */
+const char *status_without_package(const char *name);

@@ -84,6 +84,13 @@ static size_t find_class(const char *name, size_t len)
     return memchr(name, '.', at - 1) && memcmp(name + len - 2, "ed", 2) != 0 ? at : 0;
 }
 
+const char *status_without_package(const char *name)
+{
+    const char *remark = strstr(name, " (");
+
+    return name + find_class(name, remark ? (size_t)(remark - name) : strlen(name));
+}
+
 /* Returns where a name such as com.example.shop.order.shipped says what happened: at the last part
  * that begins with "order", or after a domain. */
 static size_t find_event(const char *name, size_t len)

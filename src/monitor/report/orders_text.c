@@ -3,12 +3,14 @@
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/utf8.h"
 #include "monitor/text/format.h"
 #include "monitor/text/screen.h"
 
 #define TABLE_WIDTH 75
+#define COUNT_END   27
 #define VALUE_END   41
 #define WIDER_VALUE 15 /* room for " + 2 currencies" */
 
@@ -50,22 +52,39 @@ struct text_buffer orders_text_money(const struct order_summary *r, const double
     return orders_text_and_currencies(text, others);
 }
 
+/* How many columns more than usual the statuses need. People paste them into --status. */
+static int longer_labels(const struct order_summary *r)
+{
+    int longest = 0;
+
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct status_summary *of = &r->statuses[r->shown[i]];
+        int width = text_width(of->label, strlen(of->label), false);
+
+        if (!of->is_final)
+            longest = MAX(longest, width + (int)strlen(format_count(of->orders).text));
+    }
+    return MAX(longest - (COUNT_END - 1), 0);
+}
+
 static void put_status(struct screen *s, int y, const struct order_summary *r,
                        const struct status_summary *of, int64_t now_ms)
 {
     enum style style = of && of->overdue ? STYLE_WARN : STYLE_TEXT;
     struct text_buffer count = format_count(of ? of->orders : 0);
     int wider = s->width - TABLE_WIDTH;
+    int count_end = COUNT_END + longer_labels(r);
 
     if (!of) {
-        screen_put(s, 0, y, VALUE_END, STYLE_TITLE, "status                 open");
+        screen_put(s, 0, y, count_end, STYLE_TITLE, "status");
+        screen_put_right(s, count_end, y, 9, STYLE_TITLE, "open");
         screen_put_right(s, s->width, y, TABLE_WIDTH - VALUE_END + 5, STYLE_TITLE,
                          "value  usual wait       oldest  overdue");
         return;
     }
-    screen_put(s, 0, y, 26 - (int)strlen(count.text), style, of->label);
-    screen_put_right(s, 27, y, 9, style, count.text);
-    screen_put_right(s, VALUE_END + wider, y, 14 + wider, STYLE_TEXT,
+    screen_put(s, 0, y, count_end - 1 - (int)strlen(count.text), style, of->label);
+    screen_put_right(s, count_end, y, 9, style, count.text);
+    screen_put_right(s, VALUE_END + wider, y, VALUE_END + wider - count_end, STYLE_TEXT,
                      orders_text_money(r, of->value).text);
     if (of->is_final)
         return;
@@ -148,8 +167,8 @@ void orders_text(const struct order_summary *r, int64_t now_ms, struct strbuf *o
     struct screen s = {0};
     int row = 1;
 
-    screen_init(&s, TABLE_WIDTH + (r->currency_count > 1 ? WIDER_VALUE : 0), r->shown_count + 2,
-                false);
+    screen_init(&s, TABLE_WIDTH + longer_labels(r) + (r->currency_count > 1 ? WIDER_VALUE : 0),
+                r->shown_count + 2, false);
     put_status(&s, 0, r, NULL, now_ms);
     for (int i = 0; i < r->shown_count; i++) {
         const struct status_summary *of = &r->statuses[r->shown[i]];

@@ -9,6 +9,7 @@
 #include "base/utf8.h"
 #include "monitor/report/trace_story.h"
 #include "monitor/text/format.h"
+#include "order/status_words.h"
 #include "monitor/text/screen.h"
 
 #define CELL_MAX   400 /* bytes of a text from the journal */
@@ -59,7 +60,9 @@ const char *story_report_outcome(const struct journal_line *line)
 
 void story_report_add_status(const struct fact *f, struct strbuf *out)
 {
-    strbuf_adds(out, fact_is(f, FACT_IS_TOMBSTONE) ? "deleted" : f->status ? f->status->name : "");
+    strbuf_adds(out, fact_is(f, FACT_IS_TOMBSTONE) ? "deleted"
+                     : f->status                   ? status_without_package(f->status->name)
+                                                   : "");
     if (f->part)
         strbuf_addf(out, " %s", f->part);
 }
@@ -184,7 +187,8 @@ static void add_row(struct table *t, const struct story *s, const struct fact *f
     t->before_ms = at_ms;
     strbuf_addc(&t->rows, '\t');
     if (is_of_order)
-        strbuf_adds(&text, order_summary_name(&answers->orders, s->now.step));
+        strbuf_adds(&text,
+                    status_without_package(order_summary_name(&answers->orders, s->now.step)));
     else
         story_report_add_status(f, &text);
     add_printable(&t->rows, strbuf_text(&text));
@@ -267,9 +271,10 @@ static void add_title(const struct table *t, const struct story *s, struct strbu
     if (!isnan(s->total))
         strbuf_addf(&title, GAP "%s", format_amount(s->total, s->currency).text);
     if (s->exists && !story_is_traced(s))
-        strbuf_addf(&title, GAP "%s since %s",
-                    order_summary_name(&t->search->answers->orders, s->now.step),
-                    format_minute(s->now.since_ms, t->offset_at(s->now.since_ms)).text);
+        strbuf_addf(
+            &title, GAP "%s since %s",
+            status_without_package(order_summary_name(&t->search->answers->orders, s->now.step)),
+            format_minute(s->now.since_ms, t->offset_at(s->now.since_ms)).text);
     while (i < s->facts.count && !story_is_unconfirmed(s, i))
         i++;
     if (i < s->facts.count)
@@ -292,7 +297,7 @@ static void add_details(const struct search *search, const struct story *s, stru
     strbuf_reset(&line);
     ARRAY_EACH (part, &s->parts)
         strbuf_addf(&line, "%s%s %s", line.len ? ", " : "parts ", part->id,
-                    part->latest->status->name);
+                    status_without_package(part->latest->status->name));
     add_line(out, &line);
 }
 

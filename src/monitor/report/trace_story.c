@@ -12,11 +12,12 @@
 #include "monitor/report/refused_list.h"
 #include "monitor/report/story_report.h"
 #include "monitor/text/format.h"
+#include "order/status_words.h"
 #include "monitor/text/screen.h"
 #include "record/cause.h"
 
 #define CELL_MAX   400 /* bytes of a text from the journal */
-#define COLUMN_MAX 40
+#define COLUMN_MAX 60
 #define ERROR_SIZE 300
 #define DAY_MS     INT64_C(86400000)
 
@@ -143,7 +144,11 @@ static void add_lacking(const struct trace_story *t, struct strbuf *out)
     if (count == 0 || now->p95_ms < 0 || now->is_last)
         return;
     for (int i = 0; i < count; i++)
-        strbuf_addf(out, "%s%s", i == 0 ? "; " : i + 1 == count ? " and " : ", ", rows[i]->name);
+        strbuf_addf(out, "%s%s",
+                    i == 0           ? "; "
+                    : i + 1 == count ? " and "
+                                     : ", ",
+                    status_without_package(rows[i]->name));
     strbuf_addf(out, " usually follow%s within %s", count == 1 ? "s" : "",
                 format_wait(MAX(now->p95_ms, 1000)).text);
 }
@@ -173,7 +178,7 @@ static void add_status(const struct trace_story *t, const struct holdup *h, stru
                 story_is_final(s)                                ? "Done"
                 : order_summary_is_overdue(orders, s, t->now_ms) ? "Overdue"
                                                                  : "Last seen",
-                order_summary_name(orders, s->now.step));
+                status_without_package(order_summary_name(orders, s->now.step)));
     if (!story_is_final(s) && s->event->part && count_parts(s, s->event->log->topic) > 1)
         strbuf_addf(out, " (%s)", s->event->part);
     strbuf_addf(out, " %s ago", age_of(t, s->now.since_ms).text);
@@ -239,8 +244,9 @@ void trace_story_add_headline(const struct trace_story *t, struct strbuf *out)
     size_t begin;
 
     if (is_done)
-        strbuf_addf(out, "Done (%s), but ",
-                    order_summary_name(&t->answers->orders, t->story->now.step));
+        strbuf_addf(
+            out, "Done (%s), but ",
+            status_without_package(order_summary_name(&t->answers->orders, t->story->now.step)));
     begin = out->len;
     add_holdup(t, &h, out);
     if (is_done)

@@ -38,6 +38,21 @@ TEST(orders_that_end_in_another_status_get_a_line_and_stay_open)
     assert_int_equal(shop_take()->order_summary->open, 30);
 }
 
+TEST(many_stuck_orders_are_no_reason_to_call_their_status_final)
+{
+    all_orders("orders", "NEW");
+    all_orders("orders", "PAID");
+    for (int i = 100; i < 200; i++) {
+        RECORD("orders", format_text("%d", i).text, "NEW");
+        RECORD("orders", format_text("%d", i).text, "PAID");
+        shop.now_ms += SECONDS(1);
+        RECORD("orders", format_text("%d", i).text, "DELIVERED");
+    }
+    shop.now_ms += HOURS(2);
+    assert_has(shop_check(), "30 orders are overdue");
+    assert_lacks(shop_check(), "final");
+}
+
 TEST(it_is_said_if_no_order_has_a_second_event)
 {
     all_orders("orders", "NEW");
