@@ -264,7 +264,7 @@ static uint64_t hash_of_rules(const struct catalog *c)
 
     ARRAY_EACH (t, &c->topics.all) {
         const struct topic_rules *r = topic_rules_of(*t);
-        uint64_t hash = 4 * (uint64_t)r->rank + 2U * r->has_final + r->sets_no_status;
+        uint64_t hash = 4 * (uint64_t)r->rank + 2 * (uint64_t)r->has_final + r->sets_no_status;
 
         sum += r->rank ? add_text(add_text(hash, (*t)->facts.name), r->final) : 0;
     }
@@ -290,7 +290,7 @@ static uint64_t hash_of_services(const struct store *s)
         hash = add_text(hash, (*g)->facts.replaced_by);
 
         ARRAY_EACH (t, &(*g)->topics)
-            hash = stable_hash_number(hash + 2U * t->is_left +
+            hash = stable_hash_number(hash + 2 * (uint64_t)t->is_left +
                                       !group_reads(*g, c->topics.all.items[t->topic]));
         sum += hash;
     }

@@ -97,7 +97,7 @@ static void tally_order(struct store *s, int64_t status, double total, const cha
     struct tally_key key = {status,
                             .kind = fabs(total) < TOTAL_MAX ? TALLY_ORDERS : TALLY_NO_TOTAL};
 
-    for (size_t i = 0; key.kind == TALLY_ORDERS && currency && currency[i] && i < 11; i++)
+    for (size_t i = 0; key.kind == TALLY_ORDERS && currency && i < 11 && currency[i]; i++)
         key.currency[i] = currency[i];
     tally(s, key, by, key.kind == TALLY_ORDERS ? llround(total * TALLY_UNIT) : 0);
 }
@@ -268,7 +268,7 @@ static void save_order(struct store *s, int64_t order, struct strbuf *past, cons
     bool has_failures = save_failures(s, order);
     char currency[12] = "";
 
-    for (size_t i = 0; story->currency[i] && i < sizeof(currency) - 1; i++) {
+    for (size_t i = 0; i < sizeof(currency) - 1 && story->currency[i]; i++) {
         char c = story->currency[i];
 
         currency[i] = c >= 'a' && c <= 'z' ? (char)(c - 'a' + 'A') : c;

@@ -83,8 +83,8 @@ static uint64_t hash_of_settings(const struct store_options *o)
         const struct trace_topic *t = &o->trace->topics[i];
 
         if (t->role == TOPIC_ORDERS)
-            hash =
-                add_names(add_text(hash, t->name) + t->has_final + 2U * t->sets_status, &t->final);
+            hash = add_names(add_text(hash, t->name) + t->has_final + 2 * (uint64_t)t->sets_status,
+                             &t->final);
     }
     if (o->trace && o->trace->ignore_groups.count > 0)
         hash = add_names(add_names(hash, &o->trace->ignore_groups), &o->trace->groups);

@@ -292,19 +292,19 @@ static void take_sums(const struct query *q, struct order_list *out)
     db_free(&rows);
 }
 
-void store_list(void *self, const struct list_query *list, struct order_list *out)
+void store_list(void *self, const struct list_query *q, struct order_list *out)
 {
-    struct query q = {.store = self, .list = list, .arena = &out->arena};
+    struct query query = {.store = self, .list = q, .arena = &out->arena};
 
     *out = (struct order_list){0};
-    if (!store_begin(q.store, false))
+    if (!store_begin(query.store, false))
         return;
-    add_conditions(&q);
-    if (list->needs_sums)
-        take_sums(&q, out);
-    if (list->max_rows > 0)
-        take_rows(&q, out);
-    db_end(&q.store->db);
-    strbuf_release(&q.from);
-    free(q.values.items);
+    add_conditions(&query);
+    if (q->needs_sums)
+        take_sums(&query, out);
+    if (q->max_rows > 0)
+        take_rows(&query, out);
+    db_end(&query.store->db);
+    strbuf_release(&query.from);
+    free(query.values.items);
 }

@@ -179,7 +179,7 @@ TEST(equal_times_follow_the_offsets_and_then_the_topics_with_a_final_status_last
     RECORD("orders", "1", "created");
     assert_string_equal(status_of("1"), "accepted");
     RECORD("orders", "1", "completed");
-    assert_ptr_equal(story("1")->event, story("1")->facts.items[4]);
+    assert_true(story("1")->facts.items[4]->status->is_final);
     assert_string_equal(status_of("1"), "completed");
 }
 
