@@ -303,6 +303,9 @@ TEST(a_file_with_other_lines_is_read_again)
     assert_true(has_order("XY-1-100"));
     shell("cd j && zcat tracker.events.2.gz | sed 2d | gzip -1 >new && mv new tracker.events.2.gz");
     expect_orders(3 * ORDERS + 100);
+    shell("cd j && zcat tracker.events.2.gz | sed s/SO-0-100/LONGER-100/ | gzip -1 >new && "
+          "mv new tracker.events.2.gz");
+    assert_true(has_order("LONGER-100"));
 }
 
 TEST(a_damaged_compressed_file_is_reported_until_it_is_whole)
