@@ -184,15 +184,14 @@ TEST(a_limit_for_a_status_that_no_order_had_is_named)
 
 /* ---- the table ---- */
 
-TEST(long_names_differ_and_the_hint_names_no_status_that_was_reached_a_moment_ago)
+TEST(long_names_are_whole_and_the_hint_names_no_status_that_was_reached_a_moment_ago)
 {
     setlocale(LC_CTYPE, "C.UTF-8");
     EVENT("a", "warten auf zahlungsbestätigung", AGO(HOURS(2)));
     EVENT("b", "warten auf zahlungseingang", AGO(MINUTES(1)));
-    assert_has(report(false), "\nwarten auf zahlungsbestät 1 ");
-    assert_has(report(false), "\nwarten auf zahlungseingan 1 ");
-    assert_has(report(false), "warten auf zahlungsbestätigung");
-    assert_lacks(report(false), "warten auf zahlungseingang");
+    assert_has(report(false), "\nwarten auf zahlungsbestätigung 1 ");
+    assert_has(report(false), "\nwarten auf zahlungseingang     1 ");
+    assert_has(report(false), "never left: warten auf zahlungsbestätigung;");
 }
 
 TEST(where_no_open_order_has_a_status_none_is_the_oldest)
