@@ -200,12 +200,14 @@ static bool is_final(const struct discovery *d, const struct found_step *s)
 {
     const struct found_flow *f = &d->flow;
 
-    if (s->meaning >= STATUS_CANCELLED)
+    if (s->meaning == STATUS_DELIVERED)
+        return s->is_final;
+    /* A refund leaves a delivered order delivered, and a cancelled one cancelled. */
+    if (s->topic != d->start && found_flow_count_finished(f, s, false) * 2 > s->orders)
+        return false;
+    if (s->meaning == STATUS_CANCELLED)
         return s->is_final;
     if (s->arrive >= FEW_ORDERS && s->arrive * 20 > s->settled)
-        return false;
-    /* A refund that is completed leaves a delivered order delivered. */
-    if (s->topic != d->start && found_flow_count_finished(f, s, false) * 2 > s->orders)
         return false;
     if (s->meaning == STATUS_ENDED)
         return !is_most(s->go_on, s) &&

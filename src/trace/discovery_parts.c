@@ -104,7 +104,8 @@ static bool is_of_events(const struct relation *r)
 enum part_name {
     NAME_OTHER,
     NAME_ANY,   /* the id of something unknown */
-    NAME_ID,    /* the key, "id", or the id of a conversation between services */
+    NAME_CALL,  /* correlationId: it says nothing about the order, but a reply may have only that */
+    NAME_ID,    /* the key, or "id" */
     NAME_PART,  /* paymentId */
     NAME_TOPIC, /* paymentId on the topic payments */
 };
@@ -125,6 +126,33 @@ static const char *noun_of(char *label)
     return list_has("after, data, payload, object, value", noun) ? "" : noun;
 }
 
+/* Returns Debezium's "op", or NULL if the records are no changes of rows. */
+static const struct sample_field *find_operation(const struct sample *s)
+{
+    const struct sample_field *op = sample_find(s, "/op", false);
+
+    return op ? op : sample_find(s, "/payload/op", false);
+}
+
+/* Debezium describes the change around the row, and one transaction changes unrelated tables. */
+static bool is_outside_row(const struct sample *s, const char *path)
+{
+    return strstr(path, "/before/") ||
+           (find_operation(s) && (strstr(path, "/source/") || strstr(path, "/transaction/")));
+}
+
+/* A request for something, as in "return request", is a part. */
+static bool is_call(char *label, const char *noun, const char *parts)
+{
+    if (!list_has("saga, correlation, causation, conversation, request, trace, span, session",
+                  noun))
+        return false;
+    for (const char *word; (word = strsep(&label, " "));)
+        if (list_has(parts, word) && strcmp(noun, "request") == 0)
+            return false;
+    return true;
+}
+
 static enum part_name name_of(const struct found_topic *t, const struct sample_field *f)
 {
     static const char parts[] =
@@ -137,10 +165,12 @@ static enum part_name name_of(const struct found_topic *t, const struct sample_f
         return NAME_ID;
     status_label(f->path, strlen(f->path), label);
     noun = noun_of(label);
-    if (!noun || f->is_wrapped || strstr(f->path, "/before/") || strstr(f->path, "/0/") ||
+    if (!noun || f->is_wrapped || is_outside_row(&t->sample, f->path) || strstr(f->path, "/0/") ||
         order_names_score(ORDER_PATH_CUSTOMER, f->path) > 0)
         return NAME_OTHER;
-    if (list_has("saga, correlation, request", noun) || (!*noun && !order_path_is_header(f->path)))
+    if (is_call(label, noun, parts))
+        return NAME_CALL;
+    if (!*noun && !order_path_is_header(f->path))
         return NAME_ID;
     if (strlen(noun) > 2 && strcasestr(t->name, noun) && !list_has("event, order, shop", noun))
         return NAME_TOPIC;
@@ -181,7 +211,7 @@ static bool may_get_replies(const struct found_topic *t, const struct sample_fie
     /* A parcel may get its tracking number late. */
     if (name < NAME_PART && !is_in_nearly_all(&t->sample, f))
         return false;
-    if (name < NAME_ID && order_names_score(ORDER_PATH_ID, f->path) < NUMBER_SCORE)
+    if (name < NAME_CALL && order_names_score(ORDER_PATH_ID, f->path) < NUMBER_SCORE)
         return false;
     r = relate(t, f, NULL);
     return belongs_to_orders(&r) && !is_of_events(&r);
@@ -266,7 +296,8 @@ static void find_part(struct found_topic *t)
         enum part_name name = name_of(t, f);
         struct relation r;
 
-        if (name == NAME_OTHER || !is_in_nearly_all(s, f) || is_the_customer(s, f))
+        if (name == NAME_OTHER || name == NAME_CALL || !is_in_nearly_all(s, f) ||
+            is_the_customer(s, f))
             continue;
         r = relate(t, f, status ? status : t->match.field);
         if (!belongs_to_orders(&r) || is_of_events(&r) || !is_supported(t, name, &r))
@@ -357,9 +388,8 @@ static void set_paths(struct discovery *d, struct found_topic *t, const struct s
 
 static bool is_snapshot(const struct sample *s)
 {
-    const struct sample_field *op = sample_find(s, "/op", false);
+    const struct sample_field *op = find_operation(s);
 
-    op = op ? op : sample_find(s, "/payload/op", false);
     for (size_t i = 0; op && i < s->count; i++)
         if (op->codes[i] == sample_code("r", 1))
             return true;

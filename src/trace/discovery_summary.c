@@ -48,6 +48,15 @@ static bool is_usual(const struct found_flow *f, const struct found_step *s)
     return s->orders > 0;
 }
 
+/* True for a final step, unless an earlier one has the same status on another topic. */
+static bool is_new_end(const struct found_flow *f, const struct found_step *s)
+{
+    for (struct found_step **other = f->steps.items; *other != s; other++)
+        if ((*other)->is_final && status_is_same((*other)->label, s->label))
+            return false;
+    return s->is_final;
+}
+
 void discovery_tell_flow(const struct discovery *d, struct strbuf *out)
 {
     const struct found_step *before = NULL;
@@ -69,7 +78,7 @@ void discovery_tell_flow(const struct discovery *d, struct strbuf *out)
     }
     strbuf_adds(out, before ? "\n" : "");
     ARRAY_EACH (s, &d->flow.steps)
-        if ((*s)->is_final)
+        if (is_new_end(&d->flow, *s))
             list_add(&list, (*s)->label);
     list_end(&list, out, "An order is finished when it is: ", "");
     ARRAY_EACH (t, &d->ranked)
@@ -130,7 +139,7 @@ static void tell_ends(const struct discovery *d, struct strbuf *out)
 
     ARRAY_EACH (s, &d->flow.steps) {
         has_end |= (*s)->is_final;
-        if ((*s)->is_final && !status_is_final((*s)->label))
+        if (is_new_end(&d->flow, *s) && !status_is_final((*s)->label))
             list_add(&guessed, (*s)->label);
     }
     list_end(&guessed, out,

@@ -650,6 +650,32 @@ TEST(a_cancelled_order_is_finished_although_its_payment_is_then_released)
     assert_says("# final: [CANCELLED, DELIVERED]  # not needed");
 }
 
+TEST(a_refund_leaves_a_cancelled_order_cancelled)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add_order("orders", n, 0);
+        add_step("payments", n, SECOND_MS, "CAPTURED");
+        add_step("orders", n, 9 * SECOND_MS, n % 5 ? "DELIVERED" : "CANCELLED");
+        if (n % 5 == 0)
+            add_step("payments", n, 10 * SECOND_MS, "REFUNDED");
+    }
+    assert_setting("final", "payments=[]");
+}
+
+TEST(a_status_that_is_final_on_two_topics_is_named_once)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        const char *name = n % 2 ? "parcels" : "freight";
+
+        add_order("orders", n, 0);
+        add_step(name, n, SECOND_MS, n % 5 ? "HANDED_OVER" : n % 2 ? "CANCELLED" : "Cancelled");
+    }
+    run_from(NULL);
+    discovery_tell_flow(&w.found, &w.yaml);
+    assert_says("An order is finished when it is: cancelled, handed over\n");
+    assert_doubts("Final only because orders stop there: handed over.");
+}
+
 TEST(if_orders_take_longer_than_what_was_read_no_unknown_word_is_final)
 {
     for (int n = 1; n <= 21000; n++) {
@@ -703,6 +729,44 @@ TEST(the_id_of_a_parcel_is_a_part_and_that_of_an_event_is_not)
     }
     assert_setting("part_path", "shipments=parcelNo");
     assert_says("240 such ids in 200 orders");
+}
+
+TEST(the_id_of_a_database_transaction_is_no_part_and_joins_no_topic)
+{
+    static const char row[] = "{'op':'u','after':{'order_id':%d,'status':'%s'},"
+                              "'source':{'table':'t','txId':%d},'transaction':{'id':'%d:7'}}";
+
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), row, n, "NEW", 9000 + 7 * n, 9000 + 7 * n);
+        for (int k = 0; k < (n % 5 ? 2 : 4); k++)
+            add("payments", time_of(n) + 9 + k, row, n, k % 2 ? "PAID" : "STARTED",
+                50000 + 7 * n + k / 2, 50000 + 7 * n + k / 2);
+        add("stock", time_of(n) + 1, "{'op':'u','after':{'left':7},'transaction':{'id':'%d:7'}}",
+            9000 + 7 * n);
+    }
+    assert_flow("orders:/after/order_id payments:/after/order_id");
+    assert_setting("part_path", "");
+}
+
+TEST(the_id_of_a_conversation_is_a_part_only_if_replies_need_it)
+{
+    static const char *const names[][2] = {{"stock", "correlationId"},
+                                           {"fraud", "traceId"},
+                                           {"tax", "requestId"},
+                                           {"credit", "correlationId"},
+                                           {"service", "returnRequestId"}};
+
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        for (int i = 0; i < 5; i++)
+            for (int k = 0; k < (n % 5 ? 2 : 4); k++)
+                add(names[i][0], time_of(n) + 10 * (i + 1) + k,
+                    "{'orderId':%d,'%s':'c%d-%d-%d','status':'%s'}", n, names[i][1], i, n, k / 2,
+                    k % 2 ? "CHECKED" : "STARTED");
+        add("answers", time_of(n) + 90, "{'correlationId':'c3-%d-0','status':'OK'}", n);
+    }
+    assert_setting("part_path",
+                   "credit=correlationId service=returnRequestId answers=correlationId");
 }
 
 TEST(a_reply_without_an_order_id_is_joined_by_the_id_of_its_request)
