@@ -22,7 +22,7 @@ static struct {
         struct message *records;
         size_t count;
         int64_t next; /* -1: it is not being read */
-        bool is_denied;
+        bool is_denied, lacks_range, fails;
         size_t read; /* how many records were */
     } topics[TOPICS_MAX];
     size_t topic_count;
@@ -32,6 +32,7 @@ static struct {
     struct arena arena;
     struct rng rng;
     const char *patterns;
+    size_t counts, partitions_left; /* of the progress */
     struct discovery found;
     struct strbuf yaml;
 } w;
@@ -58,8 +59,12 @@ static struct topic *topic(const char *name)
 static void read_ranges(void *self, struct cluster_range *ranges, size_t count, int timeout_ms)
 {
     (void)self, (void)timeout_ms;
-    for (struct cluster_range *r = ranges; r < ranges + count; r++)
-        *r = (struct cluster_range){r->topic, 0, CLUSTER_OK, 0, (int64_t)topic(r->topic)->count};
+    for (struct cluster_range *r = ranges; r < ranges + count; r++) {
+        const struct topic *t = topic(r->topic);
+
+        *r = t->lacks_range ? (struct cluster_range){r->topic, 0, CLUSTER_NO_ANSWER, -1, -1}
+                            : (struct cluster_range){r->topic, 0, CLUSTER_OK, 0, (int64_t)t->count};
+    }
 }
 
 static int list_groups(void *self, struct arena *arena, struct cluster_group **groups,
@@ -95,6 +100,8 @@ static enum cluster_read read_next(void *self, struct message *m, int timeout_ms
         if (t->next < 0)
             continue;
         *m = (struct message){.topic = t->name, .offset = t->next};
+        if (t->fails)
+            return CLUSTER_READ_FAILED;
         if (t->is_denied || (size_t)t->next >= t->count)
             return t->is_denied ? CLUSTER_READ_DENIED : CLUSTER_READ_END;
         *m = t->records[t->next++];
@@ -108,6 +115,13 @@ static enum cluster_read read_next(void *self, struct message *m, int timeout_ms
 static void ignore_progress(void *ctx, const char *text)
 {
     (void)ctx, (void)text;
+}
+
+static void note_count(void *ctx, const char *what, size_t done, size_t count)
+{
+    (void)ctx, (void)what;
+    w.counts++;
+    w.partitions_left = count - done;
 }
 
 static bool never(void *ctx)
@@ -228,6 +242,7 @@ static void run_from(const char *start_topic)
                                        .start_topic = start_topic,
                                        .topics = w.patterns,
                                        .progress = ignore_progress,
+                                       .count = note_count,
                                        .must_stop = never};
 
     assert_int_equal(discover(&o, &w.found, NULL), 0);
@@ -530,6 +545,19 @@ TEST(a_topic_that_may_not_be_read_is_named_and_left_out)
     topic("secret")->is_denied = true;
     assert_flow("orders:/orderId");
     assert_says("Left out: secret: this user may not READ it.");
+}
+
+TEST(an_error_of_one_partition_does_not_end_the_search_or_its_progress)
+{
+    add_order("leaderless", 1, 0);
+    add_order("damaged", 1, 0);
+    topic("leaderless")->lacks_range = topic("damaged")->fails = true;
+    add_orders(ORDERS);
+    assert_flow("orders:/orderId");
+    assert_says("Left out: leaderless: Kafka did not report the offsets of all its partitions.");
+    assert_says("Left out: damaged: it could not be read.");
+    assert_true(w.counts > 1);
+    assert_int_equal(w.partitions_left, 0);
 }
 
 TEST(without_orders_it_says_what_it_saw)

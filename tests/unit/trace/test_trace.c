@@ -719,6 +719,18 @@ TEST(a_dead_service_is_not_retired_when_kafka_expires_its_commits_or_hides_it)
     assert_int_equal(lines("retired"), 0);
 }
 
+TEST(a_group_that_the_settings_name_is_not_retired_when_its_commits_expire_early)
+{
+    struct fake_group *dead = service("dead", 0);
+
+    trace_names_add(&w.settings.groups, "dead", 4);
+    run(SOON_MS);
+    *dead = (struct fake_group){.name = "dead", .is_unlisted = true};
+    run(2 * SURVEY_OTHER_MS);
+    assert_true(lines("\"name\":\"dead\"") > 0);
+    assert_int_equal(lines("retired"), 0);
+}
+
 TEST(a_group_stays_replaced_but_the_last_of_its_kind_is_a_service_when_it_dies)
 {
     struct fake_group *old = service(OLD, 0), *new = service(NEW, 0);

@@ -66,6 +66,8 @@ TEST(a_service_stays_when_kafka_expires_its_offsets)
     GROUP("mail", 0, "orders", NOWHERE, NOWHERE, NOWHERE);
     assert_string_equal(shop_states("1"), "mail taken");
     assert_string_equal(shop_states("2"), "mail waiting");
+    shop.now_ms += HOURS(1);
+    assert_has(shop_check(), "CRIT services The service mail has been stuck");
 }
 
 TEST(a_deleted_record_stays_missed_when_the_commit_has_jumped_over_it)
@@ -175,6 +177,22 @@ TEST(a_service_that_has_left_one_topic_is_judged_by_the_other)
     assert_int_equal(shop_service("shipping")->waiting, 1);
     assert_has(shop_services(false), "no longer reads orders");
     assert_has(shop_services(true), "\"topics\":[\"payments\"],\"left_topics\":[\"orders\"]");
+    later();
+    GROUP("shipping", 0, "payments", 0);
+    shop.now_ms += MINUTES(2);
+    assert_has(shop_check(), "CRIT services The service shipping has been stuck");
+}
+
+TEST(the_successor_of_a_replaced_group_is_stuck_when_it_dies)
+{
+    GROUP_WITH("old", 0, "orders", 0, .retired = trace_group_replaced, .replaced_by = "new");
+    GROUP("new", 1, "orders", 0);
+    later();
+    GROUP("new", 0, "orders", 0);
+    order("1");
+    shop.now_ms += MINUTES(2);
+    assert_has(shop_check(), "CRIT services The service new has been stuck");
+    assert_lacks(shop_check(), "also in trouble");
 }
 
 TEST(the_refusal_of_a_replaced_group_stays_open_until_its_successor_takes_the_record)
