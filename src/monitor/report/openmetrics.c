@@ -365,8 +365,8 @@ static const struct {
     {"service_retrying_records",
      "Records that wait in a retry topic of the service. Labels: service.", retrying_of},
     {"service_refused_records",
-     "Dead letters of the service that have not been sent again, including dismissed ones. Labels: "
-     "service.",
+     "Open refusals of the service, including those that were sent again and are not taken yet. "
+     "Labels: service.",
      refused_of},
     {"service_missed_records",
      "Records that Kafka deleted before the service had committed them. Labels: service.",
@@ -409,8 +409,7 @@ static void write_services(struct writer *w)
         add_seconds(w, v->knows_progress ? (double)age_ms : -1);
     }
     begin(w, "trace_refused_records", "gauge",
-          "All dead letters that have not been sent again, including those whose service is "
-          "unknown.");
+          "All open refusals, including those whose service is unknown.");
     add_int(w, is_whole ? s->refused : -1);
     begin(w, "trace_lag_records", "gauge", "Records that the trace itself has not read yet.");
     add_int(w, w->all->state < FLOW_STOPPED ? w->all->lag.messages : -1);
