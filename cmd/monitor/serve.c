@@ -58,6 +58,18 @@ static bool read_to_present(struct trackers *t)
     return true;
 }
 
+/* Names the files that are left out, each time that they change. */
+static void report_problems(const struct store *store, struct strbuf *reported)
+{
+    const char *problems = strbuf_text(&store_status(store)->problems);
+
+    if (strcmp(problems, strbuf_text(reported)) == 0)
+        return;
+    fputs(problems, stderr);
+    strbuf_reset(reported);
+    strbuf_adds(reported, problems);
+}
+
 int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
 {
     struct site site = {.store = m->store,
@@ -68,6 +80,7 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
     int listening = endpoint_listen(at, e);
     struct httpd *h =
         listening < 0 ? NULL : httpd_open(listening, m->clock, routes_answer, &site, e);
+    LOCAL_STRBUF problems = {0};
     int rc;
 
     if (!h)
@@ -84,6 +97,7 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
         int wait_ms = monitor_poll(m);
 
         site.is_in_past &= m->is_behind;
+        report_problems(m->store, &problems);
         monitor_notify(m);
         httpd_wait(h, wait_ms);
     }

@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import select
 import subprocess
 import tempfile
 import time
@@ -25,7 +26,7 @@ class Browser:
             pass_fds=(to_browser, from_browser), stderr=subprocess.DEVNULL)
         os.close(to_browser)
         os.close(from_browser)
-        self.answers = os.fdopen(answers, "rb")
+        self.answers = os.fdopen(answers, "rb", buffering=0)
         self.buffer = b""
         self.count = 0
 
@@ -35,7 +36,9 @@ class Browser:
         os.write(self.out, json.dumps(request).encode() + b"\0")
         while True:
             while b"\0" not in self.buffer:
-                read = self.answers.read1(65536)
+                if not select.select([self.answers], [], [], max(PATIENCE_S, 60))[0]:
+                    raise TimeoutError(f"chromium does not answer {method}")
+                read = self.answers.read(65536)
                 if not read:
                     raise RuntimeError("chromium has ended")
                 self.buffer += read
@@ -45,10 +48,13 @@ class Browser:
                 return answer.get("result", answer)
 
     def close(self) -> None:
-        self.call("Browser.close")
-        self.process.wait(30)
-        self.answers.close()
-        self.folder.cleanup()
+        try:
+            self.call("Browser.close")
+            self.process.wait(30)
+        finally:
+            self.process.kill()
+            self.answers.close()
+            self.folder.cleanup()
 
 
 class Tab:

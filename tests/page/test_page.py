@@ -137,7 +137,7 @@ class Questions(PageTest):
         self.assertNotIn("usually follows", self.tab.text(".timeline"))
         self.tab.click(".refusals a")
         self.tab.click(".commands summary")
-        self.tab.wait(".commands", "producer --redrive", "--cause 'no VAT number'")
+        self.tab.wait(".commands", "producer --redrive", "--exact-cause 'no VAT number'")
         self.tab.value("history.back()")
         self.tab.wait("h1", "Order SO-2")
 

@@ -46,6 +46,9 @@ static void add_none(const struct search *s, int (*offset_at)(int64_t ms), struc
     strbuf_adds(out, is_name ? "No order " : "No order and no customer ");
     add_printable(out, s->id);
     strbuf_adds(out, " is known");
+    if (s->since_ms)
+        strbuf_addf(out, " since %s, and --since leaves out older events",
+                    format_minute(s->since_ms, offset_at(s->since_ms)).text);
     if (has_example) {
         strbuf_adds(out, ". Customers are found by their number, as ");
         add_printable(out, s->similar.example);

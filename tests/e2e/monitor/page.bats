@@ -176,13 +176,14 @@ END
   command -v chromium >/dev/null || skip "chromium is not installed"
   command -v npm >/dev/null || skip "npm is not installed"
   "$ROOT/tests/page/install_tools.sh"
-  PYTHONDONTWRITEBYTECODE=1 WAIT_SECONDS=$WAIT_SECONDS MONITOR=$ROOT/bin/monitor "$ROOT/tests/page/test_page.py"
+  PYTHONDONTWRITEBYTECODE=1 WAIT_SECONDS=$WAIT_SECONDS MONITOR=$ROOT/bin/monitor "$ROOT/tests/page/test_page.py" --failfast
 }
 
 @test "a list comes as JSON or as a file for spreadsheets, and an argument that makes no sense is named" {
   local argument
   shop
   listen
+  story_of SO-1 # the history has been read
   get '/list?status=CREATED&status=order.delivered&sort=-id&rows=2' -b "order-monitor-$port=$KEY" |
     jq -e '.count == 3 and [.rows[] | .id, .refusal.error] == ["SO-3", null, "SO-2", "no VAT number"]'
   get '/list?status=none' -b "order-monitor-$port=$KEY" | jq -e '.count == 0'
@@ -281,7 +282,7 @@ is_unknown() { # ID
   event 0 SO-9 created
   listen --since 10m
   wait_for is_unknown SO-1
-  grep -q 'All events of SO-1 are from before .*, and --since leaves them out' story
+  grep -q 'SO-1 is known since .*, and --since leaves out older events' story
   story_of SO-9
   run -1 "$ROOT/bin/monitor" --order SO-1 --since 10m
   [[ $output == *"All events of SO-1 are from before"* ]]
@@ -302,15 +303,12 @@ is_unknown() { # ID
   [[ $output == "OK "*"Note: The topic shop-ordres has never had a record"* ]]
 }
 
-@test "lines that cannot be read are reported with the orders, and a search finds a last line without a newline" {
+@test "lines that cannot be read are reported with the orders, and a last line without a newline counts" {
   local option
   shop
   head -c -1 tracker.events >cut.events
   jq -s . tracker.events >array.events
-  for option in --orders --overdue; do
-    run -0 --separate-stderr "$ROOT/bin/monitor" "$option" --json --events cut.events
-    [[ $stderr == *"The last line of cut.events has no newline"* ]]
-  done
+  "$ROOT/bin/monitor" --orders --json --events cut.events | jq -e '.orders == 5'
   run -0 "$ROOT/bin/monitor" --order SO-long --events cut.events
   for option in --orders --overdue --refused --order=SO-1; do
     run --separate-stderr "$ROOT/bin/monitor" "$option" --json --events array.events
