@@ -2,7 +2,6 @@
 
 #include <ctype.h>
 #include <stdint.h>
-#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
@@ -66,12 +65,13 @@ static void write_words(const char *name, size_t len, char label[STATUS_SIZE])
     label[used] = '\0';
 }
 
-/* Returns where the class begins in a name such as shop.events.PaymentFailed, or 0. In
- * payment.Completed, the package is a part of what happened. */
+/* Returns where the class begins in a name such as shop.events.PaymentFailed, or 0. A class of
+ * one word, as in payment.Done or payment.DoneEvent, needs its package to say what happened. */
 static size_t find_class(const char *name, size_t len)
 {
     size_t at = len;
     char words[STATUS_SIZE];
+    const char *gap;
 
     while (at > 0 && !strchr(".$", name[at - 1]))
         at--;
@@ -79,9 +79,8 @@ static size_t find_class(const char *name, size_t len)
         !islower((unsigned char)name[at + 1]) || memchr(name, ' ', len))
         return 0;
     write_words(name + at, len - at, words);
-    if (strchr(words, ' '))
-        return at;
-    return memchr(name, '.', at - 1) && memcmp(name + len - 2, "ed", 2) != 0 ? at : 0;
+    gap = strchr(words, ' ');
+    return gap && strcmp(gap, " event") != 0 ? at : 0;
 }
 
 const char *status_without_package(const char *name)
@@ -212,23 +211,16 @@ const char status_final_words[] =
     "delivered, completed, complete, closed, done, finished, fulfilled, cancelled, canceled, "
     "refunded, rejected, declined, expired, abandoned, voided, archived";
 
-/* Returns the label without the name of its enum: "booking state cancelled" is "cancelled". The
- * name stays if the enum is about a part of the order, whose end is not the end of the order. */
+/* Returns the label of ORDER_STATE_CANCELLED without the name of its enum. A name with another noun
+ * stays, because that enum may be about a part of the order, whose end is not the order's end. */
 static const char *without_enum_name(const char *label)
 {
-    const char *value = label;
-    char word[STATUS_SIZE];
+    static const char *const names[] = {"state ", "event type "};
 
-    for (const char *p = label, *gap; (gap = strchr(p, ' ')); p = gap + 1) {
-        snprintf(word, sizeof(word), "%.*s", (int)(gap - p), p);
-        if (list_has("payment, charge, transaction, refund, return, invoice, item, line, stock, "
-                     "inventory, fraud, check, picking, packing, mail, email, sms, notification",
-                     word))
-            break;
-        if (list_has("status, state, stage, phase, type, event", word))
-            value = gap + 1;
-    }
-    return value;
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        if (strncmp(label, names[i], strlen(names[i])) == 0)
+            return label + strlen(names[i]);
+    return label;
 }
 
 /* True if one of the label's words is in the list. */

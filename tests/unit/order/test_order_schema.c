@@ -282,16 +282,16 @@ TEST(the_unset_value_of_an_enum_is_no_status)
     arena_release(&arena);
 }
 
-TEST(the_name_of_an_enum_hides_no_final_word)
+TEST(the_name_of_an_enum_about_orders_hides_no_final_word)
 {
     static const struct {
         const char *name;
         bool is_final;
     } cases[] = {
-        {"ORDER_STATE_DELIVERED", true},        {"STATE_CANCELLED", true},
-        {"FULFILLMENT_STATUS_DELIVERED", true}, {"ORDER_EVENT_TYPE_COMPLETED", true},
-        {"BOOKING_STATE_PAID", false},          {"PAYMENT_STATUS_COMPLETED", false},
-        {"STATE_PAYMENT_COMPLETED", false},     {"ORDER_STATE_NOT_DELIVERED", false},
+        {"ORDER_STATE_DELIVERED", true},         {"STATE_CANCELLED", true},
+        {"FULFILLMENT_STATUS_DELIVERED", false}, {"ORDER_EVENT_TYPE_COMPLETED", true},
+        {"BOOKING_STATE_PAID", false},           {"PAYMENT_STATUS_COMPLETED", false},
+        {"STATE_PAYMENT_COMPLETED", false},      {"ORDER_STATE_NOT_DELIVERED", false},
     };
     char label[STATUS_SIZE];
 

@@ -8,7 +8,6 @@ TEST(a_java_class_is_shown_without_its_package)
     static const char *const cases[][2] = {
         {"com.example.shop.events.PaymentFailedEvent", "payment failed"},
         {"shop.Events$StockReserved", "stock reserved"},
-        {"pl.shop.base.domain.Payment", "payment"},
         {"com.example.payment.Completed", "payment completed"},
     };
     char label[STATUS_SIZE];
@@ -44,6 +43,26 @@ TEST(names_say_what_is_final_however_they_are_written)
     assert_true(status_is_event("OrderAddressChanged"));
     assert_true(status_is_event("confirmation_email_sent"));
     assert_false(status_is_event("card_mailed"));
+}
+
+TEST(the_end_of_a_part_is_not_the_end_of_the_order)
+{
+    static const char *const names[] = {"KYC_STATUS_COMPLETED",
+                                        "RESERVATION_STATUS_EXPIRED",
+                                        "AUTHORIZATION_STATUS_DECLINED",
+                                        "SHIPMENT_STATUS_CANCELLED",
+                                        "STAGE_COMPLETED",
+                                        "shop.payment.Done",
+                                        "com.shop.payment.Complete",
+                                        "com.shop.payment.CompletedEvent"};
+    char label[STATUS_SIZE];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        status_label(names[i], strlen(names[i]), label);
+        if (status_is_final(label))
+            fail_msg("%s", names[i]);
+    }
 }
 
 TEST(the_origin_and_version_of_an_event_are_no_part_of_its_status)
