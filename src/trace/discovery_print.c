@@ -210,6 +210,9 @@ static void add_final(struct strbuf *yaml, const struct discovery *d, const stru
     }
     if (text.len == 0)
         return;
+    if (is_needed && list.len > 0)
+        strbuf_adds(&text, " This list replaces the known words, so add any final status that "
+                           "these orders have not had, such as CANCELLED.");
     add_comment(yaml, 6, text.data);
     strbuf_addf(yaml, "      %sfinal: [%s]%s\n", is_needed ? "" : "# ", strbuf_text(&list),
                 is_needed ? "" : "  # not needed: the monitor knows these words");

@@ -660,6 +660,7 @@ TEST(the_statuses_in_which_orders_stop_are_final_whatever_they_are_called)
     }
     assert_setting("final", "orders=[CONFIRMED, REJECTED, ROLLBACK]");
     assert_doubts("Final only because orders stop there: confirmed, rollback.");
+    assert_says("replaces");
 }
 
 TEST(a_cancelled_order_is_finished_although_its_payment_is_then_released)
