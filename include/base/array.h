@@ -1,6 +1,7 @@
 #pragma once
 
 #include <stddef.h>
+#include <stdint.h>
 
 /* A growing array of any type. A zeroed one is empty, and free(a.items) releases it.
  *
@@ -35,6 +36,8 @@
 
 /* -1, 0 or 1, for the comparison of two numbers in a sort. */
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
+
+void array_sort_numbers(int64_t *numbers, size_t count);
 
 /* For the macros. */
 void *array_grow(void *items, size_t count, size_t *capacity, size_t size);

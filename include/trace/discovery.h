@@ -166,6 +166,9 @@ bool discovery_lacks_status(const struct found_topic *t);
 
 /* ---- discovery_print.c ---- */
 
+/* Appends a name that comes from Kafka, printable and shortened. */
+void discovery_add_name(struct strbuf *out, const char *name);
+
 bool discovery_has_schemas(const struct discovery *d);
 
 /* Appends the settings of a trace as YAML, with a comment on each guess. `connection` is the YAML

@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/array.h"
 #include "trace/survey.h"
 #include "trace/trace_env.h"
 #include "trace/traced_topics.h"
@@ -25,8 +26,7 @@ struct followed_group;
 
 /* Begins zeroed. */
 struct followed_groups {
-    struct followed_group *items;
-    size_t count;
+    ARRAY(struct followed_group) list;
     bool is_unnoted; /* something has changed since followed_groups_note */
 };
 

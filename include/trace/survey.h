@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/arena.h"
+#include "base/array.h"
 #include "base/trace_settings.h"
 #include "port/cluster.h"
 
@@ -48,8 +49,7 @@ struct known_group;
 struct survey {
     const struct cluster *cluster;
     const struct trace_settings *settings;
-    struct survey_topic *topics; /* in the order of survey_add_topic */
-    size_t topic_count;
+    ARRAY(struct survey_topic) topics; /* in the order of survey_add_topic */
 
     /* Set before a round. */
     int64_t now_ms, wall_ms;
@@ -65,8 +65,7 @@ struct survey {
 
     /* Its own. */
     struct arena arena;
-    struct known_group *known; /* sorted by name */
-    size_t known_count;
+    ARRAY(struct known_group) known; /* sorted by name */
     size_t next_other; /* the place in `known` at which the next turn of other groups begins */
     int64_t list_due_ms;
     bool has_listed_groups;

@@ -22,3 +22,13 @@ void array_sort_items(void *items, size_t count, size_t size,
     if (count > 1)
         qsort(items, count, size, compare);
 }
+
+static int compare_numbers(const void *a, const void *b)
+{
+    return COMPARE(*(const int64_t *)a, *(const int64_t *)b);
+}
+
+void array_sort_numbers(int64_t *numbers, size_t count)
+{
+    array_sort_items(numbers, count, sizeof(*numbers), compare_numbers);
+}

@@ -12,7 +12,6 @@
 
 #include "trace/discover.h"
 
-#include <fnmatch.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -76,26 +75,12 @@ static void read_ranges(const struct run *r, size_t partition_count)
                 t->problem = "Kafka did not report the offsets of all its partitions";
 }
 
-static bool matches_any(const char *patterns, const char *name)
-{
-    const char *item;
-    size_t len;
-
-    while (list_next(&patterns, &item, &len)) {
-        LOCAL_STRBUF pattern = {0};
-
-        strbuf_add(&pattern, item, len);
-        if (fnmatch(strbuf_text(&pattern), name, 0) == 0)
-            return true;
-    }
-    return false;
-}
-
-static bool is_searched(const struct discover_options *o, const char *topic)
+static bool is_searched(const struct discover_options *o, const struct trace_names *patterns,
+                        const char *topic)
 {
     if (o->start_topic && strcmp(topic, o->start_topic) == 0)
         return true;
-    return !topic_name_is_internal(topic) && (!o->topics || matches_any(o->topics, topic));
+    return !topic_name_is_internal(topic) && (!o->topics || trace_names_match(patterns, topic));
 }
 
 static int list_topics(const struct run *r, struct err *e)
@@ -103,20 +88,24 @@ static int list_topics(const struct run *r, struct err *e)
     const struct cluster *c = r->o->cluster;
     struct discovery *d = r->d;
     struct cluster_topic *listed;
-    size_t count, partitions = 0;
+    struct trace_names patterns = {0};
+    size_t count, len, partitions = 0;
 
     if (c->list_topics(c->self, &d->arena, &listed, &count, TIMEOUT_MS, e) < 0)
         return -1;
+    for (const char *rest = r->o->topics, *item; rest && list_next(&rest, &item, &len);)
+        trace_names_add(&patterns, item, len);
     d->topics = make_array(d, count, sizeof(*d->topics));
     for (const struct cluster_topic *t = listed; t < listed + count; t++) {
         size_t own = t->answer == CLUSTER_OK ? (size_t)t->partition_count : 0;
 
-        if (!is_searched(r->o, t->name))
+        if (!is_searched(r->o, &patterns, t->name))
             continue;
         d->topics[d->topic_count++] = (struct found_topic){
             .name = t->name, .partition_count = own, .problem = own ? NULL : "it is unavailable"};
         partitions += own;
     }
+    trace_names_release(&patterns);
     if (r->o->topics && d->topic_count == 0)
         return err_set(e, ERR_RUNTIME,
                        "--topics matches none of the %zu topics that this user may DESCRIBE; the "

@@ -23,7 +23,7 @@ static const char *plural(size_t count)
     return count == 1 ? "" : "s";
 }
 
-static void add_name(struct strbuf *out, const char *name)
+void discovery_add_name(struct strbuf *out, const char *name)
 {
     printable_add(out, name, strlen(name), NAME_MAX_BYTES);
 }
@@ -63,7 +63,7 @@ static void add_place(struct strbuf *out, const struct sample_field *f)
 
     if (*f->path == '/')
         order_path_add(&path, f->path);
-    add_name(out, *f->path == '/' ? strbuf_text(&path) : "the key");
+    discovery_add_name(out, *f->path == '/' ? strbuf_text(&path) : "the key");
 }
 
 const char *discovery_schema_advice(const struct discovery *d, const struct found_topic *t)
@@ -101,7 +101,7 @@ static void add_readers(struct strbuf *out, const struct discovery *d, const str
         if (!discovery_is_service(d, g) || !discovery_group_reads(g->group, t->name))
             continue;
         strbuf_adds(out, count++ ? ", " : " Read by ");
-        add_name(out, g->group->name);
+        discovery_add_name(out, g->group->name);
     }
     strbuf_adds(out, count ? "." : " No consumer group reads this topic.");
 }
@@ -184,7 +184,7 @@ static void add_step_evidence(struct strbuf *text, const struct found_step *s)
         strbuf_addf(text, "None of %zu order%s went on after ", s->orders, plural(s->orders));
     else
         strbuf_addf(text, "%zu of %zu orders went on after ", s->go_on, s->orders);
-    add_name(text, s->status);
+    discovery_add_name(text, s->status);
     strbuf_adds(text, s->is_final || s->go_on > 0 ? "." : ", but it is not what finishes them.");
 }
 

@@ -2,17 +2,10 @@
 
 #include <string.h>
 
-#include "base/utf8.h"
 #include "trace/discovery.h"
 
-#define NAME_MAX_BYTES 60
 #define NAMES_MAX      6 /* in one line */
 #define EXAMPLE_EVENTS 12
-
-static void add_name(struct strbuf *out, const char *name)
-{
-    printable_add(out, name, strlen(name), NAME_MAX_BYTES);
-}
 
 /* A line that names some things. It is left out if it names none. */
 struct name_list {
@@ -24,7 +17,7 @@ static void list_add(struct name_list *l, const char *name)
 {
     if (l->count <= NAMES_MAX) {
         strbuf_adds(&l->names, l->count > 0 ? ", " : "");
-        add_name(&l->names, l->count < NAMES_MAX ? name : "...");
+        discovery_add_name(&l->names, l->count < NAMES_MAX ? name : "...");
     }
     l->count++;
 }
@@ -71,7 +64,7 @@ void discovery_tell_flow(const struct discovery *d, struct strbuf *out)
         strbuf_adds(out, !before                                ? "Flow: "
                          : s->position - before->position < 0.6 ? " | "
                                                                 : " -> ");
-        add_name(out, s->label);
+        discovery_add_name(out, s->label);
         if (!before || before->topic != s->topic)
             strbuf_addf(out, " (%s)", s->topic->name);
         before = s;

@@ -22,8 +22,7 @@
 struct membership {
     const struct traced_topic *topic;
     int64_t first_seen_ms;
-    struct trace_position *partitions;
-    size_t partition_count;
+    ARRAY(struct trace_position) partitions;
     struct topic_use use;
 };
 
@@ -31,8 +30,7 @@ struct followed_group {
     char *name;
     char *pattern; /* of group_name_pattern; may be NULL */
     int members;   /* -1 if that is not known */
-    struct membership *topics;
-    size_t topic_count;
+    ARRAY(struct membership) topics;
     struct internal_lag internal;
     const char *retired; /* as in struct trace_group */
     char *replaced_by;
@@ -50,12 +48,12 @@ struct followed_group {
 
 static void add_line(const struct followed_group *g, int64_t timestamp_ms, struct strbuf *out)
 {
-    struct trace_group_topic *topics = mem_alloc_array(g->topic_count, sizeof(*topics));
+    struct trace_group_topic *topics = mem_alloc_array(g->topics.count, sizeof(*topics));
     const struct trace_group line = {.timestamp_ms = timestamp_ms,
                                      .name = g->name,
                                      .members = g->members,
                                      .topics = topics,
-                                     .topic_count = g->topic_count,
+                                     .topic_count = g->topics.count,
                                      .is_denied = g->is_denied,
                                      .idle_since_ms = g->members == 0 ? g->active_wall_ms : 0,
                                      .retired = g->retired,
@@ -63,13 +61,14 @@ static void add_line(const struct followed_group *g, int64_t timestamp_ms, struc
                                      .internal_waiting = g->internal.waiting,
                                      .internal_oldest = internal_lag_oldest(&g->internal)};
 
-    for (size_t i = 0; i < g->topic_count; i++) {
-        const struct membership *m = &g->topics[i];
+    for (size_t i = 0; i < g->topics.count; i++) {
+        const struct membership *m = &g->topics.items[i];
 
-        topics[i] = (struct trace_group_topic){m->topic->name, m->first_seen_ms, m->partitions,
-                                               m->partition_count, m->use.is_left};
+        topics[i] =
+            (struct trace_group_topic){m->topic->name, m->first_seen_ms, m->partitions.items,
+                                       m->partitions.count, m->use.is_left};
     }
-    if (g->topic_count > 0 || g->retired == trace_group_ignored)
+    if (g->topics.count > 0 || g->retired == trace_group_ignored)
         trace_line_write_group(&line, out);
     free(topics);
 }
@@ -83,14 +82,14 @@ static void write_group(struct followed_group *g, struct trace_env *env)
 
 void followed_groups_write(struct followed_groups *all, struct trace_env *env)
 {
-    for (size_t i = 0; i < all->count; i++)
-        write_group(&all->items[i], env);
+    ARRAY_EACH (g, &all->list)
+        write_group(g, env);
 }
 
 void followed_groups_note(struct followed_groups *all, struct strbuf *out)
 {
-    for (size_t i = 0; i < all->count; i++)
-        add_line(&all->items[i], all->items[i].listed_wall_ms, out);
+    ARRAY_EACH (g, &all->list)
+        add_line(g, g->listed_wall_ms, out);
     all->is_unnoted = false;
 }
 
@@ -98,26 +97,29 @@ void followed_groups_note(struct followed_groups *all, struct strbuf *out)
 
 static struct followed_group *follow(struct followed_groups *all, const char *name)
 {
-    for (size_t i = 0; i < all->count; i++)
-        if (strcmp(all->items[i].name, name) == 0)
-            return &all->items[i];
-    all->items = mem_realloc_array(all->items, all->count + 1, sizeof(*all->items));
-    all->items[all->count] = (struct followed_group){
+    struct followed_group *added;
+
+    ARRAY_EACH (g, &all->list)
+        if (strcmp(g->name, name) == 0)
+            return g;
+    added = array_add(&all->list);
+    *added = (struct followed_group){
         .name = mem_strdup(name), .pattern = group_name_pattern(name), .members = -1};
-    return &all->items[all->count++];
+    return added;
 }
 
 static void forget_topics(struct followed_group *g)
 {
-    for (; g->topic_count > 0; g->topic_count--)
-        free(g->topics[g->topic_count - 1].partitions);
+    ARRAY_EACH (m, &g->topics)
+        free(m->partitions.items);
+    g->topics.count = 0;
 }
 
 static void release_group(struct followed_group *g)
 {
     forget_topics(g);
     internal_lag_release(&g->internal);
-    free(g->topics);
+    free(g->topics.items);
     free(g->replaced_by);
     free(g->pattern);
     free(g->name);
@@ -134,19 +136,20 @@ static void set_retired(struct followed_group *g, const char *why, const char *r
 
 static struct membership *find_membership(const struct followed_group *g, const char *topic)
 {
-    for (size_t i = 0; i < g->topic_count; i++)
-        if (strcmp(g->topics[i].topic->name, topic) == 0)
-            return &g->topics[i];
+    ARRAY_EACH (m, &g->topics)
+        if (strcmp(m->topic->name, topic) == 0)
+            return m;
     return NULL;
 }
 
 static struct membership *add_membership(struct followed_group *g, const struct traced_topic *t,
                                          int64_t first_seen_ms)
 {
-    g->topics = mem_realloc_array(g->topics, g->topic_count + 1, sizeof(*g->topics));
-    g->topics[g->topic_count] = (struct membership){.topic = t, .first_seen_ms = first_seen_ms};
+    struct membership *m = array_add(&g->topics);
+
+    *m = (struct membership){.topic = t, .first_seen_ms = first_seen_ms};
     g->has_changed = true;
-    return &g->topics[g->topic_count++];
+    return m;
 }
 
 /* Notes that the group reads the traced topics among the places. */
@@ -171,15 +174,12 @@ static void join(struct followed_group *g, const struct cluster_place *places, s
 static void take_ranges(struct followed_group *g, struct membership *m,
                         const struct traced_topic *t, const struct survey_topic *found)
 {
-    if (m->partition_count < t->partition_count)
-        m->partitions =
-            mem_realloc_array(m->partitions, t->partition_count, sizeof(*m->partitions));
-    for (; m->partition_count < t->partition_count; m->partition_count++) {
-        m->partitions[m->partition_count] = (struct trace_position){-1, -1, -1, -1};
+    while (m->partitions.count < t->partition_count) {
+        *array_add(&m->partitions) = (struct trace_position){-1, -1, -1, -1};
         g->has_changed = true;
     }
     for (size_t i = 0; i < t->partition_count; i++) {
-        struct trace_position *p = &m->partitions[i];
+        struct trace_position *p = &m->partitions.items[i];
         const struct cluster_range *range = &found->ranges[i];
         int64_t first = found->earlier_lows[i] < range->low ? found->earlier_lows[i] : range->low;
 
@@ -203,10 +203,10 @@ static bool take_commits(struct followed_group *g, const struct cluster_group *a
         const struct cluster_place *c = &asked->commits[i];
         struct membership *m = find_membership(g, c->topic);
 
-        if (!m || c->partition < 0 || (size_t)c->partition >= m->partition_count ||
-            m->partitions[c->partition].commit == c->offset)
+        if (!m || c->partition < 0 || (size_t)c->partition >= m->partitions.count ||
+            m->partitions.items[c->partition].commit == c->offset)
             continue;
-        m->partitions[c->partition].commit = c->offset;
+        m->partitions.items[c->partition].commit = c->offset;
         m->use.has_committed |= g->was_asked;
         has_moved = true;
     }
@@ -273,16 +273,14 @@ static void take_group(struct followed_group *g, const struct survey_group *foun
     join(g, a->commits, a->commit_count, topics, env);
     join(g, a->assigned, a->assigned_count, topics, env);
     /* Without its commits, newer first offsets would say that the group has missed records. */
-    for (size_t i = 0; i < g->topic_count && !g->is_denied; i++) {
-        struct membership *m = &g->topics[i];
-
-        take_ranges(g, m, m->topic, &survey->topics[m->topic->index]);
-    }
+    ARRAY_EACH (m, &g->topics)
+        if (!g->is_denied)
+            take_ranges(g, m, m->topic, &survey->topics.items[m->topic->index]);
     if (take_commits(g, a) || members != 0 || g->active_wall_ms == 0) {
         g->active_wall_ms = env->wall_ms;
         set_retired(g, NULL, NULL);
     }
-    for (struct membership *m = g->topics; m < g->topics + g->topic_count; m++)
+    ARRAY_EACH (m, &g->topics)
         if (m->topic->partition_count > 0) /* nobody is assigned a missing topic */
             g->has_changed |= topic_use_note(&m->use, m->topic->name, a, members != 0, env->now_ms);
     if (a->commit_count > 0)
@@ -299,8 +297,8 @@ size_t followed_groups_reading(const struct followed_groups *all)
 {
     size_t count = 0;
 
-    for (size_t i = 0; i < all->count; i++)
-        count += all->items[i].topic_count > 0 && !all->items[i].retired;
+    ARRAY_EACH (g, &all->list)
+        count += g->topics.count > 0 && !g->retired;
     return count;
 }
 
@@ -322,7 +320,7 @@ static bool replaces(const struct followed_group *g, const struct followed_group
 {
     if (!g->is_running || !g->pattern || strcmp(g->pattern, old->pattern) != 0)
         return false;
-    for (const struct membership *m = old->topics; m < old->topics + old->topic_count; m++) {
+    ARRAY_EACH (m, &old->topics) {
         const struct membership *same = find_membership(g, m->topic->name);
 
         if (!m->use.is_left && (!same || same->use.is_left))
@@ -336,9 +334,9 @@ static void find_replacement(struct followed_group *old, const struct followed_g
 {
     if (!old->pattern || old->members != 0 || trace_names_has(&settings->groups, old->name))
         return;
-    for (size_t i = 0; i < all->count && !old->retired; i++)
-        if (replaces(&all->items[i], old))
-            set_retired(old, trace_group_replaced, all->items[i].name);
+    for (size_t i = 0; i < all->list.count && !old->retired; i++)
+        if (replaces(&all->list.items[i], old))
+            set_retired(old, trace_group_replaced, all->list.items[i].name);
 }
 
 /* Drops the groups that were retired long ago. Their last line must be durable before that. */
@@ -346,14 +344,14 @@ static void forget_some(struct followed_groups *all, const struct trace_env *env
 {
     size_t kept = 0;
 
-    for (struct followed_group *g = all->items; g < all->items + all->count; g++) {
+    ARRAY_EACH (g, &all->list) {
         if (g->retired && env->wall_ms - g->listed_wall_ms > KEPT_MS &&
             env->now_ms - g->written_ms > MINUTE_MS)
             release_group(g);
         else
-            all->items[kept++] = *g;
+            all->list.items[kept++] = *g;
     }
-    all->count = kept;
+    all->list.count = kept;
 }
 
 void followed_groups_take_survey(struct followed_groups *all, struct survey *survey,
@@ -371,7 +369,7 @@ void followed_groups_take_survey(struct followed_groups *all, struct survey *sur
         if (g->retired)
             survey_follow_group(survey, g->name, false);
     }
-    for (struct followed_group *g = all->items; g < all->items + all->count; g++) {
+    ARRAY_EACH (g, &all->list) {
         if (!g->was_asked && !g->retired)
             continue;
         find_replacement(g, all, topics->settings);
@@ -397,9 +395,8 @@ static void restore_topics(struct followed_group *g, const struct trace_group *n
             continue;
         m = add_membership(g, t, from->first_seen_ms);
         m->use.is_left = from->is_left;
-        m->partition_count = from->partition_count;
-        m->partitions = mem_alloc_array(m->partition_count, sizeof(*m->partitions));
-        memcpy(m->partitions, from->partitions, m->partition_count * sizeof(*m->partitions));
+        for (size_t k = 0; k < from->partition_count; k++)
+            *array_add(&m->partitions) = from->partitions[k];
     }
 }
 
@@ -454,8 +451,8 @@ void followed_groups_restore(struct followed_groups *all, const char *notes, str
 
 void followed_groups_release(struct followed_groups *all)
 {
-    for (size_t i = 0; i < all->count; i++)
-        release_group(&all->items[i]);
-    free(all->items);
+    ARRAY_EACH (g, &all->list)
+        release_group(g);
+    free(all->list.items);
     *all = (struct followed_groups){0};
 }

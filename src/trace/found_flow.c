@@ -141,15 +141,10 @@ void found_flow_gather(struct found_flow *f)
 
 /* ---- topics ---- */
 
-static int compare_durations(const void *a, const void *b)
-{
-    return COMPARE(*(const int64_t *)a, *(const int64_t *)b);
-}
-
 /* Sorts the durations, of which there is at least one. */
 static int64_t percentile(int64_t *ms, size_t count, size_t percent)
 {
-    array_sort_items(ms, count, sizeof(*ms), compare_durations);
+    array_sort_numbers(ms, count);
     return ms[count * percent / 100];
 }
 

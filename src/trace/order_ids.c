@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/array.h"
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "order/order_detect.h"
@@ -99,13 +100,6 @@ struct tally {
     int64_t later_spread_ms; /* as spread_ms, but only of the records that come after */
 };
 
-static int compare_delays(const void *a, const void *b)
-{
-    int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-
-    return (x > y) - (x < y);
-}
-
 static struct tally count_matches(const struct order_ids *ids, const struct sample *s,
                                   const struct sample_field *f)
 {
@@ -135,7 +129,7 @@ static struct tally count_matches(const struct order_ids *ids, const struct samp
     if (t.matched > 0) {
         t.distinct = sample_count_distinct(codes, t.matched);
         t.lowest = codes[0];
-        qsort(delays, t.matched, sizeof(*delays), compare_delays);
+        array_sort_numbers(delays, t.matched);
         t.delay_ms = delays[t.matched / 2];
         t.spread_ms = delays[t.matched * 3 / 4] - delays[t.matched / 4];
         t.later_spread_ms =

@@ -27,25 +27,24 @@ struct known_group {
 
 void survey_repeat(struct survey *s)
 {
-    for (struct known_group *g = s->known; g < s->known + s->known_count; g++)
+    ARRAY_EACH (g, &s->known)
         if (g->reads_topic || g->is_named)
             g->commits_ms = g->members_ms = 0;
 }
 
 void survey_add_topic(struct survey *s, const char *name)
 {
-    s->topics = mem_realloc_array(s->topics, s->topic_count + 1, sizeof(*s->topics));
-    s->topics[s->topic_count++] = (struct survey_topic){.name = name};
+    array_add(&s->topics)->name = name;
     s->list_due_ms = 0;
-    for (size_t i = 0; i < s->known_count; i++)
-        s->known[i].commits_ms = s->known[i].members_ms = 0;
+    ARRAY_EACH (g, &s->known)
+        g->commits_ms = g->members_ms = 0;
 }
 
 static struct survey_topic *find_topic(const struct survey *s, const char *name)
 {
-    for (size_t i = 0; i < s->topic_count; i++)
-        if (strcmp(s->topics[i].name, name) == 0)
-            return &s->topics[i];
+    ARRAY_EACH (t, &s->topics)
+        if (strcmp(t->name, name) == 0)
+            return t;
     return NULL;
 }
 
@@ -75,7 +74,7 @@ static bool list_topics(struct survey *s)
         return false;
     s->listed = listed;
     s->list_due_ms = s->now_ms + SURVEY_LIST_MS;
-    for (struct survey_topic *t = s->topics; t < s->topics + s->topic_count; t++) {
+    ARRAY_EACH (t, &s->topics) {
         const struct cluster_topic *in_list =
             bsearch(t->name, listed, s->listed_count, sizeof(*listed), compare_listed);
         struct cluster_topic found = in_list ? *in_list : (struct cluster_topic){.name = t->name};
@@ -97,15 +96,15 @@ static void read_ranges(struct survey *s)
     struct cluster_range *all;
     size_t count = 0;
 
-    for (size_t i = 0; i < s->topic_count; i++)
-        count += s->topics[i].partition_count;
+    ARRAY_EACH (t, &s->topics)
+        count += t->partition_count;
     all = arena_alloc(&s->arena, count * sizeof(*all));
     count = 0;
-    for (const struct survey_topic *t = s->topics; t < s->topics + s->topic_count; t++)
+    ARRAY_EACH (t, &s->topics)
         for (size_t i = 0; i < t->partition_count; i++)
             all[count++] = t->ranges[i];
     s->cluster->read_ranges(s->cluster->self, all, count, ANSWER_MS);
-    for (struct survey_topic *t = s->topics; t < s->topics + s->topic_count; t++) {
+    ARRAY_EACH (t, &s->topics) {
         for (size_t i = 0; i < t->partition_count; i++) {
             t->ranges[i] = *all++;
             if (t->ranges[i].answer != CLUSTER_OK) /* the topic may have changed */
@@ -119,38 +118,36 @@ static void note_earlier_lows(struct survey *s)
 {
     bool are_known = true;
 
-    for (const struct survey_topic *t = s->topics; t < s->topics + s->topic_count; t++)
+    ARRAY_EACH (t, &s->topics)
         for (size_t i = 0; i < t->partition_count; i++)
             are_known &= t->ranges[i].answer == CLUSTER_OK;
     if (!are_known)
         read_ranges(s);
-    for (struct survey_topic *t = s->topics; t < s->topics + s->topic_count; t++)
+    ARRAY_EACH (t, &s->topics)
         for (size_t i = 0; i < t->partition_count; i++)
             t->earlier_lows[i] = t->ranges[i].low;
 }
 
 /* ---- Which groups there are ---- */
 
+static int compare_known(const void *name, const void *group)
+{
+    return strcmp(name, ((const struct known_group *)group)->name);
+}
+
 /* Returns the group of that name, perhaps a new one. Valid until another one is added. */
 static struct known_group *know(struct survey *s, const char *name)
 {
-    size_t from = 0, to = s->known_count;
+    struct known_group *g =
+        s->known.count ? bsearch(name, s->known.items, s->known.count, sizeof(*g), compare_known)
+                       : NULL;
 
-    while (from < to) {
-        size_t middle = (from + to) / 2;
-        int order = strcmp(s->known[middle].name, name);
-
-        if (order == 0)
-            return &s->known[middle];
-        if (order < 0)
-            from = middle + 1;
-        else
-            to = middle;
-    }
-    s->known = mem_realloc_array(s->known, s->known_count + 1, sizeof(*s->known));
-    memmove(s->known + from + 1, s->known + from, (s->known_count++ - from) * sizeof(*s->known));
-    s->known[from] = (struct known_group){.name = mem_strdup(name)};
-    return &s->known[from];
+    if (g)
+        return g;
+    for (g = array_add(&s->known); g > s->known.items && compare_known(name, g - 1) < 0; g--)
+        *g = g[-1];
+    *g = (struct known_group){.name = mem_strdup(name)};
+    return g;
 }
 
 void survey_follow_group(struct survey *s, const char *name, bool is_followed)
@@ -178,15 +175,15 @@ static void note_unlisted(struct survey *s)
 {
     size_t kept = 0;
 
-    for (struct known_group *g = s->known; g < s->known + s->known_count; g++) {
+    ARRAY_EACH (g, &s->known) {
         if (!g->is_in_list)
             set_state(s, g, false, CLUSTER_GROUP_UNKNOWN);
         if (g->is_named || g->reads_topic || g->is_in_list)
-            s->known[kept++] = *g;
+            s->known.items[kept++] = *g;
         else
             free(g->name);
     }
-    s->known_count = kept;
+    s->known.count = kept;
 }
 
 /* Returns false if some groups may be missing. */
@@ -197,8 +194,8 @@ static bool list_groups(struct survey *s)
     size_t count = 0;
     int rc = c->list_groups(c->self, &s->arena, &listed, &count, ANSWER_MS, NULL);
 
-    for (size_t i = 0; i < s->known_count; i++)
-        s->known[i].is_in_list = false;
+    ARRAY_EACH (g, &s->known)
+        g->is_in_list = false;
     for (size_t i = 0; i < s->settings->groups.count; i++)
         know(s, s->settings->groups.items[i])->is_named = true;
     for (size_t i = 0; rc >= 0 && i < count; i++) {
@@ -276,10 +273,10 @@ static void choose_others(struct survey *s)
 {
     size_t chosen = 0;
 
-    for (size_t i = 0; i < s->known_count && chosen < SURVEY_OTHERS_IN_A_ROUND; i++) {
-        struct known_group *g = &s->known[s->next_other % s->known_count];
+    for (size_t i = 0; i < s->known.count && chosen < SURVEY_OTHERS_IN_A_ROUND; i++) {
+        struct known_group *g = &s->known.items[s->next_other % s->known.count];
 
-        s->next_other = s->next_other % s->known_count + 1;
+        s->next_other = s->next_other % s->known.count + 1;
         if (g->commits_ms != 0 && s->now_ms >= g->commits_ms) {
             g->commits_ms = 0;
             chosen++;
@@ -289,12 +286,12 @@ static void choose_others(struct survey *s)
 
 static void ask_groups(struct survey *s)
 {
-    struct cluster_group *due = arena_alloc(&s->arena, s->known_count * sizeof(*due));
-    struct survey_group *found = arena_alloc(&s->arena, s->known_count * sizeof(*found));
+    struct cluster_group *due = arena_alloc(&s->arena, s->known.count * sizeof(*due));
+    struct survey_group *found = arena_alloc(&s->arena, s->known.count * sizeof(*found));
     size_t count = 0;
 
     choose_others(s);
-    for (const struct known_group *g = s->known; g < s->known + s->known_count; g++)
+    ARRAY_EACH (g, &s->known)
         if (g->commits_ms == 0 || (g->reads_topic && s->now_ms >= g->commits_ms))
             due[count++] = (struct cluster_group){.name = g->name, .state = g->state};
     s->cluster->read_commits(s->cluster->self, &s->arena, due, count, ANSWER_MS);
@@ -349,7 +346,7 @@ static void read_internal_ranges(struct survey *s)
 
 static void forget_ranges(struct survey *s)
 {
-    for (struct survey_topic *t = s->topics; t < s->topics + s->topic_count; t++) {
+    ARRAY_EACH (t, &s->topics) {
         size_t count = t->partition_count;
 
         t->partition_count = 0;
@@ -378,14 +375,14 @@ void survey_run(void *survey)
 
 void survey_release(struct survey *s)
 {
-    for (size_t i = 0; i < s->topic_count; i++) {
-        free(s->topics[i].ranges);
-        free(s->topics[i].earlier_lows);
+    ARRAY_EACH (t, &s->topics) {
+        free(t->ranges);
+        free(t->earlier_lows);
     }
-    for (size_t i = 0; i < s->known_count; i++)
-        free(s->known[i].name);
-    free(s->topics);
-    free(s->known);
+    ARRAY_EACH (g, &s->known)
+        free(g->name);
+    free(s->topics.items);
+    free(s->known.items);
     arena_release(&s->arena);
     *s = (struct survey){0};
 }

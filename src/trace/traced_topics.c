@@ -321,7 +321,7 @@ bool traced_topics_take_survey(struct traced_topics *all, struct survey *survey,
 {
     for (size_t i = 0; i < all->count; i++) {
         struct traced_topic *t = all->items[i];
-        const struct survey_topic *found = &survey->topics[i];
+        const struct survey_topic *found = &survey->topics.items[i];
         /* Each refused fetch is a line in the broker's log, so these are tried less often. */
         bool is_tried = may_start && (t->problem != TOPIC_DENIED || survey->listed);
 

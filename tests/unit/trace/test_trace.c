@@ -647,7 +647,7 @@ TEST(a_service_stays_for_a_week_when_kafka_expires_it_also_across_restarts)
     run(SOON_MS);
     assert_last_has("trace.group", "\"retired\":\"deleted\"");
     run(2 * SURVEY_OTHER_MS);
-    assert_int_equal(w.trace.groups.count, 0);
+    assert_int_equal(w.trace.groups.list.count, 0);
     assert_int_equal(lines("retired"), 1);
 }
 
