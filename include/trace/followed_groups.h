@@ -14,8 +14,8 @@
  *
  * A group is retired, and no service any more, if
  *
- *   - Kafka no longer has it. But Kafka also expires the commits of a service that has been dead
- *     for a week, so a group that was idle that long stays a service for another week;
+ *   - Kafka no longer has it. But Kafka also removes the group of a dead service: after a week, or
+ *     soon if it has no commits. If that may have happened, it stays a service for another week;
  *   - it has no members, and a running group reads its topics under a name that differs only in a
  *     generated part (group_name.h);
  *   - `trace.ignore_groups` matches it.

@@ -13,10 +13,11 @@
 #define MINUTE_MS 60000
 #define DAY_MS    INT64_C(86400000)
 
-#define ENDS_MS 30000 /* between two lines of a group for which only the ends have grown */
-/* Kafka expires commits after seven days. The trace may have come a day too late to see the end. */
-#define EXPIRES_MS (6 * DAY_MS)
-#define KEPT_MS    (7 * DAY_MS) /* after Kafka last listed a group */
+#define ENDS_MS    30000 /* between two lines of a group for which only the ends have grown */
+#define EXPIRES_MS (6 * DAY_MS) /* Kafka expires commits after seven days */
+/* A group that was idle when the trace found it may expire at any time, but hardly so soon. */
+#define FOUND_MS INT64_C(3600000)
+#define KEPT_MS  (7 * DAY_MS) /* after Kafka last listed a group */
 
 /* A topic that a group reads. */
 struct membership {
@@ -245,13 +246,24 @@ static void note_denial(struct followed_group *g, bool is_denied, const struct t
     g->is_denied = is_denied;
 }
 
+/* True if Kafka itself may have removed the group, as it does when a service has died. */
+static bool may_have_expired(const struct followed_group *g, int64_t wall_ms)
+{
+    bool has_commit = false, was_active = false;
+
+    ARRAY_EACH (m, &g->topics) {
+        was_active |= g->active_wall_ms > m->first_seen_ms;
+        ARRAY_EACH (p, &m->partitions)
+            has_commit |= p->commit >= 0;
+    }
+    return !has_commit || wall_ms - g->active_wall_ms >= (was_active ? EXPIRES_MS : FOUND_MS);
+}
+
 static bool is_deleted(const struct followed_group *g, const struct survey_group *found,
                        int64_t wall_ms)
 {
-    bool may_have_expired = wall_ms - g->active_wall_ms >= EXPIRES_MS;
-
     return !found->is_listed && g->members == 0 && found->asked.commit_count == 0 &&
-           (!may_have_expired || wall_ms - g->listed_wall_ms > KEPT_MS);
+           (!may_have_expired(g, wall_ms) || wall_ms - g->listed_wall_ms > KEPT_MS);
 }
 
 static void take_group(struct followed_group *g, const struct survey_group *found,

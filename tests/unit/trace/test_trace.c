@@ -684,6 +684,9 @@ TEST(a_group_that_somebody_deletes_is_retired_until_it_comes_back)
     struct fake_group *mail = service("mail", 0);
     int questions;
 
+    send(ORDER("a"));
+    run(SOON_MS);
+    mail->commit.offset = 1;
     run(SOON_MS);
     fake_clock_advance(&w.time, 5 * DAY_MS);
     run(SOON_MS);
@@ -717,6 +720,38 @@ TEST(a_dead_service_is_not_retired_when_kafka_expires_its_commits_or_hides_it)
     *dead = (struct fake_group){.name = "dead", .is_unlisted = true};
     run(2 * SURVEY_OTHER_MS);
     assert_int_equal(lines("retired"), 0);
+}
+
+TEST(a_service_that_dies_before_its_first_commit_is_not_retired_for_a_week)
+{
+    struct fake_group *g = fake_cluster_group(&w.kafka, "billing");
+
+    g->member_count = 1;
+    g->assigned = (struct cluster_place){"orders", 0, -1};
+    run(LIST_MS);
+    *g = (struct fake_group){.name = "billing", .is_unlisted = true};
+    run(2 * SURVEY_OTHER_MS);
+    assert_last_has("trace.group", "\"members\":0");
+    assert_int_equal(lines("retired"), 0);
+    fake_clock_advance(&w.time, 7 * DAY_MS);
+    run(SOON_MS);
+    assert_last_has("trace.group", "\"retired\":\"deleted\"");
+}
+
+TEST(a_group_that_was_never_seen_active_counts_as_deleted_only_soon_after_it_was_found)
+{
+    struct fake_group *dead = service("dead", 0), *once = service("once", 0);
+
+    run(SOON_MS);
+    *once = (struct fake_group){.name = "once", .is_unlisted = true};
+    run(SOON_MS);
+    assert_last_has("\"name\":\"once\"", "\"retired\":\"deleted\"");
+    fake_clock_advance(&w.time, DAY_MS);
+    start(false);
+    run(SOON_MS);
+    *dead = (struct fake_group){.name = "dead", .is_unlisted = true};
+    run(2 * SURVEY_OTHER_MS);
+    assert_null(strstr(last_line("\"name\":\"dead\""), "retired"));
 }
 
 TEST(a_group_that_the_settings_name_is_not_retired_when_its_commits_expire_early)
