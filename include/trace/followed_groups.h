@@ -17,7 +17,7 @@
  *   - Kafka no longer has it. But Kafka also removes the group of a dead service: after a week, or
  *     soon if it has no commits. If that may have happened, it stays a service for another week;
  *   - it has no members, and a running group reads its topics under a name that differs only in a
- *     generated part (group_name.h);
+ *     generated part (group_name.h), unless both were there for longer than a deployment takes;
  *   - `trace.ignore_groups` matches it.
  *
  * A group that `trace.groups` names is never retired. */

@@ -8,6 +8,9 @@
 /* Does a group still read a topic? Kafka keeps its commits after a new release has left the topic,
  * so only the assignments of its members tell. Pure. */
 
+/* Longer than old and new members overlap when a service is deployed. */
+#define DEPLOYMENT_MS 600000
+
 /* Begins zeroed, or with `is_left` of an earlier run. */
 struct topic_use {
     bool is_left;

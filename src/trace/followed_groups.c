@@ -337,6 +337,8 @@ static bool replaces(const struct followed_group *g, const struct followed_group
 
         if (!m->use.is_left && (!same || same->use.is_left))
             return false;
+        if (same && old->active_wall_ms - same->first_seen_ms > DEPLOYMENT_MS)
+            return false; /* they were two services */
     }
     return true;
 }

@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#define SETTLED_MS 600000 /* longer than old and new members overlap when a service is deployed */
-
 /* True if the member has a partition of the topic. 0 is any member, and NULL any topic. */
 static bool is_assigned(const struct cluster_group *a, uint64_t member, const char *topic)
 {
@@ -29,7 +27,7 @@ static void note_neighbour(struct topic_use *use, const char *topic, const struc
     for (size_t i = 0; i < a->assigned_count && !use->neighbour; i++)
         if (strcmp(a->assigned[i].topic, topic) != 0 && is_neighbour(a, a->assigned_to[i], topic))
             use->neighbour = a->assigned_to[i];
-    use->is_neighbour_settled = now_ms - use->neighbour_ms >= SETTLED_MS;
+    use->is_neighbour_settled = now_ms - use->neighbour_ms >= DEPLOYMENT_MS;
 }
 
 /* The listeners of a Spring application share a group. If one of them hangs, Kafka removes it, and
@@ -47,7 +45,7 @@ bool topic_use_note(struct topic_use *use, const char *topic, const struct clust
 
     if (!has_members) {
         /* A service that is shutting down may leave one topic before the others. */
-        use->is_left &= use->left_ms == 0 || now_ms - use->left_ms >= SETTLED_MS;
+        use->is_left &= use->left_ms == 0 || now_ms - use->left_ms >= DEPLOYMENT_MS;
     } else if (asked->members_answer == CLUSTER_OK && asked->assigned_count > 0) {
         bool is_read = is_assigned(asked, 0, topic);
 

@@ -786,6 +786,22 @@ TEST(a_group_stays_replaced_but_the_last_of_its_kind_is_a_service_when_it_dies)
     assert_null(strstr(last_line("\"name\":\"" OLD), "retired"));
 }
 
+TEST(a_group_is_not_replaced_by_one_that_ran_with_it_for_longer_than_a_deployment)
+{
+    struct fake_group *dead = service("sink-3f9a1c2e", 0), *old = service(OLD, 0);
+
+    dead->member_count = old->member_count = service("sink-77b0d4aa", 0)->member_count = 1;
+    run(6 * SURVEY_OTHER_MS);
+    service(NEW, 0)->member_count = 1;
+    run(6 * SURVEY_OTHER_MS);
+    dead->member_count = old->member_count = 0;
+    run(SOON_MS);
+    start(true);
+    run(SOON_MS);
+    assert_last_has("\"name\":\"" OLD, "\"retired\":\"replaced\"");
+    assert_null(strstr(last_line("\"name\":\"sink-3f9a1c2e"), "retired"));
+}
+
 TEST(no_group_is_replaced_by_one_with_other_topics_or_another_name_or_if_the_settings_name_it)
 {
     struct fake_group *new;
