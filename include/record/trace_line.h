@@ -83,12 +83,19 @@ struct trace_position {
     int32_t epoch;
 };
 
+/* A member of a group that read only other topics while another member read this one. */
+struct trace_neighbour {
+    int64_t member;   /* a hash of its id; 0: there is none */
+    int64_t since_ms; /* 0 once that has lasted longer than a deployment */
+};
+
 struct trace_group_topic {
     const char *name;
     int64_t first_seen_ms;                   /* when the trace first saw the group at this topic */
     const struct trace_position *partitions; /* all of the topic, by their numbers */
     size_t partition_count;
     bool is_left; /* the group has members, or had them, and none of them reads the topic */
+    struct trace_neighbour neighbour;
 };
 
 /* A partition of one of a group's own internal topics in which records wait. */

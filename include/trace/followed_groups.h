@@ -20,7 +20,7 @@
  *     generated part (group_name.h), unless both were there for longer than a deployment takes;
  *   - `trace.ignore_groups` matches it.
  *
- * A group that `trace.groups` names is never retired. */
+ * A group that `trace.groups` names is never retired, and never leaves a topic. */
 
 struct followed_group;
 

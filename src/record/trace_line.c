@@ -4,6 +4,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/json_writer.h"
 #include "base/stable_hash.h"
@@ -216,6 +217,10 @@ static void write_group_topic(struct json_writer *w, const struct trace_group_to
     }
     if (t->is_left)
         json_bool(w, "left", true);
+    if (t->neighbour.member > 0)
+        json_int(w, "neighbour", t->neighbour.member);
+    if (t->neighbour.since_ms > 0)
+        json_int(w, "neighbour_since_ms", t->neighbour.since_ms);
     json_end_object(w);
 }
 
@@ -406,6 +411,8 @@ static void read_group_topic(const struct scan_value *v, struct arena *arena,
         .partitions = partitions,
         .partition_count = count,
         .is_left = scan_find(v, "left").kind == JSON_TRUE,
+        .neighbour = {MAX(number_of(v, "neighbour", INT64_MAX), 0),
+                      time_of(v, "neighbour_since_ms")},
     };
 }
 

@@ -66,8 +66,8 @@ static void add_line(const struct followed_group *g, int64_t timestamp_ms, struc
         const struct membership *m = &g->topics.items[i];
 
         topics[i] =
-            (struct trace_group_topic){m->topic->name, m->first_seen_ms, m->partitions.items,
-                                       m->partitions.count, m->use.is_left};
+            (struct trace_group_topic){m->topic->name,      m->first_seen_ms, m->partitions.items,
+                                       m->partitions.count, m->use.is_left,   m->use.neighbour};
     }
     if (g->topics.count > 0 || g->retired == trace_group_ignored)
         trace_line_write_group(&line, out);
@@ -272,6 +272,7 @@ static void take_group(struct followed_group *g, const struct survey_group *foun
 {
     const struct cluster_group *a = &found->asked;
     int members = members_of(g, found, topics->settings);
+    bool is_named = trace_names_has(&topics->settings->groups, g->name);
     int64_t internal_before = g->internal.waiting;
 
     if (g->retired == trace_group_deleted && found->is_listed) {
@@ -293,8 +294,9 @@ static void take_group(struct followed_group *g, const struct survey_group *foun
         set_retired(g, NULL, NULL);
     }
     ARRAY_EACH (m, &g->topics)
-        if (m->topic->partition_count > 0) /* nobody is assigned a missing topic */
-            g->has_changed |= topic_use_note(&m->use, m->topic->name, a, members != 0, env->now_ms);
+        if (!is_named && m->topic->partition_count > 0) /* nobody is assigned a missing topic */
+            g->has_changed |=
+                topic_use_note(&m->use, m->topic->name, a, members != 0, env->wall_ms);
     if (a->commit_count > 0)
         g->has_changed |= internal_lag_take(&g->internal, found, env->wall_ms);
     g->have_ends_grown |= g->internal.waiting != internal_before;
@@ -408,7 +410,8 @@ static void restore_topics(struct followed_group *g, const struct trace_group *n
         if (!t || find_membership(g, t->name))
             continue;
         m = add_membership(g, t, from->first_seen_ms);
-        m->use.is_left = from->is_left;
+        if (!trace_names_has(&topics->settings->groups, g->name))
+            m->use = (struct topic_use){.is_left = from->is_left, .neighbour = from->neighbour};
         for (size_t k = 0; k < from->partition_count; k++)
             *array_add(&m->partitions) = from->partitions[k];
     }

@@ -169,7 +169,7 @@ void shop_group_line(const char *name, int members, const char *topic, const int
 {
     const struct shop_topic *t = shop_topic(topic);
     struct trace_position at[SHOP_PARTITIONS];
-    const struct trace_group_topic read = {topic, shop.now_ms, at, SHOP_PARTITIONS, is_left};
+    const struct trace_group_topic read = {topic, shop.now_ms, at, SHOP_PARTITIONS, is_left, {0}};
     size_t from = shop.journal.len;
 
     line.timestamp_ms = shop.now_ms;

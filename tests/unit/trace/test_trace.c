@@ -899,6 +899,40 @@ TEST(a_listener_that_hangs_a_rebalance_and_a_service_that_dies_leave_no_topic)
     assert_null(strstr(last_line("trace.group"), "left"));
 }
 
+TEST(a_listener_that_fails_between_two_short_runs_leaves_no_topic)
+{
+    struct fake_group *g = service("shop", 0);
+
+    g->member_count = 2;
+    g->assigned = (struct cluster_place){"orders", 0, -1};
+    g->other_assigned = (struct cluster_place){"logs", 0, -1};
+    g->other_member = 2;
+    for (int i = 0; i < 5; i++) {
+        g->assigned.topic = i < 3 ? "orders" : NULL;
+        start(false);
+        run(SOON_MS);
+        fake_clock_advance(&w.time, 6 * SURVEY_OTHER_MS);
+    }
+    assert_int_equal(lines("left"), 0);
+    g->other_member = 3;
+    run(LIST_MS);
+    assert_last_has("trace.group", "\"left\":true");
+}
+
+TEST(a_group_that_the_settings_name_leaves_no_topic)
+{
+    struct fake_group *g = service("shop", 0);
+
+    g->member_count = 1;
+    g->assigned = (struct cluster_place){"logs", 0, -1};
+    run(SOON_MS);
+    assert_last_has("trace.group", "\"left\":true");
+    trace_names_add(&w.settings.groups, "shop", 4);
+    start(false);
+    run(LIST_MS);
+    assert_null(strstr(last_line("trace.group"), "left"));
+}
+
 TEST(what_waits_on_a_repartition_topic_is_counted_without_reading_it)
 {
     struct fake_topic *inner = fake_cluster_topic(&w.kafka, "pricing-by-customer-repartition", 1);
