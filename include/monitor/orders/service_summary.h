@@ -36,12 +36,20 @@ struct service_partition {
     enum group_state state; /* set by service_summary_judge */
 };
 
+/* What a group has not read of the topics that it has left. It raises no alarm, but it is shown,
+ * because the trace may be wrong about the group. */
+struct service_unread {
+    int64_t count;    /* in offsets, as Kafka counts a lag */
+    int64_t since_ms; /* since when the trace has seen the newest of these commits */
+};
+
 struct service {
     const char *name;
     struct group_facts group;
     ARRAY(const char *) topics; /* those with orders that it reads, by name */
     ARRAY(const char *) left;   /* those that it no longer reads, by name */
     ARRAY(struct service_partition) partitions;
+    struct service_unread unread;
 
     int64_t waiting;        /* with the offsets on its internal topics, */
     int64_t waiting_orders; /* whose orders are not known */
@@ -76,6 +84,7 @@ struct service {
 struct former_service {
     const char *name;
     struct group_facts group;
+    struct service_unread unread;
 };
 
 /* It owns all that it points to. A zeroed struct is empty. */

@@ -252,6 +252,32 @@ static bool find_denied_groups(const struct figures *f, struct note *note)
                names.data);
 }
 
+#define LEFT_NOTE_MS (7 * INT64_C(86400000))
+
+/* A listener that has failed may look the same. After a week, somebody would have noticed that. */
+static bool say_left(const struct figures *f, const char *name, const struct service_unread *unread,
+                     struct note *note)
+{
+    return unread->count > 0 && f->now_ms - unread->since_ms < LEFT_NOTE_MS &&
+           say(note,
+               "%.100s has left a topic (%s unread); if it should still read it, add it to "
+               "trace.groups",
+               name, format_count(unread->count).text);
+}
+
+static bool find_left_topic(const struct figures *f, struct note *note)
+{
+    if (!f->services)
+        return false;
+    ARRAY_EACH (v, &f->services->all)
+        if (say_left(f, v->name, &v->unread, note))
+            return true;
+    ARRAY_EACH (v, &f->services->former)
+        if (v->group.end == GROUP_END_NONE && say_left(f, v->name, &v->unread, note))
+            return true;
+    return false;
+}
+
 static bool has_unknown_refusals(const struct service *v)
 {
     return !v->knows_refusals && v->refused == 0;
@@ -438,6 +464,7 @@ const struct note_rule note_rules[NOTE_KINDS] = {
                                  .is_doubt = true},
     [NOTE_NO_SERVICES] = {.name = "no_services", .find = find_no_services, .is_doubt = true},
     [NOTE_DENIED_GROUPS] = {.name = "denied_groups", .find = find_denied_groups, .is_doubt = true},
+    [NOTE_LEFT_TOPIC] = {.name = "left_topic", .find = find_left_topic, .is_doubt = true},
     [NOTE_OPEN_REFUSALS] = {.name = "open_refusals", .find = find_open_refusals, .is_doubt = true},
     [NOTE_OVERDUE_ORDERS] = {.name = "overdue_orders",
                              .find = find_overdue_orders,

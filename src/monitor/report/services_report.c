@@ -101,6 +101,12 @@ static void add_why_former(const struct group_facts *group, struct strbuf *out)
         strbuf_adds(out, "it no longer reads a topic with orders");
 }
 
+static void add_unread(const struct service_unread *unread, struct strbuf *out)
+{
+    if (unread->count > 0)
+        strbuf_addf(out, " (%s unread)", format_count(unread->count).text);
+}
+
 void services_report_add_remark(const struct service *v, int64_t now_ms, struct strbuf *out)
 {
     const struct group_pace *pace = &v->group.pace;
@@ -135,6 +141,7 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
     for (size_t i = 0; i < v->left.count; i++)
         strbuf_addf(out, "%s%s%s", i ? ", " : separator(out, from), i ? "" : "no longer reads ",
                     v->left.items[i]);
+    add_unread(&v->unread, out);
     if (v->missed > 0)
         strbuf_addf(out, "%s%s missed", separator(out, from), format_count(v->missed).text);
     if (v->sent_again > 0)
@@ -167,6 +174,7 @@ static void add_former(const struct service_summary *s, struct strbuf *out)
 
         strbuf_addf(&line, "%s is no service any more: ", s->former.items[i].name);
         add_why_former(&s->former.items[i].group, &line);
+        add_unread(&s->former.items[i].unread, &line);
         add_line(out, &line);
     }
     if (s->former.count > FORMER_SHOWN)
@@ -250,6 +258,7 @@ static void put_former(struct json_writer *w, const struct former_service *v)
     LOCAL_STRBUF remark = {0};
 
     add_why_former(&v->group, &remark);
+    add_unread(&v->unread, &remark);
     json_begin_object(w, NULL);
     json_text(w, "name", v->name);
     json_string(w, "reason",

@@ -115,6 +115,24 @@ static void take_partition(struct store *s, struct service *v, const struct grou
     }
 }
 
+/* Subtracts offsets, because counting the records would take long for many former services. */
+static void take_unread(struct store *s, struct service *v, const struct group *g,
+                        const struct group_topic *t, const struct partition_log *log)
+{
+    const struct group_commit *c = &group_position(g, log)->commit;
+    struct db_rows rows = db_select(
+        &s->db,
+        "SELECT (SELECT max(offset) FROM lines INDEXED BY records WHERE kind = 1 AND log = ?1)"
+        " - offset + 1 FROM lines INDEXED BY records WHERE kind = 1 AND log = ?1"
+        " AND offset >= ? AND record_ms >= ? ORDER BY offset LIMIT 1",
+        DB_INT(log->number), DB_INT(c->offset), DB_INT(c->offset < 0 ? t->first_seen_ms : 0));
+
+    while (db_next(&rows)) {
+        v->unread.count += db_int(&rows);
+        v->unread.since_ms = MAX(v->unread.since_ms, MAX(c->since_ms, t->first_seen_ms));
+    }
+}
+
 static int by_place(const void *left, const void *right)
 {
     const struct service_partition *a = left;
@@ -142,6 +160,8 @@ static void take_group(struct store *s, const struct group *g, const struct orde
             continue;
         if (t->is_left) {
             *array_add(&v.left) = keep(s, topic->facts.name);
+            ARRAY_EACH (log, &topic->logs)
+                take_unread(s, &v, g, t, *log);
             continue;
         }
         *array_add(&v.topics) = keep(s, topic->facts.name);
@@ -150,7 +170,8 @@ static void take_group(struct store *s, const struct group *g, const struct orde
     }
     if (v.topics.count == 0) {
         if (v.left.count > 0)
-            *array_add(&s->answers.services.former) = (struct former_service){v.name, g->facts};
+            *array_add(&s->answers.services.former) =
+                (struct former_service){v.name, g->facts, v.unread};
         free(v.left.items);
         return;
     }
