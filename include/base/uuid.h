@@ -7,6 +7,9 @@
 /* Writes 16 bytes as the text of a UUID (RFC 9562). */
 void uuid_text(const void *bytes, char out[UUID_SIZE]);
 
+/* True for the text of a UUID, in small letters or capitals. */
+bool uuid_is_text(const char *text);
+
 #define TRACEPARENT_SIZE 56
 
 /* Writes a traceparent header (W3C Trace Context: version, trace id, parent id, flags). The trace

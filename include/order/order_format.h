@@ -52,6 +52,10 @@ struct order_format order_format_make(enum order_kind kind,
 /* Returns the format of a traced topic with orders, which must outlive it. */
 struct order_format order_format_of_topic(const struct trace_topic *t);
 
+/* True if both ids name the same order. The case of a UUID does not matter, and leading zeros do
+ * not if the format ignores them. */
+bool order_is_same_id(const struct order_format *f, const char *a, const char *b);
+
 /* For a record whose value names no order and no part: sets the one that its key is. Pure. */
 void order_take_key(const struct order_format *f, const struct message *v, struct arena *arena,
                     struct order_facts *facts);

@@ -91,6 +91,10 @@ void redrive_record_judge(const struct redrive_record_policy *policy, const stru
 const char *redrive_record_id(const struct redrive_record_policy *policy,
                               const struct redrive_record *r, struct arena *arena);
 
+/* True if `id` is that id, in any of its spellings. */
+bool redrive_record_has_id(const struct redrive_record_policy *policy,
+                           const struct redrive_record *r, const char *id, struct arena *arena);
+
 /* Fills `out` with the original record: its key, value and headers, byte for byte, and its
  * partition. Of the headers of our own dead letters it keeps `dlq.id`, `dlq.first-id` and
  * `dlq.first-failure-ms`, and adds 1 to `dlq.replay-count`. Of the headers that other programs have

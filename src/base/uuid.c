@@ -16,6 +16,17 @@ void uuid_text(const void *bytes, char out[UUID_SIZE])
     *out = '\0';
 }
 
+bool uuid_is_text(const char *text)
+{
+    for (int i = 0; i < UUID_SIZE - 1; i++) {
+        bool is_dash = i == 8 || i == 13 || i == 18 || i == 23;
+
+        if (!text[i] || !strchr(is_dash ? "-" : "0123456789abcdefABCDEF", text[i]))
+            return false;
+    }
+    return !text[UUID_SIZE - 1];
+}
+
 bool uuid_traceparent(const char *uuid, char out[TRACEPARENT_SIZE])
 {
     static const char form[] = "00-tttttttttttttttttttttttttttttttt-pppppppppppppppp-01";

@@ -5,12 +5,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/decimal.h"
 #include "base/json_embedded.h"
 #include "base/json_reader.h"
 #include "base/json_writer.h"
 #include "base/utf8.h"
+#include "base/uuid.h"
 #include "order/order_json.h"
 #include "order/order_text.h"
 #include "order/protobuf_money.h"
@@ -335,15 +337,28 @@ const char *order_key_id(const struct message *v, struct arena *arena)
     return utf8_valid(v->key, v->key_len, NULL) ? arena_strndup(arena, v->key, v->key_len) : NULL;
 }
 
+static const char *without_zeros(const struct order_format *f, const char *id)
+{
+    if (!f->ignores_leading_zeros || !id || id[strspn(id, "0123456789")] != '\0')
+        return id;
+    while (id[0] == '0' && id[1] != '\0')
+        id++;
+    return id;
+}
+
+bool order_is_same_id(const struct order_format *f, const char *a, const char *b)
+{
+    if (uuid_is_text(a))
+        return strcasecmp(a, b) == 0;
+    return strcmp(without_zeros(f, a), without_zeros(f, b)) == 0;
+}
+
 /* The spelling with zeros remains a name by which the order is found. */
 static void drop_leading_zeros(const struct order_format *f, struct order_facts *facts)
 {
     const char *id = facts->id;
 
-    if (!f->ignores_leading_zeros || !id || id[strspn(id, "0123456789")] != '\0')
-        return;
-    while (facts->id[0] == '0' && facts->id[1] != '\0')
-        facts->id++;
+    facts->id = without_zeros(f, id);
     if (!facts->number && facts->id != id)
         facts->number = id;
 }

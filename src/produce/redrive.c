@@ -167,9 +167,7 @@ static void list_letter(struct redrive *r, struct redrive_list *list)
 
 static bool is_of_order(struct redrive *r)
 {
-    const char *id = redrive_record_id(&r->policy.record, &r->record, &r->arena);
-
-    return id && strcmp(id, r->policy.order) == 0;
+    return redrive_record_has_id(&r->policy.record, &r->record, r->policy.order, &r->arena);
 }
 
 static void leave(struct redrive *r, struct redrive_partition *p, enum redrive_condition why)

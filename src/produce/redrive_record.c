@@ -63,7 +63,7 @@ static struct order_format format_of(const struct redrive_record_policy *policy,
     const struct trace_topic *traced =
         policy->trace && topic ? trace_settings_find(policy->trace, topic) : NULL;
 
-    return traced ? order_format_make(traced->format, traced->paths) : policy->format;
+    return traced ? order_format_of_topic(traced) : policy->format;
 }
 
 /* ---- our own dead letters ---- */
@@ -251,6 +251,15 @@ const char *redrive_record_id(const struct redrive_record_policy *policy,
 
     format.read(&format, &r->original, arena, &facts, NULL);
     return first_text(facts.id, r->history.id, order_key_id(&r->original, arena));
+}
+
+bool redrive_record_has_id(const struct redrive_record_policy *policy,
+                           const struct redrive_record *r, const char *id, struct arena *arena)
+{
+    struct order_format format = format_of(policy, r->topic);
+    const char *own = redrive_record_id(policy, r, arena);
+
+    return own && order_is_same_id(&format, own, id);
 }
 
 /* ---- the record that is sent ---- */

@@ -8,12 +8,12 @@
 
 #include "base/stable_hash.h"
 #include "base/utf8.h"
+#include "base/uuid.h"
 #include "monitor/orders/line_fields.h"
 
 #define YEAR_2001_MS INT64_C(978307200000) /* an earlier record has no real time */
 #define STARTING_MS  60000 /* what a trace reads so soon after its start may be much older */
 #define ERROR_SIZE   1100  /* a dead letter has 1 KiB of its error */
-#define UUID_LEN     36
 
 /* ---- from a line ---- */
 
@@ -32,24 +32,13 @@ static const char *copy_value(struct arena *arena, const struct scan_value *v)
     return copy_text(arena, text);
 }
 
-static bool is_uuid(const char *id)
-{
-    for (int i = 0; i < UUID_LEN; i++) {
-        bool is_dash = i == 8 || i == 13 || i == 18 || i == 23;
-
-        if (!id[i] || !strchr(is_dash ? "-" : "0123456789abcdefABCDEF", id[i]))
-            return false;
-    }
-    return !id[UUID_LEN];
-}
-
 bool fact_key_of(char key[ORDER_ID_SIZE], const char *id)
 {
     bool differs = false;
 
     if (key != id)
         utf8_copy(key, ORDER_ID_SIZE, id);
-    for (char *c = strlen(key) == UUID_LEN && is_uuid(key) ? key : NULL; c && *c; c++) {
+    for (char *c = uuid_is_text(key) ? key : NULL; c && *c; c++) {
         differs |= *c >= 'A' && *c <= 'F';
         *c = (char)utf8_lower((unsigned char)*c);
     }

@@ -259,3 +259,26 @@ states() {
   states | tee /dev/stderr | diff - fresh/states
   [ "$(jq -s 'map(select(.[1] > 0)) | length' fresh/states)" -eq 2 ]
 }
+
+@test "a redrive finds an order by each spelling of its id that the monitor accepts" {
+  local uuid=0B6F8C1E-1111-4222-8333-ABCDEF123456 id
+  create_topic "$orders" 1
+  create_topic "$letters" 1
+  cat >trace.yaml <<END
+trace:
+  topics:
+    $orders: {id_path: id, ignore_leading_zeros: true}
+  dead_letter_topics:
+    $letters: {source: $orders}
+END
+  printf '{"id":"%s"}\n' 0001007 "$uuid" SO-1 | tee orders.jsonl | send "$orders"
+  send "$letters" -H "x-original-topic=$orders" -H x-error=broken <orders.jsonl
+  "$ROOT/bin/tracker" --drain
+  for id in 1007 0001007 "$uuid" "${uuid,,}"; do
+    "$ROOT/bin/monitor" --order "$id"
+    run -0 "$ROOT/bin/producer" --redrive --dry-run --order "$id"
+    [[ $output == *"1 would be sent"* ]] || fail "$id: $output"
+  done
+  run -0 "$ROOT/bin/producer" --redrive --dry-run --order so-1
+  [[ $output == *"order so-1 has no dead letter"* ]]
+}
