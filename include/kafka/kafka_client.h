@@ -23,9 +23,10 @@ struct kafka_client {
     rd_kafka_t *rk;
     const struct config *cfg;
     const struct log *log;
-    int wake_fd;        /* an eventfd that is written to when an event arrives; -1: none */
-    bool is_idle;       /* it does not need Kafka now: an outage is logged when it does */
-    bool awaits_answer; /* a connection is not enough: the owner calls kafka_client_good */
+    atomic_uint *changes; /* for kafka_count_changes, or NULL */
+    int wake_fd;          /* an eventfd that is written to when an event arrives; -1: none */
+    bool is_idle;         /* it does not need Kafka now: an outage is logged when it does */
+    bool awaits_answer;   /* a connection is not enough: the owner calls kafka_client_good */
     bool is_down;
     int64_t down_ms; /* since when librdkafka reports all brokers down, 0: it does not */
     bool was_up;

@@ -65,7 +65,7 @@ int64_t kafka_conf_number(const rd_kafka_conf_t *conf, const char *name);
 int kafka_compare_partition(const void *partition, const void *p);
 
 /* Makes the client add one to `*changes`, from any thread, whenever Kafka may have replaced the log
- * of a partition: when it connects, or asks for metadata. */
+ * of a partition: when it connects, or asks for metadata. Only kafka_new may call it. */
 void kafka_count_changes(rd_kafka_conf_t *conf, atomic_uint *changes);
 
 /* Returns the record in `m`, which is its handle and owns its bytes. */

@@ -7,8 +7,10 @@
 /* Checks the settings of OAuth tokens, and prepares for them. Returns 0, or -1 with ERR_USAGE. */
 int kafka_login_prepare(rd_kafka_conf_t *conf, const struct config *cfg, struct err *e);
 
-/* Creates a client, and takes `conf`. Returns NULL with ERR_USAGE when librdkafka refuses it. */
-rd_kafka_t *kafka_new(rd_kafka_type_t type, rd_kafka_conf_t *conf, struct err *e);
+/* Creates a client, and takes `conf`. `changes` is for kafka_count_changes, or NULL. Returns NULL
+ * with ERR_USAGE when librdkafka refuses it. */
+rd_kafka_t *kafka_new(rd_kafka_type_t type, rd_kafka_conf_t *conf, atomic_uint *changes,
+                      struct err *e);
 
 /* Destroys a client in an async call, without closing a consumer first. This can take long; before
  * librdkafka 2.1.0 it never ends if a topic was recreated (#4187). Returns the call, which writes

@@ -210,8 +210,8 @@ int cluster_reader_open(struct cluster_reader *r, const struct config *cfg, cons
 
     if (!conf)
         return -1;
-    kafka_count_changes(conf, &r->changes);
-    r->client = (struct kafka_client){.cfg = cfg, .log = log, .wake_fd = -1};
+    r->client =
+        (struct kafka_client){.cfg = cfg, .log = log, .changes = &r->changes, .wake_fd = -1};
     if (kafka_client_open(&r->client, RD_KAFKA_CONSUMER, conf, e) < 0)
         return -1;
     r->queue = rd_kafka_queue_new(r->client.rk);

@@ -39,7 +39,7 @@ rd_kafka_t *kafka_helper_new(rd_kafka_conf_t *conf, struct err *e)
         return NULL;
     rd_kafka_conf_set_log_cb(conf, read_log);
     rd_kafka_conf_set(conf, "log.queue", "false", NULL, 0);
-    return kafka_new(RD_KAFKA_CONSUMER, conf, e);
+    return kafka_new(RD_KAFKA_CONSUMER, conf, NULL, e);
 }
 
 rd_kafka_t *kafka_guest_new(const struct config *cfg, const char *group, struct err *e)

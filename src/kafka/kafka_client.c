@@ -431,7 +431,7 @@ int kafka_client_open(struct kafka_client *c, rd_kafka_type_t type, rd_kafka_con
     rd_kafka_conf_set_error_cb(conf, on_error);
     rd_kafka_conf_set_stats_cb(conf, on_stats);
     rd_kafka_conf_set_log_cb(conf, on_log);
-    c->rk = kafka_new(type, conf, e);
+    c->rk = kafka_new(type, conf, c->changes, e);
     if (!c->rk)
         return -1;
     rd_kafka_set_log_queue(c->rk, NULL);

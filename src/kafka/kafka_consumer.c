@@ -549,8 +549,7 @@ void kafka_consumer_read_headers(void *self, struct message *m, struct arena *ar
 
 int kafka_consumer_open(struct kafka_consumer *c, rd_kafka_conf_t *conf, struct err *e)
 {
-    if (conf && c->probe)
-        kafka_count_changes(conf, &c->changes);
+    c->client.changes = c->probe ? &c->changes : NULL;
     if (kafka_client_open(&c->client, RD_KAFKA_CONSUMER, conf, e) < 0)
         return -1;
     c->query = offset_query_new(c->client.rk, c->probe, c->topic,

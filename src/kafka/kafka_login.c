@@ -183,13 +183,20 @@ static void begin_tokens(rd_kafka_t *rk)
     rd_kafka_error_destroy(rd_kafka_sasl_background_callbacks_enable(rk));
 }
 
-rd_kafka_t *kafka_new(rd_kafka_type_t type, rd_kafka_conf_t *conf, struct err *e)
+/* A failed rd_kafka_new frees the interceptors of `conf`, and rd_kafka_conf_destroy would free them
+ * again (librdkafka #4142). So it stays in memory; the program is about to end. */
+static rd_kafka_conf_t *volatile abandoned;
+
+rd_kafka_t *kafka_new(rd_kafka_type_t type, rd_kafka_conf_t *conf, atomic_uint *changes,
+                      struct err *e)
 {
     char why[512] = "";
     rd_kafka_t *rk;
     bool is_kerberos;
 
     kafka_topic_id_watch(conf);
+    if (changes)
+        kafka_count_changes(conf, changes);
     rk = rd_kafka_new(type, conf, why, sizeof(why));
     is_kerberos = strstr(why, "sasl.kerberos.") || strstr(why, "GSSAPI");
     if (rk) {
@@ -197,7 +204,10 @@ rd_kafka_t *kafka_new(rd_kafka_type_t type, rd_kafka_conf_t *conf, struct err *e
         return rk;
     }
     hide_secrets(conf, why);
-    rd_kafka_conf_destroy(conf);
+    if (changes)
+        abandoned = conf;
+    else
+        rd_kafka_conf_destroy(conf);
     err_set(e, ERR_USAGE, "Kafka %s: %s%s", type == RD_KAFKA_CONSUMER ? "consumer" : "producer",
             why, is_kerberos ? "; sasl.mechanism is GSSAPI (Kerberos) unless you set it" : "");
     return NULL;

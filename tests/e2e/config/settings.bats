@@ -182,6 +182,18 @@ without_comments() {
   [[ $stderr == *"; sasl.mechanism is GSSAPI (Kerberos) unless you set it" ]]
 }
 
+@test "a login that librdkafka refuses ends discovery, a trace and its preflight with a message" {
+  local command login
+  echo 'trace: {topics: {orders: {id_path: id}}}' >trace.yaml
+  for command in --discover "-c trace.yaml" "-c trace.yaml --preflight"; do
+    for login in sasl_plaintext "sasl_plaintext -X sasl.mechanism=PLAIN" "ssl -X ssl.ca.location=nowhere.pem"; do
+      # shellcheck disable=SC2086 # with their options
+      run_program tracker $command -s kafka.broker=127.0.0.1:1 -X security.protocol=$login
+      [[ $status -eq 2 && $stderr == *"tracker: Kafka consumer: "* ]] || fail "$command, $login: $status: $stderr"
+    done
+  done
+}
+
 @test "a file with a secret that every user may read is named once" {
   local program file
   printf 'kafka:\n  properties:\n    sasl.password: hunter2\n' >config.yaml
