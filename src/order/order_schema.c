@@ -128,12 +128,12 @@ static bool read_head(const struct protobuf_schema *p, struct wire *value,
     return true;
 }
 
-/* A descriptor file may be older than the record. A registry has the schema that the id names, so
- * there the record is at fault, and so is one that is no Protobuf at all. */
+/* A descriptor file may be older than the record. But the record may as well be of another program,
+ * and then no file helps, so ERR_USAGE would block its partition for ever. */
 static void refuse_message(const struct order_schema *s, struct wire value, struct err *e)
 {
     if (s->is_from_file && wire_len(&value) > 0 && wire_is_message(value))
-        err_set(e, ERR_USAGE, "the descriptor file lacks the record's message; " PROTOBUF_REMEDY);
+        err_set(e, ERR_RUNTIME, "the descriptor file lacks the record's message; " PROTOBUF_REMEDY);
     else
         err_set(e, ERR_RUNTIME, "the Protobuf schema has no message at the value's indexes");
 }

@@ -96,3 +96,20 @@ start_registry() {
   drain -s order.descriptor_file=orders.desc
   [ "$(jq -r '.order_id + " " + .outcome' "$journal" | xargs)" = "A-1 processed A-2 processed" ]
 }
+
+@test "a message that the descriptor file lacks is a dead letter that names the setting, once an order has fitted" {
+  make_topics 1
+  echo 'syntax = "proto3"; message Order { string id = 1; }' >order.proto
+  protoc -o orders.desc order.proto
+  echo 'order: {format: protobuf, descriptor_file: orders.desc, id_path: id}' >config.yaml
+  printf '\0\0\0\0\001\002\012\n\001x' >foreign # the sixth message of its schema
+  printf '\0\0\0\0\001\0\n\001A' >order
+  kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P foreign
+  run -2 "$ROOT/bin/tracker" --drain
+  [[ $output == *"none of 1 records fits"*order.descriptor_file* ]]
+  run ! has_records "$DLQ_TOPIC" 1
+  kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P order foreign order
+  drain
+  [ "$(count_where '.outcome == "processed"')" -eq 2 ]
+  [ "$(count_where '.outcome == "dead_lettered" and (.error | contains("order.descriptor_file"))')" -eq 2 ]
+}

@@ -241,15 +241,15 @@ TEST(apicurios_name_of_the_message_is_read)
     assert_non_null(strstr(read_hex(f, "", "0000000007 06 0a044974656d 0a0161"), "\"sku\":\"a\""));
 }
 
-TEST(a_gap_in_the_schema_is_no_fault_of_the_record)
+TEST(a_gap_in_the_schema_names_its_remedy)
 {
     static const struct {
         const char *hex, *part;
         enum err_kind kind;
     } cases[] = {
         {"0a00", "lacks the type other.Missing; compile", ERR_USAGE},
-        {"0000000007 0202 0801", "lacks the record's message; compile", ERR_USAGE},
-        {"0000000007 03 0a0158 0801", "lacks the record's message; compile", ERR_USAGE},
+        {"0000000007 0202 0801", "lacks the record's message; compile", ERR_RUNTIME},
+        {"0000000007 03 0a0158 0801", "lacks the record's message; compile", ERR_RUNTIME},
         {"0000000007 0202 ff", "no message at the value's indexes", ERR_RUNTIME},
         {"0a05", "it is no Protobuf", ERR_RUNTIME},
     };
