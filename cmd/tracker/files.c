@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/stop.h"
+#include "config/key.h"
 #include "journal/journal_file.h"
 #include "journal/recovery.h"
 #include "record/log_event.h"
@@ -76,6 +77,8 @@ int files_open_journal(struct files *f, int wake_fd, struct console *console, st
         .path = cfg->tracker.events_file,
         .topic = cfg->kafka.topic,
         .group = config_is_trace(cfg) ? CHECKPOINT_TRACE : cfg->kafka.consumer_group,
+        .format =
+            config_is_trace(cfg) ? NULL : key_find("order.format")->choices[cfg->order.format],
         .fsync = cfg->tracker.fsync,
         .fsync_interval_ms = cfg->tracker.fsync_interval_ms,
         .wake_fd = wake_fd,

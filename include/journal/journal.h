@@ -18,8 +18,9 @@ struct journal;
 /* The texts must stay valid until journal_close. */
 struct journal_options {
     const char *path;
-    const char *topic; /* the topic of the partitions in the port */
-    const char *group; /* the consumer group whose progress the journal records */
+    const char *topic;  /* the topic of the partitions in the port */
+    const char *group;  /* the consumer group whose progress the journal records */
+    const char *format; /* order.format; NULL if the journal is not about one, as in a trace */
     enum journal_fsync fsync;
     int64_t fsync_interval_ms;
     int wake_fd;           /* an eventfd, for durable lines and a new state; -1: none */
@@ -44,7 +45,8 @@ bool journal_set_cluster(struct journal *j, const char *cluster_id);
  * group after a restart. */
 const struct checkpoint *journal_notes(const struct journal *j);
 
-/* Returns true if the journal, or an earlier file of it, has or had a record of the topic. */
+/* Returns true if the journal, or an earlier file of it, has or had a record of the topic that
+ * fitted the format of its options. */
 bool journal_had_order(const struct journal *j);
 
 /* Notes that the orders of the group are simulated. Code is noted by the marks of its lines. */

@@ -65,6 +65,7 @@ struct journal_mark {
 #define CHECKPOINT_INSTANCE_SIZE  40
 #define CHECKPOINT_BOOT_SIZE      37
 #define CHECKPOINT_PROCESSOR_SIZE 16
+#define CHECKPOINT_FORMAT_SIZE    16
 #define CHECKPOINT_SIMULATE       "simulate"
 #define CHECKPOINT_TRACE          "(trace)" /* as the group of a trace, which has none */
 
@@ -75,11 +76,12 @@ struct checkpoint {
     char boot_id[CHECKPOINT_BOOT_SIZE];         /* changes when the system starts; "" if unknown */
     uint64_t device;
     uint64_t inode;
-    int64_t length;     /* how many bytes of the file the entries cover */
-    uint64_t tail_hash; /* of up to CHECKPOINT_TAIL_BYTES right before `length` */
-    int64_t saved_ms;   /* wall clock when it was written, 0 if unknown */
-    bool is_clean;      /* the tracker wrote it at an orderly shutdown */
-    bool had_order;     /* at least one record of the topic was processed */
+    int64_t length;                      /* how many bytes of the file the entries cover */
+    uint64_t tail_hash;                  /* of up to CHECKPOINT_TAIL_BYTES right before `length` */
+    int64_t saved_ms;                    /* wall clock when it was written, 0 if unknown */
+    bool is_clean;                       /* the tracker wrote it at an orderly shutdown */
+    bool had_order;                      /* at least one record of the topic was processed */
+    char format[CHECKPOINT_FORMAT_SIZE]; /* the order.format that it has fitted; "" if unknown */
     /* The processor.kind that has processed orders of the group, "" if unknown. It is
      * CHECKPOINT_SIMULATE only as long as no code has had one. */
     char processor[CHECKPOINT_PROCESSOR_SIZE];

@@ -33,6 +33,7 @@ static void save_notes(struct journal *j)
     pthread_mutex_lock(&j->lock);
     memcpy(j->written.instance_id, j->submitted.instance_id, sizeof(j->written.instance_id));
     memcpy(j->written.processor, j->submitted.processor, sizeof(j->written.processor));
+    memcpy(j->written.format, j->submitted.format, sizeof(j->written.format));
     j->written.had_order = j->submitted.had_order;
     j->is_unsaved = true;
     pthread_cond_signal(&j->changed);
@@ -141,11 +142,17 @@ static void note_start(void *self, int32_t partition, int32_t generation)
     pthread_mutex_unlock(&j->lock);
 }
 
+static const char *format_of(const struct journal *j)
+{
+    return j->options.format ? j->options.format : "";
+}
+
 static void note_order(void *self)
 {
     struct journal *j = self;
 
     j->submitted.had_order = true;
+    snprintf(j->submitted.format, sizeof(j->submitted.format), "%s", format_of(j));
     save_notes(j);
 }
 
@@ -208,7 +215,7 @@ const struct checkpoint *journal_notes(const struct journal *j)
 
 bool journal_had_order(const struct journal *j)
 {
-    return j->submitted.had_order && j->has_topic;
+    return j->submitted.had_order && j->has_topic && strcmp(j->submitted.format, format_of(j)) == 0;
 }
 
 static void make_instance_id(struct checkpoint *positions)
@@ -283,6 +290,9 @@ static int begin(struct journal *j, struct recovery_report *report, struct err *
     j->file.saved = found->length; /* without the torn end that was cut off */
     if (!*found->instance_id)
         make_instance_id(found);
+    /* Earlier versions did not note the format, and recovery finds orders but not their format. */
+    if (!*found->format || !found->had_order)
+        snprintf(found->format, sizeof(found->format), "%s", format_of(j));
     /* Earlier versions did not mark their commits, and did not write saved_ms. */
     j->has_marks = !report->had_state || found->saved_ms > 0;
     j->must_save = checkpoint_set_group(found, j->options.group);

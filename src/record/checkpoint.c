@@ -244,6 +244,8 @@ void checkpoint_encode(const struct checkpoint *s, struct strbuf *out)
         json_int(&w, "saved_ms", s->saved_ms);
     json_bool(&w, "clean", s->is_clean);
     json_bool(&w, "had_order", s->had_order);
+    if (*s->format)
+        json_string(&w, "format", s->format);
     if (*s->processor)
         json_string(&w, "processor", s->processor);
     if (s->groups && *s->groups)
@@ -331,6 +333,7 @@ static int read_state(struct checkpoint *s, const cJSON *doc, struct err *e)
     read_text(doc, "cluster_id", s->cluster_id, sizeof(s->cluster_id));
     read_text(doc, "instance_id", s->instance_id, sizeof(s->instance_id));
     read_text(doc, "boot_id", s->boot_id, sizeof(s->boot_id));
+    read_text(doc, "format", s->format, sizeof(s->format));
     read_text(doc, "processor", s->processor, sizeof(s->processor));
     s->group = group ? mem_strdup(group) : NULL;
     s->groups = json_doc_text(doc, "groups") ? mem_strdup(json_doc_text(doc, "groups")) : NULL;

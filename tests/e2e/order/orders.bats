@@ -131,6 +131,35 @@ END
   [ "$(count_where '.outcome == "dead_lettered"')" -eq 1 ]
 }
 
+@test "an empty settings file makes no dead letter after orders of another format have fitted" {
+  make_topics 1
+  echo 'order: {format: json, id_path: id}' >json.yaml
+  : >empty.yaml
+  echo '{"id":1}' | fill "$KAFKA_TOPIC"
+  drain -c json.yaml
+  printf '{"id":%s}\n' 2 3 | fill "$KAFKA_TOPIC"
+  for _ in 1 2; do
+    run -2 drain -c empty.yaml
+    [[ $output == *"none of 2 records fits"*"settings file is not empty"* ]]
+  done
+  run ! has_records "$DLQ_TOPIC" 1
+  drain -c json.yaml
+  [ "$(count_where '.outcome == "processed"')" -eq 3 ]
+
+  # The state file of an earlier version names no format, and still counts as proof.
+  sed -i 's/"format":"json",//' "$journal.state"
+  echo '{"name":"no order"}' | fill "$KAFKA_TOPIC"
+  drain -c json.yaml
+  [ "$(count_where '.outcome == "dead_lettered"')" -eq 1 ]
+
+  # A new format needs its proof only once.
+  "$ROOT/bin/producer" --quiet --count 1 --invalid-rate 0
+  drain -c empty.yaml
+  echo '{"id":4}' | fill "$KAFKA_TOPIC"
+  drain -c empty.yaml
+  [ "$(count_where '.outcome == "dead_lettered"')" -eq 2 ]
+}
+
 @test "producers change the format: the monitor names the settings that fit, and a redrive brings the orders back" {
   export ORDER_FORMAT=json ORDER_ID_PATH=id TRACKER_EVENTS_FILE=tracker.events TRACKER_LOG_FILE=tracker.log
   journal=$TRACKER_EVENTS_FILE
