@@ -11,11 +11,11 @@
 struct kafka_dead_letters;
 
 /* Never waits for the broker: dead_letters.serve gets partitions and offsets. It fails when the
- * topic does not exist, or when these are not known after `timeout_ms`. Stored offsets are
- * committed within about a second. For partitions without a commit in `group`, the groups of
- * an earlier version are asked. The eventfd `wake_fd` is written to when an event arrives.
- * All other arguments must outlive the reader. Returns NULL with `e` (ERR_USAGE for a bad
- * librdkafka property). */
+ * topic does not exist, or when these are not known after `timeout_ms`, or the first commit takes
+ * so long. Stored offsets are committed within about a second. For partitions without a commit in
+ * `group`, the groups of an earlier version are asked. The eventfd `wake_fd` is written to when an
+ * event arrives. All other arguments must outlive the reader. Returns NULL with `e` (ERR_USAGE for
+ * a bad librdkafka property). */
 struct kafka_dead_letters *kafka_dead_letters_open(const struct config *cfg, const char *topic,
                                                    const char *group, int timeout_ms, int wake_fd,
                                                    const struct log *log, struct err *e);

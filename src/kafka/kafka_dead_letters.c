@@ -39,9 +39,11 @@ struct progress {
     rd_kafka_topic_partition_list_t *wanted; /* offsets and texts; NULL until they are known */
     bool has_news;                           /* `wanted` is not committed yet */
     int64_t due_ms;                          /* when the next commit may begin */
+    int64_t first_ms;                        /* when the first commit began; 0: none has */
     rd_kafka_resp_err_t failure;             /* of the last commit */
     bool is_proven;                          /* a commit has succeeded */
     bool is_denied;                          /* the first commit lacked a permission */
+    bool is_given_up;                        /* the first commit took too long */
     struct async_call *call;                 /* the commit in progress, or NULL */
     /* Used by the call until it returns. */
     rd_kafka_topic_partition_list_t *known; /* what the group had before the last commit */
@@ -306,6 +308,8 @@ static void begin_commit(struct progress *p)
     p->next = rd_kafka_topic_partition_list_copy(p->wanted);
     p->has_news = false;
     p->due_ms = clock_now_ms() + COMMIT_MS;
+    if (p->first_ms == 0)
+        p->first_ms = clock_now_ms();
     p->call = async_call_begin(check_and_commit, p, p->client->wake_fd);
 }
 
@@ -337,6 +341,23 @@ static int serve_progress(struct progress *p, struct err *e)
         return err_set(e, ERR_RUNTIME, "another program changes the offsets of the group %s",
                        p->group);
     return 0;
+}
+
+/* Nothing is sent before the first commit has succeeded, so giving up loses nothing. */
+static int check_first_commit(struct progress *p, int timeout_ms, struct err *e)
+{
+    if (p->is_proven || p->is_denied || p->first_ms == 0 ||
+        clock_now_ms() - p->first_ms < timeout_ms)
+        return 0;
+    p->is_given_up = true;
+    return err_set(e, ERR_RUNTIME,
+                   "nothing was sent, because the progress could not be committed to the group %s "
+                   "within %d ms: %s",
+                   p->group, timeout_ms,
+                   p->failure == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID
+                       ? "a consumer is a member of that group; stop it"
+                   : p->failure ? rd_kafka_err2str(p->failure)
+                                : "no answer from Kafka");
 }
 
 /* Returns 0 when all is committed before `deadline`, or -1. */
@@ -374,7 +395,7 @@ static int serve(void *self, struct err *e)
     /* Nothing is sent then, and reading on shows which topics would need a permission, too. */
     if (!r->progress.is_denied && serve_progress(&r->progress, e) < 0 && !r->progress.is_denied)
         return -1;
-    return 0;
+    return check_first_commit(&r->progress, r->timeout_ms, e);
 }
 
 static size_t partitions(void *self, struct dead_letter_partition **list)
@@ -472,13 +493,14 @@ bool kafka_dead_letters_is_denied(const struct kafka_dead_letters *r)
 
 int kafka_dead_letters_close(struct kafka_dead_letters *r, int timeout_ms, struct err *e)
 {
-    int64_t deadline = clock_now_ms() + timeout_ms;
+    int64_t deadline;
     struct progress *p;
     int rc = 0;
 
     if (!r)
         return 0;
     p = &r->progress;
+    deadline = clock_now_ms() + (p->is_given_up ? 0 : timeout_ms);
     if (p->wanted)
         rc = finish_progress(p, deadline, e);
     /* Destroying a client whose broker does not answer may take long. Its memory stays in use. */

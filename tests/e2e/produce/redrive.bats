@@ -588,3 +588,14 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
   fails tracker --preflight
   fails tracker --detect
 }
+
+@test "a redrive whose group has a member sends nothing, and ends after --timeout-ms" {
+  topics 1
+  "$producer" -n 3 --interval-ms 0 --quiet
+  fail_all
+  start_in_background member.out "$(type -P kcat)" -b "$KAFKA_BROKER" -G "$KAFKA_CONSUMER_GROUP-redrive" "$KAFKA_TOPIC"
+  wait_for grep -q assigned member.out
+  run -1 timeout 50 "$producer" --redrive --timeout-ms 10000
+  [[ $output == *"nothing was sent"*"group $KAFKA_CONSUMER_GROUP-redrive within 10000 ms: a consumer is a member"* ]]
+  [ "$(count "$KAFKA_TOPIC")" -eq 3 ]
+}
