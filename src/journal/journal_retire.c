@@ -28,11 +28,17 @@ static void note_file(void *names, const char *file, const char *packing)
 static int check_owner(const char *path, struct err *e)
 {
     struct checkpoint state = {0};
-    bool is_foreign = state_file_read(path, &state, NULL) > 0 && state.group &&
-                      strcmp(state.group, CHECKPOINT_TRACE) != 0;
+    int rc = 0;
 
+    if (state_file_read(path, &state, NULL) <= 0)
+        rc = err_set(e, ERR_USAGE,
+                     "%s.state is missing or damaged, so %s may not be the journal of a trace; if "
+                     "it is, move it and its rotated files to another folder first",
+                     path, path);
+    else if (!state.group || strcmp(state.group, CHECKPOINT_TRACE) != 0)
+        rc = err_set(e, ERR_USAGE, "%s is not the journal of a trace", path);
     checkpoint_release(&state);
-    return is_foreign ? err_set(e, ERR_USAGE, "%s is not the journal of a trace", path) : 0;
+    return rc;
 }
 
 static int make_folder(const char *path, int64_t wall_ms, struct strbuf *folder, struct err *e)
@@ -74,15 +80,14 @@ int journal_retire(const char *path, int64_t wall_ms, struct strbuf *folder, str
         journal_lock_refuse(fd, e);
         return err_wrap(e, "%s", path);
     }
-    if (check_owner(path, e) < 0)
-        return -1;
     if (rotation_search(path, note_file, &files) < 0 && errno != ENOENT)
         rc = err_set(e, ERR_RUNTIME, "looking for older files of %s: %s", path, strerror(errno));
     /* The journal is last: until it has moved, its lock keeps other trackers out. */
     note_file(&files, path, ".state");
     note_file(&files, path, "");
     if (rc == 0 && files.count > 0)
-        rc = make_folder(path, wall_ms, folder, e) < 0 || move_files(&files, folder->data, e) < 0
+        rc = check_owner(path, e) < 0 || make_folder(path, wall_ms, folder, e) < 0 ||
+                     move_files(&files, folder->data, e) < 0
                  ? -1
                  : 1;
     trace_names_release(&files);

@@ -282,3 +282,39 @@ END
   run -0 "$ROOT/bin/producer" --redrive --dry-run --order so-1
   [[ $output == *"order so-1 has no dead letter"* ]]
 }
+
+# traced_order: a trace whose journal has one order.
+traced_order() {
+  create_topic "$orders" 1
+  trace_only "$orders"
+  orders_from 1 1 | send "$orders"
+  "$ROOT/bin/tracker" --drain
+}
+
+@test "--read-again leaves the journal if the topics cannot be read, or if it may not be a trace's" {
+  traced_order
+  run -2 "$ROOT/bin/tracker" --read-again -X security.protocol=ssl -X ssl.ca.location=nowhere.pem
+  KAFKA_BROKER=127.0.0.1:1 run -1 timeout "$WAIT_SECONDS" "$ROOT/bin/tracker" --read-again
+  [[ $output == *"--read-again: a check has failed, so the journal stays as it is" ]]
+  sed -i 's/"(trace)"/"shipping"/' trace.events.state
+  run -2 "$ROOT/bin/tracker" --read-again
+  [[ $output == *"trace.events is not the journal of a trace" ]]
+  echo broken >trace.events.state
+  run -2 "$ROOT/bin/tracker" --read-again
+  rm trace.events.state
+  run -2 "$ROOT/bin/tracker" --read-again
+  [[ $output == *"trace.events.state is missing or damaged"* ]]
+  run ! compgen -G 'old-trace-*'
+  has_traced 1
+}
+
+@test "--read-again moves the journal only once, although the tracker starts itself again" {
+  traced_order
+  # librdkafka logs the client's id, and these words make the tracker take that line for a recreated topic.
+  start_in_background trace.out "$ROOT/bin/tracker" --read-again -X debug=generic -X 'client.id=x changed id from y'
+  has_restarted_twice() {
+    [ "$(grep -c '"tracker.restarting"' "$log")" -ge 2 ]
+  }
+  wait_for has_restarted_twice
+  [ "$(compgen -G 'old-trace-*' | wc -l)" -eq 1 ]
+}
