@@ -24,7 +24,7 @@
 #define TERMINAL_MS    200 /* between two counts */
 #define FILE_MS        10000
 
-struct search {
+struct discover_context {
     struct format format;
     bool is_unavailable; /* then no further record waits for the registry */
     bool is_terminal;    /* standard error */
@@ -32,7 +32,7 @@ struct search {
     int64_t counted_ms;
 };
 
-static void clear_count(struct search *s)
+static void clear_count(struct discover_context *s)
 {
     if (s->shows_count)
         fputs("\r\033[K", stderr);
@@ -41,7 +41,7 @@ static void clear_count(struct search *s)
 
 static void find_schemas(void *ctx, struct message *m)
 {
-    struct search *s = ctx;
+    struct discover_context *s = ctx;
 
     if (!s->format.registry || schema_registry_is_ready(s->format.registry, m) || s->is_unavailable)
         return;
@@ -57,7 +57,7 @@ static void find_schemas(void *ctx, struct message *m)
 
 static void show_progress(void *ctx, const char *text)
 {
-    struct search *s = ctx;
+    struct discover_context *s = ctx;
 
     clear_count(s);
     fprintf(stderr, "tracker: %s\n", text);
@@ -66,7 +66,7 @@ static void show_progress(void *ctx, const char *text)
 /* On a terminal, the count stays in one line. A file gets a line now and then. */
 static void show_count(void *ctx, const char *what, size_t done, size_t count)
 {
-    struct search *s = ctx;
+    struct discover_context *s = ctx;
     int64_t now_ms = clock_now_ms();
 
     if (done == count)
@@ -241,7 +241,7 @@ static int discover_in(const struct config *cfg, const char *topics, struct clus
 {
     const char *id_path = cfg->order.paths[ORDER_PATH_ID];
     const char *term = getenv("TERM");
-    struct search search = {
+    struct discover_context search = {
         .is_terminal = isatty(STDERR_FILENO) && !(term && strcmp(term, "dumb") == 0),
         .counted_ms = clock_now_ms(),
     };

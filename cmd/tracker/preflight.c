@@ -25,7 +25,7 @@
 #include "kafka/kafka_source.h"
 #include "order/order_detect.h"
 #include "order/path_survey.h"
-#include "topic_use.h"
+#include "demo_guard.h"
 #include "trace_preflight.h"
 #include "watch_preflight.h"
 
@@ -216,7 +216,7 @@ static int check_kafka(struct preflight_report *r, const struct config *cfg, con
     check_orders(r, cfg);
     /* Only start.sh needs this finding, and only for the format of its made-up orders. */
     if (rc == 0 && r->is_porcelain && !cfg->watched && cfg->order.format == ORDER_BUILTIN)
-        rc = topic_use_report(cfg, log, r, e);
+        rc = demo_guard_report(cfg, log, r, e);
     return rc;
 }
 

@@ -157,12 +157,12 @@ static int32_t find_leader(const struct rd_kafka_metadata *md, struct cluster_ra
 }
 
 /* Partitions that are asked for in one question. */
-struct question {
+struct range_batch {
     struct cluster_range **ranges;
     size_t count;
 };
 
-static rd_kafka_resp_err_t ask_offsets(rd_kafka_t *rk, struct question q, int timeout_ms)
+static rd_kafka_resp_err_t ask_offsets(rd_kafka_t *rk, struct range_batch q, int timeout_ms)
 {
     LOCAL_LIST *lows = rd_kafka_topic_partition_list_new((int)q.count), *highs = NULL;
     rd_kafka_resp_err_t err;
@@ -194,17 +194,17 @@ static bool is_about_partition(rd_kafka_resp_err_t err)
 
 /* librdkafka fails a whole question if one of its partitions has an error, and does not say which.
  * So such a question is asked again in two halves, the largest first, as long as there is time. */
-static void ask_in_parts(rd_kafka_t *rk, struct question all, int timeout_ms)
+static void ask_in_parts(rd_kafka_t *rk, struct range_batch all, int timeout_ms)
 {
-    struct question *queue = mem_alloc_array(2 * all.count, sizeof(*queue));
+    struct range_batch *queue = mem_alloc_array(2 * all.count, sizeof(*queue));
     int64_t deadline = INT64_MAX;
     size_t queued = 0, first_parts;
 
     for (size_t at = 0; at < all.count; at += QUESTION_MAX)
-        queue[queued++] = (struct question){all.ranges + at, MIN(all.count - at, QUESTION_MAX)};
+        queue[queued++] = (struct range_batch){all.ranges + at, MIN(all.count - at, QUESTION_MAX)};
     first_parts = queued;
     for (size_t i = 0; i < queued && (i < first_parts || clock_now_ms() < deadline); i++) {
-        struct question q = queue[i];
+        struct range_batch q = queue[i];
         rd_kafka_resp_err_t err = ask_offsets(rk, q, timeout_ms);
 
         if (err && !is_about_partition(err))
@@ -213,8 +213,8 @@ static void ask_in_parts(rd_kafka_t *rk, struct question all, int timeout_ms)
             deadline = clock_now_ms() + timeout_ms;
         if (!err || q.count == 1)
             continue;
-        queue[queued++] = (struct question){q.ranges, q.count / 2};
-        queue[queued++] = (struct question){q.ranges + q.count / 2, q.count - q.count / 2};
+        queue[queued++] = (struct range_batch){q.ranges, q.count / 2};
+        queue[queued++] = (struct range_batch){q.ranges + q.count / 2, q.count - q.count / 2};
     }
     free(queue);
 }
@@ -224,7 +224,7 @@ static void ask_in_parts(rd_kafka_t *rk, struct question all, int timeout_ms)
 static void ask_leader(rd_kafka_t *rk, struct cluster_range *ranges, int32_t *leaders, size_t count,
                        int timeout_ms)
 {
-    struct question all = {mem_alloc_array(count, sizeof(struct cluster_range *)), 0};
+    struct range_batch all = {mem_alloc_array(count, sizeof(struct cluster_range *)), 0};
     int32_t leader = leaders[0];
 
     for (size_t i = 0; i < count; i++) {

@@ -10,5 +10,5 @@
  *   use.doubtful        other signs say that they may be somebody else's, or Kafka does not tell
  *
  * Call it when Kafka is available. Changes nothing there. Returns 0, or -1 with ERR_USAGE. */
-int topic_use_report(const struct config *cfg, const struct log *log, struct preflight_report *r,
-                     struct err *e);
+int demo_guard_report(const struct config *cfg, const struct log *log, struct preflight_report *r,
+                      struct err *e);

@@ -1,4 +1,4 @@
-#include "topic_use.h"
+#include "demo_guard.h"
 
 #include <string.h>
 
@@ -12,7 +12,7 @@
 #define ANY_GROUP "order-tracker-preflight"
 
 /* What Kafka shows of one topic. */
-struct topic_use {
+struct topic_signs {
     const char *name;
     const char *source; /* of its dead letters; NULL for the topic of orders */
     bool exists;
@@ -23,12 +23,12 @@ struct topic_use {
     const char *reader; /* a group other than kafka.consumer_group, or NULL */
 };
 
-struct uses {
+struct demo_guard {
     const struct config *cfg;
     struct cluster cluster;
     int timeout_ms;
     struct arena arena;
-    struct topic_use orders, letters;
+    struct topic_signs orders, letters;
     bool has_all_groups;
     struct group_past own;
 };
@@ -45,14 +45,15 @@ static bool is_made_up(const struct message *m)
 
 static void count_record(void *ctx, struct message *m)
 {
-    struct topic_use *t = ctx;
+    struct topic_signs *t = ctx;
     const struct header *from = header_find(m->headers, m->header_count, "original-topic");
 
     t->records++;
     t->made_up += is_made_up(m) || (t->source && header_is(from, t->source));
 }
 
-static bool read_ranges(struct uses *u, const struct cluster_topic *topic, struct topic_use *t)
+static bool read_ranges(struct demo_guard *u, const struct cluster_topic *topic,
+                        struct topic_signs *t)
 {
     size_t count = (size_t)topic->partition_count;
     struct cluster_range *ranges = arena_alloc(&u->arena, count * sizeof(*ranges));
@@ -68,7 +69,7 @@ static bool read_ranges(struct uses *u, const struct cluster_topic *topic, struc
     return true;
 }
 
-static void read_topic(struct uses *u, char *name, struct topic_use *t)
+static void read_topic(struct demo_guard *u, char *name, struct topic_signs *t)
 {
     struct cluster_topic topic = {.name = name};
     struct config of_topic = *u->cfg;
@@ -83,7 +84,7 @@ static void read_topic(struct uses *u, char *name, struct topic_use *t)
         t->is_known = kafka_sample_read(&of_topic, SAMPLE_MAX, count_record, t, NULL) == 0;
 }
 
-static void note_reader(struct uses *u, const char *group, const struct cluster_place *places,
+static void note_reader(struct demo_guard *u, const char *group, const struct cluster_place *places,
                         size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -95,7 +96,7 @@ static void note_reader(struct uses *u, const char *group, const struct cluster_
 }
 
 /* A member that has not committed yet reads the topic, too. */
-static void find_readers(struct uses *u)
+static void find_readers(struct demo_guard *u)
 {
     const struct cluster *c = &u->cluster;
     struct cluster_group any = {.name = ANY_GROUP};
@@ -121,14 +122,14 @@ static void find_readers(struct uses *u)
 
 /* ---- judging ---- */
 
-static bool is_mostly_made_up(const struct topic_use *t)
+static bool is_mostly_made_up(const struct topic_signs *t)
 {
     return t->made_up * 2 > t->records;
 }
 
 /* Returns false if nothing speaks against writing to the topic. `was_simulated`: a tracker that
  * only simulates has read it. */
-static bool add_doubt(const struct uses *u, const struct topic_use *t, bool was_simulated,
+static bool add_doubt(const struct demo_guard *u, const struct topic_signs *t, bool was_simulated,
                       struct strbuf *why)
 {
     if (!t->exists)
@@ -151,12 +152,12 @@ static bool add_doubt(const struct uses *u, const struct topic_use *t, bool was_
     return why->len > 0;
 }
 
-static void report(const struct uses *u, struct preflight_report *r)
+static void report(const struct demo_guard *u, struct preflight_report *r)
 {
     bool has_run = is_mostly_made_up(&u->orders) && u->own.has_begun;
     bool was_simulated = *u->own.processor && !processor_is_code(u->own.processor);
     bool has_own_letters = is_mostly_made_up(&u->letters) || (has_run && u->letters.records == 0);
-    const struct topic_use *t = NULL;
+    const struct topic_signs *t = NULL;
     LOCAL_STRBUF what = {0}, why = {0};
 
     if (!has_run && add_doubt(u, &u->orders, was_simulated, &why))
@@ -173,10 +174,10 @@ static void report(const struct uses *u, struct preflight_report *r)
                       "%s", why.data);
 }
 
-int topic_use_report(const struct config *cfg, const struct log *log, struct preflight_report *r,
-                     struct err *e)
+int demo_guard_report(const struct config *cfg, const struct log *log, struct preflight_report *r,
+                      struct err *e)
 {
-    struct uses u = {.cfg = cfg, .timeout_ms = (int)cfg->kafka.connect_timeout_ms};
+    struct demo_guard u = {.cfg = cfg, .timeout_ms = (int)cfg->kafka.connect_timeout_ms};
     struct kafka_observer *observer = kafka_observer_open(cfg, log, e);
 
     if (!observer)
