@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/shell_word.h"
 #include "base/stop.h"
 #include "config/key.h"
 #include "kafka/kafka_ask.h"
@@ -77,13 +78,15 @@ void group_ask_past(const struct config *cfg, struct group_past *past)
 static void log_simulated(const struct config *cfg, int64_t orders, const struct log *log)
 {
     LOCAL_STRBUF remedy = {0};
+    LOCAL_STRBUF group = {0};
 
+    shell_word_add(&group, cfg->kafka.consumer_group);
     strbuf_addf(&remedy,
                 "to process them, and all later orders again, stop the tracker, run "
-                "kafka-consumer-groups --bootstrap-server %s --group '%s' --topic %s "
+                "kafka-consumer-groups --bootstrap-server %s --group %s --topic %s "
                 "--reset-offsets --to-earliest --execute, and start it again; without Kafka's "
                 "tools, start it with a new kafka.consumer_group instead",
-                cfg->kafka.broker, cfg->kafka.consumer_group, cfg->kafka.topic);
+                cfg->kafka.broker, group.data, cfg->kafka.topic);
     log_with(log, EVENT_GROUP_SIMULATED, NULL, LOG_INT("orders", orders),
              LOG_TEXT("group", cfg->kafka.consumer_group),
              LOG_TEXT("format", key_find("order.format")->choices[cfg->order.format]),

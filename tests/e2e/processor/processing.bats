@@ -87,12 +87,13 @@ refuses_to_simulate() {
 
 @test "the monitor says how many orders of the user's format were only simulated, until they are processed" {
   make_topics 1
-  export ORDER_FORMAT=json ORDER_ID_PATH=id
+  local plain=$KAFKA_CONSUMER_GROUP
+  export ORDER_FORMAT=json ORDER_ID_PATH=id KAFKA_CONSUMER_GROUP="$plain's"
   seq 7 | jq -c '{id: .}' | produce --input -
   drain
   export PROCESSOR_KIND=command PROCESSOR_COMMAND="sh '$ROOT/examples/handler.sh'"
   drain 2>noted
-  grep "orders=7.*--group '$KAFKA_CONSUMER_GROUP' --topic $KAFKA_TOPIC --reset-offsets --to-earliest" noted
+  grep orders=7 noted | grep -F -e "--group '$plain'\\''s' --topic $KAFKA_TOPIC --reset-offsets --to-earliest"
   echo '{"id":8}' | produce --input -
   drain
   drain
