@@ -249,6 +249,18 @@ END
   [ "$(count_where '.outcome == "dead_lettered"')" -eq 10 ]
 }
 
+@test "with dlq.breaker_enabled off, no failing order waits" {
+  make_topics 1
+  produce -n 30
+  answer_with '[{"status": 307}]'
+  start_endpoint 0
+  use_endpoint
+  start_tracker -s retry.initial_delay_ms=10 -s dlq.breaker_enabled=false
+  wait_for has_lines "$journal" 30
+  [ "$(count_where '.outcome == "dead_lettered"')" -eq 30 ]
+  run ! has_logged circuit_breaker.opened
+}
+
 @test "after a request without an answer, the journal says what is only assumed and what may be booked" {
   make_topics 1
   produce -n 3

@@ -193,6 +193,21 @@ orders() {
   grep -q '^producer: line 3 of this input is the first that was not acknowledged$' producer.out
 }
 
+@test "--input that is stopped before its first order says so, and fails" {
+  has_created_topic() {
+    kcat -b "$KAFKA_BROKER" -L | grep -q "topic \"$KAFKA_TOPIC\""
+  }
+  mkfifo pipe
+  start_in_background producer.out bash -c 'exec "$1" --input - <pipe' _ "$ROOT/bin/producer"
+  producer=$started_pid
+  exec 7>pipe
+  wait_for has_created_topic
+  kill -TERM "$producer"
+  ends_with 1 "$producer"
+  exec 7>&-
+  grep -q '^producer: stopped before the first order of the input$' producer.out
+}
+
 @test "--input stopped by a signal: tail from the line it names sends the rest, each once" {
   orders 50000 >file
   start_producer --interval-ms 2 --input file -s producer.flush_timeout_ms=60000
