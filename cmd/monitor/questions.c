@@ -8,6 +8,7 @@
 
 #include "base/standard.h"
 #include "base/stop.h"
+#include "monitor/health/health.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "monitor/report/search_report.h"
@@ -103,7 +104,7 @@ static int answer(struct monitor *m, struct strbuf *out, struct err *e)
     else if (o->services)
         services_report(&a->services, m->figures.now_ms, o->json, out);
     else if (o->by_cause)
-        refused_list_causes(&a->inbox, clock_utc_offset, o->json, out);
+        refused_list_causes(&a->inbox, health_knows_refusals(&m->figures.health), clock_utc_offset, o->json, out);
     else if (o->refused)
         refused_list(&a->inbox, 0, clock_utc_offset, o->json, out);
     if (o->refused && !o->by_cause && !o->json) /* scripts take each object for a refusal */

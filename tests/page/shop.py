@@ -43,7 +43,8 @@ class Journal:
     def record(self, at: float, event_type: str, topic: str, order: dict, **members: object) -> int:
         offset = self.ends[topic]
         self.ends[topic] += 1
-        facts = {f"order_{name}": order[name] for name in ("id", "status", "customer", "total", "currency") if name in order}
+        facts = {f"order_{name}": order[name] for name in ("id", "status", "customer", "total", "currency", "part", "number")
+                 if name in order}
         self.write(at, event_type, kafka_topic=topic, kafka_partition=0, kafka_offset=offset, message_size=200,
                    deserialized=True, kafka_timestamp_ms=int(at * 1000), kafka_key=order["id"], **members, **facts,
                    order_full=order, end=f"0/{offset}")

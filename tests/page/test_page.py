@@ -64,6 +64,12 @@ class PageTest(unittest.TestCase):
                            error)
         return at
 
+    def send_again(self, order_id):
+        """The tracker gets the last record of the order once more, and processes it."""
+        lines = map(json.loads, Path("tracker.events").read_text().splitlines())
+        line = [line for line in lines if line["order_id"] == order_id][-1] | {"outcome": "processed"}
+        self.journal.write(time.time(), **{k: v for k, v in line.items() if k not in ("timestamp", "error", "reason", "dlq")})
+
     def small_shop(self):
         for order_id in ("SO-1", "SO-2", "SO-3"):
             self.event(90, order_id, "created")
@@ -129,11 +135,11 @@ class Questions(PageTest):
         self.open()
         self.search(" SO-3 ")
         self.tab.wait(".headline", f"Created since {clock(self.now - 90 * MINUTE)}. It has waited 1 h 30 min")
-        self.tab.wait(".timeline", "Paid usually follows after 10 min", "Delivered usually follows after 20 min")
+        self.tab.wait(".timeline", "Paid usually follows after 10 min")
         self.assertTrue(self.tab.value("document.title").startswith("SO-3"))
         self.assertEqual(self.tab.text(".timeline details, .facts dt"), "Customer Value", "no payload by default")
         self.search("SO-2")
-        self.tab.wait(".headline", "no VAT number. Last accepted step: created since", "Who helps: Ada, 4711")
+        self.tab.wait(".headline", "no VAT number. Created since", "Who helps: Ada, 4711")
         self.assertNotIn("usually follows", self.tab.text(".timeline"))
         self.tab.click(".refusals a")
         self.tab.click(".commands summary")
@@ -195,7 +201,7 @@ class Questions(PageTest):
         self.tab.wait(".title", "too heavy", "2 refusals")
         self.assertEqual(self.ids(), ["NEW-0", "NEW-1"])
         self.tab.click("#tabs a", "Refused 7")
-        self.tab.wait(".list tbody tr:last-child", "NEW-2", "processed")
+        self.tab.wait(".list tbody tr:last-child", "NEW-2", "corrected")
         self.assertEqual(self.download()[-1][6], "processed")
 
     def test_which_service_is_behind(self):
@@ -253,6 +259,118 @@ class Questions(PageTest):
         self.listen()
         self.open()
         self.tab.wait(".chart", "3 in the last 24 hours")
+
+
+class Company(PageTest):
+    """An order has payments and parcels, and services work side by side."""
+
+    def setUp(self):
+        super().setUp()
+        self.topics = [{"name": "orders"}, {"name": "stock"}, {"name": "payments", "final": []}, {"name": "shipments"}]
+
+    def begin(self):
+        self.journal.write(self.now - DAY, "trace.topics", topics=[{"role": "orders"} | topic for topic in self.topics])
+        shop.write_log(self.now)
+
+    def traced(self, minutes_ago, topic, order_id, status, error="", **order):
+        self.journal.traced(self.now - minutes_ago * MINUTE, topic, {"id": order_id, "status": status} | order, "billing", error)
+
+    def parallel_order(self, order_id, is_paid_first):
+        self.traced(50, "orders", order_id, "CREATED", total=40, currency="EUR")
+        self.traced(49 if is_paid_first else 47, "payments", order_id, "COMPLETED", part=f"PAY-{order_id}")
+        self.traced(48, "stock", order_id, "RESERVED")
+        self.traced(30, "shipments", order_id, "SHIPPED", part=f"BOX-{order_id}")
+        self.traced(10, "shipments", order_id, "DELIVERED", part=f"BOX-{order_id}")
+
+    def test_each_payment_and_parcel_has_its_own_status(self):
+        self.begin()
+        self.parallel_order("7", True)
+        self.traced(29, "shipments", "7", "SHIPPED", part="BOX-7b", number="2026-0007")
+        self.listen()
+        self.open("order=BOX-7b")
+        self.tab.wait(".title", "Order 7 shipped")
+        self.tab.wait(".parts", "PAY-7 completed payments", "BOX-7 delivered shipments", "BOX-7b shipped shipments")
+        self.tab.wait(".timeline", "Completed PAY-7 on payments", "Delivered BOX-7 on shipments")
+        self.tab.wait(".facts", "Number 2026-0007")
+        self.check_view("parts")
+
+    def test_parallel_steps_are_side_by_side_whichever_is_faster(self):
+        self.begin()
+        for n in range(6):
+            self.parallel_order(f"A{n}", n < 4)
+        self.traced(2, "orders", "NEW", "CREATED")
+        for name, topic in (("billing", "orders"), ("warehouse", "orders"), ("shipping", "stock")):
+            self.journal.group(self.now, name, topic, self.journal.ends[topic], 1)
+        self.listen()
+        self.open()
+        self.tab.wait(".flow .name", "Created Completed Reserved Shipped Delivered")
+        self.assertEqual(self.tab.text(".parallel .name"), "Completed Reserved")
+        self.assertEqual(self.tab.text(".branches, .box .also"), "")
+        for n in range(10):
+            self.parallel_order(f"B{n}", False)
+        self.tab.wait(".flow", "16 in all")
+        self.assertEqual(self.tab.text(".parallel .name"), "Completed Reserved")
+        self.check_view("parallel")
+        self.search("NEW")
+        self.tab.wait(".ahead", "Completed usually follows", "Reserved usually follows")
+
+    def test_without_a_dead_letter_topic_refusals_are_unknown(self):
+        self.begin()
+        self.parallel_order("7", True)
+        self.listen()
+        self.open()
+        self.tab.wait(".causes", "Refusals are unknown without a dead letter topic")
+        self.tab.click("#tabs a", "Refused")
+        self.assertNotIn("0 refusals", self.tab.wait("#view:has(.list)", "Refusals are unknown without a dead letter topic"))
+        self.tab.click("#tabs a", "Overview")
+        self.topics.append({"name": "dead-letters", "role": "dead_letter"})
+        self.journal.write(self.now, "trace.topics", topics=[{"role": "orders"} | topic for topic in self.topics])
+        self.tab.wait(".causes", "No refusal is open")
+
+    def test_a_record_that_waits_after_a_redrive_is_sent_again_in_every_view(self):
+        self.topics.append({"name": "dead-letters", "role": "dead_letter"})
+        self.begin()
+        self.traced(9, "orders", "7", "CREATED", "no VAT number", customer="C7")
+        self.traced(5, "orders", "7", "CREATED", customer="C7")
+        self.journal.group(self.now, "billing", "orders", 1, 1)
+        self.listen()
+        for query, selector in (("order=7", ".title .badge"), ("order=7", ".timeline .badge"), ("order=7", ".refusals .badge"),
+                                ("order=C7", ".customer .badge"), ("orders", ".list .badge"), ("refused", ".list .badge")):
+            self.open(query)
+            self.assertNotIn("refused", self.tab.wait(selector, "sent again"), query)
+
+
+class Refusals(PageTest):
+    def test_the_story_and_the_list_show_the_state_that_the_report_has(self):
+        states = {"R": "refused", "P": "processed", "C": "corrected", "D": "dismissed", "O": "refused outdated"}
+        for order_id in states:
+            self.event(9, order_id, "created")
+            self.event(8, order_id, "paid", "no VAT number")
+        self.send_again("P")
+        self.event(0, "C", "paid")
+        self.event(0, "O", "packed")
+        settings = os.environ | {"MONITOR_INDEX_FOLDER": "-"}
+        subprocess.run([MONITOR, "--dismiss", "--order", "D"], env=settings, check=True, capture_output=True)
+        report = map(json.loads, subprocess.check_output([MONITOR, "--refused", "--json"], env=settings).splitlines())
+        self.assertEqual({r["id"]: r["state"] + " outdated" * r["is_outdated"] for r in report}, states)
+        self.listen()
+        self.open("refused")
+        self.tab.wait(".title", "5 refusals")
+        self.assertEqual(self.tab.text(".list .badge"), " ".join(states[order_id] for order_id in self.ids()))
+        for order_id, state in states.items():
+            self.search(order_id)
+            self.tab.wait("h1", f"Order {order_id}")
+            self.assertEqual([self.tab.text(f"{card} .badge") for card in (".timeline", ".refusals")], [state, state])
+            self.assertEqual(self.tab.value("document.querySelectorAll('.timeline li.crit').length"), "refused" in state)
+
+    def test_a_number_sign_is_explained_only_if_it_stands_for_something(self):
+        self.event(9, "SO-1", "paid", "the # key is broken")
+        self.listen()
+        self.open()
+        self.assertNotIn("stands for", self.tab.wait(".causes", "key is broken"))
+        for n in range(2):
+            self.event(0, f"SO-{n}", "packed", f"parcel {n} is too heavy")
+        self.tab.wait(".causes", "parcel # is too heavy", "# stands for a value that varies")
 
 
 class Lists(PageTest):
@@ -332,9 +450,9 @@ class Search(PageTest):
         Path("tracker.events").write_text(Path("tracker.events").read_text() * 2)  # as if all had been reprocessed
         self.listen()
         self.open("order=SO-2")
-        self.tab.wait(".timeline", "refused no VAT number")
-        self.event(0, "SO-2", "paid")
-        self.tab.wait(".timeline", "processed in the end")
+        self.tab.wait(".timeline", "refused Refused at", "no VAT number")
+        self.send_again("SO-2")
+        self.tab.wait(".timeline", "no VAT number; processed at")
         self.assertEqual(self.tab.text(".timeline strong"), "Created Paid")
         self.journal.event(time.time(), {"id": "SO-2", "status": "packed"}, assumed="status 409 <b>")
         self.tab.wait("#view", "Check that your system has this order", "The success is only assumed: status 409 <b>")
@@ -364,6 +482,26 @@ class State(PageTest):
         self.assertNotEqual(self.icon(), well)
         self.tab.click("#state summary")
         self.tab.wait("#state", "For operators: start it again; see ", "docs/alarms.md#freshness")
+
+    def test_while_the_history_is_read_the_page_says_so_and_marks_its_counts(self):
+        self.event(0, "SO-1", "created")
+        self.event(0, "SO-1", "paid")
+        shop.write_log(self.now)
+        self.listen()
+        self.open()
+        self.tab.wait("#state", "All is well")
+        with open("older", "w") as older:  # It has a hole, which needs no room and takes minutes to read.
+            older.write(Path("tracker.events").read_text().replace("SO-1", "SO-0").replace('"shop"', '"old"'))
+            size = older.tell()
+            older.truncate(1 << 39)
+        os.rename("older", "tracker.events.1")
+        self.assertNotIn("All is well", self.tab.wait("#state", "Reading the history", "the counts are partial"))
+        self.tab.wait("#view", "1 open order so far", "1 so far in the last 24 hours", "The refusals are being counted")
+        self.search("SO-0")
+        self.tab.wait("#view", "Reading the history", "% done")
+        os.truncate("tracker.events.1", size)
+        self.tab.wait("h1", "Order SO-0")
+        self.assertNotIn("partial", self.tab.wait("#state", "All is well"))
 
     def test_a_stop_comes_before_what_the_handler_did_until_then(self):
         self.event(2, "SO-1", "created")
@@ -413,7 +551,7 @@ class Views(PageTest):
 
     def hostile_order(self, status, order_id=HOSTILE):
         return {"id": order_id, "status": status, "customer": f"C{HOSTILE}", "total": 1, "currency": "<img src>",
-                "email": f"@{HOSTILE}", "items": [{"name": HOSTILE, HOSTILE: "x" * 300}]}
+                "email": f"@{HOSTILE}", "part": f"P{HOSTILE}", "number": f"N{HOSTILE}", "items": [{"name": HOSTILE, HOSTILE: "x" * 300}]}
 
     def test_of_a_tracker(self):
         for n, status in enumerate(("created", HOSTILE, "x" * 10000)):

@@ -23,6 +23,13 @@ void health_take(struct figures *f);
 /* True if the verdict is not OK, and this rule is its reason or an alarm that repeats no other. */
 bool health_is_cause(const struct health *h, int rule);
 
+/* False if a trace reads no dead letter topic, or a watcher misses dead letters. An empty inbox
+ * proves nothing then. */
+static inline bool health_knows_refusals(const struct health *h)
+{
+    return !h->findings[HEALTH_DLQ].is_unjudged;
+}
+
 /* Returns the address of the rule's entry in the manual: "docs/alarms.md#dlq". */
 struct alarm_part health_guide(const struct figures *f, int rule);
 

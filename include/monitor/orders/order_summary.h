@@ -29,7 +29,8 @@ struct status_summary {
     bool is_last;         /* not final, but most orders never leave it */
     int64_t limit_ms;     /* who waits longer is overdue; 0: none */
     int64_t min_limit_ms; /* of an estimated one: the services must have had time to commit */
-    int column;           /* in a picture of the flow: steps side by side have the same */
+    int column;           /* how many steps come before it, one after the other */
+    int stage;            /* the row of the first step that runs side by side with it, or its own */
     int64_t orders;
     int64_t overdue;
     int64_t today; /* of `orders`, those that came since midnight */

@@ -63,6 +63,12 @@ static inline bool refusal_is_processed(const struct refusal *r)
     return r->state == REFUSAL_PROCESSED || r->state == REFUSAL_CORRECTED;
 }
 
+/* True if it is open although the order has moved on since. */
+static inline bool refusal_is_outdated(const struct refusal *r)
+{
+    return refusal_is_open(r) && r->outdated_ms != 0;
+}
+
 /* Returns the dismissal that covers the latest failure, or NULL. */
 const struct dismissal *refusal_find_dismissal(const struct refusal *r,
                                                const struct dismissals *all);

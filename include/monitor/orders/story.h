@@ -68,6 +68,15 @@ const struct refusal *story_open_refusal(const struct story *s);
 
 /* True if the fact assumes a success, and no other line about its record confirms that. */
 bool story_is_unconfirmed(const struct story *s, size_t fact);
+bool story_has_unconfirmed(const struct story *s);
+
+/* True if the fact is an outcome, and its service has had the same record again. An unconfirmed
+ * success gives way only to another one. */
+bool story_is_superseded(const struct story *s, size_t fact);
+
+/* Of an outcome: the refusal of its record by its service, also if this attempt has succeeded. NULL
+ * if there is none, and for other facts. */
+const struct refusal *story_refusal_of(const struct story *s, size_t fact);
 
 /* True if a trace has written one of its lines. */
 bool story_is_traced(const struct story *s);

@@ -2,6 +2,7 @@
 
 #include <stdbool.h>
 
+#include "base/json_writer.h"
 #include "base/strbuf.h"
 #include "monitor/orders/order_list.h"
 #include "monitor/report/csv.h"
@@ -10,6 +11,9 @@
 
 /* Appends one JSON object and a newline. */
 void list_report_json(const struct order_list *list, struct strbuf *out);
+
+/* Writes a refusal as lists and stories have it; null for NULL. */
+void list_report_put_refusal(struct json_writer *w, const char *key, const struct refusal *r);
 
 /* Writes the titles and the rows. Times are `offset_s` seconds ahead of UTC. */
 void list_report_csv(const struct order_list *list, bool of_refusals, int offset_s, struct csv *c);

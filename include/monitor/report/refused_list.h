@@ -15,9 +15,10 @@
 void refused_list(const struct inbox *s, int64_t closed_since_ms, int (*offset_at)(int64_t ms),
                   bool as_json, struct strbuf *out);
 
-/* Appends the causes of the open ones, each with the commands that deal with it. */
-void refused_list_causes(const struct inbox *s, int (*offset_at)(int64_t ms), bool as_json,
-                         struct strbuf *out);
+/* Appends the causes of the open ones, each with the commands that deal with it. For
+ * `is_known`, see health_knows_refusals. */
+void refused_list_causes(const struct inbox *s, bool is_known, int (*offset_at)(int64_t ms),
+                         bool as_json, struct strbuf *out);
 
 /* Writes the members of one cause into an object that the caller has begun. */
 void refused_list_put_cause(struct json_writer *w, const struct inbox *s,
@@ -28,7 +29,8 @@ void refused_list_put_place(struct json_writer *w, const char *key, struct recor
                             int64_t at_ms);
 
 /* Writes the numbers and the newest causes as an object. */
-void refused_list_put_summary(struct json_writer *w, const char *key, const struct inbox *s);
+void refused_list_put_summary(struct json_writer *w, const char *key, const struct inbox *s,
+                              bool is_known);
 
 /* Appends the records whose success is only assumed, for people. Appends nothing without any. */
 void refused_list_unconfirmed(const struct inbox *s, int (*offset_at)(int64_t ms),

@@ -188,6 +188,38 @@ static void find_columns(struct order_summary *r)
     }
 }
 
+/* Orders reach both steps, and sometimes the one first and sometimes the other. */
+static bool are_parallel(const struct order_summary *r, int a, int b)
+{
+    return r->statuses[a].column == r->statuses[b].column && !r->statuses[a].is_final &&
+           !r->statuses[b].is_final && r->steps[a][b].later > 0 && r->steps[b][a].later > 0;
+}
+
+/* Puts parallel steps next to each other. Which of them is faster changes from minute to minute, so
+ * they are in the order of their names. */
+static void find_stages(struct order_summary *r)
+{
+    for (int first = 0, end; first < r->shown_count; first = end) {
+        int leader = r->shown[first];
+
+        end = first + 1;
+        for (int i = end; i < r->shown_count; i++) {
+            int row = r->shown[i];
+            int at = first;
+
+            if (!are_parallel(r, leader, row))
+                continue;
+            while (at < end && strcmp(r->statuses[r->shown[at]].name, r->statuses[row].name) < 0)
+                at++;
+            memmove(&r->shown[at + 1], &r->shown[at], (size_t)(i - at) * sizeof(*r->shown));
+            r->shown[at] = row;
+            end++;
+        }
+        for (int i = first; i < end; i++)
+            r->statuses[r->shown[i]].stage = r->shown[first];
+    }
+}
+
 void order_summary_finish(struct order_summary *r)
 {
     r->open = r->orders - r->done;
@@ -204,6 +236,7 @@ void order_summary_finish(struct order_summary *r)
     find_columns(r);
     find_unknown_limit(r);
     tell_namesakes_apart(r);
+    find_stages(r);
 }
 
 /* ---- one order ---- */

@@ -324,6 +324,46 @@ bool story_is_unconfirmed(const struct story *s, size_t fact)
     return true;
 }
 
+bool story_has_unconfirmed(const struct story *s)
+{
+    for (size_t i = 0; i < s->facts.count; i++)
+        if (story_is_unconfirmed(s, i))
+            return true;
+    return false;
+}
+
+/* True if both are outcomes of one record at one service. */
+static bool is_same_task(const struct fact *a, const struct fact *b)
+{
+    return a->kind == FACT_OUTCOME && b->kind == FACT_OUTCOME && a->first == b->first &&
+           (!a->group || !b->group || strcmp(a->group, b->group) == 0);
+}
+
+bool story_is_superseded(const struct story *s, size_t fact)
+{
+    const struct fact *f = s->facts.items[fact];
+    bool is_unconfirmed = story_is_unconfirmed(s, fact);
+
+    STORY_EACH_NEAR (i, s, fact) {
+        const struct fact *other = s->facts.items[i];
+        bool is_later = other->line_ms != f->line_ms ? other->line_ms > f->line_ms : i > fact;
+
+        if (is_later && is_same_task(f, other) &&
+            (!is_unconfirmed || fact_is(other, FACT_IS_ASSUMED)))
+            return true;
+    }
+    return false;
+}
+
+const struct refusal *story_refusal_of(const struct story *s, size_t fact)
+{
+    STORY_EACH_NEAR (i, s, fact) {
+        if (s->facts.items[i]->refusal && is_same_task(s->facts.items[fact], s->facts.items[i]))
+            return s->facts.items[i]->refusal;
+    }
+    return NULL;
+}
+
 bool story_is_traced(const struct story *s)
 {
     ARRAY_EACH (f, &s->facts) {

@@ -19,15 +19,26 @@ static const char *error_of(const struct refusal *r)
 
 /* ---- JSON ---- */
 
-static void put_refusal(struct json_writer *w, const struct refusal *r)
+void list_report_put_refusal(struct json_writer *w, const char *key, const struct refusal *r)
 {
-    json_begin_object(w, "refusal");
+    if (!r) {
+        json_null(w, key);
+        return;
+    }
+    json_begin_object(w, key);
     json_string(w, "state", state_of(r));
+    json_string(w, "exact_state", refusal_state_name(r->state));
+    json_bool(w, "is_open", refusal_is_open(r));
+    json_bool(w, "is_outdated", refusal_is_outdated(r));
     json_text(w, "record", r->place);
+    json_text(w, "status", r->status);
+    json_text(w, "part", r->part);
     json_text(w, "service", r->service);
     json_text(w, "refused_by", r->refused_by);
     json_text(w, "cause", r->cause);
     json_text(w, "error", error_of(r));
+    json_time(w, "refused", r->refused_ms);
+    json_known_time(w, "processed", refusal_is_processed(r) ? r->processed_ms : 0);
     if (r->dismissal) {
         json_text(w, "dismissed_by", r->dismissal->by);
         json_text(w, "note", r->dismissal->note);
@@ -47,10 +58,7 @@ static void put_row(struct json_writer *w, const struct list_row *row)
     json_known(w, "limit_ms", row->limit_ms ? row->limit_ms : -1);
     json_bool(w, "is_open", row->is_open);
     json_bool(w, "is_overdue", row->is_overdue);
-    if (row->refusal)
-        put_refusal(w, row->refusal);
-    else
-        json_null(w, "refusal");
+    list_report_put_refusal(w, "refusal", row->refusal);
     json_end_object(w);
 }
 

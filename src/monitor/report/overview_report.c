@@ -22,7 +22,7 @@ static void put_statuses(struct json_writer *w, const struct order_summary *r)
         json_text(w, "status", r->statuses[status].name);
         json_text(w, "label", r->statuses[status].label);
         json_text(w, "topic", r->statuses[status].topic);
-        json_int(w, "column", r->statuses[status].column);
+        json_text(w, "stage", r->statuses[r->statuses[status].stage].name);
         json_end_object(w);
     }
     json_end_array(w);
@@ -124,8 +124,10 @@ static void put_cause(struct json_writer *w, const struct inbox *inbox, const st
     json_begin_object(w, NULL);
     if (t->open) {
         refused_list_put_cause(w, inbox, t->open);
+        json_bool(w, "varies", inbox_cause_varies(t->open));
     } else {
         json_text(w, "cause", t->today > 1 ? t->latest->cause : t->latest->wording);
+        json_bool(w, "varies", t->today > 1 && strcmp(t->latest->cause, t->latest->wording) != 0);
         json_text(w, "key", t->latest->cause);
         json_text(w, "service", t->latest->service);
         json_int(w, "open", 0);

@@ -70,6 +70,7 @@ static void add_refusal_json(const struct refusal *r, struct strbuf *out)
     json_known_time(&w, "processed", refusal_is_processed(r) && !is_traced ? r->processed_ms : 0);
     json_bool(&w, "open", refusal_is_open(r));
     json_string(&w, "state", refusal_state_name(r->state));
+    json_bool(&w, "is_outdated", refusal_is_outdated(r));
     json_text(&w, "part", r->part);
     json_text(&w, "service", r->service);
     if (is_traced)
@@ -242,8 +243,8 @@ static void add_cause_text(const struct inbox *s, const struct inbox_cause *c,
     strbuf_adds(out, "\n\n");
 }
 
-void refused_list_causes(const struct inbox *s, int (*offset_at)(int64_t ms), bool as_json,
-                         struct strbuf *out)
+void refused_list_causes(const struct inbox *s, bool is_known, int (*offset_at)(int64_t ms),
+                         bool as_json, struct strbuf *out)
 {
     bool needs_legend = false;
 
@@ -263,7 +264,10 @@ void refused_list_causes(const struct inbox *s, int (*offset_at)(int64_t ms), bo
         return;
     if (needs_legend)
         strbuf_adds(out, "In a cause, " CAUSE_LEGEND ".\n");
-    if (s->open == 0)
+    if (s->open == 0 && !is_known)
+        strbuf_adds(out, s->is_trace ? "Refusals are unknown without a dead letter topic"
+                                     : "Refusals may be unknown");
+    else if (s->open == 0)
         strbuf_adds(out, "No refusal is open");
     else
         strbuf_addf(out, "%" PRId64 " refusal%s open, with %zu cause%s", s->open,
@@ -273,13 +277,15 @@ void refused_list_causes(const struct inbox *s, int (*offset_at)(int64_t ms), bo
     strbuf_addc(out, '\n');
 }
 
-void refused_list_put_summary(struct json_writer *w, const char *key, const struct inbox *s)
+void refused_list_put_summary(struct json_writer *w, const char *key, const struct inbox *s,
+                              bool is_known)
 {
     json_begin_object(w, key);
     json_int(w, "open", s->open);
     json_int(w, "dismissed", s->dismissed);
     json_known_time(w, "oldest", s->oldest_ms);
     json_bool(w, "is_complete", s->is_complete);
+    json_bool(w, "is_known", is_known);
     json_int(w, "cause_count", (int64_t)s->cause_count);
     json_begin_array(w, "causes");
     for (size_t i = 0; i < MIN(s->cause_count, CAUSES_IN_JSON); i++)

@@ -403,7 +403,7 @@ void report_json(const struct figures *f, struct strbuf *out)
     add_orders(&w, f);
     if (f->order_summary)
         add_order_summary(&w, "orders", f->order_summary);
-    refused_list_put_summary(&w, "refusals", f->inbox);
+    refused_list_put_summary(&w, "refusals", f->inbox, health_knows_refusals(&f->health));
     if (f->services) {
         json_begin_object(&w, "trace");
         services_report_put(&w, f->services, f->now_ms);

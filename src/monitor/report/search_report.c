@@ -5,9 +5,11 @@
 
 #include "base/json_writer.h"
 #include "base/utf8.h"
+#include "monitor/report/list_report.h"
 #include "monitor/report/story_report.h"
 #include "monitor/report/trace_story.h"
 #include "monitor/text/format.h"
+#include "order/status_words.h"
 
 /* ---- nothing was found ---- */
 
@@ -92,6 +94,7 @@ static void put_similar(struct json_writer *w, const struct search *s, int i)
     ARRAY_EACH (order, &list.rows) {
         json_string(w, "status", order->status);
         json_time(w, "since", order->since_ms);
+        list_report_put_refusal(w, "refusal", order->refusal);
     }
     json_end_object(w);
     order_list_release(&list);
@@ -168,6 +171,8 @@ static void put_status(const struct writing *x)
     json_bool(x->w, "is_final", story_is_final(s));
     json_bool(x->w, "is_overdue", order_summary_is_overdue(orders, s, x->order.now_ms));
     json_bool(x->w, "refused", story_open_refusal(s) != NULL);
+    list_report_put_refusal(x->w, "refusal", story_open_refusal(s));
+    json_bool(x->w, "is_unconfirmed", story_has_unconfirmed(s));
     json_known_time(x->w, "since", s->exists ? s->now.since_ms : 0);
     if (story_is_traced(s))
         trace_story_put_order(x->w, &x->order);
@@ -213,6 +218,15 @@ static void put_message(struct json_writer *w, const struct journal_line *line)
         put_value(w, "message", &line->raw);
 }
 
+static void put_label(struct json_writer *w, const struct fact *f)
+{
+    const char *name = fact_is(f, FACT_IS_TOMBSTONE) ? "deleted" : f->status ? f->status->name : "";
+    char label[STATUS_SIZE];
+
+    status_label(name, strlen(name), label);
+    json_text(w, "label", label);
+}
+
 /* Writes the members of an event whose line has been read. */
 static void put_event(const struct writing *x, size_t at)
 {
@@ -224,8 +238,10 @@ static void put_event(const struct writing *x, size_t at)
         put_message(w, line);
     json_time(w, "time", f->at_ms);
     json_string(w, "status", f->status ? f->status->name : "");
+    put_label(w, f);
     if (f->part)
         json_text(w, "part", f->part);
+    json_bool(w, "is_superseded", story_is_superseded(x->order.story, at));
     if (line->trace)
         json_null(w, "outcome");
     else
@@ -238,8 +254,7 @@ static void put_event(const struct writing *x, size_t at)
         put_value(w, "group", &line->watched_group);
     if (story_is_unconfirmed(x->order.story, at))
         put_value(w, "assumed", &line->assumed);
-    if (f->kind == FACT_OUTCOME && f->refusal)
-        json_string(w, "refusal", refusal_state_name(f->refusal->state));
+    list_report_put_refusal(w, "refusal", story_refusal_of(x->order.story, at));
     put_value(w, "reason", &line->reason);
     put_value(w, "error", &line->error);
     json_int(w, "attempts", line->attempts);
@@ -259,7 +274,41 @@ static void put_parts(const struct writing *x)
         json_text(x->w, "id", part->id);
         json_text(x->w, "topic", part->latest->log->topic->facts.name);
         json_text(x->w, "status", part->latest->status->name);
+        put_label(x->w, part->latest);
+        json_bool(x->w, "is_final", part->latest->status->is_final);
         json_time(x->w, "since", part->since_ms);
+        json_end_object(x->w);
+    }
+    json_end_array(x->w);
+}
+
+static void put_refusals(const struct writing *x)
+{
+    json_begin_array(x->w, "refusals");
+    ARRAY_EACH (r, &x->order.story->refusals)
+        list_report_put_refusal(x->w, NULL, *r);
+    json_end_array(x->w);
+}
+
+/* The steps that the order waits for. A refused order does not move. */
+static void put_lacking(const struct writing *x)
+{
+    const struct story *s = x->order.story;
+    const struct order_summary *orders = &x->search->answers->orders;
+    const struct status_summary *now = order_summary_status(orders, s->now.step);
+    const struct status_summary *rows[STATUS_ROWS];
+    bool moves = s->exists && !story_is_final(s) && !story_open_refusal(s) && now->p95_ms >= 0 &&
+                 !now->is_last;
+    int count = moves ? order_summary_lacking(orders, s, rows) : 0;
+
+    json_begin_array(x->w, "lacks");
+    for (int i = 0; i < count; i++) {
+        const struct order_step *step =
+            &orders->steps[now - orders->statuses][rows[i] - orders->statuses];
+
+        json_begin_object(x->w, NULL);
+        json_text(x->w, "status", rows[i]->name);
+        json_known(x->w, "usual_ms", step->count ? step->usual_ms : -1);
         json_end_object(x->w);
     }
     json_end_array(x->w);
@@ -274,6 +323,8 @@ static void put_order(struct writing x, const struct story *s)
     json_string(x.w, "customer", s->customer ? s->customer : "");
     put_total(&x);
     put_parts(&x);
+    put_refusals(&x);
+    put_lacking(&x);
     json_bool(x.w, "is_whole", s->facts.count <= SEARCH_EVENTS_MAX);
     json_begin_array(x.w, "events");
     for (size_t i = 0; i < s->facts.count; i++) {

@@ -261,7 +261,6 @@ static void add_line(struct strbuf *out, const struct strbuf *line)
 static void add_title(const struct table *t, const struct story *s, struct strbuf *out)
 {
     LOCAL_STRBUF title = {0};
-    size_t i = 0;
 
     strbuf_addf(&title, "order %s", s->id ? s->id : t->search->id);
     if (s->number)
@@ -275,9 +274,7 @@ static void add_title(const struct table *t, const struct story *s, struct strbu
             &title, GAP "%s since %s",
             status_without_package(order_summary_name(&t->search->answers->orders, s->now.step)),
             format_minute(s->now.since_ms, t->offset_at(s->now.since_ms)).text);
-    while (i < s->facts.count && !story_is_unconfirmed(s, i))
-        i++;
-    if (i < s->facts.count)
+    if (story_has_unconfirmed(s))
         strbuf_adds(&title, GAP "UNCONFIRMED");
     add_line(out, &title);
 }

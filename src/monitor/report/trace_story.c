@@ -9,6 +9,7 @@
 #include "base/utf8.h"
 #include "monitor/orders/holdup.h"
 #include "monitor/orders/search.h"
+#include "monitor/report/list_report.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/story_report.h"
 #include "monitor/text/format.h"
@@ -394,7 +395,6 @@ static void put_copy(struct json_writer *w, const struct fact *copy, int retries
     cause_make(text, copy->detail->error_class, copy->detail->error);
     json_text(w, "cause", text);
     json_int(w, "retries", retries);
-    json_text(w, "refusal", copy->refusal ? refusal_state_name(copy->refusal->state) : NULL);
     refused_list_put_place(
         w, "copy",
         (struct record_place){copy->log->topic->facts.name, copy->log->partition, copy->offset},
@@ -418,6 +418,7 @@ void trace_story_put_order(struct json_writer *w, const struct trace_story *t)
         json_begin_object(w, NULL);
         json_text(w, "name", s->facts.items[i]->owner);
         json_string(w, "state", service_state_name(s->facts.items[i]->state));
+        list_report_put_refusal(w, "refusal", s->facts.items[i]->refusal);
         put_copy(w, s->facts.items[i], story_count_retries(s, i));
         json_end_object(w);
     }
@@ -433,6 +434,7 @@ void trace_story_put_event(struct json_writer *w, const struct trace_story *t, s
     json_begin_array(w, "services");
     ARRAY_EACH (v, &views) {
         const char *why = why_waiting(t, v, at);
+        bool has_refused = v->state == SERVICE_REFUSED || v->state == SERVICE_RESENT;
         LOCAL_STRBUF text = {0};
 
         add_state(t, v, at, &text);
@@ -443,6 +445,7 @@ void trace_story_put_event(struct json_writer *w, const struct trace_story *t, s
         json_string(w, "state", service_state_name(v->state));
         json_text(w, "text", text.data);
         json_bool(w, "is_stuck", wait_of(t, v, at).is_stuck);
+        list_report_put_refusal(w, "refusal", has_refused ? v->copy->refusal : NULL);
         put_copy(w, v->copy, v->retries);
         json_end_object(w);
     }

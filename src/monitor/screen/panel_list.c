@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/health/health.h"
 #include "monitor/screen/panel_tables.h"
 
 /* ---- empty lists say why ---- */
@@ -45,6 +46,9 @@ static void say_none_open(const struct view *v, struct strbuf *out)
         strbuf_addf(out, "no cause with \"%s\"   Esc shows all", v->ui->filter);
     else if (!inbox->is_complete)
         strbuf_adds(out, "none so far; not all of the journal is counted");
+    else if (!health_knows_refusals(&v->figures->health))
+        strbuf_adds(out, v->figures->services ? "refusals are unknown without a dead letter topic"
+                                              : "refusals may be unknown");
     else
         strbuf_adds(out, "no refusal is open");
 }

@@ -277,6 +277,23 @@ is_unknown() { # ID
   done
 }
 
+@test "the store becomes complete while somebody searches without a pause" {
+  local searchers=() n
+  event 90 SO-0 created
+  awk -v FS='SO-0|"kafka_offset":0' '{ for (n = 1; n <= 100000; n++) print $1 "\"kafka_offset\":" n $2 "SO-" n $3 "SO-" n $4 }' \
+    tracker.events >tracker.events.1
+  listen
+  for n in 1 2 3; do # each asks for other orders, over one connection
+    start_in_background "answers.$n" curl -sS -b "order-monitor-$port=$KEY" "http://127.0.0.1:$port/order?id=SO-[$n-100000000:3]"
+    searchers+=("$started_pid")
+  done
+  wait_for grep -q '"events"' answers.1
+  for n in "${searchers[@]}"; do
+    is_alive "$n"
+  done
+  get /json -b "order-monitor-$port=$KEY" | jq -e '.refusals.is_complete and .orders.orders == 100001'
+}
+
 @test "a search for an order from before --since ends, and says why it shows nothing" {
   shop
   event 0 SO-9 created

@@ -1,10 +1,10 @@
 // New orders in each of the last 24 hours, next to what is usual: the median of the same hour on the seven days before.
 
-/** @import {Overview} from './types.js' */
+/** @import {Overview, Shop} from './types.js' */
 
 import { h } from './dom.js';
 import { card, fold, table } from './parts.js';
-import { clock, HOUR_MS, now, number, plural } from './words.js';
+import { clock, HOUR_MS, now, number, plural, soFar } from './words.js';
 
 const HOURS = 24;
 const DAYS = 7;
@@ -101,13 +101,13 @@ function picture(hours) {
 }
 
 /**
- * @param {Overview} overview
+ * @param {Shop} shop
  * @returns {Element}
  */
-export function chartCard({ arrivals }) {
-  const hours = hoursOf(arrivals);
+export function chartCard(shop) {
+  const hours = hoursOf(shop.overview.arrivals);
   const all = hours.reduce((count, hour) => count + hour.orders, 0);
-  return card('chart', 'New orders per hour', `${number(all)} in the last 24 hours`,
+  return card('chart', 'New orders per hour', `${soFar(shop, number(all))} in the last 24 hours`,
     picture(hours),
     h('p.legend', null,
       h('span.orders', null, 'new orders'),

@@ -1,6 +1,7 @@
 // The picture of the statuses. The way that most orders take is a row of boxes with arrows between them, which wraps like
 // text, and runs downwards on a phone. Any other status hangs below the box from which orders mostly reach it. Steps that
-// are no arrow, such as those back to an earlier status, are named in the box where they end.
+// are no arrow, such as those back to an earlier status, are named in the box where they end. Statuses that the
+// monitor puts into one stage, because their services work at the same time, are drawn side by side between the same arrows.
 
 /** @import {Child} from './dom.js' */
 /** @import {Service, Shop, Status, Step} from './types.js' */
@@ -10,13 +11,16 @@ import { h } from './dom.js';
 import { badge, card, empty, link } from './parts.js';
 import { stateOf } from './services.js';
 import { countOverdue } from './state.js';
-import { age, capital, number, plural, roughly, roughSum, statusLabel, sum } from './words.js';
+import { age, capital, number, plural, roughly, roughSum, soFar, statusLabel, sum } from './words.js';
 
 const NAMED = 3; // services at an arrow, and other steps in a box
 
 /**
  * @typedef {object} Box
- * @property {Status} status
+ * @property {string} stage
+ * @property {Status[]} statuses more than one if they run side by side
+ * @property {Step[]} into the steps from other stages
+ * @property {number} leaving how many steps lead to other stages
  * @property {Step} [arrow] by which orders come from an earlier status
  * @property {Box[]} next the boxes that its arrows lead to, the most frequent one first
  */
@@ -33,16 +37,51 @@ function arrowAmong(steps) {
 
 /**
  * @param {Shop} shop
+ * @param {string} status
+ * @returns {string}
+ */
+function stageName({ overview }, status) {
+  return overview.statuses.find((s) => s.status === status)?.stage ?? status;
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {Step[]} from stage to stage, each with the time of the most frequent step that it stands for
+ */
+function stepsBetweenStages(shop) {
+  /** @type {Map<string, Step>} */
+  const joined = new Map();
+  for (const step of [...shop.overview.steps].sort((a, b) => b.count - a.count)) {
+    const [from, to] = [stageName(shop, step.from), stageName(shop, step.to)];
+    const key = JSON.stringify([from, to]);
+    const known = joined.get(key);
+    if (known) known.count += step.count;
+    else if (from !== to) joined.set(key, { ...step, from, to });
+  }
+  return [...joined.values()];
+}
+
+/**
+ * @param {Shop} shop
  * @returns {Box[]} those that no arrow leads to
  */
-function connect({ report, overview: { steps } }) {
+function connect(shop) {
+  const { statuses } = shop.report.orders;
+  const steps = stepsBetweenStages(shop);
   /** @type {Map<string, Box>} */
   const earlier = new Map();
-  for (const status of report.orders.statuses) {
-    const arrow = arrowAmong([...earlier.keys()].flatMap((from) => steps.filter((s) => s.from === from && s.to === status.status)));
-    const box = { status, arrow, next: [] };
-    if (arrow) earlier.get(arrow.from)?.next.push(box);
-    earlier.set(status.status, box);
+  for (const stage of new Set(statuses.map((s) => stageName(shop, s.status)))) {
+    const into = steps.filter((s) => s.to === stage);
+    const box = {
+      stage,
+      statuses: statuses.filter((s) => stageName(shop, s.status) === stage),
+      into,
+      leaving: steps.filter((s) => s.from === stage).reduce((all, s) => all + s.count, 0),
+      arrow: arrowAmong([...earlier.keys()].flatMap((from) => into.filter((s) => s.from === from))),
+      next: [],
+    };
+    if (box.arrow) earlier.get(box.arrow.from)?.next.push(box);
+    earlier.set(stage, box);
   }
   for (const box of earlier.values()) box.next.sort((a, b) => (b.arrow?.count ?? 0) - (a.arrow?.count ?? 0));
   return [...earlier.values()].filter((box) => !box.arrow);
@@ -69,20 +108,20 @@ function mainWay(box) {
  * @param {Box} box
  * @returns {Child}
  */
-function otherSteps(shop, { status, arrow }) {
-  const names = shop.overview.steps.filter((s) => s.to === status.status && s !== arrow)
-    .sort((a, b) => b.count - a.count).map((s) => statusLabel(shop, s.from));
+function otherSteps(shop, { into, arrow }) {
+  const names = into.filter((s) => s !== arrow).sort((a, b) => b.count - a.count).map((s) => statusLabel(shop, s.from));
   const more = names.length > NAMED ? ` and ${names.length - NAMED} more` : '';
   return names.length && h('p.also', null, `${arrow ? 'also' : 'sometimes'} after ${names.slice(0, NAMED).join(', ')}${more}`);
 }
 
 /**
  * @param {Shop} shop
- * @param {Box} box
+ * @param {Status} counts
+ * @param {Child} remark
  * @returns {Element}
  */
-function boxOf(shop, box) {
-  const { status, is_final: isFinal, orders, today, value, overdue, oldest_since: oldest, oldest_id: oldestId } = box.status;
+function statusBox(shop, counts, remark) {
+  const { status, is_final: isFinal, orders, today, value, overdue, oldest_since: oldest, oldest_id: oldestId } = counts;
   const list = { orders: true, status };
   const count = isFinal ? today : orders;
   const amounts = Object.entries(value).map(([currency, total]) => ({ currency, total }));
@@ -95,7 +134,18 @@ function boxOf(shop, box) {
     !isFinal && oldest && h('p', null, link(address({ order: oldestId }), `oldest ${age(oldest)}`)),
     overdue && countOverdue(shop.report)
       && badge('warn', `${number(overdue)} overdue`, address({ ...list, overdue: true })),
-    otherSteps(shop, box));
+    remark);
+}
+
+/**
+ * @param {Shop} shop
+ * @param {Box} box
+ * @returns {Element}
+ */
+function boxOf(shop, box) {
+  if (box.statuses.length === 1) return statusBox(shop, box.statuses[0], otherSteps(shop, box));
+  return h('div.parallel', null, h('p.also', null, 'in any order'),
+    ...box.statuses.map((status) => statusBox(shop, status, null)), otherSteps(shop, box));
 }
 
 /**
@@ -111,13 +161,13 @@ function readerLink(service) {
 
 /**
  * @param {Shop} shop
- * @param {string} status
- * @returns {Service[]} those that read this status; none if all statuses are on one topic
+ * @param {Box} box
+ * @returns {Service[]} those that read its statuses; none if all statuses are on one topic
  */
-function readersOf({ report, overview }, status) {
-  const topic = overview.statuses.find((s) => s.status === status)?.topic ?? '';
-  const isShared = overview.statuses.every((s) => !s.topic || s.topic === topic) && overview.steps.length > 1;
-  return isShared ? [] : (report.trace?.services ?? []).filter((s) => s.topics.includes(topic));
+function readersOf({ report, overview }, { stage }) {
+  const topics = overview.statuses.filter((s) => s.stage === stage).map((s) => s.topic);
+  const isShared = overview.statuses.every((s) => !s.topic || s.topic === topics[0]) && overview.steps.length > 1;
+  return isShared ? [] : (report.trace?.services ?? []).filter((s) => topics.some((topic) => s.topics.includes(topic)));
 }
 
 /**
@@ -151,11 +201,11 @@ function arrowOf(readers, step) {
  */
 function branchOf(shop, box, stage) {
   const arrow = /** @type {Step} */ (box.arrow);
-  const leaving = shop.overview.steps.filter((s) => s.from === arrow.from).reduce((all, s) => all + s.count, 0);
+  const leaving = withFollowers(stage).find((b) => b.stage === arrow.from)?.leaving ?? arrow.count;
   const percent = (100 * arrow.count) / leaving;
   const share = `${percent < 1 ? 'under 1' : Math.round(percent)} %`;
-  const after = arrow.from === stage.status.status ? '' : ` after ${statusLabel(shop, arrow.from)}`;
-  return h('li', { 'data-key': box.status.status },
+  const after = arrow.from === stage.stage ? '' : ` after ${statusLabel(shop, arrow.from)}`;
+  return h('li', { 'data-key': box.stage },
     h('p.turn', null, `${percent < 100 ? share : ''}${after}, ${usually(arrow)}`), boxOf(shop, box));
 }
 
@@ -167,10 +217,10 @@ function branchOf(shop, box, stage) {
 function stageOf(shop, box) {
   const [next, ...others] = box.next;
   const branches = others.flatMap(withFollowers);
-  return h('li.stage', { 'data-key': box.status.status },
+  return h('li.stage', { 'data-key': box.stage },
     boxOf(shop, box),
     branches.length && h('ul.branches', null, ...branches.map((branch) => branchOf(shop, branch, box))),
-    next && arrowOf(readersOf(shop, box.status.status), next.arrow));
+    next && arrowOf(readersOf(shop, box), next.arrow));
 }
 
 /**
@@ -183,7 +233,6 @@ function caveats({ report }) {
   return [
     // Fewer wait for less than a second.
     waiting > (rate ?? 0) && `${isStale ? 'At least ' : ''}${plural(waiting, 'event waits', 'events wait')} in Kafka.`,
-    orders.not_followed && `The ${number(orders.not_followed)} oldest open orders are left out.`,
     orders.lacks && `This monitor lacks ${orders.lacks}.`,
   ].filter(Boolean).join(' ');
 }
@@ -194,12 +243,13 @@ function caveats({ report }) {
  */
 export function flowCard(shop) {
   const { orders, open, statuses } = shop.report.orders;
+  if (!orders && !shop.report.refusals.is_complete) return card('flow', 'Orders', null, empty('The orders are being counted.'));
   if (!orders) return card('flow', 'No orders yet', caveats(shop), empty('Orders appear here as soon as the tracker has read them from Kafka.'));
   if (!statuses.length) {
-    return card('flow', link(address({ orders: true }), plural(orders, 'order')), caveats(shop),
+    return card('flow', link(address({ orders: true }), soFar(shop, plural(orders, 'order'))), caveats(shop),
       empty('These orders have no life cycle: all have the same status, or none.'));
   }
   const stages = connect(shop).flatMap(mainWay);
-  return card('flow', link(address({ orders: true, open: true }), plural(open, 'open order')), caveats(shop),
+  return card('flow', link(address({ orders: true, open: true }), soFar(shop, plural(open, 'open order'))), caveats(shop),
     h('ol.stages', null, ...stages.map((box) => stageOf(shop, box))));
 }

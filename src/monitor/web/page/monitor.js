@@ -9,7 +9,7 @@ export class NeedsKey extends Error {}
 /** The monitor has answered, but cannot do what was asked. The message is its reason. */
 export class Declined extends Error {}
 
-/** The monitor is still reading or searching. */
+/** The monitor is still reading the history. */
 export class NotYet extends Error {
   /** @param {number} percent */
   constructor(percent) {

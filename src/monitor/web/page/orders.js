@@ -1,13 +1,14 @@
 // The list of orders, and the overdue ones on the overview.
 
 /** @import {Child} from './dom.js' */
-/** @import {List, Row, Shop} from './types.js' */
+/** @import {Row, Shop} from './types.js' */
 
 import { address, asked, changed } from './address.js';
 import { h } from './dom.js';
 import { chip, csvLink, listCard, rowKey, sortBy } from './list.js';
 import { askList } from './monitor.js';
 import { badge, card, link, orderLink, soft, table } from './parts.js';
+import { refusalBadges } from './refused.js';
 import { countOverdue } from './state.js';
 import { age, capital, duration, money, number, plural, statusLabel, sum, time } from './words.js';
 
@@ -19,7 +20,7 @@ const CURRENCIES = 4; // in the title
  * @returns {Child[]}
  */
 function remark({ refusal, is_overdue: isOverdue, limit_ms: limitMs }) {
-  if (refusal) return [badge('crit', 'refused'), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.error)];
+  if (refusal) return [...refusalBadges(refusal), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.error)];
   return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${duration(limitMs ?? 0)}`)] : [];
 }
 
@@ -56,30 +57,18 @@ function chips(shop) {
 
 /**
  * @param {Shop} shop
- * @param {List} list
- * @returns {Child}
- */
-function caveats({ report }, { forgotten }) {
-  const text = [
-    forgotten && `The ${number(forgotten)} oldest orders are in no list, but the search finds them.`,
-    report.orders.lacks && `This monitor lacks ${report.orders.lacks}, so orders may be further along.`,
-  ].filter(Boolean).join(' ');
-  return text && h('p.soft', null, text);
-}
-
-/**
- * @param {Shop} shop
  * @returns {Promise<Child[]>}
  */
 export async function ordersView(shop) {
   const list = await askList(location.search);
+  const { lacks } = shop.report.orders;
   return [
     h('div.title', null, h('h1', null, titleOf(shop)),
       h('p', null, [plural(list.count, 'order'), sum(list.value, CURRENCIES)].filter(Boolean).join(' worth ')), csvLink(list)),
     listCard(list, {
       columns: [
         { title: 'Order', sort: sortBy('id'), cell: (o) => o.id && orderLink(o.id) },
-        { title: 'Status', sort: sortBy('status'), cell: (o) => statusLabel(shop, o.status) },
+        { title: 'Status', kind: 'status', sort: sortBy('status'), cell: (o) => statusLabel(shop, o.status) },
         { title: 'Customer', sort: sortBy('customer'), cell: (o) => o.customer && orderLink(o.customer) },
         { title: 'In status since', kind: 'time.named', sort: sortBy('since', true), cell: (o) => time(o.since) },
         { title: 'Waiting', kind: 'number.named', cell: (o) => o.is_open && age(o.since) },
@@ -91,7 +80,7 @@ export async function ordersView(shop) {
       none: 'No orders match.',
       keyOf: rowKey,
     }),
-    caveats(shop, list)];
+    lacks && h('p.soft', null, `This monitor lacks ${lacks}, so orders may be further along.`)];
 }
 
 /**
@@ -103,7 +92,7 @@ export async function overdueCard(shop) {
   const overdue = { orders: true, overdue: true };
   const { count, rows } = await askList(address({ ...overdue, sort: 'since', rows: `${ON_OVERVIEW}` }));
   return count && card('overdue', 'Longest overdue', link(address(overdue), `${number(count)} overdue`), table([
-    { title: 'Order', cell: (o) => [o.id && orderLink(o.id), o.refusal && ' ', o.refusal && badge('crit', 'refused')] },
+    { title: 'Order', cell: (o) => [o.id && orderLink(o.id), o.refusal && ' ', ...refusalBadges(o.refusal)] },
     { title: 'Status', cell: (o) => statusLabel(shop, o.status) },
     { title: 'Waiting', kind: 'number.named', cell: (o) => age(o.since) },
     { title: 'Limit', kind: 'number.named', cell: (o) => soft(duration(o.limit_ms ?? 0)) },

@@ -16,10 +16,10 @@ import { causesCard, refusedView } from './refused.js';
 import { searchView } from './search.js';
 import { servicesCard, servicesView } from './services.js';
 import { showSilence, showState } from './state.js';
-import { number, setClock } from './words.js';
+import { number, setClock, soFar } from './words.js';
 
 const REFRESH_MS = 5000;
-const SEARCHING_MS = 500;
+const READING_MS = 500;
 const HIDDEN_MS = 20000; // A tab in the background shows only its title and its icon.
 
 const searchBox = /** @type {HTMLInputElement} */ (byId('order'));
@@ -36,7 +36,7 @@ let shownAddress = /** @type {?string} */ (null);
  */
 async function overview(known) {
   return [h('h1.unseen', null, 'Overview'), flowCard(known),
-    h('div.columns', null, chartCard(known.overview), h('div.stack', null, causesCard(known), await overdueCard(known))),
+    h('div.columns', null, chartCard(known), h('div.stack', null, causesCard(known), await overdueCard(known))),
     servicesCard(known)];
 }
 
@@ -52,13 +52,14 @@ function viewAsked() {
 }
 
 /** @param {Shop} known */
-function showHeader({ report, overview: { fields } }) {
+function showHeader(known) {
+  const { report, overview: { fields } } = known;
   const tab = (/** @type {string} */ name, /** @type {string} */ href, /** @type {Child} */ count = null) => h('a',
     { href, 'aria-current': name === viewAsked().tab && 'page' }, name, count && ' ', count);
   const { open } = report.refusals;
   show('name', (!report.trace && report.partitions.at(0)?.topic) || 'Order tracker');
   show('tabs', tab('Overview', './'), tab('Orders', address({ orders: true })),
-    tab('Refused', address({ refused: true }), open && badge('crit', number(open))),
+    tab('Refused', address({ refused: true }), open && badge('crit', soFar(known, number(open)))),
     report.trace && tab('Services', address({ services: true })));
   searchBox.placeholder = fields.length ? `Order, customer, ${fields[0]} …` : 'Order or customer';
   byId('search').hidden = false;
@@ -98,7 +99,7 @@ async function makeView(known) {
       return { content: [h('h1', null, 'The monitor cannot show this'), reason], isFinal: true };
     }
     if (!(error instanceof NotYet)) throw error;
-    const content = [h('h1', null, 'Searching'), empty(`${error.percent} % of the journals are read.`)];
+    const content = [h('h1', null, 'Reading the history'), empty(`${error.percent} % done. The answer then appears here.`)];
     return { content: shownAddress === location.search ? null : content, isFinal: false };
   }
 }
@@ -118,7 +119,7 @@ async function refresh(reusesShop = false) {
     showTitle(showState(known.report));
     if (view?.content) show('view', ...view.content);
     if (view?.isFinal) shownAddress = location.search;
-    if (view && (!view.isFinal || reusesShop)) waitMs = SEARCHING_MS;
+    if (view && (!view.isFinal || reusesShop)) waitMs = READING_MS;
   } catch (error) {
     if (mine !== turn) return;
     if (error instanceof NeedsKey) {

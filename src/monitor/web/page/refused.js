@@ -8,21 +8,34 @@ import { h } from './dom.js';
 import { chip, csvLink, listCard, sortBy } from './list.js';
 import { askList } from './monitor.js';
 import { badge, card, countLink, empty, fold, link, orderLink, soft, table } from './parts.js';
-import { money, now, number, plural, roughly, roughSum, statusLabel, time } from './words.js';
+import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
 const ON_OVERVIEW = 5;
 
-/** @type {Record<Refusal['state'], 'ok'|'warn'|'crit'|'plain'>} */
-const KINDS = { refused: 'crit', 'sent again': 'warn', processed: 'ok', dismissed: 'plain' };
+/** @type {Record<Refusal['exact_state'], 'ok'|'warn'|'crit'|'plain'>} */
+const KINDS = { refused: 'crit', 'sent again': 'warn', processed: 'ok', corrected: 'ok', dismissed: 'plain' };
+
+/**
+ * @param {Shop} shop
+ * @param {string} none what to say if there certainly is no refusal
+ * @returns {string}
+ */
+function whyNone({ report: { refusals, notes, trace } }, none) {
+  if (!refusals.is_complete) return 'The refusals are being counted.';
+  if (!refusals.is_known) return trace ? 'Refusals are unknown without a dead letter topic.' : 'Refusals may be unknown.';
+  const blind = notes.find((n) => n.note === 'unknown_refusals');
+  return blind ? `No refusal is known. ${blind.text}.` : none;
+}
 
 /**
  * @param {Shop} shop
  * @param {number} max
  * @returns {Child[]} the monitor sends the most frequent cause of today first
  */
-function causesTable({ overview, report }, max) {
+function causesTable(shop, max) {
+  const { overview } = shop;
   const causes = overview.causes.slice(0, max);
-  if (!causes.length) return [empty(report.refusals.is_complete ? 'No refusal is open.' : 'The refusals are being counted.')];
+  if (!causes.length) return [empty(whyNone(shop, 'No refusal is open.'))];
   const open = (/** @type {Cause} */ c) => causeAddress(c.key, c.service);
   const today = (/** @type {Cause} */ c) => causeAddress(c.key, c.service, { from: overview.midnight });
   return [
@@ -34,7 +47,7 @@ function causesTable({ overview, report }, max) {
       { title: 'Open value', kind: 'number.named', cell: (c) => roughSum(c.value ?? []) },
       { title: 'Latest', kind: 'number.named', cell: (c) => `${roughly(now() - Date.parse(c.latest))} ago` },
     ], causes, (c) => `${c.service} ${c.key}`),
-    causes.some((c) => /(^|\W)#(\W|$)/.test(c.cause ?? '')) && h('p.soft.more', null, '# stands for a value that varies.'),
+    causes.some((c) => c.varies) && h('p.soft.more', null, '# stands for a value that varies.'),
     overview.cause_count > causes.length
       && h('p.soft.more', null, `and ${plural(overview.cause_count - causes.length, 'more cause')}`)];
 }
@@ -45,7 +58,7 @@ function causesTable({ overview, report }, max) {
  */
 export function causesCard(shop) {
   const { open } = shop.report.refusals;
-  return card('causes', 'Refusals by cause', open && link(address({ refused: true }), `${number(open)} open`),
+  return card('causes', 'Refusals by cause', open && link(address({ refused: true }), soFar(shop, `${number(open)} open`)),
     ...causesTable(shop, ON_OVERVIEW));
 }
 
@@ -70,11 +83,22 @@ function commands({ redrive, dismiss }) {
 }
 
 /**
+ * @param {?Refusal} [refusal]
+ * @returns {Child[]}
+ */
+export function refusalBadges(refusal) {
+  if (!refusal) return [];
+  return [badge(KINDS[refusal.exact_state], refusal.exact_state), refusal.is_outdated && ' ',
+    refusal.is_outdated && badge('plain', 'outdated')];
+}
+
+/**
  * @param {Refusal} refusal
  * @returns {Child[]}
  */
-export function refusalState({ state, dismissed_by: by, note }) {
-  return [badge(KINDS[state], state), (by || note) && soft(by && ` by ${by}`, note && `: ${note}`)];
+export function refusalState(refusal) {
+  const { dismissed_by: by, note } = refusal;
+  return [...refusalBadges(refusal), (by || note) && soft(by && ` by ${by}`, note && `: ${note}`)];
 }
 
 /**
@@ -90,13 +114,18 @@ export async function refusedView(shop) {
   const title = `Refused${service ? ` by ${service}` : ''}${query.get('cause') ? `: ${cause?.cause ?? query.get('cause')}` : ''}`;
   return [
     h('div.title', null, h('h1', null, title),
-      h('p', null, `${shop.report.refusals.is_complete ? '' : 'at least '}${plural(list.count, 'refusal')}`), csvLink(list)),
+      h('p', null, (list.count || shop.report.refusals.is_known) && plural(list.count, 'refusal')), csvLink(list)),
     cause?.open && commands(cause),
     !isNarrowed && shop.overview.causes.length && card('causes', 'By cause', 'today, or still open', ...causesTable(shop, Infinity)),
     listCard(list, {
       columns: [
         { title: 'Order', sort: sortBy('id'), cell: (r) => (r.id ? orderLink(r.id) : r.refusal?.record) },
-        { title: 'Step', sort: sortBy('status'), cell: (r) => statusLabel(shop, r.status) },
+        {
+          title: 'Step',
+          kind: 'status',
+          sort: sortBy('status'),
+          cell: (r) => [statusLabel(shop, r.status), r.refusal?.part && soft(` ${r.refusal.part}`)],
+        },
         { title: 'Customer', sort: sortBy('customer'), cell: (r) => r.customer && orderLink(r.customer) },
         { title: 'Refused', kind: 'time', sort: sortBy('since', true), cell: (r) => time(r.since) },
         { title: 'Value', kind: 'number', sort: sortBy('total', true), cell: (r) => money(r.total, r.currency) },
@@ -108,7 +137,7 @@ export async function refusedView(shop) {
         chip('All', !isNarrowed && !query.has('open'), changed({ open: null, cause: null, service: null })),
         chip('Open', query.has('open'), changed({ open: !query.has('open') }))],
       dateTitle: 'Refused',
-      none: location.search === address({ refused: true }) ? 'No order has been refused.' : 'No refusals match.',
+      none: location.search === address({ refused: true }) ? whyNone(shop, 'No order has been refused.') : 'No refusals match.',
       keyOf: (r) => `${r.refusal?.record} ${r.refusal?.service}`,
     })];
 }

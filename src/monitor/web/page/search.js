@@ -7,13 +7,13 @@
 import { address } from './address.js';
 import { h } from './dom.js';
 import { itemSummary } from './message.js';
-import { askList, askOrder } from './monitor.js';
-import { holdupBadges, isRefused, orderParts, whyRefused } from './order.js';
+import { askOrder } from './monitor.js';
+import { holdupBadges, orderParts } from './order.js';
 import { badge, link, orderLink, soft, table } from './parts.js';
+import { refusalBadges } from './refused.js';
 import { duration, money, plural, statusLabel, time } from './words.js';
 
 const ROWS_MAX = 200; // Guests may be one customer with thousands of orders.
-const MARKED_MAX = 50; // of them are looked up among the refusals, since their ids must fit into an address
 
 /** @typedef {Customer['events'][number]} CustomersOrder */
 
@@ -26,34 +26,23 @@ function notice(text) {
 }
 
 /**
- * @param {string[]} ids
- * @returns {Promise<Map<?string, string>>} why an order is refused, also if later events of it were processed
- */
-async function openRefusals(ids) {
-  const { rows } = await askList(address({ refused: true, open: true, id: ids.slice(0, MARKED_MAX) }));
-  return new Map(rows.map((row) => [row.id, row.refusal?.error ?? '']));
-}
-
-/**
  * @param {CustomersOrder} order
- * @param {string} [refusal]
  * @returns {Child[]}
  */
-function remark(order, refusal) {
-  const badges = holdupBadges({ ...order.now, refused: order.now.refused || isRefused(order) || refusal !== undefined });
-  const why = isRefused(order) ? whyRefused(order) : badges.some(Boolean) && (order.now.headline ?? refusal);
-  return [...badges, order.assumed && badge('warn', 'unconfirmed'), why && soft(` ${why}`)];
+function remark({ now }) {
+  const badges = holdupBadges(now);
+  const why = badges.some(Boolean) && (now.headline ?? now.refusal?.error);
+  return [...badges, now.is_unconfirmed && badge('warn', 'unconfirmed'), why && soft(` ${why}`)];
 }
 
 /**
  * @param {Shop} shop
  * @param {Customer} customer
  * @param {'h1'|'h2'} heading
- * @returns {Promise<Child[]>}
+ * @returns {Child[]}
  */
-async function customerParts(shop, { id, field, events }, heading) {
+function customerParts(shop, { id, field, events }, heading) {
   const newest = events.slice(-ROWS_MAX).reverse();
-  const refusals = await openRefusals(newest.map((o) => o.id));
   /** @type {Column<CustomersOrder>[]} */
   const lists = shop.overview.fields.map((name) => ({
     title: name,
@@ -66,26 +55,25 @@ async function customerParts(shop, { id, field, events }, heading) {
       !field && h('a.button', { href: address({ orders: true, customer: id }) }, 'Sort, filter or download')),
     h('div.card.customer', { 'data-key': 'orders' }, table([
       { title: 'Order', cell: (o) => orderLink(o.id) },
-      { title: 'Status', cell: (o) => statusLabel(shop, o.now.status ?? o.status) },
+      { title: 'Status', kind: 'status', cell: (o) => (o.now.status === null ? o.label : statusLabel(shop, o.now.status)) },
       { title: 'In status since', kind: 'time.named', cell: (o) => time(o.now.since ?? o.time) },
       { title: 'Waiting', kind: 'number.named', cell: (o) => o.now.waits_ms !== null && duration(o.now.waits_ms) },
       { title: 'Value', kind: 'number', cell: (o) => money(o.total, o.currency) },
       ...lists,
-      { title: 'Remark', kind: 'long', cell: (o) => remark(o, refusals.get(o.id)) },
+      { title: 'Remark', kind: 'long', cell: remark },
     ], newest, (o) => o.id))];
 }
 
 /**
  * @param {Shop} shop
  * @param {Similar} answer
- * @returns {Promise<Child[]>}
+ * @returns {Child[]}
  */
-async function similarParts(shop, { id, text, similar, is_whole: isWhole }) {
+function similarParts(shop, { id, text, similar, is_whole: isWhole }) {
   if (!similar.length) {
     return [h('h1', null, 'Nothing found'), h('div.card', null, h('p.lines', null, text),
       h('p.more', null, link(address({ orders: true }), 'All orders')))];
   }
-  const refusals = await openRefusals(similar.map((s) => s.id));
   const customers = similar.filter((s) => s.is_customer).length;
   const orders = similar.length - customers;
   const count = [orders && plural(orders, 'order'), customers && plural(customers, 'customer')].filter(Boolean).join(' and ');
@@ -94,7 +82,7 @@ async function similarParts(shop, { id, text, similar, is_whole: isWhole }) {
     { title: 'Order or customer', cell: (s) => orderLink(s.id) },
     { title: 'Status', cell: (s) => (s.is_customer ? soft('a customer') : s.status && statusLabel(shop, s.status)) },
     { title: 'In status since', kind: 'time.named', cell: (s) => s.since && time(s.since) },
-    { title: 'Remark', cell: (s) => !s.is_customer && refusals.has(s.id) && badge('crit', 'refused') },
+    { title: 'Remark', cell: (s) => refusalBadges(s.refusal) },
   ], similar, (s) => s.id))];
 }
 
@@ -113,8 +101,9 @@ export async function searchView(shop, id, followsSimilar = true) {
       ...await searchView(shop, answer.similar[0].id, false)];
   }
   if (!('status' in answer)) return customerParts(shop, answer, 'h1');
-  const refusals = await askList(address({ refused: true, id: answer.id }));
+  const stories = [answer, ...answer.same_id ?? []];
   const customer = answer.same_customer;
   return [customer && notice(`There is both an order ${answer.id} and a customer ${answer.id}.`),
-    ...orderParts(shop, answer, refusals.rows), ...(customer ? await customerParts(shop, customer, 'h2') : [])];
+    answer.same_id && notice(`${plural(stories.length, 'order')} have the id ${answer.id}.`),
+    ...stories.flatMap((story, i) => orderParts(shop, story, i)), ...(customer ? customerParts(shop, customer, 'h2') : [])];
 }

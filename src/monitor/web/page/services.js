@@ -6,7 +6,7 @@
 import { address } from './address.js';
 import { h } from './dom.js';
 import { badge, card, countLink, empty, link, soft, table } from './parts.js';
-import { age, number } from './words.js';
+import { age, number, soFar } from './words.js';
 
 /** @type {Record<Service['state']|'behind', {rank: number, kind: 'ok'|'warn'|'crit'|'plain', text: string}>} */
 const STATES = {
@@ -71,18 +71,20 @@ function servicesTable(services, withRemarks) {
  * @param {Shop} shop
  * @returns {Child} nothing without a trace
  */
-export function servicesCard({ report }) {
+export function servicesCard(shop) {
+  const { report } = shop;
   return report.trace
-    && card('services', 'Services', link(address({ services: true }), 'Details'), servicesTable(report.trace.services, false));
+    && card('services', soFar(shop, 'Services'), link(address({ services: true }), 'Details'), servicesTable(report.trace.services, false));
 }
 
 /**
  * @param {Shop} shop
  * @returns {Child[]}
  */
-export function servicesView({ report }) {
+export function servicesView(shop) {
+  const { report } = shop;
   const former = report.trace?.former_services ?? [];
-  return [h('h1', null, 'Services'), h('div.card.services', null, report.trace
+  return [h('h1', null, soFar(shop, 'Services')), h('div.card.services', null, report.trace
     ? servicesTable(report.trace.services, true) : empty('Only a trace knows the services. This monitor shows a tracker.')),
   former.length > 0 && card('former', 'No services any more', null, table([
     { title: 'Group', kind: 'long', cell: (g) => g.name },

@@ -109,7 +109,7 @@ function concernsOf(report) {
   const overdue = countOverdue(report);
   for (const { note, text, is_doubt: isDoubt } of report.notes) {
     if (note === 'open_refusals') {
-      const what = `${isComplete ? '' : 'At least '}${plural(open, 'refusal is', 'refusals are')} open`;
+      const what = `${plural(open, 'refusal is', 'refusals are')} open${isComplete ? '' : ' so far'}`;
       concerns.push({ level: 'warn', what, list: REFUSED });
     } else if (isDoubt) {
       concerns.push({ level: 'warn', what: text });
@@ -118,6 +118,7 @@ function concernsOf(report) {
   if (overdue && !findings.some((r) => r.rule === 'overdue')) {
     concerns.push({ level: 'warn', what: `${plural(overdue, 'order is', 'orders are')} overdue`, list: OVERDUE });
   }
+  if (!concerns.length && !isComplete) concerns.push({ level: 'unknown', what: 'Nothing is wrong so far' });
   return concerns;
 }
 
@@ -137,7 +138,7 @@ function sentence({ what, rest, cause, list }, withCause) {
  * @returns {Child}
  */
 function details(report, concerns) {
-  const notes = report.notes.filter((n) => !n.is_doubt);
+  const notes = report.notes.filter((n) => !n.is_doubt && n.note !== 'progress');
   const [first, ...others] = concerns;
   const firstCause = first && !first.isAboutOrders && first.cause;
   const remedy = (/** @type {Concern} */ c) => (c.remedy || c.guide)
@@ -162,7 +163,7 @@ function warnings({ stale_since: staleSince, notes, contact, health, refusals })
   return [
     staleSince && h('p.stale', null,
       `Not up to date since ${time(staleSince)}. An order may be further along, or too new to be shown.`),
-    history && h('p.stale', null, `${history.text}. Until then, the counts are incomplete.`),
+    history && h('p.stale', null, `${history.text}. Until then, the counts are partial.`),
     contact && health !== 'ok' && h('p.stale', null, `Who helps: ${contact}`)];
 }
 

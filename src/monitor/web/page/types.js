@@ -18,7 +18,7 @@
  * @property {{messages: ?number}} lag
  * @property {{topic: string}[]} partitions
  * @property {Orders} orders
- * @property {{open: number, is_complete: boolean}} refusals
+ * @property {{open: number, is_complete: boolean, is_known: boolean}} refusals
  * @property {?{services: Service[], former_services: {name: string, remark: string}[]}} trace
  */
 
@@ -45,7 +45,6 @@
  * @property {number} orders
  * @property {number} open
  * @property {number} overdue
- * @property {number} not_followed
  * @property {?string} lacks
  * @property {Status[]} statuses in the order in which orders reach them
  */
@@ -81,7 +80,8 @@
  * @typedef {object} Overview /overview
  * @property {string} midnight of the monitor, from which `today` counts
  * @property {string[]} fields the names of monitor.fields
- * @property {{status: string, label: string, topic: string}[]} statuses with a topic only in a trace
+ * @property {{status: string, label: string, topic: string, stage: string}[]} statuses with a topic only in a trace; those
+ *   that run side by side have the same stage
  * @property {Step[]} steps
  * @property {{from: string, period_ms: number, orders: number[], refused: number[]}} arrivals
  * @property {Cause[]} causes
@@ -95,6 +95,7 @@
 /**
  * @typedef {object} Cause
  * @property {string} cause for people
+ * @property {boolean} varies a # in it stands for something
  * @property {string} key
  * @property {?string} service
  * @property {number} open
@@ -107,7 +108,7 @@
 
 /**
  * @typedef {{report: Report, overview: Overview}} Shop what all views share
- * @typedef {{count: number, forgotten: number, value: Amount[], rows: Row[]}} List /list
+ * @typedef {{count: number, value: Amount[], rows: Row[]}} List /list
  */
 
 /**
@@ -126,8 +127,14 @@
 
 /**
  * @typedef {object} Refusal
- * @property {'refused'|'sent again'|'processed'|'dismissed'} state
+ * @property {'refused'|'sent again'|'processed'|'corrected'|'dismissed'} exact_state
+ * @property {boolean} is_open
+ * @property {boolean} is_outdated
  * @property {string} record
+ * @property {string} status
+ * @property {?string} part
+ * @property {string} refused when
+ * @property {?string} processed when
  * @property {?string} service
  * @property {?string} refused_by
  * @property {string} cause
@@ -144,7 +151,8 @@
  * @property {?number} usual_ms
  * @property {boolean} is_final
  * @property {boolean} is_overdue
- * @property {boolean} refused
+ * @property {boolean} is_unconfirmed
+ * @property {?Refusal} refusal the latest open one
  * @property {string} [headline] this and the next two only in a trace
  * @property {?string} [holdup]
  * @property {(Visit & {copy: {time: string}})[]} [dead_letters] those whose original is not known
@@ -153,17 +161,18 @@
 /**
  * @typedef {{name: string, value: string, is_json?: boolean}} Field
  * @typedef {{total: ?number, currency: string, fields?: Field[]}} Details
- * @typedef {{name: ?string, state: string, text: string, error: ?string, is_stuck: boolean}} Visit
+ * @typedef {{name: ?string, state: string, text: string, error: ?string, is_stuck: boolean, refusal: ?Refusal}} Visit
+ * @typedef {{id: string, topic: string, label: string, is_final: boolean, since: string}} Part
  */
 
 /**
  * @typedef {object} OrderEvent
  * @property {string} time
  * @property {string} read
- * @property {string} status
- * @property {?string} outcome null in a trace
- * @property {?string} reason
- * @property {?string} error
+ * @property {string} label of its status
+ * @property {string} [part]
+ * @property {boolean} is_superseded
+ * @property {?Refusal} refusal null in a trace, where each service has its own
  * @property {number} attempts
  * @property {string} topic
  * @property {number} partition
@@ -176,11 +185,22 @@
  */
 
 /**
+ * @typedef {object} History
+ * @property {string} id
+ * @property {?string} number
+ * @property {string} customer
+ * @property {OrderEvent[]} events
+ * @property {Part[]} parts
+ * @property {Refusal[]} refusals
+ * @property {{status: string, usual_ms: ?number}[]} lacks the steps that it waits for
+ */
+
+/**
  * The three answers of /order.
- * @typedef {Stay & Details & {id: string, customer: string, events: OrderEvent[], same_customer?: Customer}} Story
+ * @typedef {Stay & Details & History & {same_id?: Story[], same_customer?: Customer}} Story
  * @typedef {{id: string, field?: string, events: (OrderEvent & Details & {id: string, now: Stay})[]}} Customer
  * @typedef {{id: string, text: string, is_whole: boolean, similar: SimilarId[]}} Similar
- * @typedef {{id: string, is_customer: boolean, status?: string, since?: string}} SimilarId
+ * @typedef {{id: string, is_customer: boolean, status?: string, since?: string, refusal?: ?Refusal}} SimilarId
  */
 
 export {};

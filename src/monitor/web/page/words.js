@@ -144,6 +144,15 @@ export function statusLabel(shop, status) {
 }
 
 /**
+ * @param {Shop} shop
+ * @param {string} count with its noun
+ * @returns {string} marked as partial while the history is being read
+ */
+export function soFar({ report }, count) {
+  return report.refusals.is_complete ? count : `${count} so far`;
+}
+
+/**
  * @param {string} text
  * @returns {string}
  */

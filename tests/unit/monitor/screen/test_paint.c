@@ -586,6 +586,24 @@ TEST(an_empty_list_says_why)
     stage_release(&s);
 }
 
+TEST(a_trace_without_a_dead_letter_topic_does_not_claim_that_no_refusal_is_open)
+{
+    struct stage s = {0};
+
+    shop_begin(state);
+    SHOP_TOPICS({.name = "orders"});
+    RECORD("orders", "1", "created");
+    GROUP("payment", 1, "orders", AT_END);
+    shop_take();
+    s = (struct stage){.activity = shop.activity, .now_ms = shop.now_ms};
+    ui_init(&s.ui);
+    ui_press(&s.ui, s.activity, 'x', 8);
+    assert_shows(&s, 80, 24, "refusals are unknown without a dead letter topic");
+    s.activity = NULL;
+    stage_release(&s);
+    shop_end(state);
+}
+
 TEST(an_id_is_cut_between_characters)
 {
     static const char *const ids[][2] = {{"8f3a0000-0000-4000-8000-0000000000c1", "8f3a…c1"},
