@@ -104,7 +104,8 @@ static int answer(struct monitor *m, struct strbuf *out, struct err *e)
     else if (o->services)
         services_report(&a->services, m->figures.now_ms, o->json, out);
     else if (o->by_cause)
-        refused_list_causes(&a->inbox, health_knows_refusals(&m->figures.health), clock_utc_offset, o->json, out);
+        refused_list_causes(&a->inbox, health_knows_refusals(&m->figures.health), clock_utc_offset,
+                            o->json, out);
     else if (o->refused)
         refused_list(&a->inbox, 0, clock_utc_offset, o->json, out);
     if (o->refused && !o->by_cause && !o->json) /* scripts take each object for a refusal */

@@ -435,7 +435,7 @@ class Search(PageTest):
                               ("1001", "Order 1001"),
                               ("\u202aSO-2\u202c", "Order SO-2"),
                               ("anna", "Nothing found", "No order anna is known"),
-                              ("7", "This is the only similar id", "Customer C7 3 orders", "refused no VAT number")):
+                              ("7", "This is the only similar id", "Customer C7 3 orders", "refused outdated no VAT number")):
             self.search(typed)
             self.tab.wait("#view", *shown)
         self.event(0, "C7", "created")
@@ -490,10 +490,12 @@ class State(PageTest):
         self.listen()
         self.open()
         self.tab.wait("#state", "All is well")
-        with open("older", "w") as older:  # It has a hole, which needs no room and takes minutes to read.
+        with open("older", "w") as older:  # Its holes need no room, and take minutes to read.
             older.write(Path("tracker.events").read_text().replace("SO-1", "SO-0").replace('"shop"', '"old"'))
             size = older.tell()
-            older.truncate(1 << 39)
+            for n in range(1, 4096):
+                older.seek(n << 25)
+                older.write("\n")
         os.rename("older", "tracker.events.1")
         self.assertNotIn("All is well", self.tab.wait("#state", "Reading the history", "the counts are partial"))
         self.tab.wait("#view", "1 open order so far", "1 so far in the last 24 hours", "The refusals are being counted")
