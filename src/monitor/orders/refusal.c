@@ -104,13 +104,35 @@ static bool belongs_to(const struct fact *failure, const struct draft *d)
            failure->detail->other.partition == d->first->detail->other.partition;
 }
 
+/* Makes the refusal at this place a part of `d`. */
+static void absorb(struct story *s, struct draft *d, size_t at)
+{
+    struct refusal **other = &s->refusals.items[at];
+
+    ARRAY_EACH (f, &s->facts) {
+        if ((*f)->refusal == *other)
+            (*f)->refusal = &d->refusal;
+    }
+    d->refusal.first_ms = MIN(d->refusal.first_ms, (*other)->first_ms);
+    memmove(other, other + 1, (--s->refusals.count - at) * sizeof(*other));
+}
+
+/* A failure of an unknown service may continue the refusals of several. To choose one of them would
+ * be a guess, so it takes the place of all. */
 static struct draft *draft_for(struct story *s, const struct fact *failure)
 {
-    struct draft *d;
+    struct draft *d = NULL;
 
-    for (size_t i = s->refusals.count; i-- > 0 && s->refusals.count - i <= STORY_NEAR;)
-        if (belongs_to(failure, (struct draft *)s->refusals.items[i]))
-            return (struct draft *)s->refusals.items[i];
+    for (size_t i = s->refusals.count; i-- > 0 && s->refusals.count - i <= STORY_NEAR;) {
+        if (!belongs_to(failure, (struct draft *)s->refusals.items[i]))
+            continue;
+        if (!d)
+            d = (struct draft *)s->refusals.items[i];
+        else if (!service_of(failure))
+            absorb(s, d, i);
+    }
+    if (d)
+        return d;
     d = arena_alloc(&s->arena, sizeof(*d));
     *d = (struct draft){.first = failure, .latest = failure};
     d->refusal.first_ms = failed_ms(failure);

@@ -1,6 +1,7 @@
 #include "monitor/report/search_report.h"
 
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/json_writer.h"
@@ -127,15 +128,30 @@ void search_report_text(const struct search *s, int width, int64_t now_ms,
     strbuf_addc(out, '\n');
 }
 
+/* The story has a record that was sent again next to its original. Here it comes at its own time. */
+static int by_time(const void *left, const void *right)
+{
+    struct fact *const *a = *(struct fact *const *const *)left;
+    struct fact *const *b = *(struct fact *const *const *)right;
+
+    return (*a)->at_ms != (*b)->at_ms ? COMPARE((*a)->at_ms, (*b)->at_ms) : COMPARE(a, b);
+}
+
 void search_report_lines(const struct search *s, struct strbuf *out)
 {
     ARRAY_EACH (story, &s->orders) {
+        ARRAY(struct fact *const *) lines = {0};
+
         ARRAY_EACH (f, &story->facts) {
-            if (!(*f)->text)
-                continue;
-            strbuf_add(out, (*f)->text->text, (*f)->text->len);
+            if ((*f)->text)
+                *array_add(&lines) = f;
+        }
+        array_sort(&lines, by_time);
+        ARRAY_EACH (f, &lines) {
+            strbuf_add(out, (**f)->text->text, (**f)->text->len);
             strbuf_addc(out, '\n');
         }
+        free(lines.items);
     }
 }
 

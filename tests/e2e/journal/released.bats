@@ -83,12 +83,13 @@ END
   [[ $output == *"Kafka is unavailable"* ]] || fail "$output"
 }
 
-# redriven_is_the_rest: the dead letters that their last redrive, with --reason PROCESS, left were sent once.
+# redriven_is_the_rest: the dead letters that their last redrive, with --reason PROCESS, left were sent once. A record
+# that has two dead letters after a crash is one refusal, and is sent once, too.
 redriven_is_the_rest() {
   kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -o beginning -f '%h\n' 2>/dev/null |
     sed -n 's/.*dlq\.id=\([^,]*\),.*/\1/p' | sort >sent
   jq -r '.headers | [range(0; length; 2) as $i | {(.[$i]): .[$i + 1]}] | add |
-    select(.["dlq.reason"] != "PROCESS")["dlq.id"]' dead_letters.jsonl | sort | diff - sent && [ -s sent ]
+    select(.["dlq.reason"] != "PROCESS")["dlq.id"]' dead_letters.jsonl | sort -u | diff - sent && [ -s sent ]
 }
 
 @test "a tracker continues after their last line, a redrive with what theirs has not sent" {
