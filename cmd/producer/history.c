@@ -20,7 +20,7 @@ struct history {
     const char **paths;
     struct field_list fields;
     struct store *store;
-    int64_t read_ms;
+    int64_t read_ms; /* 0 if a file is missing, which may have the later events of any order */
     struct strbuf problem;
     struct arena arena; /* the texts about the last dead letter */
 };
@@ -84,10 +84,15 @@ struct history *history_read(const struct config *cfg, const struct options *o, 
     }
     if (journals.kind == ERR_NONE)
         journals = status->journals;
-    if (journals.kind != ERR_NONE)
+    if (status->problems.len > 0) {
+        h->read_ms = 0;
+        strbuf_adds(&h->problem,
+                    "a file of the journal cannot be read; monitor --refused names it");
+    } else if (journals.kind != ERR_NONE) {
         strbuf_addf(&h->problem, "%s; --events names the journal", journals.text);
-    else
+    } else {
         strbuf_addf(&h->problem, "%s has no line about them", h->paths[0]);
+    }
     return h;
 }
 
@@ -125,11 +130,6 @@ void history_add_topics(const struct history *h, const struct trace_settings *se
 
 /* ---- what is known about one dead letter ---- */
 
-static const char *keep(struct history *h, const char *text)
-{
-    return text ? arena_strndup(&h->arena, text, strlen(text)) : NULL;
-}
-
 /* The journal has only a hash of a key. Most keys are an id, and that can be checked. */
 static const char *key_of(const struct fact *original, const char *id)
 {
@@ -146,15 +146,15 @@ static void take_copy(struct history *h, const struct fact *letter, struct redri
     const struct fact *original = letter->original;
     char place[DISMISSAL_PLACE_SIZE];
 
-    known->topic = letter->source ? keep(h, letter->source->facts.name) : NULL;
+    known->topic = letter->source ? arena_strdup(&h->arena, letter->source->facts.name) : NULL;
     if (!original)
         return;
     dismissal_place(place, known->topic, original->log->partition, original->offset);
-    known->original_place = keep(h, place);
+    known->original_place = arena_strdup(&h->arena, place);
     known->has_original = true;
     known->value_hash = original->value;
     known->has_other_key = original->key && original->key != letter->key;
-    known->key = keep(h, key_of(original, known->id));
+    known->key = arena_strdup(&h->arena, key_of(original, known->id));
 }
 
 static const struct fact *find_failure(struct history *h, const struct redrive_traits *traits)
@@ -184,12 +184,13 @@ static struct redrive_history find(const void *self, const struct redrive_traits
     arena_reset(&h->arena);
     known = (struct redrive_history){
         .read_ms = h->read_ms,
-        .id = keep(h, r->id),
-        .status = keep(h, r->status),
-        .service = keep(h, r->service),
-        .cause = keep(h, r->cause),
+        .id = arena_strdup(&h->arena, r->id),
+        .status = arena_strdup(&h->arena, r->status),
+        .service = arena_strdup(&h->arena, r->service),
+        .cause = arena_strdup(&h->arena, r->cause),
         .outdated_ms = r->outdated_ms,
         .is_closed = refusal_is_processed(r),
+        .is_refused = r->state == REFUSAL_REFUSED,
         /* Only the latest dead letter of a record stands for its refusal. */
         .is_resent = !refusal_is_processed(r) &&
                      (r->resent_ms || (r->line != failure->line && r->dead_letter.topic))};

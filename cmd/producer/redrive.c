@@ -266,7 +266,7 @@ static int make_policy(struct redrive_policy *policy, const struct config *cfg,
                        REDRIVE_CAUSE_MAX_BYTES);
     if (o->exact_cause && (!*o->exact_cause || strlen(o->exact_cause) >= CAUSE_SIZE))
         return err_set(e, ERR_USAGE, "--exact-cause: TEXT must have 1 to %d bytes", CAUSE_SIZE - 1);
-    if (o->service && !*o->service)
+    if (o->service && !*o->service && !is_trace)
         return err_set(e, ERR_USAGE, "--service: NAME must not be empty");
     if (o->to && value_check_topic(o->to, e) < 0)
         return err_wrap(e, "--to");

@@ -12,6 +12,7 @@ void *arena_alloc(struct arena *a, size_t size);
 
 /* Returns a copy of `len` bytes with a NUL after them, in the arena. */
 char *arena_strndup(struct arena *a, const char *bytes, size_t len);
+char *arena_strdup(struct arena *a, const char *text); /* NULL for NULL */
 
 /* Returns how many bytes the arena takes, used or not. */
 size_t arena_size(const struct arena *a);

@@ -32,13 +32,14 @@ enum redrive_fate {
 
 /* What the journal says about a dead letter. A zeroed struct says nothing. */
 struct redrive_history {
-    int64_t read_ms; /* when the journal was read; 0: it has no line about this dead letter */
+    int64_t read_ms; /* when the journal was read; 0: it lacks this dead letter, or a whole file */
     const char *id, *status;
     const char *service;
     const char *cause;   /* under which the monitor lists it */
     int64_t outdated_ms; /* see struct refusal */
     bool is_resent;      /* see REDRIVE_RESENT */
     bool is_closed;      /* see REDRIVE_CLOSED */
+    bool is_refused;     /* nothing has happened since, and nobody has dismissed it */
 
     /* Only a trace knows the rest. */
     const char *topic, *original_place;

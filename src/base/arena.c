@@ -53,6 +53,11 @@ char *arena_strndup(struct arena *a, const char *bytes, size_t len)
     return p;
 }
 
+char *arena_strdup(struct arena *a, const char *text)
+{
+    return text ? arena_strndup(a, text, strlen(text)) : NULL;
+}
+
 size_t arena_size(const struct arena *a)
 {
     size_t size = 0;

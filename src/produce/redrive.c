@@ -210,7 +210,7 @@ static bool leave_unwanted(struct redrive *r, struct redrive_partition *p)
         leave(r, p, REDRIVE_IF_OTHER_CAUSE);
     } else if (!has_order) {
         redrive_partition_leave(p, offset, t, "");
-    } else if (policy->service && (!service || strcmp(service, policy->service) != 0)) {
+    } else if (policy->service && strcmp(service ? service : "", policy->service) != 0) {
         r->ownerless += !service;
         leave(r, p, REDRIVE_IF_GROUP);
     } else if (policy->is_one_reason && t->reason != policy->reason) {
@@ -255,7 +255,8 @@ static enum redrive_fate fate_of(struct redrive *r)
 
     if (fate == REDRIVE_RESENT || fate == REDRIVE_CLOSED || fate == REDRIVE_FOREIGN)
         return fate;
-    if (redrive_is_dismissed(&r->record.traits, INT64_MAX))
+    /* Without a group in the headers, only the journal knows whose dismissal it is. */
+    if (!r->record.history.is_refused && redrive_is_dismissed(&r->record.traits, INT64_MAX))
         return REDRIVE_DISMISSED;
     if (fate != REDRIVE_SEND || !r->policy.skips_outdated)
         return fate;

@@ -282,6 +282,7 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
         write_if_known(&w, "problem", t->problem);
         if (t->lacks_oldest)
             json_bool(&w, "lacks_oldest", true);
+        write_if_known(&w, "status", t->status);
         if (t->has_final)
             write_final(&w, t);
         if (t->sets_no_status)
@@ -503,6 +504,7 @@ void trace_line_read_topics(const struct journal_line *line, struct arena *arena
             .source = text_of(&elements[i], "source", arena),
             .service = text_of(&elements[i], "service", arena),
             .problem = text_of(&elements[i], "problem", arena),
+            .status = text_of(&elements[i], "status", arena),
             .lacks_oldest = scan_find(&elements[i], "lacks_oldest").kind == JSON_TRUE,
             .sets_no_status = scan_find(&elements[i], "sets_status").kind == JSON_FALSE,
         };

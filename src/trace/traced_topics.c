@@ -96,6 +96,7 @@ void traced_topics_write(struct traced_topics *all, struct trace_env *env)
                                             .problem = problems[t->problem].text,
                                             .lacks_oldest = t->lacks_oldest};
         if (set) {
+            list[i].status = *set->status ? set->status : NULL;
             list[i].has_final = set->has_final;
             list[i].final = (const char *const *)set->final.items;
             list[i].final_count = set->final.count;

@@ -129,6 +129,9 @@ void fact_read(struct fact *f, char key[ORDER_ID_SIZE], const struct journal_lin
 /* Writes the key for an id. Returns true if that differs from the id. */
 bool fact_key_of(char key[ORDER_ID_SIZE], const char *id);
 
+/* True if the id is a small number. Order 7, payment 7 and shipment 7 are three things. */
+bool fact_is_counter(const char *id);
+
 /* True if the two are about one record, or one is about a redrive of the other. */
 bool fact_is_same_record(const struct fact *a, const struct fact *b);
 

@@ -30,7 +30,8 @@ struct partition_log {
 
 /* What the settings of a trace say about the statuses of a topic. */
 struct topic_rules {
-    int rank; /* its place in the settings, from 1; 0: they do not name it */
+    int rank;         /* its place in the settings, from 1; 0: they do not name it */
+    char status[256]; /* of a record that has none; "": the name of the topic */
     bool sets_no_status;
     bool has_final;
     char final[2000]; /* a list; it replaces the known words */

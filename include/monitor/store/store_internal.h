@@ -18,6 +18,12 @@ struct store_journal {
     uint64_t dismissals; /* the version of its file */
 };
 
+/* A row of the table `journals`. */
+struct journal_row {
+    const char *group;
+    int number; /* among the named ones; 0 if it is not there */
+};
+
 /* A row of the table `files`, and the file that it stands for now. */
 struct store_file {
     int64_t number;
@@ -54,11 +60,7 @@ struct store {
 
     /* A copy of the small tables. It is read again when another program has written. */
     struct catalog catalog;
-    struct journal_row {
-        const char *group;
-        int number; /* among `journals`; 0 if it is not there */
-    } * journal_rows;
-    size_t journal_row_count;
+    ARRAY(struct journal_row) journal_rows;
     struct arena journal_texts;
     int64_t data_version;
     size_t saved_statuses;
@@ -85,6 +87,7 @@ struct store {
     struct answers answers;
     int64_t now_ms, taken_ms, good_for_ms;
     bool was_complete;
+    bool was_overtaken; /* a question has found that another program is building the store again */
     struct db_function functions[3];
     struct line_file *reader; /* of the line that was read last */
     int64_t reader_file, reader_offset;
@@ -105,9 +108,9 @@ bool store_begin(struct store *s, bool writes);
 /* Returns the path of the store's file, which the caller frees; NULL if there is to be none. */
 char *store_folder_path(const struct store_options *options);
 
-/* Creates the file and its folders, and marks it as used. Before it creates a file, it removes the
- * stores that nobody needs any more. Returns a descriptor that keeps other monitors from removing
- * this one, or -1 with errno. */
+/* Creates the file and its folders, and marks it as used. It also removes the stores that nobody
+ * needs any more. Returns a descriptor that keeps other monitors from removing this one, or -1 with
+ * errno. */
 int store_folder_claim(const char *path, const struct store_options *options);
 void store_folder_remove(const char *path);
 

@@ -11,15 +11,16 @@
 #include "base/uuid.h"
 #include "monitor/orders/line_fields.h"
 
-#define YEAR_2001_MS INT64_C(978307200000) /* an earlier record has no real time */
-#define STARTING_MS  60000 /* what a trace reads so soon after its start may be much older */
-#define ERROR_SIZE   1100  /* a dead letter has 1 KiB of its error */
+#define YEAR_2001_MS   INT64_C(978307200000) /* an earlier record has no real time */
+#define STARTING_MS    60000 /* what a trace reads so soon after its start may be much older */
+#define ERROR_SIZE     1100  /* a dead letter has 1 KiB of its error */
+#define COUNTER_DIGITS 9     /* a tracking number has more */
 
 /* ---- from a line ---- */
 
 static const char *copy_text(struct arena *arena, const char *text)
 {
-    return *text ? arena_strndup(arena, text, strlen(text)) : NULL;
+    return *text ? arena_strdup(arena, text) : NULL;
 }
 
 static const char *copy_value(struct arena *arena, const struct scan_value *v)
@@ -43,6 +44,13 @@ bool fact_key_of(char key[ORDER_ID_SIZE], const char *id)
         *c = (char)utf8_lower((unsigned char)*c);
     }
     return differs;
+}
+
+bool fact_is_counter(const char *id)
+{
+    size_t digits = strspn(id, "0123456789");
+
+    return digits <= COUNTER_DIGITS && id[digits] == '\0';
 }
 
 static void read_times(struct fact *f, const struct journal_line *line)
@@ -79,6 +87,8 @@ static void read_order(struct fact *f, const struct journal_line *line, struct c
     journal_line_order(line, &order);
     f->status = statuses_get(&catalog->statuses, line->trace ? f->log->topic : NULL, order.status);
     f->customer = copy_text(arena, order.customer);
+    for (char *c = order.currency; *c; c++)
+        *c = *c >= 'a' && *c <= 'z' ? (char)(*c - 'a' + 'A') : *c;
     f->currency = copy_text(arena, order.currency);
     f->total = order.has_total && isfinite(order.total) ? order.total : (double)NAN;
     if (scan_text(&line->order_part, text, sizeof(text)) > 0) {

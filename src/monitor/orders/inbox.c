@@ -123,7 +123,7 @@ static void describe_cause(struct inbox_cause *c, struct arena *arena)
         cause_share(text, c->refusals[i]->wording);
         c->first_ms = MIN(c->first_ms, c->refusals[i]->first_ms);
     }
-    c->text = arena_strndup(arena, text, strlen(text));
+    c->text = arena_strdup(arena, text);
     c->cause = c->refusals[0]->cause;
     c->service = c->refusals[0]->service;
 }
@@ -237,6 +237,8 @@ bool inbox_add_redrive(const struct inbox *s, const struct inbox_cause *c, struc
     }
     if (c->service && (c->refusals[i]->is_foreign || s->has_several_services))
         add_option("--service", c->service, out);
+    else if (s->is_trace && s->has_several_services)
+        add_option("--service", "", out);
     add_option("--exact-cause", c->cause, out);
     strbuf_adds(out, " --skip-outdated");
     return true;

@@ -15,7 +15,7 @@
 #define COPY_ERROR_SIZE    300
 
 /* A refusal, and the facts from which it is made. */
-struct draft {
+struct refusal_draft {
     struct refusal refusal; /* it comes first, so that a pointer to it points to the draft */
     const struct fact *first, *latest;
     size_t at; /* of the latest failure among the facts */
@@ -77,14 +77,14 @@ static bool may_be_same(const char *service, const char *other)
 }
 
 /* True if the fact is about the refused record, perhaps after that was sent again. */
-static bool is_about(const struct fact *f, const struct draft *d)
+static bool is_about(const struct fact *f, const struct refusal_draft *d)
 {
     const struct fact *record = record_of(d->first);
 
     return record ? f->first == record->first : story_is_resend(f, d->first);
 }
 
-static bool belongs_to(const struct fact *failure, const struct draft *d)
+static bool belongs_to(const struct fact *failure, const struct refusal_draft *d)
 {
     const struct fact *record = record_of(failure);
     const char *service = service_of(failure);
@@ -105,7 +105,7 @@ static bool belongs_to(const struct fact *failure, const struct draft *d)
 }
 
 /* Makes the refusal at this place a part of `d`. */
-static void absorb(struct story *s, struct draft *d, size_t at)
+static void absorb(struct story *s, struct refusal_draft *d, size_t at)
 {
     struct refusal **other = &s->refusals.items[at];
 
@@ -119,22 +119,22 @@ static void absorb(struct story *s, struct draft *d, size_t at)
 
 /* A failure of an unknown service may continue the refusals of several. To choose one of them would
  * be a guess, so it takes the place of all. */
-static struct draft *draft_for(struct story *s, const struct fact *failure)
+static struct refusal_draft *draft_for(struct story *s, const struct fact *failure)
 {
-    struct draft *d = NULL;
+    struct refusal_draft *d = NULL;
 
     for (size_t i = s->refusals.count; i-- > 0 && s->refusals.count - i <= STORY_NEAR;) {
-        if (!belongs_to(failure, (struct draft *)s->refusals.items[i]))
+        if (!belongs_to(failure, (struct refusal_draft *)s->refusals.items[i]))
             continue;
         if (!d)
-            d = (struct draft *)s->refusals.items[i];
+            d = (struct refusal_draft *)s->refusals.items[i];
         else if (!service_of(failure))
             absorb(s, d, i);
     }
     if (d)
         return d;
     d = arena_alloc(&s->arena, sizeof(*d));
-    *d = (struct draft){.first = failure, .latest = failure};
+    *d = (struct refusal_draft){.first = failure, .latest = failure};
     d->refusal.first_ms = failed_ms(failure);
     *array_add(&s->refusals) = &d->refusal;
     return d;
@@ -143,7 +143,7 @@ static struct draft *draft_for(struct story *s, const struct fact *failure)
 static void add_failure(struct story *s, size_t at)
 {
     struct fact *failure = s->facts.items[at];
-    struct draft *d = draft_for(s, failure);
+    struct refusal_draft *d = draft_for(s, failure);
 
     failure->refusal = &d->refusal;
     d->refusal.first_ms = MIN(d->refusal.first_ms, failed_ms(failure));
@@ -154,11 +154,6 @@ static void add_failure(struct story *s, size_t at)
 }
 
 /* ---- what the refusal says ---- */
-
-static const char *keep(struct story *s, const char *text)
-{
-    return text ? arena_strndup(&s->arena, text, strlen(text)) : NULL;
-}
 
 static struct record_place place_of(const struct fact *f)
 {
@@ -179,14 +174,14 @@ static void take_error(struct story *s, struct refusal *r, const struct fact *f)
     } else {
         utf8_copy(text, OUTCOME_ERROR_SIZE, detail->error ? detail->error : "");
     }
-    r->error = keep(s, text);
+    r->error = arena_strdup(&s->arena, text);
     cause_word(text, detail->error_class, detail->error);
-    r->wording = keep(s, text);
+    r->wording = arena_strdup(&s->arena, text);
     cause_make(text, detail->error_class, detail->error);
-    r->cause = keep(s, text);
+    r->cause = arena_strdup(&s->arena, text);
 }
 
-static void describe(struct story *s, struct draft *d)
+static void describe(struct story *s, struct refusal_draft *d)
 {
     const struct fact *f = d->latest;
     const struct fact *record = record_of(f) ? record_of(f) : f;
@@ -213,13 +208,13 @@ static void describe(struct story *s, struct draft *d)
         LOCAL_STRBUF owner = {0};
 
         story_add_owner(s, f, &owner);
-        r->refused_by = keep(s, owner.data);
+        r->refused_by = arena_strdup(&s->arena, owner.data);
     } else if (f->first_offset >= 0) {
         first = (struct record_place){first.topic, f->first_partition, f->first_offset};
     } else {
         first = place_of(f->first);
     }
-    r->place = keep(s, record_place_text(place, first));
+    r->place = arena_strdup(&s->arena, record_place_text(place, first));
 }
 
 /* ---- what became of it ---- */
@@ -231,7 +226,7 @@ static void keep_earliest(int64_t *ms, int64_t other_ms)
 }
 
 /* True if the refusing service has taken the fact at this place. */
-static bool is_taken(const struct story *s, const struct draft *d, size_t at)
+static bool is_taken(const struct story *s, const struct refusal_draft *d, size_t at)
 {
     const struct fact *f = s->facts.items[at];
 
@@ -244,11 +239,22 @@ static bool is_taken(const struct story *s, const struct draft *d, size_t at)
     return !fact_is(f, FACT_IS_REFUSAL) && may_be_same(f->group, d->refusal.service);
 }
 
-static bool corrects(const struct fact *f, const struct fact *refused, const struct draft *d)
+/* A trace gives a record without a status the name of its topic, or the topic's setting. */
+static bool has_own_status(const struct fact *f)
+{
+    const struct topic *topic = f->log->topic;
+
+    return f->status && (f->kind != FACT_RECORD ||
+                         (strcmp(f->status->name, topic->facts.name) != 0 &&
+                          strcmp(f->status->name, topic_rules_of(topic)->status) != 0));
+}
+
+static bool corrects(const struct fact *f, const struct fact *refused,
+                     const struct refusal_draft *d)
 {
     if (f->kind == FACT_RECORD && d->latest->source != f->log->topic)
         return false;
-    if (!f->status || !refused->status || f->status->key != refused->status->key)
+    if (!has_own_status(f) || !refused->status || f->status->key != refused->status->key)
         return false;
     /* "order.updated" says nothing about where an order is, so two of them are different events. */
     if (!f->status->step && !(f->status->topic && topic_rules_of(f->status->topic)->sets_no_status))
@@ -259,14 +265,15 @@ static bool corrects(const struct fact *f, const struct fact *refused, const str
 
 /* An event may have been refused for a time that is missing or in the future. It then has the time
  * of its record, and its correction, which has the true time, comes before it in the story. */
-static bool corrects_time(const struct fact *f, const struct fact *refused, const struct draft *d)
+static bool corrects_time(const struct fact *f, const struct fact *refused,
+                          const struct refusal_draft *d)
 {
     return refused->own_ms == fact_first_ms(refused) && fact_first_ms(f->first) > refused->own_ms &&
            corrects(f, refused, d);
 }
 
 /* Takes a fact about the refused record itself. */
-static void take_repeat(const struct story *s, struct draft *d, size_t at)
+static void take_repeat(const struct story *s, struct refusal_draft *d, size_t at)
 {
     const struct fact *f = s->facts.items[at];
     struct refusal *r = &d->refusal;
@@ -289,7 +296,7 @@ static void take_repeat(const struct story *s, struct draft *d, size_t at)
 }
 
 /* Takes an event that came after the refused one. */
-static void take_later(const struct story *s, struct draft *d, size_t at)
+static void take_later(const struct story *s, struct refusal_draft *d, size_t at)
 {
     const struct fact *f = s->facts.items[at];
     const struct fact *refused = record_of(d->latest) ? record_of(d->latest) : d->latest;
@@ -317,7 +324,7 @@ static void take_later(const struct story *s, struct draft *d, size_t at)
 }
 
 /* Somebody may send a dead letter to a retry topic, too. */
-static void take_retry(const struct story *s, struct draft *d, size_t at)
+static void take_retry(const struct story *s, struct refusal_draft *d, size_t at)
 {
     const struct fact *copy = s->facts.items[at];
     struct refusal *r = &d->refusal;
@@ -333,7 +340,7 @@ static void take_retry(const struct story *s, struct draft *d, size_t at)
     r->processed_ms = copy->record_ms;
 }
 
-static void follow(const struct story *s, struct draft *d)
+static void follow(const struct story *s, struct refusal_draft *d)
 {
     const struct fact *refused = record_of(d->first) ? record_of(d->first)->first : d->first;
     struct refusal *r = &d->refusal;
@@ -377,7 +384,7 @@ void story_find_refusals(struct story *s)
             add_failure(s, i);
     }
     ARRAY_EACH (r, &s->refusals) {
-        describe(s, (struct draft *)*r);
-        follow(s, (struct draft *)*r);
+        describe(s, (struct refusal_draft *)*r);
+        follow(s, (struct refusal_draft *)*r);
     }
 }

@@ -16,8 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define COUNTER_DIGITS 9  /* a tracking number has more */
-#define STEPS_MAX      16 /* of one order; the store counts each pair of them */
+#define STEPS_MAX 16 /* of one order; the store counts each pair of them */
 
 void story_reset(struct story *s)
 {
@@ -81,18 +80,10 @@ static void delete_part(struct story *s, const struct fact *f)
         memmove(part, part + 1, (size_t)(s->parts.items + --s->parts.count - part) * sizeof(*part));
 }
 
-/* Payment 7 and shipment 7 are two parts. */
-static bool is_counter(const char *id)
-{
-    size_t digits = strspn(id, "0123456789");
-
-    return digits <= COUNTER_DIGITS && id[digits] == '\0';
-}
-
 static bool shares_parts(const struct story *s, const struct topic *a, const struct topic *b)
 {
     ARRAY_EACH (part, &s->parts) {
-        if (part->latest->log->topic == a && !is_counter(part->id) && part_on(s, b, part->id))
+        if (part->latest->log->topic == a && !fact_is_counter(part->id) && part_on(s, b, part->id))
             return true;
     }
     return false;
@@ -248,12 +239,14 @@ static void take_details(struct story *s, bool of_copies)
             continue;
         if (needs_total && !isnan(f->total) && may_give(&total, f))
             s->total = f->total;
-        if (needs_total && f->currency && total == f->log->topic)
-            s->currency = f->currency;
         if (needs_customer && f->customer && may_give(&customer, f))
             s->customer = f->customer;
         if (!s->number && f->names && f->names[0] == NAME_NUMBER)
             s->number = arena_strndup(&s->arena, f->names + 1, strcspn(f->names + 1, "\n"));
+    }
+    ARRAY_EACH (f, &s->facts) {
+        if ((*f)->currency && (*f)->log->topic == total && (of_copies || (*f)->is_step))
+            s->currency = (*f)->currency;
     }
 }
 
@@ -270,7 +263,7 @@ static const char *id_of(struct story *s)
             return s->key;
         has_capitals |= fact_is(*f, FACT_HAS_CAPITALS);
     }
-    id = arena_strndup(&s->arena, s->key, strlen(s->key));
+    id = arena_strdup(&s->arena, s->key);
     for (char *c = id; has_capitals && *c; c++)
         *c = *c >= 'a' && *c <= 'f' ? (char)(*c - 'a' + 'A') : *c;
     return id;

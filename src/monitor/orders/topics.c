@@ -37,6 +37,7 @@ static void take_settings(struct topic *topic, const struct trace_settings *sett
     topic->own_rules.rank = (int)(set - settings->topics) + 1;
     topic->own_rules.sets_no_status = !set->sets_status;
     topic->own_rules.has_final = set->has_final;
+    utf8_copy(topic->own_rules.status, sizeof(topic->own_rules.status), set->status);
     set_final(&topic->own_rules, (const char *const *)set->final.items, set->final.count);
 }
 
@@ -111,6 +112,7 @@ static void take_listed(struct topic_facts *f, const struct trace_line_topic *li
     utf8_copy(f->service, sizeof(f->service), listed->service ? listed->service : "");
     utf8_copy(f->problem, sizeof(f->problem), listed->problem ? listed->problem : "");
     f->rules.rank = listed->role == TOPIC_ORDERS ? rank : 0;
+    utf8_copy(f->rules.status, sizeof(f->rules.status), listed->status ? listed->status : "");
     f->rules.sets_no_status = listed->sets_no_status;
     f->rules.has_final = listed->has_final;
     set_final(&f->rules, listed->final, listed->final_count);

@@ -261,9 +261,7 @@ const void *db_blob(struct db_rows *rows, size_t *len)
 
 const char *db_keep(struct db_rows *rows, struct arena *arena)
 {
-    const char *text = db_text(rows);
-
-    return text ? arena_strndup(arena, text, strlen(text)) : NULL;
+    return arena_strdup(arena, db_text(rows));
 }
 
 enum db_kind db_next_kind(const struct db_rows *rows)

@@ -75,6 +75,7 @@ void store_free(struct store *s)
         free(j->absolute);
     }
     free(s->journals.items);
+    free(s->journal_rows.items);
     free(s->files.items);
     free(s->changes.items);
     story_release(&s->story);
@@ -117,7 +118,7 @@ const struct store_status *store_status(const struct store *s)
 
 bool store_must_recover(const struct store *s)
 {
-    return s->db.error != DB_OK;
+    return s->db.error != DB_OK || s->was_overtaken;
 }
 
 const struct dismissals *store_dismissals(const struct store *s)
@@ -169,6 +170,10 @@ bool store_begin(struct store *s, bool writes)
     if (version != s->data_version) {
         store_catalog_load(s);
         s->is_in_round = false;
+        if (s->status.is_complete && store_state(&s->db, "is_partial")) {
+            s->status.is_complete = false;
+            s->was_overtaken = !writes;
+        }
     }
     s->data_version = version;
     return true;
@@ -288,6 +293,7 @@ bool store_update(struct store *s, int64_t slice_ms)
 
     if (s->db.error)
         recover(s);
+    s->was_overtaken = false;
     if (now_ms < s->retry_ms || !is_due(s, now_ms))
         return false;
     s->status.failure = (struct err){0};
@@ -311,10 +317,9 @@ bool store_update(struct store *s, int64_t slice_ms)
     is_done = work(s);
     store_catalog_save(s);
     hash_table_release(&s->recent_orders);
+    store_set_state(&s->db, "is_partial", !is_done && !s->status.is_complete);
     is_done &= db_end(&s->db);
-    /* Reading gives up the round if a file turns out to be another one, and has dropped its
-     * rows. */
-    s->status.is_complete = is_done || (s->status.is_complete && s->is_in_round);
+    s->status.is_complete |= is_done;
     s->status.percent = s->status.is_complete ? 100 : percent_of(s);
     return !is_done;
 }

@@ -16,9 +16,7 @@ void store_catalog_release(struct store *s)
     statuses_release(&s->catalog.statuses);
     groups_release(&s->catalog.groups);
     topics_release(&s->catalog.topics);
-    free(s->journal_rows);
-    s->journal_rows = NULL;
-    s->journal_row_count = 0;
+    s->journal_rows.count = 0;
     arena_release(&s->journal_texts);
 }
 
@@ -80,7 +78,7 @@ static void load_journals(struct store *s)
 {
     struct db_rows rows = db_select(&s->db, "SELECT path, service FROM journals ORDER BY n", );
 
-    s->journal_row_count = 0;
+    s->journal_rows.count = 0;
     while (db_next(&rows)) {
         const char *path = db_text(&rows);
         struct journal_row row = {.group = db_keep(&rows, &s->journal_texts)};
@@ -88,8 +86,7 @@ static void load_journals(struct store *s)
         for (size_t i = 0; path && i < s->journals.count; i++)
             if (strcmp(s->journals.items[i].absolute, path) == 0)
                 row.number = (int)i;
-        s->journal_rows = mem_realloc_array(s->journal_rows, s->journal_row_count + 1, sizeof(row));
-        s->journal_rows[s->journal_row_count++] = row;
+        *array_add(&s->journal_rows) = row;
     }
 }
 
@@ -266,7 +263,8 @@ static uint64_t hash_of_rules(const struct catalog *c)
         const struct topic_rules *r = topic_rules_of(*t);
         uint64_t hash = 4 * (uint64_t)r->rank + 2 * (uint64_t)r->has_final + r->sets_no_status;
 
-        sum += r->rank ? add_text(add_text(hash, (*t)->facts.name), r->final) : 0;
+        sum +=
+            r->rank ? add_text(add_text(add_text(hash, (*t)->facts.name), r->status), r->final) : 0;
     }
     return sum;
 }
@@ -294,8 +292,8 @@ static uint64_t hash_of_services(const struct store *s)
                                       !group_reads(*g, c->topics.all.items[t->topic]));
         sum += hash;
     }
-    for (size_t i = 0; i < s->journal_row_count; i++)
-        sum += add_text(i, s->journal_rows[i].group);
+    for (size_t i = 0; i < s->journal_rows.count; i++)
+        sum += add_text(i, s->journal_rows.items[i].group);
     return sum;
 }
 
@@ -329,6 +327,7 @@ void store_catalog_compare(struct store *s)
     uint64_t dismissals = read_dismissals(s) + s->catalog.dismissals.count;
 
     if (store_set_state(&s->db, "rules", hash_of_rules(&s->catalog))) {
+        s->status.is_complete = false;
         statuses_judge(&s->catalog.statuses);
         store_schema_clear_derived(&s->db);
     }

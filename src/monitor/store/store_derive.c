@@ -157,7 +157,7 @@ static void write_names(const struct story *story, struct strbuf *names)
 
 static void change_names(struct store *s, int64_t order, const char *names, bool adds)
 {
-    char *copy = arena_strndup(&s->story.arena, names, strlen(names));
+    char *copy = arena_strdup(&s->story.arena, names);
 
     for (char *rest, *name = strtok_r(copy, "\n", &rest); name; name = strtok_r(NULL, "\n", &rest))
         db_run(&s->db,
@@ -266,23 +266,18 @@ static void save_order(struct store *s, int64_t order, struct strbuf *past, cons
     const struct story *story = &s->story;
     int status = status_number(story->now.step);
     bool has_failures = save_failures(s, order);
-    char currency[12] = "";
 
-    for (size_t i = 0; i < sizeof(currency) - 1 && story->currency[i]; i++) {
-        char c = story->currency[i];
-
-        currency[i] = c >= 'a' && c <= 'z' ? (char)(c - 'a' + 'A') : c;
-    }
     strbuf_reset(past);
     write_past(story, past);
     tally_past(s, (const void *)strbuf_text(past), past->len / sizeof(struct past_entry), 1);
     if (story->exists)
-        tally_order(s, status, story->total, currency, 1);
+        tally_order(s, status, story->total, story->currency, 1);
     db_run(&s->db, "REPLACE INTO order_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
            DB_INT(order), story->exists ? DB_INT(status) : DB_TEXT(NULL),
            DB_INT(story->now.since_ms), DB_INT(story_open_refusal(story) != NULL),
-           DB_REAL(story->total), DB_TEXT(currency), DB_TEXT(story->id), DB_TEXT(story->customer),
-           DB_INT(has_failures), DB_BLOB(past->data, past->len), DB_TEXT(names));
+           DB_REAL(story->total), DB_TEXT(story->currency), DB_TEXT(story->id),
+           DB_TEXT(story->customer), DB_INT(has_failures), DB_BLOB(past->data, past->len),
+           DB_TEXT(names));
 }
 
 static void derive(struct store *s, int64_t order, struct strbuf *past, struct strbuf *names)

@@ -110,6 +110,7 @@ void store_files_drop(struct store *s, struct store_file *f)
         "DELETE FROM points WHERE line >= ?1 AND line < ?2",
     };
 
+    s->status.is_complete = false;
     store_catalog_save(s);
     if (needs_new_start(s, f)) {
         store_schema_clear(&s->db);

@@ -83,7 +83,8 @@ static uint64_t hash_of_settings(const struct store_options *o)
         const struct trace_topic *t = &o->trace->topics[i];
 
         if (t->role == TOPIC_ORDERS)
-            hash = add_names(add_text(hash, t->name) + t->has_final + 2 * (uint64_t)t->sets_status,
+            hash = add_names(add_text(add_text(hash, t->name), t->status) + t->has_final +
+                                 2 * (uint64_t)t->sets_status,
                              &t->final);
     }
     if (o->trace && o->trace->ignore_groups.count > 0)
@@ -253,7 +254,6 @@ static int create(const char *path, const char *folder, const struct store_optio
     strbuf_adds(&journal, absolute);
     free(absolute);
     strbuf_addf(&label, "%s/" LABEL, folder);
-    sweep(folder);
     if (access(label.data, F_OK) < 0)
         disk_replace(label.data, &journal, 0600); /* without it, the store is only never swept */
     fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
@@ -274,8 +274,10 @@ int store_folder_claim(const char *path, const struct store_options *options)
     if (fd < 0)
         return -1;
     if (flock(fd, LOCK_SH) == 0 && futimens(fd, NULL) == 0 &&
-        (access(path, F_OK) == 0 || create(path, folder.data, options) == 0))
+        (access(path, F_OK) == 0 || create(path, folder.data, options) == 0)) {
+        sweep(folder.data);
         return fd;
+    }
     disk_close(&fd);
     return -1;
 }

@@ -116,7 +116,7 @@ static void add_fact(struct store *s, const struct store_file *file, int64_t off
     store_match_note(s, &f, key);
 }
 
-struct look {
+struct group_line {
     struct db *db;
     int64_t at_ms; /* of the line about the group */
 };
@@ -124,13 +124,13 @@ struct look {
 /* A record whose line came later does not count, although the store may have it already. */
 static int64_t find_waiting_since(void *self, const struct partition_log *log, int64_t offset)
 {
-    const struct look *look = self;
+    const struct group_line *seen = self;
     int64_t since_ms =
-        db_number(look->db,
+        db_number(seen->db,
                   "SELECT (" WAITING_SINCE ") * (record_ms + read_after <= ?)"
                   " FROM lines INDEXED BY records"
                   " WHERE kind = 1 AND log = ? AND offset >= ? ORDER BY offset LIMIT 1",
-                  DB_INT(look->at_ms), DB_INT(log->number), DB_INT(offset));
+                  DB_INT(seen->at_ms), DB_INT(log->number), DB_INT(offset));
 
     return since_ms ? since_ms : -1;
 }
@@ -141,7 +141,7 @@ void store_lines_add(struct store *s, const struct store_file *f, int64_t offset
     const struct trace_settings *settings = s->options.trace;
     struct arena *arena = &s->story.arena;
     struct trace_line_topics topics;
-    struct look look = {&s->db, line->timestamp_ms};
+    struct group_line seen = {&s->db, line->timestamp_ms};
     struct trace_group group;
 
     if (line->trace == TRACE_TOPICS) {
@@ -151,7 +151,7 @@ void store_lines_add(struct store *s, const struct store_file *f, int64_t offset
         if (trace_line_read_group(line, arena, &group) == 0 &&
             !(settings && trace_settings_ignores(settings, group.name)))
             groups_add(&s->catalog.groups, &s->catalog.topics, &group,
-                       &(struct waiting_since){find_waiting_since, &look});
+                       &(struct waiting_since){find_waiting_since, &seen});
     } else if (line->kind == JOURNAL_MESSAGE) {
         add_fact(s, f, offset, line);
     }
@@ -212,13 +212,13 @@ struct fact *store_lines_fact(struct store *s, struct db_rows *rows, struct aren
     has_detail = f->kind == FACT_COPY || fact_is(f, FACT_IS_REFUSAL | FACT_IS_ASSUMED);
     f->detail = has_detail ? load_detail(s, f->line, arena) : NULL;
     if (log >= s->catalog.topics.logs.count || f->kind > FACT_COPY || f->journal < 1 ||
-        (size_t)f->journal > s->journal_row_count || (has_detail && !f->detail)) {
+        (size_t)f->journal > s->journal_rows.count || (has_detail && !f->detail)) {
         db_fail(&s->db, DB_DAMAGED, "a line refers to a row that is missing");
         return NULL;
     }
     f->log = s->catalog.topics.logs.items[log];
     if (f->kind == FACT_OUTCOME && !f->group)
-        f->group = s->journal_rows[f->journal - 1].group;
+        f->group = s->journal_rows.items[f->journal - 1].group;
     return f;
 }
 

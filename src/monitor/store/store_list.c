@@ -130,7 +130,9 @@ static void add_waiting(struct query *q)
     }
     strbuf_adds(&q->from, ") SELECT order_n FROM debts d CROSS JOIN lines l INDEXED BY records ON"
                           " kind = 1 AND l.log = d.log AND l.offset >= d.offset"
-                          " AND record_ms >= since)");
+                          " AND record_ms >= since WHERE (l.log, l.offset) NOT IN"
+                          " (SELECT log, offset FROM overruled WHERE service = ?))");
+    *array_add(&q->values) = DB_TEXT(q->list->waits_for);
 }
 
 static void add_ids(struct query *q)
@@ -205,7 +207,7 @@ static void add_order_by(const struct list_query *list, struct strbuf *sql)
 
 static const char *keep(struct order_list *out, const char *text)
 {
-    return arena_strndup(&out->arena, text ? text : "", text ? strlen(text) : 0);
+    return arena_strdup(&out->arena, text ? text : "");
 }
 
 static void add_refusal(struct store *s, struct db_rows *rows, struct order_list *out)

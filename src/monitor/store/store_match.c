@@ -194,7 +194,8 @@ static int64_t find_order(struct store *s, const struct fact *guest, const char 
         offer_originals(s, &c);
     } else if (has_only_part(guest, key)) {
         offer_hosts(s, &c, clue_of_part(guest->part));
-        if (!c.order) /* a topic with parts may have the id of the order as its key */
+        /* A topic with parts may have the id of the order as its key. */
+        if (!c.order && !fact_is_counter(guest->part))
             c.order = db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(guest->part));
     } else {
         offer_hosts(s, &c, clue_of_outcome(guest));

@@ -52,10 +52,8 @@ static const struct dismissal *keep_dismissal(const struct dismissal *d, struct 
     if (!d)
         return NULL;
     copy = arena_alloc(arena, sizeof(*copy));
-    *copy =
-        (struct dismissal){.at_ms = d->at_ms,
-                           .by = d->by ? arena_strndup(arena, d->by, strlen(d->by)) : NULL,
-                           .note = d->note ? arena_strndup(arena, d->note, strlen(d->note)) : NULL};
+    *copy = (struct dismissal){
+        .at_ms = d->at_ms, .by = arena_strdup(arena, d->by), .note = arena_strdup(arena, d->note)};
     return copy;
 }
 
@@ -81,7 +79,7 @@ struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct
     r->dead_letter = load_place(rows, arena);
     r->line = db_int(rows);
     journal = (uint64_t)db_int(rows) - 1;
-    r->journal = journal < s->journal_row_count ? s->journal_rows[journal].number : 0;
+    r->journal = journal < s->journal_rows.count ? s->journal_rows.items[journal].number : 0;
     flags = db_int(rows);
     r->is_foreign = flags & IS_FOREIGN;
     r->is_by_handler = flags & IS_BY_HANDLER;

@@ -9,11 +9,6 @@
 
 #include "base/mem.h"
 
-static const char *keep(struct store *s, const char *text)
-{
-    return arena_strndup(&s->answers.services.arena, text, strlen(text));
-}
-
 /* ---- by the commits ---- */
 
 /* A bit for each order. */
@@ -58,7 +53,7 @@ static void take_record(struct store *s, int64_t line, struct waiting_record *r)
     r->time_ms = db_int(&rows);
     r->since_ms = db_int(&rows);
     id = db_text(&rows);
-    r->order = keep(s, id ? id : "");
+    r->order = arena_strdup(&s->answers.services.arena, id ? id : "");
 }
 
 /* A record of which the service has made a copy does not wait for it, even above its commit. */
@@ -151,7 +146,8 @@ static int by_text(const void *a, const void *b)
 
 static void take_group(struct store *s, const struct group *g, const struct order_set *orders)
 {
-    struct service v = {.name = keep(s, g->name), .group = g->facts};
+    struct service v = {.name = arena_strdup(&s->answers.services.arena, g->name),
+                        .group = g->facts};
 
     ARRAY_EACH (t, &g->topics) {
         const struct topic *topic = s->catalog.topics.all.items[t->topic];
@@ -159,12 +155,12 @@ static void take_group(struct store *s, const struct group *g, const struct orde
         if (!topic_is_traced(topic) || !group_reads(g, topic))
             continue;
         if (t->is_left) {
-            *array_add(&v.left) = keep(s, topic->facts.name);
+            *array_add(&v.left) = arena_strdup(&s->answers.services.arena, topic->facts.name);
             ARRAY_EACH (log, &topic->logs)
                 take_unread(s, &v, g, t, *log);
             continue;
         }
-        *array_add(&v.topics) = keep(s, topic->facts.name);
+        *array_add(&v.topics) = arena_strdup(&s->answers.services.arena, topic->facts.name);
         ARRAY_EACH (log, &topic->logs)
             take_partition(s, &v, g, *log, orders);
     }
@@ -202,7 +198,7 @@ static struct service *service_named(struct store *s, const char *name)
         return NULL;
     if (!service_summary_find(all, name)) {
         *array_add(&all->all) =
-            (struct service){.name = keep(s, name),
+            (struct service){.name = arena_strdup(&s->answers.services.arena, name),
                              .group = g ? g->facts : (struct group_facts){.pace.members = -1}};
         array_sort(&all->all, by_name);
     }

@@ -15,7 +15,7 @@ _Static_assert(FACT_IS_REFUSAL == 16 && FACT_IS_ASSUMED == 128 && REFUSAL_DISMIS
 
 // clang-format off
 static const char views[] =
-    "CREATE TEMP VIEW orders AS SELECT id, status_name(status) AS status,"
+    "CREATE TEMP VIEW orders AS SELECT id, CASE WHEN status THEN status_name(status) END AS status,"
     " status_is_open(status) AS is_open, since_ms < status_deadline(status) AS is_overdue,"
     " is_refused, " TIME("since_ms") " AS since, customer, total, nullif(currency, '') AS currency"
     " FROM order_rows WHERE order_rows.status NOTNULL;"
@@ -26,7 +26,8 @@ static const char views[] =
     " CASE WHEN kind = 1 THEN NULL WHEN flags & 16 THEN 'refused' WHEN flags & 128 THEN 'assumed'"
     " ELSE 'processed' END AS outcome"
     " FROM lines l JOIN order_rows o ON o.n = order_n JOIN logs ON logs.n = log"
-    " JOIN topics t ON t.n = logs.topic LEFT JOIN statuses s ON s.n = l.status WHERE kind != 2;"
+    " JOIN topics t ON t.n = logs.topic LEFT JOIN statuses s ON s.n = l.status"
+    " WHERE kind != 2 AND o.id NOTNULL;"
 
     "CREATE TEMP VIEW refusals AS SELECT id AS order_id, part, nullif(status, '') AS status,"
     " service, CASE state WHEN 0 THEN 'refused' WHEN 1 THEN 'sent again'"
@@ -59,7 +60,7 @@ static void take_rows(struct db_rows *rows, struct sql_result *out)
     for (int i = 0; i < db_column_count(rows); i++) {
         const char *name = db_column_name(rows, i);
 
-        array_add(&out->cells)->text = arena_strndup(&out->arena, name, strlen(name));
+        array_add(&out->cells)->text = arena_strdup(&out->arena, name);
     }
     while (db_next(rows)) {
         for (size_t i = 0; i < out->columns; i++) {

@@ -113,6 +113,9 @@ later() { # MINUTES COMMAND...: the monitor's clock is so far ahead
   wait_for open_is 1
   run -0 producer --redrive --skip-outdated --dry-run --events elsewhere.events
   [[ $output == *"cannot tell whether 2 events are outdated: elsewhere.events: No such file"* ]]
+  printf '\x28\xb5\x2f\xfd' >"$journal.1.zst"
+  run -1 producer --redrive --skip-outdated
+  [[ $output == *"a file of the journal cannot be read"*"1 dead letter is held back"* ]]
   echo 'not a line' >>"$journal.dismissed"
   run -1 producer --redrive
   [[ $output == *"tracker.events.dismissed: 1 line is no dismissal"* ]]

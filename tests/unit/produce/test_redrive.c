@@ -1247,6 +1247,22 @@ static void dismiss_every_other(struct dismissals *all, int count, int64_t at_ms
     assert_int_equal(dismissals_add(all, lines.data, lines.len), 0);
 }
 
+TEST(a_refusal_that_the_journal_calls_open_is_sent_whatever_dismissal_seems_to_fit)
+{
+    static const struct redrive_history journal[] = {{.read_ms = 1, .is_refused = true}, {0}, {0}};
+    struct fixture *f = *state;
+    struct dismissals all = {0};
+
+    add_interleaved(f, 3, 1);
+    dismiss_every_other(&all, 2, 1000, false);
+    f->policy.record.journal =
+        (struct redrive_journal){.self = journal, .dismissals = &all, .find = find_in};
+    assert_int_equal(run(f), 2);
+    assert_int_equal(f->redrive.totals[REDRIVE_DISMISSED], 1);
+    assert_int_equal(run(f), 0);
+    dismissals_release(&all);
+}
+
 TEST(many_dismissed_dead_letters_stay_open_also_for_a_run_without_the_dismissals)
 {
     struct fixture *f = *state;

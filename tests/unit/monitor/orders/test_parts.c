@@ -123,6 +123,13 @@ TEST(a_payment_and_a_parcel_may_have_the_same_number)
     assert_string_equal(status_of("2"), "packed");
 }
 
+TEST(a_reply_about_an_unknown_payment_is_not_about_the_order_with_that_number)
+{
+    NEXT("orders", "1007", "created");
+    NEXT("replies", NULL, "approved", .part = "1007");
+    assert_string_equal(status_of("1007"), "created");
+}
+
 TEST(an_order_has_the_status_of_the_parcel_that_is_furthest_behind_until_all_have_arrived)
 {
     NEXT("parcels", "1", "packed", .part = "A");

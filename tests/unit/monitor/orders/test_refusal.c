@@ -2,6 +2,7 @@
 
 #include "monitor/orders/refusal.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "support/test.h"
@@ -230,4 +231,59 @@ TEST(a_dismissed_refusal_raises_no_alarm_in_a_trace)
     assert_traced("dismissed");
     assert_lacks(shop_check(), "been refused");
     assert_has(shop_refusals(false), "by anna");
+}
+
+TEST(a_later_record_corrects_nothing_if_its_status_only_comes_from_its_topic)
+{
+    SHOP_TOPICS({.name = "orders", .status = "placed"});
+    refuse(RECORD("orders", "1", .value = "lamp"));
+    refuse(RECORD("orders", "2", "placed", .value = "sofa"));
+    RECORD("orders", "1", .value = "desk");
+    RECORD("orders", "2", "placed", .value = "bed");
+    take_all("stock");
+    assert_traced("refused and outdated, refused and outdated");
+}
+
+TEST(a_failure_of_an_unknown_service_takes_the_place_of_all_that_it_may_continue)
+{
+    struct shop_record first = RECORD("orders", "1", "paid");
+
+    DEAD_LETTER("orders-dlt", first, .topic = NAMED, .group = "stock");
+    DEAD_LETTER("orders-dlt", first, .topic = NAMED, .group = "mail");
+    shop.now_ms += MINUTES(1);
+    DEAD_LETTER("orders-dlt", RECORD("orders", "1", "paid"), .topic = NAMED);
+    take_all("stock");
+    take_all("mail");
+    assert_traced("refused");
+    assert_string_equal(shop_take()->inbox->refusals.items[0]->refused_by, "one of mail, stock");
+}
+
+TEST(the_command_for_a_cause_of_an_unknown_service_selects_no_known_one)
+{
+    refuse(RECORD("orders", "1"));
+    DEAD_LETTER("orders-dlt", RECORD("orders", "2"), .topic = NAMED, .error = "no stock");
+    take_all("stock");
+    take_all("mail");
+    assert_int_equal(shop_take()->inbox->cause_count, 2);
+    for (int i = 0; i < 2; i++) {
+        const struct inbox_cause *cause = &shop.figures.inbox->causes[i];
+        LOCAL_STRBUF command = {0};
+
+        inbox_add_redrive(shop.figures.inbox, cause, &command);
+        assert_has(command.data, cause->service ? "--service stock" : "--service ''");
+    }
+}
+
+TEST(an_order_that_a_service_has_refused_is_not_in_the_list_of_those_that_wait_for_it)
+{
+    struct list_query query = {.waits_for = "stock", .min = NAN, .max = NAN, .max_rows = 9};
+    struct order_list list;
+
+    DEAD_LETTER("orders-dlt", RECORD("orders", "1"), .topic = NAMED, .group = "stock");
+    RECORD("orders", "2");
+    GROUP("stock", 1, "orders", 0);
+    assert_int_equal(shop_service("stock")->waiting_orders, 1);
+    store_answers(shop.stored.store)->list(shop.stored.store, &query, &list);
+    assert_int_equal(list.rows.count, 1);
+    order_list_release(&list);
 }

@@ -396,6 +396,34 @@ TEST(two_monitors_take_turns_with_one_store)
     expect_orders(3 * ORDERS + 1);
 }
 
+TEST(a_question_notices_that_another_monitor_has_begun_to_build_the_store_again)
+{
+    struct store *other = new_store("cache", "");
+
+    take(store);
+    shell("sed -i 1d j/tracker.events.1");
+    assert_true(store_update(other, 0));
+    store_find_failure(store, "orders/0 @1100", true, NULL, 0);
+    assert_true(store_must_recover(store));
+    assert_false(store_status(store)->is_complete);
+    take(store);
+    assert_non_null(store_find_failure(store, "orders/0 @1100", true, NULL, 0));
+    store_free(other);
+}
+
+TEST(a_store_with_old_settings_is_removed_after_an_hour)
+{
+    struct store *other = new_store("cache", "paid");
+
+    take(other);
+    store_free(other);
+    take(store);
+    shell("touch -d '2 hours ago' cache/*/*-lock");
+    restart();
+    take(store);
+    shell("test $(ls " STORES " | wc -l) = 1");
+}
+
 TEST(monitors_with_different_settings_do_not_undo_the_work_of_each_other)
 {
     struct store *other = new_store("cache", "paid");

@@ -70,3 +70,23 @@ TEST(a_mistake_in_a_query_is_explained_and_harms_nothing)
         assert_string_equal(ask("SELECT max(id) AS id FROM orders"), "{\"id\":\"B\"}\n");
     }
 }
+
+TEST(an_unknown_status_is_null_and_a_record_without_an_id_is_no_event)
+{
+    EVENT("C", "order.updated");
+    EVENT(NULL, .error = "no JSON");
+    tracked_take();
+    assert_string_equal(ask("SELECT id FROM orders WHERE status ISNULL"), "{\"id\":\"C\"}\n");
+    assert_string_equal(ask("SELECT count(*) AS n FROM events"), "{\"n\":4}\n");
+}
+
+TEST(a_currency_is_the_same_in_every_view_and_may_come_before_the_total)
+{
+    EVENT("C", "packed", .total = "5", .currency = "chf", .error = "no box");
+    EVENT("D", "created", .currency = "chf");
+    EVENT("D", "paid", .total = "5", .currency = "");
+    tracked_take();
+    assert_string_equal(ask("SELECT currency FROM orders WHERE id = 'D' UNION"
+                            " SELECT currency FROM refusals WHERE order_id = 'C'"),
+                        "{\"currency\":\"CHF\"}\n");
+}
