@@ -31,6 +31,7 @@ CORES=$(nproc)
 TEST_PROGRAM_SECONDS=900
 # .ci/run gives the sanitizers only the time that the other tests leave.
 [ -z "$SAN" ] || TEST_PROGRAM_SECONDS=2400
+E2E_FILE_SECONDS=2400 # a file that hangs must fail, and not hold up the summary
 E2E_TOOLS=(build/embedded-broker build/faults.so build/kafka-topic build/kafka-transact build/kafka-fill)
 passed=0
 failed=0
@@ -82,7 +83,7 @@ e2e_items() {
 run_item() { # ITEM: its TAP and its exit status go to $LOGS
   local log=$LOGS/${1//\//-}.tap started=$SECONDS status=0
   case $1 in
-  e2e/*) bats --timing --formatter tap ${short:+--filter-tags short} "tests/$1.bats" ;;
+  e2e/*) timeout --foreground -k 30 "$E2E_FILE_SECONDS" bats --timing --formatter tap ${short:+--filter-tags short} "tests/$1.bats" ;;
   perf/*) timeout -k 5 1800 python3 tests/perf/check.py "$OUT/tests/$1" ${UPDATE:+--update} ;;
   *) CMOCKA_MESSAGE_OUTPUT=tap timeout -k 5 "$TEST_PROGRAM_SECONDS" "$OUT/tests/$1" ;;
   esac </dev/null >"$log" 2>&1 || status=$?

@@ -146,8 +146,8 @@ static void write_with_copies(const char *path)
             put_batch(fd, &rng, &n, (int)rng_range(&rng, 1, 60));
             usleep(700);
         }
-        while (atomic_load(truncations_seen) < k) {
-            put_batch(fd, &rng, &n, 1);
+        for (int i = 0; atomic_load(truncations_seen) < k; i++) {
+            put_batch(fd, &rng, &n, i < 100); /* the reader ends after a fixed number of lines */
             usleep(10000);
         }
         snprintf(to, sizeof(to), "%s.%d", path, k);
