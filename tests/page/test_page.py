@@ -445,6 +445,14 @@ class Search(PageTest):
         self.tab.wait("#view", "There is both an order C7 and a customer C7", "Order C7", "304 orders, the newest 200")
         self.assertEqual(len(self.ids()), 200)
 
+    def test_two_orders_with_one_id_are_both_shown(self):
+        self.event(9, "1007", "created", customer="Ann")
+        self.journal.record(self.now, "message.received", "other-shop", {"id": "1007", "status": "paid", "customer": "Bo"},
+                            outcome="processed")
+        self.listen()
+        self.open("order=1007")
+        self.tab.wait("#view", "2 orders have the id 1007", "Customer Ann", "Customer Bo")
+
     def test_an_open_order_goes_on_and_shows_each_step_once(self):
         self.small_shop()
         Path("tracker.events").write_text(Path("tracker.events").read_text() * 2)  # as if all had been reprocessed

@@ -218,6 +218,17 @@ END
   [[ $output == *"SO-2  paid  refused "*": no VAT number  processed in the end "*"1 order refused, 1 of them processed"* ]]
 }
 
+@test "a trace without a dead letter topic does not claim that no refusal is open" {
+  PYTHONDONTWRITEBYTECODE=1 "$ROOT/tests/page/shop.py" trace 1 20
+  sed -i '/"trace.copy"/d; s/,{"name":"dead-letters","role":"dead_letter"}//' tracker.events
+  run -0 --separate-stderr "$ROOT/bin/monitor" --refused --by-cause
+  [ "$output" = "Refusals are unknown without a dead letter topic" ]
+  listen
+  get /json -b "order-monitor-$port=$KEY" -o report
+  jq -e '.refusals.is_known == false' report
+  /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/monitor.schema.json" <report
+}
+
 @test "--check names an unconfirmed order of any age until it is confirmed" {
   event 7200 SO-1 paid
   sed -i 's/"attempts":1/&,"processor":{"kind":"http"},"assumed":"status 409"/' tracker.events
