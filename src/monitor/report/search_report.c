@@ -128,7 +128,7 @@ void search_report_text(const struct search *s, int width, int64_t now_ms,
     strbuf_addc(out, '\n');
 }
 
-/* The story has a record that was sent again next to its original. Here it comes at its own time. */
+/* The story has a record that was sent again next to its original. Here it has its own time. */
 static int by_time(const void *left, const void *right)
 {
     struct fact *const *a = *(struct fact *const *const *)left;
