@@ -81,7 +81,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   [ "${lines[-1]}" = "1 refusal, 1 of them sent again" ]
   echo "  ignore_groups: [\"*-mail\"]" >>trace.yaml
   run -0 --separate-stderr "$monitor" --services --json
-  [ "$(jq -c '[.services[] | [.waiting, .refused]]' <<<"$output")" = '[[0,0],[1,0]]' ]
+  [ "$(jq -c '[.services[] | [.waiting, .refused, .sent_again]]' <<<"$output")" = '[[0,0,0],[1,1,1]]' ]
 }
 
 @test "--services names the reason if there is no trace" {
