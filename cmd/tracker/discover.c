@@ -45,13 +45,11 @@ static void find_schemas(void *ctx, struct message *m)
 
     if (!s->format.registry || schema_registry_is_ready(s->format.registry, m) || s->is_unavailable)
         return;
-    schema_registry_await(s->format.registry, m, SCHEMA_WAIT_MS);
-    s->is_unavailable = !schema_registry_is_ready(s->format.registry, m);
+    s->is_unavailable = !schema_registry_await(s->format.registry, m, SCHEMA_WAIT_MS);
     clear_count(s);
     if (s->is_unavailable)
         fputs("tracker: the schema registry does not answer, so records with a schema cannot be "
-              "read; check "
-              "order.registry_url\n",
+              "read; check order.registry_url\n",
               stderr);
 }
 

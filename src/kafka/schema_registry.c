@@ -256,13 +256,14 @@ void schema_registry_renew(struct schema_registry *r)
             is_settled(r, r->entries[i]);
 }
 
-void schema_registry_await(struct schema_registry *r, struct message *m, int timeout_ms)
+bool schema_registry_await(struct schema_registry *r, struct message *m, int timeout_ms)
 {
     int64_t until = clock_now_ms() + timeout_ms;
 
     while (!schema_registry_is_ready(r, m) && r->call && clock_now_ms() < until &&
            stop_count() == 0)
         poll(NULL, 0, AWAIT_TURN_MS);
+    return schema_registry_is_ready(r, m) || (!r->call && !r->is_down);
 }
 
 /* ---- life ---- */

@@ -60,6 +60,11 @@ start_registry() {
   messages compare expected "$journal"
 
   rm config.yaml
+  # Other topics of the cluster may name schemas that this registry lacks.
+  for topic in "a-$KAFKA_TOPIC" "z-$KAFKA_TOPIC"; do
+    create_topic "$topic" 1
+    printf '\0\0\1\2\3other' | kcat -b "$KAFKA_BROKER" -P -t "$topic"
+  done
   env -u DLQ_TOPIC -u KAFKA_CONSUMER_GROUP ORDER_REGISTRY_URL="$registry_url" "$ROOT/bin/tracker" --discover >trace.yaml
   grep -q 'format: protobuf' trace.yaml
   drain -c trace.yaml -s tracker.events_file=trace.events -s tracker.log_file=trace.log
