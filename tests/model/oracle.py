@@ -162,7 +162,9 @@ class Oracle:
         entry, partition = self.readers(line["kafka_topic"])[service], line["kafka_partition"]
         if line["kafka_offset"] < (entry["commits"][partition] or 0):
             return "taken"
-        return "missed" if line["kafka_offset"] < entry["first"][partition] else "waiting"
+        # Kafka deletes a record for all readers, so the line about any of them shows it.
+        first = max(other["first"][partition] for other in self.readers(line["kafka_topic"]).values())
+        return "missed" if line["kafka_offset"] < first else "waiting"
 
     def owners(self, copy: dict, original: Record) -> tuple[str, ...]:
         """There are several if the trace cannot tell."""
