@@ -138,6 +138,7 @@ static void answer_list(struct site *site, const struct httpd_request *r,
                         struct httpd_answer *answer)
 {
     const struct answers *a = store_answers(site->store);
+    const struct store_status *status = store_status(site->store);
     bool is_csv = strcmp(r->path, "/list.csv") == 0;
     struct httpd_arguments arguments;
     struct list_request request;
@@ -149,13 +150,14 @@ static void answer_list(struct site *site, const struct httpd_request *r,
         refuse(answer, 400, e.text);
         return;
     }
-    if (is_csv && !store_status(site->store)->is_complete) {
-        refuse(answer, 503, "the journals are still being read, so the file would lack orders");
-        return;
-    }
     site->take(site->self);
     a->list(a->self, &request.query, &list);
-    if (is_csv) {
+    if (is_csv && (!status->is_complete || store_must_recover(site->store))) {
+        refuse(answer, 503,
+               status->failure.kind != ERR_NONE
+                   ? status->failure.text
+                   : "the journals are still being read, so the file would lack orders");
+    } else if (is_csv) {
         struct csv csv = csv_begin(&answer->body, request.has_decimal_comma);
 
         answer->type = "text/csv; charset=utf-8";
