@@ -23,8 +23,8 @@ bool schema_registry_is_ready(void *registry, struct message *m);
  * another attempt. Accepts NULL. */
 void schema_registry_renew(struct schema_registry *r);
 
-/* Waits up to `timeout_ms` for the schemas of a record, for callers without a flow. Returns false if
- * the registry does not answer. That it lacks a schema is an answer. */
+/* Waits up to `timeout_ms` for the schemas of a record, for callers without a flow. Returns false
+ * if the registry does not answer. That it lacks a schema is an answer. */
 bool schema_registry_await(struct schema_registry *r, struct message *m, int timeout_ms);
 
 /* Accepts NULL. If a request is open after a second, nothing is freed: it uses all that. */

@@ -7,8 +7,8 @@
 #include "base/strbuf.h"
 #include "monitor/orders/refusal.h"
 
-/* The inbox: the open refusals by service and cause, and the commands that deal with them. The store
- * fills it. Pure. Texts are not safe to print. */
+/* The inbox: the open refusals by service and cause, and the commands that deal with them. The
+ * store fills it. Pure. Texts are not safe to print. */
 
 struct inbox_value {
     const char *currency; /* may be "" */

@@ -37,10 +37,11 @@ struct status_summary {
     int64_t oldest_since_ms;
     char oldest_id[ORDER_ID_SIZE];
     double value[SUMMARY_CURRENCIES];
-    int64_t visits, steps_before; /* how many statuses its orders had before */
+    int64_t entered;      /* how often an order has entered it, */
+    int64_t steps_before; /* and how many statuses these orders had before */
     int64_t median_ms, p95_ms;
-    struct histogram stays; /* how long orders were in it before they left, */
-    struct histogram waits; /* and how long the open ones have been */
+    struct histogram past_waits; /* how long orders were in it before they left, */
+    struct histogram waits;      /* and how long the open ones have been */
 };
 
 /* What orders did after one status, with regard to another. */

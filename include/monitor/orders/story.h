@@ -16,8 +16,8 @@
  * gives an order more, and then the time must not grow with their square. */
 #define STORY_NEAR 250
 
-/* A time that an order, or a part of it, has spent in one status. */
-struct stay {
+/* An order has entered a status. */
+struct status_change {
     const struct status *step; /* NULL: no status yet */
     int64_t since_ms;
     bool is_first; /* nothing came before it, or the order was deleted in between */
@@ -40,14 +40,14 @@ struct story {
 
     const char *id; /* NULL: the lines have none, so this is no order */
     bool exists;    /* false if it was deleted, or if only copies are known */
-    struct stay now;
+    struct status_change now;
     const struct fact *event;      /* that has given it this status, or NULL */
     const char *customer, *number; /* may be NULL */
     double total;                  /* NAN: unknown */
     const char *currency;          /* may be "" */
     size_t event_count;
-    ARRAY(struct stay) stays;           /* the statuses that it has had */
-    ARRAY(const struct status *) steps; /* all that it has reached, each once, in their order */
+    ARRAY(struct status_change) changes; /* the statuses that it has had */
+    ARRAY(const struct status *) steps;  /* all that it has reached, each once, in their order */
     ARRAY(struct story_part) parts;
     ARRAY(struct refusal *) refusals; /* the oldest first */
 };

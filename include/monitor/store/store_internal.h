@@ -204,8 +204,8 @@ bool store_match(struct store *s);
 enum tally_kind {
     TALLY_ORDERS,   /* in the status a, with a total in `currency`; `amount` is their value */
     TALLY_NO_TOTAL, /* in the status a */
-    TALLY_VISITS,   /* of the status a; `amount` counts the statuses before */
-    TALLY_STAYS,    /* in the status a for c ms, and then in b */
+    TALLY_ENTERED,  /* the status a; `amount` counts the statuses before */
+    TALLY_WAITS,    /* in the status a for c ms, and then in b */
     TALLY_PAIRS,    /* orders that have reached the step a, and b after it or as well if a is b */
     TALLY_ARRIVALS, /* new orders in the period a */
     TALLY_MOVING,   /* orders with more than one event */

@@ -77,7 +77,7 @@ void contradictions_find(struct order_summary *r, const struct statuses *statuse
         if (row->is_final && goes_on.len == 0)
             find_goes_on(r, statuses, r->shown[i], &goes_on);
         if (!order_summary_is_never_left(r, row, now_ms) || row->steps_before == 0 ||
-            row->orders < ENOUGH_ORDERS || row->orders * 10 < row->visits * 9 ||
+            row->orders < ENOUGH_ORDERS || row->orders * 10 < row->entered * 9 ||
             !topic_of(statuses, row))
             continue;
         strbuf_reset(&never_left); /* the last such step is the likeliest end */

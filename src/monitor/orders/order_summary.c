@@ -115,10 +115,10 @@ static void find_unknown_limit(struct order_summary *r)
 /* A limit needs orders that left the status, and most must leave it. */
 static void fill_status(const struct order_summary *r, struct status_summary *s)
 {
-    s->median_ms = histogram_median(&s->stays);
-    s->p95_ms = histogram_quantile(&s->stays, 0.95);
-    s->is_last = !s->is_final && histogram_share_staying(&s->stays, &s->waits) > 0.5;
-    if (!*r->overdue_after && s->stays.count >= USUAL_COUNT && s->p95_ms >= LOADED_MS &&
+    s->median_ms = histogram_median(&s->past_waits);
+    s->p95_ms = histogram_quantile(&s->past_waits, 0.95);
+    s->is_last = !s->is_final && histogram_share_staying(&s->past_waits, &s->waits) > 0.5;
+    if (!*r->overdue_after && s->past_waits.count >= USUAL_COUNT && s->p95_ms >= LOADED_MS &&
         !s->is_last)
         s->limit_ms = MAX(3 * s->p95_ms, s->min_limit_ms);
 }
@@ -126,8 +126,8 @@ static void fill_status(const struct order_summary *r, struct status_summary *s)
 /* In the order in which orders reach them, final ones last. */
 static bool comes_before(const struct status_summary *a, const struct status_summary *b)
 {
-    double x = (double)a->steps_before / (double)(a->visits + !a->visits);
-    double y = (double)b->steps_before / (double)(b->visits + !b->visits);
+    double x = (double)a->steps_before / (double)(a->entered + !a->entered);
+    double y = (double)b->steps_before / (double)(b->entered + !b->entered);
 
     if (a->is_final != b->is_final)
         return b->is_final;
@@ -226,7 +226,7 @@ void order_summary_finish(struct order_summary *r)
     for (int i = 0; i < STATUS_ROWS; i++)
         fill_status(r, &r->statuses[i]);
     for (int i = 0; i < STATUS_ROW_NONE; i++)
-        if (r->statuses[i].visits || r->statuses[i].orders)
+        if (r->statuses[i].entered || r->statuses[i].orders)
             show(r, i);
     if (r->shown_count && r->statuses[STATUS_ROW_NONE].orders)
         show(r, STATUS_ROW_NONE);
@@ -318,7 +318,8 @@ int order_summary_lacking(const struct order_summary *r, const struct story *s,
 bool order_summary_is_never_left(const struct order_summary *r, const struct status_summary *s,
                                  int64_t now_ms)
 {
-    bool are_many = !*r->overdue_after && s->overdue >= USUAL_COUNT && s->overdue * 10 >= s->visits;
+    bool are_many =
+        !*r->overdue_after && s->overdue >= USUAL_COUNT && s->overdue * 10 >= s->entered;
 
     return (s->is_last || are_many) && s < r->statuses + STATUS_ROW_OTHER &&
            now_ms - s->oldest_since_ms > HOUR_MS;

@@ -20,14 +20,14 @@
 
 void story_reset(struct story *s)
 {
-    s->facts.count = s->stays.count = s->steps.count = s->parts.count = s->refusals.count = 0;
+    s->facts.count = s->changes.count = s->steps.count = s->parts.count = s->refusals.count = 0;
     arena_reset(&s->arena);
 }
 
 void story_release(struct story *s)
 {
     free(s->facts.items);
-    free(s->stays.items);
+    free(s->changes.items);
     free(s->steps.items);
     free(s->parts.items);
     free(s->refusals.items);
@@ -149,10 +149,10 @@ static void move_to(struct story *s, const struct fact *event, int64_t since_ms)
             event->part && !is_elsewhere ? event : s->event; /* the part that is behind now */
         return;
     }
-    s->now = (struct stay){step, since_ms, !s->exists};
+    s->now = (struct status_change){step, since_ms, !s->exists};
     s->event = event;
     s->exists = true;
-    *array_add(&s->stays) = s->now;
+    *array_add(&s->changes) = s->now;
 }
 
 static void take_tombstone(struct story *s, const struct fact *f)
@@ -168,7 +168,7 @@ static void take_tombstone(struct story *s, const struct fact *f)
     } else if (f->kind == FACT_OUTCOME || !topic_rules_of(f->log->topic)->sets_no_status) {
         s->exists = false;
         s->event = NULL;
-        s->now = (struct stay){0};
+        s->now = (struct status_change){0};
         s->parts.count = 0;
     }
 }
@@ -212,7 +212,7 @@ static void follow(struct story *s)
         return;
     s->exists = true;
     s->event = refused;
-    s->now = (struct stay){fact_step(refused), refused->at_ms, true};
+    s->now = (struct status_change){fact_step(refused), refused->at_ms, true};
 }
 
 /* ---- total, customer and number ---- */
@@ -272,7 +272,7 @@ static const char *id_of(struct story *s)
 void story_decide(struct story *s)
 {
     s->exists = false;
-    s->now = (struct stay){0};
+    s->now = (struct status_change){0};
     s->event = NULL;
     s->customer = s->number = NULL;
     s->total = NAN;

@@ -63,8 +63,8 @@ struct __attribute__((packed)) past_entry {
     enum __attribute__((packed)) {
         PAST_ARRIVAL,
         PAST_SECOND_EVENT,
-        PAST_FIRST_STAY,
-        PAST_STAY,
+        PAST_FIRST_CHANGE,
+        PAST_CHANGE,
         PAST_STEP, /* these come last */
     } kind;
     int32_t status;
@@ -73,19 +73,19 @@ struct __attribute__((packed)) past_entry {
 
 static void tally_past(struct store *s, const struct past_entry *past, size_t count, int by)
 {
-    int64_t stays = 0;
+    int64_t before = 0;
 
     for (const struct past_entry *e = past; e < past + count; e++) {
         if (e->kind == PAST_ARRIVAL)
             tally(s, (struct tally_key){e->ms / ARRIVAL_PERIOD_MS, .kind = TALLY_ARRIVALS}, by, 0);
         if (e->kind == PAST_SECOND_EVENT)
             tally(s, (struct tally_key){.kind = TALLY_MOVING}, by, 0);
-        if (e->kind == PAST_FIRST_STAY || e->kind == PAST_STAY)
-            tally(s, (struct tally_key){e->status, .kind = TALLY_VISITS}, by, stays++);
-        if (e->kind == PAST_STAY && e > past)
+        if (e->kind == PAST_FIRST_CHANGE || e->kind == PAST_CHANGE)
+            tally(s, (struct tally_key){e->status, .kind = TALLY_ENTERED}, by, before++);
+        if (e->kind == PAST_CHANGE && e > past)
             tally(s,
                   (struct tally_key){e[-1].status, e->status, histogram_round(e->ms - e[-1].ms),
-                                     .kind = TALLY_STAYS},
+                                     .kind = TALLY_WAITS},
                   by, 0);
         for (const struct past_entry *b = e; e->kind == PAST_STEP && b < past + count; b++)
             tally(s, (struct tally_key){e->status, b->status, .kind = TALLY_PAIRS}, by, 0);
@@ -109,15 +109,15 @@ static void add_entry(struct strbuf *past, struct past_entry entry)
 
 static void write_past(const struct story *story, struct strbuf *past)
 {
-    if (story->stays.count > 0 || story->exists)
+    if (story->changes.count > 0 || story->exists)
         add_entry(past, (struct past_entry){PAST_ARRIVAL, 0,
-                                            story->stays.count ? story->stays.items[0].since_ms
-                                                               : story->now.since_ms});
+                                            story->changes.count ? story->changes.items[0].since_ms
+                                                                 : story->now.since_ms});
     if (story->event_count > 1)
         add_entry(past, (struct past_entry){.kind = PAST_SECOND_EVENT});
-    ARRAY_EACH (stay, &story->stays)
-        add_entry(past, (struct past_entry){stay->is_first ? PAST_FIRST_STAY : PAST_STAY,
-                                            status_number(stay->step), stay->since_ms});
+    ARRAY_EACH (change, &story->changes)
+        add_entry(past, (struct past_entry){change->is_first ? PAST_FIRST_CHANGE : PAST_CHANGE,
+                                            status_number(change->step), change->since_ms});
     ARRAY_EACH (step, &story->steps)
         add_entry(past, (struct past_entry){PAST_STEP, (*step)->number, 0});
 }

@@ -12,7 +12,7 @@
 /* What is counted of one status before it has a row in the summary. */
 struct counts {
     const struct status *step; /* NULL: no status yet, or not a step */
-    int64_t visits, steps_before, orders;
+    int64_t entered, steps_before, orders;
     int row;
 };
 
@@ -60,8 +60,8 @@ static int by_worth(const void *left, const void *right)
 
     if (a->step->is_final != b->step->is_final)
         return a->step->is_final ? -1 : 1;
-    return a->visits != b->visits ? COMPARE(b->visits, a->visits)
-                                  : strcmp(a->step->step_name, b->step->step_name);
+    return a->entered != b->entered ? COMPARE(b->entered, a->entered)
+                                    : strcmp(a->step->step_name, b->step->step_name);
 }
 
 /* A wrong status_path gives each order a status of its own. Then the rarest ones share a row. */
@@ -86,20 +86,20 @@ static void choose_rows(const struct taking *t)
     free(steps.items);
 }
 
-static void take_visits(const struct taking *t)
+static void take_entered(const struct taking *t)
 {
-    struct db_rows rows = select_tallies(t, TALLY_VISITS);
+    struct db_rows rows = select_tallies(t, TALLY_ENTERED);
     struct tally_row tally;
 
     ARRAY_EACH (status, &t->store->catalog.statuses.all)
         t->counts[(*status)->number].step = (*status)->step == *status ? *status : NULL;
     while (next_tally(&rows, &tally)) {
-        counts_of(t, tally.a)->visits = tally.count;
+        counts_of(t, tally.a)->entered = tally.count;
         counts_of(t, tally.a)->steps_before = tally.amount;
     }
     choose_rows(t);
     for (const struct counts *c = t->counts; c < t->counts + t->count; c++) {
-        t->summary->statuses[c->row].visits += c->visits;
+        t->summary->statuses[c->row].entered += c->entered;
         t->summary->statuses[c->row].steps_before += c->steps_before;
     }
 }
@@ -131,10 +131,10 @@ static void take_totals(const struct taking *t, enum tally_kind kind)
 }
 
 /* The rows come step by step, so one histogram serves all steps. */
-static void take_stays(const struct taking *t)
+static void take_waits(const struct taking *t)
 {
     struct order_summary *r = t->summary;
-    struct db_rows rows = select_tallies(t, TALLY_STAYS);
+    struct db_rows rows = select_tallies(t, TALLY_WAITS);
     struct histogram *times = mem_alloc(sizeof(*times));
     struct order_step *step = NULL;
     struct tally_row tally;
@@ -150,7 +150,7 @@ static void take_stays(const struct taking *t)
         step = next;
         step->count += tally.count;
         histogram_change(times, tally.c, (int)tally.count);
-        histogram_change(&r->statuses[from].stays, tally.c, (int)tally.count);
+        histogram_change(&r->statuses[from].past_waits, tally.c, (int)tally.count);
     }
     if (step)
         step->usual_ms = histogram_median(times);
@@ -209,7 +209,7 @@ static void take_orders(const struct taking *t, size_t status, int64_t midnight_
 
     s->today += count_between(&t->store->db, status, midnight_ms, INT64_MAX);
     take_oldest(t, status, s);
-    if (s->is_final || s->stays.count == 0) /* the waits are only compared with the stays */
+    if (s->is_final || s->past_waits.count == 0) /* the waits are only compared with those */
         return;
     rows = db_select(&t->store->db, "SELECT since_ms FROM order_rows WHERE status = ?",
                      DB_INT(status));
@@ -238,10 +238,10 @@ void store_take_orders(struct store *s, int64_t midnight_ms)
     t.summary->since_ms = db_number(&s->db, "SELECT min(oldest_ms) FROM files WHERE oldest_ms < ?",
                                     DB_INT(INT64_MAX));
     t.summary->had_others = db_number(&s->db, "SELECT max(had_others) FROM files", );
-    take_visits(&t);
+    take_entered(&t);
     take_totals(&t, TALLY_ORDERS);
     take_totals(&t, TALLY_NO_TOTAL);
-    take_stays(&t);
+    take_waits(&t);
     take_other_tallies(&t);
     for (size_t i = 0; i < t.count; i++)
         if (t.counts[i].orders > 0)

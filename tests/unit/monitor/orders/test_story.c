@@ -95,7 +95,7 @@ TEST(a_redriven_record_has_the_place_of_the_first_one)
     EVENT("a", "PAID", AGO(1), .first = &paid);
     assert_string_equal(status_of("a"), "SHIPPED");
     assert_int_equal(tracked_story("a")->event_count, 2);
-    assert_int_equal(tracked_story("a")->stays.count, 2);
+    assert_int_equal(tracked_story("a")->changes.count, 2);
 }
 
 TEST(an_own_time_after_the_record_or_the_same_in_all_events_is_none)
