@@ -2,6 +2,7 @@
 
 #include "base/strbuf.h"
 #include "base/utf8.h"
+#include "order/status_words.h"
 
 #define ENOUGH_ORDERS 20
 
@@ -40,6 +41,15 @@ static void add_other_final(const struct statuses *all, const struct status_summ
     strbuf_addf(out, "]\" for the topic %s in trace.topics", topic->facts.name);
 }
 
+/* After a cancellation, other services refund the payment or release the stock. But the first topic
+ * is that of the orders themselves. */
+static bool is_cleanup(const struct status_summary *final, const struct status_summary *next,
+                       const struct topic *other)
+{
+    return status_meaning(final->label) == STATUS_CANCELLED && !next->is_final &&
+           topic_rules_of(other)->rank > 1;
+}
+
 static void find_goes_on(const struct order_summary *r, const struct statuses *all, int final,
                          struct strbuf *out)
 {
@@ -52,6 +62,7 @@ static void find_goes_on(const struct order_summary *r, const struct statuses *a
         const struct topic *other = topic_of(all, next);
 
         if (next == row || !other || (next->is_final && other == topic) ||
+            (other != topic && is_cleanup(row, next, other)) ||
             r->steps[final][i].later * 2 <= reached)
             continue;
         strbuf_addf(out,

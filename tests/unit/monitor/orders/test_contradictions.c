@@ -25,6 +25,17 @@ TEST(orders_that_go_on_after_a_final_status_get_a_line_for_the_settings)
     assert_lacks(shop_check(), "final");
 }
 
+TEST(a_refund_does_not_contradict_a_cancellation_but_a_later_status_of_the_order_does)
+{
+    SHOP_TOPICS({.name = "orders"}, {.name = "stock"}, {.name = "payments", .has_final = true});
+    all_orders("orders", "CREATED");
+    all_orders("stock", "REJECTED");
+    all_orders("payments", "REFUNDED");
+    assert_lacks(shop_check(), "final");
+    all_orders("orders", "BACKORDERED");
+    assert_has(shop_check(), "write \"final: []\" for the topic stock");
+}
+
 TEST(orders_that_end_in_another_status_get_a_line_and_stay_open)
 {
     all_orders("orders", "NEW");
