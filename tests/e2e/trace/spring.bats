@@ -19,7 +19,7 @@ fetch_spring() (
   exec 9>"$cache/spring.lock"
   flock 9
   if [ ! -d "$folder" ]; then
-    mvn -q -B -f "$ROOT/tests/spring/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:copy-dependencies \
+    timeout 900 mvn -q -B -f "$ROOT/tests/spring/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:copy-dependencies \
       -DoutputDirectory="$folder.new" 9>&- >&2 && mv "$folder.new" "$folder" || return 1
   fi
   echo "$folder"
@@ -86,7 +86,7 @@ open_is() { # COUNT
   order 1 $(seq -f '%.0f3' 1 12)
   start_stock
   wait_for grep -qs 'Received message in dlt listener' stock.out
-  kcat -b "$KAFKA_BROKER" -G "$group-mail" -o beginning -c 1 -q -X enable.auto.commit=true "$orders" >/dev/null
+  admin commit "$group-mail" "$orders" 0 1
   printf 'trace:\n  topics:\n    %s: {id_path: orderId}\n' "$orders" >trace.yaml # it takes up Spring's topics by itself
   start_tracker
   wait_for open_is 12
