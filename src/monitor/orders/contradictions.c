@@ -22,9 +22,10 @@ static const struct topic *topic_of(const struct statuses *all, const struct sta
 }
 
 /* Appends the setting with which the status of this row is final if it was not, and the other way
- * round. The setting replaces the known words, so it names the other final statuses, too. */
+ * round. The setting replaces the known words, so it names the other final statuses, too, and
+ * `instead`, which may be NULL. */
 static void add_other_final(const struct statuses *all, const struct status_summary *row,
-                            struct strbuf *out)
+                            const struct status_summary *instead, struct strbuf *out)
 {
     const struct topic *topic = topic_of(all, row);
     const char *separator = "";
@@ -33,7 +34,10 @@ static void add_other_final(const struct statuses *all, const struct status_summ
     ARRAY_EACH (each, &all->all) {
         const struct status *s = *each;
 
-        if (s->topic != topic || !s->step || s->is_final == (s->step->number == row->number))
+        if (s->topic != topic || !s->step)
+            continue;
+        if (s->is_final == (s->step->number == row->number) &&
+            !(instead && s->step->number == instead->number))
             continue;
         strbuf_addf(out, "%s%s", separator, s->name);
         separator = ", ";
@@ -69,7 +73,7 @@ static void find_goes_on(const struct order_summary *r, const struct statuses *a
                     "Most orders go on to \"%s\" after the final status \"%s\". If that does "
                     "not end an order, ",
                     next->label, row->label);
-        add_other_final(all, row, out);
+        add_other_final(all, row, status_is_final(next->label) ? next : NULL, out);
         if (other != topic)
             strbuf_addf(out, "; if it does, write \"sets_status: false\" for the topic %s",
                         other->facts.name);
@@ -95,7 +99,7 @@ void contradictions_find(struct order_summary *r, const struct statuses *statuse
         strbuf_addf(&never_left,
                     "Hardly any order leaves the status \"%s\". If that ends an order, ",
                     row->label);
-        add_other_final(statuses, row, &never_left);
+        add_other_final(statuses, row, NULL, &never_left);
     }
     utf8_copy(r->goes_on, sizeof(r->goes_on), strbuf_text(&goes_on));
     utf8_copy(r->never_left, sizeof(r->never_left), strbuf_text(&never_left));

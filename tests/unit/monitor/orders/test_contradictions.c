@@ -25,6 +25,16 @@ TEST(orders_that_go_on_after_a_final_status_get_a_line_for_the_settings)
     assert_lacks(shop_check(), "final");
 }
 
+TEST(a_final_status_that_comes_too_early_gives_way_to_the_known_word_after_it)
+{
+    static const char *const shipped[] = {"shipped"};
+
+    SHOP_TOPICS({.name = "shipments", .has_final = true, .final = shipped, .final_count = 1});
+    all_orders("shipments", "shipped");
+    all_orders("shipments", "delivered");
+    assert_has(shop_check(), "write \"final: [delivered]\" for the topic shipments");
+}
+
 TEST(a_refund_does_not_contradict_a_cancellation_but_a_later_status_of_the_order_does)
 {
     SHOP_TOPICS({.name = "orders"}, {.name = "stock"}, {.name = "payments", .has_final = true});
