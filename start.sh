@@ -30,8 +30,8 @@
 #   --no-install       List the missing Debian packages instead of installing them.
 #   -h, --help         Print this help.
 #
-# Without arguments, start.sh repeats the arguments of the last start, except --force. To return to the
-# defaults, run ./start.sh --kafka auto. If the last start used docker, java or embedded, and kafka.broker is
+# Without arguments, start.sh repeats the arguments of the last start, except --force and --shop. To return
+# to the defaults, run ./start.sh --kafka auto. If the last start used docker, java or embedded, and kafka.broker is
 # now set, start.sh tries that broker first.
 #
 # Environment variables:

@@ -77,6 +77,10 @@ static int run(struct config *cfg, const struct options *o, struct err *e)
     kafka_conf_review(cfg, false, &log);
     if (o->redrive)
         status = redrive_run(cfg, o, &log, e);
+    else if (config_is_trace(cfg) && !o->init && !o->input && !config_is_set(cfg, "kafka.topic"))
+        status = err_set(e, ERR_USAGE,
+                         "these are the settings of a trace, so nothing was written; add --redrive "
+                         "to send dead letters again, or set kafka.topic to send made-up orders");
     else
         status = o->init ? run_init(cfg, o, &log, e) : send_run(cfg, o, &log, e);
     log_file_close(file);

@@ -76,10 +76,11 @@ int journal_retire(const char *path, int64_t wall_ms, struct strbuf *folder, str
 
     if (fd < 0 && errno != ENOENT)
         return err_set(e, ERR_RUNTIME, "%s: %s", path, strerror(errno));
-    if (fd >= 0 && journal_lock_take(fd) < 0) {
-        journal_lock_refuse(fd, e);
-        return err_wrap(e, "%s", path);
-    }
+    if (fd >= 0 && journal_lock_take(fd) < 0)
+        return errno == EWOULDBLOCK
+                   ? err_set(e, ERR_IN_USE, "%s: a tracker still writes to it; stop that first",
+                             path)
+                   : err_set(e, ERR_RUNTIME, "%s: %s", path, strerror(errno));
     if (rotation_search(path, note_file, &files) < 0 && errno != ENOENT)
         rc = err_set(e, ERR_RUNTIME, "looking for older files of %s: %s", path, strerror(errno));
     /* The journal is last: until it has moved, its lock keeps other trackers out. */

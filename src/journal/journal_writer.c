@@ -122,7 +122,10 @@ static int replace_file(struct journal *j)
             break;
     }
     if (rc > 0) {
-        err_set(&e, ERR_RUNTIME, "%s: the new file got the lines that it lacked", j->file.path);
+        err_set(&e, ERR_RUNTIME,
+                "%s: the lines of a deleted journal are lost; an edited copy gets the newest lines "
+                "that it lacks",
+                j->file.path);
         log_plain(j->options.log, EVENT_JOURNAL_REPLACED, e.text);
         rc = write_lines(j, lines.data, lines.len, false);
     }

@@ -308,6 +308,17 @@ traced_order() {
   has_traced 1
 }
 
+@test "with the settings of a trace, the producer makes up no orders, and --read-again waits for its end" {
+  traced_order
+  run -2 env -u KAFKA_TOPIC "$ROOT/bin/producer" -n 1
+  [[ $output == *"settings of a trace, so nothing was written"* ]]
+  start_tracker
+  orders_from 2 2 | send "$orders"
+  wait_for has_traced 2
+  run ! "$ROOT/bin/tracker" --read-again
+  [[ $output == *"a tracker still writes to it; stop that first"* ]]
+}
+
 @test "--read-again moves the journal only once, although the tracker starts itself again" {
   traced_order
   # librdkafka logs the client's id, and these words make the tracker take that line for a recreated topic.
