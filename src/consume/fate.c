@@ -273,6 +273,9 @@ void fate_decide(struct lane *lane, struct slot *slot, struct lane_env *env,
 {
     enum result_kind kind = kind_of(slot, env, r);
 
+    /* An order that gets an answer is not shut out, so the next outage is not its fault. */
+    if (r->kind == ATTEMPT_RETRY && r->hint != HINT_NO_ANSWER)
+        slot->evidence.was_shut_out = false;
     if (kind < ATTEMPT_UNAVAILABLE) {
         adjust_pace(slot, env, r);
         env->metrics.retried += slot->line.attempts > 1;

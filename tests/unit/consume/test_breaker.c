@@ -815,6 +815,34 @@ TEST(an_outage_gives_up_no_order_that_was_refused_before)
     assert_int_equal(w->processed, 106);
 }
 
+/* The order FAILS meets an outage, then gets an answer, and then meets the next outage. */
+static struct fake_answer forbid_twice(void *ctx, const struct attempt *a)
+{
+    int *attempts = ctx;
+
+    if (strcmp(a->message->value, FAILS) != 0)
+        return (struct fake_answer){.kind = ATTEMPT_OK};
+    return ++*attempts == 2 ? fail_all(ctx, a) : forbid_all(ctx, a);
+}
+
+TEST(an_order_that_has_had_an_answer_is_not_blamed_for_the_next_outage)
+{
+    struct world *w = *state;
+    int attempts = 0;
+
+    w->processor.decide = forbid_twice;
+    w->processor.decide_ctx = &attempts;
+    add(w, 0, 1, FAILS);
+    begin(w, 1);
+    while (attempts < 3) {
+        add(w, 0, 1, GOOD);
+        world_run_for(w, 10);
+    }
+    w->processor.decide = forbid_all;
+    world_run_for(w, 600000);
+    assert_int_equal(w->dead_lettered, 0);
+}
+
 TEST(orders_that_wait_do_not_hide_that_the_login_ended)
 {
     struct world *w = *state;
