@@ -55,7 +55,7 @@ no_dead_letters() {
   produce -n 500 --seed 3
   start_endpoint 0
   use_endpoint
-  drain
+  drain -s tracker.metrics_interval_seconds=3600 # the last line has only the times since the line before
   journal_is_exact
   [ "$(count_where '.outcome == "processed" and .attempts == 1 and .processor.kind == "http" and .processor.status == 200 and .processor.ms >= 0
     and (. as $l | .processor.receipt | startswith("receipt of \($l.kafka_topic)/\($l.kafka_partition)/\($l.kafka_offset)/"))')" -eq 500 ]

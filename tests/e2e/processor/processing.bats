@@ -16,7 +16,8 @@ matches_schema() { # NAME <LINES
 processes_all() {
   make_topics 4
   produce -n 500 --seed 3
-  PROCESSOR_KIND=command PROCESSOR_COMMAND=$1 drain -s processor.timeout_ms=60000
+  PROCESSOR_KIND=command PROCESSOR_COMMAND=$1 drain -s processor.timeout_ms=60000 \
+    -s tracker.metrics_interval_seconds=3600 # the last line has only the times since the line before
   journal_is_exact
   [ "$(count_where '.outcome == "processed" and .attempts == 1 and .processor.kind == "command" and .processor.ms >= 0')" -eq 500 ]
   matches_schema journal <"$journal"
