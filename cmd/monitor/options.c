@@ -66,7 +66,9 @@ static void add_questions_about_orders(struct table *t, struct options *o)
         arg_text(0, "cause", "TEXT", &o->cause, "Select those whose cause or error contains TEXT."),
         arg_text(0, "exact-cause", "TEXT", &o->exact_cause,
                  "Select those whose cause is exactly TEXT."),
-        arg_text(0, "service", "NAME", &o->service, "Select only those of this consumer group."),
+        arg_any_text("service", "NAME", &o->service,
+                     "Select only those of this consumer group. An empty NAME selects those whose "
+                     "service is not known."),
         arg_text(0, "note", "TEXT", &o->note, "Record TEXT as your reason."),
     };
 

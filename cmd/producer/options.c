@@ -133,8 +133,8 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
         arg_text(0, "reason", "CODE", &o->reason,
                  "Send only those with this reason. CODE is DESERIALIZE, VALIDATE, NULL_VALUE, "
                  "TOO_LARGE, PROCESS, TIMEOUT, or OTHER for any other reason."),
-        arg_text(
-            0, "service", "NAME", &o->service,
+        arg_any_text(
+            "service", "NAME", &o->service,
             "Send only those of this consumer group. This includes dead letters that a "
             "program other than the tracker wrote. In a trace, an empty NAME selects those whose "
             "service is not known."),

@@ -10,10 +10,11 @@
  * common options (-c, -s, -X, -F, --print-config, --porcelain, -h, -V). */
 
 enum arg_kind {
-    ARG_FLAG,    /* takes no value; sets *flag */
-    ARG_TEXT,    /* sets *text, borrowed from argv; must not be empty */
-    ARG_INT,     /* sets *integer, min..max */
-    ARG_SETTING, /* sets the key `setting` of struct config */
+    ARG_FLAG,     /* takes no value; sets *flag */
+    ARG_TEXT,     /* sets *text, borrowed from argv; must not be empty */
+    ARG_ANY_TEXT, /* the same, but it may be empty */
+    ARG_INT,      /* sets *integer, min..max */
+    ARG_SETTING,  /* sets the key `setting` of struct config */
 
     /* No options, but the heading of those that follow in the table. */
     ARG_GROUP,
@@ -53,6 +54,8 @@ struct arg {
     ((struct arg){name, letter, ARG_FLAG, NULL, help, .flag = (to)})
 #define arg_text(letter, name, operand, to, help) \
     ((struct arg){name, letter, ARG_TEXT, operand, help, .text = (to)})
+#define arg_any_text(name, operand, to, help) \
+    ((struct arg){name, 0, ARG_ANY_TEXT, operand, help, .text = (to)})
 #define arg_int(letter, name, operand, lowest, highest, to, help)                          \
     ((struct arg){name, letter, ARG_INT, operand, help, .min = (lowest), .max = (highest), \
                   .integer = (to)})

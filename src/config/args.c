@@ -174,7 +174,8 @@ static int take_option(struct command_line *cl, const struct given *o, struct er
         *arg->flag = true;
         return 0;
     case ARG_TEXT:
-        if (*o->value == '\0')
+    case ARG_ANY_TEXT:
+        if (arg->kind == ARG_TEXT && *o->value == '\0')
             return err_set(e, ERR_USAGE, "%s must not be empty", arg->operand);
         *arg->text = o->value;
         return 0;

@@ -134,6 +134,12 @@ assert rows == [["id", "customer", "total"], ["d", "\x27=1+1", "1.0"], ["e", "Sm
   [[ $output == *--exact-cause*"need --dismiss or --reopen" ]]
 }
 
+@test "an empty --service selects the refusals whose service is not known" {
+  run -1 monitor --dismiss --cause time --service billing
+  run -0 monitor --dismiss --cause time --service ''
+  [ -z "$(open_refusals)" ]
+}
+
 # read_only COMMAND...: runs it as in a read-only container. Only the folder "cache" can be written.
 read_only() {
   mkdir -p cache
