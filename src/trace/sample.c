@@ -55,8 +55,10 @@ uint32_t sample_code(const char *text, size_t len)
     uint32_t number = 0;
 
     len = without_last_zeros(text, len);
-    while (is_padded(text, len))
-        text++, len--;
+    if (is_padded(text, len)) {
+        while (len > 1 && *text == '0')
+            text++, len--;
+    }
     if (len == sizeof(small) && text[8] == '-') {
         for (size_t i = 0; i < len; i++)
             small[i] = (char)tolower((unsigned char)text[i]);

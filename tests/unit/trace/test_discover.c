@@ -9,6 +9,7 @@
 #include "base/rng.h"
 #include "support/test.h"
 #include "trace/discover.h"
+#include "trace/sample.h"
 
 #define TOPICS_MAX 12
 #define GROUPS_MAX 4
@@ -1007,4 +1008,13 @@ TEST(families_may_differ_in_their_stage_and_in_their_country)
     add_family("prod.at.orders", "prod.at.payments", 40, 5);
     add_family("prod.de.orders", "prod.de.payments", ORDERS, 1);
     assert_flow("prod.de.orders:/orderId prod.de.payments:/orderId");
+}
+
+/* With a time that grows with the square of the length, this would take hours. */
+TEST(a_value_of_very_many_zeros_is_the_number_0)
+{
+    static char zeros[8 << 20];
+
+    memset(zeros, '0', sizeof(zeros));
+    assert_int_equal(sample_code(zeros, sizeof(zeros)), sample_code("0", 1));
 }
