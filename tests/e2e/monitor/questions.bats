@@ -161,6 +161,6 @@ read_only() {
   journal 130000 3 >tracker.events
   for folder in cache nowhere; do
     run -0 --separate-stderr read_only env MONITOR_INDEX_FOLDER="$folder" monitor --sql 'SELECT count(*) AS n FROM events' --json
-    [ "$output" = '{"n":130000}' ]
+    [ "$output" = '{"n":117000}' ] # each tenth record has no id
   done
 }
