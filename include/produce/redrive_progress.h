@@ -60,7 +60,7 @@ struct redrive_progress {
     struct redrive_rule *rules;
     size_t rule_count;
     struct redrive_range *left; /* ascending, never adjacent */
-    size_t left_count;
+    size_t left_count, left_capacity;
     struct redrive_span *spans;
     size_t span_count;
 };

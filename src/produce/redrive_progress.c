@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/array.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "record/log_event.h"
@@ -77,7 +78,7 @@ static void add_range(struct redrive_progress *p, int64_t first, int64_t last)
         first = MIN(p->left[end].first, first);
         last = MAX(p->left[end].last, last);
     }
-    p->left = mem_realloc_array(p->left, p->left_count + 1, sizeof(*p->left));
+    p->left = array_grow(p->left, p->left_count, &p->left_capacity, sizeof(*p->left));
     memmove(&p->left[i + 1], &p->left[end], (p->left_count - end) * sizeof(*p->left));
     p->left[i] = (struct redrive_range){.first = first, .last = last};
     p->left_count = p->left_count - end + i + 1;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/mem.h"
 #include "base/rng.h"
 #include "support/test.h"
@@ -21,7 +22,7 @@ static struct {
     struct topic {
         const char *name;
         struct message *records;
-        size_t count;
+        size_t count, capacity;
         int64_t next; /* -1: it is not being read */
         bool is_denied, lacks_range, fails;
         size_t read; /* how many records were */
@@ -177,7 +178,7 @@ __attribute__((format(printf, 3, 4))) static struct message *add(const char *nam
     va_end(args);
     for (char *p = value; (p = strchr(p, '\''));)
         *p = '"';
-    t->records = mem_realloc_array(t->records, t->count + 1, sizeof(*t->records));
+    t->records = array_grow(t->records, t->count, &t->capacity, sizeof(*t->records));
     t->records[t->count] = (struct message){.topic = name,
                                             .offset = (int64_t)t->count,
                                             .timestamp_ms = time_ms,
