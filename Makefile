@@ -85,10 +85,10 @@ $(PROGRAMS:%=build-%): build-%: $(BIN)/%
 test test-all test-unit test-integration test-e2e perf-check: | $(filter build,$(MAKECMDGOALS))
 
 .PHONY: test test-all
-test: ## two minutes: unit, integration, and a selection of e2e on a real Kafka; T=NAME runs one program or file
+test: ## a few minutes: unit, integration, and a selection of e2e on a real Kafka; T=NAME runs one program or file
 	@SAN='$(SAN)' T='$(T)' tests/run.sh --short unit integration e2e
 
-test-all: ## everything, in about ten minutes: unit, integration, perf, e2e; T=NAME
+test-all: ## everything: unit, integration, perf, e2e; T=NAME
 	@SAN='$(SAN)' T='$(T)' tests/run.sh
 
 .PHONY: perf-check
