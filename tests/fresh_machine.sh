@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the README's first two commands, ./start.sh and make test, on a Debian right after its installation:
 #
-#   SECONDS_MAX=1400 tests/fresh_machine.sh [trixie|bookworm]     default: one of the two, by the day
+#   SECONDS_MAX=1800 tests/fresh_machine.sh [trixie|bookworm]     default: one of the two, by the day
 #
 # debootstrap installs that Debian into a folder, which is removed at the end. The processes have namespaces of their
 # own, so that they and their mounts end with this script. A machine that does not allow this, or reaches no mirror,
@@ -9,7 +9,7 @@
 # Exit status: 0 passed or left out (the last line says which), 1 failed.
 
 ROOT=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
-SECONDS_MAX=${SECONDS_MAX:-1400}
+SECONDS_MAX=${SECONDS_MAX:-1800}
 suites=(trixie bookworm)
 suite=${1:-${suites[10#$(date +%j) % 2]}}
 set -uo pipefail
@@ -50,10 +50,10 @@ cp -r /usr/local/share/ca-certificates "$tree/usr/local/share"
     ./stop.sh &&
     make test"' _ "$tree" "$(random_free_port)"
 status=$?
-[ "$status" -ne 124 ] || leave_out "not finished within $SECONDS_MAX s"
 if [ "$status" -ne 0 ]; then
+  echo "exit status $status after $SECONDS s; the limit is $SECONDS_MAX s"
   ! grep -qs 'Failed to fetch' "$tree"/root/order-tracker/{.kafka/run,build/test-logs}/packages.log ||
     leave_out "the mirror lacks packages"
   exit 1
 fi
-echo "passed on $suite"
+echo "passed on $suite, in $SECONDS s"
