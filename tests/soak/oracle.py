@@ -285,7 +285,8 @@ def load_dead_letters(path, topic, group, topics, report):
 class Request:
     """One attempt at a record."""
 
-    __slots__ = ("at", "life", "id", "place", "order", "attempt", "kind", "key", "what", "answered", "token", "waits")
+    __slots__ = ("at", "life", "id", "place", "order", "attempt", "kind", "key", "what", "answered", "token", "waits",
+                 "is_singled_out")
 
     def __init__(self, at, life, id, order, attempt, kind, key):
         self.at = at
@@ -300,13 +301,14 @@ class Request:
         self.answered = None
         self.token = None
         self.waits = False  # the answer told the order to wait, which may cost no attempt
+        self.is_singled_out = False  # its credentials were refused again, although another order succeeded in between
 
     def tracker(self):
         return sys.intern(self.life.rpartition(".")[0])
 
     def was_counted(self):
         """Returns True if it counts as an attempt, or may count if it has no answer."""
-        return self.what != "refused"
+        return self.what != "refused" or self.is_singled_out
 
     def is_over(self, when, max_attempts):
         """Returns True if the record was settled at that time."""
@@ -338,6 +340,22 @@ class Requests:
         # The requests of one process are in their order, those of several are not.
         for requests in self.by_key.values():
             requests.sort(key=lambda r: r.at)
+        self.find_singled_out()
+
+    def find_singled_out(self):
+        """Such an attempt counts, as docs/protocol.md says. No tracker can tell it from a second outage that has just begun."""
+        successes = {}  # life: times
+        for r in itertools.chain.from_iterable(self.by_place.values()):
+            if r.what == "ok":
+                successes.setdefault(r.life, []).append(r.answered)
+        for requests in self.by_place.values():
+            refused_at = {}  # life and id: when its present row of refusals began
+            for r in sorted(requests, key=lambda r: r.at):
+                if r.what == "retry":
+                    refused_at.pop((r.life, r.id), None)
+                elif r.what == "refused":
+                    first = refused_at.setdefault((r.life, r.id), r.answered)
+                    r.is_singled_out = first < r.answered and any(first <= at <= r.answered for at in successes.get(r.life, ()))
 
     def load_storm(self, path):
         with open(path) as f:
@@ -429,6 +447,8 @@ class Requests:
         r = self.of_token(tracker, line, line.get("error"))
         if r:
             return [r] if r.what in ("retry", "reject") else []
+        if any(r.is_singled_out for r in last) and "who are you" in line["error"]:
+            return [r for r in last if r.is_singled_out]
         if not self.has_lost_connection(line):  # the command died: no reason, unless it hung with this very order
             return [r for r in last if r.kind == "command" and r.what == "hang"]
         # The endpoint cut the connection, or was killed. The record may have been given earlier in the same life, too.

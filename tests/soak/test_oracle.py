@@ -811,6 +811,16 @@ class OracleTest(unittest.TestCase):
         line["error"] = "answered 401: who are you"
         self.objects_code("wrong_verdict")
 
+    def test_a_dead_letter_because_only_this_order_was_refused_again(self):
+        asked = self.ask_code()
+        line = asked.fail(2, "PROCESS", "retry", "retry", "refused", kind="http")
+        line["processor"]["status"] = 401
+        line["error"] = "answered 401: who are you"
+        asked.add("a", line, what="refused", attempt=3, at=TIME - 50, kind="http")
+        self.objects_code("wrong_verdict")
+        asked.find("a", 0, 0)["after"] = TIME - 53 - asked.find("a", 0, 0)["at"]
+        self.accepts_code()
+
     def test_a_dead_letter_because_no_connection_was_made(self):
         line = self.ask_code().fail(2, "PROCESS", "retry", "retry", "refused", kind="http")
         line["error"] = "Failed to connect"
