@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/array.h"
 #include "base/json_writer.h"
 #include "base/stable_hash.h"
 #include "record/record_id.h"
@@ -295,6 +296,50 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
 
 /* ---- Reading ---- */
 
+/* The members of an object or the elements of an array. Every fifth line of a journal is about a
+ * group, and most members that are asked for are absent, so the text is scanned only once. */
+struct children {
+    struct child {
+        struct scan_value key, value;
+    } * items;
+    size_t count;
+};
+
+/* There are none if the value is of another kind. */
+static struct children children_of(struct scan_value v, enum json_kind kind, struct arena *arena)
+{
+    struct children all = {0};
+    size_t commas = 0;
+    struct child next;
+    struct scan s;
+
+    if (v.kind != kind || scan_begin(&s, v.text, v.len) < 0)
+        return all;
+    for (size_t i = 0; i < v.len; i++)
+        commas += v.text[i] == ',';
+    all.items = arena_alloc(arena, (commas + 1) * sizeof(next));
+    while (scan_next(&s, &next.key, &next.value) == 1)
+        all.items[all.count++] = next;
+    return all;
+}
+
+static struct scan_value member_of(const struct children *object, const char *key)
+{
+    size_t len = strlen(key);
+
+    ARRAY_EACH (member, object) {
+        if (member->key.len == len && memcmp(member->key.text, key, len) == 0)
+            return member->value;
+    }
+    return (struct scan_value){0};
+}
+
+static struct children elements_of(const struct children *object, const char *key,
+                                   struct arena *arena)
+{
+    return children_of(member_of(object, key), JSON_ARRAY, arena);
+}
+
 /* Returns the text in the arena, or NULL if the value is absent, empty or no string. */
 static const char *text_in(struct scan_value v, struct arena *arena)
 {
@@ -307,9 +352,9 @@ static const char *text_in(struct scan_value v, struct arena *arena)
     return text;
 }
 
-static const char *text_of(const struct scan_value *object, const char *key, struct arena *arena)
+static const char *text_of(const struct children *object, const char *key, struct arena *arena)
 {
-    return text_in(scan_find(object, key), arena);
+    return text_in(member_of(object, key), arena);
 }
 
 /* Returns -1 for anything but an integer from 0 to `max`. */
@@ -320,24 +365,24 @@ static int64_t number_in(const struct scan_value *v, int64_t max)
     return scan_int(v, &n) == 0 && n >= 0 && n <= max ? n : -1;
 }
 
-static int64_t number_of(const struct scan_value *object, const char *key, int64_t max)
+static int64_t number_of(const struct children *object, const char *key, int64_t max)
 {
-    struct scan_value v = scan_find(object, key);
+    struct scan_value v = member_of(object, key);
 
     return number_in(&v, max);
 }
 
 /* Returns 0 if there is none. */
-static int64_t time_of(const struct scan_value *object, const char *key)
+static int64_t time_of(const struct children *object, const char *key)
 {
     int64_t ms = number_of(object, key, TIME_MAX_MS);
 
     return ms > 0 ? ms : 0;
 }
 
-static enum topic_role role_of(const struct scan_value *object, enum topic_role otherwise)
+static enum topic_role role_of(const struct children *object, enum topic_role otherwise)
 {
-    struct scan_value v = scan_find(object, "role");
+    struct scan_value v = member_of(object, "role");
 
     for (int role = 0; role < TOPIC_ROLE_COUNT; role++)
         if (scan_is(&v, topic_role_name((enum topic_role)role)))
@@ -345,29 +390,11 @@ static enum topic_role role_of(const struct scan_value *object, enum topic_role 
     return otherwise;
 }
 
-/* Returns the elements of an array in the arena, and how many they are. */
-static size_t elements_of(struct scan_value array, struct arena *arena, struct scan_value **out)
-{
-    struct scan s;
-    struct scan_value key;
-    struct scan_value value;
-    size_t count = 0;
-
-    *out = NULL;
-    if (array.kind != JSON_ARRAY || scan_begin(&s, array.text, array.len) < 0)
-        return 0;
-    for (struct scan counting = s; scan_next(&counting, &key, &value) == 1;)
-        count++;
-    *out = arena_alloc(arena, (count + 1) * sizeof(**out));
-    for (size_t i = 0; i < count; i++)
-        scan_next(&s, &key, &(*out)[i]);
-    return count;
-}
-
 void trace_line_read_copy(const struct journal_line *line, struct arena *arena,
                           struct trace_copy *copy)
 {
-    const struct scan_value *v = &line->detail;
+    const struct children members = children_of(line->detail, JSON_OBJECT, arena);
+    const struct children *v = &members;
 
     *copy = (struct trace_copy){
         .role = role_of(v, TOPIC_DEAD_LETTER) == TOPIC_RETRY ? TOPIC_RETRY : TOPIC_DEAD_LETTER,
@@ -379,49 +406,52 @@ void trace_line_read_copy(const struct journal_line *line, struct arena *arena,
         .group = text_of(v, "group", arena),
         .error = text_of(v, "error", arena),
         .error_class = text_of(v, "error_class", arena),
-        .is_foreign = scan_find(v, "foreign").kind == JSON_TRUE,
+        .is_foreign = member_of(v, "foreign").kind == JSON_TRUE,
         .written_after_ms = time_of(v, "written_after_ms"),
     };
 }
 
-static void read_group_topic(const struct scan_value *v, struct arena *arena,
+/* Returns -1 if the array is too short. */
+static int64_t number_at(const struct children *array, size_t i, int64_t max)
+{
+    return i < array->count ? number_in(&array->items[i].value, max) : -1;
+}
+
+static void read_group_topic(const struct children *v, struct arena *arena,
                              struct trace_group_topic *t)
 {
-    struct scan_value *numbers;
-    size_t count = elements_of(scan_find(v, columns[0].key), arena, &numbers);
+    struct children numbers = elements_of(v, columns[0].key, arena);
+    size_t count = numbers.count;
     struct trace_position *partitions = arena_alloc(arena, (count + 1) * sizeof(*partitions));
-    size_t known;
 
     for (size_t c = 0; c < COLUMN_COUNT; c++) {
-        known = elements_of(scan_find(v, columns[c].key), arena, &numbers);
+        if (c > 0)
+            numbers = elements_of(v, columns[c].key, arena);
         for (size_t i = 0; i < count; i++) {
-            int64_t offset = i < known ? number_in(&numbers[i], INT64_MAX - 1) : -1;
+            int64_t offset = number_at(&numbers, i, INT64_MAX - 1);
 
             memcpy((char *)&partitions[i] + columns[c].at, &offset, sizeof(offset));
         }
     }
-    known = elements_of(scan_find(v, "epochs"), arena, &numbers);
-    for (size_t i = 0; i < count; i++) {
-        int64_t epoch = i < known ? number_in(&numbers[i], INT32_MAX) : 0;
-
-        partitions[i].epoch = epoch > 0 ? (int32_t)epoch : 0;
-    }
+    numbers = elements_of(v, "epochs", arena);
+    for (size_t i = 0; i < count; i++)
+        partitions[i].epoch = (int32_t)MAX(number_at(&numbers, i, INT32_MAX), 0);
     *t = (struct trace_group_topic){
         .name = text_of(v, "name", arena),
         .first_seen_ms = number_of(v, "first_seen_ms", INT64_MAX),
         .partitions = partitions,
         .partition_count = count,
-        .is_left = scan_find(v, "left").kind == JSON_TRUE,
+        .is_left = member_of(v, "left").kind == JSON_TRUE,
         .neighbour = {MAX(number_of(v, "neighbour", INT64_MAX), 0),
                       time_of(v, "neighbour_since_ms")},
     };
 }
 
-static const char *retired_of(const struct scan_value *group)
+static const char *retired_of(const struct children *group)
 {
     static const char *const reasons[] = {trace_group_deleted, trace_group_replaced,
                                           trace_group_ignored};
-    struct scan_value v = scan_find(group, "retired");
+    struct scan_value v = member_of(group, "retired");
 
     for (size_t i = 0; i < sizeof(reasons) / sizeof(*reasons); i++)
         if (scan_is(&v, reasons[i]))
@@ -429,7 +459,7 @@ static const char *retired_of(const struct scan_value *group)
     return NULL;
 }
 
-static void read_internal(struct scan_value v, struct arena *arena, struct trace_group *group)
+static void read_internal(struct children v, struct arena *arena, struct trace_group *group)
 {
     struct trace_internal_place oldest = {
         .topic = text_of(&v, "topic", arena),
@@ -448,26 +478,27 @@ static void read_internal(struct scan_value v, struct arena *arena, struct trace
 int trace_line_read_group(const struct journal_line *line, struct arena *arena,
                           struct trace_group *group)
 {
-    const struct scan_value *v = &line->detail;
-    struct scan_value *elements;
-    size_t count = elements_of(scan_find(v, "topics"), arena, &elements);
-    struct trace_group_topic *topics = arena_alloc(arena, (count + 1) * sizeof(*topics));
+    const struct children members = children_of(line->detail, JSON_OBJECT, arena);
+    const struct children *v = &members;
+    struct children elements = elements_of(v, "topics", arena);
+    struct trace_group_topic *topics = arena_alloc(arena, (elements.count + 1) * sizeof(*topics));
 
     *group = (struct trace_group){
         .timestamp_ms = line->timestamp_ms,
         .name = text_of(v, "name", arena),
         .members = (int)number_of(v, "members", INT_MAX),
         .topics = topics,
-        .is_denied = scan_find(v, "denied").kind == JSON_TRUE,
+        .is_denied = member_of(v, "denied").kind == JSON_TRUE,
         .idle_since_ms = time_of(v, "idle_since_ms"),
         .retired = retired_of(v),
         .replaced_by = text_of(v, "replaced_by", arena),
     };
-    read_internal(scan_find(v, "internal"), arena, group);
-    for (size_t i = 0; i < count; i++) {
+    read_internal(children_of(member_of(v, "internal"), JSON_OBJECT, arena), arena, group);
+    ARRAY_EACH (element, &elements) {
+        struct children topic = children_of(element->value, JSON_OBJECT, arena);
         struct trace_group_topic *t = &topics[group->topic_count];
 
-        read_group_topic(&elements[i], arena, t);
+        read_group_topic(&topic, arena, t);
         if (t->first_seen_ms < 0)
             t->first_seen_ms = line->timestamp_ms;
         group->topic_count += t->name != NULL;
@@ -477,14 +508,13 @@ int trace_line_read_group(const struct journal_line *line, struct arena *arena,
 
 static void read_final(struct scan_value list, struct arena *arena, struct trace_line_topic *t)
 {
-    struct scan_value *elements;
-    size_t count = elements_of(list, arena, &elements);
-    const char **final = arena_alloc(arena, (count + 1) * sizeof(*final));
+    struct children elements = children_of(list, JSON_ARRAY, arena);
+    const char **final = arena_alloc(arena, (elements.count + 1) * sizeof(*final));
 
     t->has_final = list.kind == JSON_ARRAY;
     t->final = final;
-    for (size_t i = 0; i < count; i++) {
-        final[t->final_count] = text_in(elements[i], arena);
+    ARRAY_EACH (element, &elements) {
+        final[t->final_count] = text_in(element->value, arena);
         t->final_count += final[t->final_count] != NULL;
     }
 }
@@ -492,23 +522,24 @@ static void read_final(struct scan_value list, struct arena *arena, struct trace
 void trace_line_read_topics(const struct journal_line *line, struct arena *arena,
                             struct trace_line_topics *topics)
 {
-    struct scan_value *elements;
-    size_t count = elements_of(line->detail, arena, &elements);
-    struct trace_line_topic *list = arena_alloc(arena, (count + 1) * sizeof(*list));
+    struct children elements = children_of(line->detail, JSON_ARRAY, arena);
+    struct trace_line_topic *list = arena_alloc(arena, (elements.count + 1) * sizeof(*list));
 
     *topics = (struct trace_line_topics){.timestamp_ms = line->timestamp_ms, .topics = list};
-    for (size_t i = 0; i < count; i++) {
+    ARRAY_EACH (element, &elements) {
+        struct children topic = children_of(element->value, JSON_OBJECT, arena);
+
         list[topics->count] = (struct trace_line_topic){
-            .name = text_of(&elements[i], "name", arena),
-            .role = role_of(&elements[i], TOPIC_ORDERS),
-            .source = text_of(&elements[i], "source", arena),
-            .service = text_of(&elements[i], "service", arena),
-            .problem = text_of(&elements[i], "problem", arena),
-            .status = text_of(&elements[i], "status", arena),
-            .lacks_oldest = scan_find(&elements[i], "lacks_oldest").kind == JSON_TRUE,
-            .sets_no_status = scan_find(&elements[i], "sets_status").kind == JSON_FALSE,
+            .name = text_of(&topic, "name", arena),
+            .role = role_of(&topic, TOPIC_ORDERS),
+            .source = text_of(&topic, "source", arena),
+            .service = text_of(&topic, "service", arena),
+            .problem = text_of(&topic, "problem", arena),
+            .status = text_of(&topic, "status", arena),
+            .lacks_oldest = member_of(&topic, "lacks_oldest").kind == JSON_TRUE,
+            .sets_no_status = member_of(&topic, "sets_status").kind == JSON_FALSE,
         };
-        read_final(scan_find(&elements[i], "final"), arena, &list[topics->count]);
+        read_final(member_of(&topic, "final"), arena, &list[topics->count]);
         topics->count += list[topics->count].name != NULL;
     }
 }
