@@ -12,7 +12,7 @@
 /* What was learned of a group. A zeroed struct knows nothing. */
 struct group_pace {
     int64_t waits_ms[GROUP_PACE_SAMPLES]; /* how long records waited for the latest commits */
-    int64_t commits;                      /* how many were seen */
+    int64_t commits;                      /* how many waits were added */
     int members;                          /* at the latest look; -1: not known */
     bool has_looked;
     bool had_members;
@@ -34,6 +34,9 @@ struct group_look {
 
 /* Call it for the looks in the order of their times. */
 void group_pace_note(struct group_pace *p, const struct group_look *look);
+
+/* For a look whose wait was not known when it was noted. */
+void group_pace_add_wait(struct group_pace *p, int64_t wait_ms);
 
 /* How long records usually wait for a commit at most; -1 before the first commit was seen. */
 int64_t group_pace_usual_ms(const struct group_pace *p);

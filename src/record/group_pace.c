@@ -12,6 +12,11 @@
 #define SILENT_MS       (3 * MINUTE_MS)  /* three commit intervals of Kafka Connect */
 #define STUCK_ANYWAY_MS (15 * MINUTE_MS) /* for a group whose habits are not known */
 
+void group_pace_add_wait(struct group_pace *p, int64_t wait_ms)
+{
+    p->waits_ms[p->commits++ % GROUP_PACE_SAMPLES] = wait_ms;
+}
+
 void group_pace_note(struct group_pace *p, const struct group_look *look)
 {
     if (look->has_moved) {
@@ -21,7 +26,7 @@ void group_pace_note(struct group_pace *p, const struct group_look *look)
         p->before_end += look->before_end;
     }
     if (look->has_moved && look->wait_ms >= 0)
-        p->waits_ms[p->commits++ % GROUP_PACE_SAMPLES] = look->wait_ms;
+        group_pace_add_wait(p, look->wait_ms);
     if (look->members != 0)
         p->empty_since_ms = 0;
     else if (p->has_looked && p->members != 0)

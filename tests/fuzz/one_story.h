@@ -14,12 +14,6 @@ static inline void one_story_init(struct one_story *o)
                             .story = {.catalog = &o->catalog, .key = "1"}};
 }
 
-static inline int64_t one_story_never(void *self, const struct partition_log *log, int64_t offset)
-{
-    (void)self, (void)log, (void)offset;
-    return -1;
-}
-
 static inline void one_story_add(struct one_story *o, const struct journal_line *line)
 {
     struct catalog *catalog = &o->catalog;
@@ -34,8 +28,7 @@ static inline void one_story_add(struct one_story *o, const struct journal_line 
         topics_add_list(&catalog->topics, &topics, 0);
     } else if (line->trace == TRACE_GROUP) {
         if (trace_line_read_group(line, &s->arena, &group) == 0)
-            groups_add(&catalog->groups, &catalog->topics, &group,
-                       &(struct waiting_since){one_story_never, NULL});
+            groups_add(&catalog->groups, &catalog->topics, &group);
     } else if (line->kind == JOURNAL_MESSAGE) {
         f = arena_alloc(&s->arena, sizeof(*f));
         fact_read(f, key, line, catalog, &s->arena);

@@ -75,12 +75,21 @@ struct group_gap {
     int64_t from, to;
 };
 
+/* A commit has advanced. */
+struct group_move {
+    const struct partition_log *log;
+    int64_t from, to;        /* the offsets that it may have taken, both included */
+    int64_t since_ms, at_ms; /* when the old commit and the new one were first seen */
+    bool begins_line;
+};
+
 struct group {
     struct group_facts facts;
     ARRAY(struct group_topic) topics;
     ARRAY(struct group_position) positions; /* by the number of the log */
     ARRAY(struct group_gap) gaps;
-    bool is_changed; /* since the store has saved it */
+    ARRAY(struct group_move) moves; /* that group_learn_waits has yet to take */
+    bool is_changed;                /* since the store has saved it */
     char name[];
 };
 
@@ -95,15 +104,15 @@ void groups_release(struct groups *g);
 struct group *groups_get(struct groups *g, const char *name);
 const struct group *groups_find(const struct groups *g, const char *name);
 
-/* Returns since when the first record from an offset on has been waiting, or -1 without one. */
-struct waiting_since {
-    int64_t (*find)(void *self, const struct partition_log *log, int64_t offset);
-    void *self;
-};
-
 /* Takes what a line says about a group. */
-void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line,
-                const struct waiting_since *since);
+void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line);
+
+/* Returns since when the first record of a move had been waiting, or -1 if none was known then. */
+typedef int64_t group_waiting_since(void *self, const struct group_move *move);
+
+/* Adds to the group's habits how long records have waited for its moves. Only the latest lines
+ * count, so it is much faster to call this after many lines than after each. */
+void group_learn_waits(struct group *g, group_waiting_since *find, void *self);
 
 /* Returns NULL unless the group reads the topic or did so: it has had a commit there, or is
  * assigned now. An ignored group reads nothing. */

@@ -26,6 +26,7 @@ void groups_release(struct groups *g)
         free((*group)->topics.items);
         free((*group)->positions.items);
         free((*group)->gaps.items);
+        free((*group)->moves.items);
     }
     free(g->all.items);
     hash_table_release(&g->by_name);
@@ -88,12 +89,11 @@ static int64_t add_gap(struct group *g, struct group_gap gap)
 }
 
 static void note_commit(struct group *g, struct partition_log *log,
-                        const struct trace_position *now, struct group_look *look,
-                        const struct waiting_since *since)
+                        const struct trace_position *now, struct group_look *look)
 {
     struct group_position *p = get_position(g, log);
     struct group_commit before = p->commit;
-    bool has_advanced = before.offset >= 0 && now->commit > before.offset;
+    bool had_moved = look->has_moved;
 
     if (now->commit < now->first) {
         int64_t known = add_gap(g, (struct group_gap){log->number, now->commit, now->first});
@@ -102,9 +102,14 @@ static void note_commit(struct group *g, struct partition_log *log,
             p->missed_ms = look->at_ms;
         partition_log_move(log, MAX(now->commit, MIN(known, now->first)), now->first);
     }
-    group_commit_note(
-        &p->commit, now->commit, now->end,
-        has_advanced ? since->find(since->self, log, group_commit_waits_from(&before)) : -1, look);
+    group_commit_note(&p->commit, now->commit, now->end, -1, look);
+    if (before.offset >= 0 && p->commit.offset > before.offset && look->at_ms >= g->facts.line_ms)
+        *array_add(&g->moves) = (struct group_move){.log = log,
+                                                    .from = group_commit_waits_from(&before),
+                                                    .to = now->commit,
+                                                    .since_ms = before.since_ms,
+                                                    .at_ms = look->at_ms,
+                                                    .begins_line = !had_moved};
     /* Without a commit, the time of a record says whether it waits. */
     if ((before.offset < 0) != (p->commit.offset < 0) ||
         group_commit_is_beyond(&before) != group_commit_is_beyond(&p->commit))
@@ -114,7 +119,7 @@ static void note_commit(struct group *g, struct partition_log *log,
 }
 
 static void add_topic(struct group *g, struct topics *topics, const struct trace_group_topic *line,
-                      struct group_look *look, const struct waiting_since *since)
+                      struct group_look *look)
 {
     struct topic *topic = topics_get(topics, line->name);
     struct group_topic *t = find_topic(g, topic);
@@ -140,7 +145,7 @@ static void add_topic(struct group *g, struct topics *topics, const struct trace
         if (now->commit < 0)
             continue; /* the last one stays, also when Kafka has expired it */
         t->has_commit = true;
-        note_commit(g, log, now, look, since);
+        note_commit(g, log, now, look);
     }
 }
 
@@ -168,8 +173,7 @@ static void take_newest(struct group_facts *facts, const struct trace_group *lin
     utf8_copy(facts->internal.topic, GROUP_TEXT_SIZE, oldest->topic ? oldest->topic : "");
 }
 
-void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line,
-                const struct waiting_since *since)
+void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line)
 {
     struct group *group = groups_get(g, line->name);
     struct group_look look = {.at_ms = line->timestamp_ms, .members = line->members, .wait_ms = -1};
@@ -179,12 +183,34 @@ void groups_add(struct groups *g, struct topics *topics, const struct trace_grou
         struct trace_group_topic topic = line->topics[i];
 
         topic.is_left |= line->retired != NULL; /* a new group of its name may read other topics */
-        add_topic(group, topics, &topic, &look, since);
+        add_topic(group, topics, &topic, &look);
     }
     if (line->timestamp_ms < group->facts.line_ms)
         return;
     take_newest(&group->facts, line);
     group_pace_note(&group->facts.pace, &look);
+}
+
+void group_learn_waits(struct group *g, group_waiting_since *find, void *self)
+{
+    int64_t waits_ms[GROUP_PACE_SAMPLES];
+    int64_t longest_ms = -1;
+    size_t count = 0;
+
+    for (size_t i = g->moves.count; i-- > 0 && count < GROUP_PACE_SAMPLES;) {
+        const struct group_move *move = &g->moves.items[i];
+        int64_t oldest_ms = find(self, move);
+
+        if (oldest_ms >= 0)
+            longest_ms = MAX(longest_ms, move->at_ms - MAX(oldest_ms, move->since_ms));
+        if (move->begins_line && longest_ms >= 0) {
+            waits_ms[count++] = longest_ms;
+            longest_ms = -1;
+        }
+    }
+    while (count > 0)
+        group_pace_add_wait(&g->facts.pace, waits_ms[--count]);
+    g->moves.count = 0;
 }
 
 /* ---- what follows from it ---- */

@@ -190,10 +190,24 @@ static void save_log(struct store *s, struct partition_log *log)
     log->moved_from = log->moved_to = 0;
 }
 
+/* A record counts only if its line is the older one, since the store may have later lines. */
+static int64_t find_waiting_since(void *db, const struct group_move *move)
+{
+    int64_t since_ms = db_number(db,
+                                 "SELECT " WAITING_SINCE " FROM lines INDEXED BY records"
+                                 " WHERE kind = 1 AND log = ? AND offset BETWEEN ? AND ?"
+                                 " AND record_ms + read_after < ? ORDER BY offset LIMIT 1",
+                                 DB_INT(move->log->number), DB_INT(move->from), DB_INT(move->to),
+                                 DB_INT(move->at_ms));
+
+    return since_ms ? since_ms : -1;
+}
+
 static void save_group(struct store *s, struct group *g)
 {
     LOCAL_STRBUF facts = {0}, topics = {0}, positions = {0}, gaps = {0};
 
+    group_learn_waits(g, find_waiting_since, &s->db);
     db_run(&s->db, "REPLACE INTO groups VALUES (?, ?, ?, ?, ?)", DB_TEXT(g->name),
            pack(&facts, &g->facts, sizeof(g->facts)), PACK_ARRAY(&topics, &g->topics),
            PACK_ARRAY(&positions, &g->positions), PACK_ARRAY(&gaps, &g->gaps));

@@ -116,32 +116,12 @@ static void add_fact(struct store *s, const struct store_file *file, int64_t off
     store_match_note(s, &f, key);
 }
 
-struct group_line {
-    struct db *db;
-    int64_t at_ms; /* of the line about the group */
-};
-
-/* A record whose line came later does not count, although the store may have it already. */
-static int64_t find_waiting_since(void *self, const struct partition_log *log, int64_t offset)
-{
-    const struct group_line *seen = self;
-    int64_t since_ms =
-        db_number(seen->db,
-                  "SELECT (" WAITING_SINCE ") * (record_ms + read_after <= ?)"
-                  " FROM lines INDEXED BY records"
-                  " WHERE kind = 1 AND log = ? AND offset >= ? ORDER BY offset LIMIT 1",
-                  DB_INT(seen->at_ms), DB_INT(log->number), DB_INT(offset));
-
-    return since_ms ? since_ms : -1;
-}
-
 void store_lines_add(struct store *s, const struct store_file *f, int64_t offset,
                      const struct journal_line *line)
 {
     const struct trace_settings *settings = s->options.trace;
     struct arena *arena = &s->story.arena;
     struct trace_line_topics topics;
-    struct group_line seen = {&s->db, line->timestamp_ms};
     struct trace_group group;
 
     if (line->trace == TRACE_TOPICS) {
@@ -150,8 +130,7 @@ void store_lines_add(struct store *s, const struct store_file *f, int64_t offset
     } else if (line->trace == TRACE_GROUP) {
         if (trace_line_read_group(line, arena, &group) == 0 &&
             !(settings && trace_settings_ignores(settings, group.name)))
-            groups_add(&s->catalog.groups, &s->catalog.topics, &group,
-                       &(struct waiting_since){find_waiting_since, &seen});
+            groups_add(&s->catalog.groups, &s->catalog.topics, &group);
     } else if (line->kind == JOURNAL_MESSAGE) {
         add_fact(s, f, offset, line);
     }

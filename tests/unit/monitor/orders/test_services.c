@@ -142,6 +142,53 @@ TEST(the_lines_of_an_ignored_group_are_left_out)
     trace_settings_release(&settings);
 }
 
+/* ---- the usual wait ---- */
+
+static int64_t usual_wait_ms(const char *service)
+{
+    return group_pace_usual_ms(&shop_service(service)->group.pace);
+}
+
+/* The waits go down from 60 s to 21 s. Of the last 16, the second longest is 35 s. */
+static void commit_ever_sooner(bool asks_each_time)
+{
+    GROUP("mail", 1, "orders", AT_END, AT_END);
+    for (int wait_s = 60; wait_s > 20; wait_s--) {
+        RECORD("orders", "1", .partition = wait_s % 2);
+        shop.now_ms += SECONDS(wait_s - 5);
+        RECORD("orders", "2", .partition = 1 - wait_s % 2);
+        shop.now_ms += SECONDS(5);
+        GROUP("mail", 1, "orders", AT_END, AT_END);
+        later();
+        shop_topic("orders")->end[0] += 2; /* a commit that takes no record says nothing */
+        GROUP("mail", 1, "orders", AT_END, AT_END);
+        if (asks_each_time)
+            shop_take();
+    }
+}
+
+TEST(the_usual_wait_comes_from_the_latest_commits)
+{
+    commit_ever_sooner(false);
+    assert_int_equal(usual_wait_ms("mail"), SECONDS(35));
+}
+
+TEST(the_usual_wait_is_the_same_if_the_journal_is_read_in_steps)
+{
+    commit_ever_sooner(true);
+    assert_int_equal(usual_wait_ms("mail"), SECONDS(35));
+}
+
+TEST(a_record_that_a_commit_does_not_reach_says_nothing_about_the_usual_wait)
+{
+    GROUP("mail", 1, "orders", 0);
+    shop_topic("orders")->end[0] += 9;
+    order("1");
+    later();
+    GROUP("mail", 1, "orders", 5);
+    assert_int_equal(usual_wait_ms("mail"), -1);
+}
+
 /* ---- groups that are no services any more ---- */
 
 TEST(nothing_waits_for_a_group_that_has_ended_but_a_dead_one_is_stuck)
