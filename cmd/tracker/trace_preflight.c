@@ -42,7 +42,7 @@ struct sample {
     const struct trace_topic *topic;
     struct order_format format;
     int records; /* without null values */
-    int fitting; /* of them, those in which an order with an id is found */
+    int fitting; /* of them, those with the id of an order or of a part */
 };
 
 static void take_record(struct preflight *p, struct sample *s, struct message *m)
@@ -60,8 +60,8 @@ static void take_record(struct preflight *p, struct sample *s, struct message *m
             schema_registry_await(p->format.registry, m, SCHEMA_WAIT_MS);
         s->format.message_type = s->topic->message_type;
         s->records++;
-        s->fitting +=
-            s->format.read(&s->format, m, &arena, &order, NULL) == RECORD_REASON_NONE && order.id;
+        s->fitting += s->format.read(&s->format, m, &arena, &order, NULL) == RECORD_REASON_NONE &&
+                      (order.id || order.part);
     }
     arena_release(&arena);
 }

@@ -308,6 +308,15 @@ traced_order() {
   has_traced 1
 }
 
+@test "--read-again accepts a topic whose records have only the id of a part" {
+  traced_order
+  create_topic "$payments" 1
+  echo "    $payments: {part_path: key}" >>trace.yaml
+  echo 'P-1:{"result":"OK"}' | send "$payments" -K :
+  run -0 "$ROOT/bin/tracker" --read-again
+  [ "$(facts trace.record '.order_part // empty')" = P-1 ]
+}
+
 @test "with the settings of a trace, the producer makes up no orders, and --read-again waits for its end" {
   traced_order
   run -2 env -u KAFKA_TOPIC "$ROOT/bin/producer" -n 1
