@@ -199,14 +199,16 @@ static bool has_known_end(const struct found_flow *f, const struct found_step *s
 static bool is_final(const struct discovery *d, const struct found_step *s)
 {
     const struct found_flow *f = &d->flow;
+    size_t finished = s->topic == d->start ? 0 : found_flow_count_finished(f, s, false);
 
     if (s->meaning == STATUS_DELIVERED)
         return s->is_final;
-    /* A refund leaves a delivered order delivered, and a cancelled one cancelled. */
-    if (s->topic != d->start && found_flow_count_finished(f, s, false) * 2 > s->orders)
-        return false;
+    /* A refund leaves a delivered order delivered, and a cancelled one cancelled. But an order that
+     * only this step has cancelled must not stay open. */
     if (s->meaning == STATUS_CANCELLED)
-        return s->is_final;
+        return s->is_final && finished < s->orders;
+    if (finished * 2 > s->orders)
+        return false;
     if (s->arrive >= FEW_ORDERS && s->arrive * 20 > s->settled)
         return false;
     if (s->meaning == STATUS_ENDED)

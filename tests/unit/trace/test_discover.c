@@ -693,6 +693,17 @@ TEST(a_refund_leaves_a_cancelled_order_cancelled)
     assert_setting("final", "payments=[]");
 }
 
+TEST(a_cancellation_is_final_although_most_follow_a_rejected_payment)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add_order("orders", n, 0);
+        add_step("payments", n, SECOND_MS, n % 10 < 3 ? "REJECTED" : "PAID");
+        add_step(n % 10 < 5 ? "cancellations" : "parcels", n, 9 * SECOND_MS,
+                 n % 10 < 5 ? "CANCELLED" : "DELIVERED");
+    }
+    assert_setting("final", "");
+}
+
 TEST(a_status_that_is_final_on_two_topics_is_named_once)
 {
     for (int n = 1; n <= ORDERS; n++) {
