@@ -86,6 +86,8 @@ static void read_order(struct fact *f, const struct journal_line *line, struct c
 
     journal_line_order(line, &order);
     f->status = statuses_get(&catalog->statuses, line->trace ? f->log->topic : NULL, order.status);
+    if (f->kind == FACT_RECORD && strcmp(order.status, f->log->topic->facts.rules.status) == 0)
+        f->flags |= FACT_HAS_TOPICS_STATUS;
     f->customer = copy_text(arena, order.customer);
     for (char *c = order.currency; *c; c++)
         *c = *c >= 'a' && *c <= 'z' ? (char)(*c - 'a' + 'A') : *c;

@@ -239,13 +239,15 @@ static bool is_taken(const struct story *s, const struct refusal_draft *d, size_
     return !fact_is(f, FACT_IS_REFUSAL) && may_be_same(f->group, d->refusal.service);
 }
 
-/* A trace gives a record without a status the name of its topic, or the topic's setting. */
+/* A trace gives a record without a status the name of its topic, or the topic's setting, which may
+ * have changed since. */
 static bool has_own_status(const struct fact *f)
 {
     const struct topic *topic = f->log->topic;
 
     return f->status && (f->kind != FACT_RECORD ||
-                         (strcmp(f->status->name, topic->facts.name) != 0 &&
+                         (!fact_is(f, FACT_HAS_TOPICS_STATUS) &&
+                          strcmp(f->status->name, topic->facts.name) != 0 &&
                           strcmp(f->status->name, topic_rules_of(topic)->status) != 0));
 }
 

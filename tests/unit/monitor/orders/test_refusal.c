@@ -242,6 +242,9 @@ TEST(a_later_record_corrects_nothing_if_its_status_only_comes_from_its_topic)
     RECORD("orders", "2", "placed", .value = "bed");
     take_all("stock");
     assert_traced("refused and outdated, refused and outdated");
+    shop.now_ms += MINUTES(1);
+    SHOP_TOPICS({.name = "orders", .status = "ordered"});
+    assert_traced("refused and outdated, refused and outdated");
 }
 
 TEST(a_failure_of_an_unknown_service_takes_the_place_of_all_that_it_may_continue)
