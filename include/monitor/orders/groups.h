@@ -78,7 +78,7 @@ struct group_gap {
 /* A commit has advanced. */
 struct group_move {
     const struct partition_log *log;
-    int64_t from, to;        /* the offsets that it may have taken, both included */
+    int64_t from, to;        /* the offsets that it has taken, without `to` */
     int64_t since_ms, at_ms; /* when the old commit and the new one were first seen */
     bool begins_line;
 };

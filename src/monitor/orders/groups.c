@@ -93,6 +93,7 @@ static void note_commit(struct group *g, struct partition_log *log,
 {
     struct group_position *p = get_position(g, log);
     struct group_commit before = p->commit;
+    int64_t from = group_commit_waits_from(&before);
     bool had_moved = look->has_moved;
 
     if (now->commit < now->first) {
@@ -105,8 +106,8 @@ static void note_commit(struct group *g, struct partition_log *log,
     group_commit_note(&p->commit, now->commit, now->end, -1, look);
     if (before.offset >= 0 && p->commit.offset > before.offset && look->at_ms >= g->facts.line_ms)
         *array_add(&g->moves) = (struct group_move){.log = log,
-                                                    .from = group_commit_waits_from(&before),
-                                                    .to = now->commit,
+                                                    .from = from,
+                                                    .to = from + (now->commit - before.offset),
                                                     .since_ms = before.since_ms,
                                                     .at_ms = look->at_ms,
                                                     .begins_line = !had_moved};

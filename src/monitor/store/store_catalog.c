@@ -195,7 +195,7 @@ static int64_t find_waiting_since(void *db, const struct group_move *move)
 {
     int64_t since_ms = db_number(db,
                                  "SELECT " WAITING_SINCE " FROM lines INDEXED BY records"
-                                 " WHERE kind = 1 AND log = ? AND offset BETWEEN ? AND ?"
+                                 " WHERE kind = 1 AND log = ? AND offset >= ? AND offset < ?"
                                  " AND record_ms + read_after < ? ORDER BY offset LIMIT 1",
                                  DB_INT(move->log->number), DB_INT(move->from), DB_INT(move->to),
                                  DB_INT(move->at_ms));

@@ -185,7 +185,7 @@ TEST(a_record_that_a_commit_does_not_reach_says_nothing_about_the_usual_wait)
     shop_topic("orders")->end[0] += 9;
     order("1");
     later();
-    GROUP("mail", 1, "orders", 5);
+    GROUP("mail", 1, "orders", 9);
     assert_int_equal(usual_wait_ms("mail"), -1);
 }
 
