@@ -71,6 +71,8 @@ FUZZ_REPLAYS := $(FUZZ_SOURCES:%.c=$(OUT)/%)
 program_objects = $(patsubst %.c,$(OUT)/%.o,$(sort $(wildcard cmd/$(1)/*.c)))
 EXISTING := $(foreach p,$(PROGRAMS),$(if $(wildcard cmd/$(p)/main.c),$(p)))
 
+# Trying make's own rules for each header takes two thirds of the time when there is nothing to do.
+MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := build
 .DELETE_ON_ERROR:
 .SECONDARY: $(UNIT_TESTS:%=%.o) $(INTEGRATION_TESTS:%=%.o) $(FUZZ_REPLAYS:%=%.o)
