@@ -31,6 +31,7 @@ PARTITIONS = 6
 ORDER = "8f3a0000-0000-4000-8000-0000000000c1"  # each line has another one
 SETTLE_SECONDS = 3
 OPEN_SECONDS = 120
+REST_SECONDS = 0.2
 FULL_BYTES = 3000  # sent to the terminal when all panels are drawn
 GOACCESS_FORMAT = '{"timestamp":"%dT%t.%^","event_type":"%U","kafka_topic":"%h",%^'
 CONTENDERS = [
@@ -134,6 +135,16 @@ class Watcher:
     def has_read(self):
         return self.field("io", "rchar:")
 
+    def wait_until_done(self, read: int, start: float) -> float | None:
+        """Returns the seconds from `start` until it has read so many bytes in all, and has come to rest. The bytes alone
+        would not do, since our monitor reads each line twice: for its rates, and for its store."""
+        while time.monotonic() - start < OPEN_SECONDS:
+            now, cpu, has_all = time.monotonic(), self.cpu_seconds(), self.has_read() >= read
+            time.sleep(REST_SECONDS)
+            if has_all and self.cpu_seconds() - cpu < REST_SECONDS / 4:
+                return now - start
+        return None
+
     def peak_bytes(self):
         return self.field("status", "VmHWM:") * 1024
 
@@ -211,9 +222,7 @@ class Bench:
         result = {"follow_cpu_percent": (w.cpu_seconds() - cpu) / seconds * 100,
                   "follow_tty_bytes_per_s": (w.sent - sent) / seconds}
         grown = os.path.getsize(self.live) - size
-        while w.has_read() - read < grown and time.monotonic() - ended < OPEN_SECONDS:
-            time.sleep(0.01)
-        result["follow_lag_s"] = time.monotonic() - ended if w.has_read() - read >= grown else None
+        result["follow_lag_s"] = w.wait_until_done(read + grown, ended)
         w.end()
         return result
 
@@ -221,13 +230,10 @@ class Bench:
         size = os.path.getsize(self.big)
         start = time.monotonic()
         w = self.start(command, self.big)
-        result = {"open_full_s": None, "open_complete_s": None}
-        while time.monotonic() - start < OPEN_SECONDS and w.is_alive() and result["open_complete_s"] is None:
-            if result["open_full_s"] is None and w.sent >= FULL_BYTES:
-                result["open_full_s"] = time.monotonic() - start
-            if w.has_read() >= size:
-                result["open_complete_s"] = time.monotonic() - start
+        while w.sent < FULL_BYTES and w.has_read() < size and time.monotonic() - start < OPEN_SECONDS and w.is_alive():
             time.sleep(0.01)
+        result = {"open_full_s": time.monotonic() - start if w.sent >= FULL_BYTES else None}
+        result["open_complete_s"] = w.wait_until_done(size, start)
         time.sleep(1)
         result["open_peak_mb"] = w.peak_bytes() / 1e6
         result["open_cpu_s"] = w.cpu_seconds()
