@@ -42,8 +42,14 @@ struct sample {
     const struct trace_topic *topic;
     struct order_format format;
     int records; /* without null values */
-    int fitting; /* of them, those with the id of an order or of a part */
+    int fitting; /* of them, those with an id where the settings say */
 };
+
+static bool has_only_parts(const struct sample *s)
+{
+    return s->format.part_path && !s->format.is_key_the_id &&
+           s->format.paths[ORDER_PATH_ID].count == 0;
+}
 
 static void take_record(struct preflight *p, struct sample *s, struct message *m)
 {
@@ -61,7 +67,7 @@ static void take_record(struct preflight *p, struct sample *s, struct message *m
         s->format.message_type = s->topic->message_type;
         s->records++;
         s->fitting += s->format.read(&s->format, m, &arena, &order, NULL) == RECORD_REASON_NONE &&
-                      (order.id || order.part);
+                      (has_only_parts(s) ? order.part : order.id);
     }
     arena_release(&arena);
 }
@@ -110,8 +116,8 @@ static void check_records(struct preflight *p, const struct sample *s, const cha
 
     if (s->records > 0)
         preflight_say(p->report, is_good ? PREFLIGHT_OK : PREFLIGHT_WRONG, "orders.fit", what,
-                      "%d of %d recent records have an order's id where the settings say%s",
-                      s->fitting, s->records,
+                      "%d of %d recent records have %s id where the settings say%s", s->fitting,
+                      s->records, has_only_parts(s) ? "a part's" : "an order's",
                       is_good ? "" : "; tracker --discover proposes settings that fit");
 }
 

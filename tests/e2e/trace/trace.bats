@@ -308,13 +308,16 @@ traced_order() {
   has_traced 1
 }
 
-@test "--read-again accepts a topic whose records have only the id of a part" {
+@test "--read-again accepts a topic whose records have only the id of a part, unless it has an id_path" {
   traced_order
   create_topic "$payments" 1
   echo "    $payments: {part_path: key}" >>trace.yaml
   echo 'P-1:{"result":"OK"}' | send "$payments" -K :
   run -0 "$ROOT/bin/tracker" --read-again
   [ "$(facts trace.record '.order_part // empty')" = P-1 ]
+  sed -i 's/{part_path/{id_path: mistyped, part_path/' trace.yaml
+  run -1 "$ROOT/bin/tracker" --read-again
+  [[ $output == *"0 of 1 recent records have an order's id"* ]]
 }
 
 @test "with the settings of a trace, the producer makes up no orders, and --read-again waits for its end" {
