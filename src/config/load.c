@@ -391,7 +391,7 @@ static int take_topic_key(struct file *f, const char *name, const yaml_node_t *v
         err_set(f->e, ERR_USAGE, "no value is given (leave the key out for its default)");
     else if (list)
         return take_names(f, value, list) < 0 ? refuse_trace_key(f, name) : 0;
-    else
+    else if (trace_section_set(&f->cfg->trace, name, NULL, f->e) == 0)
         text = scalar_text(value, f->e);
     if (!text || trace_section_set(&f->cfg->trace, name, text, f->e) < 0)
         return refuse_trace_key(f, name);

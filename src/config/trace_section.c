@@ -199,7 +199,7 @@ int trace_section_set(struct trace_settings *s, const char *key, const char *tex
         bool is_named = strcmp(k->name, key) == 0;
 
         if (is_named && has_key(t->role, k))
-            return store(k, t, text, e);
+            return text ? store(k, t, text, e) : 0;
         if (is_named)
             return err_set(e, ERR_USAGE, "only %s has this key",
                            k->is_for_orders ? "a topic with orders (trace.topics)"

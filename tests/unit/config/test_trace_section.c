@@ -104,6 +104,7 @@ TEST(a_mistake_is_named_with_its_line)
         {"trace:\n  topics:\n    a b:\n", ":3: trace.topics: \"a b\""},
         {ORDERS "      idpath: x\n",
          ":4: trace.topics.orders.idpath: unknown key (did you mean id_"},
+        {ORDERS "      finals: [DONE]\n", "orders.finals: unknown key (did you mean final?)"},
         {ORDERS "      format: xml\n", ":4: trace.topics.orders.format: \"xml\""},
         {ORDERS "      status:\n", ":4: trace.topics.orders.status: no value is given"},
         {ORDERS "      source: x\n", "orders.source: only a retry or dead letter topic has this"},
