@@ -195,8 +195,14 @@ static int read_size(const char *text, int *width, int *height)
 static int check_files(const struct arg_list *files, const char *option, struct err *e)
 {
     for (int i = 0; i < files->count; i++) {
-        if (!files->items[i][0])
+        const char *file = files->items[i];
+        const char *ending = strrchr(file, '.');
+
+        if (!*file)
             return err_set(e, ERR_USAGE, "%s: FILE must not be empty", option);
+        if (ending && (strcmp(ending, ".yaml") == 0 || strcmp(ending, ".yml") == 0))
+            return err_set(e, ERR_USAGE, "%s: is no journal; for a settings file, write -c %s",
+                           file, file);
     }
     return 0;
 }
