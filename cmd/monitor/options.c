@@ -201,8 +201,8 @@ static int check_files(const struct arg_list *files, const char *option, struct 
         if (!*file)
             return err_set(e, ERR_USAGE, "%s: FILE must not be empty", option);
         if (ending && (strcmp(ending, ".yaml") == 0 || strcmp(ending, ".yml") == 0))
-            return err_set(e, ERR_USAGE, "%s: is no journal; for a settings file, write -c %s",
-                           file, file);
+            return err_set(e, ERR_USAGE, "%s: has the ending of a settings file; write -c %s", file,
+                           file);
     }
     return 0;
 }

@@ -131,7 +131,7 @@ screen_shows() { # TEXT
   run -2 --separate-stderr "$monitor" --once --events ''
   [ "$stderr" = "monitor: --events: FILE must not be empty" ]
   run -2 --separate-stderr "$monitor" --once shop.yaml
-  [ "$stderr" = "monitor: shop.yaml: is no journal; for a settings file, write -c shop.yaml" ]
+  [ "$stderr" = "monitor: shop.yaml: has the ending of a settings file; write -c shop.yaml" ]
   run -2 --separate-stderr "$monitor" --once --json
   [ "$stderr" = "monitor: --once, --json, --check, --metrics, --listen, --merge, --order, --orders, --overdue, --refused, --services and --sql: only one of them at a time" ]
   run -3 --separate-stderr "$monitor" --check --events .
