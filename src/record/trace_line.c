@@ -296,8 +296,8 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
 
 /* ---- Reading ---- */
 
-/* The members of an object or the elements of an array. Every fifth line of a journal is about a
- * group, and most members that are asked for are absent, so the text is scanned only once. */
+/* The members of an object or the elements of an array. A journal has many lines about groups, and
+ * scan_find would scan such a line again for each member, most of which are absent. */
 struct children {
     struct child {
         struct scan_value key, value;
@@ -305,7 +305,7 @@ struct children {
     size_t count;
 };
 
-/* There are none if the value is of another kind. */
+/* Returns no children if the value is of another kind. */
 static struct children children_of(struct scan_value v, enum json_kind kind, struct arena *arena)
 {
     struct children all = {0};
@@ -325,10 +325,8 @@ static struct children children_of(struct scan_value v, enum json_kind kind, str
 
 static struct scan_value member_of(const struct children *object, const char *key)
 {
-    size_t len = strlen(key);
-
     ARRAY_EACH (member, object) {
-        if (member->key.len == len && memcmp(member->key.text, key, len) == 0)
+        if (scan_is(&member->key, key))
             return member->value;
     }
     return (struct scan_value){0};
