@@ -43,7 +43,7 @@ int trace_section_add_topic(struct trace_settings *s, const char *name, enum top
 /* Returns the list to fill if that key of the topic that was added last is a list, or else NULL. */
 struct trace_names *trace_section_list(struct trace_settings *s, const char *key);
 
-/* Sets another key of the topic that was added last; without `text`, it only checks the key.
+/* Sets another key of the topic that was added last. If `text` is NULL, only the key is checked.
  * Returns 0, or -1 for a wrong key or value. */
 int trace_section_set(struct trace_settings *s, const char *key, const char *text, struct err *e);
 

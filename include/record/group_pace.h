@@ -35,7 +35,7 @@ struct group_look {
 /* Call it for the looks in the order of their times. */
 void group_pace_note(struct group_pace *p, const struct group_look *look);
 
-/* For a look whose wait was not known when it was noted. */
+/* Adds the wait of a look that group_pace_note has taken without its wait. */
 void group_pace_add_wait(struct group_pace *p, int64_t wait_ms);
 
 /* How long records usually wait for a commit at most; -1 before the first commit was seen. */

@@ -203,8 +203,8 @@ static bool is_final(const struct discovery *d, const struct found_step *s)
 
     if (s->meaning == STATUS_DELIVERED)
         return s->is_final;
-    /* A refund leaves a delivered order delivered, and a cancelled one cancelled. But an order that
-     * only this step has cancelled must not stay open. */
+    /* A refund leaves a delivered order delivered, and a cancelled one cancelled. But the step
+     * stays final if nothing else has finished one of its orders. */
     if (s->meaning == STATUS_CANCELLED)
         return s->is_final && finished < s->orders;
     if (finished * 2 > s->orders)

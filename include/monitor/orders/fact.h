@@ -39,7 +39,7 @@ enum fact_flag {
     FACT_IS_CONFIRMED = 1 << 8, /* a success that it has stated */
     FACT_IS_BY_HANDLER = 1 << 9,
     FACT_IS_REPLAY = 1 << 10,         /* it was processed again after a reset of the offsets */
-    FACT_HAS_TOPICS_STATUS = 1 << 11, /* the one that its topic gave each record at that time */
+    FACT_HAS_TOPICS_STATUS = 1 << 11, /* its status was then the topic's setting `status` */
 };
 
 /* The place of a record. `topic` is NULL, and the numbers are -1, where they are not known. */

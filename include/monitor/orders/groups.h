@@ -75,12 +75,12 @@ struct group_gap {
     int64_t from, to;
 };
 
-/* A commit has advanced. */
+/* A group's commit has advanced in one log. */
 struct group_move {
     const struct partition_log *log;
-    int64_t from, to;        /* the offsets that it has taken, without `to` */
+    int64_t from, to;        /* the offsets that the group has taken, without `to` */
     int64_t since_ms, at_ms; /* when the old commit and the new one were first seen */
-    bool begins_line;
+    bool begins_line;        /* the first move that its journal line shows */
 };
 
 struct group {
@@ -88,7 +88,7 @@ struct group {
     ARRAY(struct group_topic) topics;
     ARRAY(struct group_position) positions; /* by the number of the log */
     ARRAY(struct group_gap) gaps;
-    ARRAY(struct group_move) moves; /* that group_learn_waits has yet to take */
+    ARRAY(struct group_move) moves; /* since the last group_learn_waits */
     bool is_changed;                /* since the store has saved it */
     char name[];
 };
@@ -110,8 +110,8 @@ void groups_add(struct groups *g, struct topics *topics, const struct trace_grou
 /* Returns since when the first record of a move had been waiting, or -1 if none was known then. */
 typedef int64_t group_waiting_since(void *self, const struct group_move *move);
 
-/* Adds to the group's habits how long records have waited for its moves. Only the latest lines
- * count, so it is much faster to call this after many lines than after each. */
+/* Adds one wait for each line to the group's habits: the longest among the moves of that line. Only
+ * the latest waits count, so call this function once after many lines. */
 void group_learn_waits(struct group *g, group_waiting_since *find, void *self);
 
 /* Returns NULL unless the group reads the topic or did so: it has had a commit there, or is

@@ -239,8 +239,8 @@ static bool is_taken(const struct story *s, const struct refusal_draft *d, size_
     return !fact_is(f, FACT_IS_REFUSAL) && may_be_same(f->group, d->refusal.service);
 }
 
-/* A trace gives a record without a status the name of its topic, or the topic's setting, which may
- * have changed since. */
+/* A trace gives a record without a status the name of its topic, or the topic's setting. That
+ * setting may have changed since. */
 static bool has_own_status(const struct fact *f)
 {
     const struct topic *topic = f->log->topic;

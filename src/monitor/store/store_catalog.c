@@ -190,7 +190,7 @@ static void save_log(struct store *s, struct partition_log *log)
     log->moved_from = log->moved_to = 0;
 }
 
-/* A record counts only if its line is the older one, since the store may have later lines. */
+/* The store may have later lines, so a record counts only if its line is older than the move. */
 static int64_t find_waiting_since(void *db, const struct group_move *move)
 {
     int64_t since_ms = db_number(db,
