@@ -2,27 +2,12 @@
 
 #include "monitor.h"
 
-#include <pwd.h>
-#include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
-#include <unistd.h>
 
 #include "base/standard.h"
 #include "base/utf8.h"
-#include "journal/dismissal_file.h"
+#include "journal/action_file.h"
 #include "record/cause.h"
-
-/* With sudo, the person matters more than the account of the service. */
-static struct text_buffer user_name(void)
-{
-    const char *name = getenv("SUDO_USER");
-    const struct passwd *account = getpwuid(getuid());
-
-    if (!name || !*name)
-        name = account ? account->pw_name : NULL;
-    return name ? format_text("%s", name) : format_text("user %u", (unsigned)getuid());
-}
 
 static bool is_of_order(const struct refusal *r, const char *typed)
 {
@@ -55,7 +40,7 @@ static bool is_chosen(const struct refusal *r, const struct options *o)
            (!o->order || is_of_order(r, o->order)) && (!o->service || is_of_service(r, o->service));
 }
 
-static void add_line(const struct refusal *r, struct dismissal d, struct strbuf *out)
+static void add_line(const struct refusal *r, struct action d, struct strbuf *out)
 {
     char record[DISMISSAL_PLACE_SIZE];
     char letter[DISMISSAL_PLACE_SIZE];
@@ -67,11 +52,11 @@ static void add_line(const struct refusal *r, struct dismissal d, struct strbuf 
     d.record = record_place_text(record, r->record);
     d.dead_letter = record_place_text(letter, r->dead_letter);
     d.failed_ms = r->refused_ms;
-    dismissal_write(&d, out);
+    action_write(&d, out);
 }
 
 /* Returns how many refusals of this journal were chosen, or -1 with `e`. */
-static int64_t write_journal(const struct monitor *m, int journal, const struct dismissal *d,
+static int64_t write_journal(const struct monitor *m, int journal, const struct action *d,
                              struct err *e)
 {
     const struct inbox *s = m->figures.inbox;
@@ -86,7 +71,7 @@ static int64_t write_journal(const struct monitor *m, int journal, const struct 
         add_line(s->refusals.items[i], *d, &lines);
         count++;
     }
-    return count > 0 && dismissal_file_append(path, &lines, e) < 0 ? -1 : count;
+    return count > 0 && action_file_append(path, FILE_OF_DISMISSALS, &lines, e) < 0 ? -1 : count;
 }
 
 /* A text may be a part of more causes than its author has thought of. */
@@ -109,13 +94,12 @@ int dismiss_run(struct monitor *m, struct err *e)
 {
     const struct options *o = m->options;
     const struct inbox *s = m->figures.inbox;
-    struct text_buffer user = user_name();
-    /* The newest line decides, also after the clock was set back. */
-    int64_t newest_ms = store_dismissals(m->store)->newest_ms;
-    const struct dismissal d = {.at_ms = MAX(m->figures.now_ms, newest_ms + 1),
-                                .is_taken_back = o->reopen,
-                                .by = user.text,
-                                .note = o->note};
+    LOCAL_STRBUF user = {0};
+    const struct action d = {.at_ms =
+                                 actions_next_ms(store_dismissals(m->store), m->figures.now_ms),
+                             .kind = o->reopen ? ACTION_REOPENED : ACTION_DISMISSED,
+                             .by = action_file_user(&user),
+                             .note = o->note};
     LOCAL_STRBUF out = {0};
     int64_t count = 0;
     int64_t open;

@@ -28,9 +28,9 @@ struct redrive_traits {
 
     const char *place, *original_place; /* see dismissal_place */
     int64_t timestamp_ms;
-    const struct dismissals *dismissals; /* may be NULL */
-    int64_t journal_ms;  /* when the journal was read; 0: it lacks this dead letter */
-    int64_t outdated_ms; /* see struct refusal */
+    const struct actions *dismissals; /* may be NULL */
+    int64_t journal_ms;               /* when the journal was read; 0: it lacks this dead letter */
+    int64_t outdated_ms;              /* see struct refusal */
 };
 
 enum redrive_condition {

@@ -51,7 +51,7 @@ struct redrive_history {
 
 struct redrive_journal {
     const void *self;
-    const struct dismissals *dismissals;
+    const struct actions *dismissals;
     /* May be NULL. It uses the places, the group and the timestamp of `traits`. */
     struct redrive_history (*find)(const void *self, const struct redrive_traits *traits);
 };

@@ -110,7 +110,7 @@ char *tracker_path_name(const char *path)
 bool tracker_path_is_other_file(const char *path)
 {
     static const char form[] =
-        "[.]((state([.]tmp)?|dismissed|pid|gz|xz|bz2|zst|lz4|Z)|torn-[^/]*)$";
+        "[.]((state([.]tmp)?|dismissed|actions|pid|gz|xz|bz2|zst|lz4|Z)|torn-[^/]*)$";
 
     return regex_matches(path, form, NULL, 0);
 }

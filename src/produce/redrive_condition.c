@@ -94,9 +94,9 @@ void redrive_conditions_add(struct strbuf *conditions, const char *condition)
  * dismissal. */
 bool redrive_is_dismissed(const struct redrive_traits *traits, int64_t at_ms)
 {
-    const struct dismissal *d;
+    const struct action *d;
 
-    if (!traits->dismissals || traits->dismissals->count == 0)
+    if (!traits->dismissals || traits->dismissals->lines.count == 0)
         return false;
     d = dismissals_of_dead_letter(traits->dismissals, traits->place, at_ms);
     if (!d && traits->original_place) /* after a crash, a record may have a second dead letter */

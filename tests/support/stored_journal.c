@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "journal/dismissal_file.h"
+#include "journal/action_file.h"
 #include "support/fake_clock.h"
 #include "support/test.h"
 
@@ -35,12 +35,12 @@ void stored_journal_open(struct stored_journal *j, const struct store_options *o
 
 void stored_journal_close(struct stored_journal *j)
 {
-    char dismissals[sizeof(j->path) + sizeof(DISMISSAL_FILE_END)];
+    LOCAL_STRBUF dismissals = {0}, actions = {0};
 
     if (!j->store)
         return;
-    snprintf(dismissals, sizeof(dismissals), "%s" DISMISSAL_FILE_END, j->path);
-    unlink(dismissals);
+    unlink(action_file_path(j->path, FILE_OF_DISMISSALS, &dismissals));
+    unlink(action_file_path(j->path, FILE_OF_ACTIONS, &actions));
     unlink(j->path);
     store_free(j->store);
     j->store = NULL;
@@ -71,13 +71,13 @@ void stored_journal_dismiss(struct stored_journal *j, const struct refusal *r, i
     char place[DISMISSAL_PLACE_SIZE];
     LOCAL_STRBUF line = {0};
 
-    dismissal_write(&(struct dismissal){.at_ms = at_ms,
-                                        .is_taken_back = is_taken_back,
-                                        .by = "anna",
-                                        .dead_letter = record_place_text(place, r->dead_letter),
-                                        .failed_ms = r->refused_ms},
-                    &line);
-    assert_int_equal(dismissal_file_append(j->path, &line, &(struct err){0}), 0);
+    action_write(&(struct action){.at_ms = at_ms,
+                                  .kind = is_taken_back ? ACTION_REOPENED : ACTION_DISMISSED,
+                                  .by = "anna",
+                                  .dead_letter = record_place_text(place, r->dead_letter),
+                                  .failed_ms = r->refused_ms},
+                 &line);
+    assert_int_equal(action_file_append(j->path, FILE_OF_DISMISSALS, &line, &(struct err){0}), 0);
 }
 
 struct answers *stored_journal_take(struct stored_journal *j, int64_t now_ms)

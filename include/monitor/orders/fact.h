@@ -17,8 +17,8 @@ struct catalog {
     struct topics topics;
     struct groups groups;
     struct statuses statuses;
-    struct dismissals dismissals;
-    const struct field_list *fields; /* borrowed; monitor.fields */
+    struct actions dismissals, actions; /* the lines of the two files */
+    const struct field_list *fields;    /* borrowed; monitor.fields */
 };
 
 enum fact_kind {

@@ -44,13 +44,13 @@ struct refusal {
     const char *order;  /* order_full of the line; NULL: not read, or none */
 
     /* A time of 0 means never. */
-    int64_t first_ms;     /* the first failure */
-    int64_t refused_ms;   /* the latest failure */
-    int64_t resent_ms;    /* when a trace saw the record come again after that */
-    int64_t processed_ms; /* of the event that has closed it */
-    int64_t assumed_ms;   /* of a success that is only assumed, which closes nothing */
-    int64_t outdated_ms;  /* when the journal first showed that the order has moved on */
-    const struct dismissal *dismissal; /* NULL unless it is dismissed */
+    int64_t first_ms;               /* the first failure */
+    int64_t refused_ms;             /* the latest failure */
+    int64_t resent_ms;              /* when a trace saw the record come again after that */
+    int64_t processed_ms;           /* of the event that has closed it */
+    int64_t assumed_ms;             /* of a success that is only assumed, which closes nothing */
+    int64_t outdated_ms;            /* when the journal first showed that the order has moved on */
+    const struct action *dismissal; /* NULL unless it is dismissed */
 };
 
 static inline bool refusal_is_open(const struct refusal *r)
@@ -70,8 +70,7 @@ static inline bool refusal_is_outdated(const struct refusal *r)
 }
 
 /* Returns the dismissal that covers the latest failure, or NULL. */
-const struct dismissal *refusal_find_dismissal(const struct refusal *r,
-                                               const struct dismissals *all);
+const struct action *refusal_find_dismissal(const struct refusal *r, const struct actions *all);
 
 /* Writes "orders/0 @17" and returns `out`; returns NULL if the place is not known. */
 const char *record_place_text(char out[DISMISSAL_PLACE_SIZE], struct record_place place);

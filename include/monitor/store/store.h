@@ -54,6 +54,7 @@ struct store_status {
 
     struct err journals;    /* why a journal cannot be opened */
     struct err dismissals;  /* why some dismissals are missing */
+    struct err actions;     /* likewise for the other actions */
     struct strbuf problems; /* lines for standard error, about files that were left out */
     int64_t bad_lines;
 };
@@ -91,7 +92,8 @@ const struct fact *store_find_failure(struct store *s, const char *place, bool i
                                       const char *group, int64_t since_ms);
 
 /* Valid until the next update. */
-const struct dismissals *store_dismissals(const struct store *s);
+const struct actions *store_dismissals(const struct store *s);
+const struct actions *store_actions(const struct store *s);
 
 /* Runs a query of the user's on the views, after store_take. Returns 0, or -1 with `e`. The caller
  * releases `out`, which begins zeroed, in any case. */

@@ -15,7 +15,7 @@
 struct store_journal {
     char *path, *group; /* as the caller has named them */
     char *absolute;
-    uint64_t dismissals; /* the version of its file */
+    uint64_t versions[2]; /* of its files, by enum action_file */
 };
 
 /* A row of the table `journals`. */
@@ -145,6 +145,12 @@ int64_t store_catalog_journal(struct store *s, size_t number);
 
 /* Makes the orders stale that a change of the rules, the services or the dismissals concerns. */
 void store_catalog_compare(struct store *s);
+
+/* ---- store_actions.c ---- */
+
+/* Reads the files of dismissals and of actions again if they have changed. Returns a number that
+ * changes with them. */
+uint64_t store_actions_read(struct store *s);
 
 /* ---- store_files.c and store_read.c ---- */
 

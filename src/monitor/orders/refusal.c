@@ -40,11 +40,10 @@ const char *record_place_text(char out[DISMISSAL_PLACE_SIZE], struct record_plac
     return out;
 }
 
-const struct dismissal *refusal_find_dismissal(const struct refusal *r,
-                                               const struct dismissals *all)
+const struct action *refusal_find_dismissal(const struct refusal *r, const struct actions *all)
 {
     char place[DISMISSAL_PLACE_SIZE];
-    const struct dismissal *d = NULL;
+    const struct action *d = NULL;
 
     if (record_place_text(place, r->dead_letter))
         d = dismissals_of_dead_letter(all, place, INT64_MAX);

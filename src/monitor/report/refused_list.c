@@ -42,7 +42,7 @@ void refused_list_put_place(struct json_writer *w, const char *key, struct recor
     json_end_object(w);
 }
 
-static void put_dismissal(struct json_writer *w, const struct dismissal *d)
+static void put_dismissal(struct json_writer *w, const struct action *d)
 {
     if (!d) {
         json_null(w, "dismissed");
@@ -92,7 +92,7 @@ static void add_refusal_json(const struct refusal *r, struct strbuf *out)
 
 static void add_end(const struct refusal *r, int (*offset_at)(int64_t ms), struct strbuf *line)
 {
-    const struct dismissal *d = r->dismissal;
+    const struct action *d = r->dismissal;
 
     if (d)
         strbuf_addf(line, "dismissed %s%s%s%s%s", minute(d->at_ms, offset_at).text,

@@ -22,7 +22,7 @@
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "base/utf8.h"
-#include "journal/dismissal_file.h"
+#include "journal/action_file.h"
 
 #define ROUND_EVERY_MS 1000 /* only a look at the folder shows that a rotated file has gone */
 #define STALLED_MS     10000
@@ -79,7 +79,8 @@ void store_free(struct store *s)
     free(s->files.items);
     free(s->changes.items);
     story_release(&s->story);
-    dismissals_release(&s->catalog.dismissals);
+    actions_release(&s->catalog.dismissals);
+    actions_release(&s->catalog.actions);
     inbox_release(&s->answers.inbox);
     service_summary_release(&s->answers.services);
     strbuf_release(&s->status.problems);
@@ -119,11 +120,6 @@ const struct store_status *store_status(const struct store *s)
 bool store_must_recover(const struct store *s)
 {
     return s->db.error != DB_OK || s->was_overtaken;
-}
-
-const struct dismissals *store_dismissals(const struct store *s)
-{
-    return &s->catalog.dismissals;
 }
 
 /* ---- opening ---- */
@@ -190,7 +186,8 @@ static uint64_t signature_of_journals(const struct store *s)
 
         stat(j->path, &st);
         hash = stable_hash_number(hash + st.st_ino) + (uint64_t)st.st_size;
-        hash = stable_hash_number(hash) + dismissal_file_version(j->path);
+        hash = stable_hash_number(hash) + action_file_version(j->path, FILE_OF_DISMISSALS);
+        hash = stable_hash_number(hash) + action_file_version(j->path, FILE_OF_ACTIONS);
     }
     return hash;
 }

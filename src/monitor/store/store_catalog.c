@@ -9,7 +9,6 @@
 
 #include "base/mem.h"
 #include "base/stable_hash.h"
-#include "journal/dismissal_file.h"
 
 void store_catalog_release(struct store *s)
 {
@@ -311,41 +310,16 @@ static uint64_t hash_of_services(const struct store *s)
     return sum;
 }
 
-static uint64_t read_dismissals(struct store *s)
-{
-    bool has_changed = false;
-    uint64_t sum = 0;
-
-    ARRAY_EACH (j, &s->journals) {
-        uint64_t version = dismissal_file_version(j->path);
-
-        has_changed |= version != j->dismissals;
-        sum += j->dismissals = version;
-    }
-    if (!has_changed)
-        return sum;
-    s->status.dismissals = (struct err){0};
-    s->good_for_ms = 0;
-    dismissals_release(&s->catalog.dismissals);
-    ARRAY_EACH (j, &s->journals) {
-        struct err e = {0};
-
-        if (dismissal_file_read(j->path, &s->catalog.dismissals, &e) < 0)
-            s->status.dismissals = e;
-    }
-    return sum;
-}
-
 void store_catalog_compare(struct store *s)
 {
-    uint64_t dismissals = read_dismissals(s) + s->catalog.dismissals.count;
+    uint64_t actions = store_actions_read(s);
 
     if (store_set_state(&s->db, "rules", hash_of_rules(&s->catalog))) {
         s->status.is_complete = false;
         statuses_judge(&s->catalog.statuses);
         store_schema_clear_derived(&s->db);
     }
-    if (store_set_state(&s->db, "services", hash_of_services(s) + dismissals))
+    if (store_set_state(&s->db, "services", hash_of_services(s) + actions))
         db_script(&s->db, "INSERT OR IGNORE INTO stale SELECT order_n FROM watched;"
                           "INSERT OR IGNORE INTO stale SELECT order_n FROM refusal_rows;"
                           "INSERT OR IGNORE INTO stale SELECT order_n FROM lines"

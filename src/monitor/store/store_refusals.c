@@ -44,19 +44,6 @@ static struct record_place load_place(struct db_rows *rows, struct arena *arena)
     return place;
 }
 
-/* The dismissals may be read again while the refusal is still in use. */
-static const struct dismissal *keep_dismissal(const struct dismissal *d, struct arena *arena)
-{
-    struct dismissal *copy;
-
-    if (!d)
-        return NULL;
-    copy = arena_alloc(arena, sizeof(*copy));
-    *copy = (struct dismissal){
-        .at_ms = d->at_ms, .by = arena_strdup(arena, d->by), .note = arena_strdup(arena, d->note)};
-    return copy;
-}
-
 struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct arena *arena)
 {
     struct refusal *r = memset(arena_alloc(arena, sizeof(*r)), 0, sizeof(*r));
@@ -90,8 +77,9 @@ struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct
     r->processed_ms = db_int(rows);
     r->assumed_ms = db_int(rows);
     r->outdated_ms = db_int(rows);
+    /* The dismissals may be read again while the refusal is still in use. */
     if (r->state == REFUSAL_DISMISSED)
-        r->dismissal = keep_dismissal(refusal_find_dismissal(r, &s->catalog.dismissals), arena);
+        r->dismissal = action_copy(refusal_find_dismissal(r, &s->catalog.dismissals), arena);
     return r;
 }
 

@@ -1231,27 +1231,26 @@ TEST(what_may_be_outdated_is_held_back_and_stays_open)
     assert_string_equal(sent_id(f, 1), "0/0");
 }
 
-static void dismiss_every_other(struct dismissals *all, int count, int64_t at_ms,
-                                bool is_taken_back)
+static void dismiss_every_other(struct actions *all, int count, int64_t at_ms, bool is_taken_back)
 {
     LOCAL_STRBUF lines = {0};
     char place[DISMISSAL_PLACE_SIZE];
 
     for (int i = 0; i < count; i++) {
         dismissal_place(place, "orders-dlq", 0, 2 * i);
-        dismissal_write(&(struct dismissal){.at_ms = at_ms,
-                                            .is_taken_back = is_taken_back,
-                                            .dead_letter = place},
-                        &lines);
+        action_write(&(struct action){.at_ms = at_ms,
+                                      .kind = is_taken_back ? ACTION_REOPENED : ACTION_DISMISSED,
+                                      .dead_letter = place},
+                     &lines);
     }
-    assert_int_equal(dismissals_add(all, lines.data, lines.len), 0);
+    assert_int_equal(actions_add(all, FILE_OF_DISMISSALS, lines.data, lines.len), 0);
 }
 
 TEST(a_refusal_that_the_journal_calls_open_is_sent_whatever_dismissal_seems_to_fit)
 {
     static const struct redrive_history journal[] = {{.read_ms = 1, .is_refused = true}, {0}, {0}};
     struct fixture *f = *state;
-    struct dismissals all = {0};
+    struct actions all = {0};
 
     add_interleaved(f, 3, 1);
     dismiss_every_other(&all, 2, 1000, false);
@@ -1260,13 +1259,13 @@ TEST(a_refusal_that_the_journal_calls_open_is_sent_whatever_dismissal_seems_to_f
     assert_int_equal(run(f), 2);
     assert_int_equal(f->redrive.totals[REDRIVE_DISMISSED], 1);
     assert_int_equal(run(f), 0);
-    dismissals_release(&all);
+    actions_release(&all);
 }
 
 TEST(many_dismissed_dead_letters_stay_open_also_for_a_run_without_the_dismissals)
 {
     struct fixture *f = *state;
-    struct dismissals all = {0};
+    struct actions all = {0};
 
     add_interleaved(f, 6000, 1);
     dismiss_every_other(&all, 3000, 1000, false);
@@ -1283,7 +1282,7 @@ TEST(many_dismissed_dead_letters_stay_open_also_for_a_run_without_the_dismissals
     dismiss_every_other(&all, 3000, 3000, true);
     run(f);
     assert_int_equal(check_sent(f), 6000);
-    dismissals_release(&all);
+    actions_release(&all);
 }
 
 TEST(over_any_runs_by_cause_each_record_is_acknowledged_once)

@@ -1,0 +1,94 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/array.h"
+#include "base/err.h"
+#include "base/hash_table.h"
+#include "base/strbuf.h"
+
+/* An action is what a person has done about an order: who, when and why. Actions are lines in two
+ * files beside the journal (journal/action_file.h). Pure. */
+
+enum action_kind {
+    ACTION_DISMISSED, /* nobody will repair a refused record */
+    ACTION_REOPENED,  /* takes that back */
+    ACTION_SENT,      /* Kafka has acknowledged a refused record that was sent again */
+    ACTION_CLOSED,    /* an order was settled by hand */
+    ACTION_UNCLOSED,  /* takes that back */
+    ACTION_NOTED,
+};
+
+/* Released programs refuse a file of dismissals that has any other line, so there are two files. */
+enum action_file {
+    FILE_OF_DISMISSALS, /* dismissed and reopened */
+    FILE_OF_ACTIONS,    /* all other kinds; readers skip those that they do not know */
+};
+
+/* A text that a line lacks is NULL. Texts are not safe to print. */
+struct action {
+    enum action_kind kind;
+    int64_t at_ms;
+    const char *by, *note;
+    bool is_name_typed; /* nothing has checked `by` */
+    const char *id;     /* of the order */
+
+    /* Of an action about a refused record. For the places, see dismissal_place. */
+    const char *record, *dead_letter; /* a line has at least one of them */
+    const char *service, *status, *cause;
+    int64_t failed_ms; /* the action is not about a later failure; a send may have 0 */
+
+    /* Of ACTION_SENT. */
+    const char *sent_to; /* the place of the new record */
+    bool is_edited, is_from_journal;
+
+    int64_t event_ms; /* of ACTION_CLOSED: the time of the newest record that the order had then */
+};
+
+/* Returns "dismissed", "sent again", and so on. */
+const char *action_kind_name(enum action_kind kind);
+
+#define ACTION_NOTE_MAX 2000 /* characters */
+#define ACTION_NAME_MAX 100
+
+/* Checks the note and the name of a new action. Returns 0, or -1 with ERR_USAGE. */
+int action_check(const struct action *a, struct err *e);
+
+/* Appends the line and its newline. */
+void action_write(const struct action *a, struct strbuf *out);
+
+/* Returns a copy with all its texts in the arena; NULL for NULL. */
+const struct action *action_copy(const struct action *a, struct arena *arena);
+
+/* The lines of some files. A zeroed struct has none. */
+struct actions {
+    ARRAY(const struct action *) lines; /* as they were added */
+    int64_t newest_ms;
+    struct hash_table by_place, by_order;
+    struct arena arena;
+};
+
+/* Adds the lines of a file. Returns how many of them cannot be read. */
+size_t actions_add(struct actions *all, enum action_file file, const char *text, size_t len);
+void actions_release(struct actions *all);
+
+/* The time for a new line. The newest line decides, also after the clock was set back. */
+int64_t actions_next_ms(const struct actions *all, int64_t now_ms);
+
+struct action_link {
+    const struct action *action;
+    struct action_link *older;
+};
+
+/* Return the newest action that names this place in any role, or this order; NULL if none does. */
+const struct action_link *actions_at(const struct actions *all, const char *place);
+const struct action_link *actions_of_order(const struct actions *all, const char *id);
+
+/* Returns the newest send up to `until_ms` of the dead letter or the refused record at this place,
+ * or NULL. A recreated topic has the same places again, so compare the times, too. */
+const struct action *actions_sent(const struct actions *all, const char *place, int64_t until_ms);
+
+/* Returns the newest send that has written a record to this place, or NULL. */
+const struct action *actions_sent_to(const struct actions *all, const char *place);

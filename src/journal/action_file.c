@@ -1,0 +1,103 @@
+#include "journal/action_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <pwd.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/disk.h"
+#include "base/stable_hash.h"
+
+const char *action_file_path(const char *journal, enum action_file file, struct strbuf *out)
+{
+    strbuf_addf(out, "%s.%s", journal, file == FILE_OF_DISMISSALS ? "dismissed" : "actions");
+    return out->data;
+}
+
+static int fail(const struct strbuf *path, struct err *e)
+{
+    return err_set(e, ERR_RUNTIME, "%s: %s", path->data, strerror(errno));
+}
+
+uint64_t action_file_version(const char *journal, enum action_file file)
+{
+    LOCAL_STRBUF path = {0};
+    struct stat st;
+
+    if (stat(action_file_path(journal, file, &path), &st) < 0)
+        return 0;
+    return stable_hash_number((uint64_t)st.st_size) ^ (uint64_t)st.st_ctim.tv_sec << 30 ^
+           (uint64_t)st.st_ctim.tv_nsec;
+}
+
+int action_file_read(const char *journal, enum action_file file, struct actions *all, struct err *e)
+{
+    LOCAL_STRBUF path = {0};
+    LOCAL_STRBUF text = {0};
+    LOCAL_FD fd = open(action_file_path(journal, file, &path), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    struct stat st;
+    bool is_being_written;
+    size_t unread;
+
+    if (fd < 0 && (errno == ENOENT || errno == ENOTDIR))
+        return 0;
+    is_being_written = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+    if (fd < 0 || fstat(fd, &st) < 0 || disk_read_range(fd, 0, st.st_size, &text) < 0)
+        return fail(&path, e);
+    flock(fd, LOCK_UN);
+    while (is_being_written && text.len > 0 && text.data[text.len - 1] != '\n')
+        strbuf_cut(&text, text.len - 1);
+    unread = actions_add(all, file, strbuf_text(&text), text.len);
+    if (unread > 0)
+        return err_set(e, ERR_RUNTIME, "%s: %zu line%s no %s; correct or delete %s", path.data,
+                       unread, unread == 1 ? " is" : "s are",
+                       file == FILE_OF_DISMISSALS ? "dismissal" : "action",
+                       unread == 1 ? "it" : "them");
+    return 0;
+}
+
+/* An editor or a crash may have left the last line without its newline. */
+static int end_last_line(int fd, int64_t size)
+{
+    char last = '\n';
+
+    if (size > 0 && pread(fd, &last, 1, size - 1) < 0)
+        return -1;
+    return last == '\n' || disk_write(fd, "\n", 1) == 1 ? 0 : -1;
+}
+
+int action_file_append(const char *journal, enum action_file file, const struct strbuf *lines,
+                       struct err *e)
+{
+    LOCAL_STRBUF path = {0};
+    LOCAL_FD model = open(journal, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    LOCAL_FD fd = disk_open(action_file_path(journal, file, &path), O_RDWR | O_APPEND, model);
+    struct stat st;
+
+    if (fd < 0 || flock(fd, LOCK_EX) < 0 || fstat(fd, &st) < 0 || end_last_line(fd, st.st_size) < 0)
+        return fail(&path, e);
+    if (disk_write(fd, lines->data, lines->len) < lines->len || fsync(fd) < 0) {
+        fail(&path, e);
+        return ftruncate(fd, st.st_size) < 0 ? err_wrap(e, "only some lines were written") : -1;
+    }
+    return disk_sync_folder(path.data) < 0 ? fail(&path, e) : 0;
+}
+
+/* With sudo, the person matters more than the account of the service. */
+const char *action_file_user(struct strbuf *out)
+{
+    const char *name = getenv("SUDO_USER");
+    const struct passwd *account = getpwuid(getuid());
+
+    if (name && *name)
+        strbuf_adds(out, name);
+    else if (account)
+        strbuf_adds(out, account->pw_name);
+    else
+        strbuf_addf(out, "user %u", (unsigned)getuid());
+    return out->data;
+}

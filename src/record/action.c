@@ -1,0 +1,266 @@
+#include "record/action.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/json_doc.h"
+#include "base/json_writer.h"
+#include "base/rfc3339.h"
+#include "base/utf8.h"
+#include "base/uuid.h"
+#include "record/journal_line.h"
+
+static const struct {
+    const char *event_type, *name;
+    enum action_file file;
+    bool is_about_record;
+} kinds[] = {
+    [ACTION_DISMISSED] = {"refusal.dismissed", "dismissed", FILE_OF_DISMISSALS, true},
+    [ACTION_REOPENED] = {"refusal.reopened", "reopened", FILE_OF_DISMISSALS, true},
+    [ACTION_SENT] = {"refusal.sent_again", "sent again", FILE_OF_ACTIONS, true},
+    [ACTION_CLOSED] = {"order.closed", "closed", FILE_OF_ACTIONS, false},
+    [ACTION_UNCLOSED] = {"order.unclosed", "unclosed", FILE_OF_ACTIONS, false},
+    [ACTION_NOTED] = {"order.noted", "noted", FILE_OF_ACTIONS, false},
+};
+
+const char *action_kind_name(enum action_kind kind)
+{
+    return kinds[kind].name;
+}
+
+static int check_length(const char *what, const char *text, size_t max, struct err *e)
+{
+    size_t count = 0;
+    uint32_t code;
+
+    for (size_t at = 0, len = text ? strlen(text) : 0; at < len; count++) {
+        size_t size = utf8_decode(text + at, len - at, &code);
+
+        at += MAX(size, 1);
+    }
+    if (count > max)
+        return err_set(e, ERR_USAGE, "the %s has %zu characters, and may have at most %zu", what,
+                       count, max);
+    return 0;
+}
+
+int action_check(const struct action *a, struct err *e)
+{
+    if (check_length("note", a->note, ACTION_NOTE_MAX, e) < 0)
+        return -1;
+    return check_length("name", a->by, ACTION_NAME_MAX, e);
+}
+
+void action_write(const struct action *a, struct strbuf *out)
+{
+    struct json_writer w = json_writer_on(out);
+
+    json_begin_object(&w, NULL);
+    json_time(&w, "timestamp", a->at_ms);
+    json_string(&w, "event_type", kinds[a->kind].event_type);
+    json_text(&w, "by", a->by);
+    if (a->is_name_typed)
+        json_bool(&w, "name_typed", true);
+    json_text(&w, "note", a->note);
+    json_text(&w, "id", a->id);
+    if (kinds[a->kind].is_about_record) {
+        json_text(&w, "status", a->status);
+        json_text(&w, "service", a->service);
+        json_text(&w, "cause", a->cause);
+        if (a->failed_ms || a->kind != ACTION_SENT)
+            json_time(&w, "refused", a->failed_ms);
+        json_text(&w, "record", a->record);
+        json_text(&w, "dead_letter", a->dead_letter);
+    }
+    if (a->kind == ACTION_SENT) {
+        json_text(&w, "sent_to", a->sent_to);
+        json_bool(&w, "edited", a->is_edited);
+        json_bool(&w, "from_journal", a->is_from_journal);
+    }
+    if (a->kind == ACTION_CLOSED)
+        json_known_time(&w, "latest_event", a->event_ms);
+    json_end_object(&w);
+    strbuf_addc(out, '\n');
+}
+
+const struct action *action_copy(const struct action *a, struct arena *arena)
+{
+    struct action *copy;
+
+    if (!a)
+        return NULL;
+    copy = memcpy(arena_alloc(arena, sizeof(*copy)), a, sizeof(*copy));
+    copy->by = arena_strdup(arena, a->by);
+    copy->note = arena_strdup(arena, a->note);
+    copy->id = arena_strdup(arena, a->id);
+    copy->record = arena_strdup(arena, a->record);
+    copy->dead_letter = arena_strdup(arena, a->dead_letter);
+    copy->service = arena_strdup(arena, a->service);
+    copy->status = arena_strdup(arena, a->status);
+    copy->cause = arena_strdup(arena, a->cause);
+    copy->sent_to = arena_strdup(arena, a->sent_to);
+    return copy;
+}
+
+/* ---- reading ---- */
+
+static bool read_time(const struct cJSON *line, const char *name, int64_t *ms)
+{
+    const char *text = json_doc_text(line, name);
+
+    return text && rfc3339_parse(text, strlen(text), ms) == 0;
+}
+
+/* The texts of `a` point into the line. */
+static bool read_line(const struct cJSON *line, enum action_kind kind, struct action *a)
+{
+    *a = (struct action){.kind = kind,
+                         .by = json_doc_text(line, "by"),
+                         .note = json_doc_text(line, "note"),
+                         .is_name_typed = cJSON_IsTrue(json_doc_get(line, "name_typed")),
+                         .id = json_doc_text(line, "id"),
+                         .record = json_doc_text(line, "record"),
+                         .dead_letter = json_doc_text(line, "dead_letter"),
+                         .service = json_doc_text(line, "service"),
+                         .status = json_doc_text(line, "status"),
+                         .cause = json_doc_text(line, "cause"),
+                         .sent_to = json_doc_text(line, "sent_to"),
+                         .is_edited = cJSON_IsTrue(json_doc_get(line, "edited")),
+                         .is_from_journal = cJSON_IsTrue(json_doc_get(line, "from_journal"))};
+    read_time(line, "latest_event", &a->event_ms);
+    if (!read_time(line, "refused", &a->failed_ms) && kinds[kind].file == FILE_OF_DISMISSALS)
+        return false;
+    return read_time(line, "timestamp", &a->at_ms) &&
+           (kinds[kind].is_about_record ? a->record || a->dead_letter : a->id != NULL);
+}
+
+/* A UUID is the same id in capitals and in small letters. */
+static const char *key_of(const char *id, char key[ORDER_ID_SIZE])
+{
+    if (!id || !uuid_is_text(id))
+        return id;
+    for (size_t i = 0, len = strlen(id); i <= len; i++)
+        key[i] = (char)utf8_lower((unsigned char)id[i]);
+    return key;
+}
+
+static void link_under(struct hash_table *index, const char *key, const struct action *a)
+{
+    struct action_link **at;
+    struct action_link *link;
+
+    if (!key)
+        return;
+    at = hash_table_get(index, key, strlen(key), sizeof(struct action_link *));
+    while (*at && (*at)->action->at_ms > a->at_ms)
+        at = &(*at)->older;
+    link = arena_alloc(&index->arena, sizeof(*link));
+    *link = (struct action_link){a, *at};
+    *at = link;
+}
+
+static void add_action(struct actions *all, const struct action *a)
+{
+    char key[ORDER_ID_SIZE];
+
+    *array_add(&all->lines) = a;
+    link_under(&all->by_place, a->record, a);
+    link_under(&all->by_place, a->dead_letter, a);
+    link_under(&all->by_place, a->sent_to, a);
+    link_under(&all->by_order, key_of(a->id, key), a);
+    all->newest_ms = MAX(all->newest_ms, a->at_ms);
+}
+
+static bool add_line(struct actions *all, enum action_file file, const char *text, size_t len)
+{
+    struct cJSON *line = json_doc_read(text, len);
+    const char *type = json_doc_text(line, "event_type");
+    bool is_read = type && file == FILE_OF_ACTIONS;
+    struct action a;
+
+    for (size_t kind = 0; type && kind < sizeof(kinds) / sizeof(*kinds); kind++) {
+        if (kinds[kind].file != file || strcmp(type, kinds[kind].event_type) != 0)
+            continue;
+        is_read = read_line(line, (enum action_kind)kind, &a);
+        if (is_read)
+            add_action(all, action_copy(&a, &all->arena));
+    }
+    cJSON_Delete(line);
+    return is_read;
+}
+
+size_t actions_add(struct actions *all, enum action_file file, const char *text, size_t len)
+{
+    size_t unread = 0;
+
+    for (size_t at = utf8_mark_len(text, len), end; at < len; at = end + 1) {
+        const char *newline = memchr(text + at, '\n', len - at);
+        bool is_empty;
+
+        end = newline ? (size_t)(newline - text) : len;
+        is_empty = end == at || (end == at + 1 && text[at] == '\r');
+        unread += !is_empty && !add_line(all, file, text + at, end - at);
+    }
+    return unread;
+}
+
+void actions_release(struct actions *all)
+{
+    free(all->lines.items);
+    hash_table_release(&all->by_place);
+    hash_table_release(&all->by_order);
+    arena_release(&all->arena);
+    *all = (struct actions){0};
+}
+
+/* ---- finding ---- */
+
+int64_t actions_next_ms(const struct actions *all, int64_t now_ms)
+{
+    return MAX(now_ms, all->newest_ms + 1);
+}
+
+static const struct action_link *find(const struct hash_table *index, const char *key)
+{
+    struct action_link *const *newest = key ? hash_table_find(index, key, strlen(key)) : NULL;
+
+    return newest ? *newest : NULL;
+}
+
+const struct action_link *actions_at(const struct actions *all, const char *place)
+{
+    return find(&all->by_place, place);
+}
+
+const struct action_link *actions_of_order(const struct actions *all, const char *id)
+{
+    char key[ORDER_ID_SIZE];
+
+    return all->lines.count ? find(&all->by_order, key_of(id, key)) : NULL;
+}
+
+static bool is_same(const char *named, const char *place)
+{
+    return named && strcmp(named, place) == 0;
+}
+
+const struct action *actions_sent(const struct actions *all, const char *place, int64_t until_ms)
+{
+    for (const struct action_link *l = actions_at(all, place); l; l = l->older) {
+        const struct action *a = l->action;
+
+        if (a->kind == ACTION_SENT && a->at_ms <= until_ms &&
+            (is_same(a->dead_letter, place) || is_same(a->record, place)))
+            return a;
+    }
+    return NULL;
+}
+
+const struct action *actions_sent_to(const struct actions *all, const char *place)
+{
+    for (const struct action_link *l = actions_at(all, place); l; l = l->older)
+        if (l->action->kind == ACTION_SENT && is_same(l->action->sent_to, place))
+            return l->action;
+    return NULL;
+}
