@@ -41,11 +41,13 @@ def about_orders(*ids: str) -> list[str]:
 # Folder: the monitor's options, and the questions.
 SCENES = {
     **{f"{release}/stopped": ([], ["--json", "--refused --json", "--check", *about_orders("o-3")])
-       for release in ("493f350", "bc34e8d", "f785677a", "44da7ca1", "8d879cdd")},
-    "08bcd211/stopped": ([], REPORTS + about_orders("o-3")),
-    "08bcd211/crashed": ([], REPORTS),
-    "08bcd211/inbox": ([], REPORTS + ROUTES + about_orders(*(f"A-{n}" for n in range(1, 8)))),
-    "08bcd211/trace": (["-c", "trace.yaml"], REPORTS + ROUTES + ["/list?waits_for=08bcd211-mail&sort=id"]
+       for release in ("493f350", "bc34e8d", "f785677a", "44da7ca1", "8d879cdd", "08bcd211")},
+    "08bcd211/inbox": ([], REPORTS),
+    "08bcd211/trace": (["-c", "trace.yaml"], REPORTS),
+    "e6a4ea6c/stopped": ([], REPORTS + about_orders("o-3")),
+    "e6a4ea6c/crashed": ([], REPORTS),
+    "e6a4ea6c/inbox": ([], REPORTS + ROUTES + about_orders(*(f"A-{n}" for n in range(1, 8)))),
+    "e6a4ea6c/trace": (["-c", "trace.yaml"], REPORTS + ROUTES + ["/list?waits_for=e6a4ea6c-mail&sort=id"]
                        + about_orders(*(f"SO-{n}" for n in range(1, 11)))),
 }
 

@@ -8,7 +8,7 @@
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
 
-RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211)
+RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -111,11 +111,11 @@ redriven_is_the_rest() {
 }
 
 # record.sh says what has happened to each order.
-@test "a trace continues with their settings and files, a redrive with their progress and their dismissals" {
+continues_trace() { # RELEASE
   local file
-  use_files 08bcd211 trace
+  use_files "$1" trace
   unset TRACKER_EVENTS_FILE TRACKER_LOG_FILE KAFKA_TOPIC DLQ_TOPIC
-  export CONFIG_FILE=trace.yaml KAFKA_CONSUMER_GROUP=08bcd211-trace-group
+  export CONFIG_FILE=trace.yaml KAFKA_CONSUMER_GROUP=$1-trace-group
   for file in *.jsonl; do
     DLQ_TOPIC=none CONFIG_FILE='' create_topic "${file%.jsonl}" 1
     "$ROOT/build/kafka-fill" "${file%.jsonl}" <"$file"
@@ -125,11 +125,18 @@ redriven_is_the_rest() {
     '.device = $device | .inode = $inode' trace.events.state >state
   mv state trace.events.state
   "$ROOT/bin/monitor" --dismiss --order SO-5
-  "$ROOT/bin/producer" --redrive --quiet --service 08bcd211-shipping --skip-outdated
+  "$ROOT/bin/producer" --redrive --quiet --service "$1-shipping" --skip-outdated
   drain
-  tail -n "+$(($(line_count "$ROOT/tests/released/08bcd211/trace/trace.events") + 1))" trace.events |
+  tail -n "+$(($(line_count "$ROOT/tests/released/$1/trace/trace.events") + 1))" trace.events |
     jq -r 'select(.kafka_topic) | "\(.kafka_topic) \(.kafka_offset) \(.order_id)"' >added
-  printf '08bcd211-payments %s\n' '13 SO-1' '14 SO-8' | diff - added
+  printf '%s\n' "$1-payments "{'13 SO-1','14 SO-8'} | diff - added
+}
+
+@test "a trace continues with their settings and files, a redrive with their progress and their dismissals" {
+  local release
+  for release in "${RELEASES[@]:5}"; do # the earlier ones had no trace
+    continues_trace "$release"
+  done
 }
 
 had_short_ids() { # RELEASE
