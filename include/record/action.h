@@ -44,7 +44,8 @@ struct action {
     const char *sent_to; /* the place of the new record */
     bool is_edited, is_from_journal;
 
-    int64_t event_ms; /* of ACTION_CLOSED: the time of the newest record that the order had then */
+    const char *topic; /* of an action about a whole order: one on which it has a record */
+    int64_t event_ms;  /* of ACTION_CLOSED: the time of the newest record that the order had then */
 };
 
 /* Returns "dismissed", "sent again", and so on. */

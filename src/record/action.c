@@ -72,6 +72,8 @@ void action_write(const struct action *a, struct strbuf *out)
             json_time(&w, "refused", a->failed_ms);
         json_text(&w, "record", a->record);
         json_text(&w, "dead_letter", a->dead_letter);
+    } else {
+        json_text(&w, "topic", a->topic);
     }
     if (a->kind == ACTION_SENT) {
         json_text(&w, "sent_to", a->sent_to);
@@ -100,6 +102,7 @@ const struct action *action_copy(const struct action *a, struct arena *arena)
     copy->status = arena_strdup(arena, a->status);
     copy->cause = arena_strdup(arena, a->cause);
     copy->sent_to = arena_strdup(arena, a->sent_to);
+    copy->topic = arena_strdup(arena, a->topic);
     return copy;
 }
 
@@ -125,6 +128,7 @@ static bool read_line(const struct cJSON *line, enum action_kind kind, struct ac
                          .service = json_doc_text(line, "service"),
                          .status = json_doc_text(line, "status"),
                          .cause = json_doc_text(line, "cause"),
+                         .topic = json_doc_text(line, "topic"),
                          .sent_to = json_doc_text(line, "sent_to"),
                          .is_edited = cJSON_IsTrue(json_doc_get(line, "edited")),
                          .is_from_journal = cJSON_IsTrue(json_doc_get(line, "from_journal"))};
@@ -160,6 +164,24 @@ static void link_under(struct hash_table *index, const char *key, const struct a
     *at = link;
 }
 
+static bool is_same(const char *a, const char *b)
+{
+    return a && b ? strcmp(a, b) == 0 : a == b;
+}
+
+/* An action about a whole order is in the file of each journal that has the order. */
+static bool is_known(const struct actions *all, const struct action *a)
+{
+    const struct action_link *l =
+        kinds[a->kind].is_about_record ? NULL : actions_of_order(all, a->id);
+
+    for (; l && l->action->at_ms >= a->at_ms; l = l->older)
+        if (l->action->at_ms == a->at_ms && l->action->kind == a->kind &&
+            is_same(l->action->note, a->note) && is_same(l->action->topic, a->topic))
+            return true;
+    return false;
+}
+
 static void add_action(struct actions *all, const struct action *a)
 {
     char key[ORDER_ID_SIZE];
@@ -183,7 +205,7 @@ static bool add_line(struct actions *all, enum action_file file, const char *tex
         if (kinds[kind].file != file || strcmp(type, kinds[kind].event_type) != 0)
             continue;
         is_read = read_line(line, (enum action_kind)kind, &a);
-        if (is_read)
+        if (is_read && !is_known(all, &a))
             add_action(all, action_copy(&a, &all->arena));
     }
     cJSON_Delete(line);
@@ -238,11 +260,6 @@ const struct action_link *actions_of_order(const struct actions *all, const char
     char key[ORDER_ID_SIZE];
 
     return all->lines.count ? find(&all->by_order, key_of(id, key)) : NULL;
-}
-
-static bool is_same(const char *named, const char *place)
-{
-    return named && strcmp(named, place) == 0;
 }
 
 const struct action *actions_sent(const struct actions *all, const char *place, int64_t until_ms)

@@ -37,13 +37,13 @@ void stored_journal_close(struct stored_journal *j)
 {
     LOCAL_STRBUF dismissals = {0}, actions = {0};
 
-    if (!j->store)
+    if (!*j->path)
         return;
     unlink(action_file_path(j->path, FILE_OF_DISMISSALS, &dismissals));
     unlink(action_file_path(j->path, FILE_OF_ACTIONS, &actions));
     unlink(j->path);
     store_free(j->store);
-    j->store = NULL;
+    *j = (struct stored_journal){0};
 }
 
 static void append(struct stored_journal *j, const char *text, size_t len, const char *end)
@@ -78,6 +78,14 @@ void stored_journal_dismiss(struct stored_journal *j, const struct refusal *r, i
                                   .failed_ms = r->refused_ms},
                  &line);
     assert_int_equal(action_file_append(j->path, FILE_OF_DISMISSALS, &line, &(struct err){0}), 0);
+}
+
+void stored_journal_act(struct stored_journal *j, struct action a)
+{
+    LOCAL_STRBUF line = {0};
+
+    action_write(&a, &line);
+    assert_int_equal(action_file_append(j->path, FILE_OF_ACTIONS, &line, &(struct err){0}), 0);
 }
 
 struct answers *stored_journal_take(struct stored_journal *j, int64_t now_ms)

@@ -23,5 +23,8 @@ void stored_journal_add_line(struct stored_journal *j, const char *text, size_t 
 void stored_journal_dismiss(struct stored_journal *j, const struct refusal *r, int64_t at_ms,
                             bool is_taken_back);
 
+/* Appends a line to the file of actions. */
+void stored_journal_act(struct stored_journal *j, struct action a);
+
 /* Reads all that is new, and sums up. The day begins at midnight UTC. */
 struct answers *stored_journal_take(struct stored_journal *j, int64_t now_ms);

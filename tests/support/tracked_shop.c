@@ -17,8 +17,7 @@ int tracked_end(void **state)
     search_release(&tracked.found);
     stored_journal_close(&tracked.stored);
     for (int i = 0; i < TRACKED_JOURNALS - 1; i++)
-        if (*tracked.others[i].path)
-            unlink(tracked.others[i].path);
+        stored_journal_close(&tracked.others[i]);
     strbuf_release(&tracked.answer);
     tracked = (struct tracked_shop){0};
     return 0;

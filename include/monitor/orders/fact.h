@@ -97,6 +97,7 @@ struct fact {
     int64_t at_ms;              /* when it happened */
     struct fact *first;         /* the first line about the same record, which may be this one */
     bool is_step;               /* it stands for its record in the order's history */
+    const struct action *send;  /* by which a person has sent this record again; or NULL */
     struct fact *original;      /* of a copy; NULL: not known */
     const struct topic *source; /* of a copy: the topic of its original; NULL: not known */
     const char *owner;          /* of a copy: the service that made it; NULL: not known */
@@ -107,6 +108,12 @@ struct fact {
 static inline bool fact_is(const struct fact *f, enum fact_flag flag)
 {
     return (f->flags & flag) != 0;
+}
+
+/* True if the record is a refused one that was sent again, and so no new event. */
+static inline bool fact_is_repeat(const struct fact *f)
+{
+    return f->send || f->first_ms || f->first->log != f->log || f->first->offset != f->offset;
 }
 
 /* When the record was first written. */

@@ -50,7 +50,7 @@ struct refusal {
     int64_t processed_ms;           /* of the event that has closed it */
     int64_t assumed_ms;             /* of a success that is only assumed, which closes nothing */
     int64_t outdated_ms;            /* when the journal first showed that the order has moved on */
-    const struct action *dismissal; /* NULL unless it is dismissed */
+    const struct action *dismissal; /* or the closing of its order; NULL unless it is dismissed */
 };
 
 static inline bool refusal_is_open(const struct refusal *r)
@@ -71,6 +71,14 @@ static inline bool refusal_is_outdated(const struct refusal *r)
 
 /* Returns the dismissal that covers the latest failure, or NULL. */
 const struct action *refusal_find_dismissal(const struct refusal *r, const struct actions *all);
+
+/* Returns the action that has sent the record again since the latest failure, or NULL. */
+const struct action *refusal_find_send(const struct refusal *r, const struct actions *all);
+
+/* Writes a name for the latest failure and returns `out`. A record that fails again gets another
+ * key, so an old selection on a page does not include it. */
+#define REFUSAL_KEY_SIZE 17
+const char *refusal_key(const struct refusal *r, char out[REFUSAL_KEY_SIZE]);
 
 /* Writes "orders/0 @17" and returns `out`; returns NULL if the place is not known. */
 const char *record_place_text(char out[DISMISSAL_PLACE_SIZE], struct record_place place);

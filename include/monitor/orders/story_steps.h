@@ -10,6 +10,10 @@
  * about one record. */
 void story_join_lines(struct story *s);
 
+/* Sets `send`, and gives such a record the `first` of the one that was refused. Only the file of
+ * actions tells that of an edited record. */
+void story_join_sends(struct story *s);
+
 /* Finds the original, the owner and the state of each copy. A record whose value comes again after
  * a dead letter gets the `first` of the original. */
 void story_match_copies(struct story *s);
@@ -23,6 +27,9 @@ void story_find_refusals(struct story *s);
 #define STORY_EACH_NEAR(i, s, at)               \
     for (size_t i = (at)-MIN((at), STORY_NEAR); \
          (i) < MIN((s)->facts.count, (at) + STORY_NEAR + 1); (i)++)
+
+/* True if this record or dead letter is what the action has sent again. */
+bool story_send_is_of(const struct action *send, const struct fact *f);
 
 /* True if a record has the value of a dead letter or of its original, and came after both. */
 bool story_is_resend(const struct fact *record, const struct fact *letter);

@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "monitor/orders/story_actions.h"
+
 const char *holdup_name(enum holdup_kind kind)
 {
     static const char *const names[] = {
@@ -33,6 +35,8 @@ struct holdup holdup_find(const struct story *s, const struct service_summary *s
     struct holdup found = {.refusal = story_open_refusal(s)};
     struct service_views views = {0};
 
+    if (story_closing(s))
+        return found;
     if (found.refusal)
         return (struct holdup){HOLDUP_REFUSED, found.refusal->service, .refusal = found.refusal};
     for (size_t i = s->facts.count; i-- > 0;) {

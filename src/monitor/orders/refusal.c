@@ -4,10 +4,14 @@
 
 #include "monitor/orders/refusal.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/json_reader.h"
+#include "base/stable_hash.h"
 #include "base/utf8.h"
+#include "monitor/orders/story_actions.h"
 #include "monitor/orders/story_steps.h"
 #include "record/cause.h"
 
@@ -50,6 +54,28 @@ const struct action *refusal_find_dismissal(const struct refusal *r, const struc
     else if (record_place_text(place, r->record))
         d = dismissals_of_record(all, place, r->service, INT64_MAX);
     return d && d->failed_ms >= r->refused_ms ? d : NULL;
+}
+
+const struct action *refusal_find_send(const struct refusal *r, const struct actions *all)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+    bool has_letter = record_place_text(place, r->dead_letter) != NULL;
+    const struct action *send =
+        actions_sent(all, has_letter ? place : record_place_text(place, r->record), INT64_MAX);
+
+    return send && MAX(send->at_ms, send->failed_ms) >= r->refused_ms ? send : NULL;
+}
+
+const char *refusal_key(const struct refusal *r, char out[REFUSAL_KEY_SIZE])
+{
+    char place[DISMISSAL_PLACE_SIZE] = "";
+    uint64_t hash = stable_hash_number((uint64_t)r->refused_ms);
+
+    if (!record_place_text(place, r->dead_letter) && record_place_text(place, r->record) &&
+        r->service)
+        hash = stable_hash(hash, r->service, strlen(r->service));
+    snprintf(out, REFUSAL_KEY_SIZE, "%016" PRIx64, stable_hash(hash, place, strlen(place)));
+    return out;
 }
 
 /* ---- failures ---- */
@@ -341,6 +367,22 @@ static void take_retry(const struct story *s, struct refusal_draft *d, size_t at
     r->processed_ms = copy->record_ms;
 }
 
+/* The file of actions knows of a send before the journal does. An edit may give an unreadable record
+ * its id, so that the new record is in another story; if it fails, it has a refusal there. */
+static void take_send(const struct story *s, struct refusal_draft *d)
+{
+    struct refusal *r = &d->refusal;
+    const struct action *send = refusal_find_send(r, &s->catalog->actions);
+
+    if (!send || r->state != REFUSAL_REFUSED || r->resent_ms || r->assumed_ms > r->refused_ms)
+        return;
+    r->resent_ms = send->at_ms;
+    if (send->is_edited && (!s->id || fact_is(d->latest, FACT_IS_UNREAD))) {
+        r->state = REFUSAL_CORRECTED;
+        r->processed_ms = send->at_ms;
+    }
+}
+
 static void follow(const struct story *s, struct refusal_draft *d)
 {
     const struct fact *refused = record_of(d->first) ? record_of(d->first)->first : d->first;
@@ -365,11 +407,14 @@ static void follow(const struct story *s, struct refusal_draft *d)
         r->state = REFUSAL_PROCESSED;
         r->processed_ms = r->resent_ms;
     }
+    take_send(s, d);
     if (r->state != REFUSAL_REFUSED) {
         r->processed_ms = MAX(r->processed_ms, r->refused_ms + 1);
         return;
     }
     r->dismissal = refusal_find_dismissal(r, &s->catalog->dismissals);
+    if (!r->dismissal)
+        r->dismissal = story_closing(s);
     r->state = r->dismissal ? REFUSAL_DISMISSED : r->resent_ms ? REFUSAL_SENT_AGAIN : r->state;
 }
 

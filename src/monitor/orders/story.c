@@ -280,6 +280,7 @@ void story_decide(struct story *s)
     s->event_count = 0;
     s->id = id_of(s);
     story_join_lines(s);
+    story_join_sends(s);
     story_match_copies(s);
     story_sort(s);
     if (s->id) {

@@ -152,7 +152,9 @@ bool story_is_resend(const struct fact *record, const struct fact *letter)
     if (original && (record->log == original->log ? record->offset < original->offset
                                                   : record->record_ms <= original->record_ms))
         return false;
-    if (original && record->first_ms && record->first == original->first)
+    if (record->send && story_send_is_of(record->send, letter))
+        return true;
+    if (original && (record->first_ms || record->send) && record->first == original->first)
         return true;
     return record->record_ms >= letter->record_ms && record->value &&
            (record->value == letter->value || (original && record->value == original->value));

@@ -100,7 +100,7 @@ static int weight_of(const struct story *s, size_t at)
     const struct fact *f = s->facts.items[at];
 
     if (f->kind == FACT_RECORD)
-        return 5;
+        return f->send && f->send->is_edited ? 6 : 5;
     if (!fact_is(f, FACT_IS_REFUSAL))
         return 3;
     if (!fact_is(f, FACT_IS_WATCHED))
@@ -299,6 +299,8 @@ void story_sort(struct story *s)
 
         e += f->first != events[e].first;
         /* A trace shows when a record came again. */
-        f->at_ms = f->kind == FACT_RECORD && !f->is_step ? f->record_ms : events[e].at_ms;
+        f->at_ms = f->kind == FACT_RECORD && (f->send || (!f->is_step && f->first != f))
+                       ? f->record_ms
+                       : events[e].at_ms;
     }
 }

@@ -21,6 +21,8 @@ static const char *error_of(const struct refusal *r)
 
 void list_report_put_refusal(struct json_writer *w, const char *key, const struct refusal *r)
 {
+    char name[REFUSAL_KEY_SIZE];
+
     if (!r) {
         json_null(w, key);
         return;
@@ -30,6 +32,7 @@ void list_report_put_refusal(struct json_writer *w, const char *key, const struc
     json_string(w, "exact_state", refusal_state_name(r->state));
     json_bool(w, "is_open", refusal_is_open(r));
     json_bool(w, "is_outdated", refusal_is_outdated(r));
+    json_string(w, "key", refusal_key(r, name));
     json_text(w, "record", r->place);
     json_text(w, "status", r->status);
     json_text(w, "part", r->part);

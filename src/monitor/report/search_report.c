@@ -6,6 +6,8 @@
 
 #include "base/json_writer.h"
 #include "base/utf8.h"
+#include "monitor/orders/story_actions.h"
+#include "monitor/report/action_report.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/story_report.h"
 #include "monitor/report/trace_story.h"
@@ -186,6 +188,7 @@ static void put_status(const struct writing *x)
     json_known(x->w, "usual_ms", waits && !status->is_last ? status->median_ms : -1);
     json_bool(x->w, "is_final", story_is_final(s));
     json_bool(x->w, "is_overdue", order_summary_is_overdue(orders, s, x->order.now_ms));
+    action_report_put(x->w, "closed", story_closing(s));
     json_bool(x->w, "refused", story_open_refusal(s) != NULL);
     list_report_put_refusal(x->w, "refusal", story_open_refusal(s));
     json_bool(x->w, "is_unconfirmed", story_has_unconfirmed(s));
@@ -257,6 +260,7 @@ static void put_event(const struct writing *x, size_t at)
     put_label(w, f);
     if (f->part)
         json_text(w, "part", f->part);
+    json_bool(w, "is_repeat", fact_is_repeat(f));
     json_bool(w, "is_superseded", story_is_superseded(x->order.story, at));
     if (line->trace)
         json_null(w, "outcome");
@@ -340,6 +344,7 @@ static void put_order(struct writing x, const struct story *s)
     put_total(&x);
     put_parts(&x);
     put_refusals(&x);
+    action_report_put_all(x.w, s);
     put_lacking(&x);
     json_bool(x.w, "is_whole", s->facts.count <= SEARCH_EVENTS_MAX);
     json_begin_array(x.w, "events");

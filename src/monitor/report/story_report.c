@@ -7,6 +7,7 @@
 
 #include "base/rfc3339.h"
 #include "base/utf8.h"
+#include "monitor/report/action_report.h"
 #include "monitor/report/trace_story.h"
 #include "monitor/text/format.h"
 #include "order/status_words.h"
@@ -133,6 +134,8 @@ static void add_remarks(struct table *t, const struct fact *f)
         strbuf_adds(begin_remark(t), "receipt ");
         add_value(&t->rows, &receipt);
     }
+    if (f->send)
+        strbuf_adds(begin_remark(t), f->send->is_edited ? "edited repeat" : "repeat");
     if (line->is_replay)
         strbuf_adds(begin_remark(t), "reprocessed");
 }
@@ -311,6 +314,7 @@ void story_report_text(const struct search *s, int width, int64_t now_ms,
             trace_story_text(&(struct trace_story){story, s->answers, now_ms}, offset_at, out);
         else
             add_table(t, story, width, out);
+        action_report_text(story, offset_at, out);
     }
     if (s->related.count > 0) {
         strbuf_addf(&title, "%s %s", s->field ? s->field : "customer", s->id);

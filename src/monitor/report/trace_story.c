@@ -9,6 +9,7 @@
 #include "base/utf8.h"
 #include "monitor/orders/holdup.h"
 #include "monitor/orders/search.h"
+#include "monitor/orders/story_actions.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/story_report.h"
@@ -242,8 +243,14 @@ void trace_story_add_headline(const struct trace_story *t, struct strbuf *out)
     struct holdup h = holdup_find(t->story, &t->answers->services);
     /* Somebody who reads only "Stuck at mail" would tell the customer that the parcel is late. */
     bool is_done = h.kind > HOLDUP_WAITING && story_is_final(t->story);
+    const struct action *closing = story_closing(t->story);
     size_t begin;
 
+    if (closing) {
+        strbuf_addf(out, "Closed by %s %s ago", closing->by ? closing->by : "hand",
+                    age_of(t, closing->at_ms).text);
+        return;
+    }
     if (is_done)
         strbuf_addf(
             out, "Done (%s), but ",
@@ -301,6 +308,8 @@ static void add_event_cells(struct table *table, const struct fact *f)
     table->day = day;
     add_cell(table, format_time(f->at_ms, offset_s).text, '\t');
     story_report_add_status(f, &text);
+    if (f->kind != FACT_COPY && fact_is_repeat(f))
+        strbuf_adds(&text, f->send && f->send->is_edited ? " (edited repeat)" : " (repeat)");
     add_cell(table, strbuf_text(&text), '\t');
     strbuf_reset(&text);
     add_place(f, &text);

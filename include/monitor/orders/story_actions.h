@@ -1,0 +1,20 @@
+#pragma once
+
+#include "monitor/orders/story.h"
+
+/* What people have done about an order, as a part of its story. Pure. */
+
+struct story_actions {
+    const struct action **items;
+    size_t count, capacity;
+};
+
+/* Adds the actions of a decided story, the oldest first. The caller frees `items`. */
+void story_actions(const struct story *s, struct story_actions *out);
+
+/* Returns the action that has closed the order, or NULL if there is none, if it was taken back, or
+ * if a newer event has arrived. */
+const struct action *story_closing(const struct story *s);
+
+/* Fills the members by which a new action names this order. */
+void story_address_action(const struct story *s, struct action *a);

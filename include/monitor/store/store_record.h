@@ -1,0 +1,26 @@
+#pragma once
+
+#include "monitor/store/store.h"
+
+/* Records what a person does, for the command line and the page alike. The lines go into the files
+ * beside the journals, and the store's next update reads them from there.
+ *
+ * Of `what`, the caller sets the kind, the present time, the name and the note. The functions
+ * return 0, or -1 with `e`. */
+
+/* Dismisses or reopens these refusals of an inbox or a list. */
+int store_record_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
+                          struct action what, struct err *e);
+
+/* Returns the one order that a search has found, if it can be closed, unclosed or noted as `kind`
+ * says. Otherwise it returns NULL with `e`. */
+const struct story *store_record_check(const struct search *found, enum action_kind kind,
+                                       struct err *e);
+
+/* True if this action on an order dismisses or reopens this refusal of it. */
+bool store_record_changes(const struct story *order, enum action_kind kind,
+                          const struct refusal *r);
+
+/* Closes, uncloses or notes an order that store_record_check has returned. */
+int store_record_order(struct store *s, const struct story *order, struct action what,
+                       struct err *e);
