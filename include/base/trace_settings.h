@@ -20,6 +20,8 @@ struct trace_names {
     size_t count;
 };
 
+#define TRACE_LIST_SIZE 2000 /* of the statuses of one list as a text, with ", " between them */
+
 /* A text is "" if it is not set. */
 struct trace_topic {
     char *name;
@@ -31,12 +33,13 @@ struct trace_topic {
     const char *paths[ORDER_PATH_COUNT];
     bool total_in_cents;
     enum minor_units minor_units;
-    char *message_type;        /* for Protobuf with a descriptor file */
-    char *status;              /* of the records that have none at the path */
-    bool ignore_leading_zeros; /* of an id that has only digits */
-    bool sets_status;          /* false: its records are no steps of an order */
-    bool has_final;            /* `final` replaces the known words, even if it is empty */
-    struct trace_names final;  /* the statuses that finish an order on this topic */
+    char *message_type;              /* for Protobuf with a descriptor file */
+    char *status;                    /* of the records that have none at the path */
+    bool ignore_leading_zeros;       /* of an id that has only digits */
+    bool sets_status;                /* false: its records are no steps of an order */
+    bool has_final;                  /* `final` replaces the known words, even if it is empty */
+    struct trace_names final;        /* the statuses that finish an order on this topic */
+    struct trace_names done, failed; /* these finish it, too, and say how */
 
     /* Of the other topics. */
     char *source;  /* the topic with orders whose records are copied to this one */
@@ -49,6 +52,7 @@ struct trace_settings {
     struct trace_names ignore_topics; /* patterns with * and ?: never taken up */
     struct trace_names ignore_groups; /* patterns */
     struct trace_names groups;        /* asked for by name, even if a pattern ignores them */
+    bool has_guessed_endings;         /* `endings: guessed` */
 };
 
 /* Adds a topic of JSON whose texts are all "", and returns it. The next call may move it. */

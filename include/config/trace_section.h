@@ -10,6 +10,7 @@
  * table of key.h, and neither a variable nor an option sets them:
  *
  *     trace:
+ *       endings: guessed
  *       topics:
  *         orders: {id_path: orderId, status: created}
  *       retry_topics:
@@ -29,12 +30,16 @@ struct config;
 /* What a key directly under `trace` holds. */
 struct trace_part {
     enum topic_role role;      /* topics of this role, */
-    struct trace_names *names; /* or, unless this is NULL, a list of names */
+    struct trace_names *names; /* or, unless this is NULL, a list of names, */
+    bool is_endings;           /* or a text for trace_section_set_endings */
 };
 
 /* Returns 0 with the part that `key` names, or -1 if it names none. */
 int trace_section_part(struct trace_settings *s, const char *key, struct trace_part *part,
                        struct err *e);
+
+/* Returns 0, or -1 if the text is neither "guessed" nor "confirmed". */
+int trace_section_set_endings(struct trace_settings *s, const char *text, struct err *e);
 
 /* Adds a topic. Returns 0, or -1 if the name is not allowed or was given before. */
 int trace_section_add_topic(struct trace_settings *s, const char *name, enum topic_role role,

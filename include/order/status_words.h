@@ -28,6 +28,10 @@ bool status_is_listed(const char *list, const char *label);
 extern const char status_final_words[];
 bool status_is_final(const char *label);
 
+/* True if the words say that something went wrong, as in "payment declined". That does not make the
+ * status final. */
+bool status_is_failure(const char *label);
+
 /* The last three are the final words. */
 enum status_meaning {
     STATUS_UNKNOWN,

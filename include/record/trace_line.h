@@ -140,11 +140,12 @@ struct trace_line_topic {
     const char *service; /* likewise */
     const char *problem; /* why the topic cannot be read, such as "it does not exist"; or NULL */
     bool lacks_oldest;   /* this run began on a dead letter topic whose oldest records were gone */
-    bool has_final;      /* these five as in struct trace_topic */
+    bool has_final;      /* from here on as in the settings */
     const char *status;
-    const char *const *final;
-    size_t final_count;
+    const char *const *final, *const *done, *const *failed;
+    size_t final_count, done_count, failed_count;
     bool sets_no_status;
+    bool has_guessed_endings;
 };
 
 struct trace_line_topics {

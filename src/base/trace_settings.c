@@ -84,6 +84,8 @@ void trace_settings_release(struct trace_settings *s)
         free(t->source);
         free(t->service);
         trace_names_release(&t->final);
+        trace_names_release(&t->done);
+        trace_names_release(&t->failed);
         for (size_t k = 0; k < ORDER_PATH_COUNT; k++)
             free((char *)t->paths[k]);
     }

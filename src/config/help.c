@@ -23,6 +23,7 @@ static const struct {
                 "simulate, trace"},
     {"producer", "app, kafka, order.format, order.id_path, order.time_path, producer, "
                  "order.final_statuses, order.overdue_after, monitor.fields, monitor.index_folder, "
+                 "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
                  "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
                  "tracker.events_file, dlq.enabled, dlq.topic, monitor.events_file, "
                  "trace.topics, trace.topics.NAME.format, trace.topics.NAME.id_path, "
@@ -30,7 +31,8 @@ static const struct {
                  "trace.dead_letter_topics.NAME.source, trace.dead_letter_topics.NAME.service, "
                  "trace.ignore_groups, trace.groups"},
     {"monitor", "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
-                "tracker.events_file, tracker.log_file, monitor, trace.topics, "
+                "tracker.events_file, tracker.log_file, monitor, trace.topics, trace.endings, "
+                "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
                 "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
                 "trace.ignore_groups, trace.groups"},
 };

@@ -411,6 +411,13 @@ static int take_trace_key(struct file *f, const char *name, const yaml_node_t *v
 
     if (trace_section_part(&f->cfg->trace, name, &part, f->e) < 0)
         return refuse_trace_key(f, name);
+    if (part.is_endings) {
+        const char *text = scalar_text(value, f->e);
+
+        if (!text || trace_section_set_endings(&f->cfg->trace, text, f->e) < 0)
+            return refuse_trace_key(f, name);
+        return 0;
+    }
     if (part.names)
         return take_names(f, value, part.names) < 0 ? refuse_trace_key(f, name) : 0;
     if (value->type != YAML_MAPPING_NODE && !is_null(value)) {
@@ -461,6 +468,22 @@ static int take_property(struct file *f, const char *name, const yaml_node_t *va
     return 0;
 }
 
+/* The lists of statuses may be written as those of a topic are. */
+static int take_list(struct file *f, const char *name, const yaml_node_t *list)
+{
+    struct place place = place_of(f);
+    struct trace_names names = {0};
+    LOCAL_STRBUF text = {0};
+    int rc = take_names(f, list, &names);
+
+    for (size_t i = 0; i < names.count; i++)
+        strbuf_addf(&text, "%s%s", i > 0 ? ", " : "", names.items[i]);
+    trace_names_release(&names);
+    if (rc < 0)
+        return refuse_within(f, name);
+    return config_set(f->cfg, name, strbuf_text(&text), place.text, f->e) < 0 ? refuse(f) : 0;
+}
+
 static int take_key(struct file *f, const char *leaf, const yaml_node_t *value)
 {
     LOCAL_STRBUF name = {0};
@@ -471,6 +494,8 @@ static int take_key(struct file *f, const char *leaf, const yaml_node_t *value)
     known = key_find(name.data);
     if (known && known->type == KEY_MAP)
         return each_pair(f, name.data, value, take_property);
+    if (known && known->check == value_check_names && value->type == YAML_SEQUENCE_NODE)
+        return take_list(f, name.data, value);
     if (known && is_null(value)) {
         err_set(f->e, ERR_USAGE, "no value is given (leave the key out for its default)");
         return refuse_within(f, name.data);

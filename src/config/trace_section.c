@@ -14,7 +14,13 @@
 #define NAME_LONGEST 249
 
 /* The keys under `trace`. The first three are in the order of enum topic_role. */
-enum { PART_IGNORE_TOPICS = TOPIC_ROLE_COUNT, PART_IGNORE_GROUPS, PART_GROUPS, PART_COUNT };
+enum {
+    PART_IGNORE_TOPICS = TOPIC_ROLE_COUNT,
+    PART_IGNORE_GROUPS,
+    PART_GROUPS,
+    PART_ENDINGS,
+    PART_COUNT
+};
 static const struct {
     const char *name;
     const char *help;
@@ -32,7 +38,14 @@ static const struct {
                       "wildcards `*` and `?` are allowed."},
     {"groups", "A list of consumer groups to follow even if Kafka does not list them or "
                "trace.ignore_groups matches them. The trace finds all other groups automatically."},
+    {"endings",
+     "Whether somebody has checked how the orders end. Discovery writes `guessed`, and the monitor "
+     "then says that the endings are guesses. `monitor --confirm` removes the setting."},
 };
+
+enum { ENDINGS_CONFIRMED, ENDINGS_GUESSED };
+static const struct key endings_key = {
+    .type = KEY_CHOICE, .value = "confirmed", .choices = {"confirmed", "guessed"}};
 
 enum value_type {
     VALUE_FORMAT,
@@ -73,10 +86,16 @@ static const struct topic_key {
     {"status", true, VALUE_TEXT, AT(status),
      "The status for records that have none at `status_path`. If this setting is empty, the name "
      "of the topic is the status."},
+    {"done", true, VALUE_LIST, AT(done),
+     "The statuses that finish an order on this topic as a success, in addition to `final` or the "
+     "known words. `monitor --ending` writes this list. A change applies to all history."},
+    {"failed", true, VALUE_LIST, AT(failed),
+     "The same as `done`, for the statuses that finish an order as a failure. A status in both "
+     "lists is a failure."},
     {"final", true, VALUE_LIST, AT(final),
-     "The statuses that finish an order on this topic. `[]` means that none does, as on a topic of "
-     "payments. If you leave this setting out, order.final_statuses applies. A change applies to "
-     "all history."},
+     "The only statuses that finish an order on this topic, apart from `done` and `failed`. `[]` "
+     "means that none does, as on a topic of payments. If you leave this setting out, order.done, "
+     "order.failed and order.final_statuses apply. A change applies to all history."},
     {"sets_status", true, VALUE_BOOL, AT(sets_status),
      "Whether the records of this topic are steps of an order. Set it to `false` for a topic such "
      "as sent mails: its records then appear in the story of an order, but do not change its "
@@ -116,6 +135,17 @@ static bool flag_of(const struct trace_topic *t, const struct topic_key *key)
     return *(const bool *)((const char *)t + key->offset);
 }
 
+static const struct trace_names *list_of(const struct trace_topic *t, const struct topic_key *key)
+{
+    return (const void *)((const char *)t + key->offset);
+}
+
+/* An empty `final` has a meaning. */
+static bool has_list(const struct trace_topic *t, const struct topic_key *key)
+{
+    return list_of(t, key) == &t->final ? t->has_final : list_of(t, key)->count > 0;
+}
+
 /* ---- Reading ---- */
 
 int trace_section_part(struct trace_settings *s, const char *key, struct trace_part *part,
@@ -130,10 +160,21 @@ int trace_section_part(struct trace_settings *s, const char *key, struct trace_p
         suggest_consider(&near, parts[i].name, strlen(parts[i].name));
         if (strcmp(parts[i].name, key) != 0)
             continue;
-        *part = (struct trace_part){lists[i] ? TOPIC_ORDERS : (enum topic_role)i, lists[i]};
+        *part = (struct trace_part){i < TOPIC_ROLE_COUNT ? (enum topic_role)i : TOPIC_ORDERS,
+                                    lists[i], i == PART_ENDINGS};
         return 0;
     }
     return suggest_refuse(&near, "unknown key", TRACE_SECTION ".", e);
+}
+
+int trace_section_set_endings(struct trace_settings *s, const char *text, struct err *e)
+{
+    unsigned choice;
+
+    if (value_read_choice(text, endings_key.choices, &choice, e) < 0)
+        return -1;
+    s->has_guessed_endings = choice == ENDINGS_GUESSED;
+    return 0;
 }
 
 int trace_section_add_topic(struct trace_settings *s, const char *name, enum topic_role role,
@@ -184,10 +225,13 @@ struct trace_names *trace_section_list(struct trace_settings *s, const char *key
 {
     struct trace_topic *t = &s->topics[s->topic_count - 1];
 
-    if (t->role != TOPIC_ORDERS || strcmp(key, "final") != 0)
-        return NULL;
-    t->has_final = true;
-    return &t->final;
+    for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++) {
+        if (k->type != VALUE_LIST || !has_key(t->role, k) || strcmp(k->name, key) != 0)
+            continue;
+        t->has_final |= list_of(t, k) == &t->final;
+        return (void *)((char *)t + k->offset);
+    }
+    return NULL;
 }
 
 int trace_section_set(struct trace_settings *s, const char *key, const char *text, struct err *e)
@@ -228,6 +272,23 @@ static int check_format(const struct config *cfg, const struct trace_topic *t, s
         if (k->type == VALUE_PATH && *text_of(t, k))
             return err_set(e, ERR_USAGE, "%s needs format: json, avro or protobuf, but it is %s",
                            k->name, format_names()[t->format]);
+    return 0;
+}
+
+static size_t length_of(const struct trace_names *list)
+{
+    size_t len = 0;
+
+    for (size_t i = 0; i < list->count; i++)
+        len += strlen(list->items[i]) + strlen(", ");
+    return len;
+}
+
+static int check_endings(const struct trace_topic *t, struct err *e)
+{
+    if (length_of(&t->done) > TRACE_LIST_SIZE || length_of(&t->failed) > TRACE_LIST_SIZE)
+        return err_set(e, ERR_USAGE, "done or failed is too long (allowed: up to %d bytes each)",
+                       TRACE_LIST_SIZE);
     return 0;
 }
 
@@ -281,19 +342,20 @@ int trace_section_check(const struct config *cfg, struct err *e)
     const struct trace_settings *s = &cfg->trace;
 
     for (const struct trace_topic *t = s->topics; t < s->topics + s->topic_count; t++)
-        if ((t->role == TOPIC_ORDERS ? check_format(cfg, t, e) : check_source(s, t, e)) < 0)
+        if ((t->role == TOPIC_ORDERS ? check_format(cfg, t, e) : check_source(s, t, e)) < 0 ||
+            check_endings(t, e) < 0)
             return err_wrap(e, "%s: trace.%s.%s", t->origin, parts[t->role].name, t->name);
     return check_other_sections(cfg, e);
 }
 
 /* ---- Printing ---- */
 
-static void print_final(const struct trace_topic *t, struct strbuf *out)
+static void print_list(const struct trace_names *list, struct strbuf *out)
 {
     strbuf_addc(out, '[');
-    for (size_t i = 0; i < t->final.count; i++) {
+    for (size_t i = 0; i < list->count; i++) {
         strbuf_adds(out, i > 0 ? ", " : "");
-        yaml_string(out, t->final.items[i]);
+        yaml_string(out, list->items[i]);
     }
     strbuf_addc(out, ']');
 }
@@ -304,7 +366,7 @@ static void print_topic(const struct trace_topic *t, struct strbuf *out)
     yaml_string(out, t->name);
     strbuf_addf(out, ":  # %s\n", t->origin);
     for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++) {
-        if (!has_key(t->role, k) || (k->type == VALUE_LIST && !t->has_final))
+        if (!has_key(t->role, k) || (k->type == VALUE_LIST && !has_list(t, k)))
             continue;
         strbuf_addf(out, "      %s: ", k->name);
         if (k->type == VALUE_FORMAT)
@@ -314,7 +376,7 @@ static void print_topic(const struct trace_topic *t, struct strbuf *out)
         else if (k->type == VALUE_BOOL)
             strbuf_adds(out, flag_of(t, k) ? "true" : "false");
         else if (k->type == VALUE_LIST)
-            print_final(t, out);
+            print_list(list_of(t, k), out);
         else
             yaml_string(out, text_of(t, k));
         strbuf_addc(out, '\n');
@@ -336,6 +398,8 @@ void trace_section_print(const struct trace_settings *s, struct strbuf *out)
     if (s->topic_count == 0)
         return;
     strbuf_adds(out, TRACE_SECTION ":\n");
+    if (s->has_guessed_endings)
+        strbuf_adds(out, "  endings: guessed\n");
     for (enum topic_role role = TOPIC_ORDERS; role <= TOPIC_DEAD_LETTER; role++) {
         strbuf_addf(out, "  %s:\n", parts[role].name);
         for (size_t i = 0; i < s->topic_count; i++)
@@ -376,14 +440,15 @@ void trace_section_help(struct strbuf *out)
 {
     for (int i = 0; i < PART_COUNT; i++) {
         bool has_topics = i < TOPIC_ROLE_COUNT;
+        struct key key = {.type = KEY_MAP, .value = has_topics ? "{}" : "[]"};
         LOCAL_STRBUF name = {0};
 
         strbuf_addf(&name, TRACE_SECTION ".%s", parts[i].name);
-        help_add_setting(&(struct key){.name = name.data,
-                                       .type = KEY_MAP,
-                                       .value = has_topics ? "{}" : "[]",
-                                       .help = parts[i].help},
-                         out);
+        if (i == PART_ENDINGS)
+            key = endings_key;
+        key.name = name.data;
+        key.help = parts[i].help;
+        help_add_setting(&key, out);
         for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++)
             if (has_topics && has_key((enum topic_role)i, k))
                 add_topic_key_help(parts[i].name, k, out);

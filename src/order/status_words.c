@@ -276,6 +276,19 @@ bool status_is_final(const char *label)
     return status_meaning(label) >= STATUS_ENDED;
 }
 
+bool status_is_failure(const char *label)
+{
+    static const char failures[] =
+        "cancelled, canceled, cancel, cancellation, rejected, reject, refunded, refund, declined, "
+        "expired, failed, fail, failure, abandoned, voided, void, aborted, denied, refused, "
+        "returned, error, invalid, timeout, rollback, compensated, insufficient, unavailable, "
+        "unsuccessful, undeliverable, lost, not";
+
+    return status_meaning(label) == STATUS_CANCELLED || has_word(label, failures) ||
+           strstr(label, "out of stock") || strstr(label, "timed out") ||
+           strstr(label, "rolled back");
+}
+
 bool status_is_operation(const char *name, size_t len)
 {
     char words[STATUS_SIZE];

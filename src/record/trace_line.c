@@ -259,11 +259,12 @@ void trace_line_write_group(const struct trace_group *group, struct strbuf *out)
     end_line(&w);
 }
 
-static void write_final(struct json_writer *w, const struct trace_line_topic *t)
+static void write_statuses(struct json_writer *w, const char *key, const char *const *statuses,
+                           size_t count)
 {
-    json_begin_array(w, "final");
-    for (size_t i = 0; i < t->final_count; i++)
-        json_text(w, NULL, t->final[i]);
+    json_begin_array(w, key);
+    for (size_t i = 0; i < count; i++)
+        json_text(w, NULL, statuses[i]);
     json_end_array(w);
 }
 
@@ -285,7 +286,13 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
             json_bool(&w, "lacks_oldest", true);
         write_if_known(&w, "status", t->status);
         if (t->has_final)
-            write_final(&w, t);
+            write_statuses(&w, "final", t->final, t->final_count);
+        if (t->done_count > 0)
+            write_statuses(&w, "done", t->done, t->done_count);
+        if (t->failed_count > 0)
+            write_statuses(&w, "failed", t->failed, t->failed_count);
+        if (t->has_guessed_endings)
+            json_string(&w, "endings", "guessed");
         if (t->sets_no_status)
             json_bool(&w, "sets_status", false);
         json_end_object(&w);
@@ -504,17 +511,28 @@ int trace_line_read_group(const struct journal_line *line, struct arena *arena,
     return group->name ? 0 : -1;
 }
 
-static void read_final(struct scan_value list, struct arena *arena, struct trace_line_topic *t)
+static const char *const *read_statuses(struct scan_value list, struct arena *arena, size_t *count)
 {
     struct children elements = children_of(list, JSON_ARRAY, arena);
-    const char **final = arena_alloc(arena, (elements.count + 1) * sizeof(*final));
+    const char **statuses = arena_alloc(arena, (elements.count + 1) * sizeof(*statuses));
 
-    t->has_final = list.kind == JSON_ARRAY;
-    t->final = final;
     ARRAY_EACH (element, &elements) {
-        final[t->final_count] = text_in(element->value, arena);
-        t->final_count += final[t->final_count] != NULL;
+        statuses[*count] = text_in(element->value, arena);
+        *count += statuses[*count] != NULL;
     }
+    return statuses;
+}
+
+static void read_endings(const struct children *topic, struct arena *arena,
+                         struct trace_line_topic *t)
+{
+    const char *endings = text_of(topic, "endings", arena);
+
+    t->has_final = member_of(topic, "final").kind == JSON_ARRAY;
+    t->final = read_statuses(member_of(topic, "final"), arena, &t->final_count);
+    t->done = read_statuses(member_of(topic, "done"), arena, &t->done_count);
+    t->failed = read_statuses(member_of(topic, "failed"), arena, &t->failed_count);
+    t->has_guessed_endings = endings && strcmp(endings, "guessed") == 0;
 }
 
 void trace_line_read_topics(const struct journal_line *line, struct arena *arena,
@@ -537,7 +555,7 @@ void trace_line_read_topics(const struct journal_line *line, struct arena *arena
             .lacks_oldest = member_of(&topic, "lacks_oldest").kind == JSON_TRUE,
             .sets_no_status = member_of(&topic, "sets_status").kind == JSON_FALSE,
         };
-        read_final(member_of(&topic, "final"), arena, &list[topics->count]);
+        read_endings(&topic, arena, &list[topics->count]);
         topics->count += list[topics->count].name != NULL;
     }
 }

@@ -100,6 +100,12 @@ void traced_topics_write(struct traced_topics *all, struct trace_env *env)
             list[i].has_final = set->has_final;
             list[i].final = (const char *const *)set->final.items;
             list[i].final_count = set->final.count;
+            list[i].done = (const char *const *)set->done.items;
+            list[i].done_count = set->done.count;
+            list[i].failed = (const char *const *)set->failed.items;
+            list[i].failed_count = set->failed.count;
+            list[i].has_guessed_endings =
+                t->role == TOPIC_ORDERS && all->settings->has_guessed_endings;
             list[i].sets_no_status = !set->sets_status;
         }
         /* Refusals may be hidden behind it. Orders that are hidden have reached no service. */

@@ -4,17 +4,28 @@
 #include <stdint.h>
 
 #include "monitor/orders/topics.h"
+#include "order/ending.h"
 
 /* The statuses that records have, and the step of an order that each one stands for. Several
  * spellings are one step. In a trace, two services may each answer ACCEPT on a topic of their own,
  * and these are two steps; only a final status is the same step on every topic. Pure. */
+
+enum status_kind {
+    STATUS_IS_VOID,   /* "null", or on a topic without orders */
+    STATUS_IS_SILENT, /* on a topic that sets no status */
+    STATUS_IS_EDIT,   /* such as "address.changed": a step only if it is final */
+    STATUS_IS_STEP,
+};
 
 struct status {
     int number;                /* from 1, as they appear */
     const struct topic *topic; /* NULL outside a trace */
     const char *name;          /* as in the journal: "ORDER_PAYMENT_RECEIVED" */
     uint64_t key;              /* the same for all spellings */
-    bool is_final;
+    uint64_t route_key;        /* the same for all spellings on its topic */
+    enum status_kind kind;
+    enum ending ending; /* that it gives an order */
+    bool is_final;      /* that ending is not ENDING_OPEN */
 
     /* The first status of the same step. NULL if this one says nothing about where an order is,
      * such as "address.changed", or any on a topic that sets no status. */
@@ -23,9 +34,10 @@ struct status {
         *step_name; /* of a step: its last spelling by the alphabet, which has small letters */
 };
 
-/* Begins zeroed, except for the two settings of order.*, which are borrowed and not NULL. */
+/* Begins zeroed, except for the settings of order.*, which are borrowed. */
 struct statuses {
     const char *final_statuses, *overdue_after;
+    const char *done, *failed;  /* only these may be NULL */
     ARRAY(struct status *) all; /* by number, less 1 */
     struct hash_table by_name, steps;
 };
@@ -40,6 +52,15 @@ const struct status *statuses_at(const struct statuses *s, int64_t number);
 
 /* Judges all statuses again, after the rules of a topic have changed. */
 void statuses_judge(struct statuses *s);
+
+/* Makes the steps again, after the caller has set `ending` of some statuses to see what follows.
+ * statuses_judge takes that back. */
+void statuses_join(struct statuses *s);
+
+static inline bool status_is_on_routes(const struct status *status)
+{
+    return status->step || status->kind == STATUS_IS_SILENT;
+}
 
 /* Returns 0 for NULL. */
 static inline int status_number(const struct status *status)

@@ -63,6 +63,11 @@ static inline bool story_is_final(const struct story *s)
     return s->exists && s->now.step && s->now.step->is_final;
 }
 
+static inline enum ending story_ending(const struct story *s)
+{
+    return story_is_final(s) ? s->now.step->ending : ENDING_OPEN;
+}
+
 /* Returns the open refusal that has failed last, or NULL. */
 const struct refusal *story_open_refusal(const struct story *s);
 

@@ -34,7 +34,8 @@ struct topic_rules {
     char status[256]; /* of a record that has none; "": the name of the topic */
     bool sets_no_status;
     bool has_final;
-    char final[2000]; /* a list; it replaces the known words */
+    char final[TRACE_LIST_SIZE]; /* a list; it replaces the known words */
+    char done[TRACE_LIST_SIZE], failed[TRACE_LIST_SIZE];
 };
 
 /* What the journals say about a topic. The store saves these bytes as they are. */
@@ -51,6 +52,7 @@ struct topic_facts {
     enum topic_role role;
     char source[TOPIC_SIZE], service[256], problem[400];
     struct topic_rules rules;
+    bool has_guessed_endings;
 
     /* The newest records, as far as none of them can be read as an order. */
     struct {
@@ -93,6 +95,9 @@ struct partition_log *topics_add_record(struct topics *t, const struct journal_l
 
 /* The monitor's settings count if they name the topic. Otherwise the journal has the rules. */
 const struct topic_rules *topic_rules_of(const struct topic *topic);
+
+/* True while the monitor's settings of a trace, or else the journals, say "endings: guessed". */
+bool topics_have_guessed_endings(const struct topics *t);
 
 /* True if the trace reads the topic for the events of orders. */
 bool topic_is_traced(const struct topic *topic);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/list.h"
+#include "order/route_table.h"
 #include "order/status_words.h"
 
 void statuses_release(struct statuses *s)
@@ -11,23 +12,61 @@ void statuses_release(struct statuses *s)
     free(s->all.items);
     hash_table_release(&s->by_name);
     hash_table_release(&s->steps);
-    *s = (struct statuses){.final_statuses = s->final_statuses, .overdue_after = s->overdue_after};
+    *s = (struct statuses){.final_statuses = s->final_statuses,
+                           .overdue_after = s->overdue_after,
+                           .done = s->done,
+                           .failed = s->failed};
 }
 
-static bool is_final(const struct statuses *s, const struct topic_rules *rules, const char *label)
+static enum ending ending_by_word(bool is_final, const char *label)
 {
+    return !is_final ? ENDING_OPEN : status_is_failure(label) ? ENDING_FAILED : ENDING_DONE;
+}
+
+static enum ending ending_of(const struct statuses *s, const struct topic_rules *rules,
+                             const char *label)
+{
+    if (rules && status_is_listed(rules->failed, label))
+        return ENDING_FAILED;
+    if (rules && status_is_listed(rules->done, label))
+        return ENDING_DONE;
     if (rules && rules->has_final)
-        return status_is_listed(rules->final, label);
-    return *s->final_statuses ? status_is_listed(s->final_statuses, label) : status_is_final(label);
+        return ending_by_word(status_is_listed(rules->final, label), label);
+    if (status_is_listed(s->failed, label))
+        return ENDING_FAILED;
+    if (status_is_listed(s->done, label))
+        return ENDING_DONE;
+    if (*s->final_statuses)
+        return ending_by_word(status_is_listed(s->final_statuses, label), label);
+    return ending_by_word(status_is_final(label), label);
+}
+
+static enum status_kind kind_of(const struct statuses *s, const struct status *status,
+                                const char *label)
+{
+    if (!*label || list_has("null, none, undefined", label)) /* as programs write "no value" */
+        return STATUS_IS_VOID;
+    if (status->topic && !status->topic->facts.has_orders)
+        return STATUS_IS_VOID;
+    if (status->topic && topic_rules_of(status->topic)->sets_no_status)
+        return STATUS_IS_SILENT;
+    if (status_is_event(status->name) && !status_is_listed(s->overdue_after, label))
+        return STATUS_IS_EDIT;
+    return STATUS_IS_STEP;
 }
 
 static void join_step(struct statuses *s, struct status *status)
 {
-    const uint64_t key[] = {status->key, status->is_final ? 0
-                                         : status->topic  ? (uint64_t)status->topic->number + 2
-                                                          : 1};
-    struct status **step = hash_table_get(&s->steps, key, sizeof(key), sizeof(struct status *));
+    bool is_final = status->ending != ENDING_OPEN;
+    const uint64_t key[] = {is_final ? status->key : status->route_key, status->ending};
+    struct status **step;
 
+    status->is_final = is_final;
+    status->step = NULL;
+    status->step_name = status->name;
+    if (!is_final && status->kind != STATUS_IS_STEP)
+        return;
+    step = hash_table_get(&s->steps, key, sizeof(key), sizeof(struct status *));
     if (!*step)
         *step = status;
     if (strcmp(status->name, (*step)->step_name) > 0)
@@ -37,22 +76,24 @@ static void join_step(struct statuses *s, struct status *status)
 
 static void judge(struct statuses *s, struct status *status)
 {
-    const struct topic_rules *rules = status->topic ? topic_rules_of(status->topic) : NULL;
+    const struct topic *topic = status->topic;
     char label[STATUS_SIZE];
 
     status_label(status->name, strlen(status->name), label);
     status->key = status_key(label);
-    status->step = NULL;
-    status->step_name = status->name;
-    status->is_final = false;
-    if (!*label || list_has("null, none, undefined", label)) /* as programs write "no value" */
-        return;
-    if (rules && (rules->sets_no_status || !status->topic->facts.has_orders))
-        return;
-    status->is_final = is_final(s, rules, label);
-    if (status->is_final || status_is_listed(s->overdue_after, label) ||
-        !status_is_event(status->name))
-        join_step(s, status);
+    status->route_key = route_step_key(topic ? topic->facts.name : NULL, label);
+    status->kind = kind_of(s, status, label);
+    status->ending = ENDING_OPEN;
+    if (status->kind == STATUS_IS_EDIT || status->kind == STATUS_IS_STEP)
+        status->ending = ending_of(s, topic ? topic_rules_of(topic) : NULL, label);
+    join_step(s, status);
+}
+
+void statuses_join(struct statuses *s)
+{
+    hash_table_release(&s->steps);
+    ARRAY_EACH (status, &s->all)
+        join_step(s, *status);
 }
 
 void statuses_judge(struct statuses *s)

@@ -28,6 +28,19 @@ static void set_final(struct topic_rules *rules, const char *const *names, size_
     utf8_copy(rules->final, sizeof(rules->final), strbuf_text(&list));
 }
 
+/* A comma within a name must not divide it. To a status, a blank means the same. */
+static void set_ending(char out[TRACE_LIST_SIZE], const char *const *names, size_t count)
+{
+    LOCAL_STRBUF list = {0};
+
+    for (size_t i = 0; i < count; i++) {
+        strbuf_adds(&list, i ? ", " : "");
+        for (const char *c = names[i]; *c; c++)
+            strbuf_addc(&list, strchr(",;|", *c) ? ' ' : *c);
+    }
+    utf8_copy(out, TRACE_LIST_SIZE, strbuf_text(&list));
+}
+
 static void take_settings(struct topic *topic, const struct trace_settings *settings)
 {
     const struct trace_topic *set = trace_settings_find(settings, topic->facts.name);
@@ -39,6 +52,8 @@ static void take_settings(struct topic *topic, const struct trace_settings *sett
     topic->own_rules.has_final = set->has_final;
     utf8_copy(topic->own_rules.status, sizeof(topic->own_rules.status), set->status);
     set_final(&topic->own_rules, (const char *const *)set->final.items, set->final.count);
+    set_ending(topic->own_rules.done, (const char *const *)set->done.items, set->done.count);
+    set_ending(topic->own_rules.failed, (const char *const *)set->failed.items, set->failed.count);
 }
 
 const struct topic_rules *topic_rules_of(const struct topic *topic)
@@ -49,6 +64,16 @@ const struct topic_rules *topic_rules_of(const struct topic *topic)
 bool topic_is_traced(const struct topic *topic)
 {
     return topic->facts.has_orders && !topic->facts.is_dropped;
+}
+
+bool topics_have_guessed_endings(const struct topics *t)
+{
+    if (t->settings && t->settings->topic_count > 0)
+        return t->settings->has_guessed_endings;
+    ARRAY_EACH (topic, &t->all)
+        if (topic_is_traced(*topic) && (*topic)->facts.has_guessed_endings)
+            return true;
+    return false;
 }
 
 /* ---- topics and logs ---- */
@@ -116,6 +141,9 @@ static void take_listed(struct topic_facts *f, const struct trace_line_topic *li
     f->rules.sets_no_status = listed->sets_no_status;
     f->rules.has_final = listed->has_final;
     set_final(&f->rules, listed->final, listed->final_count);
+    set_ending(f->rules.done, listed->done, listed->done_count);
+    set_ending(f->rules.failed, listed->failed, listed->failed_count);
+    f->has_guessed_endings = listed->has_guessed_endings;
 }
 
 void topics_add_list(struct topics *t, const struct trace_line_topics *list, int journal)

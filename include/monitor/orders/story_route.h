@@ -1,0 +1,19 @@
+#pragma once
+
+#include <stdint.h>
+
+#include "monitor/orders/story.h"
+#include "order/route_table.h"
+
+/* The route of an order that exists, after story_decide. Pure. */
+
+/* Writes the steps in the sequence in which the order has first reached them, and returns how many
+ * there are. */
+size_t story_route_steps(const struct story *s, const struct status *steps[ROUTE_STEPS_MAX]);
+
+/* Returns a hash that is equal for orders with the same sequence, last step and ending. One of
+ * these orders can stand for the others. */
+uint64_t story_route_key(const struct story *s);
+
+/* Counts so many orders like this one, and offers it as an example. Returns their sequence. */
+struct route *story_route_add(const struct story *s, int64_t orders, struct route_table *table);
