@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/standard.h"
 #include "base/stop.h"
 
 #define INHERITED_MAX 256
@@ -32,7 +33,7 @@ int restart_run(const struct config *cfg, char **argv, struct err *e)
     if (stop_count() > 0)
         return 0;
     /* Threads of librdkafka still run, and some of its descriptors have no O_CLOEXEC. */
-    close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+    standard_close_others_on_exec();
     for (int fd = STDERR_FILENO + 1; fd < INHERITED_MAX; fd++)
         if (is_inherited[fd])
             fcntl(fd, F_SETFD, 0);

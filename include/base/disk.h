@@ -21,6 +21,9 @@ bool disk_is_same_file(const struct stat *a, const struct stat *b);
 /* True when `path` leads to `file`. */
 bool disk_is_file_at(const char *path, const struct stat *file);
 
+/* Returns the part of `path` after its last slash. basename differs between C libraries. */
+const char *disk_file_name(const char *path);
+
 /* ---- opening and closing ---- */
 
 /* The type of a local descriptor that is closed when its block ends: LOCAL_FD fd = open(...); */

@@ -10,6 +10,10 @@
  * still fails with EBADF. Call this before anything else is opened. */
 void standard_hold(void);
 
+/* Lets the next exec close all other descriptors, since some libraries open theirs without
+ * O_CLOEXEC. Async-signal-safe. */
+void standard_close_others_on_exec(void);
+
 /* Call this after a write to standard output failed, before errno changes. Returns -1 with `e`. If
  * the reader has closed the pipe, as `head` does, that is no error, and the program should just
  * stop: returns its exit status. */

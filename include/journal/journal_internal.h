@@ -5,9 +5,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <sys/queue.h>
 
 #include "base/err.h"
+#include "base/queue.h"
 #include "base/strbuf.h"
 #include "journal/journal.h"
 #include "journal/journal_file.h"
@@ -17,7 +17,7 @@
 /* Shared by journal.c (the flow thread) and journal_writer.c (the journal's own thread). */
 
 struct journal_batch {
-    TAILQ_ENTRY(journal_batch) link;
+    struct queue_link link;
     uint64_t number; /* as `submit` returned it; 0 with is_cluster */
     struct strbuf lines;
     bool is_cluster; /* `lines` is the id of the cluster to which the following ones belong */
@@ -41,7 +41,7 @@ struct journal {
     pthread_cond_t changed; /* wakes the journal's thread */
 
     /* Work for the journal's thread. */
-    TAILQ_HEAD(journal_queue, journal_batch) queue;
+    struct queue queue;
     atomic_bool is_flush_asked; /* make durable what there is, without waiting for more lines */
     atomic_int reopen_event;    /* open the path again, and log this; EVENT_NONE: no */
     atomic_bool is_closing;     /* no more batches will come */

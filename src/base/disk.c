@@ -22,6 +22,13 @@ bool disk_is_same_file(const struct stat *a, const struct stat *b)
     return a->st_dev == b->st_dev && a->st_ino == b->st_ino;
 }
 
+const char *disk_file_name(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+
+    return slash ? slash + 1 : path;
+}
+
 bool disk_is_file_at(const char *path, const struct stat *file)
 {
     struct stat st;

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/standard.h"
 
 #define DEADLINE_MS 20000
 #define POLL_MS     10 /* between two checks for its end, once its output is closed */
@@ -42,7 +43,7 @@ pid_t shell_command_start(const char *command, int in, int out, int error)
     signal(SIGHUP, SIG_DFL);
     if (dup2(in, 0) < 0 || dup2(out, 1) < 0 || dup2(error, 2) < 0)
         _exit(126);
-    closefrom(3); /* some libraries open descriptors without O_CLOEXEC */
+    standard_close_others_on_exec();
     execl("/bin/sh", "sh", "-c", command, (char *)NULL);
     _exit(127);
 }

@@ -5,7 +5,11 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <unistd.h>
+
+#define RANGE_CLOEXEC   4U    /* CLOSE_RANGE_CLOEXEC, which musl lacks */
+#define DESCRIPTORS_MAX 65536 /* far more than we open; the system's limit can be a billion */
 
 void standard_hold(void)
 {
@@ -14,6 +18,15 @@ void standard_hold(void)
         if (fcntl(fd, F_GETFD) < 0 && errno == EBADF &&
             open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY) < 0)
             return;
+}
+
+void standard_close_others_on_exec(void)
+{
+    if (syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, RANGE_CLOEXEC) == 0)
+        return;
+    /* Linux before 5.11. */
+    for (int fd = STDERR_FILENO + 1; fd < DESCRIPTORS_MAX; fd++)
+        fcntl(fd, F_SETFD, FD_CLOEXEC);
 }
 
 int standard_output_failed(struct err *e)

@@ -15,7 +15,7 @@
 static void push(struct journal *j, struct journal_batch *b)
 {
     pthread_mutex_lock(&j->lock);
-    TAILQ_INSERT_TAIL(&j->queue, b, link);
+    queue_add(&j->queue, b);
     pthread_cond_signal(&j->changed);
     pthread_mutex_unlock(&j->lock);
 }
@@ -252,8 +252,8 @@ bool journal_set_cluster(struct journal *j, const char *cluster_id)
 
 static void journal_free(struct journal *j)
 {
-    for (struct journal_batch *b = TAILQ_FIRST(&j->queue), *next; b; b = next) {
-        next = TAILQ_NEXT(b, link);
+    for (struct journal_batch *b = j->queue.first, *next; b; b = next) {
+        next = b->link.next;
         journal_batch_free(b);
     }
     checkpoint_release(&j->submitted);
@@ -311,7 +311,6 @@ struct journal *journal_open(const struct journal_options *options, struct recov
 
     j->options = *options;
     j->is_unsaved = true;
-    TAILQ_INIT(&j->queue);
     pthread_mutex_init(&j->lock, NULL);
     clock_init_cond(&j->changed);
     if (journal_file_open(&j->file, options->path, options->clock, e) < 0 ||

@@ -75,7 +75,7 @@ static long holder_of(int fd)
         long pid = strtol(info + strlen("/proc/"), NULL, 10);
         char path[64];
 
-        snprintf(path, sizeof(path), "/proc/%ld/fd/%.16s", pid, basename(info));
+        snprintf(path, sizeof(path), "/proc/%ld/fd/%.16s", pid, disk_file_name(info));
         if (lists_lock(info) && disk_is_file_at(path, &file))
             holder = pid;
     }
@@ -293,8 +293,8 @@ bool journal_file_owns(const char *path, const char *other)
 {
     char *real = realpath(other, NULL);
     const char *other_path = real ? real : other;
-    const char *name = basename(path);
-    const char *other_name = basename(other_path);
+    const char *name = disk_file_name(path);
+    const char *other_name = disk_file_name(other_path);
     LOCAL_STRBUF folder = {0};
     LOCAL_STRBUF other_folder = {0};
     struct stat st;

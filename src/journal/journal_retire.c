@@ -46,7 +46,7 @@ static int make_folder(const char *path, int64_t wall_ms, struct strbuf *folder,
     char now[RFC3339_SIZE];
 
     rfc3339_format(wall_ms, now);
-    strbuf_addf(folder, "%.*sold-trace-", (int)(basename(path) - path), path);
+    strbuf_addf(folder, "%.*sold-trace-", (int)(disk_file_name(path) - path), path);
     for (const char *p = now; *p; p++)
         if (*p != ':')
             strbuf_addc(folder, *p);
@@ -60,7 +60,7 @@ static int move_files(const struct trace_names *files, const char *folder, struc
     for (size_t i = 0; i < files->count; i++) {
         LOCAL_STRBUF target = {0};
 
-        strbuf_addf(&target, "%s/%s", folder, basename(files->items[i]));
+        strbuf_addf(&target, "%s/%s", folder, disk_file_name(files->items[i]));
         if (rename(files->items[i], target.data) < 0)
             return err_set(e, ERR_RUNTIME, "moving %s to %s: %s", files->items[i], folder,
                            strerror(errno));

@@ -361,12 +361,12 @@ static struct turn take_turn(struct journal *j)
     due_ms = j->is_unsynced ? sync_due_ms(j) : save_due_ms(j);
     if (j->file.watch.due_ms < due_ms)
         due_ms = j->file.watch.due_ms;
-    if (TAILQ_EMPTY(&j->queue) && !j->is_flush_asked && !j->reopen_event && !j->is_closing)
+    if (queue_is_empty(&j->queue) && !j->is_flush_asked && !j->reopen_event && !j->is_closing)
         clock_wait(j->options.clock, &j->changed, &j->lock, due_ms);
-    turn.batch = TAILQ_FIRST(&j->queue);
+    turn.batch = j->queue.first;
     if (turn.batch)
-        TAILQ_REMOVE(&j->queue, turn.batch, link);
-    if (TAILQ_EMPTY(&j->queue)) {
+        queue_remove(&j->queue, turn.batch);
+    if (queue_is_empty(&j->queue)) {
         turn.is_flush = atomic_exchange(&j->is_flush_asked, false);
         turn.is_last = j->is_closing;
     }

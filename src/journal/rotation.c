@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <string.h>
 
+#include "base/disk.h"
 #include "base/strbuf.h"
 #include "journal/state_file.h"
 #include "journal/tracker_paths.h"
@@ -10,7 +11,7 @@
 int rotation_search(const char *path,
                     void (*take)(void *ctx, const char *file, const char *packing), void *ctx)
 {
-    const char *name = basename(path);
+    const char *name = disk_file_name(path);
     size_t folder_len = (size_t)(name - path);
     LOCAL_STRBUF file = {0};
     struct dirent *entry;

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/disk.h"
 #include "base/mem.h"
 #include "base/regex.h"
 #include "base/strbuf.h"
@@ -60,7 +61,7 @@ static bool match(const char *pattern, const char *path, struct capture *capture
 /* The length without the suffix: of "run/tracker-1" in "run/tracker-1.events". */
 static size_t stem_len(const char *path)
 {
-    const char *name = basename(path);
+    const char *name = disk_file_name(path);
     const char *dot = strrchr(name, '.');
 
     return dot && dot > name ? (size_t)(dot - path) : strlen(path);
@@ -93,7 +94,7 @@ char *tracker_path_log(const char *events, const char *path, const char *log)
 char *tracker_path_name(const char *path)
 {
     static const char usual[] = "tracker";
-    const char *name = basename(path);
+    const char *name = disk_file_name(path);
     size_t len = stem_len(path) - (size_t)(name - path);
     const char *folder;
 

@@ -201,7 +201,7 @@ static bool parse_report(struct broker_report *report, const char *text)
         return false;
     *report = (struct broker_report){
         .address = text + part[4].rm_so,
-        .address_len = part[4].rm_eo - part[4].rm_so,
+        .address_len = (int)(part[4].rm_eo - part[4].rm_so),
         .id = part[6].rm_eo > part[6].rm_so ? atoi(text + part[6].rm_so) : -1,
         .is_coordinator = part[2].rm_eo > part[2].rm_so,
         .text = text + part[0].rm_eo,

@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/queue.h>
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/queue.h"
 #include "kafka/kafka_ask.h"
 #include "kafka/kafka_client.h"
 #include "kafka/kafka_internal.h"
@@ -28,7 +28,7 @@
 /* A record that the sink has taken, until its report is read. It owns the bytes: librdkafka does
  * not copy key and value, and a recreated producer sends them again. */
 struct pending_record {
-    TAILQ_ENTRY(pending_record) link;
+    struct queue_link link;
     uint64_t tag;
     size_t size;           /* of this struct and all bytes after it */
     struct message record; /* points to these bytes */
@@ -37,8 +37,6 @@ struct pending_record {
     int32_t partition;
     int64_t offset;
 };
-
-TAILQ_HEAD(pending_list, pending_record);
 
 struct kafka_sink {
     /* First: the callbacks take its address for ours. client.rk, the producer, is NULL after one
@@ -52,13 +50,13 @@ struct kafka_sink {
     /* Set while the producer is being destroyed. This can take long, and the producer reads the
      * bytes of its records until the end: nothing is sent meanwhile. */
     struct async_call *destroy_call;
-    struct pending_list in_flight; /* in the order they were taken */
-    struct pending_list refused;   /* as part of a batch; they are sent again in smaller ones */
-    struct pending_list reported;  /* in the order of the reports */
-    size_t count;                  /* of records in all three lists */
-    size_t bytes;                  /* of the same */
-    size_t smaller_bytes;          /* the next batch_bytes, for the refused records */
-    const char *next_codec;        /* likewise */
+    struct queue in_flight;    /* in the order they were taken */
+    struct queue refused;      /* as part of a batch; they are sent again in smaller ones */
+    struct queue reported;     /* in the order of the reports */
+    size_t count;              /* of records in all three lists */
+    size_t bytes;              /* of the same */
+    size_t smaller_bytes;      /* the next batch_bytes, for the refused records */
+    const char *next_codec;    /* likewise */
     rd_kafka_resp_err_t fatal; /* error that ended the last producer, until the next is created */
     bool is_wanted;            /* the flow wanted to send while there was no producer */
     struct backoff retry;      /* until a record is acknowledged */
@@ -111,11 +109,11 @@ static struct pending_record *copy_record(const struct message *o, uint64_t tag)
     return sent;
 }
 
-static void free_first(struct kafka_sink *s, struct pending_list *list)
+static void free_first(struct kafka_sink *s, struct queue *list)
 {
-    struct pending_record *sent = TAILQ_FIRST(list);
+    struct pending_record *sent = list->first;
 
-    TAILQ_REMOVE(list, sent, link);
+    queue_remove(list, sent);
     s->count--;
     s->bytes -= sent->size;
     kafka_client_idle(&s->client, s->count == 0);
@@ -198,12 +196,12 @@ static void fill_report(struct kafka_sink *s, struct sink_report *r, uint64_t ta
     note_denial(s, err);
 }
 
-static void queue_report(struct kafka_sink *s, struct pending_list *list,
-                         struct pending_record *sent, rd_kafka_resp_err_t err)
+static void queue_report(struct kafka_sink *s, struct queue *list, struct pending_record *sent,
+                         rd_kafka_resp_err_t err)
 {
     sent->err = err;
-    TAILQ_REMOVE(list, sent, link);
-    TAILQ_INSERT_TAIL(&s->reported, sent, link);
+    queue_remove(list, sent);
+    queue_add(&s->reported, sent);
 }
 
 /* ---- batches that are refused ---- */
@@ -234,10 +232,10 @@ static bool set_aside(struct kafka_sink *s, struct pending_record *sent, rd_kafk
         s->next_codec = LAST_RESORT;
         bytes = s->batch_bytes;
     }
-    if (TAILQ_EMPTY(&s->refused) || bytes < s->smaller_bytes)
+    if (queue_is_empty(&s->refused) || bytes < s->smaller_bytes)
         s->smaller_bytes = bytes;
-    TAILQ_REMOVE(&s->in_flight, sent, link);
-    TAILQ_INSERT_TAIL(&s->refused, sent, link);
+    queue_remove(&s->in_flight, sent);
+    queue_add(&s->refused, sent);
     return true;
 }
 
@@ -403,12 +401,12 @@ static void end_producer(struct kafka_sink *s)
  * written twice, which at-least-once allows. */
 static void send_again(struct kafka_sink *s)
 {
-    TAILQ_CONCAT(&s->refused, &s->in_flight, link);
-    TAILQ_CONCAT(&s->in_flight, &s->refused, link);
-    for (struct pending_record *p = TAILQ_FIRST(&s->in_flight), *next; p; p = next) {
+    queue_take_all(&s->refused, &s->in_flight);
+    queue_take_all(&s->in_flight, &s->refused);
+    for (struct pending_record *p = s->in_flight.first, *next; p; p = next) {
         rd_kafka_resp_err_t err = produce(s, p);
 
-        next = TAILQ_NEXT(p, link);
+        next = p->link.next;
         if (err && err != RD_KAFKA_RESP_ERR__FATAL)
             queue_report(s, &s->in_flight, p, err);
     }
@@ -425,7 +423,7 @@ static void open_next(struct kafka_sink *s)
 {
     struct err e = {0};
 
-    if (!TAILQ_EMPTY(&s->refused))
+    if (!queue_is_empty(&s->refused))
         s->batch_bytes = s->smaller_bytes;
     s->codec = s->next_codec;
     s->is_wanted = false;
@@ -452,12 +450,12 @@ static void recreate(struct kafka_sink *s)
             return;
         s->client.rk = NULL;
         if (is_final(s->fatal)) {
-            TAILQ_CONCAT(&s->refused, &s->in_flight, link);
-            while (!TAILQ_EMPTY(&s->refused))
-                queue_report(s, &s->refused, TAILQ_FIRST(&s->refused), s->fatal);
+            queue_take_all(&s->refused, &s->in_flight);
+            while (!queue_is_empty(&s->refused))
+                queue_report(s, &s->refused, s->refused.first, s->fatal);
         }
     }
-    is_needed = s->is_wanted || !TAILQ_EMPTY(&s->in_flight) || !TAILQ_EMPTY(&s->refused);
+    is_needed = s->is_wanted || !queue_is_empty(&s->in_flight) || !queue_is_empty(&s->refused);
     if (is_needed && clock_now_ms() >= s->retry_at_ms)
         open_next(s);
 }
@@ -473,7 +471,7 @@ static void serve(struct kafka_sink *s)
     rd_kafka_poll(s->client.rk, 0);
     /* Refused records wait until nothing is in flight, so that none is sent twice. */
     if (rd_kafka_fatal_error(s->client.rk, NULL, 0) ||
-        (!TAILQ_EMPTY(&s->refused) && TAILQ_EMPTY(&s->in_flight)))
+        (!queue_is_empty(&s->refused) && queue_is_empty(&s->in_flight)))
         end_producer(s);
 }
 
@@ -491,13 +489,13 @@ static enum send_result send_record(void *self, const struct message *o, uint64_
         fill_report(s, r, tag, s->fatal);
         return SEND_FAILED;
     }
-    if (s->is_wanted || !TAILQ_EMPTY(&s->refused) || s->bytes >= s->queue_bytes ||
+    if (s->is_wanted || !queue_is_empty(&s->refused) || s->bytes >= s->queue_bytes ||
         s->count >= s->queue_records)
         return SEND_FULL;
     sent = copy_record(o, tag);
     err = s->options.waits ? RD_KAFKA_RESP_ERR_NO_ERROR : produce(s, sent);
     if (!err) {
-        TAILQ_INSERT_TAIL(&s->in_flight, sent, link);
+        queue_add(&s->in_flight, sent);
         s->count++;
         s->bytes += sent->size;
         kafka_client_idle(&s->client, false);
@@ -516,9 +514,9 @@ static int next_report(void *self, struct sink_report *r)
     struct kafka_sink *s = self;
     const struct pending_record *first;
 
-    if (TAILQ_EMPTY(&s->reported))
+    if (queue_is_empty(&s->reported))
         serve(s);
-    first = TAILQ_FIRST(&s->reported);
+    first = s->reported.first;
     if (!first)
         return 0;
     fill_report(s, r, first->tag, first->err);
@@ -540,12 +538,12 @@ static size_t in_flight(void *self)
 static uint64_t first_tag(void *self)
 {
     const struct kafka_sink *s = self;
-    const struct pending_list *const lists[] = {&s->in_flight, &s->refused, &s->reported};
+    const struct queue *const lists[] = {&s->in_flight, &s->refused, &s->reported};
     const struct pending_record *p;
     uint64_t first = UINT64_MAX;
 
     for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++)
-        for (p = TAILQ_FIRST(lists[i]); p; p = TAILQ_NEXT(p, link))
+        for (p = lists[i]->first; p; p = p->link.next)
             first = p->tag < first ? p->tag : first;
     return first;
 }
@@ -571,9 +569,6 @@ struct kafka_sink *kafka_sink_open(const struct config *cfg,
         (struct kafka_sink){.client = {.cfg = cfg, .log = log, .wake_fd = wake_fd, .is_idle = true},
                             .options = *options};
     s->codec = s->next_codec = options->is_demonstration ? "zstd" : "none";
-    TAILQ_INIT(&s->in_flight);
-    TAILQ_INIT(&s->refused);
-    TAILQ_INIT(&s->reported);
     if (kafka_client_open(&s->client, RD_KAFKA_PRODUCER, make_conf(s, e), e) < 0) {
         free(s);
         return NULL;
@@ -599,9 +594,9 @@ void kafka_sink_close(struct kafka_sink *s)
         s->destroy_call = kafka_destroy(s->client.rk, -1);
     if (!s || (s->client.rk && !async_call_end(s->destroy_call, CLOSE_MS)))
         return;
-    TAILQ_CONCAT(&s->reported, &s->refused, link);
-    TAILQ_CONCAT(&s->reported, &s->in_flight, link);
-    while (!TAILQ_EMPTY(&s->reported))
+    queue_take_all(&s->reported, &s->refused);
+    queue_take_all(&s->reported, &s->in_flight);
+    while (!queue_is_empty(&s->reported))
         free_first(s, &s->reported);
     free(s);
 }
