@@ -14,11 +14,12 @@
 #include "base/utf8.h"
 #include "config/key.h"
 #include "config/secret.h"
+#include "discover/discover.h"
+#include "discover/report.h"
 #include "example_order.h"
 #include "format.h"
 #include "journal/log_file.h"
 #include "kafka/kafka_observer.h"
-#include "trace/discover.h"
 
 #define SCHEMA_WAIT_MS 10000
 #define TERMINAL_MS    200 /* between two counts */

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/strbuf.h"
-#include "trace/discovery.h"
+#include "discover/report.h"
 
 /* Appends the story of one order that discovery has read, as the monitor will decide it with the
  * proposed settings. Appends nothing if no order was read. */

@@ -1,12 +1,12 @@
-#include "trace/sample.h"
+#include "discover/sample.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_embedded.h"
 #include "base/json_path.h"
 #include "base/json_reader.h"
-#include "base/json_embedded.h"
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "base/strbuf.h"
@@ -321,4 +321,11 @@ size_t sample_count_repeats(const struct sample *copies, const struct sample *so
     size_t most = counts[0] > counts[1] ? counts[0] : counts[1];
 
     return most > counts[2] ? most : counts[2];
+}
+
+const struct sample_field *sample_find_operation(const struct sample *s)
+{
+    const struct sample_field *op = sample_find(s, "/op", false);
+
+    return op ? op : sample_find(s, "/payload/op", false);
 }

@@ -10,7 +10,7 @@
 #include "order/status_words.h"
 
 /* The newest events of the topics that discovery has joined, put together order by order, and the
- * figures that follow from them. It only counts: discovery_flow.c draws the conclusions. Pure. */
+ * figures that follow from them. It only counts: flow.c and endings.c draw the conclusions. Pure. */
 
 struct found_topic;
 

@@ -8,7 +8,8 @@
 #include "base/duration.h"
 #include "base/json_writer.h"
 #include "base/utf8.h"
-#include "trace/discovery.h"
+#include "discover/report.h"
+#include "discover/stages.h"
 #include "trace/topic_name.h"
 
 #define COMMENT_WIDTH   100

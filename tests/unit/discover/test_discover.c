@@ -8,9 +8,10 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/rng.h"
+#include "discover/discover.h"
+#include "discover/report.h"
+#include "discover/sample.h"
 #include "support/test.h"
-#include "trace/discover.h"
-#include "trace/sample.h"
 
 #define TOPICS_MAX 12
 #define GROUPS_MAX 4

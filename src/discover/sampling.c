@@ -10,13 +10,13 @@
  *   it fell silent                   before the time from which the ids of the orders are known
  *   it may have copies               unless its name says that they are of an unrelated topic */
 
-#include "trace/discover_sample.h"
+#include "discover/sampling.h"
 
 #include <string.h>
 #include <strings.h>
 #include <sys/param.h>
 
-#include "trace/discover_read.h"
+#include "discover/stages.h"
 #include "trace/topic_name.h"
 
 #define GLANCE_RECORDS 100
@@ -74,8 +74,8 @@ static int read_more(struct sampling *s,
         if (!t->sample.is_glance || t == s->d->start || t->problem == windows_denied ||
             !is_wanted(s, t))
             continue;
-        begin_sample(t, windows_add_topic(&oldest, t, WINDOW_OLDEST, DISCOVER_SAMPLE_RECORDS) +
-                            windows_add_topic(&newest, t, WINDOW_NEWEST, DISCOVER_SAMPLE_RECORDS));
+        begin_sample(t, windows_add_topic(&oldest, t, WINDOW_OLDEST, SAMPLING_RECORDS) +
+                            windows_add_topic(&newest, t, WINDOW_NEWEST, SAMPLING_RECORDS));
     }
     rc = windows_read(&oldest, s->o, "the oldest records where orders may be", add_to_sample, s, e);
     if (windows_read(&newest, s->o, "the newest records where orders may be", add_to_sample, s, e))
@@ -210,7 +210,7 @@ static int end_round(struct sampling *s, int rc)
     return rc;
 }
 
-int discover_sample_begin(const struct discover_options *o, struct discovery *d, struct err *e)
+int sampling_begin(const struct discover_options *o, struct discovery *d, struct err *e)
 {
     struct sampling s = {.o = o, .d = d};
 
@@ -220,7 +220,7 @@ int discover_sample_begin(const struct discover_options *o, struct discovery *d,
     return end_round(&s, read_more(&s, has_shared_ids, e));
 }
 
-int discover_sample_complete(const struct discover_options *o, struct discovery *d, struct err *e)
+int sampling_complete(const struct discover_options *o, struct discovery *d, struct err *e)
 {
     struct sampling s = {.o = o, .d = d};
 
@@ -230,4 +230,26 @@ int discover_sample_complete(const struct discover_options *o, struct discovery 
     if (read_more(&s, has_shared_ids, e) < 0)
         return end_round(&s, -1);
     return end_round(&s, read_more(&s, may_have_copies, e));
+}
+
+/* ---- for the detection of a format ---- */
+
+static void add_to_detector(void *ctx, struct found_topic *t, const struct message *m)
+{
+    (void)ctx;
+    order_detect_add(t->detect, m);
+}
+
+void sampling_want_detector(struct windows *w, struct found_topic *t)
+{
+    if (t->detect)
+        return;
+    t->detect = order_detect_new();
+    windows_add_topic(w, t, WINDOW_NEWEST, SAMPLING_RECORDS);
+}
+
+int sampling_read_detectors(struct windows *w, const struct discover_options *o, const char *what,
+                            struct err *e)
+{
+    return windows_read(w, o, what, add_to_detector, NULL, e);
 }

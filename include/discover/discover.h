@@ -2,8 +2,8 @@
 
 #include "base/clock.h"
 #include "base/err.h"
+#include "discover/found.h"
 #include "port/cluster.h"
-#include "trace/discovery.h"
 
 /* Finds the topics through which orders flow in a cluster. It only reads. */
 

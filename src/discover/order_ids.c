@@ -3,7 +3,7 @@
  * often all count from 1. Where the ids are consecutive integers, a match therefore needs a second
  * piece of evidence: a name that says "order", or records that keep pace with the orders. */
 
-#include "trace/order_ids.h"
+#include "discover/order_ids.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "trace/discover.h"
+#include "discover/discover.h"
 
 /* Reads a part of each of many partitions, for discovery. */
 

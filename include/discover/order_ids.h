@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "trace/sample.h"
+#include "discover/sample.h"
 
 /* The ids of the orders that discovery has seen, and the question which field of another topic has
  * them. All functions here are pure. */

@@ -10,7 +10,7 @@
 
 #include "base/array.h"
 #include "base/list.h"
-#include "trace/discovery.h"
+#include "discover/stages.h"
 #include "trace/topic_name.h"
 
 #define NUMBER_SCORE 60 /* of the name "number" */
@@ -126,19 +126,12 @@ static const char *noun_of(char *label)
     return list_has("after, data, payload, object, value", noun) ? "" : noun;
 }
 
-/* Returns Debezium's "op", or NULL if the records are no changes of rows. */
-static const struct sample_field *find_operation(const struct sample *s)
-{
-    const struct sample_field *op = sample_find(s, "/op", false);
-
-    return op ? op : sample_find(s, "/payload/op", false);
-}
-
 /* Debezium describes the change around the row, and one transaction changes unrelated tables. */
 static bool is_outside_row(const struct sample *s, const char *path)
 {
     return strstr(path, "/before/") ||
-           (find_operation(s) && (strstr(path, "/source/") || strstr(path, "/transaction/")));
+           (sample_find_operation(s) &&
+            (strstr(path, "/source/") || strstr(path, "/transaction/")));
 }
 
 /* A request for something, as in "return request", is a part. */
@@ -284,7 +277,7 @@ static bool is_better(const struct relation *a, enum part_name a_name, const str
     return a_name > b_name;
 }
 
-static void find_part(struct found_topic *t)
+void discovery_find_part(struct found_topic *t)
 {
     const struct sample *s = &t->sample;
     const char *status_path = t->guess.paths[ORDER_PATH_STATUS];
@@ -314,7 +307,7 @@ static void find_part(struct found_topic *t)
 
 /* ---- numbers ---- */
 
-static const struct sample_field *find_number(const struct found_topic *t, bool is_start)
+const struct sample_field *discovery_find_number(const struct found_topic *t, bool is_start)
 {
     const struct sample *s = &t->sample;
     const struct sample_field *best = NULL;
@@ -334,91 +327,4 @@ static const struct sample_field *find_number(const struct found_topic *t, bool 
         }
     }
     return best;
-}
-
-/* ---- spellings ---- */
-
-/* If all topics pad the ids to the same width, the zeros belong to the id. */
-static bool pads_differently(const struct discovery *d, const struct sample_field *id)
-{
-    for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++)
-        if (discovery_has_orders(o) && !o->request && id->padded > 0 &&
-            (o->match.field->padded == 0 || o->match.field->longest != id->longest))
-            return true;
-    return false;
-}
-
-/* ---- the paths as the settings have them ---- */
-
-static const char *spell(struct discovery *d, const char *before, const char *pointer)
-{
-    LOCAL_STRBUF path = {0};
-
-    if (!pointer)
-        return "";
-    strbuf_adds(&path, before ? before : "");
-    if (*pointer == '/' && strcmp(pointer + 1, SAMPLE_KEY) != 0)
-        order_path_add(&path, pointer);
-    else
-        strbuf_adds(&path, pointer);
-    return arena_strndup(&d->arena, path.data, path.len);
-}
-
-static void set_paths(struct discovery *d, struct found_topic *t, const struct sample_field *number)
-{
-    const struct order_guess *g = &t->guess;
-    const char *id = t->match.field->path;
-    const char *pointers[ORDER_PATH_COUNT] = {
-        [ORDER_PATH_ID] = t->request || (*id != '/' && !t->part) ? NULL : id,
-        /* Otherwise the times of Kafka's records are better: they are comparable across
-         * services. */
-        [ORDER_PATH_TIME] = g->old_time,
-        [ORDER_PATH_STATUS] = g->paths[ORDER_PATH_STATUS],
-        [ORDER_PATH_CUSTOMER] = g->paths[ORDER_PATH_CUSTOMER],
-        [ORDER_PATH_TOTAL] = g->paths[ORDER_PATH_TOTAL],
-        [ORDER_PATH_CURRENCY] = g->paths[ORDER_PATH_CURRENCY],
-        [ORDER_PATH_PART] = t->part ? t->part->path : NULL,
-        [ORDER_PATH_NUMBER] = number ? number->path : NULL,
-    };
-
-    for (int i = 0; i < ORDER_PATH_COUNT; i++)
-        t->paths[i] = spell(d, i == ORDER_PATH_STATUS ? g->statuses_before : NULL,
-                            order_kind_has_paths(g->format) ? pointers[i] : NULL);
-}
-
-static bool is_snapshot(const struct sample *s)
-{
-    const struct sample_field *op = find_operation(s);
-
-    for (size_t i = 0; op && i < s->count; i++)
-        if (op->codes[i] == sample_code("r", 1))
-            return true;
-    return false;
-}
-
-void discovery_choose_paths(struct discovery *d)
-{
-    const struct sample_field *number = find_number(d->start, true);
-    bool has_number = number != NULL;
-
-    for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
-        const struct sample_field *own = t == d->start ? number : NULL;
-
-        if (!discovery_has_orders(t))
-            continue;
-        if (!order_kind_has_paths(t->guess.format) && t->request) {
-            t->is_traced = false; /* its keys would be taken for orders */
-            t->problem = "its records cannot be read, and their keys are not the ids of orders";
-            continue;
-        }
-        if (!t->part && t != d->start)
-            find_part(t);
-        if (!has_number && !t->request)
-            own = find_number(t, false);
-        has_number |= own != NULL;
-        if (!t->guess.old_time && is_snapshot(&t->sample))
-            t->guess.old_time = t->guess.row_time;
-        t->ignores_zeros = !t->request && pads_differently(d, t->match.field);
-        set_paths(d, t, own);
-    }
 }

@@ -73,6 +73,9 @@ void sample_add(struct sample *s, const struct message *m, struct arena *scratch
 /* Returns the field, or NULL. */
 const struct sample_field *sample_find(const struct sample *s, const char *path, bool is_wrapped);
 
+/* Returns Debezium's "op", or NULL if the records are no changes of rows. */
+const struct sample_field *sample_find_operation(const struct sample *s);
+
 /* Returns how many different codes there are, not counting 0. Sorts the codes. */
 size_t sample_count_distinct(uint32_t *codes, size_t count);
 

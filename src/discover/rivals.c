@@ -5,7 +5,7 @@
 #include <strings.h>
 
 #include "base/list.h"
-#include "trace/discovery.h"
+#include "discover/stages.h"
 #include "trace/topic_name.h"
 
 #define PAIRS_MIN  5 /* of records with the same id, to compare their other values */

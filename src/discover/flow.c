@@ -1,16 +1,76 @@
-/* What the histories of the orders say about the topics: in which order they come, which of them
- * only report about orders, and which statuses finish an order. */
+/* What the histories of the orders say about the topics: in which order they come, and which of them only report about orders. */
 
 #include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
-#include "trace/discovery.h"
+#include "discover/stages.h"
+#include "discover/windows.h"
 #include "trace/topic_name.h"
 
-#define FEW_ORDERS   3  /* fewer are no evidence */
-#define RARE_PERCENT 15 /* of finished orders are returned, refunded or the like */
+#define FLOW_RECORDS 20000 /* of each topic with orders */
+#define BUSY_RECORDS 100   /* the oldest of fewer does not tell when the deleted ones end */
 #define STEM_LEN     5
+
+/* ---- reading ---- */
+
+/* How one topic is read, and how far back. */
+struct flow_reader {
+    struct order_format format;
+    size_t records;
+    int64_t oldest_ms;
+    bool lacks_oldest; /* they were deleted, or are too many */
+};
+
+struct flow_reading {
+    struct discovery *d;
+    struct flow_reader *readers; /* of each topic */
+    struct arena scratch;
+};
+
+static void add_to_flow(void *ctx, struct found_topic *t, const struct message *m)
+{
+    struct flow_reading *r = ctx;
+    struct flow_reader *reader = &r->readers[t - r->d->topics];
+    struct order_facts facts;
+
+    if (reader->records++ == 0 || m->timestamp_ms < reader->oldest_ms)
+        reader->oldest_ms = m->timestamp_ms;
+    if (reader->format.read(&reader->format, m, &r->scratch, &facts, NULL) == RECORD_REASON_NONE) {
+        found_flow_add(&r->d->flow, t, m, &facts);
+        t->with_several += facts.count > 1;
+    }
+    arena_reset(&r->scratch);
+}
+
+int discovery_read_flow(const struct discover_options *o, struct discovery *d, struct err *e)
+{
+    struct flow_reading r = {.d = d};
+    struct windows w = {0};
+    int rc;
+
+    r.readers = discovery_make_array(d, d->topic_count, sizeof(*r.readers));
+    for (size_t i = 0; i < d->topic_count; i++) {
+        struct found_topic *t = &d->topics[i];
+
+        if (!discovery_has_orders(t))
+            continue;
+        r.readers[i].format = order_format_make(t->guess.format, t->paths);
+        r.readers[i].format.is_in_cents = t->guess.is_in_cents;
+        r.readers[i].format.ignores_leading_zeros = t->ignores_zeros;
+        windows_add_topic(&w, t, WINDOW_NEWEST, FLOW_RECORDS);
+    }
+    for (size_t i = 0; i < w.count; i++)
+        r.readers[w.items[i].topic - d->topics].lacks_oldest |= w.items[i].from > 0;
+    rc = windows_read(&w, o, "the flow", add_to_flow, &r, e);
+    arena_release(&r.scratch);
+    for (const struct flow_reader *reader = r.readers; reader < r.readers + d->topic_count;
+         reader++)
+        if (reader->lacks_oldest && reader->records >= BUSY_RECORDS &&
+            reader->oldest_ms > d->flow.complete_from_ms)
+            d->flow.complete_from_ms = reader->oldest_ms;
+    return rc;
+}
 
 /* ---- the order of the topics ---- */
 
@@ -156,75 +216,6 @@ static void drop_other_total(const struct discovery *d, struct found_topic *t)
     t->paths[ORDER_PATH_TOTAL] = t->paths[ORDER_PATH_CURRENCY] = "";
 }
 
-/* ---- final statuses ---- */
-
-static bool is_beginning(const struct found_step *s)
-{
-    return s->begin * 2 > s->orders;
-}
-
-/* If orders take longer than the time that was read, they seem to begin at several steps. */
-static bool is_cut(const struct found_flow *f)
-{
-    size_t beginnings = 0;
-
-    ARRAY_EACH (s, &f->steps)
-        beginnings += is_beginning(*s) && (*s)->orders * 20 > f->orders.count;
-    return f->complete_from_ms > 0 && beginnings > 1;
-}
-
-static bool is_most(size_t count, const struct found_step *s)
-{
-    return count * 2 > s->settled;
-}
-
-/* Delivered and cancelled mean what they say, although a refund or an invoice may follow. But the
- * topic of the orders has the last word. */
-static bool is_firm_final(const struct discovery *d, const struct found_step *s)
-{
-    return s->meaning >= STATUS_CANCELLED && (s->topic == d->start || !is_most(s->come_home, s));
-}
-
-/* True if another step is known to finish many orders in the regular way. */
-static bool has_known_end(const struct found_flow *f, const struct found_step *s,
-                          enum status_meaning meaning)
-{
-    ARRAY_EACH (other, &f->steps)
-        if (*other != s && (*other)->meaning == meaning && (*other)->is_final &&
-            (*other)->orders * 4 >= s->orders)
-            return true;
-    return false;
-}
-
-static bool is_final(const struct discovery *d, const struct found_step *s)
-{
-    const struct found_flow *f = &d->flow;
-    size_t finished = s->topic == d->start ? 0 : found_flow_count_finished(f, s, false);
-
-    if (s->meaning == STATUS_DELIVERED)
-        return s->is_final;
-    /* A refund leaves a delivered order delivered, and a cancelled one cancelled. But the step
-     * stays final if nothing else has finished one of its orders. */
-    if (s->meaning == STATUS_CANCELLED)
-        return s->is_final && finished < s->orders;
-    if (finished * 2 > s->orders)
-        return false;
-    if (s->arrive >= FEW_ORDERS && s->arrive * 20 > s->settled)
-        return false;
-    if (s->meaning == STATUS_ENDED)
-        return !is_most(s->go_on, s) &&
-               !(d->is_cut && s->topic != d->start && has_known_end(f, s, STATUS_DELIVERED));
-    if (s->go_on * 100 > s->settled * RARE_PERCENT)
-        return false;
-    if (found_flow_count_finished(f, s, true) * 2 > s->orders)
-        return true; /* else it would open the order again */
-    if (s->meaning == STATUS_WAITING || d->is_cut || is_beginning(s) || s->settled < FEW_ORDERS)
-        return false;
-    /* The usual way of an order has only one end. */
-    return (s->orders - s->begin) * 2 <= f->moving ||
-           !(has_known_end(f, s, STATUS_DELIVERED) || has_known_end(f, s, STATUS_ENDED));
-}
-
 void discovery_judge_flow(struct discovery *d, int64_t now_ms)
 {
     found_flow_gather(&d->flow);
@@ -235,9 +226,4 @@ void discovery_judge_flow(struct discovery *d, int64_t now_ms)
         drop_idle_part(*t);
     }
     found_flow_count(&d->flow, d->start, now_ms);
-    d->is_cut = is_cut(&d->flow);
-    ARRAY_EACH (s, &d->flow.steps)
-        (*s)->is_final = (*s)->topic->silence == SILENCE_NONE && is_firm_final(d, *s);
-    ARRAY_EACH (s, &d->flow.steps) /* the early ones first */
-        (*s)->is_final = (*s)->topic->silence == SILENCE_NONE && is_final(d, *s);
 }

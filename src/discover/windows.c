@@ -1,4 +1,4 @@
-#include "trace/discover_read.h"
+#include "discover/windows.h"
 
 #include <stdlib.h>
 #include <string.h>

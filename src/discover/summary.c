@@ -2,7 +2,8 @@
 
 #include <string.h>
 
-#include "trace/discovery.h"
+#include "discover/report.h"
+#include "discover/stages.h"
 
 #define NAMES_MAX      6 /* in one line */
 #define EXAMPLE_EVENTS 12

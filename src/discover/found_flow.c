@@ -1,10 +1,10 @@
-#include "trace/found_flow.h"
+#include "discover/found_flow.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
-#include "trace/discovery.h"
+#include "discover/found.h"
 
 #define STEPS_MAX 300 /* with more, a status path leads to free text */
 

@@ -1,0 +1,109 @@
+/* How each topic with orders is read: its format, and its paths as the settings have them. */
+
+#include <string.h>
+
+#include "discover/sampling.h"
+#include "discover/stages.h"
+
+int discovery_guess_formats(const struct discover_options *o, struct discovery *d, struct err *e)
+{
+    struct found_topic *end = d->topics + d->topic_count;
+    struct windows w = {0};
+
+    for (struct found_topic *t = d->topics; t < end; t++)
+        if (discovery_has_orders(t))
+            sampling_want_detector(&w, t);
+    if (sampling_read_detectors(&w, o, "the formats", e) < 0)
+        return -1;
+    for (struct found_topic *t = d->topics; t < end; t++)
+        if (discovery_has_orders(t))
+            order_detect_guess(t->detect, t->match.field->path, &t->guess);
+    return 0;
+}
+
+/* ---- spellings ---- */
+
+/* If all topics pad the ids to the same width, the zeros belong to the id. */
+static bool pads_differently(const struct discovery *d, const struct sample_field *id)
+{
+    for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++)
+        if (discovery_has_orders(o) && !o->request && id->padded > 0 &&
+            (o->match.field->padded == 0 || o->match.field->longest != id->longest))
+            return true;
+    return false;
+}
+
+/* ---- the paths as the settings have them ---- */
+
+static const char *spell(struct discovery *d, const char *before, const char *pointer)
+{
+    LOCAL_STRBUF path = {0};
+
+    if (!pointer)
+        return "";
+    strbuf_adds(&path, before ? before : "");
+    if (*pointer == '/' && strcmp(pointer + 1, SAMPLE_KEY) != 0)
+        order_path_add(&path, pointer);
+    else
+        strbuf_adds(&path, pointer);
+    return arena_strndup(&d->arena, path.data, path.len);
+}
+
+static void set_paths(struct discovery *d, struct found_topic *t, const struct sample_field *number)
+{
+    const struct order_guess *g = &t->guess;
+    const char *id = t->match.field->path;
+    const char *pointers[ORDER_PATH_COUNT] = {
+        [ORDER_PATH_ID] = t->request || (*id != '/' && !t->part) ? NULL : id,
+        /* Otherwise the times of Kafka's records are better: they are comparable across
+         * services. */
+        [ORDER_PATH_TIME] = g->old_time,
+        [ORDER_PATH_STATUS] = g->paths[ORDER_PATH_STATUS],
+        [ORDER_PATH_CUSTOMER] = g->paths[ORDER_PATH_CUSTOMER],
+        [ORDER_PATH_TOTAL] = g->paths[ORDER_PATH_TOTAL],
+        [ORDER_PATH_CURRENCY] = g->paths[ORDER_PATH_CURRENCY],
+        [ORDER_PATH_PART] = t->part ? t->part->path : NULL,
+        [ORDER_PATH_NUMBER] = number ? number->path : NULL,
+    };
+
+    for (int i = 0; i < ORDER_PATH_COUNT; i++)
+        t->paths[i] = spell(d, i == ORDER_PATH_STATUS ? g->statuses_before : NULL,
+                            order_kind_has_paths(g->format) ? pointers[i] : NULL);
+}
+
+static bool is_snapshot(const struct sample *s)
+{
+    const struct sample_field *op = sample_find_operation(s);
+
+    for (size_t i = 0; op && i < s->count; i++)
+        if (op->codes[i] == sample_code("r", 1))
+            return true;
+    return false;
+}
+
+void discovery_choose_paths(struct discovery *d)
+{
+    const struct sample_field *number = discovery_find_number(d->start, true);
+    bool has_number = number != NULL;
+
+    for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        const struct sample_field *own = t == d->start ? number : NULL;
+
+        if (!discovery_has_orders(t))
+            continue;
+        if (!order_kind_has_paths(t->guess.format) && t->request) {
+            t->is_traced = false; /* its keys would be taken for orders */
+            t->problem = "its records cannot be read, and their keys are not the ids of orders";
+            continue;
+        }
+        if (!t->part && t != d->start)
+            discovery_find_part(t);
+        if (!has_number && !t->request)
+            own = discovery_find_number(t, false);
+        has_number |= own != NULL;
+        if (!t->guess.old_time && is_snapshot(&t->sample))
+            t->guess.old_time = t->guess.row_time;
+        t->ignores_zeros = !t->request && pads_differently(d, t->match.field);
+        set_paths(d, t, own);
+    }
+}

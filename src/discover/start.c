@@ -1,0 +1,271 @@
+/* Where the search begins: the topic that looks most like orders, and the place of their id. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/json_path.h"
+#include "base/mem.h"
+#include "base/stable_hash.h"
+#include "discover/sampling.h"
+#include "discover/stages.h"
+#include "discover/windows.h"
+
+#define ID_RECORDS     100000
+#define CANDIDATES_MAX 5
+#define JOINS_MAX      2 /* that count for a candidate: customers are in many topics, too */
+
+int discovery_start_score(const struct found_topic *t)
+{
+    bool has[ORDER_PATH_DETECTED] = {0}, names_order = false;
+    const struct sample *s = &t->sample;
+    int score = 0;
+
+    if (s->count == 0 || discovery_may_have_copies(t))
+        return 0;
+    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
+        if (*f->path != '/' || f->is_wrapped || f->count * 2 < s->count)
+            continue;
+        for (enum order_path path = 0; path < ORDER_PATH_DETECTED; path++) {
+            bool fits = order_names_score(path, f->path) > 0 ||
+                        order_names_score(path, strrchr(f->path, '/')) > 0;
+
+            has[path] |= fits;
+            names_order |= fits && path == ORDER_PATH_ID && order_names_has_order_word(f->path);
+        }
+    }
+    for (int path = 0; path < ORDER_PATH_DETECTED; path++)
+        score += has[path];
+    if (order_names_is_order_topic(t->name))
+        return score + 5 + 2 * names_order;
+    if (names_order || order_names_has_order_word(t->name))
+        return score + 2 + 2 * names_order;
+    /* Bookings, rides and tickets are orders, too. A product has a price, but no customer. */
+    if (has[ORDER_PATH_CUSTOMER] && has[ORDER_PATH_TOTAL])
+        return score;
+    return has[ORDER_PATH_STATUS] && (has[ORDER_PATH_CUSTOMER] || has[ORDER_PATH_TOTAL])
+               ? DISCOVERY_WEAK_START
+               : 0;
+}
+
+/* Returns how many other topics have the values of this field as ids. */
+static size_t count_joins(const struct discovery *d, const struct found_topic *t,
+                          const struct sample_field *id)
+{
+    struct order_ids ids = {0};
+    size_t joins = 0;
+
+    order_ids_add_field(&ids, &t->sample, id);
+    for (const struct found_topic *other = d->topics; other < d->topics + d->topic_count; other++) {
+        struct id_match m;
+
+        if (other == t || discovery_may_have_copies(other))
+            continue;
+        m = order_ids_match(&ids, other->name, &other->sample);
+        joins += id_match_is_certain(&m);
+    }
+    order_ids_release(&ids);
+    return joins;
+}
+
+/* Returns the share of the records, in per cent, that are the first with their value of `f` and,
+ * unless it is NULL, of `status`. */
+static size_t unique_percent(const struct sample *s, const struct sample_field *f,
+                             const struct sample_field *status)
+{
+    uint32_t *codes = mem_alloc_array(s->count, sizeof(*codes));
+    size_t distinct;
+
+    for (size_t i = 0; i < s->count; i++)
+        codes[i] =
+            f->codes[i] && status
+                ? (uint32_t)stable_hash_number((uint64_t)f->codes[i] << 32 | status->codes[i]) | 1
+                : f->codes[i];
+    distinct = sample_count_distinct(codes, s->count);
+    free(codes);
+    return distinct * 100 / f->count;
+}
+
+static bool could_be_id(const struct sample *s, const struct sample_field *f)
+{
+    for (int path = ORDER_PATH_ID + 1; path < ORDER_PATH_DETECTED; path++)
+        if (order_names_score((enum order_path)path, f->path) > 0)
+            return false;
+    return !f->is_wrapped && f->count * 10 >= s->count * 9;
+}
+
+/* The id of an order comes again with each new status, and seldom twice with the same. */
+static bool has_life_cycle(const struct sample *s, const struct sample_field *f,
+                           const struct sample_field *status)
+{
+    return status && unique_percent(s, f, NULL) <= 75 && unique_percent(s, f, status) >= 95;
+}
+
+/* Returns the field that identifies the orders of a topic, or NULL. `by_name` is the field whose
+ * name says so, or NULL; `status` is the path of the status, or NULL. The values may overrule the
+ * name: "id" is often the id of an event. */
+static const struct sample_field *choose_id(const struct discovery *d, const struct found_topic *t,
+                                            const struct sample_field *by_name,
+                                            const char *status_path)
+{
+    const struct sample *s = &t->sample;
+    const struct sample_field *status = status_path ? sample_find(s, status_path, false) : NULL;
+    const struct sample_field *best = by_name;
+    bool says_order = by_name && order_names_has_order_word(by_name->path);
+    size_t best_joins = 0;
+
+    if (by_name && (has_life_cycle(s, by_name, status) || count_joins(d, t, by_name) > 0))
+        return order_ids_widen(s, by_name);
+    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
+        size_t joins;
+
+        /* An order may have a number for people, and an id that the services use. */
+        if (!could_be_id(s, f) || (says_order && order_names_score(ORDER_PATH_ID, f->path) <= 0))
+            continue;
+        if (!says_order && has_life_cycle(s, f, status))
+            joins = 1 + count_joins(d, t, f);
+        else
+            joins = unique_percent(s, f, NULL) >= 90 ? count_joins(d, t, f) : 0;
+        if (joins > best_joins || (joins > 0 && joins == best_joins && *best->path != '/')) {
+            best = f;
+            best_joins = joins;
+        }
+    }
+    return best ? order_ids_widen(s, best) : NULL;
+}
+
+/* ---- the choice ---- */
+
+struct candidate {
+    struct found_topic *topic;
+    int score;
+};
+
+/* Returns how many topics may be the start; the best are first. */
+static size_t find_candidates(const struct discover_options *o, const struct discovery *d,
+                              struct candidate best[CANDIDATES_MAX])
+{
+    size_t count = 0;
+
+    for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        int score =
+            o->start_topic ? strcmp(t->name, o->start_topic) == 0 : discovery_start_score(t);
+        size_t at;
+
+        if (score == 0 || (count == CANDIDATES_MAX && score <= best[count - 1].score))
+            continue;
+        count += count < CANDIDATES_MAX;
+        for (at = count - 1; at > 0 && best[at - 1].score < score; at--)
+            best[at] = best[at - 1];
+        best[at] = (struct candidate){t, score};
+    }
+    return count;
+}
+
+static bool is_same_path(const char *a, const char *b)
+{
+    struct json_path x, y;
+
+    if (!json_path_parse(&x, a) || !json_path_parse(&y, b) || x.count != y.count)
+        return false;
+    for (size_t i = 0; i < x.count; i++)
+        if (x.steps[i].len != y.steps[i].len ||
+            memcmp(x.names + x.steps[i].at, y.names + y.steps[i].at, x.steps[i].len) != 0)
+            return false;
+    return true;
+}
+
+static const struct sample_field *find_id(const struct discover_options *o,
+                                          const struct discovery *d, struct found_topic *t)
+{
+    const struct sample *s = &t->sample;
+    const char *by_name;
+
+    order_detect_guess(t->detect, NULL, &t->guess);
+    if (o->id_path) {
+        for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++)
+            if (*f->path == '/' && !f->is_wrapped && is_same_path(f->path, o->id_path))
+                return f;
+        return NULL;
+    }
+    by_name = t->guess.format == ORDER_BYTES ? SAMPLE_KEY : t->guess.paths[ORDER_PATH_ID];
+    return choose_id(d, t, by_name ? sample_find(s, by_name, false) : NULL,
+                     t->guess.paths[ORDER_PATH_STATUS]);
+}
+
+int discovery_choose_start(const struct discover_options *o, struct discovery *d, struct err *e)
+{
+    struct candidate candidates[CANDIDATES_MAX];
+    size_t count = find_candidates(o, d, candidates);
+    const struct sample_field *start_id = NULL;
+    struct windows w = {0};
+    int best = 0;
+
+    for (size_t i = 0; i < count; i++)
+        sampling_want_detector(&w, candidates[i].topic);
+    if (sampling_read_detectors(&w, o, NULL, e) < 0)
+        return -1;
+    for (const struct candidate *c = candidates; c < candidates + count; c++) {
+        const struct sample_field *id =
+            c->score + JOINS_MAX > best ? find_id(o, d, c->topic) : NULL;
+        size_t joins = id ? count_joins(d, c->topic, id) : 0;
+        int score = c->score + (int)(joins < JOINS_MAX ? joins : JOINS_MAX);
+
+        if (id && score > best && (score > DISCOVERY_WEAK_START || o->start_topic)) {
+            best = score;
+            d->start = c->topic;
+            start_id = id;
+        }
+    }
+    if (d->start)
+        d->start->match.field = start_id;
+    return 0;
+}
+
+/* ---- the ids of the orders ---- */
+
+struct id_reader {
+    struct order_format format;
+    struct order_ids *ids;
+    int64_t *oldest_ms; /* of each partition */
+    struct arena scratch;
+};
+
+static void add_id(void *ctx, struct found_topic *t, const struct message *m)
+{
+    struct id_reader *r = ctx;
+    struct order_facts facts;
+
+    (void)t;
+    r->format.read(&r->format, m, &r->scratch, &facts, NULL);
+    if (facts.id)
+        order_ids_add(r->ids, sample_code(facts.id, strlen(facts.id)), m->timestamp_ms);
+    if (r->oldest_ms[m->partition] == 0)
+        r->oldest_ms[m->partition] = m->timestamp_ms;
+    arena_reset(&r->scratch);
+}
+
+/* The records of a slow service are about orders that are older than the sample. */
+int discovery_read_ids(const struct discover_options *o, struct discovery *d, struct err *e)
+{
+    struct found_topic *t = d->start;
+    const char *path = t->match.field->path;
+    const char *const paths[ORDER_PATH_COUNT] = {path};
+    enum order_kind kind = order_kind_has_schema(t->guess.format) ? t->guess.format : ORDER_JSON;
+    struct id_reader r = {
+        .format = order_format_make(*path == '/' ? kind : ORDER_BYTES, paths),
+        .ids = &d->ids,
+        .oldest_ms = discovery_make_array(d, t->partition_count, sizeof(int64_t)),
+    };
+    struct windows w = {0};
+    int rc;
+
+    discovery_say(o, "the orders are in %s; looking for their ids in the other topics", t->name);
+    order_ids_add_field(&d->ids, &t->sample, t->match.field);
+    windows_add_topic(&w, t, WINDOW_NEWEST, ID_RECORDS);
+    rc = windows_read(&w, o, "the ids", add_id, &r, e);
+    arena_release(&r.scratch);
+    for (size_t i = 0; i < t->partition_count; i++)
+        if (r.oldest_ms[i] > d->ids.complete_from_ms)
+            d->ids.complete_from_ms = r.oldest_ms[i];
+    return rc;
+}
