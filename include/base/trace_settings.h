@@ -4,6 +4,7 @@
 #include <stddef.h>
 
 #include "base/settings.h"
+#include "base/strbuf.h"
 
 /* The section `trace` of the settings: the topics that a trace reads, and the groups that it leaves
  * out or adds. config/trace_section.h reads it. */
@@ -71,7 +72,17 @@ void trace_settings_release(struct trace_settings *s);
 /* Adds a copy of the `len` bytes at `name`. */
 void trace_names_add(struct trace_names *names, const char *name, size_t len);
 
+/* Adds the names of a list as base/list.h reads it, which may be NULL; and appends such a list. */
+void trace_names_split(struct trace_names *names, const char *list);
+void trace_names_join(const struct trace_names *names, struct strbuf *out);
+
 bool trace_names_has(const struct trace_names *names, const char *name);
+
+/* Returns the place of the first name that `known` lacks, or the number of names. */
+size_t trace_names_find_new(const struct trace_names *names, const struct trace_names *known);
+
+/* Their order does not matter. */
+bool trace_names_are_same(const struct trace_names *a, const struct trace_names *b);
 
 /* True if one of the names, taken as a pattern, matches. */
 bool trace_names_match(const struct trace_names *patterns, const char *name);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/list.h"
 #include "base/mem.h"
 
 void trace_names_add(struct trace_names *names, const char *name, size_t len)
@@ -12,12 +13,42 @@ void trace_names_add(struct trace_names *names, const char *name, size_t len)
     names->items[names->count++] = mem_strndup(name, len);
 }
 
+void trace_names_split(struct trace_names *names, const char *list)
+{
+    const char *name;
+    size_t len;
+
+    while (list_next(&list, &name, &len))
+        if (len > 0)
+            trace_names_add(names, name, len);
+}
+
+void trace_names_join(const struct trace_names *names, struct strbuf *out)
+{
+    for (size_t i = 0; i < names->count; i++)
+        strbuf_addf(out, "%s%s", i > 0 ? ", " : "", names->items[i]);
+}
+
 bool trace_names_has(const struct trace_names *names, const char *name)
 {
     for (size_t i = 0; i < names->count; i++)
         if (strcmp(names->items[i], name) == 0)
             return true;
     return false;
+}
+
+size_t trace_names_find_new(const struct trace_names *names, const struct trace_names *known)
+{
+    size_t i = 0;
+
+    while (i < names->count && trace_names_has(known, names->items[i]))
+        i++;
+    return i;
+}
+
+bool trace_names_are_same(const struct trace_names *a, const struct trace_names *b)
+{
+    return trace_names_find_new(a, b) == a->count && trace_names_find_new(b, a) == b->count;
 }
 
 bool trace_names_match(const struct trace_names *patterns, const char *name)

@@ -237,6 +237,34 @@ void utf8_from_marked(struct strbuf *text, bool begins_ascii)
     strbuf_release(&old);
 }
 
+static void add_unit(struct strbuf *out, const struct encoding *c, uint32_t unit)
+{
+    for (size_t i = 0; i < c->unit; i++)
+        strbuf_addc(out, (char)(unit >> 8 * (c->is_big_endian ? c->unit - 1 - i : i)));
+}
+
+void utf8_add_marked(struct strbuf *out, const struct strbuf *text, const struct strbuf *file)
+{
+    size_t mark_len;
+    const struct encoding *c = encoding_of(file->data, file->len, true, &mark_len);
+
+    strbuf_add(out, strbuf_text(file), mark_len);
+    if (!c || c->unit == 1) {
+        strbuf_add(out, strbuf_text(text), text->len);
+        return;
+    }
+    for (size_t at = 0, used; at < text->len; at += used ? used : 1) {
+        uint32_t code = 0xfffd;
+
+        used = utf8_decode(text->data + at, text->len - at, &code);
+        if (c->unit == 2 && code > 0xffff) {
+            add_unit(out, c, 0xd800 + ((code - 0x10000) >> 10));
+            code = 0xdc00 + (code & 0x3ff);
+        }
+        add_unit(out, c, code);
+    }
+}
+
 /* ---- showing untrusted text ---- */
 
 struct range {

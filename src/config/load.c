@@ -2,7 +2,6 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
-#include <yaml.h>
 
 #include "base/list.h"
 #include "base/mem.h"
@@ -14,13 +13,13 @@
 #include "config/suggest.h"
 #include "config/trace_section.h"
 #include "config/value.h"
+#include "config/yaml_text.h"
 
 enum {
-    FILE_LARGEST = 1024 * 1024,
     GROUP_LONGEST = 1000,
     DEPTH_MAX = 16,
     SETTINGS_MAX = 10000,
-    ALIASED_LARGEST = 16 * FILE_LARGEST,
+    ALIASED_LARGEST = 16 * CONFIG_FILE_LARGEST,
     PATH_SHOWN = 300, /* bytes from the end of a path */
 };
 
@@ -118,7 +117,7 @@ static int read_text(struct file *f, const char *path)
 
     strbuf_adds(&f->path, len > PATH_SHOWN ? "..." : "");
     printable_add(&f->path, end, strlen(end), PATH_SHOWN);
-    if (strbuf_add_file(&f->text, path, FILE_LARGEST, "settings", f->e) < 0)
+    if (strbuf_add_file(&f->text, path, CONFIG_FILE_LARGEST, "settings", f->e) < 0)
         return err_wrap(f->e, "%s", strbuf_text(&f->path));
     utf8_from_marked(&f->text, true);
     unify_line_ends(&f->text);
@@ -192,14 +191,6 @@ static int count_token(struct extent *x, const yaml_token_t *token, struct err *
     return x->names > SETTINGS_MAX || x->aliases > SETTINGS_MAX ? refuse_too_many(e) : 0;
 }
 
-static void begin_parser(const struct file *f, yaml_parser_t *parser)
-{
-    if (!yaml_parser_initialize(parser))
-        mem_die();
-    yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING);
-    yaml_parser_set_input_string(parser, (const unsigned char *)strbuf_text(&f->text), f->text.len);
-}
-
 /* Leaves errors of syntax to the parser, which stops at the same place. */
 static int check_extent(struct file *f)
 {
@@ -209,7 +200,7 @@ static int check_extent(struct file *f)
     bool is_end = false;
     int rc = 0;
 
-    begin_parser(f, &parser);
+    yaml_text_begin(&f->text, &parser);
     while (rc == 0 && !is_end && yaml_parser_scan(&parser, &token)) {
         is_end = token.type == YAML_STREAM_END_TOKEN;
         f->line = token.start_mark.line + 1;
@@ -221,15 +212,6 @@ static int check_extent(struct file *f)
 }
 
 /* ---- Nodes ---- */
-
-/* Returns true for an unquoted scalar that YAML reads as null. */
-static bool is_null(const yaml_node_t *node)
-{
-    const char *text = (const char *)node->data.scalar.value;
-
-    return node->type == YAML_SCALAR_NODE && node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
-           (!*text || list_has("~, null, Null, NULL", text));
-}
 
 /* Accepts only standard tags, as the parser sets them. A value's type comes from its key. */
 static int check_tag(const yaml_node_t *node, struct err *e)
@@ -291,7 +273,7 @@ static int each_pair(struct file *f, const char *within, const yaml_node_t *mapp
     const yaml_node_pair_t *first, *end;
     int rc;
 
-    if (is_null(mapping))
+    if (yaml_text_is_null(mapping))
         return 0;
     go_to(f, mapping);
     rc = check_tag(mapping, f->e);
@@ -315,7 +297,7 @@ static int each_pair(struct file *f, const char *within, const yaml_node_t *mapp
             const yaml_node_t *earlier = yaml_document_get_node(&f->document, p->key);
 
             if (strcmp((const char *)earlier->data.scalar.value, name) == 0 &&
-                !is_null(yaml_document_get_node(&f->document, p->value))) {
+                !yaml_text_is_null(yaml_document_get_node(&f->document, p->value))) {
                 err_set(f->e, ERR_USAGE, "%s%s%s: given twice, first in line %zu", within,
                         *within ? "." : "", value_name(name).text, earlier->start_mark.line + 1);
                 return refuse(f);
@@ -356,18 +338,15 @@ static int refuse_trace_key(const struct file *f, const char *name)
 static int take_names(struct file *f, const yaml_node_t *list, struct trace_names *names)
 {
     const char *text, *name;
-    size_t len;
 
-    if (is_null(list))
+    if (yaml_text_is_null(list))
         return 0;
     if (list->type == YAML_MAPPING_NODE)
         return err_set(f->e, ERR_USAGE, "a list is expected here, with \"- \" before each name");
     if (list->type == YAML_SCALAR_NODE) {
         if (!(text = scalar_text(list, f->e)))
             return -1;
-        while (list_next(&text, &name, &len))
-            if (len > 0)
-                trace_names_add(names, name, len);
+        trace_names_split(names, text);
         return 0;
     }
     for (const yaml_node_item_t *item = list->data.sequence.items.start;
@@ -387,7 +366,7 @@ static int take_topic_key(struct file *f, const char *name, const yaml_node_t *v
     struct trace_names *list = trace_section_list(&f->cfg->trace, name);
     const char *text = NULL;
 
-    if (is_null(value))
+    if (yaml_text_is_null(value))
         err_set(f->e, ERR_USAGE, "no value is given (leave the key out for its default)");
     else if (list)
         return take_names(f, value, list) < 0 ? refuse_trace_key(f, name) : 0;
@@ -420,7 +399,7 @@ static int take_trace_key(struct file *f, const char *name, const yaml_node_t *v
     }
     if (part.names)
         return take_names(f, value, part.names) < 0 ? refuse_trace_key(f, name) : 0;
-    if (value->type != YAML_MAPPING_NODE && !is_null(value)) {
+    if (value->type != YAML_MAPPING_NODE && !yaml_text_is_null(value)) {
         err_set(f->e, ERR_USAGE, "write each topic as a key, such as \"orders:\", on its own line");
         return refuse_trace_key(f, name);
     }
@@ -458,7 +437,7 @@ static int take_property(struct file *f, const char *name, const yaml_node_t *va
 
     if (*name == '\0')
         err_set(f->e, ERR_USAGE, "a property needs a name");
-    else if (is_null(value))
+    else if (yaml_text_is_null(value))
         err_set(f->e, ERR_USAGE, "%s: no value is given", value_name(name).text);
     else if (!(text = scalar_text(value, f->e)))
         err_wrap(f->e, "%s", value_name(name).text);
@@ -476,8 +455,7 @@ static int take_list(struct file *f, const char *name, const yaml_node_t *list)
     LOCAL_STRBUF text = {0};
     int rc = take_names(f, list, &names);
 
-    for (size_t i = 0; i < names.count; i++)
-        strbuf_addf(&text, "%s%s", i > 0 ? ", " : "", names.items[i]);
+    trace_names_join(&names, &text);
     trace_names_release(&names);
     if (rc < 0)
         return refuse_within(f, name);
@@ -496,7 +474,7 @@ static int take_key(struct file *f, const char *leaf, const yaml_node_t *value)
         return each_pair(f, name.data, value, take_property);
     if (known && known->check == value_check_names && value->type == YAML_SEQUENCE_NODE)
         return take_list(f, name.data, value);
-    if (known && is_null(value)) {
+    if (known && yaml_text_is_null(value)) {
         err_set(f->e, ERR_USAGE, "no value is given (leave the key out for its default)");
         return refuse_within(f, name.data);
     }
@@ -526,7 +504,7 @@ static int refuse_section(const struct file *f, const char *name, const yaml_nod
     if (known) {
         err_set(f->e, ERR_USAGE, "%s: write %s: under %.*s:", name, key_leaf(known),
                 (int)key_section_len(known), name);
-    } else if (value->type == YAML_SCALAR_NODE && !is_null(value)) {
+    } else if (value->type == YAML_SCALAR_NODE && !yaml_text_is_null(value)) {
         key_unknown(name, f->e);
     } else {
         for (size_t i = 0; i < key_count; i++)
@@ -581,7 +559,7 @@ int load_file(struct config *cfg, const char *path, struct err *e)
     if (rc == 0)
         rc = check_extent(&f);
     if (rc == 0) {
-        begin_parser(&f, &parser);
+        yaml_text_begin(&f.text, &parser);
         rc = take_documents(&f, &parser);
         yaml_parser_delete(&parser);
     }
