@@ -7,11 +7,13 @@
 
 /* The route of an order that exists, after story_decide. Pure. */
 
+bool story_route_has(const struct story *s, const struct fact *f);
+
 /* Writes the steps in the sequence in which the order has first reached them, and returns how many
  * there are. */
 size_t story_route_steps(const struct story *s, const struct status *steps[ROUTE_STEPS_MAX]);
 
-/* Returns a hash that is equal for orders with the same sequence, last step and ending. One of
+/* Returns a hash that is equal for orders with the same sequence, last step and status. One of
  * these orders can stand for the others. */
 uint64_t story_route_key(const struct story *s);
 

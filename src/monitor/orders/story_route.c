@@ -3,7 +3,7 @@
 #include "base/stable_hash.h"
 
 /* A refused event does not advance an order, but the order shows it if it has no other. */
-static bool is_on_route(const struct story *s, const struct fact *f)
+bool story_route_has(const struct story *s, const struct fact *f)
 {
     if (!f->is_step || !f->status || !status_is_on_routes(f->status))
         return false;
@@ -17,7 +17,7 @@ size_t story_route_steps(const struct story *s, const struct status *steps[ROUTE
     ARRAY_EACH (f, &s->facts) {
         size_t at = 0;
 
-        if (!is_on_route(s, *f))
+        if (!story_route_has(s, *f))
             continue;
         while (at < count && steps[at]->route_key != (*f)->status->route_key)
             at++;
@@ -33,12 +33,14 @@ uint64_t story_route_key(const struct story *s)
 {
     const struct status *steps[ROUTE_STEPS_MAX];
     size_t count = story_route_steps(s, steps);
-    uint64_t key = story_ending(s);
+    uint64_t key = s->now.step ? s->now.step->key : 0;
 
+    if (s->event && s->event->status)
+        key += s->event->status->route_key;
     for (size_t i = 0; i < count; i++)
         key = stable_hash_number(key + steps[i]->route_key);
     for (size_t i = s->facts.count; i-- > 0;)
-        if (is_on_route(s, s->facts.items[i]))
+        if (story_route_has(s, s->facts.items[i]))
             return stable_hash_number(key + s->facts.items[i]->status->route_key);
     return key;
 }

@@ -41,6 +41,17 @@ static void set_ending(char out[TRACE_LIST_SIZE], const char *const *names, size
     utf8_copy(out, TRACE_LIST_SIZE, strbuf_text(&list));
 }
 
+void topic_take_endings(struct topic *topic, const struct trace_topic *set)
+{
+    struct topic_rules *rules = &topic->own_rules;
+
+    rules->sets_no_status = !set->sets_status;
+    rules->has_final = set->has_final;
+    set_final(rules, (const char *const *)set->final.items, set->final.count);
+    set_ending(rules->done, (const char *const *)set->done.items, set->done.count);
+    set_ending(rules->failed, (const char *const *)set->failed.items, set->failed.count);
+}
+
 static void take_settings(struct topic *topic, const struct trace_settings *settings)
 {
     const struct trace_topic *set = trace_settings_find(settings, topic->facts.name);
@@ -48,12 +59,8 @@ static void take_settings(struct topic *topic, const struct trace_settings *sett
     if (!set || set->role != TOPIC_ORDERS)
         return;
     topic->own_rules.rank = (int)(set - settings->topics) + 1;
-    topic->own_rules.sets_no_status = !set->sets_status;
-    topic->own_rules.has_final = set->has_final;
     utf8_copy(topic->own_rules.status, sizeof(topic->own_rules.status), set->status);
-    set_final(&topic->own_rules, (const char *const *)set->final.items, set->final.count);
-    set_ending(topic->own_rules.done, (const char *const *)set->done.items, set->done.count);
-    set_ending(topic->own_rules.failed, (const char *const *)set->failed.items, set->failed.count);
+    topic_take_endings(topic, set);
 }
 
 const struct topic_rules *topic_rules_of(const struct topic *topic)

@@ -1,0 +1,32 @@
+#pragma once
+
+#include "monitor/orders/ending_lists.h"
+#include "monitor/orders/route_samples.h"
+
+/* `monitor --ending`: from the true endings of a few orders to the settings that give them. Pure. */
+
+struct ending_wish {
+    const char *id;
+    enum ending ending;
+};
+
+struct correction {
+    /* Set by the caller; the rest begins zeroed. */
+    const struct ending_wish *wishes;
+    size_t wish_count;
+    bool is_forced; /* a step may become final although most orders go on from it */
+
+    struct strbuf refusal; /* why nothing must change, in lines that are safe to print; or empty */
+    bool lacks_step;       /* it is refused because no step tells two routes apart */
+    struct ending_lists lists;
+    bool moves_others;        /* routes that were not named cannot keep their endings */
+    struct route_table moved; /* the orders that get another ending; the store counts them */
+};
+
+/* Takes samples with a finished table. Each wish is among them, with SAMPLE_MUST and no orders.
+ * Returns true unless it refuses. In either case, the catalog keeps the new rules until
+ * ending_lists_withdraw. */
+bool correction_find(struct correction *c, struct route_samples *samples, struct catalog *catalog);
+
+/* Keeps what the caller has set. */
+void correction_release(struct correction *c);

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "monitor/orders/fact.h"
+
+/* Changes the settings that say how orders end, and lets the catalog judge its statuses by them.
+ * The settings themselves stay as they are. Pure. */
+
+/* Only `name`, `sets_status` and the lists count. Without a name, the lists are order.done,
+ * order.failed and order.final_statuses. */
+struct lists_change {
+    struct trace_topic before, after;
+};
+
+struct ending_lists {
+    struct catalog *catalog; /* set by the caller; the rest begins zeroed */
+    ARRAY(struct lists_change) changes;
+    const char *done, *failed, *final_statuses; /* of order.*, as the catalog had them */
+    struct arena texts;
+};
+
+/* Lets a topic of the settings set the status. */
+void ending_lists_give_voice(struct ending_lists *l, const struct topic *topic);
+
+/* Changes the lists so that each status has the ending at its number. */
+void ending_lists_derive(struct ending_lists *l, const enum ending *endings);
+
+/* Gives the catalog its own rules back. `changes` can still be read. */
+void ending_lists_withdraw(struct ending_lists *l);
+
+/* Keeps `catalog`. */
+void ending_lists_release(struct ending_lists *l);

@@ -1,0 +1,28 @@
+#pragma once
+
+#include "monitor/orders/route_samples.h"
+
+/* Finds the statuses that must finish an order, and how, so that the samples get their wanted
+ * endings. It changes as few as it can. Pure. */
+
+struct ending_plan {
+    bool is_possible;
+
+    /* If not: this sample cannot get its ending while the other one, which may be NULL, has its
+     * own. */
+    const struct route_sample *stuck, *rival;
+
+    enum ending *endings; /* by the number of the status; the caller frees it */
+    int64_t lost;         /* orders that should have kept their ending */
+
+    /* A step that becomes final although most orders go on from it; NULL if there is none. */
+    struct {
+        const struct status *step;
+        int64_t reached, go_on;
+        const struct route_sample
+            *cause; /* it is needed so that this one keeps its ending; or NULL */
+    } early;
+};
+
+/* It uses the statuses for its trials, and leaves them as they were. */
+struct ending_plan ending_search(const struct route_samples *samples, struct statuses *statuses);

@@ -1,0 +1,278 @@
+/* A correction takes four steps:
+ *
+ *   1. The ending of each named order is wanted for its whole row. The other rows keep theirs.
+ *   2. ending_search.c finds the steps that must be final. If the result is flawed, it tries again
+ *      with the topics that set no status.
+ *   3. ending_lists.c turns the result into settings.
+ *   4. The named rows are decided once more, by these settings alone. */
+
+#include "monitor/orders/correction.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/shell_word.h"
+#include "monitor/orders/ending_search.h"
+#include "order/route_report.h"
+#include "order/status_words.h"
+
+#define STATUSES_MAX 1000 /* each trial looks at all of them */
+
+/* ---- what is wanted ---- */
+
+static bool is_named(const struct route_sample *sample)
+{
+    return sample->orders == 0;
+}
+
+/* Two named orders of one row may have different endings, if their sequences differ. Then each
+ * speaks only for its own sequence. */
+static void follow_named(struct route_sample *sample, const struct route_samples *samples)
+{
+    ARRAY_EACH (each, &samples->all) {
+        const struct route_sample *named = *each;
+
+        if (!is_named(named) || named->sequence->row != sample->sequence->row)
+            continue;
+        if (named->key == sample->key || sample->need == SAMPLE_KEEPS) {
+            sample->need = SAMPLE_MUST;
+            sample->wanted = named->wanted;
+        } else if (sample->wanted != named->wanted) {
+            sample->need = SAMPLE_FOLLOWS;
+        }
+        if (named->key == sample->key)
+            return;
+    }
+}
+
+/* By how many the orders that begin with this step outnumber those that reach it later. */
+static int64_t *lead_of(struct hash_table *leads, const struct route_step *step)
+{
+    return hash_table_get(leads, &step->key, sizeof(step->key), sizeof(int64_t));
+}
+
+/* The journal begins in the middle of the oldest orders. "paid > shipped" is then no route of its
+ * own, and must not keep "created > paid > shipped" from ending at its last step. */
+static bool lacks_beginning(const struct route *r, struct hash_table *leads)
+{
+    for (size_t i = 0; i < r->step_count; i++)
+        if (*lead_of(leads, &r->steps[i]) > 0)
+            return false;
+    return true;
+}
+
+static void set_needs(struct route_samples *samples)
+{
+    struct hash_table leads = {0};
+
+    ARRAY_EACH (row, &samples->table.rows)
+        for (size_t i = 0; i < (*row)->step_count; i++)
+            *lead_of(&leads, &(*row)->steps[i]) += i == 0 ? (*row)->orders : -(*row)->orders;
+    ARRAY_EACH (each, &samples->all) {
+        struct route_sample *sample = *each;
+
+        if (!is_named(sample))
+            follow_named(sample, samples);
+        if (sample->need == SAMPLE_KEEPS &&
+            (sample->wanted > ENDING_FAILED || lacks_beginning(sample->sequence, &leads)))
+            sample->need = SAMPLE_FOLLOWS;
+    }
+    hash_table_release(&leads);
+}
+
+/* ---- topics that set no status ---- */
+
+static bool is_silent(const struct topic *topic)
+{
+    return topic->own_rules.sets_no_status;
+}
+
+static bool is_in_table(const struct route_table *table, const struct topic *topic)
+{
+    ARRAY_EACH (row, &table->rows)
+        for (const struct route_step *s = (*row)->steps; s < (*row)->steps + (*row)->step_count;
+             s++)
+            if (s->topic && strcmp(s->topic, topic->facts.name) == 0)
+                return true;
+    return false;
+}
+
+static bool is_better(const struct ending_plan *a, const struct ending_plan *b)
+{
+    if (!a->is_possible || !b->is_possible)
+        return a->is_possible;
+    return a->lost != b->lost ? a->lost < b->lost : !a->early.step && b->early.step;
+}
+
+/* Searches as if the topics with a voice, by their numbers, would set the status. */
+static struct ending_plan search_with(const struct route_samples *samples, struct catalog *catalog,
+                                      const bool *has_voice)
+{
+    struct ending_lists lists = {.catalog = catalog};
+    struct ending_plan plan;
+
+    ARRAY_EACH (topic, &catalog->topics.all)
+        if (has_voice[(*topic)->number])
+            ending_lists_give_voice(&lists, *topic);
+    plan = ending_search(samples, &catalog->statuses);
+    ending_lists_withdraw(&lists);
+    ending_lists_release(&lists);
+    return plan;
+}
+
+/* Gives all silent topics a voice, and then takes it from each one that is not needed. A topic that
+ * the table does not show is tried only if nothing else helps. */
+static void try_voices(struct correction *c, const struct route_samples *samples,
+                       struct ending_plan *plan)
+{
+    struct catalog *catalog = c->lists.catalog;
+    bool *has_voice = mem_alloc_array(catalog->topics.all.count + 1, sizeof(*has_voice));
+    struct ending_plan best;
+
+    ARRAY_EACH (topic, &catalog->topics.all)
+        has_voice[(*topic)->number] =
+            is_silent(*topic) && (!plan->is_possible || is_in_table(&samples->table, *topic));
+    best = search_with(samples, catalog, has_voice);
+    for (size_t i = 0; i < catalog->topics.all.count; i++) {
+        struct ending_plan without;
+
+        if (!has_voice[i])
+            continue;
+        has_voice[i] = false;
+        without = search_with(samples, catalog, has_voice);
+        has_voice[i] = is_better(&best, &without);
+        free(has_voice[i] ? without.endings : best.endings);
+        if (!has_voice[i])
+            best = without;
+    }
+    if (is_better(&best, plan)) {
+        free(plan->endings);
+        *plan = best;
+        ARRAY_EACH (topic, &catalog->topics.all)
+            if (has_voice[(*topic)->number])
+                ending_lists_give_voice(&c->lists, *topic);
+    } else {
+        free(best.endings);
+    }
+    free(has_voice);
+}
+
+/* ---- refusals ---- */
+
+/* Shows the route with the order that the user has named for it, if there is one. */
+static void add_route(const struct route_sample *sample, const struct route_samples *samples,
+                      struct strbuf *out)
+{
+    ARRAY_EACH (other, &samples->all)
+        if (!is_named(sample) && is_named(*other) && (*other)->key == sample->key &&
+            (*other)->wanted == sample->wanted)
+            sample = *other;
+    strbuf_addf(out, "  %-6s  ", ending_name(sample->wanted));
+    shell_word_add(out, sample->story.id);
+    strbuf_adds(out, "  ");
+    route_report_steps(sample->sequence, out);
+    strbuf_addc(out, '\n');
+}
+
+static void refuse_impossible(struct correction *c, const struct route_samples *samples,
+                              const struct route_sample *stuck, const struct route_sample *rival)
+{
+    strbuf_adds(&c->refusal,
+                rival ? "No list of statuses can tell these two routes apart:\n"
+                      : "No status on a topic of these settings can give this route its ending:\n");
+    add_route(stuck, samples, &c->refusal);
+    if (rival)
+        add_route(rival, samples, &c->refusal);
+    c->lacks_step = true;
+}
+
+static void refuse_early(struct correction *c, const struct route_samples *samples,
+                         const struct ending_plan *plan)
+{
+    const struct status *status = plan->early.step;
+    char label[STATUS_SIZE];
+
+    status_label(status->name, strlen(status->name), label);
+    strbuf_adds(&c->refusal, "The step \"");
+    route_report_step(
+        &(struct route_step){.topic = status->topic ? status->topic->facts.name : NULL,
+                             .label = label,
+                             .has_namesake = status->topic != NULL},
+        &c->refusal);
+    strbuf_addf(&c->refusal,
+                "\" would become final, but %" PRId64 " of its %" PRId64
+                " orders go on from there.\n"
+                "Every order that gets stuck at this step would then count as finished.\n",
+                plan->early.go_on, plan->early.reached);
+    if (plan->early.cause) {
+        strbuf_adds(&c->refusal, "That is needed so that this route keeps its ending:\n");
+        add_route(plan->early.cause, samples, &c->refusal);
+        strbuf_adds(&c->refusal,
+                    "If this ending is wrong, too, add an --ending for it to the same command.\n");
+    } else {
+        strbuf_adds(&c->refusal,
+                    "Somebody may have settled your example by hand, so look up another one.\n");
+    }
+    strbuf_adds(&c->refusal, "If orders really end at this step, add --force.\n");
+}
+
+/* ---- the whole ---- */
+
+static void check_named(struct correction *c, const struct route_samples *samples)
+{
+    struct story trial = {0};
+
+    ARRAY_EACH (sample, &samples->all)
+        if (c->refusal.len == 0 && (*sample)->need == SAMPLE_MUST &&
+            !route_sample_try(*sample, &trial))
+            refuse_impossible(c, samples, *sample, NULL);
+    story_release(&trial);
+}
+
+static bool is_all_as_wanted(const struct route_samples *samples)
+{
+    ARRAY_EACH (sample, &samples->all)
+        if ((*sample)->wanted != (*sample)->sequence->ending)
+            return false;
+    return true;
+}
+
+bool correction_find(struct correction *c, struct route_samples *samples, struct catalog *catalog)
+{
+    struct ending_plan plan;
+
+    c->lists.catalog = catalog;
+    if (is_all_as_wanted(samples))
+        return true;
+    if (catalog->statuses.all.count > STATUSES_MAX) {
+        strbuf_addf(&c->refusal,
+                    "The orders have more than %d statuses, so a status_path is probably wrong.\n",
+                    STATUSES_MAX);
+        return false;
+    }
+    set_needs(samples);
+    plan = ending_search(samples, &catalog->statuses);
+    if (!plan.is_possible || plan.lost > 0 || plan.early.step)
+        try_voices(c, samples, &plan);
+    if (!plan.is_possible) {
+        refuse_impossible(c, samples, plan.stuck, plan.rival);
+    } else if (plan.early.step && !c->is_forced) {
+        refuse_early(c, samples, &plan);
+    } else {
+        ending_lists_derive(&c->lists, plan.endings);
+        check_named(c, samples);
+    }
+    c->moves_others = plan.lost > 0;
+    free(plan.endings);
+    return c->refusal.len == 0;
+}
+
+void correction_release(struct correction *c)
+{
+    strbuf_release(&c->refusal);
+    ending_lists_release(&c->lists);
+    route_table_release(&c->moved);
+    c->lacks_step = c->moves_others = false;
+}
