@@ -267,7 +267,7 @@ $(OUT)/%.o: %.c $(OUT)/flags
 	$(CC) $(ALL_CFLAGS) $(EXTRA_CFLAGS) -c -o $@ $< \
 		$(if $(MISSING),|| { echo 'Missing packages: $(MISSING)' >&2; exit 1; })
 
-$(OUT)/src/monitor/store/db.o: EXTRA_CFLAGS = $(SQLITE_CFLAGS)
+$(OUT)/src/monitor/store/%.o: EXTRA_CFLAGS = $(SQLITE_CFLAGS)
 $(OUT)/src/monitor/screen/term.o: EXTRA_CFLAGS = $(CURSES_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: EXTRA_CFLAGS = $(HTTPD_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: $(OUT)/features

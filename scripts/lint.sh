@@ -81,7 +81,7 @@ check_includes() {
       place["librdkafka/"] = "include/kafka/kafka_internal.h"
       place["curses.h"] = place["ncurses.h"] = place["ncursesw/"] = "src/monitor/screen/term.c"
       place["zlib.h"] = "src/monitor/read/line_file.c"
-      place["sqlite3.h"] = "src/monitor/store/db.c"
+      place["sqlite3.h"] = "include/monitor/store/db_internal.h"
       place["microhttpd.h"] = "src/monitor/web/httpd.c"
     }
     FNR == 1 {

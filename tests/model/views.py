@@ -69,6 +69,7 @@ class Comparison:
     def check_agreement(self, page: Page) -> None:
         """Needs no oracle: the stories and the reports must fit the rows of the views."""
         orders, refusals, services = (self.view(name) for name in ("orders", "refusals", "services"))
+        orders = [{**row, "status": row["status"] or "no status yet"} for row in orders]
         is_open = [row for row in refusals if row["is_open"]]
         summary = json.loads(self.ask("--orders", "--json"))
         self.same("--orders", summary, {"open": sum(row["is_open"] for row in orders)})

@@ -36,7 +36,7 @@ enum group_end {
 
 #define GROUP_TEXT_SIZE 256
 
-/* The store saves the bytes of the next five structs as they are, so they have no pointers. */
+/* The store saves the bytes of the next six structs as they are, so they have no pointers. */
 
 /* What waits on a group's own internal topics, as in struct trace_group. */
 struct group_internal {
@@ -66,6 +66,7 @@ struct group_topic {
 struct group_position {
     struct group_commit commit;
     int64_t missed_ms; /* when the trace last saw unread records go; 0: before it began */
+    int64_t first;     /* of the log, as the lines about this group say */
 };
 
 /* Offsets that Kafka deleted before the group had committed them. They are kept, because the commit
@@ -77,7 +78,7 @@ struct group_gap {
 
 /* A group's commit has advanced in one log. */
 struct group_move {
-    const struct partition_log *log;
+    int log;
     int64_t from, to;        /* the offsets that the group has taken, without `to` */
     int64_t since_ms, at_ms; /* when the old commit and the new one were first seen */
     bool begins_line;        /* the first move that its journal line shows */
@@ -106,6 +107,13 @@ const struct group *groups_find(const struct groups *g, const char *name);
 
 /* Takes what a line says about a group. */
 void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line);
+
+/* Takes what was learned of a group from later lines alone, as if these lines were added one by one.
+ * Add the first of them with groups_add before. */
+void groups_join(struct groups *g, struct topics *topics, const struct group *later);
+
+/* Drops the moves that are too old to matter for the group's habits. */
+void group_drop_old_moves(struct group *g);
 
 /* Returns since when the first record of a move had been waiting, or -1 if none was known then. */
 typedef int64_t group_waiting_since(void *self, const struct group_move *move);

@@ -47,6 +47,9 @@ void statuses_release(struct statuses *s);
 /* Returns the status, which is added if it is new. Returns NULL for "". */
 const struct status *statuses_get(struct statuses *s, const struct topic *topic, const char *name);
 
+/* Uses up the next number, for a status that no line has any more. */
+void statuses_skip(struct statuses *s);
+
 /* Returns the status with this number, or NULL. */
 const struct status *statuses_at(const struct statuses *s, int64_t number);
 

@@ -97,6 +97,9 @@ const char *db_keep(struct db_rows *rows, struct arena *arena); /* a copy of db_
 /* The number of the row that was inserted last. */
 int64_t db_inserted(const struct db *db);
 
+/* True if the last INSERT, UPDATE or DELETE has changed a row. */
+bool db_has_changed(const struct db *db);
+
 /* Adds a function of one integer to SQL. `f` is borrowed. */
 struct db_function {
     const char *name;
@@ -104,6 +107,20 @@ struct db_function {
     void *self;
 };
 void db_add_function(struct db *db, const struct db_function *f);
+
+/* Adds a function that turns a blob into rows, as in "SELECT a FROM t, name(t.blob)". `columns` are
+ * borrowed, and read as in CREATE TABLE. `list` calls db_add_row with a value for each column. The
+ * texts of these values may lie in the blob. */
+struct db_cells {
+    struct db_value *items;
+    size_t count, capacity, columns;
+};
+typedef void db_list_rows(void *self, const void *bytes, size_t len, struct db_cells *out);
+void db_add_table(struct db *db, const char *name, const char *columns, db_list_rows *list,
+                  void *self);
+#define db_add_row(cells, ...)                                  \
+    db_add_cells(cells, (const struct db_value[]){__VA_ARGS__}, \
+                 sizeof((const struct db_value[]){__VA_ARGS__}) / sizeof(struct db_value))
 
 /* Prepares a statement of the user's; free it with db_free. It may only read, and a signal ends
  * it. */
@@ -115,3 +132,4 @@ enum db_kind db_next_kind(const struct db_rows *rows);
 /* For the macros. */
 struct db_rows db_rows_of(struct db *db, const char *sql, const struct db_value *values);
 int64_t db_first(struct db_rows rows);
+void db_add_cells(struct db_cells *cells, const struct db_value *row, size_t columns);

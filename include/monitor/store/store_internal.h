@@ -1,5 +1,7 @@
 #pragma once
 
+#include "base/packing.h"
+#include "monitor/orders/shops.h"
 #include "monitor/read/journal_files.h"
 #include "monitor/store/db.h"
 #include "monitor/store/store.h"
@@ -11,6 +13,15 @@
 #define LINE_NUMBER(file, offset) ((int64_t)((uint64_t)(file) << LINE_BITS) + (offset))
 #define LINE_FILE(line)           ((line) >> LINE_BITS)
 #define LINE_OFFSET(line)         ((line) & ((INT64_C(1) << LINE_BITS) - 1))
+
+/* The values for "line >= ? AND line < ?". */
+#define LINES_OF(file) DB_INT(LINE_NUMBER(file, 0)), DB_INT(LINE_NUMBER((file) + 1, 0))
+
+/* An id has a multiple of SHOPS_MAX as its number. An order adds the number of its shop to that,
+ * which is nearly always 0. */
+#define ORDER_ID(order) ((order) / SHOPS_MAX * SHOPS_MAX)
+#define IDS_WITH_ORDERS "ids JOIN order_rows o ON o.n BETWEEN ids.n AND ids.n + 63"
+_Static_assert(SHOPS_MAX == 64 && FACT_RECORD == 1 && FACT_COPY == 2, "the SQL has these numbers");
 
 struct store_journal {
     char *path, *group; /* as the caller has named them */
@@ -34,7 +45,6 @@ struct store_file {
     uint64_t shape; /* of inode and size alone */
     bool is_packed, is_read, is_trace;
     int64_t read_to;           /* in the uncompressed text */
-    int64_t groups_to;         /* less than that while the lines about groups are taken again */
     int64_t mark_at, mark_len; /* the end of the last line that was read, */
     uint64_t mark;             /* and a hash of its last bytes */
 
@@ -45,6 +55,38 @@ struct store_file {
 struct file_sums {
     int64_t first_ms, bad_lines;
     bool had_others;
+};
+
+/* A traced record, as the table `records` has it. */
+struct stored_record {
+    int64_t offset;
+    int64_t order; /* 0 for a guest, whose order may change: see store_records_order */
+    int64_t pack;  /* the row of `packs` that has its fact */
+    int64_t record_ms, line_ms;
+    bool is_live; /* FACT_IS_LIVE */
+};
+
+/* The next row of that table for one log. */
+struct unsaved_records {
+    int64_t line;
+    struct strbuf bytes;
+    struct stored_record last;
+};
+
+/* What store_chapters.c counts. The first kind is about a status, and the others about a topic. */
+enum mention_kind {
+    MENTION_STATUS,
+    MENTION_READABLE,
+    MENTION_UNREADABLE,
+    MENTION_COPY,
+    MENTION_SEVERAL_ORDERS,
+    MENTION_KINDS,
+};
+
+struct chapter {
+    int64_t file;
+    struct groups groups;
+    ARRAY(int64_t) mentions[MENTION_KINDS]; /* since they were last saved, by number */
 };
 
 struct store {
@@ -64,7 +106,9 @@ struct store {
     struct arena journal_texts;
     int64_t data_version;
     size_t saved_statuses;
-    bool has_settled; /* some lines have been matched, and a new line may change that */
+    struct chapter chapter;
+    bool has_settled; /* some guests have been matched, and a new line may change that */
+    bool has_values;  /* the table `by_value` is in use */
 
     /* A round reads the files as far as they go at its start, and then derives the orders. */
     bool is_in_round;
@@ -79,6 +123,9 @@ struct store {
     /* Of the present transaction. */
     int64_t deadline_ms;
     struct hash_table recent_orders;
+    int64_t last_order; /* the highest number of an id; 0: not looked up yet */
+    ARRAY(struct unsaved_pack *) unsaved_packs;
+    ARRAY(struct unsaved_records) unsaved_records; /* by the number of the log */
     struct hash_table tallies;
     ARRAY(struct tally_change *) changes;
     struct story story;
@@ -103,6 +150,12 @@ static inline bool store_has_time(const struct store *s)
 /* Begins a transaction with the catalog up to date. A question ends with db_end. */
 bool store_begin(struct store *s, bool writes);
 
+/* From now on until the end of the round, the store has only a part of what it should have. */
+void store_doubt(struct store *s);
+
+/* Writes what waits in memory into the tables. */
+void store_save(struct store *s);
+
 /* ---- store_folder.c ---- */
 
 /* Returns the path of the store's file, which the caller frees; NULL if there is to be none. */
@@ -124,9 +177,8 @@ extern const uint64_t store_version; /* changes with the tables and with the sav
 /* Creates the tables in a new file. */
 void store_schema_create(struct db *db);
 
-/* Empty all tables, or only the derived ones; then all orders are stale. */
+/* Empties all tables but that of the journals. */
 void store_schema_clear(struct db *db);
-void store_schema_clear_derived(struct db *db);
 
 int64_t store_state(struct db *db, const char *name);
 
@@ -139,18 +191,41 @@ void store_catalog_release(struct store *s);
 void store_catalog_load(struct store *s);
 void store_catalog_save(struct store *s);
 
+/* The groups of a file's chapter, or those of the catalog. */
+#define ALL_FILES 0
+void store_catalog_load_groups(struct store *s, int64_t file, struct groups *out);
+void store_catalog_save_groups(struct store *s, int64_t file, const struct groups *groups);
+
 /* Gives each journal its row. Returns the row of the one with this number. */
 void store_catalog_add_journals(struct store *s);
 int64_t store_catalog_journal(struct store *s, size_t number);
 
+/* ---- store_changes.c ---- */
+
 /* Makes the orders stale that a change of the rules, the services or the dismissals concerns. */
-void store_catalog_compare(struct store *s);
+void store_changes_find(struct store *s);
 
 /* ---- store_actions.c ---- */
 
 /* Reads the files of dismissals and of actions again if they have changed. Returns a number that
  * changes with them. */
 uint64_t store_actions_read(struct store *s);
+
+/* ---- store_chapters.c ---- */
+
+/* The two `add` functions write into the chapter of this file. */
+void store_chapter_open(struct store *s, const struct store_file *f);
+void store_chapter_save(struct store *s);
+void store_chapter_release(struct store *s);
+
+void store_chapter_add_fact(struct store *s, const struct fact *f, const struct journal_line *line);
+
+/* Takes a line about the topics or about a group, also for the catalog. */
+void store_chapter_add_state(struct store *s, const struct store_file *f, int64_t offset,
+                             const struct fact_line *line);
+
+void store_chapters_drop(struct store *s, int64_t file);
+void store_chapters_sum_up(struct store *s);
 
 /* ---- store_files.c and store_read.c ---- */
 
@@ -173,33 +248,72 @@ const struct fact_line *store_read_line(struct store *s, int64_t line, struct ar
 
 /* ---- store_lines.c ---- */
 
-/* Takes a line of any kind. */
-void store_lines_add(struct store *s, const struct store_file *f, int64_t offset,
+/* Takes a line about a record. The tables have it only after store_lines_save. */
+void store_lines_add(struct store *s, const struct store_file *file, int64_t offset,
                      const struct journal_line *line);
+void store_lines_save(struct store *s);
 
 /* Returns the order of this key, which is added if it is new, and makes it stale. */
-int64_t store_lines_order(struct store *s, const char *key, const struct fact *f);
+int64_t store_lines_order(struct store *s, const char *key);
 
-/* The columns of a fact, of the table `lines`. */
-#define FACT_COLUMNS                                                                       \
-    "n, kind, flags, journal, log, offset, read_after, record_ms, made_before, first_ms, " \
-    "first_partition, "                                                                    \
-    "first_offset, value, key, status, part, customer, currency, total, names, service"
-
-/* Since when the record of a row has been in Kafka. 8 is FACT_IS_LIVE. */
-#define WAITING_SINCE "record_ms + (flags & 8 != 0) * read_after"
-
-/* Reads these columns. Returns NULL if they make no sense. */
+/* Reads the column `facts` of a pack into the arena. store_lines_next returns NULL after the last
+ * fact. store_lines_fact returns the first one, for a pack that has only one. */
+struct pack_reader {
+    struct store *store;
+    struct arena *arena;
+    struct unpacker bytes;
+    struct fact last;
+};
+struct pack_reader store_lines_open(struct store *s, struct db_rows *rows, struct arena *arena);
+struct fact *store_lines_next(struct pack_reader *r);
 struct fact *store_lines_fact(struct store *s, struct db_rows *rows, struct arena *arena);
 
 /* Fills a story that is empty with the facts of an order, but not those before `since_ms`, and
- * decides it. Returns false if there are none. */
-bool store_lines_story(struct store *s, int64_t order, int64_t since_ms, struct story *story);
+ * decides it. Returns 0 if there are none, and otherwise how many shops use the order's id. */
+int store_lines_story(struct store *s, int64_t order, int64_t since_ms, struct story *story);
+
+/* Lets SQL look into a pack: "FROM packs, facts_in(facts)". */
+void store_lines_add_table(struct store *s);
+
+/* ---- store_records.c ---- */
+
+void store_records_add(struct store *s, const struct fact *f, int64_t pack, int64_t order);
+void store_records_save(struct store *s);
+
+/* Goes through the records of a log with offsets in [from, to):
+ *
+ *     LOCAL_RECORDS c = {s, log->number, .from = 17, .to = INT64_MAX};
+ *
+ *     while ((r = store_records_next(&c))) */
+struct record_cursor {
+    struct store *store;
+    int log;
+    int64_t from, to;
+    int64_t since_ms; /* older records are left out */
+    bool is_backwards;
+    bool has_repeats; /* otherwise each offset comes once */
+
+    ARRAY(struct stored_record) loaded;
+    size_t taken;
+};
+#define LOCAL_RECORDS __attribute__((cleanup(store_records_release))) struct record_cursor
+const struct stored_record *store_records_next(struct record_cursor *c);
+void store_records_release(struct record_cursor *c);
+
+int64_t store_records_order(struct store *s, const struct stored_record *r);
+
+/* Since when the record has been in Kafka. */
+static inline int64_t stored_record_since_ms(const struct stored_record *r)
+{
+    return r->is_live ? r->line_ms : r->record_ms;
+}
 
 /* ---- store_match.c ---- */
 
-/* Notes a new line that may belong to another order than its own, or may draw such lines. */
-void store_match_note(struct store *s, const struct fact *f, const char *key);
+/* Notes a new line. A guest may belong to another order than its own, and a host may draw guests. */
+enum match_role { MATCH_NONE, MATCH_HOST, MATCH_GUEST };
+enum match_role store_match_note(struct store *s, const struct fact *f, const char *key);
+void store_match_note_pack(struct store *s, int64_t line);
 void store_match_note_order(struct store *s, const char *key);
 
 /* Works for the rest of the slice. Returns true if all lines have their order. */
@@ -227,7 +341,10 @@ void store_take_orders(struct store *s, int64_t midnight_ms);
 void store_take_services(struct store *s, bool with_refusals);
 void store_take_inbox(struct store *s, enum store_scope scope);
 
-/* Adds the functions status_name, status_is_open and status_deadline to SQL. */
+/* Packs the numbers of the orders of which a record waits for the service. */
+void store_services_pack_waiting(struct store *s, const char *service, struct strbuf *out);
+
+/* Adds the functions numbers_in, status_name, status_is_open and status_deadline to SQL. */
 void store_list_add_functions(struct store *s);
 void store_list(void *self, const struct list_query *q, struct order_list *out);
 

@@ -105,7 +105,7 @@ static void note_commit(struct group *g, struct partition_log *log,
     }
     group_commit_note(&p->commit, now->commit, now->end, -1, look);
     if (before.offset >= 0 && p->commit.offset > before.offset && look->at_ms >= g->facts.line_ms)
-        *array_add(&g->moves) = (struct group_move){.log = log,
+        *array_add(&g->moves) = (struct group_move){.log = log->number,
                                                     .from = from,
                                                     .to = from + (now->commit - before.offset),
                                                     .since_ms = before.since_ms,
@@ -119,10 +119,9 @@ static void note_commit(struct group *g, struct partition_log *log,
         partition_log_move(log, before.offset, p->commit.offset);
 }
 
-static void add_topic(struct group *g, struct topics *topics, const struct trace_group_topic *line,
-                      struct group_look *look)
+static struct group_topic *note_topic(struct group *g, const struct topic *topic,
+                                      struct group_topic seen)
 {
-    struct topic *topic = topics_get(topics, line->name);
     struct group_topic *t = find_topic(g, topic);
 
     if (!t) {
@@ -130,19 +129,40 @@ static void add_topic(struct group *g, struct topics *topics, const struct trace
         t->topic = topic->number;
         t->first_seen_ms = INT64_MAX;
     }
-    t->first_seen_ms = MIN(t->first_seen_ms, line->first_seen_ms);
-    if (look->at_ms >= t->last_seen_ms)
-        t->is_left = line->is_left;
-    t->last_seen_ms = MAX(t->last_seen_ms, look->at_ms);
+    t->first_seen_ms = MIN(t->first_seen_ms, seen.first_seen_ms);
+    if (seen.last_seen_ms >= t->last_seen_ms)
+        t->is_left = seen.is_left;
+    t->last_seen_ms = MAX(t->last_seen_ms, seen.last_seen_ms);
+    t->has_commit |= seen.has_commit;
+    return t;
+}
+
+static void note_first(struct group *g, struct partition_log *log, int64_t first)
+{
+    struct group_position *p = get_position(g, log);
+
+    p->first = MAX(p->first, first);
+    if (first <= log->first)
+        return;
+    partition_log_move(log, log->first, first);
+    log->first = first;
+    log->is_changed = true;
+}
+
+static void add_topic(struct group *g, struct topics *topics, const struct trace_group_topic *line,
+                      struct group_look *look)
+{
+    struct topic *topic = topics_get(topics, line->name);
+    struct group_topic *t = note_topic(g, topic,
+                                       (struct group_topic){.is_left = line->is_left,
+                                                            .first_seen_ms = line->first_seen_ms,
+                                                            .last_seen_ms = look->at_ms});
+
     for (size_t i = 0; i < line->partition_count; i++) {
         const struct trace_position *now = &line->partitions[i];
         struct partition_log *log = topics_get_log(topics, topic, (int32_t)i, now->epoch);
 
-        if (now->first > log->first) {
-            partition_log_move(log, log->first, now->first);
-            log->first = now->first;
-            log->is_changed = true;
-        }
+        note_first(g, log, now->first);
         if (now->commit < 0)
             continue; /* the last one stays, also when Kafka has expired it */
         t->has_commit = true;
@@ -190,6 +210,75 @@ void groups_add(struct groups *g, struct topics *topics, const struct trace_grou
         return;
     take_newest(&group->facts, line);
     group_pace_note(&group->facts.pace, &look);
+}
+
+/* ---- what many lines say ---- */
+
+/* Repeats the first look that has shown a commit, and the last one. */
+static void repeat_looks(struct group_commit *c, int64_t commit, int64_t end, int64_t first_ms,
+                         int64_t last_ms)
+{
+    if (commit < 0)
+        return;
+    group_commit_note(c, commit, end, -1, &(struct group_look){.at_ms = first_ms});
+    group_commit_note(c, commit, end, -1, &(struct group_look){.at_ms = last_ms});
+}
+
+static void join_position(struct group *g, struct partition_log *log,
+                          const struct group_position *later)
+{
+    struct group_position *p = get_position(g, log);
+    const struct group_commit *c = &later->commit;
+
+    repeat_looks(&p->commit, c->beyond, 0, c->beyond_since_ms, c->beyond_ms);
+    repeat_looks(&p->commit, c->offset, c->end, c->since_ms, c->seen_ms);
+    p->missed_ms = MAX(p->missed_ms, later->missed_ms);
+    note_first(g, log, later->first);
+}
+
+static void join_facts(struct group *g, const struct group *later)
+{
+    const struct group_pace before = g->facts.pace;
+    struct group_pace *pace = &g->facts.pace;
+
+    g->facts = later->facts;
+    pace->had_members |= before.had_members;
+    pace->to_end += before.to_end;
+    pace->before_end += before.before_end;
+    if (pace->members == 0 && !pace->empty_since_ms)
+        pace->empty_since_ms = before.empty_since_ms;
+    if (later->moves.count == 0)
+        pace->commits_without_members = before.commits_without_members;
+    ARRAY_EACH (move, &later->moves)
+        *array_add(&g->moves) = *move;
+}
+
+void groups_join(struct groups *g, struct topics *topics, const struct group *later)
+{
+    struct group *group = groups_get(g, later->name);
+
+    group->is_changed = true;
+    ARRAY_EACH (t, &later->topics)
+        note_topic(group, topics->all.items[t->topic], *t);
+    for (size_t i = 0; i < MIN(later->positions.count, topics->logs.count); i++)
+        join_position(group, topics->logs.items[i], &later->positions.items[i]);
+    ARRAY_EACH (gap, &later->gaps)
+        add_gap(group, *gap);
+    if (later->facts.line_ms >= group->facts.line_ms)
+        join_facts(group, later);
+}
+
+/* Not every line gives a wait, so twice as many are kept as are needed. */
+void group_drop_old_moves(struct group *g)
+{
+    size_t from = g->moves.count;
+
+    for (int lines = 0; from > 0 && lines < 2 * GROUP_PACE_SAMPLES;)
+        lines += g->moves.items[--from].begins_line;
+    if (from == 0)
+        return;
+    g->moves.count -= from;
+    memmove(g->moves.items, g->moves.items + from, g->moves.count * sizeof(*g->moves.items));
 }
 
 void group_learn_waits(struct group *g, group_waiting_since *find, void *self)

@@ -125,6 +125,14 @@ const struct status *statuses_get(struct statuses *s, const struct topic *topic,
     return status;
 }
 
+void statuses_skip(struct statuses *s)
+{
+    struct status *status = arena_alloc(&s->by_name.arena, sizeof(*status));
+
+    *array_add(&s->all) = status;
+    *status = (struct status){.number = (int)s->all.count, .name = "", .step_name = ""};
+}
+
 const struct status *statuses_at(const struct statuses *s, int64_t number)
 {
     return number > 0 && (uint64_t)number <= s->all.count ? s->all.items[number - 1] : NULL;

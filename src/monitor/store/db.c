@@ -1,7 +1,6 @@
-#include "monitor/store/db.h"
+#include "monitor/store/db_internal.h"
 
 #include <math.h>
-#include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -33,7 +32,7 @@ void db_fail(struct db *db, enum db_error error, const char *why)
 }
 
 /* A statement of ours can only be wrong if the tables are not as we have made them. */
-static bool check(struct db *db, int code)
+bool db_check(struct db *db, int code)
 {
     int kind = code & 0xff;
     bool is_wrong = !db->runs_foreign && (kind == SQLITE_ERROR || kind == SQLITE_CONSTRAINT);
@@ -68,7 +67,7 @@ static void use_write_ahead_log(struct db *db)
         if (code == SQLITE_BUSY)
             sqlite3_sleep(1);
     }
-    check(db, code);
+    db_check(db, code);
 }
 
 /* A read-only container has none of these folders, and SQLite would find out only when its cache is
@@ -90,9 +89,9 @@ void db_open(struct db *db, const char *path)
     /* Counting the memory takes a lock for each allocation. */
     sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
     *db = (struct db){0};
-    if (!check(db, sqlite3_open_v2(*path || has_folder ? path : ":memory:", &db->handle,
-                                   SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX,
-                                   NULL)))
+    if (!db_check(db, sqlite3_open_v2(
+                          *path || has_folder ? path : ":memory:", &db->handle,
+                          SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, NULL)))
         return;
     sqlite3_busy_timeout(db->handle, READING_MS);
     db_script(db, settings);
@@ -102,7 +101,8 @@ void db_open(struct db *db, const char *path)
         db_script(db, memory_limit);
     if (*path && !db->error)
         use_write_ahead_log(db);
-    check(db, sqlite3_create_collation(db->handle, "version", SQLITE_UTF8, NULL, compare_versions));
+    db_check(db,
+             sqlite3_create_collation(db->handle, "version", SQLITE_UTF8, NULL, compare_versions));
 }
 
 void db_close(struct db *db)
@@ -117,7 +117,7 @@ void db_close(struct db *db)
 void db_script(struct db *db, const char *sql)
 {
     if (!db->error)
-        check(db, sqlite3_exec(db->handle, sql, NULL, NULL, NULL));
+        db_check(db, sqlite3_exec(db->handle, sql, NULL, NULL, NULL));
 }
 
 bool db_begin(struct db *db, bool writes)
@@ -129,7 +129,7 @@ bool db_begin(struct db *db, bool writes)
     sqlite3_busy_timeout(db->handle, writes ? 0 : READING_MS);
     code = sqlite3_exec(db->handle, writes ? "BEGIN IMMEDIATE" : "BEGIN", NULL, NULL, NULL);
     sqlite3_busy_timeout(db->handle, READING_MS);
-    return code != SQLITE_BUSY && check(db, code);
+    return code != SQLITE_BUSY && db_check(db, code);
 }
 
 static void reset_statements(struct db *db)
@@ -177,7 +177,7 @@ static int bind(sqlite3_stmt *s, int i, const struct db_value *v)
 static struct db_rows bind_all(struct db *db, sqlite3_stmt *s, const struct db_value *values)
 {
     for (int i = sqlite3_bind_parameter_count(s); i > 0; i--)
-        check(db, bind(s, i, &values[i]));
+        db_check(db, bind(s, i, &values[i]));
     return (struct db_rows){.db = db, .statement = s};
 }
 
@@ -188,7 +188,7 @@ struct db_rows db_rows_of(struct db *db, const char *sql, const struct db_value 
     if (*s)
         sqlite3_reset(*s);
     else if (!db->error)
-        check(db, sqlite3_prepare_v3(db->handle, sql, -1, SQLITE_PREPARE_PERSISTENT, s, NULL));
+        db_check(db, sqlite3_prepare_v3(db->handle, sql, -1, SQLITE_PREPARE_PERSISTENT, s, NULL));
     return bind_all(db, *s, values);
 }
 
@@ -197,7 +197,7 @@ struct db_rows db_select_once(struct db *db, const char *sql, const struct db_va
     sqlite3_stmt *s = NULL;
 
     if (!db->error)
-        check(db, sqlite3_prepare_v2(db->handle, sql, -1, &s, NULL));
+        db_check(db, sqlite3_prepare_v2(db->handle, sql, -1, &s, NULL));
     return bind_all(db, s, values);
 }
 
@@ -215,7 +215,7 @@ bool db_next(struct db_rows *rows)
     int code = rows->db->error ? SQLITE_DONE : sqlite3_step(rows->statement);
 
     rows->column = 0;
-    return check(rows->db, code) && code == SQLITE_ROW;
+    return db_check(rows->db, code) && code == SQLITE_ROW;
 }
 
 int64_t db_first(struct db_rows rows)
@@ -229,6 +229,11 @@ int64_t db_first(struct db_rows rows)
 int64_t db_inserted(const struct db *db)
 {
     return sqlite3_last_insert_rowid(db->handle);
+}
+
+bool db_has_changed(const struct db *db)
+{
+    return !db->error && sqlite3_changes(db->handle) > 0;
 }
 
 /* ---- columns ---- */
@@ -287,23 +292,27 @@ const char *db_column_name(const struct db_rows *rows, int column)
 
 /* ---- functions, and the user's queries ---- */
 
-static void call(sqlite3_context *context, int count, sqlite3_value **arguments)
+void db_set_result(sqlite3_context *context, struct db_value v)
 {
-    const struct db_function *f = sqlite3_user_data(context);
-    struct db_value v = f->call(f->self, sqlite3_value_int64(arguments[0]));
-
-    (void)count;
     if (v.kind == DB_INTEGER)
         sqlite3_result_int64(context, v.integer);
     if (v.kind == DB_STRING)
         sqlite3_result_text(context, v.data, -1, SQLITE_TRANSIENT);
 }
 
+static void call(sqlite3_context *context, int count, sqlite3_value **arguments)
+{
+    const struct db_function *f = sqlite3_user_data(context);
+
+    (void)count;
+    db_set_result(context, f->call(f->self, sqlite3_value_int64(arguments[0])));
+}
+
 void db_add_function(struct db *db, const struct db_function *f)
 {
     if (!db->error)
-        check(db, sqlite3_create_function(db->handle, f->name, 1, SQLITE_UTF8, (void *)(uintptr_t)f,
-                                          call, NULL, NULL));
+        db_check(db, sqlite3_create_function(db->handle, f->name, 1, SQLITE_UTF8,
+                                             (void *)(uintptr_t)f, call, NULL, NULL));
 }
 
 static int allow_reading(void *self, int action, const char *a, const char *b, const char *c,
@@ -337,7 +346,7 @@ struct db_rows db_select_foreign(struct db *db, const char *sql)
     code = sqlite3_prepare_v2(db->handle, sql, -1, &rows.statement, &rest);
     if (code == SQLITE_AUTH || (code == SQLITE_OK && !sqlite3_stmt_readonly(rows.statement)))
         db_fail(db, DB_FAILED, "only SELECT is allowed");
-    else if (check(db, code) && !rows.statement)
+    else if (db_check(db, code) && !rows.statement)
         db_fail(db, DB_FAILED, "the query is empty");
     else if (!db->error && (sqlite3_prepare_v2(db->handle, rest, -1, &second, NULL) || second))
         db_fail(db, DB_FAILED, "only one statement is allowed");

@@ -78,6 +78,8 @@ void store_free(struct store *s)
     free(s->journal_rows.items);
     free(s->files.items);
     free(s->changes.items);
+    free(s->unsaved_packs.items);
+    free(s->unsaved_records.items);
     story_release(&s->story);
     actions_release(&s->catalog.dismissals);
     actions_release(&s->catalog.actions);
@@ -132,6 +134,7 @@ static void open_db(struct store *s)
     }
     db_open(&s->db, s->status.path ? s->path : "");
     store_list_add_functions(s);
+    store_lines_add_table(s);
 }
 
 static void recover(struct store *s)
@@ -176,6 +179,17 @@ bool store_begin(struct store *s, bool writes)
 }
 
 /* ---- a round ---- */
+
+void store_doubt(struct store *s)
+{
+    s->status.is_complete = false;
+}
+
+void store_save(struct store *s)
+{
+    store_lines_save(s);
+    store_catalog_save(s);
+}
 
 static uint64_t signature_of_journals(const struct store *s)
 {
@@ -245,8 +259,7 @@ static bool work(struct store *s)
         begin_round(s);
     if (!store_read(s) || !store_match(s))
         return false;
-    store_catalog_save(s);
-    store_catalog_compare(s);
+    store_changes_find(s);
     if (s->round_orders == 0)
         s->round_orders = db_number(&s->db, "SELECT count(*) FROM stale", );
     s->status.is_complete &= s->round_orders <= MOMENT_ORDERS;
@@ -312,8 +325,7 @@ bool store_update(struct store *s, int64_t slice_ms)
     s->deadline_ms = now_ms + slice_ms;
     story_reset(&s->story); /* store_find_failure leaves its facts there */
     is_done = work(s);
-    store_catalog_save(s);
-    hash_table_release(&s->recent_orders);
+    store_save(s);
     store_set_state(&s->db, "is_partial", !is_done && !s->status.is_complete);
     is_done &= db_end(&s->db);
     s->status.is_complete |= is_done;

@@ -12,6 +12,7 @@
 
 void store_catalog_release(struct store *s)
 {
+    store_chapter_release(s);
     statuses_release(&s->catalog.statuses);
     groups_release(&s->catalog.groups);
     topics_release(&s->catalog.topics);
@@ -126,14 +127,15 @@ static void load_topics(struct store *s)
     }
 }
 
-static void load_groups(struct store *s)
+void store_catalog_load_groups(struct store *s, int64_t file, struct groups *out)
 {
-    struct db_rows rows =
-        db_select(&s->db, "SELECT name, facts, topics, positions, gaps FROM groups", );
+    struct db_rows rows = db_select(
+        &s->db, "SELECT name, facts, topics, positions, gaps, moves FROM groups WHERE file = ?",
+        DB_INT(file));
 
     while (db_next(&rows)) {
         const char *name = db_text(&rows);
-        struct group *g = groups_get(&s->catalog.groups, name ? name : "");
+        struct group *g = groups_get(out, name ? name : "");
 
         if (!expect(s, g->facts.line_ms == 0))
             return;
@@ -141,9 +143,12 @@ static void load_groups(struct store *s)
         UNPACK_ARRAY(&rows, &g->topics);
         UNPACK_ARRAY(&rows, &g->positions);
         UNPACK_ARRAY(&rows, &g->gaps);
+        UNPACK_ARRAY(&rows, &g->moves);
         ARRAY_EACH (t, &g->topics)
             expect(s, topic_at(s, t->topic));
     }
+    if (s->db.error)
+        groups_release(out);
 }
 
 static void load_statuses(struct store *s)
@@ -155,7 +160,10 @@ static void load_statuses(struct store *s)
         const struct topic *topic = topic_at(s, db_int(&rows));
         const char *name = db_text(&rows);
 
-        expect(s, status_number(statuses_get(&s->catalog.statuses, topic, name ? name : "")) == n);
+        if (name)
+            expect(s, status_number(statuses_get(&s->catalog.statuses, topic, name)) == n);
+        else
+            statuses_skip(&s->catalog.statuses);
     }
     s->saved_statuses = s->catalog.statuses.all.count;
 }
@@ -165,9 +173,10 @@ void store_catalog_load(struct store *s)
     store_catalog_release(s);
     load_journals(s);
     load_topics(s);
-    load_groups(s);
+    store_catalog_load_groups(s, ALL_FILES, &s->catalog.groups);
     load_statuses(s);
     s->has_settled = store_state(&s->db, "has_settled");
+    s->has_values = store_state(&s->db, "has_values");
     if (s->db.error)
         store_catalog_release(s);
 }
@@ -190,27 +199,34 @@ static void save_log(struct store *s, struct partition_log *log)
 }
 
 /* The store may have later lines, so a record counts only if its line is older than the move. */
-static int64_t find_waiting_since(void *db, const struct group_move *move)
+static int64_t find_waiting_since(void *store, const struct group_move *move)
 {
-    int64_t since_ms = db_number(db,
-                                 "SELECT " WAITING_SINCE " FROM lines INDEXED BY records"
-                                 " WHERE kind = 1 AND log = ? AND offset >= ? AND offset < ?"
-                                 " AND record_ms + read_after < ? ORDER BY offset LIMIT 1",
-                                 DB_INT(move->log->number), DB_INT(move->from), DB_INT(move->to),
-                                 DB_INT(move->at_ms));
+    LOCAL_RECORDS records = {store, move->log, .from = move->from, .to = move->to};
 
-    return since_ms ? since_ms : -1;
+    for (const struct stored_record *r; (r = store_records_next(&records));)
+        if (r->line_ms < move->at_ms)
+            return stored_record_since_ms(r);
+    return -1;
 }
 
-static void save_group(struct store *s, struct group *g)
+/* A chapter keeps its moves, since their waits also depend on the records of other files. */
+void store_catalog_save_groups(struct store *s, int64_t file, const struct groups *groups)
 {
-    LOCAL_STRBUF facts = {0}, topics = {0}, positions = {0}, gaps = {0};
+    ARRAY_EACH (each, &groups->all) {
+        LOCAL_STRBUF facts = {0}, topics = {0}, positions = {0}, gaps = {0}, moves = {0};
+        struct group *g = *each;
 
-    group_learn_waits(g, find_waiting_since, &s->db);
-    db_run(&s->db, "REPLACE INTO groups VALUES (?, ?, ?, ?, ?)", DB_TEXT(g->name),
-           pack(&facts, &g->facts, sizeof(g->facts)), PACK_ARRAY(&topics, &g->topics),
-           PACK_ARRAY(&positions, &g->positions), PACK_ARRAY(&gaps, &g->gaps));
-    g->is_changed = false;
+        if (!g->is_changed)
+            continue;
+        if (file == ALL_FILES)
+            group_learn_waits(g, find_waiting_since, s);
+        group_drop_old_moves(g);
+        db_run(&s->db, "REPLACE INTO groups VALUES (?, ?, ?, ?, ?, ?, ?)", DB_INT(file),
+               DB_TEXT(g->name), pack(&facts, &g->facts, sizeof(g->facts)),
+               PACK_ARRAY(&topics, &g->topics), PACK_ARRAY(&positions, &g->positions),
+               PACK_ARRAY(&gaps, &g->gaps), PACK_ARRAY(&moves, &g->moves));
+        g->is_changed = false;
+    }
 }
 
 void store_catalog_save(struct store *s)
@@ -228,14 +244,12 @@ void store_catalog_save(struct store *s)
     }
     ARRAY_EACH (log, &c->topics.logs)
         save_log(s, *log);
-    ARRAY_EACH (g, &c->groups.all) {
-        if ((*g)->is_changed)
-            save_group(s, *g);
-    }
+    store_catalog_save_groups(s, ALL_FILES, &c->groups);
+    store_chapter_save(s);
     for (; s->saved_statuses < c->statuses.all.count; s->saved_statuses++) {
         const struct status *status = c->statuses.all.items[s->saved_statuses];
 
-        db_run(&s->db, "INSERT INTO statuses VALUES (?, ?, ?)", DB_INT(status->number),
+        db_run(&s->db, "INSERT INTO statuses VALUES (?, ?, ?, NULL)", DB_INT(status->number),
                DB_INT(status->topic ? status->topic->number : -1), DB_TEXT(status->name));
     }
 }
@@ -259,69 +273,4 @@ void store_catalog_add_journals(struct store *s)
     }
     arena_reset(&s->journal_texts);
     load_journals(s);
-}
-
-/* ---- what all orders depend on ---- */
-
-static uint64_t add_text(uint64_t hash, const char *text)
-{
-    return stable_hash(hash, text ? text : "", text ? strlen(text) : 0);
-}
-
-static uint64_t hash_of_rules(const struct catalog *c)
-{
-    uint64_t sum = 0;
-
-    ARRAY_EACH (t, &c->topics.all) {
-        const struct topic_rules *r = topic_rules_of(*t);
-        uint64_t hash = 4 * (uint64_t)r->rank + 2 * (uint64_t)r->has_final + r->sets_no_status;
-
-        sum +=
-            r->rank ? add_text(add_text(add_text(hash, (*t)->facts.name), r->status), r->final) : 0;
-    }
-    return sum;
-}
-
-/* Of all that the copies of an order depend on, except the commits. It is a sum, so the order of
- * the groups does not matter. */
-static uint64_t hash_of_services(const struct store *s)
-{
-    const struct catalog *c = &s->catalog;
-    uint64_t sum = c->topics.logs.count;
-
-    ARRAY_EACH (each, &c->topics.all) {
-        const struct topic_facts *t = &(*each)->facts;
-
-        sum += add_text(add_text(t->has_orders + 2U * t->has_copies + 4U * t->is_dropped, t->name),
-                        t->source);
-    }
-    ARRAY_EACH (g, &c->groups.all) {
-        uint64_t hash = add_text((*g)->facts.is_denied + 2U * (*g)->facts.end, (*g)->name);
-
-        hash = add_text(hash, (*g)->facts.replaced_by);
-
-        ARRAY_EACH (t, &(*g)->topics)
-            hash = stable_hash_number(hash + 2 * (uint64_t)t->is_left +
-                                      !group_reads(*g, c->topics.all.items[t->topic]));
-        sum += hash;
-    }
-    for (size_t i = 0; i < s->journal_rows.count; i++)
-        sum += add_text(i, s->journal_rows.items[i].group);
-    return sum;
-}
-
-void store_catalog_compare(struct store *s)
-{
-    uint64_t actions = store_actions_read(s);
-
-    if (store_set_state(&s->db, "rules", hash_of_rules(&s->catalog))) {
-        s->status.is_complete = false;
-        statuses_judge(&s->catalog.statuses);
-        store_schema_clear_derived(&s->db);
-    }
-    if (store_set_state(&s->db, "services", hash_of_services(s) + actions))
-        db_script(&s->db, "INSERT OR IGNORE INTO stale SELECT order_n FROM watched;"
-                          "INSERT OR IGNORE INTO stale SELECT order_n FROM refusal_rows;"
-                          "INSERT OR IGNORE INTO stale SELECT order_n FROM lines"
-                          " WHERE kind = 2 AND n IN (SELECT line FROM guests)");
 }

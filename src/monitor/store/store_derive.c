@@ -280,24 +280,38 @@ static void save_order(struct store *s, int64_t order, struct strbuf *past, cons
            DB_TEXT(names));
 }
 
-static void derive(struct store *s, int64_t order, struct strbuf *past, struct strbuf *names)
+/* Returns what store_lines_story does. */
+static int derive_order(struct store *s, int64_t order, bool has_row, struct strbuf *past,
+                        struct strbuf *names)
 {
-    const char *old_names = take_back(s, order);
+    const char *old_names = has_row ? take_back(s, order) : "";
+    int shops = store_lines_story(s, order, 0, &s->story);
 
     strbuf_reset(names);
-    if (store_lines_story(s, order, 0, &s->story)) {
-        if (s->story.id)
-            write_names(&s->story, names);
+    if (shops > 0 && s->story.id)
+        write_names(&s->story, names);
+    if (shops > 0)
         save_order(s, order, past, strbuf_text(names));
-    } else {
+    else
         db_run(&s->db, "DELETE FROM order_rows WHERE n = ?", DB_INT(order));
-        db_run(&s->db, "DELETE FROM ids WHERE n = ?", DB_INT(order));
-    }
     if (strcmp(old_names, strbuf_text(names)) != 0) {
         change_names(s, order, old_names, false);
         change_names(s, order, strbuf_text(names), true);
     }
     story_reset(&s->story);
+    return shops;
+}
+
+static void derive_id(struct store *s, int64_t id, struct strbuf *past, struct strbuf *names)
+{
+    int64_t rows = db_number(&s->db, "SELECT count(*) FROM order_rows WHERE n >= ? AND n < ?",
+                             DB_INT(id), DB_INT(id + SHOPS_MAX));
+    int shops = derive_order(s, id, rows > 0, past, names);
+
+    for (int shop = 1; shop < shops || shop < rows; shop++)
+        derive_order(s, id + shop, shop < rows, past, names);
+    if (shops == 0)
+        db_run(&s->db, "DELETE FROM ids WHERE n = ?", DB_INT(id));
 }
 
 bool store_derive(struct store *s)
@@ -314,7 +328,7 @@ bool store_derive(struct store *s)
         for (count = 0; db_next(&rows); count++)
             orders[count] = db_int(&rows);
         for (size_t i = 0; i < count; i++)
-            derive(s, orders[i], &past, &names);
+            derive_id(s, ORDER_ID(orders[i]), &past, &names);
         if (count > 0)
             db_run(&s->db, "DELETE FROM stale WHERE n <= ?", DB_INT(orders[count - 1]));
         s->done_orders += (int64_t)count;

@@ -13,7 +13,8 @@
 #include "base/stable_hash.h"
 #include "journal/state_file.h"
 
-#define HEAD_BYTES 4096
+#define HEAD_BYTES    4096
+#define JUST_BEGUN_MS 10000
 
 /* A file of a journal as it is now. */
 struct listed {
@@ -42,7 +43,7 @@ static void load_rows(struct store *s)
     struct db_rows rows =
         db_select(&s->db,
                   "SELECT n, journal, first_ms, head, stamp, shape, is_packed, is_read,"
-                  " is_trace, read_to, groups_to, mark_at, mark_len, mark FROM files", );
+                  " is_trace, read_to, mark_at, mark_len, mark FROM files", );
 
     s->files.count = 0;
     while (db_next(&rows)) {
@@ -58,7 +59,6 @@ static void load_rows(struct store *s)
         f->is_read = db_int(&rows);
         f->is_trace = db_int(&rows);
         f->read_to = db_int(&rows);
-        f->groups_to = db_int(&rows);
         f->mark_at = db_int(&rows);
         f->mark_len = db_int(&rows) % (MARK_BYTES + 1);
         f->mark = (uint64_t)db_int(&rows);
@@ -69,63 +69,56 @@ void store_files_save(struct store *s, const struct store_file *f)
 {
     db_run(&s->db,
            "UPDATE files SET journal = ?, first_ms = ?, head = ?, stamp = ?, shape = ?,"
-           " is_packed = ?, is_read = ?, is_trace = ?, read_to = ?, groups_to = ?, mark_at = ?,"
+           " is_packed = ?, is_read = ?, is_trace = ?, read_to = ?, mark_at = ?,"
            " mark_len = ?, mark = ? WHERE n = ?",
            DB_INT(f->journal), DB_INT(f->first_ms), DB_INT(f->head), DB_INT(f->stamp),
            DB_INT(f->shape), DB_INT(f->is_packed), DB_INT(f->is_read), DB_INT(f->is_trace),
-           DB_INT(f->read_to), DB_INT(f->groups_to), DB_INT(f->mark_at), DB_INT(f->mark_len),
-           DB_INT(f->mark), DB_INT(f->number));
+           DB_INT(f->read_to), DB_INT(f->mark_at), DB_INT(f->mark_len), DB_INT(f->mark),
+           DB_INT(f->number));
 }
 
-/* What is known of the topics comes from the newest lines, which only a later file makes up for. */
+/* The logs, and which topics can be read, follow from the newest lines. No chapter has that. */
 static bool needs_new_start(const struct store *s, const struct store_file *gone)
 {
-    bool has_later = false;
-
     ARRAY_EACH (f, &s->files) {
-        if (f == gone || f->journal != gone->journal || !f->file)
-            continue;
-        if (f->first_ms <= gone->first_ms)
-            return gone->is_trace;
-        has_later = true;
+        if (f != gone && f->journal == gone->journal && f->file && f->first_ms >= gone->first_ms)
+            return false;
     }
-    return gone->is_trace && !has_later;
+    return gone->is_trace;
 }
 
-/* The habits of a group come from all its lines in their order, so no line can be taken back. */
-static void learn_groups_again(struct store *s)
+static void drop_rows(struct store *s, int64_t file)
 {
-    db_script(&s->db, "DELETE FROM groups; UPDATE logs SET first = 0;"
-                      "UPDATE files SET groups_to = 0, is_read = 0 WHERE is_trace");
+    static const char *const steps[] = {
+        "INSERT OR IGNORE INTO stale SELECT order_n FROM packs WHERE line >= ? AND line < ?",
+        "DELETE FROM packs WHERE line >= ? AND line < ?",
+        "DELETE FROM records WHERE line >= ? AND line < ?",
+        "DELETE FROM failures WHERE line >= ? AND line < ?",
+        "DELETE FROM guests WHERE line >= ? AND line < ?",
+        "DELETE FROM clues WHERE line >= ? AND line < ?",
+        "DELETE FROM by_value WHERE line >= ? AND line < ?",
+        "DELETE FROM headings WHERE line >= ? AND line < ?",
+        "DELETE FROM points WHERE line >= ? AND line < ?",
+    };
+
+    for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++)
+        db_run(&s->db, steps[i], LINES_OF(file));
+    db_run(&s->db, "DELETE FROM files WHERE n = ?", DB_INT(file));
+    store_chapters_drop(s, file);
+    db_script(&s->db, "INSERT OR IGNORE INTO unmatched SELECT kind, line FROM guests"
+                      " CROSS JOIN packs USING (line) WHERE +order_n IN stale;"
+                      "DELETE FROM watched WHERE order_n IN stale");
 }
 
 void store_files_drop(struct store *s, struct store_file *f)
 {
-    static const char *const steps[] = {
-        "INSERT OR IGNORE INTO stale SELECT order_n FROM lines WHERE n >= ?1 AND n < ?2",
-        "DELETE FROM lines WHERE n >= ?1 AND n < ?2",
-        "DELETE FROM details WHERE line >= ?1 AND line < ?2",
-        "DELETE FROM guests WHERE line >= ?1 AND line < ?2",
-        "DELETE FROM clues WHERE line >= ?1 AND line < ?2",
-        "DELETE FROM points WHERE line >= ?1 AND line < ?2",
-    };
-
-    s->status.is_complete = false;
-    store_catalog_save(s);
+    store_save(s);
     if (needs_new_start(s, f)) {
         store_schema_clear(&s->db);
+        store_doubt(s);
     } else {
-        for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++)
-            db_run(&s->db, steps[i], DB_INT(LINE_NUMBER(f->number, 0)),
-                   DB_INT(LINE_NUMBER(f->number + 1, 0)));
-        db_run(&s->db, "DELETE FROM files WHERE n = ?", DB_INT(f->number));
-        if (f->is_trace)
-            learn_groups_again(s);
-        db_script(&s->db, "INSERT OR IGNORE INTO unmatched SELECT kind, n FROM lines"
-                          " WHERE n IN (SELECT line FROM guests) AND +order_n IN stale;"
-                          "DELETE FROM watched WHERE order_n IN stale");
+        drop_rows(s, f->number);
     }
-    hash_table_release(&s->recent_orders);
     store_catalog_load(s);
 }
 
@@ -240,23 +233,32 @@ static struct store_file *find_gone(struct store *s)
     return oldest;
 }
 
+/* A file that a rotation has just begun only continues the history. Any other new file has lines that
+ * the answers should have had. */
+static void add_row(struct store *s, struct store_file *f)
+{
+    db_run(&s->db, "INSERT INTO files DEFAULT VALUES", );
+    f->number = db_inserted(&s->db);
+    *array_add(&s->files) = *f;
+    store_files_save(s, f);
+    store_set_state(&s->db, "summed_up", 0);
+    if (f->first_ms < clock_wall_ms(s->options.clock) - JUST_BEGUN_MS)
+        store_doubt(s);
+}
+
 static void take_file(struct store *s, struct listed *l)
 {
     struct store_file *row = s->files.items;
 
     if (!l->has_row) {
-        db_run(&s->db, "INSERT INTO files DEFAULT VALUES", );
-        l->now.number = db_inserted(&s->db);
-        *array_add(&s->files) = l->now;
-        store_files_save(s, &l->now);
+        add_row(s, &l->now);
         return;
     }
     while (row->file != l->now.file)
         row++;
     if (row->stamp == l->now.stamp)
         return;
-    db_run(&s->db, "DELETE FROM points WHERE line >= ? AND line < ?",
-           DB_INT(LINE_NUMBER(row->number, 0)), DB_INT(LINE_NUMBER(row->number + 1, 0)));
+    db_run(&s->db, "DELETE FROM points WHERE line >= ? AND line < ?", LINES_OF(row->number));
     row->stamp = l->now.stamp;
     row->shape = l->now.shape;
     row->is_packed = l->now.is_packed;
@@ -311,7 +313,7 @@ int64_t store_files_unread(const struct store *s)
         if (s->text && s->text_file == f->number)
             bytes -= line_file_position(s->text);
         else if (!f->is_packed)
-            bytes -= f->groups_to;
+            bytes -= f->read_to;
     }
     return bytes;
 }

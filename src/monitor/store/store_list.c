@@ -3,7 +3,6 @@
 
 #include "monitor/store/store_internal.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -48,6 +47,16 @@ static struct db_value status_deadline(void *self, int64_t status)
     return DB_INT(limit_ms ? s->now_ms - limit_ms : INT64_MIN);
 }
 
+static void list_numbers(void *self, const void *bytes, size_t len, struct db_cells *out)
+{
+    (void)self;
+    for (struct unpacker u = unpack_begin(bytes, len); unpack_has_more(&u);) {
+        int64_t number = unpack_number(&u);
+
+        db_add_row(out, DB_INT(number));
+    }
+}
+
 void store_list_add_functions(struct store *s)
 {
     s->functions[0] = (struct db_function){"status_name", status_name, s};
@@ -55,6 +64,7 @@ void store_list_add_functions(struct store *s)
     s->functions[2] = (struct db_function){"status_deadline", status_deadline, s};
     for (size_t i = 0; i < sizeof(s->functions) / sizeof(*s->functions); i++)
         db_add_function(&s->db, &s->functions[i]);
+    db_add_table(&s->db, "numbers_in", "n INT", list_numbers, NULL);
 }
 
 /* ---- conditions ---- */
@@ -115,31 +125,18 @@ static void add_statuses(struct query *q)
 
 static void add_waiting(struct query *q)
 {
-    const struct catalog *c = &q->store->catalog;
-    const struct group *g = groups_find(&c->groups, q->list->waits_for);
+    LOCAL_STRBUF orders = {0};
 
-    strbuf_adds(&q->from, " AND o.n IN (WITH debts (log, offset, since) AS (VALUES (-1, 0, 0)");
-    ARRAY_EACH (log, &c->topics.logs) {
-        struct group_debt debt;
-
-        if (!g || !topic_is_traced((*log)->topic) || !group_reads(g, (*log)->topic))
-            continue;
-        debt = group_debt(g, *log);
-        strbuf_addf(&q->from, ", (%d, %" PRId64 ", %" PRId64 ")", (*log)->number, debt.waits_from,
-                    debt.since_ms);
-    }
-    strbuf_adds(&q->from, ") SELECT order_n FROM debts d CROSS JOIN lines l INDEXED BY records ON"
-                          " kind = 1 AND l.log = d.log AND l.offset >= d.offset"
-                          " AND record_ms >= since WHERE (l.log, l.offset) NOT IN"
-                          " (SELECT log, offset FROM overruled WHERE service = ?))");
-    *array_add(&q->values) = DB_TEXT(q->list->waits_for);
+    store_services_pack_waiting(q->store, q->list->waits_for, &orders);
+    add_condition(q, "o.n IN (SELECT n FROM numbers_in(?))",
+                  DB_BLOB(arena_strndup(q->arena, orders.data, orders.len), orders.len));
 }
 
 static void add_ids(struct query *q)
 {
     if (q->list->id_count == 0)
         return;
-    strbuf_adds(&q->from, " AND o.n IN (SELECT n FROM ids WHERE key IN (NULL");
+    strbuf_adds(&q->from, " AND o.n IN (SELECT o.n FROM " IDS_WITH_ORDERS " WHERE key IN (NULL");
     for (size_t i = 0; i < q->list->id_count; i++) {
         char *key = arena_alloc(q->arena, ORDER_ID_SIZE);
 

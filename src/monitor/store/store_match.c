@@ -43,12 +43,12 @@ static void leave_clue(struct store *s, uint64_t clue, bool is_host, const struc
 /* During a first reading, all guests are still waiting anyway. */
 static void call_guests(struct store *s, uint64_t clue)
 {
-    if (s->has_settled)
-        db_run(
-            &s->db,
-            "INSERT OR IGNORE INTO unmatched SELECT kind, n FROM clues CROSS JOIN lines ON n = line"
-            " WHERE clue = ? AND is_host = 0",
-            DB_INT(clue));
+    if (s->has_settled &&
+        db_number(&s->db, "SELECT 1 FROM clues WHERE clue = ? AND is_host = 0", DB_INT(clue)))
+        db_run(&s->db,
+               "INSERT OR IGNORE INTO unmatched SELECT kind, line FROM clues"
+               " CROSS JOIN guests USING (line) WHERE clue = ? AND is_host = 0",
+               DB_INT(clue));
 }
 
 static void call_copies(struct store *s, const struct fact *record)
@@ -66,7 +66,8 @@ static void add_host(struct store *s, uint64_t clue, const struct fact *f)
 static void add_guest(struct store *s, uint64_t clue, const struct fact *f, const char *key)
 {
     leave_clue(s, clue, false, f);
-    db_run(&s->db, "INSERT OR IGNORE INTO guests VALUES (?, ?)", DB_INT(f->line), DB_TEXT(key));
+    db_run(&s->db, "INSERT OR IGNORE INTO guests VALUES (?, ?, ?)", DB_INT(f->line),
+           DB_INT(f->kind), DB_TEXT(key));
     db_run(&s->db, "INSERT OR IGNORE INTO unmatched VALUES (?, ?)", DB_INT(f->kind),
            DB_INT(f->line));
 }
@@ -76,7 +77,8 @@ static bool has_only_part(const struct fact *f, const char *key)
     return f->kind != FACT_COPY && f->part && *key == ' ';
 }
 
-void store_match_note(struct store *s, const struct fact *f, const char *key)
+/* Returns true if the line is a guest. */
+static bool note_guest(struct store *s, const struct fact *f, const char *key)
 {
     if (f->kind == FACT_COPY) {
         const struct record_place *named = &f->detail->other;
@@ -86,23 +88,44 @@ void store_match_note(struct store *s, const struct fact *f, const char *key)
                       ? clue_of_numbers((uint64_t)named->partition, named->offset)
                       : f->value,
                   f, key);
-        return;
-    }
-    if (has_only_part(f, key)) {
+    } else if (has_only_part(f, key)) {
         add_guest(s, clue_of_part(f->part), f, key);
-    } else if (f->part) {
-        add_host(s, clue_of_part(f->part), f);
-    }
-    if (f->kind == FACT_RECORD) {
-        call_copies(s, f);
-        return;
-    }
-    if (fact_is(f, FACT_IS_REFUSAL) && fact_is(f, FACT_IS_UNREAD) && !has_only_part(f, key)) {
+    } else if (fact_is(f, FACT_IS_REFUSAL) && fact_is(f, FACT_IS_UNREAD)) {
         add_guest(s, clue_of_outcome(f), f, key);
         leave_clue(s, clue_of_numbers(f->value, -1), false, f);
+    } else {
+        return false;
     }
-    if (f->first_ms || fact_is(f, FACT_IS_REPLAY))
+    return true;
+}
+
+enum match_role store_match_note(struct store *s, const struct fact *f, const char *key)
+{
+    bool is_guest = note_guest(s, f, key);
+    bool hosts_part = f->kind != FACT_COPY && f->part && !has_only_part(f, key);
+    bool hosts_failure = f->kind == FACT_OUTCOME && (f->first_ms || fact_is(f, FACT_IS_REPLAY));
+
+    if (hosts_part)
+        add_host(s, clue_of_part(f->part), f);
+    if (hosts_failure)
         add_host(s, clue_of_outcome(f), f);
+    if (f->kind == FACT_RECORD)
+        call_copies(s, f);
+    return is_guest ? MATCH_GUEST : hosts_part || hosts_failure ? MATCH_HOST : MATCH_NONE;
+}
+
+static void index_values(struct store *s, int64_t first_line, int64_t last_line)
+{
+    db_run(&s->db,
+           "INSERT OR IGNORE INTO by_value SELECT value, record_ms, line"
+           " FROM packs, facts_in(facts) WHERE line BETWEEN ? AND ? AND kind = 1 ORDER BY value",
+           DB_INT(first_line), DB_INT(last_line));
+}
+
+void store_match_note_pack(struct store *s, int64_t line)
+{
+    if (s->has_values)
+        index_values(s, line, line);
 }
 
 void store_match_note_order(struct store *s, const char *key)
@@ -126,24 +149,28 @@ static void offer(struct choice *c, int64_t order, int fit, int64_t tie)
         *c = (struct choice){c->guest, c->own, order, fit, tie};
 }
 
-/* The rows have the order, and then the columns of a fact. */
-static void offer_rows(struct store *s, struct choice *c, struct db_rows rows)
+static void offer_fact(struct store *s, struct choice *c, int64_t order, const struct fact *f)
 {
     const struct fact *guest = c->guest;
 
+    if (guest->kind == FACT_COPY)
+        offer(c, order, fact_fit(guest, f, order == c->own, &s->catalog.topics), f->record_ms);
+    else if (guest->part && f->part && strcmp(guest->part, f->part) == 0)
+        offer(c, order, 1 + (f->log->topic == guest->log->topic),
+              -llabs(f->record_ms - guest->record_ms));
+    else if (f->line_ms >= guest->line_ms)
+        offer(c, order, fact_is_same_record(guest, f), f->line_ms);
+}
+
+/* The rows have the order and the facts of a pack. */
+static void offer_rows(struct store *s, struct choice *c, struct db_rows rows)
+{
     while (db_next(&rows)) {
         int64_t order = db_int(&rows);
-        const struct fact *f = store_lines_fact(s, &rows, &s->story.arena);
+        struct pack_reader pack = store_lines_open(s, &rows, &s->story.arena);
 
-        if (!f)
-            return;
-        if (guest->kind == FACT_COPY)
-            offer(c, order, fact_fit(guest, f, order == c->own, &s->catalog.topics), f->record_ms);
-        else if (guest->part && f->part && strcmp(guest->part, f->part) == 0)
-            offer(c, order, 1 + (f->log->topic == guest->log->topic),
-                  -llabs(f->record_ms - guest->record_ms));
-        else if (f->line_ms >= guest->line_ms)
-            offer(c, order, fact_is_same_record(guest, f), f->line_ms);
+        for (const struct fact *f; (f = store_lines_next(&pack));)
+            offer_fact(s, c, order, f);
     }
 }
 
@@ -151,9 +178,20 @@ static void offer_hosts(struct store *s, struct choice *c, uint64_t clue)
 {
     offer_rows(s, c,
                db_select(&s->db,
-                         "SELECT order_n, " FACT_COLUMNS " FROM clues CROSS JOIN lines ON n = line"
+                         "SELECT order_n, facts FROM clues CROSS JOIN packs USING (line)"
                          " WHERE clue = ? AND is_host = 1 ORDER BY line DESC LIMIT ?",
                          DB_INT(clue), DB_INT(STORY_NEAR)));
+}
+
+static void offer_named_record(struct store *s, struct choice *c, const struct partition_log *log)
+{
+    int64_t offset = c->guest->detail->other.offset;
+    LOCAL_RECORDS records = {s, log->number, .from = offset, .to = offset + 1, .has_repeats = true};
+
+    for (const struct stored_record *r; (r = store_records_next(&records));)
+        offer_rows(
+            s, c,
+            db_select(&s->db, "SELECT order_n, facts FROM packs WHERE line = ?", DB_INT(r->pack)));
 }
 
 static void offer_originals(struct store *s, struct choice *c)
@@ -164,24 +202,21 @@ static void offer_originals(struct store *s, struct choice *c)
     if (fact_names_place(copy, &s->catalog.topics)) {
         ARRAY_EACH (log, &source->logs) {
             if ((*log)->partition == copy->detail->other.partition)
-                offer_rows(s, c,
-                           db_select(&s->db,
-                                     "SELECT order_n, " FACT_COLUMNS " FROM lines"
-                                     " WHERE kind = 1 AND log = ? AND offset = ?",
-                                     DB_INT((*log)->number), DB_INT(copy->detail->other.offset)));
+                offer_named_record(s, c, *log);
         }
         return;
     }
     /* Without a known source, its id may have been read by the format of another topic. */
     if (!copy->value || (source && !fact_is(copy, FACT_IS_UNREAD)))
         return;
-    /* Few shops have such copies, so the others do without this index. */
-    db_run(&s->db,
-           "CREATE INDEX IF NOT EXISTS by_value ON lines (value, record_ms) WHERE kind = 1", );
+    /* Few shops have such copies, so the others do without this table. */
+    if (store_set_state(&s->db, "has_values", true))
+        index_values(s, 0, INT64_MAX);
+    s->has_values = true;
     offer_rows(s, c,
                db_select(&s->db,
-                         "SELECT order_n, " FACT_COLUMNS " FROM lines WHERE kind = 1 AND value = ?"
-                         " AND record_ms <= ? ORDER BY record_ms DESC LIMIT 20",
+                         "SELECT order_n, facts FROM by_value CROSS JOIN packs USING (line)"
+                         " WHERE value = ? AND record_ms <= ? ORDER BY record_ms DESC LIMIT 20",
                          DB_INT(copy->value), DB_INT(copy->record_ms + FACT_SKEW_MS)));
 }
 
@@ -201,15 +236,14 @@ static int64_t find_order(struct store *s, const struct fact *guest, const char 
         offer_hosts(s, &c, clue_of_outcome(guest));
         offer_hosts(s, &c, clue_of_numbers(guest->value, -1));
     }
-    return c.order ? c.order : store_lines_order(s, key, guest);
+    return c.order ? c.order : store_lines_order(s, key);
 }
 
 static void match(struct store *s, int64_t line)
 {
-    struct db_rows rows = db_select(&s->db,
-                                    "SELECT order_n, (SELECT key FROM guests WHERE line = ?1),"
-                                    " " FACT_COLUMNS " FROM lines WHERE n = ?1",
-                                    DB_INT(line));
+    struct db_rows rows = db_select(
+        &s->db, "SELECT order_n, key, facts FROM guests JOIN packs USING (line) WHERE line = ?",
+        DB_INT(line));
     const struct fact *guest;
     const char *key;
     int64_t before;
@@ -223,7 +257,7 @@ static void match(struct store *s, int64_t line)
     order = guest && key ? find_order(s, guest, key) : before;
     if (order == before)
         return;
-    db_run(&s->db, "UPDATE lines SET order_n = ? WHERE n = ?", DB_INT(order), DB_INT(line));
+    db_run(&s->db, "UPDATE packs SET order_n = ? WHERE line = ?", DB_INT(order), DB_INT(line));
     db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?), (?)", DB_INT(before), DB_INT(order));
     if (guest->kind == FACT_RECORD)
         call_copies(s, guest);
@@ -234,12 +268,12 @@ bool store_match(struct store *s)
 {
     int64_t line;
 
-    store_set_state(&s->db, "has_settled", true);
-    s->has_settled = true;
     while ((line = db_number(&s->db, "SELECT line FROM unmatched ORDER BY kind, line LIMIT 1", ))) {
         db_run(&s->db,
                "DELETE FROM unmatched WHERE line = ? AND kind = (SELECT min(kind) FROM unmatched)",
                DB_INT(line));
+        if (!s->has_settled)
+            s->has_settled = store_set_state(&s->db, "has_settled", true);
         match(s, line);
         arena_reset(&s->story.arena);
         if (!store_has_time(s))

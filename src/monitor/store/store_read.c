@@ -79,18 +79,12 @@ static bool take_line(struct store *s, struct store_file *f, const char *text, s
         return true;
     sums->first_ms = MIN(sums->first_ms, MAX(line.timestamp_ms, s->options.since_ms));
     sums->had_others |= line.elsewhere > 0;
-    store_lines_add(s, f, offset, &line);
+    if (line.kind == JOURNAL_STATE)
+        store_chapter_add_state(s, f, offset, &(struct fact_line){text, len, line});
+    if (line.kind == JOURNAL_MESSAGE)
+        store_lines_add(s, f, offset, &line);
+    arena_reset(&s->story.arena);
     return true;
-}
-
-static void take_group_again(struct store *s, struct store_file *f, const char *text, size_t len)
-{
-    static const char type[] = "\"trace.group\"";
-    struct journal_line line;
-
-    if (memmem(text, len, type, sizeof(type) - 1) && journal_line_parse(&line, text, len) == 0 &&
-        line.trace == TRACE_GROUP)
-        store_lines_add(s, f, s->text_offset, &line);
 }
 
 /* Takes the whole lines of the block. Returns false if the file is not the one that its row
@@ -107,8 +101,6 @@ static bool take_lines(struct store *s, struct store_file *f, struct file_sums *
         if (s->text_offset < f->read_to) {
             if (!is_as_before(f, text, len, s->text_offset))
                 return false;
-            if (s->text_offset >= f->groups_to)
-                take_group_again(s, f, text, len);
             continue;
         }
         sums->bad_lines += !take_line(s, f, text, len, s->text_offset, sums);
@@ -121,7 +113,6 @@ static bool take_lines(struct store *s, struct store_file *f, struct file_sums *
     if (last)
         set_mark(f, last, last_len, last_offset);
     f->read_to = MAX(f->read_to, s->text_offset);
-    f->groups_to = MAX(f->groups_to, s->text_offset);
     return true;
 }
 
@@ -136,7 +127,7 @@ static void take_rest(struct store *s, struct store_file *f, struct file_sums *s
         !take_line(s, f, r->text.data + r->taken, len, s->text_offset, sums))
         return;
     set_mark(f, r->text.data + r->taken, len, s->text_offset);
-    f->read_to = f->groups_to = f->mark_at;
+    f->read_to = f->mark_at;
 }
 
 static void note_point(struct store *s, const struct store_file *f)
@@ -159,9 +150,10 @@ static bool read_block(struct store *s, struct store_file *f)
     int rc;
 
     if (!s->text) {
-        s->text = open_at(s, f, f->groups_to, &s->text_offset);
+        s->text = open_at(s, f, f->read_to, &s->text_offset);
         s->text_file = f->number;
     }
+    store_chapter_open(s, f);
     left = f->file->st.st_size - line_file_position(s->text);
     if (f->is_packed)
         rc = line_file_read_to_point(s->text, BLOCK_BYTES, &e);
@@ -190,6 +182,7 @@ bool store_read(struct store *s)
         while (f->file && !f->is_read) {
             if (!read_block(s, f)) {
                 store_files_drop(s, f);
+                store_doubt(s);
                 store_files_release(s);
                 return false;
             }
@@ -201,6 +194,7 @@ bool store_read(struct store *s)
                 return false;
         }
     }
+    store_lines_save(s);
     return true;
 }
 

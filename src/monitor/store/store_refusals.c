@@ -106,25 +106,36 @@ static void read_orders(struct store *s, struct inbox *box)
     }
 }
 
+static int latest_first(const void *left, const void *right)
+{
+    const struct assumption *a = left;
+    const struct assumption *b = right;
+
+    return a->assumed_ms != b->assumed_ms ? COMPARE(b->assumed_ms, a->assumed_ms)
+                                          : COMPARE(b->record.offset, a->record.offset);
+}
+
 static void take_unconfirmed(struct store *s, struct inbox *box)
 {
-    struct db_rows rows =
-        db_select(&s->db,
-                  "SELECT o.id, t.name, topics.name, logs.part, l.offset, record_ms + read_after,"
-                  " d.error FROM unconfirmed u JOIN lines l ON l.n = u.line"
-                  " JOIN order_rows o ON o.n = u.order_n JOIN details d ON d.line = u.line"
-                  " JOIN logs ON logs.n = log JOIN topics ON topics.n = logs.topic"
-                  " LEFT JOIN statuses t ON t.n = l.status ORDER BY 6 DESC, 5 DESC", );
+    struct db_rows rows = db_select(&s->db,
+                                    "SELECT id, facts FROM unconfirmed u JOIN packs USING (line)"
+                                    " JOIN order_rows ON n = u.order_n", );
+    struct arena *arena = &box->arena;
 
     while (db_next(&rows)) {
-        struct assumption *a = array_add(&box->assumptions);
+        const char *id = db_keep(&rows, arena);
+        const struct fact *f = store_lines_fact(s, &rows, arena);
 
-        a->id = db_keep(&rows, &box->arena);
-        a->status = keep_or_empty(&rows, &box->arena);
-        a->record = load_place(&rows, &box->arena);
-        a->assumed_ms = db_int(&rows);
-        a->why = keep_or_empty(&rows, &box->arena);
+        if (f && f->detail)
+            *array_add(&box->assumptions) =
+                (struct assumption){.id = id,
+                                    .status = f->status ? arena_strdup(arena, f->status->name) : "",
+                                    .record = {arena_strdup(arena, f->log->topic->facts.name),
+                                               f->log->partition, f->offset},
+                                    .assumed_ms = f->line_ms,
+                                    .why = f->detail->error ? f->detail->error : ""};
     }
+    array_sort(&box->assumptions, latest_first);
 }
 
 void store_take_inbox(struct store *s, enum store_scope scope)
@@ -153,13 +164,15 @@ void store_take_inbox(struct store *s, enum store_scope scope)
 
 /* ---- for a redrive ---- */
 
-static const struct fact *find_in_story(struct store *s, int64_t order, int64_t line)
+static const struct fact *find_in_story(struct store *s, int64_t id, int64_t line)
 {
-    story_reset(&s->story);
-    store_lines_story(s, order, 0, &s->story);
-    ARRAY_EACH (f, &s->story.facts) {
-        if ((*f)->line == line && (*f)->refusal)
-            return *f;
+    for (int shop = 0, shops = 1; shop < shops; shop++) {
+        story_reset(&s->story);
+        shops = store_lines_story(s, id + shop, 0, &s->story);
+        ARRAY_EACH (f, &s->story.facts) {
+            if ((*f)->line == line && (*f)->refusal)
+                return *f;
+        }
     }
     return NULL;
 }
@@ -173,10 +186,10 @@ const struct fact *store_find_failure(struct store *s, const char *place, bool i
     if (!store_begin(s, false))
         return NULL;
     rows = db_select(&s->db,
-                     is_record ? "SELECT order_n, n FROM details JOIN lines ON n = line WHERE"
-                                 " record = ? AND record_ms + read_after >= ? ORDER BY n DESC"
-                               : "SELECT order_n, n FROM details JOIN lines ON n = line WHERE"
-                                 " letter = ? AND record_ms + read_after >= ? ORDER BY n DESC",
+                     is_record ? "SELECT order_n, line FROM failures JOIN packs USING (line) WHERE"
+                                 " record = ? AND line_ms >= ? ORDER BY line DESC"
+                               : "SELECT order_n, line FROM failures JOIN packs USING (line) WHERE"
+                                 " letter = ? AND line_ms >= ? ORDER BY line DESC",
                      DB_TEXT(place), DB_INT(since_ms));
     while (!found && db_next(&rows)) {
         int64_t order = db_int(&rows);

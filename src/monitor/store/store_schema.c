@@ -4,7 +4,7 @@
 #include "monitor/store/store_internal.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 5
+#define SCHEMA_VERSION 6
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -16,7 +16,7 @@ static const char facts[] =
 
     /* See struct store_file and struct file_sums. A number is never used twice. */
     "CREATE TABLE files (n INTEGER PRIMARY KEY AUTOINCREMENT, journal INT, first_ms INT, head INT,"
-    " stamp INT, shape INT, is_packed INT, is_read INT, is_trace INT, read_to INT, groups_to INT,"
+    " stamp INT, shape INT, is_packed INT, is_read INT, is_trace INT, read_to INT,"
     " mark_at INT, mark_len INT, mark INT, oldest_ms INT, bad_lines INT DEFAULT 0,"
     " had_others INT DEFAULT 0, problem TEXT);"
     /* Where reading can begin in a compressed file: see struct line_point. */
@@ -25,33 +25,34 @@ static const char facts[] =
     /* The catalog. */
     "CREATE TABLE topics (n INTEGER PRIMARY KEY, name TEXT, facts BLOB);"
     "CREATE TABLE logs (n INTEGER PRIMARY KEY, topic INT, part INT, epoch INT, first INT);"
-    "CREATE TABLE groups (name TEXT PRIMARY KEY, facts BLOB, topics BLOB, positions BLOB,"
-    " gaps BLOB);"
-    "CREATE TABLE statuses (n INTEGER PRIMARY KEY, topic INT, name TEXT);"
+    "CREATE TABLE groups (file INT, name TEXT, facts BLOB, topics BLOB, positions BLOB, gaps BLOB,"
+    " moves BLOB, PRIMARY KEY (file, name));"
+    /* `meaning` is what the status meant when the orders were derived: see store_changes.c. */
+    "CREATE TABLE statuses (n INTEGER PRIMARY KEY, topic INT, name TEXT, meaning INT);"
 
-    /* One row for each order, and for lines that have no id but belong together. A tracker's order
-     * has its topic and customer here, since two shops may use the same id. */
-    "CREATE TABLE ids (n INTEGER PRIMARY KEY, key TEXT, topic INT, customer TEXT);"
-    "CREATE INDEX ids_by_key ON ids (key);"
+    /* See store_chapters.c. */
+    "CREATE TABLE headings (line INTEGER PRIMARY KEY, text BLOB);"
+    "CREATE TABLE mentions (kind INT, n INT, file INT, count INT, PRIMARY KEY (kind, n, file))"
+    " WITHOUT ROWID;"
 
-    /* One row for each line about a record: see struct fact. Kind 1 is FACT_RECORD. The times of
-     * the line and of the order are stored as differences from that of the record, which are
-     * short. */
-    "CREATE TABLE lines (n INTEGER PRIMARY KEY, order_n INT, kind INT, flags INT, journal INT,"
-    " log INT, offset INT, read_after INT, record_ms INT, made_before INT, first_ms INT,"
-    " first_partition INT, first_offset INT, value INT, key INT, status INT, part TEXT,"
-    " customer TEXT, currency TEXT, total REAL, names TEXT, service TEXT);"
-    "CREATE INDEX lines_by_order ON lines (order_n);"
-    "CREATE INDEX records ON lines (log, offset, order_n, record_ms) WHERE kind = 1;"
+    /* One row for each id, and for lines that have no id but belong together. */
+    "CREATE TABLE ids (n INTEGER PRIMARY KEY, key TEXT UNIQUE);"
 
-    /* See struct fact_detail. A redrive finds a failure by one of the two places. */
-    "CREATE TABLE details (line INTEGER PRIMARY KEY, error TEXT, error_class TEXT, topic TEXT,"
-    " part INT, offset INT, source TEXT, service TEXT, letter TEXT, record TEXT);"
-    "CREATE INDEX details_by_letter ON details (letter) WHERE letter NOT NULL;"
-    "CREATE INDEX details_by_record ON details (record) WHERE record NOT NULL;"
+    /* See store_lines.c and store_records.c. */
+    "CREATE TABLE packs (line INTEGER PRIMARY KEY, order_n INT, facts BLOB);"
+    "CREATE INDEX packs_by_order ON packs (order_n);"
+    "CREATE TABLE records (line INTEGER PRIMARY KEY, log INT, span INT, packed BLOB);"
+    "CREATE INDEX records_by_span ON records (log, span);"
+
+    /* A redrive finds a failure by one of the two places. */
+    "CREATE TABLE failures (line INTEGER PRIMARY KEY, line_ms INT, letter TEXT, record TEXT);"
+    "CREATE INDEX failures_by_letter ON failures (letter) WHERE letter NOT NULL;"
+    "CREATE INDEX failures_by_record ON failures (record) WHERE record NOT NULL;"
 
     /* See store_match.c. */
-    "CREATE TABLE guests (line INTEGER PRIMARY KEY, key TEXT);"
+    "CREATE TABLE guests (line INTEGER PRIMARY KEY, kind INT, key TEXT);"
+    "CREATE TABLE by_value (value INT, record_ms INT, line INT,"
+    " PRIMARY KEY (value, record_ms, line)) WITHOUT ROWID;"
     "CREATE TABLE clues (clue INT, is_host INT, line INT, PRIMARY KEY (clue, is_host, line))"
     " WITHOUT ROWID;"
     "CREATE TABLE unmatched (kind INT, line INT, PRIMARY KEY (kind, line)) WITHOUT ROWID;"
@@ -97,20 +98,16 @@ void store_schema_create(struct db *db)
     db_script(db, derived);
 }
 
-void store_schema_clear_derived(struct db *db)
-{
-    db_script(db, "DELETE FROM order_rows; DELETE FROM names; DELETE FROM tallies;"
-                  "DELETE FROM refusal_rows; DELETE FROM unconfirmed; DELETE FROM overruled;"
-                  "DELETE FROM watched; INSERT OR IGNORE INTO stale SELECT n FROM ids");
-}
-
 void store_schema_clear(struct db *db)
 {
-    db_script(db, "DELETE FROM state; DELETE FROM files; DELETE FROM points; DELETE FROM topics;"
-                  "DELETE FROM logs; DELETE FROM groups; DELETE FROM statuses; DELETE FROM ids;"
-                  "DELETE FROM lines; DELETE FROM details; DELETE FROM guests; DELETE FROM clues;"
-                  "DELETE FROM unmatched; DELETE FROM stale");
-    store_schema_clear_derived(db);
+    struct db_rows rows = db_select(db,
+                                    "SELECT name FROM sqlite_master WHERE type = 'table'"
+                                    " AND name NOT IN ('journals', 'sqlite_sequence')", );
+    LOCAL_STRBUF script = {0};
+
+    while (db_next(&rows))
+        strbuf_addf(&script, "DELETE FROM %s;", db_text(&rows));
+    db_script(db, strbuf_text(&script));
 }
 
 int64_t store_state(struct db *db, const char *name)

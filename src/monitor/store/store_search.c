@@ -54,7 +54,7 @@ static void find_orders(struct store *s, struct search *out)
 
     fact_key_of(key, out->id);
     rows = db_select(&s->db,
-                     "SELECT n FROM ids JOIN order_rows USING (n) WHERE key = ?"
+                     "SELECT o.n FROM " IDS_WITH_ORDERS " WHERE key = ?"
                      " ORDER BY since_ms DESC",
                      DB_TEXT(key));
     while (db_next(&rows))

@@ -11,72 +11,114 @@
 
 /* ---- by the commits ---- */
 
-/* A bit for each order. */
+/* A bit for each id. */
 struct order_set {
     uint8_t *bits;
     int64_t size;
 };
 
+static struct order_set new_order_set(struct store *s)
+{
+    int64_t size = db_number(&s->db, "SELECT max(n) FROM ids", ) / SHOPS_MAX + 1;
+
+    size = MIN(MAX(size, 0), INT32_MAX);
+    return (struct order_set){mem_alloc((size_t)size / 8 + 1), size};
+}
+
 /* Returns true if the order is new. */
 static bool add_order(const struct order_set *set, int64_t order)
 {
-    uint8_t bit = (uint8_t)(1 << (order & 7));
+    int64_t at = order / SHOPS_MAX;
+    uint8_t bit = (uint8_t)(1 << (at & 7));
 
-    if (order < 0 || order >= set->size || set->bits[order / 8] & bit)
+    if (at < 0 || at >= set->size || set->bits[at / 8] & bit)
         return false;
-    set->bits[order / 8] |= bit;
+    set->bits[at / 8] |= bit;
     return true;
 }
 
 static int64_t count_records(struct store *s, const struct partition_log *log, int64_t from,
                              int64_t to, int64_t since_ms)
 {
-    if (from >= to)
-        return 0;
-    return db_number(&s->db,
-                     "SELECT count(DISTINCT offset) FROM lines INDEXED BY records WHERE kind = 1"
-                     " AND log = ? AND offset >= ? AND offset < ? AND record_ms >= ?",
-                     DB_INT(log->number), DB_INT(from), DB_INT(to), DB_INT(since_ms));
+    LOCAL_RECORDS records = {s, log->number, from, to, .since_ms = since_ms};
+    int64_t count = 0;
+
+    while (store_records_next(&records))
+        count++;
+    return count;
 }
 
-static void take_record(struct store *s, int64_t line, struct waiting_record *r)
-{
-    struct db_rows rows = db_select(&s->db,
-                                    "SELECT offset, record_ms, " WAITING_SINCE ", (SELECT id FROM"
-                                    " order_rows WHERE n = order_n) FROM lines WHERE n = ?",
-                                    DB_INT(line));
-    const char *id;
+/* Goes through the records of a log that wait for a service. */
+struct waiting {
+    struct record_cursor records;
+    struct db_rows copies; /* the offsets of which the service has made a copy, ascending */
+    int64_t copy;          /* the one that was read last */
+};
 
-    if (!db_next(&rows))
-        return;
-    r->offset = db_int(&rows);
-    r->time_ms = db_int(&rows);
-    r->since_ms = db_int(&rows);
-    id = db_text(&rows);
-    r->order = arena_strdup(&s->answers.services.arena, id ? id : "");
+static struct waiting begin_waiting(struct store *s, const struct group *g,
+                                    const struct partition_log *log)
+{
+    struct group_debt debt = group_debt(g, log);
+
+    return (struct waiting){
+        .records = {s, log->number, debt.waits_from, INT64_MAX, .since_ms = debt.since_ms},
+        .copies = db_select(&s->db,
+                            "SELECT offset FROM overruled WHERE service = ? AND log = ? ORDER BY 1",
+                            DB_TEXT(g->name), DB_INT(log->number)),
+        .copy = -1};
 }
 
 /* A record of which the service has made a copy does not wait for it, even above its commit. */
-static void take_waiting(struct store *s, struct service *v, const struct partition_log *log,
-                         struct group_debt debt, const struct order_set *orders)
+static const struct stored_record *next_waiting(struct waiting *w)
+{
+    for (const struct stored_record *r; (r = store_records_next(&w->records));) {
+        while (w->copy < r->offset)
+            w->copy = db_next(&w->copies) ? db_int(&w->copies) : INT64_MAX;
+        if (w->copy != r->offset)
+            return r;
+    }
+    return NULL;
+}
+
+void store_services_pack_waiting(struct store *s, const char *service, struct strbuf *out)
+{
+    const struct group *g = groups_find(&s->catalog.groups, service);
+
+    ARRAY_EACH (log, &s->catalog.topics.logs) {
+        struct waiting w;
+
+        if (!g || !topic_is_traced((*log)->topic) || !group_reads(g, (*log)->topic))
+            continue;
+        w = begin_waiting(s, g, *log);
+        for (const struct stored_record *r; (r = next_waiting(&w));)
+            PACK_NUMBERS(out, store_records_order(s, r));
+        store_records_release(&w.records);
+    }
+}
+
+static struct waiting_record describe(struct store *s, const struct stored_record *r, int64_t order)
+{
+    struct db_rows rows = db_select(&s->db, "SELECT id FROM order_rows WHERE n = ?", DB_INT(order));
+    const char *id = db_next(&rows) ? db_keep(&rows, &s->answers.services.arena) : NULL;
+
+    return (struct waiting_record){r->offset, r->record_ms, stored_record_since_ms(r),
+                                   id ? id : ""};
+}
+
+static void take_waiting(struct store *s, struct service *v, const struct group *g,
+                         const struct partition_log *log, const struct order_set *orders)
 {
     struct service_partition *p = &v->partitions.items[v->partitions.count - 1];
-    struct db_rows rows = db_select(
-        &s->db,
-        "SELECT offset, order_n, n FROM lines INDEXED BY records WHERE kind = 1"
-        " AND log = ? AND offset >= ? AND record_ms >= ? AND offset NOT IN"
-        " (SELECT offset FROM overruled WHERE service = ? AND log = ?1) ORDER BY offset",
-        DB_INT(log->number), DB_INT(debt.waits_from), DB_INT(debt.since_ms), DB_TEXT(v->name));
+    struct waiting w = begin_waiting(s, g, log);
 
-    for (int64_t last = -1, offset; db_next(&rows); last = offset) {
-        offset = db_int(&rows);
-        if (offset == last) /* the journal is there twice */
-            continue;
-        v->waiting_orders += add_order(orders, db_int(&rows));
+    for (const struct stored_record *r; (r = next_waiting(&w)); p->waiting++) {
+        int64_t order = store_records_order(s, r);
+
+        v->waiting_orders += add_order(orders, order);
         if (p->waiting < 2)
-            take_record(s, db_int(&rows), &p->oldest[p->waiting]);
-        p->waiting++;
+            p->oldest[p->waiting] = describe(s, r, order);
     }
+    store_records_release(&w.records);
     v->waiting += p->waiting;
 }
 
@@ -86,11 +128,8 @@ static void take_partition(struct store *s, struct service *v, const struct grou
     const struct group_position *position = group_position(g, log);
     struct group_debt debt = group_debt(g, log);
     struct service_partition *p = array_add(&v->partitions);
-    struct db_rows rows =
-        db_select(&s->db,
-                  "SELECT offset, record_ms FROM lines INDEXED BY records WHERE"
-                  " kind = 1 AND log = ? AND offset < ? ORDER BY offset DESC LIMIT 1",
-                  DB_INT(log->number), DB_INT(position->commit.offset));
+    LOCAL_RECORDS before = {s, log->number, .to = position->commit.offset, .is_backwards = true};
+    const struct stored_record *passed = store_records_next(&before);
 
     *p = (struct service_partition){.topic = v->topics.items[v->topics.count - 1],
                                     .partition = log->partition,
@@ -98,10 +137,10 @@ static void take_partition(struct store *s, struct service *v, const struct grou
                                     .is_replaced = log->is_replaced,
                                     .commit = position->commit,
                                     .first_seen_ms = group_reads(g, log->topic)->first_seen_ms,
-                                    .has_passed = db_next(&rows)};
-    if (p->has_passed && db_int(&rows) == p->commit.offset - 1)
-        p->passed_ms = db_int(&rows);
-    take_waiting(s, v, log, debt, orders);
+                                    .has_passed = passed != NULL};
+    if (passed && passed->offset == p->commit.offset - 1)
+        p->passed_ms = passed->record_ms;
+    take_waiting(s, v, g, log, orders);
     v->missed_ms = MAX(v->missed_ms, position->missed_ms);
     v->missed += count_records(s, log, debt.offset, debt.waits_from, debt.since_ms);
     ARRAY_EACH (gap, &g->gaps) {
@@ -115,17 +154,16 @@ static void take_unread(struct store *s, struct service *v, const struct group *
                         const struct group_topic *t, const struct partition_log *log)
 {
     const struct group_commit *c = &group_position(g, log)->commit;
-    struct db_rows rows = db_select(
-        &s->db,
-        "SELECT (SELECT max(offset) FROM lines INDEXED BY records WHERE kind = 1 AND log = ?1)"
-        " - offset + 1 FROM lines INDEXED BY records WHERE kind = 1 AND log = ?1"
-        " AND offset >= ? AND record_ms >= ? ORDER BY offset LIMIT 1",
-        DB_INT(log->number), DB_INT(c->offset), DB_INT(c->offset < 0 ? t->first_seen_ms : 0));
+    LOCAL_RECORDS unread = {s, log->number, c->offset, INT64_MAX,
+                            .since_ms = c->offset < 0 ? t->first_seen_ms : 0};
+    LOCAL_RECORDS all = {s, log->number, .to = INT64_MAX, .is_backwards = true};
+    const struct stored_record *first = store_records_next(&unread);
+    const struct stored_record *last = first ? store_records_next(&all) : NULL;
 
-    while (db_next(&rows)) {
-        v->unread.count += db_int(&rows);
-        v->unread.since_ms = MAX(v->unread.since_ms, MAX(c->since_ms, t->first_seen_ms));
-    }
+    if (!last)
+        return;
+    v->unread.count += last->offset - first->offset + 1;
+    v->unread.since_ms = MAX(v->unread.since_ms, MAX(c->since_ms, t->first_seen_ms));
 }
 
 static int by_place(const void *left, const void *right)
@@ -335,13 +373,12 @@ static void drop_former(struct service_summary *all)
 void store_take_services(struct store *s, bool with_refusals)
 {
     struct service_summary *all = &s->answers.services;
-    struct order_set orders = {.size = db_number(&s->db, "SELECT max(n) + 1 FROM ids", )};
+    struct order_set orders;
 
     service_summary_release(all);
     if (!s->answers.is_traced)
         return;
-    orders.size = MIN(MAX(orders.size, 0), INT32_MAX);
-    orders.bits = mem_alloc((size_t)orders.size / 8 + 1);
+    orders = new_order_set(s);
     ARRAY_EACH (g, &s->catalog.groups.all) {
         all->groups_ms = MAX(all->groups_ms, (*g)->facts.line_ms);
         take_group(s, *g, &orders);

@@ -21,12 +21,11 @@ static const char views[] =
     " FROM order_rows WHERE order_rows.status NOTNULL;"
 
     /* A journal may be there twice. */
-    "CREATE TEMP VIEW events AS SELECT DISTINCT o.id AS order_id, l.part, s.name AS status,"
-    " " TIME("record_ms") " AS time, t.name AS topic, logs.part AS \"partition\", l.offset,"
+    "CREATE TEMP VIEW events AS SELECT DISTINCT o.id AS order_id, f.part, f.status,"
+    " " TIME("record_ms") " AS time, topic, partition_n AS \"partition\", f.offset,"
     " CASE WHEN kind = 1 THEN NULL WHEN flags & 16 THEN 'refused' WHEN flags & 128 THEN 'assumed'"
     " ELSE 'processed' END AS outcome"
-    " FROM lines l JOIN order_rows o ON o.n = order_n JOIN logs ON logs.n = log"
-    " JOIN topics t ON t.n = logs.topic LEFT JOIN statuses s ON s.n = l.status"
+    " FROM order_rows o CROSS JOIN packs ON order_n = o.n CROSS JOIN facts_in(facts) f"
     " WHERE kind != 2 AND o.id NOTNULL;"
 
     "CREATE TEMP VIEW refusals AS SELECT id AS order_id, part, nullif(status, '') AS status,"

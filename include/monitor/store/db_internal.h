@@ -1,0 +1,12 @@
+#pragma once
+
+#include <sqlite3.h>
+
+#include "monitor/store/db.h"
+
+/* What the source files behind db.h share. */
+
+/* Returns true if SQLite's result code is no error, and otherwise sets the error. */
+bool db_check(struct db *db, int code);
+
+void db_set_result(sqlite3_context *context, struct db_value v);
