@@ -75,7 +75,7 @@ check_includes() {
       may("monitor/notify", "config order record monitor/text monitor/orders monitor/health")
       may("monitor/web", "config order record monitor/text monitor/orders monitor/health monitor/store monitor/report")
       # The only file that may include the library.
-      place["yaml.h"] = "src/config/load.c"
+      place["yaml.h"] = "include/config/yaml_text.h"
       place["cjson/"] = "include/base/json_doc.h"
       place["curl/"] = "include/base/web.h"
       place["librdkafka/"] = "include/kafka/kafka_internal.h"

@@ -26,6 +26,7 @@ struct status_summary {
     char label[STATUS_SIZE]; /* for people: "payment received" */
     char topic[STATUS_SIZE]; /* in a trace, where its events lie, unless it is final; else "" */
     bool is_final;
+    enum ending ending;
     bool is_last;         /* not final, but most orders never leave it */
     int64_t limit_ms;     /* who waits longer is overdue; 0: none */
     int64_t min_limit_ms; /* of an estimated one: the services must have had time to commit */
@@ -52,7 +53,9 @@ struct order_step {
 };
 
 struct order_summary {
-    int64_t orders, open, done;
+    int64_t orders, open, done; /* `done` are all that are finished, also those that have failed */
+    int64_t endings[ENDING_COUNT];
+    bool has_guessed_endings;
     double open_value[SUMMARY_CURRENCIES];
     int64_t moving;             /* orders with more than one event */
     int64_t midnight_ms;        /* from which `today` counts */

@@ -8,6 +8,8 @@
 
 /* The table of orders for people. Pure. */
 
+#define GUESSED_ENDINGS "The endings of orders are guesses. Check them with --routes."
+
 /* Says that there are sums in other currencies, too: "18.2 k EUR + 2 currencies". */
 struct text_buffer orders_text_and_currencies(struct text_buffer amount, int others);
 

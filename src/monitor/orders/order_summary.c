@@ -52,6 +52,7 @@ int order_summary_add_status(struct order_summary *r, const struct status *step,
 
     s->number = step->number;
     s->is_final = step->is_final;
+    s->ending = step->ending;
     utf8_copy(s->name, sizeof(s->name), step->step_name);
     status_label(s->name, strlen(s->name), s->label);
     if (step->topic && !step->is_final)
@@ -145,13 +146,20 @@ static void show(struct order_summary *r, int status)
     r->shown[at] = status;
 }
 
-static void add_topic(char name[STATUS_SIZE], const char *topic)
+static void add_remark(char name[STATUS_SIZE], const char *remark)
 {
     char plain[STATUS_SIZE];
 
     memcpy(plain, name, sizeof(plain));
-    snprintf(name, STATUS_SIZE, "%.120s (%.120s)", plain, topic);
+    snprintf(name, STATUS_SIZE, "%.120s (%.120s)", plain, remark);
     utf8_trim(name);
+}
+
+/* A final status has no topic. But it may be a success on one topic and a failure on another. */
+static bool needs_remark(const struct status_summary *s, const struct status_summary *other)
+{
+    return (*s->topic || (s->ending == ENDING_FAILED && other->ending == ENDING_DONE)) &&
+           status_is_same(s->label, other->label);
 }
 
 static void tell_namesakes_apart(struct order_summary *r)
@@ -161,15 +169,17 @@ static void tell_namesakes_apart(struct order_summary *r)
     for (int i = 0; i < r->shown_count; i++) {
         const struct status_summary *s = &r->statuses[r->shown[i]];
 
-        for (int k = 0; k < r->shown_count && *s->topic; k++)
-            has_namesake[r->shown[i]] |=
-                k != i && status_is_same(s->label, r->statuses[r->shown[k]].label);
+        for (int k = 0; k < r->shown_count; k++)
+            has_namesake[r->shown[i]] |= k != i && needs_remark(s, &r->statuses[r->shown[k]]);
     }
     for (int i = 0; i < r->status_count; i++) {
+        struct status_summary *s = &r->statuses[i];
+        const char *remark = *s->topic ? s->topic : ending_name(s->ending);
+
         if (!has_namesake[i])
             continue;
-        add_topic(r->statuses[i].name, r->statuses[i].topic);
-        add_topic(r->statuses[i].label, r->statuses[i].topic);
+        add_remark(s->name, remark);
+        add_remark(s->label, remark);
     }
 }
 

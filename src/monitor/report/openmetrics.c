@@ -284,7 +284,7 @@ static void write_logged(struct writer *w)
 
 /* ---- orders ---- */
 
-/* The orders of each status but the final ones. */
+/* The open orders by status, and the others by their ending. */
 static void write_orders(struct writer *w)
 {
     const struct order_summary *r = w->all->order_summary;
@@ -302,6 +302,11 @@ static void write_orders(struct writer *w)
           "Open orders that have stayed in one status for too long. Labels: status.");
     for (int i = 0; i < count; i++)
         add_labelled(w, "status", open[i]->name, open[i]->overdue);
+    begin(w, "finished_orders", "gauge",
+          "Orders in the journals that have finished, by their ending, such as `done` or `failed`. "
+          "Labels: ending.");
+    for (enum ending e = ENDING_DONE; r && !*r->lacks && e < ENDING_COUNT; e++)
+        add_labelled(w, "ending", ending_name(e), r->endings[e]);
     begin(w, "open_orders_value", "gauge",
           "Sum of the totals of the open orders. Labels: status, currency.");
     for (int k = 0; r && k < r->currency_count; k++) {

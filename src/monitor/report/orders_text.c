@@ -121,6 +121,15 @@ static void add_never_left(const struct order_summary *r, int64_t now_ms, struct
                     strbuf_text(&final), list);
 }
 
+static void add_endings(const struct order_summary *r, struct strbuf *out)
+{
+    strbuf_addf(out, "finished in all: %s done", format_count(r->endings[ENDING_DONE]).text);
+    for (enum ending e = ENDING_FAILED; e < ENDING_COUNT; e++)
+        if (e == ENDING_FAILED || r->endings[e] > 0)
+            strbuf_addf(out, ", %s %s", format_count(r->endings[e]).text, ending_name(e));
+    strbuf_addc(out, '\n');
+}
+
 /* Where orders have one status at most, there is no life cycle. */
 static void add_summary(const struct order_summary *r, int64_t now_ms, struct strbuf *out)
 {
@@ -153,6 +162,8 @@ static void add_summary(const struct order_summary *r, int64_t now_ms, struct st
                     strbuf_text(&others), others.len ? ")" : "", *r->lacks ? "; " : "\n");
     if (*r->lacks)
         strbuf_addf(out, "lacks %s\n", r->lacks);
+    if (r->done > 0)
+        add_endings(r, out);
     add_never_left(r, now_ms, out);
     if (*r->goes_on)
         strbuf_addf(out, "%s\n", r->goes_on);
@@ -187,6 +198,8 @@ void orders_text(const struct order_summary *r, int64_t now_ms, struct strbuf *o
         screen_text(&s, out);
     screen_release(&s);
     add_summary(r, now_ms, &summary);
+    if (r->has_guessed_endings)
+        strbuf_adds(&summary, GUESSED_ENDINGS "\n");
     for (char *line = summary.data, *end; line && *line; line = end + 1) {
         end = strchr(line, '\n');
         printable_add(out, line, (size_t)(end - line), SIZE_MAX);

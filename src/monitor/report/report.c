@@ -299,6 +299,7 @@ static void add_status(struct json_writer *w, const struct order_summary *r,
     json_text(w, "status", s->name);
     json_int(w, "orders", s->orders);
     json_bool(w, "is_final", s->is_final);
+    json_string(w, "ending", ending_name(s->ending));
     json_begin_object(w, "value");
     for (int i = 0; i < r->currency_count; i++) {
         int k = i ? i - (i <= r->main_currency) : r->main_currency; /* the usual one first */
@@ -342,6 +343,11 @@ static void add_order_summary(struct json_writer *w, const char *key, const stru
     json_int(w, "orders", r->orders);
     json_int(w, "open", r->open);
     json_int(w, "done", r->done);
+    json_begin_object(w, "endings");
+    for (enum ending e = 0; e < ENDING_COUNT; e++)
+        json_int(w, ending_name(e), r->endings[e]);
+    json_end_object(w);
+    json_bool(w, "has_guessed_endings", r->has_guessed_endings);
     json_int(w, "overdue", r->overdue);
     json_int(w, "not_followed", 0); /* for programs that know the member */
     json_text(w, "lacks", *r->lacks ? r->lacks : NULL);

@@ -187,6 +187,7 @@ static void put_status(const struct writing *x)
     json_known(x->w, "waits_ms", waits ? x->order.now_ms - s->now.since_ms : -1);
     json_known(x->w, "usual_ms", waits && !status->is_last ? status->median_ms : -1);
     json_bool(x->w, "is_final", story_is_final(s));
+    json_text(x->w, "ending", s->exists ? ending_name(story_ending(s)) : NULL);
     json_bool(x->w, "is_overdue", order_summary_is_overdue(orders, s, x->order.now_ms));
     action_report_put(x->w, "closed", story_closing(s));
     json_bool(x->w, "refused", story_open_refusal(s) != NULL);

@@ -164,6 +164,11 @@ static size_t count_parts(const struct story *s, const struct topic *topic)
     return count;
 }
 
+static const char *word_for_end(const struct story *s)
+{
+    return story_ending(s) == ENDING_FAILED ? "Failed" : "Done";
+}
+
 /* Kafka does not say who writes to a topic, so an order that does not go on has no culprit. */
 static void add_status(const struct trace_story *t, const struct holdup *h, struct strbuf *out)
 {
@@ -177,7 +182,7 @@ static void add_status(const struct trace_story *t, const struct holdup *h, stru
         return;
     }
     strbuf_addf(out, "%s: %s",
-                story_is_final(s)                                ? "Done"
+                story_is_final(s)                                ? word_for_end(s)
                 : order_summary_is_overdue(orders, s, t->now_ms) ? "Overdue"
                                                                  : "Last seen",
                 status_without_package(order_summary_name(orders, s->now.step)));
@@ -253,7 +258,7 @@ void trace_story_add_headline(const struct trace_story *t, struct strbuf *out)
     }
     if (is_done)
         strbuf_addf(
-            out, "Done (%s), but ",
+            out, "%s (%s), but ", word_for_end(t->story),
             status_without_package(order_summary_name(&t->answers->orders, t->story->now.step)));
     begin = out->len;
     add_holdup(t, &h, out);

@@ -234,6 +234,11 @@ static void put_life_cycle(struct screen *s, const struct view *v, struct rect r
     if (value.text[0] != '-')
         note = format_text("%s, %s", note.text, value.text);
     inside = panel_frame(s, r, STYLE_FRAME, "Orders", note.text);
+    if (all->has_guessed_endings && inside.height > 2) {
+        inside.height--;
+        screen_put(s, inside.x, inside.y + inside.height, inside.width, STYLE_DIM,
+                   "endings are guesses: see --routes");
+    }
     left_out = choose_statuses(all, inside.height - 1, &rows, chosen);
     put_statuses(s, v, inside, &rows, false);
     if (rows.count == 0)

@@ -122,6 +122,7 @@ static void take_totals(const struct taking *t, enum tally_kind kind)
         r->statuses[c->row].orders += tally.count;
         r->orders += tally.count;
         r->done += is_final ? tally.count : 0;
+        r->endings[c->step ? c->step->ending : ENDING_OPEN] += tally.count;
         if (currency < 0)
             continue;
         r->statuses[c->row].value[currency] += (double)tally.amount / TALLY_UNIT;
@@ -238,6 +239,7 @@ void store_take_orders(struct store *s, int64_t midnight_ms)
     t.summary->since_ms = db_number(&s->db, "SELECT min(oldest_ms) FROM files WHERE oldest_ms < ?",
                                     DB_INT(INT64_MAX));
     t.summary->had_others = db_number(&s->db, "SELECT max(had_others) FROM files", );
+    t.summary->has_guessed_endings = topics_have_guessed_endings(&s->catalog.topics);
     take_entered(&t);
     take_totals(&t, TALLY_ORDERS);
     take_totals(&t, TALLY_NO_TOTAL);
