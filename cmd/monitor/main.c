@@ -172,8 +172,10 @@ static int run_live(struct monitor *m, const struct options *o, struct err *e)
 }
 
 /* The commands that the inbox offers must find the same settings and journals as this monitor. */
-static void name_options(struct inbox *box, const struct config *cfg, const struct options *o)
+static void name_options(struct inbox *box, const struct config *cfg, const struct options *o,
+                         int64_t since_ms)
 {
+    box->commands.since_ms = since_ms;
     inbox_set_invocation(box, program_invocation_name);
     if (cfg->named_file)
         inbox_add_option(box, "-c", cfg->named_file);
@@ -213,17 +215,16 @@ static void open_journals(struct monitor *m, const char **paths, bool is_questio
     for (int i = 0; i < o->source_count; i++)
         paths[i] = o->sources[i].events;
     field_list_parse(&m->fields, cfg->monitor.fields);
-    m->store = store_new(&(struct store_options){
-        .folder = cfg->monitor.index_folder,
-        .sources = paths,
-        .source_count = o->source_count,
-        .final_statuses = cfg->order.final_statuses,
-        .overdue_after = cfg->order.overdue_after,
-        .trace = &cfg->trace,
-        .fields = &m->fields,
-        .since_ms = (o->order && !o->dismiss && !o->reopen) || o->index ? 0 : since_ms,
-        .clock = m->clock});
-    name_options(&store_answers(m->store)->inbox, cfg, o);
+    m->store = store_new(&(struct store_options){.folder = cfg->monitor.index_folder,
+                                                 .sources = paths,
+                                                 .source_count = o->source_count,
+                                                 .final_statuses = cfg->order.final_statuses,
+                                                 .overdue_after = cfg->order.overdue_after,
+                                                 .trace = &cfg->trace,
+                                                 .fields = &m->fields,
+                                                 .since_ms = o->order || o->index ? 0 : since_ms,
+                                                 .clock = m->clock});
+    name_options(&store_answers(m->store)->inbox, cfg, o, since_ms);
     m->trackers =
         (struct trackers){.sources = o->sources,
                           .source_count = o->source_count,
@@ -250,7 +251,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     struct monitor m = {
         .view = {.figures = &m.figures, .ui = &m.ui, .verdict = &m.verdict},
         .scope = STORE_RECENT_REFUSALS,
-        .clock = choose_clock(),
+        .clock = o->clock,
         .cfg = cfg,
         .options = o,
         .ascii = needs_ascii(o),
@@ -284,7 +285,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
 
 int main(int argc, char **argv)
 {
-    struct options o = {0};
+    struct options o = {.clock = choose_clock()};
     struct config cfg = {0};
     struct err e = {0};
     struct rlimit files;
@@ -315,6 +316,7 @@ int main(int argc, char **argv)
             status = level_statuses[LEVEL_UNKNOWN];
     }
     config_release(&cfg);
+    selection_args_release(&o.selecting);
     free(o.sources);
     free(o.events.items);
     free(o.logs.items);

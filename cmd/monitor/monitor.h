@@ -70,6 +70,9 @@ int live_run(struct monitor *m);
 /* The options that ask about orders, and --index. Returns the exit status, or -1 with `e`. */
 int questions_run(struct monitor *m, struct err *e);
 
+/* The refusals that the options select, with --since. */
+struct selection monitor_selection(const struct monitor *m);
+
 /* --dismiss and --reopen, after monitor_take with the whole inbox. Returns 0, or -1 with `e`. */
 int dismiss_run(struct monitor *m, struct err *e);
 

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/duration.h"
 #include "base/list.h"
 #include "base/mem.h"
@@ -15,26 +16,16 @@
 
 /* ---- the table ---- */
 
-struct table {
-    struct arg *args;
-    int count;
-};
-
-static void add_args(struct table *t, const struct arg *args, size_t count)
-{
-    t->args = mem_realloc_array(t->args, (size_t)t->count + count, sizeof(*args));
-    memcpy(t->args + t->count, args, count * sizeof(*args));
-    t->count += (int)count;
-}
-
-static void add_questions_about_orders(struct table *t, struct options *o)
+static void add_questions_about_orders(struct arg_table *t, struct options *o)
 {
     const struct arg args[] = {
         arg_group("Ask about orders, then exit"),
-        arg_text(0, "order", "ID", &o->order,
-                 "Print what happened to this order. If ID is a customer's id or a value of one of "
-                 "monitor.fields, list the matching orders. The search includes rotated journal "
-                 "files. With --json, print the journal lines of the order."),
+        arg_texts(
+            "order", "ID", &o->selecting.values[SELECT_ORDER],
+            "Print what happened to this order. If ID is a customer's id or a value of one of "
+            "monitor.fields, list the matching orders. The search includes rotated journal "
+            "files. With --json, print the journal lines of the order. With --refused, --dismiss "
+            "or --reopen, select the refusals of the order with exactly this id."),
         arg_flag(0, "orders", &o->orders, "Print how many open orders are in each status."),
         arg_text(0, "status", "NAME", &o->status,
                  "With --orders: list the orders in this status. The oldest is first."),
@@ -58,24 +49,18 @@ static void add_questions_about_orders(struct table *t, struct options *o)
                  "the screen and the page. Rotated journal files are read as far back as needed."),
 
         arg_group("Close refusals"),
-        arg_flag(0, "dismiss", &o->dismiss,
-                 "Close refusals without sending their orders again. Select the refusals with "
-                 "--cause or --order."),
-        arg_flag(0, "reopen", &o->reopen,
-                 "Undo --dismiss. Select the refusals with --cause or --order."),
-        arg_text(0, "cause", "TEXT", &o->cause, "Select those whose cause or error contains TEXT."),
-        arg_text(0, "exact-cause", "TEXT", &o->exact_cause,
-                 "Select those whose cause is exactly TEXT."),
-        arg_any_text("service", "NAME", &o->service,
-                     "Select only those of this consumer group. An empty NAME selects those whose "
-                     "service is not known."),
+        arg_flag(0, "dismiss", &o->dismiss, "Close the selected refusals without sending them."),
+        arg_flag(0, "reopen", &o->reopen, "Undo --dismiss for the selected refusals."),
         arg_text(0, "note", "TEXT", &o->note, "Record TEXT as your reason."),
+
+        arg_rare_group("Select refusals, as --order does"),
     };
 
-    add_args(t, args, sizeof(args) / sizeof(args[0]));
+    arg_table_add(t, args, sizeof(args) / sizeof(args[0]));
+    selection_args_add(&o->selecting, t);
 }
 
-static void add_reports_and_files(struct table *t, struct options *o)
+static void add_reports_and_files(struct arg_table *t, struct options *o)
 {
     const struct arg args[] = {
         arg_group("Watch the health"),
@@ -117,10 +102,10 @@ static void add_reports_and_files(struct table *t, struct options *o)
                  "with one line for each record."),
     };
 
-    add_args(t, args, sizeof(args) / sizeof(args[0]));
+    arg_table_add(t, args, sizeof(args) / sizeof(args[0]));
 }
 
-static void add_display_and_limits(struct table *t, struct options *o)
+static void add_display_and_limits(struct arg_table *t, struct options *o)
 {
     const struct arg args[] = {
         arg_rare_group("The screen"),
@@ -144,13 +129,13 @@ static void add_display_and_limits(struct table *t, struct options *o)
         arg_setting("crit-stale", "SECONDS", "monitor.stale_seconds"),
     };
 
-    add_args(t, args, sizeof(args) / sizeof(args[0]));
+    arg_table_add(t, args, sizeof(args) / sizeof(args[0]));
 }
 
 static enum args_result parse_args(struct options *o, int argc, char **argv, struct config *cfg,
                                    struct err *e)
 {
-    struct table table = {0};
+    struct arg_table table = {0};
     enum args_result result;
     struct arg_program program = {
         .name = "monitor",
@@ -207,22 +192,41 @@ static int check_files(const struct arg_list *files, const char *option, struct 
     return 0;
 }
 
+/* Without an option that is about refusals, --order asks for the story of one order. */
+static int read_selection(struct options *o, const struct config *cfg, struct err *e)
+{
+    struct selection *s = &o->selection;
+    struct selection_values *orders = &s->values[SELECT_ORDER];
+
+    if (selection_args_read(&o->selecting, cfg, clock_wall_ms(o->clock), s, e) < 0)
+        return -1;
+    if (selection_uses(s, SELECT_REASON) && config_is_trace(cfg))
+        return err_set(e, ERR_USAGE,
+                       "--reason: the journal of a trace has no reasons; use --cause");
+    if (o->refused || o->dismiss || o->reopen)
+        return 0;
+    o->order = orders->count > 0 ? orders->items[orders->count - 1] : NULL;
+    *orders = (struct selection_values){0};
+    if (selection_first_option(s))
+        return err_set(e, ERR_USAGE,
+                       "--%s selects refusals: to list them, add --refused; to change them, you "
+                       "need --dismiss or --reopen",
+                       selection_first_option(s));
+    return 0;
+}
+
 static int check_dismissal(const struct options *o, struct err *e)
 {
     const char *action = o->dismiss ? "--dismiss" : "--reopen";
 
     if (!o->dismiss && !o->reopen)
-        return o->cause || o->exact_cause || o->service || o->note
-                   ? err_set(
-                         e, ERR_USAGE,
-                         "--cause, --exact-cause, --service and --note need --dismiss or --reopen")
-                   : 0;
+        return o->note ? err_set(e, ERR_USAGE, "--note needs --dismiss or --reopen") : 0;
     if ((o->dismiss && o->reopen) || o->once || o->json || o->check || o->metrics || o->merge ||
         o->orders || o->overdue || o->refused || o->services || o->listen || o->index || o->sql)
         return err_set(e, ERR_USAGE, "%s changes the inbox: run the other option after it", action);
-    if ((!o->cause && !o->exact_cause && !o->order) || (o->cause && !*o->cause) ||
-        (o->order && !*o->order))
-        return err_set(e, ERR_USAGE, "%s needs --cause TEXT or --order ID", action);
+    if (!selection_first_option(&o->selection))
+        return err_set(e, ERR_USAGE, "%s needs --cause TEXT or --order ID, or another selection",
+                       action);
     return 0;
 }
 
@@ -390,7 +394,8 @@ enum args_result options_read(struct options *o, int argc, char **argv, struct c
 
     if (result != ARGS_RUN)
         return result;
-    if (check_dismissal(o, e) < 0 || check_options(o, e) < 0 || choose_sources(o, cfg, e) < 0)
+    if (read_selection(o, cfg, e) < 0 || check_dismissal(o, e) < 0 || check_options(o, e) < 0 ||
+        choose_sources(o, cfg, e) < 0)
         return ARGS_FAILED;
     return ARGS_RUN;
 }

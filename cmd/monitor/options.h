@@ -3,13 +3,14 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "config/args.h"
+#include "config/selection_args.h"
 #include "monitor/read/trackers.h"
 #include "monitor/web/httpd.h"
 
 /* The monitor's command line. Fields are named like options; a text is NULL without its option. */
 
 struct options {
+    const struct clock *clock; /* set by the caller */
     bool once;
     bool json;
     bool check;
@@ -27,15 +28,14 @@ struct options {
     bool by_cause;
     bool dismiss;
     bool reopen;
-    const char *cause;
-    const char *exact_cause;
     const char *status;
     const char *sql;
     bool csv;
-    const char *service;
     const char *note;
     bool services;
-    const char *order;
+    const char *order; /* the last one; NULL also where --order selects refusals */
+    struct selection_args selecting;
+    struct selection selection; /* from `selecting` */
     const char *size;
     const char *since;
     int64_t since_ago_ms; /* `since` in milliseconds */
@@ -51,7 +51,7 @@ struct options {
     int source_count;
 };
 
-/* Fills a zeroed `o`, and `cfg` as args_load does. With ARGS_RUN all options are valid. Texts are
+/* Fills `o`, which has only its clock, and `cfg` as args_load does. With ARGS_RUN all options are valid. Texts are
  * borrowed from `argv` and `cfg`. The caller releases `cfg` and frees the arrays in any case. */
 enum args_result options_read(struct options *o, int argc, char **argv, struct config *cfg,
                               struct err *e);

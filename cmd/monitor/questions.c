@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/standard.h"
 #include "base/stop.h"
@@ -17,6 +18,15 @@
 
 #define MINUTE_MS 60000
 
+/* --since leaves out older lines, but a trace may have written its line about an old refusal just now. */
+struct selection monitor_selection(const struct monitor *m)
+{
+    struct selection s = m->options->selection;
+
+    s.after_ms = MAX(s.after_ms, m->trackers.since_ms);
+    return s;
+}
+
 /* ---- the answers ---- */
 
 static int answer_order(struct monitor *m, struct strbuf *out, struct err *e)
@@ -26,6 +36,8 @@ static int answer_order(struct monitor *m, struct strbuf *out, struct err *e)
     struct search found;
     int rc = 0;
 
+    if (o->selecting.values[SELECT_ORDER].count > 1)
+        fputs("monitor: only the last --order is shown\n", stderr);
     store_search(m->store, o->order, m->trackers.since_ms, &found);
     if (found.orders.count == 0 && (o->json || found.related.count == 0)) {
         store_add_paths(m->store, &paths);
@@ -88,6 +100,23 @@ static int answer_sql(struct monitor *m, struct strbuf *out, struct err *e)
     return rc;
 }
 
+static void answer_refused(struct monitor *m, struct strbuf *out)
+{
+    const struct options *o = m->options;
+    struct inbox *box = &store_answers(m->store)->inbox;
+    const struct selection selection = monitor_selection(m);
+
+    inbox_narrow(box, &selection);
+    if (o->by_cause) {
+        refused_list_causes(box, m->figures.services, health_knows_refusals(&m->figures.health),
+                            clock_utc_offset, o->json, out);
+        return;
+    }
+    refused_list(box, 0, clock_utc_offset, o->json, out);
+    if (!o->json) /* scripts take each object for a refusal */
+        refused_list_unconfirmed(box, clock_utc_offset, out);
+}
+
 static int answer(struct monitor *m, struct strbuf *out, struct err *e)
 {
     const struct options *o = m->options;
@@ -103,13 +132,8 @@ static int answer(struct monitor *m, struct strbuf *out, struct err *e)
         report_orders(&a->orders, m->figures.now_ms, o->json, out);
     else if (o->services)
         services_report(&a->services, m->figures.now_ms, o->json, out);
-    else if (o->by_cause)
-        refused_list_causes(&a->inbox, health_knows_refusals(&m->figures.health), clock_utc_offset,
-                            o->json, out);
     else if (o->refused)
-        refused_list(&a->inbox, 0, clock_utc_offset, o->json, out);
-    if (o->refused && !o->by_cause && !o->json) /* scripts take each object for a refusal */
-        refused_list_unconfirmed(&a->inbox, clock_utc_offset, out);
+        answer_refused(m, out);
     return 0;
 }
 
@@ -198,7 +222,8 @@ static enum store_scope scope_of(const struct options *o)
 {
     if (o->refused && o->json && !o->by_cause)
         return STORE_WHOLE_REFUSALS;
-    if (o->dismiss || o->reopen || (o->refused && !o->by_cause))
+    if (o->dismiss || o->reopen || (o->refused && !o->by_cause) ||
+        selection_first_option(&o->selection) || (o->refused && o->since))
         return STORE_ALL_REFUSALS;
     return o->by_cause || o->services || o->sql ? STORE_RECENT_REFUSALS : STORE_NO_REFUSALS;
 }

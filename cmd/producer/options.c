@@ -133,11 +133,11 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
         arg_text(0, "reason", "CODE", &o->reason,
                  "Send only those with this reason. CODE is DESERIALIZE, VALIDATE, NULL_VALUE, "
                  "TOO_LARGE, PROCESS, TIMEOUT, or OTHER for any other reason."),
-        arg_any_text(
-            "service", "NAME", &o->service,
-            "Send only those of this consumer group. This includes dead letters that a "
-            "program other than the tracker wrote. In a trace, an empty NAME selects those whose "
-            "service is not known."),
+        {"service", 0, ARG_ANY_TEXT, "NAME",
+         "Send only those of this consumer group. This includes dead letters that a "
+         "program other than the tracker wrote. In a trace, an empty NAME selects those whose "
+         "service is not known.",
+         .text = &o->service},
         arg_flag(0, "all-groups", &o->all_groups,
                  "Also send those of trackers in other groups. For the dead letters of other "
                  "programs, use --service."),

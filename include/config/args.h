@@ -11,7 +11,7 @@
 
 enum arg_kind {
     ARG_FLAG,     /* takes no value; sets *flag */
-    ARG_TEXT,     /* sets *text, borrowed from argv; must not be empty */
+    ARG_TEXT,     /* sets *text or adds to *list, borrowed from argv; must not be empty */
     ARG_ANY_TEXT, /* the same, but it may be empty */
     ARG_INT,      /* sets *integer, min..max */
     ARG_SETTING,  /* sets the key `setting` of struct config */
@@ -45,7 +45,7 @@ struct arg {
     bool *flag;
     const char **text;
     int64_t *integer;
-    struct arg_list *list;   /* ARG_SETTING: collects every value; NULL: only the last one counts */
+    struct arg_list *list;   /* collects every value; NULL: only the last one counts */
     const struct arg *group; /* set by args_load */
 };
 
@@ -54,8 +54,8 @@ struct arg {
     ((struct arg){name, letter, ARG_FLAG, NULL, help, .flag = (to)})
 #define arg_text(letter, name, operand, to, help) \
     ((struct arg){name, letter, ARG_TEXT, operand, help, .text = (to)})
-#define arg_any_text(name, operand, to, help) \
-    ((struct arg){name, 0, ARG_ANY_TEXT, operand, help, .text = (to)})
+#define arg_texts(name, operand, to, help) \
+    ((struct arg){name, 0, ARG_TEXT, operand, help, .list = (to)})
 #define arg_int(letter, name, operand, lowest, highest, to, help)                          \
     ((struct arg){name, letter, ARG_INT, operand, help, .min = (lowest), .max = (highest), \
                   .integer = (to)})
@@ -63,6 +63,14 @@ struct arg {
     ((struct arg){name, 0, ARG_SETTING, operand, .setting = (key)})
 #define arg_group(title)      ((struct arg){.kind = ARG_GROUP, .help = (title)})
 #define arg_rare_group(title) ((struct arg){.kind = ARG_RARE_GROUP, .help = (title)})
+
+/* A table that is put together from parts. It begins zeroed, and the caller frees `args`. */
+struct arg_table {
+    struct arg *args;
+    int count;
+};
+
+void arg_table_add(struct arg_table *t, const struct arg *args, size_t count);
 
 #define ARG_EXAMPLES 5
 

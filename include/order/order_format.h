@@ -53,8 +53,8 @@ struct order_format order_format_make(enum order_kind kind,
 struct order_format order_format_of_topic(const struct trace_topic *t);
 
 /* True if both ids name the same order. The case of a UUID does not matter, and leading zeros do
- * not if the format ignores them. */
-bool order_is_same_id(const struct order_format *f, const char *a, const char *b);
+ * not with `ignores_zeros`. */
+bool order_is_same_id(const char *a, const char *b, bool ignores_zeros);
 
 /* For a record whose value names no order and no part: sets the one that its key is. Pure. */
 void order_take_key(const struct order_format *f, const struct message *v, struct arena *arena,

@@ -91,5 +91,9 @@ const struct action_link *actions_of_order(const struct actions *all, const char
  * or NULL. A recreated topic has the same places again, so compare the times, too. */
 const struct action *actions_sent(const struct actions *all, const char *place, int64_t until_ms);
 
+/* Returns the newest send that has put the record at this place on its own topic again, where all
+ * its readers get it; or NULL. */
+const struct action *actions_sent_back(const struct actions *all, const char *place);
+
 /* Returns the newest send that has written a record to this place, or NULL. */
 const struct action *actions_sent_to(const struct actions *all, const char *place);

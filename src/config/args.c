@@ -23,8 +23,15 @@
 
 enum {
     COMMON = 8, /* number of common options */
-    ARGS_MAX = 64,
+    ARGS_MAX = 96,
 };
+
+void arg_table_add(struct arg_table *t, const struct arg *args, size_t count)
+{
+    t->args = mem_realloc_array(t->args, (size_t)t->count + count, sizeof(*args));
+    memcpy(t->args + t->count, args, count * sizeof(*args));
+    t->count += (int)count;
+}
 
 /* ---- argv ---- */
 
@@ -177,7 +184,10 @@ static int take_option(struct command_line *cl, const struct given *o, struct er
     case ARG_ANY_TEXT:
         if (arg->kind == ARG_TEXT && *o->value == '\0')
             return err_set(e, ERR_USAGE, "%s must not be empty", arg->operand);
-        *arg->text = o->value;
+        if (arg->list)
+            add_to_list(arg->list, o->value);
+        else
+            *arg->text = o->value;
         return 0;
     case ARG_INT:
         return value_read_int(o->value, arg->min, arg->max, arg->integer, e);

@@ -337,20 +337,20 @@ const char *order_key_id(const struct message *v, struct arena *arena)
     return utf8_valid(v->key, v->key_len, NULL) ? arena_strndup(arena, v->key, v->key_len) : NULL;
 }
 
-static const char *without_zeros(const struct order_format *f, const char *id)
+static const char *without_zeros(const char *id, bool ignores_zeros)
 {
-    if (!f->ignores_leading_zeros || !id || id[strspn(id, "0123456789")] != '\0')
+    if (!ignores_zeros || !id || id[strspn(id, "0123456789")] != '\0')
         return id;
     while (id[0] == '0' && id[1] != '\0')
         id++;
     return id;
 }
 
-bool order_is_same_id(const struct order_format *f, const char *a, const char *b)
+bool order_is_same_id(const char *a, const char *b, bool ignores_zeros)
 {
     if (uuid_is_text(a))
         return strcasecmp(a, b) == 0;
-    return strcmp(without_zeros(f, a), without_zeros(f, b)) == 0;
+    return strcmp(without_zeros(a, ignores_zeros), without_zeros(b, ignores_zeros)) == 0;
 }
 
 /* The spelling with zeros remains a name by which the order is found. */
@@ -358,7 +358,7 @@ static void drop_leading_zeros(const struct order_format *f, struct order_facts 
 {
     const char *id = facts->id;
 
-    facts->id = without_zeros(f, id);
+    facts->id = without_zeros(id, f->ignores_leading_zeros);
     if (!facts->number && facts->id != id)
         facts->number = id;
 }

@@ -259,7 +259,7 @@ bool redrive_record_has_id(const struct redrive_record_policy *policy,
     struct order_format format = format_of(policy, r->topic);
     const char *own = redrive_record_id(policy, r, arena);
 
-    return own && order_is_same_id(&format, own, id);
+    return own && order_is_same_id(own, id, format.ignores_leading_zeros);
 }
 
 /* ---- the record that is sent ---- */

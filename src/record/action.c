@@ -274,6 +274,18 @@ const struct action *actions_sent(const struct actions *all, const char *place, 
     return NULL;
 }
 
+const struct action *actions_sent_back(const struct actions *all, const char *place)
+{
+    for (const struct action_link *l = actions_at(all, place); l; l = l->older) {
+        const struct action *a = l->action;
+
+        if (a->kind == ACTION_SENT && a->sent_to && is_same(a->record, place) &&
+            strncmp(a->sent_to, place, strcspn(place, "/") + 1) == 0)
+            return a;
+    }
+    return NULL;
+}
+
 const struct action *actions_sent_to(const struct actions *all, const char *place)
 {
     for (const struct action_link *l = actions_at(all, place); l; l = l->older)

@@ -42,6 +42,9 @@ enum fact_flag {
     FACT_HAS_TOPICS_STATUS = 1 << 11, /* its status was then the topic's setting `status` */
 };
 
+/* The flags of a failed outcome have its enum record_reason from this bit on. */
+#define FACT_REASON_SHIFT 16
+
 /* The place of a record. `topic` is NULL, and the numbers are -1, where they are not known. */
 struct record_place {
     const char *topic;

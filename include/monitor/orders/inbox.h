@@ -50,11 +50,15 @@ struct inbox {
     /* Set by inbox_sum_up. */
     int64_t open;
     int64_t oldest_ms;                /* the first failure of the oldest open refusal; 0: none */
-    bool has_several_services;        /* among the causes */
+    bool has_several_services;        /* among the causes, before inbox_narrow */
     const struct inbox_cause *causes; /* the one with the latest refusal first */
     size_t cause_count;
 
-    struct strbuf folder, options; /* of the commands */
+    struct selection selection; /* set by inbox_narrow */
+    struct inbox_commands {
+        struct strbuf folder, options;
+        int64_t since_ms; /* the inbox lacks the refusals in older lines; 0: it lacks none */
+    } commands;
     struct arena arena;
 };
 
@@ -65,13 +69,8 @@ void inbox_release(struct inbox *box);
 /* Sorts the refusals, and groups the open ones. */
 void inbox_sum_up(struct inbox *s);
 
-/* From now on, the commands have this option, such as the -c with which the monitor was started. */
-void inbox_add_option(struct inbox *box, const char *name, const char *value);
-
-/* Takes the name by which the monitor was started. After ./bin/monitor, as in a checkout, the
- * commands begin with ./bin/ too. An installed program has no path or an absolute one, and then the
- * commands have none. */
-void inbox_set_invocation(struct inbox *box, const char *name);
+/* Keeps only what is selected. The inbox must have all refusals, and borrows from `selection`. */
+void inbox_narrow(struct inbox *box, const struct selection *selection);
 
 /* True if a # in the text of the cause stands for something, and is not just part of the error. */
 bool inbox_cause_varies(const struct inbox_cause *c);
@@ -80,6 +79,16 @@ bool inbox_cause_varies(const struct inbox_cause *c);
  * all. `unprocessed` gets those of them with a refusal that is open or dismissed. */
 int64_t inbox_count_orders(const struct inbox *s, int64_t since_ms, int journal,
                            int64_t *unprocessed);
+
+/* ---- The commands: inbox_commands.c ---- */
+
+/* From now on, the commands have this option, such as the -c with which the monitor was started. */
+void inbox_add_option(struct inbox *box, const char *name, const char *value);
+
+/* Takes the name by which the monitor was started. After ./bin/monitor, as in a checkout, the
+ * commands begin with ./bin/ too. An installed program has no path or an absolute one, and then the
+ * commands have none. */
+void inbox_set_invocation(struct inbox *box, const char *name);
 
 /* Appends a program with the folder and the options of all commands, and then `arguments`. */
 void inbox_add_command(const struct inbox *s, const char *program, const char *arguments,
@@ -93,3 +102,9 @@ void inbox_add_command(const struct inbox *s, const char *program, const char *a
  * The first returns false and appends nothing if no refusal of the cause has a dead letter. */
 bool inbox_add_redrive(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
 void inbox_add_dismiss(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
+
+/* The same for any selection. They append nothing if it has no open refusal. */
+bool inbox_add_redrive_of(const struct inbox *s, const struct selection *selection,
+                          struct strbuf *out);
+bool inbox_add_dismiss_of(const struct inbox *s, const struct selection *selection,
+                          struct strbuf *out);

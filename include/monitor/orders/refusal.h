@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "monitor/orders/fact.h"
+#include "record/selection.h"
 
 /* One record that one service has refused. If the record is sent again and fails again, that is
  * still the same refusal. Its texts are not safe to print. Pure. */
@@ -32,6 +33,10 @@ struct refusal {
 
     /* Of the latest failure. */
     const char *error;
+    const char *whole_error; /* with all its lines; NULL if `error` has all */
+    enum record_reason reason;
+    const char *topic;          /* of the record; NULL: not known */
+    const char *origin;         /* its place, even if only the dead letter names it; or NULL */
     const char *wording;        /* its cause with all numbers: see cause_word */
     const char *cause;          /* see cause_make */
     struct record_place record; /* may be unknown, as may the next */
@@ -69,10 +74,18 @@ static inline bool refusal_is_outdated(const struct refusal *r)
     return refusal_is_open(r) && r->outdated_ms != 0;
 }
 
+bool refusal_is_selected(const struct refusal *r, const struct selection *s);
+
+/* Returns the refusal as a selection sees it. The place of its dead letter is in `letter`. */
+struct selectable refusal_selectable(const struct refusal *r, char letter[DISMISSAL_PLACE_SIZE]);
+
+/* Returns what --refusal takes: the place of its dead letter, which is in `out`, or without one that of its record. */
+const char *refusal_position(const struct refusal *r, char out[DISMISSAL_PLACE_SIZE]);
+
 /* Returns the dismissal that covers the latest failure, or NULL. */
 const struct action *refusal_find_dismissal(const struct refusal *r, const struct actions *all);
 
-/* Returns the action that has sent the record again since the latest failure, or NULL. */
+/* Returns the action that has sent the record again since the latest failure, or NULL. That may have been for the refusal of another service. */
 const struct action *refusal_find_send(const struct refusal *r, const struct actions *all);
 
 /* Writes a name for the latest failure and returns `out`. A record that fails again gets another

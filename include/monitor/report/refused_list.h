@@ -6,6 +6,7 @@
 #include "base/json_writer.h"
 #include "base/strbuf.h"
 #include "monitor/orders/inbox.h"
+#include "monitor/orders/service_summary.h"
 
 /* The refusals, for `monitor --refused` and the page: as one JSON object a line, or for people,
  * whose clock is `offset_at` seconds ahead of UTC. Pure. */
@@ -16,9 +17,10 @@ void refused_list(const struct inbox *s, int64_t closed_since_ms, int (*offset_a
                   bool as_json, struct strbuf *out);
 
 /* Appends the causes of the open ones, each with the commands that deal with it. For
- * `is_known`, see health_knows_refusals. */
-void refused_list_causes(const struct inbox *s, bool is_known, int (*offset_at)(int64_t ms),
-                         bool as_json, struct strbuf *out);
+ * `is_known`, see health_knows_refusals. `services` may be NULL. */
+void refused_list_causes(const struct inbox *s, const struct service_summary *services,
+                         bool is_known, int (*offset_at)(int64_t ms), bool as_json,
+                         struct strbuf *out);
 
 /* Writes the members of one cause into an object that the caller has begun. */
 void refused_list_put_cause(struct json_writer *w, const struct inbox *s,

@@ -127,6 +127,9 @@ static void read_failure(struct fact *f, const struct journal_line *line, struct
     struct record_place letter = {.topic = copy_value(arena, &topic)};
 
     f->flags |= FACT_IS_REFUSAL;
+    if (line->reason.kind == JSON_STRING && !line->is_watched)
+        f->flags |= (unsigned)record_reason_find(line->reason.text, line->reason.len)
+                    << FACT_REASON_SHIFT;
     if (line->processor.kind != JSON_NONE && scan_is(&line->reason, "PROCESS"))
         f->flags |= FACT_IS_BY_HANDLER;
     d->error = copy_value(arena, &line->error);

@@ -6,7 +6,6 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
-#include "base/shell_word.h"
 #include "base/utf8.h"
 #include "record/cause.h"
 
@@ -17,14 +16,14 @@ void inbox_reset(struct inbox *box)
     free(box->refusals.items);
     free(box->assumptions.items);
     arena_release(&box->arena);
-    *box = (struct inbox){.folder = box->folder, .options = box->options};
+    *box = (struct inbox){.commands = box->commands};
 }
 
 void inbox_release(struct inbox *box)
 {
     inbox_reset(box);
-    strbuf_release(&box->folder);
-    strbuf_release(&box->options);
+    strbuf_release(&box->commands.folder);
+    strbuf_release(&box->commands.options);
 }
 
 /* ---- sorting ---- */
@@ -163,6 +162,41 @@ void inbox_sum_up(struct inbox *s)
     s->causes = causes;
 }
 
+static bool is_selected(const struct assumption *a, const struct selection *selection)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+
+    return selection_has(selection,
+                         &(struct selectable){.id = a->id,
+                                              .record = record_place_text(place, a->record),
+                                              .wording = a->why,
+                                              .refused_ms = a->assumed_ms});
+}
+
+void inbox_narrow(struct inbox *box, const struct selection *selection)
+{
+    size_t kept = 0;
+
+    if (!selection_first_option(selection))
+        return;
+    box->selection = *selection;
+    box->dismissed = box->unconfirmed = box->oldest_ms = 0;
+    ARRAY_EACH (r, &box->refusals) {
+        if (!refusal_is_selected(*r, selection))
+            continue;
+        box->dismissed += (*r)->state == REFUSAL_DISMISSED;
+        box->refusals.items[kept++] = *r;
+    }
+    box->refusals.count = kept;
+    ARRAY_EACH (a, &box->assumptions) {
+        if (is_selected(a, selection))
+            box->assumptions.items[box->unconfirmed++] = *a;
+    }
+    box->assumptions.count = (size_t)box->unconfirmed;
+    box->cause_count = 0;
+    inbox_sum_up(box);
+}
+
 int64_t inbox_count_orders(const struct inbox *s, int64_t since_ms, int journal,
                            int64_t *unprocessed)
 {
@@ -186,68 +220,4 @@ int64_t inbox_count_orders(const struct inbox *s, int64_t since_ms, int journal,
     }
     free(found);
     return orders;
-}
-
-/* ---- commands ---- */
-
-#define PLAIN_NAME "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
-
-static void add_option(const char *name, const char *value, struct strbuf *out)
-{
-    strbuf_addf(out, " %s%c", name, *value == '-' && name[1] == '-' ? '=' : ' ');
-    shell_word_add(out, value);
-}
-
-void inbox_add_option(struct inbox *box, const char *name, const char *value)
-{
-    add_option(name, value, &box->options);
-}
-
-void inbox_set_invocation(struct inbox *box, const char *name)
-{
-    const char *slash = strrchr(name, '/');
-
-    strbuf_reset(&box->folder);
-    if (slash && *name != '/')
-        strbuf_add(&box->folder, name, (size_t)(slash + 1 - name));
-}
-
-void inbox_add_command(const struct inbox *s, const char *program, const char *arguments,
-                       struct strbuf *out)
-{
-    if (s->folder.len > 0)
-        shell_word_add(out, s->folder.data);
-    strbuf_addf(out, "%s%s %s", program, strbuf_text(&s->options), arguments);
-}
-
-bool inbox_add_redrive(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out)
-{
-    size_t i = 0;
-
-    while (i < c->open && !c->refusals[i]->dead_letter.topic)
-        i++;
-    if (i == c->open)
-        return false;
-    inbox_add_command(s, "producer", "--redrive", out);
-    if (c->refusals[i]->is_foreign && !s->is_trace) { /* a watcher may have had it as a variable */
-        const char *topic = c->refusals[i]->dead_letter.topic;
-
-        strbuf_adds(out, " -s dlq.topic=");
-        strbuf_add(out, topic, strspn(topic, PLAIN_NAME));
-    }
-    if (c->service && (c->refusals[i]->is_foreign || s->has_several_services))
-        add_option("--service", c->service, out);
-    else if (s->is_trace && s->has_several_services)
-        add_option("--service", "", out);
-    add_option("--exact-cause", c->cause, out);
-    strbuf_adds(out, " --skip-outdated");
-    return true;
-}
-
-void inbox_add_dismiss(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out)
-{
-    inbox_add_command(s, "monitor", "--dismiss", out);
-    if (s->has_several_services)
-        add_option("--service", c->service ? c->service : "", out);
-    add_option("--exact-cause", c->cause, out);
 }

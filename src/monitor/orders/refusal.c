@@ -44,6 +44,33 @@ const char *record_place_text(char out[DISMISSAL_PLACE_SIZE], struct record_plac
     return out;
 }
 
+struct selectable refusal_selectable(const struct refusal *r, char letter[DISMISSAL_PLACE_SIZE])
+{
+    return (struct selectable){.id = r->id,
+                               .topic = r->topic,
+                               .record = r->place,
+                               .dead_letter = record_place_text(letter, r->dead_letter),
+                               .service = r->service,
+                               .cause = r->cause,
+                               .wording = r->wording,
+                               .error = r->whole_error ? r->whole_error : r->error,
+                               .reason = r->reason,
+                               .refused_ms = r->refused_ms};
+}
+
+bool refusal_is_selected(const struct refusal *r, const struct selection *s)
+{
+    char letter[DISMISSAL_PLACE_SIZE];
+    const struct selectable view = refusal_selectable(r, letter);
+
+    return selection_has(s, &view);
+}
+
+const char *refusal_position(const struct refusal *r, char out[DISMISSAL_PLACE_SIZE])
+{
+    return record_place_text(out, r->dead_letter) ? out : r->place;
+}
+
 const struct action *refusal_find_dismissal(const struct refusal *r, const struct actions *all)
 {
     char place[DISMISSAL_PLACE_SIZE];
@@ -63,7 +90,10 @@ const struct action *refusal_find_send(const struct refusal *r, const struct act
     const struct action *send =
         actions_sent(all, has_letter ? place : record_place_text(place, r->record), INT64_MAX);
 
-    return send && MAX(send->at_ms, send->failed_ms) >= r->refused_ms ? send : NULL;
+    if (send && MAX(send->at_ms, send->failed_ms) >= r->refused_ms)
+        return send;
+    send = actions_sent_back(all, r->origin);
+    return send && send->at_ms >= r->refused_ms ? send : NULL;
 }
 
 const char *refusal_key(const struct refusal *r, char out[REFUSAL_KEY_SIZE])
@@ -200,10 +230,26 @@ static void take_error(struct story *s, struct refusal *r, const struct fact *f)
         utf8_copy(text, OUTCOME_ERROR_SIZE, detail->error ? detail->error : "");
     }
     r->error = arena_strdup(&s->arena, text);
+    r->whole_error = detail->error && strcmp(detail->error, text) != 0 ? detail->error : NULL;
+    r->reason = (enum record_reason)((f->flags >> FACT_REASON_SHIFT) % RECORD_REASON_COUNT);
     cause_word(text, detail->error_class, detail->error);
     r->wording = arena_strdup(&s->arena, text);
     cause_make(text, detail->error_class, detail->error);
     r->cause = arena_strdup(&s->arena, text);
+}
+
+static void take_origin(struct story *s, struct refusal *r, const struct fact *f)
+{
+    struct record_place origin = r->record;
+    char place[DISMISSAL_PLACE_SIZE];
+
+    if (!origin.topic && f->source) {
+        if (fact_names_place(f, &s->catalog->topics))
+            origin = f->detail->other;
+        origin.topic = f->source->facts.name;
+    }
+    r->topic = origin.topic;
+    r->origin = arena_strdup(&s->arena, record_place_text(place, origin));
 }
 
 static void describe(struct story *s, struct refusal_draft *d)
@@ -229,6 +275,7 @@ static void describe(struct story *s, struct refusal_draft *d)
     r->total = f->kind == FACT_COPY ? s->total : f->total;
     r->currency = f->kind == FACT_COPY ? s->currency : f->currency ? f->currency : "";
     take_error(s, r, f);
+    take_origin(s, r, f);
     if (f->kind == FACT_COPY) {
         LOCAL_STRBUF owner = {0};
 

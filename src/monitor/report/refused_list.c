@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
+#include "monitor/orders/preview.h"
 #include "monitor/report/report.h"
 #include "monitor/text/format.h"
 #include "order/order_text.h"
@@ -215,8 +216,9 @@ static void put_cause(struct json_writer *w, const struct inbox *s, const struct
     json_end_object(w);
 }
 
-static void add_cause_text(const struct inbox *s, const struct inbox_cause *c,
-                           int (*offset_at)(int64_t ms), struct strbuf *out)
+static void add_cause_text(const struct inbox *s, const struct service_summary *services,
+                           const struct inbox_cause *c, int (*offset_at)(int64_t ms),
+                           struct strbuf *out)
 {
     const struct refusal *example = c->refusals[0];
     const char *service = c->service ? c->service : example->refused_by;
@@ -238,13 +240,15 @@ static void add_cause_text(const struct inbox *s, const struct inbox_cause *c,
     add_line(out, &line);
     if (inbox_add_redrive(s, c, &command))
         strbuf_addf(out, "    send again  %s\n", command.data);
+    preview_write_readers(c->refusals, c->open, services, "                ", out);
     strbuf_adds(out, "    dismiss     ");
     inbox_add_dismiss(s, c, out);
     strbuf_adds(out, "\n\n");
 }
 
-void refused_list_causes(const struct inbox *s, bool is_known, int (*offset_at)(int64_t ms),
-                         bool as_json, struct strbuf *out)
+void refused_list_causes(const struct inbox *s, const struct service_summary *services,
+                         bool is_known, int (*offset_at)(int64_t ms), bool as_json,
+                         struct strbuf *out)
 {
     bool needs_legend = false;
 
@@ -257,7 +261,7 @@ void refused_list_causes(const struct inbox *s, bool is_known, int (*offset_at)(
             put_cause(&w, s, &s->causes[i]);
             report_add_line(out, &text);
         } else {
-            add_cause_text(s, &s->causes[i], offset_at, out);
+            add_cause_text(s, services, &s->causes[i], offset_at, out);
         }
     }
     if (as_json)
@@ -268,7 +272,9 @@ void refused_list_causes(const struct inbox *s, bool is_known, int (*offset_at)(
         strbuf_adds(out, s->is_trace ? "Refusals are unknown without a dead letter topic"
                                      : "Refusals may be unknown");
     else if (s->open == 0)
-        strbuf_adds(out, "No refusal is open");
+        strbuf_adds(out, selection_first_option(&s->selection)
+                             ? "No refusal is open in this selection"
+                             : "No refusal is open");
     else
         strbuf_addf(out, "%" PRId64 " refusal%s open, with %zu cause%s", s->open,
                     s->open == 1 ? " is" : "s are", s->cause_count, s->cause_count == 1 ? "" : "s");

@@ -6,6 +6,7 @@
 
 #include "base/json_reader.h"
 #include "base/utf8.h"
+#include "monitor/orders/preview.h"
 #include "monitor/health/figures.h"
 #include "monitor/report/report.h"
 #include "monitor/screen/panel_trace.h"
@@ -53,7 +54,9 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
     add_line(out, "latest error: ", c->refusals[0]->error);
     if (inbox_add_redrive(f->inbox, c, &command))
         strbuf_addf(out, "\nto send them again:\n    %s", command.data);
-    strbuf_adds(out, "\nto dismiss them:\n    ");
+    strbuf_addc(out, '\n');
+    preview_write_readers(c->refusals, c->open, f->services, "", out);
+    strbuf_adds(out, "to dismiss them:\n    ");
     inbox_add_dismiss(f->inbox, c, out);
     strbuf_adds(out, "\n\n");
     for (size_t i = 0; i < c->open && i < REFUSALS_MAX; i++) {

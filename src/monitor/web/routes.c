@@ -67,7 +67,8 @@ static void answer_refusals(struct site *site, const struct httpd_request *r,
 
     answer->type = "application/x-ndjson";
     if (by && strcmp(by, "cause") == 0)
-        refused_list_causes(f->inbox, health_knows_refusals(&f->health), NULL, true, &answer->body);
+        refused_list_causes(f->inbox, NULL, health_knows_refusals(&f->health), NULL, true,
+                            &answer->body);
     else
         refused_list(f->inbox, f->now_ms - DAY_MS, NULL, true, &answer->body);
 }

@@ -15,7 +15,7 @@ static struct inbox *box(void)
 
 static const char *causes(void)
 {
-    refused_list_causes(&tracked_take()->inbox, true, tracked_utc, false, &tracked.answer);
+    refused_list_causes(&tracked_take()->inbox, NULL, true, tracked_utc, false, &tracked.answer);
     return tracked.answer.data;
 }
 

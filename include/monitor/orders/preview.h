@@ -1,0 +1,69 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "monitor/orders/inbox.h"
+#include "monitor/orders/service_summary.h"
+
+/* What a redrive would do with some refusals. The page makes it from the journal, and a dry run
+ * from the dead letters that it finds in Kafka. Pure. */
+
+enum preview_fate {
+    PREVIEW_SEND,
+    PREVIEW_OUTDATED, /* and left out for that */
+    PREVIEW_RESENT,   /* its record is on its topic again already */
+    PREVIEW_CLOSED,
+    PREVIEW_DISMISSED,
+    PREVIEW_NO_LETTER, /* there is no dead letter to send */
+    PREVIEW_FATES,
+};
+
+/* What would go to one topic. */
+struct preview_topic {
+    const char *name; /* "": not known */
+    int64_t records, orders;
+    ARRAY(struct inbox_value) values;
+    struct trace_names others; /* the groups that would get a record which they have not refused */
+    struct hash_table refused; /* by service: how many of the records it has refused */
+};
+
+/* It owns all that it points to. A zeroed struct is empty. */
+struct preview {
+    int64_t records;               /* to send: each once, however many services have refused it */
+    int64_t counts[PREVIEW_FATES]; /* of refusals */
+    ARRAY(struct preview_topic) topics;
+    bool knows_readers; /* preview_add_reader has got all groups */
+
+    int64_t outdated;             /* whether they are sent or not */
+    struct strbuf outdated_names; /* a line for each of the first ones */
+    int64_t resent_ms;            /* the latest time of those that are PREVIEW_RESENT; or 0 */
+    struct trace_names awaited;   /* the services for which these wait */
+
+    struct hash_table seen;
+    struct arena arena;
+};
+
+/* What a redrive does with a refusal, as far as the journal can tell. */
+enum preview_fate preview_fate_of(const struct refusal *r, bool skips_outdated);
+
+/* Fills `p` from the journal alone. `services` may be NULL. */
+void preview_make(struct preview *p, const struct refusal *const *refusals, size_t count,
+                  bool skips_outdated, const struct service_summary *services);
+
+/* The steps of preview_make: first add all refusals, then the groups that read each topic. */
+void preview_add(struct preview *p, const struct refusal *r, enum preview_fate fate);
+void preview_add_reader(struct preview *p, const char *topic, const char *group);
+
+/* Appends lines for people, which are safe to print. */
+void preview_write(const struct preview *p, int64_t now_ms, struct strbuf *out);
+
+/* The same after a redrive, which says itself how many records Kafka has taken. */
+void preview_write_done(const struct preview *p, int64_t now_ms, struct strbuf *out);
+
+/* For a printed command: appends only the lines about the other groups, each after `indent`. */
+void preview_write_readers(const struct refusal *const *refusals, size_t count,
+                           const struct service_summary *services, const char *indent,
+                           struct strbuf *out);
+
+void preview_release(struct preview *p);

@@ -1,0 +1,183 @@
+/* The commands that the inbox prints. Each has the options of the selection that was listed. */
+
+#include "monitor/orders/inbox.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/shell_word.h"
+#include "base/utf8.h"
+
+#define PLAIN_NAME "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
+
+void inbox_add_option(struct inbox *box, const char *name, const char *value)
+{
+    strbuf_addf(&box->commands.options, " %s%c", name, *value == '-' && name[1] == '-' ? '=' : ' ');
+    shell_word_add(&box->commands.options, value);
+}
+
+void inbox_set_invocation(struct inbox *box, const char *name)
+{
+    const char *slash = strrchr(name, '/');
+
+    strbuf_reset(&box->commands.folder);
+    if (slash && *name != '/')
+        strbuf_add(&box->commands.folder, name, (size_t)(slash + 1 - name));
+}
+
+void inbox_add_command(const struct inbox *s, const char *program, const char *arguments,
+                       struct strbuf *out)
+{
+    if (s->commands.folder.len > 0)
+        shell_word_add(out, s->commands.folder.data);
+    strbuf_addf(out, "%s%s %s", program, strbuf_text(&s->commands.options), arguments);
+}
+
+/* ---- a command for some refusals ---- */
+
+/* A selection, and the open refusals that it has. */
+struct choice {
+    struct selection selection;
+    const struct refusal **items;
+    size_t count, capacity;
+};
+
+static bool can_print(const struct selection_values *values)
+{
+    ARRAY_EACH (value, values) {
+        LOCAL_STRBUF printed = {0};
+
+        printable_add(&printed, *value, strlen(*value), SIZE_MAX);
+        if (strcmp(strbuf_text(&printed), *value) != 0)
+            return false;
+    }
+    return true;
+}
+
+static void add_positions(const struct choice *c, struct strbuf *out)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+
+    ARRAY_EACH (r, c) {
+        strbuf_addf(out, " --%s ", selection_option_name(SELECT_PLACE));
+        shell_word_add(out, refusal_position(*r, place));
+    }
+}
+
+static void add_options(const struct inbox *s, const struct choice *c, bool names_services,
+                        struct strbuf *out)
+{
+    struct selection selection = c->selection;
+    struct trace_names services = {0};
+    int64_t since_ms = s->commands.since_ms;
+
+    if (selection_uses(&selection, SELECT_PLACE) || !can_print(&selection.values[SELECT_ORDER]) ||
+        !can_print(&selection.values[SELECT_CAUSE])) {
+        add_positions(c, out);
+        return;
+    }
+    ARRAY_EACH (r, c) {
+        const char *name = (*r)->service ? (*r)->service : "";
+
+        if (names_services && !trace_names_has(&services, name))
+            trace_names_add(&services, name, strlen(name));
+        since_ms = MIN(since_ms, (*r)->refused_ms);
+    }
+    if (names_services)
+        selection.values[SELECT_SERVICE] =
+            (struct selection_values){(const char *const *)services.items, services.count};
+    else if (!c->items[0]->service && !s->is_trace)
+        selection.values[SELECT_SERVICE].count = 0; /* the producer takes "" only in a trace */
+    selection.after_ms = MAX(selection.after_ms, since_ms);
+    selection_add_options(&selection, out);
+    trace_names_release(&services);
+}
+
+/* Without --service or a trace, a redrive takes only the dead letters of its own group. */
+static bool add_redrive(const struct inbox *s, const struct choice *c, struct strbuf *out)
+{
+    const struct refusal *r = NULL;
+
+    for (size_t i = 0; i < c->count && !r; i++)
+        r = c->items[i]->dead_letter.topic ? c->items[i] : NULL;
+    if (!r)
+        return false;
+    inbox_add_command(s, "producer", "--redrive", out);
+    if (r->is_foreign && !s->is_trace) { /* a watcher may have had it as a variable */
+        strbuf_adds(out, " -s dlq.topic=");
+        strbuf_add(out, r->dead_letter.topic, strspn(r->dead_letter.topic, PLAIN_NAME));
+    }
+    add_options(s, c,
+                s->has_several_services ? r->service || s->is_trace : r->service && r->is_foreign,
+                out);
+    strbuf_adds(out, " --skip-outdated");
+    return true;
+}
+
+static bool add_dismiss(const struct inbox *s, const struct choice *c, struct strbuf *out)
+{
+    if (c->count == 0)
+        return false;
+    inbox_add_command(s, "monitor", "--dismiss", out);
+    add_options(s, c, s->has_several_services, out);
+    return true;
+}
+
+/* ---- for a cause ---- */
+
+static struct choice choose_cause(const struct inbox *s, const struct inbox_cause *cause)
+{
+    struct choice c = {.selection = s->selection, .items = cause->refusals, .count = cause->open};
+
+    c.selection.values[SELECT_EXACT_CAUSE] = (struct selection_values){&cause->cause, 1};
+    return c;
+}
+
+bool inbox_add_redrive(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out)
+{
+    const struct choice choice = choose_cause(s, c);
+
+    return add_redrive(s, &choice, out);
+}
+
+void inbox_add_dismiss(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out)
+{
+    const struct choice choice = choose_cause(s, c);
+
+    add_dismiss(s, &choice, out);
+}
+
+/* ---- for a selection ---- */
+
+/* The caller frees the items. */
+static struct choice choose(const struct inbox *s, const struct selection *selection)
+{
+    struct choice c = {.selection = *selection};
+
+    ARRAY_EACH (r, &s->refusals) {
+        if (refusal_is_open(*r) && refusal_is_selected(*r, selection))
+            *array_add(&c) = *r;
+    }
+    return c;
+}
+
+bool inbox_add_redrive_of(const struct inbox *s, const struct selection *selection,
+                          struct strbuf *out)
+{
+    struct choice choice = choose(s, selection);
+    bool has_command = add_redrive(s, &choice, out);
+
+    free(choice.items);
+    return has_command;
+}
+
+bool inbox_add_dismiss_of(const struct inbox *s, const struct selection *selection,
+                          struct strbuf *out)
+{
+    struct choice choice = choose(s, selection);
+    bool has_command = add_dismiss(s, &choice, out);
+
+    free(choice.items);
+    return has_command;
+}

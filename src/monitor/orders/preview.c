@@ -1,0 +1,281 @@
+#include "monitor/orders/preview.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/utf8.h"
+#include "monitor/text/format.h"
+
+#define NAMED_MAX 10
+
+static void add_printable(struct strbuf *out, const char *text)
+{
+    printable_add(out, text, strlen(text), SIZE_MAX);
+}
+
+static void add_once(struct trace_names *names, const char *name)
+{
+    if (name && !trace_names_has(names, name))
+        trace_names_add(names, name, strlen(name));
+}
+
+/* ---- counting ---- */
+
+/* Returns false if it has had this name in this scope before. What has no name is always new. */
+static bool see(struct preview *p, char kind, const char *scope, const char *name)
+{
+    size_t count = p->seen.count;
+    LOCAL_STRBUF key = {0};
+
+    if (!name)
+        return true;
+    strbuf_addf(&key, "%c%s\n%s", kind, scope, name);
+    hash_table_get(&p->seen, key.data, key.len, 1);
+    return p->seen.count > count;
+}
+
+static struct preview_topic *find_topic(const struct preview *p, const char *name)
+{
+    ARRAY_EACH (t, &p->topics) {
+        if (strcmp(t->name, name) == 0)
+            return t;
+    }
+    return NULL;
+}
+
+static void add_order(struct preview *p, struct preview_topic *t, const struct refusal *r)
+{
+    t->orders++;
+    if (!isfinite(r->total))
+        return;
+    ARRAY_EACH (v, &t->values) {
+        if (strcmp(v->currency, r->currency) == 0) {
+            v->total += r->total;
+            return;
+        }
+    }
+    *array_add(&t->values) = (struct inbox_value){arena_strdup(&p->arena, r->currency), r->total};
+}
+
+static void add_record(struct preview *p, const struct refusal *r)
+{
+    const char *name = r->topic ? r->topic : "";
+    struct preview_topic *t = find_topic(p, name);
+
+    if (!t) {
+        t = array_add(&p->topics);
+        t->name = arena_strdup(&p->arena, name);
+    }
+    if (r->service && see(p, 's', r->service, r->origin))
+        ++*(int64_t *)hash_table_get(&t->refused, r->service, strlen(r->service), sizeof(int64_t));
+    if (!see(p, 'r', "", r->origin))
+        return;
+    p->records++;
+    t->records++;
+    if (see(p, 'o', name, r->id))
+        add_order(p, t, r);
+}
+
+static void add_outdated(struct preview *p, const struct refusal *r)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+    LOCAL_STRBUF line = {0};
+
+    if (p->outdated++ >= NAMED_MAX)
+        return;
+    strbuf_addf(&line, "    %s  %.100s%s%s", refusal_position(r, place), r->id ? r->id : "-",
+                *r->status ? "  " : "", r->status);
+    add_printable(&p->outdated_names, line.data);
+    strbuf_addc(&p->outdated_names, '\n');
+}
+
+void preview_add(struct preview *p, const struct refusal *r, enum preview_fate fate)
+{
+    p->counts[fate]++;
+    if (fate == PREVIEW_SEND)
+        add_record(p, r);
+    if (fate == PREVIEW_OUTDATED || (fate == PREVIEW_SEND && r->outdated_ms))
+        add_outdated(p, r);
+    if (fate == PREVIEW_RESENT && r->state == REFUSAL_SENT_AGAIN) {
+        p->resent_ms = MAX(p->resent_ms, r->resent_ms);
+        add_once(&p->awaited, r->service);
+    }
+}
+
+/* With the dead letters of two services, each of them also gets those of the other. */
+void preview_add_reader(struct preview *p, const char *topic, const char *group)
+{
+    struct preview_topic *t = find_topic(p, topic);
+    const int64_t *refused = t ? hash_table_find(&t->refused, group, strlen(group)) : NULL;
+
+    if (t && (!refused || *refused < t->records))
+        add_once(&t->others, group);
+}
+
+enum preview_fate preview_fate_of(const struct refusal *r, bool skips_outdated)
+{
+    if (refusal_is_processed(r))
+        return PREVIEW_CLOSED;
+    if (r->state != REFUSAL_REFUSED)
+        return r->state == REFUSAL_DISMISSED ? PREVIEW_DISMISSED : PREVIEW_RESENT;
+    if (skips_outdated && r->outdated_ms)
+        return PREVIEW_OUTDATED;
+    return r->dead_letter.topic ? PREVIEW_SEND : PREVIEW_NO_LETTER;
+}
+
+void preview_make(struct preview *p, const struct refusal *const *refusals, size_t count,
+                  bool skips_outdated, const struct service_summary *services)
+{
+    *p = (struct preview){.knows_readers = services && services->all.count > 0};
+    for (size_t i = 0; i < count; i++)
+        preview_add(p, refusals[i], preview_fate_of(refusals[i], skips_outdated));
+    if (!services)
+        return;
+    ARRAY_EACH (service, &services->all) {
+        ARRAY_EACH (topic, &service->topics)
+            preview_add_reader(p, *topic, service->name);
+    }
+}
+
+void preview_release(struct preview *p)
+{
+    ARRAY_EACH (t, &p->topics) {
+        free(t->values.items);
+        trace_names_release(&t->others);
+        hash_table_release(&t->refused);
+    }
+    free(p->topics.items);
+    strbuf_release(&p->outdated_names);
+    trace_names_release(&p->awaited);
+    hash_table_release(&p->seen);
+    arena_release(&p->arena);
+    *p = (struct preview){0};
+}
+
+/* ---- in words ---- */
+
+static struct text_buffer counted(int64_t count, const char *noun)
+{
+    return format_text("%" PRId64 " %s%s", count, noun, count == 1 ? "" : "s");
+}
+
+static void write_names(const char *before, const struct trace_names *names, struct strbuf *out)
+{
+    ARRAY_EACH (name, names) {
+        strbuf_adds(out, name == names->items ? before : ", ");
+        add_printable(out, *name);
+    }
+}
+
+static void write_records(const struct preview_topic *t, struct strbuf *out)
+{
+    strbuf_addf(out, "%s of %s", counted(t->records, "record").text,
+                counted(t->orders, "order").text);
+    ARRAY_EACH (v, &t->values) {
+        strbuf_adds(out, v == t->values.items ? " (" : ", ");
+        add_printable(out, format_amount(v->total, v->currency).text);
+    }
+    strbuf_addf(out, "%s would go to ", t->values.count > 0 ? ")" : "");
+    add_printable(out, *t->name ? t->name : "a topic that the journal does not name");
+    strbuf_addc(out, '\n');
+}
+
+static void write_readers(const struct preview_topic *t, const char *indent, const char *verb,
+                          struct strbuf *out)
+{
+    if (t->others.count == 0)
+        return;
+    strbuf_addf(out, "%sthese groups read ", indent);
+    add_printable(out, t->name);
+    strbuf_addf(out, ", and %s records that they have not refused", verb);
+    write_names(": ", &t->others, out);
+    strbuf_addc(out, '\n');
+}
+
+static void write_resent(const struct preview *p, const char *would_be, int64_t now_ms,
+                         struct strbuf *out)
+{
+    int64_t count = p->counts[PREVIEW_RESENT];
+
+    strbuf_addf(out, "%s %sleft out: the record%s sent again already",
+                counted(count, "dead letter").text, would_be, count == 1 ? " is" : "s are");
+    if (p->resent_ms)
+        strbuf_addf(out, " (%s%s ago)", count == 1 ? "" : "the latest ",
+                    format_wait(MAX(now_ms - p->resent_ms, 0)).text);
+    write_names(count == 1 ? ", and waits for " : ", and wait for ", &p->awaited, out);
+    strbuf_addc(out, '\n');
+}
+
+static void write_outdated(const struct preview *p, const char *would_be, struct strbuf *out)
+{
+    bool are_left = p->counts[PREVIEW_OUTDATED] > 0;
+
+    strbuf_addf(out, "%s %s%s: the order has moved on since%s\n%s",
+                counted(p->outdated, "outdated event").text, would_be,
+                are_left ? "left out" : "sent",
+                are_left ? "" : "; --skip-outdated leaves such events out",
+                strbuf_text(&p->outdated_names));
+    if (p->outdated > NAMED_MAX)
+        strbuf_addf(out, "    and %" PRId64 " more\n", p->outdated - NAMED_MAX);
+    if (are_left)
+        strbuf_adds(out, "    such events stay open: send them without --skip-outdated, or dismiss "
+                         "them with monitor --dismiss --order ID\n");
+}
+
+static void write_remarks(const struct preview *p, const char *would_be, int64_t now_ms,
+                          struct strbuf *out)
+{
+    static const struct {
+        enum preview_fate fate;
+        const char *noun, *why;
+    } remarks[] = {
+        {PREVIEW_DISMISSED, "dismissed dead letter", ""},
+        {PREVIEW_CLOSED, "closed dead letter",
+         ": the service has since taken the record, or a correction of it"},
+        {PREVIEW_NO_LETTER, "refusal",
+         ": Kafka has no dead letter; --from-journal sends the journal's copy"},
+    };
+
+    for (size_t i = 0; i < sizeof(remarks) / sizeof(*remarks); i++)
+        if (p->counts[remarks[i].fate] > 0)
+            strbuf_addf(out, "%s %sleft out%s\n",
+                        counted(p->counts[remarks[i].fate], remarks[i].noun).text, would_be,
+                        remarks[i].why);
+    if (p->counts[PREVIEW_RESENT] > 0)
+        write_resent(p, would_be, now_ms, out);
+    if (p->outdated > 0)
+        write_outdated(p, would_be, out);
+}
+
+void preview_write_readers(const struct refusal *const *refusals, size_t count,
+                           const struct service_summary *services, const char *indent,
+                           struct strbuf *out)
+{
+    struct preview p;
+
+    preview_make(&p, refusals, count, true, services);
+    ARRAY_EACH (t, &p.topics)
+        write_readers(t, indent, "would also get", out);
+    preview_release(&p);
+}
+
+void preview_write(const struct preview *p, int64_t now_ms, struct strbuf *out)
+{
+    ARRAY_EACH (t, &p->topics) {
+        write_records(t, out);
+        write_readers(t, "    ", "would also get", out);
+        if (!p->knows_readers)
+            strbuf_adds(out, "    any other group that reads this topic would get them, too\n");
+    }
+    write_remarks(p, "would be ", now_ms, out);
+}
+
+void preview_write_done(const struct preview *p, int64_t now_ms, struct strbuf *out)
+{
+    ARRAY_EACH (t, &p->topics)
+        write_readers(t, "", "also get", out);
+    write_remarks(p, "", now_ms, out);
+}
