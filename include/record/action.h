@@ -46,6 +46,8 @@ struct action {
 
     const char *topic; /* of an action about a whole order: one on which it has a record */
     int64_t event_ms;  /* of ACTION_CLOSED: the time of the newest record that the order had then */
+
+    uint64_t hash; /* set by actions_add: of this line and all before it */
 };
 
 /* Returns "dismissed", "sent again", and so on. */

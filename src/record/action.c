@@ -7,6 +7,7 @@
 #include "base/json_doc.h"
 #include "base/json_writer.h"
 #include "base/rfc3339.h"
+#include "base/stable_hash.h"
 #include "base/utf8.h"
 #include "base/uuid.h"
 #include "record/journal_line.h"
@@ -205,6 +206,8 @@ static bool add_line(struct actions *all, enum action_file file, const char *tex
         if (kinds[kind].file != file || strcmp(type, kinds[kind].event_type) != 0)
             continue;
         is_read = read_line(line, (enum action_kind)kind, &a);
+        a.hash = stable_hash(all->lines.count ? all->lines.items[all->lines.count - 1]->hash : 0,
+                             text, len);
         if (is_read && !is_known(all, &a))
             add_action(all, action_copy(&a, &all->arena));
     }

@@ -10,6 +10,9 @@
  * spellings are one step. In a trace, two services may each answer ACCEPT on a topic of their own,
  * and these are two steps; only a final status is the same step on every topic. Pure. */
 
+/* The status of an order that a person has closed. It has no topic, and the ending ENDING_CLOSED. */
+#define STATUS_CLOSED "closed by hand"
+
 enum status_kind {
     STATUS_IS_VOID,   /* "null", or on a topic without orders */
     STATUS_IS_SILENT, /* on a topic that sets no status */
@@ -37,8 +40,9 @@ struct status {
 /* Begins zeroed, except for the settings of order.*, which are borrowed. */
 struct statuses {
     const char *final_statuses, *overdue_after;
-    const char *done, *failed;  /* only these may be NULL */
-    ARRAY(struct status *) all; /* by number, less 1 */
+    const char *done, *failed;   /* only these may be NULL */
+    ARRAY(struct status *) all;  /* by number, less 1 */
+    const struct status *closed; /* NULL until STATUS_CLOSED has been added */
     struct hash_table by_name, steps;
 };
 

@@ -207,9 +207,9 @@ void store_changes_find(struct store *s);
 
 /* ---- store_actions.c ---- */
 
-/* Reads the files of dismissals and of actions again if they have changed. Returns a number that
- * changes with them. */
-uint64_t store_actions_read(struct store *s);
+/* Reads the files of dismissals and of actions again if they have changed, and makes the orders of
+ * new lines stale. Returns true if the change may concern any other order with a failure, too. */
+bool store_actions_read(struct store *s);
 
 /* ---- store_chapters.c ---- */
 

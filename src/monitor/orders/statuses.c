@@ -84,7 +84,9 @@ static void judge(struct statuses *s, struct status *status)
     status->route_key = route_step_key(topic ? topic->facts.name : NULL, label);
     status->kind = kind_of(s, status, label);
     status->ending = ENDING_OPEN;
-    if (status->kind == STATUS_IS_EDIT || status->kind == STATUS_IS_STEP)
+    if (status == s->closed)
+        status->ending = ENDING_CLOSED;
+    else if (status->kind == STATUS_IS_EDIT || status->kind == STATUS_IS_STEP)
         status->ending = ending_of(s, topic ? topic_rules_of(topic) : NULL, label);
     join_step(s, status);
 }
@@ -121,6 +123,8 @@ const struct status *statuses_get(struct statuses *s, const struct topic *topic,
     status->number = (int)s->all.count;
     status->topic = topic;
     status->name = arena_strndup(&s->by_name.arena, name, len);
+    if (!topic && strcmp(name, STATUS_CLOSED) == 0)
+        s->closed = status;
     judge(s, status);
     return status;
 }

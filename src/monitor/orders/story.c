@@ -8,13 +8,16 @@
  *     part that is furthest behind. A part that is still on an earlier topic counts, too, if
  *     another part has come from there.
  *   - A tombstone deletes its part; without a part, it deletes the order.
- *   - Total, customer and number come from the first topic that gives them. */
+ *   - Total, customer and number come from the first topic that gives them.
+ *   - An order that a person has closed has the status STATUS_CLOSED. That is no step on its way. */
 
 #include "monitor/orders/story_steps.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "monitor/orders/story_actions.h"
 
 #define STEPS_MAX 16 /* of one order; the store counts each pair of them */
 
@@ -215,6 +218,15 @@ static void follow(struct story *s)
     s->now = (struct status_change){fact_step(refused), refused->at_ms, true};
 }
 
+static void take_closing(struct story *s)
+{
+    const struct status *closed = s->catalog->statuses.closed;
+    const struct action *closing = closed && s->exists ? story_closing(s) : NULL;
+
+    if (closing)
+        s->now = (struct status_change){closed, closing->at_ms, false};
+}
+
 /* ---- total, customer and number ---- */
 
 /* True if the fact is on the first topic that has given a value. */
@@ -290,6 +302,7 @@ void story_decide(struct story *s)
     if (s->id && s->event_count == 0)
         take_details(s, true);
     story_find_refusals(s);
+    take_closing(s);
 }
 
 /* ---- questions ---- */

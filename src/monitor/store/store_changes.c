@@ -112,10 +112,11 @@ static uint64_t hash_of_services(const struct store *s)
 
 void store_changes_find(struct store *s)
 {
-    uint64_t actions = store_actions_read(s);
+    bool has_other_actions;
 
     if (store_set_state(&s->db, "summed_up", hash_of_ignored_groups(s->options.trace)))
         store_chapters_sum_up(s);
+    has_other_actions = store_actions_read(s);
     store_catalog_save(s);
     if (store_set_state(&s->db, "topics", hash_of_topics(&s->catalog))) {
         store_doubt(s);
@@ -123,7 +124,7 @@ void store_changes_find(struct store *s)
     }
     if (store_set_state(&s->db, "statuses", hash_of_statuses(&s->catalog)))
         find_changed_statuses(s);
-    if (store_set_state(&s->db, "services", hash_of_services(s) + actions))
+    if (store_set_state(&s->db, "services", hash_of_services(s)) || has_other_actions)
         db_script(&s->db, "INSERT OR IGNORE INTO stale SELECT order_n FROM watched;"
                           "INSERT OR IGNORE INTO stale SELECT order_n FROM refusal_rows;"
                           "INSERT OR IGNORE INTO stale SELECT order_n FROM guests"

@@ -44,6 +44,17 @@ static struct record_place load_place(struct db_rows *rows, struct arena *arena)
     return place;
 }
 
+/* A refusal that came after its order was closed has no dismissal of its own. */
+static const struct action *dismissal_of(const struct refusal *r, const struct catalog *c)
+{
+    const struct action *found = refusal_find_dismissal(r, &c->dismissals);
+
+    for (const struct action_link *l = actions_of_order(&c->actions, r->id); l && !found;
+         l = l->older)
+        found = l->action->kind == ACTION_CLOSED ? l->action : NULL;
+    return found;
+}
+
 struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct arena *arena)
 {
     struct refusal *r = memset(arena_alloc(arena, sizeof(*r)), 0, sizeof(*r));
@@ -79,7 +90,7 @@ struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct
     r->outdated_ms = db_int(rows);
     /* The dismissals may be read again while the refusal is still in use. */
     if (r->state == REFUSAL_DISMISSED)
-        r->dismissal = action_copy(refusal_find_dismissal(r, &s->catalog.dismissals), arena);
+        r->dismissal = action_copy(dismissal_of(r, &s->catalog), arena);
     return r;
 }
 

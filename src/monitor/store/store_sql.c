@@ -36,6 +36,10 @@ static const char views[] =
     " " PLACE("record") " AS record, " PLACE("letter") " AS dead_letter, total,"
     " nullif(currency, '') AS currency FROM refusal_rows;"
 
+    "CREATE TEMP TABLE actions (time TEXT, action TEXT, order_id TEXT, person TEXT,"
+    " is_name_typed INT, note TEXT, service TEXT, record TEXT, dead_letter TEXT, sent_to TEXT,"
+    " is_edited INT, is_from_journal INT);"
+
     "CREATE TEMP TABLE services (name TEXT, members INT, waiting INT, waiting_orders INT,"
     " retrying INT, refused INT, missed INT, oldest_waiting TEXT);";
 // clang-format on
@@ -49,6 +53,20 @@ static void add_services(struct store *s)
                DB_TEXT(v->name), DB_INT(v->group.pace.members), DB_INT(v->waiting),
                DB_INT(v->waiting_orders), DB_INT(v->retrying), DB_INT(v->refused),
                DB_INT(v->missed), DB_INT(v->oldest_waiting_ms));
+}
+
+static void add_actions(struct store *s, const struct actions *all)
+{
+    ARRAY_EACH (line, &all->lines) {
+        const struct action *a = *line;
+
+        db_run(&s->db,
+               "INSERT INTO actions VALUES (" TIME("?") ", ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+               DB_INT(a->at_ms), DB_TEXT(action_kind_name(a->kind)), DB_TEXT(a->id), DB_TEXT(a->by),
+               DB_INT(a->is_name_typed), DB_TEXT(a->note), DB_TEXT(a->service), DB_TEXT(a->record),
+               DB_TEXT(a->dead_letter), DB_TEXT(a->sent_to), DB_INT(a->is_edited),
+               DB_INT(a->is_from_journal));
+    }
 }
 
 static void take_rows(struct db_rows *rows, struct sql_result *out)
@@ -82,6 +100,8 @@ int store_sql(struct store *s, const char *query, struct sql_result *out, struct
         return err_set(e, ERR_RUNTIME, "--sql: the journals have no line yet");
     db_script(&s->db, views);
     add_services(s);
+    add_actions(s, store_dismissals(s));
+    add_actions(s, store_actions(s));
     if (s->db.error) {
         db_end(&s->db);
         return err_set(e, ERR_RUNTIME, "--sql: %s", s->db.why);
@@ -90,7 +110,8 @@ int store_sql(struct store *s, const char *query, struct sql_result *out, struct
     take_rows(&rows, out);
     db_free(&rows);
     if (s->db.error)
-        err_set(e, ERR_USAGE, "--sql: %s; the views are orders, events, refusals and services",
+        err_set(e, ERR_USAGE,
+                "--sql: %s; the views are orders, events, refusals, services and actions",
                 s->db.why);
     /* The mistake is the user's, unless SQLite has found damage on the way. */
     if (s->db.error != DB_DAMAGED)

@@ -68,6 +68,19 @@ TEST(an_edit_closes_the_refusal_of_a_record_without_an_id)
     assert_int_equal(tracked_take()->inbox.open, 0);
 }
 
+TEST(a_closed_order_is_neither_open_nor_overdue_and_its_wait_counts_for_no_step)
+{
+    TRACKED_WITH(.overdue_after = "1h", .final_statuses = "delivered");
+    EVENT("A", "paid", AGO(HOURS(2)));
+    assert_int_equal(tracked_take()->orders.overdue, 1);
+    act(ACTION_CLOSED, "A", "refunded");
+    assert_int_equal(story_ending(tracked_story("A")), ENDING_CLOSED);
+    assert_int_equal(tracked_take()->orders.overdue + tracked_take()->orders.open, 0);
+    assert_int_equal(tracked_status("paid")->past_waits.count, 0);
+    act(ACTION_UNCLOSED, "A", NULL);
+    assert_int_equal(tracked_take()->orders.overdue, 1);
+}
+
 TEST(unclosing_reopens_only_what_the_closing_has_dismissed)
 {
     EVENT("A", "created", .error = "no stock");
@@ -103,6 +116,7 @@ TEST(a_slow_service_that_refuses_an_old_event_of_a_closed_order_opens_nothing)
     paid.error = "no address";
     tracked_write(&paid);
     assert_int_equal(state_of("A", 0), REFUSAL_DISMISSED);
+    assert_string_equal(tracked_take()->inbox.refusals.items[0]->dismissal->note, "refunded");
 }
 
 TEST(a_closing_leaves_the_order_of_another_shop_with_the_same_id_alone)
