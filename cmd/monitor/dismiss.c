@@ -2,12 +2,14 @@
 
 #include "monitor.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/standard.h"
 #include "base/utf8.h"
 #include "journal/action_file.h"
+#include "monitor/orders/story_actions.h"
 #include "monitor/store/store_record.h"
 
 /* A text may be a part of more causes than its author has thought of. */
@@ -20,9 +22,20 @@ static void add_causes(const struct inbox *s, struct strbuf *out)
     }
 }
 
-static bool can_change(const struct refusal *r, const struct options *o)
+static bool is_of_closed_order(struct store *store, const struct refusal *r)
 {
-    return o->reopen ? r->dismissal && r->dismissal->kind == ACTION_DISMISSED : refusal_is_open(r);
+    struct search found;
+    bool is_closed = false;
+
+    if (!actions_of_order(store_actions(store), r->id))
+        return false;
+    store_search(store, r->id, 0, &found);
+    ARRAY_EACH (order, &found.orders) {
+        ARRAY_EACH (own, &order->refusals)
+            is_closed |= (*own)->line == r->line && story_closing(order);
+    }
+    search_release(&found);
+    return is_closed;
 }
 
 /* Returns how many refusals of the inbox it has changed, or -1 with `e`. */
@@ -35,11 +48,22 @@ static int64_t change_all(const struct monitor *m, const struct inbox *box, stru
                                 .by = action_file_user(&user),
                                 .note = o->note};
     ARRAY(const struct refusal *) chosen = {0};
+    size_t closed = 0;
     int rc;
 
-    for (size_t i = box->refusals.count; i-- > 0;)
-        if (can_change(box->refusals.items[i], o))
-            *array_add(&chosen) = box->refusals.items[i];
+    for (size_t i = box->refusals.count; i-- > 0;) {
+        const struct refusal *r = box->refusals.items[i];
+
+        if (o->reopen && r->dismissal && is_of_closed_order(m->store, r))
+            closed++;
+        else if (o->reopen ? r->dismissal != NULL : refusal_is_open(r))
+            *array_add(&chosen) = r;
+    }
+    if (closed > 0)
+        fprintf(
+            stderr,
+            "monitor: %zu left dismissed, because the order is closed; use --unclose --order ID\n",
+            closed);
     if (chosen.count == 0)
         return err_set(e, ERR_RUNTIME, "no %s refusal matches; monitor --refused lists them",
                        o->reopen ? "dismissed" : "open");

@@ -320,5 +320,6 @@ int main(int argc, char **argv)
     free(o.sources);
     free(o.events.items);
     free(o.logs.items);
+    free(o.settings.items);
     return async_call_exit(status);
 }

@@ -76,6 +76,9 @@ struct selection monitor_selection(const struct monitor *m);
 /* --dismiss and --reopen, after monitor_take with the whole inbox. Returns 0, or -1 with `e`. */
 int dismiss_run(struct monitor *m, struct err *e);
 
+/* --close, --unclose and a note on an order, after monitor_take. Returns 0, or -1 with `e`. */
+int close_run(struct monitor *m, struct err *e);
+
 /* --listen: answers HTTP requests (monitor/web/routes.h) until a signal comes, which is the normal
  * way to stop a server. Returns 0, or -1 with `e`. */
 int serve_run(struct monitor *m, const struct endpoint *at, struct err *e);

@@ -37,8 +37,8 @@ static void add_questions_about_orders(struct arg_table *t, struct options *o)
         arg_flag(0, "services", &o->services,
                  "List the services of a trace. The list shows how many records wait for each."),
         arg_text(0, "sql", "QUERY", &o->sql,
-                 "Print the result of a SELECT. The views are `orders`, `events`, `refusals` and "
-                 "`services`."),
+                 "Print the result of a SELECT. The views are `orders`, `events`, `refusals`, "
+                 "`services` and `actions`."),
         arg_flag(0, "csv", &o->csv, "With --sql: print CSV for a spreadsheet."),
         arg_flag(0, "json", &o->json,
                  "Print JSON. This applies to --order, --orders, --overdue, --refused, --services "
@@ -48,10 +48,16 @@ static void add_questions_about_orders(struct arg_table *t, struct options *o)
                  "`1d12h`. The time counts back from the start of the monitor, and also applies to "
                  "the screen and the page. Rotated journal files are read as far back as needed."),
 
-        arg_group("Close refusals"),
+        arg_group("Close refusals and orders"),
         arg_flag(0, "dismiss", &o->dismiss, "Close the selected refusals without sending them."),
         arg_flag(0, "reopen", &o->reopen, "Undo --dismiss for the selected refusals."),
-        arg_text(0, "note", "TEXT", &o->note, "Record TEXT as your reason."),
+        arg_flag(0, "close", &o->close,
+                 "With --order and --note: settle the order by hand. Its refusals are dismissed, "
+                 "and it is neither open nor overdue until a newer event arrives."),
+        arg_flag(0, "unclose", &o->unclose, "With --order: undo --close."),
+        arg_text(0, "note", "TEXT", &o->note,
+                 "Record TEXT as your reason, or as a note on --order. The note of an order may "
+                 "have 2,000 characters."),
 
         arg_rare_group("Select refusals, as --order does"),
     };
@@ -151,6 +157,7 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
         .exit_scope = " without --check",
         .operands = &o->events,
         .operand = "JOURNAL",
+        .settings = &o->settings,
     };
 
     add_questions_about_orders(&table, o);
@@ -215,12 +222,29 @@ static int read_selection(struct options *o, const struct config *cfg, struct er
     return 0;
 }
 
+static int check_closing(const struct options *o, struct err *e)
+{
+    const char *action = o->close ? "--close" : o->unclose ? "--unclose" : "--note";
+
+    if (!o->close && !o->unclose && (!o->note || o->dismiss || o->reopen))
+        return 0;
+    if ((o->close && o->unclose) || o->dismiss || o->reopen || o->refused || o->json)
+        return err_set(e, ERR_USAGE, "%s changes an order: run the other option after it", action);
+    if (!o->order)
+        return err_set(e, ERR_USAGE, "%s needs %s--order ID", action,
+                       o->close || o->unclose ? "" : "--dismiss or --reopen, or ");
+    if (o->close && !o->note)
+        return err_set(e, ERR_USAGE,
+                       "--close needs --note TEXT, which says how the order was settled");
+    return 0;
+}
+
 static int check_dismissal(const struct options *o, struct err *e)
 {
     const char *action = o->dismiss ? "--dismiss" : "--reopen";
 
     if (!o->dismiss && !o->reopen)
-        return o->note ? err_set(e, ERR_USAGE, "--note needs --dismiss or --reopen") : 0;
+        return 0;
     if ((o->dismiss && o->reopen) || o->once || o->json || o->check || o->metrics || o->merge ||
         o->orders || o->overdue || o->refused || o->services || o->listen || o->index || o->sql)
         return err_set(e, ERR_USAGE, "%s changes the inbox: run the other option after it", action);
@@ -394,8 +418,8 @@ enum args_result options_read(struct options *o, int argc, char **argv, struct c
 
     if (result != ARGS_RUN)
         return result;
-    if (read_selection(o, cfg, e) < 0 || check_dismissal(o, e) < 0 || check_options(o, e) < 0 ||
-        choose_sources(o, cfg, e) < 0)
+    if (read_selection(o, cfg, e) < 0 || check_closing(o, e) < 0 || check_dismissal(o, e) < 0 ||
+        check_options(o, e) < 0 || choose_sources(o, cfg, e) < 0)
         return ARGS_FAILED;
     return ARGS_RUN;
 }

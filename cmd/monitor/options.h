@@ -28,6 +28,8 @@ struct options {
     bool by_cause;
     bool dismiss;
     bool reopen;
+    bool close;
+    bool unclose;
     const char *status;
     const char *sql;
     bool csv;
@@ -47,6 +49,7 @@ struct options {
     int width, height;        /* from `size` */
     struct arg_list events;   /* JOURNALs and --events, as given */
     struct arg_list logs;
+    struct arg_list settings;       /* see struct arg_program */
     struct tracker_source *sources; /* what to follow, from `events`, `logs` and the settings */
     int source_count;
 };

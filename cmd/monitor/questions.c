@@ -207,6 +207,8 @@ static void report_gaps(const struct monitor *m)
         fprintf(stderr, "monitor: %s\n", status->journals.text);
     if (status->dismissals.kind != ERR_NONE && !o->by_cause && !o->dismiss && !o->reopen)
         fprintf(stderr, "monitor: %s\n", status->dismissals.text);
+    if (status->actions.kind != ERR_NONE)
+        fprintf(stderr, "monitor: %s\n", status->actions.text);
     if (status->bad_lines > 0)
         fprintf(stderr,
                 "monitor: %" PRId64 " line%s cannot be read, so orders may be missing; a journal "
@@ -243,6 +245,8 @@ static int ask(struct monitor *m, struct err *e)
             return -1;
         if (o->dismiss || o->reopen)
             return dismiss_run(m, e);
+        if (o->close || o->unclose || o->note)
+            return close_run(m, e);
         rc = answer(m, &out, e);
     } while (store_must_recover(m->store));
     if (stop_count() > 0) {

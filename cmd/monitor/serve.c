@@ -8,6 +8,8 @@
 #include <unistd.h>
 
 #include "base/stop.h"
+#include "journal/tracker_paths.h"
+#include "monitor/web/acting.h"
 #include "monitor/web/routes.h"
 
 /* The first answer waits for up to this many unread bytes. They take only a moment to read. */
@@ -39,12 +41,32 @@ static int choose_key(struct login *login, const char *setting, const struct end
                       struct err *e)
 {
     if (*setting)
-        return login_use_setting(login, setting, e);
+        return login_use_setting(login, setting, e) < 0 ? err_wrap(e, "monitor.page_key") : 0;
     if (!isatty(STDERR_FILENO))
         return 0;
     if (login_use_random(login, e) < 0)
         return -1;
     print_address(at, login->key);
+    return 0;
+}
+
+/* The producer gets one set of settings, so the page can act for only one journal. */
+static int begin_acting(const struct monitor *m, struct site *site, struct httpd *h, struct err *e)
+{
+    const struct options *o = m->options;
+
+    if (o->source_count != 1 || tracker_path_is_pattern(o->sources[0].events))
+        return err_set(e, ERR_USAGE,
+                       "monitor.operator_key: start this monitor for one journal, with the "
+                       "settings of its tracker");
+    if (o->since)
+        return err_set(
+            e, ERR_USAGE,
+            "monitor.operator_key: a preview needs the whole history, so leave out --since");
+    site->acting = acting_open(site, m->cfg, &o->settings, o->sources[0].events, m->clock, e);
+    if (!site->acting)
+        return -1;
+    httpd_take_posts(h, ACTING_POSTS);
     return 0;
 }
 
@@ -88,6 +110,8 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
     site.is_in_past = !read_to_present(&m->trackers);
     monitor_update_store(m, FIRST_MS);
     rc = choose_key(&site.login, m->cfg->monitor.page_key, at, e);
+    if (rc == 0 && *m->cfg->monitor.operator_key)
+        rc = begin_acting(m, &site, h, e);
     if (rc == 0)
         rc = monitor_begin_notify(m, e);
     if (rc == 0)
@@ -100,8 +124,10 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
         report_problems(m->store, &problems);
         monitor_notify(m);
         httpd_wait(h, wait_ms);
+        acting_poll(site.acting);
     }
     httpd_close(h);
+    acting_close(site.acting);
     login_release(&site.login);
     return rc;
 }

@@ -10,8 +10,8 @@ Each payment and each parcel has an id and a status of its own. Every tenth orde
 leaves in two parcels, and the second one takes five minutes.
 
 Three things go wrong on purpose. The bank sometimes times out, and payment tries again ten seconds
-later. Some addresses have no postcode, and shipping refuses these orders. mail stops for good
-after its first 35 orders.
+later. Some addresses have no postcode, and shipping refuses these orders. It asks the customer, so
+it can ship such an order when it is sent again. mail stops for good after its first 35 orders.
 
 Usage: shop.py HOST:PORT [--force]
 
@@ -25,7 +25,7 @@ import sys
 import threading
 import time
 import uuid
-from typing import Any, Callable, Dict, List, Optional, Tuple
+from typing import Any, Callable, Dict, List, Optional, Set, Tuple
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
@@ -49,6 +49,7 @@ producer = Producer(client)
 closing = threading.Event()
 has_refused = threading.Event()
 has_mailed = threading.Event()
+asked_for_postcode: Set[int] = set()
 
 
 def send(topic: str, key: Optional[bytes], value: bytes, headers: Optional[Headers] = None) -> None:
@@ -71,7 +72,7 @@ def give_up(record: Message, topic: str, group: str, error: str) -> None:
         ("consumer-group", group),
         ("error", error),
     ]
-    send(topic, record.key(), record.value(), headers)
+    send(topic, record.key(), record.value(), (record.headers() or []) + headers)
 
 
 # ---- the services
@@ -115,12 +116,13 @@ def ship(order_id: int, number: int, seconds: int) -> None:
 def shipping(record: Message) -> None:
     paid = json.loads(record.value())
     order_id = paid["order"]["id"]
-    if paid["shipTo"]["postcode"]:
+    if paid["shipTo"]["postcode"] or order_id in asked_for_postcode:
         ship(order_id, 1, 0)
         if order_id % 10 == 3:
             ship(order_id, 2, SECOND_PARCEL_SECONDS)
     else:
         give_up(record, DEAD_LETTERS, "shipping", f"the address of order {order_id} has no postcode")
+        asked_for_postcode.add(order_id)
         has_refused.set()
 
 

@@ -89,6 +89,8 @@ struct arg_program {
     struct arg_list *operands; /* collects the operands; NULL: operands are an error */
     const char *operand;    /* what --help calls an operand: "JOURNAL"; NULL without `operands` */
     const char *exit_scope; /* follows "Exit status" in --help: " without --check"; or NULL */
+    /* Collects the words of -c, -F, -s and -X, which give a child the same settings; or NULL. */
+    struct arg_list *settings;
     /* Gets --porcelain, if the program has output for scripts besides --print-config; or NULL. */
     bool *porcelain;
     /* The place of a flag with which the program finds out order.format by itself; or NULL. */

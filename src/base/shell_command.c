@@ -21,7 +21,8 @@
 /* ---- starting ---- */
 
 /* The program has threads, so the child may only make async-signal-safe calls. */
-pid_t shell_command_start(const char *command, int in, int out, int error)
+pid_t shell_command_start_program(const char *path, const char *const *argv, int in, int out,
+                                  int error)
 {
     pid_t pid = fork();
     sigset_t none;
@@ -44,8 +45,15 @@ pid_t shell_command_start(const char *command, int in, int out, int error)
     if (dup2(in, 0) < 0 || dup2(out, 1) < 0 || dup2(error, 2) < 0)
         _exit(126);
     standard_close_others_on_exec();
-    execl("/bin/sh", "sh", "-c", command, (char *)NULL);
+    execv(path, (char *const *)(uintptr_t)argv);
     _exit(127);
+}
+
+pid_t shell_command_start(const char *command, int in, int out, int error)
+{
+    const char *const argv[] = {"sh", "-c", command, NULL};
+
+    return shell_command_start_program("/bin/sh", argv, in, out, error);
 }
 
 /* ---- reading ---- */

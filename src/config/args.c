@@ -172,6 +172,18 @@ static int take_help(struct command_line *cl, const struct given *o, struct err 
     return 0;
 }
 
+static void collect_setting(struct arg_list *words, const struct given *o)
+{
+    static const char *const options[] = {"-c", "-F", "-s", "-X"};
+
+    for (size_t i = 0; words && i < sizeof(options) / sizeof(*options); i++) {
+        if (o->arg->letter != options[i][1])
+            continue;
+        add_to_list(words, options[i]);
+        add_to_list(words, o->value);
+    }
+}
+
 static int take_option(struct command_line *cl, const struct given *o, struct err *e)
 {
     const struct arg *arg = o->arg;
@@ -240,6 +252,7 @@ static int take(struct command_line *cl, struct given *o, const char *own, struc
         o->value = cl->argv[cl->next++];
     else
         return err_set(e, ERR_USAGE, "%s: needs a value (%s)", o->name, o->arg->operand);
+    collect_setting(cl->program->settings, o);
     return take_option(cl, o, e) < 0 ? err_wrap(e, "%s", o->name) : 0;
 }
 

@@ -100,6 +100,13 @@ class PageTest(unittest.TestCase):
         self.tab.fill("#order", text)
         self.tab.click("#search button")
 
+    def begin_action(self, button, key):
+        self.tab.click("#view button", button)
+        if "The operator’s key" in self.tab.wait("dialog"):
+            self.tab.fill("dialog [name=key]", key)
+            self.tab.click("dialog .main:enabled")
+        self.tab.wait("dialog :is(.effect, [role=alert])")
+
     def ids(self):
         return self.tab.text("#view > :is(.list, .customer) td:first-child").split()
 
@@ -610,6 +617,84 @@ class Views(PageTest):
         self.tab.click(".list td a")
         self.tab.wait(".timeline", f"refused {TEXT}")
         self.check_view("traced-order")
+
+
+class Acting(PageTest):
+    """What needs no Kafka. test_acting_shop.py sends records."""
+
+    OPERATOR = "the-key-of-operators"
+
+    def act(self, button, effect, note):
+        self.begin_action(button, self.OPERATOR)
+        self.tab.wait("dialog", effect)
+        self.tab.fill("[name=by]", TEXT)
+        self.tab.fill("[name=note]", note)
+        self.tab.click("dialog .main")
+
+    def test_an_order_is_noted_closed_and_unclosed_but_not_with_the_readers_key(self):
+        self.event(90, TEXT, "created")
+        self.event(70, TEXT, "paid", HOSTILE)
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR)
+        self.open(f"order={quote(TEXT, safe='')}")
+        self.begin_action("Close", KEY)
+        self.tab.wait("dialog", "not the operator’s key")
+        self.tab.click("dialog button", "Cancel")
+        self.act("Add a note", "can read the note", "x" * 2001)
+        self.tab.wait("dialog", "at most 2000")
+        self.tab.fill("[name=note]", f"called\n{HOSTILE}")
+        self.tab.click("dialog .main")
+        self.tab.wait(".timeline", f"Noted by {TEXT} (name typed)", f"called {TEXT}")
+        self.act("Close", "1 refusal will be dismissed", "refunded")
+        self.tab.wait(".headline", f"Closed by {TEXT}")
+        self.check_view("closed")
+        self.act("Unclose", "1 refusal will be reopened", "")
+        self.tab.wait(".headline", "Refused")
+
+    def test_ticks_survive_sorting_but_not_another_list(self):
+        for n in range(4):
+            self.event(70, f"SO-{n}", "paid", "no stock")
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR)
+        self.open("refused")
+        self.tab.click(".toolbar button", "Select all")
+        self.tab.wait(".toolbar", "All open")
+        self.tab.click(".chip", "Open")
+        self.tab.wait(".toolbar", "0 selected")
+        self.tab.click(".toolbar button", "Select all")
+        self.tab.wait(".toolbar", "All open")
+        self.tab.value("document.querySelector('[aria-label=\"Select SO-2\"]').click()")
+        self.tab.click("th a", "Order")
+        self.tab.wait("[aria-sort]")
+        self.assertEqual(self.tab.text("tr:has(:checked) td:nth-child(2)"), "SO-0 SO-1 SO-3")
+        self.check_view("ticks")
+        self.act("Dismiss", "3 refusals will be closed", "")
+        self.tab.wait("#banners", "3 refusals dismissed")
+        self.tab.wait(".title", "1 refusal")
+
+    def test_a_read_only_page_has_just_the_button_that_copies_a_text_for_a_ticket(self):
+        self.small_shop()
+        self.listen()
+        self.open("order=SO-2")
+        self.assertEqual(self.tab.wait("#view button"), "Copy for a ticket")
+        browser.call("Browser.grantPermissions", permissions=["clipboardReadWrite"], browserContextId=self.tab.context)
+        self.tab.call("Runtime.evaluate", expression="document.querySelector('#view button').click()", userGesture=True)
+        self.assertRegex(self.tab.value("navigator.clipboard.readText()"),
+                         r"^Order SO-2, customer C7, 12.50 EUR\nRefused .*no VAT number.*\nAs of .*\nhttp://[0-9.:]+/\?order=SO-2$")
+
+    def test_no_id_breaks_across_lines_on_a_laptop(self):
+        names = ["0f8fad5b-d9cb-469f-a165-70867728950e", "pay-0123456789ab-cdef", "shop-payment-events", "warehouse-service"]
+        self.journal.topics(self.now - DAY, {names[2]: []})
+        self.journal.traced(self.now - DAY, names[2], {"id": names[0], "status": "payment.captured", "part": names[1], "customer": "C-17",
+                                                       "total": 1200, "currency": "EUR"}, names[3], "the customs code is missing " * 6)
+        self.journal.group(self.now, names[3], names[2], 1, 1)
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR)
+        self.tab.look(1366)
+        for query, title in (("orders", "Orders"), ("refused", "Refused"), ("services", "Services"), (f"order={names[0]}", names[0])):
+            self.open(query)
+            self.tab.wait("h1", title)
+            self.assertEqual(self.tab.value("""[...document.querySelectorAll('td, td *')].flatMap((e) => [...e.childNodes])
+                .filter((n) => %s.includes(n.data?.trim())).filter((n) => { const r = new Range(); r.selectNode(n);
+                  return r.getClientRects().length > 1; }).map((n) => n.data)""" % json.dumps(names)), [], query)
+            self.assertLessEqual(self.tab.value("document.documentElement.scrollWidth"), 1366)
 
 
 if __name__ == "__main__":

@@ -8,6 +8,9 @@
  * Of `what`, the caller sets the kind, the present time, the name and the note. The functions
  * return 0, or -1 with `e`. */
 
+/* Creates the two files of a journal if they are missing, and checks that they can be written. */
+int store_record_prepare(const char *journal, struct err *e);
+
 /* Dismisses or reopens these refusals of an inbox or a list. */
 int store_record_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
                           struct action what, struct err *e);

@@ -1,5 +1,8 @@
 #pragma once
 
+#include <netinet/in.h>
+#include <stdbool.h>
+
 #include "base/clock.h"
 #include "base/err.h"
 #include "base/strbuf.h"
@@ -16,17 +19,24 @@ int endpoint_parse(struct endpoint *p, const char *text);
 /* Listens on the first usable address of the host. Returns the socket, or -1 with `e`. */
 int endpoint_listen(const struct endpoint *p, struct err *e);
 
-/* A small HTTP server for GET and HEAD, which runs in the thread of its caller. The only module
+/* A small HTTP server, which runs in the thread of its caller. The only module
  * that uses libmicrohttpd. It closes a client that completes no request for a minute. In a build
  * without that library, these functions are NULL. */
 #define HTTPD_FUNCTION __attribute__((weak))
 
 struct httpd_request {
-    const char *path;   /* without the query */
-    const char *accept; /* the Accept header, or NULL */
-    const char *cookie; /* the Cookie header, or NULL */
+    const char *path;          /* without the query */
+    const char *accept;        /* the Accept header, or NULL */
+    const char *cookie;        /* the Cookie header, or NULL */
+    const struct strbuf *body; /* NULL unless it is a POST */
+    struct in6_addr peer;      /* IPv4 as ::ffff:127.0.0.1 */
     void *connection;
 };
+
+#define HTTPD_BODY_MAX 262144 /* the server itself refuses a larger one */
+
+/* A header, or NULL. */
+HTTPD_FUNCTION const char *httpd_header(const struct httpd_request *r, const char *name);
 
 /* An argument of the query, decoded; "" if it has no value, NULL if there is none of that name. */
 HTTPD_FUNCTION const char *httpd_argument(const struct httpd_request *r, const char *name);
@@ -50,6 +60,9 @@ struct httpd_answer {
     struct strbuf cookie;
 };
 
+/* Answers with a line of plain text, in place of what the answer has. */
+void httpd_refuse(struct httpd_answer *answer, int status, const char *why);
+
 typedef void httpd_answer_fn(void *self, const struct httpd_request *r,
                              struct httpd_answer *answer);
 
@@ -57,6 +70,9 @@ typedef void httpd_answer_fn(void *self, const struct httpd_request *r,
  * httpd_wait calls `fn` with `self` for each request. Returns NULL with `e` on failure. */
 HTTPD_FUNCTION struct httpd *httpd_open(int listening, const struct clock *clock,
                                         httpd_answer_fn *fn, void *self, struct err *e);
+
+/* From now on, paths that begin with `prefix` take only POST. All others take only GET and HEAD. */
+HTTPD_FUNCTION void httpd_take_posts(struct httpd *h, const char *prefix);
 
 /* Closes the listening socket and all connections immediately. Accepts NULL. */
 HTTPD_FUNCTION void httpd_close(struct httpd *h);

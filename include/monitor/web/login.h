@@ -14,7 +14,7 @@ struct login {
     char *key; /* NULL: there is no page */
 };
 
-/* Take the key from the value of monitor.page_key, which may refer to a file or a variable, or make
+/* Take the key from the value of a setting, which may refer to a file or a variable, or make
  * a random one. Return 0, or -1 with `e`. Release `l` in any case. */
 int login_use_setting(struct login *l, const char *setting, struct err *e);
 int login_use_random(struct login *l, struct err *e);

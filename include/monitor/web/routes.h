@@ -12,8 +12,9 @@ struct site {
     struct store *store;
     const struct field_list *fields;
     struct login login;
-    bool shows_messages; /* monitor.show_message */
-    bool is_in_past;     /* --since reads the oldest lines first, and has not reached the end yet */
+    struct acting *acting; /* NULL: the page is read-only */
+    bool shows_messages;   /* monitor.show_message */
+    bool is_in_past; /* --since reads the oldest lines first, and has not reached the end yet */
     /* Computes the figures and the answers of the store from all lines read so far. */
     const struct figures *(*take)(void *self);
     void *self;

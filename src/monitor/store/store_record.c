@@ -25,6 +25,15 @@ static int append(const struct store *s, size_t journal, enum action_file file,
     return lines->len > 0 ? action_file_append(s->journals.items[journal].path, file, lines, e) : 0;
 }
 
+int store_record_prepare(const char *journal, struct err *e)
+{
+    const struct strbuf nothing = {0};
+
+    if (action_file_append(journal, FILE_OF_ACTIONS, &nothing, e) < 0)
+        return -1;
+    return action_file_append(journal, FILE_OF_DISMISSALS, &nothing, e);
+}
+
 int store_record_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
                           struct action what, struct err *e)
 {
@@ -92,8 +101,7 @@ static int record_in(const struct store *s, size_t journal, const struct story *
             add_line(*r, each, &dismissals);
     }
     action_write(what, &line);
-    if (action_file_append(s->journals.items[journal].path, FILE_OF_ACTIONS, &(struct strbuf){0},
-                           e) < 0 ||
+    if (store_record_prepare(s->journals.items[journal].path, e) < 0 ||
         append(s, journal, FILE_OF_DISMISSALS, &dismissals, e) < 0)
         return -1;
     return append(s, journal, FILE_OF_ACTIONS, &line, e);

@@ -51,23 +51,34 @@ int endpoint_listen(const struct endpoint *p, struct err *e)
     return fd;
 }
 
+void httpd_refuse(struct httpd_answer *answer, int status, const char *why)
+{
+    answer->status = status;
+    answer->type = NULL;
+    strbuf_reset(&answer->body);
+    strbuf_addf(&answer->body, "%s\n", why);
+}
+
 #ifdef HAVE_MICROHTTPD
 
 #include <microhttpd.h>
 #include <poll.h>
+#include <sys/param.h>
 
+#include "base/list.h"
 #include "base/mem.h"
 
 #define MAX_CLIENTS     512
 #define MAX_OF_ADDRESS  256                 /* so that one machine keeps nobody else out */
 #define CLIENT_MEMORY   ((size_t)80 * 1024) /* for the headers: proxies let 32 kB pass */
 #define REQUEST_MS      60000               /* longest time without a completed request */
-#define SERVED_METHODS  "GET, HEAD"
 #define DEFAULT_CONTENT "text/plain; charset=utf-8"
 
 struct client {
     int fd;
     int64_t since_ms; /* when it connected or completed a request; monotonic; 0: unused */
+    struct strbuf
+        body; /* of a POST; one byte more than HTTPD_BODY_MAX shows that it is too large */
 };
 
 struct httpd {
@@ -76,6 +87,7 @@ struct httpd {
     const struct clock *clock;
     httpd_answer_fn *fn;
     void *self;
+    const char *post_prefix; /* NULL: none */
     struct client clients[MAX_CLIENTS];
 };
 
@@ -89,6 +101,7 @@ static void on_connection(void *cls, struct MHD_Connection *connection, void **c
 
     if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
         c->since_ms = 0;
+        strbuf_release(&c->body);
         return;
     }
     for (c = h->clients; c->since_ms;)
@@ -99,6 +112,11 @@ static void on_connection(void *cls, struct MHD_Connection *connection, void **c
 }
 
 /* ---- requests ---- */
+
+const char *httpd_header(const struct httpd_request *r, const char *name)
+{
+    return MHD_lookup_connection_value(r->connection, MHD_HEADER_KIND, name);
+}
 
 const char *httpd_argument(const struct httpd_request *r, const char *name)
 {
@@ -126,13 +144,13 @@ void httpd_arguments(const struct httpd_request *r, struct httpd_arguments *out)
 }
 
 static enum MHD_Result send_answer(struct MHD_Connection *connection,
-                                   const struct httpd_answer *answer)
+                                   const struct httpd_answer *answer, const char *methods)
 {
     bool is_refused = answer->status == MHD_HTTP_METHOD_NOT_ALLOWED;
     const char *const headers[][2] = {
         {MHD_HTTP_HEADER_CONTENT_TYPE, answer->type ? answer->type : DEFAULT_CONTENT},
         {is_refused ? MHD_HTTP_HEADER_ALLOW : MHD_HTTP_HEADER_VARY,
-         is_refused ? SERVED_METHODS : MHD_HTTP_HEADER_ACCEPT},
+         is_refused ? methods : MHD_HTTP_HEADER_ACCEPT},
         {"Content-Disposition", answer->disposition},
         {MHD_HTTP_HEADER_LOCATION, answer->location.data},
         {MHD_HTTP_HEADER_SET_COOKIE, answer->cookie.data},
@@ -158,6 +176,19 @@ static enum MHD_Result send_answer(struct MHD_Connection *connection,
     return result;
 }
 
+static struct in6_addr peer_of(struct MHD_Connection *connection)
+{
+    const struct sockaddr *from =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr;
+    struct in6_addr peer = {0};
+
+    if (from->sa_family == AF_INET6)
+        return ((const struct sockaddr_in6 *)(const void *)from)->sin6_addr;
+    peer.s6_addr[10] = peer.s6_addr[11] = 0xff;
+    memcpy(&peer.s6_addr[12], &((const struct sockaddr_in *)(const void *)from)->sin_addr, 4);
+    return peer;
+}
+
 /* libmicrohttpd calls this with the headers, with each part of the body, and at the end. An answer
  * to the first call closes the connection: right for refused methods. */
 static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, const char *url,
@@ -165,31 +196,40 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
                                   size_t *upload_len, void **request)
 {
     struct httpd *h = cls;
+    struct client *c =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+    bool takes_post = h->post_prefix && strncmp(url, h->post_prefix, strlen(h->post_prefix)) == 0;
+    const char *methods = takes_post ? "POST" : "GET, HEAD";
     struct httpd_answer answer = {.status = MHD_HTTP_OK};
     enum MHD_Result result;
 
     (void)version;
-    (void)upload;
-    if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0) {
+    if (!list_has(methods, method)) {
         answer.status = MHD_HTTP_METHOD_NOT_ALLOWED;
-        strbuf_adds(&answer.body, "only " SERVED_METHODS "\n");
+        strbuf_addf(&answer.body, "only %s\n", methods);
     } else if (!*request || *upload_len) {
+        if (takes_post && *upload_len)
+            strbuf_add(&c->body, upload, MIN(*upload_len, HTTPD_BODY_MAX + 1 - c->body.len));
         *request = h;
         *upload_len = 0;
         return MHD_YES;
+    } else if (c->body.len > HTTPD_BODY_MAX) {
+        answer.status = 413;
+        strbuf_addf(&answer.body, "a request may have at most %d bytes\n", HTTPD_BODY_MAX);
     } else {
         const struct httpd_request r = {
             .path = url,
             .accept = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept"),
             .cookie = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Cookie"),
+            .body = takes_post ? &c->body : NULL,
+            .peer = peer_of(connection),
             .connection = connection};
-        struct client *c =
-            MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
 
         c->since_ms = clock_mono_ms(h->clock);
         h->fn(h->self, &r, &answer);
     }
-    result = send_answer(connection, &answer);
+    result = send_answer(connection, &answer, methods);
+    strbuf_release(&c->body);
     strbuf_release(&answer.body);
     strbuf_release(&answer.location);
     strbuf_release(&answer.cookie);
@@ -217,6 +257,11 @@ struct httpd *httpd_open(int listening, const struct clock *clock, httpd_answer_
     }
     h->epoll = MHD_get_daemon_info(h->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
     return h;
+}
+
+void httpd_take_posts(struct httpd *h, const char *prefix)
+{
+    h->post_prefix = prefix;
 }
 
 void httpd_close(struct httpd *h)

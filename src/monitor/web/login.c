@@ -25,7 +25,7 @@ int login_use_setting(struct login *l, const char *setting, struct err *e)
     if (rc == 0 && !is_good)
         err_set(e, ERR_USAGE, "needs 16 to 200 letters, digits and signs of ASCII but \" , ; \\");
     l->key = strbuf_take(&key);
-    return rc == 0 && is_good ? 0 : err_wrap(e, "monitor.page_key");
+    return rc == 0 && is_good ? 0 : -1;
 }
 
 int login_use_random(struct login *l, struct err *e)

@@ -5,8 +5,10 @@
 
 /* Each module that page.js imports needs a row. */
 #define MODULES(ROW) \
+    ROW(acting)      \
     ROW(address)     \
     ROW(chart)       \
+    ROW(dialog)      \
     ROW(dom)         \
     ROW(flow)        \
     ROW(list)        \
@@ -20,6 +22,7 @@
     ROW(search)      \
     ROW(services)    \
     ROW(state)       \
+    ROW(ticket)      \
     ROW(words)
 
 /* NOLINTBEGIN(bugprone-macro-parentheses): a name cannot have them */

@@ -3,6 +3,7 @@
  *   /metrics, /health    for Prometheus and probes; open to all
  *   the page's files     open to all, since they hold no data
  *   data_routes          what the page and programs ask for; these need the key
+ *   /acting/…            the only ones that change something: see acting.h
  *
  * Without a key there is no page, and only the first two exist. */
 
@@ -20,18 +21,12 @@
 #include "monitor/report/report.h"
 #include "monitor/report/services_report.h"
 #include "monitor/report/search_report.h"
+#include "monitor/web/acting.h"
 #include "monitor/web/list_request.h"
 #include "monitor/web/page_files.h"
 
 #define DAY_MS     INT64_C(86400000)
 #define UNRESERVED "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~"
-
-static void refuse(struct httpd_answer *answer, int status, const char *why)
-{
-    answer->status = status;
-    answer->type = NULL;
-    strbuf_addf(&answer->body, "%s\n", why);
-}
 
 static int percent_of(const struct site *site)
 {
@@ -56,7 +51,7 @@ static void answer_services(struct site *site, const struct httpd_request *r,
     if (f->services)
         services_report(f->services, f->now_ms, true, &answer->body);
     else
-        refuse(answer, 404, "the journal has no line of a trace");
+        httpd_refuse(answer, 404, "the journal has no line of a trace");
 }
 
 static void answer_refusals(struct site *site, const struct httpd_request *r,
@@ -98,7 +93,7 @@ static void answer_order(struct site *site, const struct httpd_request *r,
     const char *id = httpd_argument(r, "id");
 
     if (!id || !*id)
-        refuse(answer, 400, "name the order: /order?id=ID");
+        httpd_refuse(answer, 400, "name the order: /order?id=ID");
     else
         answer_search(site, id, r->accept && strcmp(r->accept, "application/json") == 0, answer);
 }
@@ -148,16 +143,16 @@ static void answer_list(struct site *site, const struct httpd_request *r,
 
     httpd_arguments(r, &arguments);
     if (list_request_read(&request, &arguments, is_csv, &e) < 0) {
-        refuse(answer, 400, e.text);
+        httpd_refuse(answer, 400, e.text);
         return;
     }
     site->take(site->self);
     a->list(a->self, &request.query, &list);
     if (is_csv && (!status->is_complete || store_must_recover(site->store))) {
-        refuse(answer, 503,
-               status->failure.kind != ERR_NONE
-                   ? status->failure.text
-                   : "the journals are still being read, so the file would lack orders");
+        httpd_refuse(answer, 503,
+                     status->failure.kind != ERR_NONE
+                         ? status->failure.text
+                         : "the journals are still being read, so the file would lack orders");
     } else if (is_csv) {
         struct csv csv = csv_begin(&answer->body, request.has_decimal_comma);
 
@@ -172,6 +167,13 @@ static void answer_list(struct site *site, const struct httpd_request *r,
     order_list_release(&list);
 }
 
+static void answer_acting(struct site *site, const struct httpd_request *r,
+                          struct httpd_answer *answer)
+{
+    (void)r;
+    acting_answer_state(site->acting, answer);
+}
+
 static const struct {
     const char *path;
     void (*answer)(struct site *site, const struct httpd_request *r, struct httpd_answer *answer);
@@ -181,6 +183,7 @@ static const struct {
     {"/order", answer_order, true},       {"/refused", answer_refusals, true},
     {"/services", answer_services, true}, {"/overview", answer_overview, false},
     {"/list", answer_list, true},         {"/list.csv", answer_list, false},
+    {"/acting", answer_acting, false},
 };
 
 /* Returns false if there is nothing at this path. */
@@ -193,9 +196,9 @@ static bool answer_data(struct site *site, const struct httpd_request *r,
         if (strcmp(r->path, data_routes[i].path) != 0)
             continue;
         if (!login_allows(&site->login, r))
-            refuse(answer, 401, "this needs the key of monitor.page_key");
+            httpd_refuse(answer, 401, "this needs the key of monitor.page_key");
         else if (data_routes[i].needs_history && status->failure.kind != ERR_NONE)
-            refuse(answer, 503, status->failure.text);
+            httpd_refuse(answer, 503, status->failure.text);
         else if (data_routes[i].needs_history && (site->is_in_past || !status->is_complete))
             answer_later(site, answer);
         else
@@ -265,7 +268,10 @@ void routes_answer(void *self, const struct httpd_request *r, struct httpd_answe
     /* Whoever names OpenMetrics can read it, so the weights of the types do not matter. */
     bool is_open = r->accept && strcasestr(r->accept, "application/openmetrics-text");
 
-    if (site->is_in_past && (strcmp(r->path, "/metrics") == 0 || strcmp(r->path, "/health") == 0)) {
+    if (r->body) {
+        acting_answer_post(site->acting, r, answer);
+    } else if (site->is_in_past &&
+               (strcmp(r->path, "/metrics") == 0 || strcmp(r->path, "/health") == 0)) {
         answer->status = 503;
         strbuf_addf(&answer->body, "%s reading history, %d %% done\n", level_names[LEVEL_UNKNOWN],
                     percent_of(site));
@@ -283,10 +289,11 @@ void routes_answer(void *self, const struct httpd_request *r, struct httpd_answe
         report_check(f, &answer->body);
     } else if (!site->login.key ||
                !(answer_data(site, r, answer) || answer_file(site, r, answer))) {
-        refuse(answer, 404,
-               site->login.key
-                   ? "only /, /metrics and /health"
-                   : "only /metrics and /health; the setting monitor.page_key adds a page with "
-                     "the orders");
+        httpd_refuse(
+            answer, 404,
+            site->login.key
+                ? "only /, /metrics and /health"
+                : "only /metrics and /health; the setting monitor.page_key adds a page with "
+                  "the orders");
     }
 }

@@ -5,10 +5,12 @@
 
 /**
  * @typedef {Node|string|null|undefined|false|0} Child anything but a node or a text is left out
- * @typedef {Record<string, string|number|boolean|null|undefined>} Attributes false, null and undefined are left out
+ * @typedef {Record<string, string|number|boolean|null|undefined|((event: Event) => void)>} Attributes false, null and
+ *   undefined are left out; a function is one of HANDLERS
  */
 
 const SVG_TAGS = new Set(['svg', 'g', 'rect', 'line', 'text']);
+const HANDLERS = /** @type {const} */ (['onclick', 'onchange', 'onsubmit']);
 const DIRECTIONS = /[\u202a-\u202e\u2066-\u2069]/g; // These would turn the rest of a sentence around.
 
 /**
@@ -23,7 +25,8 @@ export function h(tag, attributes = null, ...children) {
     ? document.createElementNS('http://www.w3.org/2000/svg', name) : document.createElement(name);
   if (classes.length) node.classList.add(...classes);
   for (const [key, value] of Object.entries(attributes ?? {})) {
-    if (value !== false && value !== null && value !== undefined) node.setAttribute(key, value === true ? '' : `${value}`);
+    if (typeof value === 'function') Object.assign(node, { [key]: value });
+    else if (value !== false && value !== null && value !== undefined) node.setAttribute(key, value === true ? '' : `${value}`);
   }
   node.append(...nodesOf(children));
   return node;
@@ -48,6 +51,11 @@ export function show(id, ...children) {
   if (focused instanceof HTMLElement && focused !== document.activeElement && focused.isConnected) {
     focused.focus({ preventScroll: true }); // Its row has moved.
   }
+}
+
+/** Asks the page's loop to show the view again, after a click has changed what it shows. */
+export function redraw() {
+  dispatchEvent(new Event('redraw'));
 }
 
 /**
@@ -92,6 +100,8 @@ function update(node, fresh) {
     node.setAttribute(name, value);
     if (name === 'value' && node instanceof HTMLInputElement) node.value = value; // Otherwise what was typed stays.
   }
+  if (node instanceof HTMLInputElement) node.checked = fresh.hasAttribute('checked');
+  if (fresh instanceof HTMLElement) for (const name of HANDLERS) Object.assign(node, { [name]: fresh[name] });
   updateChildren(node, [...fresh.childNodes]);
 }
 

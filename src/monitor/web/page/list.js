@@ -121,13 +121,15 @@ export function rowKey({ id, customer, refusal }) {
 
 /**
  * @param {List} list
- * @param {{columns: Column<Row>[], chips: Child[], dateTitle: string, none: string, keyOf: (row: Row) => string}} parts
+ * @param {{columns: Column<Row>[], chips: Child[], dateTitle: string, none: string, keyOf: (row: Row) => string,
+ *   toolbar?: Child}} parts
  * @returns {Element}
  */
-export function listCard(list, { columns, chips, dateTitle, none, keyOf }) {
+export function listCard(list, { columns, chips, dateTitle, none, keyOf, toolbar }) {
   return h('div.card.list', { 'data-key': 'list' },
     h('div.chips', null, ...chips),
     rangeForm(dateTitle),
+    toolbar,
     list.rows.length ? table(columns, list.rows, keyOf) : empty(list.count ? 'The list has no such page.' : none),
     pager(list));
 }

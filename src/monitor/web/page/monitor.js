@@ -1,6 +1,6 @@
 // The requests to the monitor. Addresses are relative, so that the page works under any path of a proxy.
 
-/** @import {Customer, List, Overview, Report, Shop, Similar, Story} from './types.js' */
+/** @import {Customer, List, Preview, Shop, Similar, Story, Wish} from './types.js' */
 
 const PATIENCE_MS = 20000;
 
@@ -20,12 +20,14 @@ export class NotYet extends Error {
 
 /**
  * @param {string} path
+ * @param {RequestInit} [options]
  * @returns {Promise<unknown>}
  */
-async function ask(path) {
-  const answer = await fetch(path, { headers: { accept: 'application/json' }, signal: AbortSignal.timeout(PATIENCE_MS) });
+async function ask(path, options = { headers: { accept: 'application/json' } }) {
+  const answer = await fetch(path, { ...options, signal: AbortSignal.timeout(PATIENCE_MS) });
   if (answer.status === 401) throw new NeedsKey();
   if (answer.headers.get('content-type')?.startsWith('text/plain')) throw new Declined(await answer.text());
+  if (options.method && !answer.ok) throw new Error(`a proxy answers ${answer.status}`);
   const body = await answer.json();
   if (answer.status === 202) throw new NotYet(body.percent);
   return body;
@@ -33,8 +35,8 @@ async function ask(path) {
 
 /** @returns {Promise<Shop>} */
 export async function askShop() {
-  const [report, overview] = await Promise.all([ask('json'), ask('overview')]);
-  return { report: /** @type {Report} */ (report), overview: /** @type {Overview} */ (overview) };
+  const [report, overview, acting] = await Promise.all([ask('json'), ask('overview'), ask('acting')]);
+  return /** @type {Shop} */ ({ report, overview, acting });
 }
 
 /**
@@ -51,4 +53,36 @@ export async function askList(address) {
  */
 export async function askOrder(id) {
   return /** @type {Story|Customer|Similar} */ (await ask(`order?id=${encodeURIComponent(id)}`));
+}
+
+/**
+ * Under the page's own policy, some browsers would hide the origin, which the monitor checks.
+ * @param {string} path
+ * @param {string} key the operator's
+ * @param {object} body
+ * @returns {Promise<unknown>}
+ */
+function post(path, key, body) {
+  if (/[^!-~]/.test(key)) throw new NeedsKey(); // No key has such a character, and no header can.
+  const headers = { 'content-type': 'application/json', 'x-operator-key': key };
+  return ask(path, { method: 'POST', headers, body: JSON.stringify(body), referrerPolicy: 'same-origin', redirect: 'error' });
+}
+
+/**
+ * @param {string} key
+ * @param {Wish} wish
+ * @param {string} list the address of a list, or ""
+ * @returns {Promise<Preview>}
+ */
+export async function askPreview(key, wish, list) {
+  return /** @type {Preview} */ (await post(`acting/preview${list}`, key, wish));
+}
+
+/**
+ * @param {string} key
+ * @param {{token: string, name: string, note: string}} confirmation
+ * @returns {Promise<Pick<Preview, 'refusals'|'gone'>>}
+ */
+export async function confirmPreview(key, confirmation) {
+  return /** @type {Preview} */ (await post('acting/confirm', key, confirmation));
 }

@@ -1,14 +1,16 @@
 // One order: where it is, its timeline, and what was ordered.
 
 /** @import {Child} from './dom.js' */
-/** @import {OrderEvent, Refusal, Shop, Stay, Story, Visit} from './types.js' */
+/** @import {Action, OrderEvent, Refusal, Shop, Stay, Story, Visit} from './types.js' */
 
-import { causeAddress } from './address.js';
+import { orderButtons } from './acting.js';
+import { address, causeAddress } from './address.js';
 import { h } from './dom.js';
 import { indented, itemLines } from './message.js';
-import { badge, card, fold, link, orderLink, soft, table } from './parts.js';
+import { badge, card, fold, link, orderLink, soft, table, whole } from './parts.js';
 import { refusalBadges, refusalState } from './refused.js';
-import { capital, duration, money, roughly, statusLabel, time } from './words.js';
+import { ticketButton } from './ticket.js';
+import { capital, duration, money, now, roughly, statusLabel, time } from './words.js';
 
 /** @type {Record<string, 'ok'|'warn'|'crit'|'plain'>} */
 const VISIT_KINDS = { missed: 'crit', retrying: 'warn', taken: 'ok' };
@@ -41,6 +43,7 @@ function refusedAt({ refused, service, refused_by: by, error }) {
  */
 function headline(shop, story) {
   if (story.headline) return story.headline;
+  if (story.closed) return `Closed by ${story.closed.by ?? 'hand'} at ${time(story.closed.time)}.`;
   const stay = story.status && story.since && capital(`${statusLabel(shop, story.status)} since ${time(story.since)}`);
   if (story.refusal) return `${refusedAt(story.refusal)}.${stay ? ` ${stay}.` : ''}`;
   if (!stay) return 'It was deleted, or no event of it was accepted.';
@@ -69,14 +72,48 @@ function eventItem(shop, event, before) {
   const gapMs = before ? Date.parse(event.time) - Date.parse(before.time) : 0;
   const isBad = refusal?.is_open || visits.some((v) => v.refusal?.is_open || v.is_stuck || v.state === 'missed');
   return h(`li${isBad ? '.crit' : ''}`, { 'data-key': `${event.topic} ${event.partition} ${event.offset} ${event.group} ${event.read}` },
-    h('p', null, h('strong', null, capital(event.label || (event.taken ? 'taken' : 'event'))), event.part && ` ${event.part}`,
-      soft(shop.report.trace && ` on ${event.topic},`, ` ${time(event.time)}`, gapMs >= 1000 && `, ${duration(gapMs)} later`)),
+    h('p', null, h('strong', null, capital(event.label || (event.taken ? 'taken' : 'event'))), event.part && ' ', whole(event.part),
+      soft(...(shop.report.trace ? [' on ', whole(event.topic), ','] : []), ` ${time(event.time)}`, gapMs >= 1000 && `, ${duration(gapMs)} later`),
+      event.is_repeat && ' ', event.is_repeat && badge('plain', 'repeat')),
     refusal && h('p', null, ...refusalBadges(refusal), ' ', refusedAt(refusal),
       refusal.processed && soft(`; ${refusal.exact_state} at ${time(refusal.processed)}`)),
     ...visits.map(visitLine),
     event.assumed && h('p', null, badge('warn', 'unconfirmed'), ` The success is only assumed: ${event.assumed}`),
     event.attempts > 1 && h('p.soft', null, `${event.attempts} attempts`),
     event.message !== undefined && fold('The message', h('pre', null, indented(event.message))));
+}
+
+/**
+ * @param {Action} action
+ * @returns {string} such as "Edited and sent again"
+ */
+function deed({ action, is_edited: isEdited, is_from_journal: isFromJournal }) {
+  return capital(`${isEdited ? 'edited and ' : ''}${action}${isFromJournal ? ' from the journal' : ''}`);
+}
+
+/**
+ * @param {Shop} shop
+ * @param {Action} action
+ * @returns {Element}
+ */
+function actionItem(shop, action) {
+  const { by, note, status, service } = action;
+  return h('li.action', { 'data-key': `${action.action} ${action.time}` },
+    h('p', null, h('strong', null, deed(action)), by && ` by ${by}`, soft(action.is_name_typed && ' (name typed)',
+      ` ${time(action.time)}`, status && `, ${statusLabel(shop, status)}`, service && ` for ${service}`)),
+    note && h('blockquote.lines', null, note));
+}
+
+/**
+ * An action comes before the first event that is later. A send is recorded after Kafka has its record, but belongs
+ * before that. A tracker's repeat has the time and the place in the history of the event that it repeats.
+ * @param {Action} action
+ * @param {OrderEvent[]} events
+ * @returns {number} -1 for the end
+ */
+function placeOf(action, events) {
+  const repeat = events.findIndex((e) => e.services && action.sent_to === `${e.topic}/${e.partition} @${e.offset}`);
+  return repeat < 0 ? events.findIndex((e) => e.time > action.time) : repeat;
 }
 
 /**
@@ -96,10 +133,14 @@ function lackingItem(shop, { status, usual_ms: usualMs }) {
  */
 function timeline(shop, story) {
   const events = story.events.filter((e) => !e.is_superseded);
+  const places = story.actions.map((action) => placeOf(action, events));
+  const actionsAt = (/** @type {number} */ place) => story.actions.filter((_, i) => places[i] === place)
+    .map((action) => actionItem(shop, action));
   return card('history', 'History', null, h('ol.timeline', null,
     ...(story.dead_letters ?? []).map((letter) => h(`li${letter.refusal?.is_open ? '.crit' : ''}`, null,
       h('p', null, h('strong', null, 'An event that is in no journal'), soft(` ${time(letter.copy.time)}`)), visitLine(letter))),
-    ...events.map((event, i) => eventItem(shop, event, events[i - 1])),
+    ...events.flatMap((event, i) => [...actionsAt(i), eventItem(shop, event, events[i - 1])]),
+    ...actionsAt(-1),
     ...story.lacks.map((step) => lackingItem(shop, step))));
 }
 
@@ -109,9 +150,9 @@ function timeline(shop, story) {
  */
 function partsCard({ parts }) {
   return parts.length && card('parts', 'Parts of the order', null, table([
-    { title: 'Part', cell: (p) => p.id },
+    { title: 'Part', cell: (p) => whole(p.id) },
     { title: 'Status', cell: (p) => badge(p.is_final ? 'ok' : 'plain', p.label) },
-    { title: 'Topic', kind: 'named', cell: (p) => p.topic },
+    { title: 'Topic', kind: 'named', cell: (p) => whole(p.topic) },
     { title: 'Since', kind: 'time.named', cell: (p) => time(p.since) },
   ], parts, (p) => `${p.topic} ${p.id}`));
 }
@@ -145,6 +186,21 @@ function refusalsCard(shop, { refusals }) {
 /**
  * @param {Shop} shop
  * @param {Story} story
+ * @returns {string} it has the date, since it is read days later, and a link without a key
+ */
+function ticketText(shop, story) {
+  const last = story.actions.at(-1);
+  return [
+    [`Order ${story.id}`, story.customer && `customer ${story.customer}`, money(story.total, story.currency)].filter(Boolean).join(', '),
+    headline(shop, story),
+    last && `${deed(last)}${last.by ? ` by ${last.by}` : ''} at ${time(last.time)}${last.note ? `: ${last.note}` : ''}`,
+    `As of ${new Date(now()).toLocaleString([], { dateStyle: 'medium', timeStyle: 'long', hourCycle: 'h23' })}`,
+    `${location.origin}${location.pathname}${address({ order: story.id })}`].filter(Boolean).join('\n');
+}
+
+/**
+ * @param {Shop} shop
+ * @param {Story} story
  * @param {number} place among the orders with this id
  * @returns {Child[]}
  */
@@ -154,7 +210,8 @@ export function orderParts(shop, story, place) {
   return [
     h('div.title', null, h('h1', null, `Order ${story.id}`),
       story.status && badge(story.is_final ? 'ok' : 'plain', statusLabel(shop, story.status)), ...holdups,
-      story.is_unconfirmed && badge('warn', 'unconfirmed')),
+      story.is_unconfirmed && badge('warn', 'unconfirmed'),
+      h('div.buttons', null, ...orderButtons(shop, story), ticketButton(story.id, () => ticketText(shop, story)))),
     h('p.headline', null, headline(shop, story), story.is_unconfirmed && ' Check that your system has this order.',
       contact && holdups.some(Boolean) && soft(` Who helps: ${contact}`)),
     h('div.columns.story', { 'data-key': `${story.id} ${place}` }, timeline(shop, story),

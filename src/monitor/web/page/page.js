@@ -4,6 +4,7 @@
 /** @import {Child} from './dom.js' */
 /** @import {Shop} from './types.js' */
 
+import { banners } from './acting.js';
 import { address, asked } from './address.js';
 import { chartCard } from './chart.js';
 import { byId, h, show } from './dom.js';
@@ -76,6 +77,7 @@ function showLogin() {
   byId('search').hidden = true;
   show('tabs');
   show('state');
+  show('banners');
   show('view', h('form.card.login', null,
     h('h1', null, h('label', { for: 'key' }, 'The key for this page')),
     query.has('key') ? h('p.notice', null, 'This key is wrong. Keys differ between monitors, and some end with the monitor.')
@@ -117,9 +119,10 @@ async function refresh(reusesShop = false) {
     if (mine !== turn) return;
     showHeader(known);
     showTitle(showState(known.report));
+    show('banners', ...banners(known));
     if (view?.content) show('view', ...view.content);
     if (view?.isFinal) shownAddress = location.search;
-    if (view && (!view.isFinal || reusesShop)) waitMs = READING_MS;
+    if (view && (!view.isFinal || reusesShop || known.acting.redrive?.state === 'running')) waitMs = READING_MS;
   } catch (error) {
     if (mine !== turn) return;
     if (error instanceof NeedsKey) {
@@ -161,13 +164,14 @@ document.addEventListener('click', (event) => {
 
 document.addEventListener('submit', (event) => {
   const form = /** @type {HTMLFormElement} */ (event.target);
-  if (form.classList.contains('login')) return;
+  if (form.classList.contains('login') || form.method === 'dialog') return;
   event.preventDefault();
   go(form.id === 'search' ? address({ order: searchBox.value }) : rangeAddress(form));
 });
 
 document.addEventListener('keydown', (event) => {
-  if (event.key !== '/' || event.target instanceof HTMLInputElement || event.ctrlKey || event.metaKey) return;
+  const isTyping = event.target instanceof HTMLInputElement || event.target instanceof HTMLTextAreaElement;
+  if (event.key !== '/' || isTyping || event.ctrlKey || event.metaKey) return;
   event.preventDefault();
   searchBox.focus();
 });
@@ -177,5 +181,6 @@ document.addEventListener('visibilitychange', () => {
 });
 searchBox.addEventListener('focus', () => setTimeout(() => searchBox.select())); // The next id replaces the last one.
 window.addEventListener('popstate', followAddress);
+window.addEventListener('redraw', () => refresh(true));
 
 followAddress();

@@ -20,7 +20,15 @@ export function link(href, ...children) {
  * @returns {Element}
  */
 export function orderLink(id) {
-  return link(address({ order: id }), id);
+  return h('a.whole', { href: address({ order: id }) }, id);
+}
+
+/**
+ * @param {?string} [name] an id, a topic or a service
+ * @returns {Child} it does not break across lines, unless it is longer than any real one
+ */
+export function whole(name) {
+  return name && h('span.whole', null, name);
 }
 
 /**

@@ -1,13 +1,14 @@
-// Refusals: by cause, and one by one. The page changes nothing; it shows the commands that do.
+// Refusals: by cause, and one by one.
 
 /** @import {Child} from './dom.js' */
 /** @import {Cause, Refusal, Shop} from './types.js' */
 
+import { listControls } from './acting.js';
 import { address, asked, causeAddress, changed } from './address.js';
 import { h } from './dom.js';
 import { chip, csvLink, listCard, sortBy } from './list.js';
 import { askList } from './monitor.js';
-import { badge, card, countLink, empty, fold, link, orderLink, soft, table } from './parts.js';
+import { badge, card, countLink, empty, fold, link, orderLink, soft, table, whole } from './parts.js';
 import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
 const ON_OVERVIEW = 5;
@@ -41,7 +42,7 @@ function causesTable(shop, max) {
   return [
     table([
       { title: 'Cause', kind: 'long', cell: (c) => link(c.open ? open(c) : today(c), c.cause || 'no reason is known') },
-      { title: 'Service', cell: (c) => c.service },
+      { title: 'Service', cell: (c) => whole(c.service) },
       { title: 'Today', kind: 'number.named', cell: (c) => countLink(today(c), c.today) },
       { title: 'Open', kind: 'number.named', cell: (c) => countLink(open(c), c.open) },
       { title: 'Open value', kind: 'number.named', cell: (c) => roughSum(c.value ?? []) },
@@ -108,6 +109,7 @@ export function refusalState(refusal) {
 export async function refusedView(shop) {
   const query = asked();
   const list = await askList(location.search);
+  const controls = listControls(shop, list);
   const service = query.get('service');
   const cause = shop.overview.causes.find((c) => c.key === query.get('cause') && (c.service ?? '') === service);
   const isNarrowed = query.has('cause') || query.has('service');
@@ -118,18 +120,20 @@ export async function refusedView(shop) {
     cause?.open && commands(cause),
     !isNarrowed && shop.overview.causes.length && card('causes', 'By cause', 'today, or still open', ...causesTable(shop, Infinity)),
     listCard(list, {
+      toolbar: controls.toolbar,
       columns: [
-        { title: 'Order', sort: sortBy('id'), cell: (r) => (r.id ? orderLink(r.id) : r.refusal?.record) },
+        ...controls.columns,
+        { title: 'Order', sort: sortBy('id'), cell: (r) => (r.id ? orderLink(r.id) : whole(r.refusal?.record)) },
         {
           title: 'Step',
           kind: 'status',
           sort: sortBy('status'),
-          cell: (r) => [statusLabel(shop, r.status), r.refusal?.part && soft(` ${r.refusal.part}`)],
+          cell: (r) => [statusLabel(shop, r.status), r.refusal?.part && soft(' ', whole(r.refusal.part))],
         },
         { title: 'Customer', sort: sortBy('customer'), cell: (r) => r.customer && orderLink(r.customer) },
         { title: 'Refused', kind: 'time', sort: sortBy('since', true), cell: (r) => time(r.since) },
         { title: 'Value', kind: 'number', sort: sortBy('total', true), cell: (r) => money(r.total, r.currency) },
-        { title: 'Service', kind: 'named', cell: (r) => r.refusal?.refused_by ?? r.refusal?.service },
+        { title: 'Service', kind: 'named', cell: (r) => whole(r.refusal?.service) || r.refusal?.refused_by },
         { title: 'Cause', kind: 'long', cell: (r) => r.refusal?.error },
         { title: 'State', cell: (r) => r.refusal && refusalState(r.refusal) },
       ],

@@ -5,7 +5,7 @@
 
 import { address } from './address.js';
 import { h } from './dom.js';
-import { badge, card, countLink, empty, link, soft, table } from './parts.js';
+import { badge, card, countLink, empty, link, soft, table, whole } from './parts.js';
 import { age, number, soFar } from './words.js';
 
 /** @type {Record<Service['state']|'behind', {rank: number, kind: 'ok'|'warn'|'crit'|'plain', text: string}>} */
@@ -55,10 +55,10 @@ function servicesTable(services, withRemarks) {
     {
       title: 'Service',
       kind: 'long',
-      cell: (s) => [h('strong', null, s.name), withRemarks && s.remark !== stateOf(s).text && s.remark && h('p.soft', null, s.remark)],
+      cell: (s) => [h('strong', null, whole(s.name)), withRemarks && s.remark !== stateOf(s).text && s.remark && h('p.soft', null, s.remark)],
     },
     { title: 'State', cell: (s) => badge(stateOf(s).kind, stateOf(s).text) },
-    { title: 'Reads', kind: 'named', cell: (s) => s.topics.join(', ') },
+    { title: 'Reads', kind: 'named', cell: (s) => s.topics.flatMap((topic, i) => [i && ', ', whole(topic)]) },
     { title: 'Members', kind: 'number.named', cell: (s) => (s.members === null ? soft('unknown') : number(s.members)) },
     { title: 'Orders waiting', kind: 'number.named', cell: waiting },
     { title: 'Longest wait', kind: 'number.named', cell: (s) => (s.oldest_waiting ? age(s.oldest_waiting) : soft('–')) },

@@ -107,7 +107,7 @@
  */
 
 /**
- * @typedef {{report: Report, overview: Overview}} Shop what all views share
+ * @typedef {{report: Report, overview: Overview, acting: {is_on: boolean, redrive?: ?Redrive}}} Shop what all views share
  * @typedef {{count: number, value: Amount[], rows: Row[]}} List /list
  */
 
@@ -130,6 +130,7 @@
  * @property {'refused'|'sent again'|'processed'|'corrected'|'dismissed'} exact_state
  * @property {boolean} is_open
  * @property {boolean} is_outdated
+ * @property {string} key of its latest failure
  * @property {string} record
  * @property {string} status
  * @property {?string} part
@@ -152,6 +153,7 @@
  * @property {boolean} is_final
  * @property {boolean} is_overdue
  * @property {boolean} is_unconfirmed
+ * @property {?Action} closed
  * @property {?Refusal} refusal the latest open one
  * @property {string} [headline] this and the next two only in a trace
  * @property {?string} [holdup]
@@ -172,6 +174,7 @@
  * @property {string} label of its status
  * @property {string} [part]
  * @property {boolean} is_superseded
+ * @property {boolean} is_repeat
  * @property {?Refusal} refusal null in a trace, where each service has its own
  * @property {number} attempts
  * @property {string} topic
@@ -190,6 +193,7 @@
  * @property {?string} number
  * @property {string} customer
  * @property {OrderEvent[]} events
+ * @property {Action[]} actions the oldest first
  * @property {Part[]} parts
  * @property {Refusal[]} refusals
  * @property {{status: string, usual_ms: ?number}[]} lacks the steps that it waits for
@@ -201,6 +205,44 @@
  * @typedef {{id: string, field?: string, events: (OrderEvent & Details & {id: string, now: Stay})[]}} Customer
  * @typedef {{id: string, text: string, is_whole: boolean, similar: SimilarId[]}} Similar
  * @typedef {{id: string, is_customer: boolean, status?: string, since?: string, refusal?: ?Refusal}} SimilarId
+ */
+
+/**
+ * @typedef {object} Action what a person has done
+ * @property {'sent again'|'dismissed'|'reopened'|'closed'|'unclosed'|'noted'} action
+ * @property {string} time
+ * @property {?string} by
+ * @property {boolean} is_name_typed
+ * @property {?string} note
+ * @property {?string} status of the refused event
+ * @property {?string} service
+ * @property {?string} sent_to
+ * @property {boolean} is_edited
+ * @property {boolean} is_from_journal
+ */
+
+/**
+ * @typedef {object} Wish the body of /acting/preview
+ * @property {'send'|'dismiss'|'close'|'unclose'|'note'} action
+ * @property {string[]|'all'} [refusals]
+ * @property {boolean} [with_outdated]
+ * @property {string} [order]
+ */
+
+/**
+ * @typedef {object} Preview its answer
+ * @property {string} token
+ * @property {?string} name of the operator, if a proxy has given it
+ * @property {number} refusals
+ * @property {number} [gone]
+ * @property {number} [outdated]
+ * @property {string[]} [examples]
+ * @property {number} [records]
+ * @property {string} [text]
+ */
+
+/**
+ * @typedef {{state: 'running'|'done'|'failed', started: string, by: string, records: number, sent: number, output: string}} Redrive
  */
 
 export {};

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "config/args.h"
+#include "monitor/web/routes.h"
+
+/* Acting from the page, with monitor.operator_key. Each action takes two requests:
+ *
+ *   POST /acting/preview   makes a plan (plan.h), and answers with what it would do and a token
+ *   POST /acting/confirm   carries out the plan with this token, once
+ *
+ * operators.h guards both. Plans are only in memory, so after a restart none can be confirmed. */
+
+#define ACTING_POSTS "/acting/"
+
+/* Checks the settings, the producer, and that the two files of actions can be written. All
+ * arguments are borrowed. Returns NULL with `e` on failure. */
+struct acting *acting_open(struct site *site, const struct config *cfg,
+                           const struct arg_list *own_settings, const char *journal,
+                           const struct clock *clock, struct err *e);
+
+/* These three accept NULL, for a page that is read-only. */
+void acting_close(struct acting *a);
+void acting_poll(struct acting *a);
+void acting_answer_state(struct acting *a, struct httpd_answer *answer);
+
+void acting_answer_post(struct acting *a, const struct httpd_request *r,
+                        struct httpd_answer *answer);

@@ -1,0 +1,251 @@
+#include "monitor/web/acting.h"
+
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/json_doc.h"
+#include "base/mem.h"
+#include "monitor/store/store_record.h"
+#include "monitor/web/list_request.h"
+#include "monitor/web/operators.h"
+#include "monitor/web/plan.h"
+
+#define PLANS_MAX     32 /* a further one replaces the oldest */
+#define PLAN_LASTS_MS 900000
+#define CATCH_UP_MS   5000
+
+struct acting {
+    struct site *site;
+    const struct clock *clock;
+    struct operators operators;
+    struct sender sender;
+    struct plan plans[PLANS_MAX];
+};
+
+struct acting *acting_open(struct site *site, const struct config *cfg,
+                           const struct arg_list *own_settings, const char *journal,
+                           const struct clock *clock, struct err *e)
+{
+    struct acting *a = mem_alloc(sizeof(*a));
+
+    a->site = site;
+    a->clock = clock;
+    if (operators_init(&a->operators, cfg, &site->login, e) == 0) {
+        if (sender_open(&a->sender, cfg, own_settings, journal, e) == 0 &&
+            store_record_prepare(journal, e) == 0)
+            return a;
+        err_wrap(e, "monitor.operator_key is set, but the page cannot act");
+    }
+    acting_close(a);
+    return NULL;
+}
+
+void acting_close(struct acting *a)
+{
+    if (!a)
+        return;
+    sender_close(&a->sender);
+    operators_release(&a->operators);
+    for (size_t i = 0; i < PLANS_MAX; i++)
+        plan_release(&a->plans[i]);
+    free(a);
+}
+
+void acting_poll(struct acting *a)
+{
+    if (a && sender_poll(&a->sender))
+        store_update(a->site->store, CATCH_UP_MS); /* the result must count the last sends, too */
+}
+
+/* A decision must know all that was done before it, also a moment ago on the command line. */
+static int catch_up(struct acting *a, struct err *e)
+{
+    const struct store_status *status = store_status(a->site->store);
+    const struct err *const problems[] = {&status->failure, &status->journals, &status->dismissals,
+                                          &status->actions};
+    int64_t until_ms = clock_mono_ms(a->clock) + CATCH_UP_MS;
+    bool has_more = true;
+
+    while (has_more && status->is_complete && clock_mono_ms(a->clock) < until_ms) {
+        has_more = store_update(a->site->store, CATCH_UP_MS);
+        poll(NULL, 0, status->is_waiting);
+    }
+    for (size_t i = 0; i < sizeof(problems) / sizeof(const struct err *); i++)
+        if (problems[i]->kind != ERR_NONE)
+            return err_set(e, ERR_RUNTIME, "%s", problems[i]->text);
+    return has_more
+               ? err_set(e, ERR_RUNTIME, "the journal is still being read; try again in a moment")
+               : 0;
+}
+
+/* ---- the preview ---- */
+
+static int read_kind(const char *name, enum action_kind *kind, struct err *e)
+{
+    static const char *const names[] = {[ACTION_SENT] = "send",
+                                        [ACTION_DISMISSED] = "dismiss",
+                                        [ACTION_CLOSED] = "close",
+                                        [ACTION_UNCLOSED] = "unclose",
+                                        [ACTION_NOTED] = "note"};
+
+    for (*kind = 0; name && *kind < sizeof(names) / sizeof(*names); ++*kind)
+        if (names[*kind] && strcmp(names[*kind], name) == 0)
+            return 0;
+    return err_set(e, ERR_USAGE, "action must be send, dismiss, close, unclose or note");
+}
+
+static bool read_keys(const struct cJSON *list, struct hash_table *keys)
+{
+    if (!cJSON_IsArray(list))
+        return false;
+    for (const struct cJSON *key = list->child; key; key = key->next) {
+        if (!cJSON_IsString(key))
+            return false;
+        hash_table_get(keys, key->valuestring, strlen(key->valuestring), 1);
+    }
+    return true;
+}
+
+static int preview_refusals(struct acting *a, struct plan *p, const struct httpd_request *r,
+                            const struct cJSON *body, struct json_writer *w, struct err *e)
+{
+    const char *word = json_doc_text(body, "refusals");
+    bool is_all = word && strcmp(word, "all") == 0;
+    struct hash_table ticked = {0};
+    struct httpd_arguments arguments;
+    struct list_request request;
+    int rc;
+
+    httpd_arguments(r, &arguments);
+    if (arguments.count ==
+        HTTPD_ARGUMENTS_MAX) /* a condition that was left out would widen the list */
+        return err_set(e, ERR_USAGE, "the address may have at most %d arguments",
+                       HTTPD_ARGUMENTS_MAX - 1);
+    if (list_request_read(&request, &arguments, false, e) < 0)
+        return -1;
+    p->skips_outdated = !cJSON_IsTrue(json_doc_get(body, "with_outdated"));
+    if (is_all || read_keys(json_doc_get(body, "refusals"), &ticked))
+        rc = plan_refusals(p, a->site->store, &request.query, is_all ? NULL : &ticked,
+                           a->site->take(a->site->self)->now_ms, w, e);
+    else
+        rc = err_set(e, ERR_USAGE, "refusals must be an array of keys, or \"all\"");
+    hash_table_release(&ticked);
+    return rc;
+}
+
+static int preview(struct acting *a, const struct httpd_request *r, const struct cJSON *body,
+                   struct json_writer *w, struct err *e)
+{
+    const char *id = json_doc_text(body, "order");
+    struct plan *p = a->plans;
+    char random[16];
+    int rc;
+
+    for (size_t i = 0; i < PLANS_MAX; i++)
+        p = a->plans[i].made_ms < p->made_ms ? &a->plans[i] : p;
+    plan_release(p);
+    if (read_kind(json_doc_text(body, "action"), &p->kind, e) < 0)
+        return -1;
+    if (p->kind == ACTION_SENT || p->kind == ACTION_DISMISSED)
+        rc = preview_refusals(a, p, r, body, w, e);
+    else
+        rc = id && *id ? plan_order(p, a->site->store, id, w, e)
+                       : err_set(e, ERR_USAGE, "order must be the id of an order");
+    if (rc < 0)
+        return -1;
+    if (getentropy(random, sizeof(random)) < 0)
+        return err_set(e, ERR_RUNTIME, "no random token for the preview");
+    uuid_text(random, p->token);
+    p->made_ms = clock_mono_ms(a->clock);
+    json_string(w, "token", p->token);
+    json_text(w, "name", operators_name(&a->operators, r));
+    return 0;
+}
+
+/* ---- the confirmation ---- */
+
+static struct plan *find_plan(struct acting *a, const char *token)
+{
+    for (struct plan *p = a->plans; token && p < a->plans + PLANS_MAX; p++)
+        if (strcmp(p->token, token) == 0 && clock_mono_ms(a->clock) - p->made_ms < PLAN_LASTS_MS)
+            return p;
+    return NULL;
+}
+
+/* NULL if it is missing or blank. */
+static const char *text_of(const struct cJSON *body, const char *name)
+{
+    const char *text = json_doc_text(body, name);
+
+    return text && text[strspn(text, " \t\r\n")] ? text : NULL;
+}
+
+/* After a failure the plan stays, so that the operator can shorten a note or wait for a redrive. */
+static int confirm(struct acting *a, const struct httpd_request *r, const struct cJSON *body,
+                   struct json_writer *w, struct err *e)
+{
+    const char *name = operators_name(&a->operators, r);
+    struct plan *p = find_plan(a, text_of(body, "token"));
+    struct action what = {.at_ms = clock_wall_ms(a->clock),
+                          .by = name ? name : text_of(body, "name"),
+                          .is_name_typed = !name,
+                          .note = text_of(body, "note")};
+
+    if (!p)
+        return err_set(
+            e, ERR_IN_USE,
+            "this preview was confirmed already, or has expired; look at the list again");
+    if (!what.by)
+        return err_set(e, ERR_USAGE, "this needs your name");
+    what.kind = p->kind;
+    if (action_check(&what, e) < 0 ||
+        plan_carry_out(p, a->site->store, &a->sender, &what, w, e) < 0)
+        return -1;
+    plan_release(p);
+    return 0;
+}
+
+/* ---- the routes ---- */
+
+void acting_answer_post(struct acting *a, const struct httpd_request *r,
+                        struct httpd_answer *answer)
+{
+    bool is_preview = strcmp(r->path, ACTING_POSTS "preview") == 0;
+    struct json_writer w = json_writer_on(&answer->body);
+    struct err e = {0};
+    struct cJSON *body;
+
+    if (!is_preview && strcmp(r->path, ACTING_POSTS "confirm") != 0) {
+        httpd_refuse(answer, 404, "only " ACTING_POSTS "preview and " ACTING_POSTS "confirm");
+        return;
+    }
+    if (!operators_admit(&a->operators, r, clock_mono_ms(a->clock), answer))
+        return;
+    body = json_doc_read(strbuf_text(r->body), r->body->len);
+    answer->type = "application/json";
+    json_begin_object(&w, NULL);
+    if (!cJSON_IsObject(body))
+        err_set(&e, ERR_USAGE, "the body must be a JSON object");
+    else if (catch_up(a, &e) == 0)
+        (is_preview ? preview : confirm)(a, r, body, &w, &e);
+    json_end_object(&w);
+    strbuf_addc(&answer->body, '\n');
+    if (e.kind != ERR_NONE)
+        httpd_refuse(answer, e.kind == ERR_USAGE ? 400 : e.kind == ERR_IN_USE ? 409 : 503, e.text);
+    cJSON_Delete(body);
+}
+
+void acting_answer_state(struct acting *a, struct httpd_answer *answer)
+{
+    struct json_writer w = json_writer_on(&answer->body);
+
+    answer->type = "application/json";
+    json_begin_object(&w, NULL);
+    json_bool(&w, "is_on", a != NULL);
+    if (a)
+        sender_put(&w, "redrive", &a->sender, store_actions(a->site->store));
+    json_end_object(&w);
+    strbuf_addc(&answer->body, '\n');
+}

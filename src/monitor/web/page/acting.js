@@ -1,0 +1,151 @@
+// The controls of a page that can act: ticks in the list of refusals, buttons, and the progress of a redrive. Without
+// monitor.operator_key, none of them appears. A button only opens the dialog.
+
+/** @import {Child} from './dom.js' */
+/** @import {Column} from './parts.js' */
+/** @import {List, Redrive, Row, Shop, Story, Wish} from './types.js' */
+
+import { changed } from './address.js';
+import { openDialog } from './dialog.js';
+import { h, redraw } from './dom.js';
+import { fold } from './parts.js';
+import { HOUR_MS, now, number, plural, time } from './words.js';
+
+/** The ticks belong to one list, on all its pages and however it is sorted. */
+const ticks = { list: '', keys: /** @type {Set<string>} */ (new Set()), isAll: false };
+
+let outcome = { address: '', text: '' };
+
+function clearTicks() {
+  ticks.keys.clear();
+  ticks.isAll = false;
+}
+
+/**
+ * @param {string} text
+ * @param {() => void} onclick
+ * @param {boolean} [disabled]
+ * @returns {Element}
+ */
+function button(text, onclick, disabled = false) {
+  return h('button', { type: 'button', 'data-key': text, onclick, disabled }, text);
+}
+
+/**
+ * @param {Wish} wish
+ * @param {string} [list] the address of the list whose refusals are meant
+ */
+function act(wish, list = '') {
+  openDialog(wish, list, (text) => {
+    outcome = { address: location.search, text };
+    clearTicks();
+    scrollTo(0, 0);
+    redraw();
+  });
+}
+
+/**
+ * @param {List} list
+ * @returns {string[]}
+ */
+function openKeys({ rows }) {
+  return rows.flatMap(({ refusal }) => (refusal?.is_open ? refusal.key : []));
+}
+
+/**
+ * @param {List} list
+ * @param {string} key
+ */
+function toggle(list, key) {
+  if (ticks.isAll) ticks.keys = new Set(openKeys(list));
+  ticks.isAll = false;
+  if (!ticks.keys.delete(key)) ticks.keys.add(key);
+  redraw();
+}
+
+/**
+ * @param {List} list
+ * @returns {Child}
+ */
+function toolbar(list) {
+  const hasTicks = ticks.isAll || ticks.keys.size > 0;
+  const onTicks = (/** @type {Wish['action']} */ action) => () => act(
+    { action, refusals: ticks.isAll ? 'all' : [...ticks.keys] }, ticks.list);
+  const tickAll = () => {
+    clearTicks();
+    ticks.isAll = !hasTicks;
+    redraw();
+  };
+  return (hasTicks || openKeys(list).length > 0) && h('div.toolbar', { 'data-key': 'toolbar' },
+    h('button', { type: 'button', onclick: tickAll }, hasTicks ? 'Select none' : 'Select all'),
+    h('span.soft', { role: 'status' }, ticks.isAll ? 'All open refusals of this list' : `${number(ticks.keys.size)} selected`),
+    button('Send again …', onTicks('send'), !hasTicks), button('Dismiss …', onTicks('dismiss'), !hasTicks));
+}
+
+/**
+ * @param {Shop} shop
+ * @param {List} list of refusals
+ * @returns {{columns: Column<Row>[], toolbar: Child}}
+ */
+export function listControls(shop, list) {
+  if (!shop.acting.is_on) return { columns: [], toolbar: null };
+  if (ticks.list !== changed({ sort: null })) clearTicks();
+  ticks.list = changed({ sort: null });
+  for (const { refusal } of list.rows) if (refusal && !refusal.is_open) ticks.keys.delete(refusal.key);
+  const cell = (/** @type {Row} */ { id, refusal }) => refusal?.is_open && h('label', null, h('input', {
+    type: 'checkbox',
+    checked: ticks.isAll || ticks.keys.has(refusal.key),
+    'aria-label': `Select ${id ?? refusal.record}`,
+    onchange: () => toggle(list, refusal.key),
+  }));
+  return { columns: [{ title: 'Select', kind: 'tick', cell }], toolbar: toolbar(list) };
+}
+
+/**
+ * @param {Shop} shop
+ * @param {Story} story
+ * @returns {Child[]}
+ */
+export function orderButtons(shop, { id: order, closed, refusals: all }) {
+  const refusals = all.filter((r) => r.is_open).map((r) => r.key);
+  if (!shop.acting.is_on) return [];
+  return [
+    refusals.length && button('Send again …', () => act({ action: 'send', refusals })),
+    refusals.length && button('Dismiss …', () => act({ action: 'dismiss', refusals })),
+    button(closed ? 'Unclose …' : 'Close …', () => act({ action: closed ? 'unclose' : 'close', order })),
+    button('Add a note …', () => act({ action: 'note', order }))];
+}
+
+/**
+ * @param {Redrive} redrive
+ * @returns {Child}
+ */
+function redriveBanner({ state, started, by, records, sent, output }) {
+  const isRunning = state === 'running';
+  const isWhole = state === 'done' && sent >= records;
+  const isOld = sessionStorage.getItem('seen') === started || (isWhole && now() - Date.parse(started) > HOUR_MS);
+  if (!isRunning && isOld) return null;
+  const count = `${isWhole ? '' : `${number(sent)} of `}${plural(isWhole ? sent : records, 'record')} sent again`;
+  const [kind, text] = {
+    running: ['plain', `Sending: ${count}.`],
+    done: isWhole ? ['ok', `${count}.`] : ['warn', `Only ${count}.`],
+    failed: ['crit', `The redrive has failed: ${count}.`],
+  }[state];
+  const hide = () => {
+    sessionStorage.setItem('seen', started);
+    redraw();
+  };
+  return h(`div.banner.${kind}`, { 'data-key': started },
+    h('p', null, h('strong', null, text), ` Started by ${by} at ${time(started)}.`),
+    isRunning ? h('progress', { max: records, value: sent || null, 'aria-label': 'Progress' }) : button('Hide', hide),
+    output && (isWhole ? fold('What the producer said', h('pre', null, output)) : h('pre', null, output)));
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {Child[]} what this reader has just done, and the latest redrive of anybody
+ */
+export function banners({ acting: { redrive } }) {
+  if (outcome.address !== location.search) outcome.text = '';
+  return [redrive && redriveBanner(redrive), outcome.text && h('p.banner.plain', null, outcome.text)];
+}

@@ -1,0 +1,182 @@
+// The dialog of an action: the operator's key if this tab lacks it, then the preview, then the confirmation. The
+// confirmation sends only the token of the preview, so the monitor does what the operator has read and no more.
+
+/** @import {Child} from './dom.js' */
+/** @import {Preview, Wish} from './types.js' */
+
+import { byId, h, show } from './dom.js';
+import { askPreview, confirmPreview, Declined, NeedsKey } from './monitor.js';
+import { capital, number, plural } from './words.js';
+
+/**
+ * @typedef {object} Talk
+ * @property {Wish} wish
+ * @property {string} list
+ * @property {(outcome: string) => void} onDone
+ * @property {?Preview} preview
+ * @property {string} error
+ * @property {boolean} isBusy
+ */
+
+// Each monitor behind a proxy has a key of its own. It is gone when the tab is closed.
+const KEY = `key ${location.pathname}`;
+
+const dialog = /** @type {HTMLDialogElement} */ (byId('dialog'));
+let talk = /** @type {?Talk} */ (null);
+
+/**
+ * @param {Wish} wish
+ * @param {Partial<Preview>} preview
+ * @returns {{title: string, effect: string, verb: string}}
+ */
+function wording({ action, order }, { refusals = 0, records = 0, text = '' }) {
+  const its = (/** @type {string} */ what) => (refusals ? ` ${plural(refusals, 'refusal')} will be ${what}.` : '');
+  const [title, effect, verb] = {
+    send: ['Send again', text, `Send ${plural(records, 'record')}`],
+    dismiss: ['Dismiss', `${plural(refusals, 'refusal')} will be closed, and no redrive will send ${refusals === 1 ? 'it' : 'them'}.`,
+      `Dismiss ${plural(refusals, 'refusal')}`],
+    close: [`Close order ${order}`, `It will count as settled by hand until a newer event arrives.${its('dismissed')}`
+      + ' Your services are not told.', 'Close the order'],
+    unclose: [`Unclose order ${order}`, `It will have the status of its events again.${its('reopened')}`, 'Unclose the order'],
+    note: [`Note on order ${order}`, 'Everybody who can see the order can read the note.', 'Add the note'],
+  }[action];
+  return { title, effect, verb };
+}
+
+/**
+ * @param {string} title
+ * @param {Element} control
+ * @returns {Element}
+ */
+function field(title, control) {
+  return h('label.field', { 'data-key': title }, title, control);
+}
+
+/**
+ * @param {Talk} t
+ * @param {Preview} preview
+ * @returns {Child[]}
+ */
+function previewParts(t, preview) {
+  const { action } = t.wish;
+  const { examples = [], refusals, gone, outdated } = preview;
+  const toggleOutdated = () => {
+    t.wish.with_outdated = !t.wish.with_outdated;
+    loadPreview(t);
+  };
+  return [
+    h('div.effect', null, ...wording(t.wish, preview).effect.split('\n').filter(Boolean).map((line) => h('p', null, line))),
+    examples.length && h('p.soft.examples', { 'data-key': 'examples' }, [...new Set(examples)].join(', '),
+      refusals > examples.length && ` and ${number(refusals - examples.length)} more`),
+    gone && h('p.notice', { 'data-key': 'gone' }, `${plural(gone, 'selected refusal has', 'selected refusals have')} changed meanwhile, and will be left out.`),
+    action === 'send' && outdated && h('label.choice', null,
+      h('input', { type: 'checkbox', checked: t.wish.with_outdated, disabled: t.isBusy, onchange: toggleOutdated }),
+      'Also send outdated records, although their orders have moved on')];
+}
+
+/**
+ * @param {Wish} wish
+ * @param {Preview} preview
+ * @returns {Child[]}
+ */
+function questions({ action }, { name }) {
+  const required = action === 'close' || action === 'note';
+  return [
+    field(required ? 'Note' : 'Note (optional)', h('textarea', { name: 'note', rows: 3, required })),
+    name ? h('p.soft', null, `This is recorded under the name ${name}.`) : field('Your name',
+      h('input', { name: 'by', required: true, autocomplete: 'name', value: sessionStorage.getItem('name') }))];
+}
+
+/** @param {Talk} t */
+function draw(t) {
+  if (t !== talk) return;
+  const { title, verb } = wording(t.wish, t.preview ?? {});
+  const needsKey = !sessionStorage.getItem(KEY);
+  const canConfirm = t.preview && (t.wish.order || t.preview.refusals > 0);
+  show('dialog', h('form', { method: 'dialog', onsubmit: (event) => submit(t, event) },
+    h('h2', { id: 'dialog-title' }, title),
+    needsKey && field('The operator’s key', h('input', { name: 'key', type: 'password', required: true, autocomplete: 'off' })),
+    ...(t.preview ? previewParts(t, t.preview) : [t.isBusy && h('p.soft', null, 'The preview is being made.')]),
+    ...(t.preview && canConfirm ? questions(t.wish, t.preview) : []),
+    t.error && h('p.notice', { role: 'alert', 'data-key': 'error' }, t.error),
+    h('div.buttons', { 'data-key': 'buttons' },
+      h('button', { type: 'button', disabled: t.isBusy, onclick: () => dialog.close() }, 'Cancel'),
+      (needsKey || canConfirm) && h('button.main', { disabled: t.isBusy, onclick: ignoreSecondClick }, needsKey ? 'Show the preview' : verb))));
+}
+
+/**
+ * The second half of a double click must not confirm a preview that has just appeared under the pointer.
+ * @param {Event} event
+ */
+function ignoreSecondClick(event) {
+  if (event instanceof MouseEvent && event.detail > 1) event.preventDefault();
+}
+
+/**
+ * @param {Talk} t
+ * @param {(key: string) => Promise<void>} request
+ * @param {string} silence what to say if the monitor does not answer
+ */
+async function attempt(t, request, silence) {
+  const key = sessionStorage.getItem(KEY);
+  Object.assign(t, { isBusy: true, error: '' });
+  draw(t);
+  try {
+    if (key) await request(key);
+  } catch (error) {
+    t.error = error instanceof Declined ? `${capital(error.message.trim())}.` : silence;
+    if (error instanceof NeedsKey) {
+      sessionStorage.removeItem(KEY);
+      Object.assign(t, { preview: null, error: 'This is not the operator’s key. The key that opens the page only lets you look.' });
+    }
+  }
+  t.isBusy = false;
+  draw(t);
+  /** @type {?HTMLElement} */ (dialog.querySelector('[name=key], textarea, button'))?.focus();
+}
+
+/** @param {Talk} t */
+function loadPreview(t) {
+  attempt(t, async (key) => {
+    t.preview = null;
+    t.preview = await askPreview(key, t.wish, t.list);
+  }, 'The monitor does not answer. Nothing was done.');
+}
+
+/**
+ * @param {Talk} t
+ * @param {Event} event
+ */
+function submit(t, event) {
+  const data = new FormData(/** @type {HTMLFormElement} */ (event.target));
+  const [typedKey, name, note] = ['key', 'by', 'note'].map((control) => `${data.get(control) ?? ''}`.trim());
+  const { preview } = t;
+  event.preventDefault();
+  if (t.isBusy) return;
+  if (!preview) {
+    sessionStorage.setItem(KEY, typedKey);
+    loadPreview(t);
+    return;
+  }
+  sessionStorage.setItem('name', name);
+  attempt(t, async (key) => {
+    const { refusals, gone } = await confirmPreview(key, { token: preview.token, name, note });
+    if (t === talk) dialog.close();
+    t.onDone([t.wish.action === 'dismiss' && `${plural(refusals, 'refusal')} dismissed.`,
+      gone && `${plural(gone, 'refusal')} had changed since the preview, and ${gone === 1 ? 'was' : 'were'} left out.`]
+      .filter(Boolean).join(' '));
+  }, 'The monitor does not answer, so this may or may not have been done. It is safe to confirm again.');
+}
+
+/**
+ * @param {Wish} wish
+ * @param {string} list the address of the list whose refusals are meant, or ""
+ * @param {Talk['onDone']} onDone
+ */
+export function openDialog(wish, list, onDone) {
+  if (dialog.open) return;
+  talk = { wish, list, onDone, preview: null, error: '', isBusy: false };
+  show('dialog');
+  dialog.showModal();
+  loadPreview(talk);
+}

@@ -1,0 +1,213 @@
+#include "monitor/web/plan.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "monitor/orders/preview.h"
+#include "monitor/store/store_record.h"
+
+#define EXAMPLES_MAX 10
+
+void plan_release(struct plan *p)
+{
+    hash_table_release(&p->refusals);
+    *p = (struct plan){0};
+}
+
+/* ---- refusals ---- */
+
+struct chosen {
+    struct order_list list; /* owns them */
+    const struct refusal **items;
+    size_t count, capacity;
+};
+
+static void chosen_release(struct chosen *c)
+{
+    order_list_release(&c->list);
+    free(c->items);
+}
+#define LOCAL_CHOSEN __attribute__((cleanup(chosen_release))) struct chosen
+
+static int check_store(const struct store *store, struct err *e)
+{
+    return store_must_recover(store)
+               ? err_set(e, ERR_RUNTIME, "the store is being built again; try again in a moment")
+               : 0;
+}
+
+static int choose(struct store *store, struct list_query query, const struct hash_table *keys,
+                  struct chosen *out, struct err *e)
+{
+    const struct answers *a = store_answers(store);
+    char key[REFUSAL_KEY_SIZE];
+
+    query.of_refusals = query.only_open = true;
+    query.needs_sums = false;
+    query.skip = 0;
+    query.max_rows = keys ? SIZE_MAX : PLAN_REFUSALS_MAX + 1;
+    a->list(a->self, &query, &out->list);
+    ARRAY_EACH (row, &out->list.rows) {
+        if (!keys || hash_table_find(keys, refusal_key(row->refusal, key), sizeof(key) - 1))
+            *array_add(out) = row->refusal;
+    }
+    return check_store(store, e);
+}
+
+/* Leaves only the refusals that a redrive would send, and returns how many records they are. */
+static size_t keep_sendable(struct chosen *c, const struct plan *p, struct store *store,
+                            int64_t now_ms, struct strbuf *text)
+{
+    struct preview preview = {0};
+    size_t kept = 0;
+    size_t records;
+
+    preview_make(&preview, c->items, c->count, p->skips_outdated, &store_answers(store)->services);
+    preview_write(&preview, now_ms, text);
+    records = (size_t)preview.records;
+    preview_release(&preview);
+    ARRAY_EACH (r, c) {
+        if (preview_fate_of(*r, p->skips_outdated) == PREVIEW_SEND)
+            c->items[kept++] = *r;
+    }
+    c->count = kept;
+    return records;
+}
+
+int plan_refusals(struct plan *p, struct store *store, const struct list_query *query,
+                  const struct hash_table *ticked, int64_t now_ms, struct json_writer *w,
+                  struct err *e)
+{
+    LOCAL_CHOSEN c = {0};
+    LOCAL_STRBUF text = {0};
+    char key[REFUSAL_KEY_SIZE];
+    int64_t outdated = 0;
+
+    if (choose(store, *query, ticked, &c, e) < 0)
+        return -1;
+    if ((ticked ? ticked->count : c.count) > PLAN_REFUSALS_MAX)
+        return err_set(e, ERR_USAGE,
+                       "the page acts on at most %d refusals at a time; narrow the list, or use "
+                       "the command line",
+                       PLAN_REFUSALS_MAX);
+    ARRAY_EACH (r, &c)
+        outdated += refusal_is_outdated(*r);
+    json_int(w, "gone", ticked && ticked->count > c.count ? (int64_t)(ticked->count - c.count) : 0);
+    json_int(w, "outdated", outdated);
+    if (p->kind == ACTION_SENT) {
+        json_int(w, "records", (int64_t)keep_sendable(&c, p, store, now_ms, &text));
+        json_text(w, "text", strbuf_text(&text));
+    }
+    json_int(w, "refusals", (int64_t)c.count);
+    json_begin_array(w, "examples");
+    ARRAY_EACH (r, &c) {
+        hash_table_get(&p->refusals, refusal_key(*r, key), sizeof(key) - 1, 1);
+        if (r - c.items < EXAMPLES_MAX)
+            json_text(w, NULL, (*r)->id ? (*r)->id : (*r)->place);
+    }
+    json_end_array(w);
+    return 0;
+}
+
+/* The child has read the dismissals at its start, and would send the record all the same. */
+static int check_not_being_sent(const struct sender *sender, const struct refusal *r, struct err *e)
+{
+    if (sender_has(sender, r))
+        return err_set(e, ERR_IN_USE, "a redrive is sending %s; wait for its end",
+                       r->id ? r->id : r->place);
+    return 0;
+}
+
+static int act_on_refusals(const struct plan *p, struct store *store, struct sender *sender,
+                           const struct action *what, struct json_writer *w, struct err *e)
+{
+    struct sender_task task = {.skips_outdated = p->skips_outdated, .request = what};
+    LOCAL_CHOSEN c = {0};
+    LOCAL_STRBUF text = {0};
+
+    if (p->kind == ACTION_SENT && sender->pid)
+        return err_set(e, ERR_IN_USE, "a redrive by %s is still running; wait for its end",
+                       sender->request->by);
+    if (choose(store, *LIST_OLDEST(0, .of_refusals = true), &p->refusals, &c, e) < 0)
+        return -1;
+    if (p->kind == ACTION_SENT)
+        task.records = keep_sendable(&c, p, store, what->at_ms, &text);
+    if (c.count == 0)
+        return err_set(
+            e, ERR_IN_USE,
+            "nothing was done: these refusals have been sent or closed since the preview");
+    ARRAY_EACH (r, &c) {
+        if (check_not_being_sent(sender, *r, e) < 0)
+            return -1;
+    }
+    json_int(w, "refusals", (int64_t)c.count);
+    json_int(w, "gone", p->refusals.count > c.count ? (int64_t)(p->refusals.count - c.count) : 0);
+    task.refusals = c.items;
+    task.count = c.count;
+    return p->kind == ACTION_SENT ? sender_start(sender, &task, store_actions(store), e)
+                                  : store_record_refusals(store, c.items, c.count, *what, e);
+}
+
+/* ---- a whole order ---- */
+
+#define LOCAL_SEARCH __attribute__((cleanup(search_release))) struct search
+
+static const struct story *find_order(const struct plan *p, struct store *store,
+                                      struct search *found, struct json_writer *w, struct err *e)
+{
+    const struct story *order;
+    int64_t changed = 0;
+
+    store_search(store, p->order, 0, found);
+    if (check_store(store, e) < 0)
+        return NULL;
+    if (!(order = store_record_check(found, p->kind, e))) {
+        e->kind = ERR_IN_USE;
+        return NULL;
+    }
+    ARRAY_EACH (r, &order->refusals)
+        changed += store_record_changes(order, p->kind, *r);
+    json_int(w, "refusals", changed);
+    return order;
+}
+
+int plan_order(struct plan *p, struct store *store, const char *id, struct json_writer *w,
+               struct err *e)
+{
+    LOCAL_SEARCH found = {0};
+    const struct story *order;
+
+    utf8_copy(p->order, sizeof(p->order), id);
+    if (!(order = find_order(p, store, &found, w, e)))
+        return -1;
+    p->event_count = order->event_count;
+    return 0;
+}
+
+static int act_on_order(const struct plan *p, struct store *store, const struct sender *sender,
+                        const struct action *what, struct json_writer *w, struct err *e)
+{
+    LOCAL_SEARCH found = {0};
+    const struct story *order = find_order(p, store, &found, w, e);
+
+    if (!order)
+        return -1;
+    if (p->kind != ACTION_UNCLOSED && !what->note)
+        return err_set(e, ERR_USAGE, "this needs a note");
+    if (p->kind == ACTION_CLOSED && order->event_count > p->event_count)
+        return err_set(e, ERR_IN_USE,
+                       "nothing was done: the order has had a new event since the preview");
+    ARRAY_EACH (r, &order->refusals) {
+        if (p->kind == ACTION_CLOSED && check_not_being_sent(sender, *r, e) < 0)
+            return -1;
+    }
+    return store_record_order(store, order, *what, e);
+}
+
+int plan_carry_out(const struct plan *p, struct store *store, struct sender *sender,
+                   const struct action *what, struct json_writer *w, struct err *e)
+{
+    return *p->order ? act_on_order(p, store, sender, what, w, e)
+                     : act_on_refusals(p, store, sender, what, w, e);
+}

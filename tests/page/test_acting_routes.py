@@ -1,0 +1,220 @@
+#!/usr/bin/env python3
+"""The guards and limits of the routes that act, without a browser or Kafka. tests/e2e/monitor/acting.bats runs this file."""
+
+import csv
+import http.client
+import io
+import json
+import os
+import shutil
+import socket
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+import shop
+from browser import PATIENCE_S
+
+BIN = Path(__file__).resolve().parents[2] / "bin"
+READER, OPERATOR = "the-key-of-all-readers", "the-key-of-operators"
+KEYS = {"MONITOR_PAGE_KEY": READER, "MONITOR_OPERATOR_KEY": OPERATOR}
+HOSTILE = "--to=x \"a\" 'b' <script>window.hacked=1</script> $(touch hacked) `touch hacked`\n=1+1"
+
+
+def wait_for(condition):
+    end = time.monotonic() + PATIENCE_S
+    while not (result := condition()):
+        assert time.monotonic() < end, f"the condition in line {condition.__code__.co_firstlineno} stays false"
+        time.sleep(0.05)
+    return result
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        return probe.getsockname()[1]
+
+
+def recorded(journal="tracker.events"):
+    return [json.loads(line) for end in ("dismissed", "actions") if os.path.exists(f"{journal}.{end}")
+            for line in Path(f"{journal}.{end}").read_text().splitlines()]
+
+
+def children_of(process):
+    return [int(pid) for pid in subprocess.run(["pgrep", "-P", str(process.pid)], capture_output=True).stdout.split()]
+
+
+class Routes(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        os.chdir(folder.name)
+        self.journal = shop.Journal()
+        self.addCleanup(self.journal.file.close)
+        self.refuse("SO-1", "SO-2", "SO-3")
+        self.port = free_port()
+        # A redrive stays running, since this broker never answers.
+        silent = socket.create_server(("127.0.0.1", 0))
+        self.addCleanup(silent.close)
+        self.broker = f"kafka.broker=127.0.0.1:{silent.getsockname()[1]}"
+        self.settings = {"MONITOR_INDEX_FOLDER": "-", "DLQ_TOPIC": "shop-dlq", "KAFKA_CONNECT_TIMEOUT_MS": "120000"} | KEYS
+
+    def refuse(self, *ids, error="no stock"):
+        for order_id in ids:
+            self.journal.event(time.time(), {"id": order_id, "status": "paid"}, error)
+
+    def start(self, *options, program=BIN / "monitor", **settings):
+        self.monitor = subprocess.Popen([program, "--listen", str(self.port), "-s", self.broker, *options],
+                                        env=self.settings | settings, stderr=subprocess.PIPE, text=True)
+        self.addCleanup(self.monitor.communicate)
+        self.addCleanup(self.monitor.terminate)
+        return self.monitor.stderr.readline()
+
+    def listen(self, **settings):
+        self.assertIn("serving", self.start(**settings))
+        wait_for(lambda: self.request("GET", f"/list?key={READER}")[0] == 200)
+
+    def request(self, method, path, body=None, headers=None, source="127.0.0.1"):
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, PATIENCE_S, (source, 0))
+        self.addCleanup(connection.close)
+        connection.request(method, path, body and json.dumps(body), headers or {})
+        answer = connection.getresponse()
+        text = answer.read().decode()
+        return answer.status, json.loads(text) if text.startswith("{") else text
+
+    def post(self, route, headers=None, source="127.0.0.1", **body):
+        return self.request("POST", f"/acting/{route}", body, {"X-Operator-Key": OPERATOR} | (headers or {}), source)
+
+    def preview(self, action="dismiss", query="", **body):
+        status, answer = self.post(f"preview{query}", action=action, **body or {"refusals": "all"})
+        self.assertEqual(status, 200, answer)
+        return {"token": answer["token"], "name": "anna"}
+
+    def check_refused(self, answer, status, text):
+        self.assertEqual(answer[0], status, answer)
+        self.assertIn(text, answer[1])
+
+    def test_without_the_setting_the_page_is_read_only(self):
+        self.listen(MONITOR_OPERATOR_KEY="")
+        self.assertEqual(self.post("preview")[0], 405)
+        self.assertEqual(os.listdir(), ["tracker.events"])
+
+    def test_nothing_changes_with_a_get_the_readers_key_a_cookie_or_from_another_origin(self):
+        self.listen()
+        body, key = self.preview(), {"X-Operator-Key": OPERATOR}
+        for method in ("GET", "HEAD", "OPTIONS", "PUT"):
+            self.assertEqual(self.request(method, f"/acting/confirm?token={body['token']}&name=a", None, key)[0], 405)
+        for status, query, headers in (
+                (401, f"?key={READER}", {}), (401, f"?key={OPERATOR}", {}), (401, "", {"X-Operator-Key": READER}),
+                (401, "", {"Cookie": f"order-monitor-1={READER}; order-monitor-2={OPERATOR}; X-Operator-Key={OPERATOR}"}),
+                (403, "", key | {"Origin": "http://other.example"}), (403, "", key | {"Origin": "null"}),
+                (403, "", key | {"Origin": f"http://127.0.0.1:{self.port}0"}),
+                (403, "", key | {"Sec-Fetch-Site": "same-site"}), (403, "", key | {"Sec-Fetch-Site": "cross-site"})):
+            self.assertEqual(self.request("POST", f"/acting/confirm{query}", body, headers)[0], status, (query, headers))
+        self.assertEqual(self.request("GET", "/acting")[0], 401)
+        self.assertEqual(recorded(), [])
+        self.assertEqual(self.post("confirm", {"Origin": f"http://127.0.0.1:{self.port}"}, **body)[0], 200)
+        self.assertEqual(len(recorded()), 3)
+
+    def test_wrong_keys_slow_down_their_address_for_a_while(self):
+        self.listen()
+        wait_for(lambda: self.post("preview", {"X-Operator-Key": "wrong"})[0] == 429 == self.post("preview")[0])
+        self.assertEqual(self.post("preview", source="127.0.0.2", action="note", order="SO-1")[0], 200)
+        wait_for(lambda: self.post("preview", action="note", order="SO-1")[0] == 200)
+
+    def test_a_preview_is_confirmed_once_and_covers_nothing_that_has_changed_since(self):
+        self.listen()
+        first, second = self.preview(), self.preview()
+        self.refuse("SO-4")
+        subprocess.run([BIN / "monitor", "--dismiss", "--order", "SO-2"], env=self.settings, check=True, capture_output=True)
+        self.assertEqual(self.post("confirm", **first), (200, {"refusals": 2, "gone": 1}))
+        self.check_refused(self.post("confirm", **first), 409, "confirmed already")
+        self.check_refused(self.post("confirm", **second), 409, "nothing was done")
+        self.assertEqual([line["id"] for line in recorded()], ["SO-2", "SO-1", "SO-3"])
+
+    def test_all_means_the_narrowed_list_on_all_its_pages_and_no_ticks_mean_nothing(self):
+        self.refuse(*(f"X-{n}" for n in range(60)), error="fraud")
+        self.listen()
+        self.assertEqual(self.post("confirm", **self.preview(refusals=[]))[0], 409)
+        self.assertEqual(self.post("confirm", **self.preview(query="?cause=fraud&page=2"))[0], 200)
+        self.assertEqual([line["cause"] for line in recorded()], ["fraud"] * 60)
+
+    def test_an_order_that_has_moved_since_the_preview_is_not_closed(self):
+        self.listen()
+        body = self.preview("close", order="SO-1")
+        self.journal.event(time.time(), {"id": "SO-1", "status": "packed"})
+        self.check_refused(self.post("confirm", note="refunded", **body), 409, "a new event")
+
+    def test_only_this_machine_and_named_proxies_may_give_the_name(self):
+        self.listen(MONITOR_USER_HEADER="X-User", MONITOR_TRUSTED_PROXIES="fd00::/8, 127.0.0.4/31")
+        for source in ("127.0.0.1", "127.0.0.5", "127.0.0.6"):
+            self.post("confirm", {"X-User": "ben"}, source, note="called", **self.preview("note", order="SO-1"))
+        self.assertEqual([(a["by"], "name_typed" in a) for a in recorded()], [("ben", False), ("ben", False), ("anna", True)])
+
+    def test_what_is_beyond_a_limit_or_makes_no_sense_gets_a_clear_refusal(self):
+        self.refuse(*(f"X-{n}" for n in range(9998)))
+        self.listen()
+        note = self.preview("note", order="SO-1")
+        for route, body, status, text in (
+                ("preview", {"action": "send", "refusals": "all"}, 400, "at most 10000 refusals"),
+                ("preview", {"action": "send", "refusals": [f"{n:016}" for n in range(10001)]}, 400, "at most 10000 refusals"),
+                ("preview?" + "a&" * 100 + "id=SO-1", {"action": "send", "refusals": "all"}, 400, "at most 99 arguments"),
+                ("preview", {"action": "send"}, 400, "refusals must be"), ("preview", {"action": "eat"}, 400, "action must be"),
+                ("preview", {}, 400, "JSON object"), ("preview", {"action": "close", "order": "SO"}, 409, "no journal has"),
+                ("confirm", note | {"note": "é" * 2001}, 400, "at most 2000"), ("confirm", note, 400, "needs a note"),
+                ("confirm", note | {"note": "x", "name": "x" * 101}, 400, "at most 100"),
+                ("confirm", note | {"note": "x", "name": " "}, 400, "your name"), ("confirm", note | {"token": ""}, 409, "preview"),
+                ("confirm", note | {"note": "x" * 300000}, 413, "at most 262144 bytes")):
+            self.check_refused(self.post(route, **body), status, text)
+        self.assertEqual(recorded(), [])
+        self.assertEqual(self.post("confirm", note="é" * 2000, **note)[0], 200)
+
+    def test_hostile_texts_stay_text_in_the_files_and_in_csv(self):
+        order_id = HOSTILE.split("\n")[0]
+        self.refuse(order_id, error=HOSTILE)
+        self.listen()
+        self.post("confirm", **self.preview("close", order=order_id) | {"name": HOSTILE, "note": HOSTILE})
+        self.assertEqual([(a["id"], a["by"], a["note"]) for a in recorded()], [(order_id, HOSTILE, HOSTILE)] * 2)
+        text = subprocess.check_output([BIN / "monitor", "--csv", "--sql", "SELECT order_id, person, note FROM actions"],
+                                       env=self.settings, text=True)
+        rows = [[cell.replace("\n", " ").replace("?", " ") for cell in row] for row in csv.reader(io.StringIO(text))]
+        self.assertEqual(rows[1:], [[f"'{order_id}", f"'{order_id} =1+1", f"'{order_id} =1+1"]] * 2)
+
+    def test_one_child_at_a_time_gets_the_settings_and_each_text_as_one_argument(self):
+        self.listen()
+        self.post("confirm", **self.preview("send", "?id=SO-2") | {"name": HOSTILE, "note": HOSTILE})
+        child, = children_of(self.monitor)
+        wait_for(lambda: "--redrive" in Path(f"/proc/{child}/cmdline").read_text())
+        self.assertLessEqual({f"--note={HOSTILE}", f"--by={HOSTILE}", self.broker},
+                             set(Path(f"/proc/{child}/cmdline").read_text().split("\0")))
+        self.assertEqual(Path(f"/proc/{child}/fd/0").read_text(), "shop-dlq/0 @1\n")
+        self.check_refused(self.post("confirm", **self.preview("send", "?id=SO-1")), 409, "still running")
+        self.check_refused(self.post("confirm", **self.preview()), 409, "is sending SO-2")
+        self.check_refused(self.post("confirm", note="x", **self.preview("close", order="SO-2")), 409, "is sending SO-2")
+        os.kill(child, 9)
+        wait_for(lambda: self.request("GET", f"/acting?key={READER}")[1]["redrive"]["state"] == "failed")
+        self.assertEqual((recorded(), os.path.exists("hacked")), ([], False))
+
+    def test_nothing_is_done_while_a_file_of_actions_is_damaged(self):
+        self.listen()
+        body = self.preview("send")
+        Path("tracker.events.actions").write_text('{"timestamp\n')
+        self.check_refused(self.post("confirm", **body), 503, "tracker.events.actions: 1 line is no action")
+
+    def test_a_monitor_that_could_not_act_does_not_start(self):
+        self.assertIn("must differ", self.start(MONITOR_OPERATOR_KEY=READER))
+        for text, options, settings in (
+                ("monitor.operator_key: needs 16", [], {"MONITOR_OPERATOR_KEY": "short"}),
+                ("set monitor.page_key", [], {"MONITOR_PAGE_KEY": ""}), ("one journal", ["*.events"], {}),
+                ("one journal", ["a.events", "b.events"], {}), ("--since", ["--since", "1h"], {}),
+                ("missing.yaml", [], {"MONITOR_PRODUCER_SETTINGS": "missing.yaml"}),
+                ("proxy.example is no address", [], {"MONITOR_TRUSTED_PROXIES": "proxy.example"}),
+                ("install the producer", [], {"program": shutil.copy(BIN / "monitor", "./monitor")}),
+                ("missing/a.events.actions", ["missing/a.events"], {})):
+            self.assertEqual(self.monitor.wait(PATIENCE_S), 2)
+            self.assertIn(text, self.start(*options, **settings))
+
+
+if __name__ == "__main__":
+    unittest.main()
