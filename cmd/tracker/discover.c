@@ -22,7 +22,8 @@
 #include "kafka/kafka_observer.h"
 
 #define SCHEMA_WAIT_MS 10000
-#define TERMINAL_MS    200 /* between two counts */
+#define SILENT_MS      2000 /* of waiting for Kafka */
+#define TERMINAL_MS    200  /* between two counts */
 #define FILE_MS        10000
 
 struct discover_context {
@@ -276,6 +277,21 @@ static int discover_in(const struct config *cfg, const char *topics, struct clus
     return rc;
 }
 
+/* Kafka may still be starting, but nobody should wait half a minute to learn of a failed login. */
+static int reach(struct kafka_observer *observer, int64_t timeout_ms, struct err *e)
+{
+    struct err why = {0};
+
+    if (timeout_ms > SILENT_MS) {
+        if (kafka_observer_reach(observer, SILENT_MS, &why) == 0)
+            return 0;
+        if (kafka_observer_is_down(observer))
+            fprintf(stderr, "tracker: still trying: %s\n", why.text);
+        timeout_ms -= SILENT_MS;
+    }
+    return kafka_observer_reach(observer, timeout_ms, e);
+}
+
 int discover_run(const struct config *cfg, const char *topics, struct err *e)
 {
     static struct log log; /* librdkafka's threads may outlive this function */
@@ -291,7 +307,7 @@ int discover_run(const struct config *cfg, const char *topics, struct err *e)
         return -1;
     log = log_file_port(file);
     observer = kafka_observer_open(cfg, &log, e);
-    rc = observer ? kafka_observer_reach(observer, cfg->kafka.connect_timeout_ms, e) : -1;
+    rc = observer ? reach(observer, cfg->kafka.connect_timeout_ms, e) : -1;
     if (rc == 0)
         rc = discover_in(cfg, topics, kafka_observer_port(observer), e);
     if (kafka_observer_close(observer))

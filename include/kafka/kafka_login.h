@@ -4,6 +4,12 @@
 
 /* Creates and destroys clients, and gives them their login: a password or an OAuth token. */
 
+/* The advice for each property with which a Java client logs in to Amazon MSK. */
+#define KAFKA_LOGIN_JAVA_IAM                                                       \
+    "this login with IAM is for Java only, set sasl.mechanism to OAUTHBEARER and " \
+    "kafka.oauth_token_command instead "                                           \
+    "(docs/security.md#oauthbearer-over-tls-amazon-msk-with-iam)"
+
 /* Checks the settings of OAuth tokens, and prepares for them. Returns 0, or -1 with ERR_USAGE. */
 int kafka_login_prepare(rd_kafka_conf_t *conf, const struct config *cfg, struct err *e);
 

@@ -24,6 +24,11 @@ static bool has_exact_reason(const struct kafka_client *c)
     return c->reason.name && !c->reason.is_vague;
 }
 
+static bool lacks_token(const struct kafka_reason *r)
+{
+    return r->name && strcmp(r->name, KAFKA_REASON_TOKEN) == 0;
+}
+
 /* When a broker stops, its connections close first. Only the next connection attempt shows that its
  * port is closed, which is the exact reason. */
 static bool is_early(const struct kafka_client *c)
@@ -104,6 +109,9 @@ static void note_reason(struct kafka_client *c, const char *text)
         reason = (struct kafka_reason){0};
     if (!kafka_reason_read(&reason, &c->facts, text))
         return;
+    /* librdkafka says only once why it has no token. */
+    if (reason.is_vague && lacks_token(&reason) && lacks_token(&c->reason))
+        return;
     reason.is_vague &= !is_over;
     c->reason = reason;
     c->reason_ms = now;
@@ -114,9 +122,7 @@ static void note_reason(struct kafka_client *c, const char *text)
 /* A token could not be renewed while connections still work. During an outage log_down does it. */
 static void log_token_failure(const struct kafka_client *c)
 {
-    const char *name = c->reason.name;
-
-    if (c->was_up && !c->is_down && name && strcmp(name, KAFKA_REASON_TOKEN) == 0)
+    if (c->was_up && !c->is_down && lacks_token(&c->reason))
         log_reason(c, EVENT_KAFKA_TOKEN_FAILED);
 }
 

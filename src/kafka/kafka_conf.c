@@ -169,6 +169,20 @@ static const char *refusal_of(const char *name)
     return NULL;
 }
 
+/* Like refusal_of, but also knows the logins that have no password. */
+static const char *refusal_of_value(const char *name, const char *value)
+{
+    if (refusal_of(name) && strstr(value, "software.amazon.msk.auth.iam."))
+        return KAFKA_LOGIN_JAVA_IAM;
+    if (strcmp(name, "sasl.jaas.config") != 0)
+        return refusal_of(name);
+    if (strstr(value, "OAuthBearerLoginModule"))
+        return FOR_JAVA TOKEN;
+    if (strstr(value, "Krb5LoginModule"))
+        return FOR_JAVA "sasl.kerberos.principal and sasl.kerberos.keytab instead";
+    return refusal_of(name);
+}
+
 /* Returns the row of a property, or the table's last one, which is empty. */
 static const struct kafka_property *find_row(const struct kafka_property *p, const char *name)
 {
@@ -183,7 +197,7 @@ static int set_value(rd_kafka_conf_t *conf, const char *property, const char *va
 {
     const char *name = canonical_name(property);
     const struct kafka_property *ours = find_row(role, name);
-    const char *why = refusal_of(property);
+    const char *why = refusal_of_value(property, value);
 
     if (why)
         return err_set(e, ERR_USAGE, "librdkafka property %s: %s", property, why);
@@ -213,13 +227,12 @@ static int set_user_property(rd_kafka_conf_t *conf, const struct config_property
 /* True if a variable has set a property that is unknown or not the user's. `e` says which. */
 static bool is_foreign(const struct config_property *p, struct err *e)
 {
-    const char *why = refusal_of(p->name);
     rd_kafka_conf_t *conf;
 
     if (strncmp(p->origin, "env ", 4) != 0)
         return false;
-    if (why) {
-        err_set(e, ERR_USAGE, "%s", why);
+    if (refusal_of(p->name)) {
+        err_set(e, ERR_USAGE, "%s", refusal_of_value(p->name, p->value));
         return true;
     }
     conf = rd_kafka_conf_new();

@@ -223,6 +223,17 @@ static int serve_earlier(struct kafka_dead_letters *r, struct err *e)
     return 0;
 }
 
+static int explain_timeout(const struct kafka_dead_letters *r, struct err *e)
+{
+    LOCAL_STRBUF what = {0};
+
+    strbuf_addf(&what, "no answer from Kafka within %d ms", r->timeout_ms);
+    if (r->consumer.client.reason.name)
+        return kafka_client_explain(&r->consumer.client, what.data, e);
+    return err_set(e, ERR_RUNTIME, "%s%s%s", what.data, r->error ? ": " : "",
+                   r->error ? rd_kafka_err2str(r->error) : "");
+}
+
 /* Asks for the topic's partitions, their first and last offsets, and the group's commits. Returns
  * -1 with `e` when that failed for good, or had no answer for too long. */
 static int serve_start(struct kafka_dead_letters *r, struct err *e)
@@ -241,10 +252,7 @@ static int serve_start(struct kafka_dead_letters *r, struct err *e)
     if (is_final(r->error))
         return err_set(e, ERR_RUNTIME, "topic %s: %s", r->consumer.topic,
                        rd_kafka_err2str(r->error));
-    if (clock_now_ms() - r->opened_ms >= r->timeout_ms)
-        return err_set(e, ERR_RUNTIME, "no answer from Kafka within %d ms%s%s", r->timeout_ms,
-                       r->error ? ": " : "", r->error ? rd_kafka_err2str(r->error) : "");
-    return 0;
+    return clock_now_ms() - r->opened_ms >= r->timeout_ms ? explain_timeout(r, e) : 0;
 }
 
 /* ---- committing the progress: an async call ---- */

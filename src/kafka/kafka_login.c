@@ -187,29 +187,39 @@ static void begin_tokens(rd_kafka_t *rk)
  * again (librdkafka #4142). So it stays in memory; the program is about to end. */
 static rd_kafka_conf_t *volatile abandoned;
 
+/* Returns what to append to an error of rd_kafka_new. */
+static const char *advice_for(const char *why)
+{
+    if (strstr(why, "AWS_MSK_IAM"))
+        return "; " KAFKA_LOGIN_JAVA_IAM;
+    if (strstr(why, "sasl.kerberos.") || strstr(why, "GSSAPI"))
+        return "; sasl.mechanism is GSSAPI (Kerberos) unless you set it";
+    return "";
+}
+
 rd_kafka_t *kafka_new(rd_kafka_type_t type, rd_kafka_conf_t *conf, atomic_uint *changes,
                       struct err *e)
 {
     char why[512] = "";
     rd_kafka_t *rk;
-    bool is_kerberos;
+    const char *advice;
 
     kafka_topic_id_watch(conf);
     if (changes)
         kafka_count_changes(conf, changes);
     rk = rd_kafka_new(type, conf, why, sizeof(why));
-    is_kerberos = strstr(why, "sasl.kerberos.") || strstr(why, "GSSAPI");
     if (rk) {
         begin_tokens(rk);
         return rk;
     }
+    advice = advice_for(why);
     hide_secrets(conf, why);
     if (changes)
         abandoned = conf;
     else
         rd_kafka_conf_destroy(conf);
     err_set(e, ERR_USAGE, "Kafka %s: %s%s", type == RD_KAFKA_CONSUMER ? "consumer" : "producer",
-            why, is_kerberos ? "; sasl.mechanism is GSSAPI (Kerberos) unless you set it" : "");
+            why, advice);
     return NULL;
 }
 

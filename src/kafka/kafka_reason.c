@@ -60,7 +60,8 @@ struct row {
         "check ssl.cipher.suites, and which TLS versions the broker takes"
 #define LACKS_TLS \
     "tls_required", "the server closes the connection; this is probably a TLS port", SET_TLS
-#define ONLY_PLAIN "tls_not_offered", "it does not speak TLS", SET_PLAIN
+#define ONLY_PLAIN  "tls_not_offered", "it does not speak TLS", SET_PLAIN
+#define LACKS_TOKEN KAFKA_REASON_TOKEN, "there is no OAuth token yet", GET_TOKEN
 #define LACKS_LOGIN                                                                         \
     "sasl_required", "it closes the connection; the port probably requires a login (SASL)", \
         "set security.protocol, sasl.mechanism, sasl.username and sasl.password"
@@ -76,6 +77,8 @@ static const struct row rows[] = {
     {"Connection timed out", IS_ADDRESS, UNREACHED},
     {"onnection setup timed out in state CONNECT", IS_ADDRESS, UNREACHED},
     {"no progress in state CONNECT", IS_ADDRESS, UNREACHED},
+    /* librdkafka does not begin to connect before it has a token. */
+    {"no progress in state TRY_CONNECT", WITH_OAUTH | IS_VAGUE, LACKS_TOKEN},
     {"no progress in state", IS_ADDRESS, UNANSWERED},
     {"onnection setup timed out", IS_ADDRESS, UNANSWERED},
     {"request(s) timed out", IS_VAGUE, "no_answer", "it does not answer", CHECK_NOT_STUCK},
@@ -131,7 +134,7 @@ static const struct row rows[] = {
      "set security.protocol to plaintext or ssl, or use the broker's port for SASL"},
     {"might require SASL authentication", IS_VAGUE, LACKS_LOGIN},
     {"Disconnected", WITHOUT_LOGIN | IN_FIRST_SECONDS | IS_VAGUE, LACKS_LOGIN},
-    {"no token available", IS_VAGUE, KAFKA_REASON_TOKEN, "there is no OAuth token yet", GET_TOKEN},
+    {"no token available", IS_VAGUE, LACKS_TOKEN},
     {"SASL authentication error", WITH_OLD_SCRAM, "scram_needs_newer_librdkafka",
      "SCRAM login refused: Kafka 4 takes it only from librdkafka 2.6.1 and newer",
      "use librdkafka 2.6.1 or newer, or another SASL mechanism; for Kafka 3 check sasl.username "

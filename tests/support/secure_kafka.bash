@@ -120,3 +120,13 @@ launch_secure_kafka() {
     "${settings[@]}" "$@" 3>&-
   "$ROOT/scripts/local_kafka.sh" wait "$KAFKA_DIR" 180
 }
+
+base64_url() {
+  base64 -w 0 | tr '+/' '-_' | tr -d '='
+}
+
+# make_token SUB SECONDS: prints an unsigned token that is valid for that long.
+make_token() {
+  printf '%s.%s.' "$(printf '{"alg":"none"}' | base64_url)" \
+    "$(printf '{"sub":"%s","iat":%d,"exp":%d}' "$1" "$(date +%s)" $(($(date +%s) + $2)) | base64_url)"
+}

@@ -238,16 +238,6 @@ logged_times() { # EVENT COUNT
   ends_with 0 "$tracker"
 }
 
-base64_url() {
-  base64 -w 0 | tr '+/' '-_' | tr -d '='
-}
-
-# make_token SUB SECONDS: prints an unsigned token that is valid for that long.
-make_token() {
-  printf '%s.%s.' "$(printf '{"alg":"none"}' | base64_url)" \
-    "$(printf '{"sub":"%s","iat":%d,"exp":%d}' "$1" "$(date +%s)" $(($(date +%s) + $2)) | base64_url)"
-}
-
 @test "a trace needs only READ on its topics and DESCRIBE on the groups, and names what it lacks" {
   local grant_read="no READ permission for this user" grant_describe="no DESCRIBE permission for this user"
   use_own_trace
@@ -345,6 +335,58 @@ make_token() {
   [ "$output" = "producer: kafka.oauth_token_file: needs the librdkafka property sasl.mechanism: OAUTHBEARER" ] || fail "$output"
 }
 
+# all_say_what_preflight_says OPTION...: and none of them gives another reason after it has waited for a while.
+all_say_what_preflight_says() {
+  local reason command i pids=() ending=(
+    'tracker --discover -s kafka.connect_timeout_ms=9000' 'tracker --detect' 'tracker -c ../trace.yaml --preflight'
+    'producer --init --timeout-ms 9000' 'producer --redrive --timeout-ms 9000'
+  )
+  cd "$(mktemp -d "$BATS_TEST_TMPDIR/XXXX")" || return
+  trace_only orders
+  reason=$("$ROOT/bin/tracker" --preflight "$@" | sed -n 's/^wrong *Kafka: no answer from Kafka: //p')
+  [[ $reason == *@(password|token)* ]] || fail "$reason"
+  for command in "${ending[@]}" tracker 'tracker -c ../trace.yaml' 'producer -n 1'; do
+    mkdir "${#pids[@]}"
+    # shellcheck disable=SC2086 # a program and its options
+    start_in_background "${#pids[@]}.out" env -C "${#pids[@]}" "$ROOT"/bin/$command "$@"
+    pids+=("$started_pid")
+  done
+  for i in "${!pids[@]}"; do
+    wait_for grep -qF "${reason%%;*}" "$i.out"
+    if [ "$i" -lt ${#ending[@]} ]; then
+      ends_with 1 "${pids[i]}"
+      [[ $(tail -n 1 "$i.out") == *"$reason" ]] || fail "${ending[i]}: $(<"$i.out")"
+    else
+      kill_child "${pids[i]}"
+    fi
+    ! grep 'does not answer' "$i.out" || return
+  done
+}
+
+@test "each command reports a failed login in the words of preflight" {
+  unset TRACKER_EVENTS_FILE TRACKER_LOG_FILE
+  make_token admin -5 >token
+  use_login wrong
+  all_say_what_preflight_says -F "$PWD/rotating.properties"
+  KAFKA_BROKER=localhost:$PORT_OAUTH all_say_what_preflight_says -X security.protocol=sasl_ssl \
+    -X sasl.mechanism=OAUTHBEARER -s kafka.oauth_token_file="$BATS_TEST_TMPDIR/token"
+}
+
+@test "Java's properties for a login without a password get advice that fits that login" {
+  local property advice
+  export KAFKA_BROKER=127.0.0.1:$PORT_NOBODY
+  while read -r advice property; do
+    run -2 "$ROOT/bin/tracker" --discover -X security.protocol=sasl_ssl -X "$property"
+    [[ $output == *"$advice"* && $output != *password* ]] || fail "$output"
+  done <<'END'
+OAUTHBEARER sasl.mechanism=AWS_MSK_IAM
+OAUTHBEARER sasl.jaas.config=software.amazon.msk.auth.iam.IAMLoginModule required;
+OAUTHBEARER sasl.client.callback.handler.class=software.amazon.msk.auth.iam.IAMClientCallbackHandler
+oauth_token sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;
+kerberos.keytab sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required;
+END
+}
+
 # follows_recipe TITLE ADDRESS PASSWORD [OPTION]...: orders are processed with the settings that docs/security.md
 # gives below TITLE.
 follows_recipe() {
@@ -369,6 +411,8 @@ follows_recipe() {
   follows_recipe "TLS with a client certificate" "localhost:$PORT_MUTUAL" ''
   follows_recipe "SASL/PLAIN over TLS (Confluent Cloud)" "localhost:$PORT_TLS_LOGIN" admin-secret \
     -s kafka.replication_factor=1 \
+    -X "ssl.ca.location=$CERTIFICATES/ca.pem" -X sasl.username=admin
+  follows_recipe "Azure Event Hubs" "localhost:$PORT_TLS_LOGIN" admin-secret \
     -X "ssl.ca.location=$CERTIFICATES/ca.pem" -X sasl.username=admin
   follows_recipe "OAUTHBEARER over TLS (Amazon MSK with IAM)" "localhost:$PORT_OAUTH" '' \
     -X "ssl.ca.location=$CERTIFICATES/ca.pem"

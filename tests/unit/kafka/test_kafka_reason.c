@@ -278,6 +278,18 @@ TEST(a_connection_without_progress_has_a_reason)
     assert_string_equal(r.text, "kafka:9092: it accepts the connection but does not answer");
 }
 
+TEST(a_connection_that_waits_for_a_token_does_not_hide_why_there_is_none)
+{
+    static const char waits[] = "kafka:9092/bootstrap: no progress in state TRY_CONNECT";
+    struct kafka_reason r = {0};
+
+    kafka_reason_read(&r, &oauth, waits);
+    assert_string_equal(r.name, KAFKA_REASON_TOKEN);
+    kafka_reason_read(&r, &oauth, "Failed to acquire SASL OAUTHBEARER token: it has expired");
+    kafka_reason_read(&r, &oauth, waits);
+    assert_string_equal(r.text, "no OAuth token: it has expired");
+}
+
 TEST(a_missing_permission_names_what_it_is_for)
 {
     struct kafka_reason r = {0};
