@@ -1,5 +1,9 @@
 # `make help` lists the targets. SAN=address,undefined or SAN=thread builds into a folder of its own.
 
+ifneq ($(shell uname -s),Linux)
+$(error The programs need Linux. On this system, use the container image: see docs/operations.md)
+endif
+
 CC ?= cc
 PKG_CONFIG ?= pkg-config
 PREFIX ?= /usr/local
@@ -22,6 +26,8 @@ cflags = $(patsubst -I%,-isystem%,$(shell $(PKG_CONFIG) --cflags $(1) 2>/dev/nul
 CORE_CFLAGS := $(call cflags,$(filter-out libcurl,$(CORE_PACKAGES)))
 CURL_CFLAGS := $(if $(WITH_CURL),$(call cflags,libcurl))
 CORE_LIBS := $(shell $(PKG_CONFIG) --libs $(CORE_PACKAGES) 2>/dev/null) -lpthread -lm
+# A librdkafka outside of the system's folders must be found at run time, too.
+CORE_LIBS += $(patsubst -L%,-Wl$(COMMA)-rpath$(COMMA)%,$(shell $(PKG_CONFIG) --libs-only-L rdkafka 2>/dev/null))
 SQLITE_CFLAGS := $(call cflags,sqlite3)
 SQLITE_LIBS := $(shell $(PKG_CONFIG) --libs sqlite3 2>/dev/null)
 CURSES_CFLAGS := $(call cflags,ncursesw)
@@ -43,7 +49,7 @@ WARNINGS := -Wall -Wextra -Wshadow -Wconversion -Werror=implicit -Werror=int-con
 	-Werror=incompatible-pointer-types $(if $(WERROR),-Werror)
 HARDENING := $(if $(SAN)$(findstring _FORTIFY_SOURCE,$(CFLAGS)),,-D_FORTIFY_SOURCE=2) -fstack-protector-strong -fPIE
 # Without these a journal would end at 2 GiB on a machine with 32 bits. Others need none.
-LFS_CFLAGS := $(shell getconf LFS_CFLAGS)
+LFS_CFLAGS := $(shell getconf LFS_CFLAGS 2>/dev/null)
 SAN_FLAGS := $(if $(SAN),-fsanitize=$(SAN) -fno-omit-frame-pointer -fno-sanitize-recover=all)
 ALL_CFLAGS = -std=c11 -D_GNU_SOURCE $(LFS_CFLAGS) -Iinclude $(WARNINGS) $(HARDENING) $(SAN_FLAGS) $(CFLAGS) \
 	$(CORE_CFLAGS) -MMD -MP
@@ -159,7 +165,7 @@ build/fuzz/%: build/fuzz/tests/fuzz/fuzz_%.o $(FUZZ_OBJECTS)
 	clang -fsanitize=fuzzer,address,undefined -o $@ $^ -Wl,--as-needed $(TEST_LIBS) $(CORE_LIBS)
 
 .PHONY: lint
-lint: ## include table, headers alone, clang-tidy, cppcheck, shellcheck, pyflakes, eslint, tsc, format
+lint: ## include table, headers alone, clang-tidy, cppcheck, shellcheck, pyflakes, mypy, eslint, tsc, format
 	@scripts/lint.sh
 
 .PHONY: fmt
@@ -200,7 +206,7 @@ reference: build ## writes config.yaml.example and the reference in docs/ from t
 
 .PHONY: install
 install: build man ## programs, manual, man pages, completions and example settings below PREFIX
-	install -D -m 755 -t '$(DESTDIR)$(PREFIX)/bin' $(PROGRAMS:%=bin/%)
+	install -D -m 755 -t '$(DESTDIR)$(PREFIX)/bin' $(PROGRAMS:%=$(BIN)/%)
 	install -D -m 644 -t '$(DESTDIR)$(PREFIX)/share/order-tracker' config.yaml.example
 	install -D -m 644 -t '$(DESTDIR)$(PREFIX)/share/doc/order-monitor' docs/*.*
 	scripts/drop_dead_links.sh '$(DESTDIR)$(PREFIX)/share/doc/order-monitor'
@@ -216,6 +222,21 @@ uninstall: ## removes what install wrote
 		'$(DESTDIR)$(PREFIX)/share/man/man5/order-tracker.yaml.5' \
 		'$(DESTDIR)$(PREFIX)/share/order-tracker/config.yaml.example'
 	rm -f $(patsubst docs/%,'$(DESTDIR)$(PREFIX)/share/doc/order-monitor/%',$(wildcard docs/*.*))
+
+DIST ?= build/dist
+DIST_TREE = $(DIST)/order-tracker-$(SUITE_VERSION)-linux-$(shell uname -m)
+
+# The programs are linked once more. Unlike a RUNPATH, an RPATH also holds for what the libraries need, and it comes
+# before the user's LD_LIBRARY_PATH.
+$(DIST)/bin/%: ALL_LDFLAGS += -Wl,--disable-new-dtags,-rpath,'$$ORIGIN/../lib/order-tracker' -Wl,--strip-debug
+
+.PHONY: dist
+dist: build man ## one archive with the programs and their libraries into build/dist/; needs Debian and pip
+	$(if $(and $(WITH_CURL),$(WITH_MICROHTTPD)),,$(error The archive needs libcurl and libmicrohttpd))
+	rm -rf '$(DIST_TREE)'
+	$(MAKE) --no-print-directory $(addprefix -o ,$(PAGES) $(COMPLETIONS)) BIN='$(DIST)/bin' DESTDIR='$(DIST_TREE)' PREFIX= install
+	rm -r '$(DIST)/bin'
+	scripts/dist.sh '$(DIST_TREE)'
 
 DEB ?= build/deb
 DEB_TREE = $(DEB)/order-tracker-$(SUITE_VERSION)
@@ -239,6 +260,10 @@ help: ## this list
 	@echo '  build-producer build-tracker build-monitor  one program'
 	@echo '  test-unit test-integration test-e2e         one stage'
 
+# An old library would end in pages of compiler errors.
+check_libraries = PKG_CONFIG='$(PKG_CONFIG)' WITH_CURL='$(WITH_CURL)' WITH_MICROHTTPD='$(WITH_MICROHTTPD)' bash -c \
+	'. scripts/lib/packages.sh; check_libraries || { echo "$$too_old; $$way_out" >&2; exit 1; }'
+
 # Each of these files holds a text that the build depends on, and is written again when the text has changed.
 flags = $(filter-out ccache,$(CC)) $(filter-out -Werror,$(ALL_CFLAGS)) $(shell $(PKG_CONFIG) --modversion rdkafka)
 features = curl=$(WITH_CURL) microhttpd=$(WITH_MICROHTTPD)
@@ -247,11 +272,13 @@ ifneq ($$(strip $$(file <$(OUT)/$(1))),$$(strip $$($(1))))
 .PHONY: $(OUT)/$(1)
 endif
 $(OUT)/$(1):
+	@$$(check_libraries)
 	@mkdir -p $$(@D)
 	@printf '%s\n' '$$(subst ','\'',$$(strip $$($(1))))' >$$@
 endef
 $(foreach t,flags features,$(eval $(call text_rule,$(t))))
 
+$(OUT)/features: | $(OUT)/flags
 $(CORE): $(CORE_OBJECTS)
 $(PARTS): $(PARTS_OBJECTS)
 $(CORE) $(PARTS): $(OUT)/features

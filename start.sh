@@ -211,8 +211,9 @@ prepare() {
   check_files
   repeat_arguments "$@"
   echo >.kafka/run/build.log || die "$ROOT/.kafka/run cannot be written" "see the line above"
-  need_packages .kafka/run/packages.log "$may_install" build || die "$install_error"
+  need_packages .kafka/run/packages.log "$may_install" build || die "$install_error" "install them, or $USE_ARCHIVE"
   [ -z "$installed_packages" ] || note "installed: $installed_packages"
+  check_libraries || die "$too_old" "$way_out"
   [ -x bin/tracker ] || is_first=yes
   begin_make build-producer build-tracker
   if [ "$is_first" ]; then

@@ -56,6 +56,7 @@ all     debhelper             command dh
 all     lintian               command lintian
 all     systemd               command systemd-analyze
 all     chromium              command chromium
+all     musl-tools            command musl-gcc
 all     npm                   command npm
 lint    npm                   command npm
 lint    clang                 command clang
@@ -64,6 +65,8 @@ lint    clang-format          command clang-format
 lint    cppcheck              command cppcheck
 lint    shellcheck            command shellcheck
 lint    pyflakes3             command pyflakes3
+lint    mypy                  command mypy
+lint    git                   command git
 fresh   debootstrap           file    /usr/sbin/debootstrap
 bench   kcat                  command kcat
 bench   python3               command python3
@@ -72,6 +75,21 @@ rivals  nginx-light           file    /usr/sbin/nginx
 rivals  jq                    command jq
 rivals  wrk                   command wrk
 '
+
+# The oldest versions that have all calls which the programs use: the name for pkg-config, the name for people, the
+# version, and the variable of the Makefile that leaves an optional library out.
+OLDEST_LIBRARIES='
+rdkafka        librdkafka     2.0.0
+libcjson       cJSON          1.7.13
+sqlite3        SQLite         3.34.0
+libcurl        libcurl        7.80.0  WITH_CURL
+libmicrohttpd  libmicrohttpd  0.9.71  WITH_MICROHTTPD
+'
+USE_ARCHIVE='use the archive, which has all libraries (docs/operations.md#the-archive)'
+NEWER_LIBRDKAFKA='
+    git clone --depth 1 --branch v2.15.0 https://github.com/confluentinc/librdkafka.git
+    (cd librdkafka && ./configure --prefix=/opt/librdkafka --enable-ssl --enable-zstd && make libs && sudo make install)
+    export PKG_CONFIG_PATH=/opt/librdkafka/lib/pkgconfig'
 
 have_command() { command -v "$1" >/dev/null; }
 have_file() { [ -e "$1" ]; }
@@ -96,6 +114,21 @@ missing_packages() {
     "have_$kind" "$what" || missing+="${missing:+ }$package"
   done < <(sed '/^$/d' <<<"$PACKAGES")
   printf '%s' "$missing"
+}
+
+# check_libraries: fails if an installed library is too old, with a sentence in $too_old and advice in $way_out.
+# shellcheck disable=SC2034 # read by the caller
+check_libraries() {
+  local module name oldest switch found
+  while read -r module name oldest switch; do
+    [ -z "$switch" ] || [ "${!switch-yes}" ] || continue
+    found=$(${PKG_CONFIG:-pkg-config} --modversion "$module" 2>/dev/null) || continue
+    ! ${PKG_CONFIG:-pkg-config} --atleast-version="$oldest" "$module" || continue
+    too_old="this system has $name $found, but the programs need $oldest or newer"
+    way_out=$USE_ARCHIVE${switch:+", or build without $name: export $switch="}
+    [ "$module" != rdkafka ] || way_out+=", or install a newer librdkafka, which needs g++ and the development files of OpenSSL and zstd:$NEWER_LIBRDKAFKA"
+    return 1
+  done < <(sed '/^$/d' <<<"$OLDEST_LIBRARIES")
 }
 
 # root_command: prints the prefix that runs a command as root: nothing for root, else sudo. Fails if neither works.

@@ -9,6 +9,18 @@ while read -r _ _ name; do
   unset -f "$name"
 done < <(declare -Fx)
 
+manual() { # FILE: prints the comment at its top
+  sed -n '1d; /^#/!q; s/^# \{0,1\}//p' "$1"
+}
+
+# Up to here, this file must work with the bash 3.2 and the sed of macOS.
+if [[ $OSTYPE != [Ll]inux* || ! -d /proc/self ]]; then
+  case ${1-} in -h | --help) manual "$0" && exit ;; esac
+  echo "${0##*/}: the programs need Linux with /proc; on this system, run them in a container:" \
+    "docker compose --profile suite up -d (docs/operations.md#containers)" >&2
+  exit 1
+fi
+
 # Resets options that were exported in SHELLOPTS and BASHOPTS, here and for the shells that we start.
 set +o noclobber +o noglob +o posix +o errexit +o nounset +o xtrace +o verbose +o allexport +o monitor
 shopt -u nullglob failglob dotglob nocaseglob nocasematch xpg_echo lastpipe
@@ -20,7 +32,3 @@ unset name CDPATH GLOBIGNORE BASH_ENV ENV POSIXLY_CORRECT GREP_OPTIONS COMPOSE_F
 [ -e "/proc/$$/fd/0" ] || exec </dev/null
 [ -e "/proc/$$/fd/1" ] || exec >/dev/null
 [ -e "/proc/$$/fd/2" ] || exec 2>/dev/null
-
-manual() { # FILE: prints the comment at its top
-  sed -n '2,${/^#/!q;s/^# \{0,1\}//p}' "$1"
-}

@@ -3,14 +3,38 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/mem.h"
 #include "base/strbuf.h"
+
+static const char *other_ca_file; /* NULL: libcurl finds the system's certificates by itself */
+
+/* libcurl knows only the file of the distribution that built it, but the archive takes it to
+ * others. */
+static const char *find_other_ca_file(void)
+{
+    static const char *const files[] = {
+        "/etc/pki/tls/certs/ca-bundle.crt",                  /* RHEL, Amazon Linux */
+        "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", /* Fedora */
+        "/etc/ssl/ca-bundle.pem",                            /* SUSE */
+        "/etc/ssl/cert.pem",
+    };
+    const char *built_in = curl_version_info(CURLVERSION_NOW)->cainfo;
+
+    if (!built_in || access(built_in, R_OK) == 0)
+        return NULL;
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+        if (access(files[i], R_OK) == 0)
+            return files[i];
+    return NULL;
+}
 
 static void init(void)
 {
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
         mem_die();
+    other_ca_file = find_other_ca_file();
 }
 
 void web_init(void)
@@ -34,6 +58,10 @@ CURL *web_open(long connect_ms, long timeout_ms, const char *ca_file)
     curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* do not wait for a resolver that hangs */
     curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* the file may be renewed */
 #endif
+    if (other_ca_file) {
+        curl_easy_setopt(easy, CURLOPT_CAINFO, other_ca_file);
+        curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, other_ca_file);
+    }
     if (*ca_file)
         curl_easy_setopt(easy, CURLOPT_CAINFO, ca_file);
     return easy;

@@ -43,10 +43,11 @@ use_whole_checkout() {
   not_run 'sudo *' 'needs root and systemd: package.bats installs the packages, and runs the commands of the units'
   not_run 'make deb' 'builds everything again: package.bats does it'
   not_run 'docker *' 'needs Docker: image.bats builds the image and runs it'
-  not_run '*/opt/librdkafka*' 'needs another librdkafka: versions.bats runs the programs with two'
+  not_run '*librdkafka*' 'needs another librdkafka: versions.bats runs the programs with two'
+  not_run '@(tar *|*trace.yaml*)' 'needs the archive: archive.bats types these commands'
   replaces '$HOME' "$BATS_TEST_TMPDIR"
   prints '*--version' "$(grep -o '^tracker [0-9.]* ' "$ROOT/docs/operations.md")"
-  follow docs/operations.md 'Install' 'systemd' 'Containers'
+  follow docs/operations.md 'The archive' 'Install' 'systemd' 'Containers'
 }
 
 @test "options.md lists the packages that start.sh installs" {

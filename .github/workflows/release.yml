@@ -1,0 +1,37 @@
+# Attaches the archive and its checksum to the release of a tag such as v0.6.0.
+name: release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: write
+
+jobs:
+  archive:
+    runs-on: ubuntu-latest
+    container: debian:12 # its libraries need no newer glibc than that of RHEL 9
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - name: Check that the tag is the version of the programs
+        run: grep -F "\"${GITHUB_REF_NAME#v}\"" include/base/version.h
+      - name: Install the packages
+        run: |
+          . scripts/lib/packages.sh
+          apt-get -q update
+          apt-get -q -y upgrade
+          missing_packages build | xargs apt-get -q -y --no-install-recommends install ca-certificates gh python3-pip
+      - name: Build the archive
+        run: make -j "$(nproc)" dist GLIBC_MAX=2.34
+      - name: Attach it
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          gh release view "$GITHUB_REF_NAME" ||
+            gh release create "$GITHUB_REF_NAME" --notes "Before you upgrade, read docs/upgrading.md."
+          gh release upload --clobber "$GITHUB_REF_NAME" build/dist/*.tar.gz build/dist/*.sha256
