@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # What the compiler does not say. Called by `make lint`; run by hand it takes names of checks:
 #
-#   scripts/lint.sh [CHECK]...      includes pure headers warnings length width format shell python page mutants
+#   scripts/lint.sh [CHECK]...      includes pure headers warnings length width format shell python types page mutants
 #                                   cppcheck tidy; none = all
 #
 # Prints one line for each finding, FILE:LINE: WHAT, and how many there are. Installs no package: a tool that is
@@ -207,6 +207,14 @@ check_python() {
   files '*.py' | xargs pyflakes3 2>&1 | sed -n 's/^\([^: ]*:[0-9]*\):[0-9]*:* /\1: /p'
 }
 
+# The Python files outside of the tests that have type annotations.
+check_types() {
+  need mypy mypy || return
+  files '*.py' ':!tests' | xargs grep -lE '\) -> .*:$' |
+    xargs -r mypy --cache-dir build/lint/mypy --ignore-missing-imports --no-error-summary 2>&1 |
+    sed '/: note: /d; s/: error: /: /'
+}
+
 # The script of the monitor's page, with the types of its JSDoc comments. Debian's eslint and tsc are too old, so
 # these two come from npm.
 check_page() {
@@ -264,14 +272,14 @@ check_tidy() {
     sed -n "s:^$PWD/::; s/^\([^ ]*:[0-9]*\):[0-9]*: \(warning\|error\): /\1: /p" | sort -u
 }
 
-ALL=(includes pure headers warnings length width format shell python page mutants cppcheck tidy)
+ALL=(includes pure headers warnings length width format shell python types page mutants cppcheck tidy)
 checks=("$@")
 [ $# -gt 0 ] || checks=("${ALL[@]}")
 for check in "${checks[@]}"; do
   case " ${ALL[*]} " in *" $check "*) ;; *) usage ;; esac
-  before=$(wc -l <"$findings")
+  before=$(wc -l <"$findings") began=$SECONDS
   "check_$check" | tee -a "$findings"
-  printf '%-9s %d\n' "$check" $(($(wc -l <"$findings") - before))
+  printf '%-9s %d  (%d s)\n' "$check" $(($(wc -l <"$findings") - before)) $((SECONDS - began))
 done
 total=$(wc -l <"$findings")
 echo "$total findings"

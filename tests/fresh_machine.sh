@@ -32,6 +32,9 @@ trap 'exit 1' HUP INT TERM
 chmod 755 "$tree"
 "${isolated[@]}" debootstrap --variant=minbase "$suite" "$tree" >"$tree.log" 2>&1 ||
   leave_out "debootstrap: $(tail -n 1 "$tree.log")"
+echo "installed $suite, after $SECONDS s"
+# This system lives for minutes, so dpkg need not sync each file.
+echo force-unsafe-io >"$tree/etc/dpkg/dpkg.cfg.d/no-sync"
 git -c safe.directory="$ROOT" clone -q "$ROOT" "$tree/root/order-tracker" || exit 1
 # How this machine reaches others: names, and the CAs that it trusts besides Debian's.
 cp /etc/{hosts,resolv.conf} "$tree/etc"
@@ -44,7 +47,7 @@ cp -r /usr/local/share/ca-certificates "$tree/usr/local/share"
   mount -t devpts -o newinstance,ptmxmode=0666 none "$1/dev/pts" # for terminals
   exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root START_KAFKA_PORT="$2" chroot "$1" bash -c "
     cd ~/order-tracker &&
-    ./start.sh &&
+    time ./start.sh &&
     for i in {1..300}; do grep -q outcome.:.processed tracker.events && break; sleep 1; done &&
     grep -q outcome.:.processed tracker.events &&
     ./stop.sh &&

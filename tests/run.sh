@@ -2,9 +2,10 @@
 # Builds and runs the tests of the given stages (unit, integration, perf, e2e; default: all) side by side, and prints a
 # summary.
 #
-#   [T=NAME] [SAN=...] tests/run.sh [--short] [STAGE]...
+#   [T=NAME] [SAN=...] tests/run.sh [--short|--rest] [STAGE]...
 #
-# --short leaves out the end-to-end tests without the tag `short`. T selects programs and files and runs all of them
+# --short leaves out the end-to-end tests without the tag `short`, and --rest those with it.
+# T selects programs and files and runs all of them
 # (T=order or T=test_order: test_order.c in any folder; T='avro topics': two files in tests/e2e/; T=e2e/trace: a folder;
 # T=perf: the stage perf).
 # SAN is that of the Makefile; e2e ignores it, and perf is then skipped. With UPDATE=1 perf writes its budget again. Missing
@@ -22,6 +23,8 @@ cd "$ROOT" || exit 1
 export LC_ALL=C.UTF-8
 # shellcheck source=scripts/lib/packages.sh
 . scripts/lib/packages.sh
+# shellcheck source=tests/support/cpu.bash
+. tests/support/cpu.bash
 
 T=${T-}
 SAN=${SAN-}
@@ -63,32 +66,46 @@ c_items() {
   done
 }
 
+has_selected_tests() { # FILE
+  case $tags in
+  short) grep -q '^# bats test_tags=short' "$1" ;;
+  '!short') [ "$(grep -c '^@test' "$1")" -gt "$(grep -c '^# bats test_tags=short' "$1")" ] ;;
+  esac
+}
+
 # e2e_items: prints the selected files, the slowest first, so that none of them runs alone at the end. The two files with
 # three brokers each do not start together.
 e2e_items() {
-  local name file item longest=(lifecycle manual_follow soak tracker scripts faults brokers topics connect redrive security watch dead_letters http
-    membership avro package producer processing released demonstration monitor monitor_live page manual_operate manual_start manual_process manual_observe image orders unavailable versions
-    formats leader settings listen prometheus retry)
+  local name file item longest=(faults brokers tracker redrive scripts lifecycle topics http start_failures manual_follow
+    soak page model connect security trace released dead_letters watch membership package producer restarts monitor
+    processing demonstration avro discover spring protobuf archive monitor_live manual_operate manual_start manual_process
+    manual_observe image orders unavailable versions formats leader settings listen prometheus retry)
   for name in "${longest[@]}" '*'; do
     compgen -G "tests/e2e/*/$name.bats" | sort
   done | awk '!seen[$0]++' | while read -r file; do
     item=${file#tests/} item=${item%.bats}
     wanted "${item##*/}" || wanted "${item%/*}" || continue
-    [ "$short" ] && ! grep -q '^# bats .*_tags=.*short' "$file" || echo "$item"
+    ! has_selected_tests "$file" || echo "$item"
   done
 }
 
 # ---- running
 
-run_item() { # ITEM: its TAP and its exit status go to $LOGS
-  local log=$LOGS/${1//\//-}.tap started=$SECONDS status=0
+run_program() { # ITEM
   case $1 in
-  e2e/*) timeout --foreground -k 30 "$E2E_FILE_SECONDS" bats --timing --formatter tap ${short:+--filter-tags short} "tests/$1.bats" ;;
+  e2e/*) timeout --foreground -k 30 "$E2E_FILE_SECONDS" bats --timing --formatter tap ${tags:+--filter-tags "$tags"} "tests/$1.bats" ;;
   perf/*) timeout -k 5 1800 python3 tests/perf/check.py "$OUT/tests/$1" ${UPDATE:+--update} ;;
   *) CMOCKA_MESSAGE_OUTPUT=tap timeout -k 5 "$TEST_PROGRAM_SECONDS" "$OUT/tests/$1" ;;
-  esac </dev/null >"$log" 2>&1 || status=$?
+  esac
+}
+
+# run_item ITEM: its TAP and its exit status go to $LOGS. Its CPU time lacks what it has detached, such as a Kafka.
+run_item() {
+  local log=$LOGS/${1//\//-}.tap started=$SECONDS status=0 TIMEFORMAT='%0U + %0S'
+  { time run_program "$1" </dev/null >"$log" 2>&1 || status=$?; } 2>"$log.cpu"
   echo "$status" >"$log.status"
-  printf '  %-44s %4s ok  %3s s\n%s' "$1" "$(grep -c '^ok ' "$log")" "$((SECONDS - started))" "$(remarks "$1" "$status")"
+  printf '  %-44s %4s ok  %3s s  %3s s of CPU  ended at %4s s\n%s' "$1" "$(grep -c '^ok ' "$log")" \
+    "$((SECONDS - started))" "$(($(tail -n 1 "$log.cpu")))" "$SECONDS" "$(remarks "$1" "$status")"
 }
 
 # remarks ITEM STATUS: prints the end of its output if it failed, and what perf says about its budget.
@@ -97,17 +114,35 @@ remarks() {
   sed '/^ok /d; /^1\.\./d; s/^/    /' "$LOGS/${1//\//-}.tap" | tail -n 60 | sed '$a\ '
 }
 
-# side_by_side LIMIT ITEM...: runs at most LIMIT items at the same time.
-side_by_side() {
-  local limit=$1 item
-  shift
-  for item; do
-    while [ "$(jobs -rp | wc -l)" -ge "$limit" ]; do
+# await_room LIMIT MAX: until fewer than LIMIT items run, or fewer than MAX while the cores have time left.
+await_room() {
+  local running ticks
+  while running=$(jobs -rp | wc -l) && [ "$running" -ge "$1" ]; do
+    if [ "$running" -ge "$2" ]; then
       wait -n || :
-    done
+      continue
+    fi
+    ticks=$(cpu_ticks)
+    sleep 2
+    [ "$(idle_percent_since "$ticks")" -lt 20 ] || return 0
+  done
+}
+
+side_by_side() { # LIMIT MAX ITEM...
+  local item
+  for item in "${@:3}"; do
+    await_room "$1" "$2"
     run_item "$item" &
   done
   wait
+}
+
+# skip_python_shim: a version manager such as pyenv starts Python through scripts that take several times as long as
+# Python itself, and the tests start it very often.
+skip_python_shim() {
+  local python
+  [[ $(command -v python3) == */shims/* ]] && python=$(python3 -c 'import sys; print(sys.executable)') || return 0
+  PATH=${python%/*}:$PATH
 }
 
 # for_shared_kafka COMMAND...: runs a function of support/kafka.bash for the Kafka that most e2e files share.
@@ -225,10 +260,11 @@ trap 'exit 1' HUP TERM
 trap 'trap "" TERM && kill 0 && exit 130' INT
 
 stages=()
-short=
+tags= # for bats
 for argument; do
   case $argument in
-  --short) short=yes ;;
+  --short) tags=short ;;
+  --rest) tags='!short' ;;
   unit | integration | perf | e2e) stages+=("$argument") ;;
   *)
     echo "tests/run.sh: no such stage: '$argument' (unit, integration, perf, e2e)" >&2
@@ -237,7 +273,7 @@ for argument; do
   esac
 done
 [ ${#stages[@]} -gt 0 ] || stages=(unit integration perf e2e)
-[ -z "$T" ] || short=
+[ -z "$T" ] || tags=
 
 uses=(build)
 units=() waiting=() files=()
@@ -257,7 +293,7 @@ for stage in "${stages[@]}"; do
     ;;
   esac
 done
-[ "$short" ] || [ ${#files[@]} -eq 0 ] || uses+=(all)
+[ "$tags" = short ] || [ ${#files[@]} -eq 0 ] || uses+=(all)
 items=("${units[@]}" "${waiting[@]}" "${files[@]}")
 
 mkdir -p "$LOGS"
@@ -270,13 +306,14 @@ elif echo building && ! build_waiting >"$LOGS/build.log" 2>&1; then
   tail -n 60 "$LOGS/build.log"
   fail "build: see $LOGS/build.log"
 else
+  [ ${#files[@]} -eq 0 ] || skip_python_shim
   echo "running, after $SECONDS s"
   # The files and the integration tests mostly wait, so more of them run than there are cores, and the unit tests are
   # built meanwhile.
-  side_by_side $((4 * CORES)) "${files[@]}" &
-  side_by_side $((4 * CORES)) "${waiting[@]}" &
+  side_by_side $((4 * CORES)) $((7 * CORES)) "${files[@]}" &
+  side_by_side $((4 * CORES)) $((4 * CORES)) "${waiting[@]}" &
   if build_units >"$LOGS/build-units.log" 2>&1; then
-    side_by_side $((2 * CORES)) "${units[@]}" & # some of them wait, too
+    side_by_side $((2 * CORES)) $((2 * CORES)) "${units[@]}" & # some of them wait, too
   else
     tail -n 60 "$LOGS/build-units.log"
     fail "build: see $LOGS/build-units.log"
@@ -292,6 +329,6 @@ fi
 echo
 [ $((passed + failed)) -gt 0 ] || fail "no test ran${T:+ (T=$T)}"
 [ ${#notes[@]} -eq 0 ] || printf '%s\n' "${notes[@]}"
-[ -z "$short" ] || what_is_left_out
+[ "$tags" != short ] || what_is_left_out
 echo "$passed passed, $failed failed$([ "$skipped" -eq 0 ] || echo ", $skipped skipped")"
 [ "$failed" -eq 0 ]

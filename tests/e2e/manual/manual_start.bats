@@ -66,7 +66,7 @@ has_status() { # STATUS
 @test "operations.md: the programs by hand" {
   cd "$checkout"
   use_demonstration "demonstration-$$"
-  not_run 'docker *' 'it needs Docker; lifecycle.bats checks the names in docker-compose.yaml'
+  not_run 'docker *' 'it needs Docker; start_failures.bats checks the names in docker-compose.yaml'
   not_run 'scripts/local_kafka.sh *' 'it needs port 9092; the Kafka of this test was started with this script'
   endless './bin/tracker *'
   endless './bin/producer *'

@@ -147,8 +147,8 @@ END
 }
 
 @test "a build without libmicrohttpd works, lists no feature and refuses --listen" {
-  mkdir -p build/cmd
-  cp -a "$ROOT"/build/{src,flags,features,libcore.a} build
+  mkdir build
+  cp -a "$ROOT"/build/{src,cmd,flags,features,libcore.a} build
   make -C "$ROOT" -s WITH_MICROHTTPD= OUT="$PWD/build" BIN="$PWD/bin" build-monitor 2>errors || fail "$(cat errors)"
   [[ $(bin/monitor -V) != *listen* ]]
   [[ $("$ROOT/bin/monitor" -V) == *"; features: listen)" ]]

@@ -22,10 +22,12 @@ copied() {
 build_image() {
   local context=$BATS_FILE_TMPDIR/context
   mkdir "$context"
-  (cd "$ROOT" && copied | xargs cp -r --parents -t "$context")
+  (cd "$ROOT" && copied | xargs cp -a --parents -t "$context")
   cd "$context"
-  # Not optimized, to save time.
-  CFLAGS=-O0 make -s -j2 build
+  # The objects save a second build. make still notices a source or a header that the Dockerfile does not copy.
+  mkdir build
+  cp -a "$ROOT"/build/{src,cmd,flags} build
+  make -s -j2 build
   deploy/image/tree.sh bin "$IMAGE"
   mkdir -p "$IMAGE/var/lib/order-tracker"
 }

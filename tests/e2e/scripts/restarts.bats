@@ -1,0 +1,172 @@
+#!/usr/bin/env bats
+# start.sh after an earlier start: what it repeats, and what it does about programs that still run or have crashed.
+
+# The variables in single quotes belong to the fakes; bats and the helpers set or read the others.
+# shellcheck disable=SC2016,SC2034,SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+load ../../support/kafka
+load ../../support/checkout
+
+@test "a restart has the kind of Kafka that the last start named, and leaves the producer out again" {
+  start --kafka embedded --no-producer
+  succeeded
+  stop
+  printf 'kafka:\n  broker: localhost:%s\n  topic: shop\n' "$START_KAFKA_PORT" >"$checkout/config.yaml"
+  start
+  succeeded
+  says "embedded, at 127.0.0.1:$START_KAFKA_PORT"
+  stop
+  KAFKA_TOPIC=orders START_KAFKA=embedded start
+  succeeded
+  says "the variable KAFKA_TOPIC overrides config.yaml:3"
+  says "left out, as asked by --no-producer"
+}
+
+@test "a restart without the settings file of the last start says so" {
+  no_java
+  printf 'order:\n  format: json\ntracker:\n  events_file: mine.events\n' >"$checkout/mine.yaml"
+  CONFIG_FILE=$checkout/mine.yaml start
+  succeeded
+  says "./bin/monitor -c mine.yaml --listen"
+  stop
+  start
+  succeeded
+  says "the last start had CONFIG_FILE=$checkout/mine.yaml, but this one has not"
+  says "tail -f tracker.events"
+  start
+  says_not mine.yaml
+}
+
+@test "a start with other settings than those of the running tracker ends with a warning" {
+  start --kafka embedded --no-producer
+  succeeded
+  printf 'tracker:\n  events_file: other.events\n' >"$checkout/other.yaml"
+  CONFIG_FILE=$checkout/other.yaml start
+  succeeded
+  [[ ${lines[-2]} == "Warning: the tracker was already running"* ]] || fail "$output"
+  says_not other.events
+  MONITOR_STALE_SECONDS=99 start
+  succeeded
+  says_not Warning
+  says "tail -f tracker.events"
+}
+
+@test "after a version that kept no arguments, a producer starts only if the last start had one" {
+  export START_KAFKA=embedded
+  start --kafka embedded
+  stop
+  rm "$checkout/.kafka/arguments"
+  start
+  succeeded
+  flow_runs
+  stop
+  start --no-producer
+  stop
+  rm "$checkout/.kafka/arguments"
+  for _ in 1 2; do
+    start
+    succeeded
+    says "left out, as asked by --no-producer"
+    stop
+  done
+}
+
+@test "the producer can be left out" {
+  start --kafka embedded --no-producer
+  succeeded
+  says "left out, as asked by --no-producer"
+  [ ! -e "$checkout/producer.pid" ]
+  start --kafka embedded --no-producer
+  succeeded
+  says "already running"
+  start --watch shop
+  failed_with 1
+  says "the tracker that runs here processes orders"
+  stop
+  succeeded
+  nothing_is_left
+}
+
+@test "the embedded broker is for a first look, and says so" {
+  start --kafka embedded
+  succeeded
+  says "for a first look only"
+  says "its offsets start at 0 after each start"
+  flow_runs
+  stop
+  succeeded
+  nothing_is_left
+}
+
+# ---- started twice, partly running, stale pid files ----
+
+@test "start.sh twice starts nothing twice, stop.sh twice finds nothing to do" {
+  start --kafka embedded
+  succeeded
+  before="$(pid_of tracker) $(pid_of producer)"
+  start
+  succeeded
+  says "already running"
+  [ "$(pid_of tracker) $(pid_of producer)" = "$before" ]
+  [ "$(processes_under "$checkout" | wc -l)" -eq 3 ]
+
+  start --kafka java
+  failed_with 1
+  says "./stop.sh first"
+
+  stop
+  succeeded
+  nothing_is_left
+  stop
+  succeeded
+  says "producer: not running"
+}
+
+@test "start.sh starts only what is missing" {
+  start --kafka embedded
+  succeeded
+  tracker=$(pid_of tracker)
+  kill -KILL "$(pid_of producer)"
+  start
+  succeeded
+  says "producer.pid is stale"
+  says "already running, pid $tracker"
+  [ "$(pid_of tracker)" = "$tracker" ]
+  flow_runs
+}
+
+@test "pid files that a crash left are noticed, and a pid that now is another program's is left alone" {
+  start --kafka embedded
+  succeeded
+  while read -r pid _; do
+    kill -KILL "$pid"
+  done < <(processes_under "$checkout")
+  start_in_background /dev/null sleep 1000
+  stranger=$started_pid
+  echo "$stranger" >"$checkout/producer.pid"
+
+  start --kafka embedded
+  succeeded
+  says "tracker.pid is stale"
+  says "producer.pid is stale"
+  flow_runs
+  kill -KILL "$(pid_of producer)"
+  echo "$stranger" >"$checkout/producer.pid"
+  stop
+  succeeded
+  says "producer.pid is stale"
+  kill -0 "$stranger"
+  nothing_is_left
+}
+
+@test "a program that does not stop is killed after its time" {
+  start --kafka embedded
+  succeeded
+  kill -STOP "$(pid_of producer)"
+  stop
+  succeeded
+  says "did not stop within 15 s, killed"
+  nothing_is_left
+}
