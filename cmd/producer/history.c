@@ -9,7 +9,7 @@
 #include "base/stable_hash.h"
 #include "base/stop.h"
 #include "monitor/read/trackers.h"
-#include "monitor/store/store.h"
+#include "monitor/store/store_failures.h"
 
 #define SKEW_MS  60000 /* by so much a dead letter may seem younger than its line in the journal */
 #define SLICE_MS 1000
@@ -20,6 +20,7 @@ struct history {
     const char **paths;
     struct field_list fields;
     struct store *store;
+    struct store_failures failures;
     int64_t read_ms; /* 0 if a file is missing, which may have the later events of any order */
     struct strbuf problem;
     struct arena arena; /* the texts about the last dead letter */
@@ -50,6 +51,7 @@ static void open_store(struct history *h, const struct config *cfg, const struct
                                                  .trace = &cfg->trace,
                                                  .fields = &h->fields,
                                                  .clock = t.clock});
+    h->failures.store = h->store;
     trackers_open(&t);
     trackers_check(&t, "--redrive", e);
     for (int i = 0; i < t.count; i++)
@@ -62,6 +64,7 @@ static void update(struct history *h)
 {
     while (stop_count() == 0 && store_update(h->store, SLICE_MS))
         poll(NULL, 0, store_status(h->store)->is_waiting ? WAIT_MS : 0);
+    store_failures_release(&h->failures);
 }
 
 struct history *history_read(const struct config *cfg, const struct options *o, struct err *e)
@@ -100,6 +103,7 @@ void history_free(struct history *h)
 {
     if (!h)
         return;
+    store_failures_release(&h->failures);
     store_free(h->store);
     free(h->sources);
     free(h->paths);
@@ -160,10 +164,12 @@ static void take_copy(struct history *h, const struct fact *letter, struct redri
 static const struct fact *find_failure(struct history *h, const struct redrive_traits *traits)
 {
     int64_t since_ms = traits->timestamp_ms - SKEW_MS;
-    const struct fact *found = store_find_failure(h->store, traits->place, false, NULL, since_ms);
+    const struct fact *found =
+        store_failures_find(&h->failures, traits->place, false, NULL, since_ms);
 
     if (!found && traits->original_place)
-        found = store_find_failure(h->store, traits->original_place, true, traits->group, since_ms);
+        found = store_failures_find(&h->failures, traits->original_place, true, traits->group,
+                                    since_ms);
     return found;
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/strbuf.h"
 #include "monitor/orders/refusal.h"
+#include "monitor/orders/service_summary.h"
 
 /* The inbox: the open refusals by service and cause, and the commands that deal with them. The
  * store fills it. Pure. Texts are not safe to print. */
@@ -103,8 +104,7 @@ void inbox_add_command(const struct inbox *s, const char *program, const char *a
 bool inbox_add_redrive(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
 void inbox_add_dismiss(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
 
-/* The same for any selection. They append nothing if it has no open refusal. */
-bool inbox_add_redrive_of(const struct inbox *s, const struct selection *selection,
-                          struct strbuf *out);
-bool inbox_add_dismiss_of(const struct inbox *s, const struct selection *selection,
-                          struct strbuf *out);
+/* Appends both commands for any selection, and lines about the other groups that the redrive reaches. It appends nothing if no selected refusal is open. */
+void inbox_offer(const struct inbox *s, const struct selection *selection,
+                 const struct service_summary *services, struct strbuf *redrive,
+                 struct strbuf *dismiss, struct strbuf *readers);

@@ -36,8 +36,9 @@ struct list_query {
     bool only_overdue;
     const char *waits_for; /* a service of a trace, or NULL */
 
-    /* Only for refusals; NULL: any. The service "" is the unknown one. */
-    const char *cause, *service;
+    /* Only for refusals; none: any. The service "" is the unknown one. */
+    const char *causes[LIST_NAMES_MAX], *services[LIST_NAMES_MAX];
+    size_t cause_count, service_count;
 
     int64_t from_ms, to_ms; /* of `since_ms`, without `to_ms` itself; 0: no limit */
     double min, max;        /* of the total; NAN: no limit */
@@ -46,6 +47,10 @@ struct list_query {
     size_t skip, max_rows;
     bool needs_sums; /* `count` and `values` of the list */
 };
+
+/* Returns what a query for refusals selects, apart from its customer and totals, for which a
+ * selection has no key. The result borrows from `q`. */
+struct selection list_query_selection(const struct list_query *q);
 
 /* A query for the orders that have been in their status for longest. */
 #define LIST_OLDEST(rows, ...) \

@@ -46,6 +46,7 @@ struct story {
     double total;                  /* NAN: unknown */
     const char *currency;          /* may be "" */
     size_t event_count;
+    size_t reach;                        /* see STORY_EACH_IN_REACH */
     ARRAY(struct status_change) changes; /* the statuses that it has had */
     ARRAY(const struct status *) steps;  /* all that it has reached, each once, in their order */
     ARRAY(struct story_part) parts;

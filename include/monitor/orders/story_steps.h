@@ -24,9 +24,14 @@ void story_sort(struct story *s);
 void story_find_refusals(struct story *s);
 
 /* A loop over the facts within STORY_NEAR places of the fact at `at`. */
-#define STORY_EACH_NEAR(i, s, at)               \
-    for (size_t i = (at)-MIN((at), STORY_NEAR); \
-         (i) < MIN((s)->facts.count, (at) + STORY_NEAR + 1); (i)++)
+#define STORY_EACH_NEAR(i, s, at) STORY_EACH_WITHIN(i, s, at, STORY_NEAR)
+
+/* The same for a failure or a copy. Unless the order has very many of these, it reaches much
+ * further, so that the events of an order's items do not hide what became of a refusal. */
+#define STORY_EACH_IN_REACH(i, s, at) STORY_EACH_WITHIN(i, s, at, (s)->reach)
+
+#define STORY_EACH_WITHIN(i, s, at, n) \
+    for (size_t i = (at)-MIN((at), (n)); (i) < MIN((s)->facts.count, (at) + (n) + 1); (i)++)
 
 /* True if this record or dead letter is what the action has sent again. */
 bool story_send_is_of(const struct action *send, const struct fact *f);

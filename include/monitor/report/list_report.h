@@ -4,13 +4,14 @@
 
 #include "base/json_writer.h"
 #include "base/strbuf.h"
-#include "monitor/orders/order_list.h"
+#include "monitor/orders/answers.h"
 #include "monitor/report/csv.h"
 
 /* A list of orders or refusals, for the page and for spreadsheets. Pure. */
 
 /* Appends one JSON object and a newline. */
-void list_report_json(const struct order_list *list, struct strbuf *out);
+void list_report_json(const struct order_list *list, const struct list_query *q,
+                      const struct answers *a, struct strbuf *out);
 
 /* Writes a refusal as lists and stories have it; null for NULL. */
 void list_report_put_refusal(struct json_writer *w, const char *key, const struct refusal *r);

@@ -85,12 +85,6 @@ void store_search(struct store *s, const char *id, int64_t since_ms, struct sear
 /* Appends the paths of all files of the journals, with commas. */
 void store_add_paths(const struct store *s, struct strbuf *out);
 
-/* Finds the failure whose dead letter is at this place; with `is_record`, that of the record there.
- * It leaves out failures before `since_ms`, and those of another service than `group`, which may be
- * NULL. Returns the fact, which has a refusal, or NULL. It is valid until the next question. */
-const struct fact *store_find_failure(struct store *s, const char *place, bool is_record,
-                                      const char *group, int64_t since_ms);
-
 /* Valid until the next update. */
 const struct actions *store_dismissals(const struct store *s);
 const struct actions *store_actions(const struct store *s);

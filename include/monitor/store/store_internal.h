@@ -353,7 +353,8 @@ void store_list(void *self, const struct list_query *q, struct order_list *out);
     "r.state, r.id, r.part, r.status, r.place, r.service, r.refused_by, r.total, r.currency, " \
     "r.error, r.wording, r.cause, r.record_topic, r.record_partition, r.record_offset, "       \
     "r.letter_topic, r.letter_partition, r.letter_offset, r.line, r.journal, r.flags, "        \
-    "r.first_ms, r.refused_ms, r.resent_ms, r.processed_ms, r.assumed_ms, r.outdated_ms"
+    "r.first_ms, r.refused_ms, r.resent_ms, r.processed_ms, r.assumed_ms, r.outdated_ms, "     \
+    "r.whole_error, r.reason, r.topic, r.origin"
 
 void store_refusal_save(struct store *s, int64_t order, const struct refusal *r);
 struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct arena *arena);

@@ -8,6 +8,7 @@
 
 #include "base/shell_word.h"
 #include "base/utf8.h"
+#include "monitor/orders/preview.h"
 
 #define PLAIN_NAME "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 
@@ -115,13 +116,10 @@ static bool add_redrive(const struct inbox *s, const struct choice *c, struct st
     return true;
 }
 
-static bool add_dismiss(const struct inbox *s, const struct choice *c, struct strbuf *out)
+static void add_dismiss(const struct inbox *s, const struct choice *c, struct strbuf *out)
 {
-    if (c->count == 0)
-        return false;
     inbox_add_command(s, "monitor", "--dismiss", out);
     add_options(s, c, s->has_several_services, out);
-    return true;
 }
 
 /* ---- for a cause ---- */
@@ -150,8 +148,9 @@ void inbox_add_dismiss(const struct inbox *s, const struct inbox_cause *c, struc
 
 /* ---- for a selection ---- */
 
-/* The caller frees the items. */
-static struct choice choose(const struct inbox *s, const struct selection *selection)
+void inbox_offer(const struct inbox *s, const struct selection *selection,
+                 const struct service_summary *services, struct strbuf *redrive,
+                 struct strbuf *dismiss, struct strbuf *readers)
 {
     struct choice c = {.selection = *selection};
 
@@ -159,25 +158,10 @@ static struct choice choose(const struct inbox *s, const struct selection *selec
         if (refusal_is_open(*r) && refusal_is_selected(*r, selection))
             *array_add(&c) = *r;
     }
-    return c;
-}
-
-bool inbox_add_redrive_of(const struct inbox *s, const struct selection *selection,
-                          struct strbuf *out)
-{
-    struct choice choice = choose(s, selection);
-    bool has_command = add_redrive(s, &choice, out);
-
-    free(choice.items);
-    return has_command;
-}
-
-bool inbox_add_dismiss_of(const struct inbox *s, const struct selection *selection,
-                          struct strbuf *out)
-{
-    struct choice choice = choose(s, selection);
-    bool has_command = add_dismiss(s, &choice, out);
-
-    free(choice.items);
-    return has_command;
+    if (c.count == 0)
+        return;
+    add_redrive(s, &c, redrive);
+    add_dismiss(s, &c, dismiss);
+    preview_write_readers(c.items, c.count, services, "", readers);
+    free(c.items);
 }

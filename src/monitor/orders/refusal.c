@@ -434,11 +434,11 @@ static void follow(const struct story *s, struct refusal_draft *d)
 {
     const struct fact *refused = record_of(d->first) ? record_of(d->first)->first : d->first;
     struct refusal *r = &d->refusal;
-    bool is_later = d->at > STORY_NEAR;
+    bool is_later = d->at > s->reach;
 
-    STORY_EACH_NEAR (i, s, d->at)
+    STORY_EACH_IN_REACH (i, s, d->at)
         is_later &= s->facts.items[i] != refused;
-    STORY_EACH_NEAR (i, s, d->at) {
+    STORY_EACH_IN_REACH (i, s, d->at) {
         const struct fact *f = s->facts.items[i];
 
         if (f->kind == FACT_COPY)
@@ -449,6 +449,11 @@ static void follow(const struct story *s, struct refusal_draft *d)
             take_later(s, d, i);
         is_later |= f == refused;
     }
+    /* However long the story is, its end shows whether the order has moved on. */
+    for (size_t i = s->facts.count - 1;
+         s->id && !r->outdated_ms && i > d->at + s->reach && i + STORY_NEAR >= s->facts.count; i--)
+        if (s->facts.items[i]->kind != FACT_COPY && !is_about(s->facts.items[i], d))
+            take_later(s, d, i);
     /* Without the commits of the service, no more will become known. */
     if (r->state == REFUSAL_REFUSED && r->resent_ms && !story_follows_owner(s, d->latest)) {
         r->state = REFUSAL_PROCESSED;

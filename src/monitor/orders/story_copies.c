@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define REACH_SHARED 50000 /* facts: the reach of all failures and copies of an order together */
+
 static bool is_letter(const struct fact *f)
 {
     return f->kind == FACT_COPY && fact_is(f, FACT_IS_REFUSAL);
@@ -129,7 +131,7 @@ static void find_original(const struct story *s, size_t at)
     struct fact *copy = s->facts.items[at];
     int best = 1;
 
-    STORY_EACH_NEAR (i, s, at) {
+    STORY_EACH_IN_REACH (i, s, at) {
         struct fact *record = s->facts.items[i];
         int fit = fact_fit(copy, record, s->id != NULL, &s->catalog->topics);
 
@@ -154,7 +156,8 @@ bool story_is_resend(const struct fact *record, const struct fact *letter)
         return false;
     if (record->send && story_send_is_of(record->send, letter))
         return true;
-    if (original && (record->first_ms || record->send) && record->first == original->first)
+    /* A service that is behind may refuse a record after that was sent again for another one. */
+    if (original && record->first == original->first)
         return true;
     return record->record_ms >= letter->record_ms && record->value &&
            (record->value == letter->value || (original && record->value == original->value));
@@ -168,14 +171,14 @@ static void correct_old_origin(const struct story *s, size_t at)
     const struct fact *refusal = NULL;
     struct fact *again = NULL;
 
-    STORY_EACH_NEAR (i, s, at) {
+    STORY_EACH_IN_REACH (i, s, at) {
         const struct fact *f = s->facts.items[i];
 
         if (i < at && !refusal && is_letter(f) && f->original == copy->original &&
             is_same_name(f->owner, copy->owner))
             refusal = f;
     }
-    STORY_EACH_NEAR (i, s, at) {
+    STORY_EACH_IN_REACH (i, s, at) {
         struct fact *f = s->facts.items[i];
 
         if (refusal && story_is_resend(f, refusal) && f->record_ms <= copy->record_ms &&
@@ -191,7 +194,7 @@ static void join_resends(const struct story *s, size_t at)
     struct fact *letter = s->facts.items[at];
 
     letter->state = SERVICE_REFUSED;
-    STORY_EACH_NEAR (i, s, at) {
+    STORY_EACH_IN_REACH (i, s, at) {
         struct fact *resent = s->facts.items[i]->first;
 
         if (!story_is_resend(s->facts.items[i], letter))
@@ -212,8 +215,18 @@ static enum service_state state_of_retry(const struct groups *groups, const stru
                                                                      : SERVICE_RETRYING;
 }
 
+static size_t reach_of(const struct story *s)
+{
+    size_t count = 1;
+
+    ARRAY_EACH (f, &s->facts)
+        count += (*f)->kind == FACT_COPY || fact_is(*f, FACT_IS_REFUSAL);
+    return MAX(REACH_SHARED / count, STORY_NEAR);
+}
+
 void story_match_copies(struct story *s)
 {
+    s->reach = reach_of(s);
     for (size_t i = 0; i < s->facts.count; i++) {
         struct fact *copy = s->facts.items[i];
 
@@ -228,7 +241,7 @@ void story_match_copies(struct story *s)
             continue;
         }
         join_resends(s, i);
-        STORY_EACH_NEAR (k, s, i)
+        STORY_EACH_IN_REACH (k, s, i)
             s->facts.items[k]->first = s->facts.items[k]->first->first;
     }
     ARRAY_EACH (f, &s->facts) {

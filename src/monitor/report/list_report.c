@@ -65,7 +65,42 @@ static void put_row(struct json_writer *w, const struct list_row *row)
     json_end_object(w);
 }
 
-void list_report_json(const struct order_list *list, struct strbuf *out)
+/* No option selects by customer or total. So the commands for such a list name its rows, which
+ * needs all of them on this page. */
+static struct selection selection_of(const struct order_list *list, const struct list_query *q,
+                                     struct arena *arena)
+{
+    size_t count = list->rows.count == list->count ? list->count : 0;
+    char place[DISMISSAL_PLACE_SIZE];
+    const char **places;
+
+    if (!q->customer && isnan(q->min) && isnan(q->max))
+        return list_query_selection(q);
+    places = arena_alloc(arena, (count + 1) * sizeof(*places));
+    for (size_t i = 0; i < count; i++)
+        places[i] = arena_strdup(arena, refusal_position(list->rows.items[i].refusal, place));
+    return (struct selection){.values[SELECT_PLACE] = selection_sort_places(places, count)};
+}
+
+static void put_commands(struct json_writer *w, const struct order_list *list,
+                         const struct list_query *q, const struct answers *a)
+{
+    struct arena arena = {0};
+    const struct selection selection = selection_of(list, q, &arena);
+    LOCAL_STRBUF redrive = {0};
+    LOCAL_STRBUF dismiss = {0};
+    LOCAL_STRBUF readers = {0};
+
+    if (selection_first_option(&selection))
+        inbox_offer(&a->inbox, &selection, &a->services, &redrive, &dismiss, &readers);
+    json_text(w, "redrive", redrive.data);
+    json_text(w, "dismiss", dismiss.data);
+    json_text(w, "redrive_warning", readers.data);
+    arena_release(&arena);
+}
+
+void list_report_json(const struct order_list *list, const struct list_query *q,
+                      const struct answers *a, struct strbuf *out)
 {
     struct json_writer w = json_writer_on(out);
 
@@ -80,6 +115,8 @@ void list_report_json(const struct order_list *list, struct strbuf *out)
         json_end_object(&w);
     }
     json_end_array(&w);
+    if (q->of_refusals)
+        put_commands(&w, list, q, a);
     json_begin_array(&w, "rows");
     for (size_t i = 0; i < list->rows.count; i++)
         put_row(&w, &list->rows.items[i]);

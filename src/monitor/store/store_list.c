@@ -147,6 +147,32 @@ static void add_ids(struct query *q)
     strbuf_adds(&q->from, "))");
 }
 
+static void add_selection(struct query *q)
+{
+    struct selection selection = list_query_selection(q->list);
+    LOCAL_STRBUF selected = {0};
+    struct arena arena = {0};
+    struct db_rows rows;
+
+    if (!selection_first_option(&selection))
+        return;
+    selection.trace = q->store->options.trace;
+    rows =
+        db_select(&q->store->db,
+                  "SELECT rowid, " REFUSAL_COLUMNS " FROM refusal_rows r WHERE state < 2 OR NOT ?",
+                  DB_INT(q->list->only_open));
+    while (db_next(&rows)) {
+        int64_t row = db_int(&rows);
+
+        if (refusal_is_selected(store_refusal_load(q->store, &rows, &arena), &selection))
+            PACK_NUMBERS(&selected, row);
+        arena_reset(&arena);
+    }
+    arena_release(&arena);
+    add_condition(q, "r.rowid IN (SELECT n FROM numbers_in(?))",
+                  DB_BLOB(arena_strndup(q->arena, selected.data, selected.len), selected.len));
+}
+
 static void add_conditions(struct query *q)
 {
     const struct list_query *list = q->list;
@@ -156,23 +182,19 @@ static void add_conditions(struct query *q)
     strbuf_adds(&q->from, of_refusals
                               ? "FROM refusal_rows r JOIN order_rows o ON o.n = order_n WHERE 1"
                               : "FROM order_rows o WHERE +o.status NOTNULL");
-    add_ids(q);
+    (of_refusals ? add_selection : add_ids)(q);
     if (list->customer)
         add_condition(q, "ifnull(customer, '') = ?", DB_TEXT(list->customer));
-    if (list->from_ms)
-        add_condition(q, of_refusals ? "refused_ms >= ?" : "since_ms >= ?", DB_INT(list->from_ms));
-    if (list->to_ms)
-        add_condition(q, of_refusals ? "refused_ms < ?" : "since_ms < ?", DB_INT(list->to_ms));
+    if (!of_refusals && list->from_ms)
+        add_condition(q, "since_ms >= ?", DB_INT(list->from_ms));
+    if (!of_refusals && list->to_ms)
+        add_condition(q, "since_ms < ?", DB_INT(list->to_ms));
     if (!isnan(list->min))
         add_condition(q, of_refusals ? "r.total >= ?" : "total >= ?", DB_REAL(list->min));
     if (!isnan(list->max))
         add_condition(q, of_refusals ? "r.total <= ?" : "total <= ?", DB_REAL(list->max));
     if (of_refusals && list->only_open)
         strbuf_adds(&q->from, " AND state < 2");
-    if (of_refusals && list->cause)
-        add_condition(q, "cause = ?", DB_TEXT(list->cause));
-    if (of_refusals && list->service)
-        add_condition(q, "ifnull(service, '') = ?", DB_TEXT(list->service));
     if (!of_refusals)
         add_statuses(q);
     if (!of_refusals && list->waits_for)

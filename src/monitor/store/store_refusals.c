@@ -1,4 +1,4 @@
-/* The table of refusals, the inbox that is made of it, and the questions of a redrive. */
+/* The table of refusals, and the inbox that is made of it. */
 
 #include "monitor/store/store_internal.h"
 
@@ -15,7 +15,7 @@ void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
     db_run(
         &s->db,
         "INSERT INTO refusal_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?,"
-        " ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        " ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
         DB_INT(order), DB_INT(r->state), DB_TEXT(r->id), DB_TEXT(r->part), DB_TEXT(r->status),
         DB_TEXT(r->place), DB_TEXT(r->service), DB_TEXT(r->refused_by), DB_REAL(r->total),
         DB_TEXT(r->currency), DB_TEXT(r->error), DB_TEXT(r->wording), DB_TEXT(r->cause),
@@ -25,7 +25,8 @@ void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
         DB_INT(r->is_foreign * IS_FOREIGN + r->is_by_handler * IS_BY_HANDLER +
                r->is_unread * IS_UNREAD),
         DB_INT(r->first_ms), DB_INT(r->refused_ms), DB_INT(r->resent_ms), DB_INT(r->processed_ms),
-        DB_INT(r->assumed_ms), DB_INT(r->outdated_ms));
+        DB_INT(r->assumed_ms), DB_INT(r->outdated_ms), DB_TEXT(r->whole_error), DB_INT(r->reason),
+        DB_TEXT(r->topic), DB_TEXT(r->origin));
 }
 
 static const char *keep_or_empty(struct db_rows *rows, struct arena *arena)
@@ -88,6 +89,10 @@ struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct
     r->processed_ms = db_int(rows);
     r->assumed_ms = db_int(rows);
     r->outdated_ms = db_int(rows);
+    r->whole_error = db_keep(rows, arena);
+    r->reason = (enum record_reason)((uint64_t)db_int(rows) % RECORD_REASON_COUNT);
+    r->topic = db_keep(rows, arena);
+    r->origin = db_keep(rows, arena);
     /* The dismissals may be read again while the refusal is still in use. */
     if (r->state == REFUSAL_DISMISSED)
         r->dismissal = action_copy(dismissal_of(r, &s->catalog), arena);
@@ -171,44 +176,4 @@ void store_take_inbox(struct store *s, enum store_scope scope)
     box->dismissed = db_number(&s->db, "SELECT count(*) FROM refusal_rows WHERE state = ?",
                                DB_INT(REFUSAL_DISMISSED));
     inbox_sum_up(box);
-}
-
-/* ---- for a redrive ---- */
-
-static const struct fact *find_in_story(struct store *s, int64_t id, int64_t line)
-{
-    for (int shop = 0, shops = 1; shop < shops; shop++) {
-        story_reset(&s->story);
-        shops = store_lines_story(s, id + shop, 0, &s->story);
-        ARRAY_EACH (f, &s->story.facts) {
-            if ((*f)->line == line && (*f)->refusal)
-                return *f;
-        }
-    }
-    return NULL;
-}
-
-const struct fact *store_find_failure(struct store *s, const char *place, bool is_record,
-                                      const char *group, int64_t since_ms)
-{
-    const struct fact *found = NULL;
-    struct db_rows rows;
-
-    if (!store_begin(s, false))
-        return NULL;
-    rows = db_select(&s->db,
-                     is_record ? "SELECT order_n, line FROM failures JOIN packs USING (line) WHERE"
-                                 " record = ? AND line_ms >= ? ORDER BY line DESC"
-                               : "SELECT order_n, line FROM failures JOIN packs USING (line) WHERE"
-                                 " letter = ? AND line_ms >= ? ORDER BY line DESC",
-                     DB_TEXT(place), DB_INT(since_ms));
-    while (!found && db_next(&rows)) {
-        int64_t order = db_int(&rows);
-
-        found = find_in_story(s, order, db_int(&rows));
-        if (found && group && found->refusal->service &&
-            strcmp(found->refusal->service, group) != 0)
-            found = NULL;
-    }
-    return db_end(&s->db) ? found : NULL;
 }

@@ -4,7 +4,7 @@
 #include "monitor/store/store_internal.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 6
+#define SCHEMA_VERSION 7
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -77,7 +77,7 @@ static const char derived[] =
     " wording TEXT, cause TEXT, record_topic TEXT, record_partition INT, record_offset INT,"
     " letter_topic TEXT, letter_partition INT, letter_offset INT, line INT, journal INT, flags INT,"
     " first_ms INT, refused_ms INT, resent_ms INT, processed_ms INT, assumed_ms INT,"
-    " outdated_ms INT);"
+    " outdated_ms INT, whole_error TEXT, reason INT, topic TEXT, origin TEXT);"
     "CREATE INDEX refusals_by_order ON refusal_rows (order_n);"
     "CREATE TABLE unconfirmed (order_n INT, line INT, PRIMARY KEY (order_n, line)) WITHOUT ROWID;"
 

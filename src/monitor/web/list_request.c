@@ -76,9 +76,9 @@ static void read_choice(const struct httpd_pair *a, struct list_request *out)
     else if (is(a, "waits_for"))
         q->waits_for = a->value;
     else if (is(a, "cause"))
-        q->cause = a->value;
+        q->causes[q->cause_count++] = a->value;
     else if (is(a, "service"))
-        q->service = a->value;
+        q->services[q->service_count++] = a->value;
 }
 
 int list_request_read(struct list_request *out, const struct httpd_arguments *arguments,

@@ -162,7 +162,7 @@ static void answer_list(struct site *site, const struct httpd_request *r,
         list_report_csv(&list, request.query.of_refusals, request.offset_s, &csv);
     } else {
         answer->type = "application/json";
-        list_report_json(&list, &answer->body);
+        list_report_json(&list, &request.query, a, &answer->body);
     }
     order_list_release(&list);
 }

@@ -1,7 +1,7 @@
 // Refusals: by cause, and one by one.
 
 /** @import {Child} from './dom.js' */
-/** @import {Cause, Refusal, Shop} from './types.js' */
+/** @import {Cause, List, Refusal, Shop} from './types.js' */
 
 import { listControls } from './acting.js';
 import { address, asked, causeAddress, changed } from './address.js';
@@ -72,13 +72,14 @@ function command(text) {
 }
 
 /**
- * @param {Cause} cause
+ * @param {List} list
  * @returns {Element}
  */
-function commands({ redrive, dismiss }) {
+function commands({ redrive, redrive_warning: warning, dismiss }) {
   return h('div.card.commands', { 'data-key': 'commands' }, fold('For operators: send again or dismiss',
     redrive && h('p', null, 'When the cause is fixed, send these orders again:'),
     redrive && command(redrive),
+    warning && h('p', null, `Take care: ${warning}`),
     h('p', null, 'If nobody will fix it, dismiss the refusals:'),
     command(dismiss ?? '')));
 }
@@ -117,7 +118,7 @@ export async function refusedView(shop) {
   return [
     h('div.title', null, h('h1', null, title),
       h('p', null, (list.count || shop.report.refusals.is_known) && plural(list.count, 'refusal')), csvLink(list)),
-    cause?.open && commands(cause),
+    list.dismiss && commands(list),
     !isNarrowed && shop.overview.causes.length && card('causes', 'By cause', 'today, or still open', ...causesTable(shop, Infinity)),
     listCard(list, {
       toolbar: controls.toolbar,

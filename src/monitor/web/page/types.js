@@ -108,7 +108,8 @@
 
 /**
  * @typedef {{report: Report, overview: Overview, acting: {is_on: boolean, redrive?: ?Redrive}}} Shop what all views share
- * @typedef {{count: number, value: Amount[], rows: Row[]}} List /list
+ * @typedef {{count: number, value: Amount[], rows: Row[], redrive?: ?string, redrive_warning?: ?string,
+ *   dismiss?: ?string}} List /list
  */
 
 /**

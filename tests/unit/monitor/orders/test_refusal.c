@@ -5,6 +5,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "monitor/store/store_failures.h"
+#include "monitor/text/format.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
 
@@ -183,6 +185,65 @@ TEST(a_traced_refusal_is_open_until_its_service_has_taken_the_record_again)
     assert_has(shop_refusals(false), "NOT TAKEN YET");
     take_all("stock");
     assert_traced("processed");
+}
+
+TEST(a_service_that_is_behind_closes_its_refusal_with_the_record_that_was_sent_for_another)
+{
+    struct shop_record first = RECORD("orders", "1");
+
+    refuse(first);
+    RECORD("orders", "1");
+    take_all("stock");
+    DEAD_LETTER("orders-dlt", first, .topic = NAMED, .group = "mail", .error = "no server");
+    GROUP("mail", 1, "orders", 1);
+    assert_traced("processed, sent again");
+    take_all("mail");
+    assert_traced("processed, processed");
+}
+
+static void add_items(const char *id, int count, bool are_retried)
+{
+    for (int i = 0; i < count; i++, shop.now_ms++) {
+        struct text_buffer item = format_text("I-%d", i);
+        struct shop_record r = RECORD("items", id, "picked", item.text, .part = item.text);
+
+        if (are_retried)
+            RETRY("items-retry", r, .topic = NAMED, .group = "picker");
+    }
+}
+
+TEST(many_items_do_not_hide_what_became_of_a_refusal)
+{
+    static const char *const ends[][2] = {
+        {"cancelled", "other"}, {"paid", "first"}, {"paid", "other"}, {"cancelled", "other"}};
+
+    for (int i = 0; i < 4; i++) {
+        struct text_buffer id = format_text("A-%d", i);
+
+        refuse(RECORD("orders", id.text, "paid", "first"));
+        add_items(id.text, 300, i == 3);
+        RECORD("orders", id.text, ends[i][0], ends[i][1]);
+    }
+    take_all("stock");
+    assert_traced("refused and outdated, processed, corrected, refused and outdated");
+}
+
+TEST(a_redrive_decides_a_long_story_once_for_all_its_dead_letters)
+{
+    struct store_failures failures = {0};
+    const struct fact *first;
+
+    for (int i = 0; i < 40; i++)
+        refuse(RECORD("orders", i % 2 ? "A" : "B"));
+    shop_take();
+    failures.store = shop.stored.store;
+    first = store_failures_find(&failures, "orders-dlt/0 @0", false, NULL, 0);
+    assert_string_equal(
+        store_failures_find(&failures, "orders-dlt/0 @1", false, NULL, 0)->refusal->id, "A");
+    assert_ptr_equal(store_failures_find(&failures, "orders-dlt/0 @2", false, NULL, 0)->refusal,
+                     first->refusal);
+    assert_int_equal(failures.long_stories.count, 2);
+    store_failures_release(&failures);
 }
 
 TEST(a_traced_record_that_fails_again_is_one_refusal)

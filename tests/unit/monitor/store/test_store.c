@@ -15,6 +15,7 @@
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "monitor/report/search_report.h"
+#include "monitor/store/store_failures.h"
 #include "support/fake_clock.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
@@ -255,10 +256,19 @@ TEST(a_torn_line_is_read_when_it_is_whole_and_a_broken_one_is_counted)
     assert_int_equal(store_status(store)->bad_lines, 1);
 }
 
+static bool has_failed(const char *record)
+{
+    struct store_failures failures = {.store = store};
+    bool is_found = store_failures_find(&failures, record, true, NULL, 0) != NULL;
+
+    store_failures_release(&failures);
+    return is_found;
+}
+
 TEST(an_update_after_the_question_of_a_redrive_derives_the_new_orders)
 {
     take(store);
-    assert_non_null(store_find_failure(store, "orders/0 @500", true, NULL, 0));
+    assert_true(has_failed("orders/0 @500"));
     append(journal, LINE_START LINE_END("next") "\n");
     expect_orders(3 * ORDERS + 1);
 }
@@ -403,11 +413,11 @@ TEST(a_question_notices_that_another_monitor_has_begun_to_build_the_store_again)
     take(store);
     shell("sed -i 1d j/tracker.events.1");
     assert_true(store_update(other, 0));
-    store_find_failure(store, "orders/0 @1100", true, NULL, 0);
+    has_failed("orders/0 @1100");
     assert_true(store_must_recover(store));
     assert_false(store_status(store)->is_complete);
     take(store);
-    assert_non_null(store_find_failure(store, "orders/0 @1100", true, NULL, 0));
+    assert_true(has_failed("orders/0 @1100"));
     store_free(other);
 }
 

@@ -46,8 +46,10 @@ TEST(lists_are_narrowed_and_sorted)
         {{ANY, .waits_for = "mail"}, ""},
         {{ANY, .of_refusals = true}, "11 2 "},
         {{ANY, .of_refusals = true, .only_open = true}, "11 "},
-        {{ANY, .of_refusals = true, .cause = "no VAT", .service = "billing"}, "2 "},
-        {{ANY, .of_refusals = true, .service = ""}, ""},
+        {{ANY, .of_refusals = true, .causes = {"no VAT"}, .cause_count = 1, .services = {"billing"},
+          .service_count = 1},
+         "2 "},
+        {{ANY, .of_refusals = true, .services = {""}, .service_count = 1}, ""},
     };
 
     TRACKED_WITH(.overdue_after = "150m");
@@ -71,9 +73,12 @@ TEST(what_a_user_has_typed_is_no_sql)
 {
     static const char text[] = "') OR 1 OR ('%s";
     static const struct list_query queries[] = {
-        {ANY, .ids = {text}, .id_count = 1},          {ANY, .customer = text},
-        {ANY, .statuses = {text}, .status_count = 1}, {ANY, .waits_for = text},
-        {ANY, .of_refusals = true, .cause = text},    {ANY, .of_refusals = true, .service = text},
+        {ANY, .ids = {text}, .id_count = 1},
+        {ANY, .customer = text},
+        {ANY, .statuses = {text}, .status_count = 1},
+        {ANY, .waits_for = text},
+        {ANY, .of_refusals = true, .causes = {text}, .cause_count = 1},
+        {ANY, .of_refusals = true, .services = {text}, .service_count = 1},
     };
 
     EVENT("1", "paid", .error = "no stock");
