@@ -31,10 +31,12 @@ END
 
 @test "monitor.md: questions about orders" {
   replaces SO-13297 SO-1
-  prints '*--order SO-*' '^order SO-1 .* paid since .* packed .* refused .*address has no postcode'
+  prints '*--order SO-13297' '^order SO-1 .* paid since .* packed .* refused .*address has no postcode'
   prints '*--orders' '^status +open +value +usual wait +oldest +overdue'
   export ORDER_OVERDUE_AFTER='paid 4h'
   prints './bin/monitor --overdue' 'SO-1  paid  since .*, limit 4 h 0 min\) .*refused'
+  prints '*--note ?asked*' '^order SO-1 has your note'
+  prints '*--close*' '^order SO-1 closed, 1 refusal dismissed'
   prints '*FROM refusals*' 'day +cause +refusals.*address has no postcode +[1-9]'
   prints '*WHERE is_overdue*' 'customer +total +currency.*C-[0-9]+ +[0-9.]+ +EUR'
   prints '*--csv*' 'hour.?,.?events.*:00.?,[1-9]'

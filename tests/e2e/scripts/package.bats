@@ -27,6 +27,7 @@ setup() {
   packages=$BATS_FILE_TMPDIR/deb
   unit=$ROOT/deploy/systemd/order-tracker@.service
   exporter=$ROOT/deploy/systemd/order-monitor.service
+  operator=$ROOT/deploy/systemd/order-operator@.service
 }
 
 teardown() {
@@ -63,6 +64,32 @@ exports_as_its_unit_does() {
   grep -q '^order-tracker:.*[:,]order-monitor$' root/etc/group
 }
 
+# acts_as_its_unit_does: runs order-operator@.service with the folder of the journal read-only, as in its sandbox, and
+# notes an order.
+# shellcheck disable=SC2016 # for the inner shell
+acts_as_its_unit_does() {
+  local port prepare command environment key=the-key-of-operators
+  port=$(random_free_port)
+  [ "$(find root -name order-operator@.service)" ]
+  mkdir keys
+  echo the-key-of-all-readers >keys/page-key
+  echo "$key" >keys/operator-key
+  read -r -a prepare < <(of_unit ExecStartPre "$operator" | sed "s/^+//; s/id order-tracker/id $user/g")
+  "${prepare[@]}"
+  mapfile -t environment < <(of_unit Environment "$operator")
+  read -r -a command < <(of_unit ExecStart "$operator" | sed "s/\${ORDER_OPERATOR_LISTEN}/$port/")
+  start_in_background operator.out unshare --mount --propagation private bash -euc 'mount --bind "$1" "$1"
+    for file in $2; do mount --bind "${file#-}" "${file#-}"; done
+    mount -o remount,bind,ro "$1"
+    exec "${@:3}"' _ "$(of_unit WorkingDirectory "$operator")" "$(of_unit ReadWritePaths "$operator")" \
+    setpriv --reuid "$user" --regid "$user" --clear-groups --no-new-privs \
+    env -i "CREDENTIALS_DIRECTORY=$PWD/keys" "${environment[@]}" "${command[@]}"
+  post() { curl -fsS -H "X-Operator-Key: $key" -d "$2" -o answer "http://127.0.0.1:$port/acting/$1"; }
+  wait_for post preview "$(jq -sc '{action: "note", order: (.[0] | .order_id // .kafka_key)}' "$journal")"
+  post confirm "$(jq -c '{token, name: "anna", note: "called"}' answer)"
+  [ "$(jq -r .note "$journal.actions")" = called ]
+}
+
 id_in() { # FILE NAME
   awk -F : -v name="$2" '$1 == name { print $3 }' "$1"
 }
@@ -78,7 +105,8 @@ id_in() { # FILE NAME
 @test "the units' sandboxes are as tight as systemd can measure" {
   cp "$unit" order-tracker@orders.service
   cp "$exporter" .
-  for name in order-tracker@orders order-monitor; do
+  cp "$operator" order-operator@orders.service
+  for name in order-tracker@orders order-operator@orders order-monitor; do
     systemd-analyze security --offline=true --threshold=15 "$name.service" >found || fail "$(tail -n 1 found)"
   done
 }
@@ -177,6 +205,7 @@ called_not() { # TEXT
   called "deb-systemd-invoke restart order-monitor.service"
   runs_script order-monitor prerm remove
   called "deb-systemd-invoke stop order-monitor.service"
+  called "deb-systemd-invoke stop order-operator@*.service"
   runs_script order-monitor postrm purge
   called "deb-systemd-helper purge order-monitor.service"
 }
@@ -225,6 +254,7 @@ called_not() { # TEXT
   [ "$(stat -c '%a %u' "$journal" "$log" | sort -u)" = "640 $user" ]
   root/usr/bin/monitor --events "$journal" --log "$log" --check --fail-on crit --crit-latency 600000
   exports_as_its_unit_does
+  acts_as_its_unit_does
   # Anywhere else, a monitor without options finds the journals of the service.
   (cd / && env -i unshare --mount --propagation private bash -euc 'mount --bind "$1/var/lib" /var/lib
     mount --bind "$1/var/log" /var/log
