@@ -11,6 +11,7 @@
 #include "base/duration.h"
 #include "base/list.h"
 #include "base/mem.h"
+#include "endings.h"
 #include "journal/tracker_paths.h"
 #include "kafka/kafka_conf.h"
 
@@ -41,7 +42,8 @@ static void add_questions_about_orders(struct arg_table *t, struct options *o)
                  "`services` and `actions`."),
         arg_flag(0, "csv", &o->csv, "With --sql: print CSV for a spreadsheet."),
         arg_flag(0, "json", &o->json,
-                 "Print JSON. This applies to --order, --orders, --overdue, --refused, --services "
+                 "Print JSON. This applies to --order, --orders, --overdue, --refused, --routes, "
+                 "--services "
                  "and --sql. By itself, this option prints one report as a JSON object."),
         arg_text(0, "since", "DURATION", &o->since,
                  "Ignore lines that are older, such as `15m` or `2h`. Other examples are `90s` and "
@@ -64,6 +66,25 @@ static void add_questions_about_orders(struct arg_table *t, struct options *o)
 
     arg_table_add(t, args, sizeof(args) / sizeof(args[0]));
     selection_args_add(&o->selecting, t);
+}
+
+static void add_endings(struct arg_table *t, struct options *o)
+{
+    const struct arg args[] = {
+        arg_group("Check how orders end"),
+        arg_flag(0, "routes", &o->routes,
+                 "List the routes that orders take, and their endings. Each route has a few orders "
+                 "as examples."),
+        arg_texts("ending", "ID=ENDING", &o->endings,
+                  "Make this order's route `done`, `failed` or `open`. This changes the lists of "
+                  "statuses in the settings file. Can be repeated."),
+        arg_flag(0, "force", &o->force, "With --ending: even if most orders go on from there."),
+        arg_flag(0, "confirm", &o->confirm,
+                 "Say that the endings are right. This removes `endings: guessed` from the "
+                 "settings file."),
+    };
+
+    arg_table_add(t, args, sizeof(args) / sizeof(args[0]));
 }
 
 static void add_reports_and_files(struct arg_table *t, struct options *o)
@@ -161,6 +182,7 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
     };
 
     add_questions_about_orders(&table, o);
+    add_endings(&table, o);
     add_reports_and_files(&table, o);
     add_display_and_limits(&table, o);
     program.args = table.args;
@@ -256,20 +278,24 @@ static int check_dismissal(const struct options *o, struct err *e)
 
 static int check_options(struct options *o, struct err *e)
 {
-    bool has_form = o->order || o->orders || o->overdue || o->refused || o->services ||
-                    o->sql; /* --json is their form */
+    bool has_form = o->order || o->orders || o->overdue || o->refused || o->services || o->sql ||
+                    o->routes; /* --json is their form */
+    bool corrects = o->endings.count || o->confirm;
 
     if (o->once + (o->json && !has_form) + o->check + o->metrics + o->merge + (o->order != NULL) +
             o->orders + o->overdue + o->refused + o->services + (o->listen != NULL) +
-            (o->sql != NULL) >
+            (o->sql != NULL) + o->routes + corrects >
         1)
         return err_set(e, ERR_USAGE,
                        "--once, --json, --check, --metrics, --listen, --merge, --order, --orders, "
-                       "--overdue, --refused, --services and --sql: only one of them at a time");
-    if (o->index &&
-        (has_form || o->once || o->json || o->check || o->metrics || o->merge || o->listen))
+                       "--overdue, --refused, --routes, --ending or --confirm, --services and "
+                       "--sql: only one of them at a time");
+    if (o->index && (has_form || corrects || o->once || o->json || o->check || o->metrics ||
+                     o->merge || o->listen))
         return err_set(e, ERR_USAGE,
                        "--index only updates the store: run the other option after it");
+    if (endings_check(o, e) < 0)
+        return -1;
     if (o->by_cause && !o->refused)
         return err_set(e, ERR_USAGE, "--by-cause needs --refused");
     if (o->status && !o->orders)

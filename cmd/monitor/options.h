@@ -35,6 +35,8 @@ struct options {
     bool csv;
     const char *note;
     bool services;
+    bool routes, confirm, force;
+    struct arg_list endings;
     const char *order; /* the last one; NULL also where --order selects refusals */
     struct selection_args selecting;
     struct selection selection; /* from `selecting` */

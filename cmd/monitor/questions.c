@@ -9,7 +9,9 @@
 
 #include "base/standard.h"
 #include "base/stop.h"
+#include "endings.h"
 #include "monitor/health/health.h"
+#include "monitor/report/orders_text.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "monitor/report/search_report.h"
@@ -122,6 +124,8 @@ static int answer(struct monitor *m, struct strbuf *out, struct err *e)
     const struct options *o = m->options;
     const struct answers *a = store_answers(m->store);
 
+    if (o->endings.count)
+        return endings_correct(m, out, e);
     if (o->sql)
         return answer_sql(m, out, e);
     if (o->order)
@@ -130,6 +134,8 @@ static int answer(struct monitor *m, struct strbuf *out, struct err *e)
         return answer_list(m, out, e);
     if (o->orders)
         report_orders(&a->orders, m->figures.now_ms, o->json, out);
+    else if (o->routes)
+        endings_show(m, out);
     else if (o->services)
         services_report(&a->services, m->figures.now_ms, o->json, out);
     else if (o->refused)
@@ -209,6 +215,8 @@ static void report_gaps(const struct monitor *m)
         fprintf(stderr, "monitor: %s\n", status->dismissals.text);
     if (status->actions.kind != ERR_NONE)
         fprintf(stderr, "monitor: %s\n", status->actions.text);
+    if (o->overdue && !o->json && store_answers(m->store)->orders.has_guessed_endings)
+        fputs("monitor: " GUESSED_ENDINGS "\n", stderr);
     if (status->bad_lines > 0)
         fprintf(stderr,
                 "monitor: %" PRId64 " line%s cannot be read, so orders may be missing; a journal "

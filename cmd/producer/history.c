@@ -47,6 +47,8 @@ static void open_store(struct history *h, const struct config *cfg, const struct
                                                  .sources = h->paths,
                                                  .source_count = count,
                                                  .final_statuses = cfg->order.final_statuses,
+                                                 .done = cfg->order.done,
+                                                 .failed = cfg->order.failed,
                                                  .overdue_after = cfg->order.overdue_after,
                                                  .trace = &cfg->trace,
                                                  .fields = &h->fields,

@@ -47,6 +47,12 @@ struct trace_topic {
     char *service; /* the group that writes the copies */
 };
 
+/* A correction of the endings on one topic. Only `name`, `sets_status` and the lists count. Without
+ * a name, the lists are order.done, order.failed and order.final_statuses. */
+struct lists_change {
+    struct trace_topic before, after;
+};
+
 struct trace_settings {
     struct trace_topic *topics; /* of all roles, in the order of the file */
     size_t topic_count;

@@ -58,5 +58,8 @@ int trace_section_check(const struct config *cfg, struct err *e);
 /* Appends the section as YAML for load_file; nothing if it has no topics. */
 void trace_section_print(const struct trace_settings *s, struct strbuf *out);
 
+/* Appends "[a, b]". */
+void trace_section_print_list(const struct trace_names *list, struct strbuf *out);
+
 /* Appends all keys, for --help all. */
 void trace_section_help(struct strbuf *out);

@@ -335,6 +335,7 @@ static int load_files(const struct command_line *cl, struct config *cfg, struct 
 {
     const char *file = config_file(cl);
 
+    cfg->file = file;
     cfg->named_file = cl->config_file;
     cfg->is_read_once =
         (file && !is_regular(file)) || (cl->properties_file && !is_regular(cl->properties_file));

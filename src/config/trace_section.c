@@ -350,7 +350,7 @@ int trace_section_check(const struct config *cfg, struct err *e)
 
 /* ---- Printing ---- */
 
-static void print_list(const struct trace_names *list, struct strbuf *out)
+void trace_section_print_list(const struct trace_names *list, struct strbuf *out)
 {
     strbuf_addc(out, '[');
     for (size_t i = 0; i < list->count; i++) {
@@ -376,7 +376,7 @@ static void print_topic(const struct trace_topic *t, struct strbuf *out)
         else if (k->type == VALUE_BOOL)
             strbuf_adds(out, flag_of(t, k) ? "true" : "false");
         else if (k->type == VALUE_LIST)
-            print_list(list_of(t, k), out);
+            trace_section_print_list(list_of(t, k), out);
         else
             yaml_string(out, text_of(t, k));
         strbuf_addc(out, '\n');

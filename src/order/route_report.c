@@ -87,8 +87,9 @@ void route_report_table(const struct route_table *t, struct strbuf *out)
     }
     for (enum ending e = 0; e < ENDING_COUNT; e++)
         if (count_rest(t, shown, e) > 0)
-            strbuf_addf(out, "%*" PRId64 "  %-6s  %*s  (rarer routes)\n", digits,
-                        count_rest(t, shown, e), ending_name(e), width, "");
+            strbuf_addf(out, "%*" PRId64 "  %-6s  %*s  (%s)\n", digits, count_rest(t, shown, e),
+                        ending_name(e), width, "",
+                        e == ENDING_CLOSED ? "by hand, on any route" : "rarer routes");
 }
 
 void route_report_advice(const struct route_table *t, const char *monitor, struct strbuf *out)

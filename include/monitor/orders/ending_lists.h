@@ -5,12 +5,6 @@
 /* Changes the settings that say how orders end, and lets the catalog judge its statuses by them.
  * The settings themselves stay as they are. Pure. */
 
-/* Only `name`, `sets_status` and the lists count. Without a name, the lists are order.done,
- * order.failed and order.final_statuses. */
-struct lists_change {
-    struct trace_topic before, after;
-};
-
 struct ending_lists {
     struct catalog *catalog; /* set by the caller; the rest begins zeroed */
     ARRAY(struct lists_change) changes;

@@ -69,6 +69,12 @@ static inline bool status_is_on_routes(const struct status *status)
     return status->step || status->kind == STATUS_IS_SILENT;
 }
 
+/* An order without a status is open. */
+static inline enum ending status_ending(const struct status *status)
+{
+    return status ? status->ending : ENDING_OPEN;
+}
+
 /* Returns 0 for NULL. */
 static inline int status_number(const struct status *status)
 {

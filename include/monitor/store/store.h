@@ -20,6 +20,7 @@ struct store_options {
     const char *const *sources; /* the paths or patterns of the journals, as they were given */
     int source_count;
     const char *final_statuses, *overdue_after; /* of order.*; not NULL */
+    const char *done, *failed;                  /* of order.*; may be NULL */
     const struct trace_settings *trace;         /* may be NULL */
     const struct field_list *fields;            /* not NULL */
     int64_t since_ms; /* leave out older lines, which needs a temporary store; 0: none */

@@ -135,7 +135,7 @@ struct store {
     int64_t now_ms, taken_ms, good_for_ms;
     bool was_complete;
     bool was_overtaken; /* a question has found that another program is building the store again */
-    struct db_function functions[3];
+    struct db_function functions[4];
     struct line_file *reader; /* of the line that was read last */
     int64_t reader_file, reader_offset;
 };
@@ -328,6 +328,7 @@ enum tally_kind {
     TALLY_WAITS,    /* in the status a for c ms, and then in b */
     TALLY_PAIRS,    /* orders that have reached the step a, and b after it or as well if a is b */
     TALLY_ARRIVALS, /* new orders in the period a */
+    TALLY_ROUTES,   /* orders with the story_route_key a, which are in the status b */
     TALLY_MOVING,   /* orders with more than one event */
 };
 #define TALLY_UNIT 10000.0 /* of a currency; sums of whole numbers can be taken back exactly */
@@ -344,7 +345,7 @@ void store_take_inbox(struct store *s, enum store_scope scope);
 /* Packs the numbers of the orders of which a record waits for the service. */
 void store_services_pack_waiting(struct store *s, const char *service, struct strbuf *out);
 
-/* Adds the functions numbers_in, status_name, status_is_open and status_deadline to SQL. */
+/* Adds the functions numbers_in, status_name, status_is_open, status_ending and status_deadline to SQL. */
 void store_list_add_functions(struct store *s);
 void store_list(void *self, const struct list_query *q, struct order_list *out);
 

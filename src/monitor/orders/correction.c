@@ -75,8 +75,7 @@ static void set_needs(struct route_samples *samples)
 
         if (!is_named(sample))
             follow_named(sample, samples);
-        if (sample->need == SAMPLE_KEEPS &&
-            (sample->wanted > ENDING_FAILED || lacks_beginning(sample->sequence, &leads)))
+        if (sample->need == SAMPLE_KEEPS && lacks_beginning(sample->sequence, &leads))
             sample->need = SAMPLE_FOLLOWS;
     }
     hash_table_release(&leads);

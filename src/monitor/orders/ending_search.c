@@ -23,7 +23,8 @@ struct step {
     bool is_free;                /* a route has it, and the settings can change it */
     enum ending former, ending;
     const struct route_sample *claimed_by, *barred_by;
-    int64_t reached, go_on; /* orders */
+    const struct route_sample *opponent; /* of `barred_by`, with another ending; may be NULL */
+    int64_t reached, go_on;              /* orders */
 };
 
 struct solver {
@@ -102,6 +103,26 @@ static struct step *last_final_step(const struct solver *s)
     return NULL;
 }
 
+/* Returns the sample because of which this one could not end at a later step, or NULL. */
+static const struct route_sample *rival_of(const struct solver *s,
+                                           const struct route_sample *sample)
+{
+    for (size_t i = sample->story.facts.count; i-- > 0;) {
+        const struct fact *f = sample->story.facts.items[i];
+        const struct step *step = f->is_step && f->status ? step_of(s, f->status) : NULL;
+
+        if (!step)
+            continue;
+        if (!step->barred_by)
+            break;
+        if (step->barred_by->wanted != sample->wanted)
+            return step->barred_by;
+        if (step->opponent)
+            return step->opponent;
+    }
+    return NULL;
+}
+
 /* Lets the sample claim its last final step. Returns true if it bars that step instead. */
 static bool claim_or_bar(struct solver *s, const struct route_sample *sample)
 {
@@ -121,6 +142,8 @@ static bool claim_or_bar(struct solver *s, const struct route_sample *sample)
         if (last->ending == sample->wanted)
             return false;
     }
+    /* An order that has opened again cannot end here, because a later step was barred. */
+    last->opponent = story_is_final(&s->trial) ? last->claimed_by : rival_of(s, sample);
     last->barred_by = sample;
     last->ending = ENDING_OPEN;
     return true;
@@ -191,26 +214,6 @@ static bool take_back_needless(struct solver *s, bool also_claimed)
 }
 
 /* ---- the result ---- */
-
-/* Returns the sample because of which this one could not end at a later step, or NULL. */
-static const struct route_sample *rival_of(const struct solver *s,
-                                           const struct route_sample *sample)
-{
-    for (size_t i = sample->story.facts.count; i-- > 0;) {
-        const struct fact *f = sample->story.facts.items[i];
-        const struct step *step = f->is_step && f->status ? step_of(s, f->status) : NULL;
-
-        if (!step)
-            continue;
-        if (!step->barred_by)
-            break;
-        if (step->barred_by->wanted != sample->wanted)
-            return step->barred_by;
-        if (step->claimed_by && step->claimed_by->wanted != sample->wanted)
-            return step->claimed_by;
-    }
-    return NULL;
-}
 
 static void find_early_end(const struct solver *s, struct ending_plan *plan)
 {

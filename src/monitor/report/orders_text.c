@@ -110,7 +110,7 @@ static void add_never_left(const struct order_summary *r, int64_t now_ms, struct
             strbuf_addf(&last, "%s, ", s->label);
             are_most &= s->is_last;
         }
-        if (s->is_final && !status_is_listed(list, s->label))
+        if (s->is_final && s->ending != ENDING_CLOSED && !status_is_listed(list, s->label))
             strbuf_addf(&final, "%s, ", s->label);
     }
     if (last.len)

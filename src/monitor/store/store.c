@@ -44,6 +44,8 @@ struct store *store_new(const struct store_options *options)
     s->status.path = s->path;
     s->catalog.topics.settings = options->trace;
     s->catalog.statuses.final_statuses = options->final_statuses;
+    s->catalog.statuses.done = options->done;
+    s->catalog.statuses.failed = options->failed;
     s->catalog.statuses.overdue_after = options->overdue_after;
     s->catalog.fields = options->fields;
     s->answers.list = store_list;

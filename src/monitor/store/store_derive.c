@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/histogram.h"
+#include "monitor/orders/story_route.h"
 
 #define BATCH     200
 #define TOTAL_MAX 1e13 /* a larger total is no price, and would not fit into a sum */
@@ -100,6 +101,11 @@ static void tally_order(struct store *s, int64_t status, double total, const cha
     for (size_t i = 0; key.kind == TALLY_ORDERS && currency && i < 11 && currency[i]; i++)
         key.currency[i] = currency[i];
     tally(s, key, by, key.kind == TALLY_ORDERS ? llround(total * TALLY_UNIT) : 0);
+}
+
+static void tally_route(struct store *s, int64_t route, int64_t status, int by)
+{
+    tally(s, (struct tally_key){route, status, .kind = TALLY_ROUTES}, by, 0);
 }
 
 static void add_entry(struct strbuf *past, struct past_entry entry)
@@ -232,7 +238,7 @@ static const char *take_back(struct store *s, int64_t order)
 {
     struct db_rows rows = db_select(&s->db,
                                     "SELECT status NOTNULL, status, total, currency, past, names,"
-                                    " has_failures FROM order_rows WHERE n = ?",
+                                    " has_failures, route FROM order_rows WHERE n = ?",
                                     DB_INT(order));
     bool exists;
     int64_t status;
@@ -258,6 +264,8 @@ static const char *take_back(struct store *s, int64_t order)
         db_run(&s->db, "DELETE FROM unconfirmed WHERE order_n = ?", DB_INT(order));
         db_run(&s->db, "DELETE FROM overruled WHERE order_n = ?", DB_INT(order));
     }
+    if (exists)
+        tally_route(s, db_int(&rows), status, -1);
     return text ? text : "";
 }
 
@@ -265,19 +273,22 @@ static void save_order(struct store *s, int64_t order, struct strbuf *past, cons
 {
     const struct story *story = &s->story;
     int status = status_number(story->now.step);
+    int64_t route = story->exists ? (int64_t)story_route_key(story) : 0;
     bool has_failures = save_failures(s, order);
 
     strbuf_reset(past);
     write_past(story, past);
     tally_past(s, (const void *)strbuf_text(past), past->len / sizeof(struct past_entry), 1);
-    if (story->exists)
+    if (story->exists) {
         tally_order(s, status, story->total, story->currency, 1);
-    db_run(&s->db, "REPLACE INTO order_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        tally_route(s, route, status, 1);
+    }
+    db_run(&s->db, "REPLACE INTO order_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
            DB_INT(order), story->exists ? DB_INT(status) : DB_TEXT(NULL),
            DB_INT(story->now.since_ms), DB_INT(story_open_refusal(story) != NULL),
            DB_REAL(story->total), DB_TEXT(story->currency), DB_TEXT(story->id),
            DB_TEXT(story->customer), DB_INT(has_failures), DB_BLOB(past->data, past->len),
-           DB_TEXT(names));
+           DB_TEXT(names), DB_INT(route));
 }
 
 /* Returns what store_lines_story does. */

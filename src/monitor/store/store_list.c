@@ -38,6 +38,11 @@ static struct db_value status_is_open(void *self, int64_t status)
     return DB_INT(is_open(self, status));
 }
 
+static struct db_value status_ending_name(void *self, int64_t status)
+{
+    return DB_TEXT(ending_name(status_ending(step_of(self, status))));
+}
+
 /* An order that has had the status since before this time is overdue. */
 static struct db_value status_deadline(void *self, int64_t status)
 {
@@ -62,6 +67,7 @@ void store_list_add_functions(struct store *s)
     s->functions[0] = (struct db_function){"status_name", status_name, s};
     s->functions[1] = (struct db_function){"status_is_open", status_is_open, s};
     s->functions[2] = (struct db_function){"status_deadline", status_deadline, s};
+    s->functions[3] = (struct db_function){"status_ending", status_ending_name, s};
     for (size_t i = 0; i < sizeof(s->functions) / sizeof(*s->functions); i++)
         db_add_function(&s->db, &s->functions[i]);
     db_add_table(&s->db, "numbers_in", "n INT", list_numbers, NULL);

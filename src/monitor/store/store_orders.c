@@ -122,7 +122,7 @@ static void take_totals(const struct taking *t, enum tally_kind kind)
         r->statuses[c->row].orders += tally.count;
         r->orders += tally.count;
         r->done += is_final ? tally.count : 0;
-        r->endings[c->step ? c->step->ending : ENDING_OPEN] += tally.count;
+        r->endings[status_ending(c->step)] += tally.count;
         if (currency < 0)
             continue;
         r->statuses[c->row].value[currency] += (double)tally.amount / TALLY_UNIT;

@@ -4,7 +4,7 @@
 #include "monitor/store/store_internal.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 7
+#define SCHEMA_VERSION 8
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -64,7 +64,9 @@ static const char derived[] =
     /* `status` is NULL if the order does not exist, and 0 if it has no status yet. `past` is what
      * it has added to the tallies, and `names` are its rows in that table. */
     "CREATE TABLE order_rows (n INTEGER PRIMARY KEY, status INT, since_ms INT, is_refused INT,"
-    " total REAL, currency TEXT, id TEXT, customer TEXT, has_failures INT, past BLOB, names TEXT);"
+    " total REAL, currency TEXT, id TEXT, customer TEXT, has_failures INT, past BLOB, names TEXT,"
+    " route INT);"
+    "CREATE INDEX orders_by_route ON order_rows (route, since_ms);"
     "CREATE INDEX orders_by_status ON order_rows (status, since_ms);"
     "CREATE TABLE names (name TEXT COLLATE NOCASE, kind INT, order_n INT,"
     " PRIMARY KEY (name, kind, order_n)) WITHOUT ROWID;"

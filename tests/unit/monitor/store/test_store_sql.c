@@ -31,10 +31,11 @@ static const char *ask(const char *query)
 
 TEST(the_views_have_the_columns_that_the_manual_promises)
 {
-    assert_string_equal(ask("SELECT * FROM orders WHERE is_open"),
-                        "{\"id\":\"A\",\"status\":\"paid\",\"is_open\":1,\"is_overdue\":0,"
-                        "\"is_refused\":1,\"since\":\"2026-11-22T10:00:01.000Z\","
-                        "\"customer\":\"C1\",\"total\":10.5,\"currency\":\"EUR\"}\n");
+    assert_string_equal(
+        ask("SELECT * FROM orders WHERE is_open"),
+        "{\"id\":\"A\",\"status\":\"paid\",\"is_open\":1,\"is_overdue\":0,"
+        "\"is_refused\":1,\"since\":\"2026-11-22T10:00:01.000Z\","
+        "\"customer\":\"C1\",\"total\":10.5,\"currency\":\"EUR\",\"ending\":\"open\"}\n");
     assert_string_equal(ask("SELECT * FROM events WHERE outcome = 'assumed'"),
                         "{\"order_id\":\"B\",\"part\":null,\"status\":\"delivered\","
                         "\"time\":\"2026-11-22T10:00:03.000Z\",\"topic\":\"orders\","

@@ -1,0 +1,212 @@
+/* --routes shows how the orders end. --ending and --confirm write the owner's answer into the
+ * settings file, which stays the only place that says so. */
+
+#include "endings.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/standard.h"
+#include "base/stop.h"
+#include "base/utf8.h"
+#include "config/ending_settings.h"
+#include "monitor/report/report.h"
+#include "monitor/store/store_routes.h"
+#include "monitor/text/format.h"
+#include "order/route_report.h"
+
+#define NEEDS_TRACE "needs the settings of the trace, as in -c trace.yaml"
+
+/* ---- the table ---- */
+
+/* "./bin/monitor -c trace.yaml". A trace can be read without its settings, but not corrected. */
+static void add_invocation(const struct monitor *m, struct strbuf *out)
+{
+    const struct answers *a = store_answers(m->store);
+
+    inbox_add_command(&a->inbox, "monitor", "", out);
+    strbuf_cut(out, out->len - 1);
+    if (a->is_traced && !config_is_trace(m->cfg) && !m->cfg->named_file)
+        strbuf_adds(out, " -c FILE");
+}
+
+void endings_show(struct monitor *m, struct strbuf *out)
+{
+    LOCAL_STRBUF text = {0};
+    struct json_writer w = json_writer_on(&text);
+    struct route_table table;
+
+    store_routes(m->store, &table);
+    if (m->options->json) {
+        json_begin_object(&w, NULL);
+        route_report_json(&table, SIZE_MAX, &w);
+        json_end_object(&w);
+        report_add_line(out, &text);
+    } else if (table.rows.count == 0) {
+        strbuf_adds(out, "There are no orders yet.\n");
+    } else {
+        add_invocation(m, &text);
+        route_report_table(&table, out);
+        strbuf_addc(out, '\n');
+        route_report_advice(&table, text.data, out);
+    }
+    route_table_release(&table);
+}
+
+/* ---- the owner's answer ---- */
+
+/* An id may have an = of its own. Returns its length, or 0 if the text is not ORDER=ENDING. */
+static size_t read_wish(const char *text, enum ending *ending)
+{
+    const char *equals = strrchr(text, '=');
+
+    for (*ending = ENDING_OPEN; equals && *ending <= ENDING_FAILED; ++*ending)
+        if (strcasecmp(equals + 1, ending_name(*ending)) == 0)
+            return (size_t)(equals - text);
+    return 0;
+}
+
+int endings_check(const struct options *o, struct err *e)
+{
+    enum ending ending;
+
+    for (int i = 0; i < o->endings.count; i++)
+        if (read_wish(o->endings.items[i], &ending) == 0)
+            return err_set(e, ERR_USAGE,
+                           "--ending %s: expected ORDER=done, ORDER=failed or ORDER=open",
+                           o->endings.items[i]);
+    if (o->endings.count && o->since)
+        return err_set(e, ERR_USAGE, "--ending applies to all history, so it takes no --since");
+    if ((o->routes || o->endings.count || o->confirm) && (o->dismiss || o->reopen))
+        return err_set(e, ERR_USAGE, "--dismiss and --reopen need a command of their own");
+    if (o->force && !o->endings.count)
+        return err_set(e, ERR_USAGE, "--force needs --ending");
+    return 0;
+}
+
+static void add_restarts(const struct config *cfg, struct strbuf *out)
+{
+    strbuf_adds(out, "Restart each screen or page of the monitor that is running.\n");
+    if (config_is_trace(cfg))
+        strbuf_adds(out, "The tracker needs a restart only if a monitor reads its journal without "
+                         "these settings.\n");
+}
+
+static void add_moved(const struct correction *c, struct strbuf *out)
+{
+    int64_t orders = 0;
+
+    ARRAY_EACH (row, &c->moved.rows)
+        orders += (*row)->orders;
+    strbuf_addf(out, "\n%s %s ending:\n", format_count(orders).text,
+                orders == 1 ? "order has changed its" : "orders have changed their");
+    route_report_table(&c->moved, out);
+    if (c->moves_others)
+        strbuf_adds(out, "Check these rows: some have changed only because no list of statuses can "
+                         "tell them from yours.\n");
+    strbuf_addc(out, '\n');
+}
+
+/* Only the comments that discovery has written know which topics it has left out. */
+static void add_left_out(const char *path, struct strbuf *out)
+{
+    LOCAL_STRBUF text = {0};
+    char *rest = NULL;
+
+    if (strbuf_add_file(&text, path, CONFIG_FILE_LARGEST, "settings", NULL) < 0)
+        return;
+    utf8_from_marked(&text, true);
+    rest = strstr(strbuf_text(&text), "\n# Left out");
+    for (char *line; rest && (line = strtok_r(rest, "\r\n", &rest)) && *line == '#';) {
+        strbuf_addc(out, ' ');
+        printable_add(out, line + 1, strlen(line + 1), SIZE_MAX);
+        strbuf_addc(out, '\n');
+    }
+}
+
+static int refuse(const struct config *cfg, struct correction *c, struct err *e)
+{
+    if (c->lacks_step && config_is_trace(cfg)) {
+        strbuf_adds(&c->refusal,
+                    "A topic may be missing from trace.topics, or may need another status_path.\n");
+        if (!cfg->is_read_once)
+            add_left_out(cfg->file, &c->refusal);
+    }
+    fputs(c->refusal.data, stderr);
+    return err_set(e, ERR_RUNTIME, "--ending: nothing was changed");
+}
+
+static int save(const struct monitor *m, const struct correction *c, struct strbuf *out,
+                struct err *e)
+{
+    const struct config *cfg = m->cfg;
+    const struct ending_settings change = {c->lists.changes.items, c->lists.changes.count,
+                                           m->options->confirm && cfg->trace.has_guessed_endings};
+
+    if (change.count == 0)
+        strbuf_adds(out, "These orders have these endings already.\n");
+    if (change.count == 0 && !change.confirms)
+        return 0;
+    if (ending_settings_save(cfg, &change, e) < 0) {
+        strbuf_adds(out,
+                    "Put these lines into the settings yourself, in place of the same keys:\n");
+        ending_settings_print(&change, out);
+        standard_print(out, e);
+        return -1;
+    }
+    if (change.count > 0) {
+        strbuf_addf(out, "%s now has:\n", cfg->file);
+        ending_settings_print(&(struct ending_settings){change.lists, change.count, false}, out);
+        add_moved(c, out);
+    }
+    strbuf_adds(out, change.confirms ? "The endings are confirmed.\n" : "");
+    add_restarts(cfg, out);
+    if (cfg->trace.has_guessed_endings && !change.confirms) {
+        strbuf_adds(out, "When all rows of --routes are right:  ");
+        add_invocation(m, out);
+        strbuf_adds(out, " --confirm\n");
+    }
+    return 0;
+}
+
+int endings_correct(struct monitor *m, struct strbuf *out, struct err *e)
+{
+    const struct arg_list *given = &m->options->endings;
+    struct correction c = {.wish_count = (size_t)given->count, .is_forced = m->options->force};
+    struct arena arena = {0};
+    struct ending_wish *wishes;
+    int rc = 0;
+
+    if (store_answers(m->store)->is_traced && !config_is_trace(m->cfg))
+        return err_set(e, ERR_USAGE, "--ending " NEEDS_TRACE);
+    c.wishes = wishes = arena_alloc(&arena, c.wish_count * sizeof(*wishes));
+    for (int i = 0; i < given->count; i++)
+        wishes[i].id =
+            arena_strndup(&arena, given->items[i], read_wish(given->items[i], &wishes[i].ending));
+    store_routes_correct(m->store, &c);
+    if (!store_must_recover(m->store) && stop_count() == 0)
+        rc = c.refusal.len > 0 ? refuse(m->cfg, &c, e) : save(m, &c, out, e);
+    correction_release(&c);
+    arena_release(&arena);
+    return rc;
+}
+
+int endings_confirm(const struct config *cfg, struct err *e)
+{
+    LOCAL_STRBUF out = {0};
+
+    if (!config_is_trace(cfg))
+        return err_set(e, ERR_USAGE, "--confirm " NEEDS_TRACE "; other settings have no guesses");
+    if (!cfg->trace.has_guessed_endings) {
+        strbuf_adds(&out, "The endings are confirmed already.\n");
+        return standard_print(&out, e);
+    }
+    if (ending_settings_save(cfg, &(struct ending_settings){.confirms = true}, e) < 0)
+        return err_wrap(e, "remove \"endings: guessed\" yourself");
+    strbuf_addf(&out, "The endings are confirmed: %s no longer has \"endings: guessed\".\n",
+                cfg->file);
+    add_restarts(cfg, &out);
+    return standard_print(&out, e);
+}

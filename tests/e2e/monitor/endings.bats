@@ -1,0 +1,150 @@
+#!/usr/bin/env bats
+# How orders end: monitor --routes, --ending and --confirm, and what they do to the settings file. Without Kafka.
+
+# bats and the helpers set the variables that shellcheck reports as unset.
+# shellcheck disable=SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+
+# lines TYPE: reads "ID TOPIC:STATUS ..." for each order, and prints the lines of a journal.
+lines() {
+  awk -v type="$1" '{
+    for (i = 2; i <= NF; i++) {
+      split($i, step, ":")
+      printf "{\"timestamp\":\"2026-12-23T08:%02d:00.000Z\",\"event_type\":\"%s\",\"kafka_topic\":\"%s\",", n++, type, step[1]
+      printf "\"kafka_partition\":0,\"kafka_offset\":%d,\"deserialized\":true,", offset[step[1]]++
+      printf "%s\"order_id\":\"%s\",\"order_status\":\"%s\"}\n", type ~ /trace/ ? "" : "\"outcome\":\"processed\",", $1, step[2]
+    }
+  }'
+}
+
+setup() {
+  cd "$BATS_TEST_TMPDIR" || return
+  export TZ=UTC MONITOR_NOW=1798027200000 PATH=$ROOT/bin:$PATH # 2026-12-23 12:00:00
+  lines trace.record >trace.events <<'END'
+1 orders:created stock:reserved orders:approved
+2 orders:created stock:reserved orders:approved
+3 orders:created stock:reserved orders:approved
+4 orders:created stock:depleted
+5 orders:created stock:depleted
+a=b orders:created stock:reserved
+END
+  cat >trace.yaml <<'END'
+# Café 😀
+trace:
+  endings: guessed  # until somebody has looked
+  topics:
+    orders: {done: [approved]}
+    stock:
+      done: [depleted]  # 2 of 2 orders stop here
+
+# Left out, because they are empty: returns
+END
+  cp trace.yaml before
+  sed 's/done: \[depleted\]\(.*\)/done: []\1\n      failed: [depleted]/' before >after
+}
+
+ask() {
+  monitor -c trace.yaml "$@"
+}
+
+@test "the owner sees the routes, corrects one, and confirms them" {
+  diff - <(ask --routes) <<'END'
+orders  ending  examples  route
+     3  done    1 2 3     created > reserved > approved
+     2  done    4 5       created > depleted
+     1  open    'a=b'     created > reserved
+
+These endings are guesses. Look the examples up in your shop.
+If a row is wrong:  monitor -c trace.yaml --ending ORDER=done, =failed or =open
+If all are right:   monitor -c trace.yaml --confirm
+END
+  run -0 ask --ending 5=failed --ending a=b=open
+  [[ $output == *'failed: [depleted]'*'2 orders have changed their ending'*Restart* ]]
+  cmp trace.yaml after
+  ask --routes --json | jq -e '(.is_confirmed | not) and (.routes[1] | [.orders, .ending, .examples, .steps[1].topic]) ==
+    [2, "failed", ["4", "5"], "stock"]'
+  ask --orders --json | jq -e '[.done, .endings.done, .endings.failed, .endings.open] == [5, 3, 2, 1]'
+  ask --sql "SELECT ending FROM orders WHERE id = '4'" | grep -x failed
+  ask --metrics | grep -Fx 'order_tracker_finished_orders{ending="failed"} 2'
+  ask --ending 4=failed | grep already
+  ask --confirm
+  grep -v endings after | cmp - trace.yaml
+  ask --confirm | grep already
+}
+
+@test "until they are confirmed, the endings are called guesses, without an alarm" {
+  views() { ask --orders && ask --overdue && ask --once --size 120x42; }
+  [ "$(views 2>&1 | grep -c 'are guesses')" = 3 ]
+  verdict=$(ask --check || :)
+  ask --confirm
+  [ "$(views 2>&1 | grep -c guess)" = 0 ]
+  [ "$(ask --check)" = "$verdict" ]
+}
+
+@test "a correction that is refused says why, and changes nothing" {
+  run -1 ask --ending a=b=done --confirm
+  [[ $output == *'3 of its 4 orders go on'*--force* ]]
+  run -1 ask --ending 4=done --ending 5=failed --force
+  [[ $output == *'done    4  created > depleted'*'failed  5  created > depleted'*'they are empty: returns'* ]]
+  run -1 ask --ending 4=failed --ending 44=failed
+  [[ $output == *'44: No order has this id'* ]]
+  for wrong in '--ending 4' '--ending =done' '--ending 4=closed' --force '--routes --confirm' '--ending 4=open --since 1h'; do
+    # shellcheck disable=SC2086
+    run -2 ask $wrong
+  done
+  run -2 monitor trace.events --ending 4=failed
+  cmp trace.yaml before
+  ask --ending a=b=done --force | grep '1 order has changed'
+}
+
+@test "an order that was closed by hand is on no route" {
+  ask --close --order a=b --note 'picked up'
+  ask --routes | grep -E '^ +1  closed +\(by hand'
+  run -1 ask --ending a=b=done --force
+  [[ $output == *--unclose* ]]
+}
+
+@test "the settings keep their encoding, line ends, mode, owner and link" {
+  as_on_windows() { sed '1s/^/\xef\xbb\xbf/; s/$/\r/' "$1" | iconv -f UTF-8 -t "$encoding"; }
+  mkdir etc && ln -sf etc/real.yaml trace.yaml
+  for encoding in UTF-8 UTF-16LE UTF-32BE; do
+    as_on_windows before >etc/real.yaml
+    chmod 640 etc/real.yaml
+    [ "$UID" != 0 ] || chown 1:2 etc/real.yaml
+    rights=$(stat -c %a:%u:%g etc/real.yaml)
+    ask --ending 4=failed
+    as_on_windows after | cmp - etc/real.yaml
+    [ "$(stat -c %a:%u:%g etc/*)" = "$rights" ]
+  done
+}
+
+@test "if the settings cannot be written, the lines are printed, and no password with them" {
+  echo '{kafka: {properties: {sasl.password: hush}}, trace: {topics: {orders: &same {done: [approved]}, stock: *same}}}' >alias.yaml
+  run -1 monitor -c alias.yaml --ending 4=failed
+  [[ $output == *$'    stock:\n      failed: [depleted]\n'*'alias.yaml was not changed: an alias'* && $output != *hush* ]]
+  run -1 monitor -c <(cat before) --ending 4=failed
+  [[ $output == *'failed: [depleted]'*'no regular file'* ]]
+  run -1 bash -c 'trap "" XFSZ; ulimit -f 0; monitor -c trace.yaml --confirm'
+  [[ $output == *yourself*'too large'* ]]
+  cat trace.yaml* | cmp - before
+}
+
+@test "two corrections at once both stay in the file" {
+  ask --ending 4=failed &
+  ask --ending 1=failed
+  wait $!
+  ask --orders --json | jq -e '.endings.failed == 5'
+}
+
+@test "a tracker's endings go into the section order" {
+  printf '%s\n' '1 s:new s:shipped' '2 s:new s:completed' '3 s:new s:cancelled' | lines message.received >tracker.events
+  run -1 monitor --ending 1=done
+  [[ $output == *$'order:\n  done: [shipped]'*'no settings file'* ]]
+  cp "$ROOT/config.yaml.example" config.yaml
+  ORDER_DONE=sent run -1 monitor --ending 1=done
+  [[ $output == *ORDER_DONE* ]]
+  monitor --ending 1=done --ending 2=open
+  monitor --routes --json | jq -e '.is_confirmed and [.routes[].ending] == ["done", "open", "failed"]'
+}

@@ -1,0 +1,399 @@
+/* Each correction takes the whole way: from the store into a settings file, and from that file into
+ * a new store. */
+
+#include "monitor/orders/correction.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/disk.h"
+#include "base/rng.h"
+#include "config/ending_settings.h"
+#include "monitor/store/store_routes.h"
+#include "order/route_report.h"
+#include "support/test.h"
+#include "support/traced_shop.h"
+
+static struct config cfg;
+static char path[256];
+static struct strbuf said;
+
+static int begin(void **state)
+{
+    snprintf(path, sizeof(path), "%s/settings-XXXXXX",
+             getenv("TMPDIR") ? getenv("TMPDIR") : "/tmp");
+    assert_int_equal(close(mkstemp(path)), 0);
+    return shop_begin(state);
+}
+
+static int end(void **state)
+{
+    shop_end(state);
+    config_release(&cfg);
+    strbuf_release(&said);
+    return unlink(path);
+}
+
+EACH_TEST(begin, end)
+
+/* Writes the orders NAME0, NAME1 and so on. A route is "o:created p:paid", with topic and status. */
+static void orders(char name, int count, const char *route)
+{
+    for (int i = 0; i < count; i++) {
+        char status[50], topic;
+        int used;
+
+        for (const char *at = route; sscanf(at, " %c:%49s%n", &topic, status, &used) == 2;
+             at += used) {
+            RECORD(topic == 'o'   ? "o"
+                   : topic == 'p' ? "p"
+                   : topic == 's' ? "s"
+                                  : "m",
+                   format_text("%c%d", name, i).text, status);
+            shop.now_ms += SECONDS(3);
+        }
+    }
+}
+
+static void reload(void)
+{
+    LOCAL_STRBUF lines = {0};
+
+    config_release(&cfg);
+    config_init(&cfg);
+    assert_int_equal(load_file(&cfg, path, NULL), 0);
+    cfg.file = path;
+    strbuf_adds(&lines, strbuf_text(&shop.journal));
+    shop_read(lines.data, &(struct store_options){.trace = &cfg.trace,
+                                                  .done = cfg.order.done,
+                                                  .failed = cfg.order.failed,
+                                                  .final_statuses = cfg.order.final_statuses});
+    stored_journal_take(&shop.stored, shop.now_ms);
+}
+
+static void settings(const char *topics)
+{
+    LOCAL_STRBUF text = {0};
+
+    strbuf_addf(&text, "trace: {topics: {%s}}", topics);
+    assert_int_equal(disk_replace(path, &text, 0600), 0);
+    reload();
+}
+
+/* Returns the topics of the settings file, or the refusal. */
+static const char *grant(const struct ending_wish *wishes, size_t count, bool is_forced)
+{
+    struct correction c = {wishes, count, .is_forced = is_forced};
+    bool is_refused;
+
+    store_routes_correct(shop.stored.store, &c);
+    is_refused = c.refusal.len > 0;
+    strbuf_reset(&said);
+    strbuf_adds(&said, strbuf_text(&c.refusal));
+    if (!is_refused)
+        assert_int_equal(
+            ending_settings_save(
+                &cfg,
+                &(struct ending_settings){c.lists.changes.items, c.lists.changes.count, false},
+                &(struct err){0}),
+            0);
+    correction_release(&c);
+    if (is_refused)
+        return said.data;
+    reload();
+    assert_int_equal(strbuf_add_file(&said, path, 10000, "", NULL), 0);
+    strbuf_cut(&said, said.len - strlen("}}"));
+    return said.data + strlen("trace: {topics: {");
+}
+
+#define WISHES(...)                      \
+    (struct ending_wish[]){__VA_ARGS__}, \
+        sizeof((struct ending_wish[]){__VA_ARGS__}) / sizeof(struct ending_wish)
+#define CORRECT(...) grant(WISHES(__VA_ARGS__), false)
+#define FORCE(...)   grant(WISHES(__VA_ARGS__), true)
+
+static enum ending ending_of(const char *id)
+{
+    struct search found;
+    enum ending ending;
+
+    store_search(shop.stored.store, id, 0, &found);
+    assert_int_equal(found.orders.count, 1);
+    ending = story_ending(found.orders.items);
+    search_release(&found);
+    return ending;
+}
+
+static const char *table(void)
+{
+    struct route_table t;
+
+    stored_journal_take(&shop.stored, shop.now_ms);
+    store_routes(shop.stored.store, &t);
+    strbuf_reset(&said);
+    route_report_table(&t, &said);
+    route_table_release(&t);
+    return said.data;
+}
+
+TEST(a_row_is_a_set_of_steps_in_its_most_common_sequence_with_the_oldest_orders)
+{
+    orders('A', 1, "o:created s:OK p:ok o:delivered");
+    orders('B', 3, "o:CREATED m:sent p:ok o:address.changed s:OK o:delivered");
+    orders('C', 2, "o:created o:delivered o:refunded");
+    orders('D', 1, "o:created o:refunded o:delivered");
+    settings("o: {}, p: {}, s: {}, m: {sets_status: false}");
+    assert_string_equal(table(), "orders  ending  examples  route\n"
+                                 "     4  done    A0 B0 B1  created > ok (p) > ok (s) > delivered\n"
+                                 "     2  failed  C0 C1     created > delivered > refunded\n"
+                                 "     1  done    D0        created > refunded > delivered\n");
+    orders('D', 1, "m:bounced");
+    assert_has(table(), "     3  done    B0 B1 B2  created > [sent] > ok (p)");
+    assert_has(table(), "     1  done    D0        created > refunded > delivered > [bounced]\n");
+    assert_lacks(table(), "refunded > delivered\n");
+}
+
+TEST(rare_routes_are_summed_up_also_beyond_the_samples)
+{
+    for (int i = 0; i < 1100; i++)
+        RECORD("o", format_text("%d", i).text, format_text("s%d", i).text);
+    settings("o: {}");
+    assert_has(table(), "  1080  open              (rarer routes)\n");
+    assert_has(CORRECT({"7", ENDING_DONE}), "status_path is probably wrong");
+}
+
+TEST(done_and_failed_add_to_the_known_words_and_final_replaces_them)
+{
+    orders('A', 1, "o:approved");
+    orders('B', 1, "o:cancelled");
+    orders('C', 1, "o:completed");
+    orders('D', 1, "p:cancelled");
+    orders('E', 1, "p:PaymentFailed");
+    orders('F', 1, "p:completed");
+    settings("o: {done: [approved], failed: [completed]}, p: {final: [payment failed, completed]}");
+    assert_int_equal(ending_of("A0"), ENDING_DONE);
+    assert_int_equal(ending_of("B0"), ENDING_FAILED);
+    assert_int_equal(ending_of("D0"), ENDING_OPEN);
+    assert_int_equal(ending_of("E0"), ENDING_FAILED);
+    assert_has(shop_headline("C0"), "Failed: completed (failed)");
+    assert_has(shop_headline("F0"), "Done: completed 3 s");
+}
+
+TEST(without_settings_the_journal_says_how_orders_end)
+{
+    static const char *const good[] = {"paid, in full"}, *const bad[] = {"depleted"};
+
+    SHOP_TOPICS({.name = "o",
+                 .done = good,
+                 .done_count = 1,
+                 .failed = bad,
+                 .failed_count = 1,
+                 .has_guessed_endings = true});
+    orders('A', 3, "o:PAID_IN_FULL");
+    orders('B', 2, "o:depleted");
+    orders('C', 1, "o:paid");
+    assert_memory_equal(shop_take()->order_summary->endings, ((int64_t[]){1, 3, 2}),
+                        3 * sizeof(int64_t));
+    assert_true(shop_take()->order_summary->has_guessed_endings);
+    settings("o: {}");
+    assert_false(shop_take()->order_summary->has_guessed_endings);
+}
+
+TEST(a_status_moves_between_the_lists)
+{
+    orders('A', 5, "o:created s:fulfilled");
+    orders('B', 2, "o:created s:Depleted");
+    settings("o: {}, s: {done: [depleted, unseen]}");
+    assert_string_equal(CORRECT({"B0", ENDING_FAILED}),
+                        "o: {}, s: {done: [unseen], failed: [Depleted]}");
+    assert_string_equal(CORRECT({"B1", ENDING_OPEN}), "o: {}, s: {done: [unseen], failed: []}");
+}
+
+TEST(a_known_word_can_stop_being_final_and_the_other_routes_keep_their_endings)
+{
+    orders('A', 5, "o:created p:completed s:shipped");
+    orders('B', 2, "o:created p:completed");
+    orders('C', 2, "o:created p:declined");
+    settings("o: {}, p: {}, s: {}");
+    assert_string_equal(CORRECT({"B0", ENDING_OPEN}),
+                        "o: {}, p: {failed: [declined], final: [delivered, cancelled, canceled, "
+                        "rejected, refunded]}, s: {done: [shipped]}");
+}
+
+TEST(a_step_from_which_most_orders_go_on_becomes_final_only_by_force)
+{
+    orders('A', 5, "o:created p:paid s:delivered");
+    orders('B', 1, "o:created p:paid");
+    settings("o: {}, p: {}, s: {}");
+    assert_has(CORRECT({"B0", ENDING_DONE}), "\"paid (p)\" would become final, but 5 of its 6");
+    assert_int_equal(ending_of("B0"), ENDING_OPEN);
+    assert_string_equal(FORCE({"B0", ENDING_DONE}), "o: {}, p: {done: [paid]}, s: {}");
+}
+
+TEST(the_row_that_keeps_the_last_step_from_being_final_is_named)
+{
+    orders('A', 5, "o:created p:paid s:shipped");
+    orders('B', 1, "o:created s:shipped");
+    settings("o: {}, p: {}, s: {}");
+    assert_has(CORRECT({"A0", ENDING_DONE}), "  open    B0  created > shipped\n");
+    assert_string_equal(CORRECT({"A0", ENDING_DONE}, {"B0", ENDING_DONE}),
+                        "o: {}, p: {}, s: {done: [shipped]}");
+}
+
+TEST(orders_whose_beginning_is_gone_follow_the_whole_ones)
+{
+    orders('B', 1, "s:shipped");
+    orders('A', 5, "o:created p:paid s:shipped");
+    settings("o: {}, p: {}, s: {}");
+    assert_string_equal(CORRECT({"A0", ENDING_DONE}), "o: {}, p: {}, s: {done: [shipped]}");
+}
+
+TEST(only_the_silent_topic_that_tells_two_endings_apart_sets_the_status_again)
+{
+    orders('A', 5, "o:created s:booked m:sent");
+    orders('B', 2, "o:created s:full m:sent");
+    settings("o: {}, s: {sets_status: false}, m: {sets_status: false}");
+    assert_string_equal(
+        CORRECT({"A0", ENDING_DONE}, {"B0", ENDING_FAILED}),
+        "o: {}, s: {sets_status: true, done: [booked], failed: [full]}, m: {sets_status: false}");
+}
+
+TEST(two_routes_that_no_list_tells_apart_are_named)
+{
+    orders('A', 5, "o:created o:paid o:over");
+    orders('B', 2, "o:created o:over");
+    settings("o: {}");
+    assert_string_equal(FORCE({"A3", ENDING_DONE}, {"B1", ENDING_FAILED}),
+                        "No list of statuses can tell these two routes apart:\n"
+                        "  done    A3  created > paid > over\n"
+                        "  failed  B1  created > over\n");
+    assert_has(FORCE({"A0", ENDING_DONE}, {"A1", ENDING_OPEN}), "  open    A1  ");
+    assert_string_equal(CORRECT({"A0", ENDING_DONE}), "o: {done: [over]}");
+}
+
+TEST(a_topic_that_has_left_the_settings_is_not_added_again)
+{
+    orders('A', 1, "o:created s:delivered");
+    settings("o: {}");
+    assert_has(FORCE({"A0", ENDING_OPEN}), "No status on a topic of these settings");
+}
+
+/* ---- random flows ---- */
+
+#define ROUTES 6
+#define STEPS  8
+
+static const char *const steps[STEPS] = {"o:booked", "o:cancelled", "p:completed", "p:held",
+                                         "s:sent",   "s:returned",  "m:good",      "m:bad"};
+
+struct flow {
+    int count;
+    int routes[ROUTES][STEPS + 1]; /* after o:created; each ends with -1 */
+    enum ending truth[ROUTES];
+};
+
+/* The rule of the manual, written a second time. The digits of `lists` in base 3 are the endings of
+ * the steps. */
+static enum ending ending_by(const int *route, int lists)
+{
+    enum ending ending = ENDING_OPEN;
+    char topic = 'o';
+
+    for (int i = -1; i < 0 || route[i] >= 0; i++) {
+        int digit = lists;
+
+        for (int k = 0; i >= 0 && k <= route[i]; k++)
+            digit /= 3;
+        if (i >= 0 && digit % 3 == ENDING_OPEN && ending != ENDING_OPEN &&
+            *steps[route[i]] != topic)
+            continue;
+        ending = (enum ending)(digit % 3);
+        topic = i < 0 ? 'o' : *steps[route[i]];
+    }
+    return ending;
+}
+
+#define ALL_LISTS 19683 /* 3 to the power of STEPS + 1 */
+
+static bool has_solution(const struct flow *f)
+{
+    for (int lists = 0; lists < ALL_LISTS; lists++) {
+        int right = 0;
+
+        while (right < f->count && ending_by(f->routes[right], lists) == f->truth[right])
+            right++;
+        if (right == f->count)
+            return true;
+    }
+    return false;
+}
+
+static struct flow write_flow(struct rng *rng)
+{
+    struct flow f = {.count = 2 + (int)rng_range(rng, 0, ROUTES - 2)};
+
+    for (int r = 0; r < f.count; r++) {
+        LOCAL_STRBUF text = {0};
+        int length = (int)rng_range(rng, 0, 4);
+
+        strbuf_adds(&text, "o:created");
+        for (int i = 0; i < length; i++) {
+            do
+                f.routes[r][i] = (int)rng_range(rng, 0, STEPS - 1);
+            while (strstr(text.data, steps[f.routes[r][i]]));
+            strbuf_addf(&text, " %s", steps[f.routes[r][i]]);
+        }
+        f.routes[r][length] = -1;
+        f.truth[r] = (enum ending)rng_range(rng, 0, 2);
+        orders((char)('A' + r), 2, text.data);
+    }
+    return f;
+}
+
+/* Returns true if the correction was made. */
+static bool try_flow(struct rng *rng)
+{
+    static const char *const guesses[] = {
+        "o: {}, p: {}, s: {}, m: {}",
+        "o: {done: [booked]}, p: {final: []}, s: {failed: sent}, m: {sets_status: false}",
+        "o: {final: [created]}, p: {sets_status: false}, s: {final: [returned]}, m: {sets_status: "
+        "false}"};
+    static const char *const ids[ROUTES] = {"A0", "B0", "C0", "D0", "E0", "F0"};
+    struct flow f = write_flow(rng);
+    struct ending_wish wishes[ROUTES];
+    char one[10], other[10];
+    const char *answer;
+
+    settings(guesses[rng_range(rng, 0, 2)]);
+    for (int r = 0; r < f.count; r++)
+        wishes[r] = (struct ending_wish){ids[r], f.truth[r]};
+    answer = grant(wishes, (size_t)f.count, true);
+    if (*answer != 'o') {
+        assert_false(has_solution(&f));
+        assert_has(answer, "these two routes");
+        assert_int_equal(sscanf(answer, "%*[^\n] %*s %9s %*[^\n] %*s %9s", one, other), 2);
+        assert_int_not_equal(f.truth[*one - 'A'], f.truth[*other - 'A']);
+        return false;
+    }
+    for (int i = 0; i < 2 * f.count; i++)
+        assert_int_equal(ending_of(format_text("%c%d", 'A' + i / 2, i % 2).text), f.truth[i / 2]);
+    return true;
+}
+
+TEST(in_random_flows_every_order_gets_its_ending_unless_no_lists_can_give_it)
+{
+    int flows = getenv("FLOWS") ? atoi(getenv("FLOWS")) : 200;
+    int corrected = 0;
+    struct rng rng;
+
+    rng_seed(&rng, 1);
+    for (int i = 0; i < flows; i++) {
+        corrected += try_flow(&rng);
+        shop_end(state);
+        shop_begin(state);
+    }
+    print_message("%d of %d flows were corrected\n", corrected, flows);
+    assert_in_range(corrected, flows / 4, flows * 9 / 10);
+}
