@@ -35,17 +35,13 @@ static void add_invocation(const struct monitor *m, struct strbuf *out)
 void endings_show(struct monitor *m, struct strbuf *out)
 {
     LOCAL_STRBUF text = {0};
-    struct json_writer w = json_writer_on(&text);
     struct route_table table;
 
     store_routes(m->store, &table);
     if (m->options->json) {
-        json_begin_object(&w, NULL);
-        route_report_json(&table, SIZE_MAX, &w);
-        json_end_object(&w);
-        report_add_line(out, &text);
+        report_routes(&table, SIZE_MAX, &store_answers(m->store)->inbox, out);
     } else if (table.rows.count == 0) {
-        strbuf_adds(out, "There are no orders yet.\n");
+        strbuf_adds(out, "No order is on a route yet.\n");
     } else {
         add_invocation(m, &text);
         route_report_table(&table, out);

@@ -552,6 +552,25 @@ class State(PageTest):
         self.assertNotIn("All is well", self.tab.wait("main", "The topic shop-ordres has never had a record", "No orders yet"))
         self.check_view("empty")
 
+    def test_guessed_endings_lead_to_the_table_of_routes(self):
+        self.journal.write(self.now - HOUR, "trace.topics",
+                           topics=[{"name": "orders", "role": "orders", "failed": ["depleted"], "endings": "guessed"}])
+        for order_id, last in (("SO-1", "delivered"), ("SO-2", "delivered"), ("SO-3", "depleted"), (TEXT, HOSTILE)):
+            for minutes, status in ((9, "created"), (8, last)):
+                self.journal.traced(self.now - minutes * MINUTE, "orders", {"id": order_id, "status": status})
+        self.listen()
+        self.open()
+        self.assertIn("2 done · 1 failed", self.tab.wait(".endings"))
+        self.check_view("guessed")
+        self.tab.click(".endings a", "1 failed")
+        self.tab.wait("#view > .list")
+        self.assertEqual(self.ids(), ["SO-3"])
+        self.open("orders&overdue")
+        self.tab.click(".guessed a")
+        self.assertRegex(self.tab.wait(".routes tbody"), r"^2\s+done\s+created › delivered\s+SO-1\s+SO-2")
+        self.check_view("routes")
+        self.assertIn("--confirm", self.tab.text(".commands"))
+
     def test_while_the_monitor_does_not_answer_the_view_stays_and_says_how_old_it_is(self):
         self.small_shop()
         self.listen()

@@ -3,6 +3,7 @@
 #include "base/json_writer.h"
 #include "base/strbuf.h"
 #include "monitor/health/figures.h"
+#include "order/route_table.h"
 
 /* The figures as text, for use without a screen. All functions append to `out`. */
 
@@ -23,6 +24,10 @@ void report_put_steps(struct json_writer *w, const struct order_summary *r, bool
 void report_orders(const struct order_summary *r, int64_t now_ms, bool as_json, struct strbuf *out);
 void report_list(const struct order_list *list, int64_t now_ms, int (*offset_at)(int64_t ms),
                  bool as_json, struct strbuf *out);
+
+/* The routes as one JSON object. The inbox knows how the monitor is called. */
+void report_routes(const struct route_table *table, size_t max_rows, const struct inbox *box,
+                   struct strbuf *out);
 
 /* One line for Nagios: the level, the alarms, and after a "|" some figures with their limits. The
  * exit status that goes with it is in level_statuses. The short form is for those who can ask

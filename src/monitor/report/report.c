@@ -16,6 +16,7 @@
 #include "monitor/report/refused_list.h"
 #include "monitor/report/services_report.h"
 #include "monitor/text/format.h"
+#include "order/route_report.h"
 
 #define LISTED_MAX 3 /* rows of a list */
 
@@ -460,6 +461,20 @@ void report_orders(const struct order_summary *r, int64_t now_ms, bool as_json, 
         return;
     }
     add_order_summary(&w, NULL, r);
+    report_add_line(out, &text);
+}
+
+void report_routes(const struct route_table *table, size_t max_rows, const struct inbox *box,
+                   struct strbuf *out)
+{
+    LOCAL_STRBUF text = {0}, command = {0};
+    struct json_writer w = json_writer_on(&text);
+
+    inbox_add_command(box, "monitor", "", &command);
+    json_begin_object(&w, NULL);
+    route_report_json(table, max_rows, &w);
+    json_text_n(&w, "command", command.data, command.len - strlen(" "));
+    json_end_object(&w);
     report_add_line(out, &text);
 }
 

@@ -10,6 +10,7 @@
     ROW(chart)       \
     ROW(dialog)      \
     ROW(dom)         \
+    ROW(endings)     \
     ROW(flow)        \
     ROW(list)        \
     ROW(message)     \

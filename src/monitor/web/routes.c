@@ -22,6 +22,7 @@
 #include "monitor/report/services_report.h"
 #include "monitor/report/search_report.h"
 #include "monitor/web/acting.h"
+#include "monitor/store/store_routes.h"
 #include "monitor/web/list_request.h"
 #include "monitor/web/page_files.h"
 
@@ -113,6 +114,19 @@ static void answer_overdue(struct site *site, const struct httpd_request *r,
     order_list_release(&list);
 }
 
+static void answer_routes(struct site *site, const struct httpd_request *r,
+                          struct httpd_answer *answer)
+{
+    const char *first = httpd_argument(r, "first");
+    struct route_table table;
+
+    answer->type = "application/json";
+    store_routes(site->store, &table);
+    report_routes(&table, first ? strtoul(first, NULL, 10) : SIZE_MAX,
+                  &store_answers(site->store)->inbox, &answer->body);
+    route_table_release(&table);
+}
+
 static void answer_json(struct site *site, const struct httpd_request *r,
                         struct httpd_answer *answer)
 {
@@ -182,8 +196,8 @@ static const struct {
     {"/json", answer_json, false},        {"/overdue", answer_overdue, true},
     {"/order", answer_order, true},       {"/refused", answer_refusals, true},
     {"/services", answer_services, true}, {"/overview", answer_overview, false},
-    {"/list", answer_list, true},         {"/list.csv", answer_list, false},
-    {"/acting", answer_acting, false},
+    {"/routes", answer_routes, true},     {"/list", answer_list, true},
+    {"/list.csv", answer_list, false},    {"/acting", answer_acting, false},
 };
 
 /* Returns false if there is nothing at this path. */

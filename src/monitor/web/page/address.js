@@ -4,6 +4,7 @@
 //   ?orders&status=paid&sort=-total     a list; /list takes the same arguments
 //   ?refused&cause=…&service=…
 //   ?services
+//   ?routes
 //   ?order=ID                           an order, a customer, or the value of a field
 
 /** @typedef {Record<string, string|string[]|boolean|null>} Changes true: without a value; false, null and "": removed */

@@ -8,6 +8,7 @@
 
 import { address } from './address.js';
 import { h } from './dom.js';
+import { endingsLine, guessedLine } from './endings.js';
 import { badge, card, empty, link } from './parts.js';
 import { stateOf } from './services.js';
 import { countOverdue } from './state.js';
@@ -251,5 +252,5 @@ export function flowCard(shop) {
   }
   const stages = connect(shop).flatMap(mainWay);
   return card('flow', link(address({ orders: true, open: true }), soFar(shop, plural(open, 'open order'))), caveats(shop),
-    h('ol.stages', null, ...stages.map((box) => stageOf(shop, box))));
+    h('ol.stages', null, ...stages.map((box) => stageOf(shop, box))), endingsLine(shop), guessedLine(shop));
 }

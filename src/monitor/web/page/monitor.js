@@ -1,6 +1,6 @@
 // The requests to the monitor. Addresses are relative, so that the page works under any path of a proxy.
 
-/** @import {Customer, List, Preview, Shop, Similar, Story, Wish} from './types.js' */
+/** @import {Customer, List, Preview, Routes, Shop, Similar, Story, Wish} from './types.js' */
 
 const PATIENCE_MS = 20000;
 
@@ -45,6 +45,14 @@ export async function askShop() {
  */
 export async function askList(address) {
   return /** @type {List} */ (await ask(`list${address}`));
+}
+
+/**
+ * @param {number} rows
+ * @returns {Promise<Routes>}
+ */
+export async function askRoutes(rows) {
+  return /** @type {Routes} */ (await ask(`routes?first=${rows}`));
 }
 
 /**

@@ -6,6 +6,7 @@
 import { orderButtons } from './acting.js';
 import { address, causeAddress } from './address.js';
 import { h } from './dom.js';
+import { ENDING_KINDS } from './endings.js';
 import { indented, itemLines } from './message.js';
 import { badge, card, fold, link, orderLink, soft, table, whole } from './parts.js';
 import { refusalBadges, refusalState } from './refused.js';
@@ -209,7 +210,7 @@ export function orderParts(shop, story, place) {
   const { contact } = shop.report;
   return [
     h('div.title', null, h('h1', null, `Order ${story.id}`),
-      story.status && badge(story.is_final ? 'ok' : 'plain', statusLabel(shop, story.status)), ...holdups,
+      story.status && badge(ENDING_KINDS[story.ending ?? 'open'], statusLabel(shop, story.status)), ...holdups,
       story.is_unconfirmed && badge('warn', 'unconfirmed'),
       h('div.buttons', null, ...orderButtons(shop, story), ticketButton(story.id, () => ticketText(shop, story)))),
     h('p.headline', null, headline(shop, story), story.is_unconfirmed && ' Check that your system has this order.',

@@ -5,6 +5,7 @@
 
 import { address, asked, changed } from './address.js';
 import { h } from './dom.js';
+import { guessedLine } from './endings.js';
 import { chip, csvLink, listCard, rowKey, sortBy } from './list.js';
 import { askList } from './monitor.js';
 import { badge, card, link, orderLink, soft, table } from './parts.js';
@@ -65,6 +66,7 @@ export async function ordersView(shop) {
   return [
     h('div.title', null, h('h1', null, titleOf(shop)),
       h('p', null, [plural(list.count, 'order'), sum(list.value, CURRENCIES)].filter(Boolean).join(' worth ')), csvLink(list)),
+    asked().has('overdue') && guessedLine(shop),
     listCard(list, {
       columns: [
         { title: 'Order', sort: sortBy('id'), cell: (o) => o.id && orderLink(o.id) },

@@ -8,6 +8,7 @@ import { banners } from './acting.js';
 import { address, asked } from './address.js';
 import { chartCard } from './chart.js';
 import { byId, h, show } from './dom.js';
+import { routesView } from './endings.js';
 import { flowCard } from './flow.js';
 import { rangeAddress } from './list.js';
 import { askShop, Declined, NeedsKey, NotYet } from './monitor.js';
@@ -48,6 +49,7 @@ function viewAsked() {
   if (query.has('refused')) return { tab: 'Refused', title: 'Refused', make: refusedView };
   if (id) return { tab: 'Orders', title: id, make: (known) => searchView(known, id) };
   if (query.has('orders')) return { tab: 'Orders', title: 'Orders', make: ordersView };
+  if (query.has('routes')) return { tab: 'Orders', title: 'How orders end', make: routesView };
   if (query.has('services')) return { tab: 'Services', title: 'Services', make: servicesView };
   return { tab: 'Overview', title: '', make: overview };
 }

@@ -88,6 +88,14 @@ export function fold(title, ...children) {
 }
 
 /**
+ * @param {string} text
+ * @returns {Element} its lines break between words, and not after the dashes of an option
+ */
+export function command(text) {
+  return h('pre', null, ...text.split(/( )/).map((word) => (word === ' ' ? word : h('span', null, word))));
+}
+
+/**
  * @template T
  * @typedef {object} Column
  * @property {string} title

@@ -8,7 +8,7 @@ import { address, asked, causeAddress, changed } from './address.js';
 import { h } from './dom.js';
 import { chip, csvLink, listCard, sortBy } from './list.js';
 import { askList } from './monitor.js';
-import { badge, card, countLink, empty, fold, link, orderLink, soft, table, whole } from './parts.js';
+import { badge, card, command, countLink, empty, fold, link, orderLink, soft, table, whole } from './parts.js';
 import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
 const ON_OVERVIEW = 5;
@@ -61,14 +61,6 @@ export function causesCard(shop) {
   const { open } = shop.report.refusals;
   return card('causes', 'Refusals by cause', open && link(address({ refused: true }), soFar(shop, `${number(open)} open`)),
     ...causesTable(shop, ON_OVERVIEW));
-}
-
-/**
- * @param {string} text
- * @returns {Element} its lines break between words, and not after the dashes of an option
- */
-function command(text) {
-  return h('pre', null, ...text.split(/( )/).map((word) => (word === ' ' ? word : h('span', null, word))));
 }
 
 /**

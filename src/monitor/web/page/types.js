@@ -45,6 +45,8 @@
  * @property {number} orders
  * @property {number} open
  * @property {number} overdue
+ * @property {Record<Ending, number>} endings
+ * @property {boolean} has_guessed_endings
  * @property {?string} lacks
  * @property {Status[]} statuses in the order in which orders reach them
  */
@@ -53,12 +55,19 @@
  * @typedef {object} Status
  * @property {string} status
  * @property {number} orders
+ * @property {Ending} ending
  * @property {boolean} is_final
  * @property {Record<string, number>} value by currency, the usual one first
  * @property {number} today
  * @property {number} overdue
  * @property {?string} oldest_since
  * @property {string} oldest_id
+ */
+
+/**
+ * @typedef {'open'|'done'|'failed'|'closed'} Ending
+ * @typedef {{orders: number, ending: Ending, examples: string[], steps: {label: string}[]}} Route
+ * @typedef {{is_confirmed: boolean, routes: Route[], others: Record<Ending, number>, command: string}} Routes /routes
  */
 
 /**
@@ -152,6 +161,7 @@
  * @property {?number} waits_ms
  * @property {?number} usual_ms
  * @property {boolean} is_final
+ * @property {?Ending} ending
  * @property {boolean} is_overdue
  * @property {boolean} is_unconfirmed
  * @property {?Action} closed
