@@ -32,6 +32,7 @@ struct selection_values {
 /* It borrows all that it points to. A zeroed struct selects everything. */
 struct selection {
     struct selection_values values[SELECT_KEYS];
+    const char *shape; /* see cause_shape; NULL: any. It has no option: name its causes instead. */
     int64_t after_ms, before_ms;        /* without `before_ms` itself; 0: no limit */
     const struct trace_settings *trace; /* says where leading zeros do not count; may be NULL */
 };

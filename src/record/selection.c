@@ -8,7 +8,7 @@
 #include "base/shell_word.h"
 #include "base/utf8.h"
 #include "order/order_format.h"
-#include "record/cause.h"
+#include "record/cause_shape.h"
 #include "record/journal_line.h"
 
 static bool is_same(const char *text, const char *value)
@@ -92,8 +92,18 @@ bool selection_key_has(const struct selection *s, enum selection_key key,
     return false;
 }
 
+static bool has_shape(const char *cause, const char *wanted)
+{
+    char shape[CAUSE_SIZE];
+
+    cause_shape(shape, cause ? cause : "");
+    return strcmp(shape, wanted) == 0;
+}
+
 bool selection_has(const struct selection *s, const struct selectable *r)
 {
+    if (s->shape && !has_shape(r->cause, s->shape))
+        return false;
     if ((s->after_ms && r->refused_ms < s->after_ms) ||
         (s->before_ms && r->refused_ms >= s->before_ms))
         return false;
@@ -118,6 +128,8 @@ const char *selection_option_name(enum selection_key key)
 
 const char *selection_first_option(const struct selection *s)
 {
+    if (s->shape)
+        return selection_option_name(SELECT_EXACT_CAUSE);
     for (enum selection_key key = 0; key < SELECT_KEYS; key++)
         if (selection_uses(s, key))
             return selection_option_name(key);

@@ -689,6 +689,20 @@ class Acting(PageTest):
         self.tab.wait("#banners", "3 refusals dismissed")
         self.tab.wait(".title", "1 refusal")
 
+    def test_similar_causes_are_one_row_whose_list_and_command_have_just_those(self):
+        for city in ("Lyon", "Bonn", "Gent", "Graz", "Pisa"):
+            self.event(0, city, "paid", f"no zone for '{city}'")
+        self.event(0, "SO-1", "paid", "no stock")
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR)
+        self.open()
+        self.assertNotIn("Lyon", self.tab.wait(".causes"))
+        self.tab.click(".causes a", "no zone for '#' (similar causes)")
+        self.tab.click(".commands summary")
+        self.assertEqual(self.tab.text(".commands pre:last-child").count("--exact-cause"), 5)
+        self.tab.click(".toolbar button", "Select all")
+        self.tab.wait(".toolbar", "All open")
+        self.act("Dismiss", "5 refusals will be closed", "")
+
     def test_a_read_only_page_has_just_the_button_that_copies_a_text_for_a_ticket(self):
         self.small_shop()
         self.listen()

@@ -16,10 +16,15 @@ struct inbox_value {
     double total;         /* each order counts once */
 };
 
-/* The open refusals of one service that have the same cause. */
+/* So many causes of one service must have the same shape before they are shown as one entry. Fewer
+ * are easy to read, and more likely to be different faults. */
+#define INBOX_SIMILAR_MIN 5
+
+/* The open refusals of one service that have the same cause, or in an entry similar ones. */
 struct inbox_cause {
     const char *text;    /* for people: a word with digits that all refusals share is kept */
     const char *cause;   /* as cause_make writes it; it does not change while refusals come */
+    bool is_shape;       /* `cause` is the shape of several causes */
     const char *service; /* NULL: not known */
     const struct refusal **refusals; /* the latest first: the first one is the example */
     size_t open;                     /* their number, at least 1 */
@@ -54,6 +59,8 @@ struct inbox {
     bool has_several_services;        /* among the causes, before inbox_narrow */
     const struct inbox_cause *causes; /* the one with the latest refusal first */
     size_t cause_count;
+    const struct inbox_cause *entries; /* the same for people: similar causes are one entry */
+    size_t entry_count;
 
     struct selection selection; /* set by inbox_narrow */
     struct inbox_commands {

@@ -39,6 +39,7 @@ struct list_query {
     /* Only for refusals; none: any. The service "" is the unknown one. */
     const char *causes[LIST_NAMES_MAX], *services[LIST_NAMES_MAX];
     size_t cause_count, service_count;
+    const char *shape; /* of the cause, or NULL */
 
     int64_t from_ms, to_ms; /* of `since_ms`, without `to_ms` itself; 0: no limit */
     double min, max;        /* of the total; NAN: no limit */

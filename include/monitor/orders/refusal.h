@@ -39,6 +39,7 @@ struct refusal {
     const char *origin;         /* its place, even if only the dead letter names it; or NULL */
     const char *wording;        /* its cause with all numbers: see cause_word */
     const char *cause;          /* see cause_make */
+    const char *shape;          /* if an inbox shows it together with similar causes; else NULL */
     struct record_place record; /* may be unknown, as may the next */
     struct record_place dead_letter;
     int64_t line; /* the store's number for its line */
@@ -81,6 +82,12 @@ struct selectable refusal_selectable(const struct refusal *r, char letter[DISMIS
 
 /* Returns what --refusal takes: the place of its dead letter, which is in `out`, or without one that of its record. */
 const char *refusal_position(const struct refusal *r, char out[DISMISSAL_PLACE_SIZE]);
+
+/* What it has in common with the refusals that people see in the same entry. */
+static inline const char *refusal_entry(const struct refusal *r)
+{
+    return r->shape ? r->shape : r->cause;
+}
 
 /* Returns the dismissal that covers the latest failure, or NULL. */
 const struct action *refusal_find_dismissal(const struct refusal *r, const struct actions *all);

@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
-#include "record/cause.h"
+#include "record/cause_shape.h"
 
 #define CURRENCIES_MAX 8
 
@@ -58,7 +58,7 @@ static int compare_causes(const struct refusal *a, const struct refusal *b)
 {
     int order = compare_texts(a->service, b->service);
 
-    return order ? order : strcmp(a->cause, b->cause);
+    return order ? order : strcmp(refusal_entry(a), refusal_entry(b));
 }
 
 static int by_cause_and_id(const void *left, const void *right)
@@ -122,8 +122,9 @@ static void describe_cause(struct inbox_cause *c, struct arena *arena)
         cause_share(text, c->refusals[i]->wording);
         c->first_ms = MIN(c->first_ms, c->refusals[i]->first_ms);
     }
-    c->text = arena_strdup(arena, text);
-    c->cause = c->refusals[0]->cause;
+    c->is_shape = c->refusals[0]->shape != NULL;
+    c->cause = refusal_entry(c->refusals[0]);
+    c->text = c->is_shape ? c->cause : arena_strdup(arena, text);
     c->service = c->refusals[0]->service;
 }
 
@@ -132,7 +133,50 @@ bool inbox_cause_varies(const struct inbox_cause *c)
     return strchr(c->text, '#') && strncmp(c->text, c->refusals[0]->wording, strlen(c->text)) != 0;
 }
 
-void inbox_sum_up(struct inbox *s)
+static void *get_at_service(struct hash_table *t, const struct refusal *r, const char *text,
+                            size_t size)
+{
+    LOCAL_STRBUF key = {0};
+
+    strbuf_addf(&key, "%s\n%s", r->service ? r->service : "", text);
+    return hash_table_get(t, key.data, key.len, size);
+}
+
+/* Sets the shapes, and returns true if any refusal has one. Closed refusals count, too, so that an
+ * entry does not fall apart while somebody works through it. */
+static bool find_similar(struct inbox *s)
+{
+    struct family {
+        const char *shape;
+        size_t causes;
+    } * *of_cause;
+    struct hash_table by_cause = {0}, by_shape = {0};
+    char shape[CAUSE_SIZE];
+    bool has_any = false;
+
+    ARRAY_EACH (r, &s->refusals) {
+        of_cause = get_at_service(&by_cause, *r, (*r)->cause, sizeof(struct family *));
+        if (*of_cause)
+            continue;
+        cause_shape(shape, (*r)->cause);
+        *of_cause = get_at_service(&by_shape, *r, shape, sizeof(struct family));
+        if (++(*of_cause)->causes == INBOX_SIMILAR_MIN)
+            (*of_cause)->shape = arena_strdup(&s->arena, shape);
+        has_any |= (*of_cause)->shape != NULL;
+    }
+    for (size_t i = 0; has_any && i < s->refusals.count; i++) {
+        struct refusal *r = s->refusals.items[i];
+
+        of_cause = get_at_service(&by_cause, r, r->cause, sizeof(struct family *));
+        r->shape = (*of_cause)->shape;
+    }
+    hash_table_release(&by_cause);
+    hash_table_release(&by_shape);
+    return has_any;
+}
+
+/* Groups the open refusals by service and refusal_entry. */
+static void make_entries(struct inbox *s)
 {
     struct arena *arena = &s->arena;
     const struct refusal **open =
@@ -140,7 +184,7 @@ void inbox_sum_up(struct inbox *s)
     struct inbox_cause *causes;
     size_t count = 0;
 
-    array_sort(&s->refusals, latest_first);
+    s->entry_count = 0;
     ARRAY_EACH (r, &s->refusals) {
         if (refusal_is_open(*r))
             open[count++] = *r;
@@ -148,8 +192,8 @@ void inbox_sum_up(struct inbox *s)
     s->open = (int64_t)count;
     sort(open, count, by_cause_and_id);
     for (size_t i = 0; i < count; i++)
-        s->cause_count += i == 0 || compare_causes(open[i - 1], open[i]) != 0;
-    causes = arena_alloc(arena, (s->cause_count + 1) * sizeof(*causes));
+        s->entry_count += i == 0 || compare_causes(open[i - 1], open[i]) != 0;
+    causes = arena_alloc(arena, (s->entry_count + 1) * sizeof(*causes));
     for (size_t i = 0, from = 0, to = 0; from < count; i++, from = to) {
         while (to < count && compare_causes(open[from], open[to]) == 0)
             to++;
@@ -158,8 +202,20 @@ void inbox_sum_up(struct inbox *s)
         s->has_several_services |= compare_texts(causes[i].service, causes[0].service) != 0;
         s->oldest_ms = i == 0 ? causes[i].first_ms : MIN(s->oldest_ms, causes[i].first_ms);
     }
-    qsort(causes, s->cause_count, sizeof(*causes), newest_cause_first);
-    s->causes = causes;
+    qsort(causes, s->entry_count, sizeof(*causes), newest_cause_first);
+    s->entries = causes;
+}
+
+void inbox_sum_up(struct inbox *s)
+{
+    array_sort(&s->refusals, latest_first);
+    ARRAY_EACH (r, &s->refusals)
+        (*r)->shape = NULL;
+    make_entries(s);
+    s->causes = s->entries;
+    s->cause_count = s->entry_count;
+    if (find_similar(s))
+        make_entries(s);
 }
 
 static bool is_selected(const struct assumption *a, const struct selection *selection)
@@ -193,7 +249,6 @@ void inbox_narrow(struct inbox *box, const struct selection *selection)
             box->assumptions.items[box->unconfirmed++] = *a;
     }
     box->assumptions.count = (size_t)box->unconfirmed;
-    box->cause_count = 0;
     inbox_sum_up(box);
 }
 

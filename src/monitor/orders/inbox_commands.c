@@ -66,11 +66,27 @@ static void add_positions(const struct choice *c, struct strbuf *out)
     }
 }
 
+/* A shape is a guess, so a command names each cause that it stands for now. */
+static struct selection_values causes_of(const struct choice *c, struct hash_table *seen)
+{
+    const char **causes = arena_alloc(&seen->arena, c->count * sizeof(*causes));
+
+    ARRAY_EACH (r, c) {
+        size_t count = seen->count;
+
+        hash_table_get(seen, (*r)->cause, strlen((*r)->cause), 1);
+        if (seen->count > count)
+            causes[count] = (*r)->cause;
+    }
+    return (struct selection_values){causes, seen->count};
+}
+
 static void add_options(const struct inbox *s, const struct choice *c, bool names_services,
                         struct strbuf *out)
 {
     struct selection selection = c->selection;
     struct trace_names services = {0};
+    struct hash_table causes = {0};
     int64_t since_ms = s->commands.since_ms;
 
     if (selection_uses(&selection, SELECT_PLACE) || !can_print(&selection.values[SELECT_ORDER]) ||
@@ -91,7 +107,10 @@ static void add_options(const struct inbox *s, const struct choice *c, bool name
     else if (!c->items[0]->service && !s->is_trace)
         selection.values[SELECT_SERVICE].count = 0; /* the producer takes "" only in a trace */
     selection.after_ms = MAX(selection.after_ms, since_ms);
+    if (selection.shape)
+        selection.values[SELECT_EXACT_CAUSE] = causes_of(c, &causes);
     selection_add_options(&selection, out);
+    hash_table_release(&causes);
     trace_names_release(&services);
 }
 
@@ -128,7 +147,10 @@ static struct choice choose_cause(const struct inbox *s, const struct inbox_caus
 {
     struct choice c = {.selection = s->selection, .items = cause->refusals, .count = cause->open};
 
-    c.selection.values[SELECT_EXACT_CAUSE] = (struct selection_values){&cause->cause, 1};
+    if (cause->is_shape)
+        c.selection.shape = cause->cause;
+    else
+        c.selection.values[SELECT_EXACT_CAUSE] = (struct selection_values){&cause->cause, 1};
     return c;
 }
 

@@ -66,7 +66,7 @@ struct cause_tally {
 
 static int compare_names(const struct refusal *x, const struct refusal *y)
 {
-    int order = strcmp(x->cause, y->cause);
+    int order = strcmp(refusal_entry(x), refusal_entry(y));
 
     return order ? order : strcmp(x->service ? x->service : "", y->service ? y->service : "");
 }
@@ -119,20 +119,22 @@ static size_t join_tallies(struct cause_tally *all, size_t count)
     return kept;
 }
 
-static void put_cause(struct json_writer *w, const struct inbox *inbox, const struct cause_tally *t)
+static void put_cause(struct json_writer *w, const struct cause_tally *t)
 {
     json_begin_object(w, NULL);
     if (t->open) {
-        refused_list_put_cause(w, inbox, t->open);
+        refused_list_put_cause(w, t->open);
         json_bool(w, "varies", inbox_cause_varies(t->open));
     } else {
-        json_text(w, "cause", t->today > 1 ? t->latest->cause : t->latest->wording);
-        json_bool(w, "varies", t->today > 1 && strcmp(t->latest->cause, t->latest->wording) != 0);
-        json_text(w, "key", t->latest->cause);
+        json_text(w, "cause", t->today > 1 ? refusal_entry(t->latest) : t->latest->wording);
+        json_bool(w, "varies",
+                  t->today > 1 && strcmp(refusal_entry(t->latest), t->latest->wording) != 0);
+        json_text(w, "key", refusal_entry(t->latest));
         json_text(w, "service", t->latest->service);
         json_int(w, "open", 0);
         json_time(w, "latest", t->latest->refused_ms);
     }
+    json_bool(w, "is_shape", t->latest->shape != NULL);
     json_int(w, "today", t->today);
     json_end_object(w);
 }
@@ -140,10 +142,10 @@ static void put_cause(struct json_writer *w, const struct inbox *inbox, const st
 static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t midnight_ms)
 {
     struct cause_tally *all =
-        mem_alloc_array(inbox->cause_count + inbox->refusals.count + 1, sizeof(*all));
+        mem_alloc_array(inbox->entry_count + inbox->refusals.count + 1, sizeof(*all));
     size_t count = 0;
 
-    for (const struct inbox_cause *c = inbox->causes; count < inbox->cause_count; c++)
+    for (const struct inbox_cause *c = inbox->entries; count < inbox->entry_count; c++)
         all[count++] = (struct cause_tally){.open = c, .latest = c->refusals[0]};
     for (size_t i = 0; i < inbox->refusals.count; i++)
         if (inbox->refusals.items[i]->refused_ms >= midnight_ms)
@@ -153,7 +155,7 @@ static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t
     json_int(w, "cause_count", (int64_t)count);
     json_begin_array(w, "causes");
     for (size_t i = 0; i < count && i < CAUSES_MAX; i++)
-        put_cause(w, inbox, &all[i]);
+        put_cause(w, &all[i]);
     json_end_array(w);
     free(all);
 }

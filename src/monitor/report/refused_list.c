@@ -175,11 +175,9 @@ void refused_list(const struct inbox *s, int64_t closed_since_ms, int (*offset_a
 
 /* ---- by cause ---- */
 
-void refused_list_put_cause(struct json_writer *w, const struct inbox *s,
-                            const struct inbox_cause *c)
+void refused_list_put_cause(struct json_writer *w, const struct inbox_cause *c)
 {
     const struct refusal *example = c->refusals[0];
-    LOCAL_STRBUF command = {0};
 
     json_text(w, "cause", c->text);
     json_text(w, "key", c->cause);
@@ -203,16 +201,18 @@ void refused_list_put_cause(struct json_writer *w, const struct inbox *s,
     json_text(w, "status", example->status);
     json_text(w, "error", example->error);
     json_end_object(w);
-    json_text(w, "redrive", inbox_add_redrive(s, c, &command) ? command.data : NULL);
-    strbuf_reset(&command);
-    inbox_add_dismiss(s, c, &command);
-    json_text(w, "dismiss", command.data);
 }
 
 static void put_cause(struct json_writer *w, const struct inbox *s, const struct inbox_cause *c)
 {
+    LOCAL_STRBUF command = {0};
+
     json_begin_object(w, NULL);
-    refused_list_put_cause(w, s, c);
+    refused_list_put_cause(w, c);
+    json_text(w, "redrive", inbox_add_redrive(s, c, &command) ? command.data : NULL);
+    strbuf_reset(&command);
+    inbox_add_dismiss(s, c, &command);
+    json_text(w, "dismiss", command.data);
     json_end_object(w);
 }
 
@@ -225,8 +225,8 @@ static void add_cause_text(const struct inbox *s, const struct service_summary *
     LOCAL_STRBUF line = {0};
     LOCAL_STRBUF command = {0};
 
-    strbuf_addf(&line, "%zu open%s%s: %s", c->open, service ? " at " : "", service ? service : "",
-                c->text);
+    strbuf_addf(&line, "%zu open%s%s: %s%s", c->open, service ? " at " : "", service ? service : "",
+                c->text, c->is_shape ? " (similar causes)" : "");
     add_line(out, &line);
     for (size_t i = 0; i < c->value_count; i++)
         strbuf_addf(&line, "%s%s", i ? ", " : "    value       ",
@@ -252,20 +252,19 @@ void refused_list_causes(const struct inbox *s, const struct service_summary *se
 {
     bool needs_legend = false;
 
-    for (size_t i = 0; i < s->cause_count; i++) {
+    for (size_t i = 0; as_json && i < s->cause_count; i++) {
         LOCAL_STRBUF text = {0};
         struct json_writer w = json_writer_on(&text);
 
-        needs_legend |= inbox_cause_varies(&s->causes[i]);
-        if (as_json) {
-            put_cause(&w, s, &s->causes[i]);
-            report_add_line(out, &text);
-        } else {
-            add_cause_text(s, services, &s->causes[i], offset_at, out);
-        }
+        put_cause(&w, s, &s->causes[i]);
+        report_add_line(out, &text);
     }
     if (as_json)
         return;
+    for (size_t i = 0; i < s->entry_count; i++) {
+        needs_legend |= inbox_cause_varies(&s->entries[i]);
+        add_cause_text(s, services, &s->entries[i], offset_at, out);
+    }
     if (needs_legend)
         strbuf_adds(out, "In a cause, " CAUSE_LEGEND ".\n");
     if (s->open == 0 && !is_known)
@@ -277,7 +276,7 @@ void refused_list_causes(const struct inbox *s, const struct service_summary *se
                              : "No refusal is open");
     else
         strbuf_addf(out, "%" PRId64 " refusal%s open, with %zu cause%s", s->open,
-                    s->open == 1 ? " is" : "s are", s->cause_count, s->cause_count == 1 ? "" : "s");
+                    s->open == 1 ? " is" : "s are", s->entry_count, s->entry_count == 1 ? "" : "s");
     if (s->dismissed > 0)
         strbuf_addf(out, "; %" PRId64 " dismissed", s->dismissed);
     strbuf_addc(out, '\n');

@@ -502,9 +502,9 @@ static int compare_causes(const void *a, const void *b)
 
 static void add_causes(struct ui_table *t, const struct inbox *inbox, const char *filter)
 {
-    for (size_t i = 0; i < inbox->cause_count; i++)
-        if (strcasestr(inbox->causes[i].text, filter))
-            add_items(t, &inbox->causes[i], 1, 0);
+    for (size_t i = 0; i < inbox->entry_count; i++)
+        if (strcasestr(inbox->entries[i].text, filter))
+            add_items(t, &inbox->entries[i], 1, 0);
     if (t->count > 1)
         qsort(t->rows, (size_t)t->count, sizeof(*t->rows), compare_causes);
 }

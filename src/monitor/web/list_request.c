@@ -77,6 +77,8 @@ static void read_choice(const struct httpd_pair *a, struct list_request *out)
         q->waits_for = a->value;
     else if (is(a, "cause"))
         q->causes[q->cause_count++] = a->value;
+    else if (is(a, "like"))
+        q->shape = a->value;
     else if (is(a, "service"))
         q->services[q->service_count++] = a->value;
 }

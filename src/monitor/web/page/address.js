@@ -2,7 +2,7 @@
 //
 //   ./                                  the overview
 //   ?orders&status=paid&sort=-total     a list; /list takes the same arguments
-//   ?refused&cause=…&service=…
+//   ?refused&cause=…&service=…          or like=… for similar causes
 //   ?services
 //   ?routes
 //   ?order=ID                           an order, a customer, or the value of a field
@@ -38,11 +38,10 @@ export function changed(changes) {
 }
 
 /**
- * @param {string} cause its key
- * @param {?string} service
+ * @param {{key: string, is_shape?: boolean, service: ?string}} cause
  * @param {Changes} [which]
  * @returns {string} the address of the refusals with this cause, by default of the open ones
  */
-export function causeAddress(cause, service, which = { open: true }) {
-  return address({ refused: true, ...which, cause: cause || true, service: service ?? true });
+export function causeAddress({ key, is_shape: isShape, service }, which = { open: true }) {
+  return address({ refused: true, ...which, [isShape ? 'like' : 'cause']: key || true, service: service ?? true });
 }

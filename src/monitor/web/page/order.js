@@ -181,7 +181,7 @@ function facts({ number, customer, total, currency, fields }) {
 function refusalsCard(shop, { refusals }) {
   return refusals.length && card('refusals', 'Refusals', null, ...refusals.map((r) => h('p', null,
     h('strong', null, capital(statusLabel(shop, r.status))), r.part && ` ${r.part}`, ' ', ...refusalState(r), ' ',
-    r.is_open && link(causeAddress(r.cause, r.service), 'All with this cause, and what to do'))));
+    r.is_open && link(causeAddress({ key: r.cause, service: r.service }), 'All with this cause, and what to do'))));
 }
 
 /**

@@ -37,11 +37,15 @@ function causesTable(shop, max) {
   const { overview } = shop;
   const causes = overview.causes.slice(0, max);
   if (!causes.length) return [empty(whyNone(shop, 'No refusal is open.'))];
-  const open = (/** @type {Cause} */ c) => causeAddress(c.key, c.service);
-  const today = (/** @type {Cause} */ c) => causeAddress(c.key, c.service, { from: overview.midnight });
+  const open = (/** @type {Cause} */ c) => causeAddress(c);
+  const today = (/** @type {Cause} */ c) => causeAddress(c, { from: overview.midnight });
   return [
     table([
-      { title: 'Cause', kind: 'long', cell: (c) => link(c.open ? open(c) : today(c), c.cause || 'no reason is known') },
+      {
+        title: 'Cause',
+        kind: 'long',
+        cell: (c) => link(c.open ? open(c) : today(c), c.cause || 'no reason is known', c.is_shape && soft(' (similar causes)')),
+      },
       { title: 'Service', cell: (c) => whole(c.service) },
       { title: 'Today', kind: 'number.named', cell: (c) => countLink(today(c), c.today) },
       { title: 'Open', kind: 'number.named', cell: (c) => countLink(open(c), c.open) },
@@ -104,9 +108,10 @@ export async function refusedView(shop) {
   const list = await askList(location.search);
   const controls = listControls(shop, list);
   const service = query.get('service');
-  const cause = shop.overview.causes.find((c) => c.key === query.get('cause') && (c.service ?? '') === service);
-  const isNarrowed = query.has('cause') || query.has('service');
-  const title = `Refused${service ? ` by ${service}` : ''}${query.get('cause') ? `: ${cause?.cause ?? query.get('cause')}` : ''}`;
+  const key = query.get('like') ?? query.get('cause');
+  const cause = shop.overview.causes.find((c) => c.key === key && (c.service ?? '') === service);
+  const isNarrowed = key !== null || query.has('service');
+  const title = `Refused${service ? ` by ${service}` : ''}${key ? `: ${cause?.cause ?? key}` : ''}`;
   return [
     h('div.title', null, h('h1', null, title),
       h('p', null, (list.count || shop.report.refusals.is_known) && plural(list.count, 'refusal')), csvLink(list)),
@@ -131,7 +136,7 @@ export async function refusedView(shop) {
         { title: 'State', cell: (r) => r.refusal && refusalState(r.refusal) },
       ],
       chips: [
-        chip('All', !isNarrowed && !query.has('open'), changed({ open: null, cause: null, service: null })),
+        chip('All', !isNarrowed && !query.has('open'), changed({ open: null, cause: null, like: null, service: null })),
         chip('Open', query.has('open'), changed({ open: !query.has('open') }))],
       dateTitle: 'Refused',
       none: location.search === address({ refused: true }) ? whyNone(shop, 'No order has been refused.') : 'No refusals match.',

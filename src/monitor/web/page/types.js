@@ -106,13 +106,12 @@
  * @property {string} cause for people
  * @property {boolean} varies a # in it stands for something
  * @property {string} key
+ * @property {boolean} is_shape the key stands for several similar causes
  * @property {?string} service
  * @property {number} open
  * @property {number} today also those that are closed
  * @property {string} latest
- * @property {Amount[]} [value] this and the commands only while refusals are open
- * @property {?string} [redrive]
- * @property {string} [dismiss]
+ * @property {Amount[]} [value] only while refusals are open
  */
 
 /**

@@ -33,6 +33,25 @@ static const char *list(bool as_json)
 
 /* ---- by cause ---- */
 
+TEST(five_causes_that_differ_in_a_quoted_value_are_one_entry_for_people_only)
+{
+    EVENT("SO-1", "paid", .error = "no zone for `Lyon`");
+    EVENT("SO-2", "paid", .error = "no zone for `Bonn`");
+    EVENT("SO-3", "paid", .error = "no zone for `Gent`");
+    EVENT("SO-4", "paid", .error = "no zone for `Graz`");
+    EVENT("SO-5", "paid", .error = "no zone for `Graz`");
+    EVENT("SO-6", "paid", .error = "no zone for `Cork`", .journal = 1);
+    assert_int_equal(tracked_take()->inbox.entry_count, 5);
+    EVENT("SO-7", "paid", .error = "no zone for `Pisa`");
+    assert_has(causes(), "6 open at billing: no zone for `#` (similar causes)\n");
+    assert_has(causes(), "--dismiss --service billing --exact-cause 'no zone for `Pisa`' "
+                         "--exact-cause 'no zone for `Graz`' --exact-cause 'no zone for `Gent`' "
+                         "--exact-cause 'no zone for `Bonn`' --exact-cause 'no zone for `Lyon`'\n");
+    assert_has(causes(), "1 open at mail: no zone for `Cork`\n");
+    assert_int_equal(box()->cause_count, 6);
+    assert_string_equal(box()->causes[0].cause, "no zone for `Pisa`");
+}
+
 TEST(each_cause_has_its_own_count_and_value_and_the_newest_comes_first)
 {
     EVENT("SO-1", "paid", .error = "address of SO-1 has no postal code", .total = "10.50");
