@@ -37,7 +37,7 @@ from month_shop import USUAL  # noqa: E402
 from report import table  # noqa: E402
 
 RELEASE = "08bcd211"
-QUESTIONS = ["--services", "--orders", "--refused --by-cause", "--order", "--check"]
+QUESTIONS = ["--services", "--orders", "--routes", "--refused --by-cause", "--order", "--check"]
 ROUNDS = 5
 GROWTH = 10
 MAX_MB = 200
@@ -110,6 +110,21 @@ class Month:
             figures[question] = statistics.median(self.ask(question) for _ in range(ROUNDS))
         return {**figures, "peak_mb": self.peak_mb}
 
+    def measure_corrections(self) -> dict[str, float]:
+        """Opens the orders of a rare route and of the usual one, and then gives them their ending back."""
+        settings, figures = self.folder / "trace.yaml", {}
+        text = settings.read_text()
+        for name, order in ("rare", "SO-0-3"), ("usual", "SO-0-0"):
+            try:
+                figures[f"ending_{name}"] = self.ask(f"--ending {order}=open")
+                figures[f"after_{name}"] = self.ask("--routes")
+                expect(f"the ending of {order}",
+                       self.monitor.run("--sql", f"SELECT ending FROM orders WHERE id = '{order}'").stdout.split()[-1], "open")
+            finally:
+                settings.write_text(text)
+            self.ask("--index")
+        return figures
+
     def measure_page(self) -> dict[str, float]:
         """The page begins without a store, and gets one search after the other."""
         shutil.rmtree(self.monitor.store)
@@ -154,7 +169,7 @@ def print_table(title: str, heads: list[str], rows: list[tuple]) -> None:
 
 
 def compare_with_zcat(month: Month, released: Path | None) -> dict[str, float]:
-    f = {"zcat": month.zcat(), **month.measure_commands(), **month.measure_page()}
+    f = {"zcat": month.zcat(), **month.measure_commands(), **month.measure_corrections(), **month.measure_page()}
     if released := released or build_release():
         f["released"] = month.ask("--services", month.monitor_of(released.resolve(), "-"))
     else:
@@ -164,6 +179,10 @@ def compare_with_zcat(month: Month, released: Path | None) -> dict[str, float]:
         *((f"{question}, s", f[question], f["zcat"] / 10) for question in QUESTIONS),
         *([(f"--services of {RELEASE}, s", f["released"], None)] if released else []),
         ("building the store, s", f["build"], released and 2 * f["released"]),
+        ("--ending for a rare route, s", f["ending_rare"], None),
+        ("the first question after it, s", f["after_rare"], f["build"] / 4),
+        ("--ending for the route of nearly all orders, s", f["ending_usual"], None),
+        ("the first question after that, s", f["after_usual"], f["build"] / 4),
         ("size of the store, MB", f["store_mb"], None),
         ("peak memory, MB", f["peak_mb"], MAX_MB),
         ("page under searches: building the store, s", f["page"], None),
