@@ -5,6 +5,7 @@
 #include "order/status_words.h"
 
 #define ENOUGH_ORDERS 20
+#define REMEDY        "correct its ending with monitor --routes"
 
 /* Of the topics that have the status of this row, returns the one that is first in the settings. */
 static const struct topic *topic_of(const struct statuses *all, const struct status_summary *row)
@@ -19,30 +20,6 @@ static const struct topic *topic_of(const struct statuses *all, const struct sta
             first = s->topic;
     }
     return first;
-}
-
-/* Appends the setting with which the status of this row is final if it was not, and the other way
- * round. The setting replaces the known words, so it names the other final statuses, too, and
- * `instead`, which may be NULL. */
-static void add_other_final(const struct statuses *all, const struct status_summary *row,
-                            const struct status_summary *instead, struct strbuf *out)
-{
-    const struct topic *topic = topic_of(all, row);
-    const char *separator = "";
-
-    strbuf_addf(out, "write \"final: [");
-    ARRAY_EACH (each, &all->all) {
-        const struct status *s = *each;
-
-        if (s->topic != topic || !s->step)
-            continue;
-        if (s->is_final == (s->step->number == row->number) &&
-            !(instead && s->step->number == instead->number))
-            continue;
-        strbuf_addf(out, "%s%s", separator, s->name);
-        separator = ", ";
-    }
-    strbuf_addf(out, "]\" for the topic %s in trace.topics", topic->facts.name);
 }
 
 /* After a cancellation, other services refund the payment or release the stock. But the first topic
@@ -71,9 +48,8 @@ static void find_goes_on(const struct order_summary *r, const struct statuses *a
             continue;
         strbuf_addf(out,
                     "Most orders go on to \"%s\" after the final status \"%s\". If that does "
-                    "not end an order, ",
+                    "not end an order, " REMEDY,
                     next->label, row->label);
-        add_other_final(all, row, status_is_final(next->label) ? next : NULL, out);
         if (other != topic)
             strbuf_addf(out, "; if it does, write \"sets_status: false\" for the topic %s",
                         other->facts.name);
@@ -97,9 +73,8 @@ void contradictions_find(struct order_summary *r, const struct statuses *statuse
             continue;
         strbuf_reset(&never_left); /* the last such step is the likeliest end */
         strbuf_addf(&never_left,
-                    "Hardly any order leaves the status \"%s\". If that ends an order, ",
+                    "Hardly any order leaves the status \"%s\". If that ends an order, " REMEDY,
                     row->label);
-        add_other_final(statuses, row, NULL, &never_left);
     }
     utf8_copy(r->goes_on, sizeof(r->goes_on), strbuf_text(&goes_on));
     utf8_copy(r->never_left, sizeof(r->never_left), strbuf_text(&never_left));

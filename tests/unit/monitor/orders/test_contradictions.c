@@ -11,28 +11,28 @@ static void all_orders(const char *topic, const char *status)
     shop.now_ms += MINUTES(1);
 }
 
-TEST(orders_that_go_on_after_a_final_status_get_a_line_for_the_settings)
+TEST(orders_that_go_on_after_a_final_status_get_a_hint)
 {
     SHOP_TOPICS({.name = "orders"}, {.name = "payments"}, {.name = "shipments"});
     all_orders("orders", "CREATED");
     all_orders("payments", "COMPLETED");
     RECORD("payments", "other", "CANCELLED");
-    assert_lacks(shop_check(), "final");
+    assert_lacks(shop_check(), "--routes");
     all_orders("shipments", "SHIPPED");
-    assert_has(shop_check(), "write \"final: [CANCELLED]\" for the topic payments in trace.topics; "
+    assert_has(shop_check(), "correct its ending with monitor --routes; "
                              "if it does, write \"sets_status: false\" for the topic shipments");
     SHOP_TOPICS({.name = "orders"}, {.name = "payments", .has_final = true}, {.name = "shipments"});
-    assert_lacks(shop_check(), "final");
+    assert_lacks(shop_check(), "--routes");
 }
 
-TEST(a_final_status_that_comes_too_early_gives_way_to_the_known_word_after_it)
+TEST(a_final_status_that_comes_too_early_on_its_own_topic_gets_a_hint)
 {
     static const char *const shipped[] = {"shipped"};
 
     SHOP_TOPICS({.name = "shipments", .has_final = true, .final = shipped, .final_count = 1});
     all_orders("shipments", "shipped");
     all_orders("shipments", "delivered");
-    assert_has(shop_check(), "write \"final: [delivered]\" for the topic shipments");
+    assert_has(shop_check(), "\"delivered\" after the final status \"shipped\"");
 }
 
 TEST(a_refund_does_not_contradict_a_cancellation_but_a_later_status_of_the_order_does)
@@ -41,21 +41,21 @@ TEST(a_refund_does_not_contradict_a_cancellation_but_a_later_status_of_the_order
     all_orders("orders", "CREATED");
     all_orders("stock", "REJECTED");
     all_orders("payments", "REFUNDED");
-    assert_lacks(shop_check(), "final");
+    assert_lacks(shop_check(), "--routes");
     all_orders("orders", "BACKORDERED");
-    assert_has(shop_check(), "write \"final: []\" for the topic stock");
+    assert_has(shop_check(), "\"backordered\" after the final status \"rejected\"");
 }
 
-TEST(orders_that_end_in_another_status_get_a_line_and_stay_open)
+TEST(orders_that_end_in_another_status_get_a_hint_and_stay_open)
 {
     all_orders("orders", "NEW");
     shop.now_ms += HOURS(2);
-    assert_lacks(shop_check(), "final");
+    assert_lacks(shop_check(), "--routes");
     all_orders("orders", "BOOKED");
     RECORD("orders", "other", "CANCELLED");
-    assert_lacks(shop_check(), "final");
+    assert_lacks(shop_check(), "--routes");
     shop.now_ms += HOURS(2);
-    assert_has(shop_check(), "write \"final: [BOOKED, CANCELLED]\" for the topic orders");
+    assert_has(shop_check(), "Hardly any order leaves the status \"booked\"");
     assert_int_equal(shop_take()->order_summary->open, 30);
 }
 
@@ -71,7 +71,7 @@ TEST(many_stuck_orders_are_no_reason_to_call_their_status_final)
     }
     shop.now_ms += HOURS(2);
     assert_has(shop_check(), "30 orders are overdue");
-    assert_lacks(shop_check(), "final");
+    assert_lacks(shop_check(), "--routes");
 }
 
 TEST(it_is_said_if_no_order_has_a_second_event)
