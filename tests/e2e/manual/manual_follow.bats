@@ -49,6 +49,7 @@ has_caught_up() { # start.sh waits only 15 s for that
   replaces HOST:PORT '$(scripts/local_kafka.sh address "$OWN_KAFKA")'
   replaces 9464 "$(random_free_port)"
   replaces ORDER_ID 1007
+  replaces 7302 '$(./bin/monitor -c trace.yaml --routes | awk "/ done /{ print \$3; exit }")'
   replaces ORDER_TOPIC shop.payments
   not_run 'kafka-acls *' "Kafka's tools are not installed; security.bats grants exactly these permissions"
 
@@ -63,6 +64,8 @@ has_caught_up() { # start.sh waits only 15 s for that
   prints './start.sh --trace --kafka HOST:PORT' '4 topics with orders, 3 services.*see trace.yaml'
   before '*trace.yaml --services' 'wait_for has_caught_up trace.log'
   prints '* --order ORDER_ID' 'shipping.*has no postcode'
+  prints '* --routes' 'done .* created > .*delivered'
+  prints '* --ending *' 'failed: .delivered.*changed (its|their) ending'
   prints '* --preflight' 'ok +topic shop.orders: can be read.*ok +groups: '
   prints ./start.sh 'the settings are those of trace.yaml'
   before '*--discover >my-trace.yaml' 'grep -A 1 "The search began here" trace.yaml | grep -q "^    shop.payments:"'
