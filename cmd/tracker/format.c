@@ -10,18 +10,23 @@
 
 #define DESCRIPTORS_MAX ((size_t)64 << 20) /* bytes */
 
-/* True if the topic, or a topic of the trace, has this format; with `by_key`, if such a topic takes
- * the id from the key. */
+static bool reads_key(const char *const paths[ORDER_PATH_COUNT])
+{
+    return !*paths[ORDER_PATH_ID] || order_format_make(ORDER_JSON, paths).reads_key;
+}
+
+/* True if the topic, or a topic of the trace, has this format; with `by_key`, if such a topic reads
+ * its keys. */
 static bool uses(const struct config *cfg, enum order_kind kind, bool by_key)
 {
     for (size_t i = 0; i < cfg->trace.topic_count; i++) {
         const struct trace_topic *t = &cfg->trace.topics[i];
 
-        if (t->format == kind && (!by_key || !*t->paths[ORDER_PATH_ID]))
+        if (t->format == kind && (!by_key || reads_key(t->paths)))
             return true;
     }
     return !config_is_trace(cfg) && cfg->order.format == kind &&
-           (!by_key || !*cfg->order.paths[ORDER_PATH_ID]);
+           (!by_key || reads_key(cfg->order.paths));
 }
 
 static bool needs_schemas(const struct config *cfg, bool by_key)

@@ -33,7 +33,8 @@ struct found_topic {
     const char *name;
     struct cluster_range *ranges; /* one for each partition */
     size_t partition_count;
-    const char *problem; /* why it was not read, or not all of it; else NULL */
+    const char *problem;      /* why it was not read, or not all of it; else NULL */
+    const char *message_type; /* borrowed from the descriptor file, or NULL */
     struct sample sample;
 
     bool is_traced;

@@ -13,6 +13,12 @@
 __attribute__((format(printf, 2, 3))) void discovery_say(const struct discover_options *o,
                                                          const char *fmt, ...);
 
+/* ---- message_types.c ---- */
+
+/* With a descriptor file, sets the `message_type` of each topic with plain Protobuf. */
+int discovery_choose_message_types(const struct discover_options *o, struct discovery *d,
+                                   struct err *e);
+
 /* ---- start.c ---- */
 
 /* Returns how much the names in a topic speak for orders: 0 if they do not. A weak start counts

@@ -42,6 +42,7 @@ enum avro_logical {
 struct avro_node {
     enum avro_type type;
     enum avro_logical logical;
+    const char *name;            /* of a named type, without its namespace */
     int scale;                   /* 0 or more */
     size_t size;                 /* AVRO_FIXED: bytes */
     size_t count;                /* of the next two */
@@ -74,3 +75,7 @@ bool avro_schema_is_no_time(const struct avro_node *n);
  * the schema. */
 bool avro_value_to_json(const struct avro_node *root, const char *bytes, size_t len,
                         struct strbuf *json, struct err *e);
+
+/* The same, with the names of records as order_schema_to_named_json has them. */
+bool avro_value_to_named_json(const struct avro_node *root, const char *bytes, size_t len,
+                              struct strbuf *json, struct err *e);

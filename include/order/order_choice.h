@@ -9,11 +9,12 @@
 /* Chooses the fields with an order's id, status and so on. order_detect.c collects them. Pure. */
 
 #define ORDER_FIELD_VALUES  1000 /* records whose values are compared */
+#define ORDER_FIELD_WORDS   24   /* different values that are kept */
 #define ORDER_FIELD_NOT_YET 2 /* in place of a hash, which is odd: a status such as "unfulfilled" */
 #define ORDER_FIELD_KEY     "key"   /* the path of the record's key */
 #define ORDER_FIELD_WHOLE   "value" /* and of its whole value */
 
-/* A place in the orders where texts or numbers were seen. */
+/* A place in the orders where texts or numbers were seen. The path of a place with true or false begins with STATUS_PATH_FLAG, and that of an object or null with STATUS_PATH_WHICH. */
 struct order_field {
     char *path;                      /* a JSON Pointer, or one of the two above */
     size_t count;                    /* records that have it */
@@ -26,7 +27,11 @@ struct order_field {
     size_t moves;                    /* events in which such a field is another than before */
     size_t operations;               /* values such as INSERT, before the first other one */
     size_t old, recent; /* times long before the timestamp of the record, and near it */
-    char *example;
+    size_t trues;
+    char *words[ORDER_FIELD_WORDS]; /* its different values, printable and shortened */
+    size_t word_count;
+    bool has_more_words;
+    const char *example;                 /* the first of them */
     bool is_vague[ORDER_FIELD_VALUES];   /* for each record: a value such as OrderStateChanged */
     uint32_t values[ORDER_FIELD_VALUES]; /* a hash for each record; 0: it lacks the field */
 };
@@ -53,6 +58,9 @@ struct order_choice {
 
 /* Returns the field at a path, or NULL. */
 struct order_field *order_choice_find(const struct order_fields *all, const char *path);
+
+/* True if both are members of one object. */
+bool order_choice_are_siblings(const struct order_field *a, const struct order_field *b);
 
 /* Counts the records whose `id` an earlier one has, too, though the whole value is another. If
  * `changed` is not NULL, only those in which this field is another than before. */

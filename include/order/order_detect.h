@@ -33,8 +33,8 @@ struct order_guess {
     enum order_kind format;
     const char *paths[ORDER_PATH_DETECTED];    /* JSON Pointers, or NULL; the id may be "key" */
     const char *examples[ORDER_PATH_DETECTED]; /* printable values from there */
-    /* What status_path has before the status, such as "shipping.state, "; or "". */
-    const char *statuses_before;
+    /* As the setting has it, or "". It may lead to a place that has no JSON Pointer. */
+    const char *status_path;
     /* The time of the events if many are far older than their records, or NULL. */
     const char *old_time;
     const char *row_time; /* when a row of a database was last changed, or NULL */
@@ -67,6 +67,7 @@ void order_walk(const struct json_node *object, const struct avro_node *type, or
 void order_path_add(struct strbuf *out, const char *pointer);
 
 bool order_path_is_header(const char *pointer);
+bool order_path_is_in_key(const char *pointer);
 
 /* A time whose name has less is often that of the order, the same in all of its events. */
 #define ORDER_NAMES_EVENT_TIME 60

@@ -15,6 +15,8 @@
 /* What the messages of the topic are. The flow decodes them through a struct order_format and knows
  * no format itself: what journal, processor and console need is in struct order_facts. */
 
+#define ORDER_PATH_KEY "kafka:key" /* begins a path that leads to the key of the record */
+
 struct order_format {
     enum order_kind kind;
     /* Decodes and validates a value. Returns RECORD_REASON_NONE, or why it can never be processed,
@@ -23,20 +25,22 @@ struct order_format {
     enum record_reason (*read)(const struct order_format *f, const struct message *v,
                                struct arena *arena, struct order_facts *facts, struct err *e);
     struct json_path paths[ORDER_PATH_COUNT]; /* without steps if unset */
-    const char *status_list;                  /* order.status_path if it has a comma; else NULL */
+    const char *status_list;                  /* order.status_path unless it is plain; else NULL */
     const char *id_path;                      /* as the user wrote it */
     const char *part_path;                    /* likewise; NULL if unset */
     bool is_key_the_id;                       /* and no path leads to it */
     bool has_list;                            /* the path of the id may lead into one */
     bool ignores_leading_zeros;               /* of the id; set by the caller */
     bool reads_headers;                       /* a path names one */
+    bool reads_key;                           /* a path begins with ORDER_PATH_KEY */
+    bool reads_type_names;                    /* see order_schema_to_named_json */
     bool is_in_cents;                         /* the total; set by the caller */
     enum minor_units minor_units;             /* set by the caller; a provider means cents, too */
     const char *message_type; /* for a descriptor file, if not its default; set by the caller */
 };
 
 /* Reads a value as a JSON object, for a format that has paths. If it reads
- * headers, these are members, too, as in "header:ce_type". An array with one object is
+ * headers, these are members, too, as in "header:ce_type", and so is the key. A string is read as the object in it. An array with one object is
  * read as an object whose member "0" is that one. The nodes are in the arena, and `facts`
  * has the text. Returns NULL with `e` if the value is none. Pure. */
 const struct json_node *order_object(const struct order_format *f, const struct message *v,

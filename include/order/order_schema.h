@@ -46,6 +46,12 @@ const struct protobuf_type *order_schema_message(const struct order_schema *s, c
 bool order_schema_to_json(const struct order_schema *s, const char *message_type, const char *bytes,
                           size_t len, struct strbuf *json, struct err *e);
 
+/* The same, for a status that is the name of a type. The whole value, and each record in an Avro
+ * union, begins with a member that has its type's name: {"Paid":{},"id":7}. The other cases of that union,
+ * and those of a oneof at the top, are null. A real member of such a name comes later, and wins. */
+bool order_schema_to_named_json(const struct order_schema *s, const char *message_type,
+                                const char *bytes, size_t len, struct strbuf *json, struct err *e);
+
 /* Returns the Avro type of the whole value, or NULL if `s` is NULL, unknown or Protobuf. */
 const struct avro_node *order_schema_avro(const struct order_schema *s);
 

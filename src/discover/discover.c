@@ -1,16 +1,17 @@
 /* The way through discovery. Each stage has a file, and adds to one struct discovery (found.h):
  *
- *   discover.c   lists the topics and their offsets
- *   sampling.c   reads a little of each topic, and more where orders may be
- *   start.c      chooses the topic that looks most like orders, and reads their ids
- *   rivals.c     keeps other stages, countries and counters out
- *   joins.c      finds the topics that have these ids, with order_ids.c
- *   parts.c      finds payments and parcels, and the replies that have only their ids
- *   copies.c     finds the retry and dead letter topics
- *   paths.c      chooses the format and the paths of each topic with orders
- *   groups.c     asks who reads these topics
- *   flow.c       follows the newest orders through them, with found_flow.c
- *   endings.c    guesses which statuses finish an order
+ *   discover.c       lists the topics and their offsets
+ *   message_types.c  chooses the Protobuf message of each topic from a descriptor file
+ *   sampling.c       reads a little of each topic, and more where orders may be
+ *   start.c          chooses the topic that looks most like orders, and reads their ids
+ *   rivals.c         keeps other stages, countries and counters out
+ *   joins.c          finds the topics that have these ids, with order_ids.c
+ *   parts.c          finds payments and parcels, and the replies that have only their ids
+ *   copies.c         finds the retry and dead letter topics
+ *   paths.c          chooses the format and the paths of each topic with orders
+ *   groups.c         asks who reads these topics
+ *   flow.c           follows the newest orders through them, with found_flow.c
+ *   endings.c        guesses which statuses finish an order
  *
  * print.c then writes the settings, and summary.c what a person should know. All records are read
  * through windows.c. */
@@ -102,8 +103,8 @@ static int list_topics(const struct discover_options *o, struct discovery *d, st
 
 int discover(const struct discover_options *o, struct discovery *d, struct err *e)
 {
-    if (list_topics(o, d, e) < 0 || sampling_begin(o, d, e) < 0 ||
-        discovery_choose_start(o, d, e) < 0)
+    if (list_topics(o, d, e) < 0 || discovery_choose_message_types(o, d, e) < 0 ||
+        sampling_begin(o, d, e) < 0 || discovery_choose_start(o, d, e) < 0)
         return -1;
     if (d->start)
         discovery_choose_family(d, o->start_topic != NULL);

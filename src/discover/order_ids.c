@@ -222,7 +222,9 @@ bool id_match_is_certain(const struct id_match *m)
 /* Of fields with the same values, a member is the best: a copy may lack key and headers. */
 static int rank_place(const struct sample_field *f)
 {
-    return *f->path != '/' ? 1 : order_path_is_header(f->path) ? 0 : 2;
+    return *f->path != '/' || order_path_is_in_key(f->path) ? 1
+           : order_path_is_header(f->path)                  ? 0
+                                                            : 2;
 }
 
 static bool is_better(const struct id_match *a, const struct id_match *b)

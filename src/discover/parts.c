@@ -158,7 +158,8 @@ static enum part_name name_of(const struct found_topic *t, const struct sample_f
         return NAME_ID;
     status_label(f->path, strlen(f->path), label);
     noun = noun_of(label);
-    if (!noun || f->is_wrapped || is_outside_row(&t->sample, f->path) || strstr(f->path, "/0/") ||
+    if (!noun || f->is_wrapped || order_path_is_in_key(f->path) ||
+        is_outside_row(&t->sample, f->path) || strstr(f->path, "/0/") ||
         order_names_score(ORDER_PATH_CUSTOMER, f->path) > 0)
         return NAME_OTHER;
     if (is_call(label, noun, parts))

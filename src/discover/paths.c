@@ -35,13 +35,12 @@ static bool pads_differently(const struct discovery *d, const struct sample_fiel
 
 /* ---- the paths as the settings have them ---- */
 
-static const char *spell(struct discovery *d, const char *before, const char *pointer)
+static const char *spell(struct discovery *d, const char *pointer)
 {
     LOCAL_STRBUF path = {0};
 
     if (!pointer)
         return "";
-    strbuf_adds(&path, before ? before : "");
     if (*pointer == '/' && strcmp(pointer + 1, SAMPLE_KEY) != 0)
         order_path_add(&path, pointer);
     else
@@ -58,7 +57,6 @@ static void set_paths(struct discovery *d, struct found_topic *t, const struct s
         /* Otherwise the times of Kafka's records are better: they are comparable across
          * services. */
         [ORDER_PATH_TIME] = g->old_time,
-        [ORDER_PATH_STATUS] = g->paths[ORDER_PATH_STATUS],
         [ORDER_PATH_CUSTOMER] = g->paths[ORDER_PATH_CUSTOMER],
         [ORDER_PATH_TOTAL] = g->paths[ORDER_PATH_TOTAL],
         [ORDER_PATH_CURRENCY] = g->paths[ORDER_PATH_CURRENCY],
@@ -67,8 +65,9 @@ static void set_paths(struct discovery *d, struct found_topic *t, const struct s
     };
 
     for (int i = 0; i < ORDER_PATH_COUNT; i++)
-        t->paths[i] = spell(d, i == ORDER_PATH_STATUS ? g->statuses_before : NULL,
-                            order_kind_has_paths(g->format) ? pointers[i] : NULL);
+        t->paths[i] = spell(d, order_kind_has_paths(g->format) ? pointers[i] : NULL);
+    if (order_kind_has_paths(g->format))
+        t->paths[ORDER_PATH_STATUS] = g->status_path;
 }
 
 static bool is_snapshot(const struct sample *s)

@@ -77,8 +77,8 @@ const char *discovery_schema_advice(const struct discovery *d, const struct foun
     if (t->sample.with_protobuf * 2 <= t->sample.count)
         return NULL;
     return d->has_descriptor
-               ? "its records look like Protobuf, but could not be read with the descriptor file; "
-                 "name their message with ORDER_MESSAGE_TYPE=NAME"
+               ? "its records look like Protobuf, but fit no message in the descriptor file; run "
+                 "protoc --include_imports -o FILE on all .proto files"
                : "its records look like Protobuf; to read them, run protoc --include_imports -o "
                  "FILE on their .proto file, and set ORDER_DESCRIPTOR_FILE=FILE";
 }
@@ -235,6 +235,11 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
     add_order_comment(yaml, d, t);
     add_topic_key(yaml, t);
     add_setting(yaml, 6, "format", formats[t->guess.format]);
+    if (t->message_type && t->guess.format == ORDER_PROTOBUF) {
+        add_comment(yaml, 6,
+                    "Of all messages in the descriptor file, this one fits the records best.");
+        add_setting(yaml, 6, "message_type", t->message_type);
+    }
     if (order_kind_has_paths(t->guess.format))
         add_paths(yaml, t);
     if (t->ignores_zeros)

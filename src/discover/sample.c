@@ -280,7 +280,7 @@ static void mix_field(uint32_t *codes, size_t count, const struct sample_field *
 static bool is_usual_member(const struct sample *s, const struct sample_field *f)
 {
     return *f->path == '/' && !f->is_wrapped && !order_path_is_header(f->path) &&
-           f->count * 10 >= s->count * 9;
+           !order_path_is_in_key(f->path) && f->count * 10 >= s->count * 9;
 }
 
 static size_t count_same_members(const struct sample *copies, bool is_wrapped,

@@ -115,6 +115,19 @@ static const char *problem_of(enum cluster_read result)
     return NULL;
 }
 
+/* `typed` becomes a view of the descriptor file in which the topic's message is the default. */
+static void set_schemas(const struct discover_options *o, const struct found_topic *t,
+                        struct message *m, struct order_schema *typed)
+{
+    if (o->find_schemas)
+        o->find_schemas(o->ctx, m);
+    if (!t->message_type || !m->schema || !m->schema->is_from_file)
+        return;
+    *typed = *m->schema;
+    typed->message_type = t->message_type;
+    m->schema = typed;
+}
+
 int windows_read(struct windows *w, const struct discover_options *o, const char *what,
                  void (*take)(void *ctx, struct found_topic *t, const struct message *m), void *ctx,
                  struct err *e)
@@ -141,8 +154,9 @@ int windows_read(struct windows *w, const struct discover_options *o, const char
             index = b.count;
         }
         if (index < b.count && result == CLUSTER_READ_RECORD && m.offset < b.open[index]->end) {
-            if (o->find_schemas)
-                o->find_schemas(o->ctx, &m);
+            struct order_schema typed;
+
+            set_schemas(o, b.open[index]->topic, &m, &typed);
             take(ctx, b.open[index]->topic, &m);
         }
         now_ms = clock_mono_ms(o->clock);

@@ -78,6 +78,7 @@ static const char *define(const struct scope *s, const cJSON *json, struct avro_
     *new = (struct avro_name){full_name(s, name, space ? space : s->space), node, schema->names};
     schema->names = new;
     dot = strrchr(new->full, '.');
+    node->name = dot ? dot + 1 : new->full;
     return arena_strndup(&schema->arena, new->full, dot ? (size_t)(dot - new->full) : 0);
 }
 

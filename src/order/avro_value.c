@@ -18,6 +18,7 @@ struct reader {
     const char *end;
     struct strbuf *out;
     size_t out_max;
+    bool names_records;
     struct err *e;
 };
 
@@ -232,6 +233,26 @@ static bool read_items(struct reader *r, const struct avro_node *n, int depth)
     return true;
 }
 
+/* Reads the branch `n` of a union, or the whole value if `of_union` is NULL. */
+static bool read_branch(struct reader *r, const struct avro_node *of_union,
+                        const struct avro_node *n, int depth)
+{
+    size_t brace;
+
+    if (!r->names_records || n->type != AVRO_RECORD)
+        return read_value(r, n, depth);
+    strbuf_addc(r->out, '{');
+    for (size_t i = 0; of_union && i < of_union->count; i++)
+        if (of_union->children[i]->type == AVRO_RECORD)
+            strbuf_addf(r->out, "\"%s\":null,", of_union->children[i]->name);
+    strbuf_addf(r->out, "\"%s\":{}", n->name);
+    brace = r->out->len;
+    if (!read_value(r, n, depth))
+        return false;
+    r->out->data[brace] = n->count > 0 ? ',' : ' ';
+    return true;
+}
+
 /* Recursive, at most DEPTH_MAX deep. */
 static bool read_value(struct reader *r, const struct avro_node *n, int depth)
 {
@@ -275,7 +296,7 @@ static bool read_value(struct reader *r, const struct avro_node *n, int depth)
         strbuf_adds(r->out, n->texts[choice]);
         return true;
     case AVRO_UNION:
-        return read_choice(r, n, &choice) && read_value(r, n->children[choice], depth + 1);
+        return read_choice(r, n, &choice) && read_branch(r, n, n->children[choice], depth + 1);
     case AVRO_ARRAY:
     case AVRO_MAP:
         return read_items(r, n, depth + 1);
@@ -285,16 +306,29 @@ static bool read_value(struct reader *r, const struct avro_node *n, int depth)
     return false;
 }
 
-bool avro_value_to_json(const struct avro_node *root, const char *bytes, size_t len,
-                        struct strbuf *json, struct err *e)
+static bool to_json(const struct avro_node *root, bool names_records, const char *bytes, size_t len,
+                    struct strbuf *json, struct err *e)
 {
     struct reader r = {.p = bytes,
                        .end = bytes + len,
                        .out = json,
                        .out_max = json->len + JSON_MIN_LIMIT + JSON_MAX_TIMES * len,
+                       .names_records = names_records,
                        .e = e};
 
-    if (!read_value(&r, root, 0))
+    if (!read_branch(&r, NULL, root, 0))
         return false;
     return r.p == r.end || refuse(&r, "something follows it");
+}
+
+bool avro_value_to_json(const struct avro_node *root, const char *bytes, size_t len,
+                        struct strbuf *json, struct err *e)
+{
+    return to_json(root, false, bytes, len, json, e);
+}
+
+bool avro_value_to_named_json(const struct avro_node *root, const char *bytes, size_t len,
+                              struct strbuf *json, struct err *e)
+{
+    return to_json(root, true, bytes, len, json, e);
 }

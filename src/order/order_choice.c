@@ -95,7 +95,7 @@ void order_choice_set_id(struct order_fields *all, const struct order_field *id)
     }
 }
 
-static bool are_siblings(const struct order_field *a, const struct order_field *b)
+bool order_choice_are_siblings(const struct order_field *a, const struct order_field *b)
 {
     const char *end = strrchr(a->path, '/');
     size_t len = end ? (size_t)(end - a->path) + 1 : 0;
@@ -107,7 +107,8 @@ static bool has_sibling_named(const struct order_fields *all, const struct order
                               enum order_path path)
 {
     for (const struct order_field *o = all->fields; o < all->fields + all->field_count; o++)
-        if (are_siblings(f, o) && order_names_score(path, strrchr(o->path, '/')) >= STATE_SCORE)
+        if (order_choice_are_siblings(f, o) &&
+            order_names_score(path, strrchr(o->path, '/')) >= STATE_SCORE)
             return true;
     return false;
 }
@@ -261,7 +262,7 @@ static struct order_choice choose_id(const struct order_fields *all)
         double score = f->count == all->objects ? score_of(all, f, ORDER_PATH_ID) : 0;
 
         if (score > best &&
-            (are_siblings(f, partial) || !order_names_is_in_envelope(partial->path)) &&
+            (order_choice_are_siblings(f, partial) || !order_names_is_in_envelope(partial->path)) &&
             are_equivalent(all, f, partial)) {
             best = score;
             c = (struct order_choice){.best = f, .other = partial};

@@ -13,6 +13,8 @@
 #include "order/order_choice.h"
 #include "order/order_text.h"
 #include "order/protobuf_money.h"
+#include "order/status_path.h"
+#include "order/status_places.h"
 #include "order/status_words.h"
 
 /* Notes every place in the records that has a text or a number, lets order_choice.c choose among
@@ -55,11 +57,11 @@ struct order_detect {
     size_t decoded;             /* objects that a schema has made, */
     enum order_kind decoded_as; /* and the format of the last one */
     size_t looks[LOOK_COUNT];
-    uint32_t schema_id;            /* of the last LOOK_SCHEMA */
-    struct err why;                /* why the last value could not be read by its schema */
-    const char *key;               /* the id that the key of the current record is, or NULL */
-    int64_t record_ms;             /* its timestamp */
-    struct strbuf statuses_before; /* of the last guess */
+    uint32_t schema_id;        /* of the last LOOK_SCHEMA */
+    struct err why;            /* why the last value could not be read by its schema */
+    const char *key;           /* the id that the key of the current record is, or NULL */
+    int64_t record_ms;         /* its timestamp */
+    struct strbuf status_path; /* of the last guess */
     struct field_proposal for_page;
     struct arena arena;
 };
@@ -78,10 +80,11 @@ void order_detect_free(struct order_detect *d)
         return;
     for (size_t i = 0; i < d->seen.field_count; i++) {
         free(d->seen.fields[i].path);
-        free(d->seen.fields[i].example);
+        for (size_t k = 0; k < d->seen.fields[i].word_count; k++)
+            free(d->seen.fields[i].words[k]);
     }
     free(d->seen.fields);
-    strbuf_release(&d->statuses_before);
+    strbuf_release(&d->status_path);
     arena_release(&d->arena);
     free(d);
 }
@@ -141,12 +144,25 @@ static void note_time(const struct order_detect *d, struct order_field *f,
     f->recent += time_ms >= 0 && llabs(d->record_ms - time_ms) < RECENT_MS;
 }
 
+static void note_word(struct order_field *f, const struct json_node *n)
+{
+    LOCAL_STRBUF word = {0};
+
+    printable_add(&word, n->text, n->text_len, EXAMPLE_MAX);
+    for (size_t i = 0; i < f->word_count; i++)
+        if (strcmp(f->words[i], strbuf_text(&word)) == 0)
+            return;
+    f->has_more_words = f->word_count == ORDER_FIELD_WORDS;
+    if (!f->has_more_words)
+        f->words[f->word_count++] = strbuf_take(&word);
+    f->example = f->words[0];
+}
+
 /* `key`: the id that the record's key is. `type`: that of the value, if it is Avro. */
 static void note_value(struct order_detect *d, const char *place, const struct json_node *n,
                        const char *key, const struct avro_node *type)
 {
     struct order_field *f = make_field(d, place);
-    struct strbuf example = {0};
 
     if (!f || f->seen_in == d->seen.records) /* a name may be there twice */
         return;
@@ -165,10 +181,9 @@ static void note_value(struct order_detect *d, const char *place, const struct j
         f->values[d->seen.records - 1] = (uint32_t)stable_hash(0, n->text, n->text_len) | 1;
     if (d->seen.records <= ORDER_FIELD_VALUES && f->may_be_status)
         note_status(d, f, n);
-    if (f->example)
-        return;
-    printable_add(&example, n->text, n->text_len, EXAMPLE_MAX);
-    f->example = strbuf_take(&example);
+    f->trues += n->kind == JSON_TRUE;
+    if (!f->has_more_words)
+        note_word(f, n);
 }
 
 /* Appends a step to a JSON Pointer. */
@@ -196,6 +211,7 @@ static bool can_be_set(const struct strbuf *pointer)
 
 struct walk {
     order_visit *visit;
+    order_visit *visit_other; /* gets true, false, null and objects; may be NULL */
     void *ctx;
     bool visits_money; /* with a node that lasts only as long as the visit */
     struct strbuf path;
@@ -236,6 +252,9 @@ static void walk_members(struct walk *w, const struct json_node *object,
 
         add_step(&w->path, member->name, member->name_len);
         visit_money(w, n);
+        if (w->visit_other && member->kind != JSON_STRING && n->kind != JSON_NUMBER &&
+            n->kind != JSON_ARRAY && can_be_set(&w->path))
+            w->visit_other(w->ctx, w->path.data, member, NULL);
         if (is_entered(member, n)) {
             strbuf_adds(&w->path, "/0");
             n = n->child;
@@ -264,6 +283,30 @@ bool order_path_is_header(const char *pointer)
     return strncmp(pointer, "/header:", strlen("/header:")) == 0;
 }
 
+bool order_path_is_in_key(const char *pointer)
+{
+    return strncmp(pointer, "/" ORDER_PATH_KEY "/", strlen("/" ORDER_PATH_KEY "/")) == 0;
+}
+
+/* The value of an object is its name. These places leave room for the texts and numbers. */
+static void note_other(void *ctx, const char *pointer, const struct json_node *n,
+                       const struct avro_node *type)
+{
+    const struct json_node name = {.kind = JSON_STRING, .text = n->name, .text_len = n->name_len};
+    bool is_flag = n->kind == JSON_TRUE || n->kind == JSON_FALSE;
+    struct order_detect *d = ctx;
+    LOCAL_STRBUF place = {0};
+
+    strbuf_adds(&place, is_flag ? STATUS_PATH_FLAG : STATUS_PATH_WHICH);
+    strbuf_adds(&place, pointer);
+    if (d->seen.field_count > FIELDS_MAX / 4 && !order_choice_find(&d->seen, place.data))
+        return;
+    if (n->kind == JSON_NULL)
+        make_field(d, place.data);
+    else
+        note_value(d, place.data, is_flag ? n : &name, NULL, type);
+}
+
 static void note_member(void *ctx, const char *pointer, const struct json_node *n,
                         const struct avro_node *type)
 {
@@ -275,7 +318,8 @@ static void note_member(void *ctx, const char *pointer, const struct json_node *
 static void note_members(struct order_detect *d, const struct json_node *object,
                          const struct avro_node *type)
 {
-    struct walk w = {.visit = note_member, .ctx = d, .visits_money = true};
+    struct walk w = {
+        .visit = note_member, .visit_other = note_other, .ctx = d, .visits_money = true};
 
     walk_members(&w, object, type);
     strbuf_release(&w.path);
@@ -316,7 +360,7 @@ bool order_detect_is_protobuf(const struct message *v)
 
 void order_detect_add(struct order_detect *d, const struct message *v)
 {
-    const struct order_format *format = order_format_of(v);
+    struct order_format format = *order_format_of(v);
     struct json_node whole = {.kind = JSON_OBJECT}, id = {.kind = JSON_STRING};
     const struct avro_node *type = order_schema_avro(v->schema);
     const struct json_node *object = NULL;
@@ -334,12 +378,13 @@ void order_detect_add(struct order_detect *d, const struct message *v)
     d->ours += order_format_fit(&d->builtin, v, reason) == ORDER_FITS;
     if (v->schema && !v->schema->is_known)
         d->why = v->schema->error;
+    format.reads_type_names = true;
     object =
-        order_object(format, v, &d->arena, &facts, format->kind == ORDER_JSON ? NULL : &d->why);
+        order_object(&format, v, &d->arena, &facts, format.kind == ORDER_JSON ? NULL : &d->why);
     if (object) {
         d->seen.objects++;
-        d->decoded += format->kind != ORDER_JSON;
-        d->decoded_as = format->kind != ORDER_JSON ? format->kind : d->decoded_as;
+        d->decoded += format.kind != ORDER_JSON;
+        d->decoded_as = format.kind != ORDER_JSON ? format.kind : d->decoded_as;
         whole.text = facts.body;
         whole.text_len = facts.body_len;
         note_value(d, ORDER_FIELD_WHOLE, &whole, NULL, NULL);
@@ -382,10 +427,35 @@ static void add_statuses_before(const struct order_detect *d, const struct order
     }
 }
 
+static void guess_status(struct order_detect *d, struct order_guess *guess)
+{
+    const struct order_field *status = order_choice_make(&d->seen, ORDER_PATH_STATUS).best;
+    const struct order_field *later, *other;
+    struct strbuf *path = &d->status_path;
+
+    if (!status || order_path_is_header(status->path)) {
+        const struct order_field *by_value = order_choice_status_by_value(&d->seen, 1);
+
+        if (by_value && (!status || status->word_count == 1 || by_value->word_count > 1))
+            status = by_value;
+    }
+    later = order_choice_later_status(&d->seen, &status);
+    strbuf_reset(path);
+    add_statuses_before(d, status, later, path);
+    other = path->len == 0 ? status_places_find(&d->seen, status, path) : NULL;
+    if (other)
+        status = other;
+    else if (status)
+        order_path_add(path, status->path);
+    guess->status_path = strbuf_text(path);
+    guess->paths[ORDER_PATH_STATUS] = status ? status->path : NULL;
+    guess->examples[ORDER_PATH_STATUS] = status ? status->example : NULL;
+}
+
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess)
 {
     size_t values = d->seen.records - d->nulls;
-    const struct order_field *found[ORDER_PATH_DETECTED], *later, *total;
+    const struct order_field *found[ORDER_PATH_DETECTED], *total;
 
     *guess = (struct order_guess){.format = format_of_objects(d)};
     if (values > 0 && d->ours * 2 >= values)
@@ -398,21 +468,13 @@ void order_detect_guess(struct order_detect *d, const char *id, struct order_gue
         found[path] = path == ORDER_PATH_ID
                           ? d->seen.id
                           : order_choice_make(&d->seen, (enum order_path)path).best;
-    if (!found[ORDER_PATH_STATUS] || order_path_is_header(found[ORDER_PATH_STATUS]->path)) {
-        const struct order_field *by_value = order_choice_status_by_value(&d->seen, 1);
-
-        found[ORDER_PATH_STATUS] = by_value ? by_value : found[ORDER_PATH_STATUS];
-    }
-    later = order_choice_later_status(&d->seen, &found[ORDER_PATH_STATUS]);
-    strbuf_reset(&d->statuses_before);
-    add_statuses_before(d, found[ORDER_PATH_STATUS], later, &d->statuses_before);
-    guess->statuses_before = strbuf_text(&d->statuses_before);
     guess->old_time = order_choice_old_time(&d->seen);
     guess->row_time = order_choice_row_time(&d->seen);
     for (int path = 0; path < ORDER_PATH_DETECTED; path++) {
         guess->paths[path] = found[path] ? found[path]->path : NULL;
         guess->examples[path] = found[path] ? found[path]->example : NULL;
     }
+    guess_status(d, guess);
     total = found[ORDER_PATH_TOTAL];
     guess->is_in_cents = total && order_choice_is_in_cents(&d->seen, total);
     guess->may_be_in_cents = total && !guess->is_in_cents && !total->has_fraction;

@@ -16,7 +16,7 @@
 #include "order/order_json.h"
 #include "order/order_text.h"
 #include "order/protobuf_money.h"
-#include "order/status_words.h"
+#include "order/status_path.h"
 
 /* Deeper than any order, and less than SCAN_MAX_DEPTH, which bounds the lines of the journal. */
 #define FOREIGN_MAX_DEPTH 200
@@ -147,25 +147,6 @@ static const char *text_at(const struct order_format *f, const struct json_node 
     return path == ORDER_PATH_ID || path == ORDER_PATH_PART || path == ORDER_PATH_NUMBER
                ? id_text(n, arena)
                : arena_strndup(arena, n->text, n->text_len);
-}
-
-/* Returns the first status at a list of paths. One like "unfulfilled" only counts if there is no
- * other. */
-static const char *status_of_list(const char *list, const struct json_node *root,
-                                  struct arena *arena)
-{
-    const struct json_node *found = NULL;
-    char *rest = arena_strndup(arena, list, strlen(list));
-    struct json_path path;
-
-    for (const char *text; (text = strsep(&rest, ","));) {
-        const struct json_node *n = json_path_parse(&path, text) ? find(root, &path, arena) : NULL;
-
-        if (n && !status_is_not_yet(n->text, n->text_len))
-            return arena_strndup(arena, n->text, n->text_len);
-        found = n ? n : found;
-    }
-    return found ? arena_strndup(arena, found->text, found->text_len) : NULL;
 }
 
 /* After a deletion, Debezium's "after" is null, and "before" has what was there. */
@@ -314,12 +295,12 @@ static bool begins_with_schema_id(const char *key, size_t len)
     return *key == '\0' && len > SCHEMA_ID_BYTES && (len != 8 || order_schema_id(key) != 0);
 }
 
-const char *order_key_id(const struct message *v, struct arena *arena)
+/* Returns what a serializer has written into the key as JSON or Avro, or NULL. */
+static const struct json_node *key_tree(const struct message *v, struct arena *arena)
 {
     bool has_schema = v->key_schema && v->key_schema->is_known;
     const char *json = v->key;
     size_t len = v->key_len;
-    const struct json_node *n;
     struct json_tree tree;
 
     if (!v->key || len == 0)
@@ -328,13 +309,51 @@ const char *order_key_id(const struct message *v, struct arena *arena)
         json = to_json(v->key_schema, NULL, v->key, &len, arena, NULL);
     else if (begins_with_schema_id(json, len))
         json += SCHEMA_ID_BYTES, len -= SCHEMA_ID_BYTES;
-    if (json && (has_schema || *json == '"' || *json == '{') &&
-        json_tree_read(&tree, json, len, JSON_ANY, FOREIGN_MAX_DEPTH, arena, NULL) &&
-        (n = key_node(tree.root)))
+    if (!json || !(has_schema || *json == '"' || *json == '{'))
+        return NULL;
+    return json_tree_read(&tree, json, len, JSON_ANY, FOREIGN_MAX_DEPTH, arena, NULL) ? tree.root
+                                                                                      : NULL;
+}
+
+const char *order_key_id(const struct message *v, struct arena *arena)
+{
+    const struct json_node *root = key_tree(v, arena), *n = root ? key_node(root) : NULL;
+
+    if (n)
         return id_text(n, arena);
+    if (!v->key || v->key_len == 0)
+        return NULL;
     if ((unsigned char)*v->key < ' ')
         return v->key_len == 4 || v->key_len == 8 ? integer_text(v->key, v->key_len, arena) : NULL;
     return utf8_valid(v->key, v->key_len, NULL) ? arena_strndup(arena, v->key, v->key_len) : NULL;
+}
+
+/* Returns a copy of the object that also has the key as a member: a string, which is open if the
+ * key is an object. The detection has a simple key from order_key_id, and must not see it twice. */
+static const struct json_node *with_key(const struct order_format *f, const struct json_node *root,
+                                        const struct message *v, struct arena *arena)
+{
+    const struct json_node *inner = key_tree(v, arena);
+    struct json_node *all, *key;
+    const char *text;
+
+    if (!f->read && (!inner || key_node(inner)))
+        return root;
+    text = order_key_id(v, arena);
+    key = arena_alloc(arena, sizeof(*key));
+    *key = (struct json_node){
+        .kind = JSON_STRING,
+        .name = ORDER_PATH_KEY,
+        .name_len = strlen(ORDER_PATH_KEY),
+        .text = text ? text : "",
+        .text_len = text ? strlen(text) : 0,
+        .child = inner && inner->kind == JSON_OBJECT ? (struct json_node *)inner : NULL,
+        .next = root->child,
+    };
+    all = arena_alloc(arena, sizeof(*all));
+    *all = *root;
+    all->child = key;
+    return all;
 }
 
 static const char *without_zeros(const char *id, bool ignores_zeros)
@@ -366,19 +385,24 @@ static void drop_leading_zeros(const struct order_format *f, struct order_facts 
 void order_take_key(const struct order_format *f, const struct message *v, struct arena *arena,
                     struct order_facts *facts)
 {
-    if (f->part_path && !f->is_key_the_id)
-        facts->part = order_key_id(v, arena);
-    else
-        facts->id = order_key_id(v, arena);
+    if (f->reads_key) {
+        const struct json_node *root =
+            with_key(f, &(struct json_node){.kind = JSON_OBJECT}, v, arena);
+
+        facts->id = text_at(f, root, ORDER_PATH_ID, arena);
+        facts->part = text_at(f, root, ORDER_PATH_PART, arena);
+    }
+    if (!facts->id && !facts->part)
+        *(f->part_path && !f->is_key_the_id ? &facts->part : &facts->id) = order_key_id(v, arena);
     drop_leading_zeros(f, facts);
 }
 
 const struct order_format *order_format_of(const struct message *v)
 {
     static const struct order_format formats[] = {
-        [ORDER_JSON] = {.kind = ORDER_JSON, .reads_headers = true},
-        [ORDER_AVRO] = {.kind = ORDER_AVRO, .reads_headers = true},
-        [ORDER_PROTOBUF] = {.kind = ORDER_PROTOBUF, .reads_headers = true},
+        [ORDER_JSON] = {.kind = ORDER_JSON, .reads_headers = true, .reads_key = true},
+        [ORDER_AVRO] = {.kind = ORDER_AVRO, .reads_headers = true, .reads_key = true},
+        [ORDER_PROTOBUF] = {.kind = ORDER_PROTOBUF, .reads_headers = true, .reads_key = true},
     };
 
     return &formats[v->schema && v->schema->is_known ? v->schema->kind : ORDER_JSON];
@@ -405,7 +429,7 @@ static void add_facts(const struct order_format *f, const struct message *v,
     facts->time_ms = time && !is_no_time(f, v) ? order_time_read(time->text, time->text_len) : -1;
     facts->status = text_at(f, root, ORDER_PATH_STATUS, arena);
     if (!facts->status && f->status_list) /* second, since a name may have a comma in it */
-        facts->status = status_of_list(f->status_list, root, arena);
+        facts->status = status_path_read(f->status_list, root, arena);
     if (facts->status && f->kind == ORDER_PROTOBUF &&
         protobuf_schema_is_unset(&v->schema->protobuf, facts->status))
         facts->status = NULL;
@@ -429,6 +453,38 @@ static bool expects_array(const struct order_format *f)
     return !f->read;
 }
 
+/* An outbox whose payload column is text sends each order as one string. */
+static void open_whole_string(struct json_tree *tree, struct arena *arena,
+                              struct order_facts *facts)
+{
+    const struct json_node *string = tree->root;
+    struct json_tree inner;
+
+    if (!json_tree_read(&inner, string->text, string->text_len, JSON_ANY, FOREIGN_MAX_DEPTH, arena,
+                        NULL) ||
+        inner.root->kind != JSON_OBJECT)
+        return;
+    facts->body = string->text;
+    facts->body_len = string->text_len;
+    *tree = inner;
+}
+
+/* The value is decoded a second time, because handlers must not get these names. */
+static const struct json_node *with_type_names(const struct order_format *f,
+                                               const struct json_node *root,
+                                               const struct message *v, struct arena *arena)
+{
+    LOCAL_STRBUF json = {0};
+    struct json_tree tree;
+
+    if (!order_schema_to_named_json(v->schema, f->message_type, v->value, v->value_len, &json,
+                                    NULL) ||
+        !json_tree_read(&tree, arena_strndup(arena, json.data, json.len), json.len, JSON_ANY,
+                        FOREIGN_MAX_DEPTH, arena, NULL))
+        return root;
+    return tree.root->kind == JSON_OBJECT ? tree.root : root;
+}
+
 const struct json_node *order_object(const struct order_format *f, const struct message *v,
                                      struct arena *arena, struct order_facts *facts, struct err *e)
 {
@@ -442,6 +498,8 @@ const struct json_node *order_object(const struct order_format *f, const struct 
     if (!facts->body ||
         !json_tree_read(&tree, facts->body, facts->body_len, JSON_ANY, FOREIGN_MAX_DEPTH, arena, e))
         return NULL;
+    if (tree.root->kind == JSON_STRING)
+        open_whole_string(&tree, arena, facts);
     if (tree.root->kind == JSON_ARRAY && tree.root->child && !tree.root->child->next &&
         tree.root->child->kind == JSON_OBJECT && expects_array(f))
         tree.root = array_as_object(tree.root, arena);
@@ -451,6 +509,10 @@ const struct json_node *order_object(const struct order_format *f, const struct 
     }
     facts->is_decoded = true;
     facts->is_compact = tree.is_compact;
+    if (f->reads_type_names && order_kind_has_schema(f->kind))
+        tree.root = with_type_names(f, tree.root, v, arena);
+    if (f->reads_key)
+        tree.root = with_key(f, tree.root, v, arena);
     return f->reads_headers ? with_headers(tree.root, v, arena) : tree.root;
 }
 
@@ -547,10 +609,12 @@ static void set_paths(struct order_format *f, const char *const paths[ORDER_PATH
         if (is_set(paths[i]) && !(may_be_key && strcmp(paths[i], KEY) == 0))
             json_path_parse(&f->paths[i], paths[i]);
         f->reads_headers |= strncmp(f->paths[i].names, HEADER, strlen(HEADER)) == 0;
+        f->reads_key |= is_set(paths[i]) && strstr(paths[i], ORDER_PATH_KEY);
     }
     for (size_t i = 0; i < id_steps->count; i++)
         f->has_list |= id_steps->steps[i].index == 0;
-    if (status && strchr(status, ',')) {
+    if (status && !status_path_is_plain(status)) {
+        f->reads_type_names = strstr(status, STATUS_PATH_WHICH) != NULL;
         f->status_list = status;
         f->reads_headers |= strstr(status, HEADER) != NULL;
     }

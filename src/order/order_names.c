@@ -324,6 +324,10 @@ double order_names_score(enum order_path path, const char *pointer)
 
     if (*pointer != '/' || !tables[path])
         return 0;
+    if (order_path_is_in_key(pointer)) {
+        pointer += strlen("/" ORDER_PATH_KEY);
+        more = -5;
+    }
     if (is_header) /* also one of CloudEvents: ce_type */
         pointer += strncmp(pointer + 8, "ce_", 3) == 0 ? 10 : 7;
     do {

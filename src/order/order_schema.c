@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/json_writer.h"
 #include "order/protobuf_value.h"
 
 #define CHOICES_SHOWN 8
@@ -138,10 +139,30 @@ static void refuse_message(const struct order_schema *s, struct wire value, stru
         err_set(e, ERR_RUNTIME, "the Protobuf schema has no message at the value's indexes");
 }
 
+static bool add_named_message(const struct protobuf_schema *p, const struct protobuf_type *type,
+                              struct wire value, struct strbuf *json, struct err *e)
+{
+    struct json_writer w = json_writer_on(json);
+    const char *dot = strrchr(type->name, '.');
+    size_t brace;
+
+    strbuf_addc(json, '{');
+    for (const struct protobuf_field *f = type->fields; f < type->fields + type->field_count; f++)
+        if (f->oneof && f->kind == PROTOBUF_MESSAGE)
+            strbuf_addf(json, "%.*snull,", (int)f->json_len, f->json);
+    json_text(&w, NULL, dot ? dot + 1 : type->name);
+    strbuf_adds(json, ":{}");
+    brace = json->len;
+    if (!protobuf_value_to_json(p, type, value, json, e))
+        return false;
+    json->data[brace] = json->data[brace + 1] == '}' ? ' ' : ',';
+    return true;
+}
+
 /* No Protobuf begins with a zero, so a zero begins the id of a schema. With a descriptor file, the
  * setting counts more than the record: the file may have its messages in another order than the
  * writer's had. */
-static bool protobuf_to_json(const struct order_schema *s, const char *message_type,
+static bool protobuf_to_json(const struct order_schema *s, bool is_named, const char *message_type,
                              struct wire value, struct strbuf *json, struct err *e)
 {
     bool has_id = wire_len(&value) > SCHEMA_ID_BYTES && *value.p == '\0';
@@ -157,21 +178,37 @@ static bool protobuf_to_json(const struct order_schema *s, const char *message_t
         type = order_schema_message(s, message_type, e);
     else if (!type)
         refuse_message(s, value, e);
+    if (type && is_named && type->form == PROTOBUF_AS_OBJECT)
+        return add_named_message(&s->protobuf, type, value, json, e);
     return type && protobuf_value_to_json(&s->protobuf, type, value, json, e);
 }
 
-bool order_schema_to_json(const struct order_schema *s, const char *message_type, const char *bytes,
-                          size_t len, struct strbuf *json, struct err *e)
+static bool to_json(const struct order_schema *s, bool is_named, const char *message_type,
+                    const char *bytes, size_t len, struct strbuf *json, struct err *e)
 {
     if (len < s->head) {
         err_set(e, ERR_RUNTIME, "the value is shorter than the id of a schema");
         return false;
     }
+    if (s->kind == ORDER_AVRO && is_named)
+        return avro_value_to_named_json(s->avro.root, bytes + s->head, len - s->head, json, e);
     if (s->kind == ORDER_AVRO)
         return avro_value_to_json(s->avro.root, bytes + s->head, len - s->head, json, e);
     if (!message_type || !*message_type)
         message_type = s->message_type;
-    return protobuf_to_json(s, message_type, (struct wire){bytes, bytes + len}, json, e);
+    return protobuf_to_json(s, is_named, message_type, (struct wire){bytes, bytes + len}, json, e);
+}
+
+bool order_schema_to_json(const struct order_schema *s, const char *message_type, const char *bytes,
+                          size_t len, struct strbuf *json, struct err *e)
+{
+    return to_json(s, false, message_type, bytes, len, json, e);
+}
+
+bool order_schema_to_named_json(const struct order_schema *s, const char *message_type,
+                                const char *bytes, size_t len, struct strbuf *json, struct err *e)
+{
+    return to_json(s, true, message_type, bytes, len, json, e);
 }
 
 const struct avro_node *order_schema_avro(const struct order_schema *s)

@@ -70,7 +70,9 @@ void path_survey_add(struct path_survey *s, const struct order_format *f, const 
 bool path_survey_is_unmatched(const struct path_survey *s, const struct order_format *f,
                               enum order_path path)
 {
-    return f->paths[path].count > 0 && s->objects > 0 && !s->has_value[path];
+    bool is_set = f->paths[path].count > 0 || (path == ORDER_PATH_STATUS && f->status_list);
+
+    return is_set && s->objects > 0 && !s->has_value[path];
 }
 
 void path_survey_spell(const struct json_path *path, struct strbuf *out)

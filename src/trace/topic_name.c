@@ -144,6 +144,36 @@ static bool has_any(const char *name, const char *list)
     return false;
 }
 
+static bool is_filler(const char *word)
+{
+    return !*word || isdigit((unsigned char)word[*word == 'v']) ||
+           topic_name_hint(word) >= TOPIC_HINT_RETRY ||
+           has_any(word, "topic, queue, letter, lot, message, record, kafka, error");
+}
+
+struct shared_words topic_name_shares(const char *name, const char *other)
+{
+    struct shared_words count = {0};
+
+    for (size_t begin = 0, end; name[begin]; begin = end) {
+        char word[30];
+        size_t len;
+
+        for (end = begin + 1; !is_boundary(name, end);)
+            end++;
+        if (!copy_word(word, sizeof(word), name, begin, end) || is_filler(word))
+            continue;
+        len = strlen(word);
+        if (len > 1 && word[len - 1] == 's')
+            word[len - 1] = '\0';
+        if (has_any(other, word))
+            count.shared++;
+        else
+            count.others++;
+    }
+    return count;
+}
+
 /* The notifications of a bank or a carrier come to the shop, and do say how far an order is. */
 bool topic_name_is_of_messages(const char *name)
 {
