@@ -65,6 +65,7 @@ check_includes() {
       may("watch", "order record port")
       may("kafka", "config order record port watch")
       may("trace", "config order record port")
+      may("discover", "order record port trace")
       may("monitor/text", "order")
       may("monitor/orders", "order record monitor/text")
       may("monitor/health", "order record monitor/text monitor/orders")

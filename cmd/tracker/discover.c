@@ -16,8 +16,8 @@
 #include "config/secret.h"
 #include "discover/discover.h"
 #include "discover/report.h"
-#include "example_order.h"
 #include "format.h"
+#include "found_orders.h"
 #include "journal/log_file.h"
 #include "kafka/kafka_observer.h"
 
@@ -212,15 +212,12 @@ static void add_connection(struct strbuf *yaml, const struct config *cfg, bool h
 
 static void show_summary(const struct discovery *d)
 {
-    LOCAL_STRBUF text = {0}, doubts = {0};
+    LOCAL_STRBUF text = {0};
 
     discovery_summarize(d, &text);
     strbuf_addc(&text, '\n');
-    discovery_tell_flow(d, &text);
-    example_order_tell(d, &text);
-    discovery_tell_doubts(d, &doubts);
-    if (doubts.len > 0)
-        strbuf_addf(&text, "\nPlease check:\n%s", doubts.data);
+    discovery_tell_omissions(d, &text);
+    found_orders_tell(d, &text);
     fprintf(stderr, "tracker: %s", text.data);
 }
 

@@ -13,7 +13,6 @@
 #include "base/stop.h"
 #include "base/strbuf.h"
 #include "config/key.h"
-#include "config/suggest.h"
 #include "files.h"
 #include "format.h"
 #include "journal/log_file.h"
@@ -26,6 +25,7 @@
 #include "order/order_detect.h"
 #include "order/path_survey.h"
 #include "demo_guard.h"
+#include "path_check.h"
 #include "trace_preflight.h"
 #include "watch_preflight.h"
 
@@ -131,37 +131,6 @@ static void take_record(void *ctx, struct message *m)
     arena_reset(&l->arena);
 }
 
-static void note_path(struct preflight_report *r, const struct config *cfg, const struct look *l,
-                      enum order_path path)
-{
-    static const struct {
-        const char *key, *wanted;
-    } about[ORDER_PATH_COUNT] = {
-        [ORDER_PATH_ID] = {"order.id_path", "an id"},
-        [ORDER_PATH_TIME] = {"order.time_path", "a time with a zone"},
-        [ORDER_PATH_STATUS] = {"order.status_path", "a status"},
-        [ORDER_PATH_CUSTOMER] = {"order.customer_path", "a customer"},
-        [ORDER_PATH_TOTAL] = {"order.total_path", "a plain number"},
-        [ORDER_PATH_CURRENCY] = {"order.currency_path", "a currency"},
-        [ORDER_PATH_PART] = {"order.part_path", "an id"},
-        [ORDER_PATH_NUMBER] = {"order.number_path", "a number"},
-    };
-    LOCAL_STRBUF asked = {0}, advice = {0};
-    struct suggestion s = {0};
-
-    path_survey_spell(&l->format.orders.paths[path], &asked);
-    s.asked = strbuf_text(&asked);
-    for (const char *p = strbuf_text(&l->paths.places); *p; p = strchr(p, '\n') + 1)
-        suggest_consider_path(&s, p, strcspn(p, "\n"));
-    if (l->paths.has_place[path])
-        strbuf_adds(&advice, "; they have something else there");
-    else if (s.word)
-        strbuf_addf(&advice, "; the nearest path in them is %.*s", (int)s.word_len, s.word);
-    preflight_say(r, PREFLIGHT_NOTE, "orders.path", about[path].key,
-                  "none of the newest %zu records has %s at %s%s", l->paths.objects,
-                  about[path].wanted, cfg->order.paths[path], strbuf_text(&advice));
-}
-
 /* Reports how many of the newest records fit the settings, if the topic can be read. */
 static void check_orders(struct preflight_report *r, const struct config *cfg)
 {
@@ -183,9 +152,7 @@ static void check_orders(struct preflight_report *r, const struct config *cfg)
         if (l.read == 0)
             kafka_preflight_note_similar(cfg, r);
     }
-    for (int path = 0; path < ORDER_PATH_COUNT; path++)
-        if (path_survey_is_unmatched(&l.paths, &l.format.orders, (enum order_path)path))
-            note_path(r, cfg, &l, (enum order_path)path);
+    path_check_report(&l.paths, &l.format.orders, cfg->order.paths, "order", r);
     path_survey_release(&l.paths);
     arena_release(&l.arena);
     format_close(&l.format);

@@ -8,6 +8,7 @@
 #include "base/stop.h"
 #include "format.h"
 #include "kafka/kafka_observer.h"
+#include "path_check.h"
 #include "record/dialect.h"
 
 #define SAMPLE_MAX     100 /* the newest records of one partition */
@@ -41,6 +42,7 @@ static void need_group(struct preflight *p, const char *name)
 struct sample {
     const struct trace_topic *topic;
     struct order_format format;
+    struct path_survey paths;
     int records; /* without null values */
     int fitting; /* of them, those with an id where the settings say */
 };
@@ -68,6 +70,7 @@ static void take_record(struct preflight *p, struct sample *s, struct message *m
         s->records++;
         s->fitting += s->format.read(&s->format, m, &arena, &order, NULL) == RECORD_REASON_NONE &&
                       (has_only_parts(s) ? order.part : order.id);
+        path_survey_add(&s->paths, &s->format, m, &order, &arena);
     }
     arena_release(&arena);
 }
@@ -154,6 +157,9 @@ static void check_topic(struct preflight *p, const struct trace_topic *t)
         preflight_say(p->report, PREFLIGHT_OK, "topic.read", what, "can be read (%d partition%s)",
                       (int)found.partition_count, found.partition_count == 1 ? "" : "s");
     check_records(p, &sample, what);
+    snprintf(what, sizeof(what), "trace.topics.%s", t->name);
+    path_check_report(&sample.paths, &sample.format, t->paths, what, p->report);
+    path_survey_release(&sample.paths);
 }
 
 /* ---- Groups ---- */

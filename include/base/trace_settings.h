@@ -37,6 +37,7 @@ struct trace_topic {
     char *message_type;              /* for Protobuf with a descriptor file */
     char *status;                    /* of the records that have none at the path */
     bool ignore_leading_zeros;       /* of an id that has only digits */
+    bool ignore_key;                 /* it does not stand in for an id that a record lacks */
     bool sets_status;                /* false: its records are no steps of an order */
     bool has_final;                  /* `final` replaces the known words, even if it is empty */
     struct trace_names final;        /* the statuses that finish an order on this topic */

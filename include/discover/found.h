@@ -48,7 +48,8 @@ struct found_topic {
     const struct sample_field *part;     /* the id of a payment, a parcel or the like; or NULL */
     size_t part_count, part_orders;      /* in the sample; 0 if replies have led to the part */
     const struct found_topic *request;   /* if it has no order ids: the topic whose parts it has */
-    bool ignores_zeros;
+    const struct found_topic *model;     /* if it is empty: the topic whose settings it gets */
+    bool ignores_zeros, ignores_key;
     size_t with_several; /* records that have several orders */
     int64_t delay_ms;    /* after the start; see found_flow_delay_ms */
     size_t rank;         /* its place in the flow, from 1 */

@@ -6,6 +6,7 @@
 
 #include "base/array.h"
 #include "base/hash_table.h"
+#include "order/ending.h"
 #include "order/order_format.h"
 #include "order/status_words.h"
 
@@ -20,15 +21,14 @@ struct found_step {
     const char *status; /* as the first such record spells it */
     const char *label;
     enum status_meaning meaning;
-    bool is_final; /* set by the caller */
+    enum ending ending; /* set by the caller */
 
     /* How many orders ... */
     size_t orders;    /* reach it */
     size_t begin;     /* have nothing before it */
-    size_t settled;   /* have gone on, or have had the time to */
+    size_t settled;   /* have gone on, or have had the chance to */
     size_t go_on;     /* reach another step after it */
     size_t come_home; /* do so on the topic where the search began */
-    size_t arrive;    /* are delivered after it */
     double position;  /* the usual number of events before it */
     int64_t wait_ms;  /* nearly all that go on do so within this time */
 
@@ -42,7 +42,8 @@ struct found_event {
     int64_t time_ms;
     int32_t partition;
     int64_t offset;
-    size_t visit; /* how many events the order had on this topic before */
+    bool is_waiting; /* its topic has services, and none has taken it */
+    size_t visit;    /* how many events the order had on this topic before */
     const char *id, *part_id, *customer, *total, *currency;
 };
 
@@ -58,7 +59,6 @@ struct found_flow {
     ARRAY(struct found_step *) steps; /* after found_flow_count: by their positions */
     struct hash_table steps_by_name;
     struct arena texts;
-    size_t moving;            /* orders with more than one event */
     int64_t complete_from_ms; /* before this time, some events are missing; set by the caller */
 };
 
@@ -66,7 +66,7 @@ void found_flow_release(struct found_flow *f);
 
 /* Adds a record of the topic, with what was read in it. */
 void found_flow_add(struct found_flow *f, struct found_topic *t, const struct message *m,
-                    const struct order_facts *facts);
+                    const struct order_facts *facts, bool is_waiting);
 
 /* Puts the events together as orders. Those with equal times are in no certain order yet. */
 void found_flow_gather(struct found_flow *f);
@@ -88,7 +88,7 @@ bool found_flow_has_other_totals(const struct found_flow *f, const struct found_
  * that set no status. */
 void found_flow_count(struct found_flow *f, const struct found_topic *start, int64_t now_ms);
 
-/* Returns how many orders are finished when they reach the step: by its own topic, or by
- * another. */
-size_t found_flow_count_finished(const struct found_flow *f, const struct found_step *s,
-                                 bool by_own_topic);
+/* Returns how many orders have had a step for which `fits` is true when they reach `s`. */
+size_t found_flow_count_after(const struct found_flow *f, const struct found_step *s,
+                              bool (*fits)(const struct found_step *earlier,
+                                           const struct found_step *s));

@@ -29,11 +29,8 @@ void discovery_explain_failure(const struct discovery *d, struct strbuf *out);
 
 /* ---- summary.c ---- */
 
-/* Appends the usual steps of an order, and the final ones. */
-void discovery_tell_flow(const struct discovery *d, struct strbuf *out);
-
 /* Returns an order that has taken the usual steps, or NULL if no order was read. */
 const struct found_order *discovery_example(const struct discovery *d);
 
-/* Appends a line for each thing that a person should check. */
-void discovery_tell_doubts(const struct discovery *d, struct strbuf *out);
+/* Appends a line for each thing that the routes lack, such as a topic that was left out. */
+void discovery_tell_omissions(const struct discovery *d, struct strbuf *out);

@@ -57,6 +57,7 @@ struct sample {
     size_t with_origin;    /* name another topic as their origin */
     size_t with_failure;   /* do so, and have an error or the headers of a framework */
     size_t with_error;     /* have an error in a header, or beside a string with the original */
+    size_t with_reason;    /* have an error or a reason anywhere */
     size_t with_schema_id; /* begin like Avro with the id of a schema, but could not be read */
     size_t with_protobuf;  /* look like Protobuf without such an id, and could not be read */
     const char *dialect;   /* of the last record with an origin */
@@ -75,6 +76,17 @@ const struct sample_field *sample_find(const struct sample *s, const char *path,
 
 /* Returns Debezium's "op", or NULL if the records are no changes of rows. */
 const struct sample_field *sample_find_operation(const struct sample *s);
+
+/* What the name of a field says. The key is named an id, and the id of a customer is not. */
+bool sample_is_named_id(const struct sample_field *f);
+bool sample_is_named_status(const struct sample_field *f);
+
+/* True if some records have both fields, and nearly all of these have one value in both. */
+bool sample_are_equal(const struct sample *s, const struct sample_field *a,
+                      const struct sample_field *b);
+
+/* True for a field that is named for the customer, and for one that is equal to it, as a key often is. */
+bool sample_is_customer(const struct sample *s, const struct sample_field *f);
 
 /* Returns how many different codes there are, not counting 0. Sorts the codes. */
 size_t sample_count_distinct(uint32_t *codes, size_t count);

@@ -26,6 +26,8 @@ int discovery_choose_message_types(const struct discover_options *o, struct disc
 #define DISCOVERY_WEAK_START 1
 int discovery_start_score(const struct found_topic *t);
 
+bool discovery_is_anything_called_order(const struct discovery *d);
+
 /* Sets `d->start` and the field of its `match`, unless no topic has orders. */
 int discovery_choose_start(const struct discover_options *o, struct discovery *d, struct err *e);
 
@@ -52,6 +54,13 @@ bool discovery_is_look_alike(const struct discovery *d, struct found_topic *t);
 /* Decides about all other topics, once `start` and `ids` are set: which have the same orders, and
  * which have copies of their records. */
 void discovery_follow_orders(struct discovery *d);
+
+/* For a topic such as payment-failed, returns the topic with orders that has another outcome of the same step, such as payment-completed; or NULL. */
+const struct found_topic *discovery_other_outcome(const struct discovery *d,
+                                                  const struct found_topic *t);
+
+/* Traces the empty topics that have such another outcome, once that has its paths. */
+void discovery_join_empty_outcomes(struct discovery *d);
 
 /* ---- parts.c ---- */
 
@@ -103,5 +112,5 @@ bool discovery_lacks_status(const struct found_topic *t);
 
 /* ---- endings.c ---- */
 
-/* Says of each step of `d->flow` whether it finishes an order. */
+/* Gives each step of `d->flow` its ending. */
 void discovery_guess_endings(struct discovery *d);

@@ -31,12 +31,13 @@ struct order_format {
     bool is_key_the_id;                       /* and no path leads to it */
     bool has_list;                            /* the path of the id may lead into one */
     bool ignores_leading_zeros;               /* of the id; set by the caller */
-    bool reads_headers;                       /* a path names one */
-    bool reads_key;                           /* a path begins with ORDER_PATH_KEY */
-    bool reads_type_names;                    /* see order_schema_to_named_json */
-    bool is_in_cents;                         /* the total; set by the caller */
-    enum minor_units minor_units;             /* set by the caller; a provider means cents, too */
-    const char *message_type; /* for a descriptor file, if not its default; set by the caller */
+    bool ignores_key;             /* it does not stand in for a missing id; set by the caller */
+    bool reads_headers;           /* a path names one */
+    bool reads_key;               /* a path begins with ORDER_PATH_KEY */
+    bool reads_type_names;        /* see order_schema_to_named_json */
+    bool is_in_cents;             /* the total; set by the caller */
+    enum minor_units minor_units; /* set by the caller; a provider means cents, too */
+    const char *message_type;     /* for a descriptor file, if not its default; set by the caller */
 };
 
 /* Reads a value as a JSON object, for a format that has paths. If it reads

@@ -15,6 +15,7 @@ struct path_survey {
     size_t objects;                   /* records that were read as JSON objects */
     bool has_value[ORDER_PATH_COUNT]; /* at least one of them had a usable value at this path */
     bool has_place[ORDER_PATH_COUNT]; /* or a single value that is of no use, such as null */
+    bool has_flag;                    /* true or false, at the path of the status */
     struct strbuf places;             /* the paths of their texts and numbers, a line for each */
 };
 

@@ -107,7 +107,8 @@ struct trace_internal_place {
 };
 
 /* Why a group is no service any more. A line that is read has one of these pointers. */
-extern const char trace_group_deleted[], trace_group_replaced[], trace_group_ignored[];
+extern const char trace_group_deleted[], trace_group_replaced[], trace_group_abandoned[],
+    trace_group_ignored[];
 
 struct trace_group {
     int64_t timestamp_ms;

@@ -18,6 +18,8 @@
  *     soon if it has no commits. If that may have happened, it stays a service for another week;
  *   - it has no members, and a running group reads its topics under a name that differs only in a
  *     generated part (group_name.h), unless both were there for longer than a deployment takes;
+ *   - it is abandoned: its generated name names no service, the trace has never seen it run, and
+ *     each of its topics has a running group;
  *   - `trace.ignore_groups` matches it.
  *
  * A group that `trace.groups` names is never retired, and never leaves a topic. */

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <stdbool.h>
+
 /* Some programs make up the name of their consumer group at each start. Pure. */
 
 /* Returns the name with a * for each generated part, which the caller frees: anonymous.* for
@@ -9,3 +11,6 @@
  * the name of a Kubernetes pod (7d9f8b6c5-x7k2p), and a Unix time. A short number is not: billing-1
  * and billing-2 may be two services. */
 char *group_name_pattern(const char *name);
+
+/* True if such a pattern has no word that could be the name of a service. */
+bool group_name_is_anonymous(const char *pattern);

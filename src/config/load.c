@@ -498,13 +498,9 @@ static bool is_section(const char *name)
 
 static int refuse_section(const struct file *f, const char *name, const yaml_node_t *value)
 {
-    const struct key *known = key_find(name);
     struct suggestion s = {.asked = name};
 
-    if (known) {
-        err_set(f->e, ERR_USAGE, "%s: write %s: under %.*s:", name, key_leaf(known),
-                (int)key_section_len(known), name);
-    } else if (value->type == YAML_SCALAR_NODE && !yaml_text_is_null(value)) {
+    if (value->type == YAML_SCALAR_NODE && !yaml_text_is_null(value)) {
         key_unknown(name, f->e);
     } else {
         for (size_t i = 0; i < key_count; i++)
@@ -516,10 +512,45 @@ static int refuse_section(const struct file *f, const char *name, const yaml_nod
     return refuse(f);
 }
 
+/* Returns the value of a key in a mapping, or NULL. */
+static const yaml_node_t *find_value(struct file *f, const yaml_node_t *mapping, const char *name)
+{
+    if (!mapping || mapping->type != YAML_MAPPING_NODE)
+        return NULL;
+    for (const yaml_node_pair_t *pair = mapping->data.mapping.pairs.start;
+         pair < mapping->data.mapping.pairs.top; pair++) {
+        const yaml_node_t *key = yaml_document_get_node(&f->document, pair->key);
+        const yaml_node_t *value = yaml_document_get_node(&f->document, pair->value);
+
+        if (key->type == YAML_SCALAR_NODE &&
+            strcmp((const char *)key->data.scalar.value, name) == 0 && !yaml_text_is_null(value))
+            return value;
+    }
+    return NULL;
+}
+
+/* One line with the whole name, as the manual spells it, fits into a file whichever sections that has. If the section has the key too, the section counts. */
+static int take_whole_name(struct file *f, const struct key *key, const yaml_node_t *value)
+{
+    LOCAL_STRBUF section = {0};
+    int rc;
+
+    strbuf_add(&section, key->name, key_section_len(key));
+    if (find_value(f, find_value(f, yaml_document_get_root_node(&f->document), section.data),
+                   key_leaf(key)))
+        return 0;
+    f->section = section.data;
+    rc = take_key(f, key_leaf(key), value);
+    f->section = NULL;
+    return rc;
+}
+
 static int take_section(struct file *f, const char *name, const yaml_node_t *value)
 {
     if (strcmp(name, TRACE_SECTION) == 0)
         return take_trace(f, value);
+    if (key_find(name))
+        return take_whole_name(f, key_find(name), value);
     if (!is_section(name))
         return refuse_section(f, name, value);
     f->section = name;

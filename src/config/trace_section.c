@@ -78,6 +78,10 @@ static const struct topic_key {
     {"number_path", true, VALUE_PATH, AT(paths[ORDER_PATH_NUMBER]), NULL},
     {"ignore_leading_zeros", true, VALUE_BOOL, AT(ignore_leading_zeros),
      "Whether this topic pads the order's id with zeros. If so, `0001007` is the order `1007`."},
+    {"ignore_key", true, VALUE_BOOL, AT(ignore_key),
+     "Whether the keys of this topic are something else than the ids of orders or parts, such as "
+     "customer numbers. If so, a record without an id belongs to no order. Otherwise its key is "
+     "taken for the id."},
     {"total_in_cents", true, VALUE_BOOL, AT(total_in_cents), NULL},
     {"minor_units", true, VALUE_UNITS, AT(minor_units), NULL},
     {"message_type", true, VALUE_TEXT, AT(message_type),
@@ -266,6 +270,8 @@ static int check_format(const struct config *cfg, const struct trace_topic *t, s
     if (*t->message_type && (t->format != ORDER_PROTOBUF || !*cfg->order.descriptor_file))
         return err_set(e, ERR_USAGE,
                        "message_type needs format: protobuf and order.descriptor_file");
+    if (t->ignore_key && !*t->paths[ORDER_PATH_ID] && !*t->paths[ORDER_PATH_PART])
+        return err_set(e, ERR_USAGE, "ignore_key needs id_path, since otherwise the key is the id");
     if (order_kind_has_paths(t->format))
         return 0;
     for (const struct topic_key *k = topic_keys; k < topic_keys + TOPIC_KEY_COUNT; k++)

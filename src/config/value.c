@@ -232,10 +232,33 @@ int value_check_command(const char *text, struct err *e)
     return value_check_text(strbuf_text(&line), 0, COMMAND_LONGEST, e);
 }
 
+#define CHOICE_LONGEST 16384
+
+/* A oneof may have more cases than one path has room for. */
+static bool is_choice_of_paths(const char *text)
+{
+    struct json_path path;
+    const char *item;
+    size_t len;
+
+    if (!strstr(text, "which:") || value_check_text(text, 0, CHOICE_LONGEST, NULL) < 0)
+        return false;
+    while (list_next(&text, &item, &len)) {
+        LOCAL_STRBUF one = {0};
+
+        strbuf_add(&one, item, len);
+        if (!json_path_parse(&path, strbuf_text(&one)))
+            return false;
+    }
+    return true;
+}
+
 int value_check_path(const char *text, struct err *e)
 {
     struct json_path path;
 
+    if (is_choice_of_paths(text))
+        return 0;
     if (value_check_text(text, 0, JSON_PATH_MAX_BYTES, e) < 0)
         return -1;
     if (*text == '\0' || json_path_parse(&path, text))

@@ -2,6 +2,7 @@
  * topic these come, and which service writes them. */
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "discover/stages.h"
 #include "record/dialect.h"
@@ -93,6 +94,15 @@ static bool trace_as_copies(struct found_topic *t, enum copy_evidence evidence, 
     return true;
 }
 
+/* `errors` has records that a service could not handle, and payment-failed has events. */
+static bool is_named_for_errors(const struct found_topic *t)
+{
+    return topic_name_hint(t->name) == TOPIC_HINT_ERROR &&
+           (topic_name_mentions(t->name, "error") || topic_name_mentions(t->name, "errors") ||
+            topic_name_shares(t->name, "failed-failure-invalid-parked-parking-quarantine-event")
+                    .others == 0);
+}
+
 bool discovery_test_for_copies(struct discovery *d, struct found_topic *t)
 {
     bool is_named_dead = topic_name_hint(t->name) == TOPIC_HINT_DEAD;
@@ -104,10 +114,16 @@ bool discovery_test_for_copies(struct discovery *d, struct found_topic *t)
         return trace_as_copies(t, COPY_BY_HEADERS, s);
     if (is_most(t->sample.with_origin, t) && is_certain)
         return true;
+    /* A saga may pass one document on unchanged, whatever the outcome of its step is. */
+    if (!is_certain && !is_most(t->sample.with_error, t) &&
+        topic_name_hint(t->name) == TOPIC_HINT_ERROR && !is_named_for_errors(t) &&
+        discovery_other_outcome(d, t))
+        return false;
     s = sources_by_values(d, t, &repeated);
     if (is_certain ? repeated > 0 : is_most(repeated, t))
         return trace_as_copies(t, COPY_BY_VALUES, s);
-    if (!is_named_dead && t->sample.count > 0)
+    if (!is_named_dead && t->sample.count > 0 &&
+        !(is_named_for_errors(t) && is_most(t->sample.with_reason, t)))
         return false;
     s = (struct sources){source_by_name(d, t), false};
     t->match = order_ids_match(&d->ids, t->name, &t->sample);
@@ -176,21 +192,44 @@ static bool behaves_as_retry(const struct discovery *d, const struct found_topic
     return false;
 }
 
+/* Returns how many words of the name are those of a topic or group of this flow, or of another. */
+static int count_own_words(const struct discovery *d, const char *name, bool is_of_flow)
+{
+    int most = 0;
+
+    for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++)
+        if (is_of_flow ? discovery_has_orders(o) : !o->is_traced && !discovery_may_have_copies(o))
+            most = MAX(most, topic_name_shares(name, o->name).shared);
+    for (const struct found_group *g = d->groups; g < d->groups + d->group_count; g++)
+        if (discovery_is_service(d, g) == is_of_flow)
+            most = MAX(most, topic_name_shares(name, g->group->name).shared);
+    return most;
+}
+
+/* A dead letter topic is empty as long as all goes well. It is traced unless its name says that it is somebody else's, as clicks-dlq does beside clicks. */
+static bool awaits_copies(const struct discovery *d, const struct found_topic *t)
+{
+    if (t->is_traced || t->family || t->sample.count > 0 ||
+        (topic_name_hint(t->name) < TOPIC_HINT_RETRY && !is_named_for_errors(t)))
+        return false;
+    if (service_by_name(d, t))
+        return true;
+    return !t->problem && (topic_name_shares(t->name, "failed-event").others == 0 ||
+                           count_own_words(d, t->name, true) >= count_own_words(d, t->name, false));
+}
+
 void discovery_explain_copies(struct discovery *d)
 {
     for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
-        enum topic_hint hint = topic_name_hint(t->name);
-        bool is_unclaimed =
-            !t->is_traced && !t->family && hint == TOPIC_HINT_DEAD && t->sample.count == 0;
         const struct cluster_group *service;
 
-        if (discovery_has_orders(t) || (!t->is_traced && !is_unclaimed))
+        if (awaits_copies(d, t))
+            trace_as_copies(t, COPY_BY_NAME, (struct sources){0});
+        if (discovery_has_orders(t) || !t->is_traced)
             continue;
         service = service_by_name(d, t);
         t->service = service ? service->name : NULL;
-        if (is_unclaimed && service) /* billing-dlq */
-            trace_as_copies(t, COPY_BY_NAME, (struct sources){0});
-        if (t->is_traced && hint < TOPIC_HINT_RETRY && behaves_as_retry(d, t))
+        if (topic_name_hint(t->name) < TOPIC_HINT_RETRY && behaves_as_retry(d, t))
             t->role = TOPIC_RETRY;
     }
 }

@@ -116,6 +116,7 @@ int discover(const struct discover_options *o, struct discovery *d, struct err *
     if (discovery_guess_formats(o, d, e) < 0)
         return -1;
     discovery_choose_paths(d);
+    discovery_join_empty_outcomes(d);
     if (discovery_list_groups(o, d, e) < 0 || discovery_read_flow(o, d, e) < 0)
         return -1;
     discovery_explain_copies(d);

@@ -1,4 +1,10 @@
-/* Which statuses finish an order? */
+/* Which statuses finish an order, and how? Kafka cannot tell an end from a place where orders get
+ * stuck, so these rules only make the first table of routes, which the owner corrects. They are few,
+ * so that the owner can foretell them:
+ *
+ *   - A step finishes an order if orders stop there. A known word needs less evidence for that.
+ *   - What follows the end of an order on another topic leaves that end as it is.
+ *   - An end is a failure if its name says so, or if most of its orders have had a failure before. */
 
 #include "discover/stages.h"
 
@@ -20,63 +26,61 @@ static bool is_cut(const struct found_flow *f)
     return f->complete_from_ms > 0 && beginnings > 1;
 }
 
-static bool is_most(size_t count, const struct found_step *s)
+static bool is_end_here(const struct found_step *earlier, const struct found_step *s)
 {
-    return count * 2 > s->settled;
+    return earlier->ending != ENDING_OPEN && earlier->topic == s->topic;
 }
 
-/* Delivered and cancelled mean what they say, although a refund or an invoice may follow. But the
- * topic of the orders has the last word. */
-static bool is_firm_final(const struct discovery *d, const struct found_step *s)
+static bool is_end_elsewhere(const struct found_step *earlier, const struct found_step *s)
 {
-    return s->meaning >= STATUS_CANCELLED && (s->topic == d->start || !is_most(s->come_home, s));
+    return earlier->ending != ENDING_OPEN && earlier->topic != s->topic;
 }
 
-/* True if another step is known to finish many orders in the regular way. */
-static bool has_known_end(const struct found_flow *f, const struct found_step *s,
-                          enum status_meaning meaning)
+static bool is_failure(const struct found_step *earlier, const struct found_step *s)
 {
-    ARRAY_EACH (other, &f->steps)
-        if (*other != s && (*other)->meaning == meaning && (*other)->is_final &&
-            (*other)->orders * 4 >= s->orders)
-            return true;
-    return false;
+    (void)s;
+    return status_is_failure(earlier->label) && earlier->begin == 0; /* "not paid" is a beginning */
+}
+
+static bool mostly_follows(const struct discovery *d, const struct found_step *s,
+                           bool (*fits)(const struct found_step *earlier,
+                                        const struct found_step *s))
+{
+    return found_flow_count_after(&d->flow, s, fits) * 2 > s->orders;
 }
 
 static bool is_final(const struct discovery *d, const struct found_step *s)
 {
-    const struct found_flow *f = &d->flow;
-    size_t finished = s->topic == d->start ? 0 : found_flow_count_finished(f, s, false);
-
-    if (s->meaning == STATUS_DELIVERED)
-        return s->is_final;
-    /* A refund leaves a delivered order delivered, and a cancelled one cancelled. But the step
-     * stays final if nothing else has finished one of its orders. */
-    if (s->meaning == STATUS_CANCELLED)
-        return s->is_final && finished < s->orders;
-    if (finished * 2 > s->orders)
-        return false;
-    if (s->arrive >= FEW_ORDERS && s->arrive * 20 > s->settled)
+    /* Delivered and cancelled mean what they say, although a refund or an invoice may follow. But the topic of the orders has the last word. */
+    if (s->meaning >= STATUS_CANCELLED)
+        return s->topic == d->start || s->come_home * 2 <= s->settled;
+    if (s->topic != d->start && mostly_follows(d, s, is_end_elsewhere))
         return false;
     if (s->meaning == STATUS_ENDED)
-        return !is_most(s->go_on, s) &&
-               !(d->is_cut && s->topic != d->start && has_known_end(f, s, STATUS_DELIVERED));
+        return s->go_on * 2 <= s->settled;
     if (s->go_on * 100 > s->settled * RARE_PERCENT)
         return false;
-    if (found_flow_count_finished(f, s, true) * 2 > s->orders)
+    if (mostly_follows(d, s, is_end_here))
         return true; /* else it would open the order again */
-    if (s->meaning == STATUS_WAITING || d->is_cut || is_beginning(s) || s->settled < FEW_ORDERS)
-        return false;
-    /* The usual way of an order has only one end. */
-    return (s->orders - s->begin) * 2 <= f->moving ||
-           !(has_known_end(f, s, STATUS_DELIVERED) || has_known_end(f, s, STATUS_ENDED));
+    if (status_is_failure(s->label) && s->go_on == 0)
+        return s->settled > 0;
+    return s->meaning != STATUS_WAITING && !d->is_cut && !is_beginning(s) &&
+           s->settled >= FEW_ORDERS;
+}
+
+static enum ending ending_of(const struct discovery *d, const struct found_step *s)
+{
+    if (s->topic->silence != SILENCE_NONE || !*s->label || !is_final(d, s))
+        return ENDING_OPEN;
+    if (s->meaning == STATUS_DELIVERED)
+        return ENDING_DONE;
+    return status_is_failure(s->label) || mostly_follows(d, s, is_failure) ? ENDING_FAILED
+                                                                           : ENDING_DONE;
 }
 
 void discovery_guess_endings(struct discovery *d)
 {
     d->is_cut = is_cut(&d->flow);
-    ARRAY_EACH (s, &d->flow.steps)
-        (*s)->is_final = (*s)->topic->silence == SILENCE_NONE && is_firm_final(d, *s);
     ARRAY_EACH (s, &d->flow.steps) /* the early ones first */
-        (*s)->is_final = (*s)->topic->silence == SILENCE_NONE && is_final(d, *s);
+        (*s)->ending = ending_of(d, *s);
 }

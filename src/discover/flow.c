@@ -3,9 +3,11 @@
 #include <ctype.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "discover/stages.h"
 #include "discover/windows.h"
+#include "order/status_places.h"
 #include "trace/topic_name.h"
 
 #define FLOW_RECORDS 20000 /* of each topic with orders */
@@ -17,6 +19,7 @@
 /* How one topic is read, and how far back. */
 struct flow_reader {
     struct order_format format;
+    int64_t *taken; /* for each partition: see find_taken */
     size_t records;
     int64_t oldest_ms;
     bool lacks_oldest; /* they were deleted, or are too many */
@@ -28,6 +31,28 @@ struct flow_reading {
     struct arena scratch;
 };
 
+/* Returns for each partition the offset up to which a service has taken the records. Without any commit on the topic, nobody is known to be late. */
+static int64_t *find_taken(struct discovery *d, const struct found_topic *t)
+{
+    int64_t *taken = discovery_make_array(d, t->partition_count, sizeof(*taken));
+    bool has_commit = false;
+
+    for (const struct found_group *g = d->groups; g < d->groups + d->group_count; g++) {
+        for (size_t i = 0; i < g->group->commit_count; i++) {
+            const struct cluster_place *c = &g->group->commits[i];
+
+            if (strcmp(c->topic, t->name) != 0 || (size_t)c->partition >= t->partition_count ||
+                !discovery_is_service(d, g))
+                continue;
+            taken[c->partition] = MAX(taken[c->partition], c->offset);
+            has_commit = true;
+        }
+    }
+    for (size_t i = 0; i < t->partition_count && !has_commit; i++)
+        taken[i] = INT64_MAX;
+    return taken;
+}
+
 static void add_to_flow(void *ctx, struct found_topic *t, const struct message *m)
 {
     struct flow_reading *r = ctx;
@@ -37,7 +62,7 @@ static void add_to_flow(void *ctx, struct found_topic *t, const struct message *
     if (reader->records++ == 0 || m->timestamp_ms < reader->oldest_ms)
         reader->oldest_ms = m->timestamp_ms;
     if (reader->format.read(&reader->format, m, &r->scratch, &facts, NULL) == RECORD_REASON_NONE) {
-        found_flow_add(&r->d->flow, t, m, &facts);
+        found_flow_add(&r->d->flow, t, m, &facts, m->offset >= reader->taken[m->partition]);
         t->with_several += facts.count > 1;
     }
     arena_reset(&r->scratch);
@@ -55,6 +80,7 @@ int discovery_read_flow(const struct discover_options *o, struct discovery *d, s
 
         if (!discovery_has_orders(t))
             continue;
+        r.readers[i].taken = find_taken(d, t);
         r.readers[i].format = order_format_make(t->guess.format, t->paths);
         r.readers[i].format.is_in_cents = t->guess.is_in_cents;
         r.readers[i].format.ignores_leading_zeros = t->ignores_zeros;
@@ -195,15 +221,8 @@ static void drop_idle_part(struct found_topic *t)
 
 bool discovery_lacks_status(const struct found_topic *t)
 {
-    char label[STATUS_SIZE];
-    size_t len;
-
-    if (*t->paths[ORDER_PATH_STATUS] || t->guess.format == ORDER_BUILTIN ||
-        t->silence != SILENCE_NONE)
-        return false;
-    status_label(t->name, strlen(t->name), label);
-    len = strlen(label);
-    return !status_is_final(label) && (len < 2 || strcmp(label + len - 2, "ed") != 0);
+    return !*t->paths[ORDER_PATH_STATUS] && t->guess.format != ORDER_BUILTIN &&
+           t->silence == SILENCE_NONE && !status_places_is_outcome(t->name);
 }
 
 /* The price of an item or of a label must not become the total of an order whose first event comes

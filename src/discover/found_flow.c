@@ -54,7 +54,7 @@ static struct found_step *step_of(struct found_flow *f, struct found_topic *t, c
 }
 
 void found_flow_add(struct found_flow *f, struct found_topic *t, const struct message *m,
-                    const struct order_facts *facts)
+                    const struct order_facts *facts, bool is_waiting)
 {
     struct found_step *step;
 
@@ -65,6 +65,7 @@ void found_flow_add(struct found_flow *f, struct found_topic *t, const struct me
         .order = code_of(facts->id),
         .part = code_of(facts->part),
         .step = step,
+        .is_waiting = is_waiting,
         .time_ms = facts->time_ms > 0 ? MIN(facts->time_ms, m->timestamp_ms) : m->timestamp_ms,
         .partition = m->partition,
         .offset = m->offset,
@@ -211,18 +212,25 @@ bool found_flow_is_echo(const struct found_flow *f, const struct found_topic *t)
     return echoes * 2 > orders;
 }
 
+/* Returns the code of the order's first total on the topic that is not 0, or 0. */
+static uint32_t total_on(const struct found_order *o, const struct found_topic *t)
+{
+    for (const struct found_event *e = o->begin; e < o->end; e++)
+        if (e->step->topic == t && e->total && code_of(e->total) != code_of("0"))
+            return code_of(e->total);
+    return 0;
+}
+
 bool found_flow_has_other_totals(const struct found_flow *f, const struct found_topic *start,
                                  const struct found_topic *t)
 {
     size_t pairs = 0, others = 0;
 
     ARRAY_EACH (o, &f->orders) {
-        const struct found_event *a = first_on(o, start), *b = first_on(o, t);
+        uint32_t a = total_on(o, start), b = total_on(o, t);
 
-        if (!a || !b || !a->total || !b->total)
-            continue;
-        pairs++;
-        others += code_of(a->total) != code_of(b->total);
+        pairs += a && b;
+        others += a && b && a != b;
     }
     return others * 2 > pairs;
 }
@@ -246,21 +254,19 @@ static void count_event(const struct found_order *o, const struct found_event *e
 {
     const struct found_event *first = first_with(o, e->step), *next = NULL;
     struct found_step *s = e->step;
-    bool comes_home = false, arrives = false;
+    bool comes_home = false;
 
     for (const struct found_event *later = e + 1; later < o->end; later++) {
         if (!leads_on(e, later))
             continue;
         next = next ? next : later;
         comes_home |= later->step->topic == start;
-        arrives |= later->step->meaning == STATUS_DELIVERED;
     }
     s->orders++;
     s->begin += first == o->begin;
     s->position += (double)(first - o->begin);
     s->go_on += next != NULL;
     s->come_home += comes_home;
-    s->arrive += arrives;
     if (next)
         *array_add(&s->waits_ms) = next->time_ms - e->time_ms;
 }
@@ -292,11 +298,12 @@ static void count_settled(const struct found_order *o, const struct found_event 
 
     for (const struct found_event *later = e + 1; later < o->end && !goes_on; later++)
         goes_on = leads_on(e, later);
-    e->step->settled += goes_on || e->time_ms + e->step->wait_ms <= *(const int64_t *)now_ms;
+    e->step->settled +=
+        goes_on || (!e->is_waiting && e->time_ms + e->step->wait_ms <= *(const int64_t *)now_ms);
 }
 
 /* Returns the usual time from the first to the last event of an order. */
-static int64_t count_moving(struct found_flow *f)
+static int64_t usual_life_ms(struct found_flow *f)
 {
     ARRAY(int64_t) lives = {0};
     int64_t usual_ms;
@@ -304,7 +311,6 @@ static int64_t count_moving(struct found_flow *f)
     ARRAY_EACH (o, &f->orders)
         if (o->end - o->begin > 1)
             *array_add(&lives) = o->end[-1].time_ms - o->begin->time_ms;
-    f->moving = lives.count;
     usual_ms = lives.count > 0 ? percentile(lives.items, lives.count, 50) : 0;
     free(lives.items);
     return usual_ms;
@@ -321,7 +327,7 @@ static int compare_positions(const void *a, const void *b)
 
 void found_flow_count(struct found_flow *f, const struct found_topic *start, int64_t now_ms)
 {
-    int64_t life_ms = count_moving(f);
+    int64_t life_ms = usual_life_ms(f);
 
     array_sort(&f->events, compare_events); /* each order keeps its place */
     ARRAY_EACH (e, &f->events)
@@ -339,15 +345,16 @@ void found_flow_count(struct found_flow *f, const struct found_topic *start, int
     array_sort(&f->steps, compare_positions);
 }
 
-size_t found_flow_count_finished(const struct found_flow *f, const struct found_step *s,
-                                 bool by_own_topic)
+size_t found_flow_count_after(const struct found_flow *f, const struct found_step *s,
+                              bool (*fits)(const struct found_step *earlier,
+                                           const struct found_step *s))
 {
     size_t count = 0;
 
     ARRAY_EACH (o, &f->orders) {
         const struct found_event *reached = first_with(o, s), *e = o->begin;
 
-        while (e < reached && !(e->step->is_final && (e->step->topic == s->topic) == by_own_topic))
+        while (e < reached && !(is_step(e) && fits(e->step, s)))
             e++;
         count += reached < o->end && e < reached;
     }

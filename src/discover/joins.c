@@ -16,6 +16,8 @@
 
 #include "base/mem.h"
 #include "discover/stages.h"
+#include "order/status_places.h"
+#include "trace/topic_name.h"
 
 static bool join(struct discovery *d, struct found_topic *t)
 {
@@ -70,9 +72,47 @@ void discovery_follow_orders(struct discovery *d)
     for (size_t i = 0; i < count; i++)
         if (!discovery_test_for_copies(d, suspects[i]))
             join(d, suspects[i]);
+    join_unsuspicious(d); /* what follows a failure may have only the ids that have just come */
     /* Now the sources are known whose names are longer than those of their copies. */
     for (size_t i = 0; i < count; i++)
         if (!suspects[i]->is_traced)
             discovery_test_for_copies(d, suspects[i]);
     free(suspects);
+}
+
+/* ---- topics that are named after an outcome ---- */
+
+const struct found_topic *discovery_other_outcome(const struct discovery *d,
+                                                  const struct found_topic *t)
+{
+    struct name_difference n;
+
+    for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++)
+        if (discovery_has_orders(o) && !o->model && topic_name_differs(o->name, t->name, &n) &&
+            status_places_is_outcome(n.ours) && status_places_is_outcome(n.theirs))
+            return o;
+    return NULL;
+}
+
+/* Nobody has cancelled an order yet, but the first who does must not look stuck. A message from a descriptor file cannot be chosen without records. */
+void discovery_join_empty_outcomes(struct discovery *d)
+{
+    for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        const struct found_topic *model;
+
+        if (t->is_traced || t->family || t->problem || t->sample.count > 0)
+            continue;
+        model = discovery_other_outcome(d, t);
+        if (!model || model->request || model->message_type)
+            continue;
+        t->is_traced = true;
+        t->role = TOPIC_ORDERS;
+        t->model = model;
+        t->match.field = model->match.field;
+        t->guess.format = model->guess.format;
+        t->ignores_zeros = model->ignores_zeros;
+        t->ignores_key = model->ignores_key;
+        for (int i = 0; i < ORDER_PATH_COUNT; i++)
+            t->paths[i] = i == ORDER_PATH_ID && *t->match.field->path == '/' ? model->paths[i] : "";
+    }
 }

@@ -15,10 +15,35 @@
 #include "order/order_detect.h"
 
 #define FIRST_CAPACITY 1024
-#define CLOCK_SKEW_MS  1000
-#define AT_ONCE_MS     60000
-#define FEW_IDS        3 /* fewer may be collisions of hashes */
-#define ENOUGH_IDS     8 /* to judge by times, or to excuse the older records */
+#define CLOCK_SKEW_MS  1000  /* between the machines of one company */
+#define AT_ONCE_MS     60000 /* a service that answers within this time has read the order */
+#define FEW_IDS        3     /* fewer may be collisions of hashes */
+#define ENOUGH_IDS     8     /* to judge by times, or to excuse the older records */
+#define COUNTER_BEGIN  100   /* quantities, ages and young counters all have numbers below this */
+#define REPEATS_MAX    20    /* records for each id; a value that comes more often is a quantity */
+
+/* Shares of the records, in per cent. */
+#define NAMED_SHARE       10 /* with "orderId": the topic may have other events, or other orders */
+#define UNNAMED_SHARE     50 /* with any other name, the topic has to be about these orders */
+#define CONSECUTIVE_SHARE 25 /* random ids are never neighbours, and a counter may have gaps */
+#define MOSTLY            75 /* the rest may be of orders whose first records are gone */
+#define NEARLY_ALL        90 /* the rest was sent again, or has a wrong clock */
+#define AS_MANY           95 /* a few broken records do not make a field the worse one */
+#define ALWAYS            98 /* two different fields are not equal so often */
+
+/* By how much the delays differ, as a part of the time that the records cover: 10 is a tenth. Two counters that merely run at the same rate drift apart by some per cent of that time. */
+#define SPREAD_RANDOM  4   /* as with times that have nothing to do with each other */
+#define SPREAD_AFTER   10  /* a service is sometimes slow, but it never comes before its order */
+#define SPREAD_OF_SOME 50  /* when only a part of the records comes after its orders */
+#define SPREAD_OF_FEW  100 /* a few records are evenly late by chance more easily */
+#define SPREAD_BEFORE  200 /* any counter that is ahead comes before, so it has to beat the drift */
+
+#define SNAPSHOT_FACTOR 100 /* the orders came in so much less time than their other records */
+
+static bool has_share(size_t part, size_t whole, size_t percent)
+{
+    return part * 100 >= whole * percent;
+}
 
 struct order_id {
     uint32_t code; /* 0: the slot is free */
@@ -96,8 +121,8 @@ struct tally {
     uint32_t lowest;                       /* of the matched codes */
     int64_t first_ms, last_ms;             /* of the matched records */
     int64_t first_order_ms, last_order_ms; /* of their orders */
-    int64_t delay_ms, spread_ms;
-    int64_t later_spread_ms; /* as spread_ms, but only of the records that come after */
+    int64_t delay_ms, spread_ms; /* the median of the delays, and the width of their middle half */
+    int64_t later_spread_ms;     /* as spread_ms, but only of the records that come after */
 };
 
 static struct tally count_matches(const struct order_ids *ids, const struct sample *s,
@@ -140,26 +165,24 @@ static struct tally count_matches(const struct order_ids *ids, const struct samp
     return t;
 }
 
-/* Two counters that merely run at the same rate drift apart by some per cent of the time. That
- * is why a topic that seems to come before the orders must keep pace much more closely. */
 static bool keeps_pace(const struct tally *t)
 {
     int64_t span_ms = t->last_ms - t->first_ms;
 
     if (t->distinct < ENOUGH_IDS)
         return t->distinct >= FEW_IDS && t->after == t->matched &&
-               t->delay_ms + t->spread_ms < span_ms / 100;
-    if (t->after * 10 >= t->matched * 9)
-        return t->spread_ms < span_ms / 10;
-    return t->before * 10 >= t->matched * 9 && t->spread_ms < span_ms / 200;
+               t->delay_ms + t->spread_ms < span_ms / SPREAD_OF_FEW;
+    if (has_share(t->after, t->matched, NEARLY_ALL))
+        return t->spread_ms < span_ms / SPREAD_AFTER;
+    return has_share(t->before, t->matched, NEARLY_ALL) && t->spread_ms < span_ms / SPREAD_BEFORE;
 }
 
 /* Orders that were sent all at once, as in a trial, have no pace. Then it counts that every record
  * follows its order at once, unless the numbers are those with which any counter begins. */
 static bool follows_at_once(const struct tally *t, const struct sample_field *f)
 {
-    return t->distinct >= FEW_IDS && t->after == f->count && t->lowest > 2 * t->distinct + 100 &&
-           t->delay_ms + t->spread_ms < AT_ONCE_MS;
+    return t->distinct >= FEW_IDS && t->after == f->count &&
+           t->lowest > 2 * t->distinct + COUNTER_BEGIN && t->delay_ms + t->spread_ms < AT_ONCE_MS;
 }
 
 /* A snapshot of a database gives all old orders one time, which is after that of their payments. */
@@ -168,13 +191,14 @@ static enum match_timing judge_timing(const struct tally *t)
     int64_t orders_ms = t->last_order_ms - t->first_order_ms;
     int64_t span_ms = MAX(orders_ms, t->last_ms - t->first_ms);
 
-    if (t->distinct < ENOUGH_IDS || t->spread_ms * 4 < span_ms || t->spread_ms < AT_ONCE_MS ||
-        orders_ms * 100 < t->spread_ms)
+    if (t->distinct < ENOUGH_IDS || t->spread_ms * SPREAD_RANDOM < span_ms ||
+        t->spread_ms < AT_ONCE_MS || orders_ms * SNAPSHOT_FACTOR < t->spread_ms)
         return TIMING_PLAUSIBLE;
-    if (t->after * 4 >= t->matched * 3)
+    if (has_share(t->after, t->matched, MOSTLY))
         return TIMING_LATER;
-    return t->after >= ENOUGH_IDS && t->later_spread_ms * 50 < orders_ms ? TIMING_PLAUSIBLE
-                                                                         : TIMING_UNRELATED;
+    return t->after >= ENOUGH_IDS && t->later_spread_ms * SPREAD_OF_SOME < orders_ms
+               ? TIMING_PLAUSIBLE
+               : TIMING_UNRELATED;
 }
 
 /* orderId says so; sortOrder and orderCount do not. So do id in the topic orders and the key in the
@@ -187,23 +211,25 @@ static bool is_named_order(const struct tally *t, const char *topic, const struc
         return order_names_has_order_word(f->path) && order_names_score(ORDER_PATH_ID, f->path) > 0;
     if (!(is_key ? order_names_has_order_word(topic) : order_names_is_order_topic(topic)))
         return false;
-    return t->after * 10 >= t->matched * 9 ||
-           (t->before * 10 >= t->matched * 9 && t->spread_ms * 10 <= t->last_ms - t->first_ms);
+    return has_share(t->after, t->matched, NEARLY_ALL) ||
+           (has_share(t->before, t->matched, NEARLY_ALL) &&
+            t->spread_ms * SPREAD_AFTER <= t->last_ms - t->first_ms);
 }
 
 static enum match_evidence judge(const struct tally *t, const char *topic, const struct sample *s,
                                  const struct sample_field *f)
 {
     size_t records = s->count - (t->distinct >= ENOUGH_IDS ? t->unknowable : 0);
-    bool is_consecutive = t->consecutive * 4 > t->matched;
+    bool is_consecutive = has_share(t->consecutive, t->matched, CONSECUTIVE_SHARE);
     bool is_named;
 
     if (t->matched == 0 || (t->distinct < FEW_IDS && t->matched < f->count) ||
-        (t->distinct * 20 < t->matched && (is_consecutive || t->distinct < ENOUGH_IDS)))
+        (t->distinct * REPEATS_MAX < t->matched && (is_consecutive || t->distinct < ENOUGH_IDS)))
+        return MATCH_NONE;
+    if (is_consecutive && sample_is_customer(s, f))
         return MATCH_NONE;
     is_named = is_named_order(t, topic, f);
-    /* A topic may have many orders that never reach those in which the ids were found. */
-    if (t->matched * (is_named && f->count * 2 >= s->count ? 10 : 2) < records)
+    if (!has_share(t->matched, records, is_named ? NAMED_SHARE : UNNAMED_SHARE))
         return is_consecutive && !is_named ? MATCH_NONE : MATCH_TOO_FEW;
     if (!is_consecutive)
         return MATCH_BY_VALUE;
@@ -236,7 +262,7 @@ static bool is_better(const struct id_match *a, const struct id_match *b)
     if (a->evidence != MATCH_BY_VALUE &&
         (a->spread_ms * 2 < b->spread_ms || b->spread_ms * 2 < a->spread_ms))
         return a->spread_ms < b->spread_ms;
-    if (a->matched * 20 < b->matched * 19 || b->matched * 20 < a->matched * 19)
+    if (!has_share(MIN(a->matched, b->matched), MAX(a->matched, b->matched), AS_MANY))
         return a->matched > b->matched;
     return rank_place(a->field) > rank_place(b->field);
 }
@@ -251,11 +277,11 @@ const struct sample_field *order_ids_widen(const struct sample *s, const struct 
     for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
         size_t equal = 0;
 
-        if (f->is_wrapped || f->count <= best->count || id->count * 20 >= with_value * 19)
+        if (f->is_wrapped || f->count <= best->count || has_share(id->count, with_value, AS_MANY))
             continue;
         for (size_t i = 0; i < s->count; i++)
             equal += id->codes[i] != 0 && f->codes[i] == id->codes[i];
-        if (equal * 50 >= id->count * 49)
+        if (has_share(equal, id->count, ALWAYS))
             best = f;
     }
     return best;

@@ -184,15 +184,6 @@ static bool is_in_nearly_all(const struct sample *s, const struct sample_field *
 
 /* ---- replies ---- */
 
-static bool is_the_customer(const struct sample *s, const struct sample_field *f)
-{
-    for (const struct sample_field *c = s->fields; c < s->fields + s->field_count; c++)
-        if (order_names_score(ORDER_PATH_CUSTOMER, c->path) > 0 &&
-            memcmp(c->codes, f->codes, s->count * sizeof(*c->codes)) == 0)
-            return true;
-    return false;
-}
-
 static bool may_get_replies(const struct found_topic *t, const struct sample_field *f)
 {
     enum part_name name = name_of(t, f);
@@ -200,7 +191,7 @@ static bool may_get_replies(const struct found_topic *t, const struct sample_fie
 
     if (t->part)
         return f == t->part;
-    if (f->is_wrapped || is_the_customer(&t->sample, f))
+    if (f->is_wrapped || sample_is_customer(&t->sample, f))
         return false;
     /* A parcel may get its tracking number late. */
     if (name < NAME_PART && !is_in_nearly_all(&t->sample, f))
@@ -291,7 +282,7 @@ void discovery_find_part(struct found_topic *t)
         struct relation r;
 
         if (name == NAME_OTHER || name == NAME_CALL || !is_in_nearly_all(s, f) ||
-            is_the_customer(s, f))
+            sample_is_customer(s, f))
             continue;
         r = relate(t, f, status ? status : t->match.field);
         if (!belongs_to_orders(&r) || is_of_events(&r) || !is_supported(t, name, &r))

@@ -80,6 +80,17 @@ static bool is_snapshot(const struct sample *s)
     return false;
 }
 
+/* The key stands in for an id that a record lacks. That of a customer must not. */
+static bool has_foreign_key(const struct found_topic *t)
+{
+    const struct sample_field *key = sample_find(&t->sample, SAMPLE_KEY, false);
+
+    return key && order_kind_has_paths(t->guess.format) &&
+           !order_path_is_in_key(t->match.field->path) &&
+           !sample_are_equal(&t->sample, key, t->match.field) &&
+           !(t->part && sample_are_equal(&t->sample, key, t->part));
+}
+
 void discovery_choose_paths(struct discovery *d)
 {
     const struct sample_field *number = discovery_find_number(d->start, true);
@@ -103,6 +114,7 @@ void discovery_choose_paths(struct discovery *d)
         if (!t->guess.old_time && is_snapshot(&t->sample))
             t->guess.old_time = t->guess.row_time;
         t->ignores_zeros = !t->request && pads_differently(d, t->match.field);
+        t->ignores_key = has_foreign_key(t);
         set_paths(d, t, own);
     }
 }

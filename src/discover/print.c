@@ -12,12 +12,14 @@
 #include "discover/stages.h"
 #include "trace/topic_name.h"
 
-#define COMMENT_WIDTH   100
-#define NAME_MAX_BYTES  80
-#define SEEN_TOPICS_MAX 40
-#define SEEN_FIELDS_MAX 6
-#define TIMED_ORDERS    10 /* that have gone on after a step, to propose a limit for it */
-#define DAY_MS          INT64_C(86400000)
+#define COMMENT_WIDTH    100
+#define NAME_MAX_BYTES   80
+#define STATUS_MAX_BYTES 200  /* in a list of the settings */
+#define LIMITS_MAX_BYTES 3500 /* with one more limit, the setting still takes them */
+#define SEEN_TOPICS_MAX  40
+#define SEEN_FIELDS_MAX  6
+#define TIMED_ORDERS     10 /* that have gone on after a step, to propose a limit for it */
+#define DAY_MS           INT64_C(86400000)
 
 static const char *plural(size_t count)
 {
@@ -115,6 +117,9 @@ static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
     if (t == d->start) {
         strbuf_adds(&text, "The search began here. The order id is at ");
         add_place(&text, t->match.field);
+    } else if (t->model) {
+        strbuf_addf(&text, "This topic is empty, so its settings are guessed from %s",
+                    t->model->name);
     } else {
         add_match(&text, t);
     }
@@ -186,37 +191,49 @@ static void add_step_evidence(struct strbuf *text, const struct found_step *s)
     else
         strbuf_addf(text, "%zu of %zu orders went on after ", s->go_on, s->orders);
     discovery_add_name(text, s->status);
-    strbuf_adds(text, s->is_final || s->go_on > 0 ? "." : ", but it is not what finishes them.");
+    strbuf_adds(text, s->ending != ENDING_OPEN || s->go_on > 0
+                          ? "."
+                          : ", but it is not what finishes them.");
 }
 
-/* A list replaces the known words, also those that no order has had yet. So it is only a comment
- * where it would change nothing. */
-static void add_final(struct strbuf *yaml, const struct discovery *d, const struct found_topic *t)
+static void add_ending(struct strbuf *yaml, const struct discovery *d, const struct found_topic *t,
+                       enum ending ending)
 {
-    LOCAL_STRBUF list = {0}, text = {0};
-    bool is_needed = false;
+    LOCAL_STRBUF list = {0};
+
+    ARRAY_EACH (s, &d->flow.steps) {
+        if ((*s)->topic != t || (*s)->ending != ending)
+            continue;
+        strbuf_adds(&list, list.len > 0 ? ", " : "");
+        yaml_string(&list,
+                    strlen((*s)->status) > STATUS_MAX_BYTES || strpbrk((*s)->status, ",;|\t\r\n")
+                        ? (*s)->label
+                        : (*s)->status);
+    }
+    if (list.len > 0)
+        strbuf_addf(yaml, "      %s: [%s]\n", ending_name(ending), list.data);
+}
+
+/* `final` switches all known words off, so it is written only where one of them must not finish an order. On the topic of the orders, a cancellation that no order has had yet still does. */
+static void add_endings(struct strbuf *yaml, const struct discovery *d, const struct found_topic *t)
+{
+    LOCAL_STRBUF text = {0};
+    bool needs_final = false;
 
     ARRAY_EACH (item, &d->flow.steps) {
         const struct found_step *s = *item;
-        bool is_known = status_is_final(s->label);
 
-        if (s->topic != t || (!s->is_final && !is_known))
+        if (s->topic != t || (s->ending == ENDING_OPEN && !status_is_final(s->label)))
             continue;
-        is_needed |= s->is_final != is_known;
+        needs_final |= s->ending == ENDING_OPEN;
         add_step_evidence(&text, s);
-        if (s->is_final) {
-            strbuf_adds(&list, list.len > 0 ? ", " : "");
-            yaml_string(&list, s->status);
-        }
     }
-    if (text.len == 0)
-        return;
-    if (is_needed && list.len > 0)
-        strbuf_adds(&text, " This list replaces the known words, so add any final status that "
-                           "these orders have not had, such as CANCELLED.");
-    add_comment(yaml, 6, text.data);
-    strbuf_addf(yaml, "      %sfinal: [%s]%s\n", is_needed ? "" : "# ", strbuf_text(&list),
-                is_needed ? "" : "  # not needed: the monitor knows these words");
+    add_comment(yaml, 6, strbuf_text(&text));
+    add_ending(yaml, d, t, ENDING_DONE);
+    add_ending(yaml, d, t, ENDING_FAILED);
+    if (needs_final)
+        strbuf_addf(yaml, "      final: [%s]\n",
+                    t == d->start ? "cancelled, canceled, rejected, refunded" : "");
 }
 
 static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
@@ -246,6 +263,8 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
         strbuf_adds(
             yaml,
             "      ignore_leading_zeros: true  # other topics have the ids with fewer zeros\n");
+    if (t->ignores_key)
+        strbuf_adds(yaml, "      ignore_key: true  # the keys are not the ids of orders\n");
     if (t->silence != SILENCE_NONE) {
         strbuf_addf(yaml, "      sets_status: false  # %s\n", silences[t->silence]);
         return;
@@ -254,7 +273,7 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
         add_comment(yaml, 6,
                     "No status was recognized, so the name of the topic is used as the status. To "
                     "choose another status, add \"status: NAME\".");
-    add_final(yaml, d, t);
+    add_endings(yaml, d, t);
 }
 
 /* ---- limits ---- */
@@ -275,7 +294,7 @@ static const char *round_limit(int64_t wait_ms)
 
 static bool is_timed(const struct found_step *s)
 {
-    return !s->is_final && s->go_on >= TIMED_ORDERS && *s->label;
+    return s->ending == ENDING_OPEN && s->go_on >= TIMED_ORDERS && *s->label;
 }
 
 /* A limit is for a status on all topics, so the slowest of them counts. */
@@ -295,7 +314,7 @@ static void add_limits(struct strbuf *yaml, const struct discovery *d)
     LOCAL_STRBUF limits = {0};
 
     ARRAY_EACH (s, &d->flow.steps)
-        if (is_slowest(d, *s))
+        if (is_slowest(d, *s) && limits.len < LIMITS_MAX_BYTES)
             strbuf_addf(&limits, "%s%s %s", limits.len > 0 ? ", " : "", (*s)->label,
                         round_limit((*s)->wait_ms));
     if (limits.len == 0)
@@ -535,7 +554,9 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
     strbuf_adds(yaml, "\n# tracker --discover guessed these settings from the records. Check them, "
                       "and correct any\n# that are wrong. docs/trace.md explains them.\n");
     strbuf_adds(yaml, connection);
-    strbuf_adds(yaml, "trace:\n  topics:\n");
+    strbuf_adds(yaml, "trace:\n"
+                      "  endings: guessed  # check them with monitor --routes\n"
+                      "  topics:\n");
     ARRAY_EACH (t, &d->ranked)
         add_order_topic(yaml, d, *t);
     add_copy_topics(yaml, d, TOPIC_RETRY, "retry_topics");

@@ -6,6 +6,7 @@
 
 #include "base/list.h"
 #include "discover/stages.h"
+#include "order/status_places.h"
 #include "trace/topic_name.h"
 
 #define PAIRS_MIN  5 /* of records with the same id, to compare their other values */
@@ -205,6 +206,39 @@ static bool has_other_orders(const struct found_topic *start, const struct found
     return trial.match.field->longest < SAMPLE_RANDOM_LEN && object_by_records(start, &trial);
 }
 
+/* True if `earlier` has the ids in this field of `t`, and has had them first. */
+static bool comes_from(const struct found_topic *earlier, const struct found_topic *t,
+                       const char *id_path)
+{
+    const struct sample_field *id = sample_find(&t->sample, id_path, false);
+    const struct sample_field *earlier_id = sample_find(&earlier->sample, id_path, false);
+    struct order_ids ids = {0};
+    struct id_match m;
+
+    if (!id || !earlier_id)
+        return false;
+    order_ids_add_field(&ids, &earlier->sample, earlier_id);
+    m = order_ids_match(&ids, t->name, &t->sample);
+    order_ids_release(&ids);
+    return id_match_is_certain(&m) && m.delay_ms >= 0 &&
+           (m.field->longest >= SAMPLE_RANDOM_LEN || m.delay_ms + m.spread_ms < CLOSELY_MS);
+}
+
+/* No order is on both order-confirmed and order-rejected, and yet they are of one shop. The words say so, or a topic on which the orders of both begin. */
+static bool are_branches(const struct discovery *d, const struct found_topic *t,
+                         const struct name_difference *n)
+{
+    const char *id_path = d->start->match.field->path;
+
+    if (status_places_is_outcome(n->ours) || status_places_is_outcome(n->theirs))
+        return true;
+    for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++)
+        if (o != t && o != d->start && comes_from(o, t, id_path) &&
+            comes_from(o, d->start, id_path))
+            return true;
+    return false;
+}
+
 /* True if `t` is to another family what the start is to its own. */
 static bool is_twin(const struct discovery *d, const struct found_topic *t)
 {
@@ -213,8 +247,9 @@ static bool is_twin(const struct discovery *d, const struct found_topic *t)
 
     if (discovery_may_have_copies(t) || !topic_name_differs(start->name, t->name, &n))
         return false;
-    return names_a_stage(&n) || (has_same_fields(&start->sample, &t->sample) &&
-                                 has_second_pair(d, t, &n) && has_other_orders(start, t));
+    return names_a_stage(&n) ||
+           (has_same_fields(&start->sample, &t->sample) && has_second_pair(d, t, &n) &&
+            has_other_orders(start, t) && !are_branches(d, t, &n));
 }
 
 static int64_t count_records(const struct found_topic *t)

@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/json_embedded.h"
 #include "base/json_path.h"
@@ -213,10 +214,33 @@ void sample_add(struct sample *s, const struct message *m, struct arena *scratch
         note_origin(s, &facts);
     s->with_error += facts.error && (hand_made_find(m->headers, m->header_count, COPY_ERROR) ||
                                      wraps_as_string(m, &facts));
+    s->with_reason += facts.error != NULL;
     s->count++;
 }
 
 /* ---- comparing ---- */
+
+bool sample_are_equal(const struct sample *s, const struct sample_field *a,
+                      const struct sample_field *b)
+{
+    size_t both = 0, equal = 0;
+
+    for (size_t i = 0; i < s->count; i++) {
+        both += a->codes[i] && b->codes[i];
+        equal += a->codes[i] && a->codes[i] == b->codes[i];
+    }
+    return equal > 0 && equal * 10 >= both * 9;
+}
+
+bool sample_is_customer(const struct sample *s, const struct sample_field *f)
+{
+    if (order_names_has_order_word(f->path) && order_names_score(ORDER_PATH_ID, f->path) > 0)
+        return false;
+    for (const struct sample_field *c = s->fields; c < s->fields + s->field_count; c++)
+        if (order_names_score(ORDER_PATH_CUSTOMER, c->path) > 0 && sample_are_equal(s, c, f))
+            return true;
+    return false;
+}
 
 static int compare_codes(const void *a, const void *b)
 {
@@ -323,9 +347,33 @@ size_t sample_count_repeats(const struct sample *copies, const struct sample *so
     return most > counts[2] ? most : counts[2];
 }
 
+/* ---- names ---- */
+
 const struct sample_field *sample_find_operation(const struct sample *s)
 {
     const struct sample_field *op = sample_find(s, "/op", false);
 
     return op ? op : sample_find(s, "/payload/op", false);
+}
+
+bool sample_is_named_id(const struct sample_field *f)
+{
+    static const char *const endings[] = {"id", "key", "ref", "reference", "number", "nr", "no"};
+    const char *path = f->path;
+    size_t len = strlen(path);
+
+    if (order_names_score(ORDER_PATH_CUSTOMER, path) > 0) /* customers are in many topics */
+        return false;
+    for (size_t i = 0; i < sizeof(endings) / sizeof(endings[0]); i++)
+        if (len >= strlen(endings[i]) &&
+            strcasecmp(path + len - strlen(endings[i]), endings[i]) == 0)
+            return true;
+    return order_names_score(ORDER_PATH_ID, path) > 0;
+}
+
+bool sample_is_named_status(const struct sample_field *f)
+{
+    return *f->path == '/' && !f->is_wrapped &&
+           (order_names_score(ORDER_PATH_STATUS, f->path) > 0 ||
+            order_names_score(ORDER_PATH_STATUS, strrchr(f->path, '/')) > 0);
 }

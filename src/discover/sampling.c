@@ -6,6 +6,7 @@
  * partitions, and it picks too many rather than too few:
  *
  *   its names speak of orders        or its glance shows nothing
+ *   it has a status                  and nothing in the cluster is called an order
  *   it shares ids with such a topic  the order's, or that of a payment or another part
  *   it fell silent                   before the time from which the ids of the orders are known
  *   it may have copies               unless its name says that they are of an unrelated topic */
@@ -13,7 +14,6 @@
 #include "discover/sampling.h"
 
 #include <string.h>
-#include <strings.h>
 #include <sys/param.h>
 
 #include "discover/stages.h"
@@ -103,24 +103,19 @@ static bool speaks_of_orders(const struct sampling *s, const struct found_topic 
            discovery_start_score(t) > 0;
 }
 
-static bool is_named_id(const char *path)
+static bool has_status(const struct sampling *s, const struct found_topic *t)
 {
-    static const char *const endings[] = {"id", "key", "ref", "reference", "number", "nr", "no"};
-    size_t len = strlen(path);
-
-    if (order_names_score(ORDER_PATH_CUSTOMER, path) > 0) /* customers are in many topics */
-        return false;
-    for (size_t i = 0; i < sizeof(endings) / sizeof(endings[0]); i++)
-        if (len >= strlen(endings[i]) &&
-            strcasecmp(path + len - strlen(endings[i]), endings[i]) == 0)
+    (void)s;
+    for (size_t i = 0; i < t->sample.field_count; i++)
+        if (sample_is_named_status(&t->sample.fields[i]))
             return true;
-    return order_names_score(ORDER_PATH_ID, path) > 0;
+    return false;
 }
 
 static void share_ids(struct sampling *s, const struct sample *sample)
 {
     for (size_t i = 0; i < sample->field_count; i++)
-        if (is_named_id(sample->fields[i].path))
+        if (sample_is_named_id(&sample->fields[i]))
             order_ids_add_field(&s->shared, sample, &sample->fields[i]);
 }
 
@@ -215,6 +210,9 @@ int sampling_begin(const struct discover_options *o, struct discovery *d, struct
     struct sampling s = {.o = o, .d = d};
 
     if (glance(&s, e) < 0 || read_more(&s, speaks_of_orders, e) < 0)
+        return end_round(&s, -1);
+    if (!o->start_topic && !discovery_is_anything_called_order(d) &&
+        read_more(&s, has_status, e) < 0)
         return end_round(&s, -1);
     share_ids_of_candidates(&s);
     return end_round(&s, read_more(&s, has_shared_ids, e));

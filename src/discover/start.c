@@ -2,8 +2,10 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/json_path.h"
+#include "base/list.h"
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "discover/sampling.h"
@@ -13,6 +15,9 @@
 #define ID_RECORDS     100000
 #define CANDIDATES_MAX 5
 #define JOINS_MAX      2 /* that count for a candidate: customers are in many topics, too */
+
+#define LIFE_CYCLE_SCORE 8 /* more than all names of fields give together */
+#define STATUSES_MAX     4 /* of one id that count: a ride has more of them than its payment */
 
 int discovery_start_score(const struct found_topic *t)
 {
@@ -90,7 +95,7 @@ static bool could_be_id(const struct sample *s, const struct sample_field *f)
     for (int path = ORDER_PATH_ID + 1; path < ORDER_PATH_DETECTED; path++)
         if (order_names_score((enum order_path)path, f->path) > 0)
             return false;
-    return !f->is_wrapped && f->count * 10 >= s->count * 9;
+    return !f->is_wrapped && f->count * 10 >= s->count * 9 && !sample_is_customer(s, f);
 }
 
 /* The id of an order comes again with each new status, and seldom twice with the same. */
@@ -100,37 +105,139 @@ static bool has_life_cycle(const struct sample *s, const struct sample_field *f,
     return status && unique_percent(s, f, NULL) <= 75 && unique_percent(s, f, status) >= 95;
 }
 
+/* What an id is about. The first kind is the best for an order. */
+enum id_kind {
+    ID_OF_THING,
+    ID_OF_SAGA,  /* some shops have no other id that all services know */
+    ID_OF_TRACE, /* it reaches more topics than the order's id does, but no person knows it */
+};
+
+static enum id_kind kind_by_name(const char *path)
+{
+    char label[STATUS_SIZE], *rest = label;
+
+    status_label(path, strlen(path), label);
+    for (const char *word; (word = strsep(&rest, " "));) {
+        if (list_has("trace, traceid, traceparent, span, spanid, b3, session", word))
+            return ID_OF_TRACE;
+        if (list_has("saga, correlation, correlationid, causation, conversation", word))
+            return ID_OF_SAGA;
+    }
+    return ID_OF_THING;
+}
+
+/* The key is of the best kind that a field with its values has. */
+static enum id_kind kind_of(const struct sample *s, const struct sample_field *f)
+{
+    enum id_kind kind = ID_OF_TRACE;
+    bool has_twin = false;
+
+    for (const struct sample_field *o = s->fields;
+         *f->path != '/' && o < s->fields + s->field_count; o++) {
+        if (o == f || !sample_are_equal(s, f, o))
+            continue;
+        has_twin = true;
+        kind = MIN(kind, kind_by_name(o->path));
+    }
+    return has_twin ? kind : kind_by_name(f->path);
+}
+
+/* The search for the id in one topic. */
+struct id_search {
+    const struct discovery *d;
+    const struct found_topic *topic;
+    const struct sample_field *status; /* or NULL */
+    bool says_order;                   /* the name of a field does */
+};
+
+/* Returns the field of this kind that ties the most records together, or NULL if none does. */
+static const struct sample_field *find_by_values(const struct id_search *search, enum id_kind kind)
+{
+    const struct sample *s = &search->topic->sample;
+    const struct sample_field *best = NULL;
+    size_t best_points = 0;
+
+    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
+        size_t ties, points;
+
+        /* An order may have a number for people, and an id that the services use. */
+        if (!could_be_id(s, f) || kind_of(s, f) != kind ||
+            (search->says_order && order_names_score(ORDER_PATH_ID, f->path) <= 0))
+            continue;
+        ties = !search->says_order && has_life_cycle(s, f, search->status);
+        if (ties > 0 || unique_percent(s, f, NULL) >= 90)
+            ties += count_joins(search->d, search->topic, f);
+        /* A name counts most, since a fare is as unique as its ride. A member beats the key. */
+        points =
+            ties * 2 + (*f->path == '/') + (sample_is_named_id(f) ? 2 * search->d->topic_count : 0);
+        if (ties > 0 && points > best_points) {
+            best = f;
+            best_points = points;
+        }
+    }
+    return best;
+}
+
 /* Returns the field that identifies the orders of a topic, or NULL. `by_name` is the field whose
- * name says so, or NULL; `status` is the path of the status, or NULL. The values may overrule the
- * name: "id" is often the id of an event. */
+ * name says so, or NULL. The values may overrule the name: "id" is often the id of an event. */
 static const struct sample_field *choose_id(const struct discovery *d, const struct found_topic *t,
                                             const struct sample_field *by_name,
                                             const char *status_path)
 {
     const struct sample *s = &t->sample;
-    const struct sample_field *status = status_path ? sample_find(s, status_path, false) : NULL;
-    const struct sample_field *best = by_name;
-    bool says_order = by_name && order_names_has_order_word(by_name->path);
-    size_t best_joins = 0;
+    const struct id_search search = {d, t, status_path ? sample_find(s, status_path, false) : NULL,
+                                     by_name && order_names_has_order_word(by_name->path)};
+    const struct sample_field *best = NULL;
 
-    if (by_name && (has_life_cycle(s, by_name, status) || count_joins(d, t, by_name) > 0))
-        return order_ids_widen(s, by_name);
-    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
-        size_t joins;
-
-        /* An order may have a number for people, and an id that the services use. */
-        if (!could_be_id(s, f) || (says_order && order_names_score(ORDER_PATH_ID, f->path) <= 0))
-            continue;
-        if (!says_order && has_life_cycle(s, f, status))
-            joins = 1 + count_joins(d, t, f);
-        else
-            joins = unique_percent(s, f, NULL) >= 90 ? count_joins(d, t, f) : 0;
-        if (joins > best_joins || (joins > 0 && joins == best_joins && *best->path != '/')) {
-            best = f;
-            best_joins = joins;
-        }
-    }
+    if (by_name && kind_of(s, by_name) == ID_OF_THING &&
+        (has_life_cycle(s, by_name, search.status) || count_joins(d, t, by_name) > 0))
+        best = by_name;
+    for (enum id_kind kind = ID_OF_THING; kind <= (by_name ? ID_OF_SAGA : ID_OF_TRACE) && !best;
+         kind++)
+        best = find_by_values(&search, kind);
+    best = best ? best : by_name;
     return best ? order_ids_widen(s, best) : NULL;
+}
+
+/* Returns how many statuses an id of the topic usually has, or 0 if no id has a life cycle. */
+static int count_statuses(const struct sample *s)
+{
+    const struct sample_field *end = s->fields + s->field_count;
+    size_t most = 0;
+
+    for (const struct sample_field *status = s->fields; status < end; status++) {
+        if (*status->path == '/' ? !sample_is_named_status(status)
+                                 : unique_percent(s, status, NULL) > 10)
+            continue;
+        for (const struct sample_field *f = s->fields; f < end; f++)
+            if (sample_is_named_id(f) && has_life_cycle(s, f, status) && could_be_id(s, f) &&
+                kind_of(s, f) != ID_OF_TRACE)
+                most = MAX(most, 100 / MAX(unique_percent(s, f, NULL), 1));
+    }
+    return (int)MIN(most, STATUSES_MAX);
+}
+
+bool discovery_is_anything_called_order(const struct discovery *d)
+{
+    for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        const struct sample *s = &t->sample;
+
+        if (s->count > 0 && order_names_has_order_word(t->name))
+            return true;
+        for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++)
+            if (order_names_has_order_word(f->path) &&
+                order_names_score(ORDER_PATH_ID, f->path) > 0)
+                return true;
+    }
+    return false;
+}
+
+/* Rides and loans are orders, too: their ids come again with each new status. */
+static int score_of(const struct found_topic *t, bool is_by_names)
+{
+    int statuses = is_by_names || discovery_may_have_copies(t) ? 0 : count_statuses(&t->sample);
+
+    return statuses > 0 ? LIFE_CYCLE_SCORE + statuses : discovery_start_score(t);
 }
 
 /* ---- the choice ---- */
@@ -144,11 +251,12 @@ struct candidate {
 static size_t find_candidates(const struct discover_options *o, const struct discovery *d,
                               struct candidate best[CANDIDATES_MAX])
 {
+    bool is_by_names = discovery_is_anything_called_order(d);
     size_t count = 0;
 
     for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
         int score =
-            o->start_topic ? strcmp(t->name, o->start_topic) == 0 : discovery_start_score(t);
+            o->start_topic ? strcmp(t->name, o->start_topic) == 0 : score_of(t, is_by_names);
         size_t at;
 
         if (score == 0 || (count == CANDIDATES_MAX && score <= best[count - 1].score))

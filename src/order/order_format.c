@@ -392,7 +392,7 @@ void order_take_key(const struct order_format *f, const struct message *v, struc
         facts->id = text_at(f, root, ORDER_PATH_ID, arena);
         facts->part = text_at(f, root, ORDER_PATH_PART, arena);
     }
-    if (!facts->id && !facts->part)
+    if (!facts->id && !facts->part && !f->ignores_key)
         *(f->part_path && !f->is_key_the_id ? &facts->part : &facts->id) = order_key_id(v, arena);
     drop_leading_zeros(f, facts);
 }
@@ -652,6 +652,7 @@ struct order_format order_format_of_topic(const struct trace_topic *t)
     f.minor_units = t->minor_units;
     f.message_type = t->message_type;
     f.ignores_leading_zeros = t->ignore_leading_zeros;
+    f.ignores_key = t->ignore_key;
     return f;
 }
 

@@ -36,6 +36,8 @@ static void note_places(struct path_survey *s, const struct order_format *f,
         const struct json_node *n = json_embedded_find(root, &f->paths[path], arena);
 
         s->has_place[path] |= n && n->kind != JSON_OBJECT && n->kind != JSON_ARRAY;
+        s->has_flag |=
+            path == ORDER_PATH_STATUS && n && (n->kind == JSON_TRUE || n->kind == JSON_FALSE);
     }
     order_walk(root, NULL, note_place, s);
 }

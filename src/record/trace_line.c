@@ -23,6 +23,7 @@
 
 const char trace_group_deleted[] = "deleted";
 const char trace_group_replaced[] = "replaced";
+const char trace_group_abandoned[] = "abandoned";
 const char trace_group_ignored[] = "ignored";
 
 const char *topic_role_name(enum topic_role role)
@@ -455,7 +456,7 @@ static void read_group_topic(const struct children *v, struct arena *arena,
 static const char *retired_of(const struct children *group)
 {
     static const char *const reasons[] = {trace_group_deleted, trace_group_replaced,
-                                          trace_group_ignored};
+                                          trace_group_abandoned, trace_group_ignored};
     struct scan_value v = member_of(group, "retired");
 
     for (size_t i = 0; i < sizeof(reasons) / sizeof(*reasons); i++)

@@ -345,14 +345,37 @@ static bool replaces(const struct followed_group *g, const struct followed_group
     return true;
 }
 
-static void find_replacement(struct followed_group *old, const struct followed_groups *all,
-                             const struct trace_settings *settings)
+static bool has_running_reader(const struct followed_groups *all, const char *topic)
+{
+    for (const struct followed_group *g = all->list.items; g < all->list.items + all->list.count;
+         g++) {
+        const struct membership *m = g->is_running ? find_membership(g, topic) : NULL;
+
+        if (m && !m->use.is_left)
+            return true;
+    }
+    return false;
+}
+
+/* Such a group never runs again. It counts only as the last sign of a service that has died. */
+static bool is_abandoned(const struct followed_group *g, const struct followed_groups *all)
+{
+    ARRAY_EACH (m, &g->topics)
+        if (g->active_wall_ms > m->first_seen_ms || !has_running_reader(all, m->topic->name))
+            return false;
+    return group_name_is_anonymous(g->pattern);
+}
+
+static void judge_generated_name(struct followed_group *old, const struct followed_groups *all,
+                                 const struct trace_settings *settings)
 {
     if (!old->pattern || old->members != 0 || trace_names_has(&settings->groups, old->name))
         return;
     for (size_t i = 0; i < all->list.count && !old->retired; i++)
         if (replaces(&all->list.items[i], old))
             set_retired(old, trace_group_replaced, all->list.items[i].name);
+    if (!old->retired && is_abandoned(old, all))
+        set_retired(old, trace_group_abandoned, NULL);
 }
 
 /* Drops the groups that were retired long ago. Their last line must be durable before that. */
@@ -388,7 +411,7 @@ void followed_groups_take_survey(struct followed_groups *all, struct survey *sur
     ARRAY_EACH (g, &all->list) {
         if (!g->was_asked && !g->retired)
             continue;
-        find_replacement(g, all, topics->settings);
+        judge_generated_name(g, all, topics->settings);
         all->is_unnoted |= g->has_changed;
         if (g->has_changed ||
             (g->have_ends_grown && !g->retired && env->now_ms - g->written_ms >= ENDS_MS))

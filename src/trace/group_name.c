@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/strbuf.h"
+#include "trace/topic_name.h"
 
 #define DIGITS "0123456789"
 #define HEX    DIGITS "abcdefABCDEF"
@@ -89,4 +90,9 @@ char *group_name_pattern(const char *name)
         p += len > 0 ? len : 1;
     }
     return has_generated && has_letter ? mem_strdup(pattern.data) : NULL;
+}
+
+bool group_name_is_anonymous(const char *pattern)
+{
+    return topic_name_shares(pattern, "anonymous-consumer-group-client-id-tmp-temp").others == 0;
 }

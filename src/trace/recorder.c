@@ -25,6 +25,13 @@ static void choose_payload(const struct recorder *rec, bool is_failure, struct t
     line->with_raw = line->with_order || payload == LANE_PAYLOAD_RAW;
 }
 
+/* The monitor takes the key of a line without an id for the order's, but not if the id is empty. */
+static void disown_key(const struct traced_topic *t, struct order_facts *order)
+{
+    if (t && t->format.ignores_key && !order->id && !order->part)
+        order->id = "";
+}
+
 /* ---- Records with orders ---- */
 
 static bool write_record(struct recorder *rec, const struct traced_topic *t,
@@ -45,6 +52,7 @@ static bool write_record(struct recorder *rec, const struct traced_topic *t,
         return false;
     if (!order.id && !order.part)
         order_take_key(&t->format, m, &rec->arena, &order);
+    disown_key(t, &order);
     line.order = &order;
     line.step = t->step;
     line.error = is_read || !m->value ? NULL : why.text;
@@ -158,6 +166,7 @@ static bool write_copy(struct recorder *rec, const struct traced_topics *all,
     }
     if (!is_foreign)
         choose_payload(rec, t->role == TOPIC_DEAD_LETTER, &line);
+    disown_key(named && named->role == TOPIC_ORDERS ? named : t->source, &c.order);
     line.order = &c.order;
     trace_line_write_copy(&line, &about, out);
     return true;

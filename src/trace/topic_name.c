@@ -1,6 +1,7 @@
 #include "trace/topic_name.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -61,16 +62,20 @@ enum topic_hint topic_name_hint(const char *name)
 
 bool topic_name_is_internal(const char *name)
 {
-    static const char *const endings[] = {"-changelog", "-repartition",
-                                          "-subscription-registration-topic",
-                                          "-subscription-response-topic"};
-    size_t len = strlen(name);
+    /* A join without a name has capitals and a number: APP-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic. */
+    static const char *const patterns[] = {"__*",
+                                           "_confluent*",
+                                           "_schemas",
+                                           "?*-changelog",
+                                           "?*-repartition",
+                                           "?*-subscription-registration-topic",
+                                           "?*-subscription-response-topic",
+                                           "?*-FK-JOIN-SUBSCRIPTION-*-topic"};
 
-    for (size_t i = 0; i < COUNT(endings); i++)
-        if (len > strlen(endings[i]) && strcmp(name + len - strlen(endings[i]), endings[i]) == 0)
+    for (size_t i = 0; i < COUNT(patterns); i++)
+        if (fnmatch(patterns[i], name, 0) == 0)
             return true;
-    return strncmp(name, "__", 2) == 0 || strncmp(name, "_confluent", 10) == 0 ||
-           strcmp(name, "_schemas") == 0;
+    return false;
 }
 
 bool topic_name_mentions(const char *name, const char *other)
@@ -179,7 +184,8 @@ bool topic_name_is_of_messages(const char *name)
 {
     if (has_any(name, "carrier, tracking, parcel") || order_names_is_order_topic(name))
         return false; /* royal-mail-tracking, mail-orders */
-    return has_any(name, "mail, email, mailer, sms, push, communication, audit, analytics") ||
+    return has_any(name, "mail, email, mailer, sms, push, communication, audit, analytics, logs, "
+                         "logging, span") ||
            (has_any(name, "notification, notify, notifier") &&
             !has_any(name, "payment, psp, bank, shipment, shipping, delivery, webhook"));
 }

@@ -176,6 +176,8 @@ static enum group_end end_of(const struct trace_group *line)
         return GROUP_END_DELETED;
     if (line->retired == trace_group_replaced)
         return GROUP_END_REPLACED;
+    if (line->retired == trace_group_abandoned)
+        return GROUP_END_ABANDONED;
     return line->retired == trace_group_ignored ? GROUP_END_IGNORED : GROUP_END_NONE;
 }
 

@@ -8,7 +8,8 @@
  *     part that is furthest behind. A part that is still on an earlier topic counts, too, if
  *     another part has come from there.
  *   - A tombstone deletes its part; without a part, it deletes the order.
- *   - Total, customer and number come from the first topic that gives them.
+ *   - Total, customer and number come from the first topic that gives them. A total of 0 gives way
+ *     to the first other one.
  *   - An order that a person has closed has the status STATUS_CLOSED. That is no step on its way. */
 
 #include "monitor/orders/story_steps.h"
@@ -242,6 +243,7 @@ static void take_details(struct story *s, bool of_copies)
     const struct topic *total = NULL;
     const struct topic *customer = NULL;
     bool needs_total = isnan(s->total);
+    bool has_amount = false; /* other than 0 */
     bool needs_customer = !s->customer;
 
     ARRAY_EACH (each, &s->facts) {
@@ -249,6 +251,9 @@ static void take_details(struct story *s, bool of_copies)
 
         if (of_copies ? f->kind != FACT_COPY : !f->is_step)
             continue;
+        if (needs_total && !isnan(f->total) && f->total != 0 && !has_amount)
+            total = NULL; /* a later service has calculated it */
+        has_amount |= !isnan(f->total) && f->total != 0;
         if (needs_total && !isnan(f->total) && may_give(&total, f))
             s->total = f->total;
         if (needs_customer && f->customer && may_give(&customer, f))

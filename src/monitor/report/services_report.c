@@ -97,6 +97,8 @@ static void add_why_former(const struct group_facts *group, struct strbuf *out)
         strbuf_addf(out, "replaced by %s", group->replaced_by);
     else if (group->end == GROUP_END_DELETED)
         strbuf_adds(out, "Kafka has deleted the group");
+    else if (group->end == GROUP_END_ABANDONED)
+        strbuf_adds(out, "its name is generated, and it had stopped before the trace saw it");
     else
         strbuf_adds(out, "it no longer reads a topic with orders");
 }
@@ -262,9 +264,10 @@ static void put_former(struct json_writer *w, const struct former_service *v)
     json_begin_object(w, NULL);
     json_text(w, "name", v->name);
     json_string(w, "reason",
-                is_replaced                         ? "replaced"
-                : v->group.end == GROUP_END_DELETED ? "deleted"
-                                                    : "left");
+                is_replaced                           ? "replaced"
+                : v->group.end == GROUP_END_DELETED   ? "deleted"
+                : v->group.end == GROUP_END_ABANDONED ? "abandoned"
+                                                      : "left");
     json_text(w, "replaced_by", is_replaced ? v->group.replaced_by : NULL);
     json_text(w, "remark", remark.data);
     json_end_object(w);

@@ -71,7 +71,8 @@ services_are() {
   start --trace --kafka "$(kafka_address)"
   succeeded
   says "2 topics with orders, 1 service, 0 dead letter topics"
-  says "Flow: created (web.orders) -> paid (web.payments)"
+  says "created > paid"
+  says "These endings are guesses."
   says "Done: paid"
   says "./bin/monitor -c trace.yaml --services"
   cd "$checkout"
@@ -113,6 +114,19 @@ services_are() {
   grep -q '^    sasl.username: ann' public.yaml
   grep -qF '    sasl.password: "s3cret: #"' private.yaml
   "$ROOT/bin/tracker" -c public.yaml --print-config >/dev/null
+}
+
+@test "the limits that discovery offers load without their #, and --preflight checks every path" {
+  in_own_folder
+  seq -f '{"orderId":"hint-%.0f","status":"created","total":1.5}' 20 | send hint.orders
+  seq -f '{"orderId":"hint-%.0f","authorized":true}' 20 | send hint.payments
+  KAFKA_TOPIC=hint.orders "$ROOT/bin/tracker" --discover >trace.yaml
+  sed -i 's/^# order\./order./; s/flag://; s/total_path: total/total_path: totl/' trace.yaml
+  run -0 "$ROOT/bin/tracker" -c trace.yaml --print-config
+  says "created 5m"
+  run -0 "$ROOT/bin/tracker" -c trace.yaml --preflight
+  says "at totl; the nearest path in them is total"
+  says "which flag:authorized reads"
 }
 
 @test "a topic that may not be read is named and left out" {

@@ -284,8 +284,6 @@ TEST(a_wrong_file_is_refused_with_line_and_key)
          "config.yaml:2: foobar: unknown section (the nearest known is order)"},
         {"max_attempts: 3\n",
          "config.yaml:1: max_attempts: unknown key (did you mean retry.max_attempts?)"},
-        {"retry.max_attempts: 3\n", "config.yaml:1: retry.max_attempts: write max_attempts: under "
-                                    "retry:"},
         {"app: {env: a, env: b}\n", "config.yaml:1: app.env: given twice, first in line 1"},
         {"app:\n  env: a\n\n  env: b\n", "config.yaml:4: app.env: given twice, first in line 2"},
         {"app:\n  env: a\nkafka:\napp:\n  log_level: info\n",
@@ -591,4 +589,15 @@ TEST(a_wrong_variable_is_refused_by_its_name)
     assert_int_equal(e.kind, ERR_USAGE);
     config_release(&cfg);
     no_settings();
+}
+
+TEST(a_setting_may_have_its_whole_name_but_its_section_counts_more)
+{
+    struct config cfg;
+
+    (void)state;
+    load_good(&cfg, "retry: {jitter: none}\nretry.max_attempts: 7\nretry.jitter: full\n");
+    assert_int_equal(cfg.retry.max_attempts, 7);
+    assert_int_equal(cfg.retry.jitter, RETRY_JITTER_NONE);
+    config_release(&cfg);
 }

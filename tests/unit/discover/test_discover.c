@@ -12,12 +12,13 @@
 #include "discover/report.h"
 #include "discover/sample.h"
 #include "support/test.h"
+#include "tracker/found_orders.h"
 
 #define TOPICS_MAX 12
 #define GROUPS_MAX 4
 #define ORDERS     200
 #define MINUTE_MS  INT64_C(60000)
-#define BEGIN_MS   INT64_C(1800000000000)
+#define BEGIN_MS   INT64_C(1700000000000)
 
 static struct {
     struct topic {
@@ -37,6 +38,7 @@ static struct {
     const char *patterns;
     size_t counts, partitions_left; /* of the progress */
     struct discovery found;
+    struct order_schema descriptors;
     struct strbuf yaml;
 } w;
 
@@ -127,6 +129,12 @@ static void note_count(void *ctx, const char *what, size_t done, size_t count)
     w.partitions_left = count - done;
 }
 
+static void find_schemas(void *ctx, struct message *m)
+{
+    (void)ctx;
+    m->schema = w.descriptors.is_known ? &w.descriptors : NULL;
+}
+
 static bool never(void *ctx)
 {
     (void)ctx;
@@ -147,6 +155,7 @@ static int tear_down(void **state)
     for (size_t i = 0; i < w.topic_count; i++)
         free(w.topics[i].records);
     discovery_release(&w.found);
+    order_schema_release(&w.descriptors);
     strbuf_release(&w.yaml);
     arena_release(&w.arena);
     return 0;
@@ -244,6 +253,7 @@ static void run_from(const char *start_topic)
                                        .clock = clock_system(),
                                        .start_topic = start_topic,
                                        .topics = w.patterns,
+                                       .find_schemas = find_schemas,
                                        .progress = ignore_progress,
                                        .count = note_count,
                                        .must_stop = never};
@@ -472,6 +482,7 @@ TEST(copies_are_known_by_headers_values_or_name)
     topic("error.orders.mail");
     topic("mail-dlq");
     topic("other-dlq");
+    topic("other");
     add_group("mail", "orders", 5, CLUSTER_GROUP_ACTIVE);
     assert_flow("orders:/orderId graveyard<orders orders-retry-5s~orders errors<orders "
                 "billing.failed<orders error.orders.mail<orders@mail mail-dlq<@mail");
@@ -621,9 +632,10 @@ static void assert_setting(const char *key, const char *expected)
                  w.yaml.data);
 }
 
-static void assert_doubts(const char *text)
+static void assert_summary(const char *text)
 {
-    discovery_tell_doubts(&w.found, &w.yaml);
+    discovery_tell_omissions(&w.found, &w.yaml);
+    found_orders_tell(&w.found, &w.yaml);
     assert_says(text);
 }
 
@@ -661,9 +673,10 @@ TEST(the_statuses_in_which_orders_stop_are_final_whatever_they_are_called)
                      : is_paid             ? "CONFIRMED"
                                            : "REJECTED");
     }
-    assert_setting("final", "orders=[CONFIRMED, REJECTED, ROLLBACK]");
-    assert_doubts("Final only because orders stop there: confirmed, rollback.");
-    assert_says("replaces");
+    assert_setting("done", "orders=[CONFIRMED]");
+    assert_setting("failed", "orders=[REJECTED, ROLLBACK]");
+    assert_setting("final", "");
+    assert_says("\n  endings: guessed");
 }
 
 TEST(a_cancelled_order_is_finished_although_its_payment_is_then_released)
@@ -679,19 +692,10 @@ TEST(a_cancelled_order_is_finished_although_its_payment_is_then_released)
             add_step("payments", n, 10 * SECOND_MS, "RELEASED");
     }
     assert_setting("final", "");
-    assert_says("# final: [CANCELLED, DELIVERED]  # not needed");
-}
-
-TEST(a_refund_leaves_a_cancelled_order_cancelled)
-{
-    for (int n = 1; n <= ORDERS; n++) {
-        add_order("orders", n, 0);
-        add_step("payments", n, SECOND_MS, "CAPTURED");
-        add_step("orders", n, 9 * SECOND_MS, n % 5 ? "DELIVERED" : "CANCELLED");
-        if (n % 5 == 0)
-            add_step("payments", n, 10 * SECOND_MS, "REFUNDED");
-    }
-    assert_setting("final", "payments=[]");
+    assert_setting("done", "orders=[DELIVERED]");
+    assert_setting("failed", "orders=[CANCELLED]");
+    assert_summary("20  failed");
+    assert_says("created > authorized > cancelled > released\n");
 }
 
 TEST(a_cancellation_is_final_although_most_follow_a_rejected_payment)
@@ -705,40 +709,26 @@ TEST(a_cancellation_is_final_although_most_follow_a_rejected_payment)
     assert_setting("final", "");
 }
 
-TEST(a_status_that_is_final_on_two_topics_is_named_once)
-{
-    for (int n = 1; n <= ORDERS; n++) {
-        const char *name = n % 2 ? "parcels" : "freight";
-
-        add_order("orders", n, 0);
-        add_step(name, n, SECOND_MS, n % 5 ? "HANDED_OVER" : n % 2 ? "CANCELLED" : "Cancelled");
-    }
-    run_from(NULL);
-    discovery_tell_flow(&w.found, &w.yaml);
-    assert_says("An order is finished when it is: cancelled, handed over\n");
-    assert_doubts("Final only because orders stop there: handed over.");
-}
-
 TEST(if_orders_take_longer_than_what_was_read_no_unknown_word_is_final)
 {
     for (int n = 1; n <= 21000; n++) {
         add_order("orders", n, 0);
-        add_step("payments", n, SECOND_MS, "COMPLETED");
+        add_step("payments", n, SECOND_MS, "CAPTURED");
         add_step("shipments", n, 30000 * MINUTE_MS, "DELIVERED");
     }
     for (int n = 21001; n <= 51000; n++) {
         add_order("orders", n, 0);
-        add_step("payments", n, SECOND_MS, "COMPLETED");
+        add_step("payments", n, SECOND_MS, "CAPTURED");
     }
-    assert_setting("final", "payments=[]");
-    assert_doubts("Orders take longer");
+    assert_setting("done", "shipments=[DELIVERED]");
+    assert_summary("Orders take longer");
 }
 
 TEST(orders_with_one_event_are_not_finished_by_it)
 {
     add_orders(ORDERS);
-    assert_setting("final", "");
-    assert_doubts("No order has a second event");
+    assert_setting("done", "");
+    assert_summary("200  open");
 }
 
 TEST(mails_and_items_set_no_status)
@@ -753,7 +743,7 @@ TEST(mails_and_items_set_no_status)
         add_step("sent-emails", n, 22 * SECOND_MS, "DELIVERED");
     }
     assert_setting("sets_status", "order_items=false outreach=false sent-emails=false");
-    assert_setting("final", "shipments=[HANDED_OVER]");
+    assert_setting("done", "shipments=[HANDED_OVER]");
 }
 
 TEST(the_id_of_a_parcel_is_a_part_and_that_of_an_event_is_not)
@@ -822,7 +812,7 @@ TEST(a_reply_without_an_order_id_is_joined_by_the_id_of_its_request)
     }
     assert_setting("part_path", "credit.request=key pay.request=key pay.response=key");
     assert_setting("id_path", "orders=orderId credit.request=orderId pay.request=orderId");
-    assert_setting("final", "pay.response=[OK]");
+    assert_setting("done", "pay.response=[OK]");
 }
 
 TEST(topics_with_equal_times_are_in_the_order_of_the_services)
@@ -834,7 +824,7 @@ TEST(topics_with_equal_times_are_in_the_order_of_the_services)
     }
     add_group("fraud", "orders-validated", ORDERS, CLUSTER_GROUP_EMPTY);
     assert_setting("format", "orders=json orders-validated=json fraud-checked=json");
-    assert_setting("final", "fraud-checked=[APPROVED]");
+    assert_setting("done", "fraud-checked=[APPROVED]");
 }
 
 TEST(an_id_may_have_capitals_or_zeros_and_an_order_a_number)
@@ -854,7 +844,7 @@ TEST(leading_zeros_are_ignored_where_other_topics_lack_them)
     for (int n = 1; n <= ORDERS; n++)
         add("erp", time_of(n) + 9, "{'orderId':'%010d','status':'BOOKED'}", n);
     assert_setting("ignore_leading_zeros", "erp=true");
-    assert_setting("final", "erp=[BOOKED]");
+    assert_setting("done", "erp=[BOOKED]");
 }
 
 TEST(the_first_event_has_the_total_and_a_later_one_names_the_new_state)
@@ -893,7 +883,7 @@ TEST(records_with_several_orders_are_mentioned)
             add("orders", time_of(n) + 1, "{'orderIds':[%d,%d],'status':'DONE'}", n - 1, n);
     }
     assert_flow("orders:/orderIds/0");
-    assert_doubts("several orders, and only the first is followed: orders");
+    assert_summary("several orders, and only the first is followed: orders");
 }
 
 /* ---- topics that only look alike ---- */
@@ -1000,7 +990,7 @@ TEST(what_follows_a_final_status_on_its_topic_does_not_open_the_order_for_ever)
         if (n % 3 == 0)
             add_step("orders", n, 20, "REVIEW_REQUESTED");
     }
-    assert_setting("final", "orders=[DELIVERED, REVIEW_REQUESTED]");
+    assert_setting("done", "orders=[DELIVERED, REVIEW_REQUESTED]");
 }
 
 TEST(a_carrier_that_repeats_a_status_is_no_topic_of_mails)
@@ -1030,4 +1020,221 @@ TEST(a_value_of_very_many_zeros_is_the_number_0)
 
     memset(zeros, '0', sizeof(zeros));
     assert_int_equal(sample_code(zeros, sizeof(zeros)), sample_code("0", 1));
+}
+
+/* ---- where a status is ---- */
+
+static void set_text_key(struct message *m, const char *key)
+{
+    m->key = arena_strdup(&w.arena, key);
+    m->key_len = strlen(key);
+}
+
+TEST(a_status_is_found_in_the_key_a_flag_a_member_or_a_string)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        int64_t ms = time_of(n);
+
+        set_text_key(add("a", ms + 1, "{'orderId':%d}", n),
+                     n % 9 ? "PackageWasSent" : "OutOfStock");
+        add("b", ms + 2, "{'orderId':%d,'type':'Reply','authorized':%s}", n,
+            n % 9 ? "true" : "false");
+        add("c", ms + 3, "{'orderId':%d,'meta':{},'%s':{},'expired':null}", n,
+            n % 9 ? "held" : "refused");
+        add("d", ms + 4, "'{\\'orderId\\':%d,\\'state\\':\\'PACKED\\'}'", n);
+        add("e", ms + 5, "{'orderId':%d,'type':'Checked','check':'%s'}", n,
+            n % 9 ? "PASS" : "FAIL");
+    }
+    assert_setting("status_path", "orders=status a=kafka:key b=flag:authorized "
+                                  "c=\"which:held|expired|refused\" d=state e=check");
+}
+
+TEST(what_only_describes_an_order_is_no_status)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        const char *flag = n % 3 ? "true" : "false";
+
+        set_text_key(add("orders", time_of(n),
+                         "{'orderId':%d,'giftWrapped':%s,'termsAccepted':%s,'%s':{}}", n, flag,
+                         flag, n % 2 ? "card" : "paypal"),
+                     n % 2 ? "north" : "south");
+    }
+    assert_setting("status_path", "");
+}
+
+TEST(an_id_is_found_in_a_key_of_several_members)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        char key[40];
+
+        snprintf(key, sizeof(key), "{\"shop\":\"de\",\"orderId\":%d}", n);
+        set_text_key(add("parcels", time_of(n) + 9, "{'status':'DELIVERED'}"), key);
+    }
+    assert_setting("id_path", "orders=orderId parcels=kafka:key.orderId");
+    assert_summary("200  done");
+}
+
+/* Appends a field of Protobuf that has bytes. */
+static void put(struct strbuf *out, int number, const char *bytes, size_t len)
+{
+    strbuf_addf(out, "%c%c%c", number << 3 | 2, (int)(len & 127) | 128, (int)(len >> 7));
+    strbuf_add(out, bytes, len);
+}
+
+/* Appends the descriptor of a message with an orderId, and a oneof of messages Note. */
+static void put_message(struct strbuf *file, const char *name, const char *const *cases)
+{
+    LOCAL_STRBUF message = {0};
+
+    put(&message, 1, name, strlen(name));
+    for (int i = 0; i == 0 || cases[i - 1]; i++) {
+        const char *member = i > 0 ? cases[i - 1] : "orderId";
+        LOCAL_STRBUF field = {0};
+
+        put(&field, 1, member, strlen(member));
+        strbuf_addf(&field, "\x18%c\x28%c", i + 1, i > 0 ? PROTOBUF_MESSAGE : PROTOBUF_STRING);
+        if (i > 0) {
+            put(&field, 6, ".Note", strlen(".Note"));
+            strbuf_add(&field, "\x48\0", 2);
+        }
+        put(&message, 2, field.data, field.len);
+    }
+    put(file, 4, message.data, message.len);
+}
+
+TEST(each_topic_gets_its_message_and_all_cases_of_its_oneof)
+{
+    LOCAL_STRBUF file = {0}, set = {0};
+
+    put_message(&file, "Note", (const char *[]){NULL});
+    put_message(&file, "OrderEvent", (const char *[]){"created", "cancelled", NULL});
+    put_message(&file, "PaymentEvent", (const char *[]){"paid", "failed", NULL});
+    put_message(&file, "Scan", (const char *[]){"packed", "shipped", "delivered", NULL});
+    put(&set, 1, file.data, file.len);
+    assert_int_equal(order_schema_from_descriptors(&w.descriptors, &set, "", NULL), 0);
+    w.found.has_descriptor = true;
+    for (int n = 100; n < ORDERS; n++) {
+        add("orders", time_of(n), "\n\4A%d\x12\3\n\1x", n);
+        add("payments", time_of(n) + 1, "\n\4A%d\x12\3\n\1x", n);
+        add("parcels", time_of(n) + 2, "\n\4A%d\x22\3\n\1x", n);
+    }
+    assert_setting("message_type", "orders=OrderEvent payments=PaymentEvent parcels=Scan");
+    assert_says("status_path: \"which:created|cancelled\"");
+    assert_summary("created > paid > delivered\n");
+}
+
+/* ---- no part of the flow is lost ---- */
+
+TEST(if_nothing_is_called_an_order_the_search_begins_where_ids_change_their_status)
+{
+    static const char *const steps[] = {"REQUESTED", "STARTED", "ENDED"};
+
+    for (int k = 0; k < 3; k++)
+        for (int n = 1; n <= ORDERS; n++)
+            add("rides", time_of(n + k * ORDERS),
+                "{'traceId':'t%d','km':%d.5,'rideId':'R%d','state':'%s'}", n, n, n, steps[k]);
+    for (int n = 1; n <= ORDERS; n++) {
+        add("charges", time_of(n + 3 * ORDERS), "{'id':'c%d','rideId':'R%d','userId':7,'amount':9}",
+            n, n);
+        add("drivers", time_of(n), "{'id':'D%d','status':'%s'}", n % 7, n % 2 ? "ON" : "OFF");
+        add("spans", time_of(n), "{'traceId':'t%d'}", n);
+        add("gateway", time_of(n), "{'traceId':'t%d'}", n);
+    }
+    assert_setting("id_path", "rides=rideId charges=rideId");
+    assert_string_equal(w.found.start->name, "rides");
+}
+
+TEST(the_topics_of_another_outcome_are_no_other_family_and_no_copies)
+{
+    static const char *const names[][2] = {{"payment-confirmed", "order-confirmed"},
+                                           {"payment-failed", "order-failed"},
+                                           {"payment-nok", "order-nok"}};
+
+    for (int n = 1; n <= ORDERS; n++)
+        for (int k = 0; k < 3; k++)
+            add(k ? names[n % 3][k - 1] : "saga", time_of(n) + k, "{'orderId':'A%d','total':9.5}",
+                n);
+    topic("order-cancelled");
+    run_from(NULL);
+    assert_says("8 topics with orders, 0 services, 0 dead letter topics");
+    assert_says("order-cancelled:\n      format: json\n      id_path: orderId\n");
+}
+
+TEST(topics_whose_orders_begin_on_one_topic_are_one_family)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("saga", time_of(n), "{'orderId':'A%d'}", n);
+        add(n % 4 ? "stock-gut" : "stock-schlecht", time_of(n) + 1, "{'orderId':'A%d'}", n);
+        add(n % 4 ? "order-gut" : "order-schlecht", time_of(n) + 2, "{'orderId':'A%d','total':1}",
+            n);
+    }
+    run_from(NULL);
+    assert_says("5 topics with orders");
+}
+
+TEST(an_empty_dead_letter_topic_is_traced_unless_its_name_is_that_of_another_flow)
+{
+    add_orders(ORDERS);
+    add("click-events", time_of(1), "{}");
+    topic("dead-letter-events");
+    topic("acme.dlq");
+    topic("errors");
+    topic("clicks-dlq");
+    topic("login-failed");
+    assert_flow("orders:/orderId dead-letter-events< acme.dlq< errors<");
+}
+
+TEST(errors_about_orders_are_dead_letters)
+{
+    add_orders(ORDERS);
+    for (int n = 10; n <= ORDERS; n += 10)
+        add("errors", time_of(n) + 9, "{'type':'Error','errorMessage':'down','orderId':%d}", n);
+    assert_flow("orders:/orderId errors<");
+}
+
+TEST(the_key_of_a_customer_is_no_order)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        int customer = n * 7 % 90 + 1;
+
+        set_key(add("sign-ups", time_of(n) + 9, "{'customerId':%d}", n), n);
+        set_key(add("credit", time_of(n) + 9, "{'customerId':%d,'orderId':%d}", customer, n),
+                customer);
+        for (int k = 0; k < 2; k++)
+            set_key(add("credit", time_of(n) + 9, "{'customerId':%d}", n), n);
+    }
+    assert_flow("orders:/orderId credit:/orderId");
+    assert_setting("ignore_key", "credit=true");
+}
+
+TEST(a_total_that_a_later_service_calculates_is_read)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), "{'orderId':%d,'total':0.0}", n);
+        add("prices", time_of(n) + 9, "{'orderId':%d,'total':%d.5}", n, n);
+    }
+    assert_setting("total_path", "orders=total prices=total");
+}
+
+TEST(a_record_that_no_service_has_taken_is_no_end)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++)
+        add_step("commands", n, 9, "ChargeCard");
+    add_group("payment", "commands", 0, CLUSTER_GROUP_EMPTY);
+    assert_setting("done", "");
+}
+
+TEST(what_undoes_a_failed_order_is_no_success)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        add_step("payments", n, 9, n % 5 ? "PAID" : "FAILED");
+        add_step("stock", n, 19, n % 5 ? "PICKED" : "RELEASED");
+    }
+    assert_setting("done", "stock=[PICKED]");
+    assert_setting("failed", "stock=[RELEASED]");
 }

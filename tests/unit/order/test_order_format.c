@@ -723,3 +723,71 @@ TEST(an_id_without_its_leading_zeros_keeps_them_as_its_number)
                 NULL);
     assert_text(f->facts.id, "00a7");
 }
+
+/* ---- other places ---- */
+
+TEST(a_status_may_be_the_key_a_flag_or_the_name_of_a_member)
+{
+    static const char *const cases[][3] = {
+        {"kafka:key", "{}", "key-1"},
+        {"kafka:key", "{\"kafka:key\":\"own\"}", "own"},
+        {"state, kafka:key", "{}", "key-1"},
+        {"flag:reply.authorized", "{\"reply\":{\"authorized\":true}}", "authorized"},
+        {"flag:ok", "{\"ok\":false}", "not ok"},
+        {"flag:ok", "{\"ok\":0}", "not ok"},
+        {"flag:ok", "{\"ok\":\"true\"}", "ok"},
+        {"flag:ok", "{\"ok\":null}", NULL},
+        {"flag:ok", "{\"ok\":\"\"}", NULL},
+        {"flag:ok", "{\"ok\":{}}", NULL},
+        {"flag:ok", "{\"ok\":true,\"flag:ok\":\"own\"}", "own"},
+        {"flag:shipped, flag:paid", "{\"paid\":true,\"shipped\":false}", "paid"},
+        {"which:a.made | a.paid", "{\"a\":{\"made\":null,\"paid\":{}}}", "paid"},
+        {"which:made|paid", "{\"lost\":{}}", NULL},
+        {"a.state", "\"{\\\"a\\\":{\\\"state\\\":\\\"new\\\"}}\"", "new"},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_int_equal(read_json(f, PATHS("", "", cases[i][0]), cases[i][1]), RECORD_REASON_NONE);
+        assert_text(f->facts.status, cases[i][2]);
+    }
+}
+
+TEST(a_path_leads_into_a_key_that_is_json_also_that_of_a_tombstone)
+{
+    static const char key[] = "{\"shop\":\"de\",\"orderId\":7}";
+    const struct order_format format = order_format_make(ORDER_JSON, PATHS("kafka:key.orderId"));
+    struct fixture *f = *state;
+
+    for (size_t len = 0; len <= 2; len += 2) {
+        const struct message m = {
+            .key = key, .key_len = strlen(key), .value = len ? "{}" : NULL, .value_len = len};
+
+        assert_int_equal(format.read(&format, &m, &f->arena, &f->facts, NULL), RECORD_REASON_NONE);
+        assert_string_equal(f->facts.id, "7");
+    }
+}
+
+TEST(the_branch_of_an_avro_union_is_a_status_and_no_part_of_the_order)
+{
+    static const char text[] =
+        "{\"type\":\"record\",\"name\":\"shop.Event\",\"fields\":[{\"name\":\"what\",\"type\":["
+        "{\"type\":\"record\",\"name\":\"Paid\",\"fields\":[]},"
+        "{\"type\":\"record\",\"name\":\"Failed\",\"fields\":[{\"name\":\"n\",\"type\":\"int\"}]}]}"
+        "]}";
+    const struct order_format format =
+        order_format_make(ORDER_AVRO, PATHS("", "", "which:what.Paid|what.Failed"));
+    struct order_schema schema = {.is_known = true, .kind = ORDER_AVRO};
+    struct message m = {.value = "\0", .value_len = 1, .schema = &schema};
+    struct fixture *f = *state;
+
+    assert_int_equal(avro_schema_add(&schema.avro, text, strlen(text), NULL), 0);
+    format.read(&format, &m, &f->arena, &f->facts, NULL);
+    assert_string_equal(f->facts.status, "Paid");
+    m.value = "\2\2";
+    m.value_len = 2;
+    format.read(&format, &m, &f->arena, &f->facts, NULL);
+    assert_string_equal(f->facts.status, "Failed");
+    assert_string_equal(f->facts.body, "{\"what\":{\"n\":1}}");
+    order_schema_release(&schema);
+}

@@ -35,6 +35,8 @@ TEST(the_topics_of_kafka_and_of_streams_are_internal)
 {
     assert_true(topic_name_is_internal("__consumer_offsets"));
     assert_true(topic_name_is_internal("app-orders-store-changelog"));
+    assert_true(
+        topic_name_is_internal("app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic"));
     assert_false(topic_name_is_internal("_orders"));
 }
 

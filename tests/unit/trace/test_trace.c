@@ -674,6 +674,17 @@ TEST(thousands_of_other_groups_are_asked_in_turn_and_not_again_for_a_blocked_jou
     assert_int_equal(lines("trace.group"), 2);
 }
 
+TEST(a_key_that_the_settings_ignore_does_not_become_an_order)
+{
+    struct message *m = fake_cluster_send(&w.kafka, w.orders, 0, "{\"signedUp\":true}");
+
+    m->key = "140";
+    m->key_len = 3;
+    w.settings.topics[0].ignore_key = true;
+    run(SOON_MS);
+    assert_last_has("trace.record", "\"order_id\":\"\"");
+}
+
 /* ---- Groups that are no services any more ---- */
 
 #define OLD "anonymous.6513270e-269e-4d37-b2a7-4de452e6b438"
@@ -808,8 +819,8 @@ TEST(no_group_is_replaced_by_one_with_other_topics_or_another_name_or_if_the_set
 
     fake_cluster_topic(&w.kafka, "payments", 1);
     set_topic("payments", TOPIC_ORDERS);
-    service(OLD, 0);
-    new = service(NEW, 0);
+    service("app-6513270e269e", 0);
+    new = service("app-d23f0824128b", 0);
     new->member_count = 1;
     new->commit.topic = "payments";
     service("billing-1", 0);
@@ -820,6 +831,24 @@ TEST(no_group_is_replaced_by_one_with_other_topics_or_another_name_or_if_the_set
     run(LIST_MS);
     assert_int_equal(lines("trace.group"), 6);
     assert_int_equal(lines("retired"), 0);
+}
+
+TEST(a_stopped_anonymous_group_is_a_service_only_if_it_was_seen_running_or_nobody_else_reads)
+{
+    struct fake_group *billing = service("billing", 0), *seen = service("consumer-3f9a1c2e", 0);
+
+    service(OLD, 0);
+    service("mail-3f4e8a1b9c2d", 0);
+    run(SOON_MS);
+    assert_int_equal(lines("retired"), 0);
+    billing->member_count = seen->member_count = 1;
+    run(SOON_MS);
+    seen->member_count = 0;
+    start(true);
+    run(SOON_MS);
+    assert_last_has("\"name\":\"" OLD, "\"retired\":\"abandoned\"");
+    assert_null(strstr(last_line("\"name\":\"consumer-"), "retired"));
+    assert_null(strstr(last_line("\"name\":\"mail-"), "retired"));
 }
 
 TEST(the_journal_says_that_the_settings_now_ignore_a_group)

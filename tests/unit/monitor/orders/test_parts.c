@@ -167,6 +167,16 @@ TEST(only_the_first_topic_that_gives_total_and_customer_changes_them)
     assert_float_equal(shop_take()->order_summary->open_value[0], 100, 0);
 }
 
+TEST(a_total_of_0_gives_way_to_the_first_other_one)
+{
+    NEXT("orders", "1", "created", .total = "0.0");
+    assert_true(story("1")->total == 0);
+    NEXT("payments", "1", "paid", .total = "59.90");
+    NEXT("orders", "1", "confirmed", .total = "0.0");
+    NEXT("shipments", "1", "shipped", .total = "4.95");
+    assert_float_equal(story("1")->total, 59.90, 0.001);
+}
+
 /* ---- the order of the events ---- */
 
 TEST(a_record_that_was_sent_again_is_no_new_event)

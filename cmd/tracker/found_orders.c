@@ -1,7 +1,7 @@
-/* The example takes the way of every order: its events become journal lines, and story_decide says
+/* The orders that discovery has read take the way of every order: their events become journal lines, and story_decide says
  * what they mean. So discovery cannot promise an answer that the monitor will not give. */
 
-#include "example_order.h"
+#include "found_orders.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -10,9 +10,10 @@
 
 #include "base/clock.h"
 #include "base/utf8.h"
-#include "monitor/orders/story.h"
+#include "monitor/orders/story_route.h"
 #include "monitor/report/story_report.h"
 #include "monitor/text/format.h"
+#include "order/route_report.h"
 
 #define TEXT_MAX   80 /* bytes of a text from Kafka */
 #define COLUMN_MAX 40
@@ -34,15 +35,20 @@ static void add_rules(struct catalog *catalog, const struct discovery *d, int64_
 
     for (size_t i = 0; i < d->ranked.count; i++) {
         const struct found_topic *t = d->ranked.items[i];
-        const char **final = arena_alloc(arena, d->flow.steps.count * sizeof(*final));
+        const char **done = arena_alloc(arena, d->flow.steps.count * sizeof(*done));
+        const char **failed = arena_alloc(arena, d->flow.steps.count * sizeof(*failed));
 
         list[i] = (struct trace_line_topic){.name = t->name,
                                             .has_final = true,
-                                            .final = final,
+                                            .done = done,
+                                            .failed = failed,
                                             .sets_no_status = t->silence != SILENCE_NONE};
-        ARRAY_EACH (s, &d->flow.steps)
-            if ((*s)->topic == t && (*s)->is_final)
-                final[list[i].final_count++] = (*s)->status;
+        ARRAY_EACH (s, &d->flow.steps) {
+            if ((*s)->topic == t && (*s)->ending == ENDING_DONE)
+                done[list[i].done_count++] = (*s)->status;
+            if ((*s)->topic == t && (*s)->ending == ENDING_FAILED)
+                failed[list[i].failed_count++] = (*s)->status;
+        }
     }
     topics_add_list(&catalog->topics, &(struct trace_line_topics){now_ms, list, d->ranked.count},
                     0);
@@ -88,7 +94,11 @@ static void add_head(const struct story *s, int64_t now_ms, struct strbuf *out)
         add_text(out, "   customer ", s->customer);
     if (!isnan(s->total))
         add_text(out, "   ", format_amount(s->total, s->currency).text);
-    add_text(out, story_is_final(s) ? "\nDone: " : "\nLast seen: ", s->now.step->name);
+    add_text(out,
+             story_ending(s) == ENDING_DONE ? "\nDone: "
+             : story_is_final(s)            ? "\nFailed: "
+                                            : "\nLast seen: ",
+             s->now.step->name);
     strbuf_addf(out, " %s ago\n", format_wait(MAX(now_ms - s->now.since_ms, 0)).text);
 }
 
@@ -109,28 +119,56 @@ static void add_events(const struct story *s, struct strbuf *out)
     story_report_align(&rows, COLUMN_MAX, out);
 }
 
-void example_order_tell(const struct discovery *d, struct strbuf *out)
+/* Returns true if the order has a status. */
+static bool decide(struct story *s, struct catalog *catalog, const struct found_order *order,
+                   int64_t now_ms)
 {
-    const struct found_order *order = discovery_example(d);
-    static const struct field_list no_fields;
-    struct catalog catalog = {.statuses = {.final_statuses = "", .overdue_after = ""},
-                              .fields = &no_fields};
+    story_reset(s);
+    s->key = NULL;
+    for (const struct found_event *e = order->begin; e < order->end && !s->key; e++)
+        s->key = e->id;
+    if (!s->key)
+        return false;
+    for (const struct found_event *e = order->begin; e < order->end; e++)
+        add_fact(s, catalog, e, now_ms);
+    story_decide(s);
+    return s->id && s->now.step;
+}
+
+static void add_routes(const struct discovery *d, struct story *s, struct catalog *catalog,
+                       int64_t now_ms, struct strbuf *out)
+{
+    struct route_table table = {.is_guessed = true};
+
+    ARRAY_EACH (order, &d->flow.orders)
+        if (order->begin->time_ms >= d->flow.complete_from_ms && decide(s, catalog, order, now_ms))
+            story_route_add(s, 1, &table);
+    route_table_finish(&table);
+    if (table.rows.count > 0) {
+        strbuf_addc(out, '\n');
+        route_report_table(&table, out);
+        strbuf_adds(out, "\nThese endings are guesses. Once the trace runs, monitor --routes shows "
+                         "how to correct them.\n");
+    }
+    route_table_release(&table);
+}
+
+void found_orders_tell(const struct discovery *d, struct strbuf *out)
+{
+    const struct found_order *example = discovery_example(d);
+    struct catalog catalog = {.statuses = {.final_statuses = "", .overdue_after = ""}};
     struct story s = {.catalog = &catalog};
     int64_t now_ms = clock_wall_ms(clock_system());
+    struct arena rules = {0};
 
-    if (!order)
-        return;
-    add_rules(&catalog, d, now_ms, &s.arena);
-    for (const struct found_event *e = order->begin; !s.key; e++)
-        s.key = e->id;
-    for (const struct found_event *e = order->begin; e < order->end; e++)
-        add_fact(&s, &catalog, e, now_ms);
-    story_decide(&s);
-    if (s.id && s.now.step) {
+    add_rules(&catalog, d, now_ms, &rules);
+    if (example && decide(&s, &catalog, example, now_ms)) {
         add_head(&s, now_ms, out);
         add_events(&s, out);
     }
+    add_routes(d, &s, &catalog, now_ms, out);
     story_release(&s);
     statuses_release(&catalog.statuses);
     topics_release(&catalog.topics);
+    arena_release(&rules);
 }
