@@ -11,19 +11,20 @@
 #include "monitor/read/trackers.h"
 #include "monitor/store/store_failures.h"
 
-#define SKEW_MS  60000 /* by so much a dead letter may seem younger than its line in the journal */
 #define SLICE_MS 1000
 #define WAIT_MS  2 /* for a monitor that is writing into the store */
 
 struct history {
     struct tracker_source *sources;
     const char **paths;
+    struct trace_names journals; /* the paths, by their numbers */
     struct field_list fields;
     struct store *store;
     struct store_failures failures;
-    int64_t read_ms; /* 0 if a file is missing, which may have the later events of any order */
+    int64_t read_ms;    /* 0 if a file is missing, which may have the later events of any order */
+    struct err missing; /* why there is no journal */
     struct strbuf problem;
-    struct arena arena; /* the texts about the last dead letter */
+    char letter[DISMISSAL_PLACE_SIZE], original[DISMISSAL_PLACE_SIZE]; /* of the last dead letter */
 };
 
 /* ---- reading ---- */
@@ -56,9 +57,13 @@ static void open_store(struct history *h, const struct config *cfg, const struct
     h->failures.store = h->store;
     trackers_open(&t);
     trackers_check(&t, "--redrive", e);
-    for (int i = 0; i < t.count; i++)
-        store_name_journal(h->store, t.items[i]->activity->events_reader.path,
-                           t.items[i]->activity->log.group);
+    for (int i = 0; i < t.count; i++) {
+        const char *path = t.items[i]->activity->events_reader.path;
+
+        store_name_journal(h->store, path, t.items[i]->activity->log.group);
+        if (!trace_names_has(&h->journals, path))
+            trace_names_add(&h->journals, path, strlen(path));
+    }
     trackers_release(&t);
 }
 
@@ -89,6 +94,7 @@ struct history *history_read(const struct config *cfg, const struct options *o, 
     }
     if (journals.kind == ERR_NONE)
         journals = status->journals;
+    h->missing = journals;
     if (status->problems.len > 0) {
         h->read_ms = 0;
         strbuf_adds(&h->problem,
@@ -109,9 +115,40 @@ void history_free(struct history *h)
     store_free(h->store);
     free(h->sources);
     free(h->paths);
-    arena_release(&h->arena);
+    trace_names_release(&h->journals);
     strbuf_release(&h->problem);
     free(h);
+}
+
+const char *history_path(const struct history *h, int journal)
+{
+    return (size_t)journal < h->journals.count ? h->journals.items[journal] : NULL;
+}
+
+int history_check(const struct history *h, struct err *e)
+{
+    if (h->missing.kind != ERR_NONE)
+        return err_set(e, ERR_USAGE, "%s; --events names the journal", h->missing.text);
+    *e = store_status(h->store)->actions;
+    return e->kind == ERR_NONE ? 0 : -1;
+}
+
+bool history_is_whole(const struct history *h)
+{
+    return h->read_ms != 0;
+}
+
+void history_list_open(struct history *h, struct order_list *out)
+{
+    const struct answers *a = store_answers(h->store);
+    const struct list_query *query = LIST_OLDEST(SIZE_MAX, .of_refusals = true, .only_open = true);
+
+    a->list(a->self, query, out);
+    while (stop_count() == 0 && store_must_recover(h->store)) {
+        order_list_release(out);
+        update(h);
+        a->list(a->self, query, out);
+    }
 }
 
 const char *history_problem(const struct history *h)
@@ -150,29 +187,33 @@ static const char *key_of(const struct fact *original, const char *id)
 static void take_copy(struct history *h, const struct fact *letter, struct redrive_history *known)
 {
     const struct fact *original = letter->original;
-    char place[DISMISSAL_PLACE_SIZE];
 
-    known->topic = letter->source ? arena_strdup(&h->arena, letter->source->facts.name) : NULL;
+    known->topic = letter->source ? letter->source->facts.name : NULL;
     if (!original)
         return;
-    dismissal_place(place, known->topic, original->log->partition, original->offset);
-    known->original_place = arena_strdup(&h->arena, place);
+    dismissal_place(h->original, known->topic, original->log->partition, original->offset);
+    known->original_place = h->original;
     known->has_original = true;
     known->value_hash = original->value;
     known->has_other_key = original->key && original->key != letter->key;
-    known->key = arena_strdup(&h->arena, key_of(original, known->id));
+    known->key = key_of(original, known->listed.id);
 }
 
 static const struct fact *find_failure(struct history *h, const struct redrive_traits *traits)
 {
-    int64_t since_ms = traits->timestamp_ms - SKEW_MS;
-    const struct fact *found =
-        store_failures_find(&h->failures, traits->place, false, NULL, since_ms);
+    int64_t since_ms = traits->timestamp_ms - HISTORY_SKEW_MS;
 
-    if (!found && traits->original_place)
-        found = store_failures_find(&h->failures, traits->original_place, true, traits->group,
-                                    since_ms);
-    return found;
+    for (;;) {
+        const struct fact *found =
+            store_failures_find(&h->failures, traits->place, false, NULL, since_ms);
+
+        if (!found && traits->original_place)
+            found = store_failures_find(&h->failures, traits->original_place, true, traits->group,
+                                        since_ms);
+        if (stop_count() > 0 || !store_must_recover(h->store))
+            return found;
+        update(h);
+    }
 }
 
 static struct redrive_history find(const void *self, const struct redrive_traits *traits)
@@ -180,35 +221,62 @@ static struct redrive_history find(const void *self, const struct redrive_traits
     struct history *h = (struct history *)(uintptr_t)self;
     const struct fact *failure = find_failure(h, traits);
     struct redrive_history known = {0};
+    const struct action *send;
     const struct refusal *r;
+    bool is_replaced;
 
-    while (stop_count() == 0 && store_must_recover(h->store)) {
-        update(h);
-        failure = find_failure(h, traits);
-    }
     if (!failure)
         return known;
     r = failure->refusal;
-    arena_reset(&h->arena);
+    send = r->resent_ms ? refusal_find_send(r, store_actions(h->store)) : NULL;
+    /* Only the latest dead letter of a record stands for its refusal. */
+    is_replaced = r->line != failure->line && r->dead_letter.topic;
     known = (struct redrive_history){
         .read_ms = h->read_ms,
-        .id = arena_strdup(&h->arena, r->id),
-        .status = arena_strdup(&h->arena, r->status),
-        .service = arena_strdup(&h->arena, r->service),
-        .cause = arena_strdup(&h->arena, r->cause),
+        .listed = refusal_selectable(r, h->letter),
+        .refusal = r,
+        .journal = store_failures_journal(&h->failures, failure),
         .outdated_ms = r->outdated_ms,
         .is_closed = refusal_is_processed(r),
         .is_refused = r->state == REFUSAL_REFUSED,
-        /* Only the latest dead letter of a record stands for its refusal. */
-        .is_resent = !refusal_is_processed(r) &&
-                     (r->resent_ms || (r->line != failure->line && r->dead_letter.topic))};
+        .is_order_closed = r->dismissal && r->dismissal->kind == ACTION_CLOSED,
+        .is_resent = !refusal_is_processed(r) && (r->resent_ms || is_replaced),
+        .is_only_recorded =
+            !is_replaced && send && send->at_ms == r->resent_ms && !send->is_edited};
     if (failure->kind == FACT_COPY)
         take_copy(h, failure, &known);
     return known;
 }
 
+static struct scan_value read_line(struct history *h, int64_t number, struct arena *arena)
+{
+    const struct fact_line *line = store_failures_read(&h->failures, number, arena);
+
+    return line ? (struct scan_value){JSON_OBJECT, line->text, line->len} : (struct scan_value){0};
+}
+
+struct journal_copy history_read_copy(struct history *h, const struct refusal *r,
+                                      struct arena *arena)
+{
+    const struct redrive_traits traits = {.place = refusal_position(r, h->letter),
+                                          .timestamp_ms = r->refused_ms};
+    const struct fact *letter = r->refused_by ? find_failure(h, &traits) : NULL;
+    const struct fact *original = letter ? letter->original : NULL;
+    int64_t original_line = original ? original->line : 0;
+    struct journal_copy copy = {.value_hash = original ? original->value : 0};
+
+    if (!r->refused_by)
+        return (struct journal_copy){.record = read_line(h, r->line, arena)};
+    if (original_line)
+        copy.record = read_line(h, original_line, arena);
+    copy.letter = read_line(h, r->line, arena);
+    return copy;
+}
+
 struct redrive_journal history_journal(const struct history *h)
 {
-    return (struct redrive_journal){
-        .self = h, .dismissals = store_dismissals(h->store), .find = find};
+    return (struct redrive_journal){.self = h,
+                                    .dismissals = store_dismissals(h->store),
+                                    .actions = store_actions(h->store),
+                                    .find = find};
 }

@@ -61,6 +61,23 @@ static int run_init(const struct config *cfg, const struct options *o, const str
     return err_wrap(e, "%s within %" PRId64 " ms", cfg->kafka.broker, o->timeout_ms);
 }
 
+/* The topics of a trace belong to other people. */
+static int check_trace(struct config *cfg, const struct options *o, struct err *e)
+{
+    if (!config_is_trace(cfg) || o->init)
+        return 0;
+    if (!config_is_set(cfg, "kafka.topic"))
+        return err_set(e, ERR_USAGE,
+                       "these are the settings of a trace, so nothing was written; %s",
+                       o->input ? "name the topic with -s kafka.topic=TOPIC, or correct a refused "
+                                  "record with --redrive --order ID --edit"
+                                : "add --redrive to send dead letters again, or set kafka.topic to "
+                                  "send made-up orders");
+    if (o->input)
+        cfg->kafka.create_topics = false;
+    return 0;
+}
+
 static int run(struct config *cfg, const struct options *o, struct err *e)
 {
     struct log_file *file =
@@ -77,10 +94,8 @@ static int run(struct config *cfg, const struct options *o, struct err *e)
     kafka_conf_review(cfg, false, &log);
     if (o->redrive)
         status = redrive_run(cfg, o, &log, e);
-    else if (config_is_trace(cfg) && !o->init && !o->input && !config_is_set(cfg, "kafka.topic"))
-        status = err_set(e, ERR_USAGE,
-                         "these are the settings of a trace, so nothing was written; add --redrive "
-                         "to send dead letters again, or set kafka.topic to send made-up orders");
+    else if (check_trace(cfg, o, e) < 0)
+        status = -1;
     else
         status = o->init ? run_init(cfg, o, &log, e) : send_run(cfg, o, &log, e);
     log_file_close(file);
@@ -104,6 +119,7 @@ int main(int argc, char **argv)
         stop_install();
         status = run(&cfg, &o, &e);
     }
+    selection_args_release(&o.selecting);
     free(o.events.items);
     if (status < 0) {
         fprintf(stderr, "producer: %s\n", e.text);

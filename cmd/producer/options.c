@@ -1,8 +1,11 @@
 #include "options.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "kafka/kafka_conf.h"
+#include "record/action.h"
 
 /* Returns true if the key was set by its own option, not by -s. */
 static bool is_set_by(const struct config *cfg, const char *key, const char *origin)
@@ -32,11 +35,11 @@ static int check_options(const struct options *o, const struct config *cfg, stru
         {"--init", o->init, INIT, NULL},
         {"--timeout-ms", o->timeout_ms >= 0, INIT | REDRIVE, "--init or --redrive"},
         {"--dry-run", o->dry_run, REDRIVE, "--redrive"},
-        {"--reason", o->reason != NULL, REDRIVE, "--redrive"},
-        {"--order", o->order != NULL, REDRIVE, "--redrive"},
-        {"--cause", o->cause != NULL, REDRIVE, "--redrive"},
-        {"--exact-cause", o->exact_cause != NULL, REDRIVE, "--redrive"},
-        {"--service", o->service != NULL, REDRIVE, "--redrive"},
+        {"--edit", o->edit, REDRIVE, "--redrive"},
+        {"--from-journal", o->from_journal, REDRIVE, "--redrive"},
+        {"--note", o->note != NULL, REDRIVE, "--redrive"},
+        {"--by", o->by != NULL, REDRIVE, "--redrive"},
+        {"--by-typed", o->by_typed, o->by ? REDRIVE : 0, "--by"},
         {"--to", o->to != NULL, REDRIVE, "--redrive"},
         {"--skip-outdated", o->skip_outdated, REDRIVE, "--redrive"},
         {"--events", o->events.count > 0, REDRIVE, "--redrive"},
@@ -55,17 +58,16 @@ static int check_options(const struct options *o, const struct config *cfg, stru
             return err_set(e, ERR_USAGE, "%s needs %s", uses[i].option, uses[i].needed);
         return err_set(e, ERR_USAGE, "%s and %s cannot be combined", uses[i].option, other);
     }
+    if (mode != REDRIVE && selection_first_option(&o->selection))
+        return err_set(e, ERR_USAGE, "--%s needs --redrive", selection_first_option(&o->selection));
+    if (o->edit && !selection_first_option(&o->selection))
+        return err_set(e, ERR_USAGE, "--edit needs --order ID, or another selection of one record");
     if (mode == GENERATE && cfg->order.format != ORDER_BUILTIN)
         return err_set(
             e, ERR_USAGE,
             "order.format: only orders of the format builtin can be generated: send your "
             "own with --input FILE, or add -s order.format=builtin");
-    if (mode == INPUT && order_kind_has_schema(cfg->order.format))
-        return err_set(e, ERR_USAGE,
-                       "order.format: the producer cannot write %s; add -s "
-                       "order.format=bytes to send the lines as they are",
-                       cfg->order.format == ORDER_AVRO ? "Avro" : "Protobuf");
-    return 0;
+    return action_check(&(struct action){.note = o->note, .by = o->by}, e);
 }
 
 static const struct arg_program producer = {
@@ -114,6 +116,15 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
                  "Send dead letters to their topics again, then exit. The dead letters also stay "
                  "in the dead letter topic."),
         arg_flag(0, "dry-run", &o->dry_run, "Show what would be sent, but change nothing."),
+        arg_text(0, "note", "TEXT", &o->note,
+                 "Record TEXT as your reason. The history of each order shows it. If the sends "
+                 "cannot be recorded, nothing is sent."),
+        arg_flag(0, "edit", &o->edit,
+                 "Correct the one selected record in $EDITOR first. The result is sent with the "
+                 "topic, key and headers of the original."),
+        arg_flag(0, "from-journal", &o->from_journal,
+                 "Send the journal's copy if the dead letter is gone. Refusals whose dead letter "
+                 "exists are left out."),
         arg_text(0, "to", "TOPIC", &o->to, "Send to this topic instead of the original one."),
         arg_int(0, "max", "N", 1, INT64_MAX, &o->max, "Send at most N dead letters."),
         arg_int(0, "rate", "N", 1, 1000000, &o->rate, "Send at most N dead letters per second."),
@@ -123,21 +134,10 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
          "monitor.events_file", .list = &o->events},
 
         arg_group("Choose the dead letters, with --redrive"),
-        arg_text(0, "order", "ID", &o->order, "Send only the dead letters of this order."),
-        arg_text(0, "cause", "TEXT", &o->cause,
-                 "Send only those whose cause or error contains TEXT. A `#` in TEXT matches any "
-                 "word that contains a digit."),
-        arg_text(0, "exact-cause", "TEXT", &o->exact_cause,
-                 "Send only those whose whole cause is TEXT. The commands that `monitor --refused "
-                 "--by-cause` prints have this option."),
-        arg_text(0, "reason", "CODE", &o->reason,
-                 "Send only those with this reason. CODE is DESERIALIZE, VALIDATE, NULL_VALUE, "
-                 "TOO_LARGE, PROCESS, TIMEOUT, or OTHER for any other reason."),
-        {"service", 0, ARG_ANY_TEXT, "NAME",
-         "Send only those of this consumer group. This includes dead letters that a "
-         "program other than the tracker wrote. In a trace, an empty NAME selects those whose "
-         "service is not known.",
-         .text = &o->service},
+        arg_texts("order", "ID", &o->selecting.values[SELECT_ORDER],
+                  "Select those of the order with exactly this id."),
+    };
+    const struct arg more_args[] = {
         arg_flag(0, "all-groups", &o->all_groups,
                  "Also send those of trackers in other groups. For the dead letters of other "
                  "programs, use --service."),
@@ -147,12 +147,25 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
                  "letter that no journal has is held back, and the exit status is 1."),
         arg_int(0, "max-replays", "N", 1, 1000000, &o->max_replays,
                 "Skip an order that N earlier redrives have sent. The default is 3."),
+
+        arg_rare_group("Send for another person, with --redrive"),
+        arg_text(0, "by", "NAME", &o->by,
+                 "Record NAME instead of your user name. If the sends cannot be recorded, nothing "
+                 "is sent."),
+        arg_flag(0, "by-typed", &o->by_typed, "Record that nobody has checked the name of --by."),
     };
     struct arg_program program = producer;
+    struct arg_table table = {0};
+    enum args_result result;
 
-    program.args = args;
-    program.arg_count = sizeof(args) / sizeof(args[0]);
-    return args_load(&program, argc, argv, kafka_library_version(), cfg, e);
+    arg_table_add(&table, args, sizeof(args) / sizeof(*args));
+    selection_args_add(&o->selecting, &table);
+    arg_table_add(&table, more_args, sizeof(more_args) / sizeof(*more_args));
+    program.args = table.args;
+    program.arg_count = table.count;
+    result = args_load(&program, argc, argv, kafka_library_version(), cfg, e);
+    free(table.args);
+    return result;
 }
 
 enum args_result options_read(int argc, char **argv, struct options *o, struct config *cfg,
@@ -164,7 +177,9 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
     result = parse_args(argc, argv, o, cfg, e);
     if (result != ARGS_RUN)
         return result;
-    if (check_options(o, cfg, e) < 0)
+    if (selection_args_read(&o->selecting, cfg, clock_wall_ms(clock_system()), &o->selection, e) <
+            0 ||
+        check_options(o, cfg, e) < 0)
         return ARGS_FAILED;
     if (o->count < 0)
         o->count = 0;

@@ -5,8 +5,8 @@
 
 #include "base/err.h"
 #include "base/log.h"
-#include "config/args.h"
 #include "config/config.h"
+#include "config/selection_args.h"
 
 /* The options that are not settings. Texts are borrowed from argv. */
 struct options {
@@ -21,12 +21,12 @@ struct options {
     /* With --redrive. */
     bool dry_run;
     bool all_groups;
-    const char *reason;      /* NULL: all reasons */
-    const char *order;       /* NULL: all orders */
-    const char *cause;       /* NULL: all causes */
-    const char *exact_cause; /* likewise */
-    const char *service;     /* NULL: see all_groups */
-    const char *to;          /* NULL: to the original topics */
+    struct selection_args selecting; /* the caller releases it */
+    struct selection selection;      /* from `selecting` */
+    bool edit, from_journal;
+    const char *note, *by; /* may be NULL */
+    bool by_typed;
+    const char *to; /* NULL: to the original topics */
     bool skip_outdated;
     struct arg_list events; /* journals; none: monitor.events_file. The caller frees the array. */
     int64_t max;            /* dead letters to send; 0: no limit */

@@ -16,50 +16,11 @@ static const char *are(int64_t count)
     return count == 1 ? " is" : "s are";
 }
 
-void redrive_report_table(struct redrive *r, struct strbuf *out)
+void redrive_report_topics(const struct redrive *r, struct strbuf *out)
 {
-    redrive_write_table(r, out);
     for (size_t i = 0; i < r->topic_count; i++)
         if (r->topics[i].failed.count > 0)
             strbuf_addf(out, "topic %s: %s\n", r->topics[i].name, r->topics[i].why);
-}
-
-static bool reads(const struct cluster_group *g, const char *topic)
-{
-    for (size_t i = 0; i < g->commit_count; i++)
-        if (strcmp(g->commits[i].topic, topic) == 0 && g->commits[i].offset >= 0)
-            return true;
-    return false;
-}
-
-/* With the dead letters of two services, each of them also gets those of the other. */
-static bool is_other_reader(const struct redrive *r, const struct redrive_topic *t,
-                            const struct cluster_group *g)
-{
-    const struct trace_settings *trace = r->policy.record.trace;
-
-    return reads(g, t->name) && !(trace && trace_settings_ignores(trace, g->name)) &&
-           !(t->services.count == 1 && trace_names_has(&t->services, g->name));
-}
-
-void redrive_report_readers(const struct redrive *r, const struct cluster_group *groups,
-                            size_t count, struct strbuf *out)
-{
-    for (const struct redrive_topic *t = r->topics; t < r->topics + r->topic_count; t++) {
-        LOCAL_STRBUF names = {0};
-        int64_t sent = redrive_topic_count(t, REDRIVE_SEND);
-
-        for (size_t i = 0; i < count && sent > 0; i++) {
-            if (!is_other_reader(r, t, &groups[i]))
-                continue;
-            strbuf_adds(&names, names.len > 0 ? ", " : "");
-            printable_add(&names, groups[i].name, strlen(groups[i].name), SIZE_MAX);
-        }
-        if (names.len > 0)
-            strbuf_addf(out,
-                        "these groups read %s, and %s records that they have not refused: %s\n",
-                        t->name, r->policy.is_dry ? "would also get" : "also get", names.data);
-    }
 }
 
 void redrive_total_add(struct redrive_total *total, const struct redrive *r)
@@ -99,40 +60,10 @@ static void add_names(const struct redrive_list *list, struct strbuf *out)
         strbuf_addf(out, "    and %" PRId64 " more\n", list->count - REDRIVE_NAMED);
 }
 
-void redrive_report_remarks(const struct redrive *r, struct strbuf *out)
-{
-    const char *left_out = r->policy.is_dry ? "would be left out" : "left out";
-    const char *sent = r->policy.is_dry ? "would be sent" : "sent";
-    int64_t dismissed = r->totals[REDRIVE_DISMISSED];
-    int64_t resent = r->totals[REDRIVE_RESENT];
-    int64_t closed = r->totals[REDRIVE_CLOSED];
-
-    if (dismissed > 0)
-        strbuf_addf(out, "%" PRId64 " dismissed dead letter%s %s\n", dismissed, plural(dismissed),
-                    left_out);
-    if (closed > 0)
-        strbuf_addf(out,
-                    "%" PRId64 " closed dead letter%s %s: the service has since taken the record, "
-                    "or a correction of it\n",
-                    closed, plural(closed), left_out);
-    if (resent > 0)
-        strbuf_addf(out, "%" PRId64 " dead letter%s %s: the record%s sent again already\n", resent,
-                    plural(resent), left_out, are(resent));
-    if (r->outdated.count > 0)
-        strbuf_addf(out, "%" PRId64 " outdated event%s %s: the order has moved on since%s\n",
-                    r->outdated.count, plural(r->outdated.count),
-                    r->policy.skips_outdated ? left_out : sent,
-                    r->policy.skips_outdated ? "" : "; --skip-outdated leaves such events out");
-    add_names(&r->outdated, out);
-    if (r->outdated.count > 0 && r->policy.skips_outdated)
-        strbuf_adds(out, "    such events stay open: send them without --skip-outdated, or dismiss "
-                         "them with monitor --dismiss --order ID\n");
-}
-
 void redrive_report_unjudged(const struct redrive *r, const char *journal_problem,
                              struct strbuf *out)
 {
-    int64_t held = r->totals[REDRIVE_UNJUDGED];
+    int64_t held = r->totals[REDRIVE_UNJUDGED] - r->timeless;
     int64_t count = r->unjudged + held;
 
     if (count == 0)
@@ -209,6 +140,16 @@ void redrive_report_left_out(const struct redrive *r, bool is_quiet, struct strb
             r->other_groups.count, are(r->other_groups.count), r->policy.record.group);
     if (!is_quiet)
         add_over_limit(r, out);
+    if (r->timeless > 0)
+        strbuf_addf(out,
+                    "producer: %" PRId64 " dead letter%s held back: neither Kafka nor the journal "
+                                         "has a time for --after or --before\n",
+                    r->timeless, are(r->timeless));
+    if (r->nameless > 0 && !is_quiet)
+        strbuf_addf(out,
+                    "producer: %" PRId64
+                    " dead letter%s left out: no order id can be read, and no journal has one\n",
+                    r->nameless, are(r->nameless));
     add_foreign(r, out);
     if (r->incomplete.count > 0)
         strbuf_addf(out,
@@ -220,7 +161,8 @@ void redrive_report_left_out(const struct redrive *r, bool is_quiet, struct strb
         strbuf_addf(out,
                     "producer: %" PRId64
                     " dead letter%s left out: an earlier run has sent those of "
-                    "them that were not dismissed or outdated, and only its journal tells which\n",
+                    "them that it did not leave out, and only its journal and the files beside it "
+                    "tell which\n",
                     r->unsure, are(r->unsure));
     if (r->full.count > 0)
         strbuf_addf(

@@ -3,21 +3,12 @@
 #include <stdbool.h>
 
 #include "base/strbuf.h"
-#include "port/cluster.h"
 #include "produce/redrive.h"
 
 /* What a redrive tells people about one dead letter topic. All texts are safe to print. */
 
-/* Appends the table of --dry-run. */
-void redrive_report_table(struct redrive *r, struct strbuf *out);
-
-/* Appends, for each topic that gets records, the groups that read it and have not refused
- * them. `groups` have their commits. */
-void redrive_report_readers(const struct redrive *r, const struct cluster_group *groups,
-                            size_t count, struct strbuf *out);
-
-/* Appends which dead letters are dismissed, closed, sent again already, or outdated. */
-void redrive_report_remarks(const struct redrive *r, struct strbuf *out);
+/* Appends, for a dry run, why topics are not available. */
+void redrive_report_topics(const struct redrive *r, struct strbuf *out);
 
 /* The sums over all dead letter topics. Begins zeroed. */
 struct redrive_total {

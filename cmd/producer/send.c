@@ -229,11 +229,43 @@ static const char *queue_kbytes(const struct kafka_cluster *cluster, char text[1
     return text;
 }
 
+/* A traced topic has a format of its own, unless the user names another one. */
+static struct order_format format_of(const struct config *cfg, const struct options *o)
+{
+    const struct trace_topic *traced = trace_settings_find(&cfg->trace, cfg->kafka.topic);
+
+    if (traced && traced->role != TOPIC_ORDERS)
+        traced = trace_settings_find(&cfg->trace, traced->source);
+    return traced && o->input && !config_is_set(cfg, "order.format")
+               ? order_format_of_topic(traced)
+               : order_format_make(cfg->order.format, cfg->order.paths);
+}
+
+/* People test their own consumers with a pipe of bad lines, so that is sent as it is. */
+static struct order_file *open_input(const struct config *cfg, const char *path,
+                                     const struct order_format *format, struct err *e)
+{
+    struct order_file *file;
+
+    if (order_kind_has_schema(format->kind)) {
+        err_set(e, ERR_USAGE,
+                "order.format: the producer cannot write %s; add -s "
+                "order.format=bytes to send the lines as they are",
+                format->kind == ORDER_AVRO ? "Avro" : "Protobuf");
+        return NULL;
+    }
+    file = order_file_open(path, format, MAX_ORDER_BYTES, e);
+    if (file)
+        file->needs_good_start = strcmp(path, "-") != 0 || config_is_trace(cfg);
+    return file;
+}
+
 int send_run(const struct config *cfg, const struct options *o, const struct log *log,
              struct err *e)
 {
+    const struct order_format format = format_of(cfg, o);
     const struct produce_policy policy = {.topic = cfg->kafka.topic,
-                                          .kind = cfg->order.format,
+                                          .kind = format.kind,
                                           .count = o->count,
                                           .interval_ms = cfg->producer.interval_ms};
     struct order_gen gen = {.seed = o->seed >= 0 ? (uint64_t)o->seed : rng_random_seed(),
@@ -246,19 +278,20 @@ int send_run(const struct config *cfg, const struct options *o, const struct log
                       .shows_progress = !o->quiet && isatty(STDERR_FILENO),
                       .wake_fd = wake_open(),
                       .first_report_ms = cfg->producer.flush_timeout_ms};
-    const struct order_format format = order_format_make(cfg->order.format, cfg->order.paths);
     struct order_file *file = NULL;
     /* When the linger time of a batch is over and the previous batch is not acknowledged yet,
      * librdkafka polls without a pause until it can send. A long linger time avoids that, and does
      * not delay orders that are generated without a pause, which fill a batch sooner. */
     bool is_fast = !o->input && cfg->producer.interval_ms == 0;
-    struct kafka_sink_options options = {
-        .linger_ms = is_fast ? "50" : "5", .topic_wait_ms = "30000", .is_demonstration = !o->input};
+    struct kafka_sink_options options = {.linger_ms = is_fast ? "50" : "5",
+                                         .topic_wait_ms = "30000",
+                                         .leaves_topics = o->input && config_is_trace(cfg),
+                                         .is_demonstration = !o->input};
     char kbytes[16];
     struct sink sink;
     int status = -1;
 
-    if (o->input && !(file = order_file_open(o->input, &format, MAX_ORDER_BYTES, e)))
+    if (o->input && !(file = open_input(cfg, o->input, &format, e)))
         goto out;
     if (file)
         input = file->input;
@@ -268,6 +301,12 @@ int send_run(const struct config *cfg, const struct options *o, const struct log
     if (!run.admin)
         goto out;
     await_kafka(&run);
+    if (options.leaves_topics && run.missing.kind != ERR_NONE) {
+        err_set(e, ERR_RUNTIME,
+                "topic %s is not available, and with the settings of a trace none is created",
+                cfg->kafka.topic);
+        goto out;
+    }
     options.waits = run.admin != NULL;
     options.queue_kbytes = queue_kbytes(&run.cluster, kbytes);
     run.kafka = kafka_sink_open(cfg, &options, run.wake_fd, log, e);

@@ -25,6 +25,9 @@ struct dead_letters kafka_dead_letters_port(struct kafka_dead_letters *r);
 /* True if Kafka has refused to let the reader read or commit, perhaps for lack of a permission. */
 bool kafka_dead_letters_is_denied(const struct kafka_dead_letters *r);
 
+/* True if Kafka has said that the topic does not exist. */
+bool kafka_dead_letters_is_missing(const struct kafka_dead_letters *r);
+
 /* Commits the stored offsets and frees; waits up to about `timeout_ms`. Returns 0, or -1 with `e`
  * when not everything was committed: the next redrive reads those records again. When the broker
  * does not answer, the client's memory stays in use until the process ends. Accepts NULL. */

@@ -15,6 +15,7 @@
  * file, and so is UTF-16. With ORDER_BYTES each line is an order, whatever it is. */
 struct order_file {
     struct produce_input input;
+    bool needs_good_start; /* set by the caller: fail if the first item is not an order */
     bool has_lines;
     bool is_converted;       /* from UTF-16 or UTF-32 */
     int64_t lines;           /* read so far, blank ones included */

@@ -19,17 +19,29 @@
  * (produce/redrive_progress.h): not read yet, not asked for, dismissed, outdated, sent back too
  * often already, refused, of a topic that is not available, or of another consumer group. The next
  * run only sends these. After a crash, records that were in flight or acknowledged since the last
- * commit are sent again. */
+ * commit are sent again, unless the witness has saved them. */
+
+/* Learns what a redrive does, to show it and to record it. Each function may be NULL. */
+struct redrive_witness {
+    void *self;
+    /* Gets each selected dead letter that was open. All those of one record get REDRIVE_SEND. */
+    void (*judged)(void *self, const struct redrive_record *record, enum redrive_fate fate);
+    /* The sink has taken the record, and `reported` will get the same tag. */
+    void (*taken)(void *self, const struct redrive_record *record, uint64_t tag);
+    void (*reported)(void *self, const struct sink_report *report);
+    /* Makes the acknowledged sends durable, and adds them to the `sends` of the journal. It is
+     * called before the progress is stored. Returns false if it cannot. */
+    bool (*save)(void *self);
+};
 
 struct redrive_policy {
     struct redrive_record_policy record;
     bool takes_all_groups; /* also send dead letters of other consumer groups */
-    bool is_one_reason;    /* send only dead letters with `reason` */
-    enum record_reason reason;
-    const char *order; /* send only the dead letters of the order with this id; NULL: of all */
-    const char *cause; /* only those that contain this text, see cause_contains; NULL: all */
-    const char *exact_cause; /* only those with this cause, see cause_make; NULL: all */
-    const char *service;     /* only those of this consumer group; NULL: see takes_all_groups */
+    struct selection selection;
+    struct redrive_witness witness;
+    bool must_save; /* stop if the witness cannot */
+    /* The records that were sent, shared by the redrives of one run; NULL: send each dead letter. */
+    struct hash_table *sent_records;
     bool skips_outdated;
     int64_t max;  /* records to send; 0: no limit */
     int64_t rate; /* records per second; 0: no limit */
@@ -57,8 +69,7 @@ enum redrive_topic_state {
 
 /* One topic to which dead letters go. */
 struct redrive_topic {
-    char *name;                  /* "-" if the dead letters name none */
-    struct trace_names services; /* whose dead letters are sent to it */
+    char *name; /* "-" if the dead letters name none */
     int64_t counts[RECORD_REASON_COUNT][REDRIVE_FATES];
     enum redrive_topic_state state;
     struct redrive_place failed; /* refused or not sent */
@@ -98,15 +109,16 @@ struct redrive {
     struct redrive_place other_groups; /* dead letters of other groups, left open */
     struct redrive_place incomplete;   /* dead letters that lack a part of their record */
     struct redrive_place full;         /* partitions given up: no room to describe what is open */
-    struct redrive_list outdated;      /* sent, or left out if the policy says so */
     struct redrive_list altered;       /* see REDRIVE_ALTERED */
     int64_t headerless;                /* sent without the headers that the original may have had */
     int64_t unjudged;                  /* sent, although the journal has no line about them */
     int64_t unsure;                    /* left open, see REDRIVE_UNSURE */
     int64_t ownerless;                 /* left open because they may be of another service */
     int64_t most_replays;              /* of the dead letters that are REDRIVE_OVER_LIMIT */
-    void *sent_records;                /* of tsearch: see is_sent_already */
-    bool has_begun;                    /* the partitions are known */
+    int64_t timeless; /* of those that are REDRIVE_UNJUDGED: because they have no time */
+    int64_t nameless; /* left open because they may be of another order */
+    bool is_unsaved;  /* it has ended because the witness could not save */
+    bool has_begun;   /* the partitions are known */
     struct redrive_partition *partitions;
     size_t partition_count;
     size_t next_partition; /* the next one to read */

@@ -26,6 +26,11 @@
  * out, and ends before the first one that fits its conditions and is not left out. So it never
  * covers a dead letter that was sent.
  *
+ * A selection may leave out thousands of scattered dead letters that have nothing in common. Only
+ * when their offsets no longer fit does a run write spans that refer to the file of actions. A run
+ * without that file, and any version before 0.6.0, sends nothing of such a span. The next run with
+ * the file writes offsets again if they fit.
+ *
  * A zeroed struct is a partition without any redrive. Pure. */
 
 enum redrive_rule_kind {
@@ -50,7 +55,8 @@ struct redrive_range {
 struct redrive_span {
     struct redrive_range range;
     char *conditions;
-    bool may_grow; /* in this run */
+    bool may_grow;  /* in this run */
+    bool is_unsure; /* this run cannot judge the conditions */
     /* While it has only a few dead letters, it is written as their offsets; after that NULL. */
     struct redrive_progress *offsets;
 };
@@ -98,6 +104,8 @@ void redrive_progress_release(struct redrive_progress *p);
  * stay open. Their description is committed with the offset, so its length is limited. */
 struct redrive_partition {
     int32_t partition;
+    int64_t low;     /* Kafka has deleted all before it */
+    bool is_reset;   /* somebody has set the offset with the tools of Kafka */
     int64_t next;    /* next offset to read */
     int64_t end;     /* where this run ends */
     int64_t settled; /* everything before it is settled: nothing of it is in flight */
@@ -108,6 +116,11 @@ struct redrive_partition {
     struct redrive_progress now;    /* what this run leaves open before `next` */
     size_t bytes_each;              /* max. bytes that one more open offset adds to it */
     size_t span_bytes;              /* the same for a span of an earlier run that has to be kept */
+    size_t max_len;                 /* the description is no longer than this; 0: not known */
+
+    const struct redrive_sends *sends; /* set by the caller, unless the run records no sends */
+    struct redrive_progress brief;     /* says the same as `now` by referring to the sends */
+    bool is_brief; /* `now` has become too long, and `brief` is stored instead */
 };
 
 /* Starts at the first dead letter that may be open, and sets d->start to it. Logs when open ones no
@@ -124,7 +137,11 @@ void redrive_partition_advance(struct redrive_partition *p, int64_t next);
 void redrive_partition_leave(struct redrive_partition *p, int64_t offset,
                              const struct redrive_traits *traits, const char *condition);
 
-/* Notes a dead letter that is not left open. Call it for each of these, in the order of offsets. */
+/* Opens a dead letter again that was passed, because Kafka has not acknowledged its record. */
+void redrive_partition_reopen(struct redrive_partition *p, int64_t offset);
+
+/* Notes a dead letter that is not left open. Call it for each of these, in the order of offsets.
+ * `traits` are as they will be after this run. */
 void redrive_partition_pass(struct redrive_partition *p, const struct redrive_traits *traits);
 
 /* Leaves a dead letter open, and with it, if possible, all later ones that have the same trait
@@ -141,8 +158,8 @@ enum redrive_room {
     REDRIVE_ROOM_ENOUGH, /* even if all in flight and one more stay open */
 };
 
-/* Says whether the description stays short enough. */
-enum redrive_room redrive_partition_room(const struct redrive_partition *p);
+/* Says whether the description stays short enough. It changes to the brief one if it must. */
+enum redrive_room redrive_partition_room(struct redrive_partition *p);
 
 /* Appends what is open if all before `upto` was read and settled: there `now` counts, and `before`
  * after it. `first` is its first offset. */

@@ -8,6 +8,7 @@
 #include "order/order_format.h"
 #include "produce/redrive_progress.h"
 #include "record/message.h"
+#include "record/selection.h"
 
 /* One dead letter in a redrive: what it says, what the journal knows of it, and the record that it
  * was made of. Pure. */
@@ -20,7 +21,7 @@ enum redrive_fate {
     REDRIVE_NO_VALUE,      /* incomplete: it lacks the value, key or headers of the record */
     REDRIVE_DISMISSED,     /* somebody has said that nobody will repair it */
     REDRIVE_OUTDATED,      /* its order has moved on, and such ones are skipped */
-    REDRIVE_UNJUDGED,      /* outdated ones are skipped, and no journal tells whether it is one */
+    REDRIVE_UNJUDGED,      /* nothing tells whether it is outdated, or when it was refused */
     REDRIVE_RESENT,        /* the record is on its topic again already */
     REDRIVE_CLOSED,        /* the service has since taken the record, or a correction of it */
     REDRIVE_ALTERED,       /* it is not the original, which cannot be restored with certainty */
@@ -33,13 +34,15 @@ enum redrive_fate {
 /* What the journal says about a dead letter. A zeroed struct says nothing. */
 struct redrive_history {
     int64_t read_ms; /* when the journal was read; 0: it lacks this dead letter, or a whole file */
-    const char *id, *status;
-    const char *service;
-    const char *cause;   /* under which the monitor lists it */
-    int64_t outdated_ms; /* see struct refusal */
-    bool is_resent;      /* see REDRIVE_RESENT */
-    bool is_closed;      /* see REDRIVE_CLOSED */
-    bool is_refused;     /* nothing has happened since, and nobody has dismissed it */
+    struct selectable listed;      /* as the monitor's lists have it */
+    const struct refusal *refusal; /* for the witness of the redrive; NULL: the journal has none */
+    int journal;                   /* the number of the journal that has it */
+    int64_t outdated_ms;           /* see struct refusal */
+    bool is_resent;                /* see REDRIVE_RESENT */
+    bool is_only_recorded; /* only the file of actions says so, and the record was not edited */
+    bool is_order_closed;  /* by hand */
+    bool is_closed;        /* see REDRIVE_CLOSED */
+    bool is_refused;       /* nothing has happened since, and nobody has dismissed it */
 
     /* Only a trace knows the rest. */
     const char *topic, *original_place;
@@ -51,7 +54,8 @@ struct redrive_history {
 
 struct redrive_journal {
     const void *self;
-    const struct actions *dismissals;
+    const struct actions *dismissals, *actions; /* may be NULL, as may the next */
+    const struct redrive_sends *sends;
     /* May be NULL. It uses the places, the group and the timestamp of `traits`. */
     struct redrive_history (*find)(const void *self, const struct redrive_traits *traits);
 };
@@ -65,7 +69,8 @@ struct redrive_record_policy {
     bool takes_foreign;                 /* also send the dead letters of other programs */
     /* The topic and the service of a dead letter that names none; both may be NULL. */
     const char *source, *service;
-    const char *to; /* send everything to this topic; NULL: to the original ones */
+    const char *to;              /* send everything to this topic; NULL: to the original ones */
+    const struct strbuf *edited; /* send this value instead; NULL: the original one */
     struct redrive_journal journal;
 };
 
@@ -77,6 +82,7 @@ struct redrive_record {
     const char *service;     /* NULL: not known */
     const char *topic;       /* to which it would be sent; NULL: not known */
     int32_t partition;       /* in that topic, -1 if unknown */
+    bool may_be_resent;      /* for another service; the journal will tell when it has this one */
     bool is_hand_made;       /* it is in no dialect of a framework */
     bool may_lack_headers;   /* its dialect need not copy the headers of the original */
     bool is_unwrapped;       /* its value was not the original, but had it inside */
@@ -92,9 +98,21 @@ void redrive_record_judge(const struct redrive_record_policy *policy, const stru
 const char *redrive_record_id(const struct redrive_record_policy *policy,
                               const struct redrive_record *r, struct arena *arena);
 
-/* True if `id` is that id, in any of its spellings. */
-bool redrive_record_has_id(const struct redrive_record_policy *policy,
-                           const struct redrive_record *r, const char *id, struct arena *arena);
+/* Returns the dead letter as a selection sees it: as the journal has it, or else as it describes
+ * itself. Reading its id takes a while, so that happens only if the selection asks for it. */
+struct selectable redrive_record_selectable(const struct redrive_record_policy *policy,
+                                            const struct redrive_record *r,
+                                            const struct selection *selection, struct arena *arena);
+
+/* Returns the place of the refused record, or NULL. */
+const char *redrive_record_origin(const struct redrive_record *r);
+
+/* Returns a number that all dead letters of one record share; 0 if the record is not known. */
+uint64_t redrive_record_identity(const struct redrive_record *r);
+
+/* Returns the format of the records on a topic, which may be NULL. */
+struct order_format redrive_format_of(const struct redrive_record_policy *policy,
+                                      const char *topic);
 
 /* Fills `out` with the original record: its key, value and headers, byte for byte, and its
  * partition. Of the headers of our own dead letters it keeps `dlq.id`, `dlq.first-id` and
@@ -102,5 +120,6 @@ bool redrive_record_has_id(const struct redrive_record_policy *policy,
  * added it keeps none. */
 void redrive_record_build(const struct redrive_record *r, struct arena *arena, struct message *out);
 
-/* Reads the name of a reason. Returns 0, or -1 with `e`, which lists all names. */
-int redrive_reason_read(const char *text, enum record_reason *reason, struct err *e);
+/* Gives a record another value. It loses the four headers of a redrive, so that a handler which
+ * skips repeats takes it for a new record. */
+void redrive_record_edit(struct message *m, const struct strbuf *value, struct arena *arena);

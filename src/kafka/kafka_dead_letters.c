@@ -499,6 +499,11 @@ bool kafka_dead_letters_is_denied(const struct kafka_dead_letters *r)
     return r->is_refused || r->progress.is_denied || kafka_is_denied(r->error);
 }
 
+bool kafka_dead_letters_is_missing(const struct kafka_dead_letters *r)
+{
+    return r->error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+}
+
 int kafka_dead_letters_close(struct kafka_dead_letters *r, int timeout_ms, struct err *e)
 {
     int64_t deadline;

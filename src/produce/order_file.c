@@ -534,6 +534,15 @@ static int prepare(struct order_file *f, struct err *e)
     return rc < 0 ? -1 : f->is_prepared;
 }
 
+static int refuse_start(struct order_file *f, struct err *e)
+{
+    f->items = f->not_orders = 0;
+    return err_set(e, ERR_RUNTIME,
+                   "%s: line %" PRId64
+                   ": %s; the input does not begin with an order, so nothing was sent",
+                   f->path, f->first_not_order, f->why.text);
+}
+
 static enum produce_next next(void *self, int64_t wall_ms, struct produce_item *item, struct err *e)
 {
     struct order_file *f = self;
@@ -545,6 +554,8 @@ static enum produce_next next(void *self, int64_t wall_ms, struct produce_item *
         rc = next_order(f, &order, &len, e);
     if (rc > 0)
         fill_item(f, order, len, wall_ms, item);
+    if (rc > 0 && f->needs_good_start && f->not_orders == f->items)
+        rc = refuse_start(f, e);
     return rc > 0                           ? PRODUCE_ITEM
            : rc < 0                         ? PRODUCE_FAILED
            : f->is_prepared && f->is_at_end ? PRODUCE_END

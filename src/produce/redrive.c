@@ -1,15 +1,12 @@
 #include "produce/redrive.h"
 
 #include <inttypes.h>
-#include <search.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "base/mem.h"
-#include "base/stable_hash.h"
 #include "base/utf8.h"
-#include "record/cause.h"
+#include "produce/redrive_settle.h"
 
 #define MAX_SLEEP_MS  200
 #define FULL_SLEEP_MS 10              /* a report wakes the caller earlier */
@@ -30,11 +27,30 @@ void redrive_init(struct redrive *r, const struct redrive_policy *policy,
 
 /* ---- storing ---- */
 
+/* A progress that refers to the saved sends cannot describe any others. */
+static void save_sends(struct redrive *r)
+{
+    struct redrive_witness *w = &r->policy.witness;
+
+    if (!w->save || w->save(w->self))
+        return;
+    w->save = NULL;
+    r->is_unsaved = r->policy.must_save;
+    for (size_t i = 0; i < r->partition_count; i++) {
+        r->is_unsaved |= r->partitions[i].is_brief;
+        if (!r->partitions[i].is_brief)
+            r->partitions[i].sends = NULL;
+    }
+    if (r->is_unsaved)
+        redrive_stop(r);
+}
+
 /* Stores what was settled; at first what was committed before, so that it does not expire. */
 static void store_progress(struct redrive *r)
 {
     if (!r->has_begun || r->policy.is_dry)
         return;
+    save_sends(r);
     for (size_t i = 0; i < r->partition_count; i++)
         r->partitions[i].settled = r->partitions[i].next;
     for (uint64_t tag = r->next_tag; tag-- > r->first_tag;) { /* the oldest in flight counts */
@@ -69,20 +85,14 @@ static int begin(struct redrive *r, struct err *e)
     if (count == 0)
         return 0;
     r->partitions = mem_alloc_array(count, sizeof(*r->partitions));
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < count; i++) {
         if (redrive_partition_begin(&r->partitions[r->partition_count++], &list[i], r->log, e) < 0)
             return -1;
+        r->partitions[i].sends = r->policy.witness.save ? r->policy.record.journal.sends : NULL;
+    }
     r->letters->begin(r->letters->self);
     r->has_begun = true;
     return 0;
-}
-
-static void count_at(struct redrive_place *place, const struct redrive_partition *p, int64_t offset)
-{
-    if (place->count++ == 0) {
-        place->partition = p->partition;
-        place->offset = offset;
-    }
 }
 
 /* ---- reports ---- */
@@ -96,8 +106,8 @@ static void fail_one(struct redrive *r, const struct redrive_sent *sent,
     bool is_topic_error = report->status == SINK_ERROR;
 
     r->counts.failed++;
-    count_at(&t->failed, p, sent->offset);
-    redrive_progress_keep_open(&p->now, sent->offset);
+    redrive_count_at(&t->failed, p, sent->offset);
+    redrive_partition_reopen(p, sent->offset);
     if (t->failed.count == 1 || (is_topic_error && t->state != REDRIVE_TOPIC_UNAVAILABLE))
         utf8_copy(t->why, sizeof(t->why), report->is_denied ? NO_WRITE : report->text);
     if (is_topic_error)
@@ -113,6 +123,8 @@ static void take_reports(struct redrive *r)
 
         sent->is_reported = true;
         r->partitions[sent->partition].in_flight--;
+        if (r->policy.witness.reported)
+            r->policy.witness.reported(r->policy.witness.self, &report);
         if (report.status == SINK_OK)
             r->counts.acknowledged++;
         else
@@ -124,211 +136,25 @@ static void take_reports(struct redrive *r)
 
 /* ---- reading ---- */
 
-static size_t topic_of(struct redrive *r, const char *name)
-{
-    for (size_t i = 0; i < r->topic_count; i++)
-        if (strcmp(r->topics[i].name, name) == 0)
-            return i;
-    r->topics = mem_realloc_array(r->topics, r->topic_count + 1, sizeof(*r->topics));
-    r->topics[r->topic_count] = (struct redrive_topic){.name = mem_strdup(name)};
-    return r->topic_count++;
-}
-
-/* Returns the topic to which the dead letter would go. */
-static size_t topic_of_record(struct redrive *r)
-{
-    const char *name = r->policy.record.to ? r->policy.record.to : r->record.topic;
-
-    return topic_of(r, name ? name : "-");
-}
-
-static void count_letter(struct redrive *r, enum redrive_fate fate)
-{
-    size_t topic = topic_of_record(r); /* may move the array */
-
-    r->totals[fate]++;
-    r->topics[topic].counts[r->record.traits.reason][fate]++;
-}
-
-static void list_letter(struct redrive *r, struct redrive_list *list)
-{
-    const char *status = r->record.history.status;
-    LOCAL_STRBUF name = {0};
-    const char *id;
-
-    if (list->count++ >= REDRIVE_NAMED)
-        return;
-    id = redrive_record_id(&r->policy.record, &r->record, &r->arena);
-    strbuf_addf(&name, "    %s  %.100s  %s", r->record.traits.place, id ? id : "-",
-                status ? status : "");
-    printable_add(&list->names, name.data, name.len - (status && *status ? 0 : 2), SIZE_MAX);
-    strbuf_addc(&list->names, '\n');
-}
-
-static bool is_of_order(struct redrive *r)
-{
-    return redrive_record_has_id(&r->policy.record, &r->record, r->policy.order, &r->arena);
-}
-
-static void leave(struct redrive *r, struct redrive_partition *p, enum redrive_condition why)
-{
-    const char *cause = why == REDRIVE_IF_OTHER_CAUSE ? r->policy.exact_cause : r->policy.cause;
-    const struct redrive_traits *t = &r->record.traits;
-    LOCAL_STRBUF condition = {0};
-    bool holds;
-
-    redrive_condition_write(why, t, cause, &condition);
-    /* The journal may have decided otherwise than a later run without it would. */
-    holds = redrive_conditions_hold(condition.data, t) == REDRIVE_TRUE;
-    redrive_partition_leave(p, r->record.original.offset, t, holds ? condition.data : "");
-}
-
-/* The journal has the error as it was. In a header, a line break became a question mark. */
-static const char *cause_of(const struct redrive_record *record)
-{
-    return record->history.cause ? record->history.cause : record->traits.cause;
-}
-
-/* Returns true, and leaves the dead letter open, if this run is not asked for it. */
-static bool leave_unwanted(struct redrive *r, struct redrive_partition *p)
-{
-    const struct redrive_policy *policy = &r->policy;
-    const struct redrive_traits *t = &r->record.traits;
-    const char *service = r->record.service;
-    int64_t offset = r->record.original.offset;
-    bool has_order = !policy->order || is_of_order(r);
-    bool has_cause = !policy->cause || cause_contains(t->wording, t->error, policy->cause);
-    bool is_cause = !policy->exact_cause || strcmp(cause_of(&r->record), policy->exact_cause) == 0;
-
-    if (t->is_other_group && !policy->takes_all_groups) {
-        redrive_partition_leave_all(p, offset, REDRIVE_BY_GROUP, t);
-        if (has_order && has_cause && is_cause)
-            count_at(&r->other_groups, p, offset);
-    } else if (!has_cause) {
-        leave(r, p, REDRIVE_IF_NOT_CAUSE);
-    } else if (!is_cause) {
-        leave(r, p, REDRIVE_IF_OTHER_CAUSE);
-    } else if (!has_order) {
-        redrive_partition_leave(p, offset, t, "");
-    } else if (policy->service && strcmp(service ? service : "", policy->service) != 0) {
-        r->ownerless += !service;
-        leave(r, p, REDRIVE_IF_GROUP);
-    } else if (policy->is_one_reason && t->reason != policy->reason) {
-        redrive_partition_leave_all(p, offset, REDRIVE_BY_REASON, t);
-    } else {
-        return false;
-    }
-    return true;
-}
-
-static int compare_hashes(const void *a, const void *b)
-{
-    return memcmp(a, b, sizeof(uint64_t));
-}
-
 /* Two services may have refused the same record. Both get it again when it is sent once. */
-static bool is_sent_already(struct redrive *r)
+static bool is_sent_already(const struct redrive *r)
 {
-    const struct redrive_record *record = &r->record;
-    const char *place = record->traits.original_place ? record->traits.original_place
-                                                      : record->history.original_place;
-    uint64_t *hash;
-    uint64_t **found;
+    uint64_t identity = redrive_record_identity(&r->record);
 
-    if (!r->policy.record.takes_foreign || !place)
-        return false;
-    hash = mem_alloc(sizeof(*hash));
-    *hash = stable_hash(stable_hash(0, place, strlen(place)), record->original.value,
-                        record->original.value_len);
-    found = tsearch(hash, &r->sent_records, compare_hashes);
-    if (!found)
-        mem_die();
-    if (*found == hash)
-        return false;
-    free(hash);
-    return true;
+    return r->policy.sent_records &&
+           hash_table_find(r->policy.sent_records, &identity, sizeof(identity));
 }
 
-static enum redrive_fate fate_of(struct redrive *r)
+/* A second dead letter of a record has no line of its own: see read_actions. */
+static void pass_held(struct redrive *r, struct redrive_partition *p)
 {
-    enum redrive_fate fate = r->record.fate;
+    struct redrive_traits afterwards = r->record.traits;
+    const char *named = afterwards.original_place;
 
-    if (fate == REDRIVE_RESENT || fate == REDRIVE_CLOSED || fate == REDRIVE_FOREIGN)
-        return fate;
-    /* Without a group in the headers, only the journal knows whose dismissal it is. */
-    if (!r->record.history.is_refused && redrive_is_dismissed(&r->record.traits, INT64_MAX))
-        return REDRIVE_DISMISSED;
-    if (fate != REDRIVE_SEND || !r->policy.skips_outdated)
-        return fate;
-    if (!r->record.traits.journal_ms)
-        return REDRIVE_UNJUDGED;
-    return r->record.traits.outdated_ms ? REDRIVE_OUTDATED : REDRIVE_SEND;
-}
-
-/* Returns false if the open dead letter has to be sent. Otherwise settles it and returns true. */
-static bool settle_open(struct redrive *r, struct redrive_partition *p)
-{
-    const struct redrive_traits *t = &r->record.traits;
-    int64_t offset = r->record.original.offset;
-    enum redrive_fate fate = fate_of(r);
-
-    switch (fate) {
-    case REDRIVE_SEND:
-    case REDRIVE_NO_TOPIC:
-        return false;
-    case REDRIVE_OVER_LIMIT:
-        r->most_replays = MAX(r->most_replays, t->replays);
-        redrive_partition_leave_all(p, offset, REDRIVE_BY_REPLAYS, t);
-        break;
-    case REDRIVE_DISMISSED:
-        leave(r, p, REDRIVE_IF_DISMISSED);
-        break;
-    case REDRIVE_OUTDATED:
-        list_letter(r, &r->outdated);
-        leave(r, p, REDRIVE_IF_OUTDATED);
-        break;
-    case REDRIVE_ALTERED:
-        list_letter(r, &r->altered);
-        leave(r, p, REDRIVE_IF_GROUP);
-        break;
-    case REDRIVE_UNJUDGED:
-        leave(r, p, REDRIVE_IF_GROUP);
-        break;
-    case REDRIVE_UNTRACED:
-        leave(r, p, REDRIVE_IF_TOPIC);
-        break;
-    case REDRIVE_OTHER_PROGRAM:
-        leave(r, p, REDRIVE_IF_FOREIGN);
-        break;
-    case REDRIVE_NO_VALUE:
-        count_at(&r->incomplete, p, offset);
-        redrive_partition_pass(p, t);
-        break;
-    case REDRIVE_RESENT:
-    case REDRIVE_CLOSED:
-    case REDRIVE_FOREIGN:
-        redrive_partition_pass(p, t);
-        break;
-    }
-    count_letter(r, fate);
-    return true;
-}
-
-/* Returns false if the dead letter has to be sent. */
-static bool settle(struct redrive *r, struct redrive_partition *p, int64_t offset)
-{
-    switch (redrive_progress_is_open(&p->before, offset, &r->record.traits, NULL)) {
-    case REDRIVE_FALSE:
-        redrive_partition_pass(p, &r->record.traits);
-        break;
-    case REDRIVE_UNSURE:
-        r->unsure++;
-        redrive_partition_leave(p, offset, &r->record.traits, "");
-        break;
-    case REDRIVE_TRUE:
-        return leave_unwanted(r, p) || settle_open(r, p);
-    }
-    return true;
+    afterwards.is_recorded =
+        p->sends && (!r->is_held_twice || (!r->policy.record.to && named &&
+                                           strcmp(named, redrive_record_origin(&r->record)) == 0));
+    redrive_partition_pass(p, &afterwards);
 }
 
 /* Holds a record that has to be sent, and settles all others. */
@@ -337,22 +163,25 @@ static void take_message(struct redrive *r, size_t partition, struct message *m)
     struct redrive_partition *p = &r->partitions[partition];
 
     arena_reset(&r->arena);
+    r->is_held_twice = false;
     r->letters->read_headers(r->letters->self, m, &r->arena);
     redrive_record_judge(&r->policy.record, m, &r->arena, &r->record);
-    if (settle(r, p, m->offset)) {
+    if (redrive_settle(r, p, m->offset)) {
         redrive_partition_advance(p, m->offset + 1);
         r->letters->release(r->letters->self, m);
         return;
     }
-    redrive_partition_pass(p, &r->record.traits);
+    r->is_held_twice = is_sent_already(r);
+    pass_held(r, p);
     redrive_record_build(&r->record, &r->arena, &r->held);
+    if (r->policy.record.edited)
+        redrive_record_edit(&r->held, r->policy.record.edited, &r->arena);
     r->held_as = (struct redrive_sent){
-        .partition = partition, .topic = topic_of_record(r), .offset = m->offset};
+        .partition = partition, .topic = redrive_topic_of_record(r), .offset = m->offset};
     if (r->policy.record.to) {
         r->held.topic = r->policy.record.to;
         r->held.partition = -1;
     }
-    r->is_held_twice = is_sent_already(r);
 }
 
 static bool read_partition(struct redrive *r, size_t partition)
@@ -389,10 +218,10 @@ static bool may_read(struct redrive *r, struct redrive_partition *p)
     if (room == REDRIVE_ROOM_LITTLE)
         store_progress(r);
     if (p->is_read || room != REDRIVE_ROOM_NONE)
-        return !p->is_read;
+        return !p->is_read && !r->is_ended;
     if (p->in_flight == 0) {
         p->is_read = true;
-        count_at(&r->full, p, p->next);
+        redrive_count_at(&r->full, p, p->next);
     }
     return false;
 }
@@ -420,16 +249,12 @@ static void drop_held(struct redrive *r)
     r->held.handle = NULL;
 }
 
-/* Notes what people should know about a dead letter that is sent. */
-static void remark_on_held(struct redrive *r)
+static void note_held(struct redrive *r)
 {
-    struct trace_names *services = &r->topics[r->held_as.topic].services;
-    const char *service = r->record.service;
+    uint64_t identity = redrive_record_identity(&r->record);
 
-    if (service && !trace_names_has(services, service))
-        trace_names_add(services, service, strlen(service));
-    if (r->record.traits.outdated_ms)
-        list_letter(r, &r->outdated);
+    if (identity && r->policy.sent_records)
+        hash_table_get(r->policy.sent_records, &identity, sizeof(identity), 1);
     r->headerless += r->record.may_lack_headers && r->held.header_count == 0;
     r->unjudged += !r->record.traits.journal_ms;
 }
@@ -437,8 +262,8 @@ static void remark_on_held(struct redrive *r)
 static void settle_held(struct redrive *r, enum redrive_fate fate)
 {
     if (fate == REDRIVE_SEND)
-        remark_on_held(r);
-    count_letter(r, fate);
+        note_held(r);
+    redrive_count_letter(r, fate);
     redrive_partition_advance(&r->partitions[r->held_as.partition], r->held.offset + 1);
     drop_held(r);
 }
@@ -446,6 +271,8 @@ static void settle_held(struct redrive *r, enum redrive_fate fate)
 static void note_sent(struct redrive *r)
 {
     r->window[r->next_tag % REDRIVE_WINDOW] = r->held_as;
+    if (r->policy.witness.taken)
+        r->policy.witness.taken(r->policy.witness.self, &r->record, r->next_tag);
     r->next_tag++;
     r->partitions[r->held_as.partition].in_flight++;
     r->counts.sent++;
@@ -505,7 +332,7 @@ static void leave_held(struct redrive *r, struct redrive_topic *t)
     struct redrive_partition *p = &r->partitions[r->held_as.partition];
 
     r->counts.failed++;
-    count_at(&t->failed, p, r->held.offset);
+    redrive_count_at(&t->failed, p, r->held.offset);
     /* A rule would also cover later dead letters that name this topic and go to another one. */
     if (r->policy.record.takes_foreign)
         redrive_partition_leave(p, r->held.offset, &r->record.traits, "");
@@ -575,7 +402,7 @@ void redrive_end(struct redrive *r)
         const struct redrive_sent *s = &r->window[r->first_tag % REDRIVE_WINDOW];
 
         if (!s->is_reported)
-            redrive_progress_keep_open(&r->partitions[s->partition].now, s->offset);
+            redrive_partition_reopen(&r->partitions[s->partition], s->offset);
     }
     store_progress(r);
 }
@@ -640,12 +467,8 @@ void redrive_release(struct redrive *r)
 {
     for (size_t i = 0; i < r->partition_count; i++)
         redrive_partition_release(&r->partitions[i]);
-    for (size_t i = 0; i < r->topic_count; i++) {
+    for (size_t i = 0; i < r->topic_count; i++)
         free(r->topics[i].name);
-        trace_names_release(&r->topics[i].services);
-    }
-    tdestroy(r->sent_records, free);
-    strbuf_release(&r->outdated.names);
     strbuf_release(&r->altered.names);
     free(r->topics);
     free(r->partitions);

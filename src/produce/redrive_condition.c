@@ -15,12 +15,24 @@ static const char *const names[REDRIVE_CONDITIONS] = {
     [REDRIVE_IF_FOREIGN] = "foreign",         [REDRIVE_IF_GROUP] = "group",
     [REDRIVE_IF_NOT_CAUSE] = "not-text",      [REDRIVE_IF_NOT_FIRST_LINE] = "not-cause",
     [REDRIVE_IF_DISMISSED] = "dismissed",     [REDRIVE_IF_OUTDATED] = "outdated",
-    [REDRIVE_IF_OTHER_CAUSE] = "other-cause",
+    [REDRIVE_IF_OTHER_CAUSE] = "other-cause", [REDRIVE_IF_UNSENT] = "unsent",
 };
 
 static const char *or_empty(const char *text)
 {
     return text ? text : "";
+}
+
+/* Returns REDRIVE_CONDITIONS if the text begins with no known condition. */
+static enum redrive_condition kind_of(const char *text)
+{
+    size_t len = strcspn(text, ":&");
+    enum redrive_condition kind = 0;
+
+    while (kind < REDRIVE_CONDITIONS &&
+           (strlen(names[kind]) != len || memcmp(names[kind], text, len) != 0))
+        kind++;
+    return kind;
 }
 
 /* ---- writing ---- */
@@ -70,22 +82,52 @@ void redrive_condition_write(enum redrive_condition kind, const struct redrive_t
         break;
     case REDRIVE_IF_OTHER_GROUP:
     case REDRIVE_IF_FOREIGN:
+    case REDRIVE_IF_UNSENT:
     case REDRIVE_CONDITIONS:
         break;
     }
 }
 
-void redrive_conditions_add(struct strbuf *conditions, const char *condition)
+static bool has_condition(const char *conditions, const char *one, size_t one_len)
 {
-    const char *at = strbuf_text(conditions);
-
-    for (size_t len; *at; at += len + (at[len] == '&')) {
-        len = strcspn(at, "&");
-        if (len == strlen(condition) && memcmp(at, condition, len) == 0)
-            return;
+    for (size_t len; *conditions; conditions += len + (conditions[len] == '&')) {
+        len = strcspn(conditions, "&");
+        if (len == one_len && memcmp(conditions, one, len) == 0)
+            return true;
     }
-    strbuf_adds(conditions, conditions->len > 0 && *condition ? "&" : "");
-    strbuf_adds(conditions, condition);
+    return false;
+}
+
+void redrive_conditions_add(struct strbuf *conditions, const char *more)
+{
+    for (size_t len; *more; more += len + (more[len] == '&')) {
+        len = strcspn(more, "&");
+        if (has_condition(strbuf_text(conditions), more, len))
+            continue;
+        strbuf_adds(conditions, conditions->len > 0 ? "&" : "");
+        strbuf_add(conditions, more, len);
+    }
+}
+
+void redrive_conditions_remove(struct strbuf *conditions, enum redrive_condition kind)
+{
+    char *all = strbuf_take(conditions);
+    char *rest = all;
+
+    for (const char *one; (one = strsep(&rest, "&"));)
+        if (kind_of(one) != kind)
+            redrive_conditions_add(conditions, one);
+    free(all);
+}
+
+void redrive_conditions_seal(struct strbuf *conditions, const struct redrive_sends *sends,
+                             int64_t first)
+{
+    const char *last = strrchr(strbuf_text(conditions), '&');
+
+    if (sends && strcmp(last ? last + 1 : strbuf_text(conditions), names[REDRIVE_IF_UNSENT]) == 0)
+        strbuf_addf(conditions, ":%" PRId64 ",%zu,%" PRId64,
+                    sends->count > 0 ? sends->items[sends->count - 1] : 0, sends->count, first);
 }
 
 /* ---- judging ---- */
@@ -117,6 +159,27 @@ static void read_value(const char *text, size_t len, char out[VALUE_SIZE])
         }
     }
     out[n] = '\0';
+}
+
+/* A file that was deleted, cut or restored from a backup lacks sends, even if it has newer ones. */
+static bool has_all_sends(const struct redrive_sends *sends, const char *seal)
+{
+    char *rest;
+    int64_t latest_ms = strtoll(seal, &rest, 10);
+    uint64_t count = *rest == ',' ? strtoull(rest + 1, NULL, 10) : UINT64_MAX;
+    size_t known = 0;
+
+    if (!sends)
+        return false;
+    for (size_t end = sends->count; known < end;) {
+        size_t middle = known + (end - known) / 2;
+
+        if (sends->items[middle] <= latest_ms)
+            known = middle + 1;
+        else
+            end = middle;
+    }
+    return count == 0 || (known >= count && sends->items[known - 1] == latest_ms);
 }
 
 static enum redrive_truth truth(bool holds)
@@ -154,6 +217,10 @@ static enum redrive_truth judge(enum redrive_condition kind, const char *value,
         return truth(redrive_is_dismissed(t, number));
     case REDRIVE_IF_OUTDATED:
         return t->journal_ms ? truth(t->outdated_ms && t->outdated_ms <= number) : REDRIVE_UNSURE;
+    case REDRIVE_IF_UNSENT:
+        if (t->is_recorded)
+            return REDRIVE_FALSE;
+        return !*value || has_all_sends(t->sends, value) ? REDRIVE_TRUE : REDRIVE_UNSURE;
     case REDRIVE_CONDITIONS:
         break;
     }
@@ -168,16 +235,12 @@ enum redrive_truth redrive_conditions_hold(const char *conditions,
     for (size_t len; *conditions && all; conditions += len + (conditions[len] == '&')) {
         size_t name_len = strcspn(conditions, ":&");
         size_t value_at = name_len + (conditions[name_len] == ':');
-        enum redrive_condition kind = 0;
         enum redrive_truth one;
         char value[VALUE_SIZE];
 
         len = strcspn(conditions, "&");
-        while (kind < REDRIVE_CONDITIONS &&
-               (strlen(names[kind]) != name_len || memcmp(names[kind], conditions, name_len) != 0))
-            kind++;
         read_value(conditions + value_at, len - value_at, value);
-        one = judge(kind, value, traits);
+        one = judge(kind_of(conditions), value, traits);
         all = MIN(all, one);
     }
     return all;

@@ -320,12 +320,29 @@ static void add_part(struct redrive_progress *out, const struct redrive_progress
     }
 }
 
+static void seal_spans(struct redrive_progress *p, const struct redrive_sends *sends)
+{
+    for (struct redrive_span *s = p->spans; s < p->spans + p->span_count; s++) {
+        LOCAL_STRBUF conditions = {0};
+
+        strbuf_adds(&conditions, s->conditions);
+        redrive_conditions_seal(&conditions, sends, s->range.first);
+        mem_replace(&s->conditions, strbuf_text(&conditions));
+    }
+}
+
+static const struct redrive_progress *in_use(const struct redrive_partition *p)
+{
+    return p->is_brief ? &p->brief : &p->now;
+}
+
 void redrive_partition_describe(const struct redrive_partition *p, int64_t upto, struct strbuf *out,
                                 int64_t *first)
 {
     struct redrive_progress joined = {.next = MAX(upto, p->before.next)};
 
-    add_part(&joined, &p->now, 0, upto);
+    add_part(&joined, in_use(p), 0, upto);
+    seal_spans(&joined, p->sends);
     add_part(&joined, &p->before, upto, joined.next);
     redrive_progress_write(&joined, out);
     *first = redrive_progress_first(&joined);
@@ -342,65 +359,139 @@ static int64_t last_left(const struct redrive_progress *p)
     return last;
 }
 
-enum redrive_room redrive_partition_room(const struct redrive_partition *p)
+static size_t described_len(const struct redrive_partition *p)
 {
-    const struct redrive_progress *before = &p->before;
-    const struct redrive_progress *now = &p->now;
-    /* Dead letters left open earlier need no new rule: at worst each stays open by its offset. */
-    size_t more = (p->in_flight + 1) * p->bytes_each + p->span_bytes +
-                  (p->next < before->next ? 0 : RULE_BYTES);
-    size_t rules = before->rule_count + now->rule_count + 1;
-    size_t ranges = before->left_count + now->left_count;
     LOCAL_STRBUF text = {0};
     int64_t first;
 
-    if (before->span_count + now->span_count == 0 &&
-        more + rules * RULE_BYTES + 2 * ranges * p->bytes_each <= REDRIVE_PROGRESS_MAX_BYTES)
-        return REDRIVE_ROOM_ENOUGH; /* it is certainly not longer, and to write it takes a while */
     redrive_partition_describe(p, p->next, &text, &first);
-    if (text.len + more <= REDRIVE_PROGRESS_MAX_BYTES)
+    return text.len;
+}
+
+/* To write the description takes a while, so that is put off while it is certainly short. */
+static enum redrive_room find_room(struct redrive_partition *p)
+{
+    const struct redrive_progress *before = &p->before;
+    const struct redrive_progress *now = in_use(p);
+    /* Dead letters left open earlier need no new rule: at worst each stays open by its offset. */
+    size_t more = (p->in_flight + 1) * p->bytes_each + p->span_bytes +
+                  (p->next < before->next ? 0 : RULE_BYTES);
+    size_t parts = 1 + before->rule_count + now->rule_count + before->span_count + now->span_count;
+    size_t len;
+
+    if (p->max_len > 0 && p->max_len + more <= REDRIVE_PROGRESS_MAX_BYTES)
+        return REDRIVE_ROOM_ENOUGH;
+    len = described_len(p);
+    p->max_len = len + 3 * parts * p->bytes_each; /* their numbers may get more digits */
+    if (len + more <= REDRIVE_PROGRESS_MAX_BYTES)
         return REDRIVE_ROOM_ENOUGH;
     if (p->in_flight > 0 || p->next > last_left(before))
         return REDRIVE_ROOM_NONE;
     /* To send one makes the text shorter, unless that splits a range. */
     more = now->left_count + now->span_count > 0 ? 2 * p->bytes_each : 0;
-    return text.len + more <= REDRIVE_PROGRESS_MAX_BYTES ? REDRIVE_ROOM_LITTLE : REDRIVE_ROOM_NONE;
+    return len + more <= REDRIVE_PROGRESS_MAX_BYTES ? REDRIVE_ROOM_LITTLE : REDRIVE_ROOM_NONE;
+}
+
+enum redrive_room redrive_partition_room(struct redrive_partition *p)
+{
+    enum redrive_room room = find_room(p);
+    size_t len;
+
+    if (room != REDRIVE_ROOM_NONE || p->in_flight > 0 || !p->sends || p->is_brief)
+        return room;
+    len = described_len(p);
+    p->is_brief = true;
+    p->is_brief = described_len(p) < len;
+    p->max_len = 0;
+    return find_room(p);
+}
+
+/* One dead letter adds a range, or splits one. A new rule or span may have any length. */
+static void note_change(struct redrive_partition *p, bool has_new_part)
+{
+    p->max_len = p->max_len == 0 || has_new_part ? 0 : p->max_len + 2 * p->bytes_each;
+}
+
+/* Returns true if the text gets a new span. */
+static bool leave_in(struct redrive_progress *p, int64_t offset, const struct strbuf *conditions,
+                     bool is_unsure)
+{
+    struct redrive_span *span;
+
+    if (conditions->len == 0) {
+        redrive_progress_keep_open(p, offset);
+        return false;
+    }
+    span = find_growing(p, conditions->data);
+    if (!span) {
+        span = add_span(p, offset, offset, conditions->data);
+        span->offsets = mem_alloc(sizeof(*span->offsets));
+    }
+    span->range.last = offset;
+    span->is_unsure |= is_unsure;
+    if (!span->offsets)
+        return false;
+    redrive_progress_keep_open(span->offsets, offset);
+    /* An offset says that the dead letter is open for sure. A range takes two bytes or more. */
+    if (is_unsure || span->offsets->left_count > SPAN_MIN + conditions->len / 2)
+        drop_offsets(span);
+    return !span->offsets;
+}
+
+/* Writes the conditions by which earlier runs have left a dead letter open. Returns true if this
+ * run cannot judge them. */
+static bool inherit(const struct redrive_partition *p, int64_t offset,
+                    const struct redrive_traits *traits, struct strbuf *conditions)
+{
+    if (redrive_progress_is_open(&p->before, offset, traits, conditions) == REDRIVE_UNSURE)
+        return true;
+    if (p->sends && conditions->len > 0)
+        redrive_conditions_remove(conditions, REDRIVE_IF_UNSENT);
+    return false;
+}
+
+static void leave_briefly(struct redrive_partition *p, int64_t offset,
+                          const struct redrive_traits *traits)
+{
+    LOCAL_STRBUF conditions = {0};
+    bool is_unsure;
+
+    if (!p->sends)
+        return;
+    is_unsure = inherit(p, offset, traits, &conditions);
+    if (!is_unsure && !traits->is_recorded) {
+        strbuf_adds(&conditions, conditions.len > 0 ? "&" : "");
+        redrive_condition_write(REDRIVE_IF_UNSENT, traits, NULL, &conditions);
+    }
+    note_change(p, leave_in(&p->brief, offset, &conditions, is_unsure));
 }
 
 void redrive_partition_leave(struct redrive_partition *p, int64_t offset,
                              const struct redrive_traits *traits, const char *condition)
 {
     LOCAL_STRBUF conditions = {0};
-    enum redrive_truth is_open = redrive_progress_is_open(&p->before, offset, traits, &conditions);
-    struct redrive_span *span;
+    bool is_unsure = inherit(p, offset, traits, &conditions);
 
     redrive_conditions_add(&conditions, condition);
-    if (conditions.len == 0) {
-        redrive_progress_keep_open(&p->now, offset);
-        return;
-    }
-    span = find_growing(&p->now, conditions.data);
-    if (!span) {
-        span = add_span(&p->now, offset, offset, conditions.data);
-        span->offsets = mem_alloc(sizeof(*span->offsets));
-    }
-    span->range.last = offset;
-    if (span->offsets)
-        redrive_progress_keep_open(span->offsets, offset);
-    /* An offset says that the dead letter is open for sure. A range takes two bytes or more. */
-    if (span->offsets &&
-        (is_open == REDRIVE_UNSURE || span->offsets->left_count > SPAN_MIN + conditions.len / 2))
-        drop_offsets(span);
+    note_change(p, leave_in(&p->now, offset, &conditions, is_unsure));
+    leave_briefly(p, offset, traits);
 }
 
-void redrive_partition_pass(struct redrive_partition *p, const struct redrive_traits *traits)
+void redrive_partition_reopen(struct redrive_partition *p, int64_t offset)
 {
-    struct redrive_progress *now = &p->now;
+    redrive_progress_keep_open(&p->now, offset);
+    redrive_progress_keep_open(&p->brief, offset);
+    note_change(p, false);
+}
 
+/* Ends the spans that would cover the dead letter, or might. */
+static void pass_in(struct redrive_progress *now, const struct redrive_traits *traits)
+{
     for (size_t i = now->span_count; i-- > 0;) {
         struct redrive_span *s = &now->spans[i];
 
-        if (!s->may_grow || redrive_conditions_hold(s->conditions, traits) != REDRIVE_TRUE)
+        if (!s->may_grow || redrive_conditions_hold(s->conditions, traits) <
+                                (s->is_unsure ? REDRIVE_UNSURE : REDRIVE_TRUE))
             continue;
         s->may_grow = false;
         if (!s->offsets)
@@ -412,6 +503,13 @@ void redrive_partition_pass(struct redrive_partition *p, const struct redrive_tr
     }
 }
 
+void redrive_partition_pass(struct redrive_partition *p, const struct redrive_traits *traits)
+{
+    pass_in(&p->now, traits);
+    pass_in(&p->brief, traits);
+    note_change(p, false);
+}
+
 void redrive_partition_leave_all(struct redrive_partition *p, int64_t offset,
                                  enum redrive_rule_kind kind, const struct redrive_traits *traits)
 {
@@ -419,7 +517,9 @@ void redrive_partition_leave_all(struct redrive_partition *p, int64_t offset,
     LOCAL_STRBUF condition = {0};
 
     if (offset >= p->before.next || (rule && offset >= rule->from)) {
+        note_change(p, !find_rule(&p->now, kind, traits));
         redrive_progress_keep_all_open(&p->now, kind, traits, offset);
+        leave_briefly(p, offset, traits);
         return;
     }
     redrive_condition_write(condition_of(kind), traits, NULL, &condition);
@@ -488,7 +588,11 @@ static int64_t find_start(struct redrive_progress *before, const struct dead_let
 int redrive_partition_begin(struct redrive_partition *p, struct dead_letter_partition *d,
                             const struct log *log, struct err *e)
 {
-    *p = (struct redrive_partition){.partition = d->partition, .end = d->high, .stored = -1};
+    *p = (struct redrive_partition){.partition = d->partition,
+                                    .low = d->low,
+                                    .is_reset = d->committed >= 0 && d->description_len == 0,
+                                    .end = d->high,
+                                    .stored = -1};
     if (d->committed < 0)
         take_over(&p->before, d);
     else if (redrive_progress_read(&p->before, d->committed, d->description, d->description_len) <
@@ -506,4 +610,5 @@ void redrive_partition_release(struct redrive_partition *p)
 {
     redrive_progress_release(&p->before);
     redrive_progress_release(&p->now);
+    redrive_progress_release(&p->brief);
 }

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/scan.h"
 #include "base/stable_hash.h"
@@ -58,7 +59,7 @@ static const char *place_in(struct arena *arena, const char *topic, int32_t part
     return place;
 }
 
-static struct order_format format_of(const struct redrive_record_policy *policy, const char *topic)
+struct order_format redrive_format_of(const struct redrive_record_policy *policy, const char *topic)
 {
     const struct trace_topic *traced =
         policy->trace && topic ? trace_settings_find(policy->trace, topic) : NULL;
@@ -174,7 +175,7 @@ static void judge_foreign(const struct redrive_record_policy *policy,
     out->topic = source_of(policy, first_text(out->history.topic, facts->topic, policy->source));
     if (out->topic && facts->topic && strcmp(out->topic, facts->topic) == 0)
         out->partition = facts->partition;
-    format = format_of(policy, out->topic);
+    format = redrive_format_of(policy, out->topic);
     if (!out->topic && (!policy->to || facts->topic))
         out->fate = REDRIVE_UNTRACED;
     else
@@ -210,11 +211,47 @@ static void read_traits(const struct redrive_record_policy *policy, const struct
         .cause = cause,
         .place = place_in(arena, policy->dlq_topic, m->partition, m->offset),
         .timestamp_ms = m->timestamp_ms,
-        .dismissals = policy->journal.dismissals};
+        .dismissals = policy->journal.dismissals,
+        .sends = policy->journal.sends};
     if (reason)
         t->reason = record_reason_find(reason->value, reason->value_len);
     if (facts->topic && facts->offset >= 0)
         t->original_place = place_in(arena, facts->topic, facts->partition, facts->offset);
+}
+
+/* A recreated topic has the same places again, so the dead letter must be older than its send. */
+static const struct action *unless_older(const struct action *send, const struct redrive_traits *t)
+{
+    return send && t->timestamp_ms <= MAX(send->at_ms, send->failed_ms) ? send : NULL;
+}
+
+static bool is_order_closed(const struct actions *actions, const char *id)
+{
+    for (const struct action_link *l = actions_of_order(actions, id); l; l = l->older)
+        if (l->action->kind == ACTION_CLOSED || l->action->kind == ACTION_UNCLOSED)
+            return l->action->kind == ACTION_CLOSED;
+    return false;
+}
+
+/* What people have done counts also for a dead letter that the journal does not have yet. */
+static void read_actions(const struct redrive_record_policy *policy, struct arena *arena,
+                         struct redrive_record *r)
+{
+    const struct actions *actions = policy->journal.actions;
+    struct redrive_traits *t = &r->traits;
+    const struct action *own;
+
+    if (!actions || actions->lines.count == 0)
+        return;
+    own = unless_older(actions_sent(actions, t->place, INT64_MAX), t);
+    t->is_recorded = own || unless_older(actions_sent_back(actions, t->original_place), t);
+    if (r->history.refusal)
+        return;
+    r->history.is_resent |= own != NULL;
+    r->history.is_only_recorded = own && !own->is_edited;
+    r->history.is_order_closed = is_order_closed(actions, redrive_record_id(policy, r, arena));
+    r->may_be_resent =
+        policy->takes_foreign && !own && actions_sent_back(actions, t->original_place);
 }
 
 void redrive_record_judge(const struct redrive_record_policy *policy, const struct message *m,
@@ -233,33 +270,64 @@ void redrive_record_judge(const struct redrive_record_policy *policy, const stru
         out->history = policy->journal.find(policy->journal.self, &out->traits);
     out->traits.journal_ms = out->history.read_ms;
     out->traits.outdated_ms = out->history.outdated_ms;
-    out->service = policy->trace ? first_text(out->history.service, facts.group, policy->service)
-                                 : first_text(facts.group, out->history.service, policy->service);
+    out->service = policy->trace
+                       ? first_text(out->history.listed.service, facts.group, policy->service)
+                       : first_text(facts.group, out->history.listed.service, policy->service);
     if (out->traits.is_foreign)
         judge_foreign(policy, &facts, arena, out);
     else
         judge_own(policy, m, arena, out);
-    if ((out->history.is_closed || out->history.is_resent) && out->fate != REDRIVE_OTHER_PROGRAM)
-        out->fate = out->history.is_closed ? REDRIVE_CLOSED : REDRIVE_RESENT;
+    read_actions(policy, arena, out);
 }
 
 const char *redrive_record_id(const struct redrive_record_policy *policy,
                               const struct redrive_record *r, struct arena *arena)
 {
-    struct order_format format = format_of(policy, r->topic);
+    struct order_format format = redrive_format_of(policy, r->topic);
     struct order_facts facts;
 
     format.read(&format, &r->original, arena, &facts, NULL);
-    return first_text(facts.id, r->history.id, order_key_id(&r->original, arena));
+    return first_text(facts.id, r->history.listed.id, order_key_id(&r->original, arena));
 }
 
-bool redrive_record_has_id(const struct redrive_record_policy *policy,
-                           const struct redrive_record *r, const char *id, struct arena *arena)
+struct selectable redrive_record_selectable(const struct redrive_record_policy *policy,
+                                            const struct redrive_record *r,
+                                            const struct selection *selection, struct arena *arena)
 {
-    struct order_format format = format_of(policy, r->topic);
-    const char *own = redrive_record_id(policy, r, arena);
+    const struct redrive_traits *t = &r->traits;
+    struct selectable s = r->history.listed;
 
-    return own && order_is_same_id(own, id, format.ignores_leading_zeros);
+    /* The journal has the error as it was. In a header, a line break became a question mark. */
+    if (!s.cause)
+        s = (struct selectable){.record = t->original_place,
+                                .cause = t->cause,
+                                .wording = t->wording,
+                                .error = t->error,
+                                .refused_ms = t->timestamp_ms};
+    s.dead_letter = t->place;
+    s.topic = r->topic;
+    s.service = r->service;
+    s.reason = t->reason;
+    if (selection_uses(selection, SELECT_ORDER))
+        s.other_id = redrive_record_id(policy, r, arena);
+    return s;
+}
+
+/* Some frameworks keep the first origin in the headers, so the journal knows better. */
+const char *redrive_record_origin(const struct redrive_record *r)
+{
+    return r->history.original_place ? r->history.original_place : r->traits.original_place;
+}
+
+/* The value tells apart the records of a recreated topic. */
+uint64_t redrive_record_identity(const struct redrive_record *r)
+{
+    const char *place = redrive_record_origin(r);
+    uint64_t value = r->history.has_original
+                         ? r->history.value_hash
+                         : stable_hash(0, r->original.value, r->original.value_len);
+
+    return place ? stable_hash(value, place, strlen(place)) : 0;
 }
 
 /* ---- the record that is sent ---- */
@@ -308,15 +376,20 @@ void redrive_record_build(const struct redrive_record *r, struct arena *arena, s
     out->header_count = n;
 }
 
-int redrive_reason_read(const char *text, enum record_reason *reason, struct err *e)
+void redrive_record_edit(struct message *m, const struct strbuf *value, struct arena *arena)
 {
-    LOCAL_STRBUF names = {0};
+    struct header *kept = arena_alloc(arena, (m->header_count + 1) * sizeof(*kept));
+    size_t count = 0;
 
-    *reason = record_reason_find(text, strlen(text));
-    if (strcmp(text, record_reason_name(*reason)) == 0)
-        return 0;
-    for (int i = RECORD_REASON_NONE + 1; i < RECORD_REASON_COUNT; i++)
-        strbuf_addf(&names, "%s, ", record_reason_name((enum record_reason)i));
-    return err_set(e, ERR_USAGE, "unknown reason; allowed: %s%s", names.data,
-                   record_reason_name(RECORD_REASON_NONE));
+    for (size_t i = 0; i < m->header_count; i++) {
+        const char *name = m->headers[i].name;
+
+        if (strcmp(name, ID) != 0 && strcmp(name, RECORD_ID_HEADER) != 0 &&
+            strcmp(name, FIRST_FAILURE) != 0 && strcmp(name, REPLAY_COUNT) != 0)
+            kept[count++] = m->headers[i];
+    }
+    m->headers = kept;
+    m->header_count = count;
+    m->value = value->data;
+    m->value_len = value->len;
 }

@@ -59,6 +59,7 @@ struct fixture {
     struct fake_log fake_log;
     struct log log;
     struct redrive_policy policy;
+    const char *selected[SELECT_KEYS];
     struct redrive redrive;
 };
 
@@ -300,14 +301,20 @@ static size_t run(struct fixture *f)
     return f->fake_sink.count - before;
 }
 
+/* With NULL, the key selects everything. */
+static void select_by(struct fixture *f, enum selection_key key, const char *value)
+{
+    f->selected[key] = value;
+    f->policy.selection.values[key] = (struct selection_values){&f->selected[key], value != NULL};
+}
+
 static size_t run_for(struct fixture *f, enum record_reason reason)
 {
     size_t count;
 
-    f->policy.is_one_reason = true;
-    f->policy.reason = reason;
+    select_by(f, SELECT_REASON, record_reason_name(reason));
     count = run(f);
-    f->policy.is_one_reason = false;
+    select_by(f, SELECT_REASON, NULL);
     return count;
 }
 
@@ -364,12 +371,12 @@ TEST(one_order_is_sent_alone_and_left_out_by_the_next_run)
         add(f, 0, &process);
         add(f, 0, i % 50 ? &validate : &asked);
     }
-    f->policy.order = "SO-1";
+    select_by(f, SELECT_ORDER, "SO-1");
     assert_int_equal(run(f), 2);
     assert_string_equal(f->fake_sink.sent[0].record.key, "SO-1");
     assert_string_equal(f->partitions[0].text, "v1 next=200 left=0,2+98,2+97");
     assert_int_equal(run(f), 0);
-    f->policy.order = NULL;
+    select_by(f, SELECT_ORDER, NULL);
     assert_int_equal(run(f), 198);
     assert_int_equal(run(f), 0);
 }
@@ -1055,9 +1062,10 @@ static void any_run(struct fixture *f, struct storm *s)
 
     for (int64_t i = rng_range(&s->rng, 0, 60); i > 0; i--)
         add_any(f, &s->rng);
-    f->policy.is_one_reason = rng_range(&s->rng, 0, 1);
-    f->policy.reason = reasons[rng_range(&s->rng, 0, 3)];
-    f->policy.order = rng_range(&s->rng, 0, 2) ? NULL : "A";
+    select_by(f, SELECT_REASON,
+              rng_range(&s->rng, 0, 1) ? record_reason_name(reasons[rng_range(&s->rng, 0, 3)])
+                                       : NULL);
+    select_by(f, SELECT_ORDER, rng_range(&s->rng, 0, 2) ? NULL : "A");
     f->policy.max = rng_range(&s->rng, 0, 3) ? 0 : rng_range(&s->rng, 1, 40);
     f->policy.record.max_replays = rng_range(&s->rng, 1, 6);
     f->missing = topics[rng_range(&s->rng, 0, 3)];
@@ -1081,8 +1089,8 @@ TEST(over_any_runs_each_record_is_acknowledged_once)
         f->fake_sink.decide_ctx = &s;
         for (int i = 0; i < 25; i++)
             any_run(f, &s);
-        f->policy.is_one_reason = false;
-        f->policy.order = NULL;
+        select_by(f, SELECT_REASON, NULL);
+        select_by(f, SELECT_ORDER, NULL);
         f->policy.max = 0;
         f->policy.record.max_replays = 9;
         f->missing = NULL;
@@ -1110,9 +1118,9 @@ static size_t run_for_cause(struct fixture *f, const char *cause)
 {
     size_t count;
 
-    f->policy.cause = cause;
+    select_by(f, SELECT_CAUSE, cause);
     count = run(f);
-    f->policy.cause = NULL;
+    select_by(f, SELECT_CAUSE, NULL);
     assert_int_equal(f->redrive.full.count, 0);
     return count;
 }
@@ -1139,9 +1147,9 @@ static size_t run_for_exact_cause(struct fixture *f, const char *cause)
 {
     size_t count;
 
-    f->policy.exact_cause = cause;
+    select_by(f, SELECT_EXACT_CAUSE, cause);
     count = run(f);
-    f->policy.exact_cause = NULL;
+    select_by(f, SELECT_EXACT_CAUSE, NULL);
     assert_int_equal(f->redrive.full.count, 0);
     return count;
 }
@@ -1185,7 +1193,7 @@ TEST(the_cause_in_the_journal_counts_and_a_run_without_it_still_finds_the_rest)
     struct fixture *f = *state;
 
     for (int i = 0; i < 400; i++) {
-        journal[i] = (struct redrive_history){.read_ms = 1, .cause = i % 2 ? "no" : "other"};
+        journal[i] = (struct redrive_history){.read_ms = 1, .listed.cause = i % 2 ? "no" : "other"};
         add_failure(f, i % 2 ? "no?second line" : "no");
     }
     f->policy.record.journal = (struct redrive_journal){.self = journal, .find = find_in};
@@ -1299,7 +1307,7 @@ TEST(over_any_runs_by_cause_each_record_is_acknowledged_once)
         for (int i = 0; i < 8; i++) {
             for (int k = 0; k < 1200; k++)
                 add_any(f, &s.rng);
-            f->policy.cause = texts[rng_range(&s.rng, 0, 5)];
+            select_by(f, SELECT_CAUSE, texts[rng_range(&s.rng, 0, 5)]);
             any_run(f, &s);
         }
         f->policy = (struct redrive_policy){.record = f->policy.record};

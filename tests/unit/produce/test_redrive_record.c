@@ -299,25 +299,6 @@ TEST(without_a_partition_the_key_decides)
     assert_int_equal(f->out.partition, -1);
 }
 
-TEST(every_reason_and_other_can_be_named)
-{
-    enum record_reason reason;
-    struct err e;
-
-    (void)state;
-    for (int i = 0; i < RECORD_REASON_COUNT; i++) {
-        const char *name = record_reason_name((enum record_reason)i);
-
-        assert_int_equal(redrive_reason_read(name, &reason, &e), 0);
-        assert_int_equal(reason, i);
-    }
-    assert_int_equal(redrive_reason_read("NONE", &reason, &e), -1);
-    assert_int_equal(redrive_reason_read("", &reason, &e), -1);
-    assert_int_equal(redrive_reason_read("process", &reason, &e), -1);
-    assert_string_equal(e.text, "unknown reason; allowed: DESERIALIZE, VALIDATE, NULL_VALUE, "
-                                "TOO_LARGE, PROCESS, TIMEOUT, OTHER");
-}
-
 /* ---- the dead letters of other programs ---- */
 
 static void set_value(struct fixture *f, const char *value)

@@ -1,0 +1,179 @@
+#include "edit.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/disk.h"
+#include "base/shell_word.h"
+#include "base/stable_hash.h"
+#include "base/stop.h"
+#include "base/utf8.h"
+#include "produce/correction.h"
+
+#define CHOICES_MAX     8
+#define ERROR_BYTES     50
+#define VALUE_MAX_BYTES ((size_t)64 << 20)
+#define SUFFIX          ".json"
+
+/* ---- the record ---- */
+
+static const char *keep(struct arena *arena, const char *bytes, size_t len)
+{
+    return bytes ? arena_strndup(arena, bytes, len) : NULL;
+}
+
+static void keep_original(struct edit *edit, const struct message *m)
+{
+    struct arena *arena = &edit->arena;
+    struct header *headers = arena_alloc(arena, (m->header_count + 1) * sizeof(*headers));
+
+    for (size_t i = 0; i < m->header_count; i++) {
+        const struct header *h = &m->headers[i];
+
+        headers[i] = (struct header){arena_strdup(arena, h->name),
+                                     keep(arena, h->value, h->value_len), h->value_len};
+    }
+    edit->original = *m;
+    edit->original.topic = arena_strdup(arena, m->topic);
+    edit->original.key = keep(arena, m->key, m->key_len);
+    edit->original.value = arena_strndup(arena, m->value ? m->value : "", m->value_len);
+    edit->original.headers = headers;
+}
+
+void edit_offer(struct edit *edit, const struct message *record, uint64_t identity,
+                const char *place, const char *error)
+{
+    size_t known = edit->records.count;
+
+    identity = identity ? identity : stable_hash(0, place, strlen(place));
+    hash_table_get(&edit->records, &identity, sizeof(identity), 1);
+    *array_add(&edit->places) = arena_strdup(&edit->arena, place);
+    if (known == 0)
+        keep_original(edit, record);
+    if (edit->records.count == known || known >= CHOICES_MAX)
+        return;
+    strbuf_adds(&edit->choices, "\n    --refusal ");
+    shell_word_add(&edit->choices, place);
+    strbuf_adds(&edit->choices, "  ");
+    printable_add(&edit->choices, error, strlen(error), ERROR_BYTES);
+}
+
+void edit_offer_letter(struct edit *edit, const struct redrive_record *letter)
+{
+    struct arena arena = {0};
+    struct message record;
+
+    redrive_record_build(letter, &arena, &record);
+    edit_offer(edit, &record, redrive_record_identity(letter), letter->traits.place,
+               letter->traits.wording);
+    arena_release(&arena);
+}
+
+/* ---- the editor ---- */
+
+static const char *variable(const char *name, const char *otherwise)
+{
+    const char *value = getenv(name);
+
+    return value && *value ? value : otherwise;
+}
+
+static void remove_file(struct edit *edit)
+{
+    if (edit->path.len > 0)
+        unlink(edit->path.data);
+    strbuf_reset(&edit->path);
+}
+
+/* Only this user can read the file, since it has a customer's data. */
+static int write_file(struct edit *edit, const struct strbuf *text, struct err *e)
+{
+    LOCAL_FD fd = -1;
+
+    strbuf_addf(&edit->path, "%s/order-XXXXXX" SUFFIX, variable("TMPDIR", "/tmp"));
+    fd = mkostemps(edit->path.data, sizeof(SUFFIX) - 1, O_CLOEXEC);
+    if (fd >= 0 && disk_write(fd, text->data, text->len) == text->len)
+        return 0;
+    err_set(e, ERR_RUNTIME, "%s: %s", edit->path.data, strerror(errno));
+    if (fd >= 0)
+        unlink(edit->path.data);
+    strbuf_reset(&edit->path);
+    return -1;
+}
+
+/* As in git, the variable is a command for the shell, such as "code --wait". */
+static int run_editor(const char *path, struct err *e)
+{
+    const char *editor = variable("EDITOR", variable("VISUAL", "vi"));
+    LOCAL_STRBUF command = {0};
+    int status;
+
+    strbuf_addf(&command, "%s ", editor);
+    shell_word_add(&command, path);
+    fflush(stdout);
+    status = system(command.data); // NOLINT(cert-env33-c)
+    if (stop_count() > 0)
+        return err_set(e, ERR_RUNTIME, "stopped");
+    if (status == -1 || !WIFEXITED(status) || WEXITSTATUS(status) != 0)
+        return err_set(e, ERR_RUNTIME, "the editor has failed: %s", editor);
+    return 0;
+}
+
+static int check_count(const struct edit *edit, struct err *e)
+{
+    if (edit->records.count == 0)
+        return err_set(e, ERR_RUNTIME, "no record that can be sent is selected");
+    if (edit->records.count > 1)
+        return err_set(e, ERR_USAGE, "%zu records are selected; choose one, as with%s",
+                       edit->records.count, edit->choices.data);
+    return 0;
+}
+
+int edit_run(struct edit *edit, const struct redrive_record_policy *policy, struct err *e)
+{
+    const struct order_format format = redrive_format_of(policy, edit->original.topic);
+    const struct correction c = {.format = &format, .original = &edit->original};
+    LOCAL_STRBUF text = {0};
+    int rc;
+
+    if (check_count(edit, e) < 0 || correction_begin(&c, &text, e) < 0 ||
+        write_file(edit, &text, e) < 0)
+        return -1;
+    if (!getenv("EDITOR") && !getenv("VISUAL") && !isatty(STDIN_FILENO))
+        rc = err_set(e, ERR_USAGE, "there is no terminal for vi; set EDITOR");
+    else
+        rc = run_editor(edit->path.data, e);
+    strbuf_reset(&text);
+    if (strbuf_add_file(&text, edit->path.data, VALUE_MAX_BYTES, "a record", e) < 0)
+        return err_wrap(e, "%s", edit->path.data);
+    if (correction_take(&c, &text, &edit->value, rc < 0 ? NULL : e) < 0) {
+        remove_file(edit);
+        return -1;
+    }
+    if (rc < 0 || correction_check(&c, &edit->value, e) < 0)
+        return -1;
+    strbuf_reset(&text);
+    correction_write_difference(&c, &edit->value, &text);
+    fputs(text.data, stdout);
+    fflush(stdout);
+    return 0;
+}
+
+void edit_end(struct edit *edit, bool is_done)
+{
+    if (is_done)
+        remove_file(edit);
+    if (edit->path.len > 0)
+        fprintf(stderr, "producer: your changes are kept in %s\n", edit->path.data);
+    hash_table_release(&edit->records);
+    strbuf_release(&edit->choices);
+    strbuf_release(&edit->value);
+    strbuf_release(&edit->path);
+    free(edit->places.items);
+    arena_release(&edit->arena);
+}
