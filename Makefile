@@ -299,6 +299,8 @@ $(OUT)/src/monitor/screen/term.o: EXTRA_CFLAGS = $(CURSES_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: EXTRA_CFLAGS = $(HTTPD_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: $(OUT)/features
 $(OUT)/src/monitor/web/page_files.o: $(wildcard src/monitor/web/page/*)
+# ccache does not see the files that the assembler includes.
+$(OUT)/src/monitor/web/page_files.o: export CCACHE_DISABLE = 1
 $(NEEDS_CURL:%.c=$(OUT)/%.o): EXTRA_CFLAGS = $(CURL_CFLAGS)
 $(OUT)/tests/%.o: EXTRA_CFLAGS = $(TEST_CFLAGS) -Itests -Icmd -O0
 

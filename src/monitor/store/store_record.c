@@ -25,13 +25,16 @@ static int append(const struct store *s, size_t journal, enum action_file file,
     return lines->len > 0 ? action_file_append(s->journals.items[journal].path, file, lines, e) : 0;
 }
 
+static int check_file(const char *journal, enum action_file file, struct err *e)
+{
+    return action_file_append(journal, file, &(struct strbuf){0}, e);
+}
+
 int store_record_prepare(const char *journal, struct err *e)
 {
-    const struct strbuf nothing = {0};
-
-    if (action_file_append(journal, FILE_OF_ACTIONS, &nothing, e) < 0)
+    if (check_file(journal, FILE_OF_ACTIONS, e) < 0)
         return -1;
-    return action_file_append(journal, FILE_OF_DISMISSALS, &nothing, e);
+    return check_file(journal, FILE_OF_DISMISSALS, e);
 }
 
 int store_record_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
@@ -101,7 +104,7 @@ static int record_in(const struct store *s, size_t journal, const struct story *
             add_line(*r, each, &dismissals);
     }
     action_write(what, &line);
-    if (store_record_prepare(s->journals.items[journal].path, e) < 0 ||
+    if (check_file(s->journals.items[journal].path, FILE_OF_ACTIONS, e) < 0 ||
         append(s, journal, FILE_OF_DISMISSALS, &dismissals, e) < 0)
         return -1;
     return append(s, journal, FILE_OF_ACTIONS, &line, e);

@@ -175,7 +175,17 @@ schema = json.load(open(root + "/tests/kubernetes/schema.json"))
 manifests = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/order-tracker.yaml")))
 watch = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/watch.yaml")))
 trace = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/trace.yaml")))
-for m in manifests + watch + trace:
+def merge(old, new):  # as kubectl patch does
+    if isinstance(old, dict):
+        return old | {name: merge(old.get(name), value) for name, value in new.items()}
+    if isinstance(old, list):
+        return list(merge(*({e.get("mountPath", e["name"]): e for e in side} for side in (old, new))).values())
+    return new
+acting = merge(trace[-1], yaml.safe_load(open(root + "/deploy/kubernetes/patches/trace-operator.yaml")))
+for deployment, writable in (trace[-1], []), (acting, ["trace.events.actions", "trace.events.dismissed"]):
+    mounts = deployment["spec"]["template"]["spec"]["containers"][1]["volumeMounts"]
+    assert [m.get("subPath") for m in mounts if m["name"] == "journal" and not m.get("readOnly")] == writable
+for m in manifests + watch + trace + [acting]:
     errors = [e.message for e in Draft202012Validator(schema).iter_errors(m)]
     assert not errors, (m["kind"], errors)
 bad = json.loads(json.dumps(manifests[-1]))

@@ -74,7 +74,7 @@ acts_as_its_unit_does() {
   mkdir keys
   echo the-key-of-all-readers >keys/page-key
   echo "$key" >keys/operator-key
-  read -r -a prepare < <(of_unit ExecStartPre "$operator" | sed "s/^+//; s/id order-tracker/id $user/g")
+  read -r -a prepare < <(of_unit ExecStartPre "$operator" | sed "/^-/d; s/^+//; s/id order-tracker/id $user/g")
   "${prepare[@]}"
   mapfile -t environment < <(of_unit Environment "$operator")
   read -r -a command < <(of_unit ExecStart "$operator" | sed "s/\${ORDER_OPERATOR_LISTEN}/$port/")

@@ -130,6 +130,7 @@ export function listCard(list, { columns, chips, dateTitle, none, keyOf, toolbar
     h('div.chips', null, ...chips),
     rangeForm(dateTitle),
     toolbar,
-    list.rows.length ? table(columns, list.rows, keyOf) : empty(list.count ? 'The list has no such page.' : none),
+    list.rows.length ? h('div.rows', { 'data-key': 'rows' }, table(columns, list.rows, keyOf))
+      : empty(list.count ? 'The list has no such page.' : none),
     pager(list));
 }
