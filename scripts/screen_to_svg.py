@@ -68,7 +68,7 @@ def frame(c: Cell) -> str:
     x, y = c.x + COLUMN // 2, c.y + ROW // 2
     ends = {"l": f"{c.x} {y}", "r": f"{c.x + COLUMN} {y}", "u": f"{x} {c.y}", "d": f"{x} {c.y + ROW}"}
     if c.char in CORNERS:
-        start, end = CORNERS[c.char]
+        start, end = tuple(CORNERS[c.char])
         return f"M{ends[start]}Q{x} {y} {ends[end]}"
     if c.char == "─":
         return f"M{ends['l']}h{COLUMN}"
