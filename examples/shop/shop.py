@@ -80,7 +80,7 @@ def give_up(record: Message, topic: str, group: str, error: str) -> None:
 
 def charge(order: Json) -> None:
     paid = {"id": order["orderId"], "amount": order["total"], "currency": order["currency"]}
-    event = {"paymentId": f"P-{uuid.uuid4().hex[:8]}", "status": "completed", "order": paid, "shipTo": order["address"]}
+    event = {"paymentId": f"P-{uuid.uuid4().hex[:8]}", "status": "paid", "order": paid, "shipTo": order["address"]}
     publish(PAYMENTS, order["orderId"], event)
 
 
