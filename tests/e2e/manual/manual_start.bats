@@ -35,13 +35,13 @@ has_status() { # STATUS
 @test "README.md" {
   cd "$checkout"
   use_demonstration "readme-$$"
-  replaces 9464 "$(random_free_port)"
   not_run 'make test *' 'it would run this test; tests/fresh_machine.sh types it'
-  not_run '*trace.yaml*' 'it searches all topics, so it needs a Kafka of its own; the test of docs/trace.md types it'
+  not_run '*trace.yaml*' 'it searches all topics, so it needs a Kafka of its own; archive.bats types it'
+  not_run '*shop*' 'the test of docs/trace.md starts the shop, and archive.bats opens its page'
   before './bin/monitor  *' 'wait_for has_status paid'
-  endless '*--listen*'
-  prints '*--listen*' '127\.0\.0\.1'
-  not_run 'tail -f *' 'has_status has read this file'
+  endless 'tail -f *'
+  prints 'tail -f tracker.events *' '"outcome":'
+  prints 'tail -f tracker.log *' '"event": '
   follow README.md
   blocks python "$ROOT/README.md" | grep -v '^```' >handler.py
   [ "$(echo '{"id":"a","order":{}}' | python3 handler.py)" = '{"id": "a", "result": "ok"}' ]
