@@ -148,7 +148,7 @@ static struct route *row_of(struct route_table *t, struct hash_table *rows,
     for (size_t i = 0; i < sequence->step_count; i++)
         key[1] += stable_hash_number(sequence->steps[i].key); /* a sum has no sequence */
     row = hash_table_get(rows, key, sizeof(key), sizeof(struct route *));
-    if (*row)
+    if (rows->count == t->rows.count)
         return *row;
     *row = arena_alloc(&t->arena, sizeof(**row));
     **row = (struct route){

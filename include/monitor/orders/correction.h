@@ -3,7 +3,7 @@
 #include "monitor/orders/ending_lists.h"
 #include "monitor/orders/route_samples.h"
 
-/* `monitor --ending`: from the true endings of a few orders to the settings that give them. Pure. */
+/* `monitor --ending`: from the endings of a few orders to the settings that give them. Pure. */
 
 struct ending_wish {
     const char *id;

@@ -17,5 +17,9 @@ size_t story_route_steps(const struct story *s, const struct status *steps[ROUTE
  * these orders can stand for the others. */
 uint64_t story_route_key(const struct story *s);
 
+/* Takes an event of a part. If another part is still at a step that this one has passed, returns
+ * the latest event of that part, and otherwise NULL. */
+const struct fact *story_route_straggler(const struct story *s, const struct fact *ahead);
+
 /* Counts so many orders like this one, and offers it as an example. Returns their sequence. */
 struct route *story_route_add(const struct story *s, int64_t orders, struct route_table *table);

@@ -63,6 +63,15 @@ static bool lacks_beginning(const struct route *r, struct hash_table *leads)
     return true;
 }
 
+/* An order whose second parcel is on its way has the same steps as one that has arrived. */
+static bool has_straggler(const struct story *s)
+{
+    ARRAY_EACH (part, &s->parts)
+        if (story_route_straggler(s, part->latest))
+            return true;
+    return false;
+}
+
 static void set_needs(struct route_samples *samples)
 {
     struct hash_table leads = {0};
@@ -73,8 +82,11 @@ static void set_needs(struct route_samples *samples)
     ARRAY_EACH (each, &samples->all) {
         struct route_sample *sample = *each;
 
-        if (!is_named(sample))
-            follow_named(sample, samples);
+        if (is_named(sample))
+            continue;
+        follow_named(sample, samples);
+        if (sample->need == SAMPLE_MUST && has_straggler(&sample->story))
+            sample->need = SAMPLE_FOLLOWS;
         if (sample->need == SAMPLE_KEEPS && lacks_beginning(sample->sequence, &leads))
             sample->need = SAMPLE_FOLLOWS;
     }

@@ -9,8 +9,8 @@
  * No settings could make a barred step final. So if a route runs out of steps, there is no
  * solution. Otherwise each step gets its former ending back unless a route needs the new one.
  *
- * story_decide judges every trial, so the search repeats no rule about parts, clocks, or orders
- * that open again. */
+ * story_decide judges every trial, so the result also holds for parts, for clocks that disagree,
+ * and for orders that open again. */
 
 #include "monitor/orders/ending_search.h"
 
@@ -92,15 +92,29 @@ static bool are_all_right(struct solver *s)
     return true;
 }
 
-static struct step *last_final_step(const struct solver *s)
+/* Returns the event that has finished the order, even if it has opened again; or NULL. */
+static const struct fact *finishing_event(const struct story *s)
 {
-    for (size_t i = s->trial.facts.count; i-- > 0;) {
-        const struct fact *f = s->trial.facts.items[i];
+    for (size_t i = s->facts.count; i-- > 0;) {
+        const struct fact *f = s->facts.items[i];
 
-        if (story_route_has(&s->trial, f) && f->status->is_final)
-            return step_of(s, f->status);
+        if (story_route_has(s, f) && f->status->is_final &&
+            (!story_is_final(s) || fact_step(f) == s->now.step))
+            return f;
     }
     return NULL;
+}
+
+/* An order with a delivered and a shipped parcel is open because of the shipped one. */
+static struct step *deciding_step(const struct solver *s, bool wants_end)
+{
+    const struct fact *f = finishing_event(&s->trial);
+    const struct fact *behind =
+        f && f->part && !wants_end ? story_route_straggler(&s->trial, f) : NULL;
+
+    if (behind && behind->status->is_final)
+        f = behind;
+    return f ? step_of(s, f->status) : NULL;
 }
 
 /* Returns the sample because of which this one could not end at a later step, or NULL. */
@@ -130,7 +144,7 @@ static bool claim_or_bar(struct solver *s, const struct route_sample *sample)
     struct step *last;
 
     route_sample_try(sample, &s->trial);
-    last = last_final_step(s);
+    last = deciding_step(s, wants_end);
     if (!last || !last->is_free || last->barred_by)
         return false;
     if (!wants_end && !story_is_final(&s->trial))

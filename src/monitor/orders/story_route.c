@@ -1,5 +1,7 @@
 #include "monitor/orders/story_route.h"
 
+#include <string.h>
+
 #include "base/stable_hash.h"
 
 /* A refused event does not advance an order, but the order shows it if it has no other. */
@@ -43,6 +45,32 @@ uint64_t story_route_key(const struct story *s)
         if (story_route_has(s, s->facts.items[i]))
             return stable_hash_number(key + s->facts.items[i]->status->route_key);
     return key;
+}
+
+static bool is_step_of_part(const struct story *s, const struct fact *f, const char *part)
+{
+    return f->part && strcmp(f->part, part) == 0 && story_route_has(s, f) && fact_step(f);
+}
+
+const struct fact *story_route_straggler(const struct story *s, const struct fact *ahead)
+{
+    ARRAY_EACH (part, &s->parts) {
+        uint64_t step = part->latest->status->route_key;
+        const struct fact *latest = NULL; /* on any topic */
+        bool is_passed = false;
+
+        if (step == ahead->status->route_key)
+            continue;
+        ARRAY_EACH (f, &s->facts) {
+            if (is_step_of_part(s, *f, part->id))
+                latest = *f;
+            else if (is_step_of_part(s, *f, ahead->part) && (*f)->at_ms <= ahead->at_ms)
+                is_passed |= (*f)->status->route_key == step;
+        }
+        if (is_passed && latest == part->latest)
+            return latest;
+    }
+    return NULL;
 }
 
 struct route *story_route_add(const struct story *s, int64_t orders, struct route_table *table)

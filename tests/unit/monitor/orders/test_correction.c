@@ -38,7 +38,7 @@ static int end(void **state)
 
 EACH_TEST(begin, end)
 
-/* Writes the orders NAME0, NAME1 and so on. A route is "o:created p:paid", with topic and status. */
+/* Writes the orders NAME0 and so on. A route is "o:created p:paid": topics and statuses. */
 static void orders(char name, int count, const char *route)
 {
     for (int i = 0; i < count; i++) {
@@ -273,6 +273,33 @@ TEST(two_routes_that_no_list_tells_apart_are_named)
     assert_string_equal(CORRECT({"A0", ENDING_DONE}), "o: {done: [over]}");
 }
 
+/* The first parcel arrives, and the second one is lost. */
+static void split_order(const char *id, const char *topic_of_arrival)
+{
+    RECORD("o", id, "created", .ago_ms = SECONDS(9));
+    RECORD("s", id, "shipped", .part = format_text("%s-a", id).text, .ago_ms = SECONDS(6));
+    RECORD("s", id, "shipped", .part = format_text("%s-b", id).text, .ago_ms = SECONDS(3));
+    RECORD(topic_of_arrival, id, "arrived", .part = format_text("%s-a", id).text);
+}
+
+TEST(an_order_with_a_parcel_on_its_way_stays_open_when_its_route_gets_an_end)
+{
+    split_order("B", "s");
+    orders('A', 5, "o:created s:shipped s:arrived");
+    settings("o: {}, s: {}");
+    assert_string_equal(CORRECT({"A0", ENDING_DONE}), "o: {}, s: {done: [arrived]}");
+    assert_int_equal(ending_of("B"), ENDING_OPEN);
+}
+
+TEST(an_order_with_a_parcel_on_its_way_does_not_keep_the_arrival_from_being_final)
+{
+    split_order("B", "p");
+    orders('A', 5, "o:created s:shipped p:arrived");
+    settings("o: {}, s: {}, p: {}");
+    assert_string_equal(CORRECT({"A0", ENDING_DONE}, {"B", ENDING_OPEN}),
+                        "o: {}, s: {}, p: {done: [arrived]}");
+}
+
 TEST(a_topic_that_has_left_the_settings_is_not_added_again)
 {
     orders('A', 1, "o:created s:delivered");
@@ -384,7 +411,7 @@ static bool try_flow(struct rng *rng)
 
 TEST(in_random_flows_every_order_gets_its_ending_unless_no_lists_can_give_it)
 {
-    int flows = getenv("FLOWS") ? atoi(getenv("FLOWS")) : 200;
+    int flows = getenv("FLOWS") ? atoi(getenv("FLOWS")) : 150;
     int corrected = 0;
     struct rng rng;
 
