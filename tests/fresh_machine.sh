@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the README's first two commands, ./start.sh and make test, on a Debian right after its installation:
+# Runs the README's ./start.sh, ./start.sh --shop and make test on a Debian right after its installation:
 #
 #   SECONDS_MAX=1800 tests/fresh_machine.sh [trixie|bookworm]     default: one of the two, by the day
 #
@@ -50,6 +50,9 @@ cp -r /usr/local/share/ca-certificates "$tree/usr/local/share"
     time ./start.sh &&
     for i in {1..300}; do grep -q outcome.:.processed tracker.events && break; sleep 1; done &&
     grep -q outcome.:.processed tracker.events &&
+    ./stop.sh &&
+    time ./start.sh --shop &&
+    ./bin/monitor -c shop.yaml --services &&
     ./stop.sh &&
     make test"' _ "$tree" "$(random_free_port)"
 status=$?

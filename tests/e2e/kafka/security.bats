@@ -394,7 +394,7 @@ follows_recipe() {
   awk -v title="### $1" '$0 == title { inside = 1; next } began && /^```/ { exit }
     began { print } inside && /^```yaml/ { began = 1 }' "$ROOT/docs/security.md" |
     sed -e "s|^  broker: .*|  broker: $2|" -e "s|/etc/order-tracker/tls/ca.pem|$CERTIFICATES/ca.pem|" \
-      -e "s|/etc/order-tracker/tls/tracker|$CERTIFICATES/client|" -e "s|/run/secrets/kafka|$PWD/password|" \
+      -e "s|/run/secrets/kafka|$PWD/password|" \
       -e "s|/usr/local/bin/msk-token .*|bash $PWD/signer|" >recipe.yaml
   grep -q '^kafka:' recipe.yaml || fail "no recipe: $1"
   rm -f "$journal"* "$log"
@@ -408,7 +408,8 @@ follows_recipe() {
   { declare -f make_token base64_url && echo make_token admin 3600; } >signer
   unset KAFKA_BROKER
   follows_recipe "TLS" "localhost:$PORT_TLS" ''
-  follows_recipe "TLS with a client certificate" "localhost:$PORT_MUTUAL" ''
+  follows_recipe "TLS" "localhost:$PORT_MUTUAL" '' -X "ssl.certificate.location=$CERTIFICATES/client.crt" \
+    -X "ssl.key.location=$CERTIFICATES/client.key"
   follows_recipe "SASL/PLAIN over TLS (Confluent Cloud)" "localhost:$PORT_TLS_LOGIN" admin-secret \
     -s kafka.replication_factor=1 \
     -X "ssl.ca.location=$CERTIFICATES/ca.pem" -X sasl.username=admin

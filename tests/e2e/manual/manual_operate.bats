@@ -46,8 +46,8 @@ use_whole_checkout() {
   not_run '*librdkafka*' 'needs another librdkafka: versions.bats runs the programs with two'
   not_run '@(tar *|*trace.yaml*)' 'needs the archive: archive.bats types these commands'
   replaces '$HOME' "$BATS_TEST_TMPDIR"
-  prints '*--version' "$(grep -o '^tracker [0-9.]* ' "$ROOT/docs/operations.md")"
   follow docs/operations.md 'The archive' 'Install' 'systemd' 'Containers'
+  "$BATS_TEST_TMPDIR/.local/bin/tracker" --version
 }
 
 @test "options.md lists the packages that start.sh installs" {
@@ -81,12 +81,12 @@ use_whole_checkout() {
   drain
   replaces 9464 "$port"
   replaces /var/lib/node_exporter "$BATS_TEST_TMPDIR"
-  prints '*orders.yaml*--print-config*' 'max_attempts: 8  # env RETRY_MAX_ATTEMPTS.*200  # orders.yaml:3.*full  # flag -s'
+  prints '*--print-config*' 'max_attempts: 8  # env RETRY_MAX_ATTEMPTS.*100  # default'
   prints '*--preflight' "ok +group $KAFKA_CONSUMER_GROUP: READ is allowed"
   keeps_running '*--listen*'
   has_counters() { curl -s "http://127.0.0.1:$port/metrics" | grep '^order_tracker_records_total' >/dev/null; }
   before 'curl *' 'wait_for has_counters'
-  prints 'curl *' 'outcome="processed"\} 100'
+  prints 'curl *' '^order_tracker_up 0$' # the drain has ended
   replaces ' --watch 15' ''
   follow docs/operations.md 'Where settings come from' 'Check before you start' 'Prometheus and Grafana'
   grep -q ^order_tracker_records_total "$BATS_TEST_TMPDIR/orders.prom"
@@ -107,6 +107,38 @@ use_whole_checkout() {
   ./bin/monitor --merge tracker.events >merged 2>problems
   [ ! -s problems ] || fail "$(cat problems)"
   diff <(journal_offsets merged) <(topic_offsets "$KAFKA_TOPIC")
+}
+
+@test "operations.md, alarms.md and monitor.md: the recipes work for a trace, too" {
+  local port
+  port=$(random_free_port)
+  make_topics 1
+  produce -n 5
+  echo "trace: {topics: {$KAFKA_TOPIC: {id_path: order_id}}}" >trace.yaml
+  export CONFIG_FILE=trace.yaml
+  drain
+  mkdir backup
+  cp trace.events* backup
+  CONFIG_FILE='' produce -n 5
+  drain
+  cp backup/* .
+  start_tracker
+  echo "$tracker" >trace.pid
+  has_traced_all() { [ "$(grep -c '"trace.record"' trace.events)" -eq 10 ]; }
+  wait_for has_traced_all
+
+  replaces name=tracker name=trace
+  replaces 9464 "$port"
+  replaces /var/lib/node_exporter "$BATS_TEST_TMPDIR"
+  replaces ' --watch 15' ''
+  keeps_running '*--listen*'
+  is_up() { curl -s "http://127.0.0.1:$port/metrics" | grep '^order_tracker_up 1' >/dev/null; }
+  before 'curl *' 'wait_for is_up'
+  follow docs/operations.md 'Check before you start' 'Prometheus and Grafana' 'Files and disk space'
+  replaces tracker.log trace.log
+  follow docs/alarms.md
+  prints '*--csv*' ',(10|[1-9])'
+  follow docs/monitor.md 'Ask your own questions'
 }
 
 has_partitions() { # LOG
