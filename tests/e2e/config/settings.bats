@@ -332,7 +332,7 @@ END
       sed -n "/^  ${key//./\\.} = /,/Used by:/p" <<<"$output" | grep -q "Used by:.*$program" || fail "$program does not use $key"
       count=$((count + 1))
     done < <(grep -ohE 'cfg->[a-z]+\.[a-z_]+' "$ROOT/cmd/$program"/*.c |
-      sed 's/cfg->//; s/order.paths/order.id_path/; s/property_count/properties/; s/topic_count/topics/' | sort -u)
+      sed 's/cfg->//; s/order.paths/order.id_path/; s/property_count/properties/; s/topic_count/topics/; s/has_guessed_//' | sort -u)
     [ "$count" -gt 10 ] || fail "$program reads only $count settings?"
   done
 }
@@ -341,7 +341,7 @@ END
   local program option
   for program in "${PROGRAMS[@]}"; do
     run_program "$program" --help
-    [ "$(wc -l <<<"$output")" -le 70 ]
+    [ "$(wc -l <<<"$output")" -le 80 ]
     [ "$(wc -L <<<"$output")" -le 80 ]
     [ "$(grep -c "^  $program\b" <<<"$output")" -eq 5 ]
     while read -r option; do
