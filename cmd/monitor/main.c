@@ -32,8 +32,6 @@
 #include "options.h"
 #include "trace_hint.h"
 
-#define QUICK_MS 2000 /* for so long --check and --no-history wait for the store */
-
 /* ---- what the terminal can show ---- */
 
 /* Block and line characters need a UTF-8 locale in which they are one column wide (some CJK locales
@@ -120,8 +118,17 @@ static void follow_for(struct monitor *m, int64_t seconds)
  * alarm of something old. */
 static bool needs_history(const struct monitor *m)
 {
-    return !m->options->no_history && (!m->options->check || m->activity->is_trace ||
-                                       *m->cfg->order.overdue_after || m->settings.refused_warn_ms);
+    return m->activity->is_trace || *m->cfg->order.overdue_after || m->settings.refused_warn_ms;
+}
+
+/* Returns false if a signal came. */
+static bool read_for_report(struct monitor *m)
+{
+    if (m->options->no_history)
+        return monitor_read_quickly(m);
+    if (!monitor_read_all(m, m->options->check ? MONITOR_QUICK_MS : 0))
+        return false;
+    return store_status(m->store)->is_complete || !needs_history(m) || monitor_read_all(m, 0);
 }
 
 static int run_reports(struct monitor *m, const struct options *o, struct err *e)
@@ -133,8 +140,7 @@ static int run_reports(struct monitor *m, const struct options *o, struct err *e
     if (o->watch_seconds && monitor_begin_notify(m, e) < 0)
         return -1;
     do {
-        if (!monitor_read_all(m, QUICK_MS) ||
-            (!store_status(m->store)->is_complete && needs_history(m) && !monitor_read_all(m, 0)))
+        if (!read_for_report(m))
             return has_reported ? 0 : stop_early_status();
         if (!has_reported && (o->since || m->figures.services))
             fputs(strbuf_text(&store_status(m->store)->problems), stderr);
@@ -204,19 +210,26 @@ static struct figures_settings settings_of(const struct config *cfg, const char 
     };
 }
 
-/* The store and the figures read the journals each for itself: the store all of them, once, and the
- * figures the present. Only reports with totals need the rest of the newest file, too. */
+static enum trackers_need need_of(const struct options *o, bool is_question)
+{
+    if (is_question)
+        return NEED_LAST;
+    if (o->no_history || o->check)
+        return NEED_RECENT;
+    return o->once || o->json || o->metrics ? NEED_ALL : NEED_RECENT_FIRST;
+}
+
 static void open_journals(struct monitor *m, const char **paths, bool is_question)
 {
     const struct config *cfg = m->cfg;
     const struct options *o = m->options;
     int64_t since_ms = o->since ? clock_wall_ms(m->clock) - o->since_ago_ms : 0;
-    bool shows_no_totals = o->no_history || o->check || is_question;
 
     for (int i = 0; i < o->source_count; i++)
         paths[i] = o->sources[i].events;
     field_list_parse(&m->fields, cfg->monitor.fields);
     m->store = store_new(&(struct store_options){.folder = cfg->monitor.index_folder,
+                                                 .max_mb = cfg->monitor.index_max_mb,
                                                  .sources = paths,
                                                  .source_count = o->source_count,
                                                  .final_statuses = cfg->order.final_statuses,
@@ -228,18 +241,17 @@ static void open_journals(struct monitor *m, const char **paths, bool is_questio
                                                  .since_ms = o->order || o->index ? 0 : since_ms,
                                                  .clock = m->clock});
     name_options(&store_answers(m->store)->inbox, cfg, o, since_ms);
-    m->trackers =
-        (struct trackers){.sources = o->sources,
-                          .source_count = o->source_count,
-                          .events_kept = (size_t)cfg->monitor.max_recent_events,
-                          .logs_kept = (size_t)cfg->monitor.max_recent_logs,
-                          .starts_near_end = shows_no_totals || !(o->once || o->json || o->metrics),
-                          .skips_history = shows_no_totals,
-                          .since_ms = since_ms,
-                          .late_ms = cfg->monitor.latency_warn_ms,
-                          .answers = store_answers(m->store),
-                          .clock = m->clock};
+    m->trackers = (struct trackers){.sources = o->sources,
+                                    .source_count = o->source_count,
+                                    .events_kept = (size_t)cfg->monitor.max_recent_events,
+                                    .logs_kept = (size_t)cfg->monitor.max_recent_logs,
+                                    .need = need_of(o, is_question),
+                                    .since_ms = since_ms,
+                                    .late_ms = cfg->monitor.latency_warn_ms,
+                                    .answers = store_answers(m->store),
+                                    .clock = m->clock};
     trackers_open(&m->trackers);
+    store_share_with(m->store, &m->trackers);
     m->activity = trackers_activity(&m->trackers);
 }
 

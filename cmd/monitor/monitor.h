@@ -48,6 +48,10 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms);
  * `patience_ms`, unless that is 0. Returns false if a signal came. */
 bool monitor_read_all(struct monitor *m, int64_t patience_ms);
 
+/* --no-history: the same, with only the ends of the journals unless the store is ready in time. */
+#define MONITOR_QUICK_MS 2000
+bool monitor_read_quickly(struct monitor *m);
+
 /* Computes the figures and the verdict from all lines read so far. */
 void monitor_take(struct monitor *m);
 

@@ -16,6 +16,7 @@
 #include "monitor/report/report.h"
 #include "monitor/report/search_report.h"
 #include "monitor/report/services_report.h"
+#include "monitor/report/sql_doubts.h"
 #include "trace_hint.h"
 
 #define MINUTE_MS 60000
@@ -94,10 +95,14 @@ static int answer_sql(struct monitor *m, struct strbuf *out, struct err *e)
 {
     const struct options *o = m->options;
     struct sql_result result = {0};
+    LOCAL_STRBUF doubts = {0};
     int rc = store_sql(m->store, o->sql, &result, e);
 
     if (rc == 0)
         (o->json ? sql_report_json : o->csv ? sql_report_csv : sql_report_table)(&result, out);
+    if (rc == 0)
+        sql_doubts_write(o->sql, &result, &doubts);
+    fputs(strbuf_text(&doubts), stderr);
     sql_result_release(&result);
     return rc;
 }
@@ -238,6 +243,12 @@ static enum store_scope scope_of(const struct options *o)
     return o->by_cause || o->services || o->sql ? STORE_RECENT_REFUSALS : STORE_NO_REFUSALS;
 }
 
+/* A search, and whatever acts on its result, always needs the whole history. */
+static bool is_quick_look(const struct options *o)
+{
+    return o->no_history && (o->orders || o->overdue || o->services);
+}
+
 static int ask(struct monitor *m, struct err *e)
 {
     const struct options *o = m->options;
@@ -247,7 +258,7 @@ static int ask(struct monitor *m, struct err *e)
     do {
         *e = (struct err){0};
         strbuf_reset(&out);
-        if (!monitor_read_all(m, 0))
+        if (!(is_quick_look(o) ? monitor_read_quickly(m) : monitor_read_all(m, 0)))
             return stop_early_status();
         if (check_store(m, e) < 0)
             return -1;

@@ -10,6 +10,7 @@
 #include "monitor/health/health.h"
 
 #define LIVE_SLICE_MS   60 /* keys and requests wait for so long at most */
+#define SHORT_SLICE_MS  10 /* while the figures have lines to count */
 #define REPORT_SLICE_MS 1000
 #define WAIT_MS         2 /* for another monitor that is writing into the store */
 #define DAY_MS          86400000
@@ -34,12 +35,17 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms)
     return has_more;
 }
 
+/* The store reads first, and hands the new lines on to the figures. */
 int monitor_poll(struct monitor *m)
 {
-    int wait_ms = trackers_poll(&m->trackers);
+    bool has_more = monitor_update_store(m, m->is_behind ? SHORT_SLICE_MS : LIVE_SLICE_MS);
+    int wait_ms;
 
+    if (!has_more)
+        trackers_leave_to_store(&m->trackers);
+    wait_ms = trackers_poll(&m->trackers);
     m->is_behind = wait_ms == 0;
-    if (!monitor_update_store(m, LIVE_SLICE_MS))
+    if (!has_more)
         return wait_ms;
     return store_status(m->store)->is_waiting && wait_ms > 0 ? WAIT_MS : 0;
 }
@@ -68,16 +74,33 @@ static void read_store(struct monitor *m, int64_t until_ms)
 
 bool monitor_read_all(struct monitor *m, int64_t patience_ms)
 {
-    while (stop_count() == 0 && trackers_poll(&m->trackers) != TRACKERS_IDLE_MS)
+    int64_t until_ms;
+
+    while (stop_count() == 0 && trackers_poll_logs(&m->trackers))
         ;
-    for (int64_t until_ms = patience_ms ? clock_mono_ms(m->clock) + patience_ms : INT64_MAX;
-         stop_count() == 0;) {
-        read_store(m, until_ms);
+    until_ms = patience_ms ? clock_mono_ms(m->clock) + patience_ms : INT64_MAX;
+    read_store(m, until_ms);
+    while (stop_count() == 0) {
+        while (stop_count() == 0 && trackers_poll(&m->trackers) != TRACKERS_IDLE_MS)
+            ;
+        /* A long reading has left out what came meanwhile. */
+        if (store_status(m->store)->is_complete || store_must_recover(m->store))
+            read_store(m, until_ms);
         monitor_take(m);
         if (!store_must_recover(m->store))
             break;
     }
     return stop_count() == 0;
+}
+
+bool monitor_read_quickly(struct monitor *m)
+{
+    if (!monitor_read_all(m, MONITOR_QUICK_MS))
+        return false;
+    if (store_status(m->store)->is_complete)
+        return true;
+    store_skip_history(m->store);
+    return monitor_read_all(m, 0);
 }
 
 void monitor_take(struct monitor *m)
@@ -92,13 +115,14 @@ void monitor_take(struct monitor *m)
     midnight += offset_ms - INT64_C(1000) * clock_utc_offset(midnight); /* summer time */
     m->activity = trackers_activity(&m->trackers);
     store_take(m->store, m->scope, now, midnight);
-    if (answers->inbox.is_complete)
+    if (answers->as_of_ms && status->is_complete)
         trackers_find_lacks(&m->trackers, orders->had_others, orders->lacks, sizeof(orders->lacks));
     else
         snprintf(orders->lacks, sizeof(orders->lacks), "older lines, which are being read");
     figures_take(&m->figures, m->activity, &m->settings, now);
     figures_take_services(&m->figures, answers);
     m->figures.store_problem = status->failure.kind != ERR_NONE ? status->failure.text : NULL;
+    m->figures.store_given_up = status->lacks_room ? status->warning : NULL;
     m->figures.history_left = m->figures.store_problem ? 0 : 100 - status->percent;
     health_take(&m->figures);
     m->ui.is_trace = m->figures.services != NULL;

@@ -107,8 +107,10 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
 
     if (!h)
         return err_wrap(e, "--listen %s:%s", at->host, at->port);
-    site.is_in_past = !read_to_present(&m->trackers);
+    while (stop_count() == 0 && trackers_poll_logs(&m->trackers))
+        ;
     monitor_update_store(m, FIRST_MS);
+    site.is_in_past = !read_to_present(&m->trackers);
     rc = choose_key(&site.login, m->cfg->monitor.page_key, at, e);
     if (rc == 0 && *m->cfg->monitor.operator_key)
         rc = begin_acting(m, &site, h, e);

@@ -45,6 +45,7 @@ static void open_store(struct history *h, const struct config *cfg, const struct
     }
     field_list_parse(&h->fields, cfg->monitor.fields);
     h->store = store_new(&(struct store_options){.folder = cfg->monitor.index_folder,
+                                                 .max_mb = cfg->monitor.index_max_mb,
                                                  .sources = h->paths,
                                                  .source_count = count,
                                                  .final_statuses = cfg->order.final_statuses,

@@ -114,6 +114,10 @@ void activity_event(struct activity *d, const struct journal_line *line, const s
                     int64_t now_ms);
 void activity_log_line(struct activity *d, const struct log_line *line, const struct place *place);
 
+/* Counts a line of which only the digest is known. It gets no row in the list. */
+void activity_recall(struct activity *d, const struct journal_line *line, const struct place *place,
+                     int64_t now_ms);
+
 /* Ends the history, or gives it up. */
 void activity_end_history(struct activity *d);
 

@@ -163,7 +163,11 @@ struct figures {
     int64_t read_bytes;  /* of `read_size`: the newest lines until all are read, then the history */
     int64_t read_size;
     int history_left; /* percent of the journals that the store still lacks; set by the caller */
-    const char *store_problem; /* why the answers about orders are missing; or NULL. Likewise. */
+    const char *store_problem;  /* why the answers about orders are missing; or NULL. Likewise. */
+    const char *store_given_up; /* why a temporary store has replaced it; or NULL. Likewise. */
+    bool is_partial;            /* the answers about orders have only a part of the history */
+    bool has_hole;              /* they lack a file that cannot be read */
+    int64_t groups_seen_ms;     /* until when a trace has seen its groups */
 
     double rate_10s, rate_60s,
         rate_15m;       /* per second; NAN until one complete second was observed */

@@ -14,6 +14,9 @@ struct health_finding finding_make(enum level level, const char *fmt, ...)
 /* A rule that has nothing to judge by raises no alarm, but it has not passed either. */
 struct health_finding finding_unjudged(struct health_finding found);
 
+/* The finding of a rule that needs the whole history, while the store has only a part of it. */
+struct health_finding finding_partial(void);
+
 /* The parts of a finding for people who do not know the program. The texts are borrowed, and all
  * but `what` may be NULL or "". The page shows times in the reader's time zone, and hides commands
  * from those who cannot run them. So no part has a time of day, and only the remedy has

@@ -29,6 +29,8 @@ enum note_kind {
     NOTE_SINGLE_EVENTS,
     NOTE_SEVERAL_ORDERS,
     NOTE_NO_STORE,
+    NOTE_STORE_GIVEN_UP,
+    NOTE_UNREAD_FILE,
     NOTE_EXPIRED_REFUSALS,
     NOTE_HIDDEN_REFUSALS,
     NOTE_MISSING_LINES,
@@ -54,8 +56,9 @@ struct note_rule {
     /* Writes the text of the note and returns true, if there is something to say. With several
      * trackers, `f` are the figures of all together. */
     bool (*find)(const struct figures *f, struct note *note);
-    bool is_doubt;     /* the rules may pass for the wrong reason: nobody says "All is well" */
-    bool is_on_screen; /* the screen and --once say it in a place of their own */
+    bool is_doubt;      /* the rules may pass for the wrong reason: nobody says "All is well" */
+    bool needs_history; /* a part of the history could give it wrongly */
+    bool is_on_screen;  /* the screen and --once say it in a place of their own */
 };
 extern const struct note_rule note_rules[NOTE_KINDS];
 

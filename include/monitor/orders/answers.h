@@ -8,6 +8,12 @@
 /* What the store knows of the orders, in the form in which verdict, screen and reports take it. The
  * store fills it (store_take), so those rooms know no SQL. */
 struct answers {
+    /* The answers have all that the journals said at this time, so a rule judges as of it. With 0,
+     * they have only a part of the history, and no rule may judge by them. */
+    int64_t as_of_ms;
+    char unread[400]; /* a file that they lack, and why; or "" */
+    bool has_hole;    /* that file may be from the middle of the history */
+
     struct order_summary orders;
     struct inbox inbox;
     struct service_summary services;

@@ -31,19 +31,23 @@ struct journal_files {
     struct journal_file *items;
     size_t count;
     struct strbuf problems; /* for standard error: about files that were left out */
+    struct err unopened;    /* about a rotated file that cannot be opened */
     size_t at;              /* the file that is being read */
     struct line_file *text; /* NULL before it is opened */
     int64_t offset;         /* of the next line in it */
 };
 
 /* Opens the files of one journal and adds them, except those that it has already. Returns 0, or -1
- * with `e`. The caller releases `f`, which begins zeroed, in any case. */
+ * with `e`; a rotated file that cannot be opened does not keep the others out. The caller releases `f`, which begins zeroed, in any case. */
 int journal_files_add(struct journal_files *f, const char *journal, struct err *e);
 
 /* Adds a file that the caller has opened as the first one. It is read up to `end`. */
 void journal_files_begin_with(struct journal_files *f, const char *path, int fd, int64_t end);
 
 void journal_files_release(struct journal_files *f);
+
+/* True if the file is the journal itself, and no rotated file. */
+bool journal_file_is_current(const struct journal_file *file);
 
 /* True if the file was written at or after that time. */
 bool journal_file_is_since(const struct journal_file *file, int64_t since_ms);

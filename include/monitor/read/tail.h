@@ -2,6 +2,7 @@
 
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/stat.h>
 
 #include "base/clock.h"
 #include "base/strbuf.h"
@@ -18,6 +19,15 @@ struct tail_line {
     int64_t offset;   /* of its first byte */
     bool is_torn;     /* the unfinished last line of a file to which nobody writes any more */
 };
+
+/* A file that was truncated under a writer without O_APPEND begins with a hole of NULs. Takes these
+ * off the line, and returns false if nothing remains. */
+static inline bool tail_line_skip_hole(struct tail_line *line)
+{
+    for (; line->len > 0 && *line->text == '\0'; line->len--, line->offset++)
+        line->text++;
+    return line->len > 0;
+}
 
 struct tail_sink {
     void (*line)(void *self, const struct tail_line *line);
@@ -36,13 +46,17 @@ void tail_free(struct tail *t);
  * again every 500 ms. An unreadable file is dropped 12 s after another took its name. */
 int tail_poll(struct tail *t, const struct clock *clock, const struct tail_sink *sink);
 
-/* Begins near the end of a journal or log: all lines since `since_ms`, and at least `rows` lines,
- * will follow. Call it before the first tail_poll. Returns the offset, 0 in a file of up to 4 MiB,
- * or if there is none yet. */
-int64_t tail_begin_late(struct tail *t, const struct clock *clock, int64_t since_ms, int rows);
+/* Opens the file before the first tail_poll, to choose where to begin. Returns NULL if there is no
+ * file yet. The source belongs to the tail. */
+struct tail_source *tail_open(struct tail *t, const struct clock *clock);
 
-/* Returns another descriptor of the open file, which the caller closes. */
-int tail_dup(const struct tail *t);
+/* Somebody else has read this whole line of `file`. If it is the tail's next line, the tail goes past
+ * it, sets `line->file`, and returns true. */
+bool tail_pass(struct tail *t, const struct stat *file, struct tail_line *line);
+
+/* Says that this other reader has come to the end of the file. If the tail has passed a line since
+ * its last poll, the next poll leaves the newer lines to that reader. */
+void tail_leave_to_other(struct tail *t);
 
 /* Appends `len` bytes at `offset` of the file `number` (see struct tail_line) to `out`. Returns 0,
  * or -1 when that file is no longer open or the bytes are gone. */

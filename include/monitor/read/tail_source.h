@@ -8,8 +8,9 @@
 #include "base/clock.h"
 #include "base/line_reader.h"
 
-/* One open file and how far it was read. For tail.c only. */
+/* One open file and how far it was read. */
 
+struct tail_line;
 struct tail_sink;
 
 #define TAIL_MARK     64                 /* bytes */
@@ -56,5 +57,12 @@ bool tail_source_was_truncated(struct tail_source *s);
  * the same file or a copy of it. Returns 1 if so, 0 if not, -1 when `s` cannot be read. */
 int tail_source_has_mark_of(const struct tail_source *s, const struct tail_source *original);
 
-/* Returns the offset for tail_begin_late, 0 also if the file cannot be examined. */
+/* Before the first reading: begins with the line at this offset. */
+void tail_source_seek(struct tail_source *s, int64_t offset);
+
+/* Goes past a whole line and returns true, if that is the next one. */
+bool tail_source_pass(struct tail_source *s, const struct tail_line *line);
+
+/* Returns an offset near the end of a journal or log: all lines since `since_ms`, and at least `rows`
+ * lines, follow it. Returns 0 in a file of up to 4 MiB, or if the file cannot be examined. */
 int64_t tail_find_start(int fd, int64_t since_ms, int rows);

@@ -5,9 +5,8 @@
 
 #include "base/clock.h"
 #include "base/err.h"
-#include "monitor/health/activity.h"
-#include "monitor/read/journal_files.h"
-#include "monitor/read/tail.h"
+#include "monitor/read/digest.h"
+#include "monitor/read/follow.h"
 
 /* The trackers that the monitor follows: one for each journal that was named, and one for each that
  * matches a pattern, now or later. A pattern may also match the other files of a tracker, like its
@@ -20,26 +19,20 @@ struct tracker_source {
     const char *log;
 };
 
-/* One tracker: the new lines of its journal and its log are counted in its activity. */
-struct follow {
-    struct tail *events;
-    struct tail *log; /* NULL if the tracker has no log file */
-    char *name;       /* of the tracker; the activity has the path instead if others share it */
-    struct activity *activity;
-    /* What is older than the lines that are read first. With `since_ms` the rotated files, which
-     * are read before the journal; else the history of the activity, a part of the journal. */
-    struct journal_files older;
-    const struct trackers *all;
-    uint64_t rotations_noticed; /* rotations of the journal that the screen has announced */
-    uint64_t truncations_noticed;
+/* Which lines of a large journal are counted. */
+enum trackers_need {
+    NEED_ALL,
+    NEED_RECENT_FIRST, /* all, but the present is shown as soon as possible */
+    NEED_RECENT,       /* those that the rules judge by */
+    NEED_LAST,         /* only enough to tell whether the tracker runs and keeps up */
 };
 
 struct trackers {
     const struct tracker_source *sources; /* borrowed */
     int source_count;
     size_t events_kept, logs_kept; /* rows that each list keeps */
-    bool starts_near_end;          /* read the ends of the journals first, then their history */
-    bool skips_history;            /* with starts_near_end: do not read the history */
+    enum trackers_need need;
+    struct digest_source digests;
     int64_t since_ms;              /* ignore older journal lines (wall clock); 0: none */
     int64_t late_ms;               /* an order that takes longer is delayed */
     const struct answers *answers; /* for the activities; may be NULL */
@@ -69,6 +62,17 @@ struct activity *trackers_activity(const struct trackers *t);
  * before the next call: 0 if new lines are waiting, TRACKERS_IDLE_MS if everything is read. */
 int trackers_poll(struct trackers *t);
 void trackers_skip_history(struct trackers *t);
+
+/* Reads only the logs, which name the consumer groups. Returns true if more is waiting. */
+bool trackers_poll_logs(struct trackers *t);
+
+/* The store has read this whole line of `file`; `parsed` is NULL if it is no journal line. The tracker
+ * whose next line it is counts it. */
+void trackers_offer(struct trackers *t, const struct stat *file, struct tail_line *line,
+                    const struct journal_line *parsed);
+
+/* Says that the store has come to the end of the journals: see tail_leave_to_other. */
+void trackers_leave_to_store(struct trackers *t);
 
 /* Writes what only the journals of other trackers have, such as "8 of 12 partitions"; or "".
  * `had_others`: other trackers have processed records between the lines of these. */

@@ -17,6 +17,7 @@ struct sql_cell {
 struct sql_result {
     size_t columns;
     ARRAY(struct sql_cell) cells; /* row by row; the first row has the names */
+    const char *quoted_texts; /* what the query has in double quotes and is no column; one a line */
     struct arena arena;
 };
 

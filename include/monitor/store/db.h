@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/hash_table.h"
+#include "base/strbuf.h"
 
 /* SQLite for the store, and the only module that includes it.
  *
@@ -21,13 +22,15 @@
 enum db_error {
     DB_OK,
     DB_DAMAGED, /* the file is no database, or its content makes no sense */
-    DB_FAILED,  /* it cannot be opened, read or written */
+    DB_FULL,    /* it may not grow, or its disk fails */
+    DB_FAILED,  /* for any other reason */
 };
 
 struct db {
     struct sqlite3 *handle;
     struct hash_table statements; /* by the address of their text */
     bool runs_foreign;            /* a statement of the user's, whose mistakes are DB_FAILED */
+    const char *why_limited;      /* see db_limit */
     enum db_error error;
     char why[400];
 };
@@ -53,10 +56,25 @@ struct db_rows {
     int column; /* the next one */
 };
 
-/* Opens a file, or with "" a temporary database. That is in memory if no temporary folder can be
- * written. Close `db` also after an error. */
+/* Opens a file that exists, or with "" a temporary database, or with NULL one in memory. Close `db`
+ * also after an error. */
 void db_open(struct db *db, const char *path);
 void db_close(struct db *db);
+
+/* Where a temporary database would be; NULL if no such folder can be written. */
+const char *db_temporary_folder(void);
+
+/* Copies a database, which may be in use, into an empty file. Returns true if the copy is whole. */
+bool db_copy(const char *from, const char *to);
+
+/* Both count bytes, without the write-ahead log. Growing beyond the limit is DB_FULL with the text
+ * `why`, which is borrowed. */
+int64_t db_size(struct db *db);
+void db_limit(struct db *db, int64_t bytes, const char *why);
+
+/* Moves the write-ahead log into the file, outside of a transaction. Returns false if another
+ * program still needs the log. */
+bool db_empty_log(struct db *db);
 
 /* Sets the error, unless there is one. */
 void db_fail(struct db *db, enum db_error error, const char *why);
@@ -123,8 +141,8 @@ void db_add_table(struct db *db, const char *name, const char *columns, db_list_
                  sizeof((const struct db_value[]){__VA_ARGS__}) / sizeof(struct db_value))
 
 /* Prepares a statement of the user's; free it with db_free. It may only read, and a signal ends
- * it. */
-struct db_rows db_select_foreign(struct db *db, const char *sql);
+ * it. `quoted_texts` gets a line for each name in double quotes that SQLite takes for a text. */
+struct db_rows db_select_foreign(struct db *db, const char *sql, struct strbuf *quoted_texts);
 int db_column_count(const struct db_rows *rows);
 const char *db_column_name(const struct db_rows *rows, int column);
 enum db_kind db_next_kind(const struct db_rows *rows);

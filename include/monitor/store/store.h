@@ -8,6 +8,7 @@
 #include "base/err.h"
 #include "monitor/orders/answers.h"
 #include "monitor/orders/search.h"
+#include "monitor/read/trackers.h"
 #include "monitor/report/sql_report.h"
 
 /* The store: all that the journals say about orders, in one SQLite file. Reports, screen, page and
@@ -17,6 +18,7 @@
 /* All pointers are borrowed. */
 struct store_options {
     const char *folder;         /* monitor.index_folder */
+    int64_t max_mb;             /* monitor.index_max_mb */
     const char *const *sources; /* the paths or patterns of the journals, as they were given */
     int source_count;
     const char *final_statuses, *overdue_after; /* of order.*; not NULL */
@@ -37,6 +39,13 @@ void store_free(struct store *s);
  * journals are numbered from 0 as they are named. */
 void store_name_journal(struct store *s, const char *path, const char *group);
 
+/* From now on, the trackers count the lines that the store reads, or has read before, and need not
+ * read them themselves. `t` is borrowed. */
+void store_share_with(struct store *s, struct trackers *t);
+
+/* Continues in a temporary store that has no rotated file, and only the end of a large journal. */
+void store_skip_history(struct store *s);
+
 /* Reads what is new in the journals for about so long. Returns true if more remains. If the file
  * of the store is damaged, it begins again; if that cannot be written, it takes a temporary one. */
 bool store_update(struct store *s, int64_t slice_ms);
@@ -51,6 +60,7 @@ struct store_status {
     bool is_waiting;    /* another program is writing into the store */
     const char *path;   /* NULL if the store is temporary */
     char warning[700];  /* why it is temporary although it should not be; or "" */
+    bool lacks_room;    /* that is the reason */
     struct err failure; /* why there is no store at all, so that the answers are empty */
 
     struct err journals;    /* why a journal cannot be opened */

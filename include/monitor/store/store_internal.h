@@ -2,6 +2,7 @@
 
 #include "base/packing.h"
 #include "monitor/orders/shops.h"
+#include "monitor/read/digest.h"
 #include "monitor/read/journal_files.h"
 #include "monitor/store/db.h"
 #include "monitor/store/store.h"
@@ -51,12 +52,6 @@ struct store_file {
     const struct journal_file *file; /* NULL: it is not among those of this monitor */
 };
 
-/* What a file adds to the summary. */
-struct file_sums {
-    int64_t first_ms, bad_lines;
-    bool had_others;
-};
-
 /* A traced record, as the table `records` has it. */
 struct stored_record {
     int64_t offset;
@@ -94,9 +89,13 @@ struct store {
     struct store_status status;
     struct db db;
     char *path;
-    int lock_fd; /* while it is open, nobody sweeps the file away */
-    int repairs;
-    int64_t busy_since_ms, retry_ms; /* monotonic */
+    const char *disk;   /* a path on the disk of the store; NULL: it is in memory */
+    int lock_fd;        /* while it is open, nobody sweeps the file away */
+    struct stat opened; /* the file at that time */
+    int repairs, failures;
+    int64_t busy_since_ms, retry_ms, sweep_ms; /* monotonic */
+    bool skips_history;
+    struct trackers *trackers; /* may be NULL */
     int64_t busy_version;
     ARRAY(struct store_journal) journals;
 
@@ -113,6 +112,8 @@ struct store {
     /* A round reads the files as far as they go at its start, and then derives the orders. */
     bool is_in_round;
     int64_t round_ms;   /* monotonic: when the last one began */
+    int64_t listed_ms;  /* the same by the wall clock */
+    int64_t as_of_ms;   /* that time of the last round that has ended; 0 after store_doubt */
     uint64_t signature; /* of the journals then */
     struct journal_files listed;
     ARRAY(struct store_file) files; /* the oldest first */
@@ -133,7 +134,7 @@ struct store {
     /* For questions. */
     struct answers answers;
     int64_t now_ms, taken_ms, good_for_ms;
-    bool was_complete;
+    bool has_damaged_file;
     bool was_overtaken; /* a question has found that another program is building the store again */
     struct db_function functions[4];
     struct line_file *reader; /* of the line that was read last */
@@ -146,6 +147,9 @@ static inline bool store_has_time(const struct store *s)
 }
 
 /* ---- store.c ---- */
+
+/* Opens the database as db_open does, and adds our functions to it. */
+void store_connect(struct store *s, const char *path);
 
 /* Begins a transaction with the catalog up to date. A question ends with db_end. */
 bool store_begin(struct store *s, bool writes);
@@ -161,14 +165,44 @@ void store_save(struct store *s);
 /* Returns the path of the store's file, which the caller frees; NULL if there is to be none. */
 char *store_folder_path(const struct store_options *options);
 
-/* Creates the file and its folders, and marks it as used. It also removes the stores that nobody
- * needs any more. Returns a descriptor that keeps other monitors from removing this one, or -1 with
- * errno. */
+/* Creates the file and its folders, and marks it as used. Returns a descriptor that keeps other
+ * monitors from removing it, or -1 with errno. */
 int store_folder_claim(const char *path, const struct store_options *options);
 void store_folder_remove(const char *path);
 
+/* Goes through the user's other stores that are not in use. A store stays if it is of this version,
+ * was used in the last week, is one of the latest three of its journals, and `clean` returns true for
+ * it. Without `clean`, none stays. */
+typedef bool store_cleaner(void *self, const char *path);
+void store_folder_sweep(const char *own, store_cleaner *clean, void *self);
+
 /* Returns the path with its folder resolved; the caller frees it. */
 char *store_folder_absolute(const char *path);
+
+/* ---- store_room.c ---- */
+
+/* How many more bytes stores may take on the disk of this path; negative if they take too many. */
+int64_t store_room_on_disk(const char *path);
+
+/* Returns the folder for a temporary store, or NULL if the memory has more room. */
+const char *store_room_temporary_folder(void);
+
+/* Sets the limit for the present transaction. */
+void store_room_limit(struct store *s);
+
+/* ---- store_erase.c ---- */
+
+/* After a round: removes what is left of deleted journal files from all files of the cache. */
+void store_erase(struct store *s);
+
+/* ---- store_digests.c ---- */
+
+/* True if the next lines of the file need a digest. store_digests_add takes that of the lines from
+ * `from` up to where the file is read now. */
+bool store_digests_want(struct store *s, const struct store_file *f);
+void store_digests_add(struct store *s, const struct store_file *f, int64_t from,
+                       const struct digest *d);
+void store_digests_drop_rotated(struct store *s);
 
 /* ---- store_schema.c ---- */
 
@@ -231,6 +265,7 @@ void store_chapters_sum_up(struct store *s);
 
 /* Lists the files of the journals, and removes from the store what is no longer in them. */
 void store_files_list(struct store *s);
+void store_files_drop_gone(struct store *s); /* the same, but new files get no row */
 void store_files_release(struct store *s);
 void store_files_save(struct store *s, const struct store_file *f);
 void store_files_drop(struct store *s, struct store_file *f);
@@ -335,6 +370,9 @@ enum tally_kind {
 
 /* Works for the rest of the slice. Returns true if no order is stale. */
 bool store_derive(struct store *s);
+
+/* Removes the derived rows of the stale orders, which stay stale. */
+void store_derive_nothing(struct store *s);
 
 /* ---- the questions, within a transaction ---- */
 

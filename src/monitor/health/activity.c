@@ -272,7 +272,7 @@ static void count_line(struct activity *d, const struct journal_line *line,
     if (line->kind != JOURNAL_MESSAGE)
         return;
     count_message(d, line, slot, place, now_ms);
-    if (line->is_failed || line->timestamp_ms < now_ms - ORDERS_MS ||
+    if (!order || line->is_failed || line->timestamp_ms < now_ms - ORDERS_MS ||
         (line->trace &&
          (line->trace == TRACE_COPY || line->kafka_timestamp_ms < now_ms - ORDERS_MS)))
         return;
@@ -305,18 +305,17 @@ static void skip_unread(struct activity *d, struct partition *p)
     }
 }
 
+/* Without `order`, the line gets no row, and adds nothing to the value of the orders. */
 static void count_placed(struct activity *d, const struct journal_line *line,
-                         const struct place *place, int64_t now_ms)
+                         const struct journal_order *order, const struct place *place,
+                         int64_t now_ms)
 {
     struct partition *p = partition_of(&d->partitions, line);
     uint64_t dups = p->dups;
     int64_t begin = p->begin;
     struct partition_change change = partition_count(p, line, d->number, !place, false);
-    struct journal_order order = {.has_total = false};
 
-    if (line->kind == JOURNAL_MESSAGE && place && !line->is_failed)
-        journal_line_order(line, &order);
-    count_line(d, line, &order, p->topic, place, now_ms);
+    count_line(d, line, order, p->topic, place, now_ms);
     if (line->kind == JOURNAL_MESSAGE && p->is_rewound)
         spell_add(&d->repeated, line->timestamp_ms, 1);
     if (d->whole) {
@@ -324,22 +323,38 @@ static void count_placed(struct activity *d, const struct journal_line *line,
 
         partition_count(q, line, d->number, !place, true);
         q->dups += p->dups - dups;
-        count_line(d->whole, line, &order, p->topic, place, now_ms);
+        count_line(d->whole, line, order, p->topic, place, now_ms);
     }
     if (d->history.is_skipped && begin < 0)
         skip_unread(d, p);
-    if (place)
-        add_rows(d, line, &order, &change, place);
+    if (order)
+        add_rows(d, line, order, &change, place);
 }
 
-void activity_event(struct activity *d, const struct journal_line *line, const struct place *place,
-                    int64_t now_ms)
+static void count_any(struct activity *d, const struct journal_line *line,
+                      const struct journal_order *order, const struct place *place, int64_t now_ms)
 {
     d->is_trace |= line->trace != TRACE_NONE;
     if (d->whole)
         d->whole->is_trace |= d->is_trace;
     if (line->kind != JOURNAL_STATE)
-        count_placed(d, line, place, now_ms);
+        count_placed(d, line, order, place, now_ms);
+}
+
+void activity_event(struct activity *d, const struct journal_line *line, const struct place *place,
+                    int64_t now_ms)
+{
+    struct journal_order order = {.has_total = false};
+
+    if (line->kind == JOURNAL_MESSAGE && place && !line->is_failed)
+        journal_line_order(line, &order);
+    count_any(d, line, place ? &order : NULL, place, now_ms);
+}
+
+void activity_recall(struct activity *d, const struct journal_line *line, const struct place *place,
+                     int64_t now_ms)
+{
+    count_any(d, line, NULL, place, now_ms);
 }
 
 void activity_end_history(struct activity *d)

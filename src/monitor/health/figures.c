@@ -292,6 +292,8 @@ void figures_take(struct figures *f, const struct activity *d,
                           .since_ms = d->since_ms,
                           .largest_skew_ms = d->largest_skew_ms,
                           .is_part = is_part,
+                          .is_partial = d->answers && !d->answers->as_of_ms,
+                          .has_hole = d->answers && d->answers->has_hole,
                           .inbox = d->answers ? &d->answers->inbox : &no_inbox,
                           .order_summary = d->answers && !is_part ? &d->answers->orders : NULL,
                           .partitions = f->partitions,
@@ -330,12 +332,17 @@ static int64_t known_until(const struct figures *f, int64_t groups_ms)
 
 void figures_take_services(struct figures *f, struct answers *answers)
 {
-    if (!answers->is_traced)
+    if (!answers->is_traced && !(f->is_partial && f->activity->is_trace))
         return;
-    service_summary_judge(&answers->services, known_until(f, answers->services.groups_ms));
+    f->groups_seen_ms = known_until(f, f->is_partial ? 0 : answers->services.groups_ms);
+    service_summary_judge(&answers->services, MIN(f->groups_seen_ms, answers->as_of_ms));
+    if (f->is_partial) /* then no service was found to be stuck */
+        answers->services.known_until_ms = f->groups_seen_ms;
     f->services = &answers->services;
-    for (int i = 0; i < f->tracker_count; i++)
+    for (int i = 0; i < f->tracker_count; i++) {
         f->trackers[i].services = f->trackers[i].activity->is_trace ? f->services : NULL;
+        f->trackers[i].groups_seen_ms = f->groups_seen_ms;
+    }
 }
 
 #define STOPPING_MS 10000

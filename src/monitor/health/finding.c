@@ -28,6 +28,11 @@ struct health_finding finding_unjudged(struct health_finding found)
     return found;
 }
 
+struct health_finding finding_partial(void)
+{
+    return finding_make(LEVEL_UNKNOWN, "known when the history is read");
+}
+
 /* Orders still arrive while the tracker has ended or cannot write its log. */
 const char *finding_at_least(const struct figures *f)
 {

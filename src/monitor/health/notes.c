@@ -187,6 +187,20 @@ static bool find_no_store(const struct figures *f, struct note *note)
     return f->store_problem && say(note, "Orders and refusals are unknown: %s", f->store_problem);
 }
 
+static bool find_store_given_up(const struct figures *f, struct note *note)
+{
+    return f->store_given_up && !f->store_problem &&
+           say(note, "The store was removed, and a temporary one is used: %s", f->store_given_up);
+}
+
+static bool find_unread_file(const struct figures *f, struct note *note)
+{
+    const struct answers *a = f->activity->answers;
+
+    return a && *a->unread && !f->is_part &&
+           say(note, "Orders may be missing, or further than shown: %s", a->unread);
+}
+
 #define EXPIRED_NOTE_MS INT64_C(86400000)
 
 /* Most dead letter topics have lost some records, so the note does not stay for ever. */
@@ -458,24 +472,42 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_EMPTY_TOPIC] = {.name = "empty_topic", .find = find_empty_topic, .is_doubt = true},
     [NOTE_OTHER_TOPIC] = {.name = "other_topic", .find = find_other_topic, .is_doubt = true},
     [NOTE_UNREAD_TOPIC] = {.name = "unread_topic", .find = find_unread_topic, .is_doubt = true},
-    [NOTE_TOPIC_PROBLEM] = {.name = "topic_problem", .find = find_topic_problem, .is_doubt = true},
+    [NOTE_TOPIC_PROBLEM] = {.name = "topic_problem",
+                            .find = find_topic_problem,
+                            .needs_history = true,
+                            .is_doubt = true},
     [NOTE_UNREADABLE_RECORDS] = {.name = "unreadable_records",
                                  .find = find_unreadable_records,
+                                 .needs_history = true,
                                  .is_doubt = true},
-    [NOTE_NO_SERVICES] = {.name = "no_services", .find = find_no_services, .is_doubt = true},
-    [NOTE_DENIED_GROUPS] = {.name = "denied_groups", .find = find_denied_groups, .is_doubt = true},
-    [NOTE_LEFT_TOPIC] = {.name = "left_topic", .find = find_left_topic, .is_doubt = true},
+    [NOTE_NO_SERVICES] = {.name = "no_services",
+                          .find = find_no_services,
+                          .needs_history = true,
+                          .is_doubt = true},
+    [NOTE_DENIED_GROUPS] = {.name = "denied_groups",
+                            .find = find_denied_groups,
+                            .needs_history = true,
+                            .is_doubt = true},
+    [NOTE_LEFT_TOPIC] = {.name = "left_topic",
+                         .find = find_left_topic,
+                         .needs_history = true,
+                         .is_doubt = true},
     [NOTE_OPEN_REFUSALS] = {.name = "open_refusals", .find = find_open_refusals, .is_doubt = true},
     [NOTE_OVERDUE_ORDERS] = {.name = "overdue_orders",
                              .find = find_overdue_orders,
+                             .needs_history = true,
                              .is_on_screen = true},
     [NOTE_EARLY_FINAL] = {.name = "early_final", .find = find_early_final, .is_doubt = true},
     [NOTE_MISSING_FINAL] = {.name = "missing_final", .find = find_missing_final},
-    [NOTE_SINGLE_EVENTS] = {.name = "single_events", .find = find_single_events},
+    [NOTE_SINGLE_EVENTS] = {.name = "single_events",
+                            .find = find_single_events,
+                            .needs_history = true},
     [NOTE_SEVERAL_ORDERS] = {.name = "several_orders",
                              .find = find_several_orders,
                              .is_doubt = true},
     [NOTE_NO_STORE] = {.name = "no_store", .find = find_no_store, .is_doubt = true},
+    [NOTE_STORE_GIVEN_UP] = {.name = "store_given_up", .find = find_store_given_up},
+    [NOTE_UNREAD_FILE] = {.name = "unread_file", .find = find_unread_file, .is_doubt = true},
     [NOTE_EXPIRED_REFUSALS] = {.name = "expired_refusals", .find = find_expired_refusals},
     [NOTE_HIDDEN_REFUSALS] = {.name = "hidden_refusals",
                               .find = find_hidden_refusals,
@@ -484,18 +516,22 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_UNREAD_DISMISSALS] = {.name = "unread_dismissals", .find = find_unread_dismissals},
     [NOTE_UNREAD_GROUPS] = {.name = "unread_groups",
                             .find = find_unread_groups,
+                            .needs_history = true,
                             .is_on_screen = true},
     [NOTE_UNKNOWN_REFUSALS] = {.name = "unknown_refusals",
                                .find = find_unknown_refusals,
+                               .needs_history = true,
                                .is_on_screen = true},
     [NOTE_ASSUMED] = {.name = "assumed", .find = find_assumed},
     [NOTE_UNREAD_LINES] = {.name = "unread_lines", .find = find_unread_lines, .is_on_screen = true},
-    [NOTE_UNKNOWN_STATUS] = {.name = "unknown_status", .find = find_unknown_status},
+    [NOTE_UNKNOWN_STATUS] = {.name = "unknown_status",
+                             .find = find_unknown_status,
+                             .needs_history = true},
     [NOTE_SIMULATED] = {.name = "simulated", .find = find_simulated, .is_on_screen = true},
     [NOTE_ONLY_SIMULATED] = {.name = "only_simulated",
                              .find = find_only_simulated,
                              .is_doubt = true},
-    [NOTE_PROGRESS] = {.name = "progress", .find = find_progress},
+    [NOTE_PROGRESS] = {.name = "progress", .find = find_progress, .is_doubt = true},
 };
 
 void notes_take(struct notes *notes, const struct figures *f)
@@ -505,7 +541,8 @@ void notes_take(struct notes *notes, const struct figures *f)
         struct note *note = &notes->items[notes->count];
 
         note->kind = (enum note_kind)kind;
-        notes->count += note_rules[kind].find(f, note);
+        if (!f->is_partial || !note_rules[kind].needs_history)
+            notes->count += note_rules[kind].find(f, note);
     }
 }
 

@@ -12,7 +12,7 @@
 
 const struct inbox_cause *refusal_alarm_cause(const struct figures *f, int64_t since_ms)
 {
-    for (size_t i = 0; i < f->inbox->cause_count; i++) {
+    for (size_t i = 0; !f->is_partial && i < f->inbox->cause_count; i++) {
         const struct inbox_cause *c = &f->inbox->causes[i];
 
         for (size_t k = 0; k < c->open && c->refusals[k]->refused_ms >= since_ms; k++)
@@ -131,7 +131,7 @@ struct health_finding refusal_alarm_overdue(const struct figures *f, struct heal
     int64_t count = 0;
 
     /* Until all lines are read, a refusal may be closed by one of them. */
-    if (!limit_ms || f->is_part || !s->is_complete || !s->open ||
+    if (!limit_ms || f->is_part || f->is_partial || f->has_hole || !s->open ||
         f->now_ms - s->oldest_ms < limit_ms)
         return quiet;
     while (oldest->first_ms != s->oldest_ms)

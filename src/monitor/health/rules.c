@@ -406,6 +406,11 @@ static struct health_finding judge_closed(const struct figures *f)
     int64_t unprocessed;
     int64_t orders = refused_lately(f, &unprocessed);
 
+    if (f->is_partial || orders == 0) /* the store does not know yet what has become of them */
+        return finding_alarm(f, (struct alarm){.level = LEVEL_WARN,
+                                               .what = "Orders have been refused",
+                                               .since_ms = f->activity->refused.first_ms,
+                                               .remedy = "monitor --refused lists them"});
     return finding_alarm(
         f, (struct alarm){.level = LEVEL_WARN,
                           .what = format_text("%s order%s refused", format_count(orders).text,
@@ -567,6 +572,11 @@ static struct health_finding judge_reader(const struct figures *f)
         found.is_blind = true;
         return found;
     }
+    if (f->store_problem && f->services) {
+        found = finding_make(LEVEL_UNKNOWN, "the services cannot be judged without a store");
+        found.is_blind = true;
+        return found;
+    }
     if (f->read_lag_ms > READ_LAG_MS)
         return finding_make(LEVEL_WARN, "The monitor is %.1f s behind the journal",
                             (double)f->read_lag_ms / 1000.0);
@@ -609,6 +619,9 @@ static struct health_finding judge_overdue(const struct figures *f)
     if (*f->order_summary->lacks)
         return finding_unjudged(
             finding_make(LEVEL_OK, "unknown, as these journals lack %s", f->order_summary->lacks));
+    if (f->has_hole && f->order_summary->overdue)
+        return finding_unjudged(
+            finding_make(LEVEL_OK, "unknown, as a journal file cannot be read"));
     if (!f->order_summary->overdue && *f->order_summary->unknown_limit)
         return finding_make(LEVEL_OK, "no order was ever \"%s\", as order.overdue_after says",
                             f->order_summary->unknown_limit);

@@ -102,12 +102,14 @@ static void begin_attempt(struct notifier *n, int64_t now_ms)
     end_attempt(n, now_ms);
 }
 
-/* The verdict is not known before the journal is read to its end. */
+/* The verdict is not known before the journal is read to its end. A rule that cannot judge for the moment has not recovered. */
 static void take_news(struct notifier *n, const struct figures *f, int64_t now_ms)
 {
     struct announcement news;
 
-    if (f->is_catching_up || !herald_update(&n->herald, f->health.level, now_ms, &news))
+    if (f->is_catching_up || (f->history_left > 0 && f->health.level < n->herald.announced))
+        return;
+    if (!herald_update(&n->herald, f->health.level, now_ms, &news))
         return;
     n->missed += n->waiting.len > 0;
     strbuf_reset(&n->waiting);

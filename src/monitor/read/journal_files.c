@@ -53,23 +53,26 @@ void journal_files_begin_with(struct journal_files *f, const char *path, int fd,
         .path = mem_strdup(path), .journal = mem_strdup(path), .fd = fd, .end = end};
 }
 
+static bool has_name(const char *path)
+{
+    struct stat st;
+
+    return lstat(path, &st) == 0 || errno != ENOENT;
+}
+
 /* Adds a file that rotation has renamed and perhaps compressed. While gzip is at work, the file
  * exists twice, and only the uncompressed one is whole. It may be deleted at any moment. */
 static int add_rotated(struct journal_files *f, const char *journal, const char *plain,
                        struct err *e)
 {
     LOCAL_STRBUF packed = {0};
-    int rc = -1;
 
-    if (access(plain, F_OK) == 0)
-        rc = add(f, journal, plain, e);
-    if (rc < 0 && access(plain, F_OK) < 0) {
-        if (e)
-            *e = (struct err){0};
-        strbuf_addf(&packed, "%s%s", plain, gzip_end);
-        rc = add(f, journal, strbuf_text(&packed), e);
-    }
-    return rc;
+    if (add(f, journal, plain, e) == 0)
+        return 0;
+    if (has_name(plain))
+        return -1;
+    strbuf_addf(&packed, "%s%s", plain, gzip_end);
+    return add(f, journal, packed.data, e) < 0 && has_name(packed.data) ? -1 : 0;
 }
 
 /* What journal_files_add has come to. */
@@ -83,12 +86,15 @@ struct adding {
 static void add_older(void *ctx, const char *path, const char *packing)
 {
     struct adding *a = ctx;
+    struct err e = {0};
 
-    if (a->rc == 0 && (!*packing || strcmp(packing, gzip_end) == 0))
-        a->rc = add_rotated(a->files, a->journal, path, a->e);
-    else if (a->rc == 0)
+    if (*packing && strcmp(packing, gzip_end) != 0) {
         strbuf_addf(&a->files->problems,
                     "monitor: %s%s: is compressed and left out; unpack it first\n", path, packing);
+    } else if (add_rotated(a->files, a->journal, path, &e) < 0) {
+        a->files->unopened = e;
+        a->rc = err_set(a->e, e.kind, "%s", e.text);
+    }
 }
 
 /* Right after a rotation, the journal is missing. */
@@ -144,6 +150,11 @@ static bool is_copy(const struct journal_file *a, const struct journal_file *b)
 
     return a->first_ms >= 0 && a->first_ms == b->first_ms &&
            memcmp(a->head.data, b->head.data, len) == 0;
+}
+
+bool journal_file_is_current(const struct journal_file *file)
+{
+    return strcmp(file->path, file->journal) == 0;
 }
 
 bool journal_file_is_since(const struct journal_file *file, int64_t since_ms)
@@ -204,11 +215,7 @@ static void pass_lines(struct journal_files *f, const struct tail_sink *sink)
     while (line_reader_next(&f->text->text, &line.text, &line.len)) {
         line.offset = f->offset;
         f->offset += (int64_t)line.len + 1;
-        for (; line.len > 0 && *line.text == '\0'; line.len--) { /* a hole: truncated while the */
-            line.text++;                                         /* tracker wrote */
-            line.offset++;
-        }
-        if (line.len > 0)
+        if (tail_line_skip_hole(&line))
             sink->line(sink->self, &line);
     }
 }

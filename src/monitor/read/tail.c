@@ -31,8 +31,10 @@ struct tail {
     struct tail_source *former; /* the last one that was read to its end: for tail_read_at */
     uint32_t last_number;
     int64_t next_check_ms;
-    int path_error; /* errno of the last check of the path, 0 if it succeeded */
-    int read_error; /* errno of the last turn of reading, likewise */
+    int path_error;       /* errno of the last check of the path, 0 if it succeeded */
+    int read_error;       /* errno of the last turn of reading, likewise */
+    bool has_passed;      /* a line, since the last poll */
+    bool leaves_to_other; /* in the next poll */
     struct reader *status;
     int64_t behind_since_ms; /* since when there are unread bytes; -1: there are none */
     int64_t missed_since_ms; /* since when the writer's lock is gone; -1: it is not */
@@ -300,7 +302,7 @@ static void update_status(struct tail *t, int64_t now, bool is_at_end)
         if (fstat(s->fd, &file) == 0) {
             r->size = file.st_size;
             r->changed_ms = file.st_mtim.tv_sec * INT64_C(1000);
-            if (file.st_size > s->pos)
+            if (file.st_size > s->pos && !t->leaves_to_other)
                 r->behind += file.st_size - s->pos;
         }
         if (fstatvfs(s->fd, &disk) == 0) {
@@ -366,29 +368,28 @@ static bool read_all(struct tail *t, int64_t now, struct tail_turn *turn)
     return true;
 }
 
-int64_t tail_begin_late(struct tail *t, const struct clock *clock, int64_t since_ms, int rows)
+struct tail_source *tail_open(struct tail *t, const struct clock *clock)
 {
-    struct tail_source *s;
-    int64_t start;
-    size_t len;
-
     check_path(t, clock_mono_ms(clock));
     t->next_check_ms = 0; /* the first poll checks the writer too: there may be only one poll */
-    s = newest(t);
-    if (!s)
-        return 0;
-    start = tail_find_start(s->fd, since_ms, rows);
-    len = start < TAIL_MARK ? (size_t)start : TAIL_MARK;
-    if (pread(s->fd, s->mark, len, start - (int64_t)len) == (ssize_t)len) {
-        s->mark_len = len;
-        s->pos = start;
-    }
-    return s->pos;
+    return newest(t);
 }
 
-int tail_dup(const struct tail *t)
+/* Around a rotation, the tail reads by itself, which keeps the lines of the files in order. */
+bool tail_pass(struct tail *t, const struct stat *file, struct tail_line *line)
 {
-    return fcntl(newest(t)->fd, F_DUPFD_CLOEXEC, 0);
+    struct tail_source *s = t->files[0];
+
+    if (t->file_count != 1 || !disk_is_same_file(&s->file, file))
+        return false;
+    line->file = s->number;
+    t->has_passed = t->status->was_at_end && tail_source_pass(s, line);
+    return t->has_passed;
+}
+
+void tail_leave_to_other(struct tail *t)
+{
+    t->leaves_to_other = t->has_passed;
 }
 
 int tail_poll(struct tail *t, const struct clock *clock, const struct tail_sink *sink)
@@ -396,7 +397,7 @@ int tail_poll(struct tail *t, const struct clock *clock, const struct tail_sink 
     int64_t now = clock_mono_ms(clock);
     struct tail_turn turn = {
         .clock = clock, .until_ms = now + TURN_MS, .budget = TURN_BYTES, .sink = sink};
-    bool done = read_all(t, now, &turn);
+    bool done = t->leaves_to_other || read_all(t, now, &turn);
 
     t->status->oversized += turn.oversized;
     if (done && now >= t->next_check_ms) {
@@ -406,6 +407,7 @@ int tail_poll(struct tail *t, const struct clock *clock, const struct tail_sink 
     while (done && t->file_count > 1 && t->files[0]->is_at_end && t->files[0]->retire_ms <= now)
         drop(t, 0, &turn); /* an old file, whose time is over */
     update_status(t, now, done);
+    t->has_passed = t->leaves_to_other = false;
     return !done;
 }
 

@@ -55,16 +55,11 @@ static int64_t line_start(const struct tail_source *s)
 static void pass_on(const struct tail_source *s, struct tail_turn *turn, const char *text,
                     size_t len, bool is_torn)
 {
-    struct tail_line line = {.file = s->number, .is_torn = is_torn};
+    struct tail_line line = {text, len, s->number, line_start(s) + (text - s->carry.text.data),
+                             is_torn};
 
-    for (; len > 0 && *text == '\0'; len--) /* a hole: truncated under a writer without O_APPEND */
-        text++;
-    if (len == 0)
-        return;
-    line.text = text;
-    line.len = len;
-    line.offset = line_start(s) + (text - s->carry.text.data);
-    turn->sink->line(turn->sink->self, &line);
+    if (tail_line_skip_hole(&line))
+        turn->sink->line(turn->sink->self, &line);
 }
 
 /* Updates the mark when `got` bytes, which end at `end`, leave the carry. */
@@ -169,7 +164,27 @@ int tail_source_read(struct tail_source *s, struct tail_turn *turn)
 
 void tail_source_end(const struct tail_source *s, struct tail_turn *turn)
 {
-    pass_on(s, turn, s->carry.text.data, s->carry.text.len, true);
+    if (s->carry.text.len > 0)
+        pass_on(s, turn, s->carry.text.data, s->carry.text.len, true);
+}
+
+/* If the mark cannot be read, the file was truncated, and the first reading finds that. */
+void tail_source_seek(struct tail_source *s, int64_t offset)
+{
+    size_t len = offset < TAIL_MARK ? (size_t)offset : TAIL_MARK;
+
+    s->mark_len = pread(s->fd, s->mark, len, offset - (int64_t)len) == (ssize_t)len ? len : 0;
+    s->pos = offset;
+}
+
+bool tail_source_pass(struct tail_source *s, const struct tail_line *line)
+{
+    if (line->offset != line_start(s) || s->is_skipping || line->len > TAIL_LINE_MAX)
+        return false;
+    line_reader_reset(&s->carry);
+    remember_mark(s, line->text + line->len + 1, line->len + 1);
+    s->pos = line->offset + (int64_t)line->len + 1;
+    return true;
 }
 
 /* Binary search for `since_ms`. Returns the start of a line not far before that time. If no line

@@ -11,12 +11,8 @@
 
 #include "base/disk.h"
 #include "base/mem.h"
-#include "base/utf8.h"
 #include "journal/state_file.h"
 #include "journal/tracker_paths.h"
-#include "monitor/read/tail.h"
-#include "record/journal_line.h"
-#include "record/log_line.h"
 
 #define SEARCH_EVERY_MS 1000
 #define HISTORY_MS      20 /* pause between two slices of history: limits them to half a core */
@@ -83,159 +79,14 @@ static const char *path_of(const struct follow *f)
     return f->activity->events_reader.path;
 }
 
-static struct place place_of(const struct follow *f, const struct tail_line *line)
-{
-    return (struct place){.file = line->file,
-                          .tracker = f->activity->number,
-                          .offset = line->offset,
-                          .len = line->len};
-}
-
-static void count_event(void *self, const struct tail_line *line)
-{
-    struct follow *f = self;
-    struct place place = place_of(f, line);
-    int64_t now_ms = clock_wall_ms(f->all->clock);
-    struct journal_line parsed;
-
-    if (journal_line_parse(&parsed, line->text, line->len) < 0) {
-        activity_bad_event(f->activity, line->text, line->len, &place, line->is_torn, now_ms);
-        return;
-    }
-    /* A line about a group holds until the next one, however old it is. */
-    if (parsed.timestamp_ms < f->activity->since_ms && parsed.kind != JOURNAL_STATE)
-        return;
-    activity_event(f->activity, &parsed, &place, now_ms);
-}
-
-static void on_log_line(void *self, const struct tail_line *line)
-{
-    struct follow *f = self;
-    struct place place = place_of(f, line);
-    struct log_line parsed;
-
-    if (log_line_parse(&parsed, line->text, line->len) == 0)
-        activity_log_line(f->activity, &parsed, &place);
-    else
-        activity_bad_log_line(f->activity, line->is_torn);
-    log_line_release(&parsed);
-}
-
 static struct follow *follow(const struct trackers *t, const struct tracker_source *source,
                              const char *path)
 {
-    struct activity *activity = activity_new(t->events_kept, t->logs_kept);
-    struct follow *f = mem_alloc(sizeof(*f));
     char *log = tracker_path_log(source->events, path, source->log);
-    struct checkpoint state = {0};
+    struct follow *f = follow_new(t, path, log);
 
-    *f = (struct follow){.activity = activity, .all = t};
-    f->events = tail_new(path, &activity->events_reader);
-    if (strcmp(log, "-") != 0) {
-        f->log = tail_new(log, &activity->log_reader);
-    } else {
-        activity->log_reader.path = "-";
-        activity->log_reader.state = READER_NONE;
-    }
-    if (state_file_read(path, &state, NULL) > 0 && state.group) /* the log may begin later */
-        utf8_copy(activity->log.group, sizeof(activity->log.group), state.group);
-    checkpoint_release(&state);
-    activity->name = f->name = tracker_path_name(path);
-    activity->since_ms = t->since_ms;
-    activity->late_ms = t->late_ms;
-    activity->answers = t->answers;
     free(log);
     return f;
-}
-
-static void follow_free(struct follow *f)
-{
-    if (!f)
-        return;
-    journal_files_release(&f->older);
-    tail_free(f->events);
-    tail_free(f->log);
-    activity_free(f->activity);
-    free(f->name);
-    free(f);
-}
-
-/* ---- history ---- */
-
-/* The part of a journal that is read first: enough for the longest window and for the lists. */
-#define RECENT_MS   ((WINDOW_LONGEST + 5) * INT64_C(1000))
-#define RECENT_ROWS 2000
-#define WEEK_MS     INT64_C(604800000)
-
-static void on_old_event(void *self, const struct tail_line *line)
-{
-    struct follow *f = self;
-    struct journal_line parsed;
-
-    if (journal_line_parse(&parsed, line->text, line->len) == 0)
-        activity_event(f->activity, &parsed, NULL, clock_wall_ms(f->all->clock));
-    else
-        f->activity->events_reader.malformed++;
-}
-
-/* Starts near the end of a big journal, so that the monitor can show the present immediately. */
-static void start_near_end(struct follow *f)
-{
-    struct activity_history *h = &f->activity->history;
-    const struct clock *clock = f->all->clock;
-    int64_t since_ms = f->activity->since_ms;
-
-    h->size =
-        tail_begin_late(f->events, clock, since_ms ? since_ms : clock_wall_ms(clock) - RECENT_MS,
-                        since_ms ? 0 : RECENT_ROWS);
-    h->is_reading = h->size > 0 && !since_ms;
-    if (h->is_reading)
-        journal_files_begin_with(&f->older, path_of(f), tail_dup(f->events), h->size);
-}
-
-/* Reads the next slice of what is older. Returns true if more remains. */
-static bool read_older(struct follow *f)
-{
-    const struct tail_sink sink = {.line = on_old_event, .self = f};
-    struct activity_history *h = &f->activity->history;
-    bool more = !f->activity->since_ms && journal_files_poll(&f->older, f->all->clock, &sink);
-
-    if (h->is_reading && f->older.at > 0)
-        activity_end_history(f->activity);
-    else if (h->is_reading)
-        h->position = journal_files_position(&f->older, NULL);
-    return more;
-}
-
-/* Leaves the rest of the history unread: the totals stay incomplete. */
-static void skip_history(struct follow *f)
-{
-    if (!f->activity->history.is_reading)
-        return;
-    f->activity->history.is_skipped = true;
-    activity_end_history(f->activity);
-    journal_files_release(&f->older);
-}
-
-/* Reads the new lines of both files, for at most 20 ms each. Returns true if more is waiting. */
-static bool follow_poll(struct follow *f)
-{
-    const struct tail_sink events = {.line = count_event, .self = f};
-    const struct tail_sink older = {.line = count_event, .self = f};
-    const struct tail_sink log = {.line = on_log_line, .self = f};
-    bool more = f->log && tail_poll(f->log, f->all->clock, &log);
-
-    if (more && !f->activity->log_reader.was_at_end) /* it says which orders waited for the start */
-        return true;
-    if (f->activity->since_ms && journal_files_poll(&f->older, f->all->clock, &older)) {
-        struct reader *r = &f->activity->events_reader;
-        int64_t position = journal_files_position(&f->older, &r->size);
-
-        r->state = READER_OPEN;
-        r->behind = r->size - position;
-        return true;
-    }
-    return tail_poll(f->events, f->all->clock, &events) || more;
 }
 
 /* ---- all trackers ---- */
@@ -274,17 +125,6 @@ static void add(struct trackers *t, const struct tracker_source *source, const c
     t->items[t->count++] = f;
     if (t->whole)
         activity_join(t->whole, f->activity);
-    if (t->since_ms) {
-        journal_files_add(&f->older, path, NULL); /* the store reports what cannot be read */
-        journal_files_sort(&f->older, path, t->since_ms);
-    }
-    if (t->since_ms || t->starts_near_end)
-        start_near_end(f);
-    if (t->skips_history)
-        skip_history(f);
-    /* A log that is never rotated may grow for years. An outage is logged at its begin only. */
-    if (t->skips_history && f->log)
-        tail_begin_late(f->log, t->clock, clock_wall_ms(t->clock) - WEEK_MS, RECENT_ROWS);
     follow_free(t->placeholder);
     t->placeholder = NULL;
 }
@@ -426,7 +266,7 @@ int trackers_poll(struct trackers *t)
     for (int i = 0; i < t->count; i++)
         is_behind |= follow_poll(t->items[i]);
     for (int i = 0; !is_behind && i < t->count; i++)
-        has_history |= read_older(t->items[i]);
+        has_history |= follow_poll_history(t->items[i]);
     if (t->whole)
         activity_sum_readers(t->whole);
     return is_behind ? 0 : has_history ? HISTORY_MS : TRACKERS_IDLE_MS;
@@ -435,7 +275,30 @@ int trackers_poll(struct trackers *t)
 void trackers_skip_history(struct trackers *t)
 {
     for (int i = 0; i < t->count; i++)
-        skip_history(t->items[i]);
+        follow_skip_history(t->items[i]);
+}
+
+bool trackers_poll_logs(struct trackers *t)
+{
+    bool has_more = false;
+
+    for (int i = 0; i < t->count; i++)
+        has_more |= follow_poll_log(t->items[i]);
+    return has_more;
+}
+
+void trackers_offer(struct trackers *t, const struct stat *file, struct tail_line *line,
+                    const struct journal_line *parsed)
+{
+    for (int i = 0; i < t->count; i++)
+        if (tail_pass(t->items[i]->events, file, line))
+            follow_count(t->items[i], line, parsed);
+}
+
+void trackers_leave_to_store(struct trackers *t)
+{
+    for (int i = 0; i < t->count; i++)
+        tail_leave_to_other(t->items[i]->events);
 }
 
 int trackers_check(const struct trackers *t, const char *purpose, struct err *e)

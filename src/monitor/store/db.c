@@ -4,12 +4,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/stop.h"
 
 #define OPENING_MS 2000 /* another monitor may be creating the file just now */
 #define READING_MS 1000 /* a reader waits only while another program recovers the log */
+#define PAGE_BYTES 8192 /* as in `settings` */
 
 /* With NORMAL, a power loss may undo the last transactions, but damages nothing. Deleted rows
  * have personal data, so they are overwritten. */
@@ -20,9 +22,6 @@ static const char settings[] = "PRAGMA page_size = 8192;"
                                "PRAGMA journal_size_limit = 67108864;"
                                "PRAGMA secure_delete = ON;";
 
-/* 160 MiB. A store that is full gives a message, but a container that is full gets killed. */
-static const char memory_limit[] = "PRAGMA max_page_count = 20480";
-
 void db_fail(struct db *db, enum db_error error, const char *why)
 {
     if (db->error)
@@ -32,16 +31,31 @@ void db_fail(struct db *db, enum db_error error, const char *why)
 }
 
 /* A statement of ours can only be wrong if the tables are not as we have made them. */
+static enum db_error error_of(const struct db *db, int kind)
+{
+    bool is_wrong = !db->runs_foreign && (kind == SQLITE_ERROR || kind == SQLITE_CONSTRAINT);
+
+    if (is_wrong || kind == SQLITE_CORRUPT || kind == SQLITE_NOTADB)
+        return DB_DAMAGED;
+    return kind == SQLITE_FULL || kind == SQLITE_IOERR ? DB_FULL : DB_FAILED;
+}
+
 bool db_check(struct db *db, int code)
 {
     int kind = code & 0xff;
-    bool is_wrong = !db->runs_foreign && (kind == SQLITE_ERROR || kind == SQLITE_CONSTRAINT);
 
     if (kind == SQLITE_OK || kind == SQLITE_ROW || kind == SQLITE_DONE)
         return true;
-    db_fail(db,
-            kind == SQLITE_CORRUPT || kind == SQLITE_NOTADB || is_wrong ? DB_DAMAGED : DB_FAILED,
-            db->handle ? sqlite3_errmsg(db->handle) : sqlite3_errstr(code));
+    code = sqlite3_extended_errcode(db->handle);
+    if (kind == SQLITE_FULL && db->why_limited)
+        db_fail(db, DB_FULL, db->why_limited);
+    else if (code == SQLITE_IOERR_LOCK || code == SQLITE_IOERR_SHMMAP ||
+             code == SQLITE_IOERR_SHMLOCK)
+        db_fail(db, DB_FAILED,
+                "its file system lacks the locks or the shared memory that SQLite needs");
+    else
+        db_fail(db, error_of(db, kind),
+                db->handle ? sqlite3_errmsg(db->handle) : sqlite3_errstr(code));
     return false;
 }
 
@@ -72,34 +86,57 @@ static void use_write_ahead_log(struct db *db)
 
 /* A read-only container has none of these folders, and SQLite would find out only when its cache is
  * full. */
-static bool has_temporary_folder(void)
+const char *db_temporary_folder(void)
 {
     const char *const folders[] = {getenv("SQLITE_TMPDIR"), getenv("TMPDIR"), "/var/tmp", "/tmp"};
 
     for (size_t i = 0; i < sizeof(folders) / sizeof(*folders); i++)
         if (folders[i] && access(folders[i], W_OK | X_OK) == 0)
-            return true;
-    return false;
+            return folders[i];
+    return NULL;
+}
+
+/* SQLite has one log for the whole program. This is set while a user's query is prepared. */
+static struct strbuf *logged_texts;
+
+static void on_log(void *self, int code, const char *message)
+{
+    static const char start[] = "double-quoted string literal: ";
+
+    (void)self, (void)code;
+    if (!logged_texts || strncmp(message, start, strlen(start)) != 0)
+        return;
+    message += strlen(start);
+    if (!strstr(strbuf_text(logged_texts), message))
+        strbuf_addf(logged_texts, "%s\n", message);
+}
+
+/* Counting the memory takes a lock for each allocation. */
+static void configure(void)
+{
+    static bool is_done;
+
+    if (is_done)
+        return;
+    sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+    sqlite3_config(SQLITE_CONFIG_LOG, on_log, NULL);
+    is_done = true;
 }
 
 void db_open(struct db *db, const char *path)
 {
-    bool has_folder = has_temporary_folder();
-
-    /* Counting the memory takes a lock for each allocation. */
-    sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+    configure();
     *db = (struct db){0};
-    if (!db_check(db, sqlite3_open_v2(
-                          *path || has_folder ? path : ":memory:", &db->handle,
-                          SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, NULL)))
+    if (!db_check(db, sqlite3_open_v2(path ? path : ":memory:", &db->handle,
+                                      SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL)))
         return;
     sqlite3_busy_timeout(db->handle, READING_MS);
     db_script(db, settings);
-    if (!has_folder)
+    if (db_size(db) == 0) /* later, this would need the lock for writing */
+        db_script(db, "PRAGMA auto_vacuum = INCREMENTAL");
+    if (!path || !db_temporary_folder())
         db_script(db, "PRAGMA temp_store = MEMORY");
-    if (!has_folder && !*path)
-        db_script(db, memory_limit);
-    if (*path && !db->error)
+    if (path && *path && !db->error)
         use_write_ahead_log(db);
     db_check(db,
              sqlite3_create_collation(db->handle, "version", SQLITE_UTF8, NULL, compare_versions));
@@ -153,6 +190,51 @@ bool db_end(struct db *db)
     if (db->error)
         db_roll_back(db);
     return !db->error;
+}
+
+/* ---- the file ---- */
+
+bool db_copy(const char *from, const char *to)
+{
+    sqlite3_backup *backup = NULL;
+    sqlite3 *copy = NULL;
+    struct db original;
+    bool is_whole;
+
+    db_open(&original, from);
+    if (!original.error && sqlite3_open(to, &copy) == SQLITE_OK &&
+        sqlite3_exec(copy, "PRAGMA journal_mode = OFF", NULL, NULL, NULL) == SQLITE_OK)
+        backup = sqlite3_backup_init(copy, "main", original.handle, "main");
+    is_whole = backup && sqlite3_backup_step(backup, -1) == SQLITE_DONE;
+    sqlite3_backup_finish(backup);
+    sqlite3_close(copy);
+    db_close(&original);
+    return is_whole;
+}
+
+int64_t db_size(struct db *db)
+{
+    return db_number(db, "PRAGMA page_count", ) * PAGE_BYTES;
+}
+
+void db_limit(struct db *db, int64_t bytes, const char *why)
+{
+    char sql[64];
+
+    snprintf(sql, sizeof(sql), "PRAGMA max_page_count = %d",
+             (int)MIN(bytes / PAGE_BYTES + 1, INT32_MAX));
+    db_script(db, sql);
+    db->why_limited = why;
+}
+
+bool db_empty_log(struct db *db)
+{
+    int code;
+
+    sqlite3_busy_timeout(db->handle, 0);
+    code = sqlite3_wal_checkpoint_v2(db->handle, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
+    sqlite3_busy_timeout(db->handle, READING_MS);
+    return code != SQLITE_BUSY && db_check(db, code);
 }
 
 /* ---- statements ---- */
@@ -331,7 +413,7 @@ static int is_stopped(void *self)
     return stop_count() > 0;
 }
 
-struct db_rows db_select_foreign(struct db *db, const char *sql)
+struct db_rows db_select_foreign(struct db *db, const char *sql, struct strbuf *quoted_texts)
 {
     struct db_rows rows = {.db = db};
     sqlite3_stmt *second = NULL;
@@ -343,7 +425,9 @@ struct db_rows db_select_foreign(struct db *db, const char *sql)
     db->runs_foreign = true;
     sqlite3_set_authorizer(db->handle, allow_reading, NULL);
     sqlite3_progress_handler(db->handle, 10000, is_stopped, NULL);
+    logged_texts = quoted_texts;
     code = sqlite3_prepare_v2(db->handle, sql, -1, &rows.statement, &rest);
+    logged_texts = NULL;
     if (code == SQLITE_AUTH || (code == SQLITE_OK && !sqlite3_stmt_readonly(rows.statement)))
         db_fail(db, DB_FAILED, "only SELECT is allowed");
     else if (db_check(db, code) && !rows.statement)

@@ -4,8 +4,12 @@
  *   list the files --> read their new lines --> match the guests --> derive the stale orders
  *   store_files.c      store_read.c             store_match.c        store_derive.c
  *
- * The file is damaged:                 remove it, and build it again.
- * It cannot be written:                continue in a temporary store.
+ * When a round ends, the answers are true as of the time at which it began. They stay so during the
+ * next round, unless that finds old lines or other rules, and calls store_doubt.
+ *
+ * The file is deleted or damaged:      build it again.
+ * It has no room to grow:              remove it, and continue in a temporary store.
+ * It cannot be opened:                 continue in a temporary store.
  * Its writer makes no progress:        likewise; that monitor may have been stopped with Ctrl+Z.
  * The temporary store fails, too:      say so, and try again later. */
 
@@ -24,15 +28,16 @@
 #include "base/utf8.h"
 #include "journal/action_file.h"
 
-#define ROUND_EVERY_MS 1000 /* only a look at the folder shows that a rotated file has gone */
-#define STALLED_MS     10000
-#define RETRY_MS       300000 /* each attempt may fill a disk for a moment */
-#define REPAIRS_MAX    2
-#define MOMENT_BYTES   ((int64_t)16 << 20) /* so much is read in a moment, */
-#define MOMENT_ORDERS  50000               /* and so many orders are derived */
-#define READING_SHARE  75                  /* percent of a round */
-#define QUICK_TAKE_MS  25
-#define TAKE_SHARE     10 /* slower summaries take a tenth of the time at most */
+#define ROUND_EVERY_MS  1000 /* only a look at the folder shows that a rotated file has gone */
+#define STALLED_MS      10000
+#define RETRY_MS        INT64_C(300000) /* each attempt reads the journals again, */
+#define RETRY_DOUBLINGS 4               /* so the pauses grow */
+#define PRESENT_MS      2000            /* answers of this age count as those of the present */
+#define REPAIRS_MAX     2
+#define MOMENT_BYTES    ((int64_t)16 << 20) /* so much is read in a moment */
+#define READING_SHARE   75                  /* percent of a round */
+#define QUICK_TAKE_MS   25
+#define TAKE_SHARE      10 /* slower summaries take a tenth of the time at most */
 
 struct store *store_new(const struct store_options *options)
 {
@@ -54,6 +59,24 @@ struct store *store_new(const struct store_options *options)
     return s;
 }
 
+static int percent_of(const struct store *s)
+{
+    int64_t read = s->round_bytes - store_files_unread(s);
+
+    if (s->round_orders > 0)
+        return (int)MIN(READING_SHARE + (100 - READING_SHARE) * s->done_orders / s->round_orders,
+                        99);
+    return (int)MAX(READING_SHARE * read / MAX(s->round_bytes, 1), 0);
+}
+
+static void note_progress(struct store *s)
+{
+    bool is_far_behind = s->round_bytes > MOMENT_BYTES;
+
+    s->status.is_complete = s->as_of_ms != 0 && !is_far_behind;
+    s->status.percent = s->status.is_complete ? 100 : percent_of(s);
+}
+
 static void close_db(struct store *s)
 {
     store_files_release(s);
@@ -62,8 +85,8 @@ static void close_db(struct store *s)
     disk_close(&s->lock_fd);
     s->lock_fd = -1;
     s->data_version = s->busy_since_ms = s->round_ms = s->good_for_ms = 0;
-    s->status.is_complete = false;
-    s->status.percent = 0;
+    s->as_of_ms = s->round_bytes = s->round_orders = 0;
+    note_progress(s);
 }
 
 void store_free(struct store *s)
@@ -116,6 +139,14 @@ void store_look_again(struct store *s)
     s->is_in_round = false;
 }
 
+void store_skip_history(struct store *s)
+{
+    close_db(s);
+    s->status.path = NULL;
+    s->skips_history = true;
+    s->retry_ms = 0;
+}
+
 const struct store_status *store_status(const struct store *s)
 {
     return &s->status;
@@ -128,15 +159,38 @@ bool store_must_recover(const struct store *s)
 
 /* ---- opening ---- */
 
-static void open_db(struct store *s)
+void store_connect(struct store *s, const char *path)
 {
-    if (s->status.path && (s->lock_fd = store_folder_claim(s->path, &s->options)) < 0) {
-        db_fail(&s->db, DB_FAILED, strerror(errno));
-        return;
-    }
-    db_open(&s->db, s->status.path ? s->path : "");
+    db_open(&s->db, path);
     store_list_add_functions(s);
     store_lines_add_table(s);
+}
+
+static void open_db(struct store *s)
+{
+    if (s->status.failure.kind != ERR_NONE && !s->skips_history) { /* there may be room now */
+        s->status.path = s->path;
+        s->status.lacks_room = false;
+        *s->status.warning = '\0';
+    }
+    s->status.failure = (struct err){0};
+    s->as_of_ms = 0;
+    s->disk = s->status.path ? s->path : store_room_temporary_folder();
+    if (!s->status.path) {
+        store_connect(s, s->disk ? "" : NULL);
+        return;
+    }
+    s->lock_fd = store_folder_claim(s->path, &s->options);
+    if (s->lock_fd >= 0 && stat(s->path, &s->opened) == 0)
+        store_connect(s, s->path);
+    else
+        db_fail(&s->db, disk_is_full(errno) ? DB_FULL : DB_FAILED,
+                errno == ENOLCK ? "its file system has no locks" : strerror(errno));
+}
+
+static bool was_deleted(const struct store *s)
+{
+    return s->lock_fd >= 0 && !disk_is_file_at(s->path, &s->opened);
 }
 
 static void recover(struct store *s)
@@ -144,17 +198,19 @@ static void recover(struct store *s)
     struct store_status *status = &s->status;
     bool can_repair = s->db.error == DB_DAMAGED && s->repairs++ < REPAIRS_MAX;
 
-    if (can_repair && status->path) {
+    if (status->path && s->db.error != DB_FAILED)
         store_folder_remove(s->path);
-    } else if (!can_repair && status->path) {
+    if (!can_repair && status->path) {
+        status->lacks_room = s->db.error == DB_FULL;
         snprintf(status->warning, sizeof(status->warning), "%.280s: %s", s->path, s->db.why);
         status->path = NULL;
     } else if (!can_repair) {
         err_set(&status->failure, ERR_RUNTIME,
-                "the monitor cannot write its store: %s%sin the temporary folder: %s; make room, "
+                "the monitor cannot write its store: %s%sa temporary one: %s; make room, "
                 "or name another folder in monitor.index_folder",
                 status->warning, *status->warning ? "; " : "", s->db.why);
-        s->retry_ms = clock_mono_ms(s->options.clock) + RETRY_MS;
+        s->retry_ms = clock_mono_ms(s->options.clock) + (RETRY_MS << s->failures);
+        s->failures = MIN(s->failures + 1, RETRY_DOUBLINGS);
     }
     close_db(s);
 }
@@ -171,9 +227,10 @@ bool store_begin(struct store *s, bool writes)
     if (version != s->data_version) {
         store_catalog_load(s);
         s->is_in_round = false;
-        if (s->status.is_complete && store_state(&s->db, "is_partial")) {
-            s->status.is_complete = false;
+        if (s->as_of_ms && store_state(&s->db, "is_partial")) {
+            s->as_of_ms = 0;
             s->was_overtaken = !writes;
+            note_progress(s);
         }
     }
     s->data_version = version;
@@ -184,7 +241,8 @@ bool store_begin(struct store *s, bool writes)
 
 void store_doubt(struct store *s)
 {
-    s->status.is_complete = false;
+    s->as_of_ms = 0;
+    store_set_state(&s->db, "is_partial", true);
 }
 
 void store_save(struct store *s)
@@ -227,13 +285,13 @@ static void begin_round(struct store *s)
     int64_t unread;
 
     s->round_ms = clock_mono_ms(s->options.clock);
+    s->listed_ms = clock_wall_ms(s->options.clock);
     s->signature = signature_of_journals(s);
     store_catalog_add_journals(s);
     store_files_list(s);
     unread = store_files_unread(s);
-    s->round_bytes = s->status.is_complete ? unread : MAX(s->round_bytes, unread);
+    s->round_bytes = MAX(s->round_bytes, unread);
     s->round_orders = s->done_orders = 0;
-    s->status.is_complete &= unread <= MOMENT_BYTES;
     s->is_in_round = true;
 }
 
@@ -251,6 +309,10 @@ static void end_round(struct store *s)
             strbuf_addf(&status->problems, "monitor: %s: %s\n", f->file->path, db_text(&rows));
     }
     status->bad_lines = db_number(&s->db, "SELECT sum(bad_lines) FROM files", );
+    s->has_damaged_file = status->problems.len > s->listed.problems.len;
+    store_set_state(&s->db, "is_partial", false);
+    s->as_of_ms = s->listed_ms;
+    s->round_bytes = 0;
     s->is_in_round = false;
 }
 
@@ -264,21 +326,10 @@ static bool work(struct store *s)
     store_changes_find(s);
     if (s->round_orders == 0)
         s->round_orders = db_number(&s->db, "SELECT count(*) FROM stale", );
-    s->status.is_complete &= s->round_orders <= MOMENT_ORDERS;
     if (!store_derive(s))
         return false;
     end_round(s);
     return true;
-}
-
-static int percent_of(const struct store *s)
-{
-    int64_t read = s->round_bytes - store_files_unread(s);
-
-    if (s->round_orders > 0)
-        return (int)MIN(READING_SHARE + (100 - READING_SHARE) * s->done_orders / s->round_orders,
-                        99);
-    return (int)MAX(READING_SHARE * read / MAX(s->round_bytes, 1), 0);
 }
 
 static void wait_for_writer(struct store *s, int64_t now_ms)
@@ -298,26 +349,17 @@ static bool is_due(const struct store *s, int64_t now_ms)
            now_ms - s->round_ms >= ROUND_EVERY_MS || signature_of_journals(s) != s->signature;
 }
 
-bool store_update(struct store *s, int64_t slice_ms)
+/* Returns true if more remains. */
+static bool run_slice(struct store *s, int64_t now_ms, int64_t slice_ms)
 {
-    int64_t now_ms = clock_mono_ms(s->options.clock);
     bool is_done;
 
-    if (s->db.error)
-        recover(s);
-    s->was_overtaken = false;
-    if (now_ms < s->retry_ms || !is_due(s, now_ms))
-        return false;
-    s->status.failure = (struct err){0};
     if (!s->db.handle && !has_any_file(s)) {
-        s->status.is_complete = true;
-        s->status.percent = 100;
+        s->as_of_ms = clock_wall_ms(s->options.clock);
         return false;
     }
-    if (!s->db.handle) {
-        s->status.is_complete = false;
+    if (!s->db.handle)
         open_db(s);
-    }
     s->status.is_waiting = !store_begin(s, true);
     if (s->status.is_waiting) {
         wait_for_writer(s, now_ms);
@@ -325,14 +367,27 @@ bool store_update(struct store *s, int64_t slice_ms)
     }
     s->busy_since_ms = 0;
     s->deadline_ms = now_ms + slice_ms;
-    story_reset(&s->story); /* store_find_failure leaves its facts there */
+    store_room_limit(s);
     is_done = work(s);
     store_save(s);
-    store_set_state(&s->db, "is_partial", !is_done && !s->status.is_complete);
-    is_done &= db_end(&s->db);
-    s->status.is_complete |= is_done;
-    s->status.percent = s->status.is_complete ? 100 : percent_of(s);
-    return !is_done;
+    if (db_end(&s->db) && is_done)
+        store_erase(s);
+    return !is_done || s->db.error;
+}
+
+bool store_update(struct store *s, int64_t slice_ms)
+{
+    int64_t now_ms = clock_mono_ms(s->options.clock);
+    bool has_more;
+
+    if (was_deleted(s))
+        close_db(s);
+    if (s->db.error)
+        recover(s);
+    s->was_overtaken = false;
+    has_more = now_ms >= s->retry_ms && is_due(s, now_ms) && run_slice(s, now_ms, slice_ms);
+    note_progress(s);
+    return has_more;
 }
 
 /* ---- the answers ---- */
@@ -342,16 +397,27 @@ struct answers *store_answers(struct store *s)
     return &s->answers;
 }
 
+static void take_unread(const struct store *s, struct answers *a)
+{
+    const char *problems = strbuf_text(&s->status.problems);
+    bool is_unopened = s->listed.unopened.kind != ERR_NONE;
+
+    problems += *problems ? strlen("monitor: ") : 0;
+    utf8_copy(a->unread, sizeof(a->unread), is_unopened ? s->listed.unopened.text : problems);
+    a->unread[strcspn(a->unread, "\n")] = '\0';
+    a->has_hole = is_unopened || s->has_damaged_file;
+}
+
 void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t midnight_ms)
 {
     int64_t began_ms = clock_mono_ms(s->options.clock);
+    int64_t age_ms = clock_wall_ms(s->options.clock) - s->as_of_ms;
     struct answers *a = &s->answers;
     int64_t took_ms;
 
-    if (began_ms - s->taken_ms < s->good_for_ms && s->was_complete == s->status.is_complete)
+    if (began_ms - s->taken_ms < s->good_for_ms && a->inbox.is_complete == s->status.is_complete)
         return;
-    s->now_ms = now_ms;
-    s->was_complete = s->status.is_complete;
+    s->now_ms = s->as_of_ms && age_ms > PRESENT_MS ? now_ms - age_ms : now_ms;
     order_summary_begin(&a->orders, s->options.final_statuses, s->options.overdue_after);
     a->orders.midnight_ms = midnight_ms;
     inbox_reset(&a->inbox);
@@ -362,7 +428,9 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
         store_take_inbox(s, scope);
         db_end(&s->db);
     }
-    a->inbox.is_complete = s->status.is_complete && !s->db.error;
+    a->as_of_ms = s->as_of_ms && !s->db.error ? s->now_ms : 0;
+    a->inbox.is_complete = a->as_of_ms && s->status.is_complete && !s->skips_history;
+    take_unread(s, a);
     utf8_copy(a->inbox.problem, sizeof(a->inbox.problem), s->status.dismissals.text);
     s->taken_ms = clock_mono_ms(s->options.clock);
     took_ms = s->taken_ms - began_ms;

@@ -347,3 +347,22 @@ bool store_derive(struct store *s)
     save_tallies(s);
     return count < BATCH;
 }
+
+void store_derive_nothing(struct store *s)
+{
+    struct db_rows rows = db_select(&s->db,
+                                    "SELECT o.n FROM stale CROSS JOIN order_rows o"
+                                    " ON o.n >= stale.n AND o.n < stale.n + ?",
+                                    DB_INT(SHOPS_MAX));
+
+    while (db_next(&rows)) {
+        int64_t order = db_int(&rows);
+
+        change_names(s, order, take_back(s, order), false);
+        db_run(&s->db, "DELETE FROM order_rows WHERE n = ?", DB_INT(order));
+        story_reset(&s->story);
+    }
+    save_tallies(s);
+    db_script(&s->db, "DELETE FROM ids WHERE n IN stale"
+                      " AND NOT EXISTS (SELECT 1 FROM packs WHERE order_n = n)");
+}

@@ -1,7 +1,22 @@
-/* Which row of the table `files` is which file. Rotation renames a file and compresses it, so a
- * file is known by its first line. A tracker only appends to a journal, but logrotate, a recovery
- * or an editor may do anything. So a file must also still have the last line that was read from
- * it. */
+/* Which row of the table `files` is which file. Names say nothing, because rotation renames and
+ * compresses the files. Each round lists them, and gives each one a fate:
+ *
+ *   unchanged   It has the inode, size and time of a row, and is not opened for reading.
+ *   continued   It has the first line of a row, and the last line that was read, in its old place.
+ *               Reading goes on from there.
+ *   new         It gets a row, and is read from its start.
+ *   gone        A row has no file any more. All that came from the file leaves the store.
+ *
+ * For example, this is a night with logrotate:
+ *
+ *   row   before             after
+ *    1    trace.events.2.gz                      gone
+ *    2    trace.events.1     trace.events.2.gz   continued; unpacked once, to note its points
+ *    3    trace.events       trace.events.1      continued, or unchanged
+ *    4                       trace.events        new
+ *
+ * A tracker only appends, but a recovery or an editor may do anything. Such a file fits no row, so it
+ * is both gone and new. A file that cannot be opened is gone, too, and the answers name it. */
 
 #include "monitor/store/store_internal.h"
 
@@ -99,6 +114,7 @@ static void drop_rows(struct store *s, int64_t file)
         "DELETE FROM by_value WHERE line >= ? AND line < ?",
         "DELETE FROM headings WHERE line >= ? AND line < ?",
         "DELETE FROM points WHERE line >= ? AND line < ?",
+        "DELETE FROM digests WHERE line >= ? AND line < ?",
     };
 
     for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++)
@@ -119,6 +135,7 @@ void store_files_drop(struct store *s, struct store_file *f)
     } else {
         drop_rows(s, f->number);
     }
+    store_set_state(&s->db, "dropped_file", (uint64_t)f->number);
     store_catalog_load(s);
 }
 
@@ -167,19 +184,23 @@ static void list_files(struct store *s, struct listing *out)
 
         while (strcmp(s->journals.items[j].path, file->journal) != 0)
             j++;
+        if (s->skips_history && !journal_file_is_current(file))
+            continue;
         if (file->st.st_size > 0 && journal_file_is_since(file, s->options.since_ms))
             add_listed(out, store_catalog_journal(s, j), file);
     }
 }
 
-/* A compressed file is checked while it is read. */
+/* A file that was compressed since is checked while it is read. Nobody appends to a compressed file, so one that has changed was edited. */
 static bool continues(const struct store_file *row, const struct store_file *now)
 {
     LOCAL_STRBUF bytes = {0};
 
     if (row->journal != now->journal || row->head != now->head || row->shape == now->shape)
         return false;
-    if (now->is_packed || row->mark_len <= 0)
+    if (now->is_packed)
+        return !row->is_packed;
+    if (row->mark_len <= 0)
         return true;
     disk_read_range(now->file->fd, row->mark_at - row->mark_len, row->mark_at, &bytes);
     return stable_hash(0, strbuf_text(&bytes), bytes.len) == row->mark &&
@@ -278,27 +299,54 @@ static int oldest_first(const void *left, const void *right)
                : strverscmp(b->file->path, a->file->path);
 }
 
-void store_files_list(struct store *s)
+static uint64_t hash_of_names(const struct journal_files *files)
 {
-    struct listing listing = {0};
-    struct store_file *gone;
+    uint64_t sum = 1;
+
+    for (const struct journal_file *f = files->items; f && f < files->items + files->count; f++)
+        sum += stable_hash(f->st.st_ino, f->path, strlen(f->path));
+    return sum;
+}
+
+/* A listing in the middle of a rotation may miss a file. So a file is gone only if two listings in a
+ * row agree. */
+static void drop_gone(struct store *s, struct listing *listing)
+{
+    uint64_t before = 0;
 
     store_files_release(s);
-    /* A listing in the middle of a rotation may miss a file. So a file is gone only if a second
-     * listing lacks it, too. */
-    for (int i = 0; !s->db.error; i++) {
-        list_files(s, &listing);
+    while (!s->db.error) {
+        struct store_file *gone;
+
+        list_files(s, listing);
         load_rows(s);
-        find_rows(s, &listing);
+        find_rows(s, listing);
         gone = find_gone(s);
         if (!gone)
             break;
-        if (i > 0)
+        if (hash_of_names(&s->listed) == before)
             store_files_drop(s, gone);
+        before = hash_of_names(&s->listed);
     }
+}
+
+void store_files_drop_gone(struct store *s)
+{
+    struct listing listing = {0};
+
+    drop_gone(s, &listing);
+    free(listing.items);
+}
+
+void store_files_list(struct store *s)
+{
+    struct listing listing = {0};
+
+    drop_gone(s, &listing);
     ARRAY_EACH (l, &listing)
         take_file(s, l);
     array_sort(&s->files, oldest_first);
+    store_digests_drop_rotated(s);
     free(listing.items);
 }
 
@@ -307,7 +355,8 @@ int64_t store_files_unread(const struct store *s)
     int64_t bytes = 0;
 
     ARRAY_EACH (f, &s->files) {
-        if (!f->file || f->is_read)
+        /* A file that was compressed after it was read has nothing new. */
+        if (!f->file || f->is_read || (f->is_packed && s->as_of_ms))
             continue;
         bytes += f->file->st.st_size;
         if (s->text && s->text_file == f->number)

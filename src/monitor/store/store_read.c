@@ -41,6 +41,14 @@ static struct line_file *open_at(struct store *s, const struct store_file *f, in
 
 /* ---- new lines ---- */
 
+/* What the lines of one block add to their file. */
+struct block {
+    int64_t first_ms, bad_lines;
+    bool had_others;
+    bool has_digest;
+    struct digest digest;
+};
+
 static void set_mark(struct store_file *f, const char *text, size_t len, int64_t offset)
 {
     f->mark_len = (int64_t)MIN(len, MARK_BYTES);
@@ -60,36 +68,50 @@ static bool is_as_before(const struct store_file *f, const char *text, size_t le
     return now.mark_at == f->mark_at && now.mark == f->mark;
 }
 
-/* Returns false if the line cannot be parsed. */
-static bool take_line(struct store *s, struct store_file *f, const char *text, size_t len,
-                      int64_t offset, struct file_sums *sums)
+static void store_line(struct store *s, struct store_file *f, const struct fact_line *line,
+                       int64_t offset, struct block *block)
 {
-    struct journal_line line;
+    const struct journal_line *parsed = &line->parsed;
 
-    for (; len > 0 && *text == '\0';
-         len--, offset++) /* a hole: truncated while the tracker wrote */
-        text++;
-    if (len == 0)
-        return true;
-    if (journal_line_parse(&line, text, len) < 0)
-        return false;
-    f->is_trace |= line.trace != TRACE_NONE;
+    f->is_trace |= parsed->trace != TRACE_NONE;
     /* A line about a group holds until the next one, however old it is. */
-    if (line.kind != JOURNAL_STATE && line.timestamp_ms < s->options.since_ms)
-        return true;
-    sums->first_ms = MIN(sums->first_ms, MAX(line.timestamp_ms, s->options.since_ms));
-    sums->had_others |= line.elsewhere > 0;
-    if (line.kind == JOURNAL_STATE)
-        store_chapter_add_state(s, f, offset, &(struct fact_line){text, len, line});
-    if (line.kind == JOURNAL_MESSAGE)
-        store_lines_add(s, f, offset, &line);
+    if (parsed->kind != JOURNAL_STATE && parsed->timestamp_ms < s->options.since_ms)
+        return;
+    block->first_ms = MIN(block->first_ms, MAX(parsed->timestamp_ms, s->options.since_ms));
+    block->had_others |= parsed->elsewhere > 0;
+    if (parsed->kind == JOURNAL_STATE)
+        store_chapter_add_state(s, f, offset, line);
+    if (parsed->kind == JOURNAL_MESSAGE)
+        store_lines_add(s, f, offset, parsed);
     arena_reset(&s->story.arena);
-    return true;
+}
+
+/* Parses the line at `text_offset` once, for the store and for health. `is_whole`: a newline follows
+ * it. Returns false if it cannot be parsed. */
+static bool take_line(struct store *s, struct store_file *f, const char *text, size_t len,
+                      bool is_whole, struct block *block)
+{
+    struct tail_line raw = {.text = text, .len = len, .offset = s->text_offset};
+    const struct journal_line *parsed;
+    struct fact_line line;
+
+    if (!tail_line_skip_hole(&raw))
+        return true;
+    line.text = raw.text;
+    line.len = raw.len;
+    parsed = journal_line_parse(&line.parsed, raw.text, raw.len) == 0 ? &line.parsed : NULL;
+    if (parsed)
+        store_line(s, f, &line, raw.offset, block);
+    if (block->has_digest && (parsed || is_whole))
+        digest_add(&block->digest, raw.offset, raw.len, parsed);
+    if (s->trackers && is_whole && !f->is_packed)
+        trackers_offer(s->trackers, &f->file->st, &raw, parsed);
+    return parsed != NULL;
 }
 
 /* Takes the whole lines of the block. Returns false if the file is not the one that its row
  * says. */
-static bool take_lines(struct store *s, struct store_file *f, struct file_sums *sums)
+static bool take_lines(struct store *s, struct store_file *f, struct block *block)
 {
     const char *text;
     const char *last = NULL;
@@ -103,7 +125,7 @@ static bool take_lines(struct store *s, struct store_file *f, struct file_sums *
                 return false;
             continue;
         }
-        sums->bad_lines += !take_line(s, f, text, len, s->text_offset, sums);
+        block->bad_lines += !take_line(s, f, text, len, true, block);
         if (len > 0) {
             last = text;
             last_len = len;
@@ -118,13 +140,13 @@ static bool take_lines(struct store *s, struct store_file *f, struct file_sums *
 
 /* An editor may save a file without its last newline. A line that a tracker is still writing cannot
  * be parsed, and is read again later. */
-static void take_rest(struct store *s, struct store_file *f, struct file_sums *sums)
+static void take_rest(struct store *s, struct store_file *f, struct block *block)
 {
     const struct line_reader *r = &s->text->text;
     size_t len = r->text.len - r->taken;
 
     if (len == 0 || s->text_offset < f->read_to ||
-        !take_line(s, f, r->text.data + r->taken, len, s->text_offset, sums))
+        !take_line(s, f, r->text.data + r->taken, len, false, block))
         return;
     set_mark(f, r->text.data + r->taken, len, s->text_offset);
     f->read_to = f->mark_at;
@@ -141,10 +163,9 @@ static void note_point(struct store *s, const struct store_file *f)
     strbuf_release(&point.window);
 }
 
-/* Reads one block. Returns false if the file is not the one that its row says. */
-static bool read_block(struct store *s, struct store_file *f)
+/* Returns false if the file is not the one that its row says. */
+static bool take_block(struct store *s, struct store_file *f, struct block *block)
 {
-    struct file_sums sums = {.first_ms = INT64_MAX};
     struct err e = {0};
     int64_t left;
     int rc;
@@ -153,27 +174,55 @@ static bool read_block(struct store *s, struct store_file *f)
         s->text = open_at(s, f, f->read_to, &s->text_offset);
         s->text_file = f->number;
     }
-    store_chapter_open(s, f);
     left = f->file->st.st_size - line_file_position(s->text);
     if (f->is_packed)
         rc = line_file_read_to_point(s->text, BLOCK_BYTES, &e);
     else
         rc = left > 0 ? line_file_read(s->text, (size_t)MIN(left, (int64_t)BLOCK_BYTES), &e) : 0;
-    if (!take_lines(s, f, &sums) || (rc <= 0 && s->text->end < f->read_to))
+    if (!take_lines(s, f, block) || (rc <= 0 && s->text->end < f->read_to))
         return false;
     if (rc > 0 && f->is_packed)
         note_point(s, f);
     if (rc == 0)
-        take_rest(s, f, &sums);
+        take_rest(s, f, block);
     f->is_read = rc <= 0;
     store_files_save(s, f);
     db_run(
         &s->db,
         "UPDATE files SET oldest_ms = min(?1, ifnull(oldest_ms, ?1)), bad_lines = bad_lines + ?2,"
         " had_others = had_others OR ?3, problem = ?4 WHERE n = ?5",
-        DB_INT(sums.first_ms), DB_INT(sums.bad_lines), DB_INT(sums.had_others),
+        DB_INT(block->first_ms), DB_INT(block->bad_lines), DB_INT(block->had_others),
         DB_TEXT(rc < 0 ? e.text : NULL), DB_INT(f->number));
     return true;
+}
+
+/* Goes to where health begins in a large journal. A trace's first line has the rules of its topics,
+ * so that line is taken. */
+static void skip_history(struct store *s, struct store_file *f)
+{
+    const struct fact_line *first = store_read_line(s, LINE_NUMBER(f->number, 0), &s->story.arena);
+
+    f->read_to = follow_find_recent(f->file->fd, s->listed_ms);
+    if (f->read_to > 0 && first && first->parsed.trace == TRACE_TOPICS)
+        store_chapter_add_state(s, f, 0, first);
+}
+
+/* Reads one block, and returns what take_block does. */
+static bool read_block(struct store *s, struct store_file *f)
+{
+    struct block block = {.first_ms = INT64_MAX};
+    int64_t from = f->read_to;
+    bool is_same_file;
+
+    store_chapter_open(s, f);
+    if (s->skips_history && from == 0 && !s->text && !f->is_packed)
+        skip_history(s, f);
+    block.has_digest = store_digests_want(s, f);
+    is_same_file = take_block(s, f, &block);
+    if (block.has_digest)
+        store_digests_add(s, f, from, &block.digest);
+    digest_release(&block.digest);
+    return is_same_file;
 }
 
 bool store_read(struct store *s)

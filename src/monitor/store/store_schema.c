@@ -14,13 +14,14 @@ static const char facts[] =
     "CREATE TABLE state (name TEXT PRIMARY KEY, value INT) WITHOUT ROWID;"
     "CREATE TABLE journals (n INTEGER PRIMARY KEY, path TEXT UNIQUE, service TEXT);"
 
-    /* See struct store_file and struct file_sums. A number is never used twice. */
+    /* See struct store_file. A number is never used twice. */
     "CREATE TABLE files (n INTEGER PRIMARY KEY AUTOINCREMENT, journal INT, first_ms INT, head INT,"
     " stamp INT, shape INT, is_packed INT, is_read INT, is_trace INT, read_to INT,"
     " mark_at INT, mark_len INT, mark INT, oldest_ms INT, bad_lines INT DEFAULT 0,"
     " had_others INT DEFAULT 0, problem TEXT);"
     /* Where reading can begin in a compressed file: see struct line_point. */
     "CREATE TABLE points (line INTEGER PRIMARY KEY, bit INT, begun INT, window BLOB);"
+    "CREATE TABLE digests (line INTEGER PRIMARY KEY, read_to INT, packed BLOB);"
 
     /* The catalog. */
     "CREATE TABLE topics (n INTEGER PRIMARY KEY, name TEXT, facts BLOB);"

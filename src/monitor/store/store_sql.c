@@ -94,6 +94,7 @@ static void take_rows(struct db_rows *rows, struct sql_result *out)
 
 int store_sql(struct store *s, const char *query, struct sql_result *out, struct err *e)
 {
+    LOCAL_STRBUF quoted_texts = {0};
     struct db_rows rows;
 
     if (!store_begin(s, false))
@@ -106,7 +107,8 @@ int store_sql(struct store *s, const char *query, struct sql_result *out, struct
         db_end(&s->db);
         return err_set(e, ERR_RUNTIME, "--sql: %s", s->db.why);
     }
-    rows = db_select_foreign(&s->db, query);
+    rows = db_select_foreign(&s->db, query, &quoted_texts);
+    out->quoted_texts = arena_strdup(&out->arena, quoted_texts.data);
     take_rows(&rows, out);
     db_free(&rows);
     if (s->db.error)

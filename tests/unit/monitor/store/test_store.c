@@ -74,6 +74,15 @@ static void append(const char *path, const char *text)
     fclose(f);
 }
 
+/* Overwrites a file so that only a store which reads it again can notice. */
+static void blank_out(const char *path)
+{
+    LOCAL_STRBUF command = {0};
+
+    strbuf_addf(&command, "f=%s; cp -p $f was && tr -c '\\n' x <was >$f && touch -r was $f", path);
+    shell(command.data);
+}
+
 #define LINE_START \
     "{\"timestamp\":\"2026-11-22T18:00:00.000Z\",\"event_type\":\"message.received\","
 #define LINE_END(id) \
@@ -330,17 +339,52 @@ TEST(a_damaged_compressed_file_is_reported_until_it_is_whole)
     assert_int_equal(store_status(store)->problems.len, 0);
 }
 
-TEST(what_a_deleted_file_said_leaves_the_cache)
+TEST(what_a_deleted_file_said_leaves_the_cache_while_the_store_is_open)
+{
+    take(store);
+    restart();
+    shell("cat cache/*/* | wc -c >before && rm j/tracker.events.2.gz");
+    take(store);
+    shell("! grep -rqa SO-0- cache && test $(cat " STORES " | wc -c) -lt $(cat before)");
+    shell("rm -r j");
+    take(store);
+    shell("! grep -rqa SO- cache");
+}
+
+TEST(the_answers_stay_true_while_the_oldest_file_leaves_the_store)
 {
     take(store);
     shell("rm j/tracker.events.2.gz");
+    store_look_again(store);
+    assert_true(store_update(store, 0));
+    fake_clock_advance(&time_of_test, MINUTES(1));
+    store_take(store, STORE_ALL_REFUSALS, NOW_MS + MINUTES(1), 0);
+    assert_int_equal(store_answers(store)->as_of_ms, NOW_MS);
+}
+
+TEST(a_spelling_leaves_with_the_last_file_that_has_it)
+{
+    shell("sed -i s/paid/PAID/ j/tracker.events j/tracker.events.1");
     take(store);
-    restart();
-    shell("! grep -rqa SO-0- cache");
-    shell("rm -r j");
+    shell("rm j/tracker.events.2.gz");
+    expect_orders(2 * ORDERS);
+    assert_has(answer.data, "\"status\":\"PAID\"");
+}
+
+TEST(a_file_that_cannot_be_opened_is_named_and_keeps_no_other_file_out)
+{
+    shell("cd j && for n in 3 4 5 6 7 8; do ln -s unmounted/file tracker.events.$n; done");
+    expect_orders(3 * ORDERS);
+    assert_has(store_answers(store)->unread, "j/tracker.events.");
+    assert_true(store_answers(store)->has_hole);
+}
+
+TEST(an_edit_of_a_compressed_file_is_noticed_also_if_all_lines_keep_their_places)
+{
     take(store);
-    restart();
-    shell("! grep -rqa SO- cache");
+    shell("cd j && zcat tracker.events.2.gz | sed s/SO-0-100/XX-0-100/ | gzip -1 >new && "
+          "mv new tracker.events.2.gz");
+    assert_false(has_order("SO-0-100"));
 }
 
 TEST(without_a_journal_the_cache_stays_empty)
@@ -388,6 +432,7 @@ TEST(without_room_for_any_store_it_says_so_and_tries_again_later)
     update(store);
     setrlimit(RLIMIT_FSIZE, &before);
     assert_has(store_status(store)->failure.text, "make room");
+    shell("test -z \"$(find cache -name '*.db' -o -name '*-wal')\"");
     assert_false(take(store)->inbox.is_complete);
     fake_clock_advance(&time_of_test, MINUTES(5));
     expect_orders(3 * ORDERS);
@@ -421,17 +466,58 @@ TEST(a_question_notices_that_another_monitor_has_begun_to_build_the_store_again)
     store_free(other);
 }
 
-TEST(a_store_with_old_settings_is_removed_after_an_hour)
+static void ask_once_with(const char *final_statuses)
 {
-    struct store *other = new_store("cache", "paid");
+    struct store *other = new_store("cache", final_statuses);
 
     take(other);
     store_free(other);
+}
+
+TEST(the_latest_three_stores_stay_for_a_week)
+{
+    ask_once_with("a");
+    ask_once_with("b");
+    ask_once_with("c");
+    shell("touch -d '6 days ago' cache/*/*-lock");
     take(store);
-    shell("touch -d '2 hours ago' cache/*/*-lock");
+    shell("test $(ls " STORES " | wc -l) = 3");
+    shell("touch -d '8 days ago' cache/*/*-lock");
     restart();
     take(store);
     shell("test $(ls " STORES " | wc -l) = 1");
+}
+
+TEST(other_final_statuses_decide_the_orders_again_without_reading_the_journals)
+{
+    struct store *other = new_store("cache", "paid");
+
+    take(store);
+    blank_out("j/tracker.events.1");
+    assert_int_equal(take(other)->orders.done, 3 * ORDERS - 3);
+    store_free(other);
+}
+
+TEST(a_store_that_nobody_uses_loses_the_data_of_a_deleted_file_and_keeps_the_rest)
+{
+    struct store *other = new_store("cache", "paid");
+
+    ask_once_with("paid");
+    take(store);
+    shell("rm j/tracker.events.2.gz");
+    take(store);
+    shell("test $(ls " STORES " | wc -l) = 2 && ! grep -rqa SO-0- cache");
+    assert_int_equal(take(other)->orders.done, 2 * ORDERS - 2);
+    store_free(other);
+}
+
+TEST(a_running_monitor_builds_a_deleted_store_again)
+{
+    take(store);
+    blank_out("j/tracker.events.1");
+    shell("rm " STORES);
+    expect_orders(2 * ORDERS);
+    shell("test -s " STORES " && ! grep -rqa SO-1- cache");
 }
 
 TEST(monitors_with_different_settings_do_not_undo_the_work_of_each_other)
