@@ -7,8 +7,8 @@
  *     No delivery zone for city 'Lyon'            No delivery zone for city '#'
  *     cannot ship Address[city=Bonn, zip=null]    cannot ship Address[#]
  *
- * A quoted text stays if it seems to name the fault: a sentence, a name in a program, or what follows
- * a word such as "field". This is a guess, so it only decides which causes are shown together.
- * Nothing stores a shape, and no command selects by it. Pure. */
+ * A quoted text stays if it seems to name the fault: a sentence, a name in a program, or what
+ * follows a word such as "field". This is a guess, so it only decides which causes are shown
+ * together. Nothing stores a shape, and no command selects by it. Pure. */
 
 void cause_shape(char out[CAUSE_SIZE], const char *cause);

@@ -54,7 +54,8 @@ static bool names_fault(const char *from, const char *to)
     return false;
 }
 
-/* The next two functions append what begins at `at`, and return its end; NULL if it is not there. */
+/* The next two functions append what begins at `at`, and return its end; NULL if it is not
+ * there. */
 
 static const char *add_quoted(const char *cause, const char *at, struct strbuf *out)
 {

@@ -80,7 +80,8 @@ bool refusal_is_selected(const struct refusal *r, const struct selection *s);
 /* Returns the refusal as a selection sees it. The place of its dead letter is in `letter`. */
 struct selectable refusal_selectable(const struct refusal *r, char letter[DISMISSAL_PLACE_SIZE]);
 
-/* Returns what --refusal takes: the place of its dead letter, which is in `out`, or without one that of its record. */
+/* Returns what --refusal takes: the place of its dead letter, which is in `out`, or without one
+ * that of its record. */
 const char *refusal_position(const struct refusal *r, char out[DISMISSAL_PLACE_SIZE]);
 
 /* What it has in common with the refusals that people see in the same entry. */
@@ -92,7 +93,8 @@ static inline const char *refusal_entry(const struct refusal *r)
 /* Returns the dismissal that covers the latest failure, or NULL. */
 const struct action *refusal_find_dismissal(const struct refusal *r, const struct actions *all);
 
-/* Returns the action that has sent the record again since the latest failure, or NULL. That may have been for the refusal of another service. */
+/* Returns the action that has sent the record again since the latest failure, or NULL. That may
+ * have been for the refusal of another service. */
 const struct action *refusal_find_send(const struct refusal *r, const struct actions *all);
 
 /* Writes a name for the latest failure and returns `out`. A record that fails again gets another

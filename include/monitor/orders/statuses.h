@@ -10,7 +10,8 @@
  * spellings are one step. In a trace, two services may each answer ACCEPT on a topic of their own,
  * and these are two steps; only a final status is the same step on every topic. Pure. */
 
-/* The status of an order that a person has closed. It has no topic, and the ending ENDING_CLOSED. */
+/* The status of an order that a person has closed. It has no topic, and the ending
+ * ENDING_CLOSED. */
 #define STATUS_CLOSED "closed by hand"
 
 enum status_kind {

@@ -22,7 +22,8 @@ void refused_list_causes(const struct inbox *s, const struct service_summary *se
                          bool is_known, int (*offset_at)(int64_t ms), bool as_json,
                          struct strbuf *out);
 
-/* Writes the members of one cause, without its commands, into an object that the caller has begun. */
+/* Writes the members of one cause, without its commands, into an object that the caller has
+ * begun. */
 void refused_list_put_cause(struct json_writer *w, const struct inbox_cause *c);
 
 /* Writes the place and the time of a dead letter or a copy as an object; null without a place. */

@@ -28,8 +28,8 @@ struct plan {
 
 void plan_release(struct plan *p);
 
-/* Plans to send or dismiss the open refusals of a list. If `ticked` is not NULL, it is a set of keys
- * that narrows the list. The caller has set `kind` and `skips_outdated`. */
+/* Plans to send or dismiss the open refusals of a list. If `ticked` is not NULL, it is a set of
+ * keys that narrows the list. The caller has set `kind` and `skips_outdated`. */
 int plan_refusals(struct plan *p, struct store *store, const struct list_query *query,
                   const struct hash_table *ticked, int64_t now_ms, struct json_writer *w,
                   struct err *e);

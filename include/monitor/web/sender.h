@@ -30,8 +30,8 @@ struct sender {
 };
 
 /* Fills a zeroed struct, and checks that the producer runs and accepts its settings. These are
- * monitor.producer_settings, or else the monitor's own, whose options are `own_settings`. Returns 0,
- * or -1 with `e`. Close it in any case; that stops a running redrive and waits for it. */
+ * monitor.producer_settings, or else the monitor's own, whose options are `own_settings`. Returns
+ * 0, or -1 with `e`. Close it in any case; that stops a running redrive and waits for it. */
 int sender_open(struct sender *s, const struct config *cfg, const struct arg_list *own_settings,
                 const char *journal, struct err *e);
 void sender_close(struct sender *s);

@@ -179,7 +179,8 @@ static bool find_open_refusals(const struct figures *f, struct note *note)
 
 static bool find_unread_dismissals(const struct figures *f, struct note *note)
 {
-    return *f->inbox->problem && say(note, "Dismissals are missing: %s", f->inbox->problem);
+    return *f->inbox->problem &&
+           say(note, "Dismissals or other actions are missing: %s", f->inbox->problem);
 }
 
 static bool find_no_store(const struct figures *f, struct note *note)

@@ -414,8 +414,9 @@ static void take_retry(const struct story *s, struct refusal_draft *d, size_t at
     r->processed_ms = copy->record_ms;
 }
 
-/* The file of actions knows of a send before the journal does. An edit may give an unreadable record
- * its id, so that the new record is in another story; if it fails, it has a refusal there. */
+/* The file of actions knows of a send before the journal does. An edit may give an unreadable
+ * record its id, so that the new record is in another story; if it fails, it has a refusal
+ * there. */
 static void take_send(const struct story *s, struct refusal_draft *d)
 {
     struct refusal *r = &d->refusal;

@@ -10,7 +10,7 @@
  *   - A tombstone deletes its part; without a part, it deletes the order.
  *   - Total, customer and number come from the first topic that gives them. A total of 0 gives way
  *     to the first other one.
- *   - An order that a person has closed has the status STATUS_CLOSED. That is no step on its way. */
+ *   - An order that a person has closed has the status STATUS_CLOSED, which is no step. */
 
 #include "monitor/orders/story_steps.h"
 

@@ -431,7 +431,8 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
     a->as_of_ms = s->as_of_ms && !s->db.error ? s->now_ms : 0;
     a->inbox.is_complete = a->as_of_ms && s->status.is_complete && !s->skips_history;
     take_unread(s, a);
-    utf8_copy(a->inbox.problem, sizeof(a->inbox.problem), s->status.dismissals.text);
+    utf8_copy(a->inbox.problem, sizeof(a->inbox.problem),
+              *s->status.dismissals.text ? s->status.dismissals.text : s->status.actions.text);
     s->taken_ms = clock_mono_ms(s->options.clock);
     took_ms = s->taken_ms - began_ms;
     s->good_for_ms = took_ms > QUICK_TAKE_MS ? took_ms * TAKE_SHARE : 0;

@@ -45,6 +45,7 @@ static int choose(struct store *store, struct list_query query, const struct has
 
     query.of_refusals = query.only_open = true;
     query.needs_sums = false;
+    query.sort = SORT_ID;
     query.skip = 0;
     query.max_rows = keys ? SIZE_MAX : PLAN_REFUSALS_MAX + 1;
     a->list(a->self, &query, &out->list);

@@ -164,10 +164,14 @@ static const char *option(struct sender *s, const char *name, const char *value)
 static int start_redrive(struct sender *s, const struct sender_task *task,
                          const struct strbuf *list, struct err *e)
 {
+    /* A watcher may have had its dead letter topic as a variable. */
+    const struct refusal *r = task->refusals[0];
+    const char *watched = r->is_foreign && !r->refused_by ? r->dead_letter.topic : NULL;
     const char *const options[] = {
         "--redrive",
         "--refusals=/dev/stdin",
         option(s, "--events", s->journal),
+        option(s, "--set=dlq.topic", watched),
         option(s, "--note", task->request->note),
         option(s, "--by", task->request->by),
         task->request->is_name_typed ? "--by-typed" : NULL,
