@@ -13,7 +13,7 @@
 #include "base/stable_hash.h"
 #include "base/stop.h"
 #include "base/utf8.h"
-#include "produce/correction.h"
+#include "produce/value_edit.h"
 
 #define CHOICES_MAX     8
 #define ERROR_BYTES     50
@@ -137,11 +137,11 @@ static int check_count(const struct edit *edit, struct err *e)
 int edit_run(struct edit *edit, const struct redrive_record_policy *policy, struct err *e)
 {
     const struct order_format format = redrive_format_of(policy, edit->original.topic);
-    const struct correction c = {.format = &format, .original = &edit->original};
+    const struct value_edit c = {.format = &format, .original = &edit->original};
     LOCAL_STRBUF text = {0};
     int rc;
 
-    if (check_count(edit, e) < 0 || correction_begin(&c, &text, e) < 0 ||
+    if (check_count(edit, e) < 0 || value_edit_begin(&c, &text, e) < 0 ||
         write_file(edit, &text, e) < 0)
         return -1;
     if (!getenv("EDITOR") && !getenv("VISUAL") && !isatty(STDIN_FILENO))
@@ -151,14 +151,14 @@ int edit_run(struct edit *edit, const struct redrive_record_policy *policy, stru
     strbuf_reset(&text);
     if (strbuf_add_file(&text, edit->path.data, VALUE_MAX_BYTES, "a record", e) < 0)
         return err_wrap(e, "%s", edit->path.data);
-    if (correction_take(&c, &text, &edit->value, rc < 0 ? NULL : e) < 0) {
+    if (value_edit_take(&c, &text, &edit->value, rc < 0 ? NULL : e) < 0) {
         remove_file(edit);
         return -1;
     }
-    if (rc < 0 || correction_check(&c, &edit->value, e) < 0)
+    if (rc < 0 || value_edit_check(&c, &edit->value, e) < 0)
         return -1;
     strbuf_reset(&text);
-    correction_write_difference(&c, &edit->value, &text);
+    value_edit_write_difference(&c, &edit->value, &text);
     fputs(text.data, stdout);
     fflush(stdout);
     return 0;

@@ -603,3 +603,30 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
   [[ $output == *"nothing was sent"*"group $KAFKA_CONSUMER_GROUP-redrive within 10000 ms: a consumer is a member"* ]]
   [ "$(count "$KAFKA_TOPIC")" -eq 3 ]
 }
+
+@test "an edited order is a new record for the handler, and closes its refusal" {
+  topics 1
+  export PATH=$ROOT/bin:$PATH ORDER_FORMAT=json ORDER_ID_PATH=id PROCESSOR_KIND=command
+  export PROCESSOR_COMMAND="jq -c --unbuffered '{id, result: .order.result, receipt: .id}'"
+  printf '{"id":"A","result":"reject"}' | kcat_record "$KAFKA_TOPIC" -k a -H tenant=7
+  printf '{"id":"B","result":reject}' | kcat_record "$KAFKA_TOPIC"
+  tracker --drain --quiet
+  [ "$(monitor --refused --reason PROCESS --json | jq -r .id)" = A ]
+  EDITOR='sed -i s/reject/ok/' redrive 0 '*sent 1, acknowledged 1, *' --edit --order A
+  EDITOR='sed -i s/reject/\"ok\"/' redrive 0 '*sent 1, acknowledged 1, *' --edit --order "$KAFKA_TOPIC/0 @1"
+  [ "$(dump "$KAFKA_TOPIC" '%k %h %s' -o 2 -c 1)" = 'a tenant=7 {"id":"A","result":"ok"}' ]
+  tracker --drain --quiet
+  jq -r .processor.receipt tracker.events | grep "^$KAFKA_TOPIC/0/2/"
+  [ "$(monitor --refused --json | jq .open | paste -sd ' ')" = 'false false' ]
+  redrive 0 'sent 0, *' --events elsewhere.events
+}
+
+@test "a file that does not begin with an order sends nothing" {
+  topics 1
+  for first in '// export of March' '{"count":1}'; do
+    printf '%s\n' "$first" '{"id":"A"}' >orders
+    ORDER_FORMAT=json ORDER_ID_PATH=id run -1 "$producer" --input orders
+    [[ $output == *'orders: line 1: '*'nothing was sent' ]]
+  done
+  [ "$(count "$KAFKA_TOPIC")" -eq 0 ]
+}

@@ -1320,3 +1320,148 @@ TEST(over_any_runs_by_cause_each_record_is_acknowledged_once)
         empty_topic(f);
     }
 }
+
+TEST(several_causes_leave_the_others_open_without_a_file_of_actions)
+{
+    struct fixture *f = *state;
+
+    add_interleaved(f, 12000, 4);
+    f->policy.selection.values[SELECT_CAUSE] =
+        (struct selection_values){(const char *[]){"postcode", "SOFA"}, 2};
+    assert_int_equal(run(f), 6000);
+    assert_int_equal(run(f), 0);
+    assert_int_equal(run_for_cause(f, NULL), 6000);
+    assert_int_equal(check_sent(f), 12000);
+}
+
+TEST(a_dead_letter_without_a_time_is_held_back_from_a_selection_by_time)
+{
+    struct fixture *f = *state;
+
+    add(f, 0, &process);
+    f->policy.selection.before_ms = 5;
+    assert_int_equal(run(f), 0);
+    assert_int_equal(f->redrive.timeless, 1);
+    f->policy.selection.before_ms = 0;
+    assert_int_equal(run(f), 1);
+}
+
+/* ---- with a file of actions ---- */
+
+struct ledger {
+    struct actions actions; /* as they were at the start of the run */
+    struct redrive_sends sends;
+    struct strbuf lines;
+    size_t room; /* for so many sends */
+    char places[REDRIVE_WINDOW][32];
+};
+
+static void on_taken(void *self, const struct redrive_record *record, uint64_t tag)
+{
+    strcpy(((struct ledger *)self)->places[tag % REDRIVE_WINDOW], record->traits.place);
+}
+
+static void on_reported(void *self, const struct sink_report *report)
+{
+    struct ledger *l = self;
+    const struct action a = {.kind = ACTION_SENT,
+                             .at_ms = 1 + (int64_t)l->sends.count,
+                             .dead_letter = l->places[report->tag % REDRIVE_WINDOW]};
+
+    if (report->status != SINK_OK || l->sends.count == l->room)
+        return;
+    action_write(&a, &l->lines);
+    *array_add(&l->sends) = a.at_ms;
+}
+
+static bool save(void *self)
+{
+    const struct ledger *l = self;
+
+    return l->sends.count < l->room;
+}
+
+/* With NULL, the next run is on a machine without the file. */
+static void use_ledger(struct fixture *f, struct ledger *l)
+{
+    f->policy.witness = (struct redrive_witness){0};
+    f->policy.record.journal = (struct redrive_journal){0};
+    if (!l)
+        return;
+    actions_add(&l->actions, FILE_OF_ACTIONS, strbuf_text(&l->lines), l->lines.len);
+    strbuf_reset(&l->lines);
+    f->policy.witness = (struct redrive_witness){l, NULL, on_taken, on_reported, save};
+    f->policy.record.journal = (struct redrive_journal){.actions = &l->actions, .sends = &l->sends};
+}
+
+static void ledger_release(struct ledger *l)
+{
+    actions_release(&l->actions);
+    strbuf_release(&l->lines);
+    free(l->sends.items);
+}
+
+static void add_scattered(struct fixture *f, int count, struct rng *rng)
+{
+    static const char *const keys[] = {"A", "B", "C"};
+
+    for (int i = 0; i < count; i++) {
+        struct letter letter = process;
+
+        letter.key = keys[rng_range(rng, 0, 2)];
+        letter.error = errors[rng_range(rng, 0, 3)];
+        add(f, 0, &letter);
+    }
+}
+
+TEST(over_any_runs_with_and_without_the_actions_each_record_is_acknowledged_once)
+{
+    struct fixture *f = *state;
+
+    for (uint64_t seed = 1; seed <= 3; seed++) {
+        struct ledger l = {.room = SIZE_MAX};
+        struct storm s = {0};
+
+        rng_seed(&s.rng, seed);
+        add_scattered(f, 7000, &s.rng);
+        use_ledger(f, &l);
+        select_by(f, SELECT_ORDER, "B");
+        run(f);
+        assert_int_equal(f->redrive.full.count, 0);
+        assert_non_null(strstr(f->partitions[0].text, "unsent:"));
+        f->fake_sink.decide = in_a_storm;
+        f->fake_sink.decide_ctx = &s;
+        for (int i = 0; i < 6; i++) {
+            use_ledger(f, rng_range(&s.rng, 0, 2) ? &l : NULL);
+            select_by(f, SELECT_CAUSE, errors[rng_range(&s.rng, 0, 3)]);
+            any_run(f, &s);
+        }
+        f->policy = (struct redrive_policy){.record = f->policy.record};
+        f->policy.record.max_replays = 9;
+        f->missing = NULL;
+        f->fake_sink.decide = NULL;
+        use_ledger(f, &l);
+        run(f);
+        assert_int_equal(check_sent(f), count_all(f));
+        fake_sink_release(&f->fake_sink);
+        empty_topic(f);
+        ledger_release(&l);
+    }
+}
+
+TEST(a_disk_that_fills_stops_only_a_run_that_must_record_its_sends)
+{
+    struct fixture *f = *state;
+    struct ledger l = {.room = 100};
+
+    add_interleaved(f, 3000, 1);
+    use_ledger(f, &l);
+    f->policy.must_save = true;
+    assert_in_range(run(f), 100, 2000);
+    assert_true(f->redrive.is_unsaved);
+    f->policy.must_save = false;
+    run(f);
+    assert_false(f->redrive.is_unsaved);
+    assert_int_equal(check_sent(f), 3000);
+    ledger_release(&l);
+}

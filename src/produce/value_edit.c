@@ -1,4 +1,4 @@
-#include "produce/correction.h"
+#include "produce/value_edit.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -19,7 +19,7 @@ struct part {
     size_t begin, end;
 };
 
-static struct part edited_part(const struct correction *c)
+static struct part edited_part(const struct value_edit *c)
 {
     const struct message *m = c->original;
     size_t begin = c->format->kind == ORDER_JSON ? order_json_begin(m->value, m->value_len) : 0;
@@ -27,7 +27,7 @@ static struct part edited_part(const struct correction *c)
     return (struct part){begin, begin + without_line_end(m->value + begin, m->value_len - begin)};
 }
 
-int correction_begin(const struct correction *c, struct strbuf *text, struct err *e)
+int value_edit_begin(const struct value_edit *c, struct strbuf *text, struct err *e)
 {
     struct part part = edited_part(c);
 
@@ -54,7 +54,7 @@ static bool is_same_but_for_returns(const char *a, const char *a_end, const char
     }
 }
 
-int correction_take(const struct correction *c, struct strbuf *saved, struct strbuf *value,
+int value_edit_take(const struct value_edit *c, struct strbuf *saved, struct strbuf *value,
                     struct err *e)
 {
     const struct message *m = c->original;
@@ -73,7 +73,7 @@ int correction_take(const struct correction *c, struct strbuf *saved, struct str
 }
 
 /* The record keeps its key, so with another id it would be among the events of the wrong order. */
-int correction_check(const struct correction *c, const struct strbuf *value, struct err *e)
+int value_edit_check(const struct value_edit *c, const struct strbuf *value, struct err *e)
 {
     const struct order_format *f = c->format;
     struct message corrected = *c->original;
@@ -125,7 +125,7 @@ static void write_side(char sign, const char *text, size_t len, struct part chan
 }
 
 /* Most values are one long line, in which a difference by lines would show nothing. */
-void correction_write_difference(const struct correction *c, const struct strbuf *value,
+void value_edit_write_difference(const struct value_edit *c, const struct strbuf *value,
                                  struct strbuf *out)
 {
     size_t hidden = edited_part(c).begin;

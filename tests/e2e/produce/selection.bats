@@ -1,0 +1,38 @@
+#!/usr/bin/env bats
+# What is selected is what is sent. The tests are in selection.py.
+
+load ../../support/common
+load ../../support/kafka
+
+setup_file() {
+  use_kafka
+}
+
+teardown_file() {
+  stop_kafka
+}
+
+check() { # CLASS
+  TMPDIR=$BATS_TEST_TMPDIR python3 -B "$BATS_TEST_DIRNAME/selection.py" "$1"
+}
+
+@test "on random histories, list, preview, printed commands, page and Kafka have the same refusals" {
+  check Property
+}
+
+@test "a redrive records who has sent what, and sends nothing of a closed order" {
+  check Recording
+}
+
+@test "--edit, --from-journal and --input send the right record to the right topic, once" {
+  check Correcting
+}
+
+@test "the producer of 0.5.0 and this one take turns, and send each record once" {
+  local old=$BATS_TEST_TMPDIR/old
+  git -C "$ROOT" cat-file -e e6a4ea6c || skip 'needs the history of git'
+  mkdir "$old"
+  git -C "$ROOT" archive e6a4ea6c | tar -x -C "$old"
+  MAKEFLAGS='' make -s -C "$old" SAN= CFLAGS=-O0 bin/producer
+  RELEASED_PRODUCER=$old/bin/producer check Progress
+}

@@ -1,0 +1,305 @@
+#!/usr/bin/env python3
+"""What is selected is what is sent, with a real Kafka at $KAFKA_BROKER. selection.bats runs this file.
+
+SEEDS=7,8,9 runs the property test on other histories. RELEASED_PRODUCER is the producer of version 0.5.0.
+"""
+
+import json
+import os
+import random
+import re
+import sys
+import tempfile
+import time
+import unittest
+import urllib.parse
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
+from refusing_shop import Shop, hours_ago, post  # noqa: E402
+
+CAUSES = ["timeout", "timeout after charging #", "-it's \"$(touch x)\" & <b> for #", "no stock of #\n\tat Stock.take"]
+ODD_IDS = ["-7", "it's $(touch x)", "<script>", "a b&c=d", "Zoë", "two\nlines"]
+
+
+def stamp(ms):
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(ms // 1000))
+
+
+def cause_of(refusal):
+    return re.sub(r"\d+", "#", refusal.error.split("\n")[0])
+
+
+def content(record):
+    return record["key"], record["payload"], record.get("headers")
+
+
+class Base(unittest.TestCase):
+    maxDiff = None
+
+    def open_shop(self, *services):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.shop = Shop(os.environ["KAFKA_BROKER"], Path(folder.name), services or ("billing", "shipping"))
+        self.services = list(self.shop.letters)
+        self.actions = self.shop.folder / "trace.events.actions"
+
+    def refuse(self, *orders):
+        """All services refuse a payment of each order. Returns the refusals of the first one."""
+        refusals = []
+        for order in orders:
+            offset = self.shop.event(order, "paid", hours_ago(2), method="kard")
+            refusals.append([self.shop.refuse(offset, service, "no such method", hours_ago(1)) for service in self.services][0])
+        return refusals
+
+    def redrive(self, *options, program="producer", **more):
+        return self.shop.run(program, "-c", "trace.yaml", "--redrive", *options, **more)
+
+    def monitor(self, *options, **more):
+        return self.shop.run("monitor", "-c", "trace.yaml", *options, **more).stdout
+
+    def listed(self, *options):
+        return [json.loads(line) for line in self.monitor("--refused", "--json", *options).splitlines()]
+
+    def assert_arrived(self, refusals):
+        self.assertEqual(sorted(map(content, self.shop.arrived())),
+                         sorted(content(self.shop.records[offset]) for offset in {r.offset for r in refusals}))
+
+
+class Property(Base):
+    def write_history(self):
+        rng, at_ms = self.rng, hours_ago(20)
+        self.refusals, self.outdated, self.sent, self.totals = [], set(), set(), {}
+        for order in rng.sample(ODD_IDS + [f"SO-{n}" for n in range(150)], 156):
+            at_ms += rng.randrange(10, 400) * 1000
+            self.totals[order] = rng.randrange(1, 100)
+            offset = self.shop.event(order, "paid", at_ms, total=self.totals[order])
+            for service in rng.sample(self.services, rng.choice([0, 1, 1, 1, 2])):
+                error = rng.choice(CAUSES).replace("#", str(rng.randrange(99)))
+                self.refusals.append(self.shop.refuse(offset, service, error, at_ms + rng.randrange(1, 4) * 1000))
+            if rng.random() < 0.15:
+                self.shop.event(order, "cancelled", at_ms + 5000)
+                self.outdated.add(offset)
+        self.shop.trace()
+        self.dismissed = rng.sample(self.refusals, 10)
+        self.monitor("--dismiss", "--refusals", "-", text="".join(r.position + "\n" for r in self.dismissed))
+
+    def select(self, is_for_page):
+        """Returns options, the page's arguments, and the refusals that they select by the words of the manual."""
+        rng, options, arguments, chosen = self.rng, [], [], self.refusals
+        times = sorted(r.at_ms for r in chosen)
+        keys = [("order", "id", ODD_IDS + rng.sample(sorted(self.totals), 30), lambda r, v: r.order == v),
+                ("service", "service", rng.sample(self.services, rng.choice([1, 1, 2])), lambda r, v: r.service == v),
+                ("exact-cause", "cause", [cause_of(r) for r in rng.sample(chosen, 2)], lambda r, v: cause_of(r) == v),
+                ("after", "from", [stamp(rng.choice(times[:80]))], lambda r, v: stamp(r.at_ms) >= v),
+                ("before", "to", [stamp(rng.choice(times[80:]))], lambda r, v: stamp(r.at_ms) < v)]
+        only_options = [("cause", None, rng.sample(["timeout", "Stock.take", "$(", "charging"], 2), lambda r, v: v in r.error),
+                        ("refusal", None, [r.position for r in rng.sample(chosen, 50)], lambda r, v: r.position == v)]
+        for option, argument, values, has in rng.sample(keys, 2) + [rng.choice(keys[:3] if is_for_page else only_options)]:
+            if not any(word.startswith(f"--{option}=") for word in options):
+                options += [f"--{option}={value}" for value in values]
+                arguments += [(argument, value) for value in values]
+                chosen = [r for r in chosen if any(has(r, value) for value in values)]
+        return options, urllib.parse.urlencode(arguments), chosen
+
+    def sendable(self, chosen):
+        return [r for r in chosen if r not in self.dismissed and r.offset not in self.outdated | self.sent]
+
+    def check_page(self, page, query, chosen, dry_run):
+        answers = [json.loads(page.get(f"/list?refused&{query}&page={n}")[1]) for n in (1, 2, 3, 4)]
+        self.assertCountEqual([(row["id"], row["refusal"]["service"]) for answer in answers for row in answer["rows"]],
+                              [(r.order, r.service) for r in chosen])
+        preview = post(page, f"preview?refused&{query}", action="send", refusals="all")
+        shared = r"(?m)^.*(?:would go to|these groups|outdated event).*$"
+        self.assertEqual(re.findall(shared, preview["text"]), re.findall(shared, dry_run))
+        return preview["token"]
+
+    def play(self, page, way):
+        options, query, chosen = next(s for s in (self.select("page" in way) for _ in range(999)) if self.sendable(s[2]))
+        print(way, options, file=sys.stderr)
+        self.assertCountEqual([(r["id"], r["service"]) for r in self.listed(*options)], [(r.order, r.service) for r in chosen])
+        expected = self.sendable(chosen)
+        dry_run = self.redrive(*options, "--skip-outdated", "--dry-run").stdout
+        orders = {r.order for r in expected}
+        self.assertRegex(dry_run, rf"(?m)^{len(orders)} records? of {len(orders)} orders? \({sum(map(self.totals.get, orders))}\.00")
+        self.assertEqual(dry_run.splitlines()[-1], f"{len(orders)} would be sent")
+        for service in self.services:
+            self.assertEqual(bool(re.search(f"not refused: .*{service}", dry_run)),
+                             orders != {r.order for r in expected if r.service == service})
+        token = "page" in way and self.check_page(page, query, chosen, dry_run)
+        if way == "options":
+            self.redrive(*options, "--skip-outdated")
+        elif way == "commands of the inbox":
+            self.shop.run("sh", "-ec", "\n".join(re.findall(r"send again  (.*)", self.monitor("--refused", "--by-cause", *options))))
+        elif way == "button of the page":
+            post(page, "confirm", token=token, name="anna")
+            next(None for _ in page.attempts("the redrive") if '"state":"running"' not in page.get("/acting")[1])
+        else:
+            if way == "command of the page, by total":
+                total = self.totals[expected[0].order]
+                query += f"&min={total - 10}&max={total + 10}"
+                expected = [r for r in expected if abs(self.totals[r.order] - total) <= 10]
+            command = json.loads(page.get(f"/list?refused&{query}")[1])["redrive"]
+            self.shop.run("sh", "-ec", f"{command}\n{command}")
+        self.assert_arrived(expected)
+        self.sent |= {r.offset for r in expected}
+
+    def test_list_preview_commands_page_and_kafka_have_the_same_set(self):
+        ways = ["options", "commands of the inbox", "button of the page", "command of the page", "command of the page, by total"]
+        for seed in os.environ.get("SEEDS", "1,2").split(","):
+            with self.subTest(seed=seed):
+                self.rng = random.Random(int(seed))
+                self.open_shop()
+                self.write_history()
+                for way in self.rng.sample(ways, len(ways)):
+                    with self.shop.monitor.page() as page:
+                        self.play(page, way)
+                    if self.rng.random() < 0.3:
+                        self.shop.trace()
+                self.redrive("--skip-outdated")
+                self.assert_arrived(self.sendable(self.refusals))
+                self.redrive("--skip-outdated")
+                self.assert_arrived([])
+                self.assertFalse((self.shop.folder / "x").exists())
+
+
+class Progress(Base):
+    def test_the_released_producer_and_this_one_take_turns_and_send_each_record_once(self):
+        released = os.environ["RELEASED_PRODUCER"]
+        self.open_shop("billing")
+        refusals = self.refuse(*(f"SO-{n}" for n in range(6000)))
+        self.shop.trace()
+
+        def send(some):
+            self.redrive("--refusals", "-", text="".join(r.position + "\n" for r in some))
+            self.assert_arrived(some)
+            return self.shop.admin("commits", f"{self.shop.name}-redrive", f"{self.services[0]}-dlt")
+
+        self.assertNotIn("unsent", send(refusals[0:100:2]))
+        self.redrive("--order", "SO-3001", program=released)
+        self.assert_arrived([refusals.pop(3001)])
+        odd = [r for r in refusals if r.offset % 2]
+        self.assertIn("unsent", send([r for r in refusals[100:] if r.offset % 2 == 0]))
+        self.redrive(program=released)
+        self.assert_arrived([])
+
+        lines = self.actions.read_text()
+        self.actions.write_text(lines.partition("\n")[2])
+        self.assertIn("an earlier run has sent", self.redrive().stderr)
+        self.assert_arrived([])
+        self.actions.write_text(lines)
+
+        self.assertNotIn("unsent", send(odd[:2500]))
+        self.redrive(program=released)
+        self.assert_arrived(odd[2500:])
+        self.redrive()
+        self.assert_arrived([])
+
+
+class Recording(Base):
+    def test_a_send_is_recorded_and_a_note_needs_that(self):
+        self.open_shop("billing")
+        a, b, c = self.refuse("A", "B", "C")
+        self.shop.trace()
+        self.assertRegex(self.monitor("--refused", "--since", "30m"), "^0 refusals")
+        self.actions.mkdir()
+        self.assertIn("nothing was sent", self.redrive("--note", "why", status=1).stderr)
+        self.assertIn("nothing was sent", self.redrive("--note", "why", "--events", "other.events", status=1).stderr)
+        self.assertIn("at most 2000", self.redrive("--note", "x" * 2001, status=2).stderr)
+        self.assertIn("the sends are not recorded", self.redrive("--order", "A").stderr)
+        self.assert_arrived([a])
+        self.actions.rmdir()
+
+        done = self.redrive("--order", "B", "--order", "typo", "--note=-\"ticket\" 7\n$(x)")
+        self.assertIn("order typo has no dead letter", done.stderr)
+        self.assert_arrived([b])
+        line = json.loads(self.actions.read_text())
+        self.assertEqual([line[name] for name in ("by", "note", "id", "dead_letter", "sent_to")],
+                         ["anna", "-\"ticket\" 7\n$(x)", "B", b.position, f"{self.shop.name}/0 @4"])
+        self.assertRegex(self.monitor("--order", "B"), "sent again.*anna")
+        self.assertIn(f"waits for {b.service}", self.redrive("--dry-run").stdout)
+
+        self.shop.admin("commit", f"{self.shop.name}-redrive", f"{b.service}-dlt", "0", "1", "v1 next=0")  # as after a kill
+        self.redrive()
+        self.assert_arrived([c])
+        self.shop.admin("commit", f"{self.shop.name}-redrive", f"{b.service}-dlt", "0", "2")  # a reset on purpose
+        self.redrive()
+        self.assert_arrived([c])
+
+    def test_no_refusal_of_a_closed_order_is_sent_even_if_it_comes_later(self):
+        self.open_shop()
+        offset = self.shop.event("A", "paid", hours_ago(2))
+        first = self.shop.refuse(offset, self.services[0], "no", hours_ago(1))
+        self.shop.trace()
+        self.assertIn(f"not refused: {self.services[1]}", self.monitor("--refused", "--by-cause"))
+        self.monitor("--close", "--order", "A", "--note", "refunded")
+        self.shop.refuse(offset, self.services[1], "no", hours_ago(0))
+        for step in self.shop.send, self.shop.trace:
+            step()
+            self.redrive()
+            self.assert_arrived([])
+        self.monitor("--unclose", "--order", "A")
+        self.redrive()
+        self.assert_arrived([first])
+
+
+class Correcting(Base):
+    def assert_closed_for_good(self, *options):
+        for step in self.shop.send, self.shop.trace:
+            step()
+            self.redrive(*options)
+            self.redrive(*options, "--from-journal")
+            self.assert_arrived([])
+        self.assertEqual({r["open"] for r in self.listed(*options)}, {False})
+
+    def test_an_edited_record_keeps_key_and_headers_and_closes_its_refusals(self):
+        self.open_shop()
+        a, _ = self.refuse("A", "B")
+        self.shop.trace()
+        self.assertIn(f"--refusal '{a.position}'", self.redrive("--edit", "--cause", "method", status=2, EDITOR="true").stderr)
+        for editor, message in ("true", "unchanged"), ("sed -i s/}//", "changes are kept"), ("false", "editor has failed"):
+            self.assertIn(message, self.redrive("--edit", "--order", "A", status=1, EDITOR=editor).stderr)
+        done = self.redrive("--edit", "--refusal", a.position, EDITOR="sed -i s/kard/card/")
+        self.assertRegex(done.stdout, r'(?m)^- .*"kard"}\n\+ .*"card"}$')
+        self.assertEqual([content(r) for r in self.shop.arrived()],
+                         [("key of A", '{"id": "A", "status": "paid", "method": "card"}', ["n", "0"])])
+        self.assertEqual(len(list(self.shop.folder.glob("order-*.json"))), 1)
+        self.assert_closed_for_good("--order", "A")
+
+        quicker = "producer -c trace.yaml --redrive -q; sed -i s/kard/card/"
+        self.redrive("--edit", "--order", "B", status=1, EDITOR=quicker)
+        self.assertEqual(len(self.shop.arrived()), 1)
+
+    def test_the_journals_copy_is_sent_once_and_only_without_a_dead_letter(self):
+        self.open_shop()
+        self.refuse("A", "B", "C")
+        self.shop.trace()
+        self.assertIn("6 left out: Kafka still has", self.redrive("--from-journal").stdout)
+        for service, end in zip(self.services, "23"):
+            self.shop.run("kafka-topic", "cut", f"{service}-dlt", "0", end)
+        self.assertIn("--from-journal sends", self.redrive("--dry-run").stdout)
+        self.redrive("--from-journal", "--edit", "--order", "A", EDITOR="sed -i s/kard/card/")
+        self.assertIn("lacks the headers", self.redrive("--from-journal").stdout)
+        self.assertEqual([content(r) for r in self.shop.arrived()],
+                         [("key of A", self.shop.records[0]["payload"].replace("kard", "card"), None),
+                          ("key of B", self.shop.records[1]["payload"], None)])
+        self.assert_closed_for_good("--order", "A", "--order", "B")
+        self.shop.admin("delete", f"{self.services[0]}-dlt")
+        self.redrive("--from-journal")
+        self.assertEqual([r["key"] for r in self.shop.arrived()], ["key of C"])
+
+    def test_input_writes_only_to_a_topic_that_is_named_and_exists(self):
+        self.open_shop("billing")
+        command, order = ["producer", "-c", "trace.yaml", "--input", "-"], '{"id":"A"}\n'
+        self.assertIn("kafka.topic", self.shop.run(*command, text=order, status=2).stderr)
+        names = {"KAFKA_TOPIC": f"{self.shop.name}-new", "DLQ_TOPIC": f"{self.shop.name}-new-dlq"}
+        self.shop.run(*command, text=order, status=1, **names)
+        names["KAFKA_TOPIC"] = self.shop.name
+        self.shop.run(*command, text="// export\n" + order, status=1, **names)
+        self.shop.run(*command, text=order, **names)
+        self.assertEqual([content(r) for r in self.shop.arrived()], [("A", order.strip(), None)])
+        self.assertNotIn(f"{self.shop.name}-new", self.shop.run("kcat", "-b", self.shop.broker, "-m", "60", "-L").stdout)
+
+
+if __name__ == "__main__":
+    unittest.main(buffer=True)
