@@ -132,7 +132,7 @@ ROUNDS ?= 5
 ORDERS ?= 500000
 
 .PHONY: bench
-bench: build $(OUT)/durable.so ## side by side with others, over a real Kafka; B=tracker|producer|processing|... ROUNDS=5 ORDERS=500000
+bench: build $(OUT)/durable.so $(OUT)/kafka-fill ## side by side with others, over a real Kafka; B=tracker|producer|processing|... ROUNDS=5 ORDERS=500000
 	@python3 tests/bench/bench.py --rounds '$(ROUNDS)' --orders '$(ORDERS)' $(B)
 
 .PHONY: bench-compare

@@ -3,8 +3,8 @@
 
     bench.py [--rounds N] [--orders N] [--json FILE] [WHAT]...
 
-WHAT: tracker, producer, processing, latency, startup, recovery, memory, idle, trace, monitor, month, large_cluster;
-default: all. Starts a Kafka of its own and stops it at the end. Contenders take turns, round by round (A B C A B C).
+WHAT: tracker, producer, processing, latency, startup, recovery, memory, idle, trace, monitor, month, redrive,
+large_cluster; default: all. Starts a Kafka of its own and stops it at the end. Contenders take turns (A B C A B C).
 Prints tables in Markdown and writes all rounds to FILE (default: build/bench.json). The variable MONTH has options for
 month.py, as in `make bench B=month MONTH="--orders-a-day 100000"`, and LARGE_CLUSTER has those for large_cluster.py.
 
@@ -210,6 +210,7 @@ BENCHES = {
     "trace": (tracing.trace, ("catching up", RUN_COLUMNS, tracing.TRACE), True),
     "monitor": (lambda bench: run_own_program(bench, "monitor"), None, False),
     "month": (lambda bench: run_own_program(bench, "month", *shlex.split(os.environ.get("MONTH", ""))), None, False),
+    "redrive": (lambda bench: run_own_program(bench, "redrive", f"--rounds={bench.rounds}", bench.broker.address), None, True),
     "large_cluster": (lambda bench: run_own_program(bench, "large_cluster", *shlex.split(os.environ.get("LARGE_CLUSTER", ""))),
                       None, False),
 }
