@@ -196,6 +196,16 @@ class Routes(unittest.TestCase):
         wait_for(lambda: self.request("GET", f"/acting?key={READER}")[1]["redrive"]["state"] == "failed")
         self.assertEqual((recorded(), os.path.exists("hacked")), ([], False))
 
+    def test_a_second_monitor_sends_only_after_the_child_of_a_killed_one_has_ended(self):
+        self.listen()
+        self.post("confirm", **self.preview("send"))
+        first, self.port = self.monitor, free_port()
+        self.listen()
+        body = self.preview("send")
+        self.check_refused(self.post("confirm", **body), 409, "another monitor")
+        first.kill()
+        wait_for(lambda: self.post("confirm", **body)[0] == 200)
+
     def test_nothing_is_done_while_a_file_of_actions_is_damaged(self):
         self.listen()
         body = self.preview("send")

@@ -101,7 +101,7 @@ function actionItem(shop, action) {
   const { by, note, status, service } = action;
   return h('li.action', { 'data-key': `${action.action} ${action.time}` },
     h('p', null, h('strong', null, deed(action)), by && ` by ${by}`, soft(action.is_name_typed && ' (name typed)',
-      ` ${time(action.time)}`, status && `, ${statusLabel(shop, status)}`, service && ` for ${service}`)),
+      ` ${time(action.time)}`, status && `, the event “${statusLabel(shop, status)}”`, service && ` at ${service}`)),
     note && h('blockquote.lines', null, note));
 }
 
