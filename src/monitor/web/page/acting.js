@@ -9,7 +9,7 @@ import { changed } from './address.js';
 import { openDialog } from './dialog.js';
 import { h, redraw } from './dom.js';
 import { fold } from './parts.js';
-import { HOUR_MS, now, number, plural, time } from './words.js';
+import { DAY_MS, HOUR_MS, now, number, plural, time } from './words.js';
 
 /** The ticks belong to one list, on all its pages and however it is sorted. */
 const ticks = { list: '', keys: /** @type {Set<string>} */ (new Set()), isAll: false };
@@ -123,7 +123,7 @@ export function orderButtons(shop, { id: order, closed, refusals: all }) {
 function redriveBanner({ state, started, by, records, sent, output }) {
   const isRunning = state === 'running';
   const isWhole = state === 'done' && sent >= records;
-  const isOld = sessionStorage.getItem('seen') === started || (isWhole && now() - Date.parse(started) > HOUR_MS);
+  const isOld = sessionStorage.getItem('seen') === started || now() - Date.parse(started) > (isWhole ? HOUR_MS : DAY_MS);
   if (!isRunning && isOld) return null;
   const count = `${isWhole ? '' : `${number(sent)} of `}${plural(isWhole ? sent : records, 'record')} sent again`;
   const [kind, text] = {

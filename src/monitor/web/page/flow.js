@@ -67,7 +67,7 @@ function stepsBetweenStages(shop) {
  * @returns {Box[]} those that no arrow leads to
  */
 function connect(shop) {
-  const { statuses } = shop.report.orders;
+  const statuses = shop.report.orders.statuses.filter((s) => s.ending !== 'closed'); // That is no step.
   const steps = stepsBetweenStages(shop);
   /** @type {Map<string, Box>} */
   const earlier = new Map();
