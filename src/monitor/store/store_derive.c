@@ -204,17 +204,22 @@ static bool is_last_assumption(const struct story *story, size_t at)
     return true;
 }
 
-/* Returns true if it may have written any row. */
-static bool save_failures(struct store *s, int64_t order)
+static bool has_failures(const struct story *story)
+{
+    ARRAY_EACH (f, &story->facts)
+        if ((*f)->detail)
+            return true;
+    return false;
+}
+
+static void save_failures(struct store *s, int64_t order)
 {
     const struct story *story = &s->story;
     bool has_copies = false;
-    bool has_any = false;
+    bool has_any = has_failures(story);
 
-    ARRAY_EACH (f, &story->facts) {
+    ARRAY_EACH (f, &story->facts)
         has_copies |= (*f)->kind == FACT_COPY;
-        has_any |= (*f)->detail != NULL;
-    }
     for (size_t i = 0; has_any && i < story->facts.count; i++) {
         const struct fact *f = story->facts.items[i];
 
@@ -228,7 +233,6 @@ static bool save_failures(struct store *s, int64_t order)
     }
     ARRAY_EACH (r, &story->refusals)
         store_refusal_save(s, order, *r);
-    return has_any;
 }
 
 /* ---- one order ---- */
@@ -269,45 +273,69 @@ static const char *take_back(struct store *s, int64_t order)
     return text ? text : "";
 }
 
-static void save_order(struct store *s, int64_t order, struct strbuf *past, const char *names)
+#define ROW_VALUES "(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)"
+
+static void save_order(struct store *s, int64_t order, bool has_row, const struct strbuf *past,
+                       const char *names)
 {
     const struct story *story = &s->story;
     int status = status_number(story->now.step);
     int64_t route = story->exists ? (int64_t)story_route_key(story) : 0;
-    bool has_failures = save_failures(s, order);
+    const struct db_value row[] = {{0},
+                                   DB_INT(order),
+                                   story->exists ? DB_INT(status) : DB_TEXT(NULL),
+                                   DB_INT(story->now.since_ms),
+                                   DB_INT(story_open_refusal(story) != NULL),
+                                   DB_REAL(story->total),
+                                   DB_TEXT(story->currency),
+                                   DB_TEXT(story->id),
+                                   DB_TEXT(story->customer),
+                                   DB_INT(has_failures(story)),
+                                   DB_BLOB(past->data, past->len),
+                                   DB_TEXT(names),
+                                   DB_INT(route)};
+    const char *old_names;
 
-    strbuf_reset(past);
-    write_past(story, past);
+    /* When the last step of a route becomes final, its orders are stale but keep their rows. */
+    if (has_row && !has_failures(story) &&
+        db_first(db_rows_of(&s->db, "SELECT (SELECT * FROM order_rows WHERE n = ?1) IS " ROW_VALUES,
+                            row)))
+        return;
+    old_names = has_row ? take_back(s, order) : "";
+    save_failures(s, order);
     tally_past(s, (const void *)strbuf_text(past), past->len / sizeof(struct past_entry), 1);
     if (story->exists) {
         tally_order(s, status, story->total, story->currency, 1);
         tally_route(s, route, status, 1);
     }
-    db_run(&s->db, "REPLACE INTO order_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-           DB_INT(order), story->exists ? DB_INT(status) : DB_TEXT(NULL),
-           DB_INT(story->now.since_ms), DB_INT(story_open_refusal(story) != NULL),
-           DB_REAL(story->total), DB_TEXT(story->currency), DB_TEXT(story->id),
-           DB_TEXT(story->customer), DB_INT(has_failures), DB_BLOB(past->data, past->len),
-           DB_TEXT(names), DB_INT(route));
+    db_first(db_rows_of(&s->db, "REPLACE INTO order_rows VALUES " ROW_VALUES, row));
+    if (strcmp(old_names, names) != 0) {
+        change_names(s, order, old_names, false);
+        change_names(s, order, names, true);
+    }
+}
+
+static void remove_order(struct store *s, int64_t order)
+{
+    change_names(s, order, take_back(s, order), false);
+    db_run(&s->db, "DELETE FROM order_rows WHERE n = ?", DB_INT(order));
 }
 
 /* Returns what store_lines_story does. */
 static int derive_order(struct store *s, int64_t order, bool has_row, struct strbuf *past,
                         struct strbuf *names)
 {
-    const char *old_names = has_row ? take_back(s, order) : "";
     int shops = store_lines_story(s, order, 0, &s->story);
 
     strbuf_reset(names);
+    strbuf_reset(past);
     if (shops > 0 && s->story.id)
         write_names(&s->story, names);
-    if (shops > 0)
-        save_order(s, order, past, strbuf_text(names));
-    else
-        db_run(&s->db, "DELETE FROM order_rows WHERE n = ?", DB_INT(order));
-    if (strcmp(old_names, strbuf_text(names)) != 0) {
-        change_names(s, order, old_names, false);
-        change_names(s, order, strbuf_text(names), true);
+    if (shops > 0) {
+        write_past(&s->story, past);
+        save_order(s, order, has_row, past, strbuf_text(names));
+    } else {
+        remove_order(s, order);
     }
     story_reset(&s->story);
     return shops;
@@ -356,10 +384,7 @@ void store_derive_nothing(struct store *s)
                                     DB_INT(SHOPS_MAX));
 
     while (db_next(&rows)) {
-        int64_t order = db_int(&rows);
-
-        change_names(s, order, take_back(s, order), false);
-        db_run(&s->db, "DELETE FROM order_rows WHERE n = ?", DB_INT(order));
+        remove_order(s, db_int(&rows));
         story_reset(&s->story);
     }
     save_tallies(s);
