@@ -210,6 +210,21 @@ static void add_connection(struct strbuf *yaml, const struct config *cfg, bool h
     add_key(yaml, cfg, "order.message_type");
 }
 
+/* What the user has chosen to keep of the records must also hold for the next start. */
+static void add_privacy(struct strbuf *yaml, const struct config *cfg)
+{
+    static const char *const names[] = {"tracker.events_payload", "monitor.fields"};
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        LOCAL_STRBUF value = {0};
+
+        if (!config_is_set(cfg, names[i]))
+            continue;
+        key_format(key_find(names[i]), cfg, &value);
+        add_setting(yaml, 0, names[i], strbuf_text(&value), config_origin(cfg, names[i]), false);
+    }
+}
+
 static void show_summary(const struct discovery *d)
 {
     LOCAL_STRBUF text = {0};
@@ -217,6 +232,7 @@ static void show_summary(const struct discovery *d)
     discovery_summarize(d, &text);
     strbuf_addc(&text, '\n');
     discovery_tell_omissions(d, &text);
+    discovery_tell_fields(d, &text);
     found_orders_tell(d, &text);
     fprintf(stderr, "tracker: %s", text.data);
 }
@@ -226,6 +242,7 @@ static int print_settings(const struct config *cfg, const struct discovery *d, s
     LOCAL_STRBUF connection = {0}, yaml = {0};
 
     add_connection(&connection, cfg, discovery_has_schemas(d));
+    add_privacy(&connection, cfg);
     discovery_print(d, connection.data, &yaml);
     if (standard_print(&yaml, e) < 0)
         return -1;
@@ -255,8 +272,13 @@ static int discover_in(const struct config *cfg, const char *topics, struct clus
         .must_stop = must_stop,
     };
     struct config any_format = *cfg;
-    struct discovery d = {.has_registry = *cfg->order.registry_url != '\0',
-                          .has_descriptor = *cfg->order.descriptor_file != '\0'};
+    struct discovery d = {
+        .has_registry = *cfg->order.registry_url != '\0',
+        .has_descriptor = *cfg->order.descriptor_file != '\0',
+        .has_fields = config_is_set(cfg, "monitor.fields"),
+        .keeps_no_values = cfg->tracker.events_payload == LANE_PAYLOAD_NONE ||
+                           cfg->tracker.events_payload == LANE_PAYLOAD_FAILURES,
+    };
     int rc;
 
     /* With a registry, every record that names a schema is read by it, and so is its key. */

@@ -111,6 +111,8 @@ int format_open(struct format *f, const struct config *cfg, int wake_fd, const s
     f->orders = order_format_make(cfg->order.format, cfg->order.paths);
     f->orders.is_in_cents = cfg->order.total_in_cents;
     f->orders.minor_units = cfg->order.minor_units;
+    field_list_parse(&f->fields, cfg->monitor.fields);
+    f->orders.reads_headers |= f->fields.reads_outside_value;
     if (!needs_schemas(cfg, false))
         return 0;
     if (needs_descriptors(cfg) && read_descriptors(cfg, &f->descriptors, e) < 0)
@@ -123,7 +125,9 @@ int format_open(struct format *f, const struct config *cfg, int wake_fd, const s
         .reads_protobuf = uses(cfg, ORDER_PROTOBUF, false),
         .descriptors = f->descriptors.is_known ? &f->descriptors : NULL,
     };
-    f->registry = schema_registry_open(&f->server, needs_schemas(cfg, true), wake_fd, log);
+    f->registry = schema_registry_open(
+        &f->server, needs_schemas(cfg, true) || strstr(cfg->monitor.fields, ORDER_PATH_KEY),
+        wake_fd, log);
     return 0;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/field_list.h"
 #include "config/config.h"
 #include "kafka/kafka_preflight.h"
 #include "kafka/schema_registry.h"
@@ -9,6 +10,7 @@
  * format for each topic, and uses only the registry. Begins zeroed. */
 struct format {
     struct order_format orders;
+    struct field_list fields;         /* of monitor.fields, which the journal may have to keep */
     struct schema_registry *registry; /* for Avro and Protobuf */
     struct schema_server server;
     struct order_schema descriptors; /* order.descriptor_file */

@@ -76,6 +76,7 @@ static void start_trace(struct tracing *t)
                    .clock = clock_system(),
                    .log = &t->files.log,
                    .recorder = {.payload = cfg->tracker.events_payload,
+                                .fields = &t->format.fields,
                                 .max_message_bytes = (size_t)cfg->tracker.max_message_bytes,
                                 .find_schemas = find_schemas,
                                 .schemas_ctx = t->format.registry},

@@ -92,6 +92,7 @@ enum lane_payload {
     LANE_PAYLOAD_RAW,      /* only as received */
     LANE_PAYLOAD_FAILURES, /* both, but only of failed records */
     LANE_PAYLOAD_NONE,
+    LANE_PAYLOAD_FIELDS, /* only the values of monitor.fields */
 };
 
 struct simulate_settings {

@@ -34,8 +34,9 @@ struct lane_policy {
     bool is_drain; /* stop at the ends that the partitions have at the start, and wait for nobody */
     size_t max_message_bytes;
     enum lane_payload payload;
-    bool has_short_ids;    /* of the records, see struct record_id */
-    const char *processor; /* its name in the journal; NULL: it is not named */
+    const struct field_list *fields; /* borrowed; may be NULL */
+    bool has_short_ids;              /* of the records, see struct record_id */
+    const char *processor;           /* its name in the journal; NULL: it is not named */
     const char *group;
     const char *dlq_topic; /* NULL if dead letters are disabled */
     bool halts;            /* they are, and a failed record stops the tracker: it is not dropped */

@@ -79,11 +79,14 @@ struct discovery {
     struct found_group *groups;
     size_t group_count;
     bool has_registry, has_descriptor; /* the user has given them; set by the caller */
+    bool has_fields;                   /* likewise monitor.fields */
+    bool keeps_no_values;              /* the journal will not; set by the caller */
     bool lacks_groups;                 /* a broker did not list its groups */
     struct found_topic *start;         /* whose ids are the orders; NULL: no orders were found */
     ARRAY(struct found_topic *) twins; /* the possible starts, one of each family */
     struct order_ids ids;
     struct found_flow flow;
+    struct field_proposal fields;
     ARRAY(struct found_topic *) ranked; /* the topics with orders, in the order of the flow */
     bool is_cut; /* orders take longer than the time of which the events were read */
 };

@@ -34,3 +34,6 @@ const struct found_order *discovery_example(const struct discovery *d);
 
 /* Appends a line for each thing that the routes lack, such as a topic that was left out. */
 void discovery_tell_omissions(const struct discovery *d, struct strbuf *out);
+
+/* Appends a line that names the fields which the settings give to the page, if there are any. */
+void discovery_tell_fields(const struct discovery *d, struct strbuf *out);

@@ -94,6 +94,9 @@ int discovery_guess_formats(const struct discover_options *o, struct discovery *
  * their guesses. */
 void discovery_choose_paths(struct discovery *d);
 
+/* Fills `d->fields`, once the topics have their ranks. */
+void discovery_propose_fields(struct discovery *d);
+
 /* ---- groups.c ---- */
 
 /* Fills `d->groups`. */

@@ -1,21 +1,35 @@
 #pragma once
 
-#include "base/json_reader.h"
+#include "base/array.h"
+#include "base/field_list.h"
 #include "base/strbuf.h"
+#include "order/order_choice.h"
 
-/* Finds the places in orders that a support desk may want to see on the monitor's page: the
- * customer's name and e-mail address, the items, and the tracking number. They are personal data
- * and a guess by their names, so --detect proposes them only as a comment. Pure. */
+/* Proposes monitor.fields: why an order has failed, what identifies a caller, and what has so few values that failures may have it in common. Never a card number, a password or a token. Pure. */
 
-#define FIELD_PROPOSAL_KINDS 4
+enum field_use {
+    FIELD_FINDS = 1,  /* a reason, or what a caller knows */
+    FIELD_GROUPS = 2, /* it has few values */
+    FIELD_LISTS = 4,  /* the items, which the page only shows */
+};
+
+struct proposed_field {
+    size_t rank, arrival; /* the first ones are proposed if there are too many */
+    char name[FIELD_NAME_SIZE];
+    char path[JSON_PATH_MAX_BYTES + 1];
+};
 
 /* Begins zeroed. */
 struct field_proposal {
-    char paths[FIELD_PROPOSAL_KINDS][100]; /* the shortest one of each kind; "": none */
+    ARRAY(struct proposed_field) fields;
 };
 
-/* Looks at one order. */
-void field_proposal_add(struct field_proposal *p, const struct json_node *object);
+/* Adds the fields of one topic that have one of the `uses`. It needs order_choice_set_id. `status` is the path of the field with the status, or NULL. */
+void field_proposal_add(struct field_proposal *p, const struct order_fields *all,
+                        const char *status, unsigned uses);
 
-/* Appends the section `monitor` as comments of YAML; nothing if no place was found. */
-void field_proposal_write(const struct field_proposal *p, struct strbuf *yaml);
+/* Appends the value of the setting, and its names with commas between them. */
+void field_proposal_write(const struct field_proposal *p, struct strbuf *setting,
+                          struct strbuf *names);
+
+void field_proposal_release(struct field_proposal *p);

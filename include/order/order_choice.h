@@ -13,6 +13,7 @@
 #define ORDER_FIELD_NOT_YET 2 /* in place of a hash, which is odd: a status such as "unfulfilled" */
 #define ORDER_FIELD_KEY     "key"   /* the path of the record's key */
 #define ORDER_FIELD_WHOLE   "value" /* and of its whole value */
+#define ORDER_FIELD_LIST    "list:" /* before the path of an array that is not empty */
 
 /* A place in the orders where texts or numbers were seen. The path of a place with true or false begins with STATUS_PATH_FLAG, and that of an object or null with STATUS_PATH_WHICH. */
 struct order_field {

@@ -2,6 +2,7 @@
 
 #include "base/json_reader.h"
 #include "base/strbuf.h"
+#include "order/field_proposal.h"
 #include "order/order_format.h"
 
 /* Finds out from some records of a topic which order.format and paths fit them. */
@@ -45,6 +46,10 @@ struct order_guess {
 
 /* `id` is the place of the id if the caller knows it, or NULL. */
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess);
+
+/* Calls field_proposal_add for the records of this guess. */
+void order_detect_propose_fields(const struct order_detect *d, const struct order_guess *guess,
+                                 unsigned uses, struct field_proposal *p);
 
 /* True if a value that could not be read looks like Protobuf without the id of a schema. Pure. */
 bool order_detect_is_protobuf(const struct message *v);

@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/field_list.h"
 #include "base/json_writer.h"
 #include "base/strbuf.h"
 #include "order/order_format.h"
@@ -40,6 +41,8 @@ struct record_line {
     int64_t elsewhere; /* how many before those another tracker of the group has processed */
     bool with_raw;     /* write raw_message */
     bool with_order;   /* write order_full, if the value is a JSON object */
+    bool with_fields;  /* write order_fields; with raw_message, it has only headers and the key */
+    const struct field_list *fields; /* may be NULL */
 };
 
 /* Appends the journal line of a record, with its newline. */
@@ -100,6 +103,7 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_TOPICS, "topics") \
     ROW(JOURNAL_KEY_RAW, "raw_message") \
     ROW(JOURNAL_KEY_RAW_ENCODING, "raw_encoding") \
+    ROW(JOURNAL_KEY_ORDER_FIELDS, "order_fields") \
     ROW(JOURNAL_KEY_ORDER, "order_full") \
     ROW(JOURNAL_KEY_END, "end")
 

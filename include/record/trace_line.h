@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/arena.h"
+#include "base/field_list.h"
 #include "base/strbuf.h"
 #include "base/trace_settings.h"
 #include "order/order_format.h"
@@ -40,6 +41,8 @@ struct trace_record {
     int64_t skipped;                 /* how many offsets right before this one hold no record */
     bool with_raw;                   /* write raw_message */
     bool with_order;                 /* write order_full, if the value is a JSON object */
+    bool with_fields;                /* these two as in struct record_line */
+    const struct field_list *fields;
 };
 
 /* What a copy is, and what it says about itself. A text that is not known is NULL. */

@@ -12,7 +12,8 @@
  * its line too. */
 struct recorder {
     enum lane_payload payload;
-    size_t max_message_bytes; /* larger values are not decoded */
+    const struct field_list *fields; /* borrowed; may be NULL */
+    size_t max_message_bytes;        /* larger values are not decoded */
     /* Gives an Avro record its schemas. Returns false if they are not available now. */
     bool (*find_schemas)(void *ctx, struct message *m);
     void *schemas_ctx;

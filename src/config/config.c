@@ -330,6 +330,9 @@ static int check_needs(const struct config *cfg, struct err *e)
         {cfg->tracker.events_payload == LANE_PAYLOAD_NONE && !cfg->dlq.enabled &&
              kind != PROCESSOR_WATCH,
          "tracker.events_payload", "none", "dlq.enabled: true"},
+        {cfg->tracker.events_payload == LANE_PAYLOAD_FIELDS && !cfg->dlq.enabled &&
+             kind != PROCESSOR_WATCH,
+         "tracker.events_payload", "fields", "dlq.enabled: true"},
     };
 
     if (*cfg->kafka.oauth_token_file && *cfg->kafka.oauth_token_command)

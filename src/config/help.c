@@ -20,7 +20,7 @@ static const struct {
                 "order.number_path, order.total_in_cents, "
                 "order.minor_units, order.registry_url, order.registry_ca_file, "
                 "order.descriptor_file, order.message_type, tracker, retry, dlq, processor, "
-                "simulate, trace"},
+                "simulate, trace, monitor.fields"},
     {"producer", "app, kafka, order.format, order.id_path, order.time_path, producer, "
                  "order.final_statuses, order.overdue_after, monitor.fields, monitor.index_folder, "
                  "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "

@@ -294,9 +294,10 @@ int value_check_fields(const char *text, struct err *e)
     if (field_list_parse(&list, text))
         return 0;
     return err_set(e, ERR_USAGE,
-                   "%s is not a list of fields (allowed: up to %d times NAME=PATH, as in "
+                   "%s is not a list of fields (allowed: up to %d times NAME=PATH with %d "
+                   "different names, as in "
                    "E-mail=customer.email, Parcel=shipment.code; a name has up to %d bytes)",
-                   value_quote(text).text, FIELD_LIST_MAX, FIELD_NAME_SIZE - 1);
+                   value_quote(text).text, FIELD_PLACES_MAX, FIELD_LIST_MAX, FIELD_NAME_SIZE - 1);
 }
 
 int value_check_durations(const char *text, struct err *e)

@@ -100,9 +100,11 @@ static void complete_line(const struct lane *lane, struct slot *slot, const stru
     r->latency_ms = latency_ms(slot, env->wall_ms);
     r->dlq_topic = r->outcome == RECORD_DEAD_LETTERED ? env->policy->dlq_topic : NULL;
     r->watched_group = env->policy->watched_group;
-    r->with_raw = payload != LANE_PAYLOAD_NONE && (payload != LANE_PAYLOAD_FAILURES || is_failure);
     r->with_order =
         payload == LANE_PAYLOAD_BOTH || (payload == LANE_PAYLOAD_FAILURES && is_failure);
+    r->with_raw = r->with_order || payload == LANE_PAYLOAD_RAW;
+    r->with_fields = payload == LANE_PAYLOAD_FIELDS;
+    r->fields = env->policy->fields;
 }
 
 static void release_last(struct lane *lane, const struct lane_env *env)

@@ -8,7 +8,7 @@
  *   joins.c          finds the topics that have these ids, with order_ids.c
  *   parts.c          finds payments and parcels, and the replies that have only their ids
  *   copies.c         finds the retry and dead letter topics
- *   paths.c          chooses the format and the paths of each topic with orders
+ *   paths.c          chooses the format, the paths and the fields of each topic with orders
  *   groups.c         asks who reads these topics
  *   flow.c           follows the newest orders through them, with found_flow.c
  *   endings.c        guesses which statuses finish an order
@@ -122,5 +122,6 @@ int discover(const struct discover_options *o, struct discovery *d, struct err *
     discovery_explain_copies(d);
     discovery_judge_flow(d, clock_wall_ms(o->clock));
     discovery_guess_endings(d);
+    discovery_propose_fields(d);
     return 0;
 }

@@ -13,6 +13,7 @@ void discovery_release(struct discovery *d)
         order_detect_free(d->topics[i].detect);
     }
     order_ids_release(&d->ids);
+    field_proposal_release(&d->fields);
     found_flow_release(&d->flow);
     free((void *)d->twins.items);
     free((void *)d->ranked.items);

@@ -202,6 +202,17 @@ static bool may_get_replies(const struct found_topic *t, const struct sample_fie
     return belongs_to_orders(&r) && !is_of_events(&r);
 }
 
+/* Logs and spans have the trace id of every request, and answer none. */
+static bool is_log(const struct sample *s)
+{
+    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++)
+        if (list_has("/level, /log/level, /log.level, /severity, /logger, /logger_name, "
+                     "/operationName, /parentSpanId",
+                     f->path))
+            return true;
+    return false;
+}
+
 static void join_replies_to(struct discovery *d, struct found_topic *request,
                             const struct sample_field *f)
 {
@@ -212,7 +223,8 @@ static void join_replies_to(struct discovery *d, struct found_topic *request,
         struct id_match m;
 
         if ((t->is_traced && !t->request) || t->family || t->objection ||
-            discovery_may_have_copies(t))
+            discovery_may_have_copies(t) ||
+            (name_of(request, f) == NAME_CALL && is_log(&t->sample)))
             continue;
         m = order_ids_match(&parts, "", &t->sample);
         if (!id_match_is_certain(&m) || m.field->is_wrapped || m.delay_ms < -SKEW_MS ||

@@ -118,3 +118,16 @@ void discovery_choose_paths(struct discovery *d)
         set_paths(d, t, own);
     }
 }
+
+/* The channel of a mail is not that of its order. */
+void discovery_propose_fields(struct discovery *d)
+{
+    ARRAY_EACH (item, &d->ranked) {
+        const struct found_topic *t = *item;
+
+        if (t->detect && !d->has_fields && t->guess.format != ORDER_BYTES)
+            order_detect_propose_fields(
+                t->detect, &t->guess,
+                t->silence == SILENCE_NONE ? FIELD_FINDS | FIELD_GROUPS : FIELD_FINDS, &d->fields);
+    }
+}

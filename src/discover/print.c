@@ -383,6 +383,21 @@ static void add_copy_topics(struct strbuf *yaml, const struct discovery *d, enum
 
 /* ---- the rest ---- */
 
+static void add_fields(struct strbuf *yaml, const struct discovery *d)
+{
+    LOCAL_STRBUF setting = {0}, names = {0};
+
+    field_proposal_write(&d->fields, &setting, &names);
+    if (setting.len == 0)
+        return;
+    add_comment(yaml, 0,
+                d->keeps_no_values ? "To find orders by these values, remove the # of the next "
+                                     "line, and set tracker.events_payload to fields."
+                                   : "The monitor and its page show these values, and find orders "
+                                     "by them. Remove those that its users must not see.");
+    add_setting(yaml, 0, d->keeps_no_values ? "# monitor.fields" : "monitor.fields", setting.data);
+}
+
 static void add_ignored_group(struct strbuf *yaml, const struct found_group *g)
 {
     LOCAL_STRBUF pattern = {0};
@@ -554,6 +569,7 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
     strbuf_adds(yaml, "\n# tracker --discover guessed these settings from the records. Check them, "
                       "and correct any\n# that are wrong. docs/trace.md explains them.\n");
     strbuf_adds(yaml, connection);
+    add_fields(yaml, d);
     strbuf_adds(yaml, "trace:\n"
                       "  endings: guessed  # check them with monitor --routes\n"
                       "  topics:\n");

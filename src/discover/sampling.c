@@ -17,6 +17,7 @@
 #include <sys/param.h>
 
 #include "discover/stages.h"
+#include "order/status_places.h"
 #include "trace/topic_name.h"
 
 #define GLANCE_RECORDS 100
@@ -109,7 +110,7 @@ static bool has_status(const struct sampling *s, const struct found_topic *t)
     for (size_t i = 0; i < t->sample.field_count; i++)
         if (sample_is_named_status(&t->sample.fields[i]))
             return true;
-    return false;
+    return status_places_is_outcome(t->name);
 }
 
 static void share_ids(struct sampling *s, const struct sample *sample)

@@ -11,6 +11,7 @@
 #include "discover/sampling.h"
 #include "discover/stages.h"
 #include "discover/windows.h"
+#include "order/status_places.h"
 
 #define ID_RECORDS     100000
 #define CANDIDATES_MAX 5
@@ -232,12 +233,17 @@ bool discovery_is_anything_called_order(const struct discovery *d)
     return false;
 }
 
-/* Rides and loans are orders, too: their ids come again with each new status. */
+/* Rides and loans are orders, too: their ids come again with each new status, on one topic or on topics such as ride-requested and ride-completed. */
 static int score_of(const struct found_topic *t, bool is_by_names)
 {
-    int statuses = is_by_names || discovery_may_have_copies(t) ? 0 : count_statuses(&t->sample);
+    int statuses, score = discovery_start_score(t);
 
-    return statuses > 0 ? LIFE_CYCLE_SCORE + statuses : discovery_start_score(t);
+    if (is_by_names || t->sample.count == 0 || discovery_may_have_copies(t))
+        return score;
+    statuses = count_statuses(&t->sample);
+    if (statuses > 0)
+        return LIFE_CYCLE_SCORE + statuses;
+    return score == 0 && status_places_is_outcome(t->name) ? DISCOVERY_WEAK_START : score;
 }
 
 /* ---- the choice ---- */
@@ -246,6 +252,14 @@ struct candidate {
     struct found_topic *topic;
     int score;
 };
+
+/* All rides are requested, and fewer are completed. */
+static bool is_before(const struct found_topic *t, int score, const struct candidate *other)
+{
+    if (score == DISCOVERY_WEAK_START && other->score == score)
+        return t->sample.count > other->topic->sample.count;
+    return score > other->score;
+}
 
 /* Returns how many topics may be the start; the best are first. */
 static size_t find_candidates(const struct discover_options *o, const struct discovery *d,
@@ -259,10 +273,10 @@ static size_t find_candidates(const struct discover_options *o, const struct dis
             o->start_topic ? strcmp(t->name, o->start_topic) == 0 : score_of(t, is_by_names);
         size_t at;
 
-        if (score == 0 || (count == CANDIDATES_MAX && score <= best[count - 1].score))
+        if (score == 0 || (count == CANDIDATES_MAX && !is_before(t, score, &best[count - 1])))
             continue;
         count += count < CANDIDATES_MAX;
-        for (at = count - 1; at > 0 && best[at - 1].score < score; at--)
+        for (at = count - 1; at > 0 && is_before(t, score, &best[at - 1]); at--)
             best[at] = best[at - 1];
         best[at] = (struct candidate){t, score};
     }

@@ -114,3 +114,12 @@ void discovery_tell_omissions(const struct discovery *d, struct strbuf *out)
             list_add(&list, t->name);
     list_end(&list, out, "Could not be read; the settings say why: ", "");
 }
+
+void discovery_tell_fields(const struct discovery *d, struct strbuf *out)
+{
+    LOCAL_STRBUF setting = {0}, names = {0};
+
+    field_proposal_write(&d->fields, &setting, &names);
+    if (names.len > 0 && !d->keeps_no_values)
+        strbuf_addf(out, "The page will show these values (monitor.fields): %s\n", names.data);
+}

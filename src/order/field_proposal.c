@@ -1,94 +1,327 @@
 #include "order/field_proposal.h"
 
+#include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/list.h"
 #include "base/utf8.h"
+#include "order/order_detect.h"
 
-#define PATH_SIZE sizeof(((struct field_proposal *)0)->paths[0])
-#define DEPTH_MAX 5
+#define NAMES_MAX       12 /* the user needs room for a few more */
+#define PATHS_MAX       36
+#define SETTING_MAX     3000 /* bytes */
+#define FEW_VALUES      12   /* of a field whose name says nothing, */
+#define RECORDS_EACH    5    /* and so many records for each */
+#define WORD_MAX        24   /* bytes of such a value */
+#define TOKEN_MIN       16   /* a longer value with digits may be a token */
+#define CARD_DIGITS_MIN 13
+#define CARD_DIGITS_MAX 19
 
 /* Names are in small letters, without _ and -. A name also counts together with that of its parent,
- * so "customername" is customer_name and customer.name. */
-static const struct {
+ * so "customername" is customer_name and customer.name. `endings` are last words of a name. */
+static const struct kind {
     const char *title;
-    bool is_list;
-    const char *names;
-} kinds[FIELD_PROPOSAL_KINDS] = {
-    {"E-mail", false, "email, emailaddress, customeremail, buyeremail, contactemail"},
-    {"Name", false,
-     "customername, buyername, fullname, customerinfoname, billingaddressname, "
-     "shippingaddressname, recipientname, lastname"},
-    {"Items", true, "items, lineitems, orderitems, orderlines, lines, products, positions"},
-    {"Tracking number", false, "trackingnumber, trackingcode, trackingno"},
+    enum field_use use;
+    const char *names, *endings;
+} kinds[] = {
+    {"Reason", FIELD_FINDS,
+     "reasoncode, reasontext, reasonmessage, failuremessage, failurecode, errormessage, errorcode, "
+     "declinecode, error",
+     "reason, cause, grund, motif, motivo"},
+    {"E-mail", FIELD_FINDS, "emailaddress, mail, courriel, correo", "email"},
+    {"Name", FIELD_FINDS,
+     "customername, buyername, clientname, fullname, customerinfoname, contactname, "
+     "billingaddressname, shippingaddressname, billingname, shiptoname, recipientname, kundenname, "
+     "kundename",
+     ""},
+    {"Last name", FIELD_FINDS, "lastname, familyname, customerlastname",
+     "surname, nachname, apellido, cognome"},
+    {"First name", FIELD_FINDS, "firstname, givenname, customerfirstname", "vorname, prenom"},
+    {"Phone", FIELD_FINDS, "phonenumber, phoneno, mobilenumber, customerphonenumber",
+     "phone, telephone, mobile, tel, telefon, telefono"},
+    {"Items", FIELD_LISTS, "items, lineitems, orderitems, orderlines, lines, products, positions",
+     ""},
+    {"Tracking number", FIELD_FINDS,
+     "trackingnumber, trackingcode, trackingno, trackingid, tracking, sendungsnummer", ""},
+    {"Country", FIELD_GROUPS, "countrycode, countryiso", "country, land, pays, pais"},
+    {"Provider", FIELD_GROUPS, "providername", "provider, psp, gateway, acquirer"},
+    {"Carrier", FIELD_GROUPS, "carriername, carriercode, shippingprovider, trackingcompany",
+     "carrier, courier"},
+    {"Channel", FIELD_GROUPS, "", "channel, kanal, canal"},
+    {"Version", FIELD_GROUPS, "", "version"},
+    {"Payment method", FIELD_GROUPS, "paymentmethod, paymenttype", ""},
+};
+#define KIND_COUNT (sizeof(kinds) / sizeof(kinds[0]))
+
+/* ---- names ---- */
+
+/* Appends the small letters and digits of a part of a path, with `gap` between its words. */
+static void add_words(struct strbuf *out, const char *text, const char *gap)
+{
+    for (const char *p = text; *p; p++) {
+        unsigned char c = (unsigned char)*p, before = p > text ? (unsigned char)p[-1] : 0;
+
+        if (c < 0x80 && !isalnum(c))
+            continue;
+        if (out->len > 0 && before < 0x80 && (!isalnum(before) || (islower(before) && isupper(c))))
+            strbuf_adds(out, gap);
+        strbuf_addc(out, (char)tolower(c));
+    }
+}
+
+static bool has_word(const char *pointer, const char *list)
+{
+    LOCAL_STRBUF words = {0};
+
+    add_words(&words, pointer, " ");
+    for (char *rest = words.data, *word; (word = strsep(&rest, " "));)
+        if (list_has(list, word))
+            return true;
+    return false;
+}
+
+/* The header X-Tenant is called "Tenant". */
+static const char *name_in(const char *pointer)
+{
+    const char *name = strrchr(pointer, '/') + 1;
+
+    if (order_path_is_header(name - 1))
+        name = strchr(name, ':') + 1;
+    return (*name | 0x20) == 'x' && name[1] == '-' ? name + 2 : name;
+}
+
+/* Returns the index in `kinds`, or KIND_COUNT. */
+static size_t kind_of(const char *pointer)
+{
+    const char *parent = memrchr(pointer, '/', (size_t)(strrchr(pointer, '/') - pointer)), *gap;
+    LOCAL_STRBUF name = {0}, both = {0}, words = {0};
+
+    add_words(&name, name_in(pointer), "");
+    add_words(&both, parent ? parent : pointer, "");
+    add_words(&words, name_in(pointer), " ");
+    if (name.len == 0)
+        return KIND_COUNT;
+    gap = strrchr(words.data, ' ');
+    for (size_t i = 0; i < KIND_COUNT; i++)
+        if (list_has(kinds[i].names, name.data) || list_has(kinds[i].names, both.data))
+            return i;
+    for (size_t i = 0; i < KIND_COUNT; i++)
+        if (list_has(kinds[i].endings, gap ? gap + 1 : words.data))
+            return i;
+    return KIND_COUNT;
+}
+
+/* ---- what is never proposed ---- */
+
+/* The check digit of Luhn. */
+static bool is_card_number(const char *text)
+{
+    int digits = 0, sum = 0;
+
+    if (text[strspn(text, "0123456789 -")] != '\0' || *text < '2' || *text > '6')
+        return false;
+    for (size_t i = strlen(text); i-- > 0;) {
+        int digit = text[i] - '0';
+
+        if (digit >= 0)
+            sum += digits++ % 2 == 0 ? digit : digit * 2 % 10 + digit / 5;
+    }
+    return digits >= CARD_DIGITS_MIN && digits <= CARD_DIGITS_MAX && sum % 10 == 0;
+}
+
+static bool is_token(const char *text)
+{
+    static const char *const beginnings[] = {"tok_", "sk_",     "pk_",   "pm_",
+                                             "eyJ",  "Bearer ", "Basic "};
+
+    for (size_t i = 0; i < sizeof(beginnings) / sizeof(beginnings[0]); i++)
+        if (strncmp(text, beginnings[i], strlen(beginnings[i])) == 0)
+            return true;
+    return false;
+}
+
+/* One tracking number in ten has the check digit of a card by chance. */
+static bool is_secret(const struct order_field *f, enum field_use use)
+{
+    static const char *const pieces[] = {"passw",     "passphrase", "kennwort", "secret",
+                                         "token",     "credential", "apikey",   "cookie",
+                                         "signature", "cardn"};
+    size_t cards = 0;
+
+    for (size_t i = 0; i < sizeof(pieces) / sizeof(pieces[0]); i++)
+        if (strcasestr(f->path, pieces[i]))
+            return true;
+    for (size_t i = 0; i < f->word_count; i++) {
+        if (is_token(f->words[i]))
+            return true;
+        cards += is_card_number(f->words[i]);
+    }
+    return use == FIELD_GROUPS ? cards > 0 : cards * 2 > f->word_count;
+}
+
+static bool is_about_something_else(const char *pointer)
+{
+    return strstr(pointer, "/source/") || strstr(pointer, "/schema/") ||
+           strstr(pointer, "/header:kafka_") ||
+           has_word(pointer, "before, previous, old, seller, merchant, sender, driver, supplier");
+}
+
+/* ---- few values ---- */
+
+/* The version of an aggregate has few values, too, but each event has the next one. */
+static bool groups_orders(const struct order_fields *all, const struct order_field *f)
+{
+    size_t pairs = 0, changes = 0;
+
+    for (size_t i = 0; i < all->records && i < ORDER_FIELD_VALUES; i++) {
+        uint32_t before = all->previous[i] >= 0 && f->values[i] ? f->values[all->previous[i]] : 0;
+
+        pairs += before != 0;
+        changes += before != 0 && before != f->values[i];
+    }
+    return changes * 2 <= pairs &&
+           (!f->has_more_words || order_choice_count_again(all, f, NULL) * 2 >= f->count);
+}
+
+static bool is_plain_word(const char *text)
+{
+    size_t digits = 0, len = strlen(text);
+
+    for (size_t i = 0; i < len; i++)
+        digits += isdigit((unsigned char)text[i]) != 0;
+    return len <= (digits > 0 ? TOKEN_MIN : WORD_MAX) && digits <= 2 &&
+           (isalpha((unsigned char)*text) || (unsigned char)*text >= 0x80) &&
+           !strpbrk(text, "@!$%*=#");
+}
+
+/* Nobody knows what such a field has. So it is proposed only if it is nothing personal, nothing that the monitor shows anyway, and if its values are plain words. */
+static bool is_unknown_group(const struct order_field *f)
+{
+    static const char unwanted[] =
+        "card, cc, pan, cvv, cvc, iban, pin, pass, pw, pwd, key, auth, authorization, session, "
+        "jwt, otp, nonce, hash, login, code, "
+        "name, gender, sex, religion, health, diagnosis, address, street, city, note, comment, "
+        "message, description, op, status, state";
+
+    if (f->word_count < 2 || f->word_count > FEW_VALUES ||
+        f->count < f->word_count * RECORDS_EACH || has_word(f->path, unwanted) ||
+        order_names_is_in_list(f->path))
+        return false;
+    for (enum order_path path = 0; path < ORDER_PATH_DETECTED; path++)
+        if (order_names_score(path, strrchr(f->path, '/')) > 0 ||
+            order_names_score(path, f->path) > 0)
+            return false;
+    for (size_t i = 0; i < f->word_count; i++)
+        if (!is_plain_word(f->words[i]))
+            return false;
+    return true;
+}
+
+/* ---- the proposal ---- */
+
+static bool is_wanted(const struct order_fields *all, const struct order_field *f, size_t kind,
+                      unsigned uses)
+{
+    enum field_use use = kind < KIND_COUNT ? kinds[kind].use : FIELD_GROUPS;
+    const char *beginning = use == FIELD_LISTS ? ORDER_FIELD_LIST : "/";
+
+    if (!(uses & use) || strncmp(f->path, beginning, strlen(beginning)) != 0 || f == all->id ||
+        strpbrk(f->path, ",;|") || is_secret(f, use) || is_about_something_else(f->path))
+        return false;
+    if (use != FIELD_GROUPS)
+        return true;
+    return (kind < KIND_COUNT ? f->word_count > 1 : is_unknown_group(f)) && groups_orders(all, f);
+}
+
+static void add_field(struct field_proposal *p, size_t kind, const char *pointer)
+{
+    LOCAL_STRBUF path = {0}, words = {0}, name = {0};
+    struct proposed_field *added;
+
+    order_path_add(&path, pointer);
+    ARRAY_EACH (f, &p->fields)
+        if (strcmp(f->path, path.data) == 0)
+            return;
+    add_words(&words, name_in(pointer), " ");
+    printable_add(&name, strbuf_text(&words), words.len, FIELD_NAME_SIZE / 2);
+    if (name.len == 0)
+        return;
+    *name.data = (char)toupper((unsigned char)*name.data);
+    added = array_add(&p->fields);
+    added->rank = kind;
+    added->arrival = p->fields.count;
+    utf8_copy(added->name, sizeof(added->name), kind < KIND_COUNT ? kinds[kind].title : name.data);
+    utf8_copy(added->path, sizeof(added->path), path.data);
+}
+
+/* A second path of a kind is needed only for records that lack the shorter one. */
+static bool is_covered(const struct order_field *f, const struct order_field *by)
+{
+    size_t len = strlen(f->path), by_len = strlen(by->path);
+
+    for (size_t i = 0; i < ORDER_FIELD_VALUES; i++)
+        if (f->values[i] && !by->values[i])
+            return false;
+    return by->count > f->count || by_len < len || (by_len == len && by < f);
+}
+
+static int compare_fields(const void *a, const void *b)
+{
+    const struct proposed_field *x = a, *y = b;
+
+    return x->rank != y->rank ? COMPARE(x->rank, y->rank) : COMPARE(x->arrival, y->arrival);
+}
+
+struct candidate {
+    const struct order_field *field;
+    size_t kind;
 };
 
-/* Appends the name as `kinds` has it. Returns false for one that a path with dots cannot have. */
-static bool add_plain_name(const struct json_node *n, struct strbuf *out)
+void field_proposal_add(struct field_proposal *p, const struct order_fields *all,
+                        const char *status, unsigned uses)
 {
-    for (size_t i = 0; i < n->name_len; i++) {
-        char small = (char)(n->name[i] | 0x20);
+    ARRAY(struct candidate) wanted = {0};
 
-        if ((small >= 'a' && small <= 'z') || (n->name[i] >= '0' && n->name[i] <= '9'))
-            strbuf_addc(out, small);
-        else if (n->name[i] != '_' && n->name[i] != '-')
-            return false;
+    for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++) {
+        const char *pointer = strchr(f->path, '/');
+        size_t kind = pointer ? kind_of(pointer) : KIND_COUNT;
+
+        if (pointer && !(status && strcmp(f->path, status) == 0) && is_wanted(all, f, kind, uses))
+            *array_add(&wanted) = (struct candidate){f, kind};
     }
-    return n->name_len > 0;
+    ARRAY_EACH (c, &wanted) {
+        bool is_needed = true;
+
+        ARRAY_EACH (other, &wanted)
+            is_needed &= c->kind == KIND_COUNT || other->kind != c->kind ||
+                         !is_covered(c->field, other->field);
+        if (is_needed)
+            add_field(p, c->kind, strchr(c->field->path, '/'));
+    }
+    free(wanted.items);
+    array_sort(&p->fields, compare_fields);
 }
 
-static bool has_value(const struct json_node *n, bool is_list)
+void field_proposal_write(const struct field_proposal *p, struct strbuf *setting,
+                          struct strbuf *names)
 {
-    if (is_list)
-        return n->kind == JSON_ARRAY && n->child;
-    return (n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0;
-}
+    size_t name_count = 0, path_count = 0;
 
-/* `path` is that of the object with a dot after it, and `parent` its plain name. */
-static void look_into(struct field_proposal *p, const struct json_node *object, const char *path,
-                      const char *parent, int depth)
-{
-    for (const struct json_node *n = object->child; n; n = n->next) {
-        LOCAL_STRBUF both = {0};
-        LOCAL_STRBUF place = {0};
-        const char *name;
+    ARRAY_EACH (f, &p->fields) {
+        bool is_new = !list_has(strbuf_text(names), f->name);
 
-        strbuf_adds(&both, parent);
-        if (!add_plain_name(n, &both) || strlen(path) + n->name_len + 1 >= PATH_SIZE)
+        if (path_count == PATHS_MAX || setting->len > SETTING_MAX ||
+            (is_new && name_count == NAMES_MAX))
             continue;
-        name = strbuf_text(&both) + strlen(parent);
-        strbuf_addf(&place, "%s%.*s", path, (int)n->name_len, n->name);
-        for (int i = 0; i < FIELD_PROPOSAL_KINDS && *name; i++) {
-            bool is_named = list_has(kinds[i].names, name) || list_has(kinds[i].names, both.data);
-
-            if (is_named && has_value(n, kinds[i].is_list) &&
-                (!*p->paths[i] || place.len < strlen(p->paths[i])))
-                utf8_copy(p->paths[i], PATH_SIZE, place.data);
-        }
-        strbuf_addc(&place, '.');
-        if (n->kind == JSON_OBJECT && depth < DEPTH_MAX)
-            look_into(p, n, place.data, name, depth + 1);
+        strbuf_addf(setting, "%s%s=%s", path_count++ > 0 ? ", " : "", f->name, f->path);
+        if (is_new)
+            strbuf_addf(names, "%s%s", name_count++ > 0 ? ", " : "", f->name);
     }
 }
 
-void field_proposal_add(struct field_proposal *p, const struct json_node *object)
+void field_proposal_release(struct field_proposal *p)
 {
-    look_into(p, object, "", "", 1);
-}
-
-void field_proposal_write(const struct field_proposal *p, struct strbuf *yaml)
-{
-    LOCAL_STRBUF fields = {0};
-
-    for (int i = 0; i < FIELD_PROPOSAL_KINDS; i++)
-        if (*p->paths[i])
-            strbuf_addf(&fields, "%s%s=%s", fields.len ? ", " : "", kinds[i].title, p->paths[i]);
-    if (fields.len == 0)
-        return;
-    strbuf_addf(yaml,
-                "# The monitor's page can show this personal data, and find orders by it:\n"
-                "# monitor:\n"
-                "#   fields: \"%s\"\n"
-                "#   show_message: true\n",
-                fields.data);
+    free(p->fields.items);
+    *p = (struct field_proposal){0};
 }

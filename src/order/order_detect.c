@@ -62,7 +62,6 @@ struct order_detect {
     const char *key;           /* the id that the key of the current record is, or NULL */
     int64_t record_ms;         /* its timestamp */
     struct strbuf status_path; /* of the last guess */
-    struct field_proposal for_page;
     struct arena arena;
 };
 
@@ -211,7 +210,7 @@ static bool can_be_set(const struct strbuf *pointer)
 
 struct walk {
     order_visit *visit;
-    order_visit *visit_other; /* gets true, false, null and objects; may be NULL */
+    order_visit *visit_other; /* gets true, false, null, objects and arrays; may be NULL */
     void *ctx;
     bool visits_money; /* with a node that lasts only as long as the visit */
     struct strbuf path;
@@ -253,7 +252,7 @@ static void walk_members(struct walk *w, const struct json_node *object,
         add_step(&w->path, member->name, member->name_len);
         visit_money(w, n);
         if (w->visit_other && member->kind != JSON_STRING && n->kind != JSON_NUMBER &&
-            n->kind != JSON_ARRAY && can_be_set(&w->path))
+            (n->kind != JSON_ARRAY || n->child) && can_be_set(&w->path))
             w->visit_other(w->ctx, w->path.data, member, NULL);
         if (is_entered(member, n)) {
             strbuf_adds(&w->path, "/0");
@@ -288,7 +287,7 @@ bool order_path_is_in_key(const char *pointer)
     return strncmp(pointer, "/" ORDER_PATH_KEY "/", strlen("/" ORDER_PATH_KEY "/")) == 0;
 }
 
-/* The value of an object is its name. These places leave room for the texts and numbers. */
+/* The value of an object or array is its name. These places leave room for the texts and numbers. */
 static void note_other(void *ctx, const char *pointer, const struct json_node *n,
                        const struct avro_node *type)
 {
@@ -297,7 +296,9 @@ static void note_other(void *ctx, const char *pointer, const struct json_node *n
     struct order_detect *d = ctx;
     LOCAL_STRBUF place = {0};
 
-    strbuf_adds(&place, is_flag ? STATUS_PATH_FLAG : STATUS_PATH_WHICH);
+    strbuf_adds(&place, is_flag                 ? STATUS_PATH_FLAG
+                        : n->kind == JSON_ARRAY ? ORDER_FIELD_LIST
+                                                : STATUS_PATH_WHICH);
     strbuf_adds(&place, pointer);
     if (d->seen.field_count > FIELDS_MAX / 4 && !order_choice_find(&d->seen, place.data))
         return;
@@ -395,7 +396,6 @@ void order_detect_add(struct order_detect *d, const struct message *v)
         d->key = id.text;
         json_embedded_open_all(object, &d->arena);
         note_members(d, object, type);
-        field_proposal_add(&d->for_page, object);
     } else {
         look = look_of(v);
         d->looks[look]++;
@@ -479,6 +479,12 @@ void order_detect_guess(struct order_detect *d, const char *id, struct order_gue
     guess->is_in_cents = total && order_choice_is_in_cents(&d->seen, total);
     guess->may_be_in_cents = total && !guess->is_in_cents && !total->has_fraction;
     guess->minor_units = guess->is_in_cents ? order_choice_provider(&d->seen) : NULL;
+}
+
+void order_detect_propose_fields(const struct order_detect *d, const struct order_guess *guess,
+                                 unsigned uses, struct field_proposal *p)
+{
+    field_proposal_add(p, &d->seen, guess->paths[ORDER_PATH_STATUS], uses);
 }
 
 /* ---- the report ---- */
@@ -650,6 +656,26 @@ static void add_schema_settings(const struct schema_settings *s, enum order_kind
         add_text_setting("message_type", s->message_type, section);
 }
 
+/* The output is appended to a file that may have a section `monitor`, so these are comments. */
+static void add_fields(const struct order_detect *d, struct strbuf *yaml)
+{
+    const struct order_field *status = order_choice_make(&d->seen, ORDER_PATH_STATUS).best;
+    struct field_proposal proposal = {0};
+    LOCAL_STRBUF setting = {0}, titles = {0};
+
+    field_proposal_add(&proposal, &d->seen, status ? status->path : NULL,
+                       FIELD_FINDS | FIELD_GROUPS | FIELD_LISTS);
+    field_proposal_write(&proposal, &setting, &titles);
+    field_proposal_release(&proposal);
+    if (setting.len == 0)
+        return;
+    strbuf_adds(yaml, "# The monitor's page can show this personal data, and find orders by it:\n"
+                      "# monitor:\n"
+                      "#   fields: ");
+    yaml_string(yaml, setting.data);
+    strbuf_adds(yaml, "\n#   show_message: true\n");
+}
+
 /* If the records have no id, the settings are a comment. */
 static enum order_detect_result report_objects(const struct order_detect *d,
                                                const struct schema_settings *schemas,
@@ -677,7 +703,7 @@ static enum order_detect_result report_objects(const struct order_detect *d,
     for (char *rest = section.data, *line; (line = strsep(&rest, "\n")) && rest;)
         strbuf_addf(yaml, "%s%s\n", d->seen.id ? "" : "# ", line);
     if (d->seen.id) {
-        field_proposal_write(&d->for_page, yaml);
+        add_fields(d, yaml);
         return ORDER_DETECT_PROPOSAL;
     }
     add_places(d, name, places);

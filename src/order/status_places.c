@@ -8,8 +8,9 @@
 #include "order/status_path.h"
 #include "order/status_words.h"
 
-#define MEMBERS_MAX 48 /* of a oneof */
-#define FLAGS_MAX   4
+#define MEMBERS_MAX        48 /* of a oneof */
+#define ANSWER_MEMBERS_MAX 6
+#define FLAGS_MAX          4
 
 /* What a service answers. A flag with such a name is a status even if it was always true. */
 static const char verdicts[] = "success, successful, succeeded, ok, pass, passed, valid, approved, "
@@ -169,6 +170,16 @@ static const struct order_field *find_key(const struct order_fields *all, bool m
 
 /* ---- a word for success or failure ---- */
 
+static bool is_about_the_past(const struct order_field *f)
+{
+    static const char *const pieces[] = {"reason", "cause", "source", "prev", "/old", "/from"};
+
+    for (size_t i = 0; i < sizeof(pieces) / sizeof(pieces[0]); i++)
+        if (strcasestr(f->path, pieces[i]))
+            return true;
+    return false;
+}
+
 static bool is_sentence(const char *text)
 {
     return strchr(text, ' ') != strrchr(text, ' ');
@@ -182,7 +193,7 @@ static const struct order_field *find_verdict(const struct order_fields *all, bo
         size_t failures = is_place(f, "/") ? count_words(f, is_failure) : 0;
 
         if (failures == 0 || failures == f->word_count || !is_nearly_all(all, f->count) ||
-            strcasestr(f->path, "reason") || count_words(f, is_sentence) > 0)
+            is_about_the_past(f) || count_words(f, is_sentence) > 0)
             continue;
         if (!f->may_be_status && count_words(f, status_places_is_outcome) == failures)
             continue;
@@ -238,6 +249,25 @@ static const struct order_field *find_flags(const struct order_fields *all, bool
     return count > 0 ? flags[0] : NULL;
 }
 
+/* A short answer without any status says all in its only flag, whatever that is called. A record with a total is the order itself, whose flag may mean a gift. */
+static const struct order_field *find_only_flag(const struct order_fields *all, struct strbuf *path)
+{
+    const struct order_field *flag = NULL;
+    size_t flags = 0, members = 0;
+
+    for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++) {
+        members += *f->path == '/' && !order_path_is_header(f->path);
+        if (is_place(f, STATUS_PATH_FLAG) && f->word_count > 1 && flags++ == 0)
+            flag = f;
+    }
+    if (flags != 1 || members > ANSWER_MEMBERS_MAX || !is_nearly_all(all, flag->count) ||
+        order_choice_make(all, ORDER_PATH_TOTAL).best)
+        return NULL;
+    strbuf_adds(path, STATUS_PATH_FLAG);
+    order_path_add(path, pointer_of(flag));
+    return flag;
+}
+
 /* ---- the choice ---- */
 
 /* A type such as CARD or PAYPAL has several values, but an order keeps the one that it has. */
@@ -256,11 +286,14 @@ const struct order_field *status_places_find(const struct order_fields *all,
                                                                             find_which, find_flags};
     const struct order_field *found = NULL;
 
-    if (named && tells_routes_apart(all, named))
+    if (named && count_words(named, is_failure) > 0)
         return NULL;
+    /* The kind of a check changes with each event, but only its result says how the order goes on. */
+    if (named && tells_routes_apart(all, named))
+        return named->may_be_status ? NULL : find_verdict(all, true, path);
     for (size_t i = 0; i < sizeof(finders) / sizeof(finders[0]) && !found; i++)
         found = finders[i](all, true, path);
     for (size_t i = 0; i < sizeof(finders) / sizeof(finders[0]) && !found && !named; i++)
         found = finders[i](all, false, path);
-    return found;
+    return found || named ? found : find_only_flag(all, path);
 }

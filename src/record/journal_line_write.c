@@ -7,6 +7,7 @@
 
 #include "base/json_reader.h"
 #include "base/json_writer.h"
+#include "record/kept_fields.h"
 
 /* Usually enough for all members of a line except the payloads. */
 #define MEMBERS_ROOM 768
@@ -165,6 +166,8 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
 
     if (!r->message.value)
         return;
+    if (r->fields && (r->with_fields || (r->with_raw && r->fields->reads_outside_value)))
+        kept_fields_write(w, KEY(ORDER_FIELDS), r->fields, r->with_fields, &r->message, o);
     if (r->with_raw && o->is_decoded && o->is_json && o->body == r->message.value)
         json_string_n(w, KEY(RAW), r->message.value, r->message.value_len);
     else if (r->with_raw && order_kind_has_schema(o->kind))

@@ -127,6 +127,8 @@ static void end_record(struct json_writer *w, const struct trace_record *r)
         .order = r->order,
         .with_raw = r->with_raw,
         .with_order = r->with_order,
+        .with_fields = r->with_fields,
+        .fields = r->fields,
     };
     char place[40];
 

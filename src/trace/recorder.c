@@ -23,6 +23,8 @@ static void choose_payload(const struct recorder *rec, bool is_failure, struct t
     line->with_order =
         payload == LANE_PAYLOAD_BOTH || (payload == LANE_PAYLOAD_FAILURES && is_failure);
     line->with_raw = line->with_order || payload == LANE_PAYLOAD_RAW;
+    line->with_fields = payload == LANE_PAYLOAD_FIELDS;
+    line->fields = rec->fields;
 }
 
 /* The monitor takes the key of a line without an id for the order's, but not if the id is empty. */

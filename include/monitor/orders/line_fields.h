@@ -4,8 +4,7 @@
 #include "base/strbuf.h"
 #include "record/journal_line.h"
 
-/* The values that a journal line has for the fields of monitor.fields. They are taken from the
- * decoded order, or else from the message as it was received. Pure. */
+/* The values that a journal line has for the fields of monitor.fields. They are taken from its member order_fields, from the decoded order, or else from the message as it was received. Pure. */
 
 struct line_fields {
     /* In the order of the list. "" unless the message has a string or a number there. */
@@ -15,7 +14,7 @@ struct line_fields {
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
                       const struct journal_line *line);
 
-/* Appends the JSON at this path if it is an array or an object. Returns false otherwise. Such a
+/* Appends the JSON of this field if it is an array or an object. Returns false otherwise. Such a
  * field is shown on the page, but no order is found by it. */
-bool line_fields_add_json(const struct json_path *path, const struct journal_line *line,
-                          struct strbuf *out);
+bool line_fields_add_json(const struct field_list *fields, size_t field,
+                          const struct journal_line *line, struct strbuf *out);

@@ -4,9 +4,9 @@
 
 #include "base/strbuf.h"
 
-/* Returns the member or element that one step of the path names; of kind JSON_NONE without one. */
-static struct scan_value descend(const struct scan_value *parent, const struct json_path *path,
-                                 const struct json_step *step)
+/* Returns the member or element with this name or index; of kind JSON_NONE without one. */
+static struct scan_value descend(const struct scan_value *parent, const char *wanted, size_t len,
+                                 int32_t index)
 {
     struct scan s;
     struct scan_value key;
@@ -18,10 +18,10 @@ static struct scan_value descend(const struct scan_value *parent, const struct j
     if (scan_begin(&s, parent->text, parent->len) < 0)
         return (struct scan_value){0};
     for (int32_t i = 0; scan_next(&s, &key, &value) == 1; i++) {
-        if (key.kind == JSON_NONE && i == step->index)
+        if (key.kind == JSON_NONE && i == index)
             return value;
-        if (key.kind != JSON_NONE && scan_text(&key, name, sizeof(name)) == step->len &&
-            memcmp(name, path->names + step->at, step->len) == 0)
+        if (key.kind != JSON_NONE && scan_text(&key, name, sizeof(name)) == len &&
+            memcmp(name, wanted, len) == 0)
             return value;
     }
     return (struct scan_value){0};
@@ -54,9 +54,20 @@ static struct scan_value value_at(struct scan_value value, const struct json_pat
     for (size_t i = 0; i < path->count; i++) {
         if (value.kind == JSON_STRING)
             value = open_string(&value, embedded);
-        value = descend(&value, path, &path->steps[i]);
+        value = descend(&value, path->names + path->steps[i].at, path->steps[i].len,
+                        path->steps[i].index);
     }
     return value;
+}
+
+/* The line may have the value by itself: that of a header, or any if it lacks the message. */
+static struct scan_value value_of(const struct field_place *place, const struct journal_line *line,
+                                  struct scan_value message, struct strbuf *embedded)
+{
+    struct scan_value kept =
+        descend(&line->order_fields, place->spelling, strlen(place->spelling), -1);
+
+    return kept.kind != JSON_NONE ? kept : value_at(message, &place->path, embedded);
 }
 
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
@@ -65,24 +76,37 @@ void line_fields_read(struct line_fields *out, const struct field_list *fields,
     LOCAL_STRBUF raw = {0}, embedded = {0};
     struct scan_value message = fields->count > 0 ? message_of(line, &raw) : line->order;
 
-    for (size_t i = 0; i < fields->count; i++) {
-        struct scan_value value = value_at(message, &fields->items[i].path, &embedded);
+    for (size_t i = 0; i < fields->count; i++)
+        *out->values[i] = '\0';
+    for (const struct field_place *p = fields->places; p < fields->places + fields->place_count;
+         p++) {
         char text[ORDER_ID_SIZE] = "";
+        struct scan_value value;
 
+        if (*out->values[p->field])
+            continue;
+        value = value_of(p, line, message, &embedded);
         if (value.kind == JSON_STRING || value.kind == JSON_NUMBER)
             scan_text(&value, text, sizeof(text));
-        order_id_copy(out->values[i], text); /* as what somebody types: without blanks around it */
+        order_id_copy(out->values[p->field], text); /* without blanks around it, as people type */
     }
 }
 
-bool line_fields_add_json(const struct json_path *path, const struct journal_line *line,
-                          struct strbuf *out)
+bool line_fields_add_json(const struct field_list *fields, size_t field,
+                          const struct journal_line *line, struct strbuf *out)
 {
     LOCAL_STRBUF raw = {0}, embedded = {0};
-    struct scan_value value = value_at(message_of(line, &raw), path, &embedded);
+    struct scan_value message = message_of(line, &raw);
 
-    if (value.kind != JSON_ARRAY && value.kind != JSON_OBJECT)
-        return false;
-    strbuf_add(out, value.text, value.len);
-    return true;
+    for (const struct field_place *p = fields->places; p < fields->places + fields->place_count;
+         p++) {
+        struct scan_value value =
+            p->field == field ? value_of(p, line, message, &embedded) : (struct scan_value){0};
+
+        if (value.kind == JSON_ARRAY || value.kind == JSON_OBJECT) {
+            strbuf_add(out, value.text, value.len);
+            return true;
+        }
+    }
+    return false;
 }

@@ -50,7 +50,7 @@ bool search_add_field_json(const struct search *s, const struct story *story, si
     for (size_t i = story->facts.count; i-- > 0;) {
         const struct fact_line *line = story->facts.items[i]->text;
 
-        if (line && line_fields_add_json(&s->fields->items[field].path, &line->parsed, out))
+        if (line && line_fields_add_json(s->fields, field, &line->parsed, out))
             return true;
     }
     return false;

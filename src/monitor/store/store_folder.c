@@ -79,20 +79,6 @@ static uint64_t add_names(uint64_t hash, const struct trace_names *names)
     return stable_hash_number(hash);
 }
 
-static uint64_t hash_of_fields(const struct field_list *fields)
-{
-    uint64_t hash = 0;
-
-    for (size_t i = 0; i < fields->count; i++) {
-        const struct json_path *path = &fields->items[i].path;
-
-        for (size_t k = 0; k < path->count; k++)
-            hash = stable_hash(hash, path->names + path->steps[k].at, path->steps[k].len);
-        hash = stable_hash_number(hash);
-    }
-    return hash;
-}
-
 static uint64_t hash_of_rules(const struct store_options *o)
 {
     uint64_t hash = add_text(add_text(0, o->final_statuses), o->overdue_after);
@@ -175,7 +161,7 @@ char *store_folder_path(const struct store_options *options)
     }
     strbuf_addf(&path, "/" HASH "/" HASH "." HASH "." HASH ".db", hash,
                 add_text(stable_hash_number(store_version), SUITE_VERSION),
-                hash_of_fields(options->fields), hash_of_rules(options));
+                field_list_hash(options->fields), hash_of_rules(options));
     return strbuf_take(&path);
 }
 

@@ -129,6 +129,26 @@ services_are() {
   says "which flag:authorized reads"
 }
 
+@test "with the payload fields, a trace and a tracker keep only what finds an order" {
+  in_own_folder
+  for n in $(seq 10); do
+    echo "{\"orderId\":\"desk-$n\",\"status\":\"created\",\"email\":\"c$n@shop.example\",\"iban\":\"XX00\"}"
+  done | send desk.orders -H phone=555-0100
+  export KAFKA_TOPIC=desk.orders
+  TRACKER_EVENTS_PAYLOAD=fields "$ROOT/bin/tracker" --discover >trace.yaml
+  { sed '/^trace:/,$d' trace.yaml && echo 'order: {format: json, id_path: orderId}'; } >tracker.yaml
+  for name in trace tracker; do
+    "$ROOT/bin/tracker" -c "$name.yaml" --drain
+    run -1 grep XX00 "$name.events"
+    run "$ROOT/bin/monitor" -c "$name.yaml" --order c7@shop.example
+    says desk-7
+    run -0 "$ROOT/bin/monitor" -c "$name.yaml" --order desk-7
+    says 555-0100
+  done
+  run -2 "$ROOT/bin/tracker" -c tracker.yaml -s dlq.enabled=false
+  says "dlq.enabled: true"
+}
+
 @test "a topic that may not be read is named and left out" {
   in_own_folder
   sell secret

@@ -1043,11 +1043,15 @@ TEST(a_status_is_found_in_the_key_a_flag_a_member_or_a_string)
         add("c", ms + 3, "{'orderId':%d,'meta':{},'%s':{},'expired':null}", n,
             n % 9 ? "held" : "refused");
         add("d", ms + 4, "'{\\'orderId\\':%d,\\'state\\':\\'PACKED\\'}'", n);
+        add("f", ms + 6, "{'orderId':%d,'suspicious':%s}", n, n % 9 ? "false" : "true");
+        add("g", ms + 7, "{'orderId':%d,'type':'Cancelled','after':'%s'}", n,
+            n % 9 ? "sold" : "failed");
         add("e", ms + 5, "{'orderId':%d,'type':'Checked','check':'%s'}", n,
             n % 9 ? "PASS" : "FAIL");
     }
-    assert_setting("status_path", "orders=status a=kafka:key b=flag:authorized "
-                                  "c=\"which:held|expired|refused\" d=state e=check");
+    assert_setting("status_path",
+                   "orders=status a=kafka:key b=flag:authorized "
+                   "c=\"which:held|expired|refused\" d=state e=check f=flag:suspicious g=type");
 }
 
 TEST(what_only_describes_an_order_is_no_status)
@@ -1146,6 +1150,16 @@ TEST(if_nothing_is_called_an_order_the_search_begins_where_ids_change_their_stat
     assert_string_equal(w.found.start->name, "rides");
 }
 
+TEST(the_statuses_of_a_ride_may_be_the_names_of_topics_and_its_logs_are_no_replies)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("ride-requested", time_of(n), "{'rideId':'R%d','traceId':'t%d'}", n, n);
+        add(n % 9 ? "ride-completed" : "ride-cancelled", time_of(n) + 9, "{'rideId':'R%d'}", n);
+        add("app", time_of(n) + 1, "{'traceId':'t%d','level':'INFO'}", n);
+    }
+    assert_flow("ride-requested:/rideId ride-completed:/rideId ride-cancelled:/rideId");
+}
+
 TEST(the_topics_of_another_outcome_are_no_other_family_and_no_copies)
 {
     static const char *const names[][2] = {{"payment-confirmed", "order-confirmed"},
@@ -1237,4 +1251,34 @@ TEST(what_undoes_a_failed_order_is_no_success)
     }
     assert_setting("done", "stock=[PICKED]");
     assert_setting("failed", "stock=[RELEASED]");
+}
+
+/* ---- fields ---- */
+
+static void add_callers(void)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), "{'orderId':%d,'email':'c%d@shop.example'}", n, n);
+        add_header(
+            add("payments", time_of(n) + 9, "{'orderId':%d,'payerEmail':'p%d@shop.example'}", n, n),
+            "X-Provider", n % 2 ? "north" : "south");
+    }
+}
+
+TEST(the_fields_of_all_topics_become_one_setting_which_the_summary_names)
+{
+    add_callers();
+    run_from(NULL);
+    assert_says(
+        "\nmonitor.fields: \"E-mail=email, E-mail=payerEmail, Provider=header:X-Provider\"\n");
+    discovery_tell_fields(&w.found, &w.yaml);
+    assert_says("(monitor.fields): E-mail, Provider\n");
+}
+
+TEST(fields_are_only_a_comment_if_the_journal_keeps_no_values)
+{
+    add_callers();
+    w.found.keeps_no_values = true;
+    run_from(NULL);
+    assert_says("\n# monitor.fields: ");
 }

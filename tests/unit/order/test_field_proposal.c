@@ -1,41 +1,65 @@
 #include <string.h>
 
-#include "base/field_list.h"
-#include "order/field_proposal.h"
-#include "order/order_format.h"
+#include "order/order_detect.h"
 #include "support/test.h"
 
-TEST(names_addresses_items_and_parcels_are_proposed_as_a_comment)
+/* Makes 20 orders that have the members `odd` and `even` in turn, with ' in place of ". */
+static void assert_proposal(const char *odd, const char *even, const char *expected)
 {
-    static const char *const cases[][2] = {
-        {"{\"id\":1,\"name\":\"#1001\",\"email\":null,\"items\":[]}", NULL},
-        {"{\"a, b\":{\"email\":\"a@b.c\"},\"x\\n\":{\"items\":[1]}}", NULL},
-        {"{\"customer\":{\"name\":\"Ann\",\"email\":\"a@b.c\"},\"email\":\"a@b.c\"}",
-         "E-mail=email, Name=customer.name"},
-        {"{\"data\":{\"lineItems\":[{}],\"shipment\":{\"tracking_number\":7}}}",
-         "Items=data.lineItems, Tracking number=data.shipment.tracking_number"},
-    };
-    const struct order_format json = {.kind = ORDER_JSON};
+    struct order_detect *d = order_detect_new();
+    struct field_proposal proposal = {0};
+    LOCAL_STRBUF setting = {0}, names = {0};
+    struct order_guess guess;
+    struct field_list fields;
 
-    (void)state;
-    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-        struct message m = {.value = cases[i][0], .value_len = strlen(cases[i][0])};
-        struct field_proposal proposal = {0};
-        struct arena arena = {0};
-        struct order_facts facts = {0};
-        struct field_list fields;
-        LOCAL_STRBUF yaml = {0};
-        LOCAL_STRBUF line = {0};
+    for (int n = 0; n < 20; n++) {
+        LOCAL_STRBUF value = {0};
 
-        field_proposal_add(&proposal, order_object(&json, &m, &arena, &facts, NULL));
-        field_proposal_write(&proposal, &yaml);
-        arena_release(&arena);
-        if (!cases[i][1]) {
-            assert_int_equal(yaml.len, 0);
-            continue;
-        }
-        strbuf_addf(&line, "\n#   fields: \"%s\"\n", cases[i][1]);
-        assert_non_null(strstr(yaml.data, line.data));
-        assert_true(field_list_parse(&fields, cases[i][1]));
+        strbuf_addf(&value, "{'orderId':%d,'status':'NEW',%s}", n, n % 2 || !even ? odd : even);
+        for (char *p = value.data; (p = strchr(p, '\''));)
+            *p = '"';
+        order_detect_add(d, &(struct message){.value = value.data, .value_len = value.len});
     }
+    order_detect_guess(d, NULL, &guess);
+    order_detect_propose_fields(d, &guess, FIELD_FINDS | FIELD_GROUPS | FIELD_LISTS, &proposal);
+    field_proposal_write(&proposal, &setting, &names);
+    assert_string_equal(strbuf_text(&setting), expected);
+    assert_true(field_list_parse(&fields, expected));
+    field_proposal_release(&proposal);
+    order_detect_free(d);
+}
+
+TEST(what_a_caller_knows_is_proposed_at_its_shortest_path)
+{
+    assert_proposal("'name':'#1001','email':null,'items':[]", NULL, "");
+    assert_proposal("'a, b':{'email':'a@b.c'},'x\\n':{'items':[1]}", NULL, "");
+    assert_proposal("'customer':{'name':'Ann','email':'a@b.c'},'email':'a@b.c'", NULL,
+                    "E-mail=email, Name=customer.name");
+    assert_proposal("'data':{'lineItems':[{}],'shipment':{'tracking_number':7}}", NULL,
+                    "Items=data.lineItems, Tracking number=data.shipment.tracking_number");
+    assert_proposal("'payload':'{\\'mobilePhone\\':\\'+49 30 1\\'}'", NULL,
+                    "Phone=payload.mobilePhone");
+}
+
+TEST(a_reason_gets_a_path_for_each_kind_of_record)
+{
+    assert_proposal("'cancelReason':'late'", "'error':{'message':'no'}",
+                    "Reason=error.message, Reason=cancelReason");
+}
+
+TEST(a_field_with_few_values_is_proposed_whatever_it_is_called)
+{
+    assert_proposal("'lagerOrt':'Nord','to':{'country':'DE'},'version':1,'currency':'EUR','n':1",
+                    "'lagerOrt':'West','to':{'country':'FR'},'version':1,'currency':'CHF','n':2",
+                    "Country=to.country, Lager ort=lagerOrt");
+}
+
+TEST(cards_passwords_and_tokens_are_never_proposed)
+{
+    assert_proposal("'password':'abc','pwd':'abc','accessToken':'abc','x':'tok_visa','gender':'f'",
+                    "'password':'def','pwd':'def','accessToken':'def','x':'tok_amex','gender':'m'",
+                    "");
+    assert_proposal("'paymentMethod':'4111 1111 1111 1111','phone':4111111111111111",
+                    "'paymentMethod':'5555555555554444','phone':5555555555554444", "");
+    assert_proposal("'paymentMethod':'4111111111111111'", "'paymentMethod':'invoice'", "");
 }

@@ -4,7 +4,7 @@
 #include "monitor/orders/line_fields.h"
 #include "support/test.h"
 
-#define FIELDS "E-mail = customer.email, Parcel number=$.parcels[1].code"
+#define FIELDS "E-mail = customer.email, Parcel number=$.parcels[1].code, E-mail=header:to"
 
 static struct line_fields read_from(const char *members)
 {
@@ -36,6 +36,10 @@ TEST(values_come_from_the_decoded_order_or_from_the_message)
         {",\"order_full\":{\"customer\":\"{\\\"email\\\":\\\"in@string\\\"}\"}", "in@string", ""},
         {",\"raw_message\":\"AAEC\",\"raw_encoding\":\"base64\"", "", ""},
         {",\"raw_message\":\"\"", "", ""},
+        {",\"order_fields\":{\"header:to\":\"h@b\",\"parcels.1.code\":4}", "h@b", "4"},
+        {",\"order_fields\":{\"header:to\":\"h@b\"},\"order_full\":{\"customer\":{\"email\":\"a@"
+         "b\"}}",
+         "a@b", ""},
         {"", "", ""},
     };
 
@@ -50,12 +54,18 @@ TEST(values_come_from_the_decoded_order_or_from_the_message)
 TEST(each_field_needs_a_name_and_a_path)
 {
     static const char *const wrong[] = {
-        "customer.email", "=a", "a=", "a=b..c", "a=b,,c=d", "a=a,b=b,c=c,d=d,e=e,f=f,g=g,h=h,i=i"};
+        "customer.email",
+        "=a",
+        "a=",
+        "a=b..c",
+        "a=b,,c=d",
+        "a=a,b=b,c=c,d=d,e=e,f=f,g=g,h=h,i=i,j=j,k=k,l=l,m=m,n=n,o=o,p=p,q=q"};
     struct field_list fields;
 
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
         assert_false(field_list_parse(&fields, wrong[i]));
     assert_true(field_list_parse(&fields, FIELDS));
+    assert_int_equal(fields.count, 2);
     assert_string_equal(fields.items[0].name, "E-mail");
     assert_string_equal(fields.items[1].name, "Parcel number");
 }
