@@ -1,5 +1,6 @@
-/* The orders that discovery has read take the way of every order: their events become journal lines, and story_decide says
- * what they mean. So discovery cannot promise an answer that the monitor will not give. */
+/* The orders that discovery has read take the way of every order: their events become journal
+ * lines, and story_decide says what they mean. So discovery cannot promise an answer that the
+ * monitor will not give. */
 
 #include "found_orders.h"
 

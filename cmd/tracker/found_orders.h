@@ -3,5 +3,6 @@
 #include "base/strbuf.h"
 #include "discover/report.h"
 
-/* Appends what the monitor will say with the settings of discovery: the story of one order, and the table of routes. Appends nothing if no order was read. */
+/* Appends what the monitor will say with the settings of discovery: the story of one order, and the
+ * table of routes. Appends nothing if no order was read. */
 void found_orders_tell(const struct discovery *d, struct strbuf *out);

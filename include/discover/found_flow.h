@@ -11,7 +11,8 @@
 #include "order/status_words.h"
 
 /* The newest events of the topics that discovery has joined, put together order by order, and the
- * figures that follow from them. It only counts: flow.c and endings.c draw the conclusions. Pure. */
+ * figures that follow from them. It only counts: flow.c and endings.c draw the conclusions.
+ * Pure. */
 
 struct found_topic;
 

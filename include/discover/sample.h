@@ -85,7 +85,8 @@ bool sample_is_named_status(const struct sample_field *f);
 bool sample_are_equal(const struct sample *s, const struct sample_field *a,
                       const struct sample_field *b);
 
-/* True for a field that is named for the customer, and for one that is equal to it, as a key often is. */
+/* True for a field that is named for the customer, and for one that is equal to it, as a key often
+ * is. */
 bool sample_is_customer(const struct sample *s, const struct sample_field *f);
 
 /* Returns how many different codes there are, not counting 0. Sorts the codes. */

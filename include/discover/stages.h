@@ -5,7 +5,8 @@
 
 #include "discover/discover.h"
 
-/* The stages of discovery, which discover.c calls in turn. A function that takes the options reads the cluster, and returns 0, or -1 with `e`. All others are pure. */
+/* The stages of discovery, which discover.c calls in turn. A function that takes the options reads
+ * the cluster, and returns 0, or -1 with `e`. All others are pure. */
 
 #define DISCOVERY_TIMEOUT_MS 15000 /* for an answer of Kafka */
 
@@ -55,7 +56,8 @@ bool discovery_is_look_alike(const struct discovery *d, struct found_topic *t);
  * which have copies of their records. */
 void discovery_follow_orders(struct discovery *d);
 
-/* For a topic such as payment-failed, returns the topic with orders that has another outcome of the same step, such as payment-completed; or NULL. */
+/* For a topic such as payment-failed, returns the topic with orders that has another outcome of the
+ * same step, such as payment-completed; or NULL. */
 const struct found_topic *discovery_other_outcome(const struct discovery *d,
                                                   const struct found_topic *t);
 

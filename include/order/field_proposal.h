@@ -5,7 +5,8 @@
 #include "base/strbuf.h"
 #include "order/order_choice.h"
 
-/* Proposes monitor.fields: why an order has failed, what identifies a caller, and what has so few values that failures may have it in common. Never a card number, a password or a token. Pure. */
+/* Proposes monitor.fields: why an order has failed, what identifies a caller, and what has so few
+ * values that failures may have it in common. Never a card number, a password or a token. Pure. */
 
 enum field_use {
     FIELD_FINDS = 1,  /* a reason, or what a caller knows */
@@ -24,7 +25,8 @@ struct field_proposal {
     ARRAY(struct proposed_field) fields;
 };
 
-/* Adds the fields of one topic that have one of the `uses`. It needs order_choice_set_id. `status` is the path of the field with the status, or NULL. */
+/* Adds the fields of one topic that have one of the `uses`. It needs order_choice_set_id. `status`
+ * is the path of the field with the status, or NULL. */
 void field_proposal_add(struct field_proposal *p, const struct order_fields *all,
                         const char *status, unsigned uses);
 

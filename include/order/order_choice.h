@@ -15,7 +15,8 @@
 #define ORDER_FIELD_WHOLE   "value" /* and of its whole value */
 #define ORDER_FIELD_LIST    "list:" /* before the path of an array that is not empty */
 
-/* A place in the orders where texts or numbers were seen. The path of a place with true or false begins with STATUS_PATH_FLAG, and that of an object or null with STATUS_PATH_WHICH. */
+/* A place in the orders where texts or numbers were seen. The path of a place with true or false
+ * begins with STATUS_PATH_FLAG, and that of an object or null with STATUS_PATH_WHICH. */
 struct order_field {
     char *path;                      /* a JSON Pointer, or one of the two above */
     size_t count;                    /* records that have it */

@@ -40,10 +40,10 @@ struct order_format {
     const char *message_type;     /* for a descriptor file, if not its default; set by the caller */
 };
 
-/* Reads a value as a JSON object, for a format that has paths. If it reads
- * headers, these are members, too, as in "header:ce_type", and so is the key. A string is read as the object in it. An array with one object is
- * read as an object whose member "0" is that one. The nodes are in the arena, and `facts`
- * has the text. Returns NULL with `e` if the value is none. Pure. */
+/* Reads a value as a JSON object, for a format that has paths. If it reads headers, these are
+ * members, too, as in "header:ce_type", and so is the key. A string is read as the object in it. An
+ * array with one object is read as an object whose member "0" is that one. The nodes are in the
+ * arena, and `facts` has the text. Returns NULL with `e` if the value is none. Pure. */
 const struct json_node *order_object(const struct order_format *f, const struct message *v,
                                      struct arena *arena, struct order_facts *facts, struct err *e);
 

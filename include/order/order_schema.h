@@ -47,8 +47,9 @@ bool order_schema_to_json(const struct order_schema *s, const char *message_type
                           size_t len, struct strbuf *json, struct err *e);
 
 /* The same, for a status that is the name of a type. The whole value, and each record in an Avro
- * union, begins with a member that has its type's name: {"Paid":{},"id":7}. The other cases of that union,
- * and those of a oneof at the top, are null. A real member of such a name comes later, and wins. */
+ * union, begins with a member that has its type's name: {"Paid":{},"id":7}. The other cases of that
+ * union, and those of a oneof at the top, are null. A real member of such a name comes later, and
+ * wins. */
 bool order_schema_to_named_json(const struct order_schema *s, const char *message_type,
                                 const char *bytes, size_t len, struct strbuf *json, struct err *e);
 

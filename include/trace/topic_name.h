@@ -37,7 +37,8 @@ struct shared_words {
     int shared, others;
 };
 
-/* Counts the words of `name` that `other` has, too, in the singular or the plural. Words that any topic may have, such as "topic", "dlq" or "v2", do not count. */
+/* Counts the words of `name` that `other` has, too, in the singular or the plural. Words that any
+ * topic may have, such as "topic", "dlq" or "v2", do not count. */
 struct shared_words topic_name_shares(const char *name, const char *other);
 
 /* True if the name speaks of mails or other reports about orders. */

@@ -529,7 +529,8 @@ static const yaml_node_t *find_value(struct file *f, const yaml_node_t *mapping,
     return NULL;
 }
 
-/* One line with the whole name, as the manual spells it, fits into a file whichever sections that has. If the section has the key too, the section counts. */
+/* One line with the whole name, as the manual spells it, fits into a file whichever sections that
+ * has. If the section has the key too, the section counts. */
 static int take_whole_name(struct file *f, const struct key *key, const yaml_node_t *value)
 {
     LOCAL_STRBUF section = {0};

@@ -206,7 +206,8 @@ static int count_own_words(const struct discovery *d, const char *name, bool is_
     return most;
 }
 
-/* A dead letter topic is empty as long as all goes well. It is traced unless its name says that it is somebody else's, as clicks-dlq does beside clicks. */
+/* A dead letter topic is empty as long as all goes well. It is traced unless its name says that it
+ * is somebody else's, as clicks-dlq does beside clicks. */
 static bool awaits_copies(const struct discovery *d, const struct found_topic *t)
 {
     if (t->is_traced || t->family || t->sample.count > 0 ||

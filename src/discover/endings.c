@@ -1,10 +1,10 @@
 /* Which statuses finish an order, and how? Kafka cannot tell an end from a place where orders get
- * stuck, so these rules only make the first table of routes, which the owner corrects. They are few,
- * so that the owner can foretell them:
+ * stuck, so these rules only make the first table of routes, which the owner corrects. They are
+ * few, so that the owner can foretell them:
  *
  *   - A step finishes an order if orders stop there. A known word needs less evidence for that.
  *   - What follows the end of an order on another topic leaves that end as it is.
- *   - An end is a failure if its name says so, or if most of its orders have had a failure before. */
+ *   - An end is a failure if its name says so, or if it mostly follows a failure. */
 
 #include "discover/stages.h"
 
@@ -51,7 +51,8 @@ static bool mostly_follows(const struct discovery *d, const struct found_step *s
 
 static bool is_final(const struct discovery *d, const struct found_step *s)
 {
-    /* Delivered and cancelled mean what they say, although a refund or an invoice may follow. But the topic of the orders has the last word. */
+    /* Delivered and cancelled mean what they say, although a refund or an invoice may follow. But
+     * the topic of the orders has the last word. */
     if (s->meaning >= STATUS_CANCELLED)
         return s->topic == d->start || s->come_home * 2 <= s->settled;
     if (s->topic != d->start && mostly_follows(d, s, is_end_elsewhere))

@@ -1,4 +1,5 @@
-/* What the histories of the orders say about the topics: in which order they come, and which of them only report about orders. */
+/* What the histories of the orders say about the topics: in which order they come, and which of
+ * them only report about orders. */
 
 #include <ctype.h>
 #include <string.h>
@@ -31,7 +32,8 @@ struct flow_reading {
     struct arena scratch;
 };
 
-/* Returns for each partition the offset up to which a service has taken the records. Without any commit on the topic, nobody is known to be late. */
+/* Returns for each partition the offset up to which a service has taken the records. Without any
+ * commit on the topic, nobody is known to be late. */
 static int64_t *find_taken(struct discovery *d, const struct found_topic *t)
 {
     int64_t *taken = discovery_make_array(d, t->partition_count, sizeof(*taken));

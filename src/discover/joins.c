@@ -1,5 +1,5 @@
-/* Which topics belong to the flow? The orders are the ids of one topic, the start. Every other topic ends as
- * one of three:
+/* Which topics belong to the flow? The orders are the ids of one topic, the start. Every other
+ * topic ends as one of three:
  *
  *   a topic with orders   most of its records have one of these ids (order_ids.c) and do not only
  *                         look alike (rivals.c), or they have the id of a part of such an
@@ -94,7 +94,8 @@ const struct found_topic *discovery_other_outcome(const struct discovery *d,
     return NULL;
 }
 
-/* Nobody has cancelled an order yet, but the first who does must not look stuck. A message from a descriptor file cannot be chosen without records. */
+/* Nobody has cancelled an order yet, but the first who does must not look stuck. A message from a
+ * descriptor file cannot be chosen without records. */
 void discovery_join_empty_outcomes(struct discovery *d)
 {
     for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {

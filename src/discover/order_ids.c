@@ -31,7 +31,8 @@
 #define AS_MANY           95 /* a few broken records do not make a field the worse one */
 #define ALWAYS            98 /* two different fields are not equal so often */
 
-/* By how much the delays differ, as a part of the time that the records cover: 10 is a tenth. Two counters that merely run at the same rate drift apart by some per cent of that time. */
+/* By how much the delays differ, as a part of the time that the records cover: 10 is a tenth. Two
+ * counters that merely run at the same rate drift apart by some per cent of that time. */
 #define SPREAD_RANDOM  4   /* as with times that have nothing to do with each other */
 #define SPREAD_AFTER   10  /* a service is sometimes slow, but it never comes before its order */
 #define SPREAD_OF_SOME 50  /* when only a part of the records comes after its orders */

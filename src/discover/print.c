@@ -214,7 +214,8 @@ static void add_ending(struct strbuf *yaml, const struct discovery *d, const str
         strbuf_addf(yaml, "      %s: [%s]\n", ending_name(ending), list.data);
 }
 
-/* `final` switches all known words off, so it is written only where one of them must not finish an order. On the topic of the orders, a cancellation that no order has had yet still does. */
+/* `final` switches all known words off, so it is written only where one of them must not finish an
+ * order. On the topic of the orders, a cancellation that no order has had yet still does. */
 static void add_endings(struct strbuf *yaml, const struct discovery *d, const struct found_topic *t)
 {
     LOCAL_STRBUF text = {0};

@@ -224,7 +224,8 @@ static bool comes_from(const struct found_topic *earlier, const struct found_top
            (m.field->longest >= SAMPLE_RANDOM_LEN || m.delay_ms + m.spread_ms < CLOSELY_MS);
 }
 
-/* No order is on both order-confirmed and order-rejected, and yet they are of one shop. The words say so, or a topic on which the orders of both begin. */
+/* No order is on both order-confirmed and order-rejected, and yet they are of one shop. The words
+ * say so, or a topic on which the orders of both begin. */
 static bool are_branches(const struct discovery *d, const struct found_topic *t,
                          const struct name_difference *n)
 {

@@ -233,7 +233,8 @@ bool discovery_is_anything_called_order(const struct discovery *d)
     return false;
 }
 
-/* Rides and loans are orders, too: their ids come again with each new status, on one topic or on topics such as ride-requested and ride-completed. */
+/* Rides and loans are orders, too: their ids come again with each new status, on one topic or on
+ * topics such as ride-requested and ride-completed. */
 static int score_of(const struct found_topic *t, bool is_by_names)
 {
     int statuses, score = discovery_start_score(t);

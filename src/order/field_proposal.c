@@ -195,7 +195,8 @@ static bool is_plain_word(const char *text)
            !strpbrk(text, "@!$%*=#");
 }
 
-/* Nobody knows what such a field has. So it is proposed only if it is nothing personal, nothing that the monitor shows anyway, and if its values are plain words. */
+/* Nobody knows what such a field has. So it is proposed only if it is nothing personal, nothing
+ * that the monitor shows anyway, and if its values are plain words. */
 static bool is_unknown_group(const struct order_field *f)
 {
     static const char unwanted[] =

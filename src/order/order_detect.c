@@ -287,7 +287,8 @@ bool order_path_is_in_key(const char *pointer)
     return strncmp(pointer, "/" ORDER_PATH_KEY "/", strlen("/" ORDER_PATH_KEY "/")) == 0;
 }
 
-/* The value of an object or array is its name. These places leave room for the texts and numbers. */
+/* The value of an object or array is its name. These places leave room for the texts and
+ * numbers. */
 static void note_other(void *ctx, const char *pointer, const struct json_node *n,
                        const struct avro_node *type)
 {

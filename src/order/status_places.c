@@ -249,7 +249,8 @@ static const struct order_field *find_flags(const struct order_fields *all, bool
     return count > 0 ? flags[0] : NULL;
 }
 
-/* A short answer without any status says all in its only flag, whatever that is called. A record with a total is the order itself, whose flag may mean a gift. */
+/* A short answer without any status says all in its only flag, whatever that is called. A record
+ * with a total is the order itself, whose flag may mean a gift. */
 static const struct order_field *find_only_flag(const struct order_fields *all, struct strbuf *path)
 {
     const struct order_field *flag = NULL;
@@ -288,7 +289,8 @@ const struct order_field *status_places_find(const struct order_fields *all,
 
     if (named && count_words(named, is_failure) > 0)
         return NULL;
-    /* The kind of a check changes with each event, but only its result says how the order goes on. */
+    /* The kind of a check changes with each event, but only its result says how the order goes
+     * on. */
     if (named && tells_routes_apart(all, named))
         return named->may_be_status ? NULL : find_verdict(all, true, path);
     for (size_t i = 0; i < sizeof(finders) / sizeof(finders[0]) && !found; i++)

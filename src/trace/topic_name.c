@@ -62,7 +62,8 @@ enum topic_hint topic_name_hint(const char *name)
 
 bool topic_name_is_internal(const char *name)
 {
-    /* A join without a name has capitals and a number: APP-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic. */
+    /* A join without a name has capitals and a number:
+     * APP-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic. */
     static const char *const patterns[] = {"__*",
                                            "_confluent*",
                                            "_schemas",

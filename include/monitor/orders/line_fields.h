@@ -4,7 +4,9 @@
 #include "base/strbuf.h"
 #include "record/journal_line.h"
 
-/* The values that a journal line has for the fields of monitor.fields. They are taken from its member order_fields, from the decoded order, or else from the message as it was received. Pure. */
+/* The values that a journal line has for the fields of monitor.fields. They are taken from its
+ * member order_fields, from the decoded order, or else from the message as it was received.
+ * Pure. */
 
 struct line_fields {
     /* In the order of the list. "" unless the message has a string or a number there. */
