@@ -100,8 +100,9 @@ static void add_moved(const struct correction *c, struct strbuf *out)
                 orders == 1 ? "order has changed its" : "orders have changed their");
     route_report_table(&c->moved, out);
     if (c->moves_others)
-        strbuf_adds(out, "Check these rows: some have changed only because no list of statuses can "
-                         "tell them from yours.\n");
+        strbuf_adds(
+            out,
+            "Check the rows that you have not named: they could not all keep their endings.\n");
     strbuf_addc(out, '\n');
 }
 

@@ -24,5 +24,6 @@ struct ending_plan {
     } early;
 };
 
-/* It uses the statuses for its trials, and leaves them as they were. */
+/* Both use the statuses for their trials, and leave them as they were. */
 struct ending_plan ending_search(const struct route_samples *samples, struct statuses *statuses);
+bool ending_search_is_possible(const struct route_samples *samples, struct statuses *statuses);

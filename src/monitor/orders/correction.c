@@ -1,6 +1,7 @@
 /* A correction takes four steps:
  *
- *   1. The ending of each named order is wanted for its whole row. The other rows keep theirs.
+ *   1. The ending of each named order is wanted for its whole row. The other rows keep theirs,
+ *      except that those with the same last step may have to change with it.
  *   2. ending_search.c finds the steps that must be final. If the result is flawed, it tries again
  *      with the topics that set no status.
  *   3. ending_lists.c turns the result into settings.
@@ -170,6 +171,61 @@ static void try_voices(struct correction *c, const struct route_samples *samples
     free(has_voice);
 }
 
+/* ---- rows with the same last step ---- */
+
+static uint64_t last_step_of(const struct route *r)
+{
+    for (size_t i = r->step_count; i-- > 0;)
+        if (!r->steps[i].is_silent)
+            return r->steps[i].key;
+    return 0;
+}
+
+static bool end_alike(const struct route_sample *a, const struct route_sample *b)
+{
+    return a->sequence->ending == b->sequence->ending &&
+           last_step_of(a->sequence) == last_step_of(b->sequence);
+}
+
+static bool is_possible_with_voices(const struct route_samples *samples, struct catalog *catalog)
+{
+    struct ending_lists lists = {.catalog = catalog};
+    bool is_possible;
+
+    ARRAY_EACH (topic, &catalog->topics.all)
+        if (is_silent(*topic) && is_in_table(&samples->table, *topic))
+            ending_lists_give_voice(&lists, *topic);
+    is_possible = ending_search_is_possible(samples, &catalog->statuses);
+    ending_lists_withdraw(&lists);
+    ending_lists_release(&lists);
+    return is_possible;
+}
+
+/* With optional steps, hundreds of rows end in "shipped". If one of them is done and the others
+ * cannot all stay open, then "shipped" is meant, and not some earlier step that would leave a few
+ * of them open. Returns true if they are to follow the named order. */
+static bool take_peers_along(const struct route_sample *named, struct route_samples *samples,
+                             struct catalog *catalog)
+{
+    ARRAY(struct route_sample *) peers = {0};
+    bool follow;
+
+    ARRAY_EACH (other, &samples->all)
+        if (is_named(*other) && end_alike(*other, named) && (*other)->wanted != named->wanted)
+            return false;
+    ARRAY_EACH (other, &samples->all) {
+        if ((*other)->need != SAMPLE_KEEPS || !end_alike(*other, named))
+            continue;
+        (*other)->need = SAMPLE_MUST;
+        *array_add(&peers) = *other;
+    }
+    follow = peers.count > 0 && !is_possible_with_voices(samples, catalog);
+    ARRAY_EACH (peer, &peers)
+        (*peer)->need = follow ? SAMPLE_FOLLOWS : SAMPLE_KEEPS;
+    free(peers.items);
+    return follow;
+}
+
 /* ---- refusals ---- */
 
 /* Shows the route with the order that the user has named for it, if there is one. */
@@ -199,6 +255,22 @@ static void refuse_impossible(struct correction *c, const struct route_samples *
     c->lacks_step = true;
 }
 
+/* The sequence that has given a row its steps stands for the row. */
+static void add_peers(const struct route_sample *first, const struct route_samples *samples,
+                      struct strbuf *out)
+{
+    int shown = 1;
+
+    add_route(first, samples, out);
+    ARRAY_EACH (each, &samples->all) {
+        const struct route *r = (*each)->sequence;
+
+        if ((*each)->need == SAMPLE_KEEPS && end_alike(*each, first) && r->steps == r->row->steps &&
+            r->row != first->sequence->row && shown++ < ROUTE_ROWS_SHOWN)
+            add_route(*each, samples, out);
+    }
+}
+
 static void refuse_early(struct correction *c, const struct route_samples *samples,
                          const struct ending_plan *plan)
 {
@@ -218,10 +290,10 @@ static void refuse_early(struct correction *c, const struct route_samples *sampl
                 "Every order that gets stuck at this step would then count as finished.\n",
                 plan->early.go_on, plan->early.reached);
     if (plan->early.cause) {
-        strbuf_adds(&c->refusal, "That is needed so that this route keeps its ending:\n");
-        add_route(plan->early.cause, samples, &c->refusal);
+        strbuf_adds(&c->refusal, "That is needed to keep these endings:\n");
+        add_peers(plan->early.cause, samples, &c->refusal);
         strbuf_adds(&c->refusal,
-                    "If this ending is wrong, too, add an --ending for it to the same command.\n");
+                    "For each one that is wrong, too, add an --ending to the same command.\n");
     } else {
         strbuf_adds(&c->refusal,
                     "Somebody may have settled your example by hand, so look up another one.\n");
@@ -264,6 +336,9 @@ bool correction_find(struct correction *c, struct route_samples *samples, struct
         return false;
     }
     set_needs(samples);
+    ARRAY_EACH (sample, &samples->all)
+        if (is_named(*sample) && (*sample)->wanted != (*sample)->sequence->ending)
+            c->moves_others |= take_peers_along(*sample, samples, catalog);
     plan = ending_search(samples, &catalog->statuses);
     if (!plan.is_possible || plan.lost > 0 || plan.early.step)
         try_voices(c, samples, &plan);
@@ -275,7 +350,7 @@ bool correction_find(struct correction *c, struct route_samples *samples, struct
         ending_lists_derive(&c->lists, plan.endings);
         check_named(c, samples);
     }
-    c->moves_others = plan.lost > 0;
+    c->moves_others |= plan.lost > 0;
     free(plan.endings);
     return c->refusal.len == 0;
 }

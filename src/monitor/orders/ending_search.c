@@ -263,27 +263,45 @@ static void complete_plan(struct solver *s, const struct route_samples *samples,
         plan->endings[(*status)->number] = (*status)->ending;
 }
 
+static bool solve_for_named(struct solver *s, const struct route_samples *samples)
+{
+    ARRAY_EACH (sample, &samples->all) {
+        add_steps(s, *sample);
+        if ((*sample)->need == SAMPLE_MUST)
+            *array_add(&s->required) = *sample;
+    }
+    return solve(s);
+}
+
+static void release_solver(struct solver *s)
+{
+    statuses_judge(s->statuses);
+    story_release(&s->trial);
+    hash_table_release(&s->by_key);
+    free(s->steps.items);
+    free(s->required.items);
+}
+
 struct ending_plan ending_search(const struct route_samples *samples, struct statuses *statuses)
 {
     struct solver s = {.statuses = statuses};
-    struct ending_plan plan = {0};
+    struct ending_plan plan = {.is_possible = solve_for_named(&s, samples)};
 
-    ARRAY_EACH (sample, &samples->all) {
-        add_steps(&s, *sample);
-        if ((*sample)->need == SAMPLE_MUST)
-            *array_add(&s.required) = *sample;
-    }
-    plan.is_possible = solve(&s);
     if (plan.is_possible) {
         complete_plan(&s, samples, &plan);
     } else {
         plan.stuck = s.stuck;
         plan.rival = rival_of(&s, s.stuck);
     }
-    statuses_judge(statuses);
-    story_release(&s.trial);
-    hash_table_release(&s.by_key);
-    free(s.steps.items);
-    free(s.required.items);
+    release_solver(&s);
     return plan;
+}
+
+bool ending_search_is_possible(const struct route_samples *samples, struct statuses *statuses)
+{
+    struct solver s = {.statuses = statuses};
+    bool is_possible = solve_for_named(&s, samples);
+
+    release_solver(&s);
+    return is_possible;
 }

@@ -235,11 +235,24 @@ TEST(a_step_from_which_most_orders_go_on_becomes_final_only_by_force)
 TEST(the_row_that_keeps_the_last_step_from_being_final_is_named)
 {
     orders('A', 5, "o:created p:paid s:shipped");
-    orders('B', 1, "o:created s:shipped");
+    orders('B', 2, "o:created s:shipped");
+    orders('C', 1, "o:created o:free s:shipped");
     settings("o: {}, p: {}, s: {}");
-    assert_has(CORRECT({"A0", ENDING_DONE}), "  open    B0  created > shipped\n");
-    assert_string_equal(CORRECT({"A0", ENDING_DONE}, {"B0", ENDING_DONE}),
+    assert_has(CORRECT({"A0", ENDING_DONE}), "  open    B0  created > shipped\n"
+                                             "  open    C0  created > free > shipped\n");
+    assert_string_equal(CORRECT({"A0", ENDING_DONE}, {"B0", ENDING_DONE}, {"C0", ENDING_DONE}),
                         "o: {}, p: {}, s: {done: [shipped]}");
+}
+
+TEST(rows_with_the_same_last_step_change_together_if_one_of_them_must)
+{
+    orders('A', 5, "o:created p:paid s:shipped");
+    orders('B', 2, "o:created o:wrapped p:paid s:shipped");
+    orders('C', 1, "o:created s:shipped");
+    settings("o: {}, p: {}, s: {}");
+    assert_string_equal(CORRECT({"A0", ENDING_DONE}), "o: {}, p: {}, s: {done: [shipped]}");
+    assert_string_equal(FORCE({"A0", ENDING_FAILED}, {"C0", ENDING_DONE}),
+                        "o: {done: [created]}, p: {failed: [paid]}, s: {done: []}");
 }
 
 TEST(orders_whose_beginning_is_gone_follow_the_whole_ones)
