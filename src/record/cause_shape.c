@@ -117,6 +117,8 @@ void cause_shape(char out[CAUSE_SIZE], const char *cause)
         strbuf_addc(&shape, *at);
         end = at + 1;
     }
-    utf8_copy(out, is_cut && strncmp(shape.data, cause, SHAPE_SIZE) != 0 ? SHAPE_SIZE : CAUSE_SIZE,
+    utf8_copy(out,
+              is_cut && strncmp(strbuf_text(&shape), cause, SHAPE_SIZE) != 0 ? SHAPE_SIZE
+                                                                             : CAUSE_SIZE,
               strbuf_text(&shape));
 }

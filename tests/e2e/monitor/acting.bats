@@ -56,9 +56,13 @@ rows() { # QUERY
     'closed anna,dismissed anna,reopened anna,unclosed anna,noted anna' ]
 }
 
-@test "a closing that is deleted from the file is gone from the store" {
+@test "a closing outlasts the deletion of an old journal file, but not that of its own line" {
+  event 9 OLD created
+  mv tracker.events tracker.events.1
   event 5 A created
   "$ROOT/bin/monitor" --close --order A --note 'a mistake'
+  "$ROOT/bin/monitor" --index
+  rm tracker.events.1
   [ "$(rows 'SELECT ending FROM orders')" = closed ]
   : >tracker.events.actions
   [ "$(rows 'SELECT ending FROM orders')" = open ]
