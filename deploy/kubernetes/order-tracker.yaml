@@ -93,6 +93,9 @@ spec:
             # Next to the journal, where the exporter can read it. "-" sends the log to kubectl logs, but the lag is then unknown.
             - name: TRACKER_LOG_FILE
               value: /var/lib/order-tracker/tracker.log
+            # Below the sizeLimit of the volume index, at which Kubernetes would evict the pod.
+            - name: MONITOR_INDEX_MAX_MB
+              value: "3800"
           securityContext: &least
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -100,7 +103,7 @@ spec:
               drop: [ALL]
           readinessProbe:
             exec:
-              command: [monitor, --check, --fail-on, crit]
+              command: [monitor, --config, /etc/order-tracker/order-tracker.yaml, --no-history, --check, --fail-on, crit]
             initialDelaySeconds: 5
             periodSeconds: 15
             timeoutSeconds: 10
@@ -119,6 +122,8 @@ spec:
             - name: kafka
               mountPath: /run/secrets/kafka
               readOnly: true
+            - name: index # the probe shares the store of the exporter
+              mountPath: /var/cache/order-tracker
         - name: exporter
           image: order-tracker:0.6.0
           command: [monitor, --config, /etc/order-tracker/order-tracker.yaml, --listen, "0.0.0.0:9464"]
@@ -143,6 +148,7 @@ spec:
             requests:
               cpu: 20m
               memory: 32Mi
+              ephemeral-storage: 4Gi
             limits:
               memory: 256Mi
           volumeMounts:
@@ -155,9 +161,10 @@ spec:
             - name: index
               mountPath: /var/cache/order-tracker
       volumes:
-        # A cache: a new pod builds it again.
+        # A cache: a new pod builds it again. A month of 100,000 orders a day fits (docs/performance.md).
         - name: index
-          emptyDir: {}
+          emptyDir:
+            sizeLimit: 4Gi
         - name: config
           configMap:
             name: order-tracker

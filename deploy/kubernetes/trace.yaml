@@ -104,6 +104,9 @@ spec:
               value: /var/lib/order-tracker/trace.events
             - name: TRACKER_LOG_FILE
               value: /var/lib/order-tracker/trace.log
+            # Below the sizeLimit of the volume index, at which Kubernetes would evict the pod.
+            - name: MONITOR_INDEX_MAX_MB
+              value: "3800"
             - name: MONITOR_PAGE_KEY
               value: ${file:/run/secrets/page/page_key}
           securityContext: *least
@@ -127,6 +130,7 @@ spec:
             requests:
               cpu: 50m
               memory: 64Mi
+              ephemeral-storage: 4Gi
             limits:
               memory: 512Mi
           volumeMounts:
@@ -142,9 +146,10 @@ spec:
               mountPath: /run/secrets/page
               readOnly: true
       volumes:
-        # A cache: a new pod builds it again.
+        # A cache: a new pod builds it again. A month of 100,000 orders a day fits (docs/performance.md).
         - name: index
-          emptyDir: {}
+          emptyDir:
+            sizeLimit: 4Gi
         - name: journal
           persistentVolumeClaim:
             claimName: order-trace

@@ -97,6 +97,9 @@ spec:
           env:
             - name: TRACKER_LOG_FILE
               value: /var/lib/order-tracker/tracker.log
+            # Below the sizeLimit of the volume index, at which Kubernetes would evict the pod.
+            - name: MONITOR_INDEX_MAX_MB
+              value: "3800"
             - name: MONITOR_PAGE_KEY
               value: ${file:/run/secrets/page/page_key}
           securityContext: *least
@@ -120,6 +123,7 @@ spec:
             requests:
               cpu: 50m
               memory: 64Mi
+              ephemeral-storage: 4Gi
             limits:
               memory: 512Mi
           volumeMounts:
@@ -135,9 +139,10 @@ spec:
               mountPath: /run/secrets/page
               readOnly: true
       volumes:
-        # A cache: a new pod builds it again.
+        # A cache: a new pod builds it again. A month of 100,000 orders a day fits (docs/performance.md).
         - name: index
-          emptyDir: {}
+          emptyDir:
+            sizeLimit: 4Gi
         - name: journal
           persistentVolumeClaim:
             claimName: order-watch
