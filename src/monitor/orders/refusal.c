@@ -1,6 +1,27 @@
 /* The refusals of an order, and the one state of each. A tracker's failed line and a dead letter in
  * a trace are both failures here. The failures of one record at one service make one refusal, and
- * its state follows from what that service did after the latest of them. */
+ * its state follows from what that service did after the latest of them:
+ *
+ *   add_failure   joins the failures into refusals
+ *   describe      takes error, cause and places from the latest failure
+ *   follow        goes through the other lines, and the first of these that applies is the state:
+ *
+ *     processed    the service has taken the same record again                  take_repeat
+ *     corrected    it has taken a later event with the same part and status     take_later
+ *     dismissed    somebody has dismissed the refusal, or closed the order
+ *     sent again   the record is on a topic again, and waits there              take_repeat, take_send
+ *     refused      nothing of that has happened
+ *
+ * For example, shipping refuses the record `paid` of one order:
+ *
+ *   10:00  payments/0 @7     paid
+ *   10:01  payments-dlt @0   a dead letter of @7    refused
+ *   11:00  payments/0 @9     the same value again   sent again
+ *   11:01  payments-dlt @1   a dead letter of @9    refused: still one refusal, first at 10:01
+ *   12:00  payments/0 @12    the same value again   processed, once shipping has committed @13
+ *
+ * Had the order been cancelled at 10:30, the refusal would stay open, but be outdated from then on.
+ * Nothing is remembered between two calls, so a line that arrives late gives the same result. */
 
 #include "monitor/orders/refusal.h"
 

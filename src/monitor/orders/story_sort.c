@@ -10,7 +10,22 @@
  *
  * Events with equal times are in the order of their offsets in one partition. Otherwise they are in
  * the order of the topics in the settings, with a final status last. A record that was sent again
- * is no new event, and follows its original. */
+ * is no new event, and follows its original.
+ *
+ * These rules cannot be one comparison for a sort, since three events could then each be before the
+ * next. So story_sort first corrects the times, and then sorts by them alone:
+ *
+ *   find_events --> follow_offsets --> place_final --> prepare_ties --> by_time
+ *
+ * For example, four services with different clocks write to one partition:
+ *
+ *   offset  status      own time     corrected
+ *     1     created     10:00:01.0   10:00:01.0
+ *     2     paid        10:00:00.5   10:00:01.0   follow_offsets: within two seconds of offset 1
+ *     3     shipped     10:30:00.0   10:30:00.0
+ *     4     delivered   10:20:00.0   10:30:00.0   place_final: offset 3 cannot reopen the order
+ *
+ * The offsets decide between the equal times, so the order is delivered. */
 
 #include "monitor/orders/story_steps.h"
 
