@@ -45,6 +45,7 @@ struct story {
     const char *customer, *number; /* may be NULL */
     double total;                  /* NAN: unknown */
     const char *currency;          /* may be "" */
+    bool is_traced;
     size_t event_count;
     size_t reach;                        /* see STORY_EACH_IN_REACH */
     ARRAY(struct status_change) changes; /* the statuses that it has had */

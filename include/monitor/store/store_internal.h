@@ -124,7 +124,8 @@ struct store {
     /* Of the present transaction. */
     int64_t deadline_ms;
     struct hash_table recent_orders;
-    int64_t last_order; /* the highest number of an id; 0: not looked up yet */
+    int64_t last_order;       /* the highest number of an id; 0: not looked up yet */
+    int64_t last_saved_order; /* the same at the last store_lines_save */
     ARRAY(struct unsaved_pack *) unsaved_packs;
     ARRAY(struct unsaved_records) unsaved_records; /* by the number of the log */
     struct hash_table tallies;
@@ -171,8 +172,8 @@ int store_folder_claim(const char *path, const struct store_options *options);
 void store_folder_remove(const char *path);
 
 /* Goes through the user's other stores that are not in use. A store stays if it is of this version,
- * was used in the last week, is one of the latest three of its journals, and `clean` returns true for
- * it. Without `clean`, none stays. */
+ * was used in the last week, is one of the latest three of its journals, and `clean` returns true
+ * for it. Without `clean`, none stays. */
 typedef bool store_cleaner(void *self, const char *path);
 void store_folder_sweep(const char *own, store_cleaner *clean, void *self);
 
@@ -345,7 +346,8 @@ static inline int64_t stored_record_since_ms(const struct stored_record *r)
 
 /* ---- store_match.c ---- */
 
-/* Notes a new line. A guest may belong to another order than its own, and a host may draw guests. */
+/* Notes a new line. A guest may belong to another order than its own, and a host may draw
+ * guests. */
 enum match_role { MATCH_NONE, MATCH_HOST, MATCH_GUEST };
 enum match_role store_match_note(struct store *s, const struct fact *f, const char *key);
 void store_match_note_pack(struct store *s, int64_t line);
@@ -383,7 +385,8 @@ void store_take_inbox(struct store *s, enum store_scope scope);
 /* Packs the numbers of the orders of which a record waits for the service. */
 void store_services_pack_waiting(struct store *s, const char *service, struct strbuf *out);
 
-/* Adds the functions numbers_in, status_name, status_is_open, status_ending and status_deadline to SQL. */
+/* Adds the functions numbers_in, status_name, status_is_open, status_ending and status_deadline to
+ * SQL. */
 void store_list_add_functions(struct store *s);
 void store_list(void *self, const struct list_query *q, struct order_list *out);
 

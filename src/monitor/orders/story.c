@@ -297,6 +297,9 @@ void story_decide(struct story *s)
     s->event_count = 0;
     s->id = id_of(s);
     story_join_lines(s);
+    s->is_traced = false;
+    ARRAY_EACH (f, &s->facts)
+        s->is_traced |= (*f)->kind != FACT_OUTCOME;
     story_join_sends(s);
     story_match_copies(s);
     story_sort(s);
@@ -378,9 +381,5 @@ const struct refusal *story_refusal_of(const struct story *s, size_t fact)
 
 bool story_is_traced(const struct story *s)
 {
-    ARRAY_EACH (f, &s->facts) {
-        if ((*f)->kind != FACT_OUTCOME)
-            return true;
-    }
-    return false;
+    return s->is_traced;
 }

@@ -1,5 +1,5 @@
-/* People delete old journal files to make room, and to limit how long customers' data is kept. So it
- * is not enough that store_files.c deletes the rows:
+/* People delete old journal files to make room, and to limit how long customers' data is kept. So
+ * it is not enough that store_files.c deletes the rows:
  *
  *   - SQLite overwrites them, but keeps the empty pages, and its log has the old ones.
  *   - The user's other stores have the same data, and perhaps nobody opens them again. */
@@ -10,8 +10,8 @@
 
 #define SWEEP_EVERY_MS 600000
 
-/* A reader may keep SQLite from emptying the log. The mark then stays for the next round, or for the
- * next monitor. Returns true if there was a mark. */
+/* A reader may keep SQLite from emptying the log. The mark then stays for the next round, or for
+ * the next monitor. Returns true if there was a mark. */
 static bool give_back_pages(struct store *s)
 {
     int64_t dropped = store_state(&s->db, "dropped_file");
@@ -27,8 +27,8 @@ static bool give_back_pages(struct store *s)
     return true;
 }
 
-/* The settings of that store are not known. So the orders that have lost facts only lose their rows,
- * and stay stale for a monitor that has the settings. */
+/* The settings of that store are not known. So the orders that have lost facts only lose their
+ * rows, and stay stale for a monitor that has the settings. */
 static void drop_gone_files(struct store *s)
 {
     struct db_rows rows = db_select(&s->db, "SELECT path FROM journals WHERE path NOTNULL", );
@@ -40,7 +40,6 @@ static void drop_gone_files(struct store *s)
         return;
     s->deadline_ms = INT64_MAX;
     store_match(s);
-    store_lines_save(s);
     store_derive_nothing(s);
     store_doubt(s);
 }

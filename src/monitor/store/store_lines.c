@@ -20,7 +20,7 @@ struct unsaved_pack {
     struct fact_pack facts;
 };
 
-/* An order that has become stale since the last store_lines_save. */
+/* An order that has had a line since the last store_lines_save. */
 struct recent_order {
     int64_t n;
     struct unsaved_pack *pack; /* that takes its next fact; or NULL */
@@ -28,26 +28,30 @@ struct recent_order {
 
 /* ---- which order ---- */
 
+/* A new order becomes stale in store_lines_save, together with the others. */
 static int64_t find_or_add_order(struct store *s, const char *key)
 {
+    int64_t known;
+
     if (!s->last_order)
-        s->last_order = db_number(&s->db, "SELECT max(n) FROM ids", );
+        s->last_order = s->last_saved_order = db_number(&s->db, "SELECT max(n) FROM ids", );
     db_run(&s->db, "INSERT OR IGNORE INTO ids VALUES (?, ?)", DB_INT(s->last_order + SHOPS_MAX),
            DB_TEXT(key));
-    if (!db_has_changed(&s->db))
-        return db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(key));
-    store_match_note_order(s, key);
-    return s->last_order += SHOPS_MAX;
+    if (db_has_changed(&s->db)) {
+        store_match_note_order(s, key);
+        return s->last_order += SHOPS_MAX;
+    }
+    known = db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(key));
+    db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?)", DB_INT(known));
+    return known;
 }
 
 static struct recent_order *get_order(struct store *s, const char *key)
 {
     struct recent_order *o = hash_table_get(&s->recent_orders, key, strlen(key), sizeof(*o));
 
-    if (!o->n) {
+    if (!o->n)
         o->n = find_or_add_order(s, key);
-        db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?)", DB_INT(o->n));
-    }
     return o;
 }
 
@@ -125,6 +129,9 @@ void store_lines_save(struct store *s)
         strbuf_release(&pack->facts.bytes);
     }
     s->unsaved_packs.count = 0;
+    if (s->last_order > s->last_saved_order)
+        db_run(&s->db, "INSERT OR IGNORE INTO stale SELECT n FROM ids WHERE n > ?",
+               DB_INT(s->last_saved_order));
     s->last_order = 0;
     hash_table_release(&s->recent_orders);
     store_records_save(s);

@@ -279,5 +279,6 @@ bool store_match(struct store *s)
         if (!store_has_time(s))
             return false;
     }
+    store_lines_save(s);
     return true;
 }

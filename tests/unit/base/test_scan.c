@@ -215,3 +215,16 @@ TEST(whatever_is_accepted_cjson_accepts_too)
     }
     assert_true(accepted > 10000);
 }
+
+TEST(a_price_is_read_as_strtod_reads_it)
+{
+    for (int64_t n = 1; n < INT64_C(1000000000000000000); n += n / 97 + 1) {
+        char text[40];
+        int len = snprintf(text, sizeof(text), "%lld.%03d", (long long)(n / 1000), (int)(n % 1000));
+        double number;
+
+        assert_int_equal(scan_number(&(struct scan_value){JSON_NUMBER, text, (size_t)len}, &number),
+                         0);
+        assert_true(number == strtod(text, NULL));
+    }
+}
