@@ -4,8 +4,9 @@
     month.py [--orders-a-day N] [--days N] [--growth] [--released CHECKOUT] [--folder FOLDER]
 
 The shop of month_shop.py has 10,000 orders a day, which makes 1.9 million lines in a month. Each question is compared
-with one pass of zcat over the files. Building the store is compared with one --services of the last release without a
-store; unless --released names a built checkout of it, the benchmark builds one from git. --growth adds a shop with ten
+with one pass of zcat over the files. Questions, queries and building the store are also compared with the last release;
+unless --released names a built checkout of it, the benchmark builds one from git. Two more journals have a million lines
+in their current file, from ten minutes and from a day. --growth adds a shop with ten
 times the orders, which needs 3 GB of disk. With --folder the journals are kept there, and used again by the next run.
 
 Times are CPU times, unless a row says otherwise. Each answer is compared with the truth about the shop. Prints tables
@@ -18,6 +19,8 @@ import argparse
 import json
 import os
 import random
+import re
+import shlex
 import shutil
 import signal
 import statistics
@@ -32,13 +35,15 @@ ROOT = HERE.parents[1]
 sys.dont_write_bytecode = True
 sys.path.append(str(ROOT / "tests" / "support"))
 from ask_monitor import Monitor, NoAnswer  # noqa: E402
+from busy_journal import BUSY_QUESTIONS, MAX_SECONDS, write_journal  # noqa: E402
 from measure import Failed, own_cpu_seconds  # noqa: E402
 from month_shop import USUAL  # noqa: E402
 from report import table  # noqa: E402
 
-RELEASE = "08bcd211"
+RELEASE = "e6a4ea6c"
 QUESTIONS = ["--services", "--orders", "--routes", "--refused --by-cause", "--order", "--check"]
 ROUNDS = 5
+BUILD_ROUNDS = 3
 GROWTH = 10
 MAX_MB = 200
 SEARCHES_BETWEEN_LOOKS = 50
@@ -84,7 +89,7 @@ class Month:
         return self.cpu_seconds(subprocess.Popen(["zcat", "-f", *self.folder.glob("trace.events*")], stdout=subprocess.DEVNULL))
 
     def ask(self, question: str, monitor: Monitor | None = None) -> float:
-        options = question.split() + ([self.delivered_order()] if question == "--order" else [])
+        options = shlex.split(question) + ([self.delivered_order()] if question == "--order" else [])
         return self.cpu_seconds((monitor or self.monitor).start(*options, output=subprocess.DEVNULL))
 
     def check_truth(self) -> None:
@@ -124,6 +129,14 @@ class Month:
                 settings.write_text(text)
             self.ask("--index")
         return figures
+
+    def measure_deletion(self) -> dict[str, float]:
+        oldest = max(self.folder.glob("trace.events.*"), key=lambda path: int(path.name.split(".")[2]))
+        away = oldest.rename(self.folder / "oldest")
+        try:
+            return {"deletion": self.ask("--index")}
+        finally:
+            away.rename(oldest)
 
     def measure_page(self) -> dict[str, float]:
         """The page begins without a store, and gets one search after the other."""
@@ -168,17 +181,14 @@ def print_table(title: str, heads: list[str], rows: list[tuple]) -> None:
          "" if not limit else "yes" if figures[-1] <= limit else "no"] for name, *figures, limit in rows])]), flush=True)
 
 
-def compare_with_zcat(month: Month, released: Path | None) -> dict[str, float]:
+def compare_with_zcat(month: Month) -> dict[str, float]:
     f = {"zcat": month.zcat(), **month.measure_commands(), **month.measure_corrections(), **month.measure_page()}
-    if released := released or build_release():
-        f["released"] = month.ask("--services", month.monitor_of(released.resolve(), "-"))
-    else:
-        print(f"month: git does not have {RELEASE}, so building the store has no goal; see --released", file=sys.stderr)
+    f |= month.measure_deletion()
     print_table(f"{month.days} days with {month.orders:,} orders each", ["figure"], [
         ("zcat of all files, s", f["zcat"], None),
         *((f"{question}, s", f[question], f["zcat"] / 10) for question in QUESTIONS),
-        *([(f"--services of {RELEASE}, s", f["released"], None)] if released else []),
-        ("building the store, s", f["build"], released and 2 * f["released"]),
+        ("building the store, s", f["build"], None),
+        ("deleting the oldest file, s", f["deletion"], None),
         ("--ending for a rare route, s", f["ending_rare"], None),
         ("the first question after it, s", f["after_rare"], f["build"] / 4),
         ("--ending for the route of nearly all orders, s", f["ending_usual"], None),
@@ -191,6 +201,39 @@ def compare_with_zcat(month: Month, released: Path | None) -> dict[str, float]:
         ("page under searches: peak memory, MB", f["page_mb"], MAX_MB),
         ("--index after the page, s", f["after_page"], f["zcat"] / 10)])
     return f
+
+
+def compare_with_release(month: Month, released: Path) -> dict[str, list[float]]:
+    """The two monitors take turns, so that a busy moment of the machine hits both."""
+    monitors = [month.monitor_of(released, month.folder / "store-of-release"), month.monitor]
+    queries = re.findall(r'--sql ("SELECT [^"]+")', (ROOT / "docs" / "monitor.md").read_text())
+    questions = [q for q in QUESTIONS if q != "--routes"] + ["--json", "--overdue", "--refused --json"]
+    questions += ["--sql " + " ".join(query.split()) for query in queries if not re.search(r"\b(fields|actions|ending)\b", query)]
+
+    def build(monitor: Monitor) -> float:
+        shutil.rmtree(monitor.store, ignore_errors=True)
+        return month.ask("--index", monitor)
+
+    rounds = {"building the store": [[build(m) for m in monitors] for _ in range(BUILD_ROUNDS)]}
+    rounds |= {question[:50]: [[month.ask(question, m) for m in monitors] for _ in range(ROUNDS)] for question in questions}
+    pairs = {name: [statistics.median(side) for side in zip(*times)] for name, times in rounds.items()}
+    print_table("seconds", [RELEASE, "this version"],
+                [(name, old, new, old / 2 if name == "building the store" else 2 * old) for name, (old, new) in pairs.items()])
+    return pairs
+
+
+def compare_busy_journals(month: Month, checkouts: list[Path]) -> None:
+    rows, lines = [], 100 * month.orders
+    for seconds, questions in BUSY_QUESTIONS.items():
+        with tempfile.TemporaryDirectory(dir=month.folder) as folder:
+            write_journal(Path(folder), lines, seconds, month.truth["end_ms"])
+            monitors = [Monitor(checkout / "bin" / "monitor", Path(folder), [], f"store-{n}", month.truth["end_ms"])
+                        for n, checkout in enumerate(checkouts)]
+            rows.append((f"--index, lines of {seconds} s", *(month.ask("--index", m) for m in monitors), None))
+            rows += [(question, *(statistics.median(month.ask(question, m) for _ in range(ROUNDS)) for m in monitors), MAX_SECONDS)
+                     for question in questions]
+            expect("received_total", json.loads(monitors[-1].run("--json").stdout)["received_total"], lines)
+    print_table(f"seconds with {lines:,} lines in the journal", [RELEASE, "this version"][-len(checkouts):], rows)
 
 
 def compare_sizes(small: dict[str, float], month: Month) -> dict[str, float]:
@@ -219,7 +262,13 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="bench-month.", dir=ROOT / "build") as scratch:  # /tmp may be in memory
         folder = Path(options.folder or scratch).resolve()
         try:
-            figures |= compare_with_zcat(Month(folder, options.orders_a_day, options.days), options.released)
+            month, released = Month(folder, options.orders_a_day, options.days), options.released or build_release()
+            figures |= compare_with_zcat(month)
+            if released:
+                figures["released"] = compare_with_release(month, released.resolve())
+            else:
+                print(f"month: git does not have {RELEASE}, so nothing is compared with it; see --released", file=sys.stderr)
+            compare_busy_journals(month, [released.resolve(), ROOT] if released else [ROOT])
             if options.growth:
                 figures["large"] = compare_sizes(figures, Month(folder, options.orders_a_day * GROWTH, options.days))
         except (Failed, NoAnswer) as e:
