@@ -32,6 +32,7 @@ all     locales               file    /usr/share/i18n/locales/de_DE
 e2e     procps                command ps
 e2e     perl                  command prove
 e2e     python3-jsonschema    python  jsonschema
+all     faketime              command faketime
 all     logrotate             command logrotate
 e2e     python3               command python3
 all     python3-pip           command pip3

@@ -28,6 +28,10 @@ get() { # PATH [OPTION]...
   curl -sS --max-time 60 "http://127.0.0.1:$port$1" "${@:2}"
 }
 
+has_history() {
+  [[ $(get /health) != *"Reading the history"* ]]
+}
+
 status_of() { # PATH [OPTION]...
   get "$1" -o /dev/null -w '%{http_code}\n' "${@:2}"
 }
@@ -76,6 +80,7 @@ END
     read -r -a journals <<<"$files" # does not expand the patterns
     "$ROOT/bin/monitor" --check --events "${journals[@]}" >expected || :
     listen --events "${journals[@]}"
+    wait_for has_history
     get /health >answer
     if [ "$level" = OK ]; then # this line is long, and only --check shortens it
       grep -q 'success, .*More: monitor --once' expected

@@ -21,6 +21,10 @@ check() { # ARGUMENT...
   check --first-seed 4 --seeds 8 steps
 }
 
+@test "strange lines, and a store of other settings, give the answers of a new store" {
+  check --first-seed 1 --seeds 2 mess settings
+}
+
 @test "a store that is deleted, damaged or turned off gives the same answers" {
   check --seeds 3 damage
 }

@@ -1,0 +1,95 @@
+#!/usr/bin/env bats
+# A monitor that is left running: beside logrotate, on a small disk, and with a long history. Without Kafka.
+
+# bats and the helpers set the variables that shellcheck reports as unset.
+# shellcheck disable=SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+
+setup() {
+  cd "$BATS_TEST_TMPDIR" || return
+  monitor=$ROOT/bin/monitor
+  export MONITOR_INDEX_FOLDER=cache MONITOR_NOW=1780000000000
+}
+
+teardown() {
+  end_background
+}
+
+busy_journal() { # LINES SECONDS
+  PYTHONPATH=$ROOT/tests/bench python3 -B -c "
+from busy_journal import *
+write_journal(Path('.'), $1, $2, $MONITOR_NOW)"
+}
+
+@test "for 40 days with logrotate and kills, a healthy shop is OK, a stopped service is noticed, and the cache is bounded" {
+  TMPDIR=$BATS_TEST_TMPDIR "$ROOT/tests/soak/forty_days.py"
+}
+
+@test "reports count the lines that the store has read without reading them again" {
+  busy_journal 20000 3000
+  sed -i -e 500d -e 600p -e '700s/$/\nno JSON/' tracker.events
+  # With --since, health parses each line itself.
+  "$monitor" --json --since 1d | jq 'del(.since, .orders, .trackers[].disk_free_bytes)' >parsed
+  jq -e '.received_total == 20000 and .gaps_total == 1 and .dups_total == 1 and .failed_total == 2' parsed
+  "$monitor" --index
+  cp -p tracker.events was
+  sed '2,17000s/{/x/' was >tracker.events
+  touch -r was tracker.events
+  "$monitor" --json | jq 'del(.since, .orders, .trackers[].disk_free_bytes)' | diff parsed -
+}
+
+@test "with --no-history, a store that is not ready gives way to the orders of the current journal" {
+  busy_journal 300 60
+  "$monitor" --index
+  mv tracker.events tracker.events.1
+  grep '"created"' tracker.events.1 | tail -n 40 | sed s/SO-/NEW-/g >tracker.events
+  start_in_background out python3 -u -c 'import sqlite3, sys, time
+store = sqlite3.connect(sys.argv[1])
+store.execute("BEGIN IMMEDIATE")
+print("writing")
+time.sleep(120)' cache/*/*.db
+  wait_for grep -q writing out
+  "$monitor" --json --no-history | jq -e '.orders.open == 40 and .orders.orders == 40 and (.refusals.is_complete | not)'
+  "$monitor" --metrics --no-history | grep '^order_tracker_open_orders{'
+}
+
+@test "the store leaves the reserve of its disk free, removes what it gives up, and the answer is still right" {
+  busy_journal 60000 600
+  mkdir cache
+  unshare --mount mount -t tmpfs tmpfs cache || skip "a small disk needs root"
+  # shellcheck disable=SC2016 # the inner shell expands them
+  run -0 --separate-stderr unshare --mount sh -ec 'mount -t tmpfs -o size=100m tmpfs cache
+    fallocate -l 70m cache/other
+    "$0" --orders --json
+    du -sk cache/*/ | cut -f 1 >left' "$monitor"
+  [[ $stderr == *"its disk is nearly full"* ]]
+  jq -e '.orders == 20000' <<<"$output"
+  [ "$(cat left)" -lt 100 ]
+}
+
+@test "a store that would pass monitor.index_max_mb is given up, and the report says so" {
+  busy_journal 20000 600
+  "$monitor" --json -s monitor.index_max_mb=1 | jq -e '.notes[] | select(.note == "no_store") | .text | test("index_max_mb")'
+  [ -z "$(find cache -name '*.db' -o -name '*-wal')" ]
+}
+
+@test "the store works with the locks of NFS, and names a file system without locks" {
+  cc -shared -fPIC -xc -o locks.so - <<'END'
+#define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <sys/file.h>
+int flock(int fd, int how)
+{
+    errno = ENOLCK;
+    return getenv("NO_LOCKS") ? -1 : fcntl(fd, F_OFD_SETLK, &(struct flock){.l_type = how & LOCK_SH ? F_RDLCK : F_WRLCK});
+}
+END
+  busy_journal 30 60
+  LD_PRELOAD=$PWD/locks.so "$monitor" --index
+  run -1 env NO_LOCKS=1 "LD_PRELOAD=$PWD/locks.so" "$monitor" --index
+  [[ $output == *"its file system has no locks"* ]]
+}
