@@ -3,6 +3,7 @@
  * few, so that the owner can foretell them:
  *
  *   - A step finishes an order if orders stop there. A known word needs less evidence for that.
+ *   - Where more orders are delivered, an unknown word is no success.
  *   - What follows the end of an order on another topic leaves that end as it is.
  *   - An end is a failure if its name says so, or if it mostly follows a failure. */
 
@@ -49,6 +50,14 @@ static bool mostly_follows(const struct discovery *d, const struct found_step *s
     return found_flow_count_after(&d->flow, s, fits) * 2 > s->orders;
 }
 
+static bool are_more_delivered(const struct discovery *d, const struct found_step *s)
+{
+    ARRAY_EACH (other, &d->flow.steps)
+        if ((*other)->meaning == STATUS_DELIVERED && (*other)->orders >= s->orders)
+            return true;
+    return false;
+}
+
 static bool is_final(const struct discovery *d, const struct found_step *s)
 {
     /* Delivered and cancelled mean what they say, although a refund or an invoice may follow. But
@@ -65,6 +74,9 @@ static bool is_final(const struct discovery *d, const struct found_step *s)
         return true; /* else it would open the order again */
     if (status_is_failure(s->label) && s->go_on == 0)
         return s->settled > 0;
+    if (are_more_delivered(d, s) && !status_is_failure(s->label) &&
+        !mostly_follows(d, s, is_failure))
+        return false;
     return s->meaning != STATUS_WAITING && !d->is_cut && !is_beginning(s) &&
            s->settled >= FEW_ORDERS;
 }

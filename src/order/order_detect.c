@@ -228,6 +228,14 @@ static void visit_money(const struct walk *w, const struct json_node *n)
     w->visit(w->ctx, w->path.data, &number, NULL);
 }
 
+static void visit_other(const struct walk *w, const struct json_node *member)
+{
+    if (!w->visit_other || member->kind == JSON_STRING || member->kind == JSON_NUMBER)
+        return;
+    if ((member->kind != JSON_ARRAY || member->child) && can_be_set(&w->path))
+        w->visit_other(w->ctx, w->path.data, member, NULL);
+}
+
 /* Some webhooks send a list of one object, and some tools a list of the orders that have
  * changed. */
 static bool is_entered(const struct json_node *member, const struct json_node *list)
@@ -251,9 +259,7 @@ static void walk_members(struct walk *w, const struct json_node *object,
 
         add_step(&w->path, member->name, member->name_len);
         visit_money(w, n);
-        if (w->visit_other && member->kind != JSON_STRING && n->kind != JSON_NUMBER &&
-            (n->kind != JSON_ARRAY || n->child) && can_be_set(&w->path))
-            w->visit_other(w->ctx, w->path.data, member, NULL);
+        visit_other(w, member);
         if (is_entered(member, n)) {
             strbuf_adds(&w->path, "/0");
             n = n->child;

@@ -1242,6 +1242,14 @@ TEST(a_record_that_no_service_has_taken_is_no_end)
     assert_setting("done", "");
 }
 
+TEST(in_a_shop_that_delivers_orders_that_stop_earlier_are_open)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++)
+        add_step("orders", n, 9, n < 150 ? "DELIVERED" : "PAID");
+    assert_setting("done", "orders=[DELIVERED]");
+}
+
 TEST(what_undoes_a_failed_order_is_no_success)
 {
     add_orders(ORDERS);
