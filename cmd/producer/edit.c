@@ -50,6 +50,7 @@ void edit_offer(struct edit *edit, const struct message *record, uint64_t identi
 {
     size_t known = edit->records.count;
 
+    edit->identity = identity;
     identity = identity ? identity : stable_hash(0, place, strlen(place));
     hash_table_get(&edit->records, &identity, sizeof(identity), 1);
     *array_add(&edit->places) = arena_strdup(&edit->arena, place);

@@ -10,6 +10,7 @@ struct edit {
     struct strbuf choices;      /* a line for each of the first ones */
     ARRAY(const char *) places; /* that select them */
     struct message original;    /* the first one */
+    uint64_t identity;          /* of the last one */
     struct strbuf value;        /* the result */
     struct strbuf path;         /* of the editor's file; empty if there is none */
     struct arena arena;

@@ -192,6 +192,8 @@ static int prepare_edit(struct redrive_job *job, struct edit *edit, struct err *
     fputs(strbuf_text(&preview), stdout);
     if (edit_run(edit, &job->policy.record, e) < 0)
         return err_wrap(e, "--edit: nothing was sent");
+    /* The other services get the edited record, too, so nobody is to send them the original. */
+    job->policy.identity = job->options->to ? 0 : edit->identity;
     job->policy.record.edited = &edit->value;
     job->policy.selection = (struct selection){
         .values[SELECT_PLACE] = selection_sort_places(edit->places.items, edit->places.count)};

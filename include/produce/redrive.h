@@ -38,6 +38,7 @@ struct redrive_policy {
     struct redrive_record_policy record;
     bool takes_all_groups; /* also send dead letters of other consumer groups */
     struct selection selection;
+    uint64_t identity; /* selects all dead letters of one record, too; 0: none */
     struct redrive_witness witness;
     bool must_save; /* stop if the witness cannot */
     /* The records that were sent, shared by the redrives of one run; NULL: send each dead letter. */

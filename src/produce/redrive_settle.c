@@ -137,7 +137,8 @@ static bool leave_unwanted(struct redrive *r, struct redrive_partition *p)
 
     if (lacks_time(r)) /* it may be meant, so fate_of holds it back */
         letter.refused_ms = policy->selection.after_ms;
-    is_selected = selection_has(&policy->selection, &letter);
+    is_selected = selection_has(&policy->selection, &letter) ||
+                  (policy->identity && policy->identity == redrive_record_identity(&r->record));
     if (r->record.traits.is_other_group && !policy->takes_all_groups) {
         redrive_partition_leave_all(p, offset, REDRIVE_BY_GROUP, &r->record.traits);
         if (is_selected)

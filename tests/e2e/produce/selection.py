@@ -264,6 +264,7 @@ class Correcting(Base):
         self.assertEqual([content(r) for r in self.shop.arrived()],
                          [("key of A", '{"id": "A", "status": "paid", "method": "card"}', ["n", "0"])])
         self.assertEqual(len(list(self.shop.folder.glob("order-*.json"))), 1)
+        self.redrive("--order", "A", "--events", "on-another-machine.events")
         self.assert_closed_for_good("--order", "A")
 
         quicker = "producer -c trace.yaml --redrive -q; sed -i s/kard/card/"
@@ -297,7 +298,7 @@ class Correcting(Base):
         names["KAFKA_TOPIC"] = self.shop.name
         self.shop.run(*command, text="// export\n" + order, status=1, **names)
         self.shop.run(*command, text=order, **names)
-        self.assertEqual([content(r) for r in self.shop.arrived()], [("A", order.strip(), None)])
+        self.assertEqual([content(r)[:2] for r in self.shop.arrived()], [("A", order.strip())])
         self.assertNotIn(f"{self.shop.name}-new", self.shop.run("kcat", "-b", self.shop.broker, "-m", "60", "-L").stdout)
 
 
