@@ -211,7 +211,7 @@ static int report_file(const struct produce *p, const struct order_file *file, b
                 ": %s\n",
                 file->not_orders, file->items, has_lines ? "lines are" : "objects are",
                 has_lines ? "is" : "begins in", file->first_not_order, file->why.text);
-    if (open != 0 && file->items == 0)
+    if (open != 0 && file->items == 0 && stop_count() > 0)
         fputs("producer: stopped before the first order of the input\n", stderr);
     return file->not_orders > 0 || open != 0 ? 1 : 0;
 }
@@ -241,7 +241,7 @@ static struct order_format format_of(const struct config *cfg, const struct opti
                : order_format_make(cfg->order.format, cfg->order.paths);
 }
 
-/* People test their own consumers with a pipe of bad lines, so that is sent as it is. */
+/* People test their own tracker with bad lines, but the topics of a trace belong to others. */
 static struct order_file *open_input(const struct config *cfg, const char *path,
                                      const struct order_format *format, struct err *e)
 {
@@ -256,7 +256,7 @@ static struct order_file *open_input(const struct config *cfg, const char *path,
     }
     file = order_file_open(path, format, MAX_ORDER_BYTES, e);
     if (file)
-        file->needs_good_start = strcmp(path, "-") != 0 || config_is_trace(cfg);
+        file->needs_good_start = config_is_trace(cfg);
     return file;
 }
 

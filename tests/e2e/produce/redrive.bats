@@ -620,13 +620,3 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
   [ "$(monitor --refused --json | jq .open | paste -sd ' ')" = 'false false' ]
   redrive 0 'sent 0, *' --events elsewhere.events
 }
-
-@test "a file that does not begin with an order sends nothing" {
-  topics 1
-  for first in '// export of March' '{"count":1}'; do
-    printf '%s\n' "$first" '{"id":"A"}' >orders
-    ORDER_FORMAT=json ORDER_ID_PATH=id run -1 "$producer" --input orders
-    [[ $output == *'orders: line 1: '*'nothing was sent' ]]
-  done
-  [ "$(count "$KAFKA_TOPIC")" -eq 0 ]
-}

@@ -296,7 +296,8 @@ class Correcting(Base):
         names = {"KAFKA_TOPIC": f"{self.shop.name}-new", "DLQ_TOPIC": f"{self.shop.name}-new-dlq"}
         self.shop.run(*command, text=order, status=1, **names)
         names["KAFKA_TOPIC"] = self.shop.name
-        self.shop.run(*command, text="// export\n" + order, status=1, **names)
+        for first in "// export of March", '{"count":1}':
+            self.assertIn("line 1: ", self.shop.run(*command, text=f"{first}\n{order}", status=1, **names).stderr)
         self.shop.run(*command, text=order, **names)
         self.assertEqual([content(r)[:2] for r in self.shop.arrived()], [("A", order.strip())])
         self.assertNotIn(f"{self.shop.name}-new", self.shop.run("kcat", "-b", self.shop.broker, "-m", "60", "-L").stdout)
