@@ -72,7 +72,7 @@ static void add_story(struct monitor *m, struct strbuf *lines)
     struct search found;
 
     store_search(m->store, m->story_id, m->trackers.since_ms, &found);
-    if (found.similar.count == 1) {
+    if (found.similar.count == 1 && found.matches.count == 0) {
         char id[ORDER_ID_SIZE];
 
         memcpy(id, found.similar.items[0].id, sizeof(id));

@@ -39,7 +39,7 @@ static void add_questions_about_orders(struct arg_table *t, struct options *o)
                  "List the services of a trace. The list shows how many records wait for each."),
         arg_text(0, "sql", "QUERY", &o->sql,
                  "Print the result of a SELECT. The views are `orders`, `events`, `refusals`, "
-                 "`services` and `actions`."),
+                 "`services`, `actions` and `fields`."),
         arg_flag(0, "csv", &o->csv, "With --sql: print CSV for a spreadsheet."),
         arg_flag(0, "json", &o->json,
                  "Print JSON. This applies to --order, --orders, --overdue, --refused, --routes, "
@@ -226,6 +226,7 @@ static int read_selection(struct options *o, const struct config *cfg, struct er
 {
     struct selection *s = &o->selection;
     struct selection_values *orders = &s->values[SELECT_ORDER];
+    struct selection rest;
 
     if (selection_args_read(&o->selecting, cfg, clock_wall_ms(o->clock), s, e) < 0)
         return -1;
@@ -236,11 +237,14 @@ static int read_selection(struct options *o, const struct config *cfg, struct er
         return 0;
     o->order = orders->count > 0 ? orders->items[orders->count - 1] : NULL;
     *orders = (struct selection_values){0};
-    if (selection_first_option(s))
+    rest = *s;
+    if (o->overdue || o->status)
+        rest.values[SELECT_FIELD].count = 0;
+    if (selection_first_option(&rest))
         return err_set(e, ERR_USAGE,
                        "--%s selects refusals: to list them, add --refused; to change them, you "
                        "need --dismiss or --reopen",
-                       selection_first_option(s));
+                       selection_first_option(&rest));
     return 0;
 }
 

@@ -11,6 +11,8 @@
 #include "base/stop.h"
 #include "endings.h"
 #include "monitor/health/health.h"
+#include "monitor/report/fields_report.h"
+#include "monitor/report/miss_report.h"
 #include "monitor/report/orders_text.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
@@ -35,7 +37,7 @@ struct selection monitor_selection(const struct monitor *m)
 static int answer_order(struct monitor *m, struct strbuf *out, struct err *e)
 {
     const struct options *o = m->options;
-    LOCAL_STRBUF paths = {0};
+    LOCAL_STRBUF paths = {0}, matches = {0};
     struct search found;
     int rc = 0;
 
@@ -44,7 +46,9 @@ static int answer_order(struct monitor *m, struct strbuf *out, struct err *e)
     store_search(m->store, o->order, m->trackers.since_ms, &found);
     if (found.orders.count == 0 && (o->json || found.related.count == 0)) {
         store_add_paths(m->store, &paths);
-        search_report_add_error(&found, strbuf_text(&paths), clock_utc_offset, out);
+        miss_report_matches(&found, clock_utc_offset, &matches);
+        fputs(strbuf_text(&matches), stderr);
+        miss_report_error(&found, strbuf_text(&paths), clock_utc_offset, out);
         rc = err_set(e, ERR_RUNTIME, "%s", out->data);
     } else if (o->json) {
         search_report_lines(&found, out);
@@ -74,17 +78,31 @@ static int check_status(const struct order_summary *orders, const char *name, st
     return err_set(e, ERR_RUNTIME, "no order has had the status %s%s", name, strbuf_text(&known));
 }
 
+/* Scripts take each line of a list for an order, so this goes to standard error. */
+static void print_common(const struct common_values *common)
+{
+    LOCAL_STRBUF text = {0};
+
+    fields_report_common(common, "In common: ", &text);
+    fputs(strbuf_text(&text), stderr);
+}
+
 static int answer_list(struct monitor *m, struct strbuf *out, struct err *e)
 {
     const struct options *o = m->options;
     const struct answers *a = store_answers(m->store);
+    struct list_query *query = LIST_OLDEST(
+        SIZE_MAX, .only_overdue = o->overdue, .statuses = {o->status},
+        .status_count = o->status != NULL, .fields = o->selection.fields, .needs_common = !o->json);
     struct order_list list;
     bool is_empty;
 
-    a->list(a->self,
-            LIST_OLDEST(SIZE_MAX, .only_overdue = o->overdue, .statuses = {o->status},
-                        .status_count = o->status != NULL),
-            &list);
+    if (o->selection.values[SELECT_FIELD].count > LIST_NAMES_MAX)
+        return err_set(e, ERR_USAGE, "--field: this list takes at most %d", LIST_NAMES_MAX);
+    ARRAY_EACH (filter, &o->selection.values[SELECT_FIELD])
+        query->filters[query->filter_count++] = *filter;
+    a->list(a->self, query, &list);
+    print_common(&list.common);
     report_list(&list, m->figures.now_ms, clock_utc_offset, o->json, out);
     is_empty = list.rows.count == 0;
     order_list_release(&list);
@@ -112,6 +130,7 @@ static void answer_refused(struct monitor *m, struct strbuf *out)
     const struct options *o = m->options;
     struct inbox *box = &store_answers(m->store)->inbox;
     const struct selection selection = monitor_selection(m);
+    struct common_values common;
 
     inbox_narrow(box, &selection);
     if (o->by_cause) {
@@ -120,8 +139,11 @@ static void answer_refused(struct monitor *m, struct strbuf *out)
         return;
     }
     refused_list(box, 0, clock_utc_offset, o->json, out);
-    if (!o->json) /* scripts take each object for a refusal */
-        refused_list_unconfirmed(box, clock_utc_offset, out);
+    if (o->json) /* scripts take each object for a refusal */
+        return;
+    refused_list_unconfirmed(box, clock_utc_offset, out);
+    inbox_find_common(box, NULL, &common);
+    print_common(&common);
 }
 
 static int answer(struct monitor *m, struct strbuf *out, struct err *e)
@@ -260,7 +282,8 @@ static int ask(struct monitor *m, struct err *e)
         strbuf_reset(&out);
         if (!(is_quick_look(o) ? monitor_read_quickly(m) : monitor_read_all(m, 0)))
             return stop_early_status();
-        if (check_store(m, e) < 0)
+        if (check_store(m, e) < 0 ||
+            field_gaps_check(&store_answers(m->store)->field_gaps, &o->selection, e) < 0)
             return -1;
         if (o->dismiss || o->reopen)
             return dismiss_run(m, e);

@@ -75,6 +75,14 @@ static void update(struct history *h)
     store_failures_release(&h->failures);
 }
 
+/* Only the journal knows the fields of a dead letter's order. */
+static int check_fields(const struct history *h, const struct selection *selection, struct err *e)
+{
+    if (selection_uses(selection, SELECT_FIELD) && h->missing.kind != ERR_NONE)
+        return err_set(e, ERR_USAGE, "--field: %s; --events names the journal", h->missing.text);
+    return field_gaps_check(&store_answers(h->store)->field_gaps, selection, e);
+}
+
 struct history *history_read(const struct config *cfg, const struct options *o, struct err *e)
 {
     struct history *h = mem_alloc(sizeof(*h));
@@ -96,6 +104,10 @@ struct history *history_read(const struct config *cfg, const struct options *o, 
     if (journals.kind == ERR_NONE)
         journals = status->journals;
     h->missing = journals;
+    if (check_fields(h, &o->selection, e) < 0) {
+        history_free(h);
+        return NULL;
+    }
     if (status->problems.len > 0) {
         h->read_ms = 0;
         strbuf_adds(&h->problem,

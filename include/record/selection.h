@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/field_list.h"
 #include "base/strbuf.h"
 #include "base/trace_settings.h"
 #include "order/outcome.h"
@@ -18,6 +19,7 @@ enum selection_key {
     SELECT_EXACT_CAUSE,
     SELECT_ORDER,
     SELECT_REASON,
+    SELECT_FIELD, /* see field_filter.h */
     SELECT_PLACE, /* of the dead letter or of the record; see selection_sort_places */
     SELECT_KEYS,
 };
@@ -35,6 +37,7 @@ struct selection {
     const char *shape; /* see cause_shape; NULL: any. It has no option: name its causes instead. */
     int64_t after_ms, before_ms;        /* without `before_ms` itself; 0: no limit */
     const struct trace_settings *trace; /* says where leading zeros do not count; may be NULL */
+    const struct field_list *fields;    /* may be NULL without SELECT_FIELD */
 };
 
 /* A refusal as a selection sees it. A text that is not known is NULL. */
@@ -45,6 +48,7 @@ struct selectable {
     const char *record, *dead_letter; /* see dismissal_place */
     const char *service;
     const char *cause, *wording, *error; /* see record/cause.h */
+    const char *names;                   /* see order_names.h */
     enum record_reason reason;
     int64_t refused_ms;
 };

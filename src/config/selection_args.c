@@ -12,6 +12,7 @@
 #include "base/utf8.h"
 #include "config/value.h"
 #include "record/dismissal.h"
+#include "record/field_filter.h"
 
 #define FILE_MAX_BYTES ((size_t)SELECTION_PLACES_MAX * DISMISSAL_PLACE_SIZE)
 
@@ -39,6 +40,9 @@ void selection_args_add(struct selection_args *a, struct arg_table *table)
         row(a, SELECT_REASON, "CODE",
             "Select those with this reason. CODE is DESERIALIZE, VALIDATE, NULL_VALUE, TOO_LARGE, "
             "PROCESS, TIMEOUT, or OTHER for any other reason."),
+        row(a, SELECT_FIELD, "NAME=VALUE",
+            "Select by a field of monitor.fields. One of the order's records must have had VALUE, "
+            "as in `Country=FR`. The monitor takes it with `--overdue` and `--status`, too."),
         arg_texts("after", "WHEN", &a->after,
                   "Select those that were refused at or after WHEN. WHEN is an age such as `2h`, a "
                   "local time such as `2026-12-26 14:00`, or a time with a zone such as "
@@ -163,10 +167,26 @@ static int check_reason(const char *text, struct err *e)
                    record_reason_name(RECORD_REASON_NONE));
 }
 
+static int read_fields(struct selection_args *a, const struct config *cfg, struct selection *out,
+                       struct err *e)
+{
+    struct field_list *fields = arena_alloc(&a->arena, sizeof(*fields));
+
+    field_list_parse(fields, cfg->monitor.fields);
+    out->fields = fields;
+    ARRAY_EACH (filter, &a->values[SELECT_FIELD]) {
+        if (field_filter_check(fields, *filter, e) < 0)
+            return err_wrap(e, "--field %s", value_quote(*filter).text);
+    }
+    return 0;
+}
+
 int selection_args_read(struct selection_args *a, const struct config *cfg, int64_t now_ms,
                         struct selection *out, struct err *e)
 {
     *out = (struct selection){.trace = &cfg->trace};
+    if (a->values[SELECT_FIELD].count > 0 && read_fields(a, cfg, out, e) < 0)
+        return -1;
     ARRAY_EACH (reason, &a->values[SELECT_REASON]) {
         if (check_reason(*reason, e) < 0)
             return -1;

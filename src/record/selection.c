@@ -9,6 +9,7 @@
 #include "base/utf8.h"
 #include "order/order_format.h"
 #include "record/cause_shape.h"
+#include "record/field_filter.h"
 #include "record/journal_line.h"
 
 static bool is_same(const char *text, const char *value)
@@ -54,6 +55,7 @@ static bool has_value(const struct selection *s, enum selection_key key, const c
         return is_of_order(s, r, value);
     case SELECT_REASON:
         return is_same(record_reason_name(r->reason), value);
+    case SELECT_FIELD:
     case SELECT_PLACE:
     case SELECT_KEYS:
         break;
@@ -84,6 +86,8 @@ bool selection_key_has(const struct selection *s, enum selection_key key,
 
     if (values->count == 0)
         return true;
+    if (key == SELECT_FIELD)
+        return field_filter_passes(s->fields, values->items, values->count, r->names);
     if (key == SELECT_PLACE)
         return has_place(values, r->dead_letter) || has_place(values, r->record);
     for (size_t i = 0; i < values->count; i++)
@@ -118,9 +122,13 @@ bool selection_has(const struct selection *s, const struct selectable *r)
 const char *selection_option_name(enum selection_key key)
 {
     static const char *const names[SELECT_KEYS] = {
-        [SELECT_SERVICE] = "service",         [SELECT_CAUSE] = "cause",
-        [SELECT_EXACT_CAUSE] = "exact-cause", [SELECT_ORDER] = "order",
-        [SELECT_REASON] = "reason",           [SELECT_PLACE] = "refusal",
+        [SELECT_SERVICE] = "service",
+        [SELECT_CAUSE] = "cause",
+        [SELECT_EXACT_CAUSE] = "exact-cause",
+        [SELECT_ORDER] = "order",
+        [SELECT_REASON] = "reason",
+        [SELECT_PLACE] = "refusal",
+        [SELECT_FIELD] = "field",
     };
 
     return names[key];

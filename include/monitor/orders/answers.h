@@ -1,5 +1,6 @@
 #pragma once
 
+#include "monitor/orders/field_gaps.h"
 #include "monitor/orders/inbox.h"
 #include "monitor/orders/order_list.h"
 #include "monitor/orders/order_summary.h"
@@ -17,6 +18,7 @@ struct answers {
     struct order_summary orders;
     struct inbox inbox;
     struct service_summary services;
+    struct field_gaps field_gaps;
     bool is_traced; /* a journal has a line of a trace; otherwise there are no services */
 
     /* Makes a list; the caller releases it. */

@@ -9,6 +9,7 @@
 #include "monitor/orders/statuses.h"
 #include "record/dismissal.h"
 #include "record/journal_line.h"
+#include "record/order_names.h"
 
 /* A fact is what one journal line says about a record, without the payload. Pure. */
 
@@ -59,9 +60,6 @@ struct fact_detail {
     const char *source, *service; /* of a copy, by the settings */
 };
 
-/* The first byte of an entry in `names`. A field of monitor.fields has NAME_FIELD + its number. */
-enum name_kind { NAME_CUSTOMER = 'c', NAME_PART = 'p', NAME_NUMBER = 'n', NAME_FIELD = '0' };
-
 /* A journal line that was read again, to be shown. */
 struct fact_line {
     const char *text; /* without its newline */
@@ -91,7 +89,7 @@ struct fact {
     const struct status *status; /* may be NULL, as may all texts */
     const char *part, *customer, *currency;
     double total;      /* NAN: unknown */
-    const char *names; /* further names of the order; each has its kind first and a newline last */
+    const char *names; /* the order's number and fields: see order_names.h */
     const char *group; /* of an outcome: whose it is. Of a copy: as its headers say. */
     const struct fact_detail *detail; /* may be NULL */
     const struct fact_line *text;     /* NULL unless a search has read it */

@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
+#include "monitor/orders/common_values.h"
 #include "monitor/orders/refusal.h"
 #include "monitor/orders/service_summary.h"
 
@@ -62,6 +63,13 @@ struct inbox {
     const struct inbox_cause *entries; /* the same for people: similar causes are one entry */
     size_t entry_count;
 
+    /* Set by the store, or NULL. The function says what the orders of some refusals have in
+     * common. */
+    const struct field_list *fields;
+    void (*find_common)(void *store, const struct refusal *const *refusals, size_t count,
+                        struct common_values *out);
+    void *store;
+
     struct selection selection; /* set by inbox_narrow */
     struct inbox_commands {
         struct strbuf folder, options;
@@ -79,6 +87,11 @@ void inbox_sum_up(struct inbox *s);
 
 /* Keeps only what is selected. The inbox must have all refusals, and borrows from `selection`. */
 void inbox_narrow(struct inbox *box, const struct selection *selection);
+
+/* What the orders of a cause have in common, or with NULL those of all refusals. That asks the
+ * store, and takes some milliseconds. */
+void inbox_find_common(const struct inbox *box, const struct inbox_cause *c,
+                       struct common_values *out);
 
 /* True if a # in the text of the cause stands for something, and is not just part of the error. */
 bool inbox_cause_varies(const struct inbox_cause *c);

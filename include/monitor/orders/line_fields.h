@@ -13,6 +13,9 @@ struct line_fields {
     char values[FIELD_LIST_MAX][ORDER_ID_SIZE];
 };
 
+/* Copies a text as a field has it: without blanks around it, and with "…" if it had to be cut. */
+void line_fields_cut(char out[ORDER_ID_SIZE], const char *text);
+
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
                       const struct journal_line *line);
 

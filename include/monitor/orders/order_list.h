@@ -28,7 +28,10 @@ struct list_query {
     bool only_open;
     const char *ids[LIST_NAMES_MAX]; /* none: any */
     size_t id_count;
-    const char *customer; /* NULL: any */
+    const char *customer;                /* NULL: any */
+    const char *filters[LIST_NAMES_MAX]; /* see field_filter.h */
+    size_t filter_count;
+    const struct field_list *fields; /* may be NULL without filters */
 
     /* Only for orders. */
     const char *statuses[LIST_NAMES_MAX]; /* in any spelling; none: any */
@@ -46,7 +49,8 @@ struct list_query {
     enum list_sort sort;
     bool is_descending;
     size_t skip, max_rows;
-    bool needs_sums; /* `count` and `values` of the list */
+    bool needs_sums;   /* `count` and `values` of the list */
+    bool needs_common; /* `common`, if the list is one of refused, failed or overdue orders */
 };
 
 /* Returns what a query for refusals selects, apart from its customer and totals, for which a
@@ -62,10 +66,11 @@ struct selection list_query_selection(const struct list_query *q);
 struct list_row {
     const char *id; /* "" for a refused record that has none */
     const char *status, *label, *customer, *currency;
-    double total;     /* NAN: unknown */
-    int64_t since_ms; /* of the status, or of the refusal */
-    int64_t usual_ms; /* how long orders usually have the status; -1: not known */
-    int64_t limit_ms; /* after which it is overdue; 0: none */
+    const char *names; /* see order_names.h */
+    double total;      /* NAN: unknown */
+    int64_t since_ms;  /* of the status, or of the refusal */
+    int64_t usual_ms;  /* how long orders usually have the status; -1: not known */
+    int64_t limit_ms;  /* after which it is overdue; 0: none */
     bool is_open, is_overdue;
     const struct refusal *refusal; /* in a list of orders the latest open one, or NULL */
 };
@@ -76,6 +81,7 @@ struct order_list {
     size_t count; /* of all rows that the query matches */
     /* Their value. Only of orders, since one order may have several refusals. */
     ARRAY(struct inbox_value) values;
+    struct common_values common;
     struct arena arena;
 };
 

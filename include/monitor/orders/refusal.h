@@ -30,6 +30,8 @@ struct refusal {
     const char *refused_by; /* in a trace: the service, or "one of billing, mail"; else NULL */
     double total;           /* NAN: unknown */
     const char *currency;   /* may be "" */
+    const char *names;      /* the fields of its order: see order_names.h */
+    int64_t order_number;   /* the store's; 0 in a story */
 
     /* Of the latest failure. */
     const char *error;

@@ -11,15 +11,25 @@
 /* What the store has found for an id that somebody has typed. The stories borrow from the store,
  * and are valid until its next update. Pure. */
 
-#define SEARCH_EVENTS_MAX 10000 /* older ones are not shown */
+#define SEARCH_EVENTS_MAX  10000 /* older ones are not shown */
+#define SEARCH_MATCHES_MAX 50
 
 struct stories {
     struct story *items;
     size_t count, capacity;
 };
 
+/* An order that a part of a name has led to. */
+struct search_match {
+    const char *id;
+    const char *names; /* those that have matched: see order_names.h */
+    int64_t since_ms;
+    bool is_whole; /* no word was cut short */
+};
+
 struct search {
     char id[ORDER_ID_SIZE];
+    bool is_id_cut;   /* a longer one was typed */
     int64_t since_ms; /* older events are left out; 0: none are */
     const struct answers *answers;
     const struct field_list *fields;
@@ -33,12 +43,20 @@ struct search {
     struct stories related;
     const char *field; /* the name of the field; NULL for a customer */
 
-    bool is_cut;                /* there are more than SEARCH_EVENTS_MAX */
-    bool is_older;              /* the id is known, but only from before `since_ms` */
-    struct similar_ids similar; /* only if nothing was found */
+    bool is_cut;   /* there are more than SEARCH_EVENTS_MAX */
+    bool is_older; /* the id is known, but only from before `since_ms` */
+
+    /* Suggestions, only if nothing was found. */
+    struct similar_ids similar;
+    ARRAY(struct search_match) matches;
+    bool has_more_matches;
+    struct arena arena;
 };
 
 void search_release(struct search *s);
+
+/* Returns what people call a kind of name, such as "number" or "E-mail". */
+const char *search_kind_name(const struct search *s, int kind);
 
 /* The fact that stands for an order in a list: its latest event, or else its latest copy. */
 size_t search_latest(const struct story *s);

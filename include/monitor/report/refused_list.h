@@ -25,6 +25,8 @@ void refused_list_causes(const struct inbox *s, const struct service_summary *se
 /* Writes the members of one cause, without its commands, into an object that the caller has
  * begun. */
 void refused_list_put_cause(struct json_writer *w, const struct inbox_cause *c);
+void refused_list_put_common(struct json_writer *w, const struct inbox *s,
+                             const struct inbox_cause *c);
 
 /* Writes the place and the time of a dead letter or a copy as an object; null without a place. */
 void refused_list_put_place(struct json_writer *w, const char *key, struct record_place place,

@@ -21,7 +21,3 @@ void search_report_object(const struct search *s, const struct strbuf *problems,
 
 /* The journal lines of the order. */
 void search_report_lines(const struct search *s, struct strbuf *out);
-
-/* Appends why there is no such order, for an error message. `paths` are those of the journals. */
-void search_report_add_error(const struct search *s, const char *paths,
-                             int (*offset_at)(int64_t ms), struct strbuf *out);

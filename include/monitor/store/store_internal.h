@@ -6,6 +6,7 @@
 #include "monitor/read/journal_files.h"
 #include "monitor/store/db.h"
 #include "monitor/store/store.h"
+#include "monitor/store/word_index.h"
 
 /* What the source files of the store share. store_schema.c describes the tables. */
 
@@ -128,6 +129,7 @@ struct store {
     int64_t last_saved_order; /* the same at the last store_lines_save */
     ARRAY(struct unsaved_pack *) unsaved_packs;
     ARRAY(struct unsaved_records) unsaved_records; /* by the number of the log */
+    struct word_changes words;
     struct hash_table tallies;
     ARRAY(struct tally_change *) changes;
     struct story story;
@@ -356,6 +358,28 @@ void store_match_note_order(struct store *s, const char *key);
 /* Works for the rest of the slice. Returns true if all lines have their order. */
 bool store_match(struct store *s);
 
+/* ---- store_names.c ---- */
+
+/* Files an order under other names. The table has that only after word_index_save. */
+void store_names_replace(struct store *s, int64_t order, const char *before, const char *now);
+
+/* Returns a bit for each field that is among the names. */
+unsigned store_names_fields(const char *names);
+void store_take_fields(struct store *s);
+
+/* Lets SQL look into the names: "FROM order_rows, fields_in(names)". */
+void store_names_add_table(struct store *s);
+
+/* ---- store_suggest.c and store_common.c ---- */
+
+void store_suggest(struct store *s, struct search *out);
+
+/* Sorts `chosen`. The second function is for the inbox, and has its own transaction. */
+void store_common(struct store *s, struct order_numbers *chosen, struct selection_values filters,
+                  struct common_values *out);
+void store_common_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
+                              struct common_values *out);
+
 /* ---- store_derive.c ---- */
 
 enum tally_kind {
@@ -367,6 +391,7 @@ enum tally_kind {
     TALLY_ARRIVALS, /* new orders in the period a */
     TALLY_ROUTES,   /* orders with the story_route_key a, which are in the status b */
     TALLY_MOVING,   /* orders with more than one event */
+    TALLY_FIELDS,   /* orders whose store_names_fields is a */
 };
 #define TALLY_UNIT 10000.0 /* of a currency; sums of whole numbers can be taken back exactly */
 
@@ -396,7 +421,7 @@ void store_list(void *self, const struct list_query *q, struct order_list *out);
     "r.error, r.wording, r.cause, r.record_topic, r.record_partition, r.record_offset, "       \
     "r.letter_topic, r.letter_partition, r.letter_offset, r.line, r.journal, r.flags, "        \
     "r.first_ms, r.refused_ms, r.resent_ms, r.processed_ms, r.assumed_ms, r.outdated_ms, "     \
-    "r.whole_error, r.reason, r.topic, r.origin"
+    "r.whole_error, r.reason, r.topic, r.origin, r.names, r.order_n"
 
 void store_refusal_save(struct store *s, int64_t order, const struct refusal *r);
 struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct arena *arena);

@@ -22,4 +22,4 @@ struct list_request {
 /* Fills `out`, which borrows from the arguments. It ignores names that it does not know, since the
  * page sends its whole address. Returns 0, or -1 with `e` for a value that makes no sense. */
 int list_request_read(struct list_request *out, const struct httpd_arguments *arguments,
-                      bool is_csv, struct err *e);
+                      const struct field_list *fields, bool is_csv, struct err *e);

@@ -71,12 +71,6 @@ static void read_times(struct fact *f, const struct journal_line *line)
     f->own_ms = MIN(MAX(f->own_ms, 0), fact_first_ms(f));
 }
 
-static void add_name(struct strbuf *names, int kind, const char *name)
-{
-    if (*name && !strchr(name, '\n'))
-        strbuf_addf(names, "%c%s\n", kind, name);
-}
-
 static void read_order(struct fact *f, const struct journal_line *line, struct catalog *catalog,
                        struct arena *arena)
 {
@@ -98,13 +92,13 @@ static void read_order(struct fact *f, const struct journal_line *line, struct c
         f->part = copy_text(arena, text);
     }
     scan_text(&line->order_number, text, sizeof(text));
-    add_name(&names, NAME_NUMBER, text);
+    order_names_add(&names, NAME_NUMBER, text, strlen(text));
     if (catalog->fields && catalog->fields->count > 0) {
         struct line_fields found;
 
         line_fields_read(&found, catalog->fields, line);
         for (size_t i = 0; i < catalog->fields->count; i++)
-            add_name(&names, NAME_FIELD + (int)i, found.values[i]);
+            order_names_add(&names, NAME_FIELD + (int)i, found.values[i], strlen(found.values[i]));
     }
     f->names = copy_text(arena, strbuf_text(&names));
 }

@@ -276,3 +276,13 @@ int64_t inbox_count_orders(const struct inbox *s, int64_t since_ms, int journal,
     free(found);
     return orders;
 }
+
+void inbox_find_common(const struct inbox *box, const struct inbox_cause *c,
+                       struct common_values *out)
+{
+    const struct refusal *const *all = (const struct refusal *const *)box->refusals.items;
+
+    out->count = 0;
+    if (box->find_common)
+        box->find_common(box->store, c ? c->refusals : all, c ? c->open : box->refusals.count, out);
+}

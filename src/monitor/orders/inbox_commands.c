@@ -90,7 +90,8 @@ static void add_options(const struct inbox *s, const struct choice *c, bool name
     int64_t since_ms = s->commands.since_ms;
 
     if (selection_uses(&selection, SELECT_PLACE) || !can_print(&selection.values[SELECT_ORDER]) ||
-        !can_print(&selection.values[SELECT_CAUSE])) {
+        !can_print(&selection.values[SELECT_CAUSE]) ||
+        !can_print(&selection.values[SELECT_FIELD])) {
         add_positions(c, out);
         return;
     }

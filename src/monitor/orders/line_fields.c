@@ -3,27 +3,22 @@
 #include <string.h>
 
 #include "base/strbuf.h"
+#include "base/utf8.h"
 
-/* Returns the member or element with this name or index; of kind JSON_NONE without one. */
-static struct scan_value descend(const struct scan_value *parent, const char *wanted, size_t len,
-                                 int32_t index)
+/* Unlike scan_find, this takes a name with escapes, too. */
+static struct scan_value find_member(const struct scan_value *parent, const char *wanted,
+                                     size_t len)
 {
     struct scan s;
     struct scan_value key;
     struct scan_value value;
     char name[JSON_PATH_MAX_BYTES + 2];
 
-    if (parent->kind != JSON_OBJECT && parent->kind != JSON_ARRAY)
+    if (parent->kind != JSON_OBJECT || scan_begin(&s, parent->text, parent->len) < 0)
         return (struct scan_value){0};
-    if (scan_begin(&s, parent->text, parent->len) < 0)
-        return (struct scan_value){0};
-    for (int32_t i = 0; scan_next(&s, &key, &value) == 1; i++) {
-        if (key.kind == JSON_NONE && i == index)
+    while (scan_next(&s, &key, &value) == 1)
+        if (scan_text(&key, name, sizeof(name)) == len && memcmp(name, wanted, len) == 0)
             return value;
-        if (key.kind != JSON_NONE && scan_text(&key, name, sizeof(name)) == len &&
-            memcmp(name, wanted, len) == 0)
-            return value;
-    }
     return (struct scan_value){0};
 }
 
@@ -47,66 +42,135 @@ static struct scan_value message_of(const struct journal_line *line, struct strb
     return open_string(&line->raw, raw);
 }
 
-/* The result may point into `embedded`, if the path leads into a string. */
-static struct scan_value value_at(struct scan_value value, const struct json_path *path,
-                                  struct strbuf *embedded)
+/* The line may have the value by itself: that of a header, or any if it lacks the message. */
+static struct scan_value kept_value(const struct field_place *place,
+                                    const struct journal_line *line)
 {
-    for (size_t i = 0; i < path->count; i++) {
-        if (value.kind == JSON_STRING)
-            value = open_string(&value, embedded);
-        value = descend(&value, path->names + path->steps[i].at, path->steps[i].len,
-                        path->steps[i].index);
-    }
-    return value;
+    return find_member(&line->order_fields, place->spelling, strlen(place->spelling));
 }
 
-/* The line may have the value by itself: that of a header, or any if it lacks the message. */
-static struct scan_value value_of(const struct field_place *place, const struct journal_line *line,
-                                  struct scan_value message, struct strbuf *embedded)
-{
-    struct scan_value kept =
-        descend(&line->order_fields, place->spelling, strlen(place->spelling), -1);
+_Static_assert(FIELD_PLACES_MAX < 64, "a set of places is a number");
 
-    return kept.kind != JSON_NONE ? kept : value_at(message, &place->path, embedded);
+/* Each line of the journals comes through here, so one pass serves all paths. */
+struct reading {
+    const struct field_list *fields;
+    struct line_fields *out;       /* takes texts and numbers; or NULL */
+    struct strbuf *json;           /* otherwise this takes a list or an object */
+    size_t places[FIELD_LIST_MAX]; /* from which the values are */
+};
+
+void line_fields_cut(char out[ORDER_ID_SIZE], const char *text)
+{
+    order_id_copy(out, text);
+    if (strlen(text) < ORDER_ID_SIZE || strlen(out) < ORDER_ID_SIZE - 2 * sizeof("…"))
+        return; /* only blanks were too many */
+    out[ORDER_ID_SIZE - sizeof("…")] = '\0';
+    utf8_trim(out);
+    memcpy(out + strlen(out), "…", sizeof("…"));
+}
+
+static void take_value(struct reading *r, size_t place, const struct scan_value *value)
+{
+    size_t field = r->fields->places[place].field;
+    char text[ORDER_ID_SIZE + 4]; /* with room for one character too many */
+
+    if (r->json && (value->kind == JSON_ARRAY || value->kind == JSON_OBJECT))
+        strbuf_add(r->json, value->text, value->len);
+    if (!r->out || (value->kind != JSON_STRING && value->kind != JSON_NUMBER) ||
+        (*r->out->values[field] && r->places[field] <= place))
+        return;
+    if (scan_text(value, text, sizeof(text)) == strspn(text, " \t\r\n"))
+        return;
+    line_fields_cut(r->out->values[field], text);
+    r->places[field] = place;
+}
+
+static size_t first_place(uint64_t places)
+{
+    return (size_t)__builtin_ctzll(places);
+}
+
+/* Returns those of the places whose path has this member or element at this depth. */
+static uint64_t places_through(const struct reading *r, uint64_t places, size_t depth,
+                               struct scan_value key, int32_t index)
+{
+    char name[JSON_PATH_MAX_BYTES + 2];
+    uint64_t through = 0;
+
+    if (key.kind != JSON_NONE && memchr(key.text, '\\', key.len))
+        key = (struct scan_value){key.kind, name, scan_text(&key, name, sizeof(name))};
+    for (; places; places &= places - 1) {
+        const struct json_path *path = &r->fields->places[first_place(places)].path;
+        const struct json_step *step = &path->steps[depth];
+
+        if (key.kind == JSON_NONE
+                ? step->index == index
+                : step->len == key.len && memcmp(path->names + step->at, key.text, key.len) == 0)
+            through |= UINT64_C(1) << first_place(places);
+    }
+    return through;
+}
+
+/* The paths of all these places lead to `value` in `depth` steps. */
+static void walk(struct reading *r, struct scan_value value, uint64_t places, size_t depth)
+{
+    LOCAL_STRBUF embedded = {0};
+    struct scan_value key;
+    struct scan s;
+
+    for (uint64_t rest = places; rest; rest &= rest - 1) {
+        if (r->fields->places[first_place(rest)].path.count == depth) {
+            take_value(r, first_place(rest), &value);
+            places ^= UINT64_C(1) << first_place(rest);
+        }
+    }
+    if (places && value.kind == JSON_STRING)
+        value = open_string(&value, &embedded);
+    if (!places || value.kind == JSON_NONE || scan_begin(&s, value.text, value.len) < 0)
+        return;
+    for (int32_t i = 0; places && scan_next(&s, &key, &value) == 1; i++) {
+        uint64_t through = places_through(r, places, depth, key, i);
+
+        if (through)
+            walk(r, value, through, depth + 1);
+        places ^= through;
+    }
 }
 
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
                       const struct journal_line *line)
 {
-    LOCAL_STRBUF raw = {0}, embedded = {0};
-    struct scan_value message = fields->count > 0 ? message_of(line, &raw) : line->order;
+    struct reading r = {.fields = fields, .out = out};
+    LOCAL_STRBUF raw = {0};
 
     for (size_t i = 0; i < fields->count; i++)
         *out->values[i] = '\0';
-    for (const struct field_place *p = fields->places; p < fields->places + fields->place_count;
-         p++) {
-        char text[ORDER_ID_SIZE] = "";
-        struct scan_value value;
+    for (size_t i = 0; line->order_fields.kind != JSON_NONE && i < fields->place_count; i++) {
+        struct scan_value kept = kept_value(&fields->places[i], line);
 
-        if (*out->values[p->field])
-            continue;
-        value = value_of(p, line, message, &embedded);
-        if (value.kind == JSON_STRING || value.kind == JSON_NUMBER)
-            scan_text(&value, text, sizeof(text));
-        order_id_copy(out->values[p->field], text); /* without blanks around it, as people type */
+        take_value(&r, i, &kept);
     }
+    if (fields->count > 0)
+        walk(&r, message_of(line, &raw), (UINT64_C(1) << fields->place_count) - 1, 0);
 }
 
 bool line_fields_add_json(const struct field_list *fields, size_t field,
                           const struct journal_line *line, struct strbuf *out)
 {
-    LOCAL_STRBUF raw = {0}, embedded = {0};
-    struct scan_value message = message_of(line, &raw);
+    struct reading r = {.fields = fields, .json = out};
+    LOCAL_STRBUF raw = {0};
+    size_t before = out->len;
 
-    for (const struct field_place *p = fields->places; p < fields->places + fields->place_count;
-         p++) {
-        struct scan_value value =
-            p->field == field ? value_of(p, line, message, &embedded) : (struct scan_value){0};
+    for (size_t i = 0; i < fields->place_count && out->len == before; i++) {
+        struct scan_value kept;
 
-        if (value.kind == JSON_ARRAY || value.kind == JSON_OBJECT) {
-            strbuf_add(out, value.text, value.len);
-            return true;
-        }
+        if (fields->places[i].field != field)
+            continue;
+        kept = kept_value(&fields->places[i], line);
+        if (kept.kind != JSON_NONE)
+            take_value(&r, i, &kept);
+        else
+            walk(&r, message_of(line, &raw), UINT64_C(1) << i, 0);
     }
-    return false;
+    return out->len > before;
 }

@@ -76,6 +76,7 @@ struct selectable refusal_selectable(const struct refusal *r, char letter[DISMIS
                                .wording = r->wording,
                                .error = r->whole_error ? r->whole_error : r->error,
                                .reason = r->reason,
+                               .names = r->names,
                                .refused_ms = r->refused_ms};
 }
 

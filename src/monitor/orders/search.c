@@ -14,7 +14,18 @@ void search_release(struct search *s)
 {
     release_stories(&s->orders);
     release_stories(&s->related);
+    free(s->matches.items);
+    arena_release(&s->arena);
     *s = (struct search){0};
+}
+
+const char *search_kind_name(const struct search *s, int kind)
+{
+    if ((size_t)(kind - NAME_FIELD) < s->fields->count)
+        return s->fields->items[kind - NAME_FIELD].name;
+    if (kind == NAME_NUMBER || kind == NAME_PART)
+        return kind == NAME_NUMBER ? "number" : "part";
+    return kind == NAME_CUSTOMER ? "customer" : "id";
 }
 
 size_t search_latest(const struct story *s)

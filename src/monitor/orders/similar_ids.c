@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/utf8.h"
 
 void similar_ids_add(struct similar_ids *s, const struct typed_id *typed, const char *id,
@@ -9,8 +10,6 @@ void similar_ids_add(struct similar_ids *s, const struct typed_id *typed, const 
 {
     enum id_meaning meaning = typed_id_means(typed, id);
 
-    if (is_customer && !*s->example && strpbrk(id, "0123456789") && !strchr(id, '@'))
-        utf8_copy(s->example, sizeof(s->example), id);
     if (meaning == ID_NOT_MEANT || meaning < s->meaning)
         return;
     if (meaning > s->meaning)
@@ -23,4 +22,18 @@ void similar_ids_add(struct similar_ids *s, const struct typed_id *typed, const 
             return;
     utf8_copy(s->items[s->count].id, ORDER_ID_SIZE, id);
     s->items[s->count++].is_customer = is_customer;
+}
+
+static int by_id(const void *left, const void *right)
+{
+    const struct similar_id *a = left;
+    const struct similar_id *b = right;
+
+    return a->is_customer != b->is_customer ? a->is_customer - b->is_customer
+                                            : strcmp(a->id, b->id);
+}
+
+void similar_ids_sort(struct similar_ids *s)
+{
+    array_sort_items(s->items, (size_t)s->count, sizeof(*s->items), by_id);
 }

@@ -19,6 +19,7 @@
 #include <string.h>
 
 #include "monitor/orders/story_actions.h"
+#include "monitor/orders/story_names.h"
 
 #define STEPS_MAX 16 /* of one order; the store counts each pair of them */
 
@@ -240,6 +241,8 @@ static bool may_give(const struct topic **source, const struct fact *f)
 
 static void take_details(struct story *s, bool of_copies)
 {
+    char number[ORDER_ID_SIZE];
+
     const struct topic *total = NULL;
     const struct topic *customer = NULL;
     bool needs_total = isnan(s->total);
@@ -258,8 +261,8 @@ static void take_details(struct story *s, bool of_copies)
             s->total = f->total;
         if (needs_customer && f->customer && may_give(&customer, f))
             s->customer = f->customer;
-        if (!s->number && f->names && f->names[0] == NAME_NUMBER)
-            s->number = arena_strndup(&s->arena, f->names + 1, strcspn(f->names + 1, "\n"));
+        if (!s->number && f->names)
+            s->number = arena_strdup(&s->arena, order_names_find(f->names, NAME_NUMBER, number));
     }
     ARRAY_EACH (f, &s->facts) {
         if ((*f)->currency && (*f)->log->topic == total && (of_copies || (*f)->is_step))
@@ -310,6 +313,7 @@ void story_decide(struct story *s)
     if (s->id && s->event_count == 0)
         take_details(s, true);
     story_find_refusals(s);
+    story_names_share(s);
     take_closing(s);
 }
 

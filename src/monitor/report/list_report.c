@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/json_writer.h"
+#include "monitor/report/fields_report.h"
 #include "monitor/text/format.h"
 
 /* Programs know a corrected refusal as "processed". */
@@ -49,7 +50,8 @@ void list_report_put_refusal(struct json_writer *w, const char *key, const struc
     json_end_object(w);
 }
 
-static void put_row(struct json_writer *w, const struct list_row *row)
+static void put_row(struct json_writer *w, const struct list_row *row,
+                    const struct field_list *fields)
 {
     json_begin_object(w, NULL);
     json_text(w, "id", *row->id ? row->id : NULL);
@@ -62,6 +64,7 @@ static void put_row(struct json_writer *w, const struct list_row *row)
     json_bool(w, "is_open", row->is_open);
     json_bool(w, "is_overdue", row->is_overdue);
     list_report_put_refusal(w, "refusal", row->refusal);
+    fields_report_put(w, fields, row->names);
     json_end_object(w);
 }
 
@@ -117,9 +120,10 @@ void list_report_json(const struct order_list *list, const struct list_query *q,
     json_end_array(&w);
     if (q->of_refusals)
         put_commands(&w, list, q, a);
+    fields_report_put_common(&w, &list->common);
     json_begin_array(&w, "rows");
     for (size_t i = 0; i < list->rows.count; i++)
-        put_row(&w, &list->rows.items[i]);
+        put_row(&w, &list->rows.items[i], q->fields);
     json_end_array(&w);
     json_end_object(&w);
     strbuf_addc(out, '\n');
@@ -127,16 +131,18 @@ void list_report_json(const struct order_list *list, const struct list_query *q,
 
 /* ---- CSV ---- */
 
-static void add_titles(bool of_refusals, int offset_s, struct csv *c)
+static void add_titles(const struct list_query *q, int offset_s, struct csv *c)
 {
     struct text_buffer time =
-        format_text("%s (UTC%c%02d:%02d)", of_refusals ? "Refused" : "Since",
+        format_text("%s (UTC%c%02d:%02d)", q->of_refusals ? "Refused" : "Since",
                     offset_s < 0 ? '-' : '+', abs(offset_s) / 3600, abs(offset_s) / 60 % 60);
     const char *titles[] = {"Order",    "Status", time.text,    "Customer", "Value",
                             "Currency", "State",  "Refused by", "Cause"};
 
     for (size_t i = 0; i < sizeof(titles) / sizeof(*titles); i++)
         csv_text(c, titles[i]);
+    for (size_t i = 0; i < q->fields->count; i++)
+        csv_text(c, q->fields->items[i].name);
     csv_end_row(c);
 }
 
@@ -156,9 +162,12 @@ static const char *refuser_of(const struct refusal *r)
     return r->service ? r->service : "";
 }
 
-void list_report_csv(const struct order_list *list, bool of_refusals, int offset_s, struct csv *c)
+void list_report_csv(const struct order_list *list, const struct list_query *q, int offset_s,
+                     struct csv *c)
 {
-    add_titles(of_refusals, offset_s, c);
+    char value[ORDER_ID_SIZE];
+
+    add_titles(q, offset_s, c);
     ARRAY_EACH (row, &list->rows) {
         const struct refusal *r = row->refusal;
 
@@ -171,6 +180,8 @@ void list_report_csv(const struct order_list *list, bool of_refusals, int offset
         csv_text(c, state_of_row(row));
         csv_text(c, r ? refuser_of(r) : "");
         csv_text(c, r ? error_of(r) : "");
+        for (size_t i = 0; i < q->fields->count; i++)
+            csv_text(c, order_names_find(row->names, NAME_FIELD + (int)i, value) ? value : "");
         csv_end_row(c);
     }
 }

@@ -8,7 +8,8 @@
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 
-#define CAUSES_MAX 100
+#define CAUSES_MAX   100
+#define COMPARED_MAX 10 /* causes; the page asks every few seconds */
 
 /* ---- the flow ---- */
 
@@ -121,7 +122,6 @@ static size_t join_tallies(struct cause_tally *all, size_t count)
 
 static void put_cause(struct json_writer *w, const struct cause_tally *t)
 {
-    json_begin_object(w, NULL);
     if (t->open) {
         refused_list_put_cause(w, t->open);
         json_bool(w, "varies", inbox_cause_varies(t->open));
@@ -136,7 +136,6 @@ static void put_cause(struct json_writer *w, const struct cause_tally *t)
     }
     json_bool(w, "is_shape", t->latest->shape != NULL);
     json_int(w, "today", t->today);
-    json_end_object(w);
 }
 
 static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t midnight_ms)
@@ -154,8 +153,13 @@ static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t
     qsort(all, count, sizeof(*all), by_rank);
     json_int(w, "cause_count", (int64_t)count);
     json_begin_array(w, "causes");
-    for (size_t i = 0; i < count && i < CAUSES_MAX; i++)
+    for (size_t i = 0; i < count && i < CAUSES_MAX; i++) {
+        json_begin_object(w, NULL);
         put_cause(w, &all[i]);
+        if (all[i].open && i < COMPARED_MAX)
+            refused_list_put_common(w, inbox, all[i].open);
+        json_end_object(w);
+    }
     json_end_array(w);
     free(all);
 }

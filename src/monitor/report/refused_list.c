@@ -7,6 +7,7 @@
 
 #include "base/utf8.h"
 #include "monitor/orders/preview.h"
+#include "monitor/report/fields_report.h"
 #include "monitor/report/report.h"
 #include "monitor/text/format.h"
 #include "order/order_text.h"
@@ -56,7 +57,8 @@ static void put_dismissal(struct json_writer *w, const struct action *d)
     json_end_object(w);
 }
 
-static void add_refusal_json(const struct refusal *r, struct strbuf *out)
+static void add_refusal_json(const struct refusal *r, const struct field_list *fields,
+                             struct strbuf *out)
 {
     LOCAL_STRBUF text = {0};
     struct json_writer w = json_writer_on(&text);
@@ -85,6 +87,7 @@ static void add_refusal_json(const struct refusal *r, struct strbuf *out)
         json_known_time(&w, "resent", r->resent_ms);
         json_known_time(&w, "taken", refusal_is_processed(r) ? r->processed_ms : 0);
     }
+    fields_report_put(&w, fields, r->names);
     if (r->order)
         json_raw(&w, "order_full", r->order, strlen(r->order));
     json_end_object(&w);
@@ -165,7 +168,7 @@ void refused_list(const struct inbox *s, int64_t closed_since_ms, int (*offset_a
         if (!refusal_is_open(r) && r->refused_ms < closed_since_ms)
             continue;
         if (as_json)
-            add_refusal_json(r, out);
+            add_refusal_json(r, s->fields, out);
         else
             add_refusal_text(r, offset_at, out);
     }
@@ -203,7 +206,17 @@ void refused_list_put_cause(struct json_writer *w, const struct inbox_cause *c)
     json_end_object(w);
 }
 
-static void put_cause(struct json_writer *w, const struct inbox *s, const struct inbox_cause *c)
+void refused_list_put_common(struct json_writer *w, const struct inbox *s,
+                             const struct inbox_cause *c)
+{
+    struct common_values common;
+
+    inbox_find_common(s, c, &common);
+    fields_report_put_common(w, &common);
+}
+
+static void put_cause(struct json_writer *w, const struct inbox *s, const struct inbox_cause *c,
+                      bool with_common)
 {
     LOCAL_STRBUF command = {0};
 
@@ -213,6 +226,8 @@ static void put_cause(struct json_writer *w, const struct inbox *s, const struct
     strbuf_reset(&command);
     inbox_add_dismiss(s, c, &command);
     json_text(w, "dismiss", command.data);
+    if (with_common)
+        refused_list_put_common(w, s, c);
     json_end_object(w);
 }
 
@@ -222,6 +237,7 @@ static void add_cause_text(const struct inbox *s, const struct service_summary *
 {
     const struct refusal *example = c->refusals[0];
     const char *service = c->service ? c->service : example->refused_by;
+    struct common_values common;
     LOCAL_STRBUF line = {0};
     LOCAL_STRBUF command = {0};
 
@@ -235,6 +251,8 @@ static void add_cause_text(const struct inbox *s, const struct service_summary *
         add_line(out, &line);
     strbuf_addf(out, "    refused     first %s, latest %s\n", minute(c->first_ms, offset_at).text,
                 minute(c->latest_ms, offset_at).text);
+    inbox_find_common(s, c, &common);
+    fields_report_common(&common, "    in common   ", out);
     strbuf_addf(&line, "    example     %s%s%s: %s", example->id ? example->id : example->place,
                 *example->status ? " " : "", example->status, example->wording);
     add_line(out, &line);
@@ -256,7 +274,7 @@ void refused_list_causes(const struct inbox *s, const struct service_summary *se
         LOCAL_STRBUF text = {0};
         struct json_writer w = json_writer_on(&text);
 
-        put_cause(&w, s, &s->causes[i]);
+        put_cause(&w, s, &s->causes[i], true);
         report_add_line(out, &text);
     }
     if (as_json)
@@ -294,7 +312,7 @@ void refused_list_put_summary(struct json_writer *w, const char *key, const stru
     json_int(w, "cause_count", (int64_t)s->cause_count);
     json_begin_array(w, "causes");
     for (size_t i = 0; i < MIN(s->cause_count, CAUSES_IN_JSON); i++)
-        put_cause(w, s, &s->causes[i]);
+        put_cause(w, s, &s->causes[i], false);
     json_end_array(w);
     json_end_object(w);
 }

@@ -5,119 +5,14 @@
 #include <string.h>
 
 #include "base/json_writer.h"
-#include "base/utf8.h"
 #include "monitor/orders/story_actions.h"
 #include "monitor/report/action_report.h"
+#include "monitor/report/fields_report.h"
 #include "monitor/report/list_report.h"
+#include "monitor/report/miss_report.h"
 #include "monitor/report/story_report.h"
 #include "monitor/report/trace_story.h"
-#include "monitor/text/format.h"
 #include "order/status_words.h"
-
-/* ---- nothing was found ---- */
-
-static void add_printable(struct strbuf *out, const char *text)
-{
-    printable_add(out, text, strlen(text), SIZE_MAX);
-}
-
-static void add_similar_ids(const struct search *s, struct strbuf *out)
-{
-    for (int i = 0; i < s->similar.count; i++) {
-        strbuf_adds(out, i ? ", " : "; similar: ");
-        add_printable(out, s->similar.items[i].id);
-    }
-}
-
-static void add_older(const struct search *s, int (*offset_at)(int64_t ms), struct strbuf *out)
-{
-    strbuf_adds(out, "All events of ");
-    add_printable(out, s->id);
-    strbuf_addf(out, " are from before %s, and --since leaves them out",
-                format_minute(s->since_ms, offset_at(s->since_ms)).text);
-}
-
-/* Who has only a name must not read that there is no such customer. */
-static void add_none(const struct search *s, int (*offset_at)(int64_t ms), struct strbuf *out)
-{
-    const struct field_list *fields = s->fields;
-    bool has_example = !s->similar.count && *s->similar.example;
-    bool is_name = has_example && (strchr(s->id, '@') || !strpbrk(s->id, "0123456789"));
-
-    if (s->is_older) {
-        add_older(s, offset_at, out);
-        return;
-    }
-    strbuf_adds(out, is_name ? "No order " : "No order and no customer ");
-    add_printable(out, s->id);
-    strbuf_adds(out, " is known");
-    if (s->since_ms)
-        strbuf_addf(out, " since %s, and --since leaves out older events",
-                    format_minute(s->since_ms, offset_at(s->since_ms)).text);
-    if (has_example) {
-        strbuf_adds(out, ". Customers are found by their number, as ");
-        add_printable(out, s->similar.example);
-        strbuf_adds(out, fields->count > 0 ? "." : ", not by name or e-mail address.");
-    }
-    for (size_t i = 0; has_example && i < fields->count; i++)
-        strbuf_addf(out, "%s%s%s",
-                    i ? ", " : " Also searched, except for lists: ", fields->items[i].name,
-                    i + 1 == fields->count ? "." : "");
-    add_similar_ids(s, out);
-}
-
-void search_report_add_error(const struct search *s, const char *paths,
-                             int (*offset_at)(int64_t ms), struct strbuf *out)
-{
-    if (s->field) {
-        strbuf_addf(out, "%s is no order, but a value of the field %s", s->id, s->field);
-    } else if (s->related.count > 0) {
-        strbuf_addf(out, "%s is no order, but the id of a customer", s->id);
-    } else if (s->is_older) {
-        add_older(s, offset_at, out);
-    } else {
-        strbuf_addf(out,
-                    "order %s: no journal has a line about it, nor about such a customer; "
-                    "searched: %s",
-                    s->id, paths);
-        add_similar_ids(s, out);
-    }
-}
-
-static void put_similar(struct json_writer *w, const struct search *s, int i)
-{
-    const char *id = s->similar.items[i].id;
-    struct order_list list = {0};
-
-    if (!s->similar.items[i].is_customer)
-        s->answers->list(s->answers->self, LIST_OLDEST(1, .ids = {id}, .id_count = 1), &list);
-    json_begin_object(w, NULL);
-    json_string(w, "id", id);
-    json_bool(w, "is_customer", s->similar.items[i].is_customer);
-    ARRAY_EACH (order, &list.rows) {
-        json_string(w, "status", order->status);
-        json_time(w, "since", order->since_ms);
-        list_report_put_refusal(w, "refusal", order->refusal);
-    }
-    json_end_object(w);
-    order_list_release(&list);
-}
-
-static void put_none(struct json_writer *w, const struct search *s, const struct strbuf *problems,
-                     int (*offset_at)(int64_t ms))
-{
-    LOCAL_STRBUF text = {0};
-
-    strbuf_adds(&text, strbuf_text(problems));
-    add_none(s, offset_at, &text);
-    json_string(w, "id", s->id);
-    json_string(w, "text", strbuf_text(&text));
-    json_bool(w, "is_whole", s->similar.count < SIMILAR_IDS_MAX);
-    json_begin_array(w, "similar");
-    for (int i = 0; i < s->similar.count; i++)
-        put_similar(w, s, i);
-    json_end_array(w);
-}
 
 void search_report_text(const struct search *s, int width, int64_t now_ms,
                         int (*offset_at)(int64_t ms), struct strbuf *out)
@@ -126,8 +21,9 @@ void search_report_text(const struct search *s, int width, int64_t now_ms,
         story_report_text(s, width, now_ms, offset_at, out);
         return;
     }
-    add_none(s, offset_at, out);
+    miss_report_text(s, offset_at, out);
     strbuf_addc(out, '\n');
+    miss_report_matches(s, offset_at, out);
 }
 
 /* The story has a record that was sent again next to its original. Here it has its own time. */
@@ -337,6 +233,8 @@ static void put_lacking(const struct writing *x)
 
 static void put_order(struct writing x, const struct story *s)
 {
+    struct field_history history = {0};
+
     x.order.story = s;
     json_string(x.w, "id", s->id ? s->id : x.search->id);
     json_text(x.w, "number", s->number);
@@ -354,9 +252,11 @@ static void put_order(struct writing x, const struct story *s)
             continue;
         json_begin_object(x.w, NULL);
         put_event(&x, i);
+        fields_report_put_event(x.w, &history, s, s->facts.items[i]);
         json_end_object(x.w);
     }
     json_end_array(x.w);
+    field_history_release(&history);
 }
 
 /* Each order is one event here: its latest. */
@@ -397,7 +297,7 @@ void search_report_object(const struct search *s, const struct strbuf *problems,
     else if (s->related.count > 0)
         put_related(x);
     else
-        put_none(&w, s, problems, offset_at);
+        miss_report_put(&w, s, problems, offset_at);
     if (s->orders.count > 1) {
         json_begin_array(&w, "same_id");
         for (size_t i = 1; i < s->orders.count; i++) {

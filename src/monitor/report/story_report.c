@@ -7,6 +7,7 @@
 
 #include "base/rfc3339.h"
 #include "base/utf8.h"
+#include "monitor/orders/story_names.h"
 #include "monitor/report/action_report.h"
 #include "monitor/report/trace_story.h"
 #include "monitor/text/format.h"
@@ -173,6 +174,16 @@ static void add_outcome_cells(struct table *t, const struct fact *f)
     add_remarks(t, f);
 }
 
+static void add_reason(struct table *t, const struct story *s, const struct fact *f)
+{
+    char reason[ORDER_ID_SIZE];
+
+    if (!story_reason(s, f, reason))
+        return;
+    strbuf_adds(begin_remark(t), "reason: ");
+    add_printable(&t->rows, reason);
+}
+
 static void add_row(struct table *t, const struct story *s, const struct fact *f)
 {
     const struct answers *answers = t->search->answers;
@@ -202,6 +213,7 @@ static void add_row(struct table *t, const struct story *s, const struct fact *f
         add_printable(&t->rows, text.data);
     } else {
         add_outcome_cells(t, f);
+        add_reason(t, s, f);
     }
     strbuf_addc(&t->rows, '\n');
 }

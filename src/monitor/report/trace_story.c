@@ -10,6 +10,7 @@
 #include "monitor/orders/holdup.h"
 #include "monitor/orders/search.h"
 #include "monitor/orders/story_actions.h"
+#include "monitor/orders/story_names.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/story_report.h"
@@ -321,6 +322,16 @@ static void add_event_cells(struct table *table, const struct fact *f)
     add_cell(table, text.data, '\t');
 }
 
+static void add_reason(struct table *table, const struct story *s, const struct fact *f)
+{
+    char reason[ORDER_ID_SIZE];
+
+    if (f->kind == FACT_COPY || !story_reason(s, f, reason))
+        return;
+    strbuf_adds(&table->rows, "\treason: ");
+    add_cell(table, reason, '\n');
+}
+
 static void add_stray(struct table *table, const struct trace_story *t, const struct fact *letter)
 {
     LOCAL_STRBUF text = {0};
@@ -392,6 +403,7 @@ void trace_story_text(const struct trace_story *t, int (*offset_at)(int64_t ms),
             add_outcome(&table, s->facts.items[i]);
         else if (story_is_stray(s, i))
             add_stray(&table, t, s->facts.items[i]);
+        add_reason(&table, s, s->facts.items[i]);
     }
     story_report_align(&table.rows, COLUMN_MAX, out);
     strbuf_release(&table.rows);

@@ -164,6 +164,7 @@ void store_connect(struct store *s, const char *path)
     db_open(&s->db, path);
     store_list_add_functions(s);
     store_lines_add_table(s);
+    store_names_add_table(s);
 }
 
 static void open_db(struct store *s)
@@ -426,6 +427,7 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
         store_take_orders(s, midnight_ms);
         store_take_services(s, scope != STORE_NO_REFUSALS);
         store_take_inbox(s, scope);
+        store_take_fields(s);
         db_end(&s->db);
     }
     a->as_of_ms = s->as_of_ms && !s->db.error ? s->now_ms : 0;

@@ -6,12 +6,15 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/histogram.h"
+#include "monitor/orders/story_names.h"
 #include "monitor/orders/story_route.h"
 
-#define BATCH     200
-#define TOTAL_MAX 1e13 /* a larger total is no price, and would not fit into a sum */
+#define BATCH          200
+#define LOGS_MAX_BYTES 200
+#define TOTAL_MAX      1e13 /* a larger total is no price, and would not fit into a sum */
 
 /* ---- tallies ---- */
 
@@ -108,6 +111,11 @@ static void tally_route(struct store *s, int64_t route, int64_t status, int by)
     tally(s, (struct tally_key){route, status, .kind = TALLY_ROUTES}, by, 0);
 }
 
+static void tally_fields(struct store *s, const char *names, int by)
+{
+    tally(s, (struct tally_key){store_names_fields(names), .kind = TALLY_FIELDS}, by, 0);
+}
+
 static void add_entry(struct strbuf *past, struct past_entry entry)
 {
     strbuf_add(past, (const char *)&entry, sizeof(entry));
@@ -128,48 +136,20 @@ static void write_past(const struct story *story, struct strbuf *past)
         add_entry(past, (struct past_entry){PAST_STEP, (*step)->number, 0});
 }
 
-/* ---- names ---- */
-
-static void add_name(struct strbuf *names, int kind, const char *name, size_t len)
+/* Packs the logs of the order's records, and returns the time of the first one. */
+static int64_t write_logs(const struct story *story, struct strbuf *logs)
 {
-    size_t from = names->len;
+    int64_t began_ms = INT64_MAX;
+    const struct partition_log *last = NULL;
 
-    if (memchr(name, '\n', len))
-        return;
-    strbuf_addc(names, '\n');
-    strbuf_addc(names, (char)kind);
-    strbuf_add(names, name, len);
-    strbuf_addc(names, '\n');
-    /* With the newline in front, only a whole entry is found. */
-    if (memmem(names->data, from, names->data + from, len + 3))
-        strbuf_cut(names, from);
-}
-
-/* The newest lines come first, since the list has a limit. */
-static void write_names(const struct story *story, struct strbuf *names)
-{
-    for (size_t i = story->facts.count; i-- > 0 && names->len < 65536;) {
-        const struct fact *f = story->facts.items[i];
-
-        if (f->customer)
-            add_name(names, NAME_CUSTOMER, f->customer, strlen(f->customer));
-        if (f->part)
-            add_name(names, NAME_PART, f->part, strlen(f->part));
-        for (const char *at = f->names, *end; at && (end = strchr(at, '\n')); at = end + 1)
-            if (end > at)
-                add_name(names, *at, at + 1, (size_t)(end - at - 1));
+    ARRAY_EACH (f, &story->facts) {
+        began_ms = MIN(began_ms, (*f)->at_ms);
+        if ((*f)->kind != FACT_COPY && (*f)->log != last && logs->len < LOGS_MAX_BYTES) {
+            last = (*f)->log;
+            PACK_NUMBERS(logs, last->number);
+        }
     }
-}
-
-static void change_names(struct store *s, int64_t order, const char *names, bool adds)
-{
-    char *copy = arena_strdup(&s->story.arena, names);
-
-    for (char *rest, *name = strtok_r(copy, "\n", &rest); name; name = strtok_r(NULL, "\n", &rest))
-        db_run(&s->db,
-               adds ? "INSERT OR IGNORE INTO names VALUES (?, ?, ?)"
-                    : "DELETE FROM names WHERE name = ? AND kind = ? AND order_n = ?",
-               DB_TEXT(name + 1), DB_INT(*name), DB_INT(order));
+    return began_ms;
 }
 
 /* ---- failures ---- */
@@ -268,12 +248,14 @@ static const char *take_back(struct store *s, int64_t order)
         db_run(&s->db, "DELETE FROM unconfirmed WHERE order_n = ?", DB_INT(order));
         db_run(&s->db, "DELETE FROM overruled WHERE order_n = ?", DB_INT(order));
     }
-    if (exists)
+    if (exists) {
         tally_route(s, db_int(&rows), status, -1);
+        tally_fields(s, text, -1);
+    }
     return text ? text : "";
 }
 
-#define ROW_VALUES "(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)"
+#define ROW_VALUES "(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14)"
 
 static void save_order(struct store *s, int64_t order, bool has_row, const struct strbuf *past,
                        const char *names)
@@ -281,6 +263,8 @@ static void save_order(struct store *s, int64_t order, bool has_row, const struc
     const struct story *story = &s->story;
     int status = status_number(story->now.step);
     int64_t route = story->exists ? (int64_t)story_route_key(story) : 0;
+    LOCAL_STRBUF logs = {0};
+    int64_t began_ms = write_logs(story, &logs);
     const struct db_value row[] = {{0},
                                    DB_INT(order),
                                    story->exists ? DB_INT(status) : DB_TEXT(NULL),
@@ -293,7 +277,9 @@ static void save_order(struct store *s, int64_t order, bool has_row, const struc
                                    DB_INT(has_failures(story)),
                                    DB_BLOB(past->data, past->len),
                                    DB_TEXT(names),
-                                   DB_INT(route)};
+                                   DB_INT(route),
+                                   DB_INT(began_ms),
+                                   DB_BLOB(logs.data, logs.len)};
     const char *old_names;
 
     /* When the last step of a route becomes final, its orders are stale but keep their rows. */
@@ -307,17 +293,15 @@ static void save_order(struct store *s, int64_t order, bool has_row, const struc
     if (story->exists) {
         tally_order(s, status, story->total, story->currency, 1);
         tally_route(s, route, status, 1);
+        tally_fields(s, names, 1);
     }
     db_first(db_rows_of(&s->db, "REPLACE INTO order_rows VALUES " ROW_VALUES, row));
-    if (strcmp(old_names, names) != 0) {
-        change_names(s, order, old_names, false);
-        change_names(s, order, names, true);
-    }
+    store_names_replace(s, order, old_names, names);
 }
 
 static void remove_order(struct store *s, int64_t order)
 {
-    change_names(s, order, take_back(s, order), false);
+    store_names_replace(s, order, take_back(s, order), "");
     db_run(&s->db, "DELETE FROM order_rows WHERE n = ?", DB_INT(order));
 }
 
@@ -329,9 +313,8 @@ static int derive_order(struct store *s, int64_t order, bool has_row, struct str
 
     strbuf_reset(names);
     strbuf_reset(past);
-    if (shops > 0 && s->story.id)
-        write_names(&s->story, names);
     if (shops > 0) {
+        story_names_write(&s->story, names);
         write_past(&s->story, past);
         save_order(s, order, has_row, past, strbuf_text(names));
     } else {
@@ -372,6 +355,7 @@ bool store_derive(struct store *s)
             db_run(&s->db, "DELETE FROM stale WHERE n <= ?", DB_INT(orders[count - 1]));
         s->done_orders += (int64_t)count;
     } while (count == BATCH && store_has_time(s));
+    word_index_save(&s->db, &s->words);
     save_tallies(s);
     return count < BATCH;
 }
@@ -387,6 +371,7 @@ void store_derive_nothing(struct store *s)
         remove_order(s, db_int(&rows));
         story_reset(&s->story);
     }
+    word_index_save(&s->db, &s->words);
     save_tallies(s);
     db_script(&s->db, "DELETE FROM ids WHERE n IN stale"
                       " AND NOT EXISTS (SELECT 1 FROM packs WHERE order_n = n)");

@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "order/status_words.h"
+#include "record/field_filter.h"
 
 /* ---- statuses in SQL ---- */
 
@@ -81,6 +82,7 @@ struct query {
     struct strbuf from; /* and the conditions */
     ARRAY(struct db_value) values;
     struct arena *arena;
+    bool has_only_failed; /* statuses */
 };
 
 static void add_condition(struct query *q, const char *sql, struct db_value value)
@@ -121,6 +123,10 @@ static void add_statuses(struct query *q)
         return;
     for (size_t i = 0; i < list->status_count; i++)
         choose_statuses(q->store, list->statuses[i], is_chosen);
+    q->has_only_failed = true;
+    for (size_t i = 0; i < count; i++)
+        q->has_only_failed &=
+            !is_chosen[i] || status_ending(step_of(q->store, (int64_t)i)) == ENDING_FAILED;
     strbuf_adds(&q->from, " AND o.status IN (-1");
     for (size_t i = 0; i < count; i++)
         if (is_chosen[i] &&
@@ -151,6 +157,25 @@ static void add_ids(struct query *q)
         *array_add(&q->values) = DB_TEXT(key);
     }
     strbuf_adds(&q->from, "))");
+}
+
+/* The rule of field_filter_passes, in SQL. */
+static void add_filters(struct query *q, int field)
+{
+    size_t before = q->values.count;
+
+    for (size_t i = 0; i < q->list->filter_count; i++) {
+        LOCAL_STRBUF line = {0};
+        const char *value;
+
+        if (field_filter_read(q->list->fields, q->list->filters[i], &value) != field)
+            continue;
+        strbuf_addf(&line, "\n%c%s\n", NAME_FIELD + field, value);
+        strbuf_adds(&q->from, q->values.count > before ? " OR " : " AND (");
+        strbuf_adds(&q->from, "instr(lower(names), lower(?))");
+        *array_add(&q->values) = DB_TEXT(arena_strdup(q->arena, line.data));
+    }
+    strbuf_adds(&q->from, q->values.count > before ? ")" : "");
 }
 
 static void add_selection(struct query *q)
@@ -205,6 +230,8 @@ static void add_conditions(struct query *q)
         add_statuses(q);
     if (!of_refusals && list->waits_for)
         add_waiting(q);
+    for (int field = 0; !of_refusals && field < FIELD_LIST_MAX; field++)
+        add_filters(q, field);
 }
 
 /* No two rows are equal, or a row could be on two pages and another one on none. */
@@ -245,6 +272,7 @@ static void add_refusal(struct store *s, struct db_rows *rows, struct order_list
                                                .label = r->status,
                                                .customer = customer,
                                                .currency = r->currency,
+                                               .names = r->names ? r->names : "",
                                                .total = r->total,
                                                .since_ms = r->refused_ms,
                                                .usual_ms = -1,
@@ -264,6 +292,7 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     row->id = keep(out, db_text(rows));
     row->customer = keep(out, db_text(rows));
     row->currency = keep(out, db_text(rows));
+    row->names = keep(out, db_text(rows));
     row->total = db_real(rows);
     row->since_ms = db_int(rows);
     row->is_open = is_open(s, status);
@@ -288,7 +317,7 @@ static void take_rows(const struct query *q, struct order_list *out)
     strbuf_addf(&sql, "SELECT %s %s",
                 q->list->of_refusals
                     ? "customer, " REFUSAL_COLUMNS
-                    : "o.status, id, customer, currency, total, since_ms, is_refused, n",
+                    : "o.status, id, customer, currency, names, total, since_ms, is_refused, n",
                 q->from.data);
     add_order_by(q->list, &sql);
     rows = db_select_once(&q->store->db, sql.data, q->values.items);
@@ -319,6 +348,24 @@ static void take_sums(const struct query *q, struct order_list *out)
     db_free(&rows);
 }
 
+static void take_common(const struct query *q, struct order_list *out)
+{
+    const struct list_query *list = q->list;
+    struct order_numbers orders = {0};
+    LOCAL_STRBUF sql = {0};
+    struct db_rows rows;
+
+    if (list->customer || !(list->of_refusals || list->only_overdue || q->has_only_failed))
+        return;
+    strbuf_addf(&sql, "SELECT o.n %s", q->from.data);
+    rows = db_select_once(&q->store->db, sql.data, q->values.items);
+    while (db_next(&rows))
+        *array_add(&orders) = db_int(&rows);
+    db_free(&rows);
+    store_common(q->store, &orders, list_query_selection(list).values[SELECT_FIELD], &out->common);
+    free(orders.items);
+}
+
 void store_list(void *self, const struct list_query *q, struct order_list *out)
 {
     struct query query = {.store = self, .list = q, .arena = &out->arena};
@@ -329,6 +376,8 @@ void store_list(void *self, const struct list_query *q, struct order_list *out)
     add_conditions(&query);
     if (q->needs_sums)
         take_sums(&query, out);
+    if (q->needs_common)
+        take_common(&query, out);
     if (q->max_rows > 0)
         take_rows(&query, out);
     db_end(&query.store->db);

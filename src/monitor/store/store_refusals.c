@@ -15,7 +15,7 @@ void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
     db_run(
         &s->db,
         "INSERT INTO refusal_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?,"
-        " ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        " ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
         DB_INT(order), DB_INT(r->state), DB_TEXT(r->id), DB_TEXT(r->part), DB_TEXT(r->status),
         DB_TEXT(r->place), DB_TEXT(r->service), DB_TEXT(r->refused_by), DB_REAL(r->total),
         DB_TEXT(r->currency), DB_TEXT(r->error), DB_TEXT(r->wording), DB_TEXT(r->cause),
@@ -26,7 +26,7 @@ void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
                r->is_unread * IS_UNREAD),
         DB_INT(r->first_ms), DB_INT(r->refused_ms), DB_INT(r->resent_ms), DB_INT(r->processed_ms),
         DB_INT(r->assumed_ms), DB_INT(r->outdated_ms), DB_TEXT(r->whole_error), DB_INT(r->reason),
-        DB_TEXT(r->topic), DB_TEXT(r->origin));
+        DB_TEXT(r->topic), DB_TEXT(r->origin), DB_TEXT(r->names));
 }
 
 static const char *keep_or_empty(struct db_rows *rows, struct arena *arena)
@@ -93,6 +93,8 @@ struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct
     r->reason = (enum record_reason)((uint64_t)db_int(rows) % RECORD_REASON_COUNT);
     r->topic = db_keep(rows, arena);
     r->origin = db_keep(rows, arena);
+    r->names = db_keep(rows, arena);
+    r->order_number = db_int(rows);
     /* The dismissals may be read again while the refusal is still in use. */
     if (r->state == REFUSAL_DISMISSED)
         r->dismissal = action_copy(dismissal_of(r, &s->catalog), arena);
@@ -171,6 +173,9 @@ void store_take_inbox(struct store *s, enum store_scope scope)
         read_orders(s, box);
     if (scope >= STORE_ALL_REFUSALS)
         take_unconfirmed(s, box);
+    box->fields = s->options.fields;
+    box->find_common = store_common_of_refusals;
+    box->store = s;
     box->is_trace = s->answers.is_traced;
     box->unconfirmed = db_number(&s->db, "SELECT count(*) FROM unconfirmed", );
     box->dismissed = db_number(&s->db, "SELECT count(*) FROM refusal_rows WHERE state = ?",

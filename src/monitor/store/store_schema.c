@@ -4,7 +4,7 @@
 #include "monitor/store/store_internal.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 8
+#define SCHEMA_VERSION 9
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -63,14 +63,14 @@ static const char facts[] =
 
 static const char derived[] =
     /* `status` is NULL if the order does not exist, and 0 if it has no status yet. `past` is what
-     * it has added to the tallies, and `names` are its rows in that table. */
+     * it has added to the tallies, and `logs` are those of its records. See also order_names.h. */
     "CREATE TABLE order_rows (n INTEGER PRIMARY KEY, status INT, since_ms INT, is_refused INT,"
     " total REAL, currency TEXT, id TEXT, customer TEXT, has_failures INT, past BLOB, names TEXT,"
-    " route INT);"
+    " route INT, began_ms INT, logs BLOB);"
+    "CREATE INDEX orders_by_beginning ON order_rows (began_ms);"
     "CREATE INDEX orders_by_route ON order_rows (route, since_ms);"
     "CREATE INDEX orders_by_status ON order_rows (status, since_ms);"
-    "CREATE TABLE names (name TEXT COLLATE NOCASE, kind INT, order_n INT,"
-    " PRIMARY KEY (name, kind, order_n)) WITHOUT ROWID;"
+    "CREATE TABLE words (first BLOB PRIMARY KEY, run BLOB) WITHOUT ROWID;" /* see word_index.c */
     "CREATE TABLE tallies (kind INT, a INT, b INT, c INT, currency TEXT, count INT, amount INT,"
     " PRIMARY KEY (kind, a, b, c, currency)) WITHOUT ROWID;"
 
@@ -80,7 +80,7 @@ static const char derived[] =
     " wording TEXT, cause TEXT, record_topic TEXT, record_partition INT, record_offset INT,"
     " letter_topic TEXT, letter_partition INT, letter_offset INT, line INT, journal INT, flags INT,"
     " first_ms INT, refused_ms INT, resent_ms INT, processed_ms INT, assumed_ms INT,"
-    " outdated_ms INT, whole_error TEXT, reason INT, topic TEXT, origin TEXT);"
+    " outdated_ms INT, whole_error TEXT, reason INT, topic TEXT, origin TEXT, names TEXT);"
     "CREATE INDEX refusals_by_order ON refusal_rows (order_n);"
     "CREATE TABLE unconfirmed (order_n INT, line INT, PRIMARY KEY (order_n, line)) WITHOUT ROWID;"
 

@@ -1,9 +1,20 @@
 /* Finds the orders for an id that somebody has typed. */
 
-#include "monitor/store/store_internal.h"
-
 #include <stdlib.h>
 #include <string.h>
+
+#include "monitor/store/store_candidates.h"
+
+/* An order that has exactly the typed text as one of its other names. */
+struct bearer {
+    int64_t order, since_ms;
+    int kind;
+};
+
+struct bearers {
+    struct bearer *items;
+    size_t count, capacity;
+};
 
 /* Returns the story, or NULL if the order has no facts. */
 static struct story *add_story(struct store *s, struct search *out, struct stories *to,
@@ -19,31 +30,23 @@ static struct story *add_story(struct store *s, struct search *out, struct stori
     return NULL;
 }
 
-/* A line that has gone since the last update is left out; the next update removes its fact. */
-static void read_lines(struct store *s, struct story *story, size_t from, size_t to)
-{
-    for (size_t i = from; i < to; i++)
-        story->facts.items[i]->text =
-            store_read_line(s, story->facts.items[i]->line, &story->arena);
-}
-
-static void add_order(struct store *s, struct search *out, int64_t order)
-{
-    struct story *story = add_story(s, out, &out->orders, order);
-    size_t count = story ? story->facts.count : 0;
-
-    out->is_cut |= count > SEARCH_EVENTS_MAX;
-    if (story)
-        read_lines(s, story, count > SEARCH_EVENTS_MAX ? count - SEARCH_EVENTS_MAX : 0, count);
-}
-
 /* A number or a part stands for the id if it belongs to one order. */
-static int64_t find_by_other_id(struct store *s, const char *id, enum name_kind kind)
+static int64_t find_by_other_id(struct store *s, const char *id, int kind)
 {
-    return db_number(&s->db,
-                     "SELECT min(order_n) FROM names WHERE name = ? AND kind = ? GROUP BY kind"
-                     " HAVING count(*) = 1",
-                     DB_TEXT(id), DB_INT(kind));
+    LOCAL_CANDIDATES c = {.store = s};
+    int64_t order = 0;
+
+    store_candidates_ask(&c, search_word_of_id(WORD_OF_ID, id), WORD_IS);
+    while (store_candidates_next(&c)) {
+        for (struct order_name name; order_names_next(&c.names, &name);) {
+            if (name.kind != kind || !order_name_is(&name, id))
+                continue;
+            if (order && order != c.order)
+                return 0;
+            order = c.order;
+        }
+    }
+    return order;
 }
 
 static void find_orders(struct store *s, struct search *out)
@@ -58,29 +61,55 @@ static void find_orders(struct store *s, struct search *out)
                      " ORDER BY since_ms DESC",
                      DB_TEXT(key));
     while (db_next(&rows))
-        add_order(s, out, db_int(&rows));
+        add_story(s, out, &out->orders, db_int(&rows));
     if (out->orders.count == 0 && ((order = find_by_other_id(s, key, NAME_NUMBER)) ||
                                    (order = find_by_other_id(s, key, NAME_PART))))
-        add_order(s, out, order);
+        add_story(s, out, &out->orders, order);
 }
+
+/* ---- the orders of a customer or of a value ---- */
 
 /* Unlike the values of fields, the ids of customers may differ only in their case. */
-static bool has_customer(const struct story *story, const char *id)
+static bool is_searched(const struct search *s, const char *value, const struct order_name *name)
 {
-    ARRAY_EACH (f, &story->facts) {
-        if ((*f)->customer && strcmp((*f)->customer, id) == 0)
-            return true;
-    }
-    return false;
+    if (order_name_is_field(name))
+        return order_name_is(name, value);
+    if (name->kind == NAME_ID || !order_name_is(name, s->id))
+        return false;
+    return name->kind == NAME_CUSTOMER ? memcmp(name->text, s->id, name->len) == 0
+                                       : s->orders.count == 0;
 }
 
-static const char *field_name(const struct search *out, int64_t kind)
+static int latest_first(const void *left, const void *right)
 {
-    if (kind == NAME_NUMBER || kind == NAME_PART)
-        return kind == NAME_NUMBER ? "number" : "part";
-    return (uint64_t)(kind - NAME_FIELD) < out->fields->count
-               ? out->fields->items[kind - NAME_FIELD].name
-               : NULL;
+    const struct bearer *a = left;
+    const struct bearer *b = right;
+
+    return a->since_ms != b->since_ms ? COMPARE(b->since_ms, a->since_ms)
+                                      : COMPARE(a->order, b->order);
+}
+
+/* Half of all orders may have the same country, so this stops at more than can be shown. */
+static void find_bearers(struct store *s, const struct search *search, const char *typed,
+                         struct bearers *out)
+{
+    LOCAL_CANDIDATES c = {.store = s};
+    char value[ORDER_ID_SIZE];
+
+    line_fields_cut(value, typed);
+    store_candidates_ask(&c, search_word_of_id(WORD_OF_ID, search->id), WORD_IS);
+    if (search->fields->count > 0)
+        store_candidates_ask(&c, search_word_of_value(value), WORD_IS);
+    while (out->count <= SEARCH_EVENTS_MAX && store_candidates_next(&c)) {
+        int kind = 0;
+
+        for (struct order_name name; order_names_next(&c.names, &name);)
+            if (is_searched(search, value, &name) && (!kind || name.kind < kind))
+                kind = name.kind;
+        if (kind)
+            *array_add(out) = (struct bearer){c.order, c.since_ms, kind};
+    }
+    array_sort(out, latest_first);
 }
 
 static int64_t time_of(const struct story *s)
@@ -95,50 +124,52 @@ static int by_time(const void *a, const void *b)
     return order ? order : strcmp(((const struct story *)a)->key, ((const struct story *)b)->key);
 }
 
-static void find_related(struct store *s, struct search *out)
+static void find_related(struct store *s, const char *typed, struct search *out)
 {
-    struct db_rows rows = db_select(
-        &s->db,
-        "SELECT order_n, min(kind) FROM names JOIN order_rows ON n = order_n WHERE name = ?"
-        " AND (? OR kind NOT IN (?, ?)) GROUP BY order_n ORDER BY since_ms DESC, id",
-        DB_TEXT(out->id), DB_INT(out->orders.count == 0), DB_INT(NAME_NUMBER), DB_INT(NAME_PART));
+    struct bearers bearers = {0};
     size_t events = 0;
 
-    while (db_next(&rows) && !(out->is_cut |= events >= SEARCH_EVENTS_MAX)) {
-        struct story *story = add_story(s, out, &out->related, db_int(&rows));
-        const char *field = field_name(out, db_int(&rows));
-        size_t latest;
+    find_bearers(s, out, typed, &bearers);
+    for (size_t i = 0; i < bearers.count && !(out->is_cut = events >= SEARCH_EVENTS_MAX); i++) {
+        const struct story *story = add_story(s, out, &out->related, bearers.items[i].order);
 
-        if (story && !field && !has_customer(story, out->id)) {
-            story_release(story);
-            out->related.count--;
-        } else if (story) {
-            out->field = out->field ? out->field : field;
-            events += story->facts.count;
-            latest = search_latest(story);
-            read_lines(s, story, out->fields->count ? 0 : latest,
-                       out->fields->count ? story->facts.count : latest + 1);
-        }
+        events += story ? story->facts.count : 0;
+        if (story && !out->field && bearers.items[i].kind != NAME_CUSTOMER)
+            out->field = search_kind_name(out, bearers.items[i].kind);
     }
     array_sort(&out->related, by_time);
+    free(bearers.items);
 }
 
-static void find_similar(struct store *s, struct search *out)
-{
-    struct db_rows rows = db_select(&s->db, "SELECT key FROM ids ORDER BY key", );
-    struct typed_id typed;
-    const char *id;
+/* ---- their lines ---- */
 
-    typed_id_init(&typed, out->id);
-    while (db_next(&rows))
-        if ((id = db_text(&rows)) && *id != ' ')
-            similar_ids_add(&out->similar, &typed, id, false);
-    rows =
-        db_select(&s->db, "SELECT DISTINCT name FROM names WHERE kind = ?", DB_INT(NAME_CUSTOMER));
-    while (db_next(&rows))
-        if ((id = db_text(&rows)))
-            similar_ids_add(&out->similar, &typed, id, true);
-    typed_id_release(&typed);
+static int by_line(const void *a, const void *b)
+{
+    return COMPARE((*(struct fact *const *)a)->line, (*(struct fact *const *)b)->line);
+}
+
+/* In their order, so that a compressed file is unpacked once. A line that has gone since the last
+ * update is left out; the next update removes its fact. */
+static void read_lines(struct store *s, struct search *out)
+{
+    ARRAY(struct fact *) facts = {0};
+
+    ARRAY_EACH (story, &out->orders) {
+        size_t count = story->facts.count;
+
+        out->is_cut |= count > SEARCH_EVENTS_MAX;
+        for (size_t i = count > SEARCH_EVENTS_MAX ? count - SEARCH_EVENTS_MAX : 0; i < count; i++)
+            *array_add(&facts) = story->facts.items[i];
+    }
+    ARRAY_EACH (story, &out->related) {
+        for (size_t i = 0, latest = search_latest(story); i < story->facts.count; i++)
+            if (i == latest || out->fields->count > 0)
+                *array_add(&facts) = story->facts.items[i];
+    }
+    array_sort(&facts, by_line);
+    ARRAY_EACH (f, &facts)
+        (*f)->text = store_read_line(s, (*f)->line, &out->arena);
+    free(facts.items);
 }
 
 void store_search(struct store *s, const char *id, int64_t since_ms, struct search *out)
@@ -146,11 +177,13 @@ void store_search(struct store *s, const char *id, int64_t since_ms, struct sear
     *out =
         (struct search){.since_ms = since_ms, .answers = &s->answers, .fields = s->options.fields};
     order_id_copy(out->id, id);
+    out->is_id_cut = strlen(id) >= ORDER_ID_SIZE;
     if (!store_begin(s, false))
         return;
     find_orders(s, out);
-    find_related(s, out);
+    find_related(s, id, out);
+    read_lines(s, out);
     if (out->orders.count + out->related.count == 0 && !out->is_older)
-        find_similar(s, out);
+        store_suggest(s, out);
     db_end(&s->db);
 }

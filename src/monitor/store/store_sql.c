@@ -36,6 +36,10 @@ static const char views[] =
     " " PLACE("record") " AS record, " PLACE("letter") " AS dead_letter, total,"
     " nullif(currency, '') AS currency FROM refusal_rows;"
 
+    "CREATE TEMP VIEW fields AS SELECT id AS order_id, name,"
+    " CAST(substr(CAST(names AS BLOB), first_byte, byte_count) AS TEXT) AS value, is_latest"
+    " FROM order_rows CROSS JOIN fields_in(names) WHERE id NOTNULL;"
+
     "CREATE TEMP TABLE actions (time TEXT, action TEXT, order_id TEXT, person TEXT,"
     " is_name_typed INT, note TEXT, service TEXT, record TEXT, dead_letter TEXT, sent_to TEXT,"
     " is_edited INT, is_from_journal INT);"
@@ -113,7 +117,7 @@ int store_sql(struct store *s, const char *query, struct sql_result *out, struct
     db_free(&rows);
     if (s->db.error)
         err_set(e, ERR_USAGE,
-                "--sql: %s; the views are orders, events, refusals, services and actions",
+                "--sql: %s; the views are orders, events, refusals, services, actions and fields",
                 s->db.why);
     /* The mistake is the user's, unless SQLite has found damage on the way. */
     if (s->db.error != DB_DAMAGED)

@@ -123,7 +123,7 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
         HTTPD_ARGUMENTS_MAX) /* a condition that was left out would widen the list */
         return err_set(e, ERR_USAGE, "the address may have at most %d arguments",
                        HTTPD_ARGUMENTS_MAX - 1);
-    if (list_request_read(&request, &arguments, false, e) < 0)
+    if (list_request_read(&request, &arguments, a->site->fields, false, e) < 0)
         return -1;
     p->skips_outdated = !cJSON_IsTrue(json_doc_get(body, "with_outdated"));
     if (is_all || read_keys(json_doc_get(body, "refusals"), &ticked))

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/rfc3339.h"
+#include "record/field_filter.h"
 
 #define PAGES_MAX       1000000
 #define OFFSET_MAX_MINS 1440
@@ -53,6 +54,12 @@ static int read_sort(const char *value, struct list_query *q, struct err *e)
     return err_set(e, ERR_USAGE, "sort must be id, status, customer, since or total");
 }
 
+static int read_filter(const char *filter, struct list_query *q, struct err *e)
+{
+    q->filters[q->filter_count++] = filter;
+    return field_filter_check(q->fields, filter, e) < 0 ? err_wrap(e, "field") : 0;
+}
+
 static bool is(const struct httpd_pair *a, const char *name)
 {
     return strcmp(a->name, name) == 0;
@@ -84,7 +91,7 @@ static void read_choice(const struct httpd_pair *a, struct list_request *out)
 }
 
 int list_request_read(struct list_request *out, const struct httpd_arguments *arguments,
-                      bool is_csv, struct err *e)
+                      const struct field_list *fields, bool is_csv, struct err *e)
 {
     struct list_query *q = &out->query;
     long page = 1;
@@ -92,7 +99,8 @@ int list_request_read(struct list_request *out, const struct httpd_arguments *ar
     long offset_mins = 0;
     int rc = 0;
 
-    *out = (struct list_request){.query = {.min = NAN, .max = NAN, .needs_sums = !is_csv}};
+    *out = (struct list_request){
+        .query = {.min = NAN, .max = NAN, .fields = fields, .needs_sums = !is_csv}};
     for (size_t i = 0; i < arguments->count && rc == 0; i++) {
         const struct httpd_pair *a = &arguments->items[i];
 
@@ -100,6 +108,8 @@ int list_request_read(struct list_request *out, const struct httpd_arguments *ar
             rc = read_time(a, is(a, "to") ? &q->to_ms : &q->from_ms, e);
         else if (is(a, "min") || is(a, "max"))
             rc = read_amount(a, is(a, "max") ? &q->max : &q->min, e);
+        else if (is(a, "field"))
+            rc = read_filter(a->value, q, e);
         else if (is(a, "sort"))
             rc = read_sort(a->value, q, e);
         else if (is(a, "page"))

@@ -152,15 +152,22 @@ static void answer_list(struct site *site, const struct httpd_request *r,
     bool is_csv = strcmp(r->path, "/list.csv") == 0;
     struct httpd_arguments arguments;
     struct list_request request;
+    struct selection selection;
     struct order_list list;
     struct err e = {0};
 
     httpd_arguments(r, &arguments);
-    if (list_request_read(&request, &arguments, is_csv, &e) < 0) {
+    if (list_request_read(&request, &arguments, site->fields, is_csv, &e) < 0) {
         httpd_refuse(answer, 400, e.text);
         return;
     }
     site->take(site->self);
+    selection = list_query_selection(&request.query);
+    if (status->is_complete && field_gaps_check(&a->field_gaps, &selection, &e) < 0) {
+        httpd_refuse(answer, 400, e.text);
+        return;
+    }
+    request.query.needs_common = !is_csv;
     a->list(a->self, &request.query, &list);
     if (is_csv && (!status->is_complete || store_must_recover(site->store))) {
         httpd_refuse(answer, 503,
@@ -173,7 +180,7 @@ static void answer_list(struct site *site, const struct httpd_request *r,
         answer->type = "text/csv; charset=utf-8";
         answer->disposition = request.query.of_refusals ? "attachment; filename=refused.csv"
                                                         : "attachment; filename=orders.csv";
-        list_report_csv(&list, request.query.of_refusals, request.offset_s, &csv);
+        list_report_csv(&list, &request.query, request.offset_s, &csv);
     } else {
         answer->type = "application/json";
         list_report_json(&list, &request.query, a, &answer->body);

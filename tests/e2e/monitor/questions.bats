@@ -100,7 +100,7 @@ assert rows == [["id", "customer", "total"], ["d", "\x27=1+1", "1.0"], ["e", "Sm
 @test "a wrong query is a usage error that names the mistake" {
   run -2 --separate-stderr monitor --sql 'SELECT colour FROM orders'
   [ -z "$output" ]
-  [[ $stderr == "monitor: --sql: no such column: colour; the views are orders, events, refusals, services and actions" ]]
+  [[ $stderr == "monitor: --sql: no such column: colour; the views are orders, events, refusals, services, actions and fields" ]]
   run -2 monitor --sql 'SELEKT 1'
   [[ $output == *'"SELEKT": syntax error'* ]]
   run -2 monitor --sql ''

@@ -19,6 +19,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
 from refusing_shop import Shop, hours_ago, post  # noqa: E402
 
 CAUSES = ["timeout", "timeout after charging #", "-it's \"$(touch x)\" & <b> for #", "no stock of #\n\tat Stock.take"]
+COUPONS = ["10%", "=a&b", "it's $(touch x)", "Noël *"]
 ODD_IDS = ["-7", "it's $(touch x)", "<script>", "a b&c=d", "Zoë", "two\nlines"]
 
 
@@ -68,12 +69,13 @@ class Base(unittest.TestCase):
 
 class Property(Base):
     def write_history(self):
+        self.shop.environment["MONITOR_FIELDS"] = "Coupon=coupon"
         rng, at_ms = self.rng, hours_ago(20)
         self.refusals, self.outdated, self.sent, self.totals = [], set(), set(), {}
         for order in rng.sample(ODD_IDS + [f"SO-{n}" for n in range(150)], 156):
             at_ms += rng.randrange(10, 400) * 1000
             self.totals[order] = rng.randrange(1, 100)
-            offset = self.shop.event(order, "paid", at_ms, total=self.totals[order])
+            offset = self.shop.event(order, "paid", at_ms, total=self.totals[order], coupon=COUPONS[self.totals[order] % 4])
             for service in rng.sample(self.services, rng.choice([0, 1, 1, 1, 2])):
                 error = rng.choice(CAUSES).replace("#", str(rng.randrange(99)))
                 self.refusals.append(self.shop.refuse(offset, service, error, at_ms + rng.randrange(1, 4) * 1000))
@@ -91,11 +93,13 @@ class Property(Base):
         keys = [("order", "id", ODD_IDS + rng.sample(sorted(self.totals), 30), lambda r, v: r.order == v),
                 ("service", "service", rng.sample(self.services, rng.choice([1, 1, 2])), lambda r, v: r.service == v),
                 ("exact-cause", "cause", [cause_of(r) for r in rng.sample(chosen, 2)], lambda r, v: cause_of(r) == v),
+                ("field", "field", [f"Coupon={c}" for c in rng.sample(COUPONS, 2)],
+                 lambda r, v: f"Coupon={COUPONS[self.totals[r.order] % 4]}" == v),
                 ("after", "from", [stamp(rng.choice(times[:80]))], lambda r, v: stamp(r.at_ms) >= v),
                 ("before", "to", [stamp(rng.choice(times[80:]))], lambda r, v: stamp(r.at_ms) < v)]
         only_options = [("cause", None, rng.sample(["timeout", "Stock.take", "$(", "charging"], 2), lambda r, v: v in r.error),
                         ("refusal", None, [r.position for r in rng.sample(chosen, 50)], lambda r, v: r.position == v)]
-        for option, argument, values, has in rng.sample(keys, 2) + [rng.choice(keys[:3] if is_for_page else only_options)]:
+        for option, argument, values, has in rng.sample(keys, 2) + [rng.choice(keys[:4] if is_for_page else only_options)]:
             if not any(word.startswith(f"--{option}=") for word in options):
                 options += [f"--{option}={value}" for value in values]
                 arguments += [(argument, value) for value in values]

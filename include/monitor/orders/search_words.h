@@ -1,0 +1,50 @@
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/fold.h"
+#include "record/order_names.h"
+
+/* The words under which an order is filed, and what a typed text matches. A word only leads to
+ * candidates; their names decide. Pure.
+ *
+ *     SO-0118            #so118  <811os
+ *     Zoë Müller         =zoe muller  =muller
+ *     zoe@shop.example   =zoeshopexample
+ *     +49 171 5550       =491715550  <055517194 */
+
+enum word_kind { WORD_OF_ID = '#', WORD_BACKWARDS = '<', WORD_OF_VALUE = '=' };
+
+struct search_word {
+    char text[32]; /* its kind first; a longer word is cut */
+};
+
+struct search_word search_word(enum word_kind kind, const char *folded, size_t len);
+
+/* The word of an id, and the first word of a field's value. */
+struct search_word search_word_of_id(enum word_kind kind, const char *id);
+struct search_word search_word_of_value(const char *value);
+
+/* Calls `take` with each word of an order. Lines without an id are no order, and have none. */
+void search_words_each(const char *names, void (*take)(void *self, const char *word), void *self);
+
+#define TYPED_PART_MIN 3 /* bytes; a shorter text matches only a whole word */
+
+struct typed_text {
+    struct folded words, compact;
+    char digits[FOLDED_SIZE]; /* "" unless the text is a number that may be the end of another */
+};
+
+void typed_text_init(struct typed_text *t, const char *typed);
+
+/* People without an ü on their keyboard type ue. Takes that back, and returns false if the text
+ * stays the same. */
+bool typed_text_respell(struct typed_text *t);
+
+/* Returns the digits with which a matching number must end; "" if the text is no number. */
+const char *typed_text_ending(const struct typed_text *t);
+
+/* True if the text matches some of an order's names, which then replace the content of `matched`.
+ * With `is_whole`, the beginning of a word and the end of a number do not count. */
+bool typed_text_matches(const struct typed_text *t, const char *names, bool is_whole,
+                        struct strbuf *matched);

@@ -1,0 +1,226 @@
+#include "monitor/report/miss_report.h"
+
+#include <string.h>
+
+#include "base/utf8.h"
+#include "monitor/report/fields_report.h"
+#include "monitor/report/list_report.h"
+#include "monitor/report/story_report.h"
+#include "monitor/text/format.h"
+
+static void add_printable(struct strbuf *out, const char *text)
+{
+    printable_add(out, text, strlen(text), SIZE_MAX);
+}
+
+static void add_similar_ids(const struct search *s, struct strbuf *out)
+{
+    for (int i = 0; i < s->similar.count; i++) {
+        strbuf_adds(out, i ? ", " : "; similar: ");
+        add_printable(out, s->similar.items[i].id);
+    }
+}
+
+static void add_older(const struct search *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    strbuf_adds(out, "All events of ");
+    add_printable(out, s->id);
+    strbuf_addf(out, " are from before %s, and --since leaves them out",
+                format_minute(s->since_ms, offset_at(s->since_ms)).text);
+}
+
+/* Appends the sentences about what the search has left out. */
+static void add_limits(const struct search *s, struct strbuf *out)
+{
+    LOCAL_STRBUF gaps = {0};
+
+    if (s->similar.count == 0 && s->matches.count == 0)
+        field_gaps_explain(&s->answers->field_gaps, s->fields, &gaps);
+    if ((gaps.len > 0 || s->is_id_cut) && out->data[out->len - 1] != '.')
+        strbuf_addc(out, '.');
+    if (s->is_id_cut)
+        strbuf_addf(out, " Only the first %d bytes of the text were searched.", ORDER_ID_SIZE - 1);
+    if (gaps.len > 0)
+        strbuf_addf(out, " %s.", gaps.data);
+}
+
+static void add_searched_fields(const struct search *s, struct strbuf *out)
+{
+    size_t before = out->len;
+
+    for (size_t i = 0; i < s->fields->count; i++)
+        if (!(s->answers->field_gaps.empty_fields >> i & 1))
+            strbuf_addf(out, "%s%s",
+                        out->len > before ? ", " : " Also searched: ", s->fields->items[i].name);
+    strbuf_adds(out, out->len > before ? "." : "");
+}
+
+/* True if "there is no such order" might be wrong. */
+static bool may_exist(const struct search *s)
+{
+    return s->matches.count > 0 || s->answers->field_gaps.empty_fields == ~0U;
+}
+
+/* Who has only a name must not read that there is no such customer. */
+void miss_report_text(const struct search *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    const struct field_list *fields = s->fields;
+    bool has_example = !s->similar.count && *s->similar.example;
+    bool is_name = has_example && (strchr(s->id, '@') || !strpbrk(s->id, "0123456789"));
+
+    if (s->is_older) {
+        add_older(s, offset_at, out);
+        return;
+    }
+    strbuf_adds(out, may_exist(s) ? "No order has the id "
+                     : is_name    ? "No order "
+                                  : "No order and no customer ");
+    add_printable(out, s->id);
+    strbuf_adds(out, may_exist(s) ? "" : " is known");
+    if (s->since_ms)
+        strbuf_addf(out, " since %s, and --since leaves out older events",
+                    format_minute(s->since_ms, offset_at(s->since_ms)).text);
+    if (has_example) {
+        strbuf_adds(out, ". Customers are found by their number, as ");
+        add_printable(out, s->similar.example);
+        strbuf_adds(out, fields->count > 0 ? "." : ", not by name or e-mail address.");
+    }
+    if (has_example)
+        add_searched_fields(s, out);
+    add_similar_ids(s, out);
+    add_limits(s, out);
+}
+
+void miss_report_error(const struct search *s, const char *paths, int (*offset_at)(int64_t ms),
+                       struct strbuf *out)
+{
+    if (s->field) {
+        strbuf_addf(out, "%s is no order, but a value of the field %s", s->id, s->field);
+    } else if (s->related.count > 0) {
+        strbuf_addf(out, "%s is no order, but the id of a customer", s->id);
+    } else if (s->is_older) {
+        add_older(s, offset_at, out);
+    } else if (may_exist(s)) {
+        strbuf_addf(out, "no order has the id %s", s->id);
+        add_similar_ids(s, out);
+        add_limits(s, out);
+    } else {
+        strbuf_addf(out, "order %s: no journal has a line about it, nor about such a customer",
+                    s->id);
+        add_limits(s, out); /* before the paths, which may be too many for an error */
+        strbuf_addf(out, "%s: %s", out->data[out->len - 1] == '.' ? " Searched" : "; searched",
+                    paths);
+        add_similar_ids(s, out);
+    }
+}
+
+/* Of two shops' orders with this id, it takes the one with the status since `since_ms`, or with 0
+ * any. */
+static void look_up(const struct search *s, const char *id, int64_t since_ms,
+                    struct order_list *out)
+{
+    s->answers->list(s->answers->self,
+                     LIST_OLDEST(1, .ids = {id}, .id_count = 1, .from_ms = since_ms), out);
+}
+
+static void add_match(const struct search *s, const struct search_match *match,
+                      int (*offset_at)(int64_t ms), struct strbuf *rows)
+{
+    const char *rest = match->names;
+    struct order_list list;
+
+    look_up(s, match->id, match->since_ms, &list);
+    add_printable(rows, match->id);
+    strbuf_addc(rows, '\t');
+    add_printable(rows, list.rows.count ? list.rows.items[0].label : "");
+    strbuf_addf(rows, "\t%s\t",
+                list.rows.count ? format_minute(match->since_ms, offset_at(match->since_ms)).text
+                                : "");
+    for (struct order_name name; order_names_next(&rest, &name);) {
+        add_printable(rows, search_kind_name(s, name.kind));
+        strbuf_addc(rows, ' ');
+        printable_add(rows, name.text, name.len, SIZE_MAX);
+        strbuf_adds(rows, rest[1] ? ", " : "\n");
+    }
+    order_list_release(&list);
+}
+
+void miss_report_matches(const struct search *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    LOCAL_STRBUF rows = {0};
+
+    if (s->matches.count == 0)
+        return;
+    strbuf_addf(out, "%s%zu order%s:\n", s->has_more_matches ? "More than " : "", s->matches.count,
+                s->matches.count == 1 ? " matches" : "s match");
+    ARRAY_EACH (match, &s->matches)
+        add_match(s, match, offset_at, &rows);
+    story_report_align(&rows, ORDER_ID_SIZE, out);
+}
+
+static void put_suggested(struct json_writer *w, const struct search *s, const char *id,
+                          int64_t since_ms)
+{
+    struct order_list list;
+
+    look_up(s, id, since_ms, &list);
+    ARRAY_EACH (order, &list.rows) {
+        json_string(w, "status", order->status);
+        json_time(w, "since", order->since_ms);
+        json_number(w, "total", order->total, 2);
+        json_string(w, "currency", order->currency);
+        list_report_put_refusal(w, "refusal", order->refusal);
+        fields_report_put(w, s->fields, order->names);
+    }
+    order_list_release(&list);
+}
+
+static void put_similar(struct json_writer *w, const struct search *s, int i)
+{
+    json_begin_object(w, NULL);
+    json_string(w, "id", s->similar.items[i].id);
+    json_bool(w, "is_customer", s->similar.items[i].is_customer);
+    if (!s->similar.items[i].is_customer)
+        put_suggested(w, s, s->similar.items[i].id, 0);
+    json_end_object(w);
+}
+
+static void put_match(struct json_writer *w, const struct search *s,
+                      const struct search_match *match)
+{
+    const char *rest = match->names;
+
+    json_begin_object(w, NULL);
+    json_text(w, "id", match->id);
+    put_suggested(w, s, match->id, match->since_ms);
+    json_begin_array(w, "matched");
+    for (struct order_name name; order_names_next(&rest, &name);) {
+        json_begin_object(w, NULL);
+        json_text(w, "name", search_kind_name(s, name.kind));
+        json_text_n(w, "value", name.text, name.len);
+        json_end_object(w);
+    }
+    json_end_array(w);
+    json_end_object(w);
+}
+
+void miss_report_put(struct json_writer *w, const struct search *s, const struct strbuf *problems,
+                     int (*offset_at)(int64_t ms))
+{
+    LOCAL_STRBUF text = {0};
+
+    strbuf_adds(&text, strbuf_text(problems));
+    miss_report_text(s, offset_at, &text);
+    json_string(w, "id", s->id);
+    json_string(w, "text", strbuf_text(&text));
+    json_bool(w, "is_whole", s->similar.count < SIMILAR_IDS_MAX);
+    json_begin_array(w, "similar");
+    for (int i = 0; i < s->similar.count; i++)
+        put_similar(w, s, i);
+    json_end_array(w);
+    json_bool(w, "has_more_matches", s->has_more_matches);
+    json_begin_array(w, "matches");
+    ARRAY_EACH (match, &s->matches)
+        put_match(w, s, match);
+    json_end_array(w);
+}

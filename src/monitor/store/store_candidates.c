@@ -1,0 +1,83 @@
+#include "monitor/store/store_candidates.h"
+
+#include <stdlib.h>
+
+struct asked_word {
+    struct search_word word;
+    enum word_match match;
+    bool narrows;
+};
+
+void store_candidates_ask(struct candidates *c, struct search_word word, enum word_match match)
+{
+    *array_add(&c->asked) = (struct asked_word){word, match, false};
+}
+
+void store_candidates_narrow(struct candidates *c, struct search_word word, enum word_match match)
+{
+    *array_add(&c->asked) = (struct asked_word){word, match, true};
+}
+
+static void narrow(struct candidates *c, const struct asked_word *asked)
+{
+    struct order_numbers found = {0};
+    size_t kept = 0;
+
+    word_index_find(&c->store->db, c->volume, asked->word.text, asked->match, &found);
+    order_numbers_sort(&c->waiting);
+    ARRAY_EACH (order, &found) {
+        if (order_numbers_has(&c->waiting, *order))
+            found.items[kept++] = *order;
+    }
+    found.count = kept;
+    free(c->waiting.items);
+    c->waiting = found;
+}
+
+static bool open_next_volume(struct candidates *c)
+{
+    struct db *db = &c->store->db;
+
+    if (!c->has_begun) {
+        c->first_volume = db_number(db, "SELECT min(n) FROM order_rows", ) >> WORD_VOLUME_BITS;
+        c->volume = (db_number(db, "SELECT max(n) FROM order_rows", ) >> WORD_VOLUME_BITS) + 1;
+        c->has_begun = true;
+    }
+    if (--c->volume < c->first_volume || db->error)
+        return false;
+    ARRAY_EACH (asked, &c->asked) {
+        if (!asked->narrows)
+            word_index_find(db, c->volume, asked->word.text, asked->match, &c->waiting);
+        else if (c->waiting.count > 0)
+            narrow(c, asked);
+    }
+    order_numbers_sort(&c->waiting);
+    return true;
+}
+
+bool store_candidates_next(struct candidates *c)
+{
+    struct db_rows rows;
+
+    while (c->waiting.count == 0)
+        if (!open_next_volume(c))
+            return false;
+    c->order = c->waiting.items[--c->waiting.count];
+    rows = db_select(&c->store->db,
+                     "SELECT since_ms, id, names FROM order_rows WHERE n = ? AND id NOTNULL",
+                     DB_INT(c->order));
+    if (!db_next(&rows)) {
+        db_fail(&c->store->db, DB_DAMAGED, "a word leads to no order");
+        return false;
+    }
+    c->since_ms = db_int(&rows);
+    c->id = db_text(&rows);
+    c->names = db_text(&rows);
+    return true;
+}
+
+void store_candidates_release(struct candidates *c)
+{
+    free(c->asked.items);
+    free(c->waiting.items);
+}

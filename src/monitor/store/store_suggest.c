@@ -1,0 +1,134 @@
+/* What a search offers if no order has exactly the name that was typed. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "monitor/store/store_candidates.h"
+
+/* ---- similar ids ---- */
+
+static void add_similar(struct candidates *c, const struct typed_id *typed, enum id_meaning best,
+                        struct similar_ids *out)
+{
+    char id[ORDER_ID_SIZE];
+
+    while ((out->count < SIMILAR_IDS_MAX || out->meaning < best) && store_candidates_next(c))
+        for (struct order_name name; order_names_next(&c->names, &name);)
+            if (name.kind == NAME_ID || name.kind == NAME_CUSTOMER)
+                similar_ids_add(out, typed, order_name_copy(&name, id), name.kind == NAME_CUSTOMER);
+}
+
+static void find_similar(struct store *s, struct search *out)
+{
+    LOCAL_CANDIDATES meant = {.store = s}, begun = {.store = s};
+    struct typed_id typed;
+
+    typed_id_init(&typed, out->id);
+    for (size_t i = 0; i < typed.count; i++)
+        store_candidates_ask(&meant, search_word_of_id(WORD_BACKWARDS, typed.readings[i].id.text),
+                             typed.readings[i].may_be_ending ? WORD_BEGINS : WORD_IS);
+    add_similar(&meant, &typed, ID_MEANT, &out->similar);
+    if (typed.count > 0 && out->similar.meaning != ID_MEANT) {
+        store_candidates_ask(&begun, search_word_of_id(WORD_OF_ID, out->id), WORD_BEGINS);
+        add_similar(&begun, &typed, ID_BEGUN, &out->similar);
+    }
+    similar_ids_sort(&out->similar);
+    typed_id_release(&typed);
+}
+
+static void find_example(struct store *s, struct similar_ids *out)
+{
+    struct db_rows rows = db_select(
+        &s->db,
+        "SELECT customer FROM (SELECT customer FROM order_rows ORDER BY n DESC LIMIT 1000)"
+        " WHERE customer GLOB '*[0-9]*' AND NOT instr(customer, '@') ORDER BY 1 LIMIT 1", );
+
+    if (db_next(&rows))
+        utf8_copy(out->example, sizeof(out->example), db_text(&rows));
+}
+
+/* ---- parts of names ---- */
+
+static void ask_for(struct candidates *c, const struct typed_text *t, bool is_whole)
+{
+    enum word_match match = is_whole ? WORD_IS_FIRST : WORD_BEGINS;
+
+    for (const char *word = t->words.text; *word; word += *word == ' ') {
+        size_t len = strcspn(word, " ");
+
+        (word == t->words.text ? store_candidates_ask : store_candidates_narrow)(
+            c, search_word(WORD_OF_VALUE, word, len), match);
+        word += len;
+    }
+    if (t->compact.len != t->words.len)
+        store_candidates_ask(c, search_word(WORD_OF_VALUE, t->compact.text, t->compact.len), match);
+    if (is_whole)
+        store_candidates_ask(c, search_word(WORD_OF_ID, t->compact.text, t->compact.len), WORD_IS);
+    else if (*t->digits)
+        store_candidates_ask(c, search_word_of_id(WORD_BACKWARDS, typed_text_ending(t)), match);
+}
+
+static bool is_offered(const struct search *s, const char *id)
+{
+    for (int i = 0; i < s->similar.count; i++)
+        if (!s->similar.items[i].is_customer && strcmp(s->similar.items[i].id, id) == 0)
+            return true;
+    ARRAY_EACH (match, &s->matches) {
+        if (strcmp(match->id, id) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void add_matches(struct store *s, const struct typed_text *t, bool is_whole,
+                        struct search *out)
+{
+    LOCAL_CANDIDATES c = {.store = s};
+    LOCAL_STRBUF matched = {0};
+
+    if (t->words.len < (is_whole ? 1 : TYPED_PART_MIN))
+        return;
+    ask_for(&c, t, is_whole);
+    while (!out->has_more_matches && store_candidates_next(&c)) {
+        if (!typed_text_matches(t, c.names, is_whole, &matched) || is_offered(out, c.id))
+            continue;
+        out->has_more_matches = out->matches.count == SEARCH_MATCHES_MAX;
+        if (!out->has_more_matches)
+            *array_add(&out->matches) = (struct search_match){
+                arena_strdup(&out->arena, c.id), arena_strdup(&out->arena, matched.data),
+                c.since_ms, is_whole};
+    }
+}
+
+static int best_first(const void *left, const void *right)
+{
+    const struct search_match *a = left;
+    const struct search_match *b = right;
+
+    if (a->is_whole != b->is_whole)
+        return b->is_whole - a->is_whole;
+    return a->since_ms != b->since_ms ? COMPARE(b->since_ms, a->since_ms) : strcmp(a->id, b->id);
+}
+
+/* Whole words come first, or the Lindbergs would leave no room for Mrs Lin. */
+static void find_matches(struct store *s, struct search *out)
+{
+    struct typed_text typed, respelled;
+
+    typed_text_init(&typed, out->id);
+    respelled = typed;
+    add_matches(s, &typed, true, out);
+    if (typed_text_respell(&respelled))
+        add_matches(s, &respelled, true, out);
+    add_matches(s, &typed, false, out);
+    array_sort(&out->matches, best_first);
+}
+
+void store_suggest(struct store *s, struct search *out)
+{
+    find_similar(s, out);
+    find_matches(s, out);
+    if (out->similar.count == 0 && out->matches.count == 0)
+        find_example(s, &out->similar);
+}

@@ -1,0 +1,119 @@
+/* A search as people type. */
+
+#include <string.h>
+
+#include "support/test.h"
+#include "support/tracked_shop.h"
+
+static int begin(void **state)
+{
+    static struct field_list fields;
+
+    tracked_begin(state);
+    field_list_parse(&fields, "Name=0, Family=1, E-mail=2, Phone=3");
+    TRACKED_WITH(.fields = &fields);
+    return 0;
+}
+
+EACH_TEST(begin, tracked_end)
+
+/* Returns "ID: FIELD; " for each match. */
+static const char *matches_of(const char *typed)
+{
+    const struct search *s = tracked_search(typed);
+
+    strbuf_reset(&tracked.answer);
+    ARRAY_EACH (match, &s->matches)
+        strbuf_addf(&tracked.answer, "%s: %s; ", match->id, search_kind_name(s, match->names[1]));
+    return strbuf_text(&tracked.answer);
+}
+
+TEST(a_part_of_a_value_finds_its_order_and_names_the_field)
+{
+    static const char *const cases[][2] = {
+        {"muller", "A: Name; "},
+        {"MÜLL", "A: Name; "},
+        {"Mueller", "A: Name; "},
+        {"Müller, Z.", "A: Name; "},
+        {"ludenscheidt", "A: Name; "},
+        {"uller", ""},
+        {"mu", ""},
+        {"Sean Müller", ""},
+        {"obrien sean", "B: Family; "},
+        {"z.m84@", "A: E-mail; "},
+        {"Z.M8", "A: E-mail; "},
+        {"mail.example", ""},
+        {"+491715550123", "A: Phone; "},
+        {"0171 555 01 23", "A: Phone; "},
+        {"+49 (0)171 5550123", "A: Phone; "},
+        {"0172 5550123", ""},
+        {"06 12 34 56 78", "B: Phone; "},
+        {"+33 6 12 34 56 78", "B: Phone; "},
+        {"0417", "SO-200417: id; "},
+        {"1417", ""},
+        {"17", ""},
+        {"8812", "B: number; "},
+        {"n 778812", "B: number; "},
+        {"buyer@", "SO-200417: customer; "},
+        {"%", ""},
+        {"m*r", ""},
+        {"' OR 1=1 --", ""},
+    };
+
+    EVENT("A", "new",
+          .json = "[\"Zoë Müller-Lüdenscheidt\",\"\",\"z.m84@mail.example\",\"+49 171 555-0123\"]");
+    EVENT("B", "new", .json = "[\"Seán\",\"O'Brien\",null,\"0612345678\"]", .number = "N-778812");
+    EVENT("SO-200417", "new", .customer = "buyer@shop.example");
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
+        if (strcmp(matches_of(cases[i][0]), cases[i][1]) != 0)
+            fail_msg("%s finds \"%s\"", cases[i][0], matches_of(cases[i][0]));
+}
+
+TEST(an_exact_id_wins_and_a_whole_word_comes_before_any_number_of_longer_ones)
+{
+    EVENT("A", "new", .json = "[\"Mei Lin\"]");
+    for (int i = 0; i < 2 * SEARCH_MATCHES_MAX; i++)
+        EVENT(format_text("B%d", i).text, "new", .json = "[\"Eva Lindberg\"]");
+    assert_has(tracked_text("lin", 0), "More than 50 orders match:\nA ");
+    assert_has(matches_of("lin"), "A: Name; B99: Name; B98");
+    EVENT("lin", "new");
+    assert_string_equal(matches_of("lin"), "");
+    assert_string_equal(tracked_story("lin")->id, "lin");
+}
+
+TEST(an_order_is_still_found_by_a_value_that_has_changed)
+{
+    EVENT("A", "new", .json = "[\"Eva Berg\"]");
+    assert_string_equal(matches_of("berg"), "A: Name; ");
+    EVENT("A", "paid", .json = "[\"Eva\\nDahl\",\"%*\"]");
+    assert_string_equal(matches_of("berg"), "A: Name; ");
+    assert_string_equal(matches_of("dahl"), "A: Name; ");
+    assert_int_equal(tracked_search("%*")->related.count, 1);
+    assert_int_equal(tracked_search("%")->related.count, 0);
+}
+
+TEST(a_long_value_and_a_long_search_are_cut_and_say_so)
+{
+    LOCAL_STRBUF value = {0}, json = {0};
+
+    for (int i = 0; i < 300; i++)
+        strbuf_adds(&value, "é");
+    strbuf_addf(&json, "[\"%s\"]", value.data);
+    EVENT("A", "new", .json = json.data);
+    assert_has(tracked_text("A", 0), "éé…\n");
+    assert_int_equal(tracked_search(value.data)->related.count, 1);
+    assert_has(tracked_text(json.data, 0), "Only the first 255 bytes");
+}
+
+TEST(a_search_says_which_values_the_journal_lacks)
+{
+    EVENT("A", "new");
+    assert_has(tracked_text("Eva", 0),
+               "No order has the id Eva. Name, Family, E-mail, Phone cannot be searched");
+    EVENT("B", "new", .json = "[1,2,3]");
+    assert_has(tracked_text("Eva", 0), ". Phone cannot be searched");
+    EVENT("B", "paid", .json = "[1,2,3,4]");
+    assert_has(tracked_text("Eva", 0), "1 order has no fields in the journal");
+    EVENT("A", "paid", .json = "[1]");
+    assert_lacks(tracked_text("Eva", 0), "events_payload");
+}
