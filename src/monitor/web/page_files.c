@@ -11,6 +11,7 @@
     ROW(dialog)      \
     ROW(dom)         \
     ROW(endings)     \
+    ROW(fields)      \
     ROW(flow)        \
     ROW(list)        \
     ROW(message)     \

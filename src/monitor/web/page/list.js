@@ -2,16 +2,19 @@
 
 /** @import {Child} from './dom.js' */
 /** @import {Column} from './parts.js' */
-/** @import {List, Row} from './types.js' */
+/** @import {List, Row, Shop} from './types.js' */
 
 import { address, asked, changed } from './address.js';
 import { h } from './dom.js';
+import { columnChoice, commonLines, filterInputs, withFilter } from './fields.js';
 import { empty, link, soft, table } from './parts.js';
-import { number } from './words.js';
+import { now, number } from './words.js';
 
 // As in list_request.h.
 const PAGE_ROWS = 50;
 const CSV_ROWS = 100000;
+
+const MINUTE_MS = 60000;
 
 /**
  * @param {string} name of a column, as the monitor knows it
@@ -26,25 +29,15 @@ export function sortBy(name, descendsFirst = false) {
 }
 
 /**
- * A link that switches a filter on or off.
- * @param {string} text
- * @param {boolean} isOn
- * @param {string} href
- * @returns {Element}
- */
-export function chip(text, isOn, href) {
-  return h('a.chip', { href, 'aria-current': isOn && 'true', 'data-key': text }, text);
-}
-
-/**
  * The address has moments and not dates, so that it means the same in a colleague's time zone.
- * @param {?string} moment
- * @param {number} [shiftMs]
- * @returns {string} the reader's date, as an input has it
+ * @param {'from'|'to'} name
+ * @returns {string[]} the first or last minute, as the reader's date and time; no time for a whole day
  */
-function dateOf(moment, shiftMs = 0) {
-  const ms = Date.parse(moment ?? '') + shiftMs;
-  return Number.isNaN(ms) ? '' : new Date(ms - new Date(ms).getTimezoneOffset() * 60000).toISOString().slice(0, 10);
+function limitOf(name) {
+  const ms = Date.parse(asked().get(name) ?? '') - (name === 'to' ? 1 : 0);
+  if (Number.isNaN(ms)) return ['', ''];
+  const [date, time] = new Date(ms - new Date(ms).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16).split('T');
+  return [date, time === (name === 'to' ? '23:59' : '00:00') ? '' : time];
 }
 
 /**
@@ -53,32 +46,41 @@ function dateOf(moment, shiftMs = 0) {
  */
 export function rangeAddress(form) {
   const data = new FormData(form);
-  const valueOf = (/** @type {string} */ name) => `${data.get(name)}`;
-  const midnight = (/** @type {string} */ date, /** @type {number} */ daysLater) => {
-    const at = new Date(`${date}T00:00`);
-    return date && new Date(at.setDate(at.getDate() + daysLater)).toISOString();
+  const valueOf = (/** @type {string} */ name) => `${data.get(name) ?? ''}`.trim();
+  const moment = (/** @type {string} */ name, /** @type {string} */ usualTime, /** @type {number} */ shiftMs) => {
+    const time = valueOf(`${name}_time`);
+    const date = valueOf(name) || (time && (valueOf('from') || valueOf('to') || new Date(now()).toLocaleDateString('sv'))); // 2026-12-31
+    return date && new Date(Date.parse(`${date}T${time || usualTime}`) + shiftMs).toISOString();
   };
   return changed({
-    from: midnight(valueOf('from'), 0), to: midnight(valueOf('to'), 1), min: valueOf('min'), max: valueOf('max'),
+    from: moment('from', '00:00', 0),
+    to: moment('to', '23:59', MINUTE_MS),
+    min: valueOf('min'),
+    max: valueOf('max'),
+    ...(valueOf('value') && { field: withFilter(valueOf('field'), valueOf('value')) }),
   });
 }
 
 /**
+ * @param {Shop} shop
  * @param {string} dateTitle
  * @returns {Element}
  */
-function rangeForm(dateTitle) {
+function rangeForm(shop, dateTitle) {
   const query = asked();
-  const date = (/** @type {string} */ name, /** @type {number} */ shiftMs) => h('input',
-    { name, type: 'date', max: '9998-12-31', value: dateOf(query.get(name), shiftMs), 'aria-label': `${dateTitle} ${name}` });
+  const limit = (/** @type {'from'|'to'} */ name) => [
+    h('input', { name, type: 'date', max: '9998-12-31', value: limitOf(name)[0], 'aria-label': `${dateTitle} ${name}` }),
+    h('input', { name: `${name}_time`, type: 'time', value: limitOf(name)[1], 'aria-label': `Time ${name}` })];
   const amount = (/** @type {string} */ name, /** @type {string} */ word) => h('input',
     { name, type: 'number', step: 'any', value: query.get(name) ?? '', 'aria-label': `Value ${word}` });
   return h('form.range', null,
-    h('div', null, soft(dateTitle), date('from', 0), soft('to'), date('to', -1)),
+    h('div', null, soft(dateTitle), ...limit('from')),
+    h('div', null, soft('to'), ...limit('to')),
     h('div', null, soft('Value'), amount('min', 'from'), soft('to'), amount('max', 'to')),
+    ...filterInputs(shop),
     h('button', null, 'Apply'),
-    ['from', 'to', 'min', 'max'].some((name) => query.has(name))
-      && link(changed({ from: null, to: null, min: null, max: null }), 'Clear'));
+    ['from', 'to', 'min', 'max', 'field'].some((name) => query.has(name))
+      && link(changed({ from: null, to: null, min: null, max: null, field: null }), 'Clear'));
 }
 
 /**
@@ -120,15 +122,19 @@ export function rowKey({ id, customer, refusal }) {
 }
 
 /**
+ * @param {Shop} shop
  * @param {List} list
  * @param {{columns: Column<Row>[], chips: Child[], dateTitle: string, none: string, keyOf: (row: Row) => string,
  *   toolbar?: Child}} parts
  * @returns {Element}
  */
-export function listCard(list, { columns, chips, dateTitle, none, keyOf, toolbar }) {
+export function listCard(shop, list, { columns, chips, dateTitle, none, keyOf, toolbar }) {
   return h('div.card.list', { 'data-key': 'list' },
     h('div.chips', null, ...chips),
-    rangeForm(dateTitle),
+    rangeForm(shop, dateTitle),
+    columnChoice(shop, list),
+    list.common.length && h('div.shared', { 'data-key': 'common' }, h('strong', null, 'What these orders have in common'),
+      ...commonLines(list.common, location.search)),
     toolbar,
     list.rows.length ? h('div.rows', { 'data-key': 'rows' }, table(columns, list.rows, keyOf))
       : empty(list.count ? 'The list has no such page.' : none),

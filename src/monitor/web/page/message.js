@@ -2,7 +2,7 @@
 // use as ids, so the numbers here stay as they were written.
 
 /** @import {Child} from './dom.js' */
-/** @import {Field} from './types.js' */
+/** @import {Change, Field} from './types.js' */
 
 import { h } from './dom.js';
 import { soft } from './parts.js';
@@ -69,6 +69,16 @@ function describe(item) {
  */
 function itemsOf({ value }) {
   return [JSON.parse(value.replace(TOKENS, (token) => (/^[-\d]/.test(token) ? `"${token}"` : token)))].flat().map(describe);
+}
+
+/**
+ * @param {Change} change
+ * @returns {Child} nothing if only the spelling of the JSON differs
+ */
+export function changeLine({ name, from, to, is_json: isJson }) {
+  const [before, after] = [from, to].map((value) => (isJson
+    ? itemsOf({ name, value }).map(({ main, rest }) => (rest ? `${main} (${rest})` : main)).join('; ') : value));
+  return before !== after && h('p.change', null, soft(`${name} changed from `), before || 'nothing', soft(' to '), after || 'nothing');
 }
 
 /**

@@ -7,7 +7,7 @@ import { orderButtons } from './acting.js';
 import { address, causeAddress } from './address.js';
 import { h } from './dom.js';
 import { ENDING_KINDS } from './endings.js';
-import { indented, itemLines } from './message.js';
+import { changeLine, indented, itemLines } from './message.js';
 import { badge, card, fold, link, orderLink, soft, table, whole } from './parts.js';
 import { refusalBadges, refusalState } from './refused.js';
 import { ticketButton } from './ticket.js';
@@ -76,6 +76,8 @@ function eventItem(shop, event, before) {
     h('p', null, h('strong', null, capital(event.label || (event.taken ? 'taken' : 'event'))), event.part && ' ', whole(event.part),
       soft(...(shop.report.trace ? [' on ', whole(event.topic), ','] : []), ` ${time(event.time)}`, gapMs >= 1000 && `, ${duration(gapMs)} later`),
       event.is_repeat && ' ', event.is_repeat && badge('plain', 'repeat')),
+    event.why && h('p.reason', null, soft('Reason: '), event.why),
+    ...(event.changes ?? []).map(changeLine),
     refusal && h('p', null, ...refusalBadges(refusal), ' ', refusedAt(refusal),
       refusal.processed && soft(`; ${refusal.exact_state} at ${time(refusal.processed)}`)),
     ...visits.map(visitLine),

@@ -6,9 +6,10 @@
 import { address, asked, changed } from './address.js';
 import { h } from './dom.js';
 import { guessedLine } from './endings.js';
-import { chip, csvLink, listCard, rowKey, sortBy } from './list.js';
+import { commonLines, fieldColumns } from './fields.js';
+import { csvLink, listCard, rowKey, sortBy } from './list.js';
 import { askList } from './monitor.js';
-import { badge, card, link, orderLink, soft, table } from './parts.js';
+import { badge, card, chip, link, orderLink, soft, table } from './parts.js';
 import { refusalBadges } from './refused.js';
 import { countOverdue } from './state.js';
 import { age, capital, duration, money, number, plural, statusLabel, sum, time } from './words.js';
@@ -67,11 +68,12 @@ export async function ordersView(shop) {
     h('div.title', null, h('h1', null, titleOf(shop)),
       h('p', null, [plural(list.count, 'order'), sum(list.value, CURRENCIES)].filter(Boolean).join(' worth ')), csvLink(list)),
     asked().has('overdue') && guessedLine(shop),
-    listCard(list, {
+    listCard(shop, list, {
       columns: [
         { title: 'Order', sort: sortBy('id'), cell: (o) => o.id && orderLink(o.id) },
         { title: 'Status', kind: 'status', sort: sortBy('status'), cell: (o) => statusLabel(shop, o.status) },
         { title: 'Customer', sort: sortBy('customer'), cell: (o) => o.customer && orderLink(o.customer) },
+        ...fieldColumns(shop, list),
         { title: 'In status since', kind: 'time.named', sort: sortBy('since', true), cell: (o) => time(o.since) },
         { title: 'Waiting', kind: 'number.named', cell: (o) => o.is_open && age(o.since) },
         { title: 'Value', kind: 'number', sort: sortBy('total', true), cell: (o) => money(o.total, o.currency) },
@@ -100,4 +102,17 @@ export async function overdueCard(shop) {
     { title: 'Limit', kind: 'number.named', cell: (o) => soft(duration(o.limit_ms ?? 0)) },
     { title: 'Value', kind: 'number', cell: (o) => money(o.total, o.currency) },
   ], rows, rowKey));
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {Promise<Child>} nothing unless today's failed orders have something in common
+ */
+export async function failedCard({ report, overview }) {
+  const status = report.orders.statuses.filter((s) => s.ending === 'failed' && s.today).map((s) => s.status);
+  if (!status.length) return null;
+  const failed = address({ orders: true, status, from: overview.midnight });
+  const { count, common } = await askList(`${failed}&rows=0`);
+  return common.length && card('failed', 'What the failed orders have in common', link(failed, `${number(count)} today`),
+    ...commonLines(common, failed));
 }

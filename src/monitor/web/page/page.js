@@ -12,7 +12,7 @@ import { routesView } from './endings.js';
 import { flowCard } from './flow.js';
 import { rangeAddress } from './list.js';
 import { askShop, Declined, NeedsKey, NotYet } from './monitor.js';
-import { ordersView, overdueCard } from './orders.js';
+import { failedCard, ordersView, overdueCard } from './orders.js';
 import { badge, empty, link } from './parts.js';
 import { causesCard, refusedView } from './refused.js';
 import { searchView } from './search.js';
@@ -38,7 +38,7 @@ let shownAddress = /** @type {?string} */ (null);
  */
 async function overview(known) {
   return [h('h1.unseen', null, 'Overview'), flowCard(known),
-    h('div.columns', null, chartCard(known), h('div.stack', null, causesCard(known), await overdueCard(known))),
+    h('div.columns', null, chartCard(known), h('div.stack', null, await failedCard(known), causesCard(known), await overdueCard(known))),
     servicesCard(known)];
 }
 
@@ -64,7 +64,8 @@ function showHeader(known) {
   show('tabs', tab('Overview', './'), tab('Orders', address({ orders: true })),
     tab('Refused', address({ refused: true }), open && badge('crit', soFar(known, number(open)))),
     report.trace && tab('Services', address({ services: true })));
-  searchBox.placeholder = fields.length ? `Order, customer, ${fields[0]} …` : 'Order or customer';
+  const example = fields.find((name) => name !== 'Reason');
+  searchBox.placeholder = example ? `Order, customer, ${example} …` : 'Order or customer';
   byId('search').hidden = false;
 }
 

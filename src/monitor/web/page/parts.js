@@ -51,6 +51,17 @@ export function badge(kind, text, href) {
 }
 
 /**
+ * A link that switches a filter on or off.
+ * @param {string} text
+ * @param {boolean} isOn
+ * @param {string} href
+ * @returns {Element}
+ */
+export function chip(text, isOn, href) {
+  return h('a.chip', { href, 'aria-current': isOn && 'true', 'data-key': text }, text);
+}
+
+/**
  * @param {...Child} children
  * @returns {Element}
  */

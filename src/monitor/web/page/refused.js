@@ -6,9 +6,10 @@
 import { listControls } from './acting.js';
 import { address, asked, causeAddress, changed } from './address.js';
 import { h } from './dom.js';
-import { chip, csvLink, listCard, sortBy } from './list.js';
+import { commonLines, fieldColumns } from './fields.js';
+import { csvLink, listCard, sortBy } from './list.js';
 import { askList } from './monitor.js';
-import { badge, card, command, countLink, empty, fold, link, orderLink, soft, table, whole } from './parts.js';
+import { badge, card, chip, command, countLink, empty, fold, link, orderLink, soft, table, whole } from './parts.js';
 import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
 const ON_OVERVIEW = 5;
@@ -44,7 +45,8 @@ function causesTable(shop, max) {
       {
         title: 'Cause',
         kind: 'long',
-        cell: (c) => link(c.open ? open(c) : today(c), c.cause || 'no reason is known', c.is_shape && soft(' (similar causes)')),
+        cell: (c) => [link(c.open ? open(c) : today(c), c.cause || 'no reason is known', c.is_shape && soft(' (similar causes)')),
+          ...commonLines(c.common ?? [], open(c))],
       },
       { title: 'Service', cell: (c) => whole(c.service) },
       { title: 'Today', kind: 'number.named', cell: (c) => countLink(today(c), c.today) },
@@ -117,7 +119,7 @@ export async function refusedView(shop) {
       h('p', null, (list.count || shop.report.refusals.is_known) && plural(list.count, 'refusal')), csvLink(list)),
     list.dismiss && commands(list),
     !isNarrowed && shop.overview.causes.length && card('causes', 'By cause', 'today, or still open', ...causesTable(shop, Infinity)),
-    listCard(list, {
+    listCard(shop, list, {
       toolbar: controls.toolbar,
       columns: [
         ...controls.columns,
@@ -129,6 +131,7 @@ export async function refusedView(shop) {
           cell: (r) => [statusLabel(shop, r.status), r.refusal?.part && soft(' ', whole(r.refusal.part))],
         },
         { title: 'Customer', sort: sortBy('customer'), cell: (r) => r.customer && orderLink(r.customer) },
+        ...fieldColumns(shop, list),
         { title: 'Refused', kind: 'time', sort: sortBy('since', true), cell: (r) => time(r.since) },
         { title: 'Value', kind: 'number', sort: sortBy('total', true), cell: (r) => money(r.total, r.currency) },
         { title: 'Service', kind: 'named', cell: (r) => whole(r.refusal?.service) || r.refusal?.refused_by },

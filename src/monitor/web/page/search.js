@@ -1,11 +1,12 @@
-// What the search box finds: an order, the orders of a customer or of a field's value, or similar ids.
+// What the search box finds: an order, the orders of a customer or of a field's value, or what may be meant.
 
 /** @import {Child} from './dom.js' */
 /** @import {Column} from './parts.js' */
-/** @import {Customer, Shop, Similar} from './types.js' */
+/** @import {Customer, Match, Shop, Similar} from './types.js' */
 
 import { address } from './address.js';
 import { h } from './dom.js';
+import { fieldOf } from './fields.js';
 import { itemSummary } from './message.js';
 import { askOrder } from './monitor.js';
 import { holdupBadges, orderParts } from './order.js';
@@ -14,6 +15,7 @@ import { refusalBadges } from './refused.js';
 import { duration, money, plural, statusLabel, time } from './words.js';
 
 const ROWS_MAX = 200; // Guests may be one customer with thousands of orders.
+const OTHER_FIELDS = 2; // They tell two callers with the same name apart.
 
 /** @typedef {Customer['events'][number]} CustomersOrder */
 
@@ -41,8 +43,10 @@ function remark({ now }) {
  * @param {'h1'|'h2'} heading
  * @returns {Child[]}
  */
-function customerParts(shop, { id, field, events }, heading) {
+function customerParts(shop, { id, field, events, is_whole: isWhole }, heading) {
   const newest = events.slice(-ROWS_MAX).reverse();
+  const hasList = !field || shop.overview.fields.includes(field);
+  const list = address({ orders: true, field: field ? `${field}=${id}` : null, customer: !field && id });
   /** @type {Column<CustomersOrder>[]} */
   const lists = shop.overview.fields.map((name) => ({
     title: name,
@@ -51,8 +55,8 @@ function customerParts(shop, { id, field, events }, heading) {
   }));
   return [
     h('div.title', { 'data-key': 'customer' }, h(heading, null, `${field ?? 'Customer'} ${id}`),
-      h('p', null, plural(events.length, 'order'), events.length > ROWS_MAX && `, the newest ${ROWS_MAX}`),
-      !field && h('a.button', { href: address({ orders: true, customer: id }) }, 'Sort, filter or download')),
+      h('p', null, !isWhole && 'More than ', plural(events.length, 'order'), events.length > ROWS_MAX && `, the newest ${ROWS_MAX}`),
+      hasList && h('a.button', { href: list }, 'Sort, filter or download')),
     h('div.card.customer', { 'data-key': 'orders' }, table([
       { title: 'Order', cell: (o) => orderLink(o.id) },
       { title: 'Status', kind: 'status', cell: (o) => (o.now.status === null ? o.label : statusLabel(shop, o.now.status)) },
@@ -87,6 +91,37 @@ function similarParts(shop, { id, text, similar, is_whole: isWhole }) {
 }
 
 /**
+ * @param {Match} match
+ * @returns {Child[]}
+ */
+function matchedNames({ matched }) {
+  return matched.flatMap(({ name, value }, i) => [soft(i > 0 && ', ', `${name} `), link(address({ order: value }), value)]);
+}
+
+/**
+ * @param {Shop} shop
+ * @param {Similar} answer
+ * @returns {Child[]}
+ */
+function matchParts(shop, { id, similar, matches, has_more_matches: hasMore }) {
+  const others = shop.overview.fields
+    .filter((name) => name !== 'Reason' && !matches[0].matched.some((m) => m.name === name)).slice(0, OTHER_FIELDS);
+  const count = plural(matches.length, 'order matches', 'orders match');
+  return [
+    h('div.title', { 'data-key': 'matching' }, h(similar.length ? 'h2' : 'h1', null, `${hasMore ? 'More than ' : ''}${count} ${id}`),
+      hasMore && h('p', null, 'Type more to see the older ones.')),
+    h('div.card.matches', { 'data-key': 'matches' }, table([
+      { title: 'Order', cell: (m) => orderLink(m.id) },
+      { title: 'Found by', cell: matchedNames },
+      ...others.map((name) => ({ title: name, kind: 'named', cell: (/** @type {Match} */ m) => fieldOf(m, name) })),
+      { title: 'Status', kind: 'status', cell: (m) => m.status && statusLabel(shop, m.status) },
+      { title: 'In status since', kind: 'time.named', cell: (m) => m.since && time(m.since) },
+      { title: 'Value', kind: 'number', cell: (m) => money(m.total ?? null, m.currency ?? null) },
+      { title: 'Remark', cell: (m) => refusalBadges(m.refusal) },
+    ], matches, (m) => m.id))];
+}
+
+/**
  * The monitor finds exact ids only. If it suggests a single other one, the page shows that order, and says so.
  * @param {Shop} shop
  * @param {string} id
@@ -96,6 +131,7 @@ function similarParts(shop, { id, text, similar, is_whole: isWhole }) {
 export async function searchView(shop, id, followsSimilar = true) {
   const answer = await askOrder(id);
   if ('similar' in answer) {
+    if (answer.matches.length) return [...(answer.similar.length ? similarParts(shop, answer) : []), ...matchParts(shop, answer)];
     if (answer.similar.length !== 1 || !followsSimilar) return similarParts(shop, answer);
     return [notice(`No order ${answer.id} is known. This is the only similar id.`),
       ...await searchView(shop, answer.similar[0].id, false)];

@@ -112,16 +112,18 @@
  * @property {number} today also those that are closed
  * @property {string} latest
  * @property {Amount[]} [value] only while refusals are open
+ * @property {Common[]} [common]
  */
 
 /**
  * @typedef {{report: Report, overview: Overview, acting: {is_on: boolean, redrive?: ?Redrive}}} Shop what all views share
- * @typedef {{count: number, value: Amount[], rows: Row[], redrive?: ?string, redrive_warning?: ?string,
+ * @typedef {{count: number, value: Amount[], rows: Row[], common: Common[], redrive?: ?string, redrive_warning?: ?string,
  *   dismiss?: ?string}} List /list
  */
 
 /**
  * @typedef {object} Row
+ * @property {Field[]} [fields]
  * @property {?string} id
  * @property {string} status
  * @property {?string} customer
@@ -172,6 +174,8 @@
 
 /**
  * @typedef {{name: string, value: string, is_json?: boolean}} Field
+ * @typedef {{name: string, from: string, to: string, is_json: boolean}} Change
+ * @typedef {{field: ?string, value: string, text: string}} Common without a field, it is a partition
  * @typedef {{total: ?number, currency: string, fields?: Field[]}} Details
  * @typedef {{name: ?string, state: string, text: string, error: ?string, is_stuck: boolean, refusal: ?Refusal}} Visit
  * @typedef {{id: string, topic: string, label: string, is_final: boolean, since: string}} Part
@@ -194,6 +198,8 @@
  * @property {boolean} [taken]
  * @property {string} [assumed]
  * @property {string} [message]
+ * @property {?string} [why]
+ * @property {Change[]} [changes]
  * @property {Visit[]} [services]
  */
 
@@ -212,8 +218,11 @@
 /**
  * The three answers of /order.
  * @typedef {Stay & Details & History & {same_id?: Story[], same_customer?: Customer}} Story
- * @typedef {{id: string, field?: string, events: (OrderEvent & Details & {id: string, now: Stay})[]}} Customer
- * @typedef {{id: string, text: string, is_whole: boolean, similar: SimilarId[]}} Similar
+ * @typedef {{id: string, field?: string, is_whole: boolean,
+ *   events: (OrderEvent & Details & {id: string, now: Stay})[]}} Customer
+ * @typedef {{id: string, text: string, is_whole: boolean, similar: SimilarId[], matches: Match[],
+ *   has_more_matches: boolean}} Similar
+ * @typedef {Omit<SimilarId, 'is_customer'> & Partial<Details> & {matched: Field[]}} Match
  * @typedef {{id: string, is_customer: boolean, status?: string, since?: string, refusal?: ?Refusal}} SimilarId
  */
 
