@@ -197,6 +197,11 @@ def run_own_program(bench: Bench, name: str, *options: str) -> None:
         bench.problem(name, name, Failed(f"status {status}"))
 
 
+def bench_month(bench: Bench) -> None:
+    for name in "month", "month_fields":
+        run_own_program(bench, name, *shlex.split(os.environ.get("MONTH", "")))
+
+
 # name: function, table (title, columns, the row that others are compared with), whether it needs Kafka
 BENCHES = {
     "tracker": (bench_tracker, ("reading", RUN_COLUMNS, CONSUMERS[0].name), True),
@@ -209,7 +214,7 @@ BENCHES = {
     "idle": (probes.idle, ("idle", IDLE_COLUMNS, None), True),
     "trace": (tracing.trace, ("catching up", RUN_COLUMNS, tracing.TRACE), True),
     "monitor": (lambda bench: run_own_program(bench, "monitor"), None, False),
-    "month": (lambda bench: run_own_program(bench, "month", *shlex.split(os.environ.get("MONTH", ""))), None, False),
+    "month": (bench_month, None, False),
     "redrive": (lambda bench: run_own_program(bench, "redrive", f"--rounds={bench.rounds}", bench.broker.address), None, True),
     "large_cluster": (lambda bench: run_own_program(bench, "large_cluster", *shlex.split(os.environ.get("LARGE_CLUSTER", ""))),
                       None, False),

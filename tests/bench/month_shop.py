@@ -6,7 +6,7 @@
 There is a journal file for each day, and all but the latest two are compressed. Order n of day d is SO-d-n. It passes
 five topics, and a service reads each of the first four. The service mail also reads the first topic, and stops two hours
 before the end. Of each thousand orders, shipping refuses four: see FATES. With --values, the lines have the records'
-values, with the field customer.email.
+values, with the fields of FIELDS. Each order that is too heavy is paid with Sunpay, as is a fifth of the others.
 """
 
 import argparse
@@ -33,6 +33,16 @@ FATES = {1: ("the address of # has no postcode", REFUSED),
          2: ("the carrier did not answer for #", REFUSED + [(at + 3600, *rest) for at, *rest in USUAL[2:]]),
          3: ("the address of # has no postcode", REFUSED + [(10800, "orders", "cancelled")]),
          4: ("# is too heavy", REFUSED)}
+FIELDS = "Name=customer.name, E-mail=customer.email, Country=country, Provider=provider"
+SYLLABLES = ["mü", "lé", "ran", "ko", "ña", "vi", "ber", "sø", "ta", "din"]
+COUNTRIES = ["DE", "FR", "ES", "PL", "NL"]
+
+
+@lru_cache(maxsize=None)
+def name_of(customer: int) -> str:
+    """Made up: there are 100 first names and 10,000 surnames."""
+    syllables = [SYLLABLES[int(digit)] for digit in f"{customer * 7919 % 1000003 % 1000000:06}"]
+    return f"{''.join(syllables[:2])} {''.join(syllables[2:])}".title()
 
 
 @lru_cache(maxsize=1)
@@ -80,7 +90,10 @@ class Shop:
             self.packed_at[order] = offset
             self.open_refusals.pop(order, None)
         if self.has_values:
-            more += f',"order_full":{{"id":"{order}","status":"{status}","customer":{{"email":"{customer.lower()}@shop.example"}}}}'
+            provider = "Sunpay" if number % 1000 == 4 or (mixed >> 20) % 5 == 0 else "Northpay"
+            more += (f',"order_full":{{"id":"{order}","status":"{status}","customer":{{"name":"{name_of(int(customer[1:]))}",'
+                     f'"email":"{customer.lower()}@shop.example"}},"country":"{COUNTRIES[int(customer[1:]) % len(COUNTRIES)]}",'
+                     f'"provider":"{provider}"}}')
         return (f'{{"timestamp":"{stamp(at)}","event_type":"trace.{"copy" if topic == DEAD_LETTERS else "record"}",'
                 f'"kafka_topic":"{topic}","kafka_partition":{partition},"kafka_offset":{offset},"message_size":300,'
                 f'"deserialized":true,"kafka_timestamp_ms":{at}000,"kafka_key":"{order}","value_hash":"{value:016x}",'
