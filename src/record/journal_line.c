@@ -10,9 +10,8 @@
  * was found: they mostly come in the same order. */
 static int find_key(const char *name, size_t len, int hint)
 {
-    for (int i = 0; i < JOURNAL_KEY_COUNT; i++) {
-        int k = (hint + i) % JOURNAL_KEY_COUNT;
-
+    for (int i = 0, k = hint; i < JOURNAL_KEY_COUNT; i++, k++) {
+        k = k < JOURNAL_KEY_COUNT ? k : 0;
         if (journal_keys[k].len == len && memcmp(journal_keys[k].name, name, len) == 0)
             return k;
     }

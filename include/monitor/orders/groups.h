@@ -109,12 +109,9 @@ const struct group *groups_find(const struct groups *g, const char *name);
 /* Takes what a line says about a group. */
 void groups_add(struct groups *g, struct topics *topics, const struct trace_group *line);
 
-/* Takes what was learned of a group from later lines alone, as if these lines were added one by one.
- * Add the first of them with groups_add before. */
+/* Takes what was learned of a group from later lines alone, as if these lines were added one by
+ * one. Add the first of them with groups_add before. */
 void groups_join(struct groups *g, struct topics *topics, const struct group *later);
-
-/* Drops the moves that are too old to matter for the group's habits. */
-void group_drop_old_moves(struct group *g);
 
 /* Returns since when the first record of a move had been waiting, or -1 if none was known then. */
 typedef int64_t group_waiting_since(void *self, const struct group_move *move);
@@ -122,6 +119,9 @@ typedef int64_t group_waiting_since(void *self, const struct group_move *move);
 /* Adds one wait for each line to the group's habits: the longest among the moves of that line. Only
  * the latest waits count, so call this function once after many lines. */
 void group_learn_waits(struct group *g, group_waiting_since *find, void *self);
+
+/* Once there are many moves, drops those from which group_learn_waits would learn nothing. */
+void group_thin_moves(struct group *g, group_waiting_since *find, void *self);
 
 /* Returns NULL unless the group reads the topic or did so: it has had a commit there, or is
  * assigned now. An ignored group reads nothing. */

@@ -238,6 +238,21 @@ static void join_position(struct group *g, struct partition_log *log,
     note_first(g, log, later->first);
 }
 
+/* The later lines cannot know since when the commit of their first line had been there. */
+static void join_move(struct group *g, struct group_move move)
+{
+    const struct group_commit *before =
+        (size_t)move.log < g->positions.count ? &g->positions.items[move.log].commit : NULL;
+
+    if (before && before->offset >= 0 && move.since_ms == before->seen_ms &&
+        llabs(move.from - before->offset) <= 1) {
+        move.to += group_commit_waits_from(before) - move.from;
+        move.from = group_commit_waits_from(before);
+        move.since_ms = before->since_ms;
+    }
+    *array_add(&g->moves) = move;
+}
+
 static void join_facts(struct group *g, const struct group *later)
 {
     const struct group_pace before = g->facts.pace;
@@ -252,7 +267,7 @@ static void join_facts(struct group *g, const struct group *later)
     if (later->moves.count == 0)
         pace->commits_without_members = before.commits_without_members;
     ARRAY_EACH (move, &later->moves)
-        *array_add(&g->moves) = *move;
+        join_move(g, *move);
 }
 
 void groups_join(struct groups *g, struct topics *topics, const struct group *later)
@@ -260,27 +275,39 @@ void groups_join(struct groups *g, struct topics *topics, const struct group *la
     struct group *group = groups_get(g, later->name);
 
     group->is_changed = true;
+    if (later->facts.line_ms >= group->facts.line_ms)
+        join_facts(group, later);
     ARRAY_EACH (t, &later->topics)
         note_topic(group, topics->all.items[t->topic], *t);
     for (size_t i = 0; i < MIN(later->positions.count, topics->logs.count); i++)
         join_position(group, topics->logs.items[i], &later->positions.items[i]);
     ARRAY_EACH (gap, &later->gaps)
         add_gap(group, *gap);
-    if (later->facts.line_ms >= group->facts.line_ms)
-        join_facts(group, later);
 }
 
-/* Not every line gives a wait, so twice as many are kept as are needed. */
-void group_drop_old_moves(struct group *g)
+void group_thin_moves(struct group *g, group_waiting_since *find, void *self)
 {
-    size_t from = g->moves.count;
+    struct group_move *moves = g->moves.items;
+    size_t from = g->moves.count; /* the moves that stay gather at the end */
+    size_t line_end = from;
+    int lines = 0;
 
-    for (int lines = 0; from > 0 && lines < 2 * GROUP_PACE_SAMPLES;)
-        lines += g->moves.items[--from].begins_line;
-    if (from == 0)
+    ARRAY_EACH (move, &g->moves)
+        lines += move->begins_line;
+    if (lines < 3 * GROUP_PACE_SAMPLES)
         return;
+    lines = 0;
+    for (size_t i = from; i-- > 0 && lines < GROUP_PACE_SAMPLES;) {
+        if (find(self, &moves[i]) >= 0)
+            moves[--from] = moves[i];
+        if (moves[i].begins_line && from < line_end) {
+            moves[from].begins_line = true;
+            line_end = from;
+            lines++;
+        }
+    }
     g->moves.count -= from;
-    memmove(g->moves.items, g->moves.items + from, g->moves.count * sizeof(*g->moves.items));
+    memmove(moves, moves + from, g->moves.count * sizeof(*moves));
 }
 
 void group_learn_waits(struct group *g, group_waiting_since *find, void *self)

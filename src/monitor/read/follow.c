@@ -5,7 +5,7 @@
  *   the store is busy, behind or broken      the tail reads it
  *
  * The position of the tail says which line comes next, so the three never overlap. A digest has
- * nothing to show in a list, so the last minute before our start is read by the tail, too. */
+ * nothing to show in a list, so the last lines before our start are read by the tail, too. */
 
 #include "monitor/read/follow.h"
 

@@ -220,7 +220,8 @@ void store_catalog_save_groups(struct store *s, int64_t file, const struct group
             continue;
         if (file == ALL_FILES)
             group_learn_waits(g, find_waiting_since, s);
-        group_drop_old_moves(g);
+        else
+            group_thin_moves(g, find_waiting_since, s);
         db_run(&s->db, "REPLACE INTO groups VALUES (?, ?, ?, ?, ?, ?, ?)", DB_INT(file),
                DB_TEXT(g->name), pack(&facts, &g->facts, sizeof(g->facts)),
                PACK_ARRAY(&topics, &g->topics), PACK_ARRAY(&positions, &g->positions),

@@ -29,6 +29,7 @@ void store_chapter_save(struct store *s)
 {
     struct chapter *c = &s->chapter;
 
+    store_records_save(s); /* the moves of the groups refer to them */
     store_catalog_save_groups(s, c->file, &c->groups);
     for (int kind = 0; kind < MENTION_KINDS; kind++) {
         ARRAY_EACH (count, &c->mentions[kind]) {

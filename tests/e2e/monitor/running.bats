@@ -35,7 +35,7 @@ write_journal(Path('.'), $1, $2, $MONITOR_NOW)"
   jq -e '.received_total == 20000 and .gaps_total == 1 and .dups_total == 1 and .failed_total == 2' parsed
   "$monitor" --index
   cp -p tracker.events was
-  sed '2,17000s/{/x/' was >tracker.events
+  sed '2,9000s/}$/x/' was >tracker.events
   touch -r was tracker.events
   "$monitor" --json | jq 'del(.since, .orders, .trackers[].disk_free_bytes)' | diff parsed -
 }
