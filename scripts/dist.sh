@@ -16,8 +16,8 @@ export LC_ALL=C
 unset LD_LIBRARY_PATH LD_PRELOAD
 
 PINNED=$ROOT/deploy/archive/librdkafka.txt
-LIBRDKAFKA=$(sed -n 's/^confluent-kafka==\([0-9.]*\).*/\1/p' "$PINNED")
-WHEEL=${XDG_CACHE_HOME:-~/.cache}/order-tracker/librdkafka-$LIBRDKAFKA-$(uname -m)
+WHEEL_VERSION=$(sed -n 's/^confluent-kafka==\([0-9.]*\).*/\1/p' "$PINNED")
+WHEEL=${XDG_CACHE_HOME:-~/.cache}/order-tracker/confluent-kafka-$WHEEL_VERSION-$(uname -m)
 
 tree=$(realpath "${1:?which tree?}")
 libraries=$tree/lib/order-tracker
@@ -33,7 +33,7 @@ fetch_librdkafka() {
   rm -rf "$WHEEL.new"
   python3 -m pip download -q --disable-pip-version-check --no-deps --only-binary=:all: --python-version 3.11 \
     --require-hashes -r "$PINNED" -d "$WHEEL.new" ||
-    fail "pip (the package python3-pip) could not download librdkafka $LIBRDKAFKA"
+    fail "pip (the package python3-pip) could not download confluent-kafka $WHEEL_VERSION, which has librdkafka"
   python3 -m zipfile -e "$WHEEL.new"/*.whl "$WHEEL.new"
   mv -T "$WHEEL.new" "$WHEEL"
 }
@@ -50,7 +50,7 @@ package_of() {
 add_librdkafka() {
   install -m 644 "$WHEEL"/confluent_kafka.libs/librdkafka-*.so.1 "$libraries/librdkafka.so.1"
   cat "$WHEEL"/*.dist-info/licenses/LICENSE /usr/share/doc/librdkafka1/copyright >"$licences/librdkafka"
-  echo "librdkafka.so.1: licence librdkafka, from the Python package confluent-kafka $LIBRDKAFKA" >>"$licences/SOURCES"
+  echo "librdkafka.so.1: licence librdkafka, from the Python package confluent-kafka $WHEEL_VERSION" >>"$licences/SOURCES"
 }
 
 # ldd prints "libz.so.1 => /lib/.../libz.so.1 (0x...)", also for what the libraries need in turn.
