@@ -54,7 +54,7 @@ check_includes() {
     function may(room, others) { allowed[room] = " base " room " " others " " }
     BEGIN {
       may("base", "")
-      may("config", "")
+      may("config", "order record")
       may("order", "")
       may("record", "order")
       may("port", "order record")

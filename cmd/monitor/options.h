@@ -56,7 +56,7 @@ struct options {
     int source_count;
 };
 
-/* Fills `o`, which has only its clock, and `cfg` as args_load does. With ARGS_RUN all options are valid. Texts are
+/* Fills `o`, and `cfg` as args_load does. With ARGS_RUN all options are valid. Texts are
  * borrowed from `argv` and `cfg`. The caller releases `cfg` and frees the arrays in any case. */
 enum args_result options_read(struct options *o, int argc, char **argv, struct config *cfg,
                               struct err *e);

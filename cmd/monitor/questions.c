@@ -23,7 +23,8 @@
 
 #define MINUTE_MS 60000
 
-/* --since leaves out older lines, but a trace may have written its line about an old refusal just now. */
+/* --since leaves out older lines, but a trace may have written its line about an old refusal just
+ * now. */
 struct selection monitor_selection(const struct monitor *m)
 {
     struct selection s = m->options->selection;

@@ -185,7 +185,7 @@ static int redrive_topic(struct redrive_job *job, const struct redrive_policy *p
                          struct err *e)
 {
     const struct kafka_sink_options sink_options = {
-        .linger_ms = "5", .topic_wait_ms = "30000", .leaves_topics = true};
+        .linger_ms = "5", .topic_wait_ms = "30000", .leaves_topics = true, .waits = true};
     const struct config *cfg = job->cfg;
     struct run run = {.job = job,
                       .shows_progress =
@@ -205,8 +205,12 @@ static int redrive_topic(struct redrive_job *job, const struct redrive_policy *p
     if (!policy->is_dry &&
         !(kafka = kafka_sink_open(cfg, &sink_options, job->wake_fd, job->log, e)))
         goto out;
-    if (kafka)
+    /* Now it connects with its first record. A producer that is connected already would ask for
+     * that record's topic only up to a second later. */
+    if (kafka) {
+        kafka_sink_start(kafka);
         sink = kafka_sink_port(kafka);
+    }
     reader = kafka_dead_letters_open(cfg, policy->record.dlq_topic, strbuf_text(&group),
                                      (int)job->options->timeout_ms, job->wake_fd, job->log, e);
     if (!reader)

@@ -36,8 +36,8 @@ struct refusal outlook_refusal_of(const struct redrive_record_policy *policy,
     r.service = record->service;
     r.topic = policy->to ? policy->to : record->topic;
     r.origin = redrive_record_origin(record);
-    r.dead_letter = (struct record_place){arena_strndup(arena, t->place, strcspn(t->place, "/")),
-                                          record->original.partition, record->original.offset};
+    r.dead_letter = (struct record_place){record->original.topic, record->original.partition,
+                                          record->original.offset};
     return r;
 }
 

@@ -26,7 +26,8 @@ void outlook_add_start(struct outlook *o, struct record_place start);
 void outlook_add_unseen(struct outlook *o, const struct redrive_policy *policy,
                         struct history *history);
 
-/* Asks Kafka which groups read the topics. If it does not tell, this appends a line to `problem`. */
+/* Asks Kafka which groups read the topics. If it does not tell, this appends a line to
+ * `problem`. */
 void outlook_add_readers(struct outlook *o, const struct config *cfg, const struct log *log,
                          int timeout_ms, struct strbuf *problem);
 

@@ -15,7 +15,7 @@ struct journal_copy {
     uint64_t value_hash;      /* in a trace: of the record's value; 0 if that is not known */
 };
 
-/* Sets key and value of `out`, byte for byte, in the arena. Returns 0, or -1 with `e` if the journal
- * does not have all of them. */
+/* Sets key and value of `out`, byte for byte, in the arena. Returns 0, or -1 with `e` if the
+ * journal does not have all of them. */
 int journal_copy_restore(const struct journal_copy *copy, const struct order_format *format,
                          struct arena *arena, struct message *out, struct err *e);

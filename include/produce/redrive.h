@@ -41,7 +41,8 @@ struct redrive_policy {
     uint64_t identity; /* selects all dead letters of one record, too; 0: none */
     struct redrive_witness witness;
     bool must_save; /* stop if the witness cannot */
-    /* The records that were sent, shared by the redrives of one run; NULL: send each dead letter. */
+    /* The records that were sent, shared by the redrives of one run; NULL: send each dead
+     * letter. */
     struct hash_table *sent_records;
     bool skips_outdated;
     int64_t max;  /* records to send; 0: no limit */

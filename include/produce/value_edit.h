@@ -12,7 +12,8 @@ struct value_edit {
     const struct message *original; /* its value is not NULL */
 };
 
-/* Appends the text for the editor. It lacks the bytes with which a schema registry's JSON begins. */
+/* Appends the text for the editor. It lacks the bytes with which a schema registry's JSON
+ * begins. */
 int value_edit_begin(const struct value_edit *c, struct strbuf *text, struct err *e);
 
 /* Makes the new value from what the editor has saved, without the byte order mark and the last line

@@ -422,6 +422,7 @@ static void begin(void *self)
         kafka_consumer_add(&r->consumer, r->partitions[i].partition);
         kafka_consumer_begin(&r->consumer, r->partitions[i].partition, r->partitions[i].start);
     }
+    kafka_consumer_assign(&r->consumer, false); /* the caller may sleep before the next `serve` */
 }
 
 static void store(void *self, int32_t partition, int64_t offset, const char *description)

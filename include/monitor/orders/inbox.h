@@ -124,7 +124,8 @@ void inbox_add_command(const struct inbox *s, const char *program, const char *a
 bool inbox_add_redrive(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
 void inbox_add_dismiss(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
 
-/* Appends both commands for any selection, and lines about the other groups that the redrive reaches. It appends nothing if no selected refusal is open. */
+/* Appends both commands for any selection, and lines about the other groups that the redrive
+ * reaches. It appends nothing if no selected refusal is open. */
 void inbox_offer(const struct inbox *s, const struct selection *selection,
                  const struct service_summary *services, struct strbuf *redrive,
                  struct strbuf *dismiss, struct strbuf *readers);
