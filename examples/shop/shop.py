@@ -9,9 +9,11 @@
 Each payment and each parcel has an id and a status of its own. Every tenth order, from 1003 on,
 leaves in two parcels, and the second one takes five minutes.
 
-Three things go wrong on purpose. The bank sometimes times out, and payment tries again ten seconds
+Four things go wrong on purpose. The bank sometimes times out, and payment tries again ten seconds
 later. Some addresses have no postcode, and shipping refuses these orders. It asks the customer, so
 it can ship such an order when it is sent again. mail stops for good after its first 35 orders.
+And Sunpay, one of two payment providers, declines all payments for a quarter of an hour, from
+order 1008 on. The customers and the providers are made up.
 
 Usage: shop.py HOST:PORT [--force]
 
@@ -38,6 +40,11 @@ FIRST_ID = 1001
 RETRY_SECONDS = 10
 SECOND_PARCEL_SECONDS = 300
 TIMEOUT = 30
+OUTAGE = range(1008, 1470)
+FIRST_NAMES = ["Zoë", "José", "Anaïs", "Søren", "Inês"]
+FAMILIES = [("Müller", "DE"), ("Lefèvre", "FR"), ("Núñez", "ES"), ("Schäfer", "DE"), ("Côté", "FR"), ("García", "ES"),
+            ("Weiß", "DE"), ("Dvořák", "FR")]
+TOWNS = {"DE": ("Köln", "50667"), "FR": ("Lyon", "69001"), "ES": ("Málaga", "29001")}
 
 Json = Dict[str, Any]
 Headers = List[Tuple[str, str]]
@@ -49,6 +56,7 @@ producer = Producer(client)
 closing = threading.Event()
 has_refused = threading.Event()
 has_mailed = threading.Event()
+has_charged = threading.Event()
 asked_for_postcode: Set[int] = set()
 
 
@@ -81,7 +89,12 @@ def give_up(record: Message, topic: str, group: str, error: str) -> None:
 def charge(order: Json) -> None:
     paid = {"id": order["orderId"], "amount": order["total"], "currency": order["currency"]}
     event = {"paymentId": f"P-{uuid.uuid4().hex[:8]}", "status": "paid", "order": paid, "shipTo": order["address"]}
+    event["provider"] = "Sunpay" if order["orderId"] % 4 == 0 else "Northpay"
+    if event["provider"] == "Sunpay" and order["orderId"] in OUTAGE:
+        event.update(status="declined", reason="the provider is unavailable")
     publish(PAYMENTS, order["orderId"], event)
+    if order["orderId"] % 16 == 8:  # by 1016, discovery can see three declined payments
+        has_charged.set()
 
 
 def payment(record: Message) -> None:
@@ -116,6 +129,8 @@ def ship(order_id: int, number: int, seconds: int) -> None:
 def shipping(record: Message) -> None:
     paid = json.loads(record.value())
     order_id = paid["order"]["id"]
+    if paid.get("status") == "declined":
+        return
     if paid["shipTo"]["postcode"] or order_id in asked_for_postcode:
         ship(order_id, 1, 0)
         if order_id % 10 == 3:
@@ -198,13 +213,17 @@ def checkout() -> None:
     first = FIRST_ID + count_orders()
     order_id = first
     while not closing.wait(2 if order_id >= first + 20 else 0.1):
+        number = random.randint(1, 40)
+        surname, country = FAMILIES[number % len(FAMILIES)]
+        city, postcode = TOWNS[country]
         order = {
             "orderId": order_id,
-            "customerId": f"C-{random.randint(1, 40)}",
+            "customerId": f"C-{number}",
+            "customer": {"name": f"{FIRST_NAMES[number % len(FIRST_NAMES)]} {surname}", "email": f"c{number}@mail.example"},
             "status": "created",
             "total": random.randint(500, 20000) / 100,
             "currency": "EUR",
-            "address": {"city": "Lyon", "postcode": None if order_id % 20 == 7 else "69001"},
+            "address": {"city": city, "postcode": None if order_id % 20 == 7 else postcode, "country": country},
         }
         publish(ORDERS, order_id, order)
         order_id += 1
@@ -232,7 +251,7 @@ def main() -> None:
     ]
     for thread in threads:
         thread.start()
-    while not closing.is_set() and not (has_refused.is_set() and has_mailed.is_set()):
+    while not closing.is_set() and not (has_refused.is_set() and has_mailed.is_set() and has_charged.is_set()):
         closing.wait(0.2)
     if not closing.is_set():
         print("the shop is open, and shipping has refused an order", flush=True)
