@@ -49,7 +49,7 @@ function shownNames({ overview: { fields } }, { rows, common }) {
 export function fieldColumns(shop, list) {
   return shownNames(shop, list).map((name) => ({
     title: name,
-    kind: 'field.named',
+    kind: 'own.named',
     cell: (row) => {
       const value = fieldOf(row, name);
       return value && h('a', { href: changed({ field: withFilter(name, value) }), title: `Only ${name} ${value}` }, value);
