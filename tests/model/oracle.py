@@ -12,6 +12,7 @@ from pathlib import Path
 from history import place, place_of, stamp
 
 FINAL = ("arrived", "cancelled", "delivered", "refunded")
+FAILURES = ("cancelled", "refunded")
 
 
 @dataclass(eq=False)
@@ -57,6 +58,7 @@ class Order:
         events = sorted(self.records, key=lambda record: record.first.time)
         self.status, self.since = status_of(events)
         self.is_open = self.status not in FINAL
+        self.ending = "open" if self.is_open else "failed" if self.status in FAILURES else "done"
         self.is_refused = any(refusal.is_open for refusal in self.refusals)
         self.customer, self.total, self.currency = (detail_of(events, f"order_{name}") for name in ("customer", "total", "currency"))
 

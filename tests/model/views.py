@@ -176,7 +176,7 @@ class Views(Comparison):
     def check_sql(self) -> None:
         oracle = self.oracle
         self.same_rows("the view orders", ((row["id"], row) for row in self.view("orders")),
-                       {id: {**facts_of(order), "is_open": order.is_open, "is_refused": order.is_refused}
+                       {id: {**facts_of(order), "is_open": order.is_open, "ending": order.ending, "is_refused": order.is_refused}
                         for id, order in oracle.orders.items()})
         self.same_rows("the view events", ((place_in(row), row) for row in self.view("events") if row["order_id"]),
                        {r.place: {"order_id": r.id, "part": r.part, "status": r.status, "outcome": r.outcome}
