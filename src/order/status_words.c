@@ -284,6 +284,9 @@ bool status_is_failure(const char *label)
         "returned, error, invalid, timeout, rollback, compensated, insufficient, unavailable, "
         "unsuccessful, undeliverable, lost, not";
 
+    /* "not paid" is one, but the flag "not rejected" is none. */
+    if (strncmp(label, "not ", strlen("not ")) == 0 && list_has(failures, label + strlen("not ")))
+        return false;
     return status_meaning(label) == STATUS_CANCELLED || has_word(label, failures) ||
            strstr(label, "out of stock") || strstr(label, "timed out") ||
            strstr(label, "rolled back");

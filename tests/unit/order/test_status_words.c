@@ -90,3 +90,10 @@ TEST(the_origin_and_version_of_an_event_are_no_part_of_its_status)
         assert_string_equal(label, cases[i][1]);
     }
 }
+
+TEST(a_failure_that_has_not_happened_is_none)
+{
+    assert_true(status_is_failure("not authorized"));
+    assert_true(status_is_failure("not found error"));
+    assert_false(status_is_failure("not rejected"));
+}
