@@ -84,6 +84,14 @@ const struct found_order *discovery_example(const struct discovery *d)
 
 /* ---- what the routes cannot show ---- */
 
+static bool has_total(const struct discovery *d)
+{
+    ARRAY_EACH (t, &d->ranked)
+        if ((*t)->guess.format == ORDER_BUILTIN || *(*t)->paths[ORDER_PATH_TOTAL])
+            return true;
+    return false;
+}
+
 void discovery_tell_omissions(const struct discovery *d, struct strbuf *out)
 {
     const struct found_topic *end = d->topics + d->topic_count;
@@ -92,6 +100,9 @@ void discovery_tell_omissions(const struct discovery *d, struct strbuf *out)
     if (d->is_cut)
         strbuf_adds(out, "Orders take longer than the newest records reach back, so these routes "
                          "are incomplete.\n");
+    if (!has_total(d))
+        strbuf_adds(out,
+                    "No total was recognized. If orders have one, set total_path for its topic.\n");
     ARRAY_EACH (t, &d->ranked)
         if ((*t)->silence != SILENCE_NONE)
             list_add(&list, (*t)->name);

@@ -132,6 +132,9 @@ static const struct rank totals[] = {
     {80, "totalpaid finalprice"},
     {70, "amountpaid currenttotalprice totalpriceset.shopmoney.amount totaldue totalnetamount"},
     {60, "sum gross price summe summa valor"},
+    {50, "amountdue paymentdue dueamount paymentamount paymenttotal payableamount amountpayable "
+         "amounttopay requestedamount amountrequested loanamount claimamount invoiceamount "
+         "invoicetotal bookingamount transactionamount transferamount carttotal totalfare"},
     {45, "cost revenue subtotal"},
     {35, "subtotalprice"},
     {0},

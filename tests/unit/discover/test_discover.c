@@ -1233,6 +1233,23 @@ TEST(a_total_that_a_later_service_calculates_is_read)
     assert_setting("total_path", "orders=total prices=total");
 }
 
+TEST(a_total_that_is_not_recognized_is_mentioned)
+{
+    for (int n = 1; n <= ORDERS; n++)
+        add("orders", time_of(n), "{'orderId':%d,'owed':%d.5}", n, n);
+    assert_setting("total_path", "");
+    assert_summary("No total was recognized");
+}
+
+TEST(an_amount_that_is_requested_or_due_is_a_total)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), "{'orderId':%d,'taxAmount':2,'requestedAmount':%d.5}", n, n);
+        add("payments", time_of(n) + 9, "{'orderId':%d,'payment-due':%d.5}", n, n);
+    }
+    assert_setting("total_path", "orders=requestedAmount payments=payment-due");
+}
+
 TEST(a_record_that_no_service_has_taken_is_no_end)
 {
     add_orders(ORDERS);
