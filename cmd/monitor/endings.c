@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/shell_word.h"
 #include "base/standard.h"
 #include "base/stop.h"
 #include "base/utf8.h"
@@ -18,6 +19,7 @@
 #include "order/route_report.h"
 
 #define NEEDS_TRACE "needs the settings of the trace, as in -c trace.yaml"
+#define ONE_EACH    "each order needs its own --ending, as in --ending 1=done --ending 2=open"
 
 /* ---- the table ---- */
 
@@ -32,12 +34,22 @@ static void add_invocation(const struct monitor *m, struct strbuf *out)
         strbuf_adds(out, " -c FILE");
 }
 
+static void take_table(struct monitor *m, struct route_table *table)
+{
+    LOCAL_STRBUF warnings = {0};
+
+    store_routes(m->store, table);
+    if (table->rows.count > 0 && !m->options->since)
+        store_routes_check_lists(m->store, &warnings);
+    fputs(strbuf_text(&warnings), stderr);
+}
+
 void endings_show(struct monitor *m, struct strbuf *out)
 {
     LOCAL_STRBUF text = {0};
     struct route_table table;
 
-    store_routes(m->store, &table);
+    take_table(m, &table);
     if (m->options->json) {
         report_routes(&table, SIZE_MAX, &store_answers(m->store)->inbox, out);
     } else if (table.rows.count == 0) {
@@ -64,17 +76,49 @@ static size_t read_wish(const char *text, enum ending *ending)
     return 0;
 }
 
+/* "1=done,3=failed" would otherwise be about the order "1=done,3". */
+static bool has_several_wishes(const char *text)
+{
+    LOCAL_STRBUF first = {0};
+    enum ending ending;
+
+    strbuf_add(&first, text, strcspn(text, ",; "));
+    return read_wish(strbuf_text(&first), &ending) > 0 && strchr(text + first.len, '=');
+}
+
+static int check_wish(const struct arg_list *given, int at, struct err *e)
+{
+    const char *text = given->items[at];
+    enum ending ending, other;
+    size_t len = read_wish(text, &ending);
+
+    if (has_several_wishes(text))
+        return err_set(e, ERR_USAGE, "--ending %s: " ONE_EACH, text);
+    if (len == 0)
+        return err_set(e, ERR_USAGE, "--ending %s: expected ORDER=done, ORDER=failed or ORDER=open",
+                       text);
+    for (int i = 0; i < at; i++)
+        if (read_wish(given->items[i], &other) == len && other != ending &&
+            strncmp(given->items[i], text, len) == 0)
+            return err_set(e, ERR_USAGE,
+                           "--ending %s and --ending %s: an order has only one ending",
+                           given->items[i], text);
+    return 0;
+}
+
 int endings_check(const struct options *o, struct err *e)
 {
     enum ending ending;
 
     for (int i = 0; i < o->endings.count; i++)
-        if (read_wish(o->endings.items[i], &ending) == 0)
-            return err_set(e, ERR_USAGE,
-                           "--ending %s: expected ORDER=done, ORDER=failed or ORDER=open",
-                           o->endings.items[i]);
-    if (o->endings.count && o->since)
-        return err_set(e, ERR_USAGE, "--ending applies to all history, so it takes no --since");
+        if (check_wish(&o->endings, i, e) < 0)
+            return -1;
+    for (int i = 0; o->endings.count && i < o->events.count; i++)
+        if (read_wish(o->events.items[i], &ending) > 0) /* a bare argument names a journal */
+            return err_set(e, ERR_USAGE, "%s: " ONE_EACH, o->events.items[i]);
+    if ((o->endings.count || o->confirm) && o->since)
+        return err_set(e, ERR_USAGE,
+                       "--ending and --confirm apply to all history, so they take no --since");
     if ((o->routes || o->endings.count || o->confirm) && (o->dismiss || o->reopen))
         return err_set(e, ERR_USAGE, "--dismiss and --reopen need a command of their own");
     if (o->force && !o->endings.count)
@@ -90,19 +134,26 @@ static void add_restarts(const struct config *cfg, struct strbuf *out)
                          "these settings.\n");
 }
 
-static void add_moved(const struct correction *c, struct strbuf *out)
+/* The new lines of the settings, and the orders that get another ending by them. */
+static void add_changes(const struct correction *c, struct strbuf *out)
 {
     int64_t orders = 0;
 
+    ending_settings_print(
+        &(struct ending_settings){c->lists.changes.items, c->lists.changes.count, false}, out);
     ARRAY_EACH (row, &c->moved.rows)
         orders += (*row)->orders;
-    strbuf_addf(out, "\n%s %s ending:\n", format_count(orders).text,
-                orders == 1 ? "order has changed its" : "orders have changed their");
+    strbuf_addf(out, "\n%s order%s %s %s ending:\n", format_count(orders).text,
+                orders == 1 ? "" : "s",
+                c->needs_force ? "would change"
+                : orders == 1  ? "has changed"
+                               : "have changed",
+                orders == 1 ? "its" : "their");
     route_report_table(&c->moved, out);
     if (c->moves_others)
         strbuf_adds(
             out,
-            "Check the rows that you have not named: they could not all keep their endings.\n");
+            "Check the rows that you have not named: their endings depend on the same steps.\n");
     strbuf_addc(out, '\n');
 }
 
@@ -123,8 +174,45 @@ static void add_left_out(const char *path, struct strbuf *out)
     }
 }
 
-static int refuse(const struct config *cfg, struct correction *c, struct err *e)
+static void add_other_id(const char *typed, const char *id, struct strbuf *out)
 {
+    if (strcasecmp(typed, id) == 0)
+        return;
+    strbuf_addc(out, ' ');
+    shell_word_add(out, id);
+}
+
+/* A correction takes only the exact id, so it offers what --order would show or suggest. */
+static void add_similar_orders(struct store *store, const char *id, struct strbuf *out)
+{
+    LOCAL_STRBUF ids = {0};
+    struct search found;
+
+    store_search(store, id, 0, &found);
+    ARRAY_EACH (order, &found.orders)
+        add_other_id(id, order->id, &ids);
+    for (int i = 0; found.orders.count == 0 && i < found.similar.count; i++)
+        if (!found.similar.items[i].is_customer)
+            add_other_id(id, found.similar.items[i].id, &ids);
+    search_release(&found);
+    if (ids.len == 0)
+        return;
+    strbuf_adds(out, "Similar to ");
+    shell_word_add(out, id);
+    strbuf_addf(out, ":%s\n", ids.data);
+}
+
+static int refuse(const struct monitor *m, struct correction *c, struct err *e)
+{
+    const struct config *cfg = m->cfg;
+
+    for (size_t i = 0; i < c->wish_count; i++)
+        add_similar_orders(m->store, c->wishes[i].id, &c->refusal);
+    if (c->needs_force) {
+        strbuf_adds(&c->refusal, "\nThe settings would get:\n");
+        add_changes(c, &c->refusal);
+        strbuf_adds(&c->refusal, "If all of this is right, add --force.\n");
+    }
     if (c->lacks_step && config_is_trace(cfg)) {
         strbuf_adds(&c->refusal,
                     "A topic may be missing from trace.topics, or may need another status_path.\n");
@@ -155,8 +243,7 @@ static int save(const struct monitor *m, const struct correction *c, struct strb
     }
     if (change.count > 0) {
         strbuf_addf(out, "%s now has:\n", cfg->file);
-        ending_settings_print(&(struct ending_settings){change.lists, change.count, false}, out);
-        add_moved(c, out);
+        add_changes(c, out);
     }
     strbuf_adds(out, change.confirms ? "The endings are confirmed.\n" : "");
     add_restarts(cfg, out);
@@ -184,26 +271,41 @@ int endings_correct(struct monitor *m, struct strbuf *out, struct err *e)
             arena_strndup(&arena, given->items[i], read_wish(given->items[i], &wishes[i].ending));
     store_routes_correct(m->store, &c);
     if (!store_must_recover(m->store) && stop_count() == 0)
-        rc = c.refusal.len > 0 ? refuse(m->cfg, &c, e) : save(m, &c, out, e);
+        rc = c.refusal.len > 0 ? refuse(m, &c, e) : save(m, &c, out, e);
     correction_release(&c);
     arena_release(&arena);
     return rc;
 }
 
-int endings_confirm(const struct config *cfg, struct err *e)
+static int confirm(const struct config *cfg, const struct route_table *table, struct strbuf *out,
+                   struct err *e)
 {
-    LOCAL_STRBUF out = {0};
-
-    if (!config_is_trace(cfg))
-        return err_set(e, ERR_USAGE, "--confirm " NEEDS_TRACE "; other settings have no guesses");
-    if (!cfg->trace.has_guessed_endings) {
-        strbuf_adds(&out, "The endings are confirmed already.\n");
-        return standard_print(&out, e);
-    }
+    if (table->rows.count == 0)
+        return err_set(e, ERR_RUNTIME,
+                       "--confirm: no order is on a route yet, so there is nothing to confirm");
     if (ending_settings_save(cfg, &(struct ending_settings){.confirms = true}, e) < 0)
         return err_wrap(e, "remove \"endings: guessed\" yourself");
-    strbuf_addf(&out, "The endings are confirmed: %s no longer has \"endings: guessed\".\n",
+    route_report_table(table, out);
+    strbuf_addf(out, "\nThese endings are confirmed: %s no longer has \"endings: guessed\".\n",
                 cfg->file);
-    add_restarts(cfg, &out);
-    return standard_print(&out, e);
+    add_restarts(cfg, out);
+    return 0;
+}
+
+int endings_confirm(struct monitor *m, struct strbuf *out, struct err *e)
+{
+    struct route_table table;
+    int rc = 0;
+
+    if (!config_is_trace(m->cfg))
+        return err_set(e, ERR_USAGE, "--confirm " NEEDS_TRACE "; other settings have no guesses");
+    if (!m->cfg->trace.has_guessed_endings) {
+        strbuf_adds(out, "The endings are confirmed already.\n");
+        return 0;
+    }
+    take_table(m, &table);
+    if (!store_must_recover(m->store) && stop_count() == 0)
+        rc = confirm(m->cfg, &table, out, e);
+    route_table_release(&table);
+    return rc;
 }

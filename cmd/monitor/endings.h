@@ -7,9 +7,7 @@
 /* Checks the values of --ending. */
 int endings_check(const struct options *o, struct err *e);
 
-/* Both need a store that is up to date, and append what is to be printed. */
+/* These need a store that is up to date, and append what is to be printed. */
 void endings_show(struct monitor *m, struct strbuf *out);
 int endings_correct(struct monitor *m, struct strbuf *out, struct err *e);
-
-/* --confirm alone, which needs no journal. */
-int endings_confirm(const struct config *cfg, struct err *e);
+int endings_confirm(struct monitor *m, struct strbuf *out, struct err *e);

@@ -21,7 +21,6 @@
 #include "base/mem.h"
 #include "base/standard.h"
 #include "base/stop.h"
-#include "endings.h"
 #include "monitor.h"
 #include "monitor/health/health.h"
 #include "monitor/read/merge.h"
@@ -258,7 +257,8 @@ static void open_journals(struct monitor *m, const char **paths, bool is_questio
 static int run_monitor(const struct config *cfg, const struct options *o, struct err *e)
 {
     bool is_question = o->order || o->orders || o->overdue || o->refused || o->services || o->sql ||
-                       o->dismiss || o->reopen || o->index || o->routes || o->endings.count;
+                       o->dismiss || o->reopen || o->index || o->routes || o->endings.count ||
+                       o->confirm;
     bool is_report = o->once || o->json || o->check || o->metrics;
     const char *limit = cfg->monitor.refused_warn_after;
     const char **paths = mem_alloc_array((size_t)o->source_count, sizeof(*paths));
@@ -314,8 +314,7 @@ int main(int argc, char **argv)
         setrlimit(RLIMIT_NOFILE, &files);
     }
     if (options_read(&o, argc, argv, &cfg, &e) == ARGS_RUN) {
-        status =
-            o.confirm && !o.endings.count ? endings_confirm(&cfg, &e) : run_monitor(&cfg, &o, &e);
+        status = run_monitor(&cfg, &o, &e);
         trace_hint_print(&cfg, &o);
     }
     if (e.kind != ERR_NONE) {

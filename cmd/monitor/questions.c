@@ -154,6 +154,8 @@ static int answer(struct monitor *m, struct strbuf *out, struct err *e)
 
     if (o->endings.count)
         return endings_correct(m, out, e);
+    if (o->confirm)
+        return endings_confirm(m, out, e);
     if (o->sql)
         return answer_sql(m, out, e);
     if (o->order)
@@ -202,6 +204,12 @@ static int check_store(const struct monitor *m, struct err *e)
         return e->kind != ERR_NONE ? -1 : 0;
     if (trackers_check(&m->trackers, o->index ? "--index" : "search for orders", e) < 0)
         return -1;
+    if (status->journals.kind != ERR_NONE && m->figures.events_reader.state == READER_WAITING &&
+        (o->routes || o->endings.count || o->confirm))
+        return err_set(e, ERR_RUNTIME,
+                       "%s not found; the routes come from this journal, so start the tracker "
+                       "first, or name its journal with --events",
+                       m->figures.events_reader.path);
     *e = status->journals;
     if (e->kind == ERR_NONE && (o->by_cause || o->dismiss || o->reopen))
         *e = status->dismissals;

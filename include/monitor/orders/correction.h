@@ -18,14 +18,15 @@ struct correction {
 
     struct strbuf refusal; /* why nothing must change, in lines that are safe to print; or empty */
     bool lacks_step;       /* it is refused because no step tells two routes apart */
+    bool needs_force;      /* it is refused, and the members below say what --force would do */
     struct ending_lists lists;
     bool moves_others;        /* routes that were not named cannot keep their endings */
     struct route_table moved; /* the orders that get another ending; the store counts them */
 };
 
 /* Takes samples with a finished table. Each wish is among them, with SAMPLE_MUST and no orders.
- * Returns true unless it refuses. In either case, the catalog keeps the new rules until
- * ending_lists_withdraw. */
+ * Returns true if it has found lists, even if they need force. In either case, the catalog keeps
+ * the new rules until ending_lists_withdraw. */
 bool correction_find(struct correction *c, struct route_samples *samples, struct catalog *catalog);
 
 /* Keeps what the caller has set. */

@@ -23,3 +23,6 @@ void ending_lists_withdraw(struct ending_lists *l);
 
 /* Keeps `catalog`. */
 void ending_lists_release(struct ending_lists *l);
+
+/* Appends a line, safe to print, for each listed status that the catalog lacks. */
+void ending_lists_check(const struct catalog *catalog, struct strbuf *out);

@@ -1,7 +1,7 @@
 /* A correction takes four steps:
  *
  *   1. The ending of each named order is wanted for its whole row. The other rows keep theirs,
- *      except that those with the same last step may have to change with it.
+ *      except that those which end by the same step may have to change with it.
  *   2. ending_search.c finds the steps that must be final. If the result is flawed, it tries again
  *      with the topics that set no status.
  *   3. ending_lists.c turns the result into settings.
@@ -226,6 +226,49 @@ static bool take_peers_along(const struct route_sample *named, struct route_samp
     return follow;
 }
 
+/* ---- rows that have gone on from a final step ---- */
+
+/* Returns the status that has finished the order if no other step came after it, or else NULL. */
+static const struct status *final_last_step(const struct story *s)
+{
+    const struct status *steps[ROUTE_STEPS_MAX];
+
+    for (size_t i = story_route_steps(s, steps); i-- > 0;)
+        if (steps[i]->step)
+            return steps[i]->is_final && steps[i]->step == s->now.step ? steps[i] : NULL;
+    return NULL;
+}
+
+static bool is_listed_on_topic(const struct status *status)
+{
+    const struct topic_rules *rules = status->topic ? topic_rules_of(status->topic) : NULL;
+    char label[STATUS_SIZE];
+
+    status_label(status->name, strlen(status->name), label);
+    return rules &&
+           (status_is_listed(rules->done, label) || status_is_listed(rules->failed, label));
+}
+
+/* A wrong `failed: [paid]` also fails "paid > shipped". When the owner takes it back, keeping that
+ * ending would turn the mistake into `failed: [shipped]`. Returns true if there are such rows. */
+static bool take_heirs_along(const struct route_sample *named, struct route_samples *samples)
+{
+    const struct status *wrong = final_last_step(&named->story);
+    bool has_any = false;
+
+    if (!wrong || !is_listed_on_topic(wrong))
+        return false;
+    ARRAY_EACH (each, &samples->all) {
+        const struct story *s = &(*each)->story;
+
+        if ((*each)->need == SAMPLE_KEEPS && s->now.step == wrong->step && !final_last_step(s)) {
+            (*each)->need = SAMPLE_FOLLOWS;
+            has_any = true;
+        }
+    }
+    return has_any;
+}
+
 /* ---- refusals ---- */
 
 /* Shows the route with the order that the user has named for it, if there is one. */
@@ -298,7 +341,7 @@ static void refuse_early(struct correction *c, const struct route_samples *sampl
         strbuf_adds(&c->refusal,
                     "Somebody may have settled your example by hand, so look up another one.\n");
     }
-    strbuf_adds(&c->refusal, "If orders really end at this step, add --force.\n");
+    c->needs_force = true;
 }
 
 /* ---- the whole ---- */
@@ -336,23 +379,26 @@ bool correction_find(struct correction *c, struct route_samples *samples, struct
         return false;
     }
     set_needs(samples);
-    ARRAY_EACH (sample, &samples->all)
-        if (is_named(*sample) && (*sample)->wanted != (*sample)->sequence->ending)
-            c->moves_others |= take_peers_along(*sample, samples, catalog);
+    ARRAY_EACH (sample, &samples->all) {
+        if (!is_named(*sample) || (*sample)->wanted == (*sample)->sequence->ending)
+            continue;
+        c->moves_others |= take_heirs_along(*sample, samples);
+        c->moves_others |= take_peers_along(*sample, samples, catalog);
+    }
     plan = ending_search(samples, &catalog->statuses);
     if (!plan.is_possible || plan.lost > 0 || plan.early.step)
         try_voices(c, samples, &plan);
     if (!plan.is_possible) {
         refuse_impossible(c, samples, plan.stuck, plan.rival);
-    } else if (plan.early.step && !c->is_forced) {
-        refuse_early(c, samples, &plan);
     } else {
         ending_lists_derive(&c->lists, plan.endings);
         check_named(c, samples);
+        if (c->refusal.len == 0 && plan.early.step && !c->is_forced)
+            refuse_early(c, samples, &plan);
     }
     c->moves_others |= plan.lost > 0;
     free(plan.endings);
-    return c->refusal.len == 0;
+    return c->refusal.len == 0 || c->needs_force;
 }
 
 void correction_release(struct correction *c)
@@ -360,5 +406,5 @@ void correction_release(struct correction *c)
     strbuf_release(&c->refusal);
     ending_lists_release(&c->lists);
     route_table_release(&c->moved);
-    c->lacks_step = c->moves_others = false;
+    c->lacks_step = c->needs_force = c->moves_others = false;
 }

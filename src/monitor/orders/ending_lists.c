@@ -3,11 +3,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/utf8.h"
 #include "order/status_words.h"
 
 /* A new list under `final` switches the known words off. These are kept, because they will finish
  * an order one day, even if no order has had them yet. */
 #define LASTING_WORDS "delivered, cancelled, canceled, rejected, refunded"
+
+#define NO_STATUS "none" /* an empty order.final_statuses would mean the known words */
 
 /* ---- one list ---- */
 
@@ -114,8 +117,8 @@ static void take_from_final(const struct ending_lists *l, struct trace_topic *li
         trace_names_split(&lists->final, *l->final_statuses ? l->final_statuses : LASTING_WORDS);
     lists->has_final = true;
     remove_status(&lists->final, status);
-    if (!lists->name && lists->final.count == 0) /* empty, it would mean the known words */
-        trace_names_split(&lists->final, "none");
+    if (!lists->name && lists->final.count == 0)
+        trace_names_split(&lists->final, NO_STATUS);
 }
 
 static void set_ending(struct ending_lists *l, const struct status *status, enum ending ending)
@@ -180,4 +183,54 @@ void ending_lists_release(struct ending_lists *l)
     free(l->changes.items);
     arena_release(&l->texts);
     *l = (struct ending_lists){.catalog = l->catalog};
+}
+
+/* ---- typing errors ---- */
+
+static bool has_status(const struct catalog *catalog, const struct topic *topic, uint64_t key)
+{
+    ARRAY_EACH (status, &catalog->statuses.all)
+        if ((*status)->key == key && (!topic || (*status)->topic == topic))
+            return true;
+    return false;
+}
+
+/* A known word is spelled right, and may be listed before any order has had it. */
+static void check_list(const struct catalog *catalog, const struct topic *topic,
+                       const char *setting, const char *list, struct strbuf *out)
+{
+    struct trace_names names = {0};
+
+    trace_names_split(&names, list);
+    for (size_t i = 0; i < names.count; i++) {
+        LOCAL_STRBUF line = {0};
+        char label[STATUS_SIZE];
+
+        status_label(names.items[i], strlen(names.items[i]), label);
+        if (has_status(catalog, topic, status_key(label)) || status_is_final(label) ||
+            strcmp(label, NO_STATUS) == 0)
+            continue;
+        strbuf_addf(
+            &line,
+            "monitor: %s%s.%s lists %s, but no record%s has had this status; check its spelling",
+            topic ? "trace.topics." : "order", topic ? topic->facts.name : "", setting,
+            names.items[i], topic ? " of that topic" : "");
+        printable_add(out, line.data, line.len, SIZE_MAX);
+        strbuf_addc(out, '\n');
+    }
+    trace_names_release(&names);
+}
+
+void ending_lists_check(const struct catalog *catalog, struct strbuf *out)
+{
+    ARRAY_EACH (topic, &catalog->topics.all) {
+        const struct topic_rules *rules = topic_rules_of(*topic);
+
+        check_list(catalog, *topic, "done", rules->done, out);
+        check_list(catalog, *topic, "failed", rules->failed, out);
+        check_list(catalog, *topic, "final", rules->final, out);
+    }
+    check_list(catalog, NULL, "done", catalog->statuses.done, out);
+    check_list(catalog, NULL, "failed", catalog->statuses.failed, out);
+    check_list(catalog, NULL, "final_statuses", catalog->statuses.final_statuses, out);
 }

@@ -181,9 +181,9 @@ static bool solve(struct solver *s)
     return are_all_right(s);
 }
 
-/* Requires as many of the samples to keep their endings as can, the earlier ones first. Returns the
- * orders of the others. */
-static int64_t keep_endings(struct solver *s, const struct route_samples *samples)
+/* Requires as many of the open samples, or of the finished ones, to keep their endings as can, the
+ * earlier ones first. Returns the orders of the others. */
+static int64_t keep_endings(struct solver *s, const struct route_samples *samples, bool of_open)
 {
     int64_t lost = 0;
 
@@ -191,7 +191,8 @@ static int64_t keep_endings(struct solver *s, const struct route_samples *sample
         size_t before = s->required.count;
 
         for (size_t i = from; i < from + count && i < samples->all.count; i++)
-            if (samples->all.items[i]->need == SAMPLE_KEEPS)
+            if (samples->all.items[i]->need == SAMPLE_KEEPS &&
+                (samples->all.items[i]->wanted == ENDING_OPEN) == of_open)
                 *array_add(&s->required) = samples->all.items[i];
         if (s->required.count == before || solve(s)) {
             from += count;
@@ -251,7 +252,9 @@ static void find_early_end(const struct solver *s, struct ending_plan *plan)
 static void complete_plan(struct solver *s, const struct route_samples *samples,
                           struct ending_plan *plan)
 {
-    plan->lost = keep_endings(s, samples);
+    /* An order that is wrongly open gets noticed. One that is wrongly finished does not. */
+    plan->lost = keep_endings(s, samples, true);
+    plan->lost += keep_endings(s, samples, false);
     solve(s);
     /* The unclaimed steps go first, or one of them would stand in for the last step of a route. */
     while (take_back_needless(s, false) || take_back_needless(s, true))

@@ -84,6 +84,11 @@ void store_routes(struct store *s, struct route_table *out)
     route_samples_release(&samples);
 }
 
+void store_routes_check_lists(const struct store *s, struct strbuf *out)
+{
+    ending_lists_check(&s->catalog, out);
+}
+
 /* ---- a correction ---- */
 
 /* Returns why the wish cannot be granted, or NULL. */

@@ -69,7 +69,7 @@ END
   ask --sql "SELECT ending FROM orders WHERE id = '4'" | grep -x failed
   ask --metrics | grep -Fx 'order_tracker_finished_orders{ending="failed"} 2'
   ask --ending 4=failed | grep already
-  ask --confirm
+  ask --confirm | grep -E '2  failed +4 5 +created > depleted'
   grep -v endings after | cmp - trace.yaml
   ask --confirm | grep already
 }
@@ -85,7 +85,7 @@ END
 
 @test "a correction that is refused says why, and changes nothing" {
   run -1 ask --ending a=b=done --confirm
-  [[ $output == *'3 of its 4 orders go on'*--force* ]]
+  [[ $output == *'3 of its 4 orders go on'*'done: [depleted, reserved]'*'1 order would change'*"1  done    'a=b'"*--force* ]]
   run -1 ask --ending 4=done --ending 5=failed --force
   [[ $output == *'done    4  created > depleted'*'failed  5  created > depleted'*'they are empty: returns'* ]]
   run -1 ask --ending 4=failed --ending 44=failed
@@ -97,6 +97,37 @@ END
   run -2 monitor trace.events --ending 4=failed
   cmp trace.yaml before
   ask --ending a=b=done --force | grep '1 order has changed'
+}
+
+@test "a slip in --ending is named" {
+  run -2 ask --ending 1=done 4=open
+  [[ $output == *'4=open: each order needs its own --ending'* ]]
+  run -2 ask --ending 1=done,4=failed
+  [[ $output == *'its own --ending'* ]]
+  run -2 ask --ending 1=done --ending 1=failed
+  [[ $output == *'only one ending'* ]]
+  echo '8216858f returns:asked' | lines trace.record >>trace.events
+  run -1 ask --ending 8216858=done
+  [[ $output == *'Similar to 8216858: 8216858f'* ]]
+}
+
+@test "without orders, there is nothing to show or to confirm" {
+  : >trace.events
+  run -1 ask --confirm
+  [[ $output == *'nothing to confirm'* ]]
+  rm trace.events
+  for option in --routes --confirm --ending=1=done; do
+    run -1 ask "$option"
+    [[ $output == *'trace.events not found'*'start the tracker'* ]]
+  done
+  cmp trace.yaml before
+}
+
+@test "a listed status that no record has had gets a warning" {
+  sed -i 's/approved/APPROVED, aproved, delivered, reserved/' trace.yaml
+  ORDER_FAILED='lots, depleted' run -0 --separate-stderr ask --routes --json
+  [[ $stderr == *'orders.done lists aproved'*'lists reserved'*'order.failed lists lots'* ]]
+  [ "$(grep -c spelling <<<"$stderr")" = 3 ]
 }
 
 @test "an order that was closed by hand is on no route" {

@@ -232,6 +232,30 @@ TEST(a_step_from_which_most_orders_go_on_becomes_final_only_by_force)
     assert_string_equal(FORCE({"B0", ENDING_DONE}), "o: {}, p: {done: [paid]}, s: {}");
 }
 
+TEST(no_open_order_is_finished_so_that_another_row_can_keep_its_ending)
+{
+    orders('A', 9, "o:created s:reserved p:paid");
+    orders('B', 4, "o:created s:full");
+    orders('C', 3, "o:created s:reserved p:unpaid s:full");
+    orders('D', 2, "o:created s:reserved");
+    orders('E', 1, "o:created");
+    settings("o: {}, s: {failed: [full]}, p: {done: [paid]}");
+    assert_string_equal(FORCE({"C0", ENDING_OPEN}), "o: {}, s: {failed: []}, p: {done: [paid]}");
+}
+
+TEST(taking_a_mistake_back_also_frees_the_orders_that_went_on_from_that_step)
+{
+    orders('A', 5, "o:created p:asked s:answered");
+    orders('B', 1, "o:created p:asked");
+    settings("o: {}, p: {}, s: {}");
+    for (enum ending wrong = ENDING_DONE; wrong <= ENDING_FAILED; wrong++) {
+        FORCE({"B0", wrong});
+        assert_int_equal(ending_of("A0"), wrong);
+        assert_has(CORRECT({"B0", ENDING_OPEN}), "s: {}");
+        assert_int_equal(ending_of("A0"), ENDING_OPEN);
+    }
+}
+
 TEST(the_row_that_keeps_the_last_step_from_being_final_is_named)
 {
     orders('A', 5, "o:created p:paid s:shipped");
