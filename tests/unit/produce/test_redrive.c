@@ -1429,6 +1429,8 @@ TEST(over_any_runs_with_and_without_the_actions_each_record_is_acknowledged_once
         run(f);
         assert_int_equal(f->redrive.full.count, 0);
         assert_non_null(strstr(f->partitions[0].text, "unsent:"));
+        use_ledger(f, NULL);
+        assert_int_equal(run(f), 0);
         f->fake_sink.decide = in_a_storm;
         f->fake_sink.decide_ctx = &s;
         for (int i = 0; i < 6; i++) {
