@@ -64,7 +64,7 @@ void *hash_table_get(struct hash_table *t, const void *key, size_t len, size_t s
 
     if (value)
         return value;
-    if (t->count++ == t->bucket_count)
+    if (t->count++ == t->bucket_count / 2) /* each step along a chain misses the cache */
         grow(t);
     e = arena_alloc(&t->arena, sizeof(*e) + len);
     e->hash = hash;

@@ -16,7 +16,7 @@ typedef signed char sixteen __attribute__((vector_size(16)));
 
 /* Returns the first byte in [p, end) that is not plain, or `end` if all are. Plain are all ASCII
  * characters but the quote, the backslash and the control characters before the blank. */
-static const char *skip_plain(const char *p, const char *end)
+static inline const char *skip_plain(const char *p, const char *end)
 {
     for (; end - p >= 16; p += 16) {
         uint64_t marks[2];
@@ -191,7 +191,7 @@ static bool is_digit_at(const struct json_reader *r, const char *p)
 
 static bool is_space(char c)
 {
-    return c == ' ' || c == '\n' || c == '\r' || c == '\t';
+    return c <= ' ' && (c == ' ' || c == '\n' || c == '\r' || c == '\t');
 }
 
 const char *json_read_space(struct json_reader *r, const char *p)
@@ -201,7 +201,7 @@ const char *json_read_space(struct json_reader *r, const char *p)
     return p;
 }
 
-static const char *pass_digits(struct json_reader *r, const char *p)
+static inline const char *pass_digits(struct json_reader *r, const char *p)
 {
     if (!is_digit_at(r, p))
         return refuse_byte(r, p, "a digit");
@@ -263,12 +263,12 @@ static const char *pass_character(struct json_reader *r, const char *p)
     return n ? p + n : refuse(r, p, "invalid UTF-8");
 }
 
-static const char *read_string(struct json_reader *r, const char *p, const char **text, size_t *len)
+static const char *read_rest_of_string(struct json_reader *r, const char *p, const char **text,
+                                       size_t *len)
 {
     bool has_escapes = false;
     char *copy;
 
-    *text = ++p;
     for (;;) {
         p = skip_plain(p, r->end);
         if (p == r->end)
@@ -289,6 +289,18 @@ static const char *read_string(struct json_reader *r, const char *p, const char 
         *text = copy;
     }
     return p + 1;
+}
+
+/* Nearly all names and most strings are short and plain, and a call would cost as much as they. */
+__attribute__((always_inline)) static inline const char *read_string(struct json_reader *r,
+                                                                     const char *p,
+                                                                     const char **text, size_t *len)
+{
+    const char *end = skip_plain(p + 1, r->end);
+
+    *text = p + 1;
+    *len = (size_t)(end - *text);
+    return is_at(r, end, '"') ? end + 1 : read_rest_of_string(r, end, text, len);
 }
 
 static const char *read_literal(struct json_reader *r, const char *p, struct json_node *n,

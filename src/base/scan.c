@@ -32,11 +32,13 @@ int scan_next(struct scan *s, struct scan_value *key, struct scan_value *value)
 {
     struct json_node n;
 
-    s->p = json_read_space(&s->reader, s->p);
-    if (take(s, s->close))
-        return json_read_space(&s->reader, s->p) == s->reader.end ? 0 : -1;
-    if (!s->is_first && !take(s, ','))
-        return -1;
+    if (s->is_first || !take(s, ',')) { /* mostly, the comma follows at once */
+        s->p = json_read_space(&s->reader, s->p);
+        if (take(s, s->close))
+            return json_read_space(&s->reader, s->p) == s->reader.end ? 0 : -1;
+        if (!s->is_first && !take(s, ','))
+            return -1;
+    }
     s->is_first = false;
     s->p = json_read_child(&s->reader, s->p, &n, s->close == '}');
     if (!s->p)

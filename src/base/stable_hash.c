@@ -22,7 +22,7 @@ uint64_t stable_hash(uint64_t h, const char *bytes, size_t len)
         h ^= h >> 32;
     }
     part = 0;
-    if (i < len)
-        memcpy(&part, bytes + i, len - i);
-    return stable_hash_number(h ^ le64toh(part) ^ (uint64_t)len << 56);
+    for (size_t k = len; k > i; k--)
+        part = part << 8 | (unsigned char)bytes[k - 1];
+    return stable_hash_number(h ^ part ^ (uint64_t)len << 56);
 }

@@ -12,7 +12,8 @@ static int find_key(const char *name, size_t len, int hint)
 {
     for (int i = 0, k = hint; i < JOURNAL_KEY_COUNT; i++, k++) {
         k = k < JOURNAL_KEY_COUNT ? k : 0;
-        if (journal_keys[k].len == len && memcmp(journal_keys[k].name, name, len) == 0)
+        if (journal_keys[k].len == len && journal_keys[k].name[len - 1] == name[len - 1] &&
+            memcmp(journal_keys[k].name, name, len) == 0)
             return k;
     }
     return -1;

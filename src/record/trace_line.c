@@ -306,94 +306,92 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
 
 /* ---- Reading ---- */
 
-/* The members of an object or the elements of an array. A journal has many lines about groups, and
- * scan_find would scan such a line again for each member, most of which are absent. */
-struct children {
-    struct child {
-        struct scan_value key, value;
-    } * items;
-    size_t count;
-};
+/* A journal has many lines about groups, so the nested part of a line is read once, into a tree. */
+static const struct json_node absent;
 
-/* Returns no children if the value is of another kind. */
-static struct children children_of(struct scan_value v, enum json_kind kind, struct arena *arena)
+static const struct json_node *detail_of(const struct journal_line *line, struct arena *arena)
 {
-    struct children all = {0};
-    size_t commas = 0;
-    struct child next;
-    struct scan s;
+    const struct scan_value *v = &line->detail;
+    struct json_reader r = {.max_depth = SCAN_MAX_DEPTH, .rules = JSON_LENIENT, .arena = arena};
+    struct json_node *root = arena_alloc(arena, sizeof(*root));
 
-    if (v.kind != kind || scan_begin(&s, v.text, v.len) < 0)
-        return all;
-    for (size_t i = 0; i < v.len; i++)
-        commas += v.text[i] == ',';
-    all.items = arena_alloc(arena, (commas + 1) * sizeof(next));
-    while (scan_next(&s, &next.key, &next.value) == 1)
-        all.items[all.count++] = next;
-    return all;
+    if (v->kind != JSON_OBJECT && v->kind != JSON_ARRAY)
+        return &absent;
+    r.start = v->text;
+    r.end = v->text + v->len;
+    return json_read_child(&r, v->text, root, false) ? root : &absent;
 }
 
-static struct scan_value member_of(const struct children *object, const char *key)
+static const struct json_node *member_of(const struct json_node *object, const char *key)
 {
-    ARRAY_EACH (member, object) {
-        if (scan_is(&member->key, key))
-            return member->value;
-    }
-    return (struct scan_value){0};
+    size_t len = strlen(key);
+
+    for (const struct json_node *n = object->child; n; n = n->next)
+        if (n->name_len == len && memcmp(n->name, key, len) == 0)
+            return n;
+    return &absent;
 }
 
-static struct children elements_of(const struct children *object, const char *key,
-                                   struct arena *arena)
+/* Returns NULL if the value is no array, or an empty one. */
+static const struct json_node *first_of(const struct json_node *array)
 {
-    return children_of(member_of(object, key), JSON_ARRAY, arena);
+    return array->kind == JSON_ARRAY ? array->child : NULL;
+}
+
+static size_t count_of(const struct json_node *array)
+{
+    size_t count = 0;
+
+    for (const struct json_node *n = first_of(array); n; n = n->next)
+        count++;
+    return count;
+}
+
+static bool is_text(const struct json_node *n, const char *text)
+{
+    return scan_is(&(struct scan_value){n->kind, n->text, n->text_len}, text);
 }
 
 /* Returns the text in the arena, or NULL if the value is absent, empty or no string. */
-static const char *text_in(struct scan_value v, struct arena *arena)
+static const char *text_in(const struct json_node *n, struct arena *arena)
 {
-    char *text;
-
-    if (v.kind != JSON_STRING || v.len == 0)
-        return NULL;
-    text = arena_alloc(arena, v.len + 1);
-    scan_text(&v, text, v.len + 1);
-    return text;
+    return n->kind == JSON_STRING && n->text_len ? arena_strndup(arena, n->text, n->text_len)
+                                                 : NULL;
 }
 
-static const char *text_of(const struct children *object, const char *key, struct arena *arena)
+static const char *text_of(const struct json_node *object, const char *key, struct arena *arena)
 {
     return text_in(member_of(object, key), arena);
 }
 
 /* Returns -1 for anything but an integer from 0 to `max`. */
-static int64_t number_in(const struct scan_value *v, int64_t max)
+static int64_t number_in(const struct json_node *node, int64_t max)
 {
+    const struct scan_value v = {node->kind, node->text, node->text_len};
     int64_t n;
 
-    return scan_int(v, &n) == 0 && n >= 0 && n <= max ? n : -1;
+    return scan_int(&v, &n) == 0 && n >= 0 && n <= max ? n : -1;
 }
 
-static int64_t number_of(const struct children *object, const char *key, int64_t max)
+static int64_t number_of(const struct json_node *object, const char *key, int64_t max)
 {
-    struct scan_value v = member_of(object, key);
-
-    return number_in(&v, max);
+    return number_in(member_of(object, key), max);
 }
 
 /* Returns 0 if there is none. */
-static int64_t time_of(const struct children *object, const char *key)
+static int64_t time_of(const struct json_node *object, const char *key)
 {
     int64_t ms = number_of(object, key, TIME_MAX_MS);
 
     return ms > 0 ? ms : 0;
 }
 
-static enum topic_role role_of(const struct children *object, enum topic_role otherwise)
+static enum topic_role role_of(const struct json_node *object, enum topic_role otherwise)
 {
-    struct scan_value v = member_of(object, "role");
+    const struct json_node *v = member_of(object, "role");
 
     for (int role = 0; role < TOPIC_ROLE_COUNT; role++)
-        if (scan_is(&v, topic_role_name((enum topic_role)role)))
+        if (is_text(v, topic_role_name((enum topic_role)role)))
             return (enum topic_role)role;
     return otherwise;
 }
@@ -401,8 +399,7 @@ static enum topic_role role_of(const struct children *object, enum topic_role ot
 void trace_line_read_copy(const struct journal_line *line, struct arena *arena,
                           struct trace_copy *copy)
 {
-    const struct children members = children_of(line->detail, JSON_OBJECT, arena);
-    const struct children *v = &members;
+    const struct json_node *v = detail_of(line, arena);
 
     *copy = (struct trace_copy){
         .role = role_of(v, TOPIC_DEAD_LETTER) == TOPIC_RETRY ? TOPIC_RETRY : TOPIC_DEAD_LETTER,
@@ -414,68 +411,73 @@ void trace_line_read_copy(const struct journal_line *line, struct arena *arena,
         .group = text_of(v, "group", arena),
         .error = text_of(v, "error", arena),
         .error_class = text_of(v, "error_class", arena),
-        .is_foreign = member_of(v, "foreign").kind == JSON_TRUE,
+        .is_foreign = member_of(v, "foreign")->kind == JSON_TRUE,
         .written_after_ms = time_of(v, "written_after_ms"),
     };
 }
 
-/* Returns -1 if the array is too short. */
-static int64_t number_at(const struct children *array, size_t i, int64_t max)
+/* Takes the next element of an array. Returns -1 after the last one. */
+static int64_t next_number(const struct json_node **element, int64_t max)
 {
-    return i < array->count ? number_in(&array->items[i].value, max) : -1;
+    const struct json_node *n = *element ? *element : &absent;
+
+    *element = n->next;
+    return number_in(n, max);
 }
 
-static void read_group_topic(const struct children *v, struct arena *arena,
+static void read_group_topic(const struct json_node *v, struct arena *arena,
                              struct trace_group_topic *t)
 {
-    struct children numbers = elements_of(v, columns[0].key, arena);
-    size_t count = numbers.count;
+    size_t count = count_of(member_of(v, columns[0].key));
+    const struct json_node *numbers;
     struct trace_position *partitions = arena_alloc(arena, (count + 1) * sizeof(*partitions));
 
     for (size_t c = 0; c < COLUMN_COUNT; c++) {
-        if (c > 0)
-            numbers = elements_of(v, columns[c].key, arena);
+        numbers = first_of(member_of(v, columns[c].key));
         for (size_t i = 0; i < count; i++) {
-            int64_t offset = number_at(&numbers, i, INT64_MAX - 1);
+            int64_t offset = next_number(&numbers, INT64_MAX - 1);
 
             memcpy((char *)&partitions[i] + columns[c].at, &offset, sizeof(offset));
         }
     }
-    numbers = elements_of(v, "epochs", arena);
-    for (size_t i = 0; i < count; i++)
-        partitions[i].epoch = (int32_t)MAX(number_at(&numbers, i, INT32_MAX), 0);
+    numbers = first_of(member_of(v, "epochs"));
+    for (size_t i = 0; i < count; i++) {
+        int64_t epoch = next_number(&numbers, INT32_MAX);
+
+        partitions[i].epoch = (int32_t)MAX(epoch, 0);
+    }
     *t = (struct trace_group_topic){
         .name = text_of(v, "name", arena),
         .first_seen_ms = number_of(v, "first_seen_ms", INT64_MAX),
         .partitions = partitions,
         .partition_count = count,
-        .is_left = member_of(v, "left").kind == JSON_TRUE,
+        .is_left = member_of(v, "left")->kind == JSON_TRUE,
         .neighbour = {MAX(number_of(v, "neighbour", INT64_MAX), 0),
                       time_of(v, "neighbour_since_ms")},
     };
 }
 
-static const char *retired_of(const struct children *group)
+static const char *retired_of(const struct json_node *group)
 {
     static const char *const reasons[] = {trace_group_deleted, trace_group_replaced,
                                           trace_group_abandoned, trace_group_ignored};
-    struct scan_value v = member_of(group, "retired");
+    const struct json_node *v = member_of(group, "retired");
 
     for (size_t i = 0; i < sizeof(reasons) / sizeof(*reasons); i++)
-        if (scan_is(&v, reasons[i]))
+        if (is_text(v, reasons[i]))
             return reasons[i];
     return NULL;
 }
 
-static void read_internal(struct children v, struct arena *arena, struct trace_group *group)
+static void read_internal(const struct json_node *v, struct arena *arena, struct trace_group *group)
 {
     struct trace_internal_place oldest = {
-        .topic = text_of(&v, "topic", arena),
-        .partition = (int32_t)number_of(&v, "partition", INT32_MAX),
-        .commit = number_of(&v, "commit", INT64_MAX),
-        .since_ms = time_of(&v, "since_ms"),
+        .topic = text_of(v, "topic", arena),
+        .partition = (int32_t)number_of(v, "partition", INT32_MAX),
+        .commit = number_of(v, "commit", INT64_MAX),
+        .since_ms = time_of(v, "since_ms"),
     };
-    int64_t waiting = number_of(&v, "waiting", INT64_MAX / 2);
+    int64_t waiting = number_of(v, "waiting", INT64_MAX / 2);
 
     if (waiting <= 0 || !oldest.topic || !oldest.since_ms)
         return;
@@ -486,27 +488,26 @@ static void read_internal(struct children v, struct arena *arena, struct trace_g
 int trace_line_read_group(const struct journal_line *line, struct arena *arena,
                           struct trace_group *group)
 {
-    const struct children members = children_of(line->detail, JSON_OBJECT, arena);
-    const struct children *v = &members;
-    struct children elements = elements_of(v, "topics", arena);
-    struct trace_group_topic *topics = arena_alloc(arena, (elements.count + 1) * sizeof(*topics));
+    const struct json_node *v = detail_of(line, arena);
+    const struct json_node *elements = member_of(v, "topics");
+    struct trace_group_topic *topics =
+        arena_alloc(arena, (count_of(elements) + 1) * sizeof(*topics));
 
     *group = (struct trace_group){
         .timestamp_ms = line->timestamp_ms,
         .name = text_of(v, "name", arena),
         .members = (int)number_of(v, "members", INT_MAX),
         .topics = topics,
-        .is_denied = member_of(v, "denied").kind == JSON_TRUE,
+        .is_denied = member_of(v, "denied")->kind == JSON_TRUE,
         .idle_since_ms = time_of(v, "idle_since_ms"),
         .retired = retired_of(v),
         .replaced_by = text_of(v, "replaced_by", arena),
     };
-    read_internal(children_of(member_of(v, "internal"), JSON_OBJECT, arena), arena, group);
-    ARRAY_EACH (element, &elements) {
-        struct children topic = children_of(element->value, JSON_OBJECT, arena);
+    read_internal(member_of(v, "internal"), arena, group);
+    for (const struct json_node *topic = first_of(elements); topic; topic = topic->next) {
         struct trace_group_topic *t = &topics[group->topic_count];
 
-        read_group_topic(&topic, arena, t);
+        read_group_topic(topic, arena, t);
         if (t->first_seen_ms < 0)
             t->first_seen_ms = line->timestamp_ms;
         group->topic_count += t->name != NULL;
@@ -514,24 +515,24 @@ int trace_line_read_group(const struct journal_line *line, struct arena *arena,
     return group->name ? 0 : -1;
 }
 
-static const char *const *read_statuses(struct scan_value list, struct arena *arena, size_t *count)
+static const char *const *read_statuses(const struct json_node *elements, struct arena *arena,
+                                        size_t *count)
 {
-    struct children elements = children_of(list, JSON_ARRAY, arena);
-    const char **statuses = arena_alloc(arena, (elements.count + 1) * sizeof(*statuses));
+    const char **statuses = arena_alloc(arena, (count_of(elements) + 1) * sizeof(*statuses));
 
-    ARRAY_EACH (element, &elements) {
-        statuses[*count] = text_in(element->value, arena);
+    for (const struct json_node *n = first_of(elements); n; n = n->next) {
+        statuses[*count] = text_in(n, arena);
         *count += statuses[*count] != NULL;
     }
     return statuses;
 }
 
-static void read_endings(const struct children *topic, struct arena *arena,
+static void read_endings(const struct json_node *topic, struct arena *arena,
                          struct trace_line_topic *t)
 {
     const char *endings = text_of(topic, "endings", arena);
 
-    t->has_final = member_of(topic, "final").kind == JSON_ARRAY;
+    t->has_final = member_of(topic, "final")->kind == JSON_ARRAY;
     t->final = read_statuses(member_of(topic, "final"), arena, &t->final_count);
     t->done = read_statuses(member_of(topic, "done"), arena, &t->done_count);
     t->failed = read_statuses(member_of(topic, "failed"), arena, &t->failed_count);
@@ -541,24 +542,22 @@ static void read_endings(const struct children *topic, struct arena *arena,
 void trace_line_read_topics(const struct journal_line *line, struct arena *arena,
                             struct trace_line_topics *topics)
 {
-    struct children elements = children_of(line->detail, JSON_ARRAY, arena);
-    struct trace_line_topic *list = arena_alloc(arena, (elements.count + 1) * sizeof(*list));
+    const struct json_node *elements = detail_of(line, arena);
+    struct trace_line_topic *list = arena_alloc(arena, (count_of(elements) + 1) * sizeof(*list));
 
     *topics = (struct trace_line_topics){.timestamp_ms = line->timestamp_ms, .topics = list};
-    ARRAY_EACH (element, &elements) {
-        struct children topic = children_of(element->value, JSON_OBJECT, arena);
-
+    for (const struct json_node *topic = first_of(elements); topic; topic = topic->next) {
         list[topics->count] = (struct trace_line_topic){
-            .name = text_of(&topic, "name", arena),
-            .role = role_of(&topic, TOPIC_ORDERS),
-            .source = text_of(&topic, "source", arena),
-            .service = text_of(&topic, "service", arena),
-            .problem = text_of(&topic, "problem", arena),
-            .status = text_of(&topic, "status", arena),
-            .lacks_oldest = member_of(&topic, "lacks_oldest").kind == JSON_TRUE,
-            .sets_no_status = member_of(&topic, "sets_status").kind == JSON_FALSE,
+            .name = text_of(topic, "name", arena),
+            .role = role_of(topic, TOPIC_ORDERS),
+            .source = text_of(topic, "source", arena),
+            .service = text_of(topic, "service", arena),
+            .problem = text_of(topic, "problem", arena),
+            .status = text_of(topic, "status", arena),
+            .lacks_oldest = member_of(topic, "lacks_oldest")->kind == JSON_TRUE,
+            .sets_no_status = member_of(topic, "sets_status")->kind == JSON_FALSE,
         };
-        read_endings(&topic, arena, &list[topics->count]);
+        read_endings(topic, arena, &list[topics->count]);
         topics->count += list[topics->count].name != NULL;
     }
 }

@@ -50,6 +50,12 @@ struct db_value {
 #define DB_BLOB(bytes, len) \
     ((struct db_value){DB_BYTES, .integer = (int64_t)(len), .data = (bytes)})
 
+/* Some rows, one value after the other. */
+struct db_cells {
+    struct db_value *items;
+    size_t count, capacity, columns;
+};
+
 struct db_rows {
     struct db *db;
     struct sqlite3_stmt *statement;
@@ -115,6 +121,16 @@ const char *db_keep(struct db_rows *rows, struct arena *arena); /* a copy of db_
 /* The number of the row that was inserted last. */
 int64_t db_inserted(const struct db *db);
 
+/* Rows that are written many at a time, which takes SQLite much less work for each. The table has
+ * them only after db_batch_end, which also frees the batch's memory. The values are copied. */
+struct db_batch {
+    const char *start; /* a literal such as "REPLACE INTO packs" */
+    struct db_cells cells;
+    struct arena arena;
+};
+void db_batch_add(struct db *db, struct db_batch *b, const struct db_value *row, size_t columns);
+void db_batch_end(struct db *db, struct db_batch *b);
+
 /* True if the last INSERT, UPDATE or DELETE has changed a row. */
 bool db_has_changed(const struct db *db);
 
@@ -129,10 +145,6 @@ void db_add_function(struct db *db, const struct db_function *f);
 /* Adds a function that turns a blob into rows, as in "SELECT a FROM t, name(t.blob)". `columns` are
  * borrowed, and read as in CREATE TABLE. `list` calls db_add_row with a value for each column. The
  * texts of these values may lie in the blob. */
-struct db_cells {
-    struct db_value *items;
-    size_t count, capacity, columns;
-};
 typedef void db_list_rows(void *self, const void *bytes, size_t len, struct db_cells *out);
 void db_add_table(struct db *db, const char *name, const char *columns, db_list_rows *list,
                   void *self);

@@ -310,6 +310,23 @@ struct fact *store_lines_fact(struct store *s, struct db_rows *rows, struct aren
  * decides it. Returns 0 if there are none, and otherwise how many shops use the order's id. */
 int store_lines_story(struct store *s, int64_t order, int64_t since_ms, struct story *story);
 
+/* The same for many orders, whose packs one query has loaded. store_lines_load takes rows of
+ * STORED_PACKS, and store_lines_decide the packs of the order's id. The story borrows from them. */
+struct stored_pack {
+    int64_t id;
+    const char *key;
+    const char *bytes;
+    size_t len;
+};
+struct stored_packs {
+    struct stored_pack *items;
+    size_t count, capacity;
+};
+#define STORED_PACKS "SELECT ids.n, key, facts FROM ids CROSS JOIN packs ON order_n = ids.n"
+void store_lines_load(struct db_rows rows, struct arena *arena, struct stored_packs *out);
+int store_lines_decide(struct store *s, const struct stored_packs *packs, int64_t order,
+                       int64_t since_ms, struct story *story);
+
 /* Lets SQL look into a pack: "FROM packs, facts_in(facts)". */
 void store_lines_add_table(struct store *s);
 
@@ -352,7 +369,7 @@ static inline int64_t stored_record_since_ms(const struct stored_record *r)
  * guests. */
 enum match_role { MATCH_NONE, MATCH_HOST, MATCH_GUEST };
 enum match_role store_match_note(struct store *s, const struct fact *f, const char *key);
-void store_match_note_pack(struct store *s, int64_t line);
+void store_match_note_pack(struct store *s, int64_t line); /* only with `has_values` */
 void store_match_note_order(struct store *s, const char *key);
 
 /* Works for the rest of the slice. Returns true if all lines have their order. */

@@ -239,7 +239,7 @@ bool db_empty_log(struct db *db)
 
 /* ---- statements ---- */
 
-static int bind(sqlite3_stmt *s, int i, const struct db_value *v)
+int db_bind(sqlite3_stmt *s, int i, const struct db_value *v)
 {
     switch (v->kind) {
     case DB_NULL:
@@ -259,7 +259,7 @@ static int bind(sqlite3_stmt *s, int i, const struct db_value *v)
 static struct db_rows bind_all(struct db *db, sqlite3_stmt *s, const struct db_value *values)
 {
     for (int i = sqlite3_bind_parameter_count(s); i > 0; i--)
-        db_check(db, bind(s, i, &values[i]));
+        db_check(db, db_bind(s, i, &values[i]));
     return (struct db_rows){.db = db, .statement = s};
 }
 

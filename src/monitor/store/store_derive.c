@@ -62,37 +62,47 @@ static void save_tallies(struct store *s)
     hash_table_release(&s->tallies);
 }
 
-/* What an order has gone through, as the column `past` has it. */
-struct __attribute__((packed)) past_entry {
-    enum __attribute__((packed)) {
-        PAST_ARRIVAL,
-        PAST_SECOND_EVENT,
-        PAST_FIRST_CHANGE,
-        PAST_CHANGE,
-        PAST_STEP, /* these come last */
-    } kind;
-    int32_t status;
-    int64_t ms;
+/* The column `past` has what an order has gone through. Each entry is two packed numbers: its kind
+ * together with a status, and a value. */
+enum past_kind {
+    PAST_ARRIVAL, /* in the period `value` */
+    PAST_SECOND_EVENT,
+    PAST_FIRST_CHANGE,
+    PAST_CHANGE, /* `value` ms after the change before */
+    PAST_STEP,   /* these come last */
+    PAST_KINDS,
 };
 
-static void tally_past(struct store *s, const struct past_entry *past, size_t count, int by)
+static void tally_pairs(struct store *s, int64_t step, struct unpacker later, int by)
 {
+    tally(s, (struct tally_key){step, step, .kind = TALLY_PAIRS}, by, 0);
+    for (; unpack_has_more(&later); unpack_number(&later))
+        tally(s, (struct tally_key){step, unpack_number(&later) / PAST_KINDS, .kind = TALLY_PAIRS},
+              by, 0);
+}
+
+static void tally_past(struct store *s, const void *bytes, size_t len, int by)
+{
+    int64_t changes = 0;
     int64_t before = 0;
 
-    for (const struct past_entry *e = past; e < past + count; e++) {
-        if (e->kind == PAST_ARRIVAL)
-            tally(s, (struct tally_key){e->ms / ARRIVAL_PERIOD_MS, .kind = TALLY_ARRIVALS}, by, 0);
-        if (e->kind == PAST_SECOND_EVENT)
+    for (struct unpacker past = unpack_begin(bytes, len); unpack_has_more(&past);) {
+        int64_t head = unpack_number(&past);
+        int64_t value = unpack_number(&past);
+        int64_t kind = head % PAST_KINDS;
+        int64_t status = head / PAST_KINDS;
+
+        if (kind == PAST_ARRIVAL)
+            tally(s, (struct tally_key){value, .kind = TALLY_ARRIVALS}, by, 0);
+        if (kind == PAST_SECOND_EVENT)
             tally(s, (struct tally_key){.kind = TALLY_MOVING}, by, 0);
-        if (e->kind == PAST_FIRST_CHANGE || e->kind == PAST_CHANGE)
-            tally(s, (struct tally_key){e->status, .kind = TALLY_ENTERED}, by, before++);
-        if (e->kind == PAST_CHANGE && e > past)
-            tally(s,
-                  (struct tally_key){e[-1].status, e->status, histogram_round(e->ms - e[-1].ms),
-                                     .kind = TALLY_WAITS},
-                  by, 0);
-        for (const struct past_entry *b = e; e->kind == PAST_STEP && b < past + count; b++)
-            tally(s, (struct tally_key){e->status, b->status, .kind = TALLY_PAIRS}, by, 0);
+        if (kind == PAST_FIRST_CHANGE || kind == PAST_CHANGE)
+            tally(s, (struct tally_key){status, .kind = TALLY_ENTERED}, by, changes++);
+        if (kind == PAST_CHANGE)
+            tally(s, (struct tally_key){before, status, value, .kind = TALLY_WAITS}, by, 0);
+        if (kind == PAST_STEP)
+            tally_pairs(s, status, past, by);
+        before = status;
     }
 }
 
@@ -116,24 +126,27 @@ static void tally_fields(struct store *s, const char *names, int by)
     tally(s, (struct tally_key){store_names_fields(names), .kind = TALLY_FIELDS}, by, 0);
 }
 
-static void add_entry(struct strbuf *past, struct past_entry entry)
+static void add_entry(struct strbuf *past, enum past_kind kind, const struct status *step,
+                      int64_t value)
 {
-    strbuf_add(past, (const char *)&entry, sizeof(entry));
+    PACK_NUMBERS(past, (int64_t)status_number(step) * PAST_KINDS + kind, value);
 }
 
 static void write_past(const struct story *story, struct strbuf *past)
 {
+    int64_t last_ms = story->changes.count ? story->changes.items[0].since_ms : story->now.since_ms;
+
     if (story->changes.count > 0 || story->exists)
-        add_entry(past, (struct past_entry){PAST_ARRIVAL, 0,
-                                            story->changes.count ? story->changes.items[0].since_ms
-                                                                 : story->now.since_ms});
+        add_entry(past, PAST_ARRIVAL, NULL, last_ms / ARRIVAL_PERIOD_MS);
     if (story->event_count > 1)
-        add_entry(past, (struct past_entry){.kind = PAST_SECOND_EVENT});
-    ARRAY_EACH (change, &story->changes)
-        add_entry(past, (struct past_entry){change->is_first ? PAST_FIRST_CHANGE : PAST_CHANGE,
-                                            status_number(change->step), change->since_ms});
+        add_entry(past, PAST_SECOND_EVENT, NULL, 0);
+    ARRAY_EACH (change, &story->changes) {
+        add_entry(past, change->is_first ? PAST_FIRST_CHANGE : PAST_CHANGE, change->step,
+                  histogram_round(change->since_ms - last_ms));
+        last_ms = change->since_ms;
+    }
     ARRAY_EACH (step, &story->steps)
-        add_entry(past, (struct past_entry){PAST_STEP, (*step)->number, 0});
+        add_entry(past, PAST_STEP, *step, 0);
 }
 
 /* Packs the logs of the order's records, and returns the time of the first one. */
@@ -217,6 +230,13 @@ static void save_failures(struct store *s, int64_t order)
 
 /* ---- one order ---- */
 
+/* What the orders of one batch share. */
+struct deriving {
+    struct strbuf past, names; /* of the present order */
+    struct db_batch rows;
+    int64_t last_row; /* the orders after it have no row yet */
+};
+
 /* Takes out what the order has added. Returns its names, which stay; "" if it had no row. */
 static const char *take_back(struct store *s, int64_t order)
 {
@@ -240,8 +260,7 @@ static const char *take_back(struct store *s, int64_t order)
     if (exists)
         tally_order(s, status, total, text, -1);
     past = db_blob(&rows, &len);
-    if (past)
-        tally_past(s, past, len / sizeof(struct past_entry), -1);
+    tally_past(s, past, len, -1);
     text = db_keep(&rows, &s->story.arena);
     if (db_int(&rows)) {
         db_run(&s->db, "DELETE FROM refusal_rows WHERE order_n = ?", DB_INT(order));
@@ -257,9 +276,10 @@ static const char *take_back(struct store *s, int64_t order)
 
 #define ROW_VALUES "(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14)"
 
-static void save_order(struct store *s, int64_t order, bool has_row, const struct strbuf *past,
-                       const char *names)
+static void save_order(struct store *s, struct deriving *d, int64_t order, bool has_row)
 {
+    const struct strbuf *past = &d->past;
+    const char *names = strbuf_text(&d->names);
     const struct story *story = &s->story;
     int status = status_number(story->now.step);
     int64_t route = story->exists ? (int64_t)story_route_key(story) : 0;
@@ -289,13 +309,13 @@ static void save_order(struct store *s, int64_t order, bool has_row, const struc
         return;
     old_names = has_row ? take_back(s, order) : "";
     save_failures(s, order);
-    tally_past(s, (const void *)strbuf_text(past), past->len / sizeof(struct past_entry), 1);
+    tally_past(s, past->data, past->len, 1);
     if (story->exists) {
         tally_order(s, status, story->total, story->currency, 1);
         tally_route(s, route, status, 1);
         tally_fields(s, names, 1);
     }
-    db_first(db_rows_of(&s->db, "REPLACE INTO order_rows VALUES " ROW_VALUES, row));
+    db_batch_add(&s->db, &d->rows, row + 1, sizeof(row) / sizeof(*row) - 1);
     store_names_replace(s, order, old_names, names);
 }
 
@@ -305,18 +325,18 @@ static void remove_order(struct store *s, int64_t order)
     db_run(&s->db, "DELETE FROM order_rows WHERE n = ?", DB_INT(order));
 }
 
-/* Returns what store_lines_story does. */
-static int derive_order(struct store *s, int64_t order, bool has_row, struct strbuf *past,
-                        struct strbuf *names)
+/* Returns what store_lines_decide does. */
+static int derive_order(struct store *s, struct deriving *d, const struct stored_packs *packs,
+                        int64_t order, bool has_row)
 {
-    int shops = store_lines_story(s, order, 0, &s->story);
+    int shops = store_lines_decide(s, packs, order, 0, &s->story);
 
-    strbuf_reset(names);
-    strbuf_reset(past);
+    strbuf_reset(&d->names);
+    strbuf_reset(&d->past);
     if (shops > 0) {
-        story_names_write(&s->story, names);
-        write_past(&s->story, past);
-        save_order(s, order, has_row, past, strbuf_text(names));
+        story_names_write(&s->story, &d->names);
+        write_past(&s->story, &d->past);
+        save_order(s, d, order, has_row);
     } else {
         remove_order(s, order);
     }
@@ -324,35 +344,81 @@ static int derive_order(struct store *s, int64_t order, bool has_row, struct str
     return shops;
 }
 
-static void derive_id(struct store *s, int64_t id, struct strbuf *past, struct strbuf *names)
+static void derive_id(struct store *s, struct deriving *d, const struct stored_packs *packs,
+                      int64_t id)
 {
-    int64_t rows = db_number(&s->db, "SELECT count(*) FROM order_rows WHERE n >= ? AND n < ?",
-                             DB_INT(id), DB_INT(id + SHOPS_MAX));
-    int shops = derive_order(s, id, rows > 0, past, names);
+    int64_t rows = id > d->last_row
+                       ? 0
+                       : db_number(&s->db, "SELECT count(*) FROM order_rows WHERE n >= ? AND n < ?",
+                                   DB_INT(id), DB_INT(id + SHOPS_MAX));
+    int shops = derive_order(s, d, packs, id, rows > 0);
 
     for (int shop = 1; shop < shops || shop < rows; shop++)
-        derive_order(s, id + shop, shop < rows, past, names);
+        derive_order(s, d, packs, id + shop, shop < rows);
     if (shops == 0)
         db_run(&s->db, "DELETE FROM ids WHERE n = ?", DB_INT(id));
 }
 
+/* ---- all stale orders ---- */
+
+/* The ids ascend. One query serves each run of neighbours, and new orders are neighbours. */
+static void load_packs(struct store *s, const int64_t *ids, size_t count, struct arena *arena,
+                       struct stored_packs *out)
+{
+    for (size_t from = 0, to = 1; from < count; from = to++) {
+        while (to < count && ids[to] == ids[to - 1] + SHOPS_MAX)
+            to++;
+        store_lines_load(db_select(&s->db,
+                                   STORED_PACKS " WHERE ids.n BETWEEN ? AND ? ORDER BY ids.n",
+                                   DB_INT(ids[from]), DB_INT(ids[to - 1])),
+                         arena, out);
+    }
+}
+
+static void derive_batch(struct store *s, const int64_t *ids, size_t count)
+{
+    struct deriving d = {.rows.start = "REPLACE INTO order_rows",
+                         .last_row = db_number(&s->db, "SELECT max(n) FROM order_rows", )};
+    struct stored_packs all = {0};
+    struct arena arena = {0};
+
+    load_packs(s, ids, count, &arena, &all);
+    for (size_t i = 0, at = 0; i < count; i++) {
+        struct stored_packs own = {.items = at < all.count ? &all.items[at] : NULL};
+
+        for (; at < all.count && all.items[at].id == ids[i]; at++)
+            own.count++;
+        derive_id(s, &d, &own, ids[i]);
+    }
+    db_batch_end(&s->db, &d.rows);
+    db_run(&s->db, "DELETE FROM stale WHERE n < ?", DB_INT(ids[count - 1] + SHOPS_MAX));
+    strbuf_release(&d.past);
+    strbuf_release(&d.names);
+    arena_release(&arena);
+    free(all.items);
+}
+
+static size_t find_stale(struct store *s, int64_t ids[BATCH])
+{
+    struct db_rows rows = db_select(&s->db, "SELECT n FROM stale ORDER BY n", );
+    size_t count = 0;
+
+    while (count < BATCH && db_next(&rows)) {
+        ids[count] = ORDER_ID(db_int(&rows));
+        count += count == 0 || ids[count] != ids[count - 1];
+    }
+    return count;
+}
+
 bool store_derive(struct store *s)
 {
-    LOCAL_STRBUF past = {0};
-    LOCAL_STRBUF names = {0};
-    int64_t orders[BATCH];
+    int64_t ids[BATCH];
     size_t count;
 
     do {
-        struct db_rows rows =
-            db_select(&s->db, "SELECT n FROM stale ORDER BY n LIMIT ?", DB_INT(BATCH));
-
-        for (count = 0; db_next(&rows); count++)
-            orders[count] = db_int(&rows);
-        for (size_t i = 0; i < count; i++)
-            derive_id(s, ORDER_ID(orders[i]), &past, &names);
+        count = find_stale(s, ids);
         if (count > 0)
-            db_run(&s->db, "DELETE FROM stale WHERE n <= ?", DB_INT(orders[count - 1]));
+            derive_batch(s, ids, count);
         s->done_orders += (int64_t)count;
     } while (count == BATCH && store_has_time(s));
     word_index_save(&s->db, &s->words);

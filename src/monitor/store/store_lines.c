@@ -12,6 +12,7 @@
 #include "monitor/store/fact_pack.h"
 
 #define PACK_FACTS_MAX    32 /* a pack is unpacked whole to find one of its facts */
+#define PACK_BYTES_USUAL  300
 #define UNSAVED_PACKS_MAX 50000
 
 struct unsaved_pack {
@@ -67,6 +68,7 @@ static struct unsaved_pack *add_pack(struct store *s, int64_t order, int64_t lin
     struct unsaved_pack *pack = arena_alloc(&s->recent_orders.arena, sizeof(*pack));
 
     *pack = (struct unsaved_pack){.line = line, .order = order};
+    strbuf_reserve(&pack->facts.bytes, PACK_BYTES_USUAL);
     return *array_add(&s->unsaved_packs) = pack;
 }
 
@@ -120,14 +122,19 @@ void store_lines_add(struct store *s, const struct store_file *file, int64_t off
 
 void store_lines_save(struct store *s)
 {
-    ARRAY_EACH (each, &s->unsaved_packs) {
-        struct unsaved_pack *pack = *each;
+    struct db_batch rows = {.start = "INSERT OR FAIL INTO packs"};
 
-        db_run(&s->db, "INSERT INTO packs VALUES (?, ?, ?)", DB_INT(pack->line),
-               DB_INT(pack->order), DB_BLOB(pack->facts.bytes.data, pack->facts.bytes.len));
-        store_match_note_pack(s, pack->line);
-        strbuf_release(&pack->facts.bytes);
+    ARRAY_EACH (each, &s->unsaved_packs) {
+        struct strbuf *bytes = &(*each)->facts.bytes;
+        const struct db_value row[] = {DB_INT((*each)->line), DB_INT((*each)->order),
+                                       DB_BLOB(bytes->data, bytes->len)};
+
+        db_batch_add(&s->db, &rows, row, sizeof(row) / sizeof(*row));
+        strbuf_release(bytes);
     }
+    db_batch_end(&s->db, &rows);
+    for (size_t i = 0; s->has_values && i < s->unsaved_packs.count; i++)
+        store_match_note_pack(s, s->unsaved_packs.items[i]->line);
     s->unsaved_packs.count = 0;
     if (s->last_order > s->last_saved_order)
         db_run(&s->db, "INSERT OR IGNORE INTO stale SELECT n FROM ids WHERE n > ?",
@@ -192,22 +199,29 @@ static void drop_older(struct story *story, int64_t since_ms)
     story->facts.count = kept;
 }
 
-int store_lines_story(struct store *s, int64_t order, int64_t since_ms, struct story *story)
+void store_lines_load(struct db_rows rows, struct arena *arena, struct stored_packs *out)
 {
-    struct db_rows rows =
-        db_select(&s->db, "SELECT key, facts FROM ids JOIN packs ON order_n = n WHERE n = ?",
-                  DB_INT(ORDER_ID(order)));
+    while (db_next(&rows)) {
+        struct stored_pack *pack = array_add(out);
+
+        pack->id = db_int(&rows);
+        pack->key = db_keep(&rows, arena);
+        pack->bytes = db_blob(&rows, &pack->len);
+        pack->bytes = arena_strndup(arena, pack->bytes, pack->len);
+    }
+}
+
+int store_lines_decide(struct store *s, const struct stored_packs *packs, int64_t order,
+                       int64_t since_ms, struct story *story)
+{
     int shops;
 
     story->catalog = &s->catalog;
-    story->key = NULL;
-    while (db_next(&rows)) {
-        const char *key = db_text(&rows);
-        struct pack_reader pack = store_lines_open(s, &rows, &story->arena);
+    story->key = packs->count > 0 ? packs->items[0].key : NULL;
+    ARRAY_EACH (pack, packs) {
+        struct pack_reader r = {s, &story->arena, .bytes = unpack_begin(pack->bytes, pack->len)};
 
-        if (!story->key)
-            story->key = arena_strdup(&story->arena, key);
-        for (struct fact *f; (f = store_lines_next(&pack));)
+        for (struct fact *f; (f = store_lines_next(&r));)
             *array_add(&story->facts) = f;
     }
     shops = shops_keep(story, (int)(order - ORDER_ID(order)));
@@ -215,6 +229,18 @@ int store_lines_story(struct store *s, int64_t order, int64_t since_ms, struct s
     if (!story->key || story->facts.count == 0)
         return 0;
     story_decide(story);
+    return shops;
+}
+
+int store_lines_story(struct store *s, int64_t order, int64_t since_ms, struct story *story)
+{
+    struct stored_packs packs = {0};
+    int shops;
+
+    store_lines_load(db_select(&s->db, STORED_PACKS " WHERE ids.n = ?", DB_INT(ORDER_ID(order))),
+                     &story->arena, &packs);
+    shops = store_lines_decide(s, &packs, order, since_ms, story);
+    free(packs.items);
     return shops;
 }
 

@@ -124,8 +124,7 @@ static void index_values(struct store *s, int64_t first_line, int64_t last_line)
 
 void store_match_note_pack(struct store *s, int64_t line)
 {
-    if (s->has_values)
-        index_values(s, line, line);
+    index_values(s, line, line);
 }
 
 void store_match_note_order(struct store *s, const char *key)

@@ -9,7 +9,7 @@
 
 #include "base/stable_hash.h"
 
-#define BLOCK_BYTES ((size_t)256 << 10) /* a search unpacks that in about a millisecond */
+#define BLOCK_BYTES ((size_t)384 << 10) /* a search unpacks that in about a millisecond */
 #define LINE_BYTES  ((size_t)16 << 10)
 
 /* Opens the file at the line with this offset, or before it. Sets `*at` to where that is. */
@@ -86,8 +86,8 @@ static void store_line(struct store *s, struct store_file *f, const struct fact_
     arena_reset(&s->story.arena);
 }
 
-/* Parses the line at `text_offset` once, for the store and for health. `is_whole`: a newline follows
- * it. Returns false if it cannot be parsed. */
+/* Parses the line at `text_offset` once, for the store and for health. `is_whole`: a newline
+ * follows it. Returns false if it cannot be parsed. */
 static bool take_line(struct store *s, struct store_file *f, const char *text, size_t len,
                       bool is_whole, struct block *block)
 {

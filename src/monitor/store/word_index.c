@@ -9,8 +9,10 @@
 
 #include "monitor/store/word_index.h"
 
+#include <endian.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define END_OF_WORD  '\1'
 #define NUMBER_BYTES 3
@@ -19,6 +21,7 @@
 _Static_assert(WORD_VOLUME_BITS == 7 * NUMBER_BYTES, "a byte has seven bits of a number");
 
 struct word_change {
+    uint64_t start[2]; /* the first bytes of the entry, which decide most comparisons */
     const char *entry;
     uint32_t turn;
     bool adds;
@@ -59,10 +62,11 @@ void word_index_change(struct word_changes *c, const char *word, int64_t order, 
 {
     char *entry = arena_alloc(&c->arena, NUMBER_BYTES + strlen(word) + 1 + NUMBER_BYTES + 1);
     char *end = stpcpy(put_number(entry, order >> WORD_VOLUME_BITS), word);
-    const struct word_change change = {entry, (uint32_t)c->all.count, adds};
+    struct word_change change = {{0}, entry, (uint32_t)c->all.count, adds};
 
     *end = END_OF_WORD;
-    put_number(end + 1, order);
+    end = put_number(end + 1, order);
+    memcpy(change.start, entry, MIN(sizeof(change.start), (size_t)(end - entry)));
     *array_add(&c->all) = change;
 }
 
@@ -70,8 +74,12 @@ static int by_entry(const void *left, const void *right)
 {
     const struct word_change *a = left;
     const struct word_change *b = right;
-    int order = strcmp(a->entry, b->entry);
+    int order;
 
+    for (size_t i = 0; i < 2; i++)
+        if (a->start[i] != b->start[i])
+            return be64toh(a->start[i]) < be64toh(b->start[i]) ? -1 : 1;
+    order = strcmp(a->entry, b->entry);
     return order ? order : COMPARE(a->turn, b->turn);
 }
 

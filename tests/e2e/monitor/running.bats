@@ -31,13 +31,13 @@ write_journal(Path('.'), $1, $2, $MONITOR_NOW)"
   busy_journal 20000 3000
   sed -i -e 500d -e 600p -e '700s/$/\nno JSON/' tracker.events
   # With --since, health parses each line itself.
-  "$monitor" --json --since 1d | jq 'del(.since, .orders, .trackers[].disk_free_bytes)' >parsed
+  "$monitor" --json --since 1d | jq 'del(.since, .orders, .refusals, .trackers[].disk_free_bytes)' >parsed
   jq -e '.received_total == 20000 and .gaps_total == 1 and .dups_total == 1 and .failed_total == 2' parsed
   "$monitor" --index
   cp -p tracker.events was
   sed '2,9000s/}$/x/' was >tracker.events
   touch -r was tracker.events
-  "$monitor" --json | jq 'del(.since, .orders, .trackers[].disk_free_bytes)' | diff parsed -
+  "$monitor" --json | jq 'del(.since, .orders, .refusals, .trackers[].disk_free_bytes)' | diff parsed -
 }
 
 @test "with --no-history, a store that is not ready gives way to the orders of the current journal" {
