@@ -95,11 +95,12 @@ bool monitor_read_all(struct monitor *m, int64_t patience_ms)
 
 bool monitor_read_quickly(struct monitor *m)
 {
+    store_skip_history(m->store, false);
     if (!monitor_read_all(m, MONITOR_QUICK_MS))
         return false;
     if (store_status(m->store)->is_complete)
         return true;
-    store_skip_history(m->store);
+    store_skip_history(m->store, true);
     return monitor_read_all(m, 0);
 }
 

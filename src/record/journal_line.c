@@ -121,15 +121,16 @@ static enum trace_kind trace_kind_of(const struct scan_value *type)
 static uint64_t read_hash(const struct scan_value *v)
 {
     uint64_t hash = 0;
+    bool is_hex = true;
 
+    /* Digits and letters come at random, so a branch between them would be slow. */
     for (size_t i = 0; v->kind == JSON_STRING && i < v->len; i++) {
-        char c = v->text[i];
+        unsigned c = (unsigned char)v->text[i];
 
-        if ((c < '0' || c > '9') && (c < 'a' || c > 'f'))
-            return 0;
-        hash = hash << 4 | (uint64_t)(c <= '9' ? c - '0' : c - 'a' + 10);
+        is_hex &= (c - '0' < 10) + (c - 'a' < 6) > 0;
+        hash = hash << 4 | ((c & 0xf) + 9 * (c >> 6));
     }
-    return hash;
+    return is_hex ? hash : 0;
 }
 
 static int read_trace(struct journal_line *line, const struct scan_value found[JOURNAL_KEY_COUNT])

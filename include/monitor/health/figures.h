@@ -166,8 +166,9 @@ struct figures {
     const char *store_problem;  /* why the answers about orders are missing; or NULL. Likewise. */
     const char *store_given_up; /* why a temporary store has replaced it; or NULL. Likewise. */
     bool is_partial;            /* the answers about orders have only a part of the history */
-    bool has_hole;              /* they lack a file that cannot be read */
-    int64_t groups_seen_ms;     /* until when a trace has seen its groups */
+    int64_t hole_until_ms;      /* this and the next are as in struct answers */
+    bool is_recent_only;
+    int64_t groups_seen_ms; /* until when a trace has seen its groups */
 
     double rate_10s, rate_60s,
         rate_15m;       /* per second; NAN until one complete second was observed */

@@ -12,8 +12,9 @@ struct answers {
     /* The answers have all that the journals said at this time, so a rule judges as of it. With 0,
      * they have only a part of the history, and no rule may judge by them. */
     int64_t as_of_ms;
-    char unread[400]; /* a file that they lack, and why; or "" */
-    bool has_hole;    /* that file may be from the middle of the history */
+    char unread[400];      /* a file that they lack, and why; or "" */
+    int64_t hole_until_ms; /* such a file may have ended what was open before this time; or 0 */
+    bool is_recent_only;   /* --no-history: they lack the older orders */
 
     struct order_summary orders;
     struct inbox inbox;

@@ -32,13 +32,15 @@ struct journal_files {
     size_t count;
     struct strbuf problems; /* for standard error: about files that were left out */
     struct err unopened;    /* about a rotated file that cannot be opened */
+    int64_t unopened_ms;    /* when the latest of these was last changed */
     size_t at;              /* the file that is being read */
     struct line_file *text; /* NULL before it is opened */
     int64_t offset;         /* of the next line in it */
 };
 
 /* Opens the files of one journal and adds them, except those that it has already. Returns 0, or -1
- * with `e`; a rotated file that cannot be opened does not keep the others out. The caller releases `f`, which begins zeroed, in any case. */
+ * with `e`; a rotated file that cannot be opened does not keep the others out. The caller releases
+ * `f`, which begins zeroed, in any case. */
 int journal_files_add(struct journal_files *f, const char *journal, struct err *e);
 
 /* Adds a file that the caller has opened as the first one. It is read up to `end`. */

@@ -43,8 +43,9 @@ void store_name_journal(struct store *s, const char *path, const char *group);
  * read them themselves. `t` is borrowed. */
 void store_share_with(struct store *s, struct trackers *t);
 
-/* Continues in a temporary store that has no rotated file, and only the end of a large journal. */
-void store_skip_history(struct store *s);
+/* Continues in a temporary store that has no rotated file, and only the end of a large journal; or
+ * with false returns to the whole history. */
+void store_skip_history(struct store *s, bool skips);
 
 /* Reads what is new in the journals for about so long. Returns true if more remains. If the file
  * of the store is damaged, it begins again; if that cannot be written, it takes a temporary one. */

@@ -121,6 +121,7 @@ struct store {
     int64_t round_bytes, round_orders, done_orders;
     struct line_file *text; /* of the file that is being read */
     int64_t text_file, text_offset;
+    bool is_at_point;
 
     /* Of the present transaction. */
     int64_t deadline_ms;
@@ -132,12 +133,14 @@ struct store {
     struct word_changes words;
     struct hash_table tallies;
     ARRAY(struct tally_change *) changes;
+    struct hash_table steps;
+    ARRAY(struct step_list *) step_lists;
     struct story story;
 
     /* For questions. */
     struct answers answers;
     int64_t now_ms, taken_ms, good_for_ms;
-    bool has_damaged_file;
+    int64_t hole_until_ms; /* see struct answers */
     bool was_overtaken; /* a question has found that another program is building the store again */
     struct db_function functions[4];
     struct line_file *reader; /* of the line that was read last */
@@ -397,7 +400,7 @@ void store_common(struct store *s, struct order_numbers *chosen, struct selectio
 void store_common_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
                               struct common_values *out);
 
-/* ---- store_derive.c ---- */
+/* ---- store_tallies.c ---- */
 
 enum tally_kind {
     TALLY_ORDERS,   /* in the status a, with a total in `currency`; `amount` is their value */
@@ -411,6 +414,18 @@ enum tally_kind {
     TALLY_FIELDS,   /* orders whose store_names_fields is a */
 };
 #define TALLY_UNIT 10000.0 /* of a currency; sums of whole numbers can be taken back exactly */
+
+/* Appends what an order has gone through, for store_tally_past. */
+void store_tallies_write_past(const struct story *story, struct strbuf *past);
+
+/* `by` is 1 to add an order, and -1 to take it out. */
+void store_tally_past(struct store *s, const void *bytes, size_t len, int by);
+void store_tally_order(struct store *s, int64_t status, double total, const char *currency, int by);
+void store_tally_route(struct store *s, int64_t route, int64_t status, int by);
+void store_tally_fields(struct store *s, const char *names, int by);
+void store_tallies_save(struct store *s);
+
+/* ---- store_derive.c ---- */
 
 /* Works for the rest of the slice. Returns true if no order is stale. */
 bool store_derive(struct store *s);

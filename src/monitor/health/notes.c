@@ -202,6 +202,12 @@ static bool find_unread_file(const struct figures *f, struct note *note)
            say(note, "Orders may be missing, or further than shown: %s", a->unread);
 }
 
+static bool find_no_history(const struct figures *f, struct note *note)
+{
+    return f->is_recent_only && !f->is_part &&
+           say(note, "With --no-history, only the latest orders are counted");
+}
+
 #define EXPIRED_NOTE_MS INT64_C(86400000)
 
 /* Most dead letter topics have lost some records, so the note does not stay for ever. */
@@ -509,6 +515,7 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_NO_STORE] = {.name = "no_store", .find = find_no_store, .is_doubt = true},
     [NOTE_STORE_GIVEN_UP] = {.name = "store_given_up", .find = find_store_given_up},
     [NOTE_UNREAD_FILE] = {.name = "unread_file", .find = find_unread_file, .is_doubt = true},
+    [NOTE_NO_HISTORY] = {.name = "no_history", .find = find_no_history, .is_doubt = true},
     [NOTE_EXPIRED_REFUSALS] = {.name = "expired_refusals", .find = find_expired_refusals},
     [NOTE_HIDDEN_REFUSALS] = {.name = "hidden_refusals",
                               .find = find_hidden_refusals,

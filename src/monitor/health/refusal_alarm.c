@@ -122,18 +122,31 @@ struct health_finding refusal_alarm(const struct figures *f, const struct inbox_
                                   .count = count});
 }
 
+static bool has_open_between(const struct inbox *s, int64_t from_ms, int64_t to_ms)
+{
+    ARRAY_EACH (r, &s->refusals) {
+        if (refusal_is_open(*r) && (*r)->refused_ms >= from_ms && (*r)->first_ms <= to_ms)
+            return true;
+    }
+    return false;
+}
+
 struct health_finding refusal_alarm_overdue(const struct figures *f, struct health_finding quiet)
 {
     const struct inbox *s = f->inbox;
     int64_t limit_ms = f->settings->refused_warn_ms;
     const struct inbox_cause *oldest = s->causes;
     struct text_buffer what;
+    struct health_finding unknown = quiet.level == LEVEL_OK ? finding_partial() : quiet;
     int64_t count = 0;
 
-    /* Until all lines are read, a refusal may be closed by one of them. */
-    if (!limit_ms || f->is_part || f->is_partial || f->has_hole || !s->open ||
-        f->now_ms - s->oldest_ms < limit_ms)
+    if (!limit_ms || f->is_part)
         return quiet;
+    if (!s->open || f->now_ms - s->oldest_ms < limit_ms)
+        return f->is_partial || f->is_recent_only ? unknown : quiet;
+    /* A line that was not read may have closed them. */
+    if (f->is_partial || !has_open_between(s, f->hole_until_ms, f->now_ms - limit_ms))
+        return unknown;
     while (oldest->first_ms != s->oldest_ms)
         oldest++;
     for (size_t i = 0; i < oldest->open; i++)

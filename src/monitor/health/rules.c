@@ -443,6 +443,8 @@ static struct health_finding judge_dlq(const struct figures *f)
                                   !is_over && (is_minute || has_burst) ? LEVEL_CRIT : LEVEL_WARN,
                                   is_over)
                   : refusal_alarm_overdue(f, judge_closed(f));
+    if (f->is_partial && !is_over && (is_minute || has_burst)) /* the counts alone show that */
+        found.level = LEVEL_CRIT;
     found.at_once = has_burst && cause ? LEVEL_CRIT : LEVEL_OK;
     return found;
 }
@@ -572,8 +574,9 @@ static struct health_finding judge_reader(const struct figures *f)
         found.is_blind = true;
         return found;
     }
-    if (f->store_problem && f->services) {
-        found = finding_make(LEVEL_UNKNOWN, "the services cannot be judged without a store");
+    if (f->store_problem && (f->services || f->settings->refused_warn_ms ||
+                             (f->order_summary && *f->order_summary->overdue_after))) {
+        found = finding_make(LEVEL_UNKNOWN, "some rules cannot judge without a store");
         found.is_blind = true;
         return found;
     }
@@ -608,6 +611,18 @@ static struct health_finding judge_disk(const struct figures *f)
                             });
 }
 
+static bool has_overdue_after_hole(const struct figures *f)
+{
+    const struct answers *a = f->activity->answers;
+    struct order_list list;
+    bool has_any;
+
+    a->list(a->self, LIST_OLDEST(1, .only_overdue = true, .from_ms = f->hole_until_ms), &list);
+    has_any = list.rows.count > 0;
+    order_list_release(&list);
+    return has_any;
+}
+
 /* Only the shop knows which delay is bad: without order.overdue_after there is no alarm. */
 static struct health_finding judge_overdue(const struct figures *f)
 {
@@ -619,7 +634,9 @@ static struct health_finding judge_overdue(const struct figures *f)
     if (*f->order_summary->lacks)
         return finding_unjudged(
             finding_make(LEVEL_OK, "unknown, as these journals lack %s", f->order_summary->lacks));
-    if (f->has_hole && f->order_summary->overdue)
+    if (f->is_recent_only && !f->order_summary->overdue)
+        return finding_partial();
+    if (f->hole_until_ms > 0 && f->order_summary->overdue && !has_overdue_after_hole(f))
         return finding_unjudged(
             finding_make(LEVEL_OK, "unknown, as a journal file cannot be read"));
     if (!f->order_summary->overdue && *f->order_summary->unknown_limit)

@@ -182,7 +182,7 @@ struct health_finding trace_rules_services(const struct figures *f)
     size_t count = f->services->all.count;
     struct health_finding found;
 
-    if (f->is_partial)
+    if (f->is_partial || (f->is_recent_only && (!worst || level_of(f, worst) == LEVEL_OK)))
         return finding_partial();
     if (!worst)
         return finding_unjudged(finding_make(LEVEL_OK, "no service is known"));

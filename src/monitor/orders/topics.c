@@ -110,8 +110,13 @@ struct partition_log *topics_get_log(struct topics *t, struct topic *topic, int3
                                      int32_t epoch)
 {
     const int32_t place[] = {topic->number, partition, epoch};
-    struct partition_log *log = hash_table_get(&t->by_place, place, sizeof(place), sizeof(*log));
+    /* A line about a group names the partitions in their order, so most logs are at their
+     * number. */
+    struct partition_log *log =
+        (size_t)partition < topic->logs.count ? topic->logs.items[partition] : NULL;
 
+    if (!log || log->partition != partition || log->epoch != epoch)
+        log = hash_table_get(&t->by_place, place, sizeof(place), sizeof(*log));
     if (log->topic)
         return log;
     *log = (struct partition_log){topic, (int)t->logs.count, partition, epoch, .is_changed = true};

@@ -53,11 +53,16 @@ void journal_files_begin_with(struct journal_files *f, const char *path, int fd,
         .path = mem_strdup(path), .journal = mem_strdup(path), .fd = fd, .end = end};
 }
 
-static bool has_name(const char *path)
+/* A file that has lost its name since the listing is no problem. Returns true for any other. */
+static bool note_unopened(struct journal_files *f, const char *path)
 {
     struct stat st;
+    bool is_known = lstat(path, &st) == 0;
 
-    return lstat(path, &st) == 0 || errno != ENOENT;
+    if (!is_known && errno == ENOENT)
+        return false;
+    f->unopened_ms = MAX(f->unopened_ms, is_known ? (st.st_mtime + 1) * INT64_C(1000) : INT64_MAX);
+    return true;
 }
 
 /* Adds a file that rotation has renamed and perhaps compressed. While gzip is at work, the file
@@ -69,10 +74,10 @@ static int add_rotated(struct journal_files *f, const char *journal, const char 
 
     if (add(f, journal, plain, e) == 0)
         return 0;
-    if (has_name(plain))
+    if (note_unopened(f, plain))
         return -1;
     strbuf_addf(&packed, "%s%s", plain, gzip_end);
-    return add(f, journal, packed.data, e) < 0 && has_name(packed.data) ? -1 : 0;
+    return add(f, journal, packed.data, e) < 0 && note_unopened(f, packed.data) ? -1 : 0;
 }
 
 /* What journal_files_add has come to. */

@@ -13,6 +13,8 @@
 /* The columns of the views that are times. */
 #define TIMES "time, since, refused, oldest_waiting"
 
+static const char comparisons[] = "<, <=, >, >=, =, ==, !=, <>, between, like, in";
+
 /* ---- the words of a query ---- */
 
 struct token {
@@ -90,6 +92,18 @@ static bool is_one_of(const struct tokens *all, size_t i, const char *words)
 
 /* ---- times ---- */
 
+/* Returns the token after the call whose name is at this place. */
+static size_t after_call(const struct tokens *all, size_t i)
+{
+    int depth = 0;
+
+    do {
+        i++;
+        depth += is_one_of(all, i, "(") - is_one_of(all, i, ")");
+    } while (depth > 0 && i < all->count);
+    return i + 1;
+}
+
 /* True if the token begins a time that does not sort like "2026-03-02T08:00:00.000Z". */
 static bool is_other_time(const struct tokens *all, size_t i)
 {
@@ -102,6 +116,10 @@ static bool is_other_time(const struct tokens *all, size_t i)
         return strchr(format, ' ') || strstr(format, "%s");
     if (is_one_of(all, i, "datetime, unixepoch, julianday, current_timestamp"))
         return true;
+    if (is_one_of(all, i, "date")) { /* as in date('now') || ' 08:00' */
+        i = after_call(all, i);
+        return *token_at(all, i)->text == '|' && *token_at(all, i + 2)->text == ' ';
+    }
     if (!isdigit((unsigned char)*text))
         return false;
     return (strspn(text, "0123456789-") == strlen("2026-03-02") && text[10] == ' ') ||
@@ -133,8 +151,6 @@ static bool means_other_time(const struct tokens *all, size_t at)
 /* `before` and `next` are the tokens on both sides of a time of ours. */
 static bool is_compared_wrongly(const struct tokens *all, size_t before, size_t next)
 {
-    static const char comparisons[] = "<, <=, >, >=, =, ==, !=, <>, between, like, in";
-
     next += is_one_of(all, next, "not");
     if (is_one_of(all, next, comparisons) && means_other_time(all, next + 1))
         return true;
@@ -170,6 +186,27 @@ static void check_times(const struct tokens *all, struct strbuf *out)
                     "compare datetime(%s), or datetime(%s, 'localtime') for a local time\n",
                     name, name, name);
         return;
+    }
+}
+
+static bool is_our_time(const struct token *t)
+{
+    return strspn(t->text, "0123456789-") == strlen("2026-03-02") && t->text[10] == 'T';
+}
+
+/* The same mistake the other way round. */
+static void check_datetimes(const struct tokens *all, struct strbuf *out)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        size_t next = is_one_of(all, i, "datetime") ? after_call(all, i) : 0;
+        bool is_left = is_one_of(all, next, comparisons) && is_our_time(token_at(all, next + 1));
+        bool is_right = is_one_of(all, i - 1, comparisons) && is_our_time(token_at(all, i - 2));
+
+        if (next > 0 && (is_left || is_right)) {
+            strbuf_adds(out, WARNING "the result may be wrong, because datetime() has a space "
+                                     "where the other time has a T; compare datetime() of both\n");
+            return;
+        }
     }
 }
 
@@ -223,6 +260,7 @@ void sql_doubts_write(const char *query, const struct sql_result *result, struct
     split(query, &all);
     check_quotes(result, out);
     check_times(&all, out);
+    check_datetimes(&all, out);
     check_sums(&all, result, out);
     free(all.items);
 }

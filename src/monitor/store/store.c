@@ -39,6 +39,14 @@
 #define QUICK_TAKE_MS   25
 #define TAKE_SHARE      10 /* slower summaries take a tenth of the time at most */
 
+/* A store with only a part of the lines is not worth keeping. */
+static void choose_kept_store(struct store *s)
+{
+    s->status.path = s->options.since_ms || s->skips_history ? NULL : s->path;
+    s->status.lacks_room = false;
+    *s->status.warning = '\0';
+}
+
 struct store *store_new(const struct store_options *options)
 {
     struct store *s = mem_alloc(sizeof(*s));
@@ -46,7 +54,7 @@ struct store *store_new(const struct store_options *options)
     s->options = *options;
     s->lock_fd = -1;
     s->path = store_folder_path(options);
-    s->status.path = s->path;
+    choose_kept_store(s);
     s->catalog.topics.settings = options->trace;
     s->catalog.statuses.final_statuses = options->final_statuses;
     s->catalog.statuses.done = options->done;
@@ -103,6 +111,7 @@ void store_free(struct store *s)
     free(s->journal_rows.items);
     free(s->files.items);
     free(s->changes.items);
+    free(s->step_lists.items);
     free(s->unsaved_packs.items);
     free(s->unsaved_records.items);
     story_release(&s->story);
@@ -139,12 +148,14 @@ void store_look_again(struct store *s)
     s->is_in_round = false;
 }
 
-void store_skip_history(struct store *s)
+void store_skip_history(struct store *s, bool skips)
 {
+    if (skips == s->skips_history)
+        return;
     close_db(s);
-    s->status.path = NULL;
-    s->skips_history = true;
+    s->skips_history = skips;
     s->retry_ms = 0;
+    choose_kept_store(s);
 }
 
 const struct store_status *store_status(const struct store *s)
@@ -169,11 +180,8 @@ void store_connect(struct store *s, const char *path)
 
 static void open_db(struct store *s)
 {
-    if (s->status.failure.kind != ERR_NONE && !s->skips_history) { /* there may be room now */
-        s->status.path = s->path;
-        s->status.lacks_room = false;
-        *s->status.warning = '\0';
-    }
+    if (s->status.failure.kind != ERR_NONE) /* there may be room now */
+        choose_kept_store(s);
     s->status.failure = (struct err){0};
     s->as_of_ms = 0;
     s->disk = s->status.path ? s->path : store_room_temporary_folder();
@@ -296,21 +304,33 @@ static void begin_round(struct store *s)
     s->is_in_round = true;
 }
 
+/* Returns when the first file after this time begins, or else the last one. */
+static int64_t next_file_ms(const struct store *s, int64_t ms)
+{
+    int64_t found = 0;
+
+    for (size_t i = 0; i < s->files.count && found <= ms; i++)
+        found = s->files.items[i].first_ms;
+    return found;
+}
+
 static void end_round(struct store *s)
 {
     struct store_status *status = &s->status;
 
     strbuf_reset(&status->problems);
     strbuf_adds(&status->problems, strbuf_text(&s->listed.problems));
+    s->hole_until_ms = MIN(s->listed.unopened_ms, next_file_ms(s, INT64_MAX));
     ARRAY_EACH (f, &s->files) {
         struct db_rows rows = db_select(
             &s->db, "SELECT problem FROM files WHERE n = ? AND problem NOTNULL", DB_INT(f->number));
 
-        if (f->file && db_next(&rows))
-            strbuf_addf(&status->problems, "monitor: %s: %s\n", f->file->path, db_text(&rows));
+        if (!f->file || !db_next(&rows))
+            continue;
+        strbuf_addf(&status->problems, "monitor: %s: %s\n", f->file->path, db_text(&rows));
+        s->hole_until_ms = MAX(s->hole_until_ms, next_file_ms(s, f->first_ms));
     }
     status->bad_lines = db_number(&s->db, "SELECT sum(bad_lines) FROM files", );
-    s->has_damaged_file = status->problems.len > s->listed.problems.len;
     store_set_state(&s->db, "is_partial", false);
     s->as_of_ms = s->listed_ms;
     s->round_bytes = 0;
@@ -406,7 +426,8 @@ static void take_unread(const struct store *s, struct answers *a)
     problems += *problems ? strlen("monitor: ") : 0;
     utf8_copy(a->unread, sizeof(a->unread), is_unopened ? s->listed.unopened.text : problems);
     a->unread[strcspn(a->unread, "\n")] = '\0';
-    a->has_hole = is_unopened || s->has_damaged_file;
+    a->hole_until_ms = s->hole_until_ms;
+    a->is_recent_only = s->skips_history;
 }
 
 void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t midnight_ms)

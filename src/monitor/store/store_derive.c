@@ -1,153 +1,16 @@
-/* Derives the rows of the stale orders: story_decide says what an order is, and this saves it. The
- * sums over all orders are tallies. An order takes out what it has added before, and adds again. */
+/* Derives the rows of the stale orders: story_decide says what an order is, and this saves it. */
 
 #include "monitor/store/store_internal.h"
 
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/histogram.h"
 #include "monitor/orders/story_names.h"
 #include "monitor/orders/story_route.h"
 
 #define BATCH          200
 #define LOGS_MAX_BYTES 200
-#define TOTAL_MAX      1e13 /* a larger total is no price, and would not fit into a sum */
-
-/* ---- tallies ---- */
-
-struct tally_change {
-    struct tally_key {
-        int64_t a, b, c;
-        int32_t kind;
-        char currency[12];
-    } key;
-    int64_t count;
-    uint64_t amount;
-};
-
-static void tally(struct store *s, struct tally_key key, int by, int64_t amount)
-{
-    struct tally_change *change = hash_table_get(&s->tallies, &key, sizeof(key), sizeof(*change));
-
-    if (s->tallies.count > s->changes.count) {
-        change->key = key;
-        *array_add(&s->changes) = change;
-    }
-    change->count += by;
-    change->amount += (uint64_t)(by * amount);
-}
-
-static void save_tallies(struct store *s)
-{
-    ARRAY_EACH (each, &s->changes) {
-        const struct tally_change *c = *each;
-
-        if (c->count == 0 && c->amount == 0)
-            continue;
-        db_run(&s->db,
-               "INSERT INTO tallies VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)"
-               " ON CONFLICT (kind, a, b, c, currency)"
-               " DO UPDATE SET count = count + ?6, amount = amount + ?7",
-               DB_INT(c->key.kind), DB_INT(c->key.a), DB_INT(c->key.b), DB_INT(c->key.c),
-               DB_TEXT(c->key.currency), DB_INT(c->count), DB_INT(c->amount));
-        if (c->count < 0)
-            db_run(&s->db,
-                   "DELETE FROM tallies WHERE kind = ? AND a = ? AND b = ? AND c = ? AND count = 0",
-                   DB_INT(c->key.kind), DB_INT(c->key.a), DB_INT(c->key.b), DB_INT(c->key.c));
-    }
-    s->changes.count = 0;
-    hash_table_release(&s->tallies);
-}
-
-/* The column `past` has what an order has gone through. Each entry is two packed numbers: its kind
- * together with a status, and a value. */
-enum past_kind {
-    PAST_ARRIVAL, /* in the period `value` */
-    PAST_SECOND_EVENT,
-    PAST_FIRST_CHANGE,
-    PAST_CHANGE, /* `value` ms after the change before */
-    PAST_STEP,   /* these come last */
-    PAST_KINDS,
-};
-
-static void tally_pairs(struct store *s, int64_t step, struct unpacker later, int by)
-{
-    tally(s, (struct tally_key){step, step, .kind = TALLY_PAIRS}, by, 0);
-    for (; unpack_has_more(&later); unpack_number(&later))
-        tally(s, (struct tally_key){step, unpack_number(&later) / PAST_KINDS, .kind = TALLY_PAIRS},
-              by, 0);
-}
-
-static void tally_past(struct store *s, const void *bytes, size_t len, int by)
-{
-    int64_t changes = 0;
-    int64_t before = 0;
-
-    for (struct unpacker past = unpack_begin(bytes, len); unpack_has_more(&past);) {
-        int64_t head = unpack_number(&past);
-        int64_t value = unpack_number(&past);
-        int64_t kind = head % PAST_KINDS;
-        int64_t status = head / PAST_KINDS;
-
-        if (kind == PAST_ARRIVAL)
-            tally(s, (struct tally_key){value, .kind = TALLY_ARRIVALS}, by, 0);
-        if (kind == PAST_SECOND_EVENT)
-            tally(s, (struct tally_key){.kind = TALLY_MOVING}, by, 0);
-        if (kind == PAST_FIRST_CHANGE || kind == PAST_CHANGE)
-            tally(s, (struct tally_key){status, .kind = TALLY_ENTERED}, by, changes++);
-        if (kind == PAST_CHANGE)
-            tally(s, (struct tally_key){before, status, value, .kind = TALLY_WAITS}, by, 0);
-        if (kind == PAST_STEP)
-            tally_pairs(s, status, past, by);
-        before = status;
-    }
-}
-
-static void tally_order(struct store *s, int64_t status, double total, const char *currency, int by)
-{
-    struct tally_key key = {status,
-                            .kind = fabs(total) < TOTAL_MAX ? TALLY_ORDERS : TALLY_NO_TOTAL};
-
-    for (size_t i = 0; key.kind == TALLY_ORDERS && currency && i < 11 && currency[i]; i++)
-        key.currency[i] = currency[i];
-    tally(s, key, by, key.kind == TALLY_ORDERS ? llround(total * TALLY_UNIT) : 0);
-}
-
-static void tally_route(struct store *s, int64_t route, int64_t status, int by)
-{
-    tally(s, (struct tally_key){route, status, .kind = TALLY_ROUTES}, by, 0);
-}
-
-static void tally_fields(struct store *s, const char *names, int by)
-{
-    tally(s, (struct tally_key){store_names_fields(names), .kind = TALLY_FIELDS}, by, 0);
-}
-
-static void add_entry(struct strbuf *past, enum past_kind kind, const struct status *step,
-                      int64_t value)
-{
-    PACK_NUMBERS(past, (int64_t)status_number(step) * PAST_KINDS + kind, value);
-}
-
-static void write_past(const struct story *story, struct strbuf *past)
-{
-    int64_t last_ms = story->changes.count ? story->changes.items[0].since_ms : story->now.since_ms;
-
-    if (story->changes.count > 0 || story->exists)
-        add_entry(past, PAST_ARRIVAL, NULL, last_ms / ARRIVAL_PERIOD_MS);
-    if (story->event_count > 1)
-        add_entry(past, PAST_SECOND_EVENT, NULL, 0);
-    ARRAY_EACH (change, &story->changes) {
-        add_entry(past, change->is_first ? PAST_FIRST_CHANGE : PAST_CHANGE, change->step,
-                  histogram_round(change->since_ms - last_ms));
-        last_ms = change->since_ms;
-    }
-    ARRAY_EACH (step, &story->steps)
-        add_entry(past, PAST_STEP, *step, 0);
-}
 
 /* Packs the logs of the order's records, and returns the time of the first one. */
 static int64_t write_logs(const struct story *story, struct strbuf *logs)
@@ -258,9 +121,9 @@ static const char *take_back(struct store *s, int64_t order)
     total = db_real(&rows);
     text = db_text(&rows);
     if (exists)
-        tally_order(s, status, total, text, -1);
+        store_tally_order(s, status, total, text, -1);
     past = db_blob(&rows, &len);
-    tally_past(s, past, len, -1);
+    store_tally_past(s, past, len, -1);
     text = db_keep(&rows, &s->story.arena);
     if (db_int(&rows)) {
         db_run(&s->db, "DELETE FROM refusal_rows WHERE order_n = ?", DB_INT(order));
@@ -268,8 +131,8 @@ static const char *take_back(struct store *s, int64_t order)
         db_run(&s->db, "DELETE FROM overruled WHERE order_n = ?", DB_INT(order));
     }
     if (exists) {
-        tally_route(s, db_int(&rows), status, -1);
-        tally_fields(s, text, -1);
+        store_tally_route(s, db_int(&rows), status, -1);
+        store_tally_fields(s, text, -1);
     }
     return text ? text : "";
 }
@@ -309,11 +172,11 @@ static void save_order(struct store *s, struct deriving *d, int64_t order, bool 
         return;
     old_names = has_row ? take_back(s, order) : "";
     save_failures(s, order);
-    tally_past(s, past->data, past->len, 1);
+    store_tally_past(s, past->data, past->len, 1);
     if (story->exists) {
-        tally_order(s, status, story->total, story->currency, 1);
-        tally_route(s, route, status, 1);
-        tally_fields(s, names, 1);
+        store_tally_order(s, status, story->total, story->currency, 1);
+        store_tally_route(s, route, status, 1);
+        store_tally_fields(s, names, 1);
     }
     db_batch_add(&s->db, &d->rows, row + 1, sizeof(row) / sizeof(*row) - 1);
     store_names_replace(s, order, old_names, names);
@@ -335,7 +198,7 @@ static int derive_order(struct store *s, struct deriving *d, const struct stored
     strbuf_reset(&d->past);
     if (shops > 0) {
         story_names_write(&s->story, &d->names);
-        write_past(&s->story, &d->past);
+        store_tallies_write_past(&s->story, &d->past);
         save_order(s, d, order, has_row);
     } else {
         remove_order(s, order);
@@ -422,7 +285,7 @@ bool store_derive(struct store *s)
         s->done_orders += (int64_t)count;
     } while (count == BATCH && store_has_time(s));
     word_index_save(&s->db, &s->words);
-    save_tallies(s);
+    store_tallies_save(s);
     return count < BATCH;
 }
 
@@ -438,7 +301,7 @@ void store_derive_nothing(struct store *s)
         story_reset(&s->story);
     }
     word_index_save(&s->db, &s->words);
-    save_tallies(s);
+    store_tallies_save(s);
     db_script(&s->db, "DELETE FROM ids WHERE n IN stale"
                       " AND NOT EXISTS (SELECT 1 FROM packs WHERE order_n = n)");
 }

@@ -81,7 +81,7 @@ static uint64_t add_names(uint64_t hash, const struct trace_names *names)
 
 static uint64_t hash_of_rules(const struct store_options *o)
 {
-    uint64_t hash = add_text(add_text(0, o->final_statuses), o->overdue_after);
+    uint64_t hash = add_text(add_text((uint64_t)o->max_mb, o->final_statuses), o->overdue_after);
 
     hash = add_text(add_text(hash, o->done), o->failed);
     for (size_t i = 0; o->trace && i < o->trace->topic_count; i++) {
@@ -147,7 +147,7 @@ char *store_folder_path(const struct store_options *options)
     LOCAL_STRBUF path = {0};
     uint64_t hash;
 
-    if (strcmp(options->folder, "-") == 0 || options->since_ms)
+    if (strcmp(options->folder, "-") == 0)
         return NULL;
     add_root(options->folder, &path);
     if (path.len == 0)
@@ -303,7 +303,7 @@ static void sweep_folder(const char *folder, const char *own, store_cleaner *cle
 
     ARRAY_EACH (store, &all) {
         struct path lock = with_end(store->path, LOCK);
-        LOCAL_FD fd = strcmp(store->path, own) == 0 ? -1 : lock_file(lock.text, LOCK_EX, 0);
+        LOCAL_FD fd = lock_file(lock.text, LOCK_EX, 0);
         bool is_wanted = kept < KEPT_STORES && time(NULL) - store->used.tv_sec < KEPT_SECONDS &&
                          share_hashes(store->path, own, 1) && access(store->path, F_OK) == 0;
 

@@ -219,6 +219,16 @@ static void offer_originals(struct store *s, struct choice *c)
                          DB_INT(copy->value), DB_INT(copy->record_ms + FACT_SKEW_MS)));
 }
 
+/* Guests must not keep an id alive after the last line that names it has gone. */
+static int64_t find_named_order(struct store *s, const char *id)
+{
+    return db_number(
+        &s->db,
+        "SELECT n FROM ids CROSS JOIN packs ON order_n = n LEFT JOIN guests USING (line)"
+        " WHERE ids.key = ?1 AND ifnull(guests.key, ?1) = ?1",
+        DB_TEXT(id));
+}
+
 static int64_t find_order(struct store *s, const struct fact *guest, const char *key)
 {
     struct choice c = {guest,
@@ -230,7 +240,7 @@ static int64_t find_order(struct store *s, const struct fact *guest, const char 
         offer_hosts(s, &c, clue_of_part(guest->part));
         /* A topic with parts may have the id of the order as its key. */
         if (!c.order && !fact_is_counter(guest->part))
-            c.order = db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(guest->part));
+            c.order = find_named_order(s, guest->part);
     } else {
         offer_hosts(s, &c, clue_of_outcome(guest));
         offer_hosts(s, &c, clue_of_numbers(guest->value, -1));

@@ -152,15 +152,18 @@ static void take_rest(struct store *s, struct store_file *f, struct block *block
     f->read_to = f->mark_at;
 }
 
-static void note_point(struct store *s, const struct store_file *f)
+/* Returns false if reading could not begin here. */
+static bool note_point(struct store *s, const struct store_file *f)
 {
     struct line_point point;
+    bool is_point = line_file_point(s->text, &point);
 
-    if (line_file_point(s->text, &point))
+    if (is_point)
         db_run(&s->db, "REPLACE INTO points VALUES (?, ?, ?, ?)",
                DB_INT(LINE_NUMBER(f->number, point.offset)), DB_INT(point.bit), DB_INT(point.begun),
                DB_BLOB(point.window.data, point.window.len));
     strbuf_release(&point.window);
+    return is_point;
 }
 
 /* Returns false if the file is not the one that its row says. */
@@ -181,8 +184,7 @@ static bool take_block(struct store *s, struct store_file *f, struct block *bloc
         rc = left > 0 ? line_file_read(s->text, (size_t)MIN(left, (int64_t)BLOCK_BYTES), &e) : 0;
     if (!take_lines(s, f, block) || (rc <= 0 && s->text->end < f->read_to))
         return false;
-    if (rc > 0 && f->is_packed)
-        note_point(s, f);
+    s->is_at_point = rc > 0 && f->is_packed && note_point(s, f);
     if (rc == 0)
         take_rest(s, f, block);
     f->is_read = rc <= 0;
@@ -229,6 +231,10 @@ bool store_read(struct store *s)
 {
     ARRAY_EACH (f, &s->files) {
         while (f->file && !f->is_read) {
+            int64_t from = f->read_to;
+
+            if (s->db.error)
+                return false;
             if (!read_block(s, f)) {
                 store_files_drop(s, f);
                 store_doubt(s);
@@ -239,7 +245,8 @@ bool store_read(struct store *s)
                 line_file_close(s->text);
                 s->text = NULL;
             }
-            if (!store_has_time(s))
+            /* Without saved progress, monitors that take turns would each begin again. */
+            if ((f->is_read || f->read_to > from || s->is_at_point) && !store_has_time(s))
                 return false;
         }
     }

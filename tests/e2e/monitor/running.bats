@@ -51,8 +51,28 @@ store.execute("BEGIN IMMEDIATE")
 print("writing")
 time.sleep(120)' cache/*/*.db
   wait_for grep -q writing out
-  "$monitor" --json --no-history | jq -e '.orders.open == 40 and .orders.orders == 40 and (.refusals.is_complete | not)'
+  "$monitor" --json --no-history | jq -e '.orders.open == 40 and .orders.orders == 40 and any(.notes[]; .note == "no_history")'
   "$monitor" --metrics --no-history | grep '^order_tracker_open_orders{'
+}
+
+@test "a damaged file silences the alarm only for the orders that it may have finished" {
+  busy_journal 30 86400
+  mv tracker.events all
+  head -n 14 all | gzip | head -c -4 >tracker.events.1.gz
+  tail -n 15 all >tracker.events
+  "$monitor" --metrics -s order.overdue_after=1h | grep 'health{rule="overdue"} 0'
+  sed -i '$d' tracker.events
+  "$monitor" --metrics -s order.overdue_after=1h | grep 'health{rule="overdue"} 1'
+}
+
+@test "a question that uses a temporary store still erases a deleted file from the kept one" {
+  busy_journal 30 600
+  sed s/SO-/GONE-/g tracker.events >tracker.events.1
+  "$monitor" --index
+  grep -rqa GONE- cache
+  rm tracker.events.1
+  "$monitor" --orders --since 1d
+  run -1 grep -rqa GONE- cache
 }
 
 @test "the store leaves the reserve of its disk free, removes what it gives up, and the answer is still right" {

@@ -31,6 +31,8 @@ TEST(a_comparison_with_a_time_in_another_form_gets_a_warning)
         "SELECT * FROM events WHERE time > datetime('now', '-1 hour')",
         "SELECT * FROM events e WHERE DATETIME('now', '-1 hour')<=e.\"Time\"",
         "SELECT * FROM orders WHERE since NOT BETWEEN '2026-03-02' AND '2026-03-02 12:00'",
+        "SELECT * FROM orders WHERE datetime(since) > '2026-03-02T00:00:00Z'",
+        "SELECT * FROM orders WHERE since > date('now') || ' 08:00'",
         "SELECT * FROM refusals WHERE refused < CURRENT_TIMESTAMP",
         "SELECT * FROM events WHERE time > strftime('%s', 'now') - 3600",
         "SELECT * FROM events WHERE time LIKE '2026-03-02 08%'",

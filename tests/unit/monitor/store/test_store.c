@@ -371,12 +371,20 @@ TEST(a_spelling_leaves_with_the_last_file_that_has_it)
     assert_has(answer.data, "\"status\":\"PAID\"");
 }
 
+TEST(a_part_whose_id_is_that_of_a_deleted_order_does_not_keep_the_order)
+{
+    append(journal, LINE_START "\"kafka_partition\":1,\"kafka_offset\":0,\"deserialized\":true,"
+                               "\"order_part\":\"SO-0-007\",\"order_status\":\"packed\"}\n");
+    take(store);
+    shell("rm j/tracker.events.2.gz");
+    expect_orders(2 * ORDERS);
+}
+
 TEST(a_file_that_cannot_be_opened_is_named_and_keeps_no_other_file_out)
 {
     shell("cd j && for n in 3 4 5 6 7 8; do ln -s unmounted/file tracker.events.$n; done");
     expect_orders(3 * ORDERS);
     assert_has(store_answers(store)->unread, "j/tracker.events.");
-    assert_true(store_answers(store)->has_hole);
 }
 
 TEST(an_edit_of_a_compressed_file_is_noticed_also_if_all_lines_keep_their_places)
