@@ -96,6 +96,8 @@ struct redrive_sent {
     size_t partition; /* index in `partitions` */
     size_t topic;     /* index in `topics` */
     int64_t offset;
+    uint64_t identity; /* of its record */
+    bool is_second; /* it was not sent, and shares the fate of an earlier one with its identity */
     bool is_reported;
 };
 

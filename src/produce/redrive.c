@@ -95,6 +95,35 @@ static int begin(struct redrive *r, struct err *e)
     return 0;
 }
 
+/* ---- records with several dead letters ---- */
+
+/* A value of `sent_records`. Two services may have refused the same record. Both get it again when
+ * it is sent once. */
+struct record_state {
+    bool is_sent;    /* or in flight */
+    bool has_failed; /* at least once */
+};
+
+static struct record_state state_of(const struct redrive *r, uint64_t identity)
+{
+    const struct hash_table *all = r->policy.sent_records;
+    const struct record_state *state =
+        all ? hash_table_find(all, &identity, sizeof(identity)) : NULL;
+
+    return state ? *state : (struct record_state){0};
+}
+
+static void set_sent(struct redrive *r, uint64_t identity, bool is_sent)
+{
+    struct record_state *state;
+
+    if (!identity || !r->policy.sent_records)
+        return;
+    state = hash_table_get(r->policy.sent_records, &identity, sizeof(identity), sizeof(*state));
+    state->is_sent = is_sent;
+    state->has_failed |= !is_sent;
+}
+
 /* ---- reports ---- */
 
 /* After an error that is not the record's own, nothing more is sent to its topic. */
@@ -108,10 +137,25 @@ static void fail_one(struct redrive *r, const struct redrive_sent *sent,
     r->counts.failed++;
     redrive_count_at(&t->failed, p, sent->offset);
     redrive_partition_reopen(p, sent->offset);
+    set_sent(r, sent->identity, false);
     if (t->failed.count == 1 || (is_topic_error && t->state != REDRIVE_TOPIC_UNAVAILABLE))
         utf8_copy(t->why, sizeof(t->why), report->is_denied ? NO_WRITE : report->text);
     if (is_topic_error)
         t->state = REDRIVE_TOPIC_UNAVAILABLE;
+}
+
+/* When a second dead letter is the oldest in the window, the fate of its record is known. */
+static void advance_window(struct redrive *r)
+{
+    for (; r->first_tag < r->next_tag; r->first_tag++) {
+        const struct redrive_sent *s = &r->window[r->first_tag % REDRIVE_WINDOW];
+
+        if (!s->is_reported && !s->is_second)
+            return;
+        r->partitions[s->partition].in_flight -= s->is_second;
+        if (s->is_second && state_of(r, s->identity).has_failed)
+            redrive_partition_reopen(&r->partitions[s->partition], s->offset);
+    }
 }
 
 static void take_reports(struct redrive *r)
@@ -130,20 +174,10 @@ static void take_reports(struct redrive *r)
         else
             fail_one(r, sent, &report);
     }
-    while (r->first_tag < r->next_tag && r->window[r->first_tag % REDRIVE_WINDOW].is_reported)
-        r->first_tag++;
+    advance_window(r);
 }
 
 /* ---- reading ---- */
-
-/* Two services may have refused the same record. Both get it again when it is sent once. */
-static bool is_sent_already(const struct redrive *r)
-{
-    uint64_t identity = redrive_record_identity(&r->record);
-
-    return r->policy.sent_records &&
-           hash_table_find(r->policy.sent_records, &identity, sizeof(identity));
-}
 
 /* A second dead letter of a record has no line of its own: see read_actions. */
 static void pass_held(struct redrive *r, struct redrive_partition *p)
@@ -161,6 +195,7 @@ static void pass_held(struct redrive *r, struct redrive_partition *p)
 static void take_message(struct redrive *r, size_t partition, struct message *m)
 {
     struct redrive_partition *p = &r->partitions[partition];
+    uint64_t identity;
 
     arena_reset(&r->arena);
     r->is_held_twice = false;
@@ -171,13 +206,17 @@ static void take_message(struct redrive *r, size_t partition, struct message *m)
         r->letters->release(r->letters->self, m);
         return;
     }
-    r->is_held_twice = is_sent_already(r);
+    identity = redrive_record_identity(&r->record);
+    r->is_held_twice = state_of(r, identity).is_sent;
     pass_held(r, p);
     redrive_record_build(&r->record, &r->arena, &r->held);
     if (r->policy.record.edited)
         redrive_record_edit(&r->held, r->policy.record.edited, &r->arena);
-    r->held_as = (struct redrive_sent){
-        .partition = partition, .topic = redrive_topic_of_record(r), .offset = m->offset};
+    r->held_as = (struct redrive_sent){.partition = partition,
+                                       .topic = redrive_topic_of_record(r),
+                                       .offset = m->offset,
+                                       .identity = identity,
+                                       .is_second = r->is_held_twice};
     if (r->policy.record.to) {
         r->held.topic = r->policy.record.to;
         r->held.partition = -1;
@@ -251,10 +290,7 @@ static void drop_held(struct redrive *r)
 
 static void note_held(struct redrive *r)
 {
-    uint64_t identity = redrive_record_identity(&r->record);
-
-    if (identity && r->policy.sent_records)
-        hash_table_get(r->policy.sent_records, &identity, sizeof(identity), 1);
+    set_sent(r, r->held_as.identity, true);
     r->headerless += r->record.may_lack_headers && r->held.header_count == 0;
     r->unjudged += !r->record.traits.journal_ms;
 }
@@ -268,13 +304,24 @@ static void settle_held(struct redrive *r, enum redrive_fate fate)
     drop_held(r);
 }
 
+static void enter_window(struct redrive *r)
+{
+    r->window[r->next_tag++ % REDRIVE_WINDOW] = r->held_as;
+    r->partitions[r->held_as.partition].in_flight++;
+}
+
+static void settle_second(struct redrive *r)
+{
+    enter_window(r);
+    advance_window(r);
+    settle_held(r, REDRIVE_RESENT);
+}
+
 static void note_sent(struct redrive *r)
 {
-    r->window[r->next_tag % REDRIVE_WINDOW] = r->held_as;
     if (r->policy.witness.taken)
         r->policy.witness.taken(r->policy.witness.self, &r->record, r->next_tag);
-    r->next_tag++;
-    r->partitions[r->held_as.partition].in_flight++;
+    enter_window(r);
     r->counts.sent++;
     if (r->policy.max > 0 && r->counts.sent >= r->policy.max)
         r->is_ended = true;
@@ -305,12 +352,13 @@ static int send_held(struct redrive *r, int64_t now_ms)
     case SEND_TAKEN:
         note_sent(r);
         use_rate(r, now_ms);
+        settle_held(r, REDRIVE_SEND);
         break;
     case SEND_FAILED:
+        settle_held(r, REDRIVE_SEND);
         fail_one(r, &r->held_as, &failure);
         break;
     }
-    settle_held(r, REDRIVE_SEND);
     return 0;
 }
 
@@ -352,7 +400,7 @@ static int serve_held(struct redrive *r, int64_t now_ms)
     if (t->state == REDRIVE_TOPIC_UNAVAILABLE)
         leave_held(r, t);
     else if (r->is_held_twice)
-        settle_held(r, REDRIVE_RESENT);
+        settle_second(r);
     else if (r->policy.is_dry)
         settle_held(r, REDRIVE_SEND);
     else

@@ -24,6 +24,10 @@ check() { # CLASS
   check Recording
 }
 
+@test "a second redrive repeats nothing, and a failed send loses nothing" {
+  check Mishaps
+}
+
 @test "--edit, --from-journal and --input send the right record to the right topic, once" {
   check Correcting
 }

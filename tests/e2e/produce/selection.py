@@ -247,6 +247,24 @@ class Recording(Base):
         self.assert_arrived([first])
 
 
+class Mishaps(Base):
+    def test_all_dead_letters_of_a_record_that_kafka_has_not_taken_stay_open(self):
+        for has_one_topic in False, True:
+            with self.subTest(has_one_topic=has_one_topic):
+                self.open_shop()
+                if has_one_topic:
+                    self.shop.letters[self.services[1]] = self.shop.letters[self.services[0]]
+                refusals = self.refuse("A")
+                self.shop.trace()
+                self.shop.admin("config", self.shop.name, "max.message.bytes=70")
+                self.redrive(status=1)
+                self.shop.admin("config", self.shop.name, "max.message.bytes=")
+                self.redrive("--service", self.services[1])
+                self.assert_arrived(refusals)
+                self.redrive()
+                self.assert_arrived([])
+
+
 class Correcting(Base):
     def assert_closed_for_good(self, *options):
         for step in self.shop.send, self.shop.trace:
