@@ -1,23 +1,29 @@
 #include "history.h"
 
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/disk.h"
 #include "base/mem.h"
+#include "base/rng.h"
 #include "base/stable_hash.h"
 #include "base/stop.h"
+#include "journal/redrive_lock.h"
 #include "monitor/read/trackers.h"
 #include "monitor/store/store_failures.h"
 
 #define SLICE_MS 1000
-#define WAIT_MS  2 /* for a monitor that is writing into the store */
+#define WAIT_MS  2   /* for a monitor that is writing into the store */
+#define TURN_MS  200 /* the longest pause while another redrive runs */
 
 struct history {
     struct tracker_source *sources;
     const char **paths;
     struct trace_names journals; /* the paths, by their numbers */
+    ARRAY(int) locks;
     struct field_list fields;
     struct store *store;
     struct store_failures failures;
@@ -26,6 +32,39 @@ struct history {
     struct strbuf problem;
     char letter[DISMISSAL_PLACE_SIZE], original[DISMISSAL_PLACE_SIZE]; /* of the last dead letter */
 };
+
+/* ---- one redrive at a time ---- */
+
+static void unlock_journals(struct history *h)
+{
+    while (h->locks.count > 0)
+        disk_close(&h->locks.items[--h->locks.count]);
+}
+
+/* Takes all locks or none, so that two redrives cannot wait for each other. */
+static bool lock_journals(struct history *h)
+{
+    ARRAY_EACH (path, &h->journals) {
+        if (!redrive_lock_take(*path, array_add(&h->locks))) {
+            unlock_journals(h);
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Two that come at the same moment both step back, so the pauses differ. */
+static int await_turn(struct history *h, bool is_quiet, struct err *e)
+{
+    for (bool has_said = is_quiet; !lock_journals(h); has_said = true) {
+        if (!has_said)
+            fputs("producer: waiting for the end of another redrive with this journal\n", stderr);
+        poll(NULL, 0, (int)(rng_random_seed() % TURN_MS));
+        if (stop_count() > 0)
+            return err_set(e, ERR_RUNTIME, "stopped; nothing was sent");
+    }
+    return 0;
+}
 
 /* ---- reading ---- */
 
@@ -90,6 +129,10 @@ struct history *history_read(const struct config *cfg, const struct options *o, 
     struct err journals = {0};
 
     open_store(h, cfg, o, &journals);
+    if (!o->dry_run && journals.kind == ERR_NONE && await_turn(h, o->quiet, e) < 0) {
+        history_free(h);
+        return NULL;
+    }
     status = store_status(h->store);
     do {
         update(h);
@@ -126,6 +169,8 @@ void history_free(struct history *h)
         return;
     store_failures_release(&h->failures);
     store_free(h->store);
+    unlock_journals(h);
+    free(h->locks.items);
     free(h->sources);
     free(h->paths);
     trace_names_release(&h->journals);

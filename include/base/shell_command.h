@@ -15,7 +15,6 @@ int shell_command_output(const char *command, struct strbuf *out, struct err *e)
  * gets SIGTERM when the calling thread ends. Returns its pid, or -1 with errno. */
 pid_t shell_command_start(const char *command, int in, int out, int error);
 
-/* The same for a program, without a shell. `argv` ends with NULL. The program also inherits the
- * descriptor `kept`, unless that is -1. */
+/* The same for a program, without a shell. `argv` ends with NULL. */
 pid_t shell_command_start_program(const char *path, const char *const *argv, int in, int out,
-                                  int error, int kept);
+                                  int error);

@@ -2,12 +2,14 @@
 """The guards and limits of the routes that act, without a browser or Kafka. tests/e2e/monitor/acting.bats runs this file."""
 
 import csv
+import fcntl
 import http.client
 import io
 import json
 import os
 import shutil
 import socket
+import struct
 import subprocess
 import tempfile
 import time
@@ -43,6 +45,13 @@ def recorded(journal="tracker.events"):
 
 def children_of(process):
     return [int(pid) for pid in subprocess.run(["pgrep", "-P", str(process.pid)], capture_output=True).stdout.split()]
+
+
+def is_redrive_running():
+    folder = os.open(".", os.O_RDONLY)
+    found = fcntl.fcntl(folder, fcntl.F_OFD_GETLK, struct.pack("hhqqi4x", fcntl.F_WRLCK, 0, 0, 0, 0))
+    os.close(folder)
+    return struct.unpack_from("h", found)[0] != fcntl.F_UNLCK
 
 
 class Routes(unittest.TestCase):
@@ -163,6 +172,7 @@ class Routes(unittest.TestCase):
                 ("preview", {"action": "send"}, 400, "refusals must be"), ("preview", {"action": "eat"}, 400, "action must be"),
                 ("preview", {}, 400, "JSON object"), ("preview", {"action": "close", "order": "SO"}, 409, "no journal has"),
                 ("confirm", note | {"note": "é" * 2001}, 400, "at most 2000"), ("confirm", note, 400, "needs a note"),
+                ("confirm", self.preview(query="?id=SO-1") | {"note": "x" * 2001}, 400, "at most 2000"),
                 ("confirm", note | {"note": "x", "name": "x" * 101}, 400, "at most 100"),
                 ("confirm", note | {"note": "x", "name": " "}, 400, "your name"), ("confirm", note | {"token": ""}, 409, "preview"),
                 ("confirm", note | {"note": "x" * 300000}, 413, "at most 262144 bytes")):
@@ -199,12 +209,24 @@ class Routes(unittest.TestCase):
     def test_a_second_monitor_sends_only_after_the_child_of_a_killed_one_has_ended(self):
         self.listen()
         self.post("confirm", **self.preview("send"))
+        wait_for(is_redrive_running)
         first, self.port = self.monitor, free_port()
         self.listen()
         body = self.preview("send")
-        self.check_refused(self.post("confirm", **body), 409, "another monitor")
+        self.check_refused(self.post("confirm", **body), 409, "another redrive")
         first.kill()
         wait_for(lambda: self.post("confirm", **body)[0] == 200)
+
+    def test_a_redrive_on_the_command_line_waits_for_that_of_the_page_until_it_is_stopped(self):
+        self.listen()
+        self.post("confirm", **self.preview("send"))
+        wait_for(is_redrive_running)
+        with subprocess.Popen([BIN / "producer", "--redrive", "-s", self.broker], env=self.settings, stderr=subprocess.PIPE,
+                              text=True) as producer:
+            said = producer.stderr.readline()
+            producer.terminate()
+            self.assertIn("waiting for the end of another redrive", said)
+            self.assertIn("nothing was sent", producer.stderr.read())
 
     def test_nothing_is_done_while_a_file_of_actions_is_damaged(self):
         self.listen()

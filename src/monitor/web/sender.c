@@ -1,19 +1,18 @@
 #include "monitor/web/sender.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/disk.h"
 #include "base/shell_command.h"
+#include "journal/redrive_lock.h"
 
 #define OUTPUT_MAX 16384 /* bytes that the page shows; the summary is at the end */
 
@@ -22,7 +21,7 @@
 /* Its input and output are files in memory. With pipes, a child that outlives the monitor could
  * read half a list, in which the offset 17 has become 1. */
 static int start(struct sender *s, const char *const *options, size_t count,
-                 const struct strbuf *input, int lock, struct err *e)
+                 const struct strbuf *input, struct err *e)
 {
     LOCAL_FD in = memfd_create("refusals", MFD_CLOEXEC);
     ARRAY(const char *) argv = {0};
@@ -38,8 +37,7 @@ static int start(struct sender *s, const char *const *options, size_t count,
     s->output_fd = memfd_create("output", MFD_CLOEXEC);
     if (in >= 0 && s->output_fd >= 0 &&
         disk_write(in, strbuf_text(input), input->len) == input->len && lseek(in, 0, SEEK_SET) == 0)
-        pid = shell_command_start_program(s->program, argv.items, in, s->output_fd, s->output_fd,
-                                          lock);
+        pid = shell_command_start_program(s->program, argv.items, in, s->output_fd, s->output_fd);
     free(argv.items);
     if (pid < 0) {
         disk_close(&s->output_fd);
@@ -126,7 +124,7 @@ int sender_open(struct sender *s, const struct config *cfg, const struct arg_lis
             *array_add(&s->settings) = own_settings->items[i];
     }
     signal(SIGCHLD, SIG_DFL); /* if our parent has it ignored, the exit status would be lost */
-    if (find_program(s, e) < 0 || start(s, check, 1, &(struct strbuf){0}, -1, e) < 0)
+    if (find_program(s, e) < 0 || start(s, check, 1, &(struct strbuf){0}, e) < 0)
         return -1;
     reap(s, 0);
     if (s->status != 0)
@@ -164,7 +162,7 @@ static const char *option(struct sender *s, const char *name, const char *value)
 }
 
 static int start_redrive(struct sender *s, const struct sender_task *task,
-                         const struct strbuf *list, int lock, struct err *e)
+                         const struct strbuf *list, struct err *e)
 {
     /* A watcher may have had its dead letter topic as a variable. */
     const struct refusal *r = task->refusals[0];
@@ -180,29 +178,24 @@ static int start_redrive(struct sender *s, const struct sender_task *task,
         task->skips_outdated ? "--skip-outdated" : NULL,
     };
 
-    return start(s, options, sizeof(options) / sizeof(*options), list, lock, e);
+    return start(s, options, sizeof(options) / sizeof(*options), list, e);
 }
 
-static int open_folder(const char *journal)
+/* The child takes the lock itself, and would wait for it. But the operator is to know at once. */
+static bool is_other_running(const char *journal)
 {
-    const char *slash = strrchr(journal, '/');
-    LOCAL_STRBUF folder = {0};
+    LOCAL_FD lock = -1;
 
-    strbuf_addf(&folder, "%.*s.", slash ? (int)(slash + 1 - journal) : 0, journal);
-    return open(folder.data, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return !redrive_lock_take(journal, &lock);
 }
 
-/* The child holds a lock on the journal's folder, so that no other monitor starts a redrive beside
- * it, not even after this one was killed. The files there have locks with other meanings. */
 int sender_start(struct sender *s, const struct sender_task *task, const struct actions *known,
                  struct err *e)
 {
-    LOCAL_FD lock = open_folder(s->journal);
     LOCAL_STRBUF list = {0};
 
-    if (flock(lock, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
-        return err_set(e, ERR_IN_USE,
-                       "a redrive of another monitor is still running; wait for its end");
+    if (is_other_running(s->journal))
+        return err_set(e, ERR_IN_USE, "another redrive is still running; wait for its end");
     arena_reset(&s->arena);
     s->request = NULL;
     s->letters.count = 0;
@@ -214,7 +207,7 @@ int sender_start(struct sender *s, const struct sender_task *task, const struct 
         strbuf_addf(&list, "%s\n", place);
     }
     array_sort(&s->letters, by_text);
-    if (start_redrive(s, task, &list, lock, e) < 0)
+    if (start_redrive(s, task, &list, e) < 0)
         return -1;
     s->request = action_copy(task->request, &s->arena);
     s->records = task->records;

@@ -531,14 +531,14 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
   redrive 0 "sent 2, acknowledged 2, over --max-replays 0, cannot be sent 0, failed 0"
 }
 
-@test "of two runs at the same time one stops and says so, and nothing is left out" {
+@test "of two runs on different machines one stops and says so, and nothing is left out" {
   topics 3
   "$producer" -n 200 --interval-ms 0 --quiet
   fail_all
   start_in_background first.log "$producer" --redrive --rate 10
   first=$started_pid
   wait_for ends_behind 220
-  start_in_background second.log "$producer" --redrive --rate 10
+  start_in_background second.log "$producer" --redrive --rate 10 --events on-another-machine.events
   second=$started_pid
   wait_for is_gone "$first"
   wait_for is_gone "$second"

@@ -248,6 +248,17 @@ class Recording(Base):
 
 
 class Mishaps(Base):
+    def test_two_redrives_with_one_journal_take_turns(self):
+        self.open_shop("billing")
+        refusals = self.refuse(*"ABCDEFGH")
+        self.shop.trace()
+        self.shop.run("kafka-topic", "cut", f"{self.services[0]}-dlt", "0", "4")
+        for option, expected in ("--from-journal", refusals[:4]), ("", refusals[4:]):
+            with self.subTest(option):
+                command = f"producer -c trace.yaml --redrive --rate 3 {option}"
+                self.shop.run("sh", "-ec", f"{command} & {command}; wait $!")
+                self.assertEqual([r["key"] for r in self.shop.arrived()], [f"key of {r.order}" for r in expected])
+
     def test_all_dead_letters_of_a_record_that_kafka_has_not_taken_stay_open(self):
         for has_one_topic in False, True:
             with self.subTest(has_one_topic=has_one_topic):
