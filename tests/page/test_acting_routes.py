@@ -228,6 +228,16 @@ class Routes(unittest.TestCase):
             self.assertIn("waiting for the end of another redrive", said)
             self.assertIn("nothing was sent", producer.stderr.read())
 
+    def test_a_refusal_whose_place_a_recreated_topic_has_given_to_another_one_is_not_sent(self):
+        self.listen()
+        body = self.preview("send", "?id=SO-1")
+        self.journal.record(time.time(), "message.received", "shop", {"id": "SO-4", "status": "paid"}, error="fraud",
+                            outcome="dead_lettered", reason="PROCESS", dlq={"topic": "shop-dlq", "partition": 0, "offset": 0})
+        self.check_refused(self.post("confirm", **body), 409, "nothing was done")
+        preview = self.post("preview", action="send", refusals="all")[1]
+        self.assertEqual(preview["examples"], ["SO-2", "SO-3", "SO-4"])
+        self.assertIn("1 refusal would be left out: Kafka has no dead letter", preview["text"])
+
     def test_nothing_is_done_while_a_file_of_actions_is_damaged(self):
         self.listen()
         body = self.preview("send")

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/utf8.h"
 #include "monitor/orders/preview.h"
@@ -56,6 +57,40 @@ static int choose(struct store *store, struct list_query query, const struct has
     return check_store(store, e);
 }
 
+static int64_t *time_at(struct hash_table *times, struct record_place letter)
+{
+    char place[DISMISSAL_PLACE_SIZE] = "";
+
+    record_place_text(place, letter);
+    return hash_table_get(times, place, strlen(place), sizeof(int64_t));
+}
+
+/* The child gets places. In a recreated topic, it would find the dead letter of a newer refusal. */
+static void forget_replaced_letters(struct chosen *c, struct store *store)
+{
+    const struct answers *a = store_answers(store);
+    struct hash_table newest = {0};
+    struct order_list open;
+
+    a->list(a->self, LIST_OLDEST(SIZE_MAX, .of_refusals = true, .only_open = true), &open);
+    ARRAY_EACH (row, &open.rows) {
+        int64_t *ms = time_at(&newest, row->refusal->dead_letter);
+
+        *ms = MAX(*ms, row->refusal->refused_ms);
+    }
+    ARRAY_EACH (r, c) {
+        struct refusal *copy;
+
+        if (*time_at(&newest, (*r)->dead_letter) <= (*r)->refused_ms)
+            continue;
+        copy = memcpy(arena_alloc(&c->list.arena, sizeof(*copy)), *r, sizeof(*copy));
+        copy->dead_letter.topic = NULL;
+        *r = copy;
+    }
+    hash_table_release(&newest);
+    order_list_release(&open);
+}
+
 /* Leaves only the refusals that a redrive would send, and returns how many records they are. */
 static size_t keep_sendable(struct chosen *c, const struct plan *p, struct store *store,
                             int64_t now_ms, struct strbuf *text)
@@ -64,6 +99,7 @@ static size_t keep_sendable(struct chosen *c, const struct plan *p, struct store
     size_t kept = 0;
     size_t records;
 
+    forget_replaced_letters(c, store);
     preview_make(&preview, c->items, c->count, p->skips_outdated, &store_answers(store)->services);
     preview_write(&preview, now_ms, text);
     records = (size_t)preview.records;
