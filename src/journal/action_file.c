@@ -34,6 +34,12 @@ uint64_t action_file_version(const char *journal, enum action_file file)
            (uint64_t)st.st_ctim.tv_nsec;
 }
 
+/* Such a file is not converted, since the next line would be appended in UTF-8. */
+static bool is_utf16(const struct strbuf *text)
+{
+    return text->len >= 4 && memchr(text->data, '{', 4) && memchr(text->data, '\0', 4);
+}
+
 int action_file_read(const char *journal, enum action_file file, struct actions *all, struct err *e)
 {
     LOCAL_STRBUF path = {0};
@@ -52,6 +58,8 @@ int action_file_read(const char *journal, enum action_file file, struct actions 
     while (is_being_written && text.len > 0 && text.data[text.len - 1] != '\n')
         strbuf_cut(&text, text.len - 1);
     unread = actions_add(all, file, strbuf_text(&text), text.len);
+    if (unread > 0 && is_utf16(&text))
+        return err_set(e, ERR_RUNTIME, "%s: this is UTF-16; save it as UTF-8", path.data);
     if (unread > 0)
         return err_set(e, ERR_RUNTIME, "%s: %zu line%s no %s; correct or delete %s", path.data,
                        unread, unread == 1 ? " is" : "s are",

@@ -243,6 +243,9 @@ class Routes(unittest.TestCase):
         body = self.preview("send")
         Path("tracker.events.actions").write_text('{"timestamp\n')
         self.check_refused(self.post("confirm", **body), 503, "tracker.events.actions: 1 line is no action")
+        for encoding in "utf-16", "utf-16-le", "utf-16-be":
+            Path("tracker.events.actions").write_text('{"event_type":"other"}\r\n', encoding)
+            self.check_refused(self.post("confirm", **body), 503, "save it as UTF-8")
 
     def test_a_monitor_that_could_not_act_does_not_start(self):
         self.assertIn("must differ", self.start(MONITOR_OPERATOR_KEY=READER))
