@@ -19,6 +19,7 @@
 #include "monitor/report/search_report.h"
 #include "monitor/report/services_report.h"
 #include "monitor/report/sql_doubts.h"
+#include "monitor/report/story_report.h"
 #include "trace_hint.h"
 
 #define MINUTE_MS 60000
@@ -47,15 +48,15 @@ static int answer_order(struct monitor *m, struct strbuf *out, struct err *e)
     store_search(m->store, o->order, m->trackers.since_ms, &found);
     if (found.orders.count == 0 && (o->json || found.related.count == 0)) {
         store_add_paths(m->store, &paths);
-        miss_report_matches(&found, clock_utc_offset, &matches);
-        fputs(strbuf_text(&matches), stderr);
         miss_report_error(&found, strbuf_text(&paths), clock_utc_offset, out);
         rc = err_set(e, ERR_RUNTIME, "%s", out->data);
     } else if (o->json) {
         search_report_lines(&found, out);
     } else {
-        search_report_text(&found, 0, m->figures.now_ms, clock_utc_offset, out);
+        story_report_text(&found, 0, m->figures.now_ms, clock_utc_offset, out);
     }
+    miss_report_matches(&found, clock_utc_offset, &matches);
+    fputs(strbuf_text(&matches), stderr);
     search_release(&found);
     return rc;
 }

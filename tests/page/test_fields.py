@@ -35,7 +35,7 @@ class Fields(test_page.PageTest):
         self.tab.wait(".title", "4 orders")
         titles, *rows = self.download()
         self.assertCountEqual([row[titles.index("E-mail")] for row in rows], [f"c{n}@mail.example" for n in (24, 28, 32, 36)])
-        self.tab.click(".choice a", "Reason")
+        self.tab.click(".shown a", "Reason")
         self.tab.wait("td.own", "no answer")
         self.assertEqual(self.tab.value("new Set([...document.querySelectorAll('.list th')].map((th) => th.offsetTop)).size"), 1)
         self.search("muller")
@@ -67,6 +67,14 @@ class Fields(test_page.PageTest):
         self.search("window.hack")
         self.tab.wait("#view", TEXT)
         self.assertEqual(self.tab.value("[document.images.length, window.hacked ?? 0]"), [0, 0])
+
+    def test_a_whole_value_does_not_hide_another_spelling(self):
+        self.event(20, "SO-1", "created", name="Muller")
+        self.event(10, "SO-2", "created", name="Müller")
+        self.listen(MONITOR_FIELDS=FIELDS)
+        self.open("order=muller")
+        self.tab.wait(".customer", "SO-1")
+        self.assertEqual(self.tab.wait(".matches td:first-child"), "SO-2")
 
     def test_the_history_shows_what_has_changed(self):
         self.event(30, "SO-1", "created", name="Eva Berg", address={"city": "Lyon"})

@@ -39,14 +39,14 @@ struct search {
     struct stories orders;
 
     /* The orders with this id as their customer or in a field, by the time of their status. Of
-     * each, the line of search_latest has been read; with monitor.fields, all lines have. */
+     * each, the line of search_latest has been read; if a field may be a list, all have. */
     struct stories related;
     const char *field; /* the name of the field; NULL for a customer */
 
     bool is_cut;   /* there are more than SEARCH_EVENTS_MAX */
     bool is_older; /* the id is known, but only from before `since_ms` */
 
-    /* Suggestions, only if nothing was found. */
+    /* Suggestions, if nothing was found. The value of a field may have `matches`, too. */
     struct similar_ids similar;
     ARRAY(struct search_match) matches;
     bool has_more_matches;

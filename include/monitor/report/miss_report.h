@@ -17,6 +17,9 @@ void miss_report_error(const struct search *s, const char *paths, int (*offset_a
 /* Appends a table of the orders that match, if there are any. */
 void miss_report_matches(const struct search *s, int (*offset_at)(int64_t ms), struct strbuf *out);
 
+/* Writes the same as members of an object. */
+void miss_report_put_matches(struct json_writer *w, const struct search *s);
+
 /* Writes the members of the page's answer. `problems` are those of the journals. */
 void miss_report_put(struct json_writer *w, const struct search *s, const struct strbuf *problems,
                      int (*offset_at)(int64_t ms));

@@ -46,8 +46,11 @@ void search_fields(const struct search *s, const struct story *story, struct lin
 
     *out = (struct line_fields){0};
     ARRAY_EACH (f, &story->facts) {
+        for (size_t k = 0; k < s->fields->count; k++)
+            order_names_find((*f)->names, NAME_FIELD + (int)k, out->values[k]);
         if (!(*f)->text)
             continue;
+        /* Unlike the names, the line has the line breaks of a value. */
         line_fields_read(&found, s->fields, &(*f)->text->parsed);
         for (size_t k = 0; k < s->fields->count; k++)
             if (*found.values[k])

@@ -151,7 +151,8 @@ void miss_report_matches(const struct search *s, int (*offset_at)(int64_t ms), s
 
     if (s->matches.count == 0)
         return;
-    strbuf_addf(out, "%s%zu order%s:\n", s->has_more_matches ? "More than " : "", s->matches.count,
+    strbuf_addf(out, "%s%zu %sorder%s:\n", s->has_more_matches ? "More than " : "",
+                s->matches.count, s->related.count > 0 ? "other " : "",
                 s->matches.count == 1 ? " matches" : "s match");
     ARRAY_EACH (match, &s->matches)
         add_match(s, match, offset_at, &rows);
@@ -218,6 +219,11 @@ void miss_report_put(struct json_writer *w, const struct search *s, const struct
     for (int i = 0; i < s->similar.count; i++)
         put_similar(w, s, i);
     json_end_array(w);
+    miss_report_put_matches(w, s);
+}
+
+void miss_report_put_matches(struct json_writer *w, const struct search *s)
+{
     json_bool(w, "has_more_matches", s->has_more_matches);
     json_begin_array(w, "matches");
     ARRAY_EACH (match, &s->matches)

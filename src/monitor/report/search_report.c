@@ -19,10 +19,10 @@ void search_report_text(const struct search *s, int width, int64_t now_ms,
 {
     if (s->orders.count + s->related.count > 0) {
         story_report_text(s, width, now_ms, offset_at, out);
-        return;
+    } else {
+        miss_report_text(s, offset_at, out);
+        strbuf_addc(out, '\n');
     }
-    miss_report_text(s, offset_at, out);
-    strbuf_addc(out, '\n');
     miss_report_matches(s, offset_at, out);
 }
 
@@ -267,6 +267,7 @@ static void put_related(struct writing x)
     if (x.search->field)
         json_string(x.w, "field", x.search->field);
     json_bool(x.w, "is_whole", !x.search->is_cut);
+    miss_report_put_matches(x.w, x.search);
     json_begin_array(x.w, "events");
     ARRAY_EACH (s, &x.search->related) {
         if (!s->facts.items[search_latest(s)]->text)

@@ -152,6 +152,7 @@ static int by_line(const void *a, const void *b)
  * update is left out; the next update removes its fact. */
 static void read_lines(struct store *s, struct search *out)
 {
+    bool may_have_lists = field_gaps_has_any(&s->answers.field_gaps, out->fields);
     ARRAY(struct fact *) facts = {0};
 
     ARRAY_EACH (story, &out->orders) {
@@ -163,13 +164,21 @@ static void read_lines(struct store *s, struct search *out)
     }
     ARRAY_EACH (story, &out->related) {
         for (size_t i = 0, latest = search_latest(story); i < story->facts.count; i++)
-            if (i == latest || out->fields->count > 0)
+            if (i == latest || may_have_lists)
                 *array_add(&facts) = story->facts.items[i];
     }
     array_sort(&facts, by_line);
     ARRAY_EACH (f, &facts)
         (*f)->text = store_read_line(s, (*f)->line, &out->arena);
     free(facts.items);
+}
+
+/* An exact id wins. But a Mr Muller must not hide Mrs Müller. */
+static bool needs_suggestions(const struct search *s)
+{
+    if (s->orders.count > 0 || s->is_older)
+        return false;
+    return s->related.count == 0 || (s->field && !s->is_cut);
 }
 
 void store_search(struct store *s, const char *id, int64_t since_ms, struct search *out)
@@ -183,7 +192,7 @@ void store_search(struct store *s, const char *id, int64_t since_ms, struct sear
     find_orders(s, out);
     find_related(s, id, out);
     read_lines(s, out);
-    if (out->orders.count + out->related.count == 0 && !out->is_older)
+    if (needs_suggestions(out))
         store_suggest(s, out);
     db_end(&s->db);
 }

@@ -1,4 +1,4 @@
-/* What a search offers if no order has exactly the name that was typed. */
+/* What a search offers if no order has exactly the id that was typed. */
 
 #include <stdlib.h>
 #include <string.h>
@@ -74,6 +74,10 @@ static bool is_offered(const struct search *s, const char *id)
     for (int i = 0; i < s->similar.count; i++)
         if (!s->similar.items[i].is_customer && strcmp(s->similar.items[i].id, id) == 0)
             return true;
+    ARRAY_EACH (story, &s->related) {
+        if (story->id && strcmp(story->id, id) == 0)
+            return true;
+    }
     ARRAY_EACH (match, &s->matches) {
         if (strcmp(match->id, id) == 0)
             return true;
@@ -127,8 +131,9 @@ static void find_matches(struct store *s, struct search *out)
 
 void store_suggest(struct store *s, struct search *out)
 {
-    find_similar(s, out);
+    if (out->related.count == 0)
+        find_similar(s, out);
     find_matches(s, out);
-    if (out->similar.count == 0 && out->matches.count == 0)
+    if (out->related.count == 0 && out->similar.count == 0 && out->matches.count == 0)
         find_example(s, &out->similar);
 }

@@ -64,7 +64,7 @@ export function fieldColumns(shop, list) {
  */
 export function columnChoice(shop, list) {
   const shown = shownNames(shop, list);
-  return shop.overview.fields.length && h('div.chips.choice', { 'data-key': 'columns' }, soft('Columns'), h('span.gap'),
+  return shop.overview.fields.length && h('div.chips.shown', { 'data-key': 'columns' }, soft('Columns'), h('span.gap'),
     ...shop.overview.fields.map((name) => {
       const next = shown.includes(name) ? shown.filter((other) => other !== name) : [...shown, name];
       return chip(name, shown.includes(name), changed({ column: next.length ? next : true }));

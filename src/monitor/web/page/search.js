@@ -2,7 +2,7 @@
 
 /** @import {Child} from './dom.js' */
 /** @import {Column} from './parts.js' */
-/** @import {Customer, Match, Shop, Similar} from './types.js' */
+/** @import {Customer, Field, Match, Shop, Similar} from './types.js' */
 
 import { address } from './address.js';
 import { h } from './dom.js';
@@ -39,6 +39,16 @@ function remark({ now }) {
 
 /**
  * @param {Shop} shop
+ * @param {string[]} searched names of fields
+ * @returns {Column<{fields?: Field[]}>[]}
+ */
+function otherFields(shop, searched) {
+  return shop.overview.fields.filter((name) => name !== 'Reason' && !searched.includes(name)).slice(0, OTHER_FIELDS)
+    .map((name) => ({ title: name, kind: 'named', cell: (order) => fieldOf(order, name) }));
+}
+
+/**
+ * @param {Shop} shop
  * @param {Customer} customer
  * @param {'h1'|'h2'} heading
  * @returns {Child[]}
@@ -63,6 +73,7 @@ function customerParts(shop, { id, field, events, is_whole: isWhole }, heading) 
       { title: 'In status since', kind: 'time.named', cell: (o) => time(o.now.since ?? o.time) },
       { title: 'Waiting', kind: 'number.named', cell: (o) => o.now.waits_ms !== null && duration(o.now.waits_ms) },
       { title: 'Value', kind: 'number', cell: (o) => money(o.total, o.currency) },
+      ...(field ? otherFields(shop, [field]) : []),
       ...lists,
       { title: 'Remark', kind: 'long', cell: remark },
     ], newest, (o) => o.id))];
@@ -100,20 +111,21 @@ function matchedNames({ matched }) {
 
 /**
  * @param {Shop} shop
- * @param {Similar} answer
+ * @param {Similar|Customer} answer
+ * @param {boolean} followsOthers
  * @returns {Child[]}
  */
-function matchParts(shop, { id, similar, matches, has_more_matches: hasMore }) {
-  const others = shop.overview.fields
-    .filter((name) => name !== 'Reason' && !matches[0].matched.some((m) => m.name === name)).slice(0, OTHER_FIELDS);
-  const count = plural(matches.length, 'order matches', 'orders match');
+function matchParts(shop, { id, matches, has_more_matches: hasMore }, followsOthers) {
+  if (!matches.length) return [];
+  const other = followsOthers ? 'other ' : '';
+  const count = plural(matches.length, `${other}order matches`, `${other}orders match`);
   return [
-    h('div.title', { 'data-key': 'matching' }, h(similar.length ? 'h2' : 'h1', null, `${hasMore ? 'More than ' : ''}${count} ${id}`),
+    h('div.title', { 'data-key': 'matching' }, h(followsOthers ? 'h2' : 'h1', null, `${hasMore ? 'More than ' : ''}${count} ${id}`),
       hasMore && h('p', null, 'Type more to see the older ones.')),
     h('div.card.matches', { 'data-key': 'matches' }, table([
       { title: 'Order', cell: (m) => orderLink(m.id) },
       { title: 'Found by', cell: matchedNames },
-      ...others.map((name) => ({ title: name, kind: 'named', cell: (/** @type {Match} */ m) => fieldOf(m, name) })),
+      ...otherFields(shop, matches[0].matched.map((m) => m.name)),
       { title: 'Status', kind: 'status', cell: (m) => m.status && statusLabel(shop, m.status) },
       { title: 'In status since', kind: 'time.named', cell: (m) => m.since && time(m.since) },
       { title: 'Value', kind: 'number', cell: (m) => money(m.total ?? null, m.currency ?? null) },
@@ -131,12 +143,13 @@ function matchParts(shop, { id, similar, matches, has_more_matches: hasMore }) {
 export async function searchView(shop, id, followsSimilar = true) {
   const answer = await askOrder(id);
   if ('similar' in answer) {
-    if (answer.matches.length) return [...(answer.similar.length ? similarParts(shop, answer) : []), ...matchParts(shop, answer)];
+    const hasSimilar = answer.similar.length > 0;
+    if (answer.matches.length) return [...(hasSimilar ? similarParts(shop, answer) : []), ...matchParts(shop, answer, hasSimilar)];
     if (answer.similar.length !== 1 || !followsSimilar) return similarParts(shop, answer);
     return [notice(`No order ${answer.id} is known. This is the only similar id.`),
       ...await searchView(shop, answer.similar[0].id, false)];
   }
-  if (!('status' in answer)) return customerParts(shop, answer, 'h1');
+  if (!('status' in answer)) return [...customerParts(shop, answer, 'h1'), ...matchParts(shop, answer, true)];
   const stories = [answer, ...answer.same_id ?? []];
   const customer = answer.same_customer;
   return [customer && notice(`There is both an order ${answer.id} and a customer ${answer.id}.`),

@@ -218,7 +218,7 @@
 /**
  * The three answers of /order.
  * @typedef {Stay & Details & History & {same_id?: Story[], same_customer?: Customer}} Story
- * @typedef {{id: string, field?: string, is_whole: boolean,
+ * @typedef {{id: string, field?: string, is_whole: boolean, matches: Match[], has_more_matches: boolean,
  *   events: (OrderEvent & Details & {id: string, now: Stay})[]}} Customer
  * @typedef {{id: string, text: string, is_whole: boolean, similar: SimilarId[], matches: Match[],
  *   has_more_matches: boolean}} Similar
