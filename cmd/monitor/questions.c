@@ -254,6 +254,8 @@ static void report_gaps(const struct monitor *m)
         fprintf(stderr, "monitor: %s\n", status->actions.text);
     if (o->overdue && !o->json && store_answers(m->store)->orders.has_guessed_endings)
         fputs("monitor: " GUESSED_ENDINGS "\n", stderr);
+    if (m->figures.is_recent_only)
+        fputs("monitor: with --no-history, only the latest orders are counted\n", stderr);
     if (status->bad_lines > 0)
         fprintf(stderr,
                 "monitor: %" PRId64 " line%s cannot be read, so orders may be missing; a journal "
@@ -275,10 +277,10 @@ static enum store_scope scope_of(const struct options *o)
     return o->by_cause || o->services || o->sql ? STORE_RECENT_REFUSALS : STORE_NO_REFUSALS;
 }
 
-/* A search, and whatever acts on its result, always needs the whole history. */
+/* A list that lacks the older orders would look like good news, so only the table does without. */
 static bool is_quick_look(const struct options *o)
 {
-    return o->no_history && (o->orders || o->overdue || o->services);
+    return o->no_history && o->orders && !o->status;
 }
 
 static int ask(struct monitor *m, struct err *e)
