@@ -15,8 +15,8 @@
 struct history;
 
 /* Reads the journal, its rotated files and its dismissals. A journal that is missing or cannot be
- * read is no error: see history_problem. Returns NULL with `e` if dismissals cannot be read.
- * Unless the run is dry, it first waits for other redrives, and keeps them out until it is freed. */
+ * read is no error: see history_problem. Returns NULL with `e` if dismissals cannot be read. Unless
+ * the run is dry, it first waits for other redrives, and keeps them out until it is freed. */
 struct history *history_read(const struct config *cfg, const struct options *o, struct err *e);
 void history_free(struct history *h);
 

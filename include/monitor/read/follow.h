@@ -35,8 +35,8 @@ struct follow {
 struct follow *follow_new(const struct trackers *all, const char *journal, const char *log);
 void follow_free(struct follow *f);
 
-/* Each reads for a moment, and returns true if more is waiting: the log, the log and the journal, or
- * the history. */
+/* Each reads for a moment, and returns true if more is waiting: the log, the log and the journal,
+ * or the history. */
 bool follow_poll_log(struct follow *f);
 bool follow_poll(struct follow *f);
 bool follow_poll_history(struct follow *f);

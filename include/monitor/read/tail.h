@@ -50,8 +50,8 @@ int tail_poll(struct tail *t, const struct clock *clock, const struct tail_sink 
  * file yet. The source belongs to the tail. */
 struct tail_source *tail_open(struct tail *t, const struct clock *clock);
 
-/* Somebody else has read this whole line of `file`. If it is the tail's next line, the tail goes past
- * it, sets `line->file`, and returns true. */
+/* Somebody else has read this whole line of `file`. If it is the tail's next line, the tail goes
+ * past it, sets `line->file`, and returns true. */
 bool tail_pass(struct tail *t, const struct stat *file, struct tail_line *line);
 
 /* Says that this other reader has come to the end of the file. If the tail has passed a line since

@@ -63,6 +63,7 @@ void tail_source_seek(struct tail_source *s, int64_t offset);
 /* Goes past a whole line and returns true, if that is the next one. */
 bool tail_source_pass(struct tail_source *s, const struct tail_line *line);
 
-/* Returns an offset near the end of a journal or log: all lines since `since_ms`, and at least `rows`
- * lines, follow it. Returns 0 in a file of up to 4 MiB, or if the file cannot be examined. */
+/* Returns an offset near the end of a journal or log: all lines since `since_ms`, and at least
+ * `rows` lines, follow it. Returns 0 in a file of up to 4 MiB, or if the file cannot be
+ * examined. */
 int64_t tail_find_start(int fd, int64_t since_ms, int rows);

@@ -66,8 +66,8 @@ void trackers_skip_history(struct trackers *t);
 /* Reads only the logs, which name the consumer groups. Returns true if more is waiting. */
 bool trackers_poll_logs(struct trackers *t);
 
-/* The store has read this whole line of `file`; `parsed` is NULL if it is no journal line. The tracker
- * whose next line it is counts it. */
+/* The store has read this whole line of `file`; `parsed` is NULL if it is no journal line. The
+ * tracker whose next line it is counts it. */
 void trackers_offer(struct trackers *t, const struct stat *file, struct tail_line *line,
                     const struct journal_line *parsed);
 

@@ -102,7 +102,8 @@ static void begin_attempt(struct notifier *n, int64_t now_ms)
     end_attempt(n, now_ms);
 }
 
-/* The verdict is not known before the journal is read to its end. A rule that cannot judge for the moment has not recovered. */
+/* The verdict is not known before the journal is read to its end. A rule that cannot judge for the
+ * moment has not recovered. */
 static void take_news(struct notifier *n, const struct figures *f, int64_t now_ms)
 {
     struct announcement news;

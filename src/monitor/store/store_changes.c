@@ -1,6 +1,7 @@
-/* An order also depends on what is in none of its lines: the settings, the services, and what people
- * have done. The store remembers a hash of each. When one changes, the orders that it may concern
- * become stale, and are decided again from their saved facts. No journal is read for that. */
+/* An order also depends on what is in none of its lines: the settings, the services, and what
+ * people have done. The store remembers a hash of each. When one changes, the orders that it may
+ * concern become stale, and are decided again from their saved facts. No journal is read for
+ * that. */
 
 #include "monitor/store/store_internal.h"
 

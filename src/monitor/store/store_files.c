@@ -15,8 +15,8 @@
  *    3    trace.events       trace.events.1      continued, or unchanged
  *    4                       trace.events        new
  *
- * A tracker only appends, but a recovery or an editor may do anything. Such a file fits no row, so it
- * is both gone and new. A file that cannot be opened is gone, too, and the answers name it. */
+ * A tracker only appends, but a recovery or an editor may do anything. Such a file fits no row, so
+ * it is both gone and new. A file that cannot be opened is gone, too, and the answers name it. */
 
 #include "monitor/store/store_internal.h"
 
@@ -191,7 +191,8 @@ static void list_files(struct store *s, struct listing *out)
     }
 }
 
-/* A file that was compressed since is checked while it is read. Nobody appends to a compressed file, so one that has changed was edited. */
+/* A file that was compressed since is checked while it is read. Nobody appends to a compressed
+ * file, so one that has changed was edited. */
 static bool continues(const struct store_file *row, const struct store_file *now)
 {
     LOCAL_STRBUF bytes = {0};
@@ -254,8 +255,8 @@ static struct store_file *find_gone(struct store *s)
     return oldest;
 }
 
-/* A file that a rotation has just begun only continues the history. Any other new file has lines that
- * the answers should have had. */
+/* A file that a rotation has just begun only continues the history. Any other new file has lines
+ * that the answers should have had. */
 static void add_row(struct store *s, struct store_file *f)
 {
     db_run(&s->db, "INSERT INTO files DEFAULT VALUES", );
@@ -308,8 +309,8 @@ static uint64_t hash_of_names(const struct journal_files *files)
     return sum;
 }
 
-/* A listing in the middle of a rotation may miss a file. So a file is gone only if two listings in a
- * row agree. */
+/* A listing in the middle of a rotation may miss a file. So a file is gone only if two listings in
+ * a row agree. */
 static void drop_gone(struct store *s, struct listing *listing)
 {
     uint64_t before = 0;

@@ -2,7 +2,8 @@
  * what waits for a service.
  *
  * The offsets of a log are divided into spans. A row has records of one span, as they came in one
- * file. Several rows may belong to a span, and may repeat each other if a journal is there twice. */
+ * file. Several rows may belong to a span, and may repeat each other if a journal is there
+ * twice. */
 
 #include "monitor/store/store_internal.h"
 

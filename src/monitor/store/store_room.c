@@ -1,6 +1,6 @@
 /* A cache must never cost the journal its room. So the store leaves a reserve on its disk, and asks
- * before each transaction how much it may grow. If other files eat into the reserve, the store fails
- * as well, and store.c removes it. */
+ * before each transaction how much it may grow. If other files eat into the reserve, the store
+ * fails as well, and store.c removes it. */
 
 #include "monitor/store/store_internal.h"
 
