@@ -74,7 +74,7 @@ check_includes() {
       may("monitor/report", "order record monitor/text monitor/orders monitor/health")
       may("monitor/screen", "order record monitor/text monitor/orders monitor/health monitor/report")
       may("monitor/notify", "config order record monitor/text monitor/orders monitor/health")
-      may("monitor/web", "config order record monitor/text monitor/orders monitor/health monitor/store monitor/report")
+      may("monitor/web", "config order record journal monitor/text monitor/orders monitor/health monitor/store monitor/report")
       # The only file that may include the library.
       place["yaml.h"] = "include/config/yaml_text.h"
       place["cjson/"] = "include/base/json_doc.h"

@@ -220,7 +220,7 @@ static int take_all(struct copier *c, const struct order_list *open)
     if (c->with_letter > 0)
         strbuf_addf(&job->remarks,
                     "%" PRId64 " left out: Kafka still has the dead letter, which a run without "
-                               "--from-journal sends\n",
+                    "--from-journal sends\n",
                     c->with_letter);
     if (total->counts.sent > 0)
         strbuf_adds(&job->remarks,

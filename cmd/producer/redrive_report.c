@@ -143,7 +143,7 @@ void redrive_report_left_out(const struct redrive *r, bool is_quiet, struct strb
     if (r->timeless > 0)
         strbuf_addf(out,
                     "producer: %" PRId64 " dead letter%s held back: neither Kafka nor the journal "
-                                         "has a time for --after or --before\n",
+                    "has a time for --after or --before\n",
                     r->timeless, are(r->timeless));
     if (r->nameless > 0 && !is_quiet)
         strbuf_addf(out,

@@ -83,7 +83,7 @@ static bool take_number(const char **p, const char *end, int width, int *value)
 
 static bool take_char(const char **p, const char *end, const char *any_of)
 {
-    if (*p == end || !strchr(any_of, **p) || **p == '\0')
+    if (*p == end || (**p != *any_of && !strchr(any_of, **p)) || **p == '\0')
         return false;
     (*p)++;
     return true;

@@ -82,10 +82,9 @@ int scan_int(const struct scan_value *v, int64_t *out)
 
     if (v->kind != JSON_NUMBER)
         return -1;
-    for (; digits < v->len && v->text[digits] >= '0' && v->text[digits] <= '9'; digits++)
-        if (digits < 18)
-            n = n * 10 + (v->text[digits] - '0');
-    if (digits == v->len && digits <= 18) { /* strtoll takes several times as long */
+    for (; v->len <= 18 && digits < v->len && (unsigned)(v->text[digits] - '0') < 10; digits++)
+        n = n * 10 + (v->text[digits] - '0');
+    if (digits == v->len) { /* strtoll takes several times as long */
         *out = n;
         return 0;
     }

@@ -6,37 +6,57 @@
 #include "base/utf8.h"
 #include "order/order_format.h"
 
-/* Returns the key of this name, or -1. The search starts at `hint`, the key after the last one that
- * was found: they mostly come in the same order. */
-static int find_key(const char *name, size_t len, int hint)
+/* Returns the key of this name, or -1. */
+static int find_key(const char *name, size_t len)
 {
-    for (int i = 0, k = hint; i < JOURNAL_KEY_COUNT; i++, k++) {
-        k = k < JOURNAL_KEY_COUNT ? k : 0;
-        if (journal_keys[k].len == len && journal_keys[k].name[len - 1] == name[len - 1] &&
-            memcmp(journal_keys[k].name, name, len) == 0)
+    for (int k = 0; k < JOURNAL_KEY_COUNT; k++)
+        if (journal_keys[k].len == len && memcmp(journal_keys[k].name, name, len) == 0)
             return k;
-    }
     return -1;
 }
 
-/* Finds the known top-level members. Returns 0, or -1 if the text is not a JSON object. */
+/* Reads the next member if it has this key, as a tracker writes it. */
+static bool take_member(struct scan *s, int k, struct scan_value *value)
+{
+    size_t len = journal_keys[k].len;
+    const char *p = s->p;
+    struct json_node n;
+
+    if ((size_t)(s->reader.end - p) < len + 4 || memcmp(p, ",\"", 2) != 0 ||
+        memcmp(p + 2 + len, "\":", 2) != 0 || memcmp(p + 2, journal_keys[k].name, len) != 0)
+        return false;
+    p = json_read_child(&s->reader, p + len + 4, &n, false);
+    if (!p)
+        return false;
+    s->p = p;
+    *value = (struct scan_value){n.kind, n.text, n.text_len};
+    return true;
+}
+
+/* Finds the known top-level members. Returns 0, or -1 if the text is not a JSON object. Lines
+ * mostly have the same keys in the same order, so the key that followed last time is tried first.
+ * That changes no result. */
 static int collect(struct scan_value found[JOURNAL_KEY_COUNT], const char *text, size_t len)
 {
+    static _Thread_local int followers[JOURNAL_KEY_COUNT];
     struct scan s;
     struct scan_value key;
     struct scan_value value;
-    int hint = 0;
+    int last = -1;
     int rc;
 
     if (scan_begin(&s, text, len) < 0)
         return -1;
     while ((rc = scan_next(&s, &key, &value)) == 1) {
-        int k = find_key(key.text, key.len, hint);
+        int k = find_key(key.text, key.len);
 
         if (k < 0)
             continue;
         found[k] = value;
-        hint = k + 1;
+        if (last >= 0)
+            followers[last] = k;
+        for (last = k; take_member(&s, followers[last], &found[followers[last]]);)
+            last = followers[last];
     }
     return rc;
 }

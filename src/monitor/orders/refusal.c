@@ -9,7 +9,7 @@
  *     processed    the service has taken the same record again                  take_repeat
  *     corrected    it has taken a later event with the same part and status     take_later
  *     dismissed    somebody has dismissed the refusal, or closed the order
- *     sent again   the record is on a topic again, and waits there              take_repeat, take_send
+ *     sent again   the record is on a topic again, and waits there              take_send
  *     refused      nothing of that has happened
  *
  * For example, shipping refuses the record `paid` of one order:

@@ -9,7 +9,8 @@
 
 #include <stdlib.h>
 
-#define SPAN_OFFSETS 256
+#define SPAN_OFFSETS    256
+#define ROW_BYTES_USUAL 3000
 
 /* ---- adding ---- */
 
@@ -36,6 +37,7 @@ void store_records_add(struct store *s, const struct fact *f, int64_t pack, int6
         row->last.offset / SPAN_OFFSETS != r.offset / SPAN_OFFSETS) {
         save_row(s, row);
         row->line = f->line;
+        strbuf_reserve(&row->bytes, ROW_BYTES_USUAL);
     }
     PACK_NUMBERS(&row->bytes, r.offset - row->last.offset, r.order - row->last.order,
                  r.pack - row->last.pack, r.record_ms - row->last.record_ms,

@@ -126,6 +126,15 @@ TEST(an_order_is_one_order_in_all_topics_unless_its_customers_differ)
     assert_int_equal(tracked_take()->orders.orders, 4);
 }
 
+TEST(a_question_between_two_events_does_not_split_an_order_whose_customer_changes)
+{
+    EVENT("1", "CREATED", .topic = "orders", .customer = "guest");
+    EVENT("1", "PAID", .topic = "payments", .customer = "guest");
+    tracked_take();
+    EVENT("1", "REFUNDED", .topic = "payments", .customer = "C5");
+    assert_int_equal(tracked_search("1")->orders.count, 1);
+}
+
 TEST(a_refused_event_gives_a_status_only_to_an_order_that_has_no_other)
 {
     EVENT("a", "CREATED");
