@@ -10,6 +10,8 @@
 /* The table `words`, which leads from a word or its beginning to orders. A word has no byte below
  * the blank. */
 
+#define WORD_INDEX_COLUMNS "(first BLOB PRIMARY KEY, run BLOB) WITHOUT ROWID"
+
 /* Orders with neighboring numbers share a volume of the index. */
 #define WORD_VOLUME_BITS 21
 
@@ -24,6 +26,10 @@ void word_index_change(struct word_changes *c, const char *word, int64_t order, 
 
 /* Writes the changes, and releases them. */
 void word_index_save(struct db *db, struct word_changes *c);
+
+/* When SQLite moves a row, a copy may stay in the unused part of a page, with words that are
+ * removed later. This moves all rows to fresh pages, and needs little more room for it. */
+void word_index_rewrite(struct db *db);
 
 enum word_match {
     WORD_IS,

@@ -18,6 +18,8 @@ static bool give_back_pages(struct store *s)
 
     if (!dropped || !db_begin(&s->db, true))
         return dropped;
+    if (store_set_state(&s->db, "rewritten_after", (uint64_t)dropped))
+        word_index_rewrite(&s->db);
     db_script(&s->db, "PRAGMA incremental_vacuum");
     if (db_end(&s->db) && db_empty_log(&s->db) && db_begin(&s->db, true)) {
         db_run(&s->db, "DELETE FROM state WHERE name = 'dropped_file' AND value = ?",

@@ -70,7 +70,7 @@ static const char derived[] =
     "CREATE INDEX orders_by_beginning ON order_rows (began_ms);"
     "CREATE INDEX orders_by_route ON order_rows (route, since_ms);"
     "CREATE INDEX orders_by_status ON order_rows (status, since_ms);"
-    "CREATE TABLE words (first BLOB PRIMARY KEY, run BLOB) WITHOUT ROWID;" /* see word_index.c */
+    "CREATE TABLE words " WORD_INDEX_COLUMNS ";"
     "CREATE TABLE tallies (kind INT, a INT, b INT, c INT, currency TEXT, count INT, amount INT,"
     " PRIMARY KEY (kind, a, b, c, currency)) WITHOUT ROWID;"
 

@@ -5,7 +5,7 @@
  * An order has about ten, and a row for each would take as long as all the rest of building the
  * store. So a row holds a run of entries, with the first one as its key, and changes are merged
  * into the runs in batches. Since the volume comes first, a batch of new orders touches few rows,
- * and a search can begin with the newest orders. Nothing remains of a removed entry. */
+ * and a search can begin with the newest orders. */
 
 #include "monitor/store/word_index.h"
 
@@ -163,6 +163,16 @@ void word_index_save(struct db *db, struct word_changes *c)
     free(c->all.items);
     arena_release(&c->arena);
     *c = (struct word_changes){0};
+}
+
+void word_index_rewrite(struct db *db)
+{
+    db_script(db, "CREATE TABLE fresh_words " WORD_INDEX_COLUMNS);
+    do
+        db_script(db, "INSERT INTO fresh_words SELECT * FROM words ORDER BY first LIMIT 100;"
+                      "DELETE FROM words WHERE first <= (SELECT max(first) FROM fresh_words)");
+    while (!db->error && db_has_changed(db));
+    db_script(db, "DROP TABLE words; ALTER TABLE fresh_words RENAME TO words");
 }
 
 /* ---- reading ---- */

@@ -1,5 +1,6 @@
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/rng.h"
 #include "monitor/store/store_internal.h"
@@ -62,4 +63,41 @@ TEST(the_index_follows_random_changes_and_keeps_nothing_of_what_was_removed)
     assert_int_equal(db_number(&db, "SELECT count(*) FROM words", ), 0);
     assert_int_equal(db.error, DB_OK);
     db_close(&db);
+}
+
+static void change_batch(struct db *db, int batch, bool adds)
+{
+    struct word_changes changes = {0};
+
+    for (int order = batch * 2000; order < (batch + 1) * 2000; order++) {
+        LOCAL_STRBUF word = {0};
+
+        strbuf_addf(&word, "=%x%s", (unsigned)rng_mix((uint64_t)order),
+                    batch < 5 ? "-gone" : "-kept");
+        word_index_change(&changes, word.data, order, adds);
+    }
+    db_begin(db, true);
+    word_index_save(db, &changes);
+    assert_true(db_end(db));
+}
+
+TEST(after_a_rewrite_no_page_of_the_file_has_a_removed_word)
+{
+    char path[] = "/tmp/test_word_index.XXXXXX";
+    LOCAL_STRBUF file = {0};
+    struct err e = {0};
+    struct db db = {0};
+
+    close(mkstemp(path));
+    db_open(&db, path);
+    store_schema_create(&db);
+    for (int turn = 0; turn < 25; turn++)
+        change_batch(&db, turn % 20, turn < 20);
+    word_index_rewrite(&db);
+    assert_true(db_empty_log(&db));
+    db_close(&db);
+    assert_int_equal(strbuf_add_file(&file, path, 1 << 26, "a test", &e), 0);
+    store_folder_remove(path);
+    assert_non_null(memmem(file.data, file.len, "-kept", 5));
+    assert_null(memmem(file.data, file.len, "-gone", 5));
 }
