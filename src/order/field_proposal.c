@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/list.h"
 #include "base/utf8.h"
@@ -114,50 +115,92 @@ static size_t kind_of(const char *pointer)
 
 /* ---- what is never proposed ---- */
 
-/* The check digit of Luhn. */
-static bool is_card_number(const char *text)
+/* The check digit of Luhn. Blanks and hyphens do not count. */
+static bool has_check_digit(const char *text, size_t len)
 {
     int digits = 0, sum = 0;
 
-    if (text[strspn(text, "0123456789 -")] != '\0' || *text < '2' || *text > '6')
-        return false;
-    for (size_t i = strlen(text); i-- > 0;) {
-        int digit = text[i] - '0';
+    while (len-- > 0) {
+        int digit = text[len] - '0';
 
         if (digit >= 0)
             sum += digits++ % 2 == 0 ? digit : digit * 2 % 10 + digit / 5;
     }
-    return digits >= CARD_DIGITS_MIN && digits <= CARD_DIGITS_MAX && sum % 10 == 0;
+    return sum % 10 == 0;
 }
 
-static bool is_token(const char *text)
-{
-    static const char *const beginnings[] = {"tok_", "sk_",     "pk_",   "pm_",
-                                             "eyJ",  "Bearer ", "Basic "};
+/* From harmless to secret. */
+enum look { LOOKS_PLAIN, LOOKS_LONG_NUMBER, LOOKS_CARD, LOOKS_TOKEN };
 
-    for (size_t i = 0; i < sizeof(beginnings) / sizeof(beginnings[0]); i++)
-        if (strncmp(text, beginnings[i], strlen(beginnings[i])) == 0)
+/* The date of expiry may follow, so the number can end after any group of digits. */
+static enum look look_of_number(const char *text)
+{
+    size_t len = strspn(text, "0123456789 -"), digits = 0;
+
+    for (size_t i = 0; i < len && digits < CARD_DIGITS_MAX; i++)
+        if (isdigit((unsigned char)text[i]) && ++digits >= CARD_DIGITS_MIN &&
+            !isalnum((unsigned char)text[i + 1]) && strchr("23456", *text) &&
+            has_check_digit(text, i + 1))
+            return LOOKS_CARD;
+    return digits >= CARD_DIGITS_MIN ? LOOKS_LONG_NUMBER : LOOKS_PLAIN;
+}
+
+static bool begins_with_one(const char *text, const char *list)
+{
+    const char *item;
+    size_t len;
+
+    while (list_next(&list, &item, &len))
+        if (strncmp(text, item, len) == 0)
             return true;
     return false;
+}
+
+/* A secret may be anywhere in a value, as in the message of an error. */
+static enum look look_of(const char *text)
+{
+    const char *address = strstr(text, "://");
+    bool is_mail = strchr(text, '@') && !strchr(text, ' ');
+    enum look look = LOOKS_PLAIN;
+
+    if ((address && strpbrk(address, "@=")) || strncmp(text, "Basic ", strlen("Basic ")) == 0 ||
+        (!is_mail && begins_with_one(text, "sk_, pk_, pm_")))
+        return LOOKS_TOKEN;
+    for (const char *p = text; *p && !is_mail; p++) {
+        if (p > text && (isalnum((unsigned char)p[-1]) || p[-1] == '+'))
+            continue;
+        if (begins_with_one(p, "tok_, sk_live, sk_test, eyJ, Bearer, password=, token="))
+            return LOOKS_TOKEN;
+        if (isdigit((unsigned char)*p))
+            look = MAX(look, look_of_number(p));
+    }
+    return look;
+}
+
+static bool has_secret_name(const char *pointer)
+{
+    static const char *const pieces[] = {"passw",      "passphrase", "passcode",   "kennwort",
+                                         "motdepasse", "contrase",   "wachtwoord", "secret",
+                                         "token",      "credential", "apikey",     "accesskey",
+                                         "privatekey", "cookie",     "signature",  "cardnum"};
+    LOCAL_STRBUF letters = {0};
+
+    add_words(&letters, pointer, "");
+    for (size_t i = 0; i < sizeof(pieces) / sizeof(pieces[0]); i++)
+        if (strstr(strbuf_text(&letters), pieces[i]))
+            return true;
+    return strcasestr(pointer, "cardn") || has_word(pointer, "pin, pw, pwd, otp, jwt, senha, mdp");
 }
 
 /* One tracking number in ten has the check digit of a card by chance. */
 static bool is_secret(const struct order_field *f, enum field_use use)
 {
-    static const char *const pieces[] = {"passw",     "passphrase", "kennwort", "secret",
-                                         "token",     "credential", "apikey",   "cookie",
-                                         "signature", "cardn"};
-    size_t cards = 0;
+    size_t counts[LOOKS_TOKEN + 1] = {0};
 
-    for (size_t i = 0; i < sizeof(pieces) / sizeof(pieces[0]); i++)
-        if (strcasestr(f->path, pieces[i]))
-            return true;
-    for (size_t i = 0; i < f->word_count; i++) {
-        if (is_token(f->words[i]))
-            return true;
-        cards += is_card_number(f->words[i]);
-    }
-    return use == FIELD_GROUPS ? cards > 0 : cards * 2 > f->word_count;
+    for (size_t i = 0; i < f->word_count; i++)
+        counts[look_of(f->words[i])]++;
+    return has_secret_name(f->path) || counts[LOOKS_TOKEN] > 0 ||
+           counts[LOOKS_CARD] > (use == FIELD_GROUPS ? 0 : counts[LOOKS_LONG_NUMBER]);
 }
 
 static bool is_about_something_else(const char *pointer)
@@ -200,8 +243,8 @@ static bool is_plain_word(const char *text)
 static bool is_unknown_group(const struct order_field *f)
 {
     static const char unwanted[] =
-        "card, cc, pan, cvv, cvc, iban, pin, pass, pw, pwd, key, auth, authorization, session, "
-        "jwt, otp, nonce, hash, login, code, "
+        "card, cc, pan, cvv, cvc, iban, pass, key, auth, authorization, session, "
+        "security, answer, nonce, hash, login, code, "
         "name, gender, sex, religion, health, diagnosis, address, street, city, note, comment, "
         "message, description, op, status, state";
 

@@ -63,3 +63,27 @@ TEST(cards_passwords_and_tokens_are_never_proposed)
                     "'paymentMethod':'5555555555554444','phone':5555555555554444", "");
     assert_proposal("'paymentMethod':'4111111111111111'", "'paymentMethod':'invoice'", "");
 }
+
+TEST(a_secret_is_found_inside_of_a_value_and_under_other_names)
+{
+    static const char *const cases[][2] = {
+        {"'paymentMethod':'visa 4111111111111111'", "'paymentMethod':'invoice'"},
+        {"'paymentMethod':'4111 1111 1111 1111 12/27'", "'paymentMethod':'invoice'"},
+        {"'reason':'card 5555-5555-5555-4444 has expired'", "'reason':'late'"},
+        {"'error':'refused: Bearer abc'", "'error':'late'"},
+        {"'gateway':'https://shop:pw@pay.example'", "'gateway':'none'"},
+        {"'gateway':'https://pay.example/?api_key=abc'", "'gateway':'none'"},
+        {"'api_key':{'carrier':'abc'}", "'api_key':{'carrier':'def'}"},
+        {"'otp':{'mobile':'123456'}", "'otp':{'mobile':'654321'}"},
+        {"'passcode':'abc','motDePasse':'abc'", "'passcode':'def','motDePasse':'def'"},
+        {"'senha':'abc','securityAnswer':'Rex'", "'senha':'def','securityAnswer':'Tom'"},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
+        assert_proposal(cases[i][0], cases[i][1], "");
+    assert_proposal("'reason':'risk_check: token expired'", "'reason':'no Basic plan'",
+                    "Reason=reason");
+    assert_proposal("'email':'pk_rao@b.c','tracking':'4111111111111111'",
+                    "'email':'a@b.c','tracking':'4111111111111112'",
+                    "E-mail=email, Tracking number=tracking");
+}
