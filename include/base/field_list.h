@@ -7,7 +7,7 @@
 #include "base/json_path.h"
 
 /* Named places in a record, as the setting monitor.fields has them. A name that is repeated gives
- * its field another path, and the first path at which a record has a value counts:
+ * its field another path, and the values at all of them count:
  *
  *     E-mail=customer.email, E-mail=recipient, Version=header:app-version */
 

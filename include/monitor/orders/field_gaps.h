@@ -14,9 +14,6 @@ struct field_gaps {
     int64_t bare_orders;   /* that have no field at all */
 };
 
-/* True if no order has a text or a number in one of the fields, as with a list of items. */
-bool field_gaps_has_any(const struct field_gaps *gaps, const struct field_list *fields);
-
 /* Appends a sentence, without its full stop, about what a search could not look into; or
  * nothing. */
 void field_gaps_explain(const struct field_gaps *gaps, const struct field_list *fields,

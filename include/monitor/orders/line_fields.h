@@ -9,8 +9,8 @@
  * Pure. */
 
 struct line_fields {
-    /* In the order of the list. "" unless the message has a string or a number there. */
-    char values[FIELD_LIST_MAX][ORDER_ID_SIZE];
+    /* For each place of the list. "" unless the message has a string or a number there. */
+    char values[FIELD_PLACES_MAX][ORDER_ID_SIZE];
 };
 
 /* Copies a text as a field has it: without blanks around it, and with "…" if it had to be cut. */
@@ -19,7 +19,7 @@ void line_fields_cut(char out[ORDER_ID_SIZE], const char *text);
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
                       const struct journal_line *line);
 
-/* Appends the JSON of this field if it is an array or an object. Returns false otherwise. Such a
+/* Appends the JSON at this place if it is an array or an object. Returns false otherwise. Such a
  * field is shown on the page, but no order is found by it. */
-bool line_fields_add_json(const struct field_list *fields, size_t field,
+bool line_fields_add_json(const struct field_list *fields, size_t place,
                           const struct journal_line *line, struct strbuf *out);

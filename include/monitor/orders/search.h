@@ -29,6 +29,7 @@ struct search_match {
 
 struct search {
     char id[ORDER_ID_SIZE];
+    bool is_other_id; /* the order was found by its number or by a part */
     bool is_id_cut;   /* a longer one was typed */
     int64_t since_ms; /* older events are left out; 0: none are */
     const struct answers *answers;
@@ -61,10 +62,21 @@ const char *search_kind_name(const struct search *s, int kind);
 /* The fact that stands for an order in a list: its latest event, or else its latest copy. */
 size_t search_latest(const struct story *s);
 
-/* Writes for each field the value that it has in the latest of the lines that have one. */
-void search_fields(const struct search *s, const struct story *story, struct line_fields *out);
+struct search_field {
+    const char *name;
+    const char *value;
+    bool is_json; /* an array or an object, such as the items */
+};
 
-/* Appends the JSON of a field that is an array or an object, such as the items, from the latest
- * line that has it. Returns false if none has. */
-bool search_add_field_json(const struct search *s, const struct story *story, size_t field,
-                           struct strbuf *out);
+struct search_fields {
+    struct search_field items[FIELD_PLACES_MAX];
+    size_t count;
+};
+
+/* Lists the latest value at each path of monitor.fields, and a value that two paths of one field
+ * share only once. The values are in `arena`. */
+void search_fields(const struct search *s, const struct story *story, struct arena *arena,
+                   struct search_fields *out);
+
+/* True if search_fields needs the story's lines, since its facts do not tell all. */
+bool search_fields_need_lines(const struct search *s, const struct story *story);

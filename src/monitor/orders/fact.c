@@ -97,8 +97,9 @@ static void read_order(struct fact *f, const struct journal_line *line, struct c
         struct line_fields found;
 
         line_fields_read(&found, catalog->fields, line);
-        for (size_t i = 0; i < catalog->fields->count; i++)
-            order_names_add(&names, NAME_FIELD + (int)i, found.values[i], strlen(found.values[i]));
+        for (size_t i = 0; i < catalog->fields->place_count; i++)
+            order_names_add(&names, NAME_FIELD + (int)catalog->fields->places[i].field,
+                            found.values[i], strlen(found.values[i]));
     }
     f->names = copy_text(arena, strbuf_text(&names));
 }

@@ -14,14 +14,6 @@ static bool is_missing(const struct field_gaps *gaps, const struct field_list *f
     return field >= 0 && (gaps->empty_fields >> field & 1) && field != story_reason_field(fields);
 }
 
-bool field_gaps_has_any(const struct field_gaps *gaps, const struct field_list *fields)
-{
-    for (size_t i = 0; i < fields->count; i++)
-        if (is_missing(gaps, fields, (int)i))
-            return true;
-    return false;
-}
-
 void field_gaps_explain(const struct field_gaps *gaps, const struct field_list *fields,
                         struct strbuf *out)
 {

@@ -54,9 +54,8 @@ _Static_assert(FIELD_PLACES_MAX < 64, "a set of places is a number");
 /* Each line of the journals comes through here, so one pass serves all paths. */
 struct reading {
     const struct field_list *fields;
-    struct line_fields *out;       /* takes texts and numbers; or NULL */
-    struct strbuf *json;           /* otherwise this takes a list or an object */
-    size_t places[FIELD_LIST_MAX]; /* from which the values are */
+    struct line_fields *out; /* takes texts and numbers; or NULL */
+    struct strbuf *json;     /* otherwise this takes a list or an object */
 };
 
 void line_fields_cut(char out[ORDER_ID_SIZE], const char *text)
@@ -71,18 +70,16 @@ void line_fields_cut(char out[ORDER_ID_SIZE], const char *text)
 
 static void take_value(struct reading *r, size_t place, const struct scan_value *value)
 {
-    size_t field = r->fields->places[place].field;
     char text[ORDER_ID_SIZE + 4]; /* with room for one character too many */
 
     if (r->json && (value->kind == JSON_ARRAY || value->kind == JSON_OBJECT))
         strbuf_add(r->json, value->text, value->len);
     if (!r->out || (value->kind != JSON_STRING && value->kind != JSON_NUMBER) ||
-        (*r->out->values[field] && r->places[field] <= place))
+        *r->out->values[place])
         return;
     if (scan_text(value, text, sizeof(text)) == strspn(text, " \t\r\n"))
         return;
-    line_fields_cut(r->out->values[field], text);
-    r->places[field] = place;
+    line_fields_cut(r->out->values[place], text);
 }
 
 static size_t first_place(uint64_t places)
@@ -143,7 +140,7 @@ void line_fields_read(struct line_fields *out, const struct field_list *fields,
     struct reading r = {.fields = fields, .out = out};
     LOCAL_STRBUF raw = {0};
 
-    for (size_t i = 0; i < fields->count; i++)
+    for (size_t i = 0; i < fields->place_count; i++)
         *out->values[i] = '\0';
     for (size_t i = 0; line->order_fields.kind != JSON_NONE && i < fields->place_count; i++) {
         struct scan_value kept = kept_value(&fields->places[i], line);
@@ -154,23 +151,17 @@ void line_fields_read(struct line_fields *out, const struct field_list *fields,
         walk(&r, message_of(line, &raw), (UINT64_C(1) << fields->place_count) - 1, 0);
 }
 
-bool line_fields_add_json(const struct field_list *fields, size_t field,
+bool line_fields_add_json(const struct field_list *fields, size_t place,
                           const struct journal_line *line, struct strbuf *out)
 {
     struct reading r = {.fields = fields, .json = out};
     LOCAL_STRBUF raw = {0};
     size_t before = out->len;
+    struct scan_value kept = kept_value(&fields->places[place], line);
 
-    for (size_t i = 0; i < fields->place_count && out->len == before; i++) {
-        struct scan_value kept;
-
-        if (fields->places[i].field != field)
-            continue;
-        kept = kept_value(&fields->places[i], line);
-        if (kept.kind != JSON_NONE)
-            take_value(&r, i, &kept);
-        else
-            walk(&r, message_of(line, &raw), UINT64_C(1) << i, 0);
-    }
+    if (kept.kind != JSON_NONE)
+        take_value(&r, place, &kept);
+    else
+        walk(&r, message_of(line, &raw), UINT64_C(1) << place, 0);
     return out->len > before;
 }

@@ -40,32 +40,79 @@ size_t search_latest(const struct story *s)
     return s->facts.count - 1;
 }
 
-void search_fields(const struct search *s, const struct story *story, struct line_fields *out)
+static bool has_text_in(const struct story *story, size_t field)
+{
+    char value[ORDER_ID_SIZE];
+
+    ARRAY_EACH (f, &story->facts) {
+        if (order_names_find((*f)->names, NAME_FIELD + (int)field, value))
+            return true;
+    }
+    return false;
+}
+
+/* A fact has neither arrays and objects, nor the path of a value. */
+bool search_fields_need_lines(const struct search *s, const struct story *story)
+{
+    for (size_t i = 0; i < s->fields->count; i++)
+        if (!has_text_in(story, i))
+            return true;
+    return s->fields->place_count > s->fields->count;
+}
+
+static void find_texts(const struct field_list *fields, const struct story *story,
+                       struct line_fields *out)
 {
     struct line_fields found;
 
-    *out = (struct line_fields){0};
     ARRAY_EACH (f, &story->facts) {
-        for (size_t k = 0; k < s->fields->count; k++)
-            order_names_find((*f)->names, NAME_FIELD + (int)k, out->values[k]);
-        if (!(*f)->text)
-            continue;
-        /* Unlike the names, the line has the line breaks of a value. */
-        line_fields_read(&found, s->fields, &(*f)->text->parsed);
-        for (size_t k = 0; k < s->fields->count; k++)
-            if (*found.values[k])
+        if ((*f)->text)
+            line_fields_read(&found, fields, &(*f)->text->parsed);
+        for (size_t k = 0; k < fields->place_count; k++) {
+            if (!(*f)->text)
+                order_names_find((*f)->names, NAME_FIELD + (int)fields->places[k].field,
+                                 out->values[k]);
+            else if (*found.values[k])
                 memcpy(out->values[k], found.values[k], sizeof(found.values[k]));
+        }
     }
 }
 
-bool search_add_field_json(const struct search *s, const struct story *story, size_t field,
-                           struct strbuf *out)
+static bool add_json(const struct field_list *fields, const struct story *story, size_t place,
+                     struct strbuf *out)
 {
     for (size_t i = story->facts.count; i-- > 0;) {
         const struct fact_line *line = story->facts.items[i]->text;
 
-        if (line && line_fields_add_json(s->fields, field, &line->parsed, out))
+        if (line && line_fields_add_json(fields, place, &line->parsed, out))
             return true;
     }
     return false;
+}
+
+static bool is_listed(const struct search_fields *list, const char *name, const char *value)
+{
+    for (size_t i = 0; i < list->count; i++)
+        if (list->items[i].name == name && strcmp(list->items[i].value, value) == 0)
+            return true;
+    return false;
+}
+
+void search_fields(const struct search *s, const struct story *story, struct arena *arena,
+                   struct search_fields *out)
+{
+    struct line_fields texts = {0};
+
+    find_texts(s->fields, story, &texts);
+    out->count = 0;
+    for (size_t i = 0; i < s->fields->place_count; i++) {
+        LOCAL_STRBUF json = {0};
+        bool is_json = !*texts.values[i] && add_json(s->fields, story, i, &json);
+        const char *name = s->fields->items[s->fields->places[i].field].name;
+        const char *value = is_json ? json.data : texts.values[i];
+
+        if (*value && !is_listed(out, name, value))
+            out->items[out->count++] =
+                (struct search_field){name, arena_strdup(arena, value), is_json};
+    }
 }

@@ -106,8 +106,9 @@ static void follow(struct json_writer *w, struct field_state *before,
 
     if (order_names_find(f->names, NAME_FIELD + (int)field, value))
         strbuf_adds(&now.value, value);
-    else
-        now.is_json = line_fields_add_json(fields, field, &f->text->parsed, &now.value);
+    for (size_t i = 0; i < fields->place_count && now.value.len == 0; i++)
+        if (fields->places[i].field == field)
+            now.is_json = line_fields_add_json(fields, i, &f->text->parsed, &now.value);
     if (now.value.len == 0 || !can_follow(before, &now)) {
         strbuf_release(&now.value);
         return;

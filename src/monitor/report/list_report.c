@@ -2,6 +2,7 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/json_writer.h"
 #include "monitor/report/fields_report.h"
@@ -141,8 +142,17 @@ static void add_titles(const struct list_query *q, int offset_s, struct csv *c)
 
     for (size_t i = 0; i < sizeof(titles) / sizeof(*titles); i++)
         csv_text(c, titles[i]);
-    for (size_t i = 0; i < q->fields->count; i++)
-        csv_text(c, q->fields->items[i].name);
+    for (size_t i = 0; i < q->fields->count; i++) {
+        const char *name = q->fields->items[i].name;
+        LOCAL_STRBUF title = {0};
+
+        strbuf_adds(&title, name);
+        /* A script that reads "State" by its title must not get the state of an address. */
+        for (size_t k = 0; k < sizeof(titles) / sizeof(*titles); k++)
+            if (strcasecmp(titles[k], name) == 0)
+                strbuf_adds(&title, " (field)");
+        csv_text(c, title.data);
+    }
     csv_end_row(c);
 }
 

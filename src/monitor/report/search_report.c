@@ -96,26 +96,23 @@ static void put_status(const struct writing *x)
 
 static void put_fields(const struct writing *x)
 {
-    const struct field_list *fields = x->search->fields;
-    struct line_fields found;
+    struct arena arena = {0};
+    struct search_fields found;
 
-    if (fields->count == 0)
+    if (x->search->fields->count == 0)
         return;
-    search_fields(x->search, x->order.story, &found);
+    search_fields(x->search, x->order.story, &arena, &found);
     json_begin_array(x->w, "fields");
-    for (size_t i = 0; i < fields->count; i++) {
-        LOCAL_STRBUF json = {0};
-
-        if (!*found.values[i] && !search_add_field_json(x->search, x->order.story, i, &json))
-            continue;
+    for (const struct search_field *f = found.items; f < found.items + found.count; f++) {
         json_begin_object(x->w, NULL);
-        json_string(x->w, "name", fields->items[i].name);
-        json_text(x->w, "value", json.len ? json.data : found.values[i]);
-        if (json.len)
+        json_string(x->w, "name", f->name);
+        json_text(x->w, "value", f->value);
+        if (f->is_json)
             json_bool(x->w, "is_json", true);
         json_end_object(x->w);
     }
     json_end_array(x->w);
+    arena_release(&arena);
 }
 
 static void put_total(const struct writing *x)

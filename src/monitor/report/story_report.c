@@ -298,13 +298,14 @@ static void add_title(const struct table *t, const struct story *s, struct strbu
 static void add_details(const struct search *search, const struct story *s, struct strbuf *out)
 {
     LOCAL_STRBUF line = {0};
-    struct line_fields found;
+    struct arena arena = {0};
+    struct search_fields found;
 
-    search_fields(search, s, &found);
-    for (size_t i = 0; i < search->fields->count; i++)
-        if (*found.values[i])
-            strbuf_addf(&line, "%s%s %s", line.len ? GAP : "", search->fields->items[i].name,
-                        found.values[i]);
+    search_fields(search, s, &arena, &found);
+    for (const struct search_field *f = found.items; f < found.items + found.count; f++)
+        if (!f->is_json)
+            strbuf_addf(&line, "%s%s %s", line.len ? GAP : "", f->name, f->value);
+    arena_release(&arena);
     add_line(out, &line);
     strbuf_reset(&line);
     ARRAY_EACH (part, &s->parts)

@@ -62,6 +62,9 @@ const struct story *store_record_check(const struct search *found, enum action_k
 
     if (found->orders.count == 0 || !order->id)
         err_set(e, ERR_RUNTIME, "no journal has an order %s", found->id);
+    else if (found->is_other_id)
+        err_set(e, ERR_RUNTIME, "%s is the number or a part of order %s; an action needs the id",
+                found->id, order->id);
     else if (found->orders.count > 1)
         err_set(e, ERR_RUNTIME,
                 "%zu orders have the id %s; start the monitor with the journal of one of them",

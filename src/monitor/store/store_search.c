@@ -64,7 +64,7 @@ static void find_orders(struct store *s, struct search *out)
         add_story(s, out, &out->orders, db_int(&rows));
     if (out->orders.count == 0 && ((order = find_by_other_id(s, key, NAME_NUMBER)) ||
                                    (order = find_by_other_id(s, key, NAME_PART))))
-        add_story(s, out, &out->orders, order);
+        out->is_other_id = add_story(s, out, &out->orders, order) != NULL;
 }
 
 /* ---- the orders of a customer or of a value ---- */
@@ -152,7 +152,6 @@ static int by_line(const void *a, const void *b)
  * update is left out; the next update removes its fact. */
 static void read_lines(struct store *s, struct search *out)
 {
-    bool may_have_lists = field_gaps_has_any(&s->answers.field_gaps, out->fields);
     ARRAY(struct fact *) facts = {0};
 
     ARRAY_EACH (story, &out->orders) {
@@ -163,8 +162,10 @@ static void read_lines(struct store *s, struct search *out)
             *array_add(&facts) = story->facts.items[i];
     }
     ARRAY_EACH (story, &out->related) {
+        bool needs_all = search_fields_need_lines(out, story);
+
         for (size_t i = 0, latest = search_latest(story); i < story->facts.count; i++)
-            if (i == latest || may_have_lists)
+            if (i == latest || needs_all)
                 *array_add(&facts) = story->facts.items[i];
     }
     array_sort(&facts, by_line);

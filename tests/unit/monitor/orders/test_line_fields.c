@@ -46,7 +46,7 @@ TEST(values_come_from_the_decoded_order_or_from_the_message)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct line_fields found = read_from(cases[i].members);
 
-        assert_string_equal(found.values[0], cases[i].email);
+        assert_string_equal(found.values[*found.values[0] ? 0 : 2], cases[i].email);
         assert_string_equal(found.values[1], cases[i].parcel);
     }
 }
