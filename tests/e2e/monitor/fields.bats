@@ -35,7 +35,7 @@ monitor() {
   [[ $stderr == *"SO-1004  paid "*"Name Zoë Quärnström"* ]]
   run -1 --separate-stderr monitor --order 004 --json
   [ -z "$output" ]
-  run ! monitor --close --order quarnstrom
+  run -1 monitor --close --order quarnstrom --note refunded
   run ! monitor --dismiss --order 004
   [ "$(monitor --sql 'SELECT count(*) AS n FROM actions' --json | jq .n)" -eq 0 ]
 }
