@@ -32,6 +32,10 @@ int scan_begin(struct scan *s, const char *text, size_t len);
  * JSON_NONE in an array. Returns 0 at the end of the text, or -1 if it is not valid JSON. */
 int scan_next(struct scan *s, struct scan_value *key, struct scan_value *value);
 
+/* A quicker scan_next, after the first member: reads the next one if it has this name, without
+ * white space or escapes. Otherwise returns false, and scan_next may follow. */
+bool scan_member(struct scan *s, const char *name, size_t len, struct scan_value *value);
+
 /* True if the value is the string `name`, written without escapes. */
 bool scan_is(const struct scan_value *v, const char *name);
 

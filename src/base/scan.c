@@ -49,6 +49,22 @@ int scan_next(struct scan *s, struct scan_value *key, struct scan_value *value)
     return 1;
 }
 
+bool scan_member(struct scan *s, const char *name, size_t len, struct scan_value *value)
+{
+    const char *p = s->p;
+    struct json_node n;
+
+    if (s->close != '}' || (size_t)(s->reader.end - p) < len + 4 || memcmp(p, ",\"", 2) != 0 ||
+        memcmp(p + 2 + len, "\":", 2) != 0 || memcmp(p + 2, name, len) != 0)
+        return false;
+    p = json_read_child(&s->reader, p + len + 4, &n, false);
+    if (!p)
+        return false;
+    s->p = p;
+    *value = (struct scan_value){n.kind, n.text, n.text_len};
+    return true;
+}
+
 /* Most names differ in their first letter, so this does without strlen. */
 bool scan_is(const struct scan_value *v, const char *name)
 {

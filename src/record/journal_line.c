@@ -15,22 +15,9 @@ static int find_key(const char *name, size_t len)
     return -1;
 }
 
-/* Reads the next member if it has this key, as a tracker writes it. */
-static bool take_member(struct scan *s, int k, struct scan_value *value)
+static bool take_member(struct scan *s, int k, struct scan_value found[JOURNAL_KEY_COUNT])
 {
-    size_t len = journal_keys[k].len;
-    const char *p = s->p;
-    struct json_node n;
-
-    if ((size_t)(s->reader.end - p) < len + 4 || memcmp(p, ",\"", 2) != 0 ||
-        memcmp(p + 2 + len, "\":", 2) != 0 || memcmp(p + 2, journal_keys[k].name, len) != 0)
-        return false;
-    p = json_read_child(&s->reader, p + len + 4, &n, false);
-    if (!p)
-        return false;
-    s->p = p;
-    *value = (struct scan_value){n.kind, n.text, n.text_len};
-    return true;
+    return scan_member(s, journal_keys[k].name, journal_keys[k].len, &found[k]);
 }
 
 /* Finds the known top-level members. Returns 0, or -1 if the text is not a JSON object. Lines
@@ -55,7 +42,7 @@ static int collect(struct scan_value found[JOURNAL_KEY_COUNT], const char *text,
         found[k] = value;
         if (last >= 0)
             followers[last] = k;
-        for (last = k; take_member(&s, followers[last], &found[followers[last]]);)
+        for (last = k; take_member(&s, followers[last], found);)
             last = followers[last];
     }
     return rc;

@@ -27,9 +27,10 @@ void word_index_change(struct word_changes *c, const char *word, int64_t order, 
 /* Writes the changes, and releases them. */
 void word_index_save(struct db *db, struct word_changes *c);
 
-/* When SQLite moves a row, a copy may stay in the unused part of a page, with words that are
- * removed later. This moves all rows to fresh pages, and needs little more room for it. */
-void word_index_rewrite(struct db *db);
+/* SQLite leaves bytes of rows that it has moved in the unused part of a page. This takes the words
+ * of all orders up to `last_order` out of their pages, which are then overwritten, and puts them
+ * back. */
+void word_index_rewrite(struct db *db, int64_t last_order);
 
 enum word_match {
     WORD_IS,

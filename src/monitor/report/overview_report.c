@@ -156,7 +156,7 @@ static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t
     for (size_t i = 0; i < count && i < CAUSES_MAX; i++) {
         json_begin_object(w, NULL);
         put_cause(w, &all[i]);
-        if (all[i].open && i < COMPARED_MAX)
+        if (i < COMPARED_MAX && all[i].open)
             refused_list_put_common(w, inbox, all[i].open);
         json_end_object(w);
     }

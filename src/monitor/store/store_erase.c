@@ -15,11 +15,13 @@
 static bool give_back_pages(struct store *s)
 {
     int64_t dropped = store_state(&s->db, "dropped_file");
+    int64_t last_order;
 
     if (!dropped || !db_begin(&s->db, true))
         return dropped;
-    if (store_set_state(&s->db, "rewritten_after", (uint64_t)dropped))
-        word_index_rewrite(&s->db);
+    last_order = store_state(&s->db, "last_dropped_order");
+    if (store_set_state(&s->db, "last_dropped_order", 0))
+        word_index_rewrite(&s->db, last_order);
     db_script(&s->db, "PRAGMA incremental_vacuum");
     if (db_end(&s->db) && db_empty_log(&s->db) && db_begin(&s->db, true)) {
         db_run(&s->db, "DELETE FROM state WHERE name = 'dropped_file' AND value = ?",

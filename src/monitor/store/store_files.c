@@ -116,7 +116,11 @@ static void drop_rows(struct store *s, int64_t file)
         "DELETE FROM points WHERE line >= ? AND line < ?",
         "DELETE FROM digests WHERE line >= ? AND line < ?",
     };
+    int64_t last_order = db_number(
+        &s->db, "SELECT max(+order_n) FROM packs WHERE line >= ? AND line < ?", LINES_OF(file));
 
+    if (last_order > store_state(&s->db, "last_dropped_order")) /* for store_erase.c */
+        store_set_state(&s->db, "last_dropped_order", (uint64_t)last_order);
     for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++)
         db_run(&s->db, steps[i], LINES_OF(file));
     db_run(&s->db, "DELETE FROM files WHERE n = ?", DB_INT(file));

@@ -4,7 +4,7 @@
 #include "monitor/store/store_internal.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 10
+#define SCHEMA_VERSION 11
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -70,6 +70,7 @@ static const char derived[] =
     "CREATE INDEX orders_by_beginning ON order_rows (began_ms);"
     "CREATE INDEX orders_by_route ON order_rows (route, since_ms);"
     "CREATE INDEX orders_by_status ON order_rows (status, since_ms);"
+    "CREATE TABLE moved_words " WORD_INDEX_COLUMNS ";"
     "CREATE TABLE words " WORD_INDEX_COLUMNS ";"
     "CREATE TABLE tallies (kind INT, a INT, b INT, c INT, currency TEXT, count INT, amount INT,"
     " PRIMARY KEY (kind, a, b, c, currency)) WITHOUT ROWID;"

@@ -165,14 +165,15 @@ void word_index_save(struct db *db, struct word_changes *c)
     *c = (struct word_changes){0};
 }
 
-void word_index_rewrite(struct db *db)
+void word_index_rewrite(struct db *db, int64_t last_order)
 {
-    db_script(db, "CREATE TABLE fresh_words " WORD_INDEX_COLUMNS);
-    do
-        db_script(db, "INSERT INTO fresh_words SELECT * FROM words ORDER BY first LIMIT 100;"
-                      "DELETE FROM words WHERE first <= (SELECT max(first) FROM fresh_words)");
-    while (!db->error && db_has_changed(db));
-    db_script(db, "DROP TABLE words; ALTER TABLE fresh_words RENAME TO words");
+    char next_volume[NUMBER_BYTES + 1];
+
+    put_number(next_volume, (last_order >> WORD_VOLUME_BITS) + 1);
+    db_run(db, "INSERT INTO moved_words SELECT * FROM words WHERE first < ?",
+           DB_BLOB(next_volume, NUMBER_BYTES));
+    db_run(db, "DELETE FROM words WHERE first < ?", DB_BLOB(next_volume, NUMBER_BYTES));
+    db_script(db, "INSERT INTO words SELECT * FROM moved_words; DELETE FROM moved_words");
 }
 
 /* ---- reading ---- */

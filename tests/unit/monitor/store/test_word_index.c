@@ -93,7 +93,7 @@ TEST(after_a_rewrite_no_page_of_the_file_has_a_removed_word)
     store_schema_create(&db);
     for (int turn = 0; turn < 25; turn++)
         change_batch(&db, turn % 20, turn < 20);
-    word_index_rewrite(&db);
+    word_index_rewrite(&db, 5 * 2000 - 1);
     assert_true(db_empty_log(&db));
     db_close(&db);
     assert_int_equal(strbuf_add_file(&file, path, 1 << 26, "a test", &e), 0);
