@@ -42,6 +42,7 @@ struct arg {
     const char *help;
     const char *setting;
     int64_t min, max;
+    bool is_wary; /* a next word that is an option is no value, as in --note --dry-run */
     bool *flag;
     const char **text;
     int64_t *integer;
@@ -54,6 +55,8 @@ struct arg {
     ((struct arg){name, letter, ARG_FLAG, NULL, help, .flag = (to)})
 #define arg_text(letter, name, operand, to, help) \
     ((struct arg){name, letter, ARG_TEXT, operand, help, .text = (to)})
+#define arg_wary_text(name, operand, to, help) \
+    ((struct arg){name, 0, ARG_TEXT, operand, help, .is_wary = true, .text = (to)})
 #define arg_texts(name, operand, to, help) \
     ((struct arg){name, 0, ARG_TEXT, operand, help, .list = (to)})
 #define arg_int(letter, name, operand, lowest, highest, to, help)                          \

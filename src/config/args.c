@@ -240,6 +240,11 @@ static bool needs_value(const struct arg *arg)
     return arg->kind != ARG_FLAG && arg->kind != ARG_HELP;
 }
 
+static bool is_long_option(const struct command_line *cl, const char *word)
+{
+    return strncmp(word, "--", 2) == 0 && find(cl, word + 2, strcspn(word + 2, "="), 0);
+}
+
 /* Takes an option with its value, if it has one. That is `own`, the rest of the option's own word,
  * as in -n5 and --count=5; if there is no rest, it is the next word. */
 static int take(struct command_line *cl, struct given *o, const char *own, struct err *e)
@@ -248,10 +253,10 @@ static int take(struct command_line *cl, struct given *o, const char *own, struc
         return err_set(e, ERR_USAGE, "%s: takes no value", o->name);
     if (own || !needs_value(o->arg))
         o->value = own;
-    else if (cl->next < cl->argc)
-        o->value = cl->argv[cl->next++];
-    else
+    else if (cl->next == cl->argc || (o->arg->is_wary && is_long_option(cl, cl->argv[cl->next])))
         return err_set(e, ERR_USAGE, "%s: needs a value (%s)", o->name, o->arg->operand);
+    else
+        o->value = cl->argv[cl->next++];
     collect_setting(cl->program->settings, o);
     return take_option(cl, o, e) < 0 ? err_wrap(e, "%s", o->name) : 0;
 }

@@ -440,6 +440,8 @@ waits_for_settings() {
 --input and --redrive cannot be combined|--redrive --input orders
 --timeout-ms needs --init or --redrive|-n 1 --timeout-ms 5
 --dry-run needs --redrive|--dry-run --init
+--note: needs a value (TEXT)|--redrive --note --dry-run
+--by: needs a value (NAME)|--redrive --by --order=7
 --max needs --redrive|--input orders --max 1
 EOF
 }
