@@ -127,6 +127,19 @@ static int answer_sql(struct monitor *m, struct strbuf *out, struct err *e)
     return rc;
 }
 
+/* A mistyped name must not look like an empty inbox. */
+static void warn_of_unknown_service(const struct monitor *m, const struct inbox *box,
+                                    const char *name)
+{
+    if (!*name || (m->figures.services && service_summary_find(m->figures.services, name)))
+        return;
+    ARRAY_EACH (r, &box->refusals)
+        if ((*r)->service && strcmp((*r)->service, name) == 0)
+            return;
+    fprintf(stderr, "monitor: --service %s: no service has this name; --services lists them\n",
+            name);
+}
+
 static void answer_refused(struct monitor *m, struct strbuf *out)
 {
     const struct options *o = m->options;
@@ -134,6 +147,8 @@ static void answer_refused(struct monitor *m, struct strbuf *out)
     const struct selection selection = monitor_selection(m);
     struct common_values common;
 
+    for (size_t i = 0; box->is_trace && i < selection.values[SELECT_SERVICE].count; i++)
+        warn_of_unknown_service(m, box, selection.values[SELECT_SERVICE].items[i]);
     inbox_narrow(box, &selection);
     if (o->by_cause) {
         refused_list_causes(box, m->figures.services, health_knows_refusals(&m->figures.health),

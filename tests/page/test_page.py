@@ -245,6 +245,15 @@ class Questions(PageTest):
         self.tab.wait("#state", "The service invoices is 4", "min behind, 40 orders wait")
         self.tab.wait(".services tbody", "invoices behind", "mail keeps up")
 
+    def test_a_service_without_members_is_not_said_to_keep_up(self):
+        self.journal.topics(self.now - 5, {"orders": []})
+        self.journal.traced(self.now - 3, "orders", {"id": "SO-1", "status": "created"})
+        self.journal.group(self.now - 1, "mail", "orders", 0, 0)
+        shop.write_log(self.now)
+        self.listen()
+        self.open()
+        self.assertNotIn("keeps up", self.tab.wait(".services tbody", "no members"))
+
     def test_was_today_busier_than_usual(self):
         start = datetime.fromtimestamp(self.now - 2 * HOUR, READER).replace(minute=0, second=0).timestamp()
         for days, count in {4: 1, 3: 2, 2: 3, 1: 50, 0: 7}.items():
@@ -378,6 +387,8 @@ class Refusals(PageTest):
         for n in range(2):
             self.event(0, f"SO-{n}", "packed", f"parcel {n} is too heavy")
         self.tab.wait(".causes", "parcel # is too heavy", "# stands for a value that varies")
+        self.event(0, "SO-0", "packed")
+        self.tab.wait(".causes", "2 open", "parcel # is too heavy")
 
 
 class Lists(PageTest):

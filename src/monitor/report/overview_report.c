@@ -63,6 +63,7 @@ struct cause_tally {
     const struct inbox_cause *open; /* NULL if all its refusals are closed */
     const struct refusal *latest;
     int64_t today;
+    bool has_other_wordings; /* than that of `latest` */
 };
 
 static int compare_names(const struct refusal *x, const struct refusal *y)
@@ -112,6 +113,7 @@ static size_t join_tallies(struct cause_tally *all, size_t count)
         }
         sum = &all[kept - 1];
         sum->today += all[i].today;
+        sum->has_other_wordings |= strcmp(all[i].latest->wording, sum->latest->wording) != 0;
         if (all[i].open)
             sum->open = all[i].open;
         if (all[i].latest->refused_ms > sum->latest->refused_ms)
@@ -123,8 +125,13 @@ static size_t join_tallies(struct cause_tally *all, size_t count)
 static void put_cause(struct json_writer *w, const struct cause_tally *t)
 {
     if (t->open) {
-        refused_list_put_cause(w, t->open);
-        json_bool(w, "varies", inbox_cause_varies(t->open));
+        struct inbox_cause shown = *t->open;
+
+        /* The row also counts closed refusals, which need not share a word of the open ones. */
+        if (t->has_other_wordings && !inbox_cause_varies(&shown))
+            shown.text = shown.cause;
+        refused_list_put_cause(w, &shown);
+        json_bool(w, "varies", inbox_cause_varies(&shown));
     } else {
         json_text(w, "cause", t->today > 1 ? refusal_entry(t->latest) : t->latest->wording);
         json_bool(w, "varies",

@@ -61,6 +61,8 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
 @test "the reports say which service has refused an order, and what waits for each, also from rotated files" {
   shop "address has no postcode"
   "$ROOT/bin/tracker" -q --drain
+  run -0 "$monitor" --refused --service shiping --service "$group-mail"
+  [[ $output == *"--service shiping: no service has this name"* && $output != *"-mail: no service"* ]]
   run -0 --separate-stderr "$monitor" --services --json
   [ "$(jq -c '[.services[] | [.waiting, .refused, .knows_refusals]]' <<<"$output")" = '[[2,0,false],[0,0,false],[0,1,true]]' ]
   [[ $stderr == "monitor: the tracker of the trace does not run, and has seen nothing since "* ]]

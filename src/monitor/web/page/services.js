@@ -8,11 +8,12 @@ import { h } from './dom.js';
 import { badge, card, countLink, empty, link, soft, table, whole } from './parts.js';
 import { age, number, soFar } from './words.js';
 
-/** @type {Record<Service['state']|'behind', {rank: number, kind: 'ok'|'warn'|'crit'|'plain', text: string}>} */
+/** @type {Record<Service['state']|'behind'|'absent', {rank: number, kind: 'ok'|'warn'|'crit'|'plain', text: string}>} */
 const STATES = {
   stuck: { rank: 0, kind: 'crit', text: 'stuck' },
   silent: { rank: 1, kind: 'warn', text: 'seems stuck' },
   behind: { rank: 2, kind: 'warn', text: 'behind' },
+  absent: { rank: 3, kind: 'plain', text: 'no members' },
   ok: { rank: 3, kind: 'ok', text: 'keeps up' },
   unknown: { rank: 4, kind: 'plain', text: 'unknown' },
 };
@@ -21,8 +22,9 @@ const STATES = {
  * @param {Service} service
  * @returns {typeof STATES.ok}
  */
-export function stateOf({ state, is_behind: isBehind }) {
-  return STATES[isBehind ? 'behind' : state];
+export function stateOf({ state, is_behind: isBehind, members, waiting_orders: count }) {
+  if (isBehind) return STATES.behind;
+  return STATES[state === 'ok' && members === 0 && count > 0 ? 'absent' : state];
 }
 
 /**
