@@ -83,7 +83,7 @@ time.sleep(120)' cache/*/*.db
   run -0 --separate-stderr unshare --mount sh -ec 'mount -t tmpfs -o size=100m tmpfs cache
     fallocate -l 70m cache/other
     "$0" --orders --json
-    du -sk cache/*/ | cut -f 1 >left' "$monitor"
+    du -sk --exclude=other cache | cut -f 1 >left' "$monitor"
   [[ $stderr == *"its disk is nearly full"* ]]
   jq -e '.orders == 20000' <<<"$output"
   [ "$(cat left)" -lt 100 ]
