@@ -49,8 +49,8 @@ static struct sources sources_by_headers(const struct discovery *d, const struct
 }
 
 /* orders-archive-dlq belongs to orders-archive if there is such a topic, and not to orders. */
-static const struct found_topic *source_by_name(const struct discovery *d,
-                                                const struct found_topic *t)
+static const struct found_topic *find_namesake(const struct discovery *d,
+                                               const struct found_topic *t)
 {
     const struct found_topic *best = NULL;
 
@@ -59,7 +59,15 @@ static const struct found_topic *source_by_name(const struct discovery *d,
             topic_name_mentions(t->name, o->name) &&
             (!best || strlen(o->name) > strlen(best->name)))
             best = o;
-    return discovery_has_orders(best) ? best : NULL;
+    return best;
+}
+
+static const struct found_topic *source_by_name(const struct discovery *d,
+                                                const struct found_topic *t)
+{
+    const struct found_topic *namesake = find_namesake(d, t);
+
+    return discovery_has_orders(namesake) ? namesake : NULL;
 }
 
 /* A service that passes records on unchanged leaves the same values in two topics. Then the name
@@ -215,6 +223,8 @@ static bool awaits_copies(const struct discovery *d, const struct found_topic *t
         return false;
     if (service_by_name(d, t))
         return true;
+    if (find_namesake(d, t) && !source_by_name(d, t))
+        return false;
     return !t->problem && (topic_name_shares(t->name, "failed-event").others == 0 ||
                            count_own_words(d, t->name, true) >= count_own_words(d, t->name, false));
 }

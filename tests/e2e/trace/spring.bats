@@ -52,8 +52,10 @@ counts_are() { # JSON: waiting, retrying and refused of the one service
   wait_for grep -qs 'reserved stock-7' stock.out
   wait_for grep -q 'Received message in dlt listener' stock.out
   KAFKA_TOPIC=$orders "$ROOT/bin/tracker" --discover >discovered.yaml
-  mv discovered.yaml trace.yaml
-  grep -q '^# 1 topic with orders, 1 service, 2 retry topics, 1 dead letter topic' trace.yaml
+  # Discovery also proposes empty topics of other tests on this Kafka, if their names point to no owner.
+  sed '/# This topic is empty, so its role is guessed/,+1d' discovered.yaml >trace.yaml
+  grep -q '^# 1 topic with orders, 1 service, ' trace.yaml
+  [ "$(grep -cE "^    $orders-(retry-[0-9]+|dlt):" trace.yaml)" = 3 ]
 
   start_tracker
   wait_for counts_are '[0,0,1]'

@@ -1196,6 +1196,8 @@ TEST(an_empty_dead_letter_topic_is_traced_unless_its_name_is_that_of_another_flo
     topic("acme.dlq");
     topic("errors");
     topic("clicks-dlq");
+    add("messages", time_of(1), "{}");
+    topic("messages-dlq");
     topic("login-failed");
     assert_flow("orders:/orderId dead-letter-events< acme.dlq< errors<");
 }
