@@ -23,6 +23,7 @@ static const struct {
                 "simulate, trace, monitor.fields"},
     {"producer", "app, kafka, order.format, order.id_path, order.time_path, producer, "
                  "order.final_statuses, order.overdue_after, monitor.fields, monitor.index_folder, "
+                 "monitor.index_max_mb, "
                  "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
                  "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
                  "tracker.events_file, dlq.enabled, dlq.topic, monitor.events_file, "
