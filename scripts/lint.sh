@@ -6,6 +6,8 @@
 #
 # Prints one line for each finding, FILE:LINE: WHAT, and how many there are. Installs no package: a tool that is
 # not here is a finding too, with its Debian package.
+# TIDY_STEPS limits how many steps clang's analyzer takes through each function; the default is 75000.
+# With LINT_SINCE=COMMIT, the slow checks shell, cppcheck and tidy leave out the files that are the same in that commit.
 # Exit status: 0 no findings, 1 findings, 2 wrong usage.
 
 ROOT=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
@@ -31,6 +33,15 @@ files() {
   git ls-files --cached --others --exclude-standard -- "${@:-*.[ch]}" | while read -r file; do
     [ ! -f "$file" ] || echo "$file"
   done
+}
+
+# changed_files PATTERN...: like files, but see LINT_SINCE. A shallow clone may lack that commit, and then all count.
+changed_files() {
+  if git cat-file -e "${LINT_SINCE:-}^{commit}" 2>/dev/null; then
+    files "$@" | grep -xFf <(git diff --name-only "$LINT_SINCE" && git ls-files --others --exclude-standard)
+  else
+    files "$@"
+  fi
 }
 
 need() { # COMMAND PACKAGE
@@ -187,8 +198,7 @@ check_format() {
 # Checks every file that is a script by its name or first line. shellcheck supports bats files since 0.7.
 check_shell() {
   need shellcheck shellcheck || return
-  git ls-files --cached --others --exclude-standard | while read -r file; do
-    [ -f "$file" ] || continue
+  changed_files '*' | while read -r file; do
     case $file in
     *.sh | *.bash | *.bats) echo "$file" ;;
     *) head -c 64 "$file" | head -n 1 | grep -aqE '^#!.*(bash|[ /]sh)( |$)' && echo "$file" ;;
@@ -241,7 +251,7 @@ check_mutants() {
 # need the whole program.
 check_cppcheck() {
   need cppcheck cppcheck || return
-  files 'src/*.c' 'cmd/*.c' 'scripts/*.c' | xargs cppcheck -q -j "$(nproc)" --std=c11 --enable=warning,performance,portability \
+  changed_files 'src/*.c' 'cmd/*.c' 'scripts/*.c' | xargs -r cppcheck -q -j "$(nproc)" --std=c11 --enable=warning,performance,portability \
     --inline-suppr --suppress=missingInclude --suppress=missingIncludeSystem --suppress=unmatchedSuppression \
     --suppress=normalCheckLevelMaxBranches \
     -D_GNU_SOURCE -Iinclude --template='{file}:{line}: {message} [{id}]' 2>&1 | sort -u
@@ -252,10 +262,11 @@ check_cppcheck() {
 tidy_file() {
   local key found
   # shellcheck disable=SC2086 # several flags in one variable
-  key=build/lint/$({ cat .clang-tidy && $CC -E -C $TIDY_FLAGS "$1"; } 2>/dev/null | sha256sum | cut -c 1-32)
+  key=build/lint/$({ cat .clang-tidy && echo "$TIDY_STEPS" && $CC -E -C $TIDY_FLAGS "$1"; } 2>/dev/null | sha256sum | cut -c 1-32)
   [ ! -f "$key" ] || return 0
   # shellcheck disable=SC2086
-  if found=$(clang-tidy --quiet "$1" -- $TIDY_FLAGS -Xclang -analyzer-config -Xclang mode=shallow 2>/dev/null) && [ -z "$found" ]; then
+  if found=$(clang-tidy --quiet "$1" -- $TIDY_FLAGS -Xclang -analyzer-config -Xclang "mode=shallow,max-nodes=$TIDY_STEPS" 2>/dev/null) &&
+    [ -z "$found" ]; then
     mkdir -p build/lint && touch "$key"
   else
     printf '%s\n' "${found:-$1:1:1: error: clang-tidy cannot read it}"
@@ -267,9 +278,9 @@ check_tidy() {
   need clang-tidy clang-tidy || return
   TIDY_FLAGS="${FLAGS[*]} $(library_flags)"
   export -f tidy_file
-  export CC TIDY_FLAGS
+  export CC TIDY_FLAGS TIDY_STEPS=${TIDY_STEPS:-75000}
   # shellcheck disable=SC2016 # for the inner shell
-  files 'src/*.c' 'cmd/*.c' 'scripts/*.c' | xargs -P "$(nproc)" -n 1 bash -c 'tidy_file "$1"' _ |
+  changed_files 'src/*.c' 'cmd/*.c' 'scripts/*.c' | xargs -r -P "$(nproc)" -n 1 bash -c 'tidy_file "$1"' _ |
     sed -n "s:^$PWD/::; s/^\([^ ]*:[0-9]*\):[0-9]*: \(warning\|error\): /\1: /p" | sort -u
 }
 
