@@ -57,10 +57,9 @@ static void add_questions_about_orders(struct arg_table *t, struct options *o)
                  "With --order and --note: settle the order by hand. Its refusals are dismissed, "
                  "and it is neither open nor overdue until a newer event arrives."),
         arg_flag(0, "unclose", &o->unclose, "With --order: undo --close."),
-        arg_wary_text(
-            "note", "TEXT", &o->note,
-            "Record TEXT as your reason, or as a note on --order. The note of an order may "
-            "have 2,000 characters."),
+        arg_wary("note", "TEXT", &o->note,
+                 "Record TEXT as your reason, or as a note on --order. The note of an order may "
+                 "have 2,000 characters."),
 
         arg_rare_group("Select refusals, as --order does"),
     };

@@ -116,17 +116,16 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
                  "Send dead letters to their topics again, then exit. The dead letters also stay "
                  "in the dead letter topic."),
         arg_flag(0, "dry-run", &o->dry_run, "Show what would be sent, but change nothing."),
-        arg_wary_text(
-            "note", "TEXT", &o->note,
-            "Record TEXT as your reason. The history of each order shows it. If the sends "
-            "cannot be recorded, nothing is sent."),
+        arg_wary("note", "TEXT", &o->note,
+                 "Record TEXT as your reason. The history of each order shows it. If the sends "
+                 "cannot be recorded, nothing is sent."),
         arg_flag(0, "edit", &o->edit,
                  "Correct the one selected record in $EDITOR first. The result is sent with the "
                  "topic, key and headers of the original."),
         arg_flag(0, "from-journal", &o->from_journal,
                  "Send the journal's copy if the dead letter is gone. Refusals whose dead letter "
                  "exists are left out."),
-        arg_wary_text("to", "TOPIC", &o->to, "Send to this topic instead of the original one."),
+        arg_wary("to", "TOPIC", &o->to, "Send to this topic instead of the original one."),
         arg_int(0, "max", "N", 1, INT64_MAX, &o->max, "Send at most N dead letters."),
         arg_int(0, "rate", "N", 1, 1000000, &o->rate, "Send at most N dead letters per second."),
         {"events", 0, ARG_SETTING, "FILE",
@@ -150,10 +149,9 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
                 "Skip an order that N earlier redrives have sent. The default is 3."),
 
         arg_rare_group("Send for another person, with --redrive"),
-        arg_wary_text(
-            "by", "NAME", &o->by,
-            "Record NAME instead of your user name. If the sends cannot be recorded, nothing "
-            "is sent."),
+        arg_wary("by", "NAME", &o->by,
+                 "Record NAME instead of your user name. If the sends cannot be recorded, nothing "
+                 "is sent."),
         arg_flag(0, "by-typed", &o->by_typed, "Record that nobody has checked the name of --by."),
     };
     struct arg_program program = producer;

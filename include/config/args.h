@@ -55,7 +55,7 @@ struct arg {
     ((struct arg){name, letter, ARG_FLAG, NULL, help, .flag = (to)})
 #define arg_text(letter, name, operand, to, help) \
     ((struct arg){name, letter, ARG_TEXT, operand, help, .text = (to)})
-#define arg_wary_text(name, operand, to, help) \
+#define arg_wary(name, operand, to, help) \
     ((struct arg){name, 0, ARG_TEXT, operand, help, .is_wary = true, .text = (to)})
 #define arg_texts(name, operand, to, help) \
     ((struct arg){name, 0, ARG_TEXT, operand, help, .list = (to)})
