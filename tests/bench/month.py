@@ -40,7 +40,7 @@ from measure import Failed, own_cpu_seconds  # noqa: E402
 from month_shop import USUAL  # noqa: E402
 from report import table  # noqa: E402
 
-RELEASE = "e6a4ea6c"
+RELEASE = "0a5d9fd4"
 QUESTIONS = ["--services", "--orders", "--routes", "--refused --by-cause", "--order", "--check"]
 ROUNDS = 5
 BUILD_ROUNDS = 3

@@ -7,7 +7,7 @@
 #   stopped   a clean stop, after a rewind of the offsets and a redrive of one reason
 #   crashed   kill -9 after a rotation, with lines that the state file does not cover, the last of them torn
 #   handler   the requests that a command and an endpoint got
-#   inbox     a tracker's refusals in each state, with dismissals and a compressed journal file
+#   inbox     a tracker's refusals in each state, with dismissals, actions and a compressed journal file
 #   trace     the same for a trace, with the settings that discovery wrote and the progress of a redrive
 #
 # Then add NAME to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers. Replace
@@ -131,6 +131,7 @@ events() {
 }
 
 # A-1 stays refused, A-2 is sent again, A-3 is dismissed, A-4 is corrected, A-5 is cancelled, and A-6 is reopened.
+# A-9 has no refusal, and is closed.
 record_inbox() {
   local -x CONFIG_FILE=config.yaml
   scene=inbox
@@ -157,12 +158,13 @@ END
   gzip -n tracker.events.1
   { events A paid 30 '{}' 4 && events A cancelled 20 '{}' 5 && events A delivered 10 '{}' 7; } |
     "$here/../../build/kafka-fill" "$name-inbox"
-  "$bin/producer" --redrive --quiet --cause LAMP-9
+  "$bin/producer" --redrive --quiet --cause LAMP-9 --note 'added the lamp'
   echo '{id, result: "ok"}' >handler.jq
   "$bin/tracker" -q --drain
   "$bin/monitor" --dismiss --order A-3 --note 'a test order'
   "$bin/monitor" --dismiss --order A-6
   "$bin/monitor" --reopen --order A-6
+  "$bin/monitor" --close --order A-9 --note 'paid at the counter'
   dump "$name-inbox" >topic.jsonl
   keep config.yaml tracker.*
 }
@@ -176,7 +178,7 @@ copies() {
 }
 
 # The same for SO-1 to SO-5. SO-6 is sent again and still waits, SO-7 waits for a retry, and the dead letter of SO-8
-# has no headers.
+# has no headers. SO-10 is sent to the retry topic.
 record_trace() {
   local topic group kafka_fill=$here/../../build/kafka-fill topics=("$name"-{orders,payments,payments-retry,payments-dlt})
   unset KAFKA_TOPIC DLQ_TOPIC KAFKA_CONSUMER_GROUP
@@ -193,6 +195,7 @@ record_trace() {
     copies 'the carrier did not answer' 2
     copies 'ID is too heavy' 6
     copies '' 8 | jq -c 'del(.headers)'
+    copies 'the printer has no labels' 10
   } | "$kafka_fill" "$name-payments-dlt"
   admin commit "$name-payment" "$name-orders" 0 12
   admin commit "$name-mail" "$name-orders" 0 9
@@ -206,6 +209,7 @@ record_trace() {
   { events SO cancelled 20 '{}' 5 && events SO delivered 10 '{}' 9; } | "$kafka_fill" "$name-orders"
   "$bin/producer" --redrive --quiet --service "$name-shipping" --cause carrier
   "$bin/producer" --redrive --quiet --service "$name-shipping" --cause heavy
+  "$bin/producer" --redrive --quiet --service "$name-shipping" --cause labels --to "$name-payments-retry"
   admin commit "$name-payment" "$name-orders" 0 14
   admin commit "$name-shipping" "$name-payments" 0 12
   "$bin/tracker" -q --drain
