@@ -7,7 +7,9 @@
 #include "record/action.h"
 
 /* The two files of what people have done: tracker.events.dismissed and tracker.events.actions
- * beside tracker.events. The monitor and the redrive write them, and they only append. */
+ * beside tracker.events. The monitor and the redrive write them, and they only append.
+ *
+ * A kill or a power loss can tear the last line. Reading skips it, and appending removes it. */
 
 /* Returns the path of the file, which is in `out`. */
 const char *action_file_path(const char *journal, enum action_file file, struct strbuf *out);

@@ -40,23 +40,56 @@ static bool is_utf16(const struct strbuf *text)
     return text->len >= 4 && memchr(text->data, '{', 4) && memchr(text->data, '\0', 4);
 }
 
+static bool closes_object(const char *line, size_t len)
+{
+    bool is_in_text = false;
+    int depth = 0;
+
+    for (size_t i = 0; i < len; i++) {
+        if (line[i] == '\\')
+            i++;
+        else if (line[i] == '"')
+            is_in_text = !is_in_text;
+        else if (!is_in_text && line[i] == '{')
+            depth++;
+        else if (!is_in_text && line[i] == '}' && --depth == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Cuts off what an interrupted write has left: the beginning of a line, and after a power loss
+ * zeros. Nobody has got a confirmation of that line. A last line that only lacks its newline stays,
+ * also with a typing error, since a person has written it. */
+static void cut_torn_end(struct strbuf *text)
+{
+    size_t end = text->len, start;
+
+    if (is_utf16(text))
+        return;
+    while (end > 0 && text->data[end - 1] == '\0')
+        end--;
+    for (start = end; start > 0 && text->data[start - 1] != '\n';)
+        start--;
+    strbuf_cut(text, closes_object(strbuf_text(text) + start, end - start) ? end : start);
+}
+
 int action_file_read(const char *journal, enum action_file file, struct actions *all, struct err *e)
 {
     LOCAL_STRBUF path = {0};
     LOCAL_STRBUF text = {0};
     LOCAL_FD fd = open(action_file_path(journal, file, &path), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     struct stat st;
-    bool is_being_written;
     size_t unread;
 
     if (fd < 0 && (errno == ENOENT || errno == ENOTDIR))
         return 0;
-    is_being_written = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+    if (fd >= 0) /* if a writer has the lock, its last line may look torn for a moment */
+        flock(fd, LOCK_SH | LOCK_NB);
     if (fd < 0 || fstat(fd, &st) < 0 || disk_read_range(fd, 0, st.st_size, &text) < 0)
         return fail(&path, e);
     flock(fd, LOCK_UN);
-    while (is_being_written && text.len > 0 && text.data[text.len - 1] != '\n')
-        strbuf_cut(&text, text.len - 1);
+    cut_torn_end(&text);
     unread = actions_add(all, file, strbuf_text(&text), text.len);
     if (unread > 0 && is_utf16(&text))
         return err_set(e, ERR_RUNTIME, "%s: this is UTF-16; save it as UTF-8", path.data);
@@ -68,14 +101,26 @@ int action_file_read(const char *journal, enum action_file file, struct actions 
     return 0;
 }
 
-/* An editor or a crash may have left the last line without its newline. */
-static int end_last_line(int fd, int64_t size)
+/* Makes the file end with a whole line. A fragment must not stay, because it would be a damaged
+ * line once others follow it. */
+static int repair_end(int fd)
 {
+    LOCAL_STRBUF text = {0};
+    struct stat st;
     char last = '\n';
 
-    if (size > 0 && pread(fd, &last, 1, size - 1) < 0)
+    if (fstat(fd, &st) < 0 || (st.st_size > 0 && pread(fd, &last, 1, st.st_size - 1) < 0))
         return -1;
-    return last == '\n' || disk_write(fd, "\n", 1) == 1 ? 0 : -1;
+    if (last == '\n')
+        return 0;
+    if (disk_read_range(fd, 0, st.st_size, &text) < 0)
+        return -1;
+    cut_torn_end(&text);
+    if ((off_t)text.len < st.st_size && ftruncate(fd, (off_t)text.len) < 0)
+        return -1;
+    if (text.len == 0 || text.data[text.len - 1] == '\n')
+        return 0;
+    return disk_write(fd, "\n", 1) == 1 ? 0 : -1;
 }
 
 int action_file_append(const char *journal, enum action_file file, const struct strbuf *lines,
@@ -86,7 +131,7 @@ int action_file_append(const char *journal, enum action_file file, const struct 
     LOCAL_FD fd = disk_open(action_file_path(journal, file, &path), O_RDWR | O_APPEND, model);
     struct stat st;
 
-    if (fd < 0 || flock(fd, LOCK_EX) < 0 || fstat(fd, &st) < 0 || end_last_line(fd, st.st_size) < 0)
+    if (fd < 0 || flock(fd, LOCK_EX) < 0 || repair_end(fd) < 0 || fstat(fd, &st) < 0)
         return fail(&path, e);
     if (disk_write(fd, lines->data, lines->len) < lines->len || fsync(fd) < 0) {
         fail(&path, e);
