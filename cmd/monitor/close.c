@@ -2,6 +2,7 @@
 
 #include "monitor.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/standard.h"
@@ -27,6 +28,18 @@ static int report(const struct story *order, enum action_kind kind, struct err *
     return standard_print(&out, e);
 }
 
+static int record(struct store *store, const struct story *order, const struct action *what,
+                  struct err *e)
+{
+    LOCAL_TOO_LATE late = {0};
+    LOCAL_STRBUF warning = {0};
+    int rc = store_record_order(store, order, *what, &late, e);
+
+    too_late_write(&late, "monitor: ", &warning);
+    fputs(strbuf_text(&warning), stderr);
+    return rc < 0 ? -1 : report(order, what->kind, e);
+}
+
 static int act(struct monitor *m, const char *id, const struct action *what, bool only_checks,
                struct err *e)
 {
@@ -39,7 +52,7 @@ static int act(struct monitor *m, const char *id, const struct action *what, boo
     if (!order)
         rc = -1;
     else if (!only_checks)
-        rc = store_record_order(m->store, order, *what, e) < 0 ? -1 : report(order, what->kind, e);
+        rc = record(m->store, order, what, e);
     search_release(&found);
     return rc;
 }

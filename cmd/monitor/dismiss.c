@@ -39,7 +39,8 @@ static bool is_of_closed_order(struct store *store, const struct refusal *r)
 }
 
 /* Returns how many refusals of the inbox it has changed, or -1 with `e`. */
-static int64_t change_all(const struct monitor *m, const struct inbox *box, struct err *e)
+static int64_t change_all(const struct monitor *m, const struct inbox *box, struct too_late *late,
+                          struct err *e)
 {
     const struct options *o = m->options;
     LOCAL_STRBUF user = {0};
@@ -67,7 +68,7 @@ static int64_t change_all(const struct monitor *m, const struct inbox *box, stru
     if (chosen.count == 0)
         return err_set(e, ERR_RUNTIME, "no %s refusal matches; monitor --refused lists them",
                        o->reopen ? "dismissed" : "open");
-    rc = store_record_refusals(m->store, chosen.items, chosen.count, what, e);
+    rc = store_record_refusals(m->store, chosen.items, chosen.count, what, late, e);
     free(chosen.items);
     return rc < 0 ? -1 : (int64_t)chosen.count;
 }
@@ -78,11 +79,14 @@ int dismiss_run(struct monitor *m, struct err *e)
     const struct selection selection = monitor_selection(m);
     struct inbox *box = &store_answers(m->store)->inbox;
     int64_t open = box->open;
-    LOCAL_STRBUF out = {0};
+    LOCAL_STRBUF out = {0}, warning = {0};
+    LOCAL_TOO_LATE late = {0};
     int64_t count;
 
     inbox_narrow(box, &selection);
-    count = change_all(m, box, e);
+    count = change_all(m, box, &late, e);
+    too_late_write(&late, "monitor: ", &warning);
+    fputs(strbuf_text(&warning), stderr);
     if (count < 0)
         return -1;
     open += o->reopen ? count : -count;

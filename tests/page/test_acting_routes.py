@@ -206,6 +206,33 @@ class Routes(unittest.TestCase):
         wait_for(lambda: self.request("GET", f"/acting?key={READER}")[1]["redrive"]["state"] == "failed")
         self.assertEqual((recorded(), os.path.exists("hacked")), ([], False))
 
+    def record_send(self, offset, to):
+        line = {"timestamp": shop.stamp(time.time() + 0.001), "event_type": "refusal.sent_again", "id": f"SO-{offset + 1}",
+                "record": f"shop/0 @{offset}", "dead_letter": f"shop-dlq/0 @{offset}", "sent_to": f"shop/0 @{to}"}
+        with open("tracker.events.actions", "a") as file:
+            print(json.dumps(line), file=file)
+
+    def test_who_dismisses_or_closes_a_record_that_was_sent_learns_that_it_is_too_late(self):
+        self.refuse("SO-4", "SO-5")
+        self.listen()
+        for offset in range(4):
+            self.record_send(offset, 10 + offset)
+        for options, order in (["--dismiss", "--order", "SO-1"], "SO-1"), (["--close", "--order", "SO-2", "--note", "x"], "SO-2"):
+            done = subprocess.run([BIN / "monitor", *options], env=self.settings, check=True, capture_output=True, text=True)
+            self.assertIn(f"too late for {order}: the record was already sent again", done.stderr)
+        self.assertEqual(self.post("confirm", note="x", **self.preview("close", order="SO-3"))[1]["too_late"]["sent"], ["SO-3"])
+        answer = self.post("confirm", **self.preview())[1]
+        self.assertEqual((answer["refusals"], answer["too_late"]["sent"], answer["too_late"]["on_the_way"]), (2, ["SO-4"], []))
+
+    def test_the_preview_warns_while_the_tracker_is_stopped(self):
+        shop.write_log(time.time())
+        self.listen()
+        self.assertNotIn("warning", self.post("preview", action="send", refusals="all")[1]["text"])
+        with open("tracker.log", "a") as log:
+            print(json.dumps({"timestamp": shop.stamp(time.time() + 0.001), "level": "INFO", "event": "tracker.stopped",
+                              "message": "tracker stopped"}), file=log)
+        wait_for(lambda: "warning: the tracker is stopped" in self.post("preview", action="send", refusals="all")[1]["text"])
+
     def test_a_second_monitor_sends_only_after_the_child_of_a_killed_one_has_ended(self):
         self.listen()
         self.post("confirm", **self.preview("send"))

@@ -1,19 +1,20 @@
 #pragma once
 
 #include "monitor/store/store.h"
+#include "monitor/store/too_late.h"
 
 /* Records what a person does, for the command line and the page alike. The lines go into the files
  * beside the journals, and the store's next update reads them from there.
  *
  * Of `what`, the caller sets the kind, the present time, the name and the note. The functions
- * return 0, or -1 with `e`. */
+ * return 0, or -1 with `e`. They add to `late` what the person must be warned of. */
 
 /* Creates the two files of a journal if they are missing, and checks that they can be written. */
 int store_record_prepare(const char *journal, struct err *e);
 
 /* Dismisses or reopens these refusals of an inbox or a list. */
 int store_record_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
-                          struct action what, struct err *e);
+                          struct action what, struct too_late *late, struct err *e);
 
 /* Returns the one order that a search has found, if it can be closed, unclosed or noted as `kind`
  * says. Otherwise it returns NULL with `e`. */
@@ -26,4 +27,4 @@ bool store_record_changes(const struct story *order, enum action_kind kind,
 
 /* Closes, uncloses or notes an order that store_record_check has returned. */
 int store_record_order(struct store *s, const struct story *order, struct action what,
-                       struct err *e);
+                       struct too_late *late, struct err *e);

@@ -151,6 +151,24 @@ bool health_is_cause(const struct health *h, int rule)
            (rule == h->reason || (found->level >= LEVEL_WARN && !found->is_repeat));
 }
 
+static const char *why_stale(enum flow_state state)
+{
+    if (state == FLOW_STALE)
+        return "gives no sign of life";
+    return state >= FLOW_STOPPED ? "is stopped" : "is behind";
+}
+
+void health_warn_if_stale(const struct figures *f, struct strbuf *out)
+{
+    if (!f->health.stale_since_ms)
+        return;
+    strbuf_addf(out,
+                "warning: the %s %s, so events of the last %s may be unknown: an order may have "
+                "moved on or been corrected\n",
+                f->services ? "trace" : "tracker", why_stale(f->state),
+                format_duration(figures_age(f->now_ms, f->health.stale_since_ms)).text);
+}
+
 struct alarm_part health_guide(const struct figures *f, int rule)
 {
     const char *path = f->settings->alarms_guide;

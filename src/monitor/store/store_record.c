@@ -1,5 +1,7 @@
 #include "monitor/store/store_record.h"
 
+#include <stdlib.h>
+
 #include "journal/action_file.h"
 #include "monitor/orders/story_actions.h"
 #include "monitor/store/store_internal.h"
@@ -19,10 +21,27 @@ static void add_line(const struct refusal *r, struct action a, struct strbuf *ou
     action_write(&a, out);
 }
 
-static int append(const struct store *s, size_t journal, enum action_file file,
-                  const struct strbuf *lines, struct err *e)
+struct of_journal {
+    const struct refusal **items;
+    size_t count, capacity;
+};
+
+/* Dismisses or reopens the refusals, and releases their array. */
+static int change(const char *journal, struct of_journal *refusals, const struct action *what,
+                  struct too_late *late, struct err *e)
 {
-    return lines->len > 0 ? action_file_append(s->journals.items[journal].path, file, lines, e) : 0;
+    LOCAL_STRBUF lines = {0};
+    int rc;
+
+    if (refusals->count == 0)
+        return 0;
+    ARRAY_EACH (r, refusals)
+        add_line(*r, *what, &lines);
+    rc = action_file_append(journal, FILE_OF_DISMISSALS, &lines, e);
+    if (rc == 0 && what->kind == ACTION_DISMISSED)
+        too_late_find(late, journal, refusals->items, refusals->count);
+    free(refusals->items);
+    return rc;
 }
 
 static int check_file(const char *journal, enum action_file file, struct err *e)
@@ -38,16 +57,16 @@ int store_record_prepare(const char *journal, struct err *e)
 }
 
 int store_record_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
-                          struct action what, struct err *e)
+                          struct action what, struct too_late *late, struct err *e)
 {
     what.at_ms = actions_next_ms(store_dismissals(s), what.at_ms);
     for (size_t journal = 0; journal < s->journals.count; journal++) {
-        LOCAL_STRBUF lines = {0};
+        struct of_journal own = {0};
 
         for (size_t i = 0; i < count; i++)
             if ((size_t)refusals[i]->journal == journal)
-                add_line(refusals[i], what, &lines);
-        if (append(s, journal, FILE_OF_DISMISSALS, &lines, e) < 0)
+                *array_add(&own) = refusals[i];
+        if (change(s->journals.items[journal].path, &own, &what, late, e) < 0)
             return -1;
     }
     return 0;
@@ -96,26 +115,29 @@ static bool is_journal(const struct store *s, int row, size_t journal)
  * released programs respect it. These lines come first: after a failure, the same command can be
  * given again. */
 static int record_in(const struct store *s, size_t journal, const struct story *order,
-                     const struct action *what, struct err *e)
+                     const struct action *what, struct too_late *late, struct err *e)
 {
-    LOCAL_STRBUF dismissals = {0}, line = {0};
+    const char *path = s->journals.items[journal].path;
+    struct of_journal own = {0};
     struct action each = *what;
+    LOCAL_STRBUF line = {0};
 
+    if (check_file(path, FILE_OF_ACTIONS, e) < 0)
+        return -1;
     each.kind = what->kind == ACTION_CLOSED ? ACTION_DISMISSED : ACTION_REOPENED;
     ARRAY_EACH (r, &order->refusals) {
         if (is_journal(s, (*r)->journal, journal) && store_record_changes(order, what->kind, *r))
-            add_line(*r, each, &dismissals);
+            *array_add(&own) = *r;
     }
-    action_write(what, &line);
-    if (check_file(s->journals.items[journal].path, FILE_OF_ACTIONS, e) < 0 ||
-        append(s, journal, FILE_OF_DISMISSALS, &dismissals, e) < 0)
+    if (change(path, &own, &each, late, e) < 0)
         return -1;
-    return append(s, journal, FILE_OF_ACTIONS, &line, e);
+    action_write(what, &line);
+    return action_file_append(path, FILE_OF_ACTIONS, &line, e);
 }
 
 /* Each journal that has the order gets the line, since a redrive may read only one of them. */
 int store_record_order(struct store *s, const struct story *order, struct action what,
-                       struct err *e)
+                       struct too_late *late, struct err *e)
 {
     if (action_check(&what, e) < 0)
         return -1;
@@ -127,7 +149,7 @@ int store_record_order(struct store *s, const struct story *order, struct action
 
         ARRAY_EACH (f, &order->facts)
             has_order |= is_journal(s, (*f)->journal, journal);
-        if (has_order && record_in(s, journal, order, &what, e) < 0)
+        if (has_order && record_in(s, journal, order, &what, late, e) < 0)
             return -1;
     }
     return 0;

@@ -128,7 +128,7 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
     p->skips_outdated = !cJSON_IsTrue(json_doc_get(body, "with_outdated"));
     if (is_all || read_keys(json_doc_get(body, "refusals"), &ticked))
         rc = plan_refusals(p, a->site->store, &request.query, is_all ? NULL : &ticked,
-                           a->site->take(a->site->self)->now_ms, w, e);
+                           a->site->take(a->site->self), w, e);
     else
         rc = err_set(e, ERR_USAGE, "refusals must be an array of keys, or \"all\"");
     hash_table_release(&ticked);

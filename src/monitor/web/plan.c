@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
+#include "monitor/health/health.h"
 #include "monitor/orders/preview.h"
 #include "monitor/store/store_record.h"
 
@@ -113,7 +114,7 @@ static size_t keep_sendable(struct chosen *c, const struct plan *p, struct store
 }
 
 int plan_refusals(struct plan *p, struct store *store, const struct list_query *query,
-                  const struct hash_table *ticked, int64_t now_ms, struct json_writer *w,
+                  const struct hash_table *ticked, const struct figures *now, struct json_writer *w,
                   struct err *e)
 {
     LOCAL_CHOSEN c = {0};
@@ -133,7 +134,8 @@ int plan_refusals(struct plan *p, struct store *store, const struct list_query *
     json_int(w, "gone", ticked && ticked->count > c.count ? (int64_t)(ticked->count - c.count) : 0);
     json_int(w, "outdated", outdated);
     if (p->kind == ACTION_SENT) {
-        json_int(w, "records", (int64_t)keep_sendable(&c, p, store, now_ms, &text));
+        json_int(w, "records", (int64_t)keep_sendable(&c, p, store, now->now_ms, &text));
+        health_warn_if_stale(now, &text);
         json_text(w, "text", strbuf_text(&text));
     }
     json_int(w, "refusals", (int64_t)c.count);
@@ -157,7 +159,8 @@ static int check_not_being_sent(const struct sender *sender, const struct refusa
 }
 
 static int act_on_refusals(const struct plan *p, struct store *store, struct sender *sender,
-                           const struct action *what, struct json_writer *w, struct err *e)
+                           const struct action *what, struct too_late *late, struct json_writer *w,
+                           struct err *e)
 {
     struct sender_task task = {.skips_outdated = p->skips_outdated, .request = what};
     LOCAL_CHOSEN c = {0};
@@ -183,7 +186,7 @@ static int act_on_refusals(const struct plan *p, struct store *store, struct sen
     task.refusals = c.items;
     task.count = c.count;
     return p->kind == ACTION_SENT ? sender_start(sender, &task, store_actions(store), e)
-                                  : store_record_refusals(store, c.items, c.count, *what, e);
+                                  : store_record_refusals(store, c.items, c.count, *what, late, e);
 }
 
 /* ---- a whole order ---- */
@@ -223,7 +226,8 @@ int plan_order(struct plan *p, struct store *store, const char *id, struct json_
 }
 
 static int act_on_order(const struct plan *p, struct store *store, const struct sender *sender,
-                        const struct action *what, struct json_writer *w, struct err *e)
+                        const struct action *what, struct too_late *late, struct json_writer *w,
+                        struct err *e)
 {
     LOCAL_SEARCH found = {0};
     const struct story *order = find_order(p, store, &found, w, e);
@@ -239,12 +243,40 @@ static int act_on_order(const struct plan *p, struct store *store, const struct 
         if (p->kind == ACTION_CLOSED && check_not_being_sent(sender, *r, e) < 0)
             return -1;
     }
-    return store_record_order(store, order, *what, e);
+    return store_record_order(store, order, *what, late, e);
+}
+
+/* ---- carrying it out ---- */
+
+static void put_names(struct json_writer *w, const char *key, const struct late_names *names)
+{
+    json_begin_array(w, key);
+    ARRAY_EACH (name, names)
+        json_text(w, NULL, *name);
+    json_end_array(w);
+}
+
+static void put_too_late(struct json_writer *w, const struct too_late *late)
+{
+    LOCAL_STRBUF text = {0};
+
+    too_late_write(late, "", &text);
+    if (text.len == 0)
+        return;
+    json_begin_object(w, "too_late");
+    put_names(w, "sent", &late->sent);
+    put_names(w, "on_the_way", &late->on_the_way);
+    json_text(w, "text", text.data);
+    json_end_object(w);
 }
 
 int plan_carry_out(const struct plan *p, struct store *store, struct sender *sender,
                    const struct action *what, struct json_writer *w, struct err *e)
 {
-    return *p->order ? act_on_order(p, store, sender, what, w, e)
-                     : act_on_refusals(p, store, sender, what, w, e);
+    LOCAL_TOO_LATE late = {0};
+    int rc = *p->order ? act_on_order(p, store, sender, what, &late, w, e)
+                       : act_on_refusals(p, store, sender, what, &late, w, e);
+
+    put_too_late(w, &late);
+    return rc;
 }

@@ -9,12 +9,12 @@ import { changed } from './address.js';
 import { openDialog } from './dialog.js';
 import { h, redraw } from './dom.js';
 import { fold } from './parts.js';
-import { DAY_MS, HOUR_MS, now, number, plural, time } from './words.js';
+import { capital, DAY_MS, HOUR_MS, now, number, plural, time } from './words.js';
 
 /** The ticks belong to one list, on all its pages and however it is sorted. */
 const ticks = { list: '', keys: /** @type {Set<string>} */ (new Set()), isAll: false };
 
-let outcome = { address: '', text: '' };
+let outcome = { address: '', text: '', warnings: /** @type {string[]} */ ([]) };
 
 function clearTicks() {
   ticks.keys.clear();
@@ -36,8 +36,8 @@ function button(text, onclick, disabled = false) {
  * @param {string} [list] the address of the list whose refusals are meant
  */
 function act(wish, list = '') {
-  openDialog(wish, list, (text) => {
-    outcome = { address: location.search, text };
+  openDialog(wish, list, (text, warnings) => {
+    outcome = { address: location.search, text, warnings };
     clearTicks();
     scrollTo(0, 0);
     redraw();
@@ -146,6 +146,7 @@ function redriveBanner({ state, started, by, records, sent, output }) {
  * @returns {Child[]} what this reader has just done, and the latest redrive of anybody
  */
 export function banners({ acting: { redrive } }) {
-  if (outcome.address !== location.search) outcome.text = '';
-  return [redrive && redriveBanner(redrive), outcome.text && h('p.banner.plain', null, outcome.text)];
+  if (outcome.address !== location.search) outcome = { address: '', text: '', warnings: [] };
+  return [redrive && redriveBanner(redrive), outcome.text && h('p.banner.plain', null, outcome.text),
+    ...outcome.warnings.map((line) => h('p.banner.warn', { role: 'alert' }, `${capital(line)}.`))];
 }

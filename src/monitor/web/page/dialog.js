@@ -12,7 +12,7 @@ import { capital, number, plural } from './words.js';
  * @typedef {object} Talk
  * @property {Wish} wish
  * @property {string} list
- * @property {(outcome: string) => void} onDone
+ * @property {(outcome: string, warnings: string[]) => void} onDone
  * @property {?Preview} preview
  * @property {string} error
  * @property {boolean} isBusy
@@ -44,6 +44,14 @@ function wording({ action, order }, { refusals = 0, records = 0, text = '' }) {
 }
 
 /**
+ * @param {string} text
+ * @returns {string[]}
+ */
+function lines(text) {
+  return text.split('\n').filter(Boolean);
+}
+
+/**
  * @param {string} title
  * @param {Element} control
  * @returns {Element}
@@ -65,7 +73,7 @@ function previewParts(t, preview) {
     loadPreview(t);
   };
   return [
-    h('div.effect', null, ...wording(t.wish, preview).effect.split('\n').filter(Boolean).map((line) => h('p', null, line))),
+    h('div.effect', null, ...lines(wording(t.wish, preview).effect).map((line) => h('p', null, line))),
     examples.length && h('p.soft.examples', { 'data-key': 'examples' }, [...new Set(examples)].join(', '),
       refusals > examples.length && ` and ${number(refusals - examples.length)} more`),
     gone && h('p.notice', { 'data-key': 'gone' }, `${plural(gone, 'selected refusal has', 'selected refusals have')} changed meanwhile, and will be left out.`),
@@ -160,11 +168,11 @@ function submit(t, event) {
   }
   sessionStorage.setItem('name', name);
   attempt(t, async (key) => {
-    const { refusals, gone } = await confirmPreview(key, { token: preview.token, name, note });
+    const { refusals, gone, too_late: tooLate } = await confirmPreview(key, { token: preview.token, name, note });
     if (t === talk) dialog.close();
     t.onDone([t.wish.action === 'dismiss' && `${plural(refusals, 'refusal')} dismissed.`,
       gone && `${plural(gone, 'refusal')} had changed since the preview, and ${gone === 1 ? 'was' : 'were'} left out.`]
-      .filter(Boolean).join(' '));
+      .filter(Boolean).join(' '), lines(tooLate?.text ?? ''));
   }, 'The monitor does not answer, so this may or may not have been done. It is safe to confirm again.');
 }
 

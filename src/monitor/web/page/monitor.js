@@ -1,6 +1,6 @@
 // The requests to the monitor. Addresses are relative, so that the page works under any path of a proxy.
 
-/** @import {Customer, List, Preview, Routes, Shop, Similar, Story, Wish} from './types.js' */
+/** @import {Confirmed, Customer, List, Preview, Routes, Shop, Similar, Story, Wish} from './types.js' */
 
 const PATIENCE_MS = 20000;
 
@@ -89,8 +89,8 @@ export async function askPreview(key, wish, list) {
 /**
  * @param {string} key
  * @param {{token: string, name: string, note: string}} confirmation
- * @returns {Promise<Pick<Preview, 'refusals'|'gone'>>}
+ * @returns {Promise<Confirmed>}
  */
 export async function confirmPreview(key, confirmation) {
-  return /** @type {Preview} */ (await post('acting/confirm', key, confirmation));
+  return /** @type {Confirmed} */ (await post('acting/confirm', key, confirmation));
 }

@@ -261,6 +261,7 @@
  */
 
 /**
+ * @typedef {{refusals: number, gone?: number, too_late?: {text: string}}} Confirmed /acting/confirm
  * @typedef {{state: 'running'|'done'|'failed', started: string, by: string, records: number, sent: number, output: string}} Redrive
  */
 
