@@ -122,8 +122,8 @@ static void add_reports_and_files(struct arg_table *t, struct options *o)
                  "Start faster by reading only the end of a large journal. The counts may then be "
                  "too low."),
         arg_flag(0, "index", &o->index,
-                 "Bring the store up to date, then exit. Every question does this first, so this "
-                 "option only saves the next question some time."),
+                 "Check and update the store, then exit. A damaged store is built again. Every "
+                 "question updates the store first, but does not check it."),
         arg_flag(0, "merge", &o->merge,
                  "Merge the journals and their rotated files into one journal on standard output, "
                  "with one line for each record."),

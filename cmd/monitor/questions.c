@@ -52,6 +52,7 @@ static int answer_order(struct monitor *m, struct strbuf *out, struct err *e)
         rc = err_set(e, ERR_RUNTIME, "%s", out->data);
     } else if (o->json) {
         search_report_lines(&found, out);
+        story_report_cut(&found, "monitor: ", &matches);
     } else {
         story_report_text(&found, 0, m->figures.now_ms, clock_utc_offset, out);
     }
@@ -340,6 +341,8 @@ int questions_run(struct monitor *m, struct err *e)
 
     if (m->options->index && !store_status(m->store)->path)
         return err_set(e, ERR_USAGE, "--index needs a folder: set monitor.index_folder");
+    if (m->options->index && !store_check(m->store))
+        fputs("monitor: the store is damaged, and is built again\n", stderr);
     m->scope = scope_of(m->options);
     status = ask(m, e);
     if (stop_count() == 0)

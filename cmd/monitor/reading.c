@@ -41,6 +41,7 @@ int monitor_poll(struct monitor *m)
     bool has_more = monitor_update_store(m, m->is_behind ? SHORT_SLICE_MS : LIVE_SLICE_MS);
     int wait_ms;
 
+    store_check_daily(m->store);
     if (!has_more)
         trackers_leave_to_store(&m->trackers);
     wait_ms = trackers_poll(&m->trackers);

@@ -5,6 +5,7 @@
 /* Memory that is allocated in pieces and freed together. A zeroed struct is an empty arena. */
 struct arena {
     struct arena_block *newest;
+    size_t block_bytes; /* 0: the usual size; less suits many arenas that hold little */
 };
 
 /* Returns `size` bytes aligned for any type, not zeroed, not NULL. Valid until reset or release. */

@@ -31,7 +31,8 @@ void *arena_alloc(struct arena *a, size_t size)
     void *p;
 
     if (!b || b->size - b->used < need) {
-        size_t block = need > ARENA_BLOCK_BYTES ? need : ARENA_BLOCK_BYTES;
+        size_t usual = a->block_bytes ? a->block_bytes : ARENA_BLOCK_BYTES;
+        size_t block = need > usual ? need : usual;
 
         b = mem_alloc(sizeof(*b) + block);
         b->size = block;

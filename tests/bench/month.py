@@ -41,6 +41,7 @@ from month_shop import USUAL  # noqa: E402
 from report import table  # noqa: E402
 
 RELEASE = "0a5d9fd4"
+UPDATE = "--sql 'SELECT 1'"  # --index would also check the whole store
 QUESTIONS = ["--services", "--orders", "--routes", "--refused --by-cause", "--order", "--check"]
 ROUNDS = 5
 BUILD_ROUNDS = 3
@@ -127,14 +128,14 @@ class Month:
                        self.monitor.run("--sql", f"SELECT ending FROM orders WHERE id = '{order}'").stdout.split()[-1], "open")
             finally:
                 settings.write_text(text)
-            self.ask("--index")
+            self.ask(UPDATE)
         return figures
 
     def measure_deletion(self) -> dict[str, float]:
         oldest = max(self.folder.glob("trace.events.*"), key=lambda path: int(path.name.split(".")[2]))
         away = oldest.rename(self.folder / "oldest")
         try:
-            return {"deletion": self.ask("--index")}
+            return {"deletion": self.ask(UPDATE)}
         finally:
             away.rename(oldest)
 
@@ -156,7 +157,7 @@ class Month:
             figures["page_mb"] = int(status.partition("VmHWM:")[2].split()[0]) / 1000
             expect("the number of events on the page", len(json.loads(page.get(f"/order?id={self.delivered_order()}")[1])["events"]),
                    len(USUAL))
-        figures["after_page"] = self.ask("--index")
+        figures["after_page"] = self.ask(UPDATE)
         self.check_truth()
         return figures
 
@@ -199,7 +200,7 @@ def compare_with_zcat(month: Month) -> dict[str, float]:
         ("page under searches: the same by the clock, s", f["page_wall"], None),
         ("page under searches: the slowest answer by the clock, s", f["page_wait"], None),
         ("page under searches: peak memory, MB", f["page_mb"], MAX_MB),
-        ("--index after the page, s", f["after_page"], f["zcat"] / 10)])
+        ("the first question after the page, s", f["after_page"], f["zcat"] / 10)])
     return f
 
 

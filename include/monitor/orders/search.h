@@ -11,7 +11,9 @@
 /* What the store has found for an id that somebody has typed. The stories borrow from the store,
  * and are valid until its next update. Pure. */
 
-#define SEARCH_EVENTS_MAX  10000 /* older ones are not shown */
+/* A search shows the latest events, up to so many of them, or so many bytes of their lines. */
+#define SEARCH_EVENTS_MAX  10000
+#define SEARCH_BYTES_MAX   ((size_t)64 << 20)
 #define SEARCH_MATCHES_MAX 50
 
 struct stories {
@@ -44,7 +46,8 @@ struct search {
     struct stories related;
     const char *field; /* the name of the field; NULL for a customer */
 
-    bool is_cut;   /* there are more than SEARCH_EVENTS_MAX */
+    bool is_cut;   /* the oldest events or orders are left out */
+    bool is_large; /* SEARCH_BYTES_MAX is the reason */
     bool is_older; /* the id is known, but only from before `since_ms` */
 
     /* Suggestions, if nothing was found. The value of a field may have `matches`, too. */
@@ -58,6 +61,9 @@ void search_release(struct search *s);
 
 /* Returns what people call a kind of name, such as "number" or "E-mail". */
 const char *search_kind_name(const struct search *s, int kind);
+
+/* False if the oldest events of one of its `orders` are left out. */
+bool search_shows_all(const struct search *s, const struct story *story);
 
 /* The fact that stands for an order in a list: its latest event, or else its latest copy. */
 size_t search_latest(const struct story *s);

@@ -55,6 +55,12 @@ int line_file_seek(struct line_file *f, const struct line_point *p);
 /* How many bytes of the file, as it is on disk, have been read or skipped. */
 int64_t line_file_position(const struct line_file *f);
 
+/* Continues a checksum, which begins with 0, over more bytes. */
+uint32_t line_file_checksum_add(uint32_t checksum, const char *bytes, size_t len);
+
+/* Returns the checksum of the first bytes of a file, as they are on disk; -1 if it lacks them. */
+int64_t line_file_checksum(int fd, int64_t len);
+
 /* Returns a descriptor of a temporary file with the uncompressed content, or -1 with `e`. Ends
  * early when the program is asked to stop. Takes over `fd`. */
 int line_file_unpack(int fd, struct err *e);

@@ -21,3 +21,6 @@ void story_report_add_status(const struct fact *f, struct strbuf *out);
 /* Appends rows of cells that end in tabs, lined up, and returns the width of the widest. A cell
  * wider than `max` moves only its own row. Changes `rows`. */
 int story_report_align(struct strbuf *rows, int max, struct strbuf *out);
+
+/* Appends a line that begins with `prefix` if the search has left something out. */
+void story_report_cut(const struct search *s, const char *prefix, struct strbuf *out);

@@ -73,6 +73,10 @@ const char *db_temporary_folder(void);
 /* Copies a database, which may be in use, into an empty file. Returns true if the copy is whole. */
 bool db_copy(const char *from, const char *to);
 
+/* Reads all pages of a database, which may be in use, and returns true if some are damaged. Any
+ * thread may call it, once db_open has been called. A signal ends it. */
+bool db_is_damaged(const char *path);
+
 /* Both count bytes, without the write-ahead log. Growing beyond the limit is DB_FULL with the text
  * `why`, which is borrowed. */
 int64_t db_size(struct db *db);

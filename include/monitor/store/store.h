@@ -55,6 +55,11 @@ bool store_update(struct store *s, int64_t slice_ms);
  * store_take sum up again. */
 void store_look_again(struct store *s);
 
+/* Reads the whole file of the store. Returns false if it is damaged; the next update then builds it
+ * again. store_check_daily does the same once a day, without waiting: call it after each update. */
+bool store_check(struct store *s);
+void store_check_daily(struct store *s);
+
 struct store_status {
     bool is_complete;   /* nothing is missing but the lines of the last moment */
     int percent;        /* 100 only if it is complete */

@@ -49,6 +49,7 @@ struct store_file {
     int64_t read_to;           /* in the uncompressed text */
     int64_t mark_at, mark_len; /* the end of the last line that was read, */
     uint64_t mark;             /* and a hash of its last bytes */
+    uint32_t checksum;         /* of the bytes on disk that were read; see line_file_checksum */
 
     const struct journal_file *file; /* NULL: it is not among those of this monitor */
 };
@@ -96,6 +97,8 @@ struct store {
     int repairs, failures;
     int64_t busy_since_ms, retry_ms, sweep_ms; /* monotonic */
     bool skips_history;
+    struct store_check *check; /* the daily one, while it runs */
+    int64_t check_ms;          /* monotonic: when to look whether it is due */
     struct trackers *trackers; /* may be NULL */
     int64_t busy_version;
     ARRAY(struct store_journal) journals;
@@ -117,6 +120,7 @@ struct store {
     int64_t as_of_ms;   /* that time of the last round that has ended; 0 after store_doubt */
     uint64_t signature; /* of the journals then */
     struct journal_files listed;
+    int64_t compare_ms; /* monotonic: from when on a file with a new time is compared again */
     ARRAY(struct store_file) files; /* the oldest first */
     int64_t round_bytes, round_orders, done_orders;
     struct line_file *text; /* of the file that is being read */
@@ -200,6 +204,11 @@ void store_room_limit(struct store *s);
 
 /* After a round: removes what is left of deleted journal files from all files of the cache. */
 void store_erase(struct store *s);
+
+/* ---- store_check.c ---- */
+
+/* Drops the result of a check that is running. */
+void store_check_cancel(struct store *s);
 
 /* ---- store_digests.c ---- */
 

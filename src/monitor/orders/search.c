@@ -28,6 +28,11 @@ const char *search_kind_name(const struct search *s, int kind)
     return kind == NAME_CUSTOMER ? "customer" : "id";
 }
 
+bool search_shows_all(const struct search *s, const struct story *story)
+{
+    return story->facts.count <= SEARCH_EVENTS_MAX && (!s->is_large || story->facts.items[0]->text);
+}
+
 size_t search_latest(const struct story *s)
 {
     for (size_t i = s->facts.count; i-- > 0;) {

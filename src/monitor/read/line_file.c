@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 #include <zlib.h>
 
@@ -256,4 +257,23 @@ int line_file_unpack(int fd, struct err *e)
     line_file_close(f);
     lseek(out, 0, SEEK_SET);
     return out;
+}
+
+uint32_t line_file_checksum_add(uint32_t checksum, const char *bytes, size_t len)
+{
+    return (uint32_t)crc32(checksum, (const unsigned char *)bytes, (unsigned)len);
+}
+
+int64_t line_file_checksum(int fd, int64_t len)
+{
+    LOCAL_STRBUF block = {0};
+    uint32_t checksum = 0;
+
+    for (int64_t at = 0; at < len; at += (int64_t)block.len) {
+        strbuf_reset(&block);
+        if (disk_read(fd, at, MIN((size_t)(len - at), BLOCK), &block) <= 0)
+            return -1;
+        checksum = line_file_checksum_add(checksum, block.data, block.len);
+    }
+    return checksum;
 }

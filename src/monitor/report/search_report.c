@@ -242,7 +242,7 @@ static void put_order(struct writing x, const struct story *s)
     put_refusals(&x);
     action_report_put_all(x.w, s);
     put_lacking(&x);
-    json_bool(x.w, "is_whole", s->facts.count <= SEARCH_EVENTS_MAX);
+    json_bool(x.w, "is_whole", search_shows_all(x.search, s));
     json_begin_array(x.w, "events");
     for (size_t i = 0; i < s->facts.count; i++) {
         if (s->facts.items[i]->kind == FACT_COPY || !s->facts.items[i]->text)

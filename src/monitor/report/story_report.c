@@ -334,7 +334,15 @@ void story_report_text(const struct search *s, int width, int64_t now_ms,
         add_line(out, &title);
         add_table(t, NULL, width, out);
     }
-    if (s->is_cut)
-        strbuf_addf(out, "There are more than %d events; the oldest ones are left out.\n",
+    story_report_cut(s, "", out);
+}
+
+void story_report_cut(const struct search *s, const char *prefix, struct strbuf *out)
+{
+    if (s->is_large)
+        strbuf_addf(out, "%sThe events have more than %zu MiB; the oldest ones are left out.\n",
+                    prefix, SEARCH_BYTES_MAX >> 20);
+    else if (s->is_cut)
+        strbuf_addf(out, "%sThere are more than %d events; the oldest ones are left out.\n", prefix,
                     SEARCH_EVENTS_MAX);
 }

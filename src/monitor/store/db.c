@@ -194,6 +194,31 @@ bool db_end(struct db *db)
 
 /* ---- the file ---- */
 
+static int is_stopped(void *self)
+{
+    (void)self;
+    return stop_count() > 0;
+}
+
+/* A connection that only reads leaves the log alone when it closes, which may be after the file was
+ * replaced. */
+bool db_is_damaged(const char *path)
+{
+    struct db db = {0};
+    struct db_rows rows;
+    bool is_damaged;
+
+    configure();
+    if (db_check(&db, sqlite3_open_v2(path, &db.handle, SQLITE_OPEN_READONLY, NULL))) {
+        sqlite3_busy_timeout(db.handle, READING_MS);
+        sqlite3_progress_handler(db.handle, 10000, is_stopped, NULL);
+    }
+    rows = db_select(&db, "PRAGMA quick_check(1)", );
+    is_damaged = db_next(&rows) ? strcmp(db_text(&rows), "ok") != 0 : db.error == DB_DAMAGED;
+    db_close(&db);
+    return is_damaged;
+}
+
 bool db_copy(const char *from, const char *to)
 {
     sqlite3_backup *backup = NULL;
@@ -405,12 +430,6 @@ static int allow_reading(void *self, int action, const char *a, const char *b, c
                    action == SQLITE_RECURSIVE
                ? SQLITE_OK
                : SQLITE_DENY;
-}
-
-static int is_stopped(void *self)
-{
-    (void)self;
-    return stop_count() > 0;
 }
 
 struct db_rows db_select_foreign(struct db *db, const char *sql, struct strbuf *quoted_texts)

@@ -7,7 +7,7 @@
  * When a round ends, the answers are true as of the time at which it began. They stay so during the
  * next round, unless that finds old lines or other rules, and calls store_doubt.
  *
- * The file is deleted or damaged:      build it again.
+ * The file is deleted or damaged:      build it again; store_check.c looks for hidden damage.
  * It has no room to grow:              remove it, and continue in a temporary store.
  * It cannot be opened:                 continue in a temporary store.
  * Its writer makes no progress:        likewise; that monitor may have been stopped with Ctrl+Z.
@@ -87,6 +87,7 @@ static void note_progress(struct store *s)
 
 static void close_db(struct store *s)
 {
+    store_check_cancel(s);
     store_files_release(s);
     store_catalog_release(s);
     db_close(&s->db);
@@ -144,7 +145,7 @@ void store_name_journal(struct store *s, const char *path, const char *group)
 void store_look_again(struct store *s)
 {
     s->good_for_ms = 0;
-    s->round_ms = 0;
+    s->round_ms = s->compare_ms = 0;
     s->is_in_round = false;
 }
 

@@ -2,6 +2,8 @@
  * compresses the files. Each round lists them, and gives each one a fate:
  *
  *   unchanged   It has the inode, size and time of a row, and is not opened for reading.
+ *   touched     It has the inode and size of a row, and the bytes that were read. A write that
+ *               fails on a full disk leaves the journal like this.
  *   continued   It has the first line of a row, and the last line that was read, in its old place.
  *               Reading goes on from there.
  *   new         It gets a row, and is read from its start.
@@ -22,6 +24,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/disk.h"
@@ -30,6 +33,7 @@
 
 #define HEAD_BYTES    4096
 #define JUST_BEGUN_MS 10000
+#define COMPARE_SHARE 20 /* comparing touched files takes a twentieth of the time at most */
 
 /* A file of a journal as it is now. */
 struct listed {
@@ -39,6 +43,7 @@ struct listed {
 struct listing {
     struct listed *items;
     size_t count, capacity;
+    bool compares; /* otherwise a touched file counts as unchanged for now */
 };
 
 void store_files_release(struct store *s)
@@ -58,7 +63,7 @@ static void load_rows(struct store *s)
     struct db_rows rows =
         db_select(&s->db,
                   "SELECT n, journal, first_ms, head, stamp, shape, is_packed, is_read,"
-                  " is_trace, read_to, mark_at, mark_len, mark FROM files", );
+                  " is_trace, read_to, mark_at, mark_len, mark, checksum FROM files", );
 
     s->files.count = 0;
     while (db_next(&rows)) {
@@ -77,6 +82,7 @@ static void load_rows(struct store *s)
         f->mark_at = db_int(&rows);
         f->mark_len = db_int(&rows) % (MARK_BYTES + 1);
         f->mark = (uint64_t)db_int(&rows);
+        f->checksum = (uint32_t)db_int(&rows);
     }
 }
 
@@ -85,11 +91,11 @@ void store_files_save(struct store *s, const struct store_file *f)
     db_run(&s->db,
            "UPDATE files SET journal = ?, first_ms = ?, head = ?, stamp = ?, shape = ?,"
            " is_packed = ?, is_read = ?, is_trace = ?, read_to = ?, mark_at = ?,"
-           " mark_len = ?, mark = ? WHERE n = ?",
+           " mark_len = ?, mark = ?, checksum = ? WHERE n = ?",
            DB_INT(f->journal), DB_INT(f->first_ms), DB_INT(f->head), DB_INT(f->stamp),
            DB_INT(f->shape), DB_INT(f->is_packed), DB_INT(f->is_read), DB_INT(f->is_trace),
            DB_INT(f->read_to), DB_INT(f->mark_at), DB_INT(f->mark_len), DB_INT(f->mark),
-           DB_INT(f->number));
+           DB_INT(f->checksum), DB_INT(f->number));
 }
 
 /* The logs, and which topics can be read, follow from the newest lines. No chapter has that. */
@@ -212,6 +218,27 @@ static bool continues(const struct store_file *row, const struct store_file *now
            now->file->st.st_size >= row->read_to;
 }
 
+/* Only the bytes show whether a new time comes from an edit. On a full disk the time changes again
+ * and again, so there are pauses in which the file keeps the stamp of its row. */
+static bool is_touched(struct store *s, const struct store_file *row, struct store_file *now,
+                       bool compares)
+{
+    int64_t began_ms = clock_mono_ms(s->options.clock);
+    int64_t len = row->is_packed ? now->file->st.st_size : row->read_to;
+    bool is_same;
+
+    if (row->journal != now->journal || row->head != now->head || row->shape != now->shape)
+        return false;
+    if (!compares) {
+        now->stamp = row->stamp;
+        return true;
+    }
+    is_same = line_file_checksum(now->file->fd, len) == row->checksum;
+    s->compare_ms =
+        MAX(s->compare_ms, began_ms) + (clock_mono_ms(s->options.clock) - began_ms) * COMPARE_SHARE;
+    return is_same;
+}
+
 /* Gives each row its file: first the unchanged ones, then the plain ones, then the rest. */
 static void find_rows(struct store *s, struct listing *listing)
 {
@@ -222,12 +249,15 @@ static void find_rows(struct store *s, struct listing *listing)
             if (l->has_row || (pass > 0 && l->now.is_packed != (pass == 2)))
                 continue;
             ARRAY_EACH (row, &s->files) {
-                if (l->has_row || row->file ||
-                    !(pass ? continues(row, &l->now)
-                           : row->journal == l->now.journal && row->stamp == l->now.stamp))
+                if (l->has_row || row->file)
                     continue;
-                l->has_row = true;
-                row->file = l->now.file;
+                if (pass == 0)
+                    l->has_row = row->journal == l->now.journal && row->stamp == l->now.stamp;
+                else
+                    l->has_row =
+                        is_touched(s, row, &l->now, listing->compares) || continues(row, &l->now);
+                if (l->has_row)
+                    row->file = l->now.file;
             }
         }
     }
@@ -284,11 +314,13 @@ static void take_file(struct store *s, struct listed *l)
         row++;
     if (row->stamp == l->now.stamp)
         return;
-    db_run(&s->db, "DELETE FROM points WHERE line >= ? AND line < ?", LINES_OF(row->number));
+    if (row->shape != l->now.shape || !row->is_packed) {
+        db_run(&s->db, "DELETE FROM points WHERE line >= ? AND line < ?", LINES_OF(row->number));
+        row->is_read = false;
+    }
     row->stamp = l->now.stamp;
     row->shape = l->now.shape;
     row->is_packed = l->now.is_packed;
-    row->is_read = false;
     store_files_save(s, row);
 }
 
@@ -319,6 +351,7 @@ static void drop_gone(struct store *s, struct listing *listing)
 {
     uint64_t before = 0;
 
+    listing->compares = clock_mono_ms(s->options.clock) >= s->compare_ms;
     store_files_release(s);
     while (!s->db.error) {
         struct store_file *gone;

@@ -56,6 +56,17 @@ static void set_mark(struct store_file *f, const char *text, size_t len, int64_t
     f->mark = stable_hash(0, text + len - f->mark_len, (size_t)f->mark_len);
 }
 
+/* Moves `read_to` on to this offset, which lies at `end` in the text that was read. */
+static void advance(struct store_file *f, int64_t offset, const char *end)
+{
+    if (offset <= f->read_to)
+        return;
+    if (!f->is_packed)
+        f->checksum = line_file_checksum_add(f->checksum, end - (offset - f->read_to),
+                                             (size_t)(offset - f->read_to));
+    f->read_to = offset;
+}
+
 /* Takes a line that the store has already, on the way to the new ones in a compressed file. Returns
  * false if the file does not end that part with the line that was read last. */
 static bool is_as_before(const struct store_file *f, const char *text, size_t len, int64_t offset)
@@ -134,7 +145,7 @@ static bool take_lines(struct store *s, struct store_file *f, struct block *bloc
     }
     if (last)
         set_mark(f, last, last_len, last_offset);
-    f->read_to = MAX(f->read_to, s->text_offset);
+    advance(f, s->text_offset, strbuf_text(&s->text->text.text) + s->text->text.taken);
     return true;
 }
 
@@ -149,7 +160,7 @@ static void take_rest(struct store *s, struct store_file *f, struct block *block
         !take_line(s, f, r->text.data + r->taken, len, false, block))
         return;
     set_mark(f, r->text.data + r->taken, len, s->text_offset);
-    f->read_to = f->mark_at;
+    advance(f, f->mark_at, r->text.data + r->text.len);
 }
 
 /* Returns false if reading could not begin here. */
@@ -188,6 +199,8 @@ static bool take_block(struct store *s, struct store_file *f, struct block *bloc
     if (rc == 0)
         take_rest(s, f, block);
     f->is_read = rc <= 0;
+    if (f->is_read && f->is_packed)
+        f->checksum = (uint32_t)line_file_checksum(f->file->fd, f->file->st.st_size);
     store_files_save(s, f);
     db_run(
         &s->db,

@@ -4,7 +4,7 @@
 #include "monitor/store/store_internal.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 11
+#define SCHEMA_VERSION 12
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -17,8 +17,8 @@ static const char facts[] =
     /* See struct store_file. A number is never used twice. */
     "CREATE TABLE files (n INTEGER PRIMARY KEY AUTOINCREMENT, journal INT, first_ms INT, head INT,"
     " stamp INT, shape INT, is_packed INT, is_read INT, is_trace INT, read_to INT,"
-    " mark_at INT, mark_len INT, mark INT, oldest_ms INT, bad_lines INT DEFAULT 0,"
-    " had_others INT DEFAULT 0, problem TEXT);"
+    " mark_at INT, mark_len INT, mark INT, checksum INT, oldest_ms INT,"
+    " bad_lines INT DEFAULT 0, had_others INT DEFAULT 0, problem TEXT);"
     /* Where reading can begin in a compressed file: see struct line_point. */
     "CREATE TABLE points (line INTEGER PRIMARY KEY, bit INT, begun INT, window BLOB);"
     "CREATE TABLE digests (line INTEGER PRIMARY KEY, read_to INT, packed BLOB);"

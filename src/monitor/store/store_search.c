@@ -2,8 +2,11 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/store/store_candidates.h"
+
+#define STORY_BLOCK_BYTES 2048 /* a search may hold thousands of stories */
 
 /* An order that has exactly the typed text as one of its other names. */
 struct bearer {
@@ -22,6 +25,7 @@ static struct story *add_story(struct store *s, struct search *out, struct stori
 {
     struct story *story = array_add(to);
 
+    story->arena.block_bytes = STORY_BLOCK_BYTES;
     if (store_lines_story(s, order, out->since_ms, story) && story->facts.count > 0)
         return story;
     out->is_older |= out->since_ms > 0;
@@ -148,30 +152,77 @@ static int by_line(const void *a, const void *b)
     return COMPARE((*(struct fact *const *)a)->line, (*(struct fact *const *)b)->line);
 }
 
-/* In their order, so that a compressed file is unpacked once. A line that has gone since the last
- * update is left out; the next update removes its fact. */
+/* The facts whose lines a search needs, the most important first. */
+struct wanted {
+    struct fact **items;
+    size_t count, capacity;
+};
+
+static void want_events(struct search *search, const struct story *story, struct wanted *out)
+{
+    size_t count = MIN(story->facts.count, SEARCH_EVENTS_MAX);
+
+    search->is_cut |= count < story->facts.count;
+    for (size_t i = 1; i <= count; i++)
+        *array_add(out) = story->facts.items[story->facts.count - i];
+}
+
+static void want_row(const struct search *search, const struct story *story, struct wanted *out)
+{
+    bool needs_all = search_fields_need_lines(search, story);
+    size_t latest = search_latest(story);
+
+    for (size_t i = 0; needs_all && i < story->facts.count; i++)
+        if (i != latest)
+            *array_add(out) = story->facts.items[i];
+    *array_add(out) = story->facts.items[latest]; /* last, since a row is shown if it has this */
+}
+
+/* Reads the lines in the order of the files, so that a compressed one is unpacked once. Returns
+ * false, and gives no fact its line, if they do not fit. A line that has gone since the last update
+ * is left out; the next update removes its fact. */
+static bool read_batch(struct store *s, struct fact **facts, size_t count, size_t *bytes,
+                       struct arena *arena)
+{
+    qsort(facts, count, sizeof(struct fact *), by_line);
+    for (size_t i = 0; i < count; i++) {
+        if (*bytes >= SEARCH_BYTES_MAX) {
+            while (i-- > 0)
+                facts[i]->text = NULL;
+            return false;
+        }
+        facts[i]->text = store_read_line(s, facts[i]->line, arena);
+        *bytes += facts[i]->text ? facts[i]->text->len : 0;
+    }
+    return true;
+}
+
+/* Only reading a line shows its size. So each batch is at most as large as all before it, and as
+ * large as fits if its lines are like theirs. */
+static void read_wanted(struct store *s, struct wanted *wanted, struct search *out)
+{
+    size_t bytes = 0;
+
+    for (size_t done = 0, count; done < wanted->count && !out->is_large; done += count) {
+        size_t mean = bytes / MAX(done, 1) + 1;
+        size_t fitting = (SEARCH_BYTES_MAX - MIN(bytes, SEARCH_BYTES_MAX)) / mean;
+
+        count = MIN(MAX(MIN(done, fitting), 1), wanted->count - done);
+        out->is_large = !read_batch(s, wanted->items + done, count, &bytes, &out->arena);
+    }
+    out->is_cut |= out->is_large;
+}
+
 static void read_lines(struct store *s, struct search *out)
 {
-    ARRAY(struct fact *) facts = {0};
+    struct wanted wanted = {0};
 
-    ARRAY_EACH (story, &out->orders) {
-        size_t count = story->facts.count;
-
-        out->is_cut |= count > SEARCH_EVENTS_MAX;
-        for (size_t i = count > SEARCH_EVENTS_MAX ? count - SEARCH_EVENTS_MAX : 0; i < count; i++)
-            *array_add(&facts) = story->facts.items[i];
-    }
-    ARRAY_EACH (story, &out->related) {
-        bool needs_all = search_fields_need_lines(out, story);
-
-        for (size_t i = 0, latest = search_latest(story); i < story->facts.count; i++)
-            if (i == latest || needs_all)
-                *array_add(&facts) = story->facts.items[i];
-    }
-    array_sort(&facts, by_line);
-    ARRAY_EACH (f, &facts)
-        (*f)->text = store_read_line(s, (*f)->line, &out->arena);
-    free(facts.items);
+    ARRAY_EACH (story, &out->orders)
+        want_events(out, story, &wanted);
+    for (size_t i = out->related.count; i-- > 0;)
+        want_row(out, &out->related.items[i], &wanted);
+    read_wanted(s, &wanted, out);
+    free(wanted.items);
 }
 
 /* An exact id wins. But a Mr Muller must not hide Mrs Müller. */

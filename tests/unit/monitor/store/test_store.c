@@ -327,6 +327,21 @@ TEST(a_file_with_other_lines_is_read_again)
     assert_true(has_order("LONGER-100"));
 }
 
+TEST(a_file_with_a_new_time_and_the_same_bytes_is_not_read_again)
+{
+    append(journal, LINE_START LINE_END("no newline yet"));
+    take(store);
+    append(journal, "\n" LINE_START);
+    take(store);
+    for (int i = 0; i < 2; i++) {
+        shell(format_text("touch -d '%d hours' j/*", i + 1).text);
+        assert_in_range(update(store), 1, 3); /* a look at the end of each plain file */
+        restart();
+    }
+    append(journal, LINE_END("torn") "\n");
+    expect_orders(3 * ORDERS + 2);
+}
+
 TEST(a_damaged_compressed_file_is_reported_until_it_is_whole)
 {
     shell("truncate -s -100 j/tracker.events.2.gz");
@@ -421,6 +436,43 @@ TEST(a_damaged_store_changes_no_answer_and_is_built_again)
         expect_orders(3 * ORDERS);
         assert_non_null(store_status(store)->path);
     }
+}
+
+/* No question of these tests reads the table `failures`. */
+static void lose_failures(void)
+{
+    restart();
+    shell("f=$(ls " STORES "); at=$(grep -abo 'orders/0 @500' $f | head -n 1 | cut -d: -f1); "
+          "dd if=/dev/zero of=$f bs=4096 seek=$((at / 4096)) count=1 conv=notrunc status=none");
+}
+
+TEST(a_check_finds_a_lost_block_and_the_store_is_built_again)
+{
+    take(store);
+    assert_true(store_check(store));
+    lose_failures();
+    assert_false(store_check(store));
+    assert_in_range(update(store), 2, 1000);
+    assert_true(has_failed("orders/0 @500"));
+    assert_true(store_check(store));
+}
+
+TEST(a_running_monitor_checks_its_store_a_day_after_the_last_check)
+{
+    take(store);
+    store_check_daily(store);
+    lose_failures();
+    update(store);
+    assert_false(store_must_recover(store));
+    fake_clock_advance(&time_of_test, HOURS(24));
+    for (int ms = 0; !store_must_recover(store); ms++) {
+        assert_in_range(ms, 0, 60000);
+        store_check_daily(store);
+        usleep(1000);
+    }
+    time_of_test.wall -= HOURS(24);
+    expect_orders(3 * ORDERS);
+    assert_true(has_failed("orders/0 @500"));
 }
 
 TEST(a_store_that_cannot_be_written_is_replaced_by_a_temporary_one)

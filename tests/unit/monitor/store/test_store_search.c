@@ -81,6 +81,24 @@ TEST(a_customer_with_very_many_events_sees_the_latest_orders)
     assert_has(tracked.answer.data, "There are more than 10000 events; the oldest");
 }
 
+TEST(a_search_among_large_orders_shows_the_latest_that_fit)
+{
+    LOCAL_STRBUF json = {0};
+    const struct search *found;
+
+    strbuf_addf(&json, "{\"note\":\"%*s\"}", 1000000, "");
+    for (int i = 0; i < 80; i++)
+        EVENT(format_text("SO-%d", i).text, "created", .customer = "C7", .json = json.data);
+    found = tracked_search("C7");
+    assert_in_range(arena_size(&found->arena), 0, SEARCH_BYTES_MAX + 3 * json.len);
+    assert_in_range(arena_size(&found->related.items[0].arena), 0, 8192);
+    tracked_text("C7", 0);
+    assert_has(tracked.answer.data, "SO-79 ");
+    assert_has(tracked.answer.data, "SO-15 ");
+    assert_lacks(tracked.answer.data, "SO-10 ");
+    assert_has(tracked.answer.data, "The events have more than 64 MiB; the oldest");
+}
+
 TEST(in_a_narrow_window_each_event_has_a_short_row_below_its_day)
 {
     EVENT("A", "created", AGO(HOURS(1)));
