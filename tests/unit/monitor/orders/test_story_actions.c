@@ -16,7 +16,8 @@ static const char *act(enum action_kind kind, const char *id, const char *note)
     order = store_record_check(tracked_search(id), kind, &e);
     if (order)
         store_record_order(tracked.stored.store, order,
-                           (struct action){kind, tracked.now_ms, .by = "anna", .note = note}, &e);
+                           (struct action){kind, tracked.now_ms, .by = "anna", .note = note}, &late,
+                           &e);
     tracked.now_ms += 1000;
     return e.text;
 }
