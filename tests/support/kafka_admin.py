@@ -269,7 +269,8 @@ def commit(address, group, topic, partition, offset, metadata=""):
         answer.take("i")
         answer.take("i")
         code = answer.take("h")
-        time.sleep(0.1)
+        if code != 0:
+            time.sleep(0.1)
     if code != 0:
         raise Refused(f"{group} {topic} {partition}", code)
 

@@ -122,6 +122,32 @@ missing() {
   wait_for redrives 0 "*sent 6, acknowledged 6*" || fail "$output"
 }
 
+@test "a login that may not read the original topic still redrives the dead letters of a service, and soon" {
+  local plain=127.0.0.1:$PORT_PLAIN began
+  redrives() { # PATTERN [OPTION]...
+    run "$ROOT/bin/producer" --redrive -F guest.properties --timeout-ms 60000 "${@:2}"
+    # shellcheck disable=SC2053
+    [[ $status -eq 0 && $output == $1 && $output != *"group $group-redrive: no READ"* ]]
+  }
+  use_own_trace
+  export KAFKA_BROKER=$plain
+  CONFIG_FILE='' create_topic "$orders" 1
+  CONFIG_FILE='' create_topic "$letters" 1
+  trace_only "$orders"
+  printf '  dead_letter_topics:\n    %s: {source: %s}\n' "$letters" "$orders" >>trace.yaml
+  orders_from 1 3 | send "$orders"
+  orders_from 1 3 | send "$letters" -H error=outage
+  drain
+  grant topic "$orders" write
+  grant topic "$letters" read
+  grant group "$group-redrive" read
+  KAFKA_BROKER=localhost:$PORT_TLS_LOGIN wait_for redrives '*3 would be sent*' --dry-run || fail "$output"
+  began=$SECONDS
+  KAFKA_BROKER=localhost:$PORT_TLS_LOGIN redrives '*sent 3, acknowledged 3,*' || fail "$output"
+  [ $((SECONDS - began)) -lt 30 ]
+  diff <(kcat -b "$plain" -t "$orders" -C -e -q -o 3 | sort) <(orders_from 1 3)
+}
+
 # The programs are built with one version of librdkafka and run with another.
 @test "preflight asks for the permission to write as soon as librdkafka can" {
   have_librdkafka 2.8.0 || skip "no package with librdkafka 2.8.0"

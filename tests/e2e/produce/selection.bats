@@ -16,6 +16,15 @@ check() { # CLASS
   TMPDIR=$BATS_TEST_TMPDIR python3 -B "$BATS_TEST_DIRNAME/selection.py" "$1"
 }
 
+check_with_release() { # COMMIT TEST
+  local old=$BATS_TEST_TMPDIR/old
+  git -C "$ROOT" cat-file -e "$1" || skip 'needs the history of git'
+  mkdir "$old"
+  git -C "$ROOT" archive "$1" | tar -x -C "$old"
+  MAKEFLAGS='' make -s -C "$old" SAN= CFLAGS=-O0 bin/producer
+  RELEASED_PRODUCER=$old/bin/producer check "$2"
+}
+
 @test "on random histories, list, preview, printed commands, page and Kafka have the same refusals" {
   check Property
 }
@@ -32,11 +41,10 @@ check() { # CLASS
   check Correcting
 }
 
+@test "the producer of 0.6.0 and this one take turns, and send each record once" {
+  check_with_release 0a5d9fd4 Progress.test_the_last_release_and_this_one_take_turns_and_send_each_record_once
+}
+
 @test "the producer of 0.5.0 and this one take turns, and send each record once" {
-  local old=$BATS_TEST_TMPDIR/old
-  git -C "$ROOT" cat-file -e e6a4ea6c || skip 'needs the history of git'
-  mkdir "$old"
-  git -C "$ROOT" archive e6a4ea6c | tar -x -C "$old"
-  MAKEFLAGS='' make -s -C "$old" SAN= CFLAGS=-O0 bin/producer
-  RELEASED_PRODUCER=$old/bin/producer check Progress
+  check_with_release e6a4ea6c Progress.test_a_release_that_cannot_read_the_file_of_actions_repeats_nothing
 }

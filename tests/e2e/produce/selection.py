@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What is selected is what is sent, with a real Kafka at $KAFKA_BROKER. selection.bats runs this file.
 
-SEEDS=7,8,9 runs the property test on other histories. RELEASED_PRODUCER is the producer of version 0.5.0.
+SEEDS=7,8,9 runs the property test on other histories. RELEASED_PRODUCER is the producer of a release.
 """
 
 import json
@@ -9,14 +9,14 @@ import os
 import random
 import re
 import sys
-import tempfile
 import time
 import unittest
 import urllib.parse
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
-from refusing_shop import Shop, hours_ago, post  # noqa: E402
+from refusing_shop import hours_ago, post  # noqa: E402
+from shop_test import ShopTest, content  # noqa: E402
 
 CAUSES = ["timeout", "timeout after charging #", "-it's \"$(touch x)\" & <b> for #", "no stock of #\n\tat Stock.take"]
 COUPONS = ["10%", "=a&b", "it's $(touch x)", "Noël *"]
@@ -31,43 +31,7 @@ def cause_of(refusal):
     return re.sub(r"\d+", "#", refusal.error.split("\n")[0])
 
 
-def content(record):
-    return record["key"], record["payload"], record.get("headers")
-
-
-class Base(unittest.TestCase):
-    maxDiff = None
-
-    def open_shop(self, *services):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.shop = Shop(os.environ["KAFKA_BROKER"], Path(folder.name), services or ("billing", "shipping"))
-        self.services = list(self.shop.letters)
-        self.actions = self.shop.folder / "trace.events.actions"
-
-    def refuse(self, *orders):
-        """All services refuse a payment of each order. Returns the refusals of the first one."""
-        refusals = []
-        for order in orders:
-            offset = self.shop.event(order, "paid", hours_ago(2), method="kard")
-            refusals.append([self.shop.refuse(offset, service, "no such method", hours_ago(1)) for service in self.services][0])
-        return refusals
-
-    def redrive(self, *options, program="producer", **more):
-        return self.shop.run(program, "-c", "trace.yaml", "--redrive", *options, **more)
-
-    def monitor(self, *options, **more):
-        return self.shop.run("monitor", "-c", "trace.yaml", *options, **more).stdout
-
-    def listed(self, *options):
-        return [json.loads(line) for line in self.monitor("--refused", "--json", *options).splitlines()]
-
-    def assert_arrived(self, refusals):
-        self.assertEqual(sorted(map(content, self.shop.arrived())),
-                         sorted(content(self.shop.records[offset]) for offset in {r.offset for r in refusals}))
-
-
-class Property(Base):
+class Property(ShopTest):
     def write_history(self):
         self.shop.environment["MONITOR_FIELDS"] = "Coupon=coupon"
         rng, at_ms = self.rng, hours_ago(20)
@@ -167,8 +131,30 @@ class Property(Base):
                 self.assertFalse((self.shop.folder / "x").exists())
 
 
-class Progress(Base):
-    def test_the_released_producer_and_this_one_take_turns_and_send_each_record_once(self):
+class Progress(ShopTest):
+    def test_the_last_release_and_this_one_take_turns_and_send_each_record_once(self):
+        """The dead letters lie in another sequence than their records, and a run without the journal has only the progress."""
+        released, rng = os.environ["RELEASED_PRODUCER"], random.Random(1)
+        self.open_shop(partitions=2)
+        staging = self.shop.create(f"{self.shop.name}-staging")
+        events = [self.shop.event(f"SO-{n}", status, hours_ago(9 - step), partition=n % 2)
+                  for step, status in enumerate(["created", "paid", "packed"]) for n in range(30)]
+        for event in rng.sample(events, len(events)):
+            self.shop.refuse(event, rng.choice(self.services), rng.choice(["timeout", "no stock"]), hours_ago(1))
+        self.shop.trace()
+        sent = []
+        for options in ["--max", "4"], ["--cause", "stock", "--max", "5"], ["--to", staging.name, "--max", "3"]:
+            for program, journal in ("producer", []), (released, ["--events", "elsewhere.events"]), ("producer", []), (released, []):
+                self.redrive(*options, *journal, program=program)
+                arrived = self.shop.arrived() + self.shop.arrived(staging)
+                self.assertEqual(len(arrived), int(options[-1]))
+                sent += arrived
+        self.redrive()
+        self.redrive("--events", "elsewhere.events", program=released)
+        self.redrive(program=released)
+        self.assertCountEqual(map(content, sent + self.shop.arrived()), map(content, self.shop.records))
+
+    def test_a_release_that_cannot_read_the_file_of_actions_repeats_nothing(self):
         released = os.environ["RELEASED_PRODUCER"]
         self.open_shop("billing")
         refusals = self.refuse(*(f"SO-{n}" for n in range(6000)))
@@ -200,7 +186,7 @@ class Progress(Base):
         self.assert_arrived([])
 
 
-class Recording(Base):
+class Recording(ShopTest):
     def test_a_send_is_recorded_and_a_note_needs_that(self):
         self.open_shop("billing")
         a, b, c = self.refuse("A", "B", "C")
@@ -247,7 +233,7 @@ class Recording(Base):
         self.assert_arrived([first])
 
 
-class Mishaps(Base):
+class Mishaps(ShopTest):
     def test_two_redrives_with_one_journal_take_turns(self):
         self.open_shop("billing")
         refusals = self.refuse(*"ABCDEFGH")
@@ -276,7 +262,7 @@ class Mishaps(Base):
                 self.assert_arrived([])
 
 
-class Correcting(Base):
+class Correcting(ShopTest):
     def assert_closed_for_good(self, *options):
         for step in self.shop.send, self.shop.trace:
             step()
