@@ -164,14 +164,14 @@ class Month:
 
 def build_release() -> Path | None:
     """Returns None in a copy of the source code without the history of git."""
-    folder = ROOT / "build" / f"release-{RELEASE}"
-    if not (folder / "bin" / "monitor").exists():
+    folder, programs = ROOT / "build" / f"release-{RELEASE}", ["bin/monitor", "bin/producer"]
+    if not all((folder / program).exists() for program in programs):
         archive = subprocess.run(["git", "-C", ROOT, "archive", RELEASE], capture_output=True, check=False)
         if archive.returncode != 0:
             return None
         folder.mkdir(exist_ok=True)
         subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
-        subprocess.run(["make", "-s", "-j", str(os.cpu_count()), "-C", folder, "bin/monitor"], check=True)
+        subprocess.run(["make", "-s", "-j", str(os.cpu_count()), "-C", folder, *programs], check=True)
     return folder
 
 

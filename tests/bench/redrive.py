@@ -1,88 +1,147 @@
 #!/usr/bin/env python3
-"""Measures the preview and the redrive of many refusals, in a trace that has a month of journals.
+"""Measures the redrive of many refusals, side by side with the last release.
 
-    redrive.py [--refusals N] [--orders-a-day N] [--days N] [--rounds N] HOST:PORT
+    redrive.py [--refusals N] [--records N] [--large N] [--rounds N] [--released CHECKOUT] HOST:PORT
 
-A service has refused 10,000 orders of 1 kB in an outage. Sending them again is compared with producer --input of the same
-records. The times are by the clock, from the start of a program to its end, and the medians of all rounds.
+The orders have 1 kB each, and lie in three partitions. There are three cases:
+
+  - A service has refused 10,000 orders, which are scattered among a million records of a trace.
+  - Our tracker has refused 10,000 orders.
+  - A service has refused 100,000 orders (--large). This case is about memory, and runs once.
+
+The times are by the clock, from the start of a program to its end, and the medians of all rounds. Each version has a
+store of its own, which is up to date. Unless --released names a built checkout of the release, it is built from git.
 
 Exit status: 0 all was measured, even if goals were missed, 1 a program gave a wrong result or none.
 """
 
 import argparse
+import json
+import random
 import statistics
-import subprocess
 import sys
 import tempfile
 import time
-from collections import defaultdict
 from pathlib import Path
-from typing import Callable
 
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
 sys.path.append(str(HERE.parent / "support"))
-from month import expect, print_table  # noqa: E402
-from refusing_shop import ROOT, Shop, hours_ago, post  # noqa: E402
+from measure import Failed, Job, measure  # noqa: E402
+from month import RELEASE, build_release, expect, print_table  # noqa: E402
+from refusing_shop import ROOT, Shop, TrackedShop, hours_ago, post  # noqa: E402
 
-PRODUCER = ("producer", "-c", "trace.yaml")
+PARTITIONS = 3
+ORDERS_AT_ONCE = 10000  # few, since the peak of a child is never below our own memory, about 60 MB
+RUN_SECONDS = 600
+MAX_MB = 300
 
 
-def write_outage(shop: Shop, options: argparse.Namespace) -> None:
-    """The journals of the month become the rotated files of the shop's own journal."""
-    service, month = next(iter(shop.letters)), shop.folder / "month"
-    subprocess.run([HERE / "month_shop.py", f"--orders-a-day={options.orders_a_day}", f"--days={options.days}", month], check=True)
-    for n in range(options.refusals):
-        offset = shop.event(f"OUT-{n}", "paid", hours_ago(2), total=n % 300, text="x" * 950)
-        shop.refuse(offset, service, "outage", hours_ago(1))
+def write_orders(shop: Shop, records: int, refusals: int) -> None:
+    (service, letters), = shop.letters.items()
+    refused, began_ms = set(random.Random(1).sample(range(records), refusals)), hours_ago(2)
+    for n in range(records):
+        record = shop.orders.add({
+            "partition": n % PARTITIONS, "ts": began_ms + n, "key": f"SO-{n}", "headers": ["tenant", "north"],
+            "payload": json.dumps({"id": f"SO-{n}", "status": "paid", "total": n % 300, "text": "x" * 950})})
+        if n in refused:
+            letters.add(record | {"headers": record["headers"] + shop.failure_headers(record, service, "outage")})
+        if n % ORDERS_AT_ONCE == ORDERS_AT_ONCE - 1:
+            shop.send()
+
+
+def traced_shop(broker: str, folder: Path, records: int, refusals: int) -> Shop:
+    shop = Shop(broker, folder, ("billing",), PARTITIONS)
+    write_orders(shop, records, refusals)
     shop.trace()
-    for path in month.glob("trace.events*"):
-        age = int((path.name.split(".") + ["0"])[2]) + 1
-        path.rename(shop.folder / f"trace.events.{age}{'.gz' if path.suffix == '.gz' else ''}")
-    (shop.folder / "orders").write_text("".join(record["payload"] + "\n" for record in shop.records))
+    return shop
 
 
-def measure(shop: Shop, options: argparse.Namespace) -> dict[str, float]:
-    seconds, count = defaultdict(list), options.refusals
-
-    def timed(name: str, work: Callable[[], str], result: str) -> None:
-        start = time.monotonic()
-        text = work()
-        seconds[name].append(time.monotonic() - start)
-        expect(f"the result of {name}", result if result in text else text, result)
-
-    for _ in range(options.rounds):
-        shop.admin("commit", f"{shop.name}-redrive", next(iter(shop.letters.values())).name, "0", "0")
-        (shop.folder / "trace.events.actions").unlink(missing_ok=True)
-        shop.monitor.run("--index")
-        with shop.monitor.page() as page:
-            page.wait_for_history()
-            timed("page", lambda: post(page, "preview?cause=outage", action="send", refusals="all")["text"], f"{count} records")
-        timed("dry run", lambda: shop.run(*PRODUCER, "--redrive", "--dry-run").stdout, f"{count} would be sent")
-        timed("input", lambda: shop.run(*PRODUCER, "--input", "orders", "--interval-ms", "0", KAFKA_TOPIC=shop.name).stdout,
-              f"acknowledged {count},")
-        timed("redrive", lambda: shop.run(*PRODUCER, "--redrive").stdout, f"acknowledged {count},")
-    return {name: statistics.median(times) for name, times in seconds.items()}
+def tracked_shop(broker: str, folder: Path, refusals: int) -> Shop:
+    shop = TrackedShop(broker, folder, PARTITIONS)
+    write_orders(shop, refusals, 0)
+    shop.process()
+    return shop
 
 
-def main() -> None:
+def forget_redrives(shop: Shop) -> None:
+    """No tracker runs meanwhile, so the journal knows nothing of them."""
+    group = f"{shop.settings['kafka']['consumer_group']}-redrive"
+    if group in shop.admin("groups").split():
+        shop.admin("delete-group", group)
+    for path in shop.folder.glob("*.actions"):
+        path.unlink()
+
+
+def redrive(shop: Shop, checkout: Path, result: str, *options: str) -> dict:
+    store = {} if checkout == ROOT else {"MONITOR_INDEX_FOLDER": str(shop.folder / "store-of-release")}
+    forget_redrives(shop)
+    shop.run(checkout / "bin" / "monitor", "-c", shop.settings_file, "--index", **store)
+    command = [checkout / "bin" / "producer", "-c", shop.settings_file, "--redrive", *options]
+    figures = measure(Job(command, env=shop.environment | store), shop.folder, RUN_SECONDS)
+    output = (shop.folder / "out").read_text()
+    expect(f"the output of {command[0]}", result if result in output else output, result)
+    return figures
+
+
+def median_seconds(shop: Shop, checkouts: list[Path], rounds: int, result: str, *options: str) -> list[float]:
+    """The versions take turns."""
+    turns = [[redrive(shop, checkout, result, *options)["seconds"] for checkout in checkouts] for _ in range(rounds)]
+    return [statistics.median(seconds) for seconds in zip(*turns)]
+
+
+def preview_on_the_page(shop: Shop, refusals: int) -> float:
+    forget_redrives(shop)
+    with shop.monitor.page() as page:
+        page.wait_for_history()
+        began = time.monotonic()
+        text = post(page, "preview?cause=outage", action="send", refusals="all")["text"]
+        seconds = time.monotonic() - began
+    expect("the preview's number of records", f"{refusals} records" in text, True)
+    return seconds
+
+
+def compare(options: argparse.Namespace, checkouts: list[Path], folder: Path) -> None:
+    count, rounds, versions = options.refusals, options.rounds, [RELEASE, "this version"]
+    shop = traced_shop(options.broker, Path(tempfile.mkdtemp(dir=folder)), options.records, count)
+    dry_run = median_seconds(shop, checkouts, rounds, f"{count} would be sent", "--dry-run")
+    scattered = median_seconds(shop, checkouts, rounds, f"acknowledged {count},")
+    page = statistics.median(preview_on_the_page(shop, count) for _ in range(rounds))
+    shop = tracked_shop(options.broker, Path(tempfile.mkdtemp(dir=folder)), count)
+    own = median_seconds(shop, checkouts, rounds, f"acknowledged {count},")
+    print_table(f"seconds for {count:,} refusals", versions, [
+        (f"--redrive, among {options.records:,} records of a trace", *scattered, 5 * scattered[0]),
+        ("the same with --dry-run", *dry_run, 1),
+        ("--redrive, of our tracker", *own, 1.5 * own[0])])
+    print_table(f"seconds for {count:,} refusals", versions[1:], [("the preview on the page", page, 1)])
+
+    shop = traced_shop(options.broker, Path(tempfile.mkdtemp(dir=folder)), options.large, options.large)
+    runs = [redrive(shop, checkout, f"acknowledged {options.large},") for checkout in checkouts]
+    print_table(f"--redrive of {options.large:,} refusals", versions, [
+        ("seconds", *(run["seconds"] for run in runs), None),
+        ("peak MB", *(run["peak_bytes"] / 1e6 for run in runs), MAX_MB)])
+
+
+def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--refusals", type=int, default=10000)
-    parser.add_argument("--orders-a-day", type=int, default=10000)
-    parser.add_argument("--days", type=int, default=30)
+    parser.add_argument("--records", type=int, default=1000000)
+    parser.add_argument("--large", type=int, default=100000)
     parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--released", type=Path, metavar="CHECKOUT")
     parser.add_argument("broker", metavar="HOST:PORT")
     options = parser.parse_args()
-    with tempfile.TemporaryDirectory(prefix="bench-redrive.", dir=ROOT / "build") as folder:  # /tmp may be in memory
-        shop = Shop(options.broker, Path(folder), ("billing",))
-        write_outage(shop, options)
-        f = measure(shop, options)
-    print_table(f"{options.refusals:,} refusals after {options.days} days", ["figure"], [
-        ("the preview on the page, s", f["page"], 1),
-        ("--redrive --dry-run, s", f["dry run"], 1),
-        ("--input of the same records, s", f["input"], None),
-        ("--redrive, s", f["redrive"], 2 * f["input"])])
+    try:
+        released = options.released or build_release()
+        if not released:
+            raise Failed(f"git does not have {RELEASE}; see --released")
+        with tempfile.TemporaryDirectory(prefix="bench-redrive.", dir=ROOT / "build") as folder:  # /tmp may be in memory
+            compare(options, [released.resolve(), ROOT], Path(folder))
+    except Failed as e:
+        print(f"redrive: {e}", file=sys.stderr)
+        return 1
+    return 0
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())
