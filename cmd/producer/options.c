@@ -86,6 +86,9 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
                                    struct err *e)
 {
     const struct arg args[] = {
+        arg_group("Reach Kafka"),
+        arg_brokers(),
+
         arg_group("Send orders"),
         arg_int('n', "count", "N", 0, INT64_MAX, &o->count,
                 "Send N orders, then exit. With 0, the default, the producer sends until you stop "

@@ -64,6 +64,11 @@ struct arg {
                   .integer = (to)})
 #define arg_setting(name, operand, key) \
     ((struct arg){name, 0, ARG_SETTING, operand, .setting = (key)})
+#define arg_brokers()                                                                             \
+    ((struct arg){                                                                                \
+        "bootstrap-server", 'b', ARG_SETTING, "HOST:PORT",                                        \
+        "Connect to these brokers. Separate several with commas. This option sets kafka.broker.", \
+        .setting = "kafka.broker"})
 #define arg_group(title)      ((struct arg){.kind = ARG_GROUP, .help = (title)})
 #define arg_rare_group(title) ((struct arg){.kind = ARG_RARE_GROUP, .help = (title)})
 

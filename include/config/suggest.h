@@ -31,6 +31,6 @@ void suggest_consider_path(struct suggestion *s, const char *known, size_t len);
 /* Returns true if the nearest word is so near that `asked` is probably a typing error. */
 bool suggest_is_near(const struct suggestion *s);
 
-/* Fills `e` with "WHAT (did you mean PREFIXWORD?)", or "WHAT (the nearest known is PREFIXWORD)" if
- * the word is not near. Returns -1. */
+/* Fills `e` with "WHAT (did you mean PREFIXWORD?)", or only with WHAT if no word is near. Returns
+ * -1. */
 int suggest_refuse(const struct suggestion *s, const char *what, const char *prefix, struct err *e);

@@ -131,7 +131,8 @@ static int refuse_long(const struct command_line *cl, const char *word, size_t l
     s.asked = text.data + strspn(text.data, "-");
     for (const struct arg *arg = cl->args; arg->name; arg++)
         suggest_consider(&s, arg->name, strlen(arg->name));
-    suggest_refuse(&s, "unknown option", "--", e);
+    suggest_refuse(&s, suggest_is_near(&s) ? "unknown option" : "unknown option, see --help", "--",
+                   e);
     return err_wrap(e, "%s", value_name(text.data).text);
 }
 

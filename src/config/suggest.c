@@ -8,6 +8,7 @@
 enum {
     LONGEST = 64,  /* only so many letters of a word are compared */
     BEGINNING = 3, /* fewer letters do not count as the beginning of a word */
+    STEM = 4,
 };
 
 static bool same(char a, char b)
@@ -42,6 +43,8 @@ static size_t edits(const char *asked, const char *known, size_t len)
     if (d > 1 && asked_len >= BEGINNING && asked_len < len &&
         strncasecmp(asked, known, asked_len) == 0)
         return 1;
+    if (d > 2 && len > STEM && asked_len <= len + 2 && strncasecmp(asked, known, len - 1) == 0)
+        return 2; /* another ending, as in "retries" for "retry" */
     return d;
 }
 
@@ -85,11 +88,8 @@ bool suggest_is_near(const struct suggestion *s)
 
 int suggest_refuse(const struct suggestion *s, const char *what, const char *prefix, struct err *e)
 {
-    if (!s->word)
+    if (!suggest_is_near(s))
         return err_set(e, ERR_USAGE, "%s", what);
-    if (suggest_is_near(s))
-        return err_set(e, ERR_USAGE, "%s (did you mean %s%.*s?)", what, prefix, (int)s->word_len,
-                       s->word);
-    return err_set(e, ERR_USAGE, "%s (the nearest known is %s%.*s)", what, prefix, (int)s->word_len,
+    return err_set(e, ERR_USAGE, "%s (did you mean %s%.*s?)", what, prefix, (int)s->word_len,
                    s->word);
 }

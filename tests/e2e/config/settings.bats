@@ -82,8 +82,19 @@ without_comments() {
   refuses 'config.yaml:2: a tab indents this line, YAML wants spaces'
 }
 
-@test "an unknown flag is named with the nearest known one" {
+@test "tracker and producer take the brokers as kcat and Kafka's tools do" {
+  local program option
+  for program in tracker producer; do
+    for option in -b --bootstrap-server; do
+      KAFKA_BROKER=other:1 run_program "$program" "$option" a:1,b:2 --print-config
+      [[ $output == *'broker: "a:1,b:2"'*"flag $option"* ]] || fail "$output"
+    done
+  done
+}
+
+@test "an unknown flag is named, with a known one only if that is near" {
   refuses '--pirnt-config: unknown option (did you mean --print-config?)' --pirnt-config
+  refuses '--dlq: unknown option, see --help' --dlq
   local PROGRAMS=(producer tracker) # the monitor accepts operands
   refuses '"orders": unexpected argument; this program takes only options, see --help' orders
 }

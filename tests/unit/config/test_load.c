@@ -279,9 +279,8 @@ TEST(a_wrong_file_is_refused_with_line_and_key)
         {"kafka:\n  max_attempts: 3\n",
          "config.yaml:2: kafka.max_attempts: unknown key (did you mean retry.max_attempts?)"},
         {"retries:\n  max_attempts: 3\n",
-         "config.yaml:1: retries: unknown section (the nearest known is retry)"},
-        {"\nfoobar:\n  x: 3\n",
-         "config.yaml:2: foobar: unknown section (the nearest known is order)"},
+         "config.yaml:1: retries: unknown section (did you mean retry?)"},
+        {"\nfoobar:\n  x: 3\n", "config.yaml:2: foobar: unknown section"},
         {"max_attempts: 3\n",
          "config.yaml:1: max_attempts: unknown key (did you mean retry.max_attempts?)"},
         {"app: {env: a, env: b}\n", "config.yaml:1: app.env: given twice, first in line 1"},
@@ -297,7 +296,7 @@ TEST(a_wrong_file_is_refused_with_line_and_key)
          "config.yaml:2: kafka: a single value is expected here, not a mapping"},
         {"app: &a {env: x}\nkafka:\n  <<: *a\n",
          "config.yaml:3: kafka: merge keys (<<) are not supported"},
-        {"a\tb: {}\n", "config.yaml:1: \"a?b\": unknown section (the nearest known is app)"},
+        {"a\tb: {}\n", "config.yaml:1: \"a?b\": unknown section"},
 
         /* values */
         {"retry:\n  max_attempts: three\n", "config.yaml:2: retry.max_attempts: \"three\" is not a "
@@ -380,7 +379,7 @@ TEST(aliases_that_multiply_cost_nothing)
                    "c: &c [*b, *b, *b, *b, *b, *b, *b, *b, *b]\n"
                    "d: &d [*c, *c, *c, *c, *c, *c, *c, *c, *c]\n"
                    "e: &e [*d, *d, *d, *d, *d, *d, *d, *d, *d]\n",
-                   "config.yaml:1: a: unknown section (the nearest known is app)");
+                   "config.yaml:1: a: unknown section");
     assert_refused("app: &a\n  env: *a\n",
                    "config.yaml:1: app.env: a single value is expected here, not a mapping");
 }
