@@ -10,6 +10,7 @@ EACH_TEST(tracked_begin, tracked_end)
 static const char *act(enum action_kind kind, const char *id, const char *note)
 {
     static struct err e;
+    LOCAL_TOO_LATE late = {0};
     const struct story *order;
 
     e = (struct err){0};
