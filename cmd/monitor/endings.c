@@ -11,7 +11,6 @@
 #include "base/shell_word.h"
 #include "base/standard.h"
 #include "base/stop.h"
-#include "base/utf8.h"
 #include "config/ending_settings.h"
 #include "monitor/report/report.h"
 #include "monitor/store/store_routes.h"
@@ -29,7 +28,6 @@ static void add_invocation(const struct monitor *m, struct strbuf *out)
     const struct answers *a = store_answers(m->store);
 
     inbox_add_command(&a->inbox, "monitor", "", out);
-    strbuf_cut(out, out->len - 1);
     if (a->is_traced && !config_is_trace(m->cfg) && !m->cfg->named_file)
         strbuf_adds(out, " -c FILE");
 }
@@ -157,23 +155,6 @@ static void add_changes(const struct correction *c, struct strbuf *out)
     strbuf_addc(out, '\n');
 }
 
-/* Only the comments that discovery has written know which topics it has left out. */
-static void add_left_out(const char *path, struct strbuf *out)
-{
-    LOCAL_STRBUF text = {0};
-    char *rest = NULL;
-
-    if (strbuf_add_file(&text, path, CONFIG_FILE_LARGEST, "settings", NULL) < 0)
-        return;
-    utf8_from_marked(&text, true);
-    rest = strstr(strbuf_text(&text), "\n# Left out");
-    for (char *line; rest && (line = strtok_r(rest, "\r\n", &rest)) && *line == '#';) {
-        strbuf_addc(out, ' ');
-        printable_add(out, line + 1, strlen(line + 1), SIZE_MAX);
-        strbuf_addc(out, '\n');
-    }
-}
-
 static void add_other_id(const char *typed, const char *id, struct strbuf *out)
 {
     if (strcasecmp(typed, id) == 0)
@@ -216,8 +197,7 @@ static int refuse(const struct monitor *m, struct correction *c, struct err *e)
     if (c->lacks_step && config_is_trace(cfg)) {
         strbuf_adds(&c->refusal,
                     "A topic may be missing from trace.topics, or may need another status_path.\n");
-        if (!cfg->is_read_once)
-            add_left_out(cfg->file, &c->refusal);
+        ending_settings_left_out(cfg, &c->refusal);
     }
     fputs(c->refusal.data, stderr);
     return err_set(e, ERR_RUNTIME, "--ending: nothing was changed");

@@ -14,6 +14,7 @@
 #include "monitor/orders/story_route.h"
 #include "monitor/report/story_report.h"
 #include "monitor/text/format.h"
+#include "monitor/text/money.h"
 #include "order/route_report.h"
 
 #define TEXT_MAX   80 /* bytes of a text from Kafka */
@@ -94,7 +95,7 @@ static void add_head(const struct story *s, int64_t now_ms, struct strbuf *out)
     if (s->customer)
         add_text(out, "   customer ", s->customer);
     if (!isnan(s->total))
-        add_text(out, "   ", format_amount(s->total, s->currency).text);
+        add_text(out, "   ", money_text(s->total, s->currency).text);
     add_text(out,
              story_ending(s) == ENDING_DONE ? "\nDone: "
              : story_is_final(s)            ? "\nFailed: "

@@ -95,3 +95,7 @@ bool trace_names_are_same(const struct trace_names *a, const struct trace_names 
 bool trace_names_match(const struct trace_names *patterns, const char *name);
 
 void trace_names_release(struct trace_names *names);
+
+/* Discovery ends the settings with comments about the topics that it has left out. This mark begins
+ * them, and is part of the file's format: ending_settings_left_out looks for it. */
+#define TRACE_LEFT_OUT "Left out"

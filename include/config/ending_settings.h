@@ -18,3 +18,7 @@ int ending_settings_save(const struct config *cfg, const struct ending_settings 
 /* Appends the keys that change, as YAML. The file's own lines are not shown, because in flow style
  * they may also hold a password. */
 void ending_settings_print(const struct ending_settings *change, struct strbuf *out);
+
+/* Appends the comments in which discovery has named the topics that it left out, indented and safe
+ * to print. Only the settings file has that. */
+void ending_settings_left_out(const struct config *cfg, struct strbuf *out);

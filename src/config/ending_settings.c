@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/json_writer.h"
+#include "base/utf8.h"
 #include "config/settings_file.h"
 #include "config/trace_section.h"
 #include "config/yaml_edit.h"
@@ -129,4 +130,21 @@ void ending_settings_print(const struct ending_settings *change, struct strbuf *
     if (topics.len || change->confirms)
         strbuf_addf(out, TRACE_SECTION ":\n%s%s", change->confirms ? "  endings: confirmed\n" : "",
                     strbuf_text(&topics));
+}
+
+void ending_settings_left_out(const struct config *cfg, struct strbuf *out)
+{
+    LOCAL_STRBUF text = {0};
+    char *rest;
+
+    if (cfg->is_read_once ||
+        strbuf_add_file(&text, cfg->file, CONFIG_FILE_LARGEST, "settings", NULL) < 0)
+        return;
+    utf8_from_marked(&text, true);
+    rest = strstr(strbuf_text(&text), "\n# " TRACE_LEFT_OUT);
+    for (char *line; rest && (line = strtok_r(rest, "\r\n", &rest)) && *line == '#';) {
+        strbuf_addc(out, ' ');
+        printable_add(out, line + 1, strlen(line + 1), SIZE_MAX);
+        strbuf_addc(out, '\n');
+    }
 }

@@ -7,6 +7,7 @@
 
 #include "base/duration.h"
 #include "base/json_writer.h"
+#include "base/trace_settings.h"
 #include "base/utf8.h"
 #include "discover/report.h"
 #include "discover/stages.h"
@@ -505,7 +506,7 @@ static void add_to_list(struct strbuf lists[LEFT_COUNT], const struct found_topi
     struct strbuf *list = &lists[why];
 
     if (list->len == 0)
-        strbuf_addf(list, "Left out, because %s: %s", reasons[why], t->name);
+        strbuf_addf(list, TRACE_LEFT_OUT ", because %s: %s", reasons[why], t->name);
     else
         strbuf_addf(list, ", %s", t->name);
     if (why != LEFT_BY_CHANCE)
@@ -525,7 +526,7 @@ static void add_left_out(struct strbuf *yaml, const struct discovery *d)
 
         if (t->is_traced)
             continue;
-        strbuf_addf(&text, "Left out: %s: ", t->name);
+        strbuf_addf(&text, TRACE_LEFT_OUT ": %s: ", t->name);
         if (!t->family && add_doubt(&text, d, t)) {
             strbuf_addc(&text, '.');
             add_comment(&comments, 0, text.data);

@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "base/scan.h"
+#include "monitor/text/money.h"
 #include "record/journal_line.h"
 
 /* What is counted by time, by error and by item. A zeroed struct is empty. Pure. */
@@ -63,7 +64,7 @@ const struct window_second *window_at(const struct window *w, int64_t second);
 struct tally_slot {
     int64_t period;
     int64_t count;
-    int64_t amount; /* another number to sum up, such as cents */
+    int64_t amount; /* another number to sum up, such as a value */
 };
 
 struct tally {
@@ -138,7 +139,7 @@ int error_groups_rank(const struct error_groups *t, int64_t now_ms,
 /* One currency, or one item. */
 struct order_sum {
     char name[48];
-    struct tally seconds; /* orders and their cents; of an item only its quantity, as `amount` */
+    struct tally seconds; /* orders, and as `amount` their MONEY_UNITS or the item's quantity */
 };
 
 struct order_sums {
@@ -154,12 +155,8 @@ void order_sums_value(struct order_sums *s, int64_t at_ms, const char *currency,
 void order_sums_items(struct order_sums *s, int64_t at_ms, const struct scan_value *order);
 
 struct order_report {
-    int64_t orders; /* in all currencies below */
-    struct {
-        const char *name;
-        int64_t orders;
-        int64_t cents;
-    } currencies[ORDER_CURRENCIES]; /* sorted by orders, highest first */
+    int64_t orders;                            /* in all currencies below */
+    struct money currencies[ORDER_CURRENCIES]; /* sorted by orders, highest first */
     int currency_count;
     int64_t sampled;      /* orders whose items were read */
     uint64_t quantity;    /* of all their items */

@@ -8,14 +8,10 @@
 #include "monitor/orders/common_values.h"
 #include "monitor/orders/refusal.h"
 #include "monitor/orders/service_summary.h"
+#include "monitor/text/money.h"
 
 /* The inbox: the open refusals by service and cause, and the commands that deal with them. The
  * store fills it. Pure. Texts are not safe to print. */
-
-struct inbox_value {
-    const char *currency; /* may be "" */
-    double total;         /* each order counts once */
-};
 
 /* So many causes of one service must have the same shape before they are shown as one entry. Fewer
  * are easy to read, and more likely to be different faults. */
@@ -31,8 +27,7 @@ struct inbox_cause {
     size_t open;                     /* their number, at least 1 */
     int64_t orders;                  /* an order may have several refused events */
     int64_t first_ms, latest_ms;
-    const struct inbox_value *values; /* one for each currency; none if no total is known */
-    size_t value_count;
+    struct money_sum value; /* each order counts once */
 };
 
 /* A record that counts as processed although the user's code has never said so. */

@@ -80,7 +80,7 @@ struct order_list {
     ARRAY(struct list_row) rows;
     size_t count; /* of all rows that the query matches */
     /* Their value. Only of orders, since one order may have several refusals. */
-    ARRAY(struct inbox_value) values;
+    struct money_sum value;
     struct common_values common;
     struct arena arena;
 };

@@ -6,14 +6,14 @@
 
 #include "base/histogram.h"
 #include "monitor/orders/story.h"
+#include "monitor/text/money.h"
 
 /* The orders summed up by status: how many are in each, for how long, from when on an order is
  * overdue there, and which steps follow each other. The store fills the summary. Pure. */
 
-#define STATUS_ROW_OTHER   64 /* beyond so many, the rarest statuses share this row */
-#define STATUS_ROW_NONE    65 /* "no status yet" */
-#define STATUS_ROWS        66
-#define SUMMARY_CURRENCIES 256 /* more than ISO 4217 has */
+#define STATUS_ROW_OTHER 64 /* beyond so many, the rarest statuses share this row */
+#define STATUS_ROW_NONE  65 /* "no status yet" */
+#define STATUS_ROWS      66
 
 /* Time zones differ by quarters of an hour, so any reader's hours can be made of these. */
 #define ARRIVAL_PERIOD_MS INT64_C(900000)
@@ -37,7 +37,7 @@ struct status_summary {
     int64_t today; /* of `orders`, those that came since midnight */
     int64_t oldest_since_ms;
     char oldest_id[ORDER_ID_SIZE];
-    double value[SUMMARY_CURRENCIES];
+    struct money_sum value;
     int64_t entered;      /* how often an order has entered it, */
     int64_t steps_before; /* and how many statuses these orders had before */
     int64_t median_ms, p95_ms;
@@ -56,7 +56,7 @@ struct order_summary {
     int64_t orders, open, done; /* `done` are all that are finished, also those that have failed */
     int64_t endings[ENDING_COUNT];
     bool has_guessed_endings;
-    double open_value[SUMMARY_CURRENCIES];
+    struct money_sum value, open_value;
     int64_t moving;             /* orders with more than one event */
     int64_t midnight_ms;        /* from which `today` counts */
     int64_t since_ms;           /* time of the earliest line; 0: none */
@@ -71,25 +71,23 @@ struct order_summary {
     struct status_summary statuses[STATUS_ROWS];
     int shown[STATUS_ROWS]; /* those that orders had, in the order in which they reach them */
     int shown_count;        /* below 2 there is no life cycle */
-    char currencies[SUMMARY_CURRENCIES][12];
-    int64_t in_currency[SUMMARY_CURRENCIES]; /* orders */
-    int currency_count;
-    int main_currency;                                 /* the one that most orders have */
     struct order_step steps[STATUS_ROWS][STATUS_ROWS]; /* [from][to] */
     int64_t first_period;                              /* since 1970 */
     int64_t arrivals[ARRIVAL_PERIODS];                 /* new orders, from that period on */
+    struct arena arena;
 };
 
-/* Makes the summary empty. The two settings are those of order.*. */
+/* Makes the summary empty, which begins zeroed. The two settings are those of order.*. */
 void order_summary_begin(struct order_summary *r, const char *final_statuses,
                          const char *overdue_after);
+void order_summary_release(struct order_summary *r);
 
 /* Adds the row of a step, and returns its number. There are at most STATUS_ROW_OTHER. */
 int order_summary_add_status(struct order_summary *r, const struct status *step,
                              const struct groups *groups);
 
-/* Returns the number of a currency, which is added if it is new; -1 beyond SUMMARY_CURRENCIES. */
-int order_summary_add_currency(struct order_summary *r, const char *name);
+/* Counts the value of some orders that are in the status of this row. */
+void order_summary_add_value(struct order_summary *r, int row, bool is_open, struct money value);
 
 /* Computes what depends on all orders, after the last one was counted. */
 void order_summary_finish(struct order_summary *r);

@@ -23,7 +23,7 @@ enum preview_fate {
 struct preview_topic {
     const char *name; /* "": not known */
     int64_t records, orders;
-    ARRAY(struct inbox_value) values;
+    struct money_sum value;
     struct trace_names others; /* the groups that would get a record which they have not refused */
     struct hash_table refused; /* by service: how many of the records it has refused */
 };

@@ -14,7 +14,7 @@
 struct text_buffer orders_text_and_currencies(struct text_buffer amount, int others);
 
 /* The sum in the currency that most orders have, and how many others there are. */
-struct text_buffer orders_text_money(const struct order_summary *r, const double *value);
+struct text_buffer orders_text_money(const struct order_summary *r, const struct money_sum *value);
 
 /* Appends the table of `monitor --orders`, and an order of a list without newline. */
 void orders_text(const struct order_summary *r, int64_t now_ms, struct strbuf *out);

@@ -412,7 +412,7 @@ void store_common_of_refusals(void *self, const struct refusal *const *refusals,
 /* ---- store_tallies.c ---- */
 
 enum tally_kind {
-    TALLY_ORDERS,   /* in the status a, with a total in `currency`; `amount` is their value */
+    TALLY_ORDERS,   /* in the status a, with a total in `currency`; `amount` is in MONEY_UNITS */
     TALLY_NO_TOTAL, /* in the status a */
     TALLY_ENTERED,  /* the status a; `amount` counts the statuses before */
     TALLY_WAITS,    /* in the status a for c ms, and then in b */
@@ -422,7 +422,6 @@ enum tally_kind {
     TALLY_MOVING,   /* orders with more than one event */
     TALLY_FIELDS,   /* orders whose store_names_fields is a */
 };
-#define TALLY_UNIT 10000.0 /* of a currency; sums of whole numbers can be taken back exactly */
 
 /* Appends what an order has gone through, for store_tally_past. */
 void store_tallies_write_past(const struct story *story, struct strbuf *past);

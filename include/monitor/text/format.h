@@ -34,6 +34,3 @@ struct text_buffer format_minute(int64_t ms, int offset_s);
 /* The time of day, or "Nov 20 17:04" for a time half a day or more from `now_ms`. */
 enum precision { TO_MINUTES = 5, TO_SECONDS = 8, TO_MILLISECONDS = 12 }; /* columns */
 struct text_buffer format_moment(int64_t ms, enum precision to, int64_t now_ms, int offset_s);
-
-/* "12.50 EUR"; "1500 JPY", which has no hundredths. */
-struct text_buffer format_amount(double amount, const char *currency);

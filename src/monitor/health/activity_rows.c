@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "monitor/health/activity.h"
+#include "monitor/text/money.h"
 #include "order/order_text.h"
 #include "order/status_words.h"
 
@@ -20,8 +21,8 @@ const char *row_text(const struct row *row, char buffer[ROW_TEXT_SIZE])
         return row->text;
     status_label(o->status, strlen(o->status), label);
     if (o->has_total)
-        snprintf(value, sizeof(value), "%9.*f %s", currency_decimals(o->currency), o->total,
-                 o->currency);
+        snprintf(value, sizeof(value), "%9.*f %s",
+                 money_decimals(o->total, currency_decimals(o->currency)), o->total, o->currency);
     snprintf(buffer, ROW_TEXT_SIZE, "%.150s\t%s\t%.70s", label, value, o->customer);
     utf8_trim(buffer);
     return buffer;

@@ -75,8 +75,6 @@ static void add_text(const struct figures *f, const struct alarm *a, struct strb
                     a->service ? " for it" : "");
     if (a->cause && *a->cause)
         strbuf_addf(text, ": %s", a->cause);
-    if (a->remedy && *a->remedy)
-        strbuf_addf(text, "; %s", a->remedy);
 }
 
 static void keep_parts(struct health_finding *found, const struct alarm *a)
@@ -116,6 +114,10 @@ struct health_finding finding_alarm(const struct figures *f, struct alarm alarm)
     alarm.remedy = strbuf_text(&remedy);
     keep_parts(&found, &alarm);
     add_text(f, &alarm, &text);
+    if (remedy.len > 0) {
+        found.remedy_at = text.len;
+        strbuf_addf(&text, "; %s", remedy.data);
+    }
     utf8_copy(found.text, sizeof(found.text), text.data);
     return found;
 }

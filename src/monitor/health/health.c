@@ -1,6 +1,7 @@
 #include "monitor/health/health.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/utf8.h"
 #include "monitor/health/refusal_alarm.h"
@@ -35,6 +36,8 @@ static void join_trackers(struct health_finding *found, const struct figures *f,
     snprintf(found->text, sizeof(found->text), "%.100s: %.600s", worst->name,
              worst->health.findings[rule].text);
     utf8_trim(found->text);
+    if (found->remedy_at)
+        found->remedy_at += strnlen(worst->name, 100) + strlen(": ");
 }
 
 #define BIT(rule) (1U << HEALTH_##rule)

@@ -94,6 +94,7 @@ static struct health_finding judge_standby(const struct figures *f)
     if (f->now_ms - log->revoked_ms < QUARTER_MS)
         return found;
     found.level = LEVEL_OK; /* its orders are still those of that time: since_ms stays */
+    found.remedy_at = 0;
     snprintf(found.text, sizeof(found.text),
              "stands by: another tracker of the group gets all orders");
     return found;

@@ -65,6 +65,12 @@ struct window_sum window_sum(const struct window *w, int64_t now_ms, int seconds
     return sum;
 }
 
+/* Absurd totals must not overflow a signed number. */
+static int64_t add_wrapping(int64_t a, int64_t b)
+{
+    return (int64_t)((uint64_t)a + (uint64_t)b);
+}
+
 void tally_add(struct tally *t, int64_t period, int64_t count, int64_t amount)
 {
     struct tally_slot *s = &t->slots[(uint64_t)period % TALLY_PERIODS];
@@ -74,7 +80,7 @@ void tally_add(struct tally *t, int64_t period, int64_t count, int64_t amount)
     if (s->period != period)
         return;
     s->count += count;
-    s->amount += amount;
+    s->amount = add_wrapping(s->amount, amount);
 }
 
 struct tally_slot tally_sum(const struct tally *t, int64_t first, int64_t last)
@@ -87,7 +93,7 @@ struct tally_slot tally_sum(const struct tally *t, int64_t first, int64_t last)
         if (s->period < first || s->period > last)
             continue;
         sum.count += s->count;
-        sum.amount += s->amount;
+        sum.amount = add_wrapping(sum.amount, s->amount);
     }
     return sum;
 }
@@ -243,7 +249,7 @@ void order_sums_value(struct order_sums *s, int64_t at_ms, const char *currency,
     if (fabs(total) <= MAX_TOTAL && strlen(currency) < CURRENCY_SIZE)
         c = find_sum(s->currencies, &s->currency_count, ORDER_CURRENCIES, currency, at_ms / 1000);
     if (c)
-        tally_add(&c->seconds, at_ms / 1000, 1, llround(total * 100));
+        tally_add(&c->seconds, at_ms / 1000, 1, llround(total * MONEY_UNITS));
 }
 
 void order_sums_items(struct order_sums *s, int64_t at_ms, const struct scan_value *order)
@@ -278,9 +284,7 @@ static void add_currency(const struct order_sum *c, int64_t now_ms, struct order
         return;
     for (; at > 0 && out->currencies[at - 1].orders < sum.count; at--)
         out->currencies[at] = out->currencies[at - 1];
-    out->currencies[at].name = c->name;
-    out->currencies[at].orders = sum.count;
-    out->currencies[at].cents = sum.amount;
+    out->currencies[at] = (struct money){c->name, sum.count, (double)sum.amount};
     out->currency_count++;
     out->orders += sum.count;
 }

@@ -9,8 +9,6 @@
 #include "base/utf8.h"
 #include "record/cause_shape.h"
 
-#define CURRENCIES_MAX 8
-
 void inbox_reset(struct inbox *box)
 {
     free(box->refusals.items);
@@ -86,28 +84,14 @@ static void sort(const struct refusal **items, size_t count,
 /* The refusals are sorted by id, so that an order with several refused events counts once. */
 static void count_orders(struct inbox_cause *c, struct arena *arena)
 {
-    struct inbox_value values[CURRENCIES_MAX];
-    size_t count = 0;
-
     for (size_t i = 0; i < c->open; i++) {
         const struct refusal *r = c->refusals[i];
-        size_t k = 0;
 
         if (i > 0 && r->id && compare_texts(r->id, c->refusals[i - 1]->id) == 0)
             continue;
         c->orders++;
-        while (k < count && strcmp(values[k].currency, r->currency) != 0)
-            k++;
-        if (!isfinite(r->total) || k == CURRENCIES_MAX)
-            continue;
-        if (k == count)
-            values[count++] = (struct inbox_value){r->currency, 0};
-        values[k].total += r->total;
+        money_sum_add(&c->value, money_of(r->total, r->currency), arena);
     }
-    if (count > 0)
-        c->values =
-            memcpy(arena_alloc(arena, count * sizeof(*values)), values, count * sizeof(*values));
-    c->value_count = count;
 }
 
 static void describe_cause(struct inbox_cause *c, struct arena *arena)

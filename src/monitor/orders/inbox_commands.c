@@ -32,7 +32,8 @@ void inbox_add_command(const struct inbox *s, const char *program, const char *a
 {
     if (s->commands.folder.len > 0)
         shell_word_add(out, s->commands.folder.data);
-    strbuf_addf(out, "%s%s %s", program, strbuf_text(&s->commands.options), arguments);
+    strbuf_addf(out, "%s%s%s%s", program, strbuf_text(&s->commands.options), *arguments ? " " : "",
+                arguments);
 }
 
 /* ---- a command for some refusals ---- */

@@ -5,7 +5,6 @@
 void order_list_release(struct order_list *list)
 {
     free(list->rows.items);
-    free(list->values.items);
     arena_release(&list->arena);
     *list = (struct order_list){0};
 }

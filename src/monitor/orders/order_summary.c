@@ -66,22 +66,23 @@ int order_summary_add_status(struct order_summary *r, const struct status *step,
     return r->status_count++;
 }
 
-int order_summary_add_currency(struct order_summary *r, const char *name)
+void order_summary_add_value(struct order_summary *r, int row, bool is_open, struct money value)
 {
-    int i = 0;
+    money_sum_add(&r->statuses[row].value, value, &r->arena);
+    money_sum_add(&r->value, value, &r->arena);
+    if (is_open)
+        money_sum_add(&r->open_value, value, &r->arena);
+}
 
-    while (i < r->currency_count && strcmp(r->currencies[i], name) != 0)
-        i++;
-    if (i == SUMMARY_CURRENCIES)
-        return -1;
-    if (i == r->currency_count)
-        utf8_copy(r->currencies[r->currency_count++], sizeof(*r->currencies), name);
-    return i;
+void order_summary_release(struct order_summary *r)
+{
+    arena_release(&r->arena);
 }
 
 void order_summary_begin(struct order_summary *r, const char *final_statuses,
                          const char *overdue_after)
 {
+    order_summary_release(r);
     memset(r, 0, sizeof(*r));
     r->final_statuses = final_statuses;
     r->overdue_after = overdue_after;
@@ -240,9 +241,6 @@ void order_summary_finish(struct order_summary *r)
             show(r, i);
     if (r->shown_count && r->statuses[STATUS_ROW_NONE].orders)
         show(r, STATUS_ROW_NONE);
-    for (int i = 0; i < r->currency_count; i++)
-        if (r->in_currency[i] > r->in_currency[r->main_currency])
-            r->main_currency = i;
     find_columns(r);
     find_unknown_limit(r);
     tell_namesakes_apart(r);

@@ -8,6 +8,7 @@
 
 #include "base/utf8.h"
 #include "monitor/text/format.h"
+#include "monitor/text/money.h"
 
 #define NAMED_MAX 10
 
@@ -49,15 +50,7 @@ static struct preview_topic *find_topic(const struct preview *p, const char *nam
 static void add_order(struct preview *p, struct preview_topic *t, const struct refusal *r)
 {
     t->orders++;
-    if (!isfinite(r->total))
-        return;
-    ARRAY_EACH (v, &t->values) {
-        if (strcmp(v->currency, r->currency) == 0) {
-            v->total += r->total;
-            return;
-        }
-    }
-    *array_add(&t->values) = (struct inbox_value){arena_strdup(&p->arena, r->currency), r->total};
+    money_sum_add(&t->value, money_of(r->total, r->currency), &p->arena);
 }
 
 static void add_record(struct preview *p, const struct refusal *r)
@@ -143,7 +136,6 @@ void preview_make(struct preview *p, const struct refusal *const *refusals, size
 void preview_release(struct preview *p)
 {
     ARRAY_EACH (t, &p->topics) {
-        free(t->values.items);
         trace_names_release(&t->others);
         hash_table_release(&t->refused);
     }
@@ -174,11 +166,11 @@ static void write_records(const struct preview_topic *t, struct strbuf *out)
 {
     strbuf_addf(out, "%s of %s", counted(t->records, "record").text,
                 counted(t->orders, "order").text);
-    ARRAY_EACH (v, &t->values) {
-        strbuf_adds(out, v == t->values.items ? " (" : ", ");
-        add_printable(out, format_amount(v->total, v->currency).text);
+    MONEY_EACH (m, &t->value) {
+        strbuf_adds(out, m == money_sum_first(&t->value) ? " (" : ", ");
+        add_printable(out, money_text(money_total(m), m->currency).text);
     }
-    strbuf_addf(out, "%s would go to ", t->values.count > 0 ? ")" : "");
+    strbuf_addf(out, "%s would go to ", t->value.count > 0 ? ")" : "");
     add_printable(out, *t->name ? t->name : "a topic that the journal does not name");
     strbuf_addc(out, '\n');
 }

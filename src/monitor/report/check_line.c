@@ -15,8 +15,7 @@
 #include "monitor/report/report.h"
 #include "monitor/text/format.h"
 
-#define TEXTS_MAX    240 /* bytes of findings and notes in the line of --check */
-#define REMEDY_START 20  /* so many bytes find the remedy in a text, whose end may be cut */
+#define TEXTS_MAX 240 /* bytes of findings and notes in the line of --check */
 
 struct line {
     struct strbuf text;
@@ -70,15 +69,13 @@ static bool cut_text(char *text, size_t room)
 /* The remedy is dropped first, and as a whole: half a command could do harm. */
 static void add_shortened(struct line *l, const struct health_finding *found)
 {
-    const char *remedy = memmem(found->text, strlen(found->text), found->remedy,
-                                strnlen(found->remedy, REMEDY_START));
     size_t room = l->max - l->text.len;
     char text[sizeof(found->text)];
     bool is_complete;
 
     utf8_copy(text, sizeof(text), found->text);
-    if (remedy && remedy >= found->text + strlen("; "))
-        text[remedy - found->text - (ptrdiff_t)strlen("; ")] = '\0';
+    if (found->remedy_at && found->remedy_at < sizeof(text))
+        text[found->remedy_at] = '\0';
     is_complete = strlen(text) <= room || cut_text(text, room);
     add_text(l, text);
     if (!is_complete)

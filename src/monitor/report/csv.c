@@ -5,6 +5,7 @@
 
 #include "base/rfc3339.h"
 #include "base/utf8.h"
+#include "monitor/text/money.h"
 
 #define DIGITS       "0123456789"
 #define SHOWN_DIGITS 11 /* Excel shows a longer number as 1.2E+11, and rounds it after 15 */
@@ -76,16 +77,18 @@ void csv_number(struct csv *c, const char *digits)
 
 void csv_amount(struct csv *c, double amount)
 {
+    int decimals = money_decimals(amount, 2);
+
     begin_cell(c);
     if (!isfinite(amount))
         return;
     if (!c->has_decimal_comma) {
-        strbuf_addf(c->out, "%.2f", amount);
+        strbuf_addf(c->out, "%.*f", decimals, amount);
         return;
     }
     /* LibreOffice splits at commas and at semicolons. In quotes it is still a number. */
-    strbuf_addf(c->out, "\"%.2f\"", amount);
-    c->out->data[c->out->len - 4] = ',';
+    strbuf_addf(c->out, "\"%.*f\"", decimals, amount);
+    c->out->data[c->out->len - (size_t)decimals - 2] = ',';
 }
 
 void csv_time(struct csv *c, int64_t ms, int offset_s)

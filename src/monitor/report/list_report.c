@@ -6,6 +6,7 @@
 
 #include "base/json_writer.h"
 #include "monitor/report/fields_report.h"
+#include "monitor/report/money_report.h"
 #include "monitor/text/format.h"
 
 /* Programs know a corrected refusal as "processed". */
@@ -58,7 +59,7 @@ static void put_row(struct json_writer *w, const struct list_row *row,
     json_text(w, "id", *row->id ? row->id : NULL);
     json_text(w, "status", row->status);
     json_text(w, "customer", *row->customer ? row->customer : NULL);
-    json_number(w, "total", row->total, 2);
+    money_report_put(w, "total", row->total);
     json_text(w, "currency", isfinite(row->total) ? row->currency : NULL);
     json_time(w, "since", row->since_ms);
     json_known(w, "limit_ms", row->limit_ms ? row->limit_ms : -1);
@@ -112,10 +113,10 @@ void list_report_json(const struct order_list *list, const struct list_query *q,
     json_int(&w, "count", (int64_t)list->count);
     json_int(&w, "forgotten", 0); /* for programs that know the member */
     json_begin_array(&w, "value");
-    for (size_t i = 0; i < list->values.count; i++) {
+    MONEY_EACH (m, &list->value) {
         json_begin_object(&w, NULL);
-        json_text(&w, "currency", list->values.items[i].currency);
-        json_number(&w, "total", list->values.items[i].total, 2);
+        json_text(&w, "currency", m->currency);
+        money_report_put(&w, "total", money_total(m));
         json_end_object(&w);
     }
     json_end_array(&w);

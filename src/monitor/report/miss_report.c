@@ -5,6 +5,7 @@
 #include "base/utf8.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/list_report.h"
+#include "monitor/report/money_report.h"
 #include "monitor/report/story_report.h"
 #include "monitor/text/format.h"
 
@@ -168,7 +169,7 @@ static void put_suggested(struct json_writer *w, const struct search *s, const c
     ARRAY_EACH (order, &list.rows) {
         json_string(w, "status", order->status);
         json_time(w, "since", order->since_ms);
-        json_number(w, "total", order->total, 2);
+        money_report_put(w, "total", order->total);
         json_string(w, "currency", order->currency);
         list_report_put_refusal(w, "refusal", order->refusal);
         fields_report_put(w, s->fields, order->names);

@@ -309,13 +309,17 @@ static void write_orders(struct writer *w)
         add_labelled(w, "ending", ending_name(e), r->endings[e]);
     begin(w, "open_orders_value", "gauge",
           "Sum of the totals of the open orders. Labels: status, currency.");
-    for (int k = 0; r && k < r->currency_count; k++) {
+    if (count == 0)
+        return;
+    MONEY_EACH (each, &r->value) {
         for (int i = 0; i < count; i++) {
-            if (open[i]->value[k] == 0)
+            const struct money *m = money_sum_find(&open[i]->value, each->currency);
+
+            if (!m || m->units == 0)
                 continue;
             add_label(w, "status", open[i]->name);
-            add_label(w, "currency", r->currencies[k]);
-            add_sample(w, true, format_text("%.2f", open[i]->value[k]));
+            add_label(w, "currency", m->currency);
+            add_sample(w, true, money_digits(money_total(m)));
         }
     }
 }

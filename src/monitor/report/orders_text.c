@@ -7,6 +7,7 @@
 
 #include "base/utf8.h"
 #include "monitor/text/format.h"
+#include "monitor/text/money.h"
 #include "monitor/text/screen.h"
 
 #define TABLE_WIDTH 75
@@ -30,25 +31,32 @@ struct text_buffer orders_text_and_currencies(struct text_buffer amount, int oth
     return format_text("%s + %d %s", amount.text, others, others == 1 ? "currency" : "currencies");
 }
 
-struct text_buffer orders_text_money(const struct order_summary *r, const double *value)
+struct text_buffer orders_text_money(const struct order_summary *r, const struct money_sum *value)
 {
-    int shown = r->main_currency;
+    const struct money *usual = money_sum_usual(&r->value);
+    const struct money *shown = NULL;
     int others = -1;
     struct text_buffer text;
+    double total;
 
-    for (int i = 0; i < r->currency_count; i++) {
-        others += value[i] != 0;
-        if (value[i] != 0 && value[shown] == 0)
-            shown = i;
+    MONEY_EACH (each, &r->value) {
+        const struct money *m = money_sum_find(value, each->currency);
+
+        if (!m || m->units == 0)
+            continue;
+        others++;
+        if (!shown || each == usual)
+            shown = m;
     }
-    if (others < 0)
+    if (!shown)
         return format_text("-");
-    if (fabs(value[shown]) >= 1000)
-        text = short_amount(value[shown], r->currencies[shown]);
+    total = money_total(shown);
+    if (fabs(total) >= 1000)
+        text = short_amount(total, shown->currency);
     else if (others > 0)
-        text = format_text("%.0f %.8s", value[shown], r->currencies[shown]);
+        text = format_text("%.0f %.8s", total, shown->currency);
     else
-        text = format_amount(value[shown], r->currencies[shown]);
+        text = money_text(total, shown->currency);
     return orders_text_and_currencies(text, others);
 }
 
@@ -85,7 +93,7 @@ static void put_status(struct screen *s, int y, const struct order_summary *r,
     screen_put(s, 0, y, count_end - 1 - (int)strlen(count.text), style, of->label);
     screen_put_right(s, count_end, y, 9, style, count.text);
     screen_put_right(s, VALUE_END + wider, y, VALUE_END + wider - count_end, STYLE_TEXT,
-                     orders_text_money(r, of->value).text);
+                     orders_text_money(r, &of->value).text);
     if (of->is_final)
         return;
     screen_put_right(s, 53 + wider, y, 12, STYLE_TEXT, format_wait(of->median_ms).text);
@@ -178,7 +186,7 @@ void orders_text(const struct order_summary *r, int64_t now_ms, struct strbuf *o
     struct screen s = {0};
     int row = 1;
 
-    screen_init(&s, TABLE_WIDTH + longer_labels(r) + (r->currency_count > 1 ? WIDER_VALUE : 0),
+    screen_init(&s, TABLE_WIDTH + longer_labels(r) + (r->value.count > 1 ? WIDER_VALUE : 0),
                 r->shown_count + 2, false);
     put_status(&s, 0, r, NULL, now_ms);
     for (int i = 0; i < r->shown_count; i++) {
@@ -191,7 +199,7 @@ void orders_text(const struct order_summary *r, int64_t now_ms, struct strbuf *o
             open.oldest_since_ms = of->oldest_since_ms;
     }
     strcpy(open.label, "open");
-    memcpy(open.value, r->open_value, sizeof(open.value));
+    open.value = r->open_value;
     put_status(&s, row++, r, &open, now_ms);
     s.height = row;
     if (r->shown_count > 1)
@@ -221,7 +229,7 @@ void orders_text_add_order(const struct list_row *order, int64_t now_ms, int utc
         strbuf_addf(&line, ", limit %s", format_wait(order->limit_ms).text);
     strbuf_addc(&line, ')');
     if (isfinite(order->total))
-        strbuf_addf(&line, "   %s", format_amount(order->total, order->currency).text);
+        strbuf_addf(&line, "   %s", money_text(order->total, order->currency).text);
     strbuf_addf(&line, "%s%s%s", *order->customer ? "   " : "", order->customer,
                 order->refusal ? "   refused" : "");
     printable_add(out, line.data, line.len, SIZE_MAX);

@@ -8,9 +8,9 @@
 #include "base/utf8.h"
 #include "monitor/orders/preview.h"
 #include "monitor/report/fields_report.h"
+#include "monitor/report/money_report.h"
 #include "monitor/report/report.h"
 #include "monitor/text/format.h"
-#include "order/order_text.h"
 #include "record/cause.h"
 
 #define CAUSES_IN_JSON 20
@@ -79,7 +79,7 @@ static void add_refusal_json(const struct refusal *r, const struct field_list *f
     if (is_traced)
         json_text(&w, "refused_by", r->refused_by);
     json_text(&w, "cause", r->cause);
-    json_number(&w, "total", r->total, currency_decimals(r->currency));
+    money_report_put_in(&w, "total", r->total, r->currency);
     json_text(&w, "currency", *r->currency ? r->currency : NULL);
     put_dismissal(&w, r->dismissal);
     refused_list_put_place(&w, "dead_letter", r->dead_letter, r->refused_ms);
@@ -187,12 +187,10 @@ void refused_list_put_cause(struct json_writer *w, const struct inbox_cause *c)
     json_text(w, "service", c->service);
     json_int(w, "open", (int64_t)c->open);
     json_begin_array(w, "value");
-    for (size_t i = 0; i < c->value_count; i++) {
-        const struct inbox_value *v = &c->values[i];
-
+    MONEY_EACH (m, &c->value) {
         json_begin_object(w, NULL);
-        json_text(w, "currency", *v->currency ? v->currency : NULL);
-        json_number(w, "total", v->total, currency_decimals(v->currency));
+        json_text(w, "currency", *m->currency ? m->currency : NULL);
+        money_report_put_in(w, "total", money_total(m), m->currency);
         json_end_object(w);
     }
     json_end_array(w);
@@ -244,11 +242,11 @@ static void add_cause_text(const struct inbox *s, const struct service_summary *
     strbuf_addf(&line, "%zu open%s%s: %s%s", c->open, service ? " at " : "", service ? service : "",
                 c->text, c->is_shape ? " (similar causes)" : "");
     add_line(out, &line);
-    for (size_t i = 0; i < c->value_count; i++)
-        strbuf_addf(&line, "%s%s", i ? ", " : "    value       ",
-                    format_amount(c->values[i].total, c->values[i].currency).text);
-    if (line.len > 0)
+    if (c->value.count > 0) {
+        strbuf_adds(&line, "    value       ");
+        money_report_text(&c->value, &line);
         add_line(out, &line);
+    }
     strbuf_addf(out, "    refused     first %s, latest %s\n", minute(c->first_ms, offset_at).text,
                 minute(c->latest_ms, offset_at).text);
     inbox_find_common(s, c, &common);

@@ -12,6 +12,7 @@
 #include "base/utf8.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
+#include "monitor/report/money_report.h"
 #include "monitor/report/orders_text.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/services_report.h"
@@ -282,19 +283,28 @@ static void add_orders(struct json_writer *w, const struct figures *f)
     json_begin_array(w, "currencies");
     for (int i = 0; i < o->currency_count; i++) {
         json_begin_object(w, NULL);
-        json_text(w, "currency", o->currencies[i].name);
+        json_text(w, "currency", o->currencies[i].currency);
         json_int(w, "n", o->currencies[i].orders);
-        json_number(w, "value", (double)o->currencies[i].cents / 100, 2);
+        money_report_put(w, "value", money_total(&o->currencies[i]));
         json_end_object(w);
     }
     json_end_array(w);
     json_end_object(w);
 }
 
+static void add_value(struct json_writer *w, const struct money_sum *sum, const char *currency)
+{
+    const struct money *m = money_sum_find(sum, currency);
+    LOCAL_STRBUF name = {0};
+
+    if (m && m->units != 0)
+        money_report_put(w, json_name(currency, &name), money_total(m));
+}
+
 static void add_status(struct json_writer *w, const struct order_summary *r,
                        const struct status_summary *s)
 {
-    LOCAL_STRBUF name = {0};
+    const struct money *usual = money_sum_usual(&r->value);
 
     json_begin_object(w, NULL);
     json_text(w, "status", s->name);
@@ -302,11 +312,11 @@ static void add_status(struct json_writer *w, const struct order_summary *r,
     json_bool(w, "is_final", s->is_final);
     json_string(w, "ending", ending_name(s->ending));
     json_begin_object(w, "value");
-    for (int i = 0; i < r->currency_count; i++) {
-        int k = i ? i - (i <= r->main_currency) : r->main_currency; /* the usual one first */
-
-        if (s->value[k] != 0)
-            json_number(w, json_name(r->currencies[k], &name), s->value[k], 2);
+    if (usual)
+        add_value(w, &s->value, usual->currency);
+    MONEY_EACH (m, &r->value) {
+        if (m != usual)
+            add_value(w, &s->value, m->currency);
     }
     json_end_object(w);
     json_int(w, "today", s->today);
@@ -444,7 +454,7 @@ static void put_order(const struct list_row *order, int64_t now_ms, struct json_
     json_known(w, "usual_ms", order->usual_ms);
     json_known(w, "limit_ms", order->limit_ms ? order->limit_ms : -1);
     json_text(w, "customer", *order->customer ? order->customer : NULL);
-    json_number(w, "total", order->total, 2);
+    money_report_put(w, "total", order->total);
     json_text(w, "currency", isfinite(order->total) ? order->currency : NULL);
     json_bool(w, "refused", order->refusal != NULL);
     json_bool(w, "is_overdue", order->is_overdue);
@@ -473,7 +483,7 @@ void report_routes(const struct route_table *table, size_t max_rows, const struc
     inbox_add_command(box, "monitor", "", &command);
     json_begin_object(&w, NULL);
     route_report_json(table, max_rows, &w);
-    json_text_n(&w, "command", command.data, command.len - strlen(" "));
+    json_text_n(&w, "command", command.data, command.len);
     json_end_object(&w);
     report_add_line(out, &text);
 }

@@ -10,6 +10,7 @@
 #include "monitor/report/fields_report.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/miss_report.h"
+#include "monitor/report/money_report.h"
 #include "monitor/report/story_report.h"
 #include "monitor/report/trace_story.h"
 #include "order/status_words.h"
@@ -117,7 +118,7 @@ static void put_fields(const struct writing *x)
 
 static void put_total(const struct writing *x)
 {
-    json_number(x->w, "total", x->order.story->total, 2);
+    money_report_put(x->w, "total", x->order.story->total);
     json_string(x->w, "currency", x->order.story->currency);
     put_fields(x);
 }

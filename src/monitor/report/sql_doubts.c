@@ -234,7 +234,7 @@ static void check_sums(const struct tokens *all, const struct sql_result *result
             continue;
         strbuf_addf(out,
                     WARNING "the last digits of %s come from binary arithmetic; round a sum of "
-                            "money, as in round(sum(total), 2)\n",
+                            "money, as in round(sum(total), 3)\n",
                     cell->text);
         return;
     }

@@ -11,6 +11,7 @@
 #include "monitor/report/action_report.h"
 #include "monitor/report/trace_story.h"
 #include "monitor/text/format.h"
+#include "monitor/text/money.h"
 #include "order/status_words.h"
 #include "monitor/text/screen.h"
 
@@ -283,7 +284,7 @@ static void add_title(const struct table *t, const struct story *s, struct strbu
     if (s->customer)
         strbuf_addf(&title, GAP "customer %s", s->customer);
     if (!isnan(s->total))
-        strbuf_addf(&title, GAP "%s", format_amount(s->total, s->currency).text);
+        strbuf_addf(&title, GAP "%s", money_text(s->total, s->currency).text);
     if (s->exists && !story_is_traced(s))
         strbuf_addf(
             &title, GAP "%s since %s",

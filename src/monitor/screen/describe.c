@@ -11,6 +11,7 @@
 #include "monitor/report/report.h"
 #include "monitor/screen/panel_trace.h"
 #include "monitor/text/format.h"
+#include "monitor/text/money.h"
 #include "record/cause.h"
 
 static void add_time(const struct view *v, struct strbuf *out, const char *name, int64_t at_ms)
@@ -47,8 +48,8 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
     if (c->service)
         add_line(out, "service: ", c->service);
     strbuf_addf(out, "open: %s\n", format_count((int64_t)c->open).text);
-    for (size_t i = 0; i < c->value_count; i++)
-        add_line(out, "value: ", format_amount(c->values[i].total, c->values[i].currency).text);
+    MONEY_EACH (m, &c->value)
+        add_line(out, "value: ", money_text(money_total(m), m->currency).text);
     add_time(v, out, "first", c->first_ms);
     add_time(v, out, "latest", c->latest_ms);
     add_line(out, "latest error: ", c->refusals[0]->error);

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/text/money.h"
 #include "order/status_words.h"
 
 #define ROWS_MAX 512
@@ -74,7 +75,7 @@ static void add_order(struct table *t, const struct row *row, const char *remark
     }
     status_label(o->status, strlen(o->status), label);
     table_add(t, style == STYLE_TEXT ? STYLE_CHART : style, "%s", label);
-    table_add(t, style, "%s", o->has_total ? format_amount(o->total, o->currency).text : "");
+    table_add(t, style, "%s", o->has_total ? money_text(o->total, o->currency).text : "");
     table_add(t, style, "%s", o->customer);
 }
 

@@ -8,6 +8,8 @@
 
 #include "monitor/report/orders_text.h"
 #include "monitor/screen/fields.h"
+#include "monitor/text/money.h"
+#include "order/order_text.h"
 
 #define BAR_MAX 40
 
@@ -33,7 +35,7 @@ static void add_status(struct table *t, const struct view *v, const struct statu
                        bool has_usual_wait)
 {
     const struct figures *f = v->figures;
-    struct text_buffer value = orders_text_money(f->order_summary, of->value);
+    struct text_buffer value = orders_text_money(f->order_summary, &of->value);
     int64_t overdue = count_overdue(f->order_summary, of);
     bool has_value = value.text[0] != '-' || value.text[1] != '\0';
 
@@ -112,7 +114,7 @@ static void add_order(struct table *t, const struct view *v, const struct list_r
               format_wait(f->now_ms - order->since_ms).text);
     table_add(t, STYLE_DIM, "%s", figures_moment(f, order->since_ms, TO_SECONDS).text);
     table_add(t, STYLE_TEXT, "%s",
-              isfinite(order->total) ? format_amount(order->total, order->currency).text : "");
+              isfinite(order->total) ? money_text(order->total, order->currency).text : "");
     table_add(t, STYLE_TEXT, "%s", order->customer);
     table_add(t, order->refusal ? STYLE_ERROR : STYLE_WARN, "%s",
               order->refusal      ? "REFUSED"
@@ -226,7 +228,7 @@ static void put_life_cycle(struct screen *s, const struct view *v, struct rect r
     const struct order_summary *all = v->figures->order_summary;
     const void *chosen[STATUS_ROWS];
     struct table_rows rows = {.items = chosen, .cursor = -1, .has_titles = true};
-    struct text_buffer value = orders_text_money(all, all->open_value);
+    struct text_buffer value = orders_text_money(all, &all->open_value);
     struct text_buffer note = format_text("%s open", format_count(all->open).text);
     struct rect inside;
     int left_out;
@@ -246,6 +248,12 @@ static void put_life_cycle(struct screen *s, const struct view *v, struct rect r
     put_footer(s, r, all, left_out);
 }
 
+static struct text_buffer average_of(const struct money *m)
+{
+    return format_text("%.*f %s", currency_decimals(m->currency),
+                       money_total(m) / (double)m->orders, m->currency);
+}
+
 /* Without a life cycle, the tile says what was sold in the last minute. */
 static void put_sales(struct screen *s, const struct view *v, struct rect r)
 {
@@ -258,12 +266,10 @@ static void put_sales(struct screen *s, const struct view *v, struct rect r)
               o->orders ? format_count(o->orders).text : "no", o->orders == 1 ? "" : "s");
     for (int i = 0; i < o->currency_count; i++)
         field_add(fields_add(&fields, i ? 1 : 8, i ? "" : "value"), "%s %.7s",
-                  format_count(o->currencies[i].cents / 100).text, o->currencies[i].name);
+                  format_count((int64_t)money_total(&o->currencies[i])).text,
+                  o->currencies[i].currency);
     if (o->orders && o->currency_count == 1)
-        field_add(fields_add(&fields, 3, "average"), "%s",
-                  format_amount((double)o->currencies[0].cents / 100 / (double)o->orders,
-                                o->currencies[0].name)
-                      .text);
+        field_add(fields_add(&fields, 3, "average"), "%s", average_of(&o->currencies[0]).text);
     if (o->top_item)
         field_add(fields_add(&fields, 2, "best seller"), "%s", o->top_item);
     if (all && all->orders)

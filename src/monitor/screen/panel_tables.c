@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "monitor/report/orders_text.h"
+#include "monitor/text/money.h"
 
 /* A count that is worth a look unless it is 0. */
 static void add_count(struct table *t, enum style style, int64_t count)
@@ -16,11 +17,12 @@ static void add_count(struct table *t, enum style style, int64_t count)
 /* The first currency, and how many others there are. */
 static struct text_buffer value_of(const struct inbox_cause *c)
 {
-    struct text_buffer first = {""};
+    const struct money *first = money_sum_first(&c->value);
 
-    if (c->value_count > 0)
-        first = format_amount(c->values[0].total, c->values[0].currency);
-    return orders_text_and_currencies(first, (int)c->value_count - 1);
+    if (!first)
+        return (struct text_buffer){""};
+    return orders_text_and_currencies(money_text(money_total(first), first->currency),
+                                      (int)c->value.count - 1);
 }
 
 void panel_refused_put(struct screen *s, const struct view *v, struct rect r,

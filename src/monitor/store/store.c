@@ -118,6 +118,7 @@ void store_free(struct store *s)
     story_release(&s->story);
     actions_release(&s->catalog.dismissals);
     actions_release(&s->catalog.actions);
+    order_summary_release(&s->answers.orders);
     inbox_release(&s->answers.inbox);
     service_summary_release(&s->answers.services);
     strbuf_release(&s->status.problems);

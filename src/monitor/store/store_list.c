@@ -333,17 +333,19 @@ static void take_sums(const struct query *q, struct order_list *out)
 
     strbuf_addf(&sql,
                 q->list->of_refusals
-                    ? "SELECT count(*), NULL, NULL %s"
-                    : "SELECT count(*), sum(total), currency %s GROUP BY 3 ORDER BY 1 DESC, 3",
+                    ? "SELECT count(*), 0, NULL, NULL %s"
+                    : "SELECT count(*), count(total), sum(total), ifnull(currency, '') %s"
+                      " GROUP BY 4 ORDER BY 1 DESC, 4",
                 q->from.data);
     rows = db_select_once(&q->store->db, sql.data, q->values.items);
     while (db_next(&rows)) {
-        double total;
+        struct money sum;
 
         out->count += (size_t)db_int(&rows);
-        total = db_real(&rows);
-        if (!isnan(total))
-            *array_add(&out->values) = (struct inbox_value){keep(out, db_text(&rows)), total};
+        sum.orders = db_int(&rows);
+        sum.units = round(db_real(&rows) * MONEY_UNITS);
+        sum.currency = db_text(&rows);
+        money_sum_add(&out->value, sum, &out->arena);
     }
     db_free(&rows);
 }

@@ -115,19 +115,15 @@ static void take_totals(const struct taking *t, enum tally_kind kind)
     while (next_tally(&rows, &tally)) {
         struct counts *c = counts_of(t, tally.a);
         bool is_final = c->step && c->step->is_final;
-        const char *name = db_text(&rows);
-        int currency = kind == TALLY_ORDERS && name ? order_summary_add_currency(r, name) : -1;
+        struct money value = {db_text(&rows), tally.count, (double)tally.amount};
 
         c->orders += tally.count;
         r->statuses[c->row].orders += tally.count;
         r->orders += tally.count;
         r->done += is_final ? tally.count : 0;
         r->endings[status_ending(c->step)] += tally.count;
-        if (currency < 0)
-            continue;
-        r->statuses[c->row].value[currency] += (double)tally.amount / TALLY_UNIT;
-        r->open_value[currency] += is_final ? 0 : (double)tally.amount / TALLY_UNIT;
-        r->in_currency[currency] += tally.count;
+        if (kind == TALLY_ORDERS && value.currency)
+            order_summary_add_value(r, c->row, !is_final, value);
     }
 }
 

@@ -134,7 +134,7 @@ void store_tally_order(struct store *s, int64_t status, double total, const char
 
     for (size_t i = 0; key.kind == TALLY_ORDERS && currency && i < 11 && currency[i]; i++)
         key.currency[i] = currency[i];
-    tally(s, key, by, key.kind == TALLY_ORDERS ? llround(total * TALLY_UNIT) : 0);
+    tally(s, key, by, key.kind == TALLY_ORDERS ? llround(total * MONEY_UNITS) : 0);
 }
 
 void store_tally_route(struct store *s, int64_t route, int64_t status, int by)

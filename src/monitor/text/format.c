@@ -9,7 +9,6 @@
 
 #include "base/rfc3339.h"
 #include "base/utf8.h"
-#include "order/order_text.h"
 
 static const struct text_buffer unknown = {"-"};
 static const struct text_buffer not_available = {"n/a"};
@@ -182,10 +181,4 @@ struct text_buffer format_moment(int64_t ms, enum precision to, int64_t now_ms, 
     }
     rfc3339_format(ms + INT64_C(1000) * offset_s, date); /* 2026-11-22T17:04:31.402Z */
     return format_text("%.*s", (int)to, date + 11);
-}
-
-struct text_buffer format_amount(double amount, const char *currency)
-{
-    return format_text("%.*f%s%.11s", currency_decimals(currency), amount, *currency ? " " : "",
-                       currency);
 }

@@ -108,8 +108,7 @@ function decimalsOf(currency) {
  */
 export function money(total, currency) {
   if (total === null) return '';
-  const decimals = decimalsOf(currency);
-  const digits = total.toLocaleString([], { minimumFractionDigits: decimals, maximumFractionDigits: decimals });
+  const digits = total.toLocaleString([], { minimumFractionDigits: Math.min(decimalsOf(currency), 3), maximumFractionDigits: 3 });
   return currency ? `${digits} ${currency}` : digits;
 }
 

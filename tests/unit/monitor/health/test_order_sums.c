@@ -44,10 +44,10 @@ TEST(a_minute_is_summed_per_currency_and_the_top_item_named)
     order_sums_report(s, NOW, &r);
     assert_int_equal(r.orders, 4);
     assert_int_equal(r.currency_count, 2);
-    assert_string_equal(r.currencies[0].name, "EUR");
+    assert_string_equal(r.currencies[0].currency, "EUR");
     assert_int_equal(r.currencies[0].orders, 3);
-    assert_int_equal(r.currencies[0].cents, 3 * 960);
-    assert_int_equal(r.currencies[1].cents, 100000001);
+    assert_string_equal(money_digits(money_total(&r.currencies[0])).text, "28.80");
+    assert_string_equal(money_digits(money_total(&r.currencies[1])).text, "1000000.01");
     assert_int_equal(r.quantity, 13);
     assert_string_equal(r.top_item, "Tea");
     assert_int_equal(r.top_quantity, 7);

@@ -36,9 +36,9 @@ TEST(an_order_counts_once_in_the_status_of_its_latest_event)
     EVENT("c", "DELIVERED", AGO(MINUTES(1)));
     assert_int_equal(take()->open, 2);
     assert_int_equal(take()->done, 1);
-    assert_float_equal(take()->open_value[0], 17, 0);
+    assert_float_equal(money_total(money_sum_first(&take()->open_value)), 17, 0);
     assert_int_equal(tracked_status("PAID")->oldest_since_ms, AGO(HOURS(2)));
-    assert_float_equal(tracked_status("DELIVERED")->value[0], 7, 0);
+    assert_float_equal(money_total(money_sum_first(&tracked_status("DELIVERED")->value)), 7, 0);
     assert_int_equal(tracked_status("CREATED")->orders, 1);
     assert_int_equal(tracked_status("CREATED")->past_waits.count, 2);
     assert_int_equal(step("CREATED", "PAID")->count, 1);
@@ -91,7 +91,7 @@ TEST(spellings_are_one_status_and_an_order_without_one_has_a_row)
     EVENT("e", "order.viewed");
     EVENT("f", "LIVREE");
     assert_int_equal(tracked_status("expédiée")->orders, 3);
-    assert_float_equal(tracked_status("expédiée")->value[0], 3, 0);
+    assert_float_equal(money_total(money_sum_first(&tracked_status("expédiée")->value)), 3, 0);
     assert_int_equal(tracked_status("no status yet")->orders, 1);
     assert_int_equal(tracked_status("order.viewed")->orders, 1);
     assert_int_equal(take()->done, 1);
@@ -113,12 +113,13 @@ TEST(the_usual_currency_comes_first_and_any_text_may_be_one)
 
 TEST(an_order_keeps_its_currency_however_many_there_are)
 {
-    for (int i = 0; i < SUMMARY_CURRENCIES + 10; i++) {
+    for (int i = 0; i < 266; i++) {
         struct text_buffer name = format_text("C%03d", i);
 
         EVENT(name.text, "paid", .total = "12.5", .currency = name.text);
     }
-    assert_int_equal(tracked_status("paid")->orders, SUMMARY_CURRENCIES + 10);
+    assert_int_equal(tracked_status("paid")->orders, 266);
+    assert_int_equal(tracked_status("paid")->value.count, 266);
     assert_string_equal(tracked_story("C260")->currency, "C260");
 }
 

@@ -164,7 +164,8 @@ TEST(only_the_first_topic_that_gives_total_and_customer_changes_them)
     assert_string_equal(story("1")->currency, "EUR");
     assert_string_equal(story("1")->customer, "C1");
     NEXT("orders", "1", "reduced", .total = "100");
-    assert_float_equal(shop_take()->order_summary->open_value[0], 100, 0);
+    assert_float_equal(money_total(money_sum_first(&shop_take()->order_summary->open_value)), 100,
+                       0);
 }
 
 TEST(a_total_of_0_gives_way_to_the_first_other_one)

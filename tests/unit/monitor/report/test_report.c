@@ -336,7 +336,7 @@ static const char *short_line(const char *text, const char *remedy, struct strbu
         f.health.ranking[i] = i;
     found->level = LEVEL_CRIT;
     snprintf(found->text, sizeof(found->text), "%s; %s", text, remedy);
-    snprintf(found->remedy, sizeof(found->remedy), "%s", remedy);
+    found->remedy_at = strlen(text);
     f.health.findings[HEALTH_DISK].level = LEVEL_WARN;
     memset(f.health.findings[HEALTH_DISK].text, 'd', 300);
     f.health.notes.items[0].kind = NOTE_EMPTY_TOPIC;

@@ -70,5 +70,5 @@ TEST(each_name_in_double_quotes_that_is_no_column_is_reported)
 
 TEST(a_sum_with_binary_dust_gets_a_warning)
 {
-    assert_has(doubts_of("SELECT sum(total) FROM orders"), "round(sum(total), 2)");
+    assert_has(doubts_of("SELECT sum(total) FROM orders"), "round(sum(total), 3)");
 }

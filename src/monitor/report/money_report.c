@@ -1,0 +1,20 @@
+#include "monitor/report/money_report.h"
+
+#include "order/order_text.h"
+
+void money_report_put(struct json_writer *w, const char *key, double total)
+{
+    json_number(w, key, total, money_decimals(total, 2));
+}
+
+void money_report_put_in(struct json_writer *w, const char *key, double total, const char *currency)
+{
+    json_number(w, key, total, money_decimals(total, currency_decimals(currency)));
+}
+
+void money_report_text(const struct money_sum *sum, struct strbuf *out)
+{
+    MONEY_EACH (m, sum)
+        strbuf_addf(out, "%s%s", m == money_sum_first(sum) ? "" : ", ",
+                    money_text(money_total(m), m->currency).text);
+}
