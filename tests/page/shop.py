@@ -12,6 +12,7 @@ import time
 from collections import Counter
 from collections.abc import Iterator
 from datetime import datetime, timezone
+from pathlib import Path
 
 MINUTE = 60
 HOUR = 60 * MINUTE
@@ -58,6 +59,13 @@ class Journal:
         self.record(at, "message.received", "shop", order, **outcome, attempts=1, latency_ms=3,
                     processor={"kind": "http"}, **members)
 
+    def repeat(self, offset: int, order: dict, error: str = "") -> None:
+        """The tracker gets the record of this offset again, from a redrive."""
+        lines = (json.loads(line) for line in Path(self.file.name).read_text(encoding="utf-8").splitlines())
+        first = next(line for line in lines if line["kafka_offset"] == offset)
+        self.event(time.time() + 1, order, error, first_timestamp_ms=first["kafka_timestamp_ms"], first_partition=0,
+                   first_offset=offset)
+
     def traced(self, at: float, topic: str, order: dict, refused_by: str = "", error: str = "") -> None:
         value_hash = hashlib.sha256(json.dumps(order).encode()).hexdigest()[:16]
         offset = self.record(at, "trace.record", topic, order, value_hash=value_hash)
@@ -73,6 +81,14 @@ class Journal:
     def group(self, at: float, name: str, topic: str, commit: int, members: int) -> None:
         self.write(at, "trace.group", group={"name": name, "members": members, "topics": [
             {"name": topic, "first_seen_ms": 1, "commits": [commit], "first": [0], "end": [self.ends[topic]]}]})
+
+
+def record_send(order_id: str, offset: int, new_offset: int) -> None:
+    """The line with which a redrive records that it has sent a refused record of Journal.event again."""
+    line = {"timestamp": stamp(time.time() + 0.001), "event_type": "refusal.sent_again", "id": order_id,
+            "record": f"shop/0 @{offset}", "dead_letter": f"shop-dlq/0 @{offset}", "sent_to": f"shop/0 @{new_offset}"}
+    with open("tracker.events.actions", "a", encoding="utf-8") as file:
+        print(json.dumps(line), file=file)
 
 
 def write_log(now: float, path: str = "tracker.log", **started: object) -> None:

@@ -175,6 +175,7 @@ class Routes(unittest.TestCase):
                 ("confirm", self.preview(query="?id=SO-1") | {"note": "x" * 2001}, 400, "at most 2000"),
                 ("confirm", note | {"note": "x", "name": "x" * 101}, 400, "at most 100"),
                 ("confirm", note | {"note": "x", "name": " "}, 400, "your name"), ("confirm", note | {"token": ""}, 409, "preview"),
+                *(("confirm", self.preview("send", "?id=SO-1") | {"rate": rate}, 400, "rate must be") for rate in (0, 0.5, "2", 1e7)),
                 ("confirm", note | {"note": "x" * 300000}, 413, "at most 262144 bytes")):
             self.check_refused(self.post(route, **body), status, text)
         self.assertEqual(recorded(), [])
@@ -193,10 +194,10 @@ class Routes(unittest.TestCase):
 
     def test_one_child_at_a_time_gets_the_settings_and_each_text_as_one_argument(self):
         self.listen()
-        self.post("confirm", **self.preview("send", "?id=SO-2") | {"name": HOSTILE, "note": HOSTILE})
+        self.post("confirm", **self.preview("send", "?id=SO-2") | {"name": HOSTILE, "note": HOSTILE, "rate": 7})
         child, = children_of(self.monitor)
         wait_for(lambda: "--redrive" in Path(f"/proc/{child}/cmdline").read_text())
-        self.assertLessEqual({f"--note={HOSTILE}", f"--by={HOSTILE}", self.broker},
+        self.assertLessEqual({f"--note={HOSTILE}", f"--by={HOSTILE}", "--rate=7", self.broker},
                              set(Path(f"/proc/{child}/cmdline").read_text().split("\0")))
         self.assertEqual(Path(f"/proc/{child}/fd/0").read_text(), "shop-dlq/0 @1\n")
         self.check_refused(self.post("confirm", **self.preview("send", "?id=SO-1")), 409, "still running")
@@ -206,23 +207,59 @@ class Routes(unittest.TestCase):
         wait_for(lambda: self.request("GET", f"/acting?key={READER}")[1]["redrive"]["state"] == "failed")
         self.assertEqual((recorded(), os.path.exists("hacked")), ([], False))
 
-    def record_send(self, offset, to):
-        line = {"timestamp": shop.stamp(time.time() + 0.001), "event_type": "refusal.sent_again", "id": f"SO-{offset + 1}",
-                "record": f"shop/0 @{offset}", "dead_letter": f"shop-dlq/0 @{offset}", "sent_to": f"shop/0 @{to}"}
-        with open("tracker.events.actions", "a") as file:
-            print(json.dumps(line), file=file)
-
     def test_who_dismisses_or_closes_a_record_that_was_sent_learns_that_it_is_too_late(self):
         self.refuse("SO-4", "SO-5")
         self.listen()
         for offset in range(4):
-            self.record_send(offset, 10 + offset)
+            shop.record_send(f"SO-{offset + 1}", offset, 10 + offset)
         for options, order in (["--dismiss", "--order", "SO-1"], "SO-1"), (["--close", "--order", "SO-2", "--note", "x"], "SO-2"):
             done = subprocess.run([BIN / "monitor", *options], env=self.settings, check=True, capture_output=True, text=True)
             self.assertIn(f"too late for {order}: the record was already sent again", done.stderr)
         self.assertEqual(self.post("confirm", note="x", **self.preview("close", order="SO-3"))[1]["too_late"]["sent"], ["SO-3"])
         answer = self.post("confirm", **self.preview())[1]
         self.assertEqual((answer["refusals"], answer["too_late"]["sent"], answer["too_late"]["on_the_way"]), (2, ["SO-4"], []))
+
+    def redrive(self):
+        return self.request("GET", f"/acting?key={READER}")[1]["redrive"]
+
+    def test_the_report_follows_the_sent_records_and_the_list_marks_those_that_are_refused_again(self):
+        self.refuse("SO-4")
+        self.listen()
+        self.post("confirm", **self.preview("send"))
+        counts = lambda: [self.redrive()[name] for name in ("sent", "processed", "refused_again", "waiting")]
+        for offset in range(3):
+            shop.record_send(f"SO-{offset + 1}", offset, 4 + offset)
+        wait_for(lambda: counts() == [3, 0, 0, 3])
+        for offset, error in enumerate(("", "no stock")):
+            self.journal.repeat(offset, {"id": f"SO-{offset + 1}", "status": "paid"}, error)
+        wait_for(lambda: counts() == [3, 1, 1, 1])
+        rows = self.request("GET", f"/list?refused&key={READER}")[1]["rows"]
+        self.assertEqual([row["id"] for row in rows if row["refusal"]["is_refused_again"]], ["SO-2"])
+
+    def test_an_operator_stops_the_redrive_that_is_meant_even_while_a_file_is_damaged(self):
+        self.listen()
+        self.check_refused(self.post("stop", started=None), 409, "no longer running")
+        self.post("confirm", **self.preview("send"))
+        started = self.redrive()["started"]
+        self.assertEqual(self.post("stop", {"X-Operator-Key": READER}, started=started)[0], 401)
+        self.assertEqual(self.post("stop", {"Origin": "http://other.example"}, started=started)[0], 403)
+        self.check_refused(self.post("stop", started="2020-01-01T00:00:00Z"), 409, "no longer running")
+        wait_for(is_redrive_running)
+        self.assertFalse(self.redrive()["is_stopped"])
+        Path("tracker.events.dismissed").write_text("damaged\n")
+        self.assertTrue(self.post("stop", started=started)[1]["redrive"]["is_stopped"])
+        wait_for(lambda: self.redrive()["state"] != "running")
+        Path("tracker.events.dismissed").write_text("")
+        self.post("confirm", **self.preview("send"))
+        self.assertFalse(self.redrive()["is_stopped"])
+
+    def test_the_report_says_when_kafka_acknowledges_nothing(self):
+        self.listen()
+        self.post("confirm", **self.preview("send"))
+        self.assertNotIn("warning", self.redrive())
+        self.assertIn("Kafka has acknowledged no record", wait_for(lambda: self.redrive().get("warning")))
+        shop.record_send("SO-1", 0, 3)
+        wait_for(lambda: "warning" not in self.redrive())
 
     def test_the_preview_warns_while_the_tracker_is_stopped(self):
         shop.write_log(time.time())

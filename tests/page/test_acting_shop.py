@@ -91,7 +91,7 @@ class ExampleShop(test_page.PageTest):
         anna.call("Page.reload")
         ben.click("dialog .main", "Send 3 records")
         ben.wait("dialog [role=alert]")
-        anna.wait(".banner.ok", "3 records sent again")
+        anna.wait(".banner.ok", "3 sent: 3 processed")
         ben.click("dialog .main")
         ben.wait("dialog [role=alert]", "Nothing was done")
         anna.wait(".title", "7 refusals")

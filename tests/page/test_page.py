@@ -680,6 +680,39 @@ class Acting(PageTest):
         self.act("Unclose", "1 refusal will be reopened", "")
         self.tab.wait(".headline", "Refused")
 
+    def test_a_redrive_takes_a_rate_shows_its_results_and_is_stopped(self):
+        silent = socket.create_server(("127.0.0.1", 0))  # The redrive stays running, since this broker never answers.
+        self.addCleanup(silent.close)
+        for n in range(3):
+            self.event(70, f"SO-{n}", "paid", "no stock")
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR, KAFKA_BROKER=f"127.0.0.1:{silent.getsockname()[1]}", DLQ_TOPIC="shop-dlq",
+                    KAFKA_CONNECT_TIMEOUT_MS="120000")
+        self.open("refused")
+        self.tab.click(".toolbar button", "Select all")
+        self.tab.wait(".toolbar", "All open")
+        self.begin_action("Send again", self.OPERATOR)
+        self.tab.fill("[name=rate]", "2")
+        self.tab.fill("[name=by]", "anna")
+        self.check_view("rate")
+        self.tab.click("dialog .main")
+        self.tab.wait("#banners", "Sending. 0 of 3 sent", "at most 2 a second")
+        for n in range(2):
+            shop.record_send(f"SO-{n}", n, 3 + n)
+        self.journal.repeat(0, {"id": "SO-0", "status": "paid"}, "no stock")
+        self.tab.wait("#banners", "2 of 3 sent: 1 refused again, 1 still waits")
+        self.tab.wait(".list", "refused again")
+        self.check_view("sending")
+        self.tab.value("sessionStorage.clear()")
+        self.tab.click("#banners button", "Stop")
+        self.tab.wait("dialog", "The operator’s key")
+        self.tab.fill("dialog [name=key]", self.OPERATOR)
+        self.tab.click("dialog .main:enabled")
+        self.tab.wait(".banner.warn", "Stopped. 2 of 3 sent")
+        self.open("order=SO-1")
+        self.act("Dismiss", "1 refusal will be closed", "")
+        self.tab.wait("#banners", "Too late for SO-1")
+        self.check_view("too-late")
+
     def test_ticks_survive_sorting_but_not_another_list(self):
         for n in range(4):
             self.event(70, f"SO-{n}", "paid", "no stock")

@@ -8,7 +8,8 @@
  *   POST /acting/preview   makes a plan (plan.h), and answers with what it would do and a token
  *   POST /acting/confirm   carries out the plan with this token, once
  *
- * operators.h guards both. Plans are only in memory, so after a restart none can be confirmed. */
+ * Plans are only in memory, so after a restart none can be confirmed. POST /acting/stop ends the
+ * running redrive. operators.h guards all three. */
 
 #define ACTING_POSTS "/acting/"
 

@@ -22,6 +22,7 @@ struct plan {
 
     struct hash_table refusals; /* a set of the results of refusal_key */
     bool skips_outdated;
+    int64_t rate; /* of a send; the confirmation gives it */
 
     char order[ORDER_ID_SIZE]; /* if the action is about a whole order */
     size_t event_count;

@@ -5,31 +5,36 @@
 
 #include "base/json_writer.h"
 #include "config/args.h"
-#include "monitor/orders/refusal.h"
+#include "monitor/web/send_results.h"
 
 /* The redrive that the page has started. The monitor does not connect to Kafka, so it runs
  * `producer --redrive` as a child, one at a time. The child alone records the sends, and the
- * progress is read from that record. If the monitor dies, the child gets SIGTERM, waits for the
- * records in flight, and leaves the other refusals open. */
+ * progress is read from that record. If an operator stops it or the monitor dies, the child gets
+ * SIGTERM, waits for the records in flight, and leaves the other refusals open. */
+
+#define SENDER_RATE_MAX 1000000 /* as for producer --rate */
 
 struct sender {
+    struct store *store; /* borrowed; the caller sets it and the clock before sender_open */
+    const struct clock *clock;
     char *program;
     ARRAY(const char *) settings; /* the options that give them to the child; borrowed */
     const char *journal;
 
     /* Of the latest redrive. */
     const struct action *request; /* who has asked for it, and when; NULL: there was none */
-    ARRAY(const char *) letters;  /* their places, sorted */
     size_t records;
-    int64_t known_ms; /* the time of the newest action before it */
-    pid_t pid;        /* 0: it has ended */
+    int64_t rate;
+    struct send_results results;
+    pid_t pid;       /* 0: it has ended */
+    bool is_stopped; /* it has got SIGTERM */
     int output_fd;
     int status;           /* as waitpid gives it */
     struct strbuf output; /* once it has ended */
     struct arena arena;
 };
 
-/* Fills a zeroed struct, and checks that the producer runs and accepts its settings. These are
+/* Checks that the producer runs and accepts its settings. These are
  * monitor.producer_settings, or else the monitor's own, whose options are `own_settings`. Returns
  * 0, or -1 with `e`. Close it in any case; that stops a running redrive and waits for it. */
 int sender_open(struct sender *s, const struct config *cfg, const struct arg_list *own_settings,
@@ -41,19 +46,21 @@ struct sender_task {
     size_t count;
     size_t records; /* fewer if several services have refused one record */
     bool skips_outdated;
+    int64_t rate; /* records per second; 0: no limit */
     const struct action *request;
 };
 
 /* No redrive may be running. Returns 0, or -1 with `e`. */
-int sender_start(struct sender *s, const struct sender_task *task, const struct actions *known,
-                 struct err *e);
+int sender_start(struct sender *s, const struct sender_task *task, struct err *e);
 
-/* Returns true once when the child has ended. */
-bool sender_poll(struct sender *s);
+/* Asks the running redrive to end, and does not wait. A second call does nothing. */
+void sender_stop(struct sender *s);
+
+/* Notices the end of the child. */
+void sender_poll(struct sender *s);
 
 /* True if the running redrive has this refusal in its list. */
 bool sender_has(const struct sender *s, const struct refusal *r);
 
 /* Writes the progress or the result of the latest redrive, or null. */
-void sender_put(struct json_writer *w, const char *key, const struct sender *s,
-                const struct actions *known);
+void sender_put(struct json_writer *w, const char *key, struct sender *s);

@@ -7,6 +7,7 @@
 
 #include "base/json_doc.h"
 #include "base/mem.h"
+#include "base/rfc3339.h"
 #include "monitor/store/store_record.h"
 #include "monitor/web/list_request.h"
 #include "monitor/web/operators.h"
@@ -31,7 +32,8 @@ struct acting *acting_open(struct site *site, const struct config *cfg,
     struct acting *a = mem_alloc(sizeof(*a));
 
     a->site = site;
-    a->clock = clock;
+    a->clock = a->sender.clock = clock;
+    a->sender.store = site->store;
     if (operators_init(&a->operators, cfg, &site->login, e) == 0) {
         if (sender_open(&a->sender, cfg, own_settings, journal, e) == 0 &&
             store_record_prepare(journal, e) == 0)
@@ -55,8 +57,8 @@ void acting_close(struct acting *a)
 
 void acting_poll(struct acting *a)
 {
-    if (a && sender_poll(&a->sender))
-        store_update(a->site->store, CATCH_UP_MS); /* the result must count the last sends, too */
+    if (a)
+        sender_poll(&a->sender);
 }
 
 /* A decision must know all that was done before it, also a moment ago on the command line. */
@@ -182,6 +184,16 @@ static const char *text_of(const struct cJSON *body, const char *name)
     return text && text[strspn(text, " \t\r\n")] ? text : NULL;
 }
 
+static int read_rate(const struct cJSON *body, int64_t *rate, struct err *e)
+{
+    const struct cJSON *given = json_doc_get(body, "rate");
+
+    *rate = json_doc_integer(given, 0);
+    if (given && !cJSON_IsNull(given) && (*rate < 1 || *rate > SENDER_RATE_MAX))
+        return err_set(e, ERR_USAGE, "rate must be a whole number from 1 to %d", SENDER_RATE_MAX);
+    return 0;
+}
+
 /* After a failure the plan stays, so that the operator can shorten a note or wait for a redrive. */
 static int confirm(struct acting *a, const struct httpd_request *r, const struct cJSON *body,
                    struct json_writer *w, struct err *e)
@@ -200,25 +212,71 @@ static int confirm(struct acting *a, const struct httpd_request *r, const struct
     if (!what.by)
         return err_set(e, ERR_USAGE, "this needs your name");
     what.kind = p->kind;
-    if (action_check(&what, e) < 0 ||
+    if (action_check(&what, e) < 0 || read_rate(body, &p->rate, e) < 0 ||
         plan_carry_out(p, a->site->store, &a->sender, &what, w, e) < 0)
         return -1;
     plan_release(p);
     return 0;
 }
 
+/* ---- stopping ---- */
+
+/* A page that shows an earlier redrive must not stop that of a colleague. */
+static int stop(struct acting *a, const struct httpd_request *r, const struct cJSON *body,
+                struct json_writer *w, struct err *e)
+{
+    const char *started = json_doc_text(body, "started");
+    int64_t started_ms = 0;
+
+    (void)r;
+    if (started && rfc3339_parse(started, strlen(started), &started_ms) < 0)
+        return err_set(e, ERR_USAGE, "started must be the time that GET /acting gives");
+    sender_poll(&a->sender);
+    if (!a->sender.pid || (started && started_ms != a->sender.request->at_ms))
+        return err_set(e, ERR_IN_USE, "the redrive is no longer running");
+    sender_stop(&a->sender);
+    sender_put(w, "redrive", &a->sender);
+    return 0;
+}
+
 /* ---- the routes ---- */
+
+static const struct post {
+    const char *path;
+    int (*answer)(struct acting *a, const struct httpd_request *r, const struct cJSON *body,
+                  struct json_writer *w, struct err *e);
+    bool needs_store;
+} posts[] = {
+    {ACTING_POSTS "preview", preview, true},
+    {ACTING_POSTS "confirm", confirm, true},
+    {ACTING_POSTS "stop", stop, false},
+};
+
+static const struct post *find_post(const char *path)
+{
+    for (size_t i = 0; i < sizeof(posts) / sizeof(*posts); i++)
+        if (strcmp(path, posts[i].path) == 0)
+            return &posts[i];
+    return NULL;
+}
+
+static int status_of(const struct err *e)
+{
+    if (e->kind == ERR_USAGE)
+        return 400;
+    return e->kind == ERR_IN_USE ? 409 : 503;
+}
 
 void acting_answer_post(struct acting *a, const struct httpd_request *r,
                         struct httpd_answer *answer)
 {
-    bool is_preview = strcmp(r->path, ACTING_POSTS "preview") == 0;
+    const struct post *post = find_post(r->path);
     struct json_writer w = json_writer_on(&answer->body);
     struct err e = {0};
     struct cJSON *body;
 
-    if (!is_preview && strcmp(r->path, ACTING_POSTS "confirm") != 0) {
-        httpd_refuse(answer, 404, "only " ACTING_POSTS "preview and " ACTING_POSTS "confirm");
+    if (!post) {
+        httpd_refuse(answer, 404, "only /acting/preview, /acting/confirm and /acting/stop");
         return;
     }
     if (!operators_admit(&a->operators, r, clock_mono_ms(a->clock), answer))
@@ -228,12 +286,12 @@ void acting_answer_post(struct acting *a, const struct httpd_request *r,
     json_begin_object(&w, NULL);
     if (!cJSON_IsObject(body))
         err_set(&e, ERR_USAGE, "the body must be a JSON object");
-    else if (catch_up(a, &e) == 0)
-        (is_preview ? preview : confirm)(a, r, body, &w, &e);
+    else if (!post->needs_store || catch_up(a, &e) == 0)
+        post->answer(a, r, body, &w, &e);
     json_end_object(&w);
     strbuf_addc(&answer->body, '\n');
     if (e.kind != ERR_NONE)
-        httpd_refuse(answer, e.kind == ERR_USAGE ? 400 : e.kind == ERR_IN_USE ? 409 : 503, e.text);
+        httpd_refuse(answer, status_of(&e), e.text);
     cJSON_Delete(body);
 }
 
@@ -245,7 +303,7 @@ void acting_answer_state(struct acting *a, struct httpd_answer *answer)
     json_begin_object(&w, NULL);
     json_bool(&w, "is_on", a != NULL);
     if (a)
-        sender_put(&w, "redrive", &a->sender, store_actions(a->site->store));
+        sender_put(&w, "redrive", &a->sender);
     json_end_object(&w);
     strbuf_addc(&answer->body, '\n');
 }

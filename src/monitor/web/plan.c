@@ -162,7 +162,8 @@ static int act_on_refusals(const struct plan *p, struct store *store, struct sen
                            const struct action *what, struct too_late *late, struct json_writer *w,
                            struct err *e)
 {
-    struct sender_task task = {.skips_outdated = p->skips_outdated, .request = what};
+    struct sender_task task = {
+        .skips_outdated = p->skips_outdated, .rate = p->rate, .request = what};
     LOCAL_CHOSEN c = {0};
     LOCAL_STRBUF text = {0};
 
@@ -185,7 +186,7 @@ static int act_on_refusals(const struct plan *p, struct store *store, struct sen
     json_int(w, "gone", p->refusals.count > c.count ? (int64_t)(p->refusals.count - c.count) : 0);
     task.refusals = c.items;
     task.count = c.count;
-    return p->kind == ACTION_SENT ? sender_start(sender, &task, store_actions(store), e)
+    return p->kind == ACTION_SENT ? sender_start(sender, &task, e)
                                   : store_record_refusals(store, c.items, c.count, *what, late, e);
 }
 

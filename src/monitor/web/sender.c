@@ -1,20 +1,26 @@
 #include "monitor/web/sender.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/param.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/disk.h"
 #include "base/shell_command.h"
 #include "journal/redrive_lock.h"
+#include "monitor/text/format.h"
 
-#define OUTPUT_MAX 16384 /* bytes that the page shows; the summary is at the end */
+#define OUTPUT_MAX  16384 /* bytes that the page shows; the summary is at the end */
+#define SILENCE_MS  10000 /* without an acknowledged record, although one is due each second */
+#define CATCH_UP_MS 5000
 
 /* ---- the child ---- */
 
@@ -44,15 +50,25 @@ static int start(struct sender *s, const char *const *options, size_t count,
         return err_set(e, ERR_RUNTIME, "%s cannot be started: %s", s->program, strerror(errno));
     }
     s->pid = pid;
+    s->is_stopped = false;
     strbuf_reset(&s->output);
     return 0;
+}
+
+/* The child shares the position in this file, so nothing here may seek. */
+static void read_output(const struct sender *s, struct strbuf *out)
+{
+    struct stat st;
+
+    if (fstat(s->output_fd, &st) < 0 ||
+        disk_read_range(s->output_fd, MAX(st.st_size - OUTPUT_MAX, 0), st.st_size, out) < 0)
+        strbuf_addf(out, "the output of the producer cannot be read: %s\n", strerror(errno));
 }
 
 /* Returns true if the child has just ended. */
 static bool reap(struct sender *s, int flags)
 {
     pid_t ended;
-    off_t size;
 
     do
         ended = s->pid ? waitpid(s->pid, &s->status, flags) : 0;
@@ -60,12 +76,11 @@ static bool reap(struct sender *s, int flags)
     if (ended == 0)
         return false;
     s->pid = 0;
-    size = lseek(s->output_fd, 0, SEEK_END);
-    if (disk_read_range(s->output_fd, size > OUTPUT_MAX ? size - OUTPUT_MAX : 0, size, &s->output) <
-        0)
-        strbuf_addf(&s->output, "the output of the producer cannot be read: %s\n", strerror(errno));
+    read_output(s, &s->output);
     close(s->output_fd);
-    if (WIFSIGNALED(s->status))
+    if (s->is_stopped && WIFSIGNALED(s->status) && WTERMSIG(s->status) == SIGTERM)
+        strbuf_adds(&s->output, "the producer was stopped before it began to send\n");
+    else if (WIFSIGNALED(s->status))
         strbuf_addf(&s->output,
                     "the producer was ended by signal %d; Kafka may have more records than it has "
                     "recorded\n",
@@ -76,14 +91,24 @@ static bool reap(struct sender *s, int flags)
     return true;
 }
 
-bool sender_poll(struct sender *s)
+/* A second signal would end the child before it has recorded its sends. */
+void sender_stop(struct sender *s)
+{
+    if (!s->pid || s->is_stopped)
+        return;
+    kill(s->pid, SIGTERM);
+    s->is_stopped = true;
+}
+
+void sender_poll(struct sender *s)
 {
     if (!reap(s, WNOHANG))
-        return false;
+        return;
     if (s->status != 0)
-        fprintf(stderr, "monitor: a redrive from the page has failed:\n%s",
-                strbuf_text(&s->output));
-    return true;
+        fprintf(stderr, "monitor: a redrive from the page %s:\n%s",
+                s->is_stopped ? "was stopped" : "has failed", strbuf_text(&s->output));
+    store_update(s->store, CATCH_UP_MS); /* the result must count the last sends, too */
+    send_results_end(&s->results, s->store, clock_wall_ms(s->clock));
 }
 
 /* ---- opening ---- */
@@ -134,22 +159,16 @@ int sender_open(struct sender *s, const struct config *cfg, const struct arg_lis
 
 void sender_close(struct sender *s)
 {
-    if (s->pid)
-        kill(s->pid, SIGTERM);
+    sender_stop(s);
     reap(s, 0);
     free(s->program);
     free(s->settings.items);
-    free(s->letters.items);
+    send_results_release(&s->results);
     strbuf_release(&s->output);
     arena_release(&s->arena);
 }
 
 /* ---- a redrive ---- */
-
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
 
 /* Name and value are one word, so no value can pass for an option. NULL without a value. */
 static const char *option(struct sender *s, const char *name, const char *value)
@@ -174,6 +193,7 @@ static int start_redrive(struct sender *s, const struct sender_task *task,
         option(s, "--set=dlq.topic", watched),
         option(s, "--note", task->request->note),
         option(s, "--by", task->request->by),
+        option(s, "--rate", task->rate ? format_text("%" PRId64, task->rate).text : NULL),
         task->request->is_name_typed ? "--by-typed" : NULL,
         task->skips_outdated ? "--skip-outdated" : NULL,
     };
@@ -189,8 +209,7 @@ static bool is_other_running(const char *journal)
     return !redrive_lock_take(journal, &lock);
 }
 
-int sender_start(struct sender *s, const struct sender_task *task, const struct actions *known,
-                 struct err *e)
+int sender_start(struct sender *s, const struct sender_task *task, struct err *e)
 {
     LOCAL_STRBUF list = {0};
 
@@ -198,63 +217,73 @@ int sender_start(struct sender *s, const struct sender_task *task, const struct 
         return err_set(e, ERR_IN_USE, "another redrive is still running; wait for its end");
     arena_reset(&s->arena);
     s->request = NULL;
-    s->letters.count = 0;
     for (size_t i = 0; i < task->count; i++) {
-        char place[DISMISSAL_PLACE_SIZE] = "";
+        char place[DISMISSAL_PLACE_SIZE];
 
-        record_place_text(place, task->refusals[i]->dead_letter);
-        *array_add(&s->letters) = arena_strdup(&s->arena, place);
-        strbuf_addf(&list, "%s\n", place);
+        strbuf_addf(&list, "%s\n", refusal_position(task->refusals[i], place));
     }
-    array_sort(&s->letters, by_text);
     if (start_redrive(s, task, &list, e) < 0)
         return -1;
     s->request = action_copy(task->request, &s->arena);
     s->records = task->records;
-    s->known_ms = known->newest_ms;
+    s->rate = task->rate;
+    send_results_begin(&s->results, s->store, task->refusals, task->count);
     return 0;
 }
 
 bool sender_has(const struct sender *s, const struct refusal *r)
 {
-    char text[DISMISSAL_PLACE_SIZE];
-    const char *place = record_place_text(text, r->dead_letter);
-
-    return s->pid && place &&
-           bsearch(&place, s->letters.items, s->letters.count, sizeof(place), by_text);
+    return s->pid && send_results_has(&s->results, r);
 }
 
-/* Several dead letters may have become one record. */
-static int64_t count_sent(const struct sender *s, const struct actions *known)
+/* ---- its progress ---- */
+
+static const char *state_of(const struct sender *s)
 {
-    struct hash_table records = {0};
-    size_t count;
-
-    ARRAY_EACH (place, &s->letters) {
-        const struct action *send = actions_sent(known, *place, INT64_MAX);
-
-        if (send && send->at_ms > s->known_ms && send->sent_to)
-            hash_table_get(&records, send->sent_to, strlen(send->sent_to), 1);
-    }
-    count = records.count;
-    hash_table_release(&records);
-    return (int64_t)count;
+    if (s->pid)
+        return "running";
+    return s->status == 0 ? "done" : "failed";
 }
 
-void sender_put(struct json_writer *w, const char *key, const struct sender *s,
-                const struct actions *known)
+/* The monitor cannot see Kafka, so it says only what it knows. The producer's output says why. */
+static void put_signs_of_life(struct json_writer *w, const struct sender *s, int64_t sent_ms)
 {
+    int64_t silence_ms = clock_wall_ms(s->clock) - MAX(sent_ms, s->request->at_ms);
+    LOCAL_STRBUF output = {0};
+
+    read_output(s, &output);
+    json_text(w, "output_so_far", strbuf_text(&output));
+    if (silence_ms >= SILENCE_MS)
+        json_text(
+            w, "warning",
+            format_text("Kafka has acknowledged no record for %s", format_duration(silence_ms).text)
+                .text);
+}
+
+void sender_put(struct json_writer *w, const char *key, struct sender *s)
+{
+    struct send_counts counts;
+
     if (!s->request) {
         json_null(w, key);
         return;
     }
+    counts = send_results_count(&s->results, s->store, s->clock);
     json_begin_object(w, key);
-    json_string(w, "state", s->pid ? "running" : s->status == 0 ? "done" : "failed");
+    json_string(w, "state", state_of(s));
+    json_bool(w, "is_stopped", s->is_stopped);
     json_time(w, "started", s->request->at_ms);
     json_text(w, "by", s->request->by);
     json_text(w, "note", s->request->note);
+    if (s->rate)
+        json_int(w, "rate", s->rate);
     json_int(w, "records", (int64_t)s->records);
-    json_int(w, "sent", count_sent(s, known));
+    json_int(w, "sent", counts.sent);
+    json_int(w, "processed", counts.results[SEND_PROCESSED]);
+    json_int(w, "refused_again", counts.results[SEND_REFUSED_AGAIN]);
+    json_int(w, "waiting", counts.results[SEND_WAITING]);
     json_text(w, "output", strbuf_text(&s->output));
+    if (s->pid)
+        put_signs_of_life(w, s, counts.latest_ms);
     json_end_object(w);
 }

@@ -9,7 +9,7 @@ import { changed } from './address.js';
 import { openDialog } from './dialog.js';
 import { h, redraw } from './dom.js';
 import { fold } from './parts.js';
-import { capital, DAY_MS, HOUR_MS, now, number, plural, time } from './words.js';
+import { capital, DAY_MS, HOUR_MS, now, number, time } from './words.js';
 
 /** The ticks belong to one list, on all its pages and however it is sorted. */
 const ticks = { list: '', keys: /** @type {Set<string>} */ (new Set()), isAll: false };
@@ -118,27 +118,50 @@ export function orderButtons(shop, { id: order, closed, refusals: all }) {
 
 /**
  * @param {Redrive} redrive
+ * @returns {string} such as "3 sent: 1 processed, 2 refused again"
+ */
+function counts({ records, sent, processed, refused_again: again, waiting }) {
+  const results = [processed && `${number(processed)} processed`, again && `${number(again)} refused again`,
+    waiting && `${number(waiting)} still ${waiting === 1 ? 'waits' : 'wait'}`].filter(Boolean);
+  return `${number(sent)}${sent < records ? ` of ${number(records)}` : ''} sent${sent ? `: ${results.join(', ')}` : ''}`;
+}
+
+/**
+ * A redrive has worked only when the services have processed all its records.
+ * @param {Redrive} redrive
+ * @returns {{kind: 'plain'|'ok'|'warn'|'crit', lead: string}}
+ */
+function verdict({ state, is_stopped: isStopped, records, sent, refused_again: again, waiting, warning }) {
+  if (state === 'running') return { kind: warning || again ? 'warn' : 'plain', lead: isStopped ? 'Stopping. ' : 'Sending. ' };
+  if (isStopped) return { kind: 'warn', lead: 'Stopped. ' };
+  if (state === 'failed') return { kind: 'crit', lead: 'The redrive has failed. ' };
+  if (sent < records) return { kind: 'warn', lead: 'Only ' };
+  if (again) return { kind: 'warn', lead: '' };
+  return { kind: waiting ? 'plain' : 'ok', lead: '' };
+}
+
+/**
+ * @param {Redrive} redrive
  * @returns {Child}
  */
-function redriveBanner({ state, started, by, records, sent, output }) {
+function redriveBanner(redrive) {
+  const { state, started, by, rate, records, sent, warning } = redrive;
+  const { kind, lead } = verdict(redrive);
   const isRunning = state === 'running';
-  const isWhole = state === 'done' && sent >= records;
-  const isOld = sessionStorage.getItem('seen') === started || now() - Date.parse(started) > (isWhole ? HOUR_MS : DAY_MS);
+  const isOld = sessionStorage.getItem('seen') === started || now() - Date.parse(started) > (kind === 'ok' ? HOUR_MS : DAY_MS);
   if (!isRunning && isOld) return null;
-  const count = `${isWhole ? '' : `${number(sent)} of `}${plural(isWhole ? sent : records, 'record')} sent again`;
-  const [kind, text] = {
-    running: ['plain', `Sending: ${count}.`],
-    done: isWhole ? ['ok', `${count}.`] : ['warn', `Only ${count}.`],
-    failed: ['crit', `The redrive has failed: ${count}.`],
-  }[state];
+  const output = redrive.output_so_far ?? redrive.output;
+  const explains = state !== 'done' || sent < records;
   const hide = () => {
     sessionStorage.setItem('seen', started);
     redraw();
   };
   return h(`div.banner.${kind}`, { 'data-key': started },
-    h('p', null, h('strong', null, text), ` Started by ${by} at ${time(started)}.`),
-    isRunning ? h('progress', { max: records, value: sent || null, 'aria-label': 'Progress' }) : button('Hide', hide),
-    output && (isWhole ? fold('What the producer said', h('pre', null, output)) : h('pre', null, output)));
+    h('p', null, h('strong', null, `${lead}${counts(redrive)}.`, warning && ` ${warning}.`),
+      ` Started by ${by} at ${time(started)}${rate ? `, with at most ${number(rate)} a second` : ''}.`),
+    isRunning && h('progress', { max: records, value: sent || null, 'aria-label': 'Progress' }),
+    isRunning ? button('Stop', () => act({ action: 'stop', started }), redrive.is_stopped) : button('Hide', hide),
+    output && (explains ? h('pre', null, output) : fold('What the producer said', h('pre', null, output))));
 }
 
 /**

@@ -5,7 +5,7 @@
 /** @import {Preview, Wish} from './types.js' */
 
 import { byId, h, show } from './dom.js';
-import { askPreview, confirmPreview, Declined, NeedsKey } from './monitor.js';
+import { askPreview, confirmPreview, Declined, NeedsKey, stopRedrive } from './monitor.js';
 import { capital, number, plural } from './words.js';
 
 /**
@@ -39,6 +39,7 @@ function wording({ action, order }, { refusals = 0, records = 0, text = '' }) {
       + ' Your services are not told.', 'Close the order'],
     unclose: [`Unclose order ${order}`, `It will have the status of its events again.${its('reopened')}`, 'Unclose the order'],
     note: [`Note on order ${order}`, 'Everybody who can see the order can read the note.', 'Add the note'],
+    stop: ['Stop the redrive', '', 'Stop'],
   }[action];
   return { title, effect, verb };
 }
@@ -90,6 +91,8 @@ function previewParts(t, preview) {
 function questions({ action }, { name }) {
   const required = action === 'close' || action === 'note';
   return [
+    action === 'send' && field('Records per second (optional)',
+      h('input', { name: 'rate', type: 'number', min: 1, max: 1000000, placeholder: 'no limit' })),
     field(required ? 'Note' : 'Note (optional)', h('textarea', { name: 'note', rows: 3, required })),
     name ? h('p.soft', null, `This is recorded under the name ${name}.`) : field('Your name',
       h('input', { name: 'by', required: true, autocomplete: 'name', value: sessionStorage.getItem('name') }))];
@@ -100,16 +103,18 @@ function draw(t) {
   if (t !== talk) return;
   const { title, verb } = wording(t.wish, t.preview ?? {});
   const needsKey = !sessionStorage.getItem(KEY);
+  const isStop = t.wish.action === 'stop';
   const canConfirm = t.preview && (t.wish.order || t.preview.refusals > 0);
   show('dialog', h('form', { method: 'dialog', onsubmit: (event) => submit(t, event) },
     h('h2', { id: 'dialog-title' }, title),
     needsKey && field('The operator’s key', h('input', { name: 'key', type: 'password', required: true, autocomplete: 'off' })),
-    ...(t.preview ? previewParts(t, t.preview) : [t.isBusy && h('p.soft', null, 'The preview is being made.')]),
+    ...(t.preview ? previewParts(t, t.preview) : [t.isBusy && !isStop && h('p.soft', null, 'The preview is being made.')]),
     ...(t.preview && canConfirm ? questions(t.wish, t.preview) : []),
     t.error && h('p.notice', { role: 'alert', 'data-key': 'error' }, t.error),
     h('div.buttons', { 'data-key': 'buttons' },
       h('button', { type: 'button', disabled: t.isBusy, onclick: () => dialog.close() }, 'Cancel'),
-      (needsKey || canConfirm) && h('button.main', { disabled: t.isBusy, onclick: ignoreSecondClick }, needsKey ? 'Show the preview' : verb))));
+      (needsKey || canConfirm) && h('button.main', { disabled: t.isBusy, onclick: ignoreSecondClick },
+        needsKey && !isStop ? 'Show the preview' : verb))));
 }
 
 /**
@@ -151,24 +156,38 @@ function loadPreview(t) {
   }, 'The monitor does not answer. Nothing was done.');
 }
 
+/** @param {Talk} t */
+function begin(t) {
+  if (t.wish.action !== 'stop') {
+    loadPreview(t);
+    return;
+  }
+  attempt(t, async (key) => {
+    await stopRedrive(key, t.wish);
+    if (t === talk) dialog.close();
+    t.onDone('', []);
+  }, 'The monitor does not answer, so the redrive may still be running.');
+}
+
 /**
  * @param {Talk} t
  * @param {Event} event
  */
 function submit(t, event) {
   const data = new FormData(/** @type {HTMLFormElement} */ (event.target));
-  const [typedKey, name, note] = ['key', 'by', 'note'].map((control) => `${data.get(control) ?? ''}`.trim());
+  const [typedKey, name, note, rate] = ['key', 'by', 'note', 'rate'].map((control) => `${data.get(control) ?? ''}`.trim());
   const { preview } = t;
   event.preventDefault();
   if (t.isBusy) return;
   if (!preview) {
     sessionStorage.setItem(KEY, typedKey);
-    loadPreview(t);
+    begin(t);
     return;
   }
   sessionStorage.setItem('name', name);
   attempt(t, async (key) => {
-    const { refusals, gone, too_late: tooLate } = await confirmPreview(key, { token: preview.token, name, note });
+    const { refusals, gone, too_late: tooLate } = await confirmPreview(key,
+      { token: preview.token, name, note, rate: rate ? Number(rate) : null });
     if (t === talk) dialog.close();
     t.onDone([t.wish.action === 'dismiss' && `${plural(refusals, 'refusal')} dismissed.`,
       gone && `${plural(gone, 'refusal')} had changed since the preview, and ${gone === 1 ? 'was' : 'were'} left out.`]
@@ -186,5 +205,5 @@ export function openDialog(wish, list, onDone) {
   talk = { wish, list, onDone, preview: null, error: '', isBusy: false };
   show('dialog');
   dialog.showModal();
-  loadPreview(talk);
+  begin(talk);
 }

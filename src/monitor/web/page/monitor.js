@@ -88,9 +88,17 @@ export async function askPreview(key, wish, list) {
 
 /**
  * @param {string} key
- * @param {{token: string, name: string, note: string}} confirmation
+ * @param {{token: string, name: string, note: string, rate: ?number}} confirmation
  * @returns {Promise<Confirmed>}
  */
 export async function confirmPreview(key, confirmation) {
   return /** @type {Confirmed} */ (await post('acting/confirm', key, confirmation));
+}
+
+/**
+ * @param {string} key
+ * @param {Wish} wish
+ */
+export async function stopRedrive(key, { started }) {
+  await post('acting/stop', key, { started });
 }

@@ -88,7 +88,8 @@ function commands({ redrive, redrive_warning: warning, dismiss }) {
  */
 export function refusalBadges(refusal) {
   if (!refusal) return [];
-  return [badge(KINDS[refusal.exact_state], refusal.exact_state), refusal.is_outdated && ' ',
+  const state = refusal.is_refused_again ? 'refused again' : refusal.exact_state;
+  return [badge(KINDS[refusal.exact_state], state), refusal.is_outdated && ' ',
     refusal.is_outdated && badge('plain', 'outdated')];
 }
 

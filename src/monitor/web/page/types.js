@@ -141,6 +141,7 @@
  * @property {'refused'|'sent again'|'processed'|'corrected'|'dismissed'} exact_state
  * @property {boolean} is_open
  * @property {boolean} is_outdated
+ * @property {boolean} is_refused_again
  * @property {string} key of its latest failure
  * @property {string} record
  * @property {string} status
@@ -242,7 +243,8 @@
 
 /**
  * @typedef {object} Wish the body of /acting/preview
- * @property {'send'|'dismiss'|'close'|'unclose'|'note'} action
+ * @property {'send'|'dismiss'|'close'|'unclose'|'note'|'stop'} action
+ * @property {string} [started] of the redrive to stop, which needs no preview
  * @property {string[]|'all'} [refusals]
  * @property {boolean} [with_outdated]
  * @property {string} [order]
@@ -262,7 +264,23 @@
 
 /**
  * @typedef {{refusals: number, gone?: number, too_late?: {text: string}}} Confirmed /acting/confirm
- * @typedef {{state: 'running'|'done'|'failed', started: string, by: string, records: number, sent: number, output: string}} Redrive
+ */
+
+/**
+ * @typedef {object} Redrive
+ * @property {'running'|'done'|'failed'} state
+ * @property {boolean} is_stopped
+ * @property {string} started
+ * @property {string} by
+ * @property {number} [rate]
+ * @property {number} records
+ * @property {number} sent
+ * @property {number} processed
+ * @property {number} refused_again
+ * @property {number} waiting
+ * @property {string} output
+ * @property {string} [output_so_far]
+ * @property {string} [warning]
  */
 
 export {};
