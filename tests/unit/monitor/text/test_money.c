@@ -61,7 +61,8 @@ TEST(the_value_of_a_cause_has_every_currency)
 
 TEST(an_order_and_its_sums_keep_three_decimals_in_each_answer)
 {
-    const struct list_query *query = LIST_OLDEST(10, .needs_sums = true);
+    static const struct field_list no_fields;
+    const struct list_query *query = LIST_OLDEST(10, .needs_sums = true, .fields = &no_fields);
     LOCAL_STRBUF order = {0}, table = {0}, json = {0}, csv_text = {0};
     struct csv csv = csv_begin(&csv_text, true);
     const struct answers *a;
