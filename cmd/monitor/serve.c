@@ -16,6 +16,8 @@
 #define AWAITED_BYTES ((int64_t)4 << 20)
 #define FIRST_MS      500 /* and for so long for the store */
 
+#define KEYS_EVERY_MS 1000
+
 #define NO_PAGE "; outside a terminal, the page needs an access key: set monitor.page_key"
 
 static const struct figures *take_figures(void *self)
@@ -41,7 +43,7 @@ static int choose_key(struct login *login, const char *setting, const struct end
                       struct err *e)
 {
     if (*setting)
-        return login_use_setting(login, setting, e) < 0 ? err_wrap(e, "monitor.page_key") : 0;
+        return login_use_setting(login, "monitor.page_key", setting, e);
     if (!isatty(STDERR_FILENO))
         return 0;
     if (login_use_random(login, e) < 0)
@@ -92,6 +94,19 @@ static void report_problems(const struct store *store, struct strbuf *reported)
     strbuf_adds(reported, problems);
 }
 
+/* SIGHUP ends a monitor, and a container may have no way to send a signal. So the files of the keys
+ * are read again without a request. */
+static void renew_keys(struct site *site, int64_t now_ms, int64_t *due_ms)
+{
+    LOCAL_STRBUF news = {0};
+
+    if (now_ms < *due_ms)
+        return;
+    *due_ms = now_ms + KEYS_EVERY_MS;
+    login_renew(&site->login, acting_login(site->acting), &news);
+    fputs(strbuf_text(&news), stderr);
+}
+
 int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
 {
     struct site site = {.store = m->store,
@@ -103,6 +118,7 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
     struct httpd *h =
         listening < 0 ? NULL : httpd_open(listening, m->clock, routes_answer, &site, e);
     LOCAL_STRBUF problems = {0};
+    int64_t keys_due_ms = 0;
     int rc;
 
     if (!h)
@@ -125,6 +141,7 @@ int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
         site.is_in_past &= m->is_behind;
         report_problems(m->store, &problems);
         monitor_notify(m);
+        renew_keys(&site, clock_mono_ms(m->clock), &keys_due_ms);
         httpd_wait(h, wait_ms);
         acting_poll(site.acting);
     }

@@ -7,6 +7,7 @@ import http.client
 import io
 import json
 import os
+import select
 import shutil
 import socket
 import struct
@@ -125,6 +126,32 @@ class Routes(unittest.TestCase):
         self.assertEqual(recorded(), [])
         self.assertEqual(self.post("confirm", {"Origin": f"http://127.0.0.1:{self.port}"}, **body)[0], 200)
         self.assertEqual(len(recorded()), 3)
+
+    def test_a_replaced_key_file_takes_effect_unless_its_key_is_unusable(self):
+        def replace(name, key, news):
+            Path("new").write_text(key + "\n")
+            os.replace("new", name)
+            self.assertTrue(select.select([self.monitor.stderr], [], [], PATIENCE_S)[0], news)
+            self.assertIn(news, self.monitor.stderr.readline())
+
+        def statuses(reader, operator):
+            return (self.request("GET", f"/acting?key={reader}")[0],
+                    self.post("preview", {"X-Operator-Key": operator}, action="note", order="SO-1")[0])
+
+        Path("page.key").write_text(READER)
+        Path("operator.key").write_text(OPERATOR)
+        self.listen(MONITOR_PAGE_KEY="${file:page.key}", MONITOR_OPERATOR_KEY="${file:operator.key}")
+        replace("operator.key", "short", "monitor.operator_key stays as it was: needs 16")
+        replace("operator.key", READER, "must differ")
+        self.assertEqual([statuses(READER, OPERATOR), statuses(READER, READER)], [(200, 200), (200, 401)])
+        replace("operator.key", OPERATOR + "2", "monitor.operator_key has changed")
+        replace("page.key", READER + "2", "monitor.page_key has changed")
+        self.assertEqual([statuses(READER, OPERATOR), statuses(READER + "2", OPERATOR + "2")], [(401, 401), (200, 200)])
+
+    def test_a_key_from_a_pipe_is_read_only_once(self):
+        os.mkfifo("page.key")
+        with subprocess.Popen(["sh", "-c", f"echo {READER} >page.key"]):
+            self.listen(MONITOR_PAGE_KEY="${file:page.key}")
 
     def test_wrong_keys_slow_down_their_address_for_a_while(self):
         self.listen()

@@ -19,9 +19,10 @@ struct acting *acting_open(struct site *site, const struct config *cfg,
                            const struct arg_list *own_settings, const char *journal,
                            const struct clock *clock, struct err *e);
 
-/* These three accept NULL, for a page that is read-only. */
+/* These four accept NULL, for a page that is read-only. */
 void acting_close(struct acting *a);
 void acting_poll(struct acting *a);
+struct login *acting_login(struct acting *a);
 void acting_answer_state(struct acting *a, struct httpd_answer *answer);
 
 void acting_answer_post(struct acting *a, const struct httpd_request *r,

@@ -61,6 +61,11 @@ void acting_poll(struct acting *a)
         sender_poll(&a->sender);
 }
 
+struct login *acting_login(struct acting *a)
+{
+    return a ? &a->operators.login : NULL;
+}
+
 /* A decision must know all that was done before it, also a moment ago on the command line. */
 static int catch_up(struct acting *a, struct err *e)
 {

@@ -48,8 +48,8 @@ static int add_proxies(struct operators *o, const char *list, struct err *e)
 int operators_init(struct operators *o, const struct config *cfg, const struct login *readers,
                    struct err *e)
 {
-    if (login_use_setting(&o->login, cfg->monitor.operator_key, e) < 0)
-        return err_wrap(e, "monitor.operator_key");
+    if (login_use_setting(&o->login, "monitor.operator_key", cfg->monitor.operator_key, e) < 0)
+        return -1;
     if (!readers->key)
         return err_set(e, ERR_USAGE,
                        "monitor.operator_key needs a page: set monitor.page_key, too");
