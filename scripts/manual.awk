@@ -35,8 +35,9 @@ function first_sentence(s) {
 function joined(a, b) { return a == "" ? b : a " " b }
 
 { gsub(/`/, "") }
-/^Usage: / { program = $2; operands = $4; part = "summary"; next } # "[JOURNAL]..."
+/^Usage: / { program = $2; operands = $0; sub(/^[^]]*\] ?/, "", operands); part = "summary"; next }
 /^Examples:$/ { part = "examples"; next } # the pages have longer ones of their own
+/^Questions:$/ { part = "questions"; next }
 /^Settings / { part = "settings"; next }
 /^Exit status/ { part = "exit"; next }
 part != "settings" && /^[A-Z].*:$/ { part = "options"; group[n + 1] = substr($0, 1, length($0) - 1); next }
@@ -54,6 +55,15 @@ part == "options" && /^  (-[A-Za-z], |    )--/ {
   next
 }
 part == "options" && NF { sub(/^ +/, ""); help[n] = joined(help[n], $0) }
+part == "questions" && /^  [a-z]/ {
+  q++
+  question[q] = $1
+  match($0, /[^ ]  +/)
+  question_head[q] = substr($0, 3, RSTART - 2)
+  question_help[q] = substr($0, RSTART + RLENGTH)
+  next
+}
+part == "questions" && NF { sub(/^ +/, ""); question_help[q] = joined(question_help[q], $0) }
 part == "summary" && NF { summary = joined(summary, $0) }
 
 part == "settings" && /^  [a-z_]+\.[A-Za-z_.]+ = / {
@@ -87,7 +97,10 @@ function more(  line) {
 function put_man(  i) {
   head_of(program, 1, tolower(substr(summary, 1, 1)) substr(first_sentence(summary), 2))
   printf ".SH SYNOPSIS\n.B %s\n[\\fIoptions\\fR]%s\n", program, operands == "" ? "" : " " roff(operands)
-  printf ".SH DESCRIPTION\n%s\n.SH OPTIONS\n", roff(summary)
+  printf ".SH DESCRIPTION\n%s\n%s", roff(summary), q ? ".SH QUESTIONS\n" : ""
+  for (i = 1; i <= q; i++)
+    printf ".TP\n.B %s\n%s\n", roff(question_head[i]), roff(question_help[i])
+  printf ".SH OPTIONS\n"
   for (i = 1; i <= n; i++) {
     if (group[i] != "")
       printf ".SS \"%s\"\n", roff(group[i])
@@ -147,6 +160,39 @@ function choices_of(i,  words) {
   return words
 }
 
+function question_names(  i, words) {
+  for (i = 1; i <= q; i++)
+    words = joined(words, question[i])
+  return words
+}
+
+# The options that a question takes, and those of the last group, which are common to all.
+function options_of(at,  i, words, takes, is_common) {
+  takes = substr(question_help[at], index(question_help[at], "It takes"))
+  for (i = 1; i <= n; i++) {
+    is_common = is_common || group[i] == "Common options"
+    if (is_common || name[i] == "--events" || takes ~ (" " name[i] "[,.]"))
+      words = joined(words, (letter[i] == "" ? "" : "-" letter[i] " ") name[i])
+  }
+  return words
+}
+
+function put_bash_questions(  i) {
+  printf "  local word\n  for word in \"${COMP_WORDS[@]:1:COMP_CWORD - 1}\"; do\n    case $word in\n"
+  printf "      help) values='all %s' ;;\n", question_names()
+  for (i = 1; i <= q; i++)
+    printf "      %s) values='%s' ;;\n", question[i], options_of(i)
+  printf "      *) continue ;;\n    esac\n"
+  printf "    mapfile -t COMPREPLY < <(compgen -W \"$values\" -- \"$cur\")\n    return\n  done\n"
+}
+
+function put_zsh_questions(  i) {
+  printf "  '1:question:((help\\:\"Print the help of a question\""
+  for (i = 1; i <= q; i++)
+    printf " %s\\:\"%s\"", question[i], zsh_text(first_sentence(question_help[i]))
+  printf "))' \\\n  '*:journal:_files' \\\n"
+}
+
 function put_bash(  i, c) {
   printf "# Completion of %s for bash.\n\n_order_%s() {\n", program, program
   printf "  local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD - 1]}\n  local values=''\n\n"
@@ -173,7 +219,10 @@ function put_bash(  i, c) {
       printf "      mapfile -t COMPREPLY < <(compgen -W %s -- \"$cur\")\n", word_of(operand[i])
     printf "      return\n      ;;\n"
   }
-  printf "  esac\n  mapfile -t COMPREPLY < <(compgen -W '"
+  printf "  esac\n"
+  if (q)
+    put_bash_questions()
+  printf "  mapfile -t COMPREPLY < <(compgen -W '%s", q ? "help " question_names() " " : ""
   for (i = 1; i <= n; i++)
     printf "%s%s%s", (i == 1 ? "" : " "), (letter[i] == "" ? "" : "-" letter[i] " "), name[i]
   printf "' -- \"$cur\")\n}\ncomplete -F _order_%s %s\n", program, program
@@ -190,6 +239,8 @@ function put_zsh(  i, c, argument, repeat, brief) {
     if (is_for_set(i))
       printf " %s", key[i]
   printf "\n  fi\n}\n\n_arguments -s \\\n"
+  if (q)
+    put_zsh_questions()
   for (i = 1; i <= n; i++) {
     argument = operand[i] == "" ? "" : is_file(operand[i]) ? ":file:_files" : ":" zsh_text(tolower(operand[i])) ": "
     if (name[i] == "--set")

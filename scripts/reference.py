@@ -158,6 +158,13 @@ def option_groups(help_text: str) -> Parts:
     return groups
 
 
+def questions_table(help_text: str) -> str:
+    """Empty for a program that has no questions."""
+    block = re.search(r"^Questions:\n((?: .*\n)*)", help_text, re.MULTILINE)
+    rows = re.findall(r"^  (\w.*?)  (.*(?:\n {3}.*)*)", block[1], re.MULTILINE) if block else []
+    return table(["Question", "Meaning"], [[f"`{head}`", one_line(text)] for head, text in rows]) if rows else ""
+
+
 def options_parts() -> Parts:
     parts = {}
     for program in PROGRAMS:
@@ -165,7 +172,8 @@ def options_parts() -> Parts:
         usage, summary = help_text.split("\n\n")[:2]
         groups = option_groups(help_text)
         parts["common"] = groups.pop("Common options")
-        parts[program] = paragraphs(f"```text\n{usage}\n```", wrapped(marked_up(one_line(summary))), *groups.values())
+        parts[program] = paragraphs(f"```text\n{usage}\n```", wrapped(marked_up(one_line(summary))),
+                                    questions_table(help_text), *groups.values())
     for script in ("start.sh", "stop.sh"):
         parts[script] = f"```text\n{output_of(script, '--help')}```"
     return parts

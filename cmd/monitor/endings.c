@@ -32,33 +32,42 @@ static void add_invocation(const struct monitor *m, struct strbuf *out)
         strbuf_adds(out, " -c FILE");
 }
 
-static void take_table(struct monitor *m, struct route_table *table)
+static void take_table(struct monitor *m, const struct request *r, struct route_table *table,
+                       struct reply *out)
 {
-    LOCAL_STRBUF warnings = {0};
-
     store_routes(m->store, table);
-    if (table->rows.count > 0 && !m->options->since)
-        store_routes_check_lists(m->store, &warnings);
-    fputs(strbuf_text(&warnings), stderr);
+    if (table->rows.count > 0 && !m->options->since && !r->is_from_route)
+        store_routes_check_lists(m->store, &out->remarks);
 }
 
-void endings_show(struct monitor *m, struct strbuf *out)
+int endings_write(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
     LOCAL_STRBUF text = {0};
     struct route_table table;
 
-    take_table(m, &table);
-    if (m->options->json) {
-        report_routes(&table, SIZE_MAX, &store_answers(m->store)->inbox, out);
-    } else if (table.rows.count == 0) {
-        strbuf_adds(out, "No order is on a route yet.\n");
+    (void)e;
+    take_table(m, r, &table, out);
+    if (table.rows.count == 0) {
+        strbuf_adds(out->body, "No order is on a route yet.\n");
     } else {
         add_invocation(m, &text);
-        route_report_table(&table, out);
-        strbuf_addc(out, '\n');
-        route_report_advice(&table, text.data, out);
+        route_report_table(&table, out->body);
+        strbuf_addc(out->body, '\n');
+        route_report_advice(&table, text.data, out->body);
     }
     route_table_release(&table);
+    return 0;
+}
+
+int endings_write_json(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    struct route_table table;
+
+    (void)e;
+    take_table(m, r, &table, out);
+    report_routes(&table, r->max_rows, &store_answers(m->store)->inbox, out->body);
+    route_table_release(&table);
+    return 0;
 }
 
 /* ---- the owner's answer ---- */
@@ -114,13 +123,9 @@ int endings_check(const struct options *o, struct err *e)
     for (int i = 0; o->endings.count && i < o->events.count; i++)
         if (read_wish(o->events.items[i], &ending) > 0) /* a bare argument names a journal */
             return err_set(e, ERR_USAGE, "%s: " ONE_EACH, o->events.items[i]);
-    if ((o->endings.count || o->confirm) && o->since)
+    if (o->since)
         return err_set(e, ERR_USAGE,
                        "--ending and --confirm apply to all history, so they take no --since");
-    if ((o->routes || o->endings.count || o->confirm) && (o->dismiss || o->reopen))
-        return err_set(e, ERR_USAGE, "--dismiss and --reopen need a command of their own");
-    if (o->force && !o->endings.count)
-        return err_set(e, ERR_USAGE, "--force needs --ending");
     return 0;
 }
 
@@ -208,7 +213,8 @@ static int save(const struct monitor *m, const struct correction *c, struct strb
 {
     const struct config *cfg = m->cfg;
     const struct ending_settings change = {c->lists.changes.items, c->lists.changes.count,
-                                           m->options->confirm && cfg->trace.has_guessed_endings};
+                                           options_has(m->options, "confirm") &&
+                                               cfg->trace.has_guessed_endings};
 
     if (change.count == 0)
         strbuf_adds(out, "These orders have these endings already.\n");
@@ -235,7 +241,7 @@ static int save(const struct monitor *m, const struct correction *c, struct strb
     return 0;
 }
 
-int endings_correct(struct monitor *m, struct strbuf *out, struct err *e)
+int endings_correct(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
     const struct arg_list *given = &m->options->endings;
     struct correction c = {.wish_count = (size_t)given->count, .is_forced = m->options->force};
@@ -243,6 +249,7 @@ int endings_correct(struct monitor *m, struct strbuf *out, struct err *e)
     struct ending_wish *wishes;
     int rc = 0;
 
+    (void)r;
     if (store_answers(m->store)->is_traced && !config_is_trace(m->cfg))
         return err_set(e, ERR_USAGE, "--ending " NEEDS_TRACE);
     c.wishes = wishes = arena_alloc(&arena, c.wish_count * sizeof(*wishes));
@@ -251,7 +258,7 @@ int endings_correct(struct monitor *m, struct strbuf *out, struct err *e)
             arena_strndup(&arena, given->items[i], read_wish(given->items[i], &wishes[i].ending));
     store_routes_correct(m->store, &c);
     if (!store_must_recover(m->store) && stop_count() == 0)
-        rc = c.refusal.len > 0 ? refuse(m, &c, e) : save(m, &c, out, e);
+        rc = c.refusal.len > 0 ? refuse(m, &c, e) : save(m, &c, out->body, e);
     correction_release(&c);
     arena_release(&arena);
     return rc;
@@ -272,7 +279,7 @@ static int confirm(const struct config *cfg, const struct route_table *table, st
     return 0;
 }
 
-int endings_confirm(struct monitor *m, struct strbuf *out, struct err *e)
+int endings_confirm(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
     struct route_table table;
     int rc = 0;
@@ -280,12 +287,12 @@ int endings_confirm(struct monitor *m, struct strbuf *out, struct err *e)
     if (!config_is_trace(m->cfg))
         return err_set(e, ERR_USAGE, "--confirm " NEEDS_TRACE "; other settings have no guesses");
     if (!m->cfg->trace.has_guessed_endings) {
-        strbuf_adds(out, "The endings are confirmed already.\n");
+        strbuf_adds(out->body, "The endings are confirmed already.\n");
         return 0;
     }
-    take_table(m, &table);
+    take_table(m, r, &table, out);
     if (!store_must_recover(m->store) && stop_count() == 0)
-        rc = confirm(m->cfg, &table, out, e);
+        rc = confirm(m->cfg, &table, out->body, e);
     route_table_release(&table);
     return rc;
 }

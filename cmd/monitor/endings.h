@@ -4,10 +4,8 @@
 
 /* --routes, --ending and --confirm. A function with `e` returns 0, or -1. */
 
-/* Checks the values of --ending. */
+/* Checks the values of --ending, and that there is no --since. */
 int endings_check(const struct options *o, struct err *e);
 
-/* These need a store that is up to date, and append what is to be printed. */
-void endings_show(struct monitor *m, struct strbuf *out);
-int endings_correct(struct monitor *m, struct strbuf *out, struct err *e);
-int endings_confirm(struct monitor *m, struct strbuf *out, struct err *e);
+writer_fn endings_write, endings_write_json;
+writer_fn endings_correct, endings_confirm;

@@ -3,6 +3,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <time.h>
@@ -17,6 +19,7 @@
 #include "monitor/screen/paint.h"
 #include "monitor/screen/term.h"
 #include "monitor/text/format.h"
+#include "trace_hint.h"
 
 #define KEY_MS    100  /* shortest time between two frames when keys are pressed */
 #define IDLE_MS   1000 /* longest time between two frames: the screen shows a clock */
@@ -360,7 +363,7 @@ static bool wait_for_input(int timeout_ms)
     return ioctl(STDIN_FILENO, FIONREAD, &waiting) == 0 && waiting > 0;
 }
 
-int live_run(struct monitor *m)
+static int run_loop(struct monitor *m)
 {
     struct loop loop = {0};
 
@@ -378,4 +381,39 @@ int live_run(struct monitor *m)
             break;
     }
     return stop_exit_status();
+}
+
+static bool has_color(const char *option)
+{
+    const char *no_color = getenv("NO_COLOR");
+
+    if (option && strcmp(option, "auto") != 0)
+        return strcmp(option, "always") == 0;
+    return !no_color || !*no_color;
+}
+
+/* Whoever has forgotten -c would otherwise wait for a journal that never comes. */
+static void name_trace(struct monitor *m)
+{
+    const char *settings = trace_hint_settings(m->cfg, m->options);
+
+    if (settings)
+        ui_notice(&m->ui, INT64_MAX,
+                  "For the trace in this folder, run monitor -c %s   Esc dismisses", settings);
+}
+
+int live_run(struct monitor *m, struct err *e)
+{
+    struct err why = {0};
+    int status;
+
+    if (term_open(has_color(m->options->color), &why) < 0) {
+        fprintf(stderr, "monitor: %s: printing one report\n", why.text);
+        return reports_run(m, e);
+    }
+    m->has_screen = true;
+    name_trace(m);
+    status = monitor_begin_notify(m, e) < 0 ? -1 : run_loop(m);
+    term_close();
+    return status;
 }

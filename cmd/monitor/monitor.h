@@ -37,6 +37,11 @@ struct monitor {
     bool has_screen;              /* so nothing may be printed */
 };
 
+static inline bool monitor_has_trait(const struct monitor *m, enum question_trait trait)
+{
+    return (m->options->question->traits & trait) != 0;
+}
+
 /* Reads what is new in the files for a moment, for the figures and for the store. Returns how many
  * milliseconds to wait before the next call. */
 int monitor_poll(struct monitor *m);
@@ -68,11 +73,23 @@ char *guide_find(void);
 /* Appends the screen as text, with the figures that monitor_take computed. */
 void monitor_screen_text(const struct monitor *m, int width, int height, struct strbuf *out);
 
-/* Shows the screen, after term_open, until the user quits or a signal comes. Returns the status. */
-int live_run(struct monitor *m);
+/* ---- The functions of the table of questions ---- */
 
-/* The options that ask about orders, and --index. Returns the exit status, or -1 with `e`. */
-int questions_run(struct monitor *m, struct err *e);
+/* These return the exit status, or -1 with `e`. ask_run answers once; it is the default. live_run
+ * shows the screen until the user quits, and serve_run answers HTTP requests until a signal
+ * comes. */
+int ask_run(struct monitor *m, struct err *e);
+int reports_run(struct monitor *m, struct err *e);
+int live_run(struct monitor *m, struct err *e);
+int serve_run(struct monitor *m, struct err *e);
+int monitor_merge(struct monitor *m, struct err *e);
+
+/* Calls the writer for the form that the options ask for, and prints its remarks. Returns 0, or -1
+ * with `e`. */
+int ask_write(struct monitor *m, struct strbuf *out, struct err *e);
+
+/* Answer a route with the JSON writer of its question, which writes one object or JSON Lines. */
+route_fn serve_object, serve_lines;
 
 /* The refusals that the options select, with --since. */
 struct selection monitor_selection(const struct monitor *m);
@@ -82,7 +99,3 @@ int dismiss_run(struct monitor *m, struct err *e);
 
 /* --close, --unclose and a note on an order, after monitor_take. Returns 0, or -1 with `e`. */
 int close_run(struct monitor *m, struct err *e);
-
-/* --listen: answers HTTP requests (monitor/web/routes.h) until a signal comes, which is the normal
- * way to stop a server. Returns 0, or -1 with `e`. */
-int serve_run(struct monitor *m, const struct endpoint *at, struct err *e);

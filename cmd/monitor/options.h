@@ -4,59 +4,63 @@
 #include <stdint.h>
 
 #include "config/selection_args.h"
-#include "monitor/read/trackers.h"
-#include "monitor/web/httpd.h"
+#include "question.h"
 
 /* The monitor's command line. Fields are named like options; a text is NULL without its option. */
 
 struct options {
     const struct clock *clock; /* set by the caller */
-    bool once;
+    struct arg_words words;    /* all that was typed: see words.h */
+    const struct question *question;
+    const char
+        *plain_word; /* one that neither names a question nor looks like a journal; or NULL */
+
     bool json;
-    bool check;
-    bool metrics;
-    bool merge;
-    bool index;
+    bool csv;
     bool no_history;
     bool ascii;
     bool sync;
+    bool force;
+    bool dismiss, reopen, close, unclose;
     int64_t watch_seconds;
     int64_t frames;
-    bool orders;
-    bool overdue;
-    bool refused;
-    bool by_cause;
-    bool dismiss;
-    bool reopen;
-    bool close;
-    bool unclose;
-    const char *status;
-    const char *sql;
-    bool csv;
     const char *note;
-    bool services;
-    bool routes, confirm, force;
     struct arg_list endings;
-    const char *order; /* the last one; NULL also where --order selects refusals */
     struct selection_args selecting;
     struct selection selection; /* from `selecting` */
     const char *size;
+    int width, height; /* from `size` */
     const char *since;
     int64_t since_ago_ms; /* `since` in milliseconds */
     const char *color;
     const char *output;
-    const char *fail_on; /* "warn" or "crit" */
-    const char *listen;
-    struct endpoint endpoint; /* from `listen` */
-    int width, height;        /* from `size` */
+    const char *fail_on;      /* "warn" or "crit" */
+    struct endpoint endpoint; /* of --listen */
     struct arg_list events;   /* JOURNALs and --events, as given */
     struct arg_list logs;
     struct arg_list settings;       /* see struct arg_program */
     struct tracker_source *sources; /* what to follow, from `events`, `logs` and the settings */
     int source_count;
+    struct arena arena;
 };
 
-/* Fills `o`, and `cfg` as args_load does. With ARGS_RUN all options are valid. Texts are
- * borrowed from `argv` and `cfg`. The caller releases `cfg` and frees the arrays in any case. */
+/* Fills `o`, and `cfg` as args_load does. With ARGS_RUN all options are valid. After a failure,
+ * `question` is set if it could be found. Texts are borrowed from `argv` and `cfg`. The caller
+ * releases `o` and `cfg` in any case. */
 enum args_result options_read(struct options *o, int argc, char **argv, struct config *cfg,
                               struct err *e);
+void options_release(struct options *o);
+
+/* How often an option was given. The name of a question counts as its option. */
+int options_count(const struct options *o, const char *option);
+
+static inline bool options_has(const struct options *o, const char *option)
+{
+    return options_count(o, option) > 0;
+}
+
+/* Returns the last value of an option, or NULL. */
+const char *options_value(const struct options *o, const char *option);
+
+/* True if a filter narrows the question. */
+bool options_has_filter(const struct options *o);

@@ -8,6 +8,7 @@
 
 #include "base/stop.h"
 #include "monitor/health/health.h"
+#include "monitor/read/merge.h"
 
 #define LIVE_SLICE_MS   60 /* keys and requests wait for so long at most */
 #define SHORT_SLICE_MS  10 /* while the figures have lines to count */
@@ -26,7 +27,8 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms)
         store_name_journal(m->store, a->events_reader.path, a->log.group);
     }
     has_more = store_update(m->store, slice_ms);
-    if (*status->warning && !m->has_warned && !m->has_screen && !m->options->index)
+    if (*status->warning && !m->has_warned && !m->has_screen &&
+        !monitor_has_trait(m, NEEDS_KEPT_STORE))
         fprintf(stderr,
                 "monitor: the store cannot be written, so a temporary one is used: %s; "
                 "monitor.index_folder names another folder, or none with \"-\"\n",
@@ -131,4 +133,9 @@ void monitor_take(struct monitor *m)
     m->view.waited_ms = clock_mono_ms(m->clock) - m->started_ms;
     m->view.tiles = figures_take_at_stop(&m->at_stop, &m->figures);
     verdict_update(&m->verdict, m->figures.health.level, m->figures.health.at_once, now);
+}
+
+int monitor_merge(struct monitor *m, struct err *e)
+{
+    return merge_run(&m->trackers, e);
 }

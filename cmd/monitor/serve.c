@@ -4,6 +4,7 @@
 #include "monitor.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -26,6 +27,39 @@ static const struct figures *take_figures(void *self)
 
     monitor_take(m);
     return &m->figures;
+}
+
+static const struct web_route *find_route(const struct httpd_request *r)
+{
+    const struct question *q = question_of_request(r);
+
+    return q ? &q->route : NULL;
+}
+
+static void serve(struct site *site, const struct httpd_request *r, const char *type,
+                  struct httpd_answer *answer)
+{
+    const char *first = httpd_argument(r, "first");
+    const struct request request = {.max_rows = first ? strtoul(first, NULL, 10) : SIZE_MAX,
+                                    .is_from_route = true};
+    struct reply reply = {.body = &answer->body};
+    struct err e = {0};
+
+    monitor_take(site->self);
+    answer->type = type;
+    if (question_of_request(r)->json(site->self, &request, &reply, &e) < 0)
+        httpd_refuse(answer, 404, e.text);
+    strbuf_release(&reply.remarks);
+}
+
+void serve_object(struct site *site, const struct httpd_request *r, struct httpd_answer *answer)
+{
+    serve(site, r, "application/json", answer);
+}
+
+void serve_lines(struct site *site, const struct httpd_request *r, struct httpd_answer *answer)
+{
+    serve(site, r, "application/x-ndjson", answer);
 }
 
 static void print_address(const struct endpoint *at, const char *key)
@@ -107,13 +141,15 @@ static void renew_keys(struct site *site, int64_t now_ms, int64_t *due_ms)
     fputs(strbuf_text(&news), stderr);
 }
 
-int serve_run(struct monitor *m, const struct endpoint *at, struct err *e)
+int serve_run(struct monitor *m, struct err *e)
 {
+    const struct endpoint *at = &m->options->endpoint;
     struct site site = {.store = m->store,
                         .fields = &m->fields,
                         .shows_messages = m->cfg->monitor.show_message,
                         .take = take_figures,
-                        .self = m};
+                        .self = m,
+                        .find = find_route};
     int listening = endpoint_listen(at, e);
     struct httpd *h =
         listening < 0 ? NULL : httpd_open(listening, m->clock, routes_answer, &site, e);

@@ -13,6 +13,11 @@ static const struct {
 
 #define TRACES (sizeof(traces) / sizeof(*traces))
 
+static bool is_for_programs(const struct options *o)
+{
+    return o->json || options_has(o, "check") || options_has(o, "metrics");
+}
+
 /* Returns why the user may have meant traces[i] instead of the default journal, or NULL. */
 static const char *why_trace(const struct config *cfg, const struct options *o, size_t i)
 {
@@ -22,18 +27,18 @@ static const char *why_trace(const struct config *cfg, const struct options *o, 
         return NULL;
     if (access("tracker.events", F_OK) != 0)
         return "this folder has no tracker.events";
-    if (o->check || o->json || o->metrics || tail_has_writer("tracker.events") ||
+    if (is_for_programs(o) || tail_has_writer("tracker.events") ||
         !tail_has_writer(traces[i].journal))
         return NULL;
     return "no tracker is writing tracker.events, but another tracker runs in this folder";
 }
 
-bool trace_hint_applies(const struct config *cfg, const struct options *o)
+const char *trace_hint_settings(const struct config *cfg, const struct options *o)
 {
     for (size_t i = 0; i < TRACES; i++)
         if (why_trace(cfg, o, i))
-            return true;
-    return false;
+            return traces[i].settings;
+    return NULL;
 }
 
 void trace_hint_print(const struct config *cfg, const struct options *o)

@@ -82,13 +82,19 @@ static const struct arg_program producer = {
                  {"--redrive --order A-7", "Send one refused order again."}},
 };
 
+static struct arg_table brokers_table(void)
+{
+    const struct arg args[] = {arg_group("Reach Kafka"), arg_brokers()};
+    struct arg_table table = {0};
+
+    arg_table_add(&table, args, sizeof(args) / sizeof(*args));
+    return table;
+}
+
 static enum args_result parse_args(int argc, char **argv, struct options *o, struct config *cfg,
                                    struct err *e)
 {
     const struct arg args[] = {
-        arg_group("Reach Kafka"),
-        arg_brokers(),
-
         arg_group("Send orders"),
         arg_int('n', "count", "N", 0, INT64_MAX, &o->count,
                 "Send N orders, then exit. With 0, the default, the producer sends until you stop "
@@ -158,7 +164,7 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
         arg_flag(0, "by-typed", &o->by_typed, "Record that nobody has checked the name of --by."),
     };
     struct arg_program program = producer;
-    struct arg_table table = {0};
+    struct arg_table table = brokers_table();
     enum args_result result;
 
     arg_table_add(&table, args, sizeof(args) / sizeof(*args));

@@ -2,6 +2,7 @@
 
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 /* A growing array of any type. A zeroed one is empty, and free(a.items) releases it.
  *
@@ -24,6 +25,10 @@
     ((a)->items =                                                                             \
          array_grow((a)->items, (a)->count, &(a)->capacity, sizeof(__typeof__(*(a)->items))), \
      &(a)->items[(a)->count++])
+
+/* Removes the element at `e`. The later ones move up. */
+#define array_remove(a, e) \
+    memmove(e, (e) + 1, (size_t)((a)->items + --(a)->count - (e)) * sizeof(*(e)))
 
 /* A loop in which `e` points to each element. The array must not grow meanwhile. */
 // NOLINTBEGIN(bugprone-macro-parentheses): `e` is the name of a declaration

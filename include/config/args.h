@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
+#include "base/strbuf.h"
 #include "config/config.h"
 
 /* Reads the command line of a program, which is described by a table. Every program also has the
@@ -26,10 +27,23 @@ enum arg_kind {
     ARG_PROPERTY,    /* name=value for librdkafka */
 };
 
-/* The values of an option that can be repeated, or the operands, in the order of argv. */
+/* The values of an option that can be repeated, in the order of argv. */
 struct arg_list {
     const char **items; /* the caller frees the array; the texts belong to argv */
     int count;
+};
+
+void arg_list_add(struct arg_list *list, const char *value);
+
+/* An option or an operand that was found in argv. */
+struct arg_word {
+    const char *option; /* its long name; NULL for an operand */
+    const char *value;  /* NULL for a flag, and after an error; for --help, the next argument */
+};
+
+struct arg_words {
+    struct arg_word *items; /* the caller frees the array */
+    size_t count, capacity;
 };
 
 struct arg {
@@ -43,6 +57,7 @@ struct arg {
     const char *setting;
     int64_t min, max;
     bool is_wary; /* a next word that is an option is no value, as in --note --dry-run */
+    /* Where the value goes. A program that collects `words` may leave these NULL. */
     bool *flag;
     const char **text;
     int64_t *integer;
@@ -94,8 +109,13 @@ struct arg_program {
     const char *features; /* optional features of this build, for --version: "http"; or NULL */
     const struct arg *args;
     int arg_count;
-    struct arg_list *operands; /* collects the operands; NULL: operands are an error */
-    const char *operand;    /* what --help calls an operand: "JOURNAL"; NULL without `operands` */
+    struct arg_words *words; /* collects options and operands; NULL: operands are an error */
+    const char *operands;    /* for --help: "[JOURNAL]..."; NULL without `words` */
+    const char *more_help;   /* follows the examples in --help; or NULL */
+    /* Replaces the usual --help, or is NULL. It is always called, before any file is read, and
+     * writes nothing if `words` ask for no help. `args` is as for usage_add. Returns 0 or -1. */
+    int (*answer_help)(const struct arg_program *program, const struct arg *args,
+                       struct strbuf *out, struct err *e);
     const char *exit_scope; /* follows "Exit status" in --help: " without --check"; or NULL */
     /* Collects the words of -c, -F, -s and -X, which give a child the same settings; or NULL. */
     struct arg_list *settings;

@@ -21,6 +21,14 @@ struct selection_args {
 /* Adds the rows of all options but --order, which has a second meaning in the monitor. */
 void selection_args_add(struct selection_args *a, struct arg_table *table);
 
+enum filter_use { FOR_ORDERS = 1, FOR_REFUSALS = 2, FOR_ACTIONS = 4 };
+
+/* Returns what the filter with this option applies to; 0 if the option is no filter. */
+unsigned selection_args_uses(const char *option);
+
+/* Appends a line for each filter with one of these uses. */
+void selection_args_add_help(unsigned uses, struct strbuf *out);
+
 /* Checks the values and reads the files of --refusals. An age counts back from `now_ms`. `out`
  * borrows from `a` and `cfg`. Returns 0, or -1 with ERR_USAGE. */
 int selection_args_read(struct selection_args *a, const struct config *cfg, int64_t now_ms,

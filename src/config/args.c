@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/mem.h"
 #include "base/standard.h"
 #include "base/strbuf.h"
@@ -23,7 +24,7 @@
 
 enum {
     COMMON = 8, /* number of common options */
-    ARGS_MAX = 96,
+    ARGS_MAX = 128,
 };
 
 void arg_table_add(struct arg_table *t, const struct arg *args, size_t count)
@@ -154,7 +155,7 @@ static int check_pair(const struct given *o, struct err *e)
     return 0;
 }
 
-static void add_to_list(struct arg_list *list, const char *value)
+void arg_list_add(struct arg_list *list, const char *value)
 {
     list->items = mem_realloc_array(list->items, (size_t)list->count + 1, sizeof(list->items[0]));
     list->items[list->count++] = value;
@@ -180,9 +181,19 @@ static void collect_setting(struct arg_list *words, const struct given *o)
     for (size_t i = 0; words && i < sizeof(options) / sizeof(*options); i++) {
         if (o->arg->letter != options[i][1])
             continue;
-        add_to_list(words, options[i]);
-        add_to_list(words, o->value);
+        arg_list_add(words, options[i]);
+        arg_list_add(words, o->value);
     }
+}
+
+static void collect_word(const struct command_line *cl, const struct given *o)
+{
+    const char *value = o->value;
+
+    if (o->arg->kind == ARG_HELP && !value && cl->next < cl->argc)
+        value = cl->argv[cl->next];
+    if (cl->program->words)
+        *array_add(cl->program->words) = (struct arg_word){o->arg->name, value};
 }
 
 static int take_option(struct command_line *cl, const struct given *o, struct err *e)
@@ -191,22 +202,23 @@ static int take_option(struct command_line *cl, const struct given *o, struct er
 
     switch (arg->kind) {
     case ARG_FLAG:
-        *arg->flag = true;
+        if (arg->flag)
+            *arg->flag = true;
         return 0;
     case ARG_TEXT:
     case ARG_ANY_TEXT:
         if (arg->kind == ARG_TEXT && *o->value == '\0')
             return err_set(e, ERR_USAGE, "%s must not be empty", arg->operand);
         if (arg->list)
-            add_to_list(arg->list, o->value);
-        else
+            arg_list_add(arg->list, o->value);
+        else if (arg->text)
             *arg->text = o->value;
         return 0;
     case ARG_INT:
         return value_read_int(o->value, arg->min, arg->max, arg->integer, e);
     case ARG_SETTING:
         if (arg->list)
-            add_to_list(arg->list, o->value);
+            arg_list_add(arg->list, o->value);
         break;
     case ARG_ANY_SETTING:
     case ARG_PROPERTY:
@@ -225,8 +237,8 @@ static int take_option(struct command_line *cl, const struct given *o, struct er
 
 static int take_operand(const struct command_line *cl, const char *text, struct err *e)
 {
-    if (cl->program->operands) {
-        add_to_list(cl->program->operands, text);
+    if (cl->program->words) {
+        *array_add(cl->program->words) = (struct arg_word){.value = text};
         return 0;
     }
     return err_set(e, ERR_USAGE,
@@ -250,14 +262,18 @@ static bool is_long_option(const struct command_line *cl, const char *word)
  * as in -n5 and --count=5; if there is no rest, it is the next word. */
 static int take(struct command_line *cl, struct given *o, const char *own, struct err *e)
 {
+    bool has_next =
+        cl->next < cl->argc && !(o->arg->is_wary && is_long_option(cl, cl->argv[cl->next]));
+
     if (own && o->arg->kind == ARG_FLAG)
         return err_set(e, ERR_USAGE, "%s: takes no value", o->name);
     if (own || !needs_value(o->arg))
         o->value = own;
-    else if (cl->next == cl->argc || (o->arg->is_wary && is_long_option(cl, cl->argv[cl->next])))
-        return err_set(e, ERR_USAGE, "%s: needs a value (%s)", o->name, o->arg->operand);
-    else
+    else if (has_next)
         o->value = cl->argv[cl->next++];
+    collect_word(cl, o);
+    if (!o->value && needs_value(o->arg))
+        return err_set(e, ERR_USAGE, "%s: needs a value (%s)", o->name, o->arg->operand);
     collect_setting(cl->program->settings, o);
     return take_option(cl, o, e) < 0 ? err_wrap(e, "%s", o->name) : 0;
 }
@@ -427,7 +443,15 @@ enum args_result args_load(const struct arg_program *program, int argc, char **a
 
     config_init(cfg);
     init(&cl, program, argc, argv);
-    rc = scan(&cl, e) < 0 ? -1 : prepare(&cl, library_version, cfg, &answer, e);
+    rc = scan(&cl, e);
+    if (program->answer_help && program->answer_help(program, cl.args, &answer, e) < 0)
+        rc = -1;
+    if (answer.len > 0) { /* `help --listen` lacks a value, but is no mistake */
+        *e = (struct err){0};
+        rc = 0;
+    } else if (rc == 0) {
+        rc = prepare(&cl, library_version, cfg, &answer, e);
+    }
     free(cl.settings);
     if (rc < 0)
         return ARGS_FAILED;

@@ -8,8 +8,10 @@
 #include <time.h>
 
 #include "base/duration.h"
+#include "base/list.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
+#include "config/usage.h"
 #include "config/value.h"
 #include "record/dismissal.h"
 #include "record/field_filter.h"
@@ -57,6 +59,30 @@ void selection_args_add(struct selection_args *a, struct arg_table *table)
     };
 
     arg_table_add(table, args, sizeof(args) / sizeof(*args));
+}
+
+unsigned selection_args_uses(const char *option)
+{
+    if (list_has("status, overdue", option))
+        return FOR_ORDERS;
+    if (strcmp(option, "field") == 0)
+        return FOR_ORDERS | FOR_REFUSALS | FOR_ACTIONS;
+    if (list_has("order, cause, exact-cause, service, reason, after, before, refusal, refusals",
+                 option))
+        return FOR_REFUSALS | FOR_ACTIONS;
+    return 0;
+}
+
+void selection_args_add_help(unsigned uses, struct strbuf *out)
+{
+    struct selection_args unused = {0};
+    struct arg_table table = {0};
+
+    selection_args_add(&unused, &table);
+    for (int i = 0; i < table.count; i++)
+        if (selection_args_uses(table.args[i].name) & uses)
+            usage_add_option(&table.args[i], false, out);
+    free(table.args);
 }
 
 /* ---- times ---- */

@@ -18,10 +18,17 @@ static void add_row(const char *head, const char *text, int column, struct strbu
     help_add_text(text, column, out);
 }
 
-static void add_option(const struct arg *arg, bool is_whole, struct strbuf *out)
+void usage_add_brief(const char *head, const char *text, int column, struct strbuf *out)
 {
-    const char *text = arg->help ? arg->help : key_find(arg->setting)->help;
-    const char *stop = is_whole ? NULL : strstr(text, ". ");
+    const char *stop = strstr(text, ". ");
+    LOCAL_STRBUF sentence = {0};
+
+    strbuf_add(&sentence, text, stop ? (size_t)(stop + 1 - text) : strlen(text));
+    add_row(head, sentence.data, column, out);
+}
+
+void usage_add_option(const struct arg *arg, bool is_whole, struct strbuf *out)
+{
     LOCAL_STRBUF head = {0}, help = {0};
 
     if (arg->letter)
@@ -31,10 +38,10 @@ static void add_option(const struct arg *arg, bool is_whole, struct strbuf *out)
     strbuf_addf(&head, "--%s", arg->name);
     if (arg->operand)
         strbuf_addf(&head, " %s", arg->operand);
-    strbuf_add(&help, text, stop ? (size_t)(stop + 1 - text) : strlen(text));
-    if (is_whole && !arg->help)
+    strbuf_adds(&help, arg->help ? arg->help : key_find(arg->setting)->help);
+    if (!arg->help)
         strbuf_addf(&help, " This option sets %s.", arg->setting);
-    add_row(head.data, help.data, OPTION_COLUMN, out);
+    (is_whole ? add_row : usage_add_brief)(head.data, help.data, OPTION_COLUMN, out);
 }
 
 /* Appends the options that are in the group of `arg`, and returns the one after them. */
@@ -48,19 +55,20 @@ static const struct arg *add_group(const struct arg *arg, bool is_whole, struct 
         if (!is_whole && group && group->kind == ARG_RARE_GROUP)
             strbuf_addf(&names, "%s--%s", names.len > 0 ? ", " : "", arg->name);
         else
-            add_option(arg, is_whole, out);
+            usage_add_option(arg, is_whole, out);
     help_add_text(strbuf_text(&names), (int)strlen("  -x, "), out);
     return arg;
 }
 
-static void add_examples(const struct arg_program *program, struct strbuf *out)
+void usage_add_examples(const char *program, const struct arg_example *examples, size_t max,
+                        struct strbuf *out)
 {
-    for (size_t i = 0; i < ARG_EXAMPLES && program->examples[i].arguments; i++) {
-        const struct arg_example *example = &program->examples[i];
+    for (size_t i = 0; i < max && examples[i].arguments; i++) {
+        const struct arg_example *example = &examples[i];
         LOCAL_STRBUF command = {0};
 
         strbuf_adds(out, i == 0 ? "\nExamples:\n" : "");
-        strbuf_addf(&command, "  %s%s%s", program->name, *example->arguments ? " " : "",
+        strbuf_addf(&command, "  %s%s%s", program, *example->arguments ? " " : "",
                     example->arguments);
         add_row(command.data, example->purpose, EXAMPLE_COLUMN, out);
     }
@@ -81,15 +89,23 @@ static void add_settings(struct strbuf *out)
     trace_section_help(out);
 }
 
+void usage_add_synopsis(const struct arg_program *program, struct strbuf *out)
+{
+    strbuf_addf(out, "Usage: %s [options]", program->name);
+    if (program->operands)
+        strbuf_addf(out, " %s", program->operands);
+    strbuf_addc(out, '\n');
+}
+
 void usage_add(const struct arg_program *program, const struct arg *args, bool is_whole,
                struct strbuf *out)
 {
-    strbuf_addf(out, "Usage: %s [options]", program->name);
-    if (program->operand)
-        strbuf_addf(out, " [%s]...", program->operand);
-    strbuf_adds(out, "\n\n");
+    usage_add_synopsis(program, out);
+    strbuf_addc(out, '\n');
     help_add_text(program->summary, 0, out);
-    add_examples(program, out);
+    usage_add_examples(program->name, program->examples, ARG_EXAMPLES, out);
+    if (program->more_help)
+        strbuf_adds(out, program->more_help);
     for (const struct arg *arg = args; arg->name;)
         arg = add_group(arg, is_whole, out);
     if (!is_whole) {

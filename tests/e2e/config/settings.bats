@@ -350,7 +350,7 @@ END
 
 @test "help fits two screens, with five examples and every option" {
   local program option
-  for program in "${PROGRAMS[@]}"; do
+  for program in producer tracker; do # the monitor has a help for each question
     run_program "$program" --help
     [ "$(wc -l <<<"$output")" -le 80 ]
     [ "$(wc -L <<<"$output")" -le 80 ]

@@ -132,8 +132,8 @@ screen_shows() { # TEXT
   [ "$stderr" = "monitor: --events: FILE must not be empty" ]
   run -2 --separate-stderr "$monitor" --once shop.yaml
   [ "$stderr" = "monitor: shop.yaml: has the ending of a settings file; write -c shop.yaml" ]
-  run -2 --separate-stderr "$monitor" --once --json
-  [ "$stderr" = "monitor: --once, --json, --check, --metrics, --listen, --merge, --order, --orders, --overdue, --refused, --routes, --ending or --confirm, --services and --sql: only one of them at a time" ]
+  run -2 --separate-stderr "$monitor" --once --metrics
+  [ "$stderr" = "monitor: --once and --metrics: only one of them at a time" ]
   run -3 --separate-stderr "$monitor" --check --events .
   [[ $output == "UNKNOWN monitor: "*"is a directory"* ]] # Nagios reads no standard error
   run -2 --separate-stderr "$monitor" --color sometimes

@@ -131,7 +131,7 @@ assert rows == [["id", "customer", "total"], ["d", "\x27=1+1", "1.0"], ["e", "Sm
   run -0 monitor --reopen --exact-cause timeout
   [ "$(open_refusals)" = d ]
   run -2 monitor --exact-cause timeout
-  [[ $output == *--exact-cause*"need --dismiss or --reopen" ]]
+  [[ $output == *"--exact-cause needs --refused, --dismiss or --reopen" ]]
 }
 
 @test "an empty --service selects the refusals whose service is not known" {

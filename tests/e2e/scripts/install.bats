@@ -59,6 +59,10 @@ bash_completes() {
   [ "$(bash_completes monitor --set monitor.ui)" = monitor.ui_update_ms= ]
   [ "$(bash_completes tracker --set retry.jitter = e)" = equal ]
   [ "$(bash_completes tracker --set tracker.fsync = | tr '\n' ' ')" = "always group never " ]
+  [ "$(bash_completes monitor -c some.yaml ser)" = services ]
+  [ "$(bash_completes monitor help ov)" = overdue ]
+  [ "$(bash_completes monitor sql --cs)" = --csv ]
+  [ "$(bash_completes monitor services --cs)" = "" ]
   [ "$(bash_completes producer --config so)" = some.yaml ]
   [ "$(bash_completes producer --config some.yaml --red)" = --redrive ]
 }
@@ -75,6 +79,8 @@ bash_completes() {
   wait_for shows '^ready> tracker --drain'
   type_keys -- "--set retry.jitter=dec" Tab
   wait_for shows 'retry.jitter=decorrelated'
+  type_keys C-u "monitor refu" Tab
+  wait_for shows '^ready> monitor refused'
 }
 
 @test "an alarm has the address of its entry in the installed manual" {

@@ -461,21 +461,23 @@ TEST(help_and_version_read_no_settings)
     }
 }
 
-TEST(operands_are_taken_where_the_program_has_them)
+TEST(options_and_operands_are_collected_in_their_order)
 {
-    struct arg_list found = {0};
-    const struct arg_program program = {
-        .name = "tester", .summary = "x", .operands = &found, .operand = "JOURNAL"};
+    struct arg_words found = {0};
+    const struct arg_program program = {.name = "tester", .summary = "x", .words = &found};
     char *argv[] = {"tester", "a", "-s", "kafka.topic=t", "-", "--", "-b", NULL};
     struct config cfg;
     struct err e = {0};
 
     (void)state;
     assert_int_equal(args_load(&program, 7, argv, "9.8.7", &cfg, &e), ARGS_RUN);
-    assert_int_equal(found.count, 3);
-    assert_string_equal(found.items[0], "a");
-    assert_string_equal(found.items[1], "-");
-    assert_string_equal(found.items[2], "-b");
+    assert_int_equal(found.count, 4);
+    assert_null(found.items[0].option);
+    assert_string_equal(found.items[0].value, "a");
+    assert_string_equal(found.items[1].option, "set");
+    assert_string_equal(found.items[1].value, "kafka.topic=t");
+    assert_string_equal(found.items[2].value, "-");
+    assert_string_equal(found.items[3].value, "-b");
     free(found.items);
     config_release(&cfg);
 }

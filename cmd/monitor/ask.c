@@ -1,0 +1,229 @@
+/* Answers a question of the table once: it brings the store up to date, checks that the store has
+ * what the question needs, calls the writer, and says what the answer may lack. */
+
+#include "monitor.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/standard.h"
+#include "base/stop.h"
+#include "monitor/text/format.h"
+#include "trace_hint.h"
+
+#define MINUTE_MS 60000
+
+/* --since leaves out older lines, but a trace may have written its line about an old refusal just
+ * now. */
+struct selection monitor_selection(const struct monitor *m)
+{
+    struct selection s = m->options->selection;
+
+    s.after_ms = MAX(s.after_ms, m->trackers.since_ms);
+    return s;
+}
+
+/* ---- what keeps an answer from being right ---- */
+
+static int report_no_trace(const struct monitor *m, struct err *e)
+{
+    const struct reader *r = &m->figures.events_reader;
+    bool has_hint = trace_hint_settings(m->cfg, m->options); /* that gives better advice */
+
+    if (r->state == READER_WAITING)
+        return err_set(e, ERR_RUNTIME, "%s not found%s", r->path,
+                       has_hint ? "" : "; -c FILE names the settings of a trace");
+    if (r->error)
+        return err_set(e, ERR_RUNTIME, "%s: %s", r->path, strerror(r->error));
+    return err_set(e, ERR_RUNTIME, "%s has no line of a trace%s", r->path,
+                   has_hint ? "" : "; tracker --discover sets one up");
+}
+
+/* An empty list of refusals would look like good news if the trace's journal is missing. */
+static bool needs_trace(const struct monitor *m)
+{
+    const struct options *o = m->options;
+
+    if (monitor_has_trait(m, NEEDS_TRACE))
+        return true;
+    return (o->question->filters & FOR_REFUSALS) && config_is_trace(m->cfg) && !o->events.count;
+}
+
+static int report_no_journal(const struct monitor *m, struct err *e)
+{
+    return err_set(e, ERR_RUNTIME, "%s not found%s", m->figures.events_reader.path,
+                   m->options->question->without_journal);
+}
+
+static int pass_on(const struct err *problem, struct err *e)
+{
+    *e = *problem;
+    return e->kind != ERR_NONE ? -1 : 0;
+}
+
+static int check_store(const struct monitor *m, struct err *e)
+{
+    const struct store_status *status = store_status(m->store);
+    bool is_kept = monitor_has_trait(m, NEEDS_KEPT_STORE);
+
+    if (is_kept && *status->warning)
+        return err_set(e, ERR_RUNTIME, "the store cannot be written: %s", status->warning);
+    if (pass_on(&status->failure, e) < 0)
+        return -1;
+    if (needs_trace(m) && !m->figures.services)
+        return report_no_trace(m, e);
+    if (!monitor_has_trait(m, NEEDS_JOURNALS))
+        return 0;
+    if (trackers_check(&m->trackers, is_kept ? "--index" : "search for orders", e) < 0)
+        return -1;
+    if (status->journals.kind != ERR_NONE && m->figures.events_reader.state == READER_WAITING &&
+        m->options->question->without_journal)
+        return report_no_journal(m, e);
+    if (pass_on(&status->journals, e) < 0)
+        return -1;
+    return monitor_has_trait(m, NEEDS_DISMISSALS) ? pass_on(&status->dismissals, e) : 0;
+}
+
+/* What waits in Kafka for more than a second is in no journal: an order may have gone on. */
+static void report_waiting(const struct figures *f)
+{
+    struct text_buffer since =
+        figures_moment(f, f->services ? f->services->known_until_ms : 0, TO_MINUTES);
+
+    if (f->services && (f->state == FLOW_STOPPED || f->state == FLOW_GONE))
+        fprintf(stderr,
+                "monitor: the tracker of the trace does not run, and has seen nothing since %s: "
+                "orders may be further than shown\n",
+                since.text);
+    else if (f->services && f->services->known_until_ms < f->now_ms - MINUTE_MS)
+        fprintf(stderr,
+                "monitor: the trace has seen nothing since %s: orders may be further than shown\n",
+                since.text);
+    else if (f->lag.messages > 0 && !(f->lag.messages < f->rate_10s))
+        fprintf(stderr,
+                "monitor: %s events are waiting in Kafka: orders may be further than shown\n",
+                format_count(f->lag.messages).text);
+}
+
+/* A table of orders has no place for a note. */
+static void report_gaps(const struct monitor *m)
+{
+    const struct store_status *status = store_status(m->store);
+    bool is_about_refusals = m->options->question->filters & FOR_REFUSALS;
+
+    fputs(strbuf_text(&status->problems), stderr);
+    if (status->journals.kind != ERR_NONE && m->figures.events_reader.state == READER_OPEN &&
+        !monitor_has_trait(m, NEEDS_JOURNALS))
+        fprintf(stderr, "monitor: %s\n", status->journals.text);
+    if (status->dismissals.kind != ERR_NONE && !monitor_has_trait(m, NEEDS_DISMISSALS))
+        fprintf(stderr, "monitor: %s\n", status->dismissals.text);
+    if (status->actions.kind != ERR_NONE)
+        fprintf(stderr, "monitor: %s\n", status->actions.text);
+    if (m->figures.is_recent_only)
+        fputs("monitor: with --no-history, only the latest orders are counted\n", stderr);
+    if (status->bad_lines > 0)
+        fprintf(stderr,
+                "monitor: %" PRId64 " line%s cannot be read, so orders may be missing; a journal "
+                "has one JSON object on each line\n",
+                status->bad_lines, status->bad_lines == 1 ? "" : "s");
+    if (!monitor_has_trait(m, IGNORES_LAG) && (!is_about_refusals || m->figures.services))
+        report_waiting(&m->figures);
+}
+
+/* ---- the run ---- */
+
+int ask_write(struct monitor *m, struct strbuf *out, struct err *e)
+{
+    const struct options *o = m->options;
+    const struct question *q = o->question;
+    const struct request request = {.selection = monitor_selection(m),
+                                    .operand = q->operand ? options_value(o, q->option) : NULL,
+                                    .max_rows = SIZE_MAX};
+    struct reply reply = {.body = out};
+    writer_fn *write = o->json ? q->json : q->text;
+    int rc;
+
+    if (o->csv)
+        write = q->csv;
+    rc = write ? write(m, &request, &reply, e) : 0;
+    fputs(strbuf_text(&reply.remarks), stderr);
+    strbuf_release(&reply.remarks);
+    return rc;
+}
+
+static enum store_scope scope_of(const struct options *o)
+{
+    const struct question *q = o->question;
+
+    if (o->json && (q->traits & PRINTS_ORDERS))
+        return STORE_WHOLE_REFUSALS;
+    if ((q->filters & FOR_REFUSALS) && (options_has_filter(o) || o->since))
+        return STORE_ALL_REFUSALS;
+    return q->scope;
+}
+
+/* A list that lacks the older orders would look like good news, so only the table does without. */
+static bool is_quick_look(const struct options *o)
+{
+    if (!o->no_history || !question_takes(o->question, "no-history"))
+        return false;
+    if (options_has_filter(o))
+        fputs("monitor: --no-history has no effect on a list\n", stderr);
+    return !options_has_filter(o);
+}
+
+/* Scripts learn from the exit status that a file was left out of a search. */
+static bool fails_with_hole(const struct monitor *m)
+{
+    return monitor_has_trait(m, FAILS_WITH_HOLE) ||
+           (monitor_has_trait(m, FAILS_WITH_HOLE_OF_TRACKER) && !m->figures.services);
+}
+
+static int ask(struct monitor *m, struct err *e)
+{
+    const struct options *o = m->options;
+    const struct question *q = o->question;
+    bool is_quick = is_quick_look(o);
+    LOCAL_STRBUF out = {0};
+    int rc;
+
+    do {
+        *e = (struct err){0};
+        strbuf_reset(&out);
+        if (!(is_quick ? monitor_read_quickly(m) : monitor_read_all(m, 0)))
+            return stop_early_status();
+        if (check_store(m, e) < 0 ||
+            field_gaps_check(&store_answers(m->store)->field_gaps, &o->selection, e) < 0)
+            return -1;
+        if (q->act)
+            return q->act(m, e);
+        rc = ask_write(m, &out, e);
+    } while (store_must_recover(m->store));
+    if (stop_count() > 0) {
+        *e = (struct err){0};
+        return stop_early_status();
+    }
+    if (rc < 0 || standard_print(&out, e) < 0)
+        return -1;
+    if (q->without_journal && !monitor_has_trait(m, NEEDS_JOURNALS) &&
+        m->figures.state == FLOW_WAITING && m->figures.events_reader.state == READER_WAITING)
+        return report_no_journal(m, e); /* an empty list is no good news */
+    return fails_with_hole(m) ? store_status(m->store)->problems.len > 0 : stop_exit_status();
+}
+
+int ask_run(struct monitor *m, struct err *e)
+{
+    int status;
+
+    if (monitor_has_trait(m, NEEDS_KEPT_STORE) && !store_status(m->store)->path)
+        return err_set(e, ERR_USAGE, "--index needs a folder: set monitor.index_folder");
+    if (monitor_has_trait(m, NEEDS_KEPT_STORE) && !store_check(m->store))
+        fputs("monitor: the store is damaged, and is built again\n", stderr);
+    m->scope = scope_of(m->options);
+    status = ask(m, e);
+    if (stop_count() == 0)
+        report_gaps(m);
+    return status;
+}

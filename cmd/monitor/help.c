@@ -1,0 +1,180 @@
+#include "help.h"
+
+#include <string.h>
+
+#include "config/help.h"
+#include "config/suggest.h"
+#include "config/usage.h"
+#include "config/value.h"
+#include "words.h"
+
+#define QUESTION_COLUMN 22
+
+static void add_head(const struct question *q, struct strbuf *out)
+{
+    if (q->name)
+        strbuf_adds(out, q->name);
+    else
+        strbuf_addf(out, "--%s", q->option);
+    if (q->operand)
+        strbuf_addf(out, " %s", q->operand);
+}
+
+static void add_question(const struct question *q, struct strbuf *out)
+{
+    LOCAL_STRBUF head = {0};
+
+    strbuf_adds(&head, "  ");
+    add_head(q, &head);
+    usage_add_brief(head.data, q->help, QUESTION_COLUMN, out);
+}
+
+static bool is_own_option(const struct question *q, const struct arg *arg)
+{
+    return strcmp(arg->name, q->option) != 0 && question_takes(q, arg->name) &&
+           !question_is_common_option(arg->name);
+}
+
+/* ---- the three kinds of help ---- */
+
+/* It must fit on a screen of 24 rows. */
+static void add_overview(const struct arg_program *program, struct strbuf *out)
+{
+    const struct question *page = question_of_option("listen");
+    LOCAL_STRBUF more = {0};
+
+    usage_add_synopsis(program, out);
+    strbuf_adds(out,
+                "Shows where your orders are. Without a question, it shows a live screen.\n\n");
+    strbuf_adds(&more, "`monitor help NAME` has examples and options for each of these, and for");
+    EACH_QUESTION (q) {
+        if (q->name)
+            add_question(q, out);
+        else if (q->option && q != page)
+            strbuf_addf(&more, " --%s,", q->option);
+    }
+    more.data[more.len - 1] = '.';
+    strbuf_adds(&more, " `monitor --help all` lists all options and settings.");
+    usage_add_brief("  ID", "Search for this order, customer or name.", QUESTION_COLUMN, out);
+    usage_add_brief("  -c FILE", "Read these settings, such as trace.yaml.", QUESTION_COLUMN, out);
+    add_question(page, out);
+    usage_add_brief("  --json", "Print JSON.", QUESTION_COLUMN, out);
+    strbuf_addc(out, '\n');
+    help_add_text(more.data, 0, out);
+}
+
+static void add_details(const struct arg_program *program, const struct question *q,
+                        const struct arg *args, struct strbuf *out)
+{
+    bool has_options = false;
+
+    strbuf_addf(out, "Usage: %s ", program->name);
+    add_head(q, out);
+    strbuf_adds(out, " [options] [JOURNAL]...\n\n");
+    help_add_text(q->help, 0, out);
+    usage_add_examples(program->name, q->examples, QUESTION_EXAMPLES, out);
+    for (const struct arg *arg = args; arg->name; arg++) {
+        bool is_filter = (selection_args_uses(arg->name) & q->filters) != 0;
+
+        if (!is_own_option(q, arg) || is_filter)
+            continue;
+        strbuf_adds(out, has_options ? "" : "\nOptions:\n");
+        has_options = true;
+        usage_add_option(arg, false, out);
+    }
+    strbuf_adds(out, q->filters ? "\nFilters:\n" : "");
+    selection_args_add_help(q->filters, out);
+    strbuf_adds(out,
+                "\n`monitor --help all` says more about each option, and lists the common ones.\n");
+}
+
+/* The manual pages and the completions are made from this. */
+static void add_all(const struct arg_program *program, const struct arg *args, struct strbuf *out)
+{
+    struct arg_program whole = *program;
+    LOCAL_STRBUF text = {0};
+
+    strbuf_adds(&text, "\nQuestions:\n");
+    EACH_QUESTION (q) {
+        LOCAL_STRBUF takes = {0};
+
+        if (!q->name)
+            continue;
+        add_question(q, &text);
+        strbuf_addf(&takes, "The same as `--%s`. It takes", q->option);
+        for (const struct arg *arg = args; arg->name; arg++)
+            if (is_own_option(q, arg))
+                strbuf_addf(&takes, " `--%s`,", arg->name);
+        takes.data[takes.len - 1] = '.';
+        help_add_text(takes.data, QUESTION_COLUMN, &text);
+    }
+    whole.more_help = text.data;
+    usage_add(&whole, args, true, out);
+}
+
+/* ---- which help is meant ---- */
+
+static const struct question *find_topic(const char *word)
+{
+    const struct question *q = question_named(word);
+
+    return q ? q : question_of_option(word + strspn(word, "-"));
+}
+
+static int refuse_topic(const char *word, struct err *e)
+{
+    struct suggestion s = {.asked = word};
+
+    EACH_QUESTION (q) {
+        const char *name = q->name ? q->name : q->option;
+
+        if (name)
+            suggest_consider(&s, name, strlen(name));
+    }
+    suggest_refuse(&s, "unknown question", "", e);
+    return err_wrap(e, "help %s", value_quote(word).text);
+}
+
+static const struct arg_word *find_help(const struct arg_words *words)
+{
+    bool is_first = true;
+
+    ARRAY_EACH (w, words) {
+        if (w->option && strcmp(w->option, "help") == 0)
+            return w;
+        if (!w->option && is_first && strcmp(w->value, "help") == 0 &&
+            !words_is_journal(w->value, NULL))
+            return w;
+        is_first &= w->option && !question_of_option(w->option);
+    }
+    return NULL;
+}
+
+/* The question may come before or after the request for help, as a word or as an option. */
+int help_answer(const struct arg_program *program, const struct arg *args, struct strbuf *out,
+                struct err *e)
+{
+    const struct arg_word *help = find_help(program->words);
+    const struct question *q = NULL;
+
+    if (!help)
+        return 0;
+    ARRAY_EACH (w, program->words) {
+        const char *word = w->option && w != help ? w->option : w->value;
+        bool is_topic = w == help || (w > help && !w->option);
+
+        if (is_topic && word && strcmp(word, "all") == 0) {
+            add_all(program, args, out);
+            return 0;
+        }
+        if (!q && word)
+            q = find_topic(word);
+        if (!q && is_topic && w != help)
+            return refuse_topic(word, e);
+    }
+    if (q)
+        add_details(program, q, args, out);
+    else
+        add_overview(program, out);
+    return 0;
+}

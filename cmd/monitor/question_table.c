@@ -1,0 +1,296 @@
+#include "question.h"
+
+#include "checks.h"
+#include "endings.h"
+#include "monitor.h"
+#include "writers.h"
+
+#define READING "since, log"
+#define JUDGING                                                                                    \
+    READING ", no-history, warn-success, crit-success, warn-latency, crit-latency, warn-silence, " \
+            "crit-stale"
+
+#define NAME_JOURNAL "; --events names the journal of the tracker"
+#define START_TRACKER                                                                            \
+    "; the routes come from this journal, so start the tracker first, or name its journal with " \
+    "--events"
+
+const struct question questions[] = {
+    {
+        .options = JUDGING ", color, ascii, sync, frames",
+        .text = write_report, /* without a terminal */
+        .run = live_run,
+        .need = NEED_RECENT_FIRST,
+    },
+
+    /* ---- about orders ---- */
+    {
+        .name = "order",
+        .option = "order",
+        .operand = "ID",
+        .help = "Print what happened to this order. If ID is a customer's id or a value of one of "
+                "monitor.fields, list the matching orders. The search includes rotated journal "
+                "files. With --json, print the journal lines of the order.",
+        .examples = {{"order 1007", "Find out where an order is, and why."},
+                     {"1007", "The same, shorter."},
+                     {"muller", "Search for a name in monitor.fields."}},
+        .options = READING,
+        .traits = NEEDS_JOURNALS | FAILS_WITH_HOLE | USES_WHOLE_STORE,
+        .text = write_story,
+        .json = write_story_lines,
+        .route = {"/order", routes_order, ROUTE_NEEDS_HISTORY},
+    },
+    {
+        .name = "orders",
+        .option = "orders",
+        .help = "Print how many open orders are in each status. With a filter, list the orders "
+                "instead. The oldest is first.",
+        .examples = {{"orders", "See where the orders are."},
+                     {"orders --status paid", "List the orders in one status."}},
+        .options = READING ", no-history",
+        .filters = FOR_ORDERS,
+        .without_journal = NAME_JOURNAL,
+        .text = write_orders,
+        .json = write_orders_json,
+        .route = {"/list", routes_list, ROUTE_NEEDS_HISTORY},
+    },
+    {
+        .name = "overdue",
+        .option = "overdue",
+        .help = "List the overdue orders. The one that has waited longest is first.",
+        .examples = {{"overdue", "See which orders need attention."},
+                     {"overdue --field Country=FR", "List only some of them."}},
+        .options = READING,
+        .filters = FOR_ORDERS,
+        .without_journal = NAME_JOURNAL,
+        .text = write_overdue,
+        .json = write_overdue_json,
+        .route = {"/overdue", serve_lines, ROUTE_NEEDS_HISTORY},
+    },
+    {
+        .name = "refused",
+        .option = "refused",
+        .help = "List the refused orders. The list shows which of them were processed later. "
+                "Without --json, it also has the orders whose success is only assumed.",
+        .examples = {{"refused --by-cause", "See why orders were refused."},
+                     {"refused --after 2h", "List the refusals of the last two hours."},
+                     {"refused --order 1007", "List those of one order."}},
+        .options = READING ", by-cause",
+        .filters = FOR_REFUSALS,
+        .scope = STORE_ALL_REFUSALS,
+        .traits = NEEDS_JOURNALS | FAILS_WITH_HOLE_OF_TRACKER | PRINTS_ORDERS,
+        .text = write_refusals,
+        .json = write_refusals_json,
+        .route = {"/refused", serve_lines, ROUTE_NEEDS_HISTORY},
+    },
+    {
+        .option = "by-cause",
+        .help = "With --refused: group the open refusals by cause. Each cause has the commands "
+                "that send its orders again or dismiss them.",
+        .examples = {{"refused --by-cause", "See why orders were refused."}},
+        .options = READING ", refused",
+        .filters = FOR_REFUSALS,
+        .check = check_causes,
+        .scope = STORE_RECENT_REFUSALS,
+        .traits = NEEDS_JOURNALS | NEEDS_DISMISSALS | FAILS_WITH_HOLE,
+        .text = write_causes,
+        .json = write_causes_json,
+        .route = {"/refused", serve_lines, ROUTE_NEEDS_HISTORY, .by = "cause"},
+    },
+    {
+        .name = "services",
+        .option = "services",
+        .help = "List the services of a trace. The list shows how many records wait for each.",
+        .examples = {{"-c trace.yaml services", "See which service holds orders up."}},
+        .options = READING,
+        .scope = STORE_RECENT_REFUSALS,
+        .traits = NEEDS_TRACE,
+        .text = write_services,
+        .json = write_services_json,
+        .route = {"/services", serve_object, ROUTE_NEEDS_HISTORY},
+    },
+    {
+        .name = "routes",
+        .option = "routes",
+        .help = "List the routes that orders take, and their endings. Each route has a few orders "
+                "as examples.",
+        .examples = {{"-c trace.yaml routes", "Check how the orders end."}},
+        .options = READING,
+        .traits = NEEDS_JOURNALS,
+        .without_journal = START_TRACKER,
+        .text = endings_write,
+        .json = endings_write_json,
+        .route = {"/routes", serve_object, ROUTE_NEEDS_HISTORY},
+    },
+    {
+        .name = "sql",
+        .option = "sql",
+        .operand = "QUERY",
+        .help = "Print the result of a SELECT. The views are `orders`, `events`, `refusals`, "
+                "`services`, `actions` and `fields`.",
+        .examples = {{"sql 'SELECT * FROM refusals' --csv", "Write a table for a spreadsheet."}},
+        .options = READING,
+        .scope = STORE_RECENT_REFUSALS,
+        .traits = NEEDS_JOURNALS | FAILS_WITH_HOLE,
+        .text = write_sql,
+        .json = write_sql_json,
+        .csv = write_sql_csv,
+    },
+
+    /* ---- about the health ---- */
+    {
+        .name = "report",
+        .option = "once",
+        .help = "Print one report, then exit. The option --json by itself prints this report as "
+                "a JSON object.",
+        .examples = {{"report", "Get the verdict and all figures."},
+                     {"report --json --watch 10", "Print a JSON object every ten seconds."}},
+        .options = JUDGING ", watch, size, ascii",
+        .check = check_report,
+        .text = write_report,
+        .json = write_report_json,
+        .run = reports_run,
+        .need = NEED_ALL,
+        .route = {"/json", serve_object},
+    },
+    {
+        .name = "check",
+        .option = "check",
+        .help = "Print the verdict in one line, as for Nagios. The exit status is 0 for OK, 1 for "
+                "WARN, 2 for CRIT and 3 for UNKNOWN.",
+        .examples = {{"check", "Get the verdict for an alarm."},
+                     {"check --fail-on crit", "Use it as a readiness probe."}},
+        .options = JUDGING ", fail-on",
+        .traits = IS_PLUGIN,
+        .text = write_verdict,
+        .run = reports_run,
+        .need = NEED_RECENT,
+        .route = {"/health", routes_health, ROUTE_IS_OPEN},
+    },
+    {
+        .name = "metrics",
+        .option = "metrics",
+        .help = "Print the metrics for Prometheus, then exit.",
+        .examples = {{"metrics --output orders.prom --watch 15", "Feed node_exporter."}},
+        .options = JUDGING ", watch, output",
+        .text = write_metrics,
+        .run = reports_run,
+        .need = NEED_ALL,
+        .route = {"/metrics", routes_metrics, ROUTE_IS_OPEN},
+    },
+    {
+        .option = "listen",
+        .operand = "HOST:PORT",
+        .help = "Serve the web page, `/metrics` and `/health`. The monitor then shows no screen. "
+                "If you give only PORT, it listens on 127.0.0.1. See monitor.page_key for the "
+                "access key of the page.",
+        .examples = {{"--listen 8080", "Serve the page on this machine."}},
+        .options = JUDGING,
+        .run = serve_run,
+        .need = NEED_RECENT_FIRST,
+    },
+
+    /* ---- actions: these have no name, so no word that people search for changes anything ---- */
+    {
+        .option = "dismiss",
+        .help = "Close the selected refusals without sending them.",
+        .examples = {{"--dismiss --order 1007 --note 'test order'", "Dismiss those of one order."}},
+        .options = READING ", note",
+        .filters = FOR_ACTIONS,
+        .check = check_dismissal,
+        .scope = STORE_ALL_REFUSALS,
+        .traits = NEEDS_JOURNALS | NEEDS_DISMISSALS | IGNORES_LAG,
+        .act = dismiss_run,
+    },
+    {
+        .option = "reopen",
+        .help = "Undo --dismiss for the selected refusals.",
+        .examples = {{"--reopen --order 1007", "Reopen those of one order."}},
+        .options = READING ", note",
+        .filters = FOR_ACTIONS,
+        .check = check_dismissal,
+        .scope = STORE_ALL_REFUSALS,
+        .traits = NEEDS_JOURNALS | NEEDS_DISMISSALS | IGNORES_LAG,
+        .act = dismiss_run,
+    },
+    {
+        .option = "close",
+        .help = "With --order and --note: settle the order by hand. Its refusals are dismissed, "
+                "and it is neither open nor overdue until a newer event arrives.",
+        .examples = {{"--close --order 1007 --note refunded", "Settle an order."}},
+        .options = "log, order, note",
+        .check = check_closing,
+        .traits = NEEDS_JOURNALS | USES_WHOLE_STORE,
+        .act = close_run,
+    },
+    {
+        .option = "unclose",
+        .help = "With --order: undo --close.",
+        .examples = {{"--unclose --order 1007", "Make the order open again."}},
+        .options = "log, order, note",
+        .check = check_has_order,
+        .traits = NEEDS_JOURNALS | USES_WHOLE_STORE,
+        .act = close_run,
+    },
+    {
+        .option = "note",
+        .operand = "TEXT",
+        .help = "Record TEXT as your reason, or as a note on --order. The note of an order may "
+                "have 2,000 characters.",
+        .examples = {{"--order 1007 --note 'has called'", "Add a note to an order."}},
+        .options = "log, order",
+        .check = check_has_order,
+        .traits = NEEDS_JOURNALS | USES_WHOLE_STORE,
+        .act = close_run,
+    },
+    {
+        .option = "ending",
+        .operand = "ID=ENDING",
+        .help = "Make this order's route `done`, `failed` or `open`. This changes the lists of "
+                "statuses in the settings file. Can be repeated.",
+        .examples = {{"-c trace.yaml --ending 1007=failed", "Correct one row of the routes."}},
+        .options = "log, force, confirm",
+        .check = endings_check,
+        .traits = NEEDS_JOURNALS,
+        .without_journal = START_TRACKER,
+        .text = endings_correct,
+    },
+    {
+        .option = "confirm",
+        .help = "Say that the endings are right. This removes `endings: guessed` from the "
+                "settings file.",
+        .examples = {{"-c trace.yaml --confirm", "Accept all rows of the routes."}},
+        .options = "log",
+        .check = endings_check,
+        .traits = NEEDS_JOURNALS,
+        .without_journal = START_TRACKER,
+        .text = endings_confirm,
+    },
+
+    /* ---- the files ---- */
+    {
+        .option = "index",
+        .help = "Check and update the store, then exit. A damaged store is built again. Every "
+                "question updates the store first, but does not check it.",
+        .examples = {{"--index", "Prepare the store, as from cron."}},
+        .options = "log",
+        .traits = NEEDS_JOURNALS | NEEDS_KEPT_STORE | USES_WHOLE_STORE | IGNORES_LAG,
+    },
+    {
+        .option = "merge",
+        .help = "Merge the journals into one on standard output. The result includes their rotated "
+                "files, and has one line for each record.",
+        .examples = {{"--merge a.events b.events >all.events", "Join two journals."}},
+        .options = "since",
+        .traits = NEEDS_JOURNALS,
+        .run = monitor_merge,
+        .need = NEED_RECENT_FIRST,
+    },
+
+    /* ---- only routes ---- */
+    {.route = {"/list.csv", routes_list_csv}},
+    {.route = {"/overview", routes_overview}},
+    {.route = {"/acting", routes_acting}},
+};
+
+const size_t question_count = sizeof(questions) / sizeof(*questions);

@@ -1,0 +1,22 @@
+#pragma once
+
+#include "options.h"
+
+/* Finds the question in what people have typed:
+ *
+ *     monitor --refused       by its option
+ *     monitor refused         by its name
+ *     monitor 1007            any other word is searched for, as with `monitor order 1007`
+ *
+ * A word without dashes may also be a journal, as it has always been. It is one if such a file
+ * exists, if it looks like a path or a journal's name, or if an option has chosen the question. */
+
+/* Sets `question` and `events`, and rewrites `words` so that they have the question as an option.
+ * `cfg` is NULL if the settings could not be read. Returns 0, or -1 with ERR_USAGE. */
+int words_choose(struct options *o, const struct config *cfg, struct err *e);
+
+/* True if a word without dashes names a journal, whatever else was typed. `cfg` may be NULL. */
+bool words_is_journal(const char *word, const struct config *cfg);
+
+/* If the word that is searched for is nearly the name of a question, returns that name. */
+const char *words_near_question(const struct options *o);

@@ -1,0 +1,306 @@
+#include "writers.h"
+
+#include <string.h>
+
+#include "monitor.h"
+#include "monitor/health/health.h"
+#include "monitor/report/fields_report.h"
+#include "monitor/report/miss_report.h"
+#include "monitor/report/openmetrics.h"
+#include "monitor/report/orders_text.h"
+#include "monitor/report/refused_list.h"
+#include "monitor/report/report.h"
+#include "monitor/report/search_report.h"
+#include "monitor/report/services_report.h"
+#include "monitor/report/sql_doubts.h"
+#include "monitor/report/story_report.h"
+#include "words.h"
+
+#define DAY_MS INT64_C(86400000)
+
+/* ---- one order ---- */
+
+static int report_miss(const struct monitor *m, const struct search *found, struct err *e)
+{
+    LOCAL_STRBUF paths = {0}, text = {0};
+
+    store_add_paths(m->store, &paths);
+    miss_report_error(found, strbuf_text(&paths), clock_utc_offset, &text);
+    return err_set(e, ERR_RUNTIME, "%s", text.data);
+}
+
+static int search(struct monitor *m, const struct request *r, bool as_json, struct reply *out,
+                  struct err *e)
+{
+    const char *meant = words_near_question(m->options);
+    struct search found;
+    int rc = 0;
+
+    if (options_count(m->options, "order") > 1)
+        strbuf_adds(&out->remarks, "monitor: only the last --order is shown\n");
+    store_search(m->store, r->operand, m->trackers.since_ms, &found);
+    if (found.orders.count == 0 && (as_json || found.related.count == 0))
+        rc = report_miss(m, &found, e);
+    else if (as_json)
+        search_report_lines(&found, out->body);
+    else
+        story_report_text(&found, 0, m->figures.now_ms, clock_utc_offset, out->body);
+    if (rc == 0 && as_json)
+        story_report_cut(&found, "monitor: ", &out->remarks);
+    miss_report_matches(&found, clock_utc_offset, &out->remarks);
+    if (rc < 0 && meant)
+        strbuf_addf(&out->remarks, "monitor: did you mean the question `%s`?\n", meant);
+    search_release(&found);
+    return rc;
+}
+
+int write_story(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    return search(m, r, false, out, e);
+}
+
+int write_story_lines(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    return search(m, r, true, out, e);
+}
+
+/* ---- lists of orders ---- */
+
+/* An empty list after a typing error would look like good news. */
+static int check_status(const struct order_summary *orders, const char *name, struct err *e)
+{
+    LOCAL_STRBUF known = {0};
+    char label[STATUS_SIZE];
+
+    status_label(name, strlen(name), label);
+    for (int i = 0; i < orders->shown_count; i++) {
+        const struct status_summary *s = &orders->statuses[orders->shown[i]];
+        char plain[STATUS_SIZE];
+
+        status_label(s->name, *s->topic ? strcspn(s->name, "(") : strlen(s->name), plain);
+        if (status_is_same(s->label, label) || status_is_same(plain, label))
+            return 0;
+        strbuf_addf(&known, "%s%s", i ? ", " : "; the statuses are: ", s->label);
+    }
+    return err_set(e, ERR_RUNTIME, "no order has had the status %s%s", name, strbuf_text(&known));
+}
+
+/* Scripts take each line of a list for an order, so what the orders have in common is a remark. */
+static int list_orders(struct monitor *m, const struct request *r, bool only_overdue, bool as_json,
+                       struct reply *out, struct err *e)
+{
+    const struct answers *a = store_answers(m->store);
+    const char *status = options_value(m->options, "status");
+    struct list_query *query = LIST_OLDEST(r->max_rows, .only_overdue = only_overdue,
+                                           .statuses = {status}, .status_count = status != NULL,
+                                           .fields = r->selection.fields, .needs_common = !as_json);
+    struct order_list list;
+    bool is_empty;
+
+    if (r->selection.values[SELECT_FIELD].count > LIST_NAMES_MAX)
+        return err_set(e, ERR_USAGE, "--field: this list takes at most %d", LIST_NAMES_MAX);
+    ARRAY_EACH (filter, &r->selection.values[SELECT_FIELD])
+        query->filters[query->filter_count++] = *filter;
+    a->list(a->self, query, &list);
+    fields_report_common(&list.common, "In common: ", &out->remarks);
+    if (only_overdue && !as_json && a->orders.has_guessed_endings)
+        strbuf_adds(&out->remarks, "monitor: " GUESSED_ENDINGS "\n");
+    report_list(&list, m->figures.now_ms, clock_utc_offset, as_json, out->body);
+    is_empty = list.rows.count == 0;
+    order_list_release(&list);
+    return is_empty && status ? check_status(&a->orders, status, e) : 0;
+}
+
+static int show_orders(struct monitor *m, const struct request *r, bool as_json, struct reply *out,
+                       struct err *e)
+{
+    if (options_has_filter(m->options))
+        return list_orders(m, r, options_has(m->options, "overdue"), as_json, out, e);
+    report_orders(&store_answers(m->store)->orders, m->figures.now_ms, as_json, out->body);
+    return 0;
+}
+
+int write_orders(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    return show_orders(m, r, false, out, e);
+}
+
+int write_orders_json(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    return show_orders(m, r, true, out, e);
+}
+
+int write_overdue(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    return list_orders(m, r, true, false, out, e);
+}
+
+int write_overdue_json(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    return list_orders(m, r, true, true, out, e);
+}
+
+/* ---- refusals ---- */
+
+static bool is_known_service(const struct monitor *m, const struct inbox *all, const char *name)
+{
+    if (!*name || (m->figures.services && service_summary_find(m->figures.services, name)))
+        return true;
+    ARRAY_EACH (r, &all->refusals)
+        if ((*r)->service && strcmp((*r)->service, name) == 0)
+            return true;
+    return false;
+}
+
+/* A mistyped name must not look like an empty inbox. */
+static const struct inbox *select_refusals(struct monitor *m, const struct request *r,
+                                           struct reply *out)
+{
+    struct inbox *all = &store_answers(m->store)->inbox;
+
+    ARRAY_EACH (name, &r->selection.values[SELECT_SERVICE]) {
+        if (all->is_trace && !is_known_service(m, all, *name))
+            strbuf_addf(&out->remarks,
+                        "monitor: --service %s: no service has this name; --services lists them\n",
+                        *name);
+    }
+    inbox_narrow(all, &r->selection);
+    return all;
+}
+
+int write_refusals(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    const struct inbox *box = select_refusals(m, r, out);
+    struct common_values common;
+
+    (void)e;
+    refused_list(box, 0, clock_utc_offset, false, out->body);
+    refused_list_unconfirmed(box, clock_utc_offset, out->body);
+    inbox_find_common(box, NULL, &common);
+    fields_report_common(&common, "In common: ", &out->remarks);
+    return 0;
+}
+
+/* Programs poll the route, so it has only the closed refusals of the last day. */
+int write_refusals_json(struct monitor *m, const struct request *r, struct reply *out,
+                        struct err *e)
+{
+    const struct inbox *box = select_refusals(m, r, out);
+
+    (void)e;
+    refused_list(box, r->is_from_route ? m->figures.now_ms - DAY_MS : 0, NULL, true, out->body);
+    return 0;
+}
+
+static int list_causes(struct monitor *m, const struct request *r, bool as_json, struct reply *out)
+{
+    const struct inbox *box = select_refusals(m, r, out);
+
+    refused_list_causes(box, m->figures.services, health_knows_refusals(&m->figures.health),
+                        clock_utc_offset, as_json, out->body);
+    return 0;
+}
+
+int write_causes(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    (void)e;
+    return list_causes(m, r, false, out);
+}
+
+int write_causes_json(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    (void)e;
+    return list_causes(m, r, true, out);
+}
+
+/* ---- services ---- */
+
+static int list_services(const struct monitor *m, bool as_json, struct reply *out, struct err *e)
+{
+    if (!m->figures.services)
+        return err_set(e, ERR_RUNTIME, "the journal has no line of a trace");
+    services_report(m->figures.services, m->figures.now_ms, as_json, out->body);
+    return 0;
+}
+
+int write_services(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    (void)r;
+    return list_services(m, false, out, e);
+}
+
+int write_services_json(struct monitor *m, const struct request *r, struct reply *out,
+                        struct err *e)
+{
+    (void)r;
+    return list_services(m, true, out, e);
+}
+
+/* ---- SQL ---- */
+
+static int run_sql(struct monitor *m, const struct request *r,
+                   void (*report)(const struct sql_result *, struct strbuf *), struct reply *out,
+                   struct err *e)
+{
+    struct sql_result result = {0};
+    int rc = store_sql(m->store, r->operand, &result, e);
+
+    if (rc == 0) {
+        report(&result, out->body);
+        sql_doubts_write(r->operand, &result, &out->remarks);
+    }
+    sql_result_release(&result);
+    return rc;
+}
+
+int write_sql(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    return run_sql(m, r, sql_report_table, out, e);
+}
+
+int write_sql_json(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    return run_sql(m, r, sql_report_json, out, e);
+}
+
+int write_sql_csv(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    return run_sql(m, r, sql_report_csv, out, e);
+}
+
+/* ---- the health ---- */
+
+int write_report(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    (void)r;
+    (void)e;
+    if (m->options->size)
+        monitor_screen_text(m, m->options->width, m->options->height, out->body);
+    else
+        report_text(&m->figures, out->body);
+    return 0;
+}
+
+int write_report_json(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    (void)r;
+    (void)e;
+    report_json(&m->figures, out->body);
+    return 0;
+}
+
+int write_verdict(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    (void)r;
+    (void)e;
+    report_short_check(&m->figures, out->body);
+    return 0;
+}
+
+int write_metrics(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    (void)r;
+    (void)e;
+    openmetrics_write(&m->figures, m->options->output ? METRICS_CLASSIC : METRICS_BOTH, out->body);
+    return 0;
+}

@@ -1,0 +1,177 @@
+#!/usr/bin/env bats
+# The monitor's command line as people type it: questions as words, journals, options without effect, and the help.
+# Without Kafka.
+
+# bats and the helpers set the variables that shellcheck reports as unset.
+# shellcheck disable=SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+
+# event OFFSET ID NAME [ERROR]: prints a journal line. With an error, it is a refusal.
+event() {
+  jq -nc --argjson offset "$1" --arg id "$2" --arg name "$3" --arg error "${4-}" '
+    {timestamp: "2026-12-23T11:00:00.000Z", event_type: "message.received", kafka_topic: "shop", kafka_partition: 0,
+     kafka_offset: $offset, deserialized: true, kafka_key: $id, outcome: "processed", attempts: 1, latency_ms: 0,
+     order_id: $id, order_status: "paid", order_customer: $name} +
+    if $error == "" then {} else {outcome: "dead_lettered", reason: "PROCESS", error: $error,
+      dlq: {topic: "shop-dlq", partition: 0, offset: $offset}} end + {end: "0/\($offset)"}'
+}
+
+setup() {
+  cd "$BATS_TEST_TMPDIR" || return
+  export TZ=UTC MONITOR_NOW=1798027200000 PATH=$ROOT/bin:$PATH # 2026-12-23 12:00:00
+  {
+    event 0 1007 "Zoe Muller"
+    event 1 2026/17 zoe@shop.example
+    event 2 1009 muller "no stock"
+  } >tracker.events
+}
+
+# same WORDS OPTIONS: both command lines print the same, and end with the same status.
+same() {
+  diff <(eval "monitor $1" 2>&1 || echo "status $?") <(eval "monitor $2" 2>&1 || echo "status $?")
+}
+
+journals_of() { # ARGUMENT...
+  monitor "$@" 2>/dev/null | sed -n 's/^journal: *\([^,]*\),.*/\1/p' | xargs
+}
+
+# bats test_tags=short
+@test "a question can be a word, and any other word is searched for" {
+  run -0 monitor 1007
+  [[ $output == "order 1007 "* ]]
+  same 1007 "--order 1007"
+  same "order 1007 --json" "--order 1007 --json"
+  same "order 2026/17" "--order 2026/17"
+  same muller "--order muller"
+  same "Zoe Muller" "--order 'Zoe Muller'"
+  same zoe@shop.example "--order zoe@shop.example"
+  same "tracker.events 1007 --since 2h" "--order 1007 --since 2h"
+  same "--json refused" "--refused --json"
+  same "refused --order 1009 --by-cause" "--refused --by-cause --order 1009"
+  same "orders --status paid" "--orders --status paid"
+  same "sql 'SELECT id FROM orders' --csv" "--csv --sql 'SELECT id FROM orders'"
+  for name in orders overdue refused services routes check; do
+    same "$name" "--$name"
+  done
+  same report --once
+}
+
+# bats test_tags=short
+@test "a word is a journal if that file exists, if it looks like one, or if an option has chosen the question" {
+  touch refused new.state
+  [ "$(journals_of refused)" = refused ]
+  monitor --json refused | jq -e .health
+  for word in new logs/new new.events new.events.1.gz new.jsonl; do
+    [ "$(journals_of "$word")" = "$word" ]
+  done
+  [ "$(journals_of --once 1007 orders)" = "1007 orders" ]
+  [ "$(journals_of 1007 --log 1007.log)" = 1007 ]
+  [ "$(journals_of 1007 --ascii)" = 1007 ]
+  [ "$(journals_of 1007 -s tracker.events_file=1007)" = 1007 ]
+  run -3 monitor --check orders
+  [[ $output == *"orders not found"* ]]
+  run -0 --separate-stderr monitor 1007 --json
+  jq -e .health <<<"$output"
+  [[ $stderr == *'"1007" is taken for a journal; `monitor order ID`'* ]]
+  mkdir orders
+  same orders --orders
+}
+
+@test "a word that makes no sense is refused, and a near question is suggested" {
+  run -2 monitor order
+  [ "$output" = "monitor: order: needs a value (ID)" ]
+  run -2 monitor refused today
+  [ "$output" = 'monitor: "today": unexpected argument; see monitor help refused' ]
+  run -1 monitor refusd
+  [[ $output == *'did you mean the question `refused`?'* ]]
+  run -1 monitor nobody
+  [[ $output != *"did you mean"* ]]
+  run -3 --separate-stderr monitor check -c missing.yaml
+  [[ $output == "UNKNOWN monitor: missing.yaml"* ]]
+}
+
+# bats test_tags=short
+@test "an option without effect says so, and changes neither the answer nor the status" {
+  local question option
+  while IFS='|' read -r question option; do
+    # shellcheck disable=SC2086 # several words
+    run -0 --separate-stderr timeout 20 monitor $question $option
+    [[ $stderr == *"monitor: ${option% *} has no effect on "* ]] || fail "$question $option: $stderr"
+    # shellcheck disable=SC2086
+    [ "$output" = "$(monitor $question)" ]
+  done <<'END'
+--orders --json|--watch 1
+--order 1007 --json|--watch 1
+--refused|--no-history
+--orders --status paid|--no-history
+--overdue|--color always
+--routes|--warn-success 99
+--once|--frames 1
+--once|--ascii
+--index|--since 1h
+--merge|--log tracker.log
+END
+  run -0 --separate-stderr monitor --orders --no-history --since 2h --log -
+  [[ $stderr != *"no effect"* ]]
+}
+
+@test "an option of another question is refused, with the questions that take it" {
+  local message options
+  while IFS='|' read -r message options; do
+    # shellcheck disable=SC2086 # several words
+    run -2 monitor $options
+    [ "$output" = "monitor: $message" ] || fail "$options: $output"
+  done <<'END'
+--csv needs --sql|refused --csv
+--watch needs --once or --metrics|--orders --watch 1
+--cause needs --refused, --dismiss or --reopen|services --cause stock
+--by-cause needs --refused|--by-cause
+--force needs --ending|--confirm --force
+--dismiss and --reopen: only one of them at a time|--dismiss --order 1009 --reopen
+--close needs --order ID|--close --note settled
+--note needs --dismiss or --reopen, or --order ID|--note settled
+END
+  [ ! -e tracker.events.dismissed ] && [ ! -e tracker.events.actions ]
+}
+
+# bats test_tags=short
+@test "the help fits on one screen, and leads to a help for each question, whose examples work" {
+  local name example
+  echo 'no: settings' >config.yaml
+  run -0 monitor --help
+  [ "$(wc -l <<<"$output")" -le 24 ] && [ "$(wc -L <<<"$output")" -le 80 ]
+  same help --help
+  same "help all" "--help all"
+  for words in "refused --help" "--refused -h" "--help refused" "help --refused"; do
+    same "$words" "help refused"
+  done
+  run -2 monitor help refusd
+  [ "$output" = 'monitor: help "refusd": unknown question (did you mean refused?)' ]
+  rm config.yaml
+  for name in $(monitor --help | sed -n 's/^  \([a-z]\+\) .*/\1/p') --listen $(monitor --help | sed -n '/^`/,$p' | grep -oe '--[a-z-]*[,.]'); do
+    monitor help "${name%[,.]}" >help.txt
+    [ "$(wc -L <help.txt)" -le 80 ]
+    sed -n 's/^  \(monitor [^>]*\).*/\1/p' help.txt | sed 's/  .*//' | grep . >>examples.txt
+  done
+  [ "$(wc -l <examples.txt)" -gt 25 ]
+  while read -r example; do
+    example=${example/-c trace.yaml/}
+    [[ $example != *--listen* ]] || continue
+    run env MONITOR_FIELDS=Country=country bash -c "${example/ --watch [0-9]*/}"
+    [ "$status" -ne 2 ] || [[ $output == CRIT* || $output == *settings* ]] || fail "$example: $output"
+  done <examples.txt
+}
+
+@test "without -c, the screen names the trace in its folder at once" {
+  shows() { tmux -S tmux capture-pane -p | grep -q -e "$1"; }
+  rm tracker.events
+  touch trace.yaml
+  tmux -S tmux -f /dev/null new-session -d -x 80 -y 24 "$ROOT/bin/monitor" 3>&-
+  wait_for shows 'monitor -c trace.yaml'
+}
+
+teardown() {
+  [ ! -S tmux ] || tmux -S tmux kill-server || :
+}
