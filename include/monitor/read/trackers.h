@@ -32,6 +32,7 @@ struct trackers {
     int source_count;
     size_t events_kept, logs_kept; /* rows that each list keeps */
     enum trackers_need need;
+    bool needs_only_log_end; /* what is going on now, without its beginning and its cause */
     struct digest_source digests;
     int64_t since_ms;              /* ignore older journal lines (wall clock); 0: none */
     int64_t late_ms;               /* an order that takes longer is delayed */

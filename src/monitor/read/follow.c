@@ -27,6 +27,8 @@
 #define LAST_MS     12000 /* for the rate of ten seconds */
 #define RECENT_ROWS 2000
 #define WEEK_MS     INT64_C(604800000)
+#define END_MS      300000
+#define END_ROWS    100
 #define SLICE_MS    20
 
 /* ---- lines ---- */
@@ -78,10 +80,12 @@ static void on_log_line(void *self, const struct tail_line *line)
 static void skip_old_log(struct follow *f)
 {
     struct tail_source *s = tail_open(f->log, f->all->clock);
+    int64_t now_ms = clock_wall_ms(f->all->clock);
 
-    if (s)
-        tail_source_seek(
-            s, tail_find_start(s->fd, clock_wall_ms(f->all->clock) - WEEK_MS, RECENT_ROWS));
+    if (s && f->all->needs_only_log_end)
+        tail_source_seek(s, tail_find_start(s->fd, now_ms - END_MS, END_ROWS));
+    else if (s)
+        tail_source_seek(s, tail_find_start(s->fd, now_ms - WEEK_MS, RECENT_ROWS));
 }
 
 struct follow *follow_new(const struct trackers *all, const char *journal, const char *log)

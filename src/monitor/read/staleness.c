@@ -13,6 +13,7 @@ void staleness_warn(const struct staleness_question *q, struct strbuf *out)
                          .events_kept = 1,
                          .logs_kept = 1,
                          .need = NEED_LAST,
+                         .needs_only_log_end = true,
                          .answers = q->answers,
                          .clock = q->clock};
     struct figures f = {0};
