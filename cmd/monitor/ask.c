@@ -108,20 +108,24 @@ static void report_waiting(const struct figures *f)
 }
 
 /* A table of orders has no place for a note. */
-static void report_gaps(const struct monitor *m)
+static void report_gaps(const struct monitor *m, const struct err *e)
 {
     const struct store_status *status = store_status(m->store);
     bool is_about_refusals = m->options->question->filters & FOR_REFUSALS;
+    LOCAL_STRBUF losses = {0};
 
-    fputs(strbuf_text(&status->problems), stderr);
-    if (status->journals.kind != ERR_NONE && m->figures.events_reader.state == READER_OPEN &&
-        !monitor_has_trait(m, NEEDS_JOURNALS))
+    monitor_report_holes(m, e);
+    if (status->journals.kind != ERR_NONE && !status->coverage.has_hole && e->kind == ERR_NONE &&
+        m->figures.events_reader.state == READER_OPEN)
         fprintf(stderr, "monitor: %s\n", status->journals.text);
+    coverage_add_losses(&status->coverage, &losses);
+    if (losses.len > 0)
+        fprintf(stderr, "monitor: %s\n", losses.data);
     if (status->dismissals.kind != ERR_NONE && !monitor_has_trait(m, NEEDS_DISMISSALS))
         fprintf(stderr, "monitor: %s\n", status->dismissals.text);
     if (status->actions.kind != ERR_NONE)
         fprintf(stderr, "monitor: %s\n", status->actions.text);
-    if (m->figures.is_recent_only)
+    if (m->figures.coverage.is_recent_only)
         fputs("monitor: with --no-history, only the latest orders are counted\n", stderr);
     if (status->bad_lines > 0)
         fprintf(stderr,
@@ -210,7 +214,7 @@ static int ask(struct monitor *m, struct err *e)
     if (q->without_journal && !monitor_has_trait(m, NEEDS_JOURNALS) &&
         m->figures.state == FLOW_WAITING && m->figures.events_reader.state == READER_WAITING)
         return report_no_journal(m, e); /* an empty list is no good news */
-    return fails_with_hole(m) ? store_status(m->store)->problems.len > 0 : stop_exit_status();
+    return fails_with_hole(m) ? store_status(m->store)->coverage.has_hole : stop_exit_status();
 }
 
 int ask_run(struct monitor *m, struct err *e)
@@ -224,6 +228,6 @@ int ask_run(struct monitor *m, struct err *e)
     m->scope = scope_of(m->options);
     status = ask(m, e);
     if (stop_count() == 0)
-        report_gaps(m);
+        report_gaps(m, e);
     return status;
 }

@@ -30,14 +30,14 @@
 
 /* The state of the loop: mostly what decides when to draw again. */
 struct loop {
-    int64_t drawn_ms;    /* when the last frame was drawn; monotonic */
-    uint64_t rows;       /* lines counted by then */
-    size_t problems_len; /* of the problems with files that were reported */
-    int left_out;        /* journals reported as left out */
-    int wait_ms;         /* until the next poll of the files; 0: new lines are waiting */
-    bool has_key;        /* a key was pressed since the last frame */
-    bool has_mouse;      /* the mouse wheel moves the cursor */
-    int64_t frames;      /* drawn so far */
+    int64_t drawn_ms; /* when the last frame was drawn; monotonic */
+    uint64_t rows;    /* lines counted by then */
+    size_t holes;     /* in the history, that were reported */
+    int left_out;     /* journals reported as left out */
+    int wait_ms;      /* until the next poll of the files; 0: new lines are waiting */
+    bool has_key;     /* a key was pressed since the last frame */
+    bool has_mouse;   /* the mouse wheel moves the cursor */
+    int64_t frames;   /* drawn so far */
 };
 
 /* Measures how fast the part of the journal is read whose progress the screen shows. */
@@ -101,11 +101,11 @@ static void update_story(struct monitor *m)
         *m->story_id = '\0';
     if (!*m->story_id || began_ms < m->story_due_ms)
         return;
-    if (status->is_complete)
+    if (coverage_is_read(&status->coverage))
         add_story(m, &lines);
     else
-        strbuf_addf(&lines, "reading history, %d %% done\n", status->percent);
-    strbuf_adds(&lines, strbuf_text(&status->problems));
+        strbuf_addf(&lines, "reading history, %d %% done\n", status->coverage.percent);
+    holes_report(&status->holes, NULL, &lines);
     ui_show_story(&m->ui, strbuf_text(&lines));
     m->story_due_ms = began_ms + 10 * (clock_mono_ms(m->clock) - began_ms);
 }
@@ -167,12 +167,11 @@ static void notice_file(struct monitor *m, struct follow *t, int64_t until)
 static void notice_files(struct monitor *m, struct loop *l)
 {
     int64_t until = clock_wall_ms(m->clock) + NOTICE_MS;
-    const struct strbuf *problems = &store_status(m->store)->problems;
+    const struct holes *holes = &store_status(m->store)->holes;
 
-    if (problems->len > l->problems_len)
-        ui_notice(&m->ui, until, "%.*s   Esc dismisses", (int)strcspn(problems->data, "\n"),
-                  problems->data);
-    l->problems_len = problems->len;
+    if (holes->texts.count > l->holes)
+        ui_notice(&m->ui, until, "monitor: %s   Esc dismisses", holes->texts.items[0]);
+    l->holes = holes->texts.count;
     for (int i = 0; i < m->trackers.count; i++)
         notice_file(m, m->trackers.items[i], until);
     if (m->trackers.left_out > l->left_out)

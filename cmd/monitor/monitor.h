@@ -57,6 +57,10 @@ bool monitor_read_all(struct monitor *m, int64_t patience_ms);
 #define MONITOR_QUICK_MS 2000
 bool monitor_read_quickly(struct monitor *m);
 
+/* Names the holes in the history on standard error, except one that `failure` names. That may be
+ * NULL. */
+void monitor_report_holes(const struct monitor *m, const struct err *failure);
+
 /* Computes the figures and the verdict from all lines read so far. */
 void monitor_take(struct monitor *m);
 

@@ -38,7 +38,7 @@ enum question_trait {
     NEEDS_TRACE = 1 << 2,
     NEEDS_KEPT_STORE = 1 << 3,
 
-    /* It answers, but the exit status is 1 if a rotated file was left out. */
+    /* It answers, but the exit status is 1 if the history has a hole. */
     FAILS_WITH_HOLE = 1 << 4,
     FAILS_WITH_HOLE_OF_TRACKER = 1 << 5, /* but not for a trace */
 

@@ -67,7 +67,7 @@ static void read_store(struct monitor *m, int64_t until_ms)
             poll(NULL, 0, WAIT_MS);
         if (clock_mono_ms(m->clock) < quiet_until_ms || !isatty(STDERR_FILENO))
             continue;
-        fprintf(stderr, "\rmonitor: reading the journals, %d %% done", status->percent);
+        fprintf(stderr, "\rmonitor: reading the journals, %d %% done", status->coverage.percent);
         quiet_until_ms = clock_mono_ms(m->clock) + REPORT_SLICE_MS / 2;
         has_shown = true;
     }
@@ -87,7 +87,7 @@ bool monitor_read_all(struct monitor *m, int64_t patience_ms)
         while (stop_count() == 0 && trackers_poll(&m->trackers) != TRACKERS_IDLE_MS)
             ;
         /* A long reading has left out what came meanwhile. */
-        if (store_status(m->store)->is_complete || store_must_recover(m->store))
+        if (coverage_is_read(&store_status(m->store)->coverage) || store_must_recover(m->store))
             read_store(m, until_ms);
         monitor_take(m);
         if (!store_must_recover(m->store))
@@ -101,10 +101,18 @@ bool monitor_read_quickly(struct monitor *m)
     store_skip_history(m->store, false);
     if (!monitor_read_all(m, MONITOR_QUICK_MS))
         return false;
-    if (store_status(m->store)->is_complete)
+    if (coverage_is_read(&store_status(m->store)->coverage))
         return true;
     store_skip_history(m->store, true);
     return monitor_read_all(m, 0);
+}
+
+void monitor_report_holes(const struct monitor *m, const struct err *failure)
+{
+    LOCAL_STRBUF lines = {0};
+
+    holes_report(&store_status(m->store)->holes, failure, &lines);
+    fputs(strbuf_text(&lines), stderr);
 }
 
 void monitor_take(struct monitor *m)
@@ -119,15 +127,13 @@ void monitor_take(struct monitor *m)
     midnight += offset_ms - INT64_C(1000) * clock_utc_offset(midnight); /* summer time */
     m->activity = trackers_activity(&m->trackers);
     store_take(m->store, m->scope, now, midnight);
-    if (answers->as_of_ms && status->is_complete)
+    if (coverage_is_read(&answers->coverage))
         trackers_find_lacks(&m->trackers, orders->had_others, orders->lacks, sizeof(orders->lacks));
     else
         snprintf(orders->lacks, sizeof(orders->lacks), "older lines, which are being read");
     figures_take(&m->figures, m->activity, &m->settings, now);
     figures_take_services(&m->figures, answers);
-    m->figures.store_problem = status->failure.kind != ERR_NONE ? status->failure.text : NULL;
     m->figures.store_given_up = status->lacks_room ? status->warning : NULL;
-    m->figures.history_left = m->figures.store_problem ? 0 : 100 - status->percent;
     health_take(&m->figures);
     m->ui.is_trace = m->figures.services != NULL;
     m->view.waited_ms = clock_mono_ms(m->clock) - m->started_ms;

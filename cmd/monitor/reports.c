@@ -58,7 +58,8 @@ static bool read_for_report(struct monitor *m)
         return monitor_read_quickly(m);
     if (!monitor_read_all(m, monitor_has_trait(m, IS_PLUGIN) ? MONITOR_QUICK_MS : 0))
         return false;
-    return store_status(m->store)->is_complete || !needs_history(m) || monitor_read_all(m, 0);
+    return coverage_is_read(&store_status(m->store)->coverage) || !needs_history(m) ||
+           monitor_read_all(m, 0);
 }
 
 int reports_run(struct monitor *m, struct err *e)
@@ -74,7 +75,7 @@ int reports_run(struct monitor *m, struct err *e)
         if (!read_for_report(m))
             return has_reported ? 0 : stop_early_status();
         if (!has_reported && (o->since || m->figures.services))
-            fputs(strbuf_text(&store_status(m->store)->problems), stderr);
+            monitor_report_holes(m, NULL);
         has_reported = true;
         strbuf_reset(&out);
         if (ask_write(m, &out, e) < 0)

@@ -119,13 +119,14 @@ static bool read_to_present(struct trackers *t)
 /* Names the files that are left out, each time that they change. */
 static void report_problems(const struct store *store, struct strbuf *reported)
 {
-    const char *problems = strbuf_text(&store_status(store)->problems);
+    LOCAL_STRBUF lines = {0};
 
-    if (strcmp(problems, strbuf_text(reported)) == 0)
+    holes_report(&store_status(store)->holes, NULL, &lines);
+    if (strcmp(strbuf_text(&lines), strbuf_text(reported)) == 0)
         return;
-    fputs(problems, stderr);
+    fputs(strbuf_text(&lines), stderr);
     strbuf_reset(reported);
-    strbuf_adds(reported, problems);
+    strbuf_adds(reported, strbuf_text(&lines));
 }
 
 /* SIGHUP ends a monitor, and a container may have no way to send a signal. So the files of the keys

@@ -151,10 +151,11 @@ struct history *history_read(const struct config *cfg, const struct options *o, 
         history_free(h);
         return NULL;
     }
-    if (status->problems.len > 0) {
+    if (status->coverage.level == COVERAGE_HOLE) {
         h->read_ms = 0;
-        strbuf_adds(&h->problem,
-                    "a file of the journal cannot be read; monitor --refused names it");
+        strbuf_adds(
+            &h->problem,
+            "a file of the journal cannot be read or is missing; monitor --refused names it");
     } else if (journals.kind != ERR_NONE) {
         strbuf_addf(&h->problem, "%s; --events names the journal", journals.text);
     } else {

@@ -6,6 +6,7 @@
 
 #include "monitor/health/activity.h"
 #include "monitor/health/notes.h"
+#include "monitor/orders/coverage.h"
 #include "monitor/text/format.h"
 
 #define FIGURES_MINUTE 60 /* seconds */
@@ -163,13 +164,9 @@ struct figures {
     double read_share;   /* of the journal */
     int64_t read_bytes;  /* of `read_size`: the newest lines until all are read, then the history */
     int64_t read_size;
-    int history_left; /* percent of the journals that the store still lacks; set by the caller */
-    const char *store_problem;  /* why the answers about orders are missing; or NULL. Likewise. */
-    const char *store_given_up; /* why a temporary store has replaced it; or NULL. Likewise. */
-    bool is_partial;            /* the answers about orders have only a part of the history */
-    int64_t hole_until_ms;      /* this and the next are as in struct answers */
-    bool is_recent_only;
-    int64_t groups_seen_ms; /* until when a trace has seen its groups */
+    struct coverage coverage;   /* of the answers about orders */
+    const char *store_given_up; /* why a temporary store is used, or NULL; set by the caller */
+    int64_t groups_seen_ms;     /* until when a trace has seen its groups */
 
     double rate_10s, rate_60s,
         rate_15m;       /* per second; NAN until one complete second was observed */

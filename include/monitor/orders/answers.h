@@ -1,5 +1,6 @@
 #pragma once
 
+#include "monitor/orders/coverage.h"
 #include "monitor/orders/field_gaps.h"
 #include "monitor/orders/inbox.h"
 #include "monitor/orders/order_list.h"
@@ -9,13 +10,7 @@
 /* What the store knows of the orders, in the form in which verdict, screen and reports take it. The
  * store fills it (store_take), so those rooms know no SQL. */
 struct answers {
-    /* The answers have all that the journals said at this time, so a rule judges as of it. With 0,
-     * they have only a part of the history, and no rule may judge by them. */
-    int64_t as_of_ms;
-    char unread[400];      /* a file that they lack, and why; or "" */
-    int64_t hole_until_ms; /* such a file may have ended what was open before this time; or 0 */
-    bool is_recent_only;   /* --no-history: they lack the older orders */
-
+    struct coverage coverage;
     struct order_summary orders;
     struct inbox inbox;
     struct service_summary services;

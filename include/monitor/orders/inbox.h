@@ -45,7 +45,7 @@ struct inbox {
     ARRAY(struct assumption) assumptions; /* only with all refusals; the latest first */
     int64_t unconfirmed;                  /* their number */
     int64_t dismissed;
-    bool is_complete; /* false while older lines are being read: the numbers may still change */
+    bool is_complete; /* as coverage_is_whole says */
     bool is_trace;
     char problem[400]; /* why dismissals are missing; "" if none are */
 

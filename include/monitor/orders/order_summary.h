@@ -56,6 +56,7 @@ struct order_summary {
     int64_t orders, open, done; /* `done` are all that are finished, also those that have failed */
     int64_t endings[ENDING_COUNT];
     bool has_guessed_endings;
+    bool is_complete; /* as coverage_is_whole says */
     struct money_sum value, open_value;
     int64_t moving;             /* orders with more than one event */
     int64_t midnight_ms;        /* from which `today` counts */

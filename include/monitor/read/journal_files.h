@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/err.h"
 #include "base/strbuf.h"
+#include "monitor/orders/coverage.h"
 #include "monitor/read/line_file.h"
 #include "monitor/read/tail.h"
 
@@ -28,11 +29,10 @@ struct journal_file {
 };
 
 struct journal_files {
+    int64_t since_ms; /* set by the caller: a file that is older than this makes no hole */
     struct journal_file *items;
     size_t count;
-    struct strbuf problems; /* for standard error: about files that were left out */
-    struct err unopened;    /* about a rotated file that cannot be opened */
-    int64_t unopened_ms;    /* when the latest of these was last changed */
+    struct holes holes;     /* the files that are left out, or that end too early */
     size_t at;              /* the file that is being read */
     struct line_file *text; /* NULL before it is opened */
     int64_t offset;         /* of the next line in it */
@@ -40,7 +40,7 @@ struct journal_files {
 
 /* Opens the files of one journal and adds them, except those that it has already. Returns 0, or -1
  * with `e`; a rotated file that cannot be opened does not keep the others out. The caller releases
- * `f`, which begins zeroed, in any case. */
+ * `f`, which begins zeroed, in any case. Each file that is left out is among the `holes`. */
 int journal_files_add(struct journal_files *f, const char *journal, struct err *e);
 
 /* Adds a file that the caller has opened as the first one. It is read up to `end`. */
@@ -59,7 +59,7 @@ bool journal_file_is_since(const struct journal_file *file, int64_t since_ms);
 void journal_files_sort(struct journal_files *f, const char *journal, int64_t since_ms);
 
 /* Reads the next block of at most a megabyte and passes its lines on, which are of the file `at`.
- * Returns false when all is read. An error is noted in `problems`. */
+ * Returns false when all is read. An error is noted in `holes`. */
 bool journal_files_read(struct journal_files *f, const struct tail_sink *sink);
 
 /* The same, for 20 ms. */

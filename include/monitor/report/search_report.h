@@ -14,10 +14,9 @@ void search_report_text(const struct search *s, int width, int64_t now_ms,
                         int (*offset_at)(int64_t ms), struct strbuf *out);
 
 /* One JSON object for the page: the order, or else the related orders, or else the similar ids with
- * the `problems` of the journals. It has the messages themselves only with `shows_messages`. */
-void search_report_object(const struct search *s, const struct strbuf *problems,
-                          bool shows_messages, int64_t now_ms, int (*offset_at)(int64_t ms),
-                          struct strbuf *out);
+ * the `holes` of the history. It has the messages themselves only with `shows_messages`. */
+void search_report_object(const struct search *s, const struct holes *holes, bool shows_messages,
+                          int64_t now_ms, int (*offset_at)(int64_t ms), struct strbuf *out);
 
 /* The journal lines of the order. */
 void search_report_lines(const struct search *s, struct strbuf *out);

@@ -61,18 +61,18 @@ bool store_check(struct store *s);
 void store_check_daily(struct store *s);
 
 struct store_status {
-    bool is_complete;   /* nothing is missing but the lines of the last moment */
-    int percent;        /* 100 only if it is complete */
+    struct coverage coverage; /* as it is now; the answers have that of the last store_take */
+    struct holes holes;
+
     bool is_waiting;    /* another program is writing into the store */
     const char *path;   /* NULL if the store is temporary */
     char warning[700];  /* why it is temporary although it should not be; or "" */
     bool lacks_room;    /* that is the reason */
     struct err failure; /* why there is no store at all, so that the answers are empty */
 
-    struct err journals;    /* why a journal cannot be opened */
-    struct err dismissals;  /* why some dismissals are missing */
-    struct err actions;     /* likewise for the other actions */
-    struct strbuf problems; /* lines for standard error, about files that were left out */
+    struct err journals;   /* why a journal cannot be opened */
+    struct err dismissals; /* why some dismissals are missing */
+    struct err actions;    /* likewise for the other actions */
     int64_t bad_lines;
 };
 const struct store_status *store_status(const struct store *s);

@@ -7,6 +7,7 @@
 #include "monitor/store/db.h"
 #include "monitor/store/store.h"
 #include "monitor/store/word_index.h"
+#include "record/checkpoint.h"
 
 /* What the source files of the store share. store_schema.c describes the tables. */
 
@@ -28,7 +29,8 @@ _Static_assert(SHOPS_MAX == 64 && FACT_RECORD == 1 && FACT_COPY == 2, "the SQL h
 struct store_journal {
     char *path, *group; /* as the caller has named them */
     char *absolute;
-    uint64_t versions[2]; /* of its files, by enum action_file */
+    uint64_t versions[2];    /* of its files, by enum action_file */
+    struct checkpoint state; /* its state file; may be empty */
 };
 
 /* A row of the table `journals`. */
@@ -40,11 +42,11 @@ struct journal_row {
 /* A row of the table `files`, and the file that it stands for now. */
 struct store_file {
     int64_t number;
-    int64_t journal; /* its row in `journals` */
-    int64_t first_ms;
-    uint64_t head;  /* a hash of the first line */
-    uint64_t stamp; /* of inode, size and time, when the file was last looked at */
-    uint64_t shape; /* of inode and size alone */
+    int64_t journal;           /* its row in `journals` */
+    int64_t first_ms, last_ms; /* of its first line, and of the newest that was read */
+    uint64_t head;             /* a hash of the first line */
+    uint64_t stamp;            /* of inode, size and time, when the file was last looked at */
+    uint64_t shape;            /* of inode and size alone */
     bool is_packed, is_read, is_trace;
     int64_t read_to;           /* in the uncompressed text */
     int64_t mark_at, mark_len; /* the end of the last line that was read, */
@@ -115,6 +117,7 @@ struct store {
 
     /* A round reads the files as far as they go at its start, and then derives the orders. */
     bool is_in_round;
+    bool knows_holes;   /* of this round */
     int64_t round_ms;   /* monotonic: when the last one began */
     int64_t listed_ms;  /* the same by the wall clock */
     int64_t as_of_ms;   /* that time of the last round that has ended; 0 after store_doubt */
@@ -122,6 +125,12 @@ struct store {
     struct journal_files listed;
     int64_t compare_ms; /* monotonic: from when on a file with a new time is compared again */
     ARRAY(struct store_file) files; /* the oldest first */
+    bool has_no_file;               /* at the last listing */
+    bool has_leaving;  /* a file is gone, but its rows stay until the end of this round */
+    bool is_caught_up; /* that round has ended, so the next one drops them */
+    struct losses losses;
+    int64_t states_due_ms;  /* monotonic: when to read the state files again */
+    int64_t joined_version; /* of the table `extents`, when store_holes_find last found no gap */
     int64_t round_bytes, round_orders, done_orders;
     struct line_file *text; /* of the file that is being read */
     int64_t text_file, text_offset;
@@ -134,6 +143,8 @@ struct store {
     int64_t last_saved_order; /* the same at the last store_lines_save */
     ARRAY(struct unsaved_pack *) unsaved_packs;
     ARRAY(struct unsaved_records) unsaved_records; /* by the number of the log */
+    struct hash_table extents;
+    ARRAY(struct extent *) unsaved_extents;
     struct word_changes words;
     struct hash_table tallies;
     ARRAY(struct tally_change *) changes;
@@ -144,7 +155,6 @@ struct store {
     /* For questions. */
     struct answers answers;
     int64_t now_ms, taken_ms, good_for_ms;
-    int64_t hole_until_ms; /* see struct answers */
     bool was_overtaken; /* a question has found that another program is building the store again */
     struct db_function functions[4];
     struct line_file *reader; /* of the line that was read last */
@@ -226,7 +236,7 @@ extern const uint64_t store_version; /* changes with the tables and with the sav
 /* Creates the tables in a new file. */
 void store_schema_create(struct db *db);
 
-/* Empties all tables but that of the journals. */
+/* Empties all tables but those of the journals and the losses. */
 void store_schema_clear(struct db *db);
 
 int64_t store_state(struct db *db, const char *name);
@@ -295,6 +305,27 @@ bool store_read(struct store *s);
 
 /* Reads one line again into the arena. Returns NULL if it is no longer there. */
 const struct fact_line *store_read_line(struct store *s, int64_t line, struct arena *arena);
+
+/* ---- store_holes.c ---- */
+
+/* Takes a line about a record or a range of offsets. The table has it after store_holes_save. */
+void store_holes_add_line(struct store *s, const struct store_file *f,
+                          const struct journal_line *line);
+void store_holes_save(struct store *s);
+
+/* Call the first before the files are listed, and the second when they have been read. That fills
+ * the `holes` of the status. */
+void store_holes_read_states(struct store *s);
+void store_holes_find(struct store *s);
+
+/* ---- store_losses.c ---- */
+
+/* What would leave the store with a file. store_losses_note remembers that for a week. */
+struct losses store_losses_of(struct store *s, const struct store_file *gone);
+void store_losses_note(struct store *s, const struct store_file *gone);
+
+/* At the end of a round: forgets the old ones and those of files that are back, and sums up. */
+void store_losses_sum_up(struct store *s);
 
 /* ---- store_lines.c ---- */
 
@@ -446,6 +477,9 @@ void store_derive_nothing(struct store *s);
 void store_take_orders(struct store *s, int64_t midnight_ms);
 void store_take_services(struct store *s, bool with_refusals);
 void store_take_inbox(struct store *s, enum store_scope scope);
+
+/* Counts the records of a file that wait for any service. */
+int64_t store_services_count_waiting(struct store *s, int64_t file);
 
 /* Packs the numbers of the orders of which a record waits for the service. */
 void store_services_pack_waiting(struct store *s, const char *service, struct strbuf *out);

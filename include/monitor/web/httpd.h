@@ -55,6 +55,7 @@ struct httpd_answer {
     int status;              /* default 200 */
     const char *type;        /* Content-Type; default text/plain */
     const char *disposition; /* Content-Disposition, or NULL */
+    const char *coverage;    /* History-Coverage, or NULL */
     struct strbuf body;
     struct strbuf location; /* the headers Location and Set-Cookie; none if empty */
     struct strbuf cookie;

@@ -279,6 +279,7 @@ static void take_trackers(struct figures *f, const struct activity *d)
 }
 
 static const struct inbox no_inbox = {.is_complete = true};
+static const struct coverage nothing_lacks = {.percent = 100};
 
 void figures_take(struct figures *f, const struct activity *d,
                   const struct figures_settings *settings, int64_t now_ms)
@@ -292,9 +293,7 @@ void figures_take(struct figures *f, const struct activity *d,
                           .since_ms = d->since_ms,
                           .largest_skew_ms = d->largest_skew_ms,
                           .is_part = is_part,
-                          .is_partial = d->answers && !d->answers->as_of_ms,
-                          .hole_until_ms = d->answers ? d->answers->hole_until_ms : 0,
-                          .is_recent_only = d->answers && d->answers->is_recent_only,
+                          .coverage = d->answers ? d->answers->coverage : nothing_lacks,
                           .inbox = d->answers ? &d->answers->inbox : &no_inbox,
                           .order_summary = d->answers && !is_part ? &d->answers->orders : NULL,
                           .partitions = f->partitions,
@@ -333,11 +332,12 @@ static int64_t known_until(const struct figures *f, int64_t groups_ms)
 
 void figures_take_services(struct figures *f, struct answers *answers)
 {
-    if (!answers->is_traced && !(f->is_partial && f->activity->is_trace))
+    if (!answers->is_traced && !(!coverage_can_judge(&f->coverage) && f->activity->is_trace))
         return;
-    f->groups_seen_ms = known_until(f, f->is_partial ? 0 : answers->services.groups_ms);
-    service_summary_judge(&answers->services, MIN(f->groups_seen_ms, answers->as_of_ms));
-    if (f->is_partial) /* then no service was found to be stuck */
+    f->groups_seen_ms =
+        known_until(f, !coverage_can_judge(&f->coverage) ? 0 : answers->services.groups_ms);
+    service_summary_judge(&answers->services, MIN(f->groups_seen_ms, f->coverage.as_of_ms));
+    if (!coverage_can_judge(&f->coverage)) /* then no service was found to be stuck */
         answers->services.known_until_ms = f->groups_seen_ms;
     f->services = &answers->services;
     for (int i = 0; i < f->tracker_count; i++) {

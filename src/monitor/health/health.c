@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "monitor/health/hole_rules.h"
 #include "monitor/health/refusal_alarm.h"
 #include "monitor/health/watch_rules.h"
 
@@ -110,7 +111,7 @@ void health_judge(struct health *h, const struct figures *f)
     for (int i = 0; i < HEALTH_RULES; i++) {
         struct health_finding *found = &h->findings[i];
 
-        *found = judge(&health_rules[i], f);
+        *found = hole_rules_revise(f, i, judge(&health_rules[i], f));
         join_trackers(found, f, i);
         h->passed += found->level == LEVEL_OK && !found->is_unjudged && !found->is_absent;
         h->absent += found->is_absent;
@@ -163,6 +164,11 @@ static const char *why_stale(enum flow_state state)
 
 void health_warn_if_stale(const struct figures *f, struct strbuf *out)
 {
+    if (f->coverage.has_hole)
+        strbuf_addf(out,
+                    "warning: the history has a hole, in which an order may have moved on or been "
+                    "corrected: %s\n",
+                    f->coverage.why);
     if (!f->health.stale_since_ms)
         return;
     strbuf_addf(out,

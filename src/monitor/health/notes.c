@@ -185,26 +185,33 @@ static bool find_unread_dismissals(const struct figures *f, struct note *note)
 
 static bool find_no_store(const struct figures *f, struct note *note)
 {
-    return f->store_problem && say(note, "Orders and refusals are unknown: %s", f->store_problem);
+    return f->coverage.lacks_store &&
+           say(note, "Orders and refusals are unknown: %s", f->coverage.why);
 }
 
 static bool find_store_given_up(const struct figures *f, struct note *note)
 {
-    return f->store_given_up && !f->store_problem &&
+    return f->store_given_up && !f->coverage.lacks_store &&
            say(note, "The store was removed, and a temporary one is used: %s", f->store_given_up);
 }
 
 static bool find_unread_file(const struct figures *f, struct note *note)
 {
-    const struct answers *a = f->activity->answers;
+    return f->coverage.has_hole && f->coverage.level != COVERAGE_MISSING && !f->is_part &&
+           say(note, "Orders may be missing, or further than shown: %s", f->coverage.why);
+}
 
-    return a && *a->unread && !f->is_part &&
-           say(note, "Orders may be missing, or further than shown: %s", a->unread);
+static bool find_losses(const struct figures *f, struct note *note)
+{
+    LOCAL_STRBUF text = {0};
+
+    coverage_add_losses(&f->coverage, &text);
+    return text.len > 0 && !f->is_part && say(note, "%s", text.data);
 }
 
 static bool find_no_history(const struct figures *f, struct note *note)
 {
-    return f->is_recent_only && !f->is_part &&
+    return f->coverage.is_recent_only && !f->is_part &&
            say(note, "With --no-history, only the latest orders are counted");
 }
 
@@ -460,8 +467,8 @@ static bool find_only_simulated(const struct figures *f, struct note *note)
 
 static bool find_progress(const struct figures *f, struct note *note)
 {
-    return f->history_left > 0 &&
-           say(note, "Reading the history, %d %% done", 100 - f->history_left);
+    return f->coverage.level == COVERAGE_READING && !f->is_part &&
+           say(note, "Reading the history, %d %% done", f->coverage.percent);
 }
 
 static bool find_notify_fails(const struct figures *f, struct note *note)
@@ -515,6 +522,7 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_NO_STORE] = {.name = "no_store", .find = find_no_store, .is_doubt = true},
     [NOTE_STORE_GIVEN_UP] = {.name = "store_given_up", .find = find_store_given_up},
     [NOTE_UNREAD_FILE] = {.name = "unread_file", .find = find_unread_file, .is_doubt = true},
+    [NOTE_DELETED_FILE] = {.name = "deleted_file", .find = find_losses, .is_doubt = true},
     [NOTE_NO_HISTORY] = {.name = "no_history", .find = find_no_history, .is_doubt = true},
     [NOTE_EXPIRED_REFUSALS] = {.name = "expired_refusals", .find = find_expired_refusals},
     [NOTE_HIDDEN_REFUSALS] = {.name = "hidden_refusals",
@@ -549,7 +557,7 @@ void notes_take(struct notes *notes, const struct figures *f)
         struct note *note = &notes->items[notes->count];
 
         note->kind = (enum note_kind)kind;
-        if (!f->is_partial || !note_rules[kind].needs_history)
+        if (coverage_can_judge(&f->coverage) || !note_rules[kind].needs_history)
             notes->count += note_rules[kind].find(f, note);
     }
 }

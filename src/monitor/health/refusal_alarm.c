@@ -12,7 +12,7 @@
 
 const struct inbox_cause *refusal_alarm_cause(const struct figures *f, int64_t since_ms)
 {
-    for (size_t i = 0; !f->is_partial && i < f->inbox->cause_count; i++) {
+    for (size_t i = 0; coverage_can_judge(&f->coverage) && i < f->inbox->cause_count; i++) {
         const struct inbox_cause *c = &f->inbox->causes[i];
 
         for (size_t k = 0; k < c->open && c->refusals[k]->refused_ms >= since_ms; k++)
@@ -143,9 +143,10 @@ struct health_finding refusal_alarm_overdue(const struct figures *f, struct heal
     if (!limit_ms || f->is_part)
         return quiet;
     if (!s->open || f->now_ms - s->oldest_ms < limit_ms)
-        return f->is_partial || f->is_recent_only ? unknown : quiet;
+        return !coverage_can_judge(&f->coverage) || f->coverage.is_recent_only ? unknown : quiet;
     /* A line that was not read may have closed them. */
-    if (f->is_partial || !has_open_between(s, f->hole_until_ms, f->now_ms - limit_ms))
+    if (!coverage_can_judge(&f->coverage) ||
+        !has_open_between(s, f->coverage.hole_until_ms, f->now_ms - limit_ms))
         return unknown;
     while (oldest->first_ms != s->oldest_ms)
         oldest++;

@@ -7,6 +7,7 @@
 
 #include "monitor/health/finding.h"
 #include "monitor/health/health.h"
+#include "monitor/health/hole_rules.h"
 #include "monitor/health/refusal_alarm.h"
 #include "monitor/health/trace_rules.h"
 #include "monitor/health/watch_rules.h"
@@ -407,7 +408,8 @@ static struct health_finding judge_closed(const struct figures *f)
     int64_t unprocessed;
     int64_t orders = refused_lately(f, &unprocessed);
 
-    if (f->is_partial || orders == 0) /* the store does not know yet what has become of them */
+    if (!coverage_can_judge(&f->coverage) ||
+        orders == 0) /* the store does not know yet what has become of them */
         return finding_alarm(f, (struct alarm){.level = LEVEL_WARN,
                                                .what = "Orders have been refused",
                                                .since_ms = f->activity->refused.first_ms,
@@ -444,7 +446,8 @@ static struct health_finding judge_dlq(const struct figures *f)
                                   !is_over && (is_minute || has_burst) ? LEVEL_CRIT : LEVEL_WARN,
                                   is_over)
                   : refusal_alarm_overdue(f, judge_closed(f));
-    if (f->is_partial && !is_over && (is_minute || has_burst)) /* the counts alone show that */
+    if (!coverage_can_judge(&f->coverage) && !is_over &&
+        (is_minute || has_burst)) /* the counts alone show that */
         found.level = LEVEL_CRIT;
     found.at_once = has_burst && cause ? LEVEL_CRIT : LEVEL_OK;
     return found;
@@ -575,8 +578,8 @@ static struct health_finding judge_reader(const struct figures *f)
         found.is_blind = true;
         return found;
     }
-    if (f->store_problem && (f->services || f->settings->refused_warn_ms ||
-                             (f->order_summary && *f->order_summary->overdue_after))) {
+    if (f->coverage.lacks_store && (f->services || f->settings->refused_warn_ms ||
+                                    (f->order_summary && *f->order_summary->overdue_after))) {
         found = finding_make(LEVEL_UNKNOWN, "some rules cannot judge without a store");
         found.is_blind = true;
         return found;
@@ -584,6 +587,8 @@ static struct health_finding judge_reader(const struct figures *f)
     if (f->read_lag_ms > READ_LAG_MS)
         return finding_make(LEVEL_WARN, "The monitor is %.1f s behind the journal",
                             (double)f->read_lag_ms / 1000.0);
+    if (f->coverage.has_hole && !f->coverage.lacks_store && !f->is_part)
+        return hole_rules_reader(f);
     return finding_make(LEVEL_OK, "the monitor has read everything");
 }
 
@@ -618,7 +623,8 @@ static bool has_overdue_after_hole(const struct figures *f)
     struct order_list list;
     bool has_any;
 
-    a->list(a->self, LIST_OLDEST(1, .only_overdue = true, .from_ms = f->hole_until_ms), &list);
+    a->list(a->self, LIST_OLDEST(1, .only_overdue = true, .from_ms = f->coverage.hole_until_ms),
+            &list);
     has_any = list.rows.count > 0;
     order_list_release(&list);
     return has_any;
@@ -635,9 +641,9 @@ static struct health_finding judge_overdue(const struct figures *f)
     if (*f->order_summary->lacks)
         return finding_unjudged(
             finding_make(LEVEL_OK, "unknown, as these journals lack %s", f->order_summary->lacks));
-    if (f->is_recent_only && !f->order_summary->overdue)
+    if (f->coverage.is_recent_only && !f->order_summary->overdue)
         return finding_partial();
-    if (f->hole_until_ms > 0 && f->order_summary->overdue && !has_overdue_after_hole(f))
+    if (f->coverage.hole_until_ms > 0 && f->order_summary->overdue && !has_overdue_after_hole(f))
         return finding_unjudged(
             finding_make(LEVEL_OK, "unknown, as a journal file cannot be read"));
     if (!f->order_summary->overdue && *f->order_summary->unknown_limit)

@@ -60,7 +60,8 @@ struct health_finding trace_rules_progress(const struct figures *f)
         return finding_alarm(f, (struct alarm){LEVEL_CRIT, "The trace cannot read records",
                                                f->now_ms - f->processor_down_ms, .waits = true,
                                                .cause = log->processor.why});
-    if (!f->is_partial && lacks_all_orders(f->services) && f->state < FLOW_STOPPED)
+    if (coverage_can_judge(&f->coverage) && lacks_all_orders(f->services) &&
+        f->state < FLOW_STOPPED)
         return blindness(f, "The trace has been unable to read any topic with orders",
                          figures_age(f->now_ms, f->services->listed_ms));
     if (blind_ms > MINUTE_MS && f->state < FLOW_STOPPED && f->log_metrics &&
@@ -182,7 +183,8 @@ struct health_finding trace_rules_services(const struct figures *f)
     size_t count = f->services->all.count;
     struct health_finding found;
 
-    if (f->is_partial || (f->is_recent_only && (!worst || level_of(f, worst) == LEVEL_OK)))
+    if (!coverage_can_judge(&f->coverage) ||
+        (f->coverage.is_recent_only && (!worst || level_of(f, worst) == LEVEL_OK)))
         return finding_partial();
     if (!worst)
         return finding_unjudged(finding_make(LEVEL_OK, "no service is known"));
@@ -230,7 +232,7 @@ struct health_finding trace_rules_refusals(const struct figures *f)
 {
     const struct inbox_cause *c = refusal_alarm_cause(f, f->now_ms - TRACE_RULES_RECENT_MS + 1);
 
-    if (f->is_partial)
+    if (!coverage_can_judge(&f->coverage))
         return finding_partial();
     if (c)
         return refusal_alarm(f, c, is_flood(f, c) ? LEVEL_CRIT : LEVEL_WARN, false);

@@ -19,6 +19,7 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "config/reference.h"
+#include "monitor/health/hole_rules.h"
 #include "monitor/notify/chat_message.h"
 #include "monitor/notify/herald.h"
 #include "monitor/notify/webhook.h"
@@ -37,6 +38,7 @@ struct attempt {
 
 struct notifier {
     struct herald herald;
+    int reason; /* the rule that explained the last message */
     char host[256];
     struct strbuf waiting; /* the newest message, until it is delivered */
     int missed;            /* messages that were replaced since the last delivery */
@@ -102,16 +104,28 @@ static void begin_attempt(struct notifier *n, int64_t now_ms)
     end_attempt(n, now_ms);
 }
 
-/* The verdict is not known before the journal is read to its end. A rule that cannot judge for the
- * moment has not recovered. */
+/* A rule that cannot judge has not recovered. A hole may stay for long, so it keeps only a lesser
+ * alarm from replacing its rule's: the message that the verdict is UNKNOWN says what is missing. */
+static bool only_seems_better(const struct notifier *n, const struct figures *f)
+{
+    if (f->health.level >= n->herald.announced)
+        return false;
+    if (f->coverage.level == COVERAGE_READING)
+        return true;
+    return f->health.level == LEVEL_WARN && hole_rules_hides(f, n->reason) &&
+           f->health.findings[n->reason].level == LEVEL_UNKNOWN;
+}
+
+/* The verdict is not known before the journal is read to its end. */
 static void take_news(struct notifier *n, const struct figures *f, int64_t now_ms)
 {
     struct announcement news;
 
-    if (f->is_catching_up || (f->history_left > 0 && f->health.level < n->herald.announced))
+    if (f->is_catching_up || only_seems_better(n, f))
         return;
     if (!herald_update(&n->herald, f->health.level, now_ms, &news))
         return;
+    n->reason = f->health.reason;
     n->missed += n->waiting.len > 0;
     strbuf_reset(&n->waiting);
     chat_message_write(&news, f, n->host, n->missed, &n->waiting);

@@ -53,16 +53,37 @@ void journal_files_begin_with(struct journal_files *f, const char *path, int fd,
         .path = mem_strdup(path), .journal = mem_strdup(path), .fd = fd, .end = end};
 }
 
-/* A file that has lost its name since the listing is no problem. Returns true for any other. */
-static bool note_unopened(struct journal_files *f, const char *path)
+/* Returns a time after the last line of a file, or 0 if there is no such file: it may have lost its
+ * name since the listing. */
+static int64_t end_of(const char *path)
 {
     struct stat st;
-    bool is_known = lstat(path, &st) == 0;
 
-    if (!is_known && errno == ENOENT)
-        return false;
-    f->unopened_ms = MAX(f->unopened_ms, is_known ? (st.st_mtime + 1) * INT64_C(1000) : INT64_MAX);
-    return true;
+    if (lstat(path, &st) == 0)
+        return (st.st_mtime + 1) * INT64_C(1000);
+    return errno == ENOENT ? 0 : INT64_MAX;
+}
+
+/* Returns false if the file is not there. */
+static bool note_unopened(struct journal_files *f, const char *path, const struct err *e)
+{
+    int64_t end_ms = end_of(path);
+
+    if (end_ms > 0)
+        holes_add(&f->holes, end_ms, "%s", e->text);
+    return end_ms > 0;
+}
+
+/* While a file is being compressed, the plain one is still there. */
+static void note_packed(struct journal_files *f, const char *plain, const char *packing)
+{
+    LOCAL_STRBUF path = {0};
+    int64_t end_ms;
+
+    strbuf_addf(&path, "%s%s", plain, packing);
+    end_ms = end_of(path.data);
+    if (end_ms > f->since_ms && access(plain, F_OK) < 0)
+        holes_add(&f->holes, end_ms, "%s: is compressed and left out; unpack it first", path.data);
 }
 
 /* Adds a file that rotation has renamed and perhaps compressed. While gzip is at work, the file
@@ -74,10 +95,10 @@ static int add_rotated(struct journal_files *f, const char *journal, const char 
 
     if (add(f, journal, plain, e) == 0)
         return 0;
-    if (note_unopened(f, plain))
+    if (note_unopened(f, plain, e))
         return -1;
     strbuf_addf(&packed, "%s%s", plain, gzip_end);
-    return add(f, journal, packed.data, e) < 0 && note_unopened(f, packed.data) ? -1 : 0;
+    return add(f, journal, packed.data, e) < 0 && note_unopened(f, packed.data, e) ? -1 : 0;
 }
 
 /* What journal_files_add has come to. */
@@ -93,24 +114,29 @@ static void add_older(void *ctx, const char *path, const char *packing)
     struct adding *a = ctx;
     struct err e = {0};
 
-    if (*packing && strcmp(packing, gzip_end) != 0) {
-        strbuf_addf(&a->files->problems,
-                    "monitor: %s%s: is compressed and left out; unpack it first\n", path, packing);
-    } else if (add_rotated(a->files, a->journal, path, &e) < 0) {
-        a->files->unopened = e;
+    if (*packing && strcmp(packing, gzip_end) != 0)
+        note_packed(a->files, path, packing);
+    else if (add_rotated(a->files, a->journal, path, &e) < 0)
         a->rc = err_set(a->e, e.kind, "%s", e.text);
-    }
 }
 
 /* Right after a rotation, the journal is missing. */
 int journal_files_add(struct journal_files *f, const char *journal, struct err *e)
 {
     bool is_missing = access(journal, F_OK) < 0 && state_file_exists(journal);
-    struct adding a = {
-        .files = f, .journal = journal, .e = e, .rc = is_missing ? 0 : add(f, journal, journal, e)};
+    struct adding a = {.files = f, .journal = journal, .e = e};
+    struct err own = {0};
 
-    if (a.rc == 0 && rotation_search(journal, add_older, &a) < 0)
-        return err_set(e, ERR_RUNTIME, "folder of %s: %s", journal, strerror(errno));
+    if (!is_missing && add(f, journal, journal, &own) < 0) {
+        if (access(journal, F_OK) == 0 || errno != ENOENT) /* else its tracker is yet to start */
+            note_unopened(f, journal, &own);
+        return err_set(e, own.kind, "%s", own.text);
+    }
+    if (rotation_search(journal, add_older, &a) < 0) {
+        err_set(&own, ERR_RUNTIME, "folder of %s: %s", journal, strerror(errno));
+        holes_add(&f->holes, INT64_MAX, "%s", own.text);
+        return err_set(e, own.kind, "%s", own.text);
+    }
     return a.rc;
 }
 
@@ -129,7 +155,7 @@ void journal_files_release(struct journal_files *f)
     for (size_t i = 0; i < f->count; i++)
         close_file(&f->items[i]);
     free(f->items);
-    strbuf_release(&f->problems);
+    holes_release(&f->holes);
     *f = (struct journal_files){0};
 }
 
@@ -273,7 +299,7 @@ bool journal_files_read(struct journal_files *f, const struct tail_sink *sink)
     if (rc > 0)
         return true;
     if (rc < 0)
-        strbuf_addf(&f->problems, "monitor: %s: %s\n", file->path, e.text);
+        holes_add(&f->holes, end_of(file->path), "%s: %s", file->path, e.text);
     line_file_close(f->text);
     f->text = NULL;
     return ++f->at < f->count;

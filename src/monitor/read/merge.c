@@ -242,12 +242,12 @@ int merge_run(const struct trackers *t, struct err *e)
 {
     struct merge m = {.since_ms = t->since_ms};
     int rc = trackers_open_files(t, "--merge", &m.files, e);
-    bool is_partial;
+    LOCAL_STRBUF holes = {0};
 
     if (rc == 0)
         rc = read_files(&m, e);
-    fputs(strbuf_text(&m.files.problems), stderr);
-    is_partial = m.files.problems.len > 0;
+    holes_report(&m.files.holes, e, &holes);
+    fputs(strbuf_text(&holes), stderr);
     if (rc == 0 && stop_count() == 0) {
         /* How many lines before each entry say that its topic was recreated. Several trackers may
          * record the same recreation; the order of the generations is right anyway. */
@@ -264,5 +264,5 @@ int merge_run(const struct trackers *t, struct err *e)
     free(m.sources); /* their descriptors end with the program */
     free(m.entries);
     free(m.recreations);
-    return rc != 0 ? rc : stop_count() > 0 ? stop_early_status() : is_partial;
+    return rc != 0 ? rc : stop_count() > 0 ? stop_early_status() : holes.len > 0;
 }

@@ -284,6 +284,17 @@ static void write_logged(struct writer *w)
 
 /* ---- orders ---- */
 
+/* Returns a count that the store has made, or -1 if it would look like a recovery. A hole may stay
+ * for weeks, and alerts must still fire for what is known. So only a zero is left out then. */
+static int64_t from_history(const struct writer *w, int64_t count)
+{
+    const struct coverage *c = &w->all->coverage;
+
+    if (coverage_is_whole(c))
+        return count;
+    return c->level == COVERAGE_HOLE && !c->is_recent_only && count > 0 ? count : -1;
+}
+
 /* The open orders by status, and the others by their ending. */
 static void write_orders(struct writer *w)
 {
@@ -297,16 +308,16 @@ static void write_orders(struct writer *w)
     begin(w, "open_orders", "gauge",
           "Orders that have not reached a final status. Labels: status.");
     for (int i = 0; i < count; i++)
-        add_labelled(w, "status", open[i]->name, open[i]->orders);
+        add_labelled(w, "status", open[i]->name, from_history(w, open[i]->orders));
     begin(w, "overdue_orders", "gauge",
           "Open orders that have stayed in one status for too long. Labels: status.");
     for (int i = 0; i < count; i++)
-        add_labelled(w, "status", open[i]->name, open[i]->overdue);
+        add_labelled(w, "status", open[i]->name, from_history(w, open[i]->overdue));
     begin(w, "finished_orders", "gauge",
           "Orders in the journals that have finished, by their ending, such as `done` or `failed`. "
           "Labels: ending.");
     for (enum ending e = ENDING_DONE; r && !*r->lacks && e < ENDING_COUNT; e++)
-        add_labelled(w, "ending", ending_name(e), r->endings[e]);
+        add_labelled(w, "ending", ending_name(e), from_history(w, r->endings[e]));
     begin(w, "open_orders_value", "gauge",
           "Sum of the totals of the open orders. Labels: status, currency.");
     if (count == 0)
@@ -387,13 +398,15 @@ static const struct {
      stuck_of},
 };
 
-/* The refusals of a trace come from its history, which may have been skipped. */
-static bool knows_open_refusals(const struct figures *f)
+/* Only the members of a group do not depend on the history. */
+static int64_t service_gauge(const struct writer *w, size_t gauge, const struct service *v)
 {
-    return f->inbox->is_complete && (!f->services || f->totals_complete);
+    int64_t value = service_gauges[gauge].value(v);
+
+    return service_gauges[gauge].value == members_of ? value : from_history(w, value);
 }
 
-/* While history is read, the counts are too small, and would look like a recovery. */
+/* A trace that has not caught up with Kafka has too small counts, too. */
 static void write_services(struct writer *w)
 {
     const struct service_summary *s = w->all->services;
@@ -404,8 +417,7 @@ static void write_services(struct writer *w)
     for (size_t k = 0; k < sizeof(service_gauges) / sizeof(*service_gauges); k++) {
         begin(w, service_gauges[k].family, "gauge", service_gauges[k].help);
         for (size_t i = 0; i < count; i++)
-            add_labelled(w, "service", s->all.items[i].name,
-                         service_gauges[k].value(&s->all.items[i]));
+            add_labelled(w, "service", s->all.items[i].name, service_gauge(w, k, &s->all.items[i]));
     }
     begin(w, "service_oldest_waiting_seconds", "gauge",
           "Age of the oldest record that the service has not committed yet. It is 0 if no record "
@@ -415,11 +427,11 @@ static void write_services(struct writer *w)
             v->oldest_waiting_ms ? figures_age(s->known_until_ms, v->oldest_waiting_ms) : 0;
 
         add_label(w, "service", v->name);
-        add_seconds(w, v->knows_progress ? (double)age_ms : -1);
+        add_seconds(w, v->knows_progress ? (double)from_history(w, age_ms) : -1);
     }
     begin(w, "trace_refused_records", "gauge",
           "All open refusals, including those whose service is unknown.");
-    add_int(w, is_whole ? s->refused : -1);
+    add_int(w, is_whole ? from_history(w, s->refused) : -1);
     begin(w, "trace_lag_records", "gauge", "Records that the trace itself has not read yet.");
     add_int(w, w->all->state < FLOW_STOPPED ? w->all->lag.messages : -1);
 }
@@ -460,7 +472,7 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     add_seconds(&w, (double)f->event_age_ms);
     write_orders(&w);
     begin(&w, "open_refusals", "gauge", "Refusals that nobody has dealt with yet.");
-    add_int(&w, knows_open_refusals(f) ? f->inbox->open : -1);
+    add_int(&w, !f->services || f->totals_complete ? from_history(&w, f->inbox->open) : -1);
     if (f->services)
         write_services(&w);
     begin(&w, "health", "gauge",

@@ -259,6 +259,17 @@ static void add_reasons(struct json_writer *w, const struct figures *f)
     json_end_array(w);
 }
 
+static void add_coverage(struct json_writer *w, const struct coverage *c)
+{
+    json_begin_object(w, "coverage");
+    json_string(w, "level", coverage_name(c));
+    json_text(w, "why", c->why);
+    json_int(w, "percent", c->percent);
+    json_int(w, "lost_refusals", c->losses.refusals);
+    json_int(w, "lost_waiting", c->losses.waiting);
+    json_end_object(w);
+}
+
 static void add_note_objects(struct json_writer *w, const struct notes *notes)
 {
     json_begin_array(w, "notes");
@@ -362,6 +373,7 @@ static void add_order_summary(struct json_writer *w, const char *key, const stru
     json_int(w, "overdue", r->overdue);
     json_int(w, "not_followed", 0); /* for programs that know the member */
     json_text(w, "lacks", *r->lacks ? r->lacks : NULL);
+    json_bool(w, "is_complete", r->is_complete);
     json_known_time(w, "since", r->since_ms);
     json_begin_array(w, "statuses");
     for (int i = 0; i < r->shown_count; i++)
@@ -406,6 +418,7 @@ void report_json(const struct figures *f, struct strbuf *out)
     add_lower(&w, "health", level_names[f->health.level]);
     add_reasons(&w, f);
     add_note_objects(&w, &f->health.notes);
+    add_coverage(&w, &f->coverage);
     json_text(&w, "contact", f->settings->contact);
     add_figures(&w, figures_of_flow, f);
     json_begin_object(&w, "windows");

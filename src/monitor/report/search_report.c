@@ -283,9 +283,8 @@ static void put_related(struct writing x)
     json_end_array(x.w);
 }
 
-void search_report_object(const struct search *s, const struct strbuf *problems,
-                          bool shows_messages, int64_t now_ms, int (*offset_at)(int64_t ms),
-                          struct strbuf *out)
+void search_report_object(const struct search *s, const struct holes *holes, bool shows_messages,
+                          int64_t now_ms, int (*offset_at)(int64_t ms), struct strbuf *out)
 {
     struct json_writer w = json_writer_on(out);
     const struct writing x = {&w, s, {.answers = s->answers, .now_ms = now_ms}, shows_messages};
@@ -296,7 +295,7 @@ void search_report_object(const struct search *s, const struct strbuf *problems,
     else if (s->related.count > 0)
         put_related(x);
     else
-        miss_report_put(&w, s, problems, offset_at);
+        miss_report_put(&w, s, holes, offset_at);
     if (s->orders.count > 1) {
         json_begin_array(&w, "same_id");
         for (size_t i = 1; i < s->orders.count; i++) {

@@ -286,6 +286,7 @@ void services_report_put(struct json_writer *w, const struct service_summary *s,
     json_int(w, "refused", s->refused);
     json_int(w, "refused_by_unknown", s->refused_by_nobody);
     json_known_time(w, "known_until", s->known_until_ms);
+    json_bool(w, "is_complete", s->is_complete);
 }
 
 void services_report(const struct service_summary *s, int64_t now_ms, bool as_json,

@@ -63,6 +63,8 @@ struct store *store_new(const struct store_options *options)
     s->catalog.fields = options->fields;
     s->answers.list = store_list;
     s->answers.self = s;
+    s->status.coverage = s->answers.coverage =
+        coverage_judge(&(struct coverage_facts){.holes = &s->status.holes});
     order_summary_begin(&s->answers.orders, options->final_statuses, options->overdue_after);
     return s;
 }
@@ -79,10 +81,18 @@ static int percent_of(const struct store *s)
 
 static void note_progress(struct store *s)
 {
-    bool is_far_behind = s->round_bytes > MOMENT_BYTES;
+    struct store_status *status = &s->status;
+    bool has_no_journal = s->has_no_file && status->journals.kind != ERR_NONE;
 
-    s->status.is_complete = s->as_of_ms != 0 && !is_far_behind;
-    s->status.percent = s->status.is_complete ? 100 : percent_of(s);
+    status->coverage = coverage_judge(&(struct coverage_facts){
+        .no_store = status->failure.kind != ERR_NONE ? status->failure.text : NULL,
+        .no_journal = has_no_journal ? status->journals.text : NULL,
+        .holes = &status->holes,
+        .as_of_ms = s->db.error ? 0 : s->as_of_ms,
+        .is_far_behind = s->round_bytes > MOMENT_BYTES,
+        .percent = percent_of(s),
+        .is_recent_only = s->skips_history,
+        .losses = s->losses});
 }
 
 static void close_db(struct store *s)
@@ -94,7 +104,8 @@ static void close_db(struct store *s)
     disk_close(&s->lock_fd);
     s->lock_fd = -1;
     s->data_version = s->busy_since_ms = s->round_ms = s->good_for_ms = 0;
-    s->as_of_ms = s->round_bytes = s->round_orders = 0;
+    s->as_of_ms = s->round_bytes = s->round_orders = s->joined_version = 0;
+    s->is_caught_up = false;
     note_progress(s);
 }
 
@@ -107,6 +118,7 @@ void store_free(struct store *s)
         free(j->path);
         free(j->group);
         free(j->absolute);
+        checkpoint_release(&j->state);
     }
     free(s->journals.items);
     free(s->journal_rows.items);
@@ -121,7 +133,8 @@ void store_free(struct store *s)
     order_summary_release(&s->answers.orders);
     inbox_release(&s->answers.inbox);
     service_summary_release(&s->answers.services);
-    strbuf_release(&s->status.problems);
+    free(s->unsaved_extents.items);
+    holes_release(&s->status.holes);
     free(s->path);
     free(s);
 }
@@ -146,7 +159,7 @@ void store_name_journal(struct store *s, const char *path, const char *group)
 void store_look_again(struct store *s)
 {
     s->good_for_ms = 0;
-    s->round_ms = s->compare_ms = 0;
+    s->round_ms = s->compare_ms = s->states_due_ms = 0;
     s->is_in_round = false;
 }
 
@@ -259,6 +272,7 @@ void store_doubt(struct store *s)
 void store_save(struct store *s)
 {
     store_lines_save(s);
+    store_holes_save(s);
     store_catalog_save(s);
 }
 
@@ -284,9 +298,12 @@ static bool has_any_file(struct store *s)
     bool has_any;
 
     s->status.journals = (struct err){0};
+    s->listed.since_ms = s->options.since_ms;
     ARRAY_EACH (j, &s->journals)
         journal_files_add(&s->listed, j->path, &s->status.journals);
     has_any = s->listed.count > 0;
+    s->has_no_file = !has_any;
+    store_holes_find(s);
     journal_files_release(&s->listed);
     return has_any || (s->status.path && access(s->path, F_OK) == 0);
 }
@@ -299,44 +316,27 @@ static void begin_round(struct store *s)
     s->listed_ms = clock_wall_ms(s->options.clock);
     s->signature = signature_of_journals(s);
     store_catalog_add_journals(s);
+    store_holes_read_states(s);
     store_files_list(s);
     unread = store_files_unread(s);
     s->round_bytes = MAX(s->round_bytes, unread);
     s->round_orders = s->done_orders = 0;
+    s->has_no_file = s->listed.count == 0;
+    s->knows_holes = false;
     s->is_in_round = true;
-}
-
-/* Returns when the first file after this time begins, or else the last one. */
-static int64_t next_file_ms(const struct store *s, int64_t ms)
-{
-    int64_t found = 0;
-
-    for (size_t i = 0; i < s->files.count && found <= ms; i++)
-        found = s->files.items[i].first_ms;
-    return found;
 }
 
 static void end_round(struct store *s)
 {
-    struct store_status *status = &s->status;
-
-    strbuf_reset(&status->problems);
-    strbuf_adds(&status->problems, strbuf_text(&s->listed.problems));
-    s->hole_until_ms = MIN(s->listed.unopened_ms, next_file_ms(s, INT64_MAX));
-    ARRAY_EACH (f, &s->files) {
-        struct db_rows rows = db_select(
-            &s->db, "SELECT problem FROM files WHERE n = ? AND problem NOTNULL", DB_INT(f->number));
-
-        if (!f->file || !db_next(&rows))
-            continue;
-        strbuf_addf(&status->problems, "monitor: %s: %s\n", f->file->path, db_text(&rows));
-        s->hole_until_ms = MAX(s->hole_until_ms, next_file_ms(s, f->first_ms));
-    }
-    status->bad_lines = db_number(&s->db, "SELECT sum(bad_lines) FROM files", );
+    s->is_in_round = false;
+    s->is_caught_up = s->has_leaving;
+    if (s->has_leaving)
+        return;
+    store_losses_sum_up(s);
+    s->status.bad_lines = db_number(&s->db, "SELECT sum(bad_lines) FROM files", );
     store_set_state(&s->db, "is_partial", false);
     s->as_of_ms = s->listed_ms;
     s->round_bytes = 0;
-    s->is_in_round = false;
 }
 
 /* Returns true at the end of the round. */
@@ -344,7 +344,12 @@ static bool work(struct store *s)
 {
     if (!s->is_in_round)
         begin_round(s);
-    if (!store_read(s) || !store_match(s))
+    if (!store_read(s))
+        return false;
+    if (!s->knows_holes)
+        store_holes_find(s);
+    s->knows_holes = true;
+    if (!store_match(s))
         return false;
     store_changes_find(s);
     if (s->round_orders == 0)
@@ -352,7 +357,7 @@ static bool work(struct store *s)
     if (!store_derive(s))
         return false;
     end_round(s);
-    return true;
+    return !s->has_leaving;
 }
 
 static void wait_for_writer(struct store *s, int64_t now_ms)
@@ -368,8 +373,9 @@ static void wait_for_writer(struct store *s, int64_t now_ms)
 
 static bool is_due(const struct store *s, int64_t now_ms)
 {
-    return s->is_in_round || !s->status.is_complete || !s->round_ms ||
-           now_ms - s->round_ms >= ROUND_EVERY_MS || signature_of_journals(s) != s->signature;
+    return s->is_in_round || s->is_caught_up || !coverage_is_read(&s->status.coverage) ||
+           !s->round_ms || now_ms - s->round_ms >= ROUND_EVERY_MS ||
+           signature_of_journals(s) != s->signature;
 }
 
 /* Returns true if more remains. */
@@ -420,16 +426,25 @@ struct answers *store_answers(struct store *s)
     return &s->answers;
 }
 
-static void take_unread(const struct store *s, struct answers *a)
+/* False if the last answers cover more or less than new ones would. */
+static bool is_taken(const struct store *s)
 {
-    const char *problems = strbuf_text(&s->status.problems);
-    bool is_unopened = s->listed.unopened.kind != ERR_NONE;
+    const struct coverage *then = &s->answers.coverage;
+    const struct coverage *now = &s->status.coverage;
 
-    problems += *problems ? strlen("monitor: ") : 0;
-    utf8_copy(a->unread, sizeof(a->unread), is_unopened ? s->listed.unopened.text : problems);
-    a->unread[strcspn(a->unread, "\n")] = '\0';
-    a->hole_until_ms = s->hole_until_ms;
-    a->is_recent_only = s->skips_history;
+    return then->level == now->level && then->has_hole == now->has_hole &&
+           then->losses.refusals == now->losses.refusals &&
+           then->losses.waiting == now->losses.waiting;
+}
+
+static void take_coverage(struct store *s, struct answers *a)
+{
+    note_progress(s);
+    a->coverage = s->status.coverage;
+    if (coverage_can_judge(&a->coverage))
+        a->coverage.as_of_ms = s->now_ms;
+    a->orders.is_complete = a->inbox.is_complete = a->services.is_complete =
+        coverage_is_whole(&a->coverage);
 }
 
 void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t midnight_ms)
@@ -439,7 +454,7 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
     struct answers *a = &s->answers;
     int64_t took_ms;
 
-    if (began_ms - s->taken_ms < s->good_for_ms && a->inbox.is_complete == s->status.is_complete)
+    if (began_ms - s->taken_ms < s->good_for_ms && is_taken(s))
         return;
     s->now_ms = s->as_of_ms && age_ms > PRESENT_MS ? now_ms - age_ms : now_ms;
     order_summary_begin(&a->orders, s->options.final_statuses, s->options.overdue_after);
@@ -453,9 +468,7 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
         store_take_fields(s);
         db_end(&s->db);
     }
-    a->as_of_ms = s->as_of_ms && !s->db.error ? s->now_ms : 0;
-    a->inbox.is_complete = a->as_of_ms && s->status.is_complete && !s->skips_history;
-    take_unread(s, a);
+    take_coverage(s, a);
     utf8_copy(a->inbox.problem, sizeof(a->inbox.problem),
               *s->status.dismissals.text ? s->status.dismissals.text : s->status.actions.text);
     s->taken_ms = clock_mono_ms(s->options.clock);

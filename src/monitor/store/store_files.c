@@ -18,7 +18,10 @@
  *    4                       trace.events        new
  *
  * A tracker only appends, but a recovery or an editor may do anything. Such a file fits no row, so
- * it is both gone and new. A file that cannot be opened is gone, too, and the answers name it. */
+ * it is both gone and new. A file that cannot be opened is gone, too, and the answers name it.
+ *
+ * A file that goes with open refusals or waiting records is a loss, unless newer lines have settled
+ * them. So such a file keeps its rows for one more round, in which those lines are read. */
 
 #include "monitor/store/store_internal.h"
 
@@ -43,7 +46,9 @@ struct listed {
 struct listing {
     struct listed *items;
     size_t count, capacity;
-    bool compares; /* otherwise a touched file counts as unchanged for now */
+    bool compares;    /* otherwise a touched file counts as unchanged for now */
+    bool may_wait;    /* the new files will be read, so a file that is gone may leave after that */
+    bool has_counted; /* the losses */
 };
 
 void store_files_release(struct store *s)
@@ -63,7 +68,7 @@ static void load_rows(struct store *s)
     struct db_rows rows =
         db_select(&s->db,
                   "SELECT n, journal, first_ms, head, stamp, shape, is_packed, is_read,"
-                  " is_trace, read_to, mark_at, mark_len, mark, checksum FROM files", );
+                  " is_trace, read_to, mark_at, mark_len, mark, checksum, last_ms FROM files", );
 
     s->files.count = 0;
     while (db_next(&rows)) {
@@ -83,6 +88,7 @@ static void load_rows(struct store *s)
         f->mark_len = db_int(&rows) % (MARK_BYTES + 1);
         f->mark = (uint64_t)db_int(&rows);
         f->checksum = (uint32_t)db_int(&rows);
+        f->last_ms = db_int(&rows);
     }
 }
 
@@ -91,11 +97,11 @@ void store_files_save(struct store *s, const struct store_file *f)
     db_run(&s->db,
            "UPDATE files SET journal = ?, first_ms = ?, head = ?, stamp = ?, shape = ?,"
            " is_packed = ?, is_read = ?, is_trace = ?, read_to = ?, mark_at = ?,"
-           " mark_len = ?, mark = ?, checksum = ? WHERE n = ?",
+           " mark_len = ?, mark = ?, checksum = ?, last_ms = ? WHERE n = ?",
            DB_INT(f->journal), DB_INT(f->first_ms), DB_INT(f->head), DB_INT(f->stamp),
            DB_INT(f->shape), DB_INT(f->is_packed), DB_INT(f->is_read), DB_INT(f->is_trace),
            DB_INT(f->read_to), DB_INT(f->mark_at), DB_INT(f->mark_len), DB_INT(f->mark),
-           DB_INT(f->checksum), DB_INT(f->number));
+           DB_INT(f->checksum), DB_INT(f->last_ms), DB_INT(f->number));
 }
 
 /* The logs, and which topics can be read, follow from the newest lines. No chapter has that. */
@@ -130,6 +136,7 @@ static void drop_rows(struct store *s, int64_t file)
     for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++)
         db_run(&s->db, steps[i], LINES_OF(file));
     db_run(&s->db, "DELETE FROM files WHERE n = ?", DB_INT(file));
+    db_run(&s->db, "DELETE FROM extents WHERE file = ?", DB_INT(file));
     store_chapters_drop(s, file);
     db_script(&s->db, "INSERT OR IGNORE INTO unmatched SELECT kind, line FROM guests"
                       " CROSS JOIN packs USING (line) WHERE +order_n IN stale;"
@@ -180,6 +187,7 @@ static void add_listed(struct listing *out, int64_t journal, const struct journa
 static void list_files(struct store *s, struct listing *out)
 {
     journal_files_release(&s->listed);
+    s->listed.since_ms = s->options.since_ms;
     s->status.journals = (struct err){0};
     out->count = 0;
     ARRAY_EACH (j, &s->journals) {
@@ -345,6 +353,64 @@ static uint64_t hash_of_names(const struct journal_files *files)
     return sum;
 }
 
+/* True if a new file has lines from the time of this row: it may be the same file after an edit. */
+static bool is_replaced(const struct listing *listing, const struct store_file *gone)
+{
+    ARRAY_EACH (l, listing) {
+        if (!l->has_row && l->now.journal == gone->journal && l->now.first_ms <= gone->last_ms)
+            return true;
+    }
+    return false;
+}
+
+static bool must_wait(struct store *s, const struct listing *listing)
+{
+    bool has_losses = false;
+
+    ARRAY_EACH (row, &s->files) {
+        struct losses lost;
+
+        if (row->file || !is_gone(s, row))
+            continue;
+        if (is_replaced(listing, row) || needs_new_start(s, row))
+            return false;
+        lost = store_losses_of(s, row);
+        has_losses |= lost.refusals + lost.waiting > 0;
+    }
+    return has_losses;
+}
+
+/* True if the file leaves a hole, and does not just shorten the history. */
+static bool leaves_hole(const struct store *s, const struct store_file *gone)
+{
+    ARRAY_EACH (f, &s->files) {
+        if (f->file && f->journal == gone->journal && f->first_ms < gone->first_ms)
+            return true;
+    }
+    return s->listed.holes.texts.count > 0;
+}
+
+/* Drops a file, or returns false if that must wait. The losses of all files that are gone are
+ * counted first, since dropping one may empty the store. */
+static bool leave(struct store *s, struct listing *listing, struct store_file *gone)
+{
+    if (!listing->has_counted) {
+        store_save(s);
+        s->has_leaving = listing->may_wait && must_wait(s, listing);
+        if (s->has_leaving)
+            return false;
+        ARRAY_EACH (row, &s->files) {
+            if (!row->file && is_gone(s, row))
+                store_losses_note(s, row);
+        }
+        listing->has_counted = true;
+    }
+    if (leaves_hole(s, gone)) /* no rule may judge before the hole is known */
+        store_doubt(s);
+    store_files_drop(s, gone);
+    return true;
+}
+
 /* A listing in the middle of a rotation may miss a file. So a file is gone only if two listings in
  * a row agree. */
 static void drop_gone(struct store *s, struct listing *listing)
@@ -352,6 +418,7 @@ static void drop_gone(struct store *s, struct listing *listing)
     uint64_t before = 0;
 
     listing->compares = clock_mono_ms(s->options.clock) >= s->compare_ms;
+    s->has_leaving = false;
     store_files_release(s);
     while (!s->db.error) {
         struct store_file *gone;
@@ -362,8 +429,8 @@ static void drop_gone(struct store *s, struct listing *listing)
         gone = find_gone(s);
         if (!gone)
             break;
-        if (hash_of_names(&s->listed) == before)
-            store_files_drop(s, gone);
+        if (hash_of_names(&s->listed) == before && !leave(s, listing, gone))
+            break;
         before = hash_of_names(&s->listed);
     }
 }
@@ -378,9 +445,10 @@ void store_files_drop_gone(struct store *s)
 
 void store_files_list(struct store *s)
 {
-    struct listing listing = {0};
+    struct listing listing = {.may_wait = !s->is_caught_up};
 
     drop_gone(s, &listing);
+    s->is_caught_up = false;
     ARRAY_EACH (l, &listing)
         take_file(s, l);
     array_sort(&s->files, oldest_first);

@@ -85,6 +85,9 @@ static void store_line(struct store *s, struct store_file *f, const struct fact_
     const struct journal_line *parsed = &line->parsed;
 
     f->is_trace |= parsed->trace != TRACE_NONE;
+    f->last_ms = MAX(f->last_ms, parsed->timestamp_ms);
+    if (parsed->kind != JOURNAL_STATE)
+        store_holes_add_line(s, f, parsed);
     /* A line about a group holds until the next one, however old it is. */
     if (parsed->kind != JOURNAL_STATE && parsed->timestamp_ms < s->options.since_ms)
         return;

@@ -4,7 +4,7 @@
 #include "monitor/store/store_internal.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 12
+#define SCHEMA_VERSION 13
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -15,13 +15,20 @@ static const char facts[] =
     "CREATE TABLE journals (n INTEGER PRIMARY KEY, path TEXT UNIQUE, service TEXT);"
 
     /* See struct store_file. A number is never used twice. */
-    "CREATE TABLE files (n INTEGER PRIMARY KEY AUTOINCREMENT, journal INT, first_ms INT, head INT,"
-    " stamp INT, shape INT, is_packed INT, is_read INT, is_trace INT, read_to INT,"
+    "CREATE TABLE files (n INTEGER PRIMARY KEY AUTOINCREMENT, journal INT, first_ms INT,"
+    " last_ms INT, head INT, stamp INT, shape INT, is_packed INT, is_read INT, is_trace INT, "
+    "read_to INT,"
     " mark_at INT, mark_len INT, mark INT, checksum INT, oldest_ms INT,"
     " bad_lines INT DEFAULT 0, had_others INT DEFAULT 0, problem TEXT);"
     /* Where reading can begin in a compressed file: see struct line_point. */
     "CREATE TABLE points (line INTEGER PRIMARY KEY, bit INT, begun INT, window BLOB);"
     "CREATE TABLE digests (line INTEGER PRIMARY KEY, read_to INT, packed BLOB);"
+
+    /* See store_holes.c and store_losses.c. */
+    "CREATE TABLE extents (file INT, topic TEXT, part INT, first INT, next INT, has_gaps INT,"
+    " PRIMARY KEY (file, topic, part)) WITHOUT ROWID;"
+    "CREATE TABLE losses (journal INT, first_ms INT, last_ms INT, gone_ms INT, refusals INT,"
+    " waiting INT);"
 
     /* The catalog. */
     "CREATE TABLE topics (n INTEGER PRIMARY KEY, name TEXT, facts BLOB);"
@@ -106,7 +113,7 @@ void store_schema_clear(struct db *db)
 {
     struct db_rows rows = db_select(db,
                                     "SELECT name FROM sqlite_master WHERE type = 'table'"
-                                    " AND name NOT IN ('journals', 'sqlite_sequence')", );
+                                    " AND name NOT IN ('journals', 'losses', 'sqlite_sequence')", );
     LOCAL_STRBUF script = {0};
 
     while (db_next(&rows))

@@ -96,6 +96,38 @@ void store_services_pack_waiting(struct store *s, const char *service, struct st
     }
 }
 
+static int64_t count_waiting_in(struct store *s, const struct group *g,
+                                const struct partition_log *log, int64_t file)
+{
+    struct waiting w = begin_waiting(s, g, log);
+    int64_t count = 0;
+
+    for (const struct stored_record *r; (r = next_waiting(&w));)
+        count += LINE_FILE(r->pack) == file;
+    store_records_release(&w.records);
+    return count;
+}
+
+/* What waits for the other services also waits for the one that is furthest behind. */
+int64_t store_services_count_waiting(struct store *s, int64_t file)
+{
+    int64_t sum = 0;
+
+    ARRAY_EACH (log, &s->catalog.topics.logs) {
+        int64_t most = 0;
+
+        ARRAY_EACH (g, &s->catalog.groups.all) {
+            int64_t count = 0;
+
+            if (topic_is_traced((*log)->topic) && group_still_reads(*g, (*log)->topic))
+                count = count_waiting_in(s, *g, *log, file);
+            most = MAX(most, count);
+        }
+        sum += most;
+    }
+    return sum;
+}
+
 static struct waiting_record describe(struct store *s, const struct stored_record *r, int64_t order)
 {
     struct db_rows rows = db_select(&s->db, "SELECT id FROM order_rows WHERE n = ?", DB_INT(order));

@@ -75,7 +75,7 @@ static int catch_up(struct acting *a, struct err *e)
     int64_t until_ms = clock_mono_ms(a->clock) + CATCH_UP_MS;
     bool has_more = true;
 
-    while (has_more && status->is_complete && clock_mono_ms(a->clock) < until_ms) {
+    while (has_more && coverage_is_read(&status->coverage) && clock_mono_ms(a->clock) < until_ms) {
         has_more = store_update(a->site->store, CATCH_UP_MS);
         poll(NULL, 0, status->is_waiting);
     }

@@ -152,6 +152,7 @@ static enum MHD_Result send_answer(struct MHD_Connection *connection,
         {is_refused ? MHD_HTTP_HEADER_ALLOW : MHD_HTTP_HEADER_VARY,
          is_refused ? methods : MHD_HTTP_HEADER_ACCEPT},
         {"Content-Disposition", answer->disposition},
+        {"History-Coverage", answer->coverage},
         {MHD_HTTP_HEADER_LOCATION, answer->location.data},
         {MHD_HTTP_HEADER_SET_COOKIE, answer->cookie.data},
         /* A browser stores no answer, and loads nothing from elsewhere. */

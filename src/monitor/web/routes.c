@@ -27,7 +27,7 @@
 
 static int percent_of(const struct site *site)
 {
-    return MIN(store_status(site->store)->percent, 99);
+    return MIN(store_status(site->store)->coverage.percent, 99);
 }
 
 static void answer_later(const struct site *site, struct httpd_answer *answer)
@@ -47,10 +47,10 @@ static void answer_search(struct site *site, const char *id, bool wants_json,
     answer->status = found.orders.count > 0 ? 200 : 404;
     answer->type = found.orders.count > 0 || wants_json ? "application/json" : NULL;
     if (answer->type) {
-        search_report_object(&found, &store_status(site->store)->problems, site->shows_messages,
+        search_report_object(&found, &store_status(site->store)->holes, site->shows_messages,
                              f->now_ms, f->settings->offset_at, &answer->body);
     } else {
-        strbuf_adds(&answer->body, strbuf_text(&store_status(site->store)->problems));
+        holes_report(&store_status(site->store)->holes, NULL, &answer->body);
         search_report_text(&found, 0, f->now_ms, f->settings->offset_at, &answer->body);
     }
     search_release(&found);
@@ -74,6 +74,15 @@ void routes_overview(struct site *site, const struct httpd_request *r, struct ht
     overview_report(store_answers(site->store), site->fields, &answer->body);
 }
 
+/* A CSV file has no place for a note, except in its name. */
+static const char *name_csv(bool of_refusals, const struct coverage *coverage)
+{
+    if (coverage->has_hole)
+        return of_refusals ? "attachment; filename=refused-incomplete.csv"
+                           : "attachment; filename=orders-incomplete.csv";
+    return of_refusals ? "attachment; filename=refused.csv" : "attachment; filename=orders.csv";
+}
+
 static void answer_list(struct site *site, const struct httpd_request *r, bool is_csv,
                         struct httpd_answer *answer)
 {
@@ -92,23 +101,23 @@ static void answer_list(struct site *site, const struct httpd_request *r, bool i
     }
     site->take(site->self);
     selection = list_query_selection(&request.query);
-    if (status->is_complete && field_gaps_check(&a->field_gaps, &selection, &e) < 0) {
+    if (coverage_is_read(&status->coverage) &&
+        field_gaps_check(&a->field_gaps, &selection, &e) < 0) {
         httpd_refuse(answer, 400, e.text);
         return;
     }
     request.query.needs_common = !is_csv;
     a->list(a->self, &request.query, &list);
-    if (is_csv && (!status->is_complete || store_must_recover(site->store))) {
+    if (is_csv && (!coverage_is_read(&status->coverage) || store_must_recover(site->store))) {
         httpd_refuse(answer, 503,
-                     status->failure.kind != ERR_NONE
-                         ? status->failure.text
+                     status->coverage.lacks_store
+                         ? status->coverage.why
                          : "the journals are still being read, so the file would lack orders");
     } else if (is_csv) {
         struct csv csv = csv_begin(&answer->body, request.has_decimal_comma);
 
         answer->type = "text/csv; charset=utf-8";
-        answer->disposition = request.query.of_refusals ? "attachment; filename=refused.csv"
-                                                        : "attachment; filename=orders.csv";
+        answer->disposition = name_csv(request.query.of_refusals, &status->coverage);
         list_report_csv(&list, &request.query, request.offset_s, &csv);
     } else {
         answer->type = "application/json";
@@ -179,12 +188,13 @@ static void answer_data(struct site *site, const struct web_route *route,
         httpd_refuse(answer, 401, "this needs the key of monitor.page_key");
         return;
     }
-    if (needs_history && status->failure.kind != ERR_NONE)
-        httpd_refuse(answer, 503, status->failure.text);
-    else if (needs_history && (site->is_in_past || !status->is_complete))
+    if (needs_history && status->coverage.lacks_store)
+        httpd_refuse(answer, 503, status->coverage.why);
+    else if (needs_history && (site->is_in_past || !coverage_is_read(&status->coverage)))
         answer_later(site, answer);
     else
         route->answer(site, r, answer);
+    answer->coverage = coverage_name(&status->coverage);
     if (needs_history && store_must_recover(site->store)) {
         strbuf_reset(&answer->body);
         answer_later(site, answer);

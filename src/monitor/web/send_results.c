@@ -93,7 +93,7 @@ static void look_up_all(struct send_results *s, struct store *store, const struc
     struct store_failures failures = {.store = store};
     int64_t began_ms = clock_mono_ms(clock);
 
-    if (began_ms < s->next_look_ms || !store_status(store)->is_complete)
+    if (began_ms < s->next_look_ms || !coverage_is_read(&store_status(store)->coverage))
         return;
     ARRAY_EACH (f, &s->refusals) {
         if (find_send(s, f, store_actions(store)))

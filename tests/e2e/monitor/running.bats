@@ -60,7 +60,7 @@ time.sleep(120)' cache/*/*.db
   mv tracker.events all
   head -n 14 all | gzip | head -c -4 >tracker.events.1.gz
   tail -n 15 all >tracker.events
-  "$monitor" --metrics -s order.overdue_after=1h | grep 'health{rule="overdue"} 0'
+  "$monitor" --metrics -s order.overdue_after=1h | grep 'health{rule="overdue"} 3'
   sed -i '$d' tracker.events
   "$monitor" --metrics -s order.overdue_after=1h | grep 'health{rule="overdue"} 1'
 }

@@ -244,7 +244,7 @@ function caveats({ report }) {
  */
 export function flowCard(shop) {
   const { orders, open, statuses } = shop.report.orders;
-  if (!orders && !shop.report.refusals.is_complete) return card('flow', 'Orders', null, empty('The orders are being counted.'));
+  if (!orders && shop.report.coverage.level === 'reading') return card('flow', 'Orders', null, empty('The orders are being counted.'));
   if (!orders) return card('flow', 'No orders yet', caveats(shop), empty('Orders appear here as soon as the tracker has read them from Kafka.'));
   if (!statuses.length) {
     return card('flow', link(address({ orders: true }), soFar(shop, plural(orders, 'order'))), caveats(shop),

@@ -22,8 +22,9 @@ const KINDS = { refused: 'crit', 'sent again': 'warn', processed: 'ok', correcte
  * @param {string} none what to say if there certainly is no refusal
  * @returns {string}
  */
-function whyNone({ report: { refusals, notes, trace } }, none) {
-  if (!refusals.is_complete) return 'The refusals are being counted.';
+function whyNone({ report: { coverage, refusals, notes, trace } }, none) {
+  if (coverage.level === 'reading') return 'The refusals are being counted.';
+  if (coverage.level !== 'whole') return `No refusal is known, but history is missing: ${coverage.why}.`;
   if (!refusals.is_known) return trace ? 'Refusals are unknown without a dead letter topic.' : 'Refusals may be unknown.';
   const blind = notes.find((n) => n.note === 'unknown_refusals');
   return blind ? `No refusal is known. ${blind.text}.` : none;

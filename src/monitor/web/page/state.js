@@ -158,12 +158,13 @@ function details(report, concerns) {
  * @param {Report} report
  * @returns {Child[]}
  */
-function warnings({ stale_since: staleSince, notes, contact, health, refusals }) {
-  const history = !refusals.is_complete && notes.find((n) => n.note === 'progress');
+function warnings({ stale_since: staleSince, notes, contact, health, coverage }) {
+  const history = coverage.level === 'reading' && notes.find((n) => n.note === 'progress');
   return [
     staleSince && h('p.stale', null,
       `Not up to date since ${time(staleSince)}. An order may be further along, or too new to be shown.`),
     history && h('p.stale', null, `${history.text}. Until then, the counts are partial.`),
+    coverage.level === 'hole' && h('p.stale', null, 'The history has a hole. Orders and refusals may be missing, or further along.'),
     contact && health !== 'ok' && h('p.stale', null, `Who helps: ${contact}`)];
 }
 

@@ -17,6 +17,7 @@
  * @property {?number} rate_10s
  * @property {{messages: ?number}} lag
  * @property {{topic: string}[]} partitions
+ * @property {{level: 'whole'|'hole'|'reading'|'missing', why: ?string}} coverage
  * @property {Orders} orders
  * @property {{open: number, is_complete: boolean, is_known: boolean}} refusals
  * @property {?{services: Service[], former_services: {name: string, remark: string}[]}} trace

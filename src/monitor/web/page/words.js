@@ -145,10 +145,10 @@ export function statusLabel(shop, status) {
 /**
  * @param {Shop} shop
  * @param {string} count with its noun
- * @returns {string} marked as partial while the history is being read
+ * @returns {string} marked as partial while the history is being read, or has a hole
  */
 export function soFar({ report }, count) {
-  return report.refusals.is_complete ? count : `${count} so far`;
+  return count + { whole: '', hole: ' known', reading: ' so far', missing: '' }[report.coverage.level];
 }
 
 /**

@@ -19,10 +19,10 @@ static void use_fields(const char *setting)
 
 static void assert_in_json(const char *typed, const char *expected)
 {
-    LOCAL_STRBUF problems = {0}, json = {0};
+    LOCAL_STRBUF json = {0};
 
-    search_report_object(tracked_search(typed), &problems, false, tracked.now_ms, tracked_utc,
-                         &json);
+    search_report_object(tracked_search(typed), &(struct holes){0}, false, tracked.now_ms,
+                         tracked_utc, &json);
     if (!strstr(json.data, expected))
         fail_msg("%s gives %s", typed, json.data);
 }

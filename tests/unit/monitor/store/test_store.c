@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/rfc3339.h"
+#include "journal/state_file.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "monitor/report/search_report.h"
@@ -199,8 +200,8 @@ static void ask_all(struct store *s, struct strbuf *out)
         for (size_t i = 0; i < sizeof(ids) / sizeof(*ids); i++)
             lines_of(s, ids[i], out);
     } while (store_must_recover(s));
-    strbuf_addf(out, "%s%d bad\n", strbuf_text(&store_status(s)->problems),
-                (int)store_status(s)->bad_lines);
+    holes_report(&store_status(s)->holes, NULL, out);
+    strbuf_addf(out, "%d bad\n", (int)store_status(s)->bad_lines);
 }
 
 /* The store has so many orders, and gives the answers of a new one. */
@@ -243,7 +244,7 @@ TEST(a_reading_continues_where_it_was_interrupted_and_is_not_repeated)
 {
     for (int count = 0; store_update(store, 0); count++) {
         assert_in_range(count, 0, 100);
-        assert_in_range(store_status(store)->percent, 0, 99);
+        assert_in_range(store_status(store)->coverage.percent, 0, 99);
         store_take(store, STORE_ALL_REFUSALS, NOW_MS, 0);
         assert_false(store_answers(store)->inbox.is_complete);
         if (count % 2 == 0)
@@ -348,10 +349,10 @@ TEST(a_damaged_compressed_file_is_reported_until_it_is_whole)
     expect_orders(3 * ORDERS);
     restart();
     take(store);
-    assert_has(store_status(store)->problems.data, ".2.gz: the compressed file is cut off");
+    assert_has(store_status(store)->coverage.why, ".2.gz: the compressed file is cut off");
     shell("cp days/tracker.events.2.gz j");
     expect_orders(3 * ORDERS);
-    assert_int_equal(store_status(store)->problems.len, 0);
+    assert_true(coverage_is_whole(&store_status(store)->coverage));
 }
 
 TEST(what_a_deleted_file_said_leaves_the_cache_while_the_store_is_open)
@@ -374,7 +375,7 @@ TEST(the_answers_stay_true_while_the_oldest_file_leaves_the_store)
     assert_true(store_update(store, 0));
     fake_clock_advance(&time_of_test, MINUTES(1));
     store_take(store, STORE_ALL_REFUSALS, NOW_MS + MINUTES(1), 0);
-    assert_int_equal(store_answers(store)->as_of_ms, NOW_MS);
+    assert_int_equal(store_answers(store)->coverage.as_of_ms, NOW_MS);
 }
 
 TEST(a_spelling_leaves_with_the_last_file_that_has_it)
@@ -399,7 +400,7 @@ TEST(a_file_that_cannot_be_opened_is_named_and_keeps_no_other_file_out)
 {
     shell("cd j && for n in 3 4 5 6 7 8; do ln -s unmounted/file tracker.events.$n; done");
     expect_orders(3 * ORDERS);
-    assert_has(store_answers(store)->unread, "j/tracker.events.");
+    assert_has(store_answers(store)->coverage.why, "j/tracker.events.");
 }
 
 TEST(an_edit_of_a_compressed_file_is_noticed_also_if_all_lines_keep_their_places)
@@ -410,10 +411,58 @@ TEST(an_edit_of_a_compressed_file_is_noticed_also_if_all_lines_keep_their_places
     assert_false(has_order("SO-0-100"));
 }
 
+TEST(a_file_that_is_missing_in_the_middle_is_a_hole_until_the_older_ones_have_gone)
+{
+    take(store);
+    shell("rm j/tracker.events.1");
+    for (store_look_again(store); store_update(store, 0);)
+        assert_false(coverage_is_whole(&store_status(store)->coverage) &&
+                     !has_failed("orders/0 @1100"));
+    expect_orders(2 * ORDERS);
+    assert_int_equal(take(store)->coverage.level, COVERAGE_HOLE);
+    assert_has(take(store)->coverage.why, "which had orders/0 @600 to @1199");
+    shell("rm j/tracker.events.2.gz");
+    assert_true(coverage_is_whole(&take(store)->coverage));
+}
+
+TEST(the_state_file_shows_a_missing_file_that_no_record_follows)
+{
+    struct checkpoint_entry entry = {.topic = (char[]){"orders"}, .next = 6 * ORDERS};
+    struct err e = {0};
+
+    assert_int_equal(
+        state_file_write(journal, &(struct checkpoint){.entries = &entry, .entry_count = 1}, &e),
+        0);
+    assert_true(coverage_is_whole(&take(store)->coverage));
+    shell(": >j/tracker.events");
+    assert_has(take(store)->coverage.why, "which had orders/0 @1200 to @1799");
+}
+
+TEST(files_that_leave_out_offsets_anyway_prove_no_hole)
+{
+    shell("rm j/tracker.events.1 && sed -i 7d j/tracker.events");
+    assert_true(coverage_is_whole(&take(store)->coverage));
+}
+
+TEST(the_open_refusals_of_a_deleted_file_are_counted_for_a_week)
+{
+    take(store);
+    restart();
+    shell("rm j/tracker.events.2.gz");
+    assert_int_equal(take(store)->coverage.losses.refusals, 1);
+    shell("sed -i 1d j/tracker.events.1"); /* an edit loses nothing */
+    restart();
+    time_of_test.wall += HOURS(7 * 24 - 1);
+    assert_int_equal(take(store)->coverage.losses.refusals, 1);
+    time_of_test.wall += HOURS(1);
+    assert_int_equal(take(store)->coverage.losses.refusals, 0);
+    time_of_test.wall -= HOURS(7 * 24);
+}
+
 TEST(without_a_journal_the_cache_stays_empty)
 {
     shell("rm -r j");
-    assert_true(take(store)->inbox.is_complete);
+    assert_int_equal(take(store)->coverage.level, COVERAGE_MISSING);
     shell("test ! -e cache");
 }
 
@@ -520,7 +569,7 @@ TEST(a_question_notices_that_another_monitor_has_begun_to_build_the_store_again)
     assert_true(store_update(other, 0));
     has_failed("orders/0 @1100");
     assert_true(store_must_recover(store));
-    assert_false(store_status(store)->is_complete);
+    assert_false(coverage_is_read(&store_status(store)->coverage));
     take(store);
     assert_true(has_failed("orders/0 @1100"));
     store_free(other);

@@ -1,0 +1,97 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/arena.h"
+#include "base/array.h"
+#include "base/err.h"
+#include "base/strbuf.h"
+
+/* How much of the history an answer covers. This is judged here and nowhere else: verdict, reports,
+ * metrics, screen, page and redrive only pass the result on. Pure. */
+
+/* Lines that belong to the history, but that the monitor cannot get. A zeroed struct is empty. */
+struct holes {
+    ARRAY(const char *) texts; /* each names a file, and says why */
+    int64_t until_ms;          /* such lines may have begun or ended anything before this time */
+    struct arena arena;
+};
+
+void holes_add(struct holes *h, int64_t until_ms, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+void holes_release(struct holes *h);
+
+/* Appends a line for standard error about each, except about one that `failure` names already. That
+ * may be NULL. */
+void holes_report(const struct holes *h, const struct err *failure, struct strbuf *out);
+
+/* What was still open when its journal file left, during the last week. */
+struct losses {
+    int64_t refusals, waiting;
+};
+
+enum coverage_level {
+    COVERAGE_WHOLE,   /* nothing is missing but the lines of the last moment */
+    COVERAGE_HOLE,    /* all is read that will be, and that is not all */
+    COVERAGE_READING, /* the answer will be better in a while */
+    COVERAGE_MISSING, /* there is no journal or no store, so the answer is empty */
+};
+
+#define COVERAGE_WHY_SIZE 600
+
+/* A zeroed struct is whole. */
+struct coverage {
+    enum coverage_level level;
+    char why[COVERAGE_WHY_SIZE]; /* of a hole, or of what is missing; otherwise "" */
+    int percent;                 /* of the reading; 100 only if it has ended */
+
+    /* The answers have all that the journals said at this time, so a rule judges as of it. If
+     * there is no such time, they are partial. */
+    int64_t as_of_ms;
+    bool is_partial;
+
+    /* These hold at any level, so a hole is known while the rest is being read. */
+    bool has_hole;
+    int64_t hole_until_ms; /* as in struct holes */
+    bool is_recent_only;   /* --no-history has left out the older orders */
+    bool lacks_store;
+    struct losses losses;
+};
+
+/* What the store knows of itself. The pointers are borrowed. */
+struct coverage_facts {
+    const char *no_store;   /* why there is none; or NULL */
+    const char *no_journal; /* why not one file can be opened; or NULL */
+    const struct holes *holes;
+    int64_t as_of_ms;
+    bool is_far_behind;
+    int percent;
+    bool is_recent_only;
+    struct losses losses;
+};
+
+struct coverage coverage_judge(const struct coverage_facts *facts);
+
+/* "whole", "hole", "reading" or "missing", for programs. */
+const char *coverage_name(const struct coverage *c);
+
+static inline bool coverage_is_whole(const struct coverage *c)
+{
+    return c->level == COVERAGE_WHOLE;
+}
+
+/* True if the store has all that it can get, so that waiting would not help. */
+static inline bool coverage_is_read(const struct coverage *c)
+{
+    return c->level != COVERAGE_READING && !c->lacks_store;
+}
+
+/* True if the rules may raise an alarm by the answers. */
+static inline bool coverage_can_judge(const struct coverage *c)
+{
+    return !c->is_partial;
+}
+
+/* Appends a sentence without its full stop about the losses, if there are any. */
+void coverage_add_losses(const struct coverage *c, struct strbuf *out);

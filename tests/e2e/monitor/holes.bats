@@ -1,0 +1,67 @@
+#!/usr/bin/env bats
+# Each output passes on that a journal file is missing. Without Kafka.
+
+# bats and the helpers set the variables that shellcheck reports as unset.
+# shellcheck disable=SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+load ../../support/lines
+
+KEY=0123456789abcdef0123
+
+# Three files of an hour each. The middle one has a refusal that is open for too long.
+setup() {
+  cd "$BATS_TEST_TMPDIR" || return
+  monitor=$ROOT/bin/monitor
+  MONITOR_NOW=$(now_ms)
+  export MONITOR_NOW MONITOR_INDEX_FOLDER=cache MONITOR_REFUSED_WARN_AFTER=30m
+  journal 12 1 >all
+  lines 1,8 7200 >tracker.events.2
+  lines 9,10 3600 >tracker.events.1
+  lines 11,12 1 >tracker.events
+}
+
+lines() { # RANGE SECONDS_AGO
+  sed -n "$1p" all | jq -c --arg at "$(stamp $((MONITOR_NOW - $2 * 1000)))" '.timestamp = $at'
+}
+
+teardown() {
+  end_background
+}
+
+@test "the command line names a file that is missing in the middle, also with a new store" {
+  run -1 "$monitor" --check
+  rm tracker.events.1
+  run -3 "$monitor" --check
+  [[ $output == 'UNKNOWN reader the history has a hole'* ]]
+  "$monitor" --json | jq -e '.coverage.level == "hole" and .coverage.lost_refusals == 1 and (.refusals.is_complete | not)'
+  run -0 "$monitor" --metrics
+  [[ $output == *'health{rule="reader"} 3'* && $output != *$'\norder_tracker_open_refusals '* ]]
+  run -0 --separate-stderr "$monitor" --orders --json
+  [[ $output == *'"is_complete":false'* && $stderr == *'1 open refusal is no longer shown'* ]]
+  rm -r cache
+  run -1 --separate-stderr "$monitor" --sql 'SELECT count(*) FROM refusals' --csv
+  [[ $stderr == *'is missing, which had orders/0 @8 to @9'* && $stderr != *'no longer shown'* ]]
+  rm tracker.events.2
+  run -0 "$monitor" --check
+}
+
+@test "a running monitor sends no recovery when the file of an alarm cannot be read, and marks its answers" {
+  chat=$(random_free_port)
+  start_in_background chat.out python3 "$ROOT/tests/support/chat_server.py" "$chat"
+  wait_for connects "127.0.0.1:$chat"
+  port=$(random_free_port)
+  MONITOR_NOTIFY_URL=http://127.0.0.1:$chat/hook MONITOR_NOTIFY_AFTER_SECONDS=0 MONITOR_PAGE_KEY=$KEY \
+    start_in_background out "$monitor" --listen "127.0.0.1:$port"
+  wait_for has_lines messages 1
+  mv tracker.events.1 tracker.events.1.xz
+  wait_for has_lines messages 2
+  jq -rs '.[1].text' messages | grep -F 'tracker.events.1.xz: is compressed and left out'
+  curl -sS -D headers -o /dev/null -b "order-monitor-$port=$KEY" "http://127.0.0.1:$port/list.csv?refused"
+  grep -i '^History-Coverage: hole' headers
+  grep -F 'filename=refused-incomplete.csv' headers
+  mv tracker.events.1.xz tracker.events.1
+  wait_for has_lines messages 3
+  [ "$(jq -r .verdict messages | xargs)" = 'WARN UNKNOWN WARN' ]
+}
