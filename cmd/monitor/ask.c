@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "base/standard.h"
 #include "base/stop.h"
@@ -14,16 +13,6 @@
 #include "trace_hint.h"
 
 #define MINUTE_MS 60000
-
-/* --since leaves out older lines, but a trace may have written its line about an old refusal just
- * now. */
-struct selection monitor_selection(const struct monitor *m)
-{
-    struct selection s = m->options->selection;
-
-    s.after_ms = MAX(s.after_ms, m->trackers.since_ms);
-    return s;
-}
 
 /* ---- what keeps an answer from being right ---- */
 
@@ -142,19 +131,28 @@ int ask_write(struct monitor *m, struct strbuf *out, struct err *e)
 {
     const struct options *o = m->options;
     const struct question *q = o->question;
-    const struct request request = {.selection = monitor_selection(m),
-                                    .operand = q->operand ? options_value(o, q->option) : NULL,
-                                    .max_rows = SIZE_MAX};
+    struct request request = {.selection = o->selection,
+                              .operand = q->operand ? options_value(o, q->option) : NULL,
+                              .max_rows = SIZE_MAX};
     struct reply reply = {.body = out};
+    struct arena ids = {0};
     writer_fn *write = o->json ? q->json : q->text;
     int rc;
 
     if (o->csv)
         write = q->csv;
+    if (q->filters)
+        store_find_ids(m->store, &request.selection, &ids);
     rc = write ? write(m, &request, &reply, e) : 0;
     fputs(strbuf_text(&reply.remarks), stderr);
     strbuf_release(&reply.remarks);
+    arena_release(&ids);
     return rc;
+}
+
+static bool is_narrowed(const struct options *o)
+{
+    return selection_first_option(&o->selection) != NULL;
 }
 
 static enum store_scope scope_of(const struct options *o)
@@ -163,7 +161,7 @@ static enum store_scope scope_of(const struct options *o)
 
     if (o->json && (q->traits & PRINTS_ORDERS))
         return STORE_WHOLE_REFUSALS;
-    if ((q->filters & FOR_REFUSALS) && (options_has_filter(o) || o->since))
+    if ((q->filters & FOR_REFUSALS) && is_narrowed(o))
         return STORE_ALL_REFUSALS;
     return q->scope;
 }
@@ -173,9 +171,9 @@ static bool is_quick_look(const struct options *o)
 {
     if (!o->no_history || !question_takes(o->question, "no-history"))
         return false;
-    if (options_has_filter(o))
+    if (is_narrowed(o))
         fputs("monitor: --no-history has no effect on a list\n", stderr);
-    return !options_has_filter(o);
+    return !is_narrowed(o);
 }
 
 /* Scripts learn from the exit status that a file was left out of a search. */

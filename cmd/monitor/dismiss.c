@@ -73,17 +73,35 @@ static int64_t change_all(const struct monitor *m, const struct inbox *box, stru
     return rc < 0 ? -1 : (int64_t)chosen.count;
 }
 
+static void name_unmatched(const struct options *o, const struct inbox *box)
+{
+    struct selection_matches matches = {0};
+    LOCAL_STRBUF text = {0};
+
+    ARRAY_EACH (r, &box->refusals) {
+        if (o->reopen ? (*r)->dismissal != NULL : refusal_is_open(*r))
+            refusal_match(*r, &o->selection, &matches);
+    }
+    selection_write_unmatched(&matches, &o->selection, "monitor: ",
+                              o->reopen ? "has no dismissed refusal that matches"
+                                        : "has no open refusal that matches",
+                              &text);
+    fputs(strbuf_text(&text), stderr);
+    hash_table_release(&matches.values);
+}
+
 int dismiss_run(struct monitor *m, struct err *e)
 {
     const struct options *o = m->options;
-    const struct selection selection = monitor_selection(m);
-    struct inbox *box = &store_answers(m->store)->inbox;
-    int64_t open = box->open;
+    const struct inbox *all = &store_answers(m->store)->inbox;
+    LOCAL_INBOX_PART part = {0};
+    const struct inbox *box = inbox_select(all, &o->selection, &part);
+    int64_t open = all->open;
     LOCAL_STRBUF out = {0}, warning = {0};
     LOCAL_TOO_LATE late = {0};
     int64_t count;
 
-    inbox_narrow(box, &selection);
+    name_unmatched(o, box);
     count = change_all(m, box, &late, e);
     too_late_write(&late, "monitor: ", &warning);
     fputs(strbuf_text(&warning), stderr);

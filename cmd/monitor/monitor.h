@@ -95,9 +95,6 @@ int ask_write(struct monitor *m, struct strbuf *out, struct err *e);
 /* Answer a route with the JSON writer of its question, which writes one object or JSON Lines. */
 route_fn serve_object, serve_lines;
 
-/* The refusals that the options select, with --since. */
-struct selection monitor_selection(const struct monitor *m);
-
 /* --dismiss and --reopen, after monitor_take with the whole inbox. Returns 0, or -1 with `e`. */
 int dismiss_run(struct monitor *m, struct err *e);
 

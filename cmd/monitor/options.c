@@ -41,7 +41,9 @@ static void add_details(struct arg_table *t, struct options *o)
         arg_text(0, "since", "DURATION", &o->since,
                  "Ignore lines that are older, such as `15m` or `2h`. Other examples are `90s` and "
                  "`1d12h`. The time counts back from the start of the monitor, and also applies to "
-                 "the screen and the page. Rotated journal files are read as far back as needed."),
+                 "the screen and the page. Rotated journal files are read as far back as needed. "
+                 "An older refusal is left out even if a trace has read it just now, but an older "
+                 "record that waits for a service is not."),
         arg_text(0, "fail-on", "LEVEL", &o->fail_on,
                  "With --check: fail from `warn` or from `crit` on. With `warn`, the default, all "
                  "verdicts except OK give a nonzero exit status. With `crit`, only CRIT does."),
@@ -92,10 +94,6 @@ static void add_details(struct arg_table *t, struct options *o)
 static enum args_result parse_args(struct options *o, int argc, char **argv, struct config *cfg,
                                    struct err *e)
 {
-    const struct arg filters[] = {
-        arg_group("Narrow a list, or select refusals, as --order does"),
-        arg_text(0, "status", "NAME", NULL, "Select the orders in this status."),
-    };
     struct arg_table table = {0};
     enum args_result result;
     struct arg_program program = {
@@ -114,8 +112,8 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
     };
 
     add_questions(&table);
-    arg_table_add(&table, filters, sizeof(filters) / sizeof(*filters));
-    selection_args_add(&o->selecting, &table);
+    arg_table_add(&table, &arg_group("Narrow a list or an action, as --order and --overdue do"), 1);
+    selection_args_add_for(&o->selecting, FOR_ORDERS | FOR_REFUSALS, &table);
     add_details(&table, o);
     program.args = table.args;
     program.arg_count = table.count;
@@ -151,20 +149,9 @@ const char *options_value(const struct options *o, const char *option)
     return value;
 }
 
-bool options_has_filter(const struct options *o)
-{
-    ARRAY_EACH (w, &o->words) {
-        if (w->option && (selection_args_uses(w->option) & o->question->filters))
-            return true;
-    }
-    return false;
-}
-
 static void take_values(struct options *o)
 {
     ARRAY_EACH (w, &o->words) {
-        if (is_option(w, "order"))
-            arg_list_add(&o->selecting.values[SELECT_ORDER], w->value);
         if (is_option(w, "ending"))
             arg_list_add(&o->endings, w->value);
     }

@@ -61,6 +61,3 @@ static inline bool options_has(const struct options *o, const char *option)
 
 /* Returns the last value of an option, or NULL. */
 const char *options_value(const struct options *o, const char *option);
-
-/* True if a filter narrows the question. */
-bool options_has_filter(const struct options *o);

@@ -30,7 +30,9 @@ const struct question questions[] = {
         .operand = "ID",
         .help = "Print what happened to this order. If ID is a customer's id or a value of one of "
                 "monitor.fields, list the matching orders. The search includes rotated journal "
-                "files. With --json, print the journal lines of the order.",
+                "files. With --json, print the journal lines of the order. With a list or an "
+                "action, --order is a filter. A list then also takes the order's number, but an "
+                "action takes only its id.",
         .examples = {{"order 1007", "Find out where an order is, and why."},
                      {"1007", "The same, shorter."},
                      {"muller", "Search for a name in monitor.fields."}},
@@ -290,6 +292,7 @@ const struct question questions[] = {
     /* ---- only routes ---- */
     {.route = {"/list.csv", routes_list_csv}},
     {.route = {"/overview", routes_overview}},
+    {.route = {"/causes", routes_causes}},
     {.route = {"/acting", routes_acting}},
 };
 

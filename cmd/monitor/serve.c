@@ -11,6 +11,7 @@
 #include "base/stop.h"
 #include "journal/tracker_paths.h"
 #include "monitor/web/acting.h"
+#include "monitor/web/list_request.h"
 #include "monitor/web/routes.h"
 
 /* The first answer waits for up to this many unread bytes. They take only a moment to read. */
@@ -39,15 +40,24 @@ static const struct web_route *find_route(const struct httpd_request *r)
 static void serve(struct site *site, const struct httpd_request *r, const char *type,
                   struct httpd_answer *answer)
 {
+    struct monitor *m = site->self;
+    const struct question *q = question_of_request(r);
+    enum list_purpose purpose = q->filters & FOR_ORDERS ? LIST_OF_ORDERS : LIST_OF_REFUSALS;
     const char *first = httpd_argument(r, "first");
-    const struct request request = {.max_rows = first ? strtoul(first, NULL, 10) : SIZE_MAX,
-                                    .is_from_route = true};
+    struct request request = {.max_rows = first ? strtoul(first, NULL, 10) : SIZE_MAX,
+                              .is_from_route = true};
+    LOCAL_LIST_REQUEST list = {0};
     struct reply reply = {.body = &answer->body};
     struct err e = {0};
 
-    monitor_take(site->self);
+    monitor_take(m);
+    if (q->filters && list_request_read(&list, site, r, purpose, m->figures.now_ms, &e) < 0) {
+        httpd_refuse(answer, 400, e.text);
+        return;
+    }
+    request.selection = list.spec.selection;
     answer->type = type;
-    if (question_of_request(r)->json(site->self, &request, &reply, &e) < 0)
+    if (q->json(m, &request, &reply, &e) < 0)
         httpd_refuse(answer, 404, e.text);
     strbuf_release(&reply.remarks);
 }
@@ -147,6 +157,7 @@ int serve_run(struct monitor *m, struct err *e)
     const struct endpoint *at = &m->options->endpoint;
     struct site site = {.store = m->store,
                         .fields = &m->fields,
+                        .trace = &m->cfg->trace,
                         .shows_messages = m->cfg->monitor.show_message,
                         .take = take_figures,
                         .self = m,

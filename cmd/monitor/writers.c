@@ -64,9 +64,8 @@ int write_story_lines(struct monitor *m, const struct request *r, struct reply *
     return search(m, r, true, out, e);
 }
 
-/* ---- lists of orders ---- */
+/* ---- names that may be mistyped ---- */
 
-/* An empty list after a typing error would look like good news. */
 static int check_status(const struct order_summary *orders, const char *name, struct err *e)
 {
     LOCAL_STRBUF known = {0};
@@ -85,39 +84,88 @@ static int check_status(const struct order_summary *orders, const char *name, st
     return err_set(e, ERR_RUNTIME, "no order has had the status %s%s", name, strbuf_text(&known));
 }
 
-/* Scripts take each line of a list for an order, so what the orders have in common is a remark. */
-static int list_orders(struct monitor *m, const struct request *r, bool only_overdue, bool as_json,
+static bool is_known_service(const struct monitor *m, const char *name)
+{
+    if (!*name || (m->figures.services && service_summary_find(m->figures.services, name)))
+        return true;
+    ARRAY_EACH (r, &store_answers(m->store)->inbox.refusals)
+        if ((*r)->service && strcmp((*r)->service, name) == 0)
+            return true;
+    return false;
+}
+
+static bool has_refused_status(const struct monitor *m, const char *name)
+{
+    const struct selection one = {.values[SELECT_STATUS] = {&name, 1}};
+
+    ARRAY_EACH (r, &store_answers(m->store)->inbox.refusals)
+        if (refusal_is_selected(*r, &one))
+            return true;
+    return false;
+}
+
+/* A mistyped name must not look like good news. A status that no order has had is an error if it is
+ * the reason for an empty list of orders. */
+static int check_names(const struct monitor *m, const struct request *r, bool may_fail,
                        struct reply *out, struct err *e)
 {
     const struct answers *a = store_answers(m->store);
-    const char *status = options_value(m->options, "status");
-    struct list_query *query = LIST_OLDEST(r->max_rows, .only_overdue = only_overdue,
-                                           .statuses = {status}, .status_count = status != NULL,
-                                           .fields = r->selection.fields, .needs_common = !as_json);
+    const enum selection_key services[] = {SELECT_SERVICE, SELECT_WAITS_FOR};
+    struct err unknown;
+
+    for (size_t i = 0; i < sizeof(services) / sizeof(*services); i++) {
+        ARRAY_EACH (name, &r->selection.values[services[i]]) {
+            if ((a->is_traced || services[i] == SELECT_WAITS_FOR) && !is_known_service(m, *name))
+                strbuf_addf(&out->remarks,
+                            "monitor: --%s %s: no service has this name; --services lists them\n",
+                            selection_option_name(services[i]), *name);
+        }
+    }
+    ARRAY_EACH (name, &r->selection.values[SELECT_STATUS]) {
+        if (check_status(&a->orders, *name, &unknown) == 0 || has_refused_status(m, *name))
+            continue;
+        if (may_fail && !r->is_from_route)
+            return err_set(e, unknown.kind, "%s", unknown.text);
+        strbuf_addf(&out->remarks, "monitor: %s\n", unknown.text);
+    }
+    return 0;
+}
+
+/* ---- lists of orders ---- */
+
+/* Scripts take each line of a list for an order, so what the orders have in common is a remark. */
+static int list_orders(struct monitor *m, const struct request *r, bool as_json, struct reply *out,
+                       struct err *e)
+{
+    const struct answers *a = store_answers(m->store);
     struct order_list list;
     bool is_empty;
 
-    if (r->selection.values[SELECT_FIELD].count > LIST_NAMES_MAX)
-        return err_set(e, ERR_USAGE, "--field: this list takes at most %d", LIST_NAMES_MAX);
-    ARRAY_EACH (filter, &r->selection.values[SELECT_FIELD])
-        query->filters[query->filter_count++] = *filter;
-    a->list(a->self, query, &list);
+    a->list(a->self, LIST_OLDEST(r->max_rows, .selection = r->selection, .needs_common = !as_json),
+            &list);
     fields_report_common(&list.common, "In common: ", &out->remarks);
-    if (only_overdue && !as_json && a->orders.has_guessed_endings)
+    if (selection_uses(&r->selection, SELECT_OVERDUE) && !as_json && a->orders.has_guessed_endings)
         strbuf_adds(&out->remarks, "monitor: " GUESSED_ENDINGS "\n");
     report_list(&list, m->figures.now_ms, clock_utc_offset, as_json, out->body);
     is_empty = list.rows.count == 0;
     order_list_release(&list);
-    return is_empty && status ? check_status(&a->orders, status, e) : 0;
+    return check_names(m, r, is_empty, out, e);
 }
 
 static int show_orders(struct monitor *m, const struct request *r, bool as_json, struct reply *out,
                        struct err *e)
 {
-    if (options_has_filter(m->options))
-        return list_orders(m, r, options_has(m->options, "overdue"), as_json, out, e);
+    if (selection_first_option(&r->selection))
+        return list_orders(m, r, as_json, out, e);
     report_orders(&store_answers(m->store)->orders, m->figures.now_ms, as_json, out->body);
     return 0;
+}
+
+static int list_overdue(struct monitor *m, struct request r, bool as_json, struct reply *out,
+                        struct err *e)
+{
+    r.selection.values[SELECT_OVERDUE] = SELECTION_OF("");
+    return list_orders(m, &r, as_json, out, e);
 }
 
 int write_orders(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
@@ -132,85 +180,65 @@ int write_orders_json(struct monitor *m, const struct request *r, struct reply *
 
 int write_overdue(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
-    return list_orders(m, r, true, false, out, e);
+    return list_overdue(m, *r, false, out, e);
 }
 
 int write_overdue_json(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
-    return list_orders(m, r, true, true, out, e);
+    return list_overdue(m, *r, true, out, e);
 }
 
 /* ---- refusals ---- */
 
-static bool is_known_service(const struct monitor *m, const struct inbox *all, const char *name)
-{
-    if (!*name || (m->figures.services && service_summary_find(m->figures.services, name)))
-        return true;
-    ARRAY_EACH (r, &all->refusals)
-        if ((*r)->service && strcmp((*r)->service, name) == 0)
-            return true;
-    return false;
-}
-
-/* A mistyped name must not look like an empty inbox. */
 static const struct inbox *select_refusals(struct monitor *m, const struct request *r,
-                                           struct reply *out)
+                                           struct inbox *part)
 {
-    struct inbox *all = &store_answers(m->store)->inbox;
-
-    ARRAY_EACH (name, &r->selection.values[SELECT_SERVICE]) {
-        if (all->is_trace && !is_known_service(m, all, *name))
-            strbuf_addf(&out->remarks,
-                        "monitor: --service %s: no service has this name; --services lists them\n",
-                        *name);
-    }
-    inbox_narrow(all, &r->selection);
-    return all;
+    return inbox_select(&store_answers(m->store)->inbox, &r->selection, part);
 }
 
 int write_refusals(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
-    const struct inbox *box = select_refusals(m, r, out);
+    LOCAL_INBOX_PART part = {0};
+    const struct inbox *box = select_refusals(m, r, &part);
     struct common_values common;
 
-    (void)e;
     refused_list(box, 0, clock_utc_offset, false, out->body);
     refused_list_unconfirmed(box, clock_utc_offset, out->body);
     inbox_find_common(box, NULL, &common);
     fields_report_common(&common, "In common: ", &out->remarks);
-    return 0;
+    return check_names(m, r, false, out, e);
 }
 
 /* Programs poll the route, so it has only the closed refusals of the last day. */
 int write_refusals_json(struct monitor *m, const struct request *r, struct reply *out,
                         struct err *e)
 {
-    const struct inbox *box = select_refusals(m, r, out);
+    int64_t closed_since_ms = r->is_from_route ? m->figures.now_ms - DAY_MS : 0;
+    LOCAL_INBOX_PART part = {0};
 
-    (void)e;
-    refused_list(box, r->is_from_route ? m->figures.now_ms - DAY_MS : 0, NULL, true, out->body);
-    return 0;
+    refused_list(select_refusals(m, r, &part), closed_since_ms, NULL, true, out->body);
+    return check_names(m, r, false, out, e);
 }
 
-static int list_causes(struct monitor *m, const struct request *r, bool as_json, struct reply *out)
+static int list_causes(struct monitor *m, const struct request *r, bool as_json, struct reply *out,
+                       struct err *e)
 {
-    const struct inbox *box = select_refusals(m, r, out);
+    LOCAL_INBOX_PART part = {0};
 
-    refused_list_causes(box, m->figures.services, health_knows_refusals(&m->figures.health),
-                        clock_utc_offset, as_json, out->body);
-    return 0;
+    refused_list_causes(select_refusals(m, r, &part), m->figures.services,
+                        health_knows_refusals(&m->figures.health), clock_utc_offset, as_json,
+                        out->body);
+    return check_names(m, r, false, out, e);
 }
 
 int write_causes(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
-    (void)e;
-    return list_causes(m, r, false, out);
+    return list_causes(m, r, false, out, e);
 }
 
 int write_causes_json(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
-    (void)e;
-    return list_causes(m, r, true, out);
+    return list_causes(m, r, true, out, e);
 }
 
 /* ---- services ---- */

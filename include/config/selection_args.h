@@ -2,31 +2,29 @@
 
 #include <stdint.h>
 
-#include "base/arena.h"
-#include "base/array.h"
 #include "config/args.h"
 #include "record/selection.h"
 
-/* The options that select refusals. The monitor and the producer have the same ones. */
+/* The filters as options. The monitor and the producer have the same ones. */
 
-/* The values as they were given. It begins zeroed. */
+/* It begins zeroed. */
 struct selection_args {
-    struct arg_list values[SELECT_KEYS];
-    struct arg_list after, before, files;
-
-    ARRAY(const char *) places;
-    struct arena arena;
+    struct arg_list values[SELECT_KEYS]; /* as they were given */
+    struct arg_list files;               /* of --refusals */
+    struct selection_reader reader;
+    struct field_list fields;
 };
 
-/* Adds the rows of all options but --order, which has a second meaning in the monitor. */
-void selection_args_add(struct selection_args *a, struct arg_table *table);
+/* Adds an option for each filter with one of these uses. If the table has that option already, as
+ * the monitor has --order for a question, it gets the filter as a second meaning. */
+void selection_args_add_for(struct selection_args *a, unsigned uses, struct arg_table *table);
 
-enum filter_use { FOR_ORDERS = 1, FOR_REFUSALS = 2, FOR_ACTIONS = 4 };
+#define selection_args_add(a, table) selection_args_add_for(a, FOR_ACTIONS, table)
 
 /* Returns what the filter with this option applies to; 0 if the option is no filter. */
 unsigned selection_args_uses(const char *option);
 
-/* Appends a line for each filter with one of these uses. */
+/* Appends a line of help for each filter with one of these uses. */
 void selection_args_add_help(unsigned uses, struct strbuf *out);
 
 /* Checks the values and reads the files of --refusals. An age counts back from `now_ms`. `out`

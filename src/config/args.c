@@ -204,6 +204,8 @@ static int take_option(struct command_line *cl, const struct given *o, struct er
     case ARG_FLAG:
         if (arg->flag)
             *arg->flag = true;
+        if (arg->list)
+            arg_list_add(arg->list, "");
         return 0;
     case ARG_TEXT:
     case ARG_ANY_TEXT:

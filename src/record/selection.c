@@ -3,111 +3,95 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/array.h"
-#include "base/rfc3339.h"
 #include "base/shell_word.h"
 #include "base/utf8.h"
-#include "order/order_format.h"
-#include "record/cause_shape.h"
-#include "record/field_filter.h"
-#include "record/journal_line.h"
+#include "record/selection_file.h"
 
-static bool is_same(const char *text, const char *value)
+#define NAMED_MAX 20 /* values of one filter that match nothing */
+
+static bool is(const char *own, const char *name)
 {
-    return text && strcmp(text, value) == 0;
+    return own && strcmp(own, name) == 0;
 }
 
-/* A printed command has the name as it can be printed. */
-static bool is_of_service(const struct selectable *r, const char *value)
+enum selection_key filter_of_option(const char *option)
 {
-    const char *name = r->service ? r->service : "";
-    LOCAL_STRBUF printed = {0};
+    enum selection_key key = 0;
 
-    if (strchr(value, '?'))
-        printable_add(&printed, name, strlen(name), SIZE_MAX);
-    return is_same(name, value) || is_same(printed.data, value);
+    while (key < SELECT_KEYS && !is(filter_table[key].option, option))
+        key++;
+    return key;
 }
 
-/* The lists show the place of a record instead of an id that it lacks. */
-static bool is_of_order(const struct selection *s, const struct selectable *r, const char *value)
+enum selection_key filter_of_argument(const char *argument)
 {
-    const struct trace_topic *topic =
-        s->trace && r->topic ? trace_settings_find(s->trace, r->topic) : NULL;
-    bool ignores_zeros = topic && topic->ignore_leading_zeros;
-    char id[ORDER_ID_SIZE];
+    enum selection_key key = 0;
 
-    order_id_copy(id, value);
-    return is_same(r->record, id) || (r->id && order_is_same_id(r->id, id, ignores_zeros)) ||
-           (r->other_id && order_is_same_id(r->other_id, value, ignores_zeros));
+    while (key < SELECT_KEYS && !is(filter_table[key].argument, argument))
+        key++;
+    return key;
 }
 
-static bool has_value(const struct selection *s, enum selection_key key, const char *value,
-                      const struct selectable *r)
+/* ---- reading ---- */
+
+int selection_reader_add(struct selection_reader *r, enum selection_key key, const char *text,
+                         struct err *e)
 {
-    switch (key) {
-    case SELECT_SERVICE:
-        return is_of_service(r, value);
-    case SELECT_CAUSE:
-        return r->wording && cause_contains(r->wording, r->error, value);
-    case SELECT_EXACT_CAUSE:
-        return is_same(r->cause, value);
-    case SELECT_ORDER:
-        return is_of_order(s, r, value);
-    case SELECT_REASON:
-        return is_same(record_reason_name(r->reason), value);
-    case SELECT_FIELD:
-    case SELECT_PLACE:
-    case SELECT_KEYS:
-        break;
+    const struct filter *f = &filter_table[key];
+    LOCAL_STRBUF value = {0};
+
+    if (f->is_sorted && r->values[key].count == SELECTION_PLACES_MAX)
+        return err_set(e, ERR_USAGE, "a selection may have at most %d %ss", SELECTION_PLACES_MAX,
+                       f->noun);
+    if (f->read && f->read(r, text, &value, e) < 0)
+        return -1;
+    if (!f->read && (f->operand || !f->option))
+        strbuf_adds(&value, text);
+    *array_add(&r->values[key]) = arena_strdup(&r->arena, strbuf_text(&value));
+    return 0;
+}
+
+void selection_reader_finish(struct selection_reader *r)
+{
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
+        if (filter_table[key].is_sorted)
+            selection_sort_places(r->values[key].items, r->values[key].count);
+        r->selection.values[key] =
+            (struct selection_values){r->values[key].items, r->values[key].count};
+    }
+    r->selection.after_ms = selection_time_ms(&r->selection, SELECT_AFTER);
+    r->selection.before_ms = selection_time_ms(&r->selection, SELECT_BEFORE);
+}
+
+void selection_reader_release(struct selection_reader *r)
+{
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++)
+        free(r->values[key].items);
+    arena_release(&r->arena);
+    *r = (struct selection_reader){0};
+}
+
+/* ---- using ---- */
+
+/* A filter that does not apply to refusals selects none, so it can never widen an action. */
+bool selection_key_has(const struct selection *s, enum selection_key key,
+                       const struct selectable *r)
+{
+    const struct filter *f = &filter_table[key];
+
+    if (!selection_uses(s, key))
+        return true;
+    if (f->fits_all)
+        return f->fits_all(s, r);
+    ARRAY_EACH (value, &s->values[key]) {
+        if (f->fits && f->fits(s, *value, r))
+            return true;
     }
     return false;
 }
 
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
-static bool has_place(const struct selection_values *places, const char *place)
-{
-    return place && bsearch(&place, places->items, places->count, sizeof(place), by_text);
-}
-
-struct selection_values selection_sort_places(const char **places, size_t count)
-{
-    array_sort_items(places, count, sizeof(*places), by_text);
-    return (struct selection_values){places, count};
-}
-
-bool selection_key_has(const struct selection *s, enum selection_key key,
-                       const struct selectable *r)
-{
-    const struct selection_values *values = &s->values[key];
-
-    if (values->count == 0)
-        return true;
-    if (key == SELECT_FIELD)
-        return field_filter_passes(s->fields, values->items, values->count, r->names);
-    if (key == SELECT_PLACE)
-        return has_place(values, r->dead_letter) || has_place(values, r->record);
-    for (size_t i = 0; i < values->count; i++)
-        if (has_value(s, key, values->items[i], r))
-            return true;
-    return false;
-}
-
-static bool has_shape(const char *cause, const char *wanted)
-{
-    char shape[CAUSE_SIZE];
-
-    cause_shape(shape, cause ? cause : "");
-    return strcmp(shape, wanted) == 0;
-}
-
 bool selection_has(const struct selection *s, const struct selectable *r)
 {
-    if (s->shape && !has_shape(r->cause, s->shape))
-        return false;
     if ((s->after_ms && r->refused_ms < s->after_ms) ||
         (s->before_ms && r->refused_ms >= s->before_ms))
         return false;
@@ -117,50 +101,93 @@ bool selection_has(const struct selection *s, const struct selectable *r)
     return true;
 }
 
+int64_t selection_time_ms(const struct selection *s, enum selection_key key)
+{
+    int64_t widest_ms = 0;
+
+    ARRAY_EACH (value, &s->values[key]) {
+        int64_t ms = 0;
+
+        rfc3339_parse(*value, strlen(*value), &ms);
+        if (!widest_ms || (ms < widest_ms) == (key == SELECT_AFTER))
+            widest_ms = ms;
+    }
+    return widest_ms;
+}
+
 /* ---- as options ---- */
 
 const char *selection_option_name(enum selection_key key)
 {
-    static const char *const names[SELECT_KEYS] = {
-        [SELECT_SERVICE] = "service",
-        [SELECT_CAUSE] = "cause",
-        [SELECT_EXACT_CAUSE] = "exact-cause",
-        [SELECT_ORDER] = "order",
-        [SELECT_REASON] = "reason",
-        [SELECT_PLACE] = "refusal",
-        [SELECT_FIELD] = "field",
-    };
-
-    return names[key];
+    return filter_table[key].option ? filter_table[key].option : "refusals";
 }
 
 const char *selection_first_option(const struct selection *s)
 {
-    if (s->shape)
-        return selection_option_name(SELECT_EXACT_CAUSE);
     for (enum selection_key key = 0; key < SELECT_KEYS; key++)
         if (selection_uses(s, key))
             return selection_option_name(key);
-    return s->after_ms ? "after" : s->before_ms ? "before" : NULL;
-}
-
-static void add_time(const char *option, int64_t ms, struct strbuf *out)
-{
-    char text[RFC3339_SIZE];
-
-    rfc3339_format(ms, text);
-    if (ms)
-        strbuf_addf(out, " --%s %s", option, text);
+    return NULL;
 }
 
 void selection_add_options(const struct selection *s, struct strbuf *out)
 {
     for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
         ARRAY_EACH (value, &s->values[key]) {
-            strbuf_addf(out, " --%s%c", selection_option_name(key), **value == '-' ? '=' : ' ');
-            shell_word_add(out, *value);
+            strbuf_addf(out, " --%s", selection_option_name(key));
+            if (!filter_table[key].operand)
+                break;
+            strbuf_addc(out, **value == '-' ? '=' : ' ');
+            if (key == SELECT_AFTER || key == SELECT_BEFORE)
+                strbuf_adds(out, *value);
+            else
+                shell_word_add(out, *value);
         }
     }
-    add_time("after", s->after_ms, out);
-    add_time("before", s->before_ms, out);
+}
+
+/* ---- values that match nothing ---- */
+
+static void note_match(struct selection_matches *m, const char *value)
+{
+    if (value)
+        hash_table_get(&m->values, value, strlen(value), 1);
+}
+
+void selection_match(struct selection_matches *m, const struct selection *s,
+                     const struct selectable *r)
+{
+    LOCAL_STRBUF row = {0};
+
+    ARRAY_EACH (id, &s->values[SELECT_ORDER]) {
+        if (filter_table[SELECT_ORDER].fits(s, *id, r))
+            note_match(m, *id);
+    }
+    if (selection_uses(s, SELECT_PLACE)) {
+        note_match(m, r->dead_letter);
+        note_match(m, r->record);
+    }
+    if (selection_uses(s, SELECT_ROW))
+        selection_file_name_row(r, &row);
+    note_match(m, row.data);
+}
+
+void selection_write_unmatched(const struct selection_matches *m, const struct selection *s,
+                               const char *prefix, const char *text, struct strbuf *out)
+{
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
+        const char *noun = filter_table[key].noun;
+        size_t count = 0;
+
+        ARRAY_EACH (value, &s->values[key]) {
+            if (!noun || hash_table_find(&m->values, *value, strlen(*value)) ||
+                count++ >= NAMED_MAX)
+                continue;
+            strbuf_addf(out, "%s%s ", prefix, noun);
+            printable_add(out, *value, strlen(*value), SIZE_MAX);
+            strbuf_addf(out, " %s\n", text);
+        }
+        if (count > NAMED_MAX)
+            strbuf_addf(out, "%sthe same holds for %zu more\n", prefix, count - NAMED_MAX);
+    }
 }

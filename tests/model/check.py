@@ -4,6 +4,8 @@
     check.py [--seeds N] [--first-seed N] [--orders N] [--only ORDER] [--checkout FOLDER] [PROPERTY]...
 
     views       each report, each view of --sql and each route has the oracle's answer
+    filters     so has each filter, on the command line, in routes, CSV, printed commands and the preview of an action
+    since       so have views and filters with --since, if a trace has read old records just now
     steps       reading while the files grow, rotate and vanish gives the same answers as reading them at once
     mess        so it does for lines that are too strange for the oracle, and the views then agree with each other
     settings    a store that was built with other settings gives the same answers as a new one
@@ -34,13 +36,16 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "tests" / "support"))
 from ask_monitor import Monitor, Page, finish  # noqa: E402
 from files import Files  # noqa: E402
-from history import NOW_MS, TOPICS, History  # noqa: E402
+from filters import OPERATOR_KEY, SETTINGS, Filters, add_names, begin_trace_at  # noqa: E402
+from history import NOW_MS, TOPICS, History, stamp  # noqa: E402
 from mess import make_a_mess  # noqa: E402
 from oracle import Oracle  # noqa: E402
 from views import Comparison, Views  # noqa: E402
 
 QUESTIONS = [("--orders", "--json"), ("--refused", "--json"), ("--services", "--json")]
 QUESTIONS += [("--sql", f"SELECT * FROM {view}", "--csv") for view in ("orders", "events", "refusals", "services")]
+SINCE_MS = NOW_MS - 7200_000
+MIXTURES = 8
 KILLS = 6
 CATCH_UP_SECONDS = 60
 FAULTS_SHOWN = 40
@@ -76,10 +81,14 @@ def expect_none(when: str, faults: list[str]) -> None:
 
 
 class Trial:
-    def __init__(self, options: argparse.Namespace, seed: int, folder: Path, is_messy: bool) -> None:
+    def __init__(self, options: argparse.Namespace, seed: int, folder: Path, name: str) -> None:
         history = History(seed, options.orders)
-        if is_messy:
+        if name == "mess":
             make_a_mess(history)
+        if name in ("filters", "since"):
+            add_names(history)
+        if name == "since":
+            begin_trace_at(history, SINCE_MS)
         if options.only:
             history.keep_only(options.only)
         self.rng = random.Random(seed)
@@ -164,6 +173,32 @@ class Trial:
         expect_none("the file of dismissals", [f"{option} --order {id} has left a refusal as it was"
                                                for id, (option, states) in changes.items()
                                                if any(r.states == states for r in after.orders[id].refusals)])
+
+    def filters(self) -> None:
+        """A page can act only for one journal."""
+        self.files.write_all()
+        self.monitor.command += SETTINGS
+        if len(self.files.journals) == 1:
+            self.monitor.environment["MONITOR_OPERATOR_KEY"] = OPERATOR_KEY
+        with self.monitor.page() as page:
+            page.wait_for_history()
+            filters = Filters(self.monitor, Oracle(self.folder), page, self.rng)
+            filters.check_all(MIXTURES)
+        expect_none("with filters", filters.faults)
+
+    def since(self) -> None:
+        self.files.write_all()
+        self.monitor.command += [*SETTINGS, "--since", f"{(NOW_MS - SINCE_MS) // 1000}s"]
+        oracle = Oracle(self.folder, stamp(SINCE_MS))
+        views = Views(self.monitor, oracle)
+        views.check_reports()
+        views.check_sql()
+        with self.monitor.page() as page:
+            page.wait_for_history()
+            views.check_page(page, [])
+            filters = Filters(self.monitor, oracle, page, self.rng)
+            filters.check_all(MIXTURES // 2)
+        expect_none("with --since", views.faults + filters.faults)
 
     def steps(self) -> None:
         """A page follows the same files with a store of its own."""
@@ -282,7 +317,7 @@ HARMS = {"was deleted": lambda path, _: shutil.rmtree(path.parent),
          "is cut off": lambda path, rng: path.write_bytes(path.read_bytes()[:rng.randrange(path.stat().st_size // 2)]),
          "has lost some pages": overwrite_pages,
          "is of another version": change_version}
-PROPERTIES = ["views", "steps", "mess", "settings", "damage", "kills", "together", "full_disk"]
+PROPERTIES = ["views", "filters", "since", "steps", "mess", "settings", "damage", "kills", "together", "full_disk"]
 
 
 def main() -> int:
@@ -301,7 +336,7 @@ def main() -> int:
         for seed in range(options.first_seed, options.first_seed + options.seeds):
             folder = Path(tempfile.mkdtemp(prefix=f"model-{name}-{seed}."))
             print(f"{name}, seed {seed}, in {folder}", flush=True)
-            trial = Trial(options, seed, folder, name == "mess")
+            trial = Trial(options, seed, folder, name)
             try:
                 getattr(trial, name)()
             except Wrong as wrong:

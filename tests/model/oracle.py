@@ -88,7 +88,8 @@ def read(path: Path) -> list[dict]:
 
 
 class Oracle:
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, since: str = "") -> None:
+        """`since` is the time of --since."""
         self.groups, self.roles, self.dismissals = {}, {}, []
         records, copies = {}, defaultdict(list)
         for journal in sorted(folder.glob("*/tracker.events")):
@@ -101,6 +102,8 @@ class Oracle:
                     self.roles = {topic["name"]: topic["role"] for topic in line["topics"]}
                 elif line["event_type"] == "trace.group":
                     self.groups[line["group"]["name"]] = line["group"]
+                elif line["timestamp"] < since:
+                    continue
                 elif line["event_type"] == "trace.copy":
                     copies[line["order_id"]].append(line)
                 else:
@@ -115,6 +118,7 @@ class Oracle:
         self.refusals, self.orders = [], {}
         for id, own in by_order.items():
             refusals = self.traced_refusals(own, copies[id]) if own[0].is_traced else self.tracked_refusals(own)
+            refusals = [refusal for refusal in refusals if refusal.refused >= since]
             self.refusals += refusals
             if id:
                 self.orders[id] = Order(own, refusals)

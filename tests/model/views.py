@@ -66,6 +66,15 @@ class Comparison:
     def view(self, name: str) -> list[dict]:
         return objects(self.ask("--sql", f"SELECT * FROM {name}", "--json"))
 
+    def list_rows(self, page: Page, route: str) -> list[dict]:
+        rows = []
+        while True:
+            answer = json.loads(page.get(f"{route}&page={len(rows) // ROWS_ON_A_PAGE + 1}")[1])
+            rows += answer["rows"]
+            if len(rows) >= answer["count"] or len(answer["rows"]) < ROWS_ON_A_PAGE:
+                self.same(f"{route}: count", answer["count"], len(rows))
+                return rows
+
     def check_agreement(self, page: Page) -> None:
         """Needs no oracle: the stories and the reports must fit the rows of the views."""
         orders, refusals, services = (self.view(name) for name in ("orders", "refusals", "services"))
@@ -191,15 +200,6 @@ class Views(Comparison):
 
     # ---- the page
 
-    def rows(self, page: Page, route: str) -> list[dict]:
-        rows = []
-        while True:
-            answer = json.loads(page.get(f"{route}&page={len(rows) // ROWS_ON_A_PAGE + 1}")[1])
-            rows += answer["rows"]
-            if len(rows) >= answer["count"] or len(answer["rows"]) < ROWS_ON_A_PAGE:
-                self.same(f"{route}: count", answer["count"], len(rows))
-                return rows
-
     def story(self, page: Page, id: str) -> None:
         where, order = f"/order?id={id}", self.oracle.orders[id]
         got = json.loads(page.get(where)[1])
@@ -219,11 +219,11 @@ class Views(Comparison):
         self.metrics("/metrics", page.get("/metrics")[1])
         self.refusals("/refused", page.get("/refused")[1])
         self.causes("/refused?by=cause", page.get("/refused?by=cause")[1])
-        self.same_rows("/list", ((row["id"], row) for row in self.rows(page, "/list?sort=id")),
+        self.same_rows("/list", ((row["id"], row) for row in self.list_rows(page, "/list?sort=id")),
                        {id: {**facts_of(order), "is_open": order.is_open} for id, order in orders.items()})
         self.same_rows("/list.csv", ((row["Order"], row["Status"]) for row in csv.DictReader(page.get("/list.csv")[1].splitlines())),
                        {id: order.status for id, order in orders.items()})
-        self.same_rows("/list?refused", ((f"{row['id']} {row['since']}", row["refusal"]) for row in self.rows(page, "/list?refused")),
+        self.same_rows("/list?refused", ((f"{row['id']} {row['since']}", row["refusal"]) for row in self.list_rows(page, "/list?refused")),
                        {name_of(r): {"service": r.service, "state": {s.replace("corrected", "processed") for s in r.states}}
                         for r in self.oracle.refusals})
         selections = {"/list?open": lambda order: order.is_open, "/list?status=shipped": lambda order: order.status == "shipped",
@@ -232,7 +232,7 @@ class Views(Comparison):
             self.services("/services", json.loads(page.get("/services")[1]))
             selections["/list?waits_for=mail"] = lambda order: any(r.states.get("mail") == "waiting" for r in order.records)
         for route, selects in selections.items():
-            self.same_rows(route, ((row["id"], True) for row in self.rows(page, route)),
+            self.same_rows(route, ((row["id"], True) for row in self.list_rows(page, route)),
                            {id: True for id, order in orders.items() if selects(order)})
         for id in ids:
             self.story(page, id)

@@ -208,6 +208,19 @@ class Routes(unittest.TestCase):
         self.assertEqual(recorded(), [])
         self.assertEqual(self.post("confirm", note="é" * 2000, **note)[0], 200)
 
+    def test_a_condition_narrows_an_action_or_is_refused_and_an_unknown_id_is_named(self):
+        self.listen()
+        everything = {"action": "dismiss", "refusals": "all"}
+        for route, body, text in (
+                ("preview?servcie=billing", everything, "is not known"), ("preview?overdue", everything, "does not apply"),
+                ("preview?cause_contains=", everything, "expected a part"), ("preview", everything | {"order": "SO-1"}, "?id="),
+                ("preview", everything | {"service": "billing"}, "?service="),
+                ("preview?status=paid", {"action": "close", "order": "SO-1"}, "does not apply")):
+            self.check_refused(self.post(route, **body), 400, text)
+        self.assertEqual(self.post("preview?status=nothing&refused&column=Name&sort=id", **everything)[1]["refusals"], 0)
+        answer = self.post("preview?id=SO-1&id=S0-2", **everything)[1]
+        self.assertEqual((answer["refusals"], answer["unmatched"]), (1, "order S0-2 has no open refusal in this list\n"))
+
     def test_hostile_texts_stay_text_in_the_files_and_in_csv(self):
         order_id = HOSTILE.split("\n")[0]
         self.refuse(order_id, error=HOSTILE)

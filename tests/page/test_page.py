@@ -187,6 +187,17 @@ class Questions(PageTest):
         self.tab.wait(".title", "12,50 EUR")
         self.assertEqual(self.download()[1][4], "12,50")
 
+    def test_the_causes_under_a_narrowed_list_are_those_of_that_list(self):
+        self.event(2 * 24 * 60, "OLD-1", "paid", "no VAT number")
+        self.event(0.01, "NEW-1", "packed", "the printer is off")
+        self.event(0.01, "NEW-2", "paid", "the printer is off")
+        self.listen()
+        self.open("refused&status=packed&overdue")
+        self.tab.wait(".causes tbody tr:only-child", "the printer is off 1 1")
+        self.tab.wait(".list", "This list cannot be narrowed by overdue.")
+        self.tab.click(".causes a", "the printer is off")
+        self.tab.wait(".title", "the printer is off 1 refusal")
+
     def test_what_is_the_most_frequent_reason_for_refusals_today(self):
         for n in range(5):
             self.event(2 * 24 * 60, f"OLD-{n}", "paid", "no VAT number")

@@ -4,7 +4,7 @@
     outputs.py print CHECKOUT    prints one line for each question; outputs.jsonl has those of the latest release
     outputs.py check CHECKOUT    compares the answers with outputs.jsonl, and prints the differences
 
-A new member of an object, a new column and a new metric are no difference, and neither is a text for people. For an
+A new member of an object and a new metric are no difference, and neither is a text for people. A new column is. For an
 answer that was wrong, `corrections` has a row: a regular expression for the differences, a tab, and the reason.
 
 Exit status of check: 0 each difference has a row and each row has a difference, 1 otherwise.
@@ -15,6 +15,7 @@ import datetime
 import json
 import os
 import re
+import shlex
 import shutil
 import sys
 import tempfile
@@ -32,13 +33,26 @@ REPORTS = ["--json", "--orders --json", "--overdue --json", "--refused --json", 
 ROUTES = ["/health", "/overdue", "/refused", "/refused?by=cause", "/services", "/list?sort=id", "/list?open&sort=-total",
           "/list?status=paid&sort=id", "/list?customer=C-1&sort=id", "/list?refused&sort=id", "/list?refused&open&sort=id",
           "/list.csv?sort=id", "/list.csv?refused&sort=id", "/order?id=C-1", "/order?id=nobody", "/order", "/nowhere"]
+VIEWS = [f"--csv --sql 'SELECT * FROM {view}'" for view in ("orders", "events", "refusals", "services", "actions", "fields")]
+SELECTIONS = [f"--refused --json {options}" for options in (
+    "--cause postcode", "--exact-cause 'the address has no postcode'", "--order A-1 --order SO-1", "--reason PROCESS",
+    "--after 2026-12-28T06:12:00Z --before 10s", "--service 0a5d9fd4-shipping --by-cause",
+    "--refusal '0a5d9fd4-payments-dlt/0 @3'", "--field Country=FR")]
+SELECTIONS += ["--orders --status paid --json", "--orders --status payed", "--orders --json --watch 1", "--routes --json"]
+SELECTIONS += [f"/list?sort=id&{arguments}" for arguments in (
+    "overdue", "id=A-2&id=SO-2", "min=20.5&max=60.5", "from=2026-12-28T06:12:00Z&to=2026-12-28T06:32:00Z", "service=mail",
+    "min=much", "unknown=1", "refused&customer=C-1", "refused&min=30", "refused&cause=the+address+has+no+postcode",
+    "refused&like=no+error+text", "refused&from=2026-12-28T06:12:00Z", "refused&service=0a5d9fd4-shipping&open",
+    "refused&status=created")] + ["/routes?first=1", "/overdue?first=1", "/refused?id=A-1"]
+WRONG_USAGE = ["--orders --refused", "--by-cause", "--csv", "--services --cause x", "--dismiss", "--close --order A-1",
+               "--watch 1", "--check --json", "--index --json", "--confirm --since 1h", "--size 80x24", "--once missing.yaml"]
 
 
 def about_orders(*ids: str) -> list[str]:
     return [question for id in ids for question in (f"--order {id} --json", f"/order?id={id}")]
 
 
-# Folder: the monitor's options, and the questions.
+# Folder, and perhaps a remark: the monitor's options, and the questions.
 SCENES = {
     **{f"{release}/stopped": ([], ["--json", "--refused --json", "--check", *about_orders("o-3")])
        for release in ("493f350", "bc34e8d", "f785677a", "44da7ca1", "8d879cdd", "08bcd211")},
@@ -49,6 +63,14 @@ SCENES = {
     "e6a4ea6c/inbox": ([], REPORTS + ROUTES + about_orders(*(f"A-{n}" for n in range(1, 8)))),
     "e6a4ea6c/trace": (["-c", "trace.yaml"], REPORTS + ROUTES + ["/list?waits_for=e6a4ea6c-mail&sort=id"]
                        + about_orders(*(f"SO-{n}" for n in range(1, 11)))),
+    "0a5d9fd4/stopped": ([], REPORTS + VIEWS + about_orders("o-3")),
+    "0a5d9fd4/crashed": ([], REPORTS),
+    "0a5d9fd4/inbox": ([], REPORTS + ROUTES + VIEWS + SELECTIONS + WRONG_USAGE + about_orders("A-1", "A-2", "A-4", "A-9")),
+    "0a5d9fd4/trace": (["-c", "trace.yaml"], REPORTS + ROUTES + VIEWS + SELECTIONS + ["/list?waits_for=0a5d9fd4-mail&sort=id"]
+                       + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
+    # The trace has read all its records within seconds, and five of its eight refusals are older than this.
+    "0a5d9fd4/trace with --since": (["-c", "trace.yaml", "--since", "2436s"], [
+        "--refused --json", "--refused --by-cause --json", "--services --json", "--overdue --json", "/refused"]),
 }
 
 
@@ -71,8 +93,9 @@ def parsed(question: str, text: str) -> object:
     if question == "--metrics":
         samples = dict(line.rsplit(" ", 1) for line in text.splitlines() if not line.startswith("#"))
         return {name: float(value) for name, value in samples.items() if "build_info" not in name}
-    if ".csv" in question:
-        return list(csv.DictReader(text.splitlines()))
+    if ".csv" in question or question.startswith("--csv --sql"):
+        table = csv.DictReader(text.splitlines())
+        return {"rows": list(table), "columns": table.fieldnames}
     if question.startswith("--order "):  # whole journal lines
         return ["{kafka_topic}/{kafka_partition} @{kafka_offset}".format_map(json.loads(line)) for line in text.splitlines()]
     if text.startswith("{"):
@@ -84,13 +107,13 @@ def answers(checkout: Path) -> dict[str, dict]:
     found = {}
     for scene, (options, questions) in SCENES.items():
         with tempfile.TemporaryDirectory() as temporary:
-            folder = Path(shutil.copytree(HERE / scene, Path(temporary, "files")))
+            folder = Path(shutil.copytree(HERE / scene.split()[0], Path(temporary, "files")))
             end = last_time(folder)
             for path in folder.iterdir():
                 os.utime(path, (end, end))
             monitor = Monitor(checkout / "bin" / "monitor", folder, options, Path(temporary, "store"), int(end + 30) * 1000)
             for question in (q for q in questions if q.startswith("-")):
-                done = monitor.run(*question.split())
+                done = monitor.run(*shlex.split(question))
                 found[f"{scene} {question}"] = {"status": done.returncode, "answer": parsed(question, done.stdout)}
             if routes := [q for q in questions if q.startswith("/")]:
                 with monitor.page() as page:

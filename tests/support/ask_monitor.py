@@ -37,6 +37,16 @@ class Page:
         with answer:
             return answer.status, answer.read().decode("utf-8-sig")
 
+    def post(self, route: str, operator_key: str, body: dict) -> tuple[int, str]:
+        request = urllib.request.Request(f"http://127.0.0.1:{self.port}{route}", json.dumps(body).encode(),
+                                         {"X-Operator-Key": operator_key})
+        try:
+            answer = self.opener.open(request, timeout=WAIT_SECONDS)
+        except urllib.error.HTTPError as error:
+            answer = error
+        with answer:
+            return answer.status, answer.read().decode()
+
     def attempts(self, what: str) -> Iterator[None]:
         deadline = time.monotonic() + WAIT_SECONDS
         while self.process.poll() is None and time.monotonic() < deadline:

@@ -18,6 +18,6 @@ struct answers {
     bool is_traced; /* a journal has a line of a trace; otherwise there are no services */
 
     /* Makes a list; the caller releases it. */
-    void (*list)(void *self, const struct list_query *q, struct order_list *out);
+    void (*list)(void *self, const struct list_spec *q, struct order_list *out);
     void *self;
 };

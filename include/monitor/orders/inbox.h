@@ -34,6 +34,8 @@ struct inbox_cause {
 struct assumption {
     const char *id; /* NULL: it has none */
     const char *status;
+    const char *names; /* of its order: see order_names.h */
+    double total;      /* NAN: unknown */
     struct record_place record;
     int64_t assumed_ms;
     const char *why;
@@ -52,7 +54,7 @@ struct inbox {
     /* Set by inbox_sum_up. */
     int64_t open;
     int64_t oldest_ms;                /* the first failure of the oldest open refusal; 0: none */
-    bool has_several_services;        /* among the causes, before inbox_narrow */
+    bool has_several_services;        /* among the causes, before inbox_select */
     const struct inbox_cause *causes; /* the one with the latest refusal first */
     size_t cause_count;
     const struct inbox_cause *entries; /* the same for people: similar causes are one entry */
@@ -62,13 +64,13 @@ struct inbox {
      * common. */
     const struct field_list *fields;
     void (*find_common)(void *store, const struct refusal *const *refusals, size_t count,
-                        struct common_values *out);
+                        struct selection_values filters, struct common_values *out);
     void *store;
 
-    struct selection selection; /* set by inbox_narrow */
+    struct selection selection; /* set by inbox_select */
     struct inbox_commands {
         struct strbuf folder, options;
-        int64_t since_ms; /* the inbox lacks the refusals in older lines; 0: it lacks none */
+        int64_t since_ms; /* the inbox lacks older refusals; 0: it lacks none */
     } commands;
     struct arena arena;
 };
@@ -80,8 +82,11 @@ void inbox_release(struct inbox *box);
 /* Sorts the refusals, and groups the open ones. */
 void inbox_sum_up(struct inbox *s);
 
-/* Keeps only what is selected. The inbox must have all refusals, and borrows from `selection`. */
-void inbox_narrow(struct inbox *box, const struct selection *selection);
+/* Returns the inbox itself if the selection has everything. Otherwise it fills `part`, which begins
+ * zeroed, and returns that. It borrows from `all` and `selection`. */
+const struct inbox *inbox_select(const struct inbox *all, const struct selection *selection,
+                                 struct inbox *part);
+#define LOCAL_INBOX_PART __attribute__((cleanup(inbox_reset))) struct inbox
 
 /* What the orders of a cause have in common, or with NULL those of all refusals. That asks the
  * store, and takes some milliseconds. */

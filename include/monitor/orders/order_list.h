@@ -10,8 +10,6 @@
 
 /* One page of a list of orders or refusals: narrowed, sorted, and counted. The store makes it. */
 
-#define LIST_NAMES_MAX 100
-
 enum list_sort {
     /* Refused, then overdue, then other open orders, of each those that wait longest first; then
      * the done ones, the newest first. Refusals: the newest first. */
@@ -23,29 +21,11 @@ enum list_sort {
     SORT_TOTAL,
 };
 
-struct list_query {
-    bool of_refusals; /* the open ones always come first */
-    bool only_open;
-    const char *ids[LIST_NAMES_MAX]; /* none: any */
-    size_t id_count;
-    const char *customer;                /* NULL: any */
-    const char *filters[LIST_NAMES_MAX]; /* see field_filter.h */
-    size_t filter_count;
-    const struct field_list *fields; /* may be NULL without filters */
-
-    /* Only for orders. */
-    const char *statuses[LIST_NAMES_MAX]; /* in any spelling; none: any */
-    size_t status_count;
-    bool only_overdue;
-    const char *waits_for; /* a service of a trace, or NULL */
-
-    /* Only for refusals; none: any. The service "" is the unknown one. */
-    const char *causes[LIST_NAMES_MAX], *services[LIST_NAMES_MAX];
-    size_t cause_count, service_count;
-    const char *shape; /* of the cause, or NULL */
-
-    int64_t from_ms, to_ms; /* of `since_ms`, without `to_ms` itself; 0: no limit */
-    double min, max;        /* of the total; NAN: no limit */
+/* Which rows a list has, and what is wanted of them. */
+struct list_spec {
+    bool of_refusals;           /* the open ones always come first */
+    struct selection selection; /* only with filters that apply to such a list */
+    bool only_open;             /* of refusals; the same as SELECT_OPEN */
     enum list_sort sort;
     bool is_descending;
     size_t skip, max_rows;
@@ -53,14 +33,14 @@ struct list_query {
     bool needs_common; /* `common`, if the list is one of refused, failed or overdue orders */
 };
 
-/* Returns what a query for refusals selects, apart from its customer and totals, for which a
- * selection has no key. The result borrows from `q`. */
-struct selection list_query_selection(const struct list_query *q);
+#define list_query list_spec /* as the producer names it */
 
-/* A query for the orders that have been in their status for longest. */
+/* The orders that have been in their status for longest. */
 #define LIST_OLDEST(rows, ...) \
-    (&(struct list_query){     \
-        .min = NAN, .max = NAN, .sort = SORT_SINCE, .max_rows = rows, __VA_ARGS__})
+    (&(struct list_spec){.sort = SORT_SINCE, .max_rows = rows, __VA_ARGS__})
+
+/* A member of a list_spec, as in LIST_OLDEST(1, LIST_WHERE(SELECT_STATUS, "paid")). */
+#define LIST_WHERE(key, value) .selection.values[key] = {(const char *const[]){value}, 1}
 
 /* Texts are never NULL, and not safe to print. */
 struct list_row {

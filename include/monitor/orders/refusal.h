@@ -30,7 +30,7 @@ struct refusal {
     const char *refused_by; /* in a trace: the service, or "one of billing, mail"; else NULL */
     double total;           /* NAN: unknown */
     const char *currency;   /* may be "" */
-    const char *names;      /* the fields of its order: see order_names.h */
+    const char *names;      /* its order's customer and fields: see order_names.h */
     int64_t order_number;   /* the store's; 0 in a story */
 
     /* Of the latest failure. */
@@ -77,7 +77,23 @@ static inline bool refusal_is_outdated(const struct refusal *r)
     return refusal_is_open(r) && r->outdated_ms != 0;
 }
 
+/* Who has refused it and why, as lists show that. Both may be "". */
+static inline const char *refusal_refuser(const struct refusal *r)
+{
+    if (r->refused_by)
+        return r->refused_by;
+    return r->service ? r->service : "";
+}
+
+static inline const char *refusal_error(const struct refusal *r)
+{
+    return *r->error ? r->error : r->wording;
+}
+
 bool refusal_is_selected(const struct refusal *r, const struct selection *s);
+
+/* See selection_match. */
+void refusal_match(const struct refusal *r, const struct selection *s, struct selection_matches *m);
 
 /* Returns the refusal as a selection sees it. The place of its dead letter is in `letter`. */
 struct selectable refusal_selectable(const struct refusal *r, char letter[DISMISSAL_PLACE_SIZE]);

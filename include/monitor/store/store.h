@@ -25,7 +25,7 @@ struct store_options {
     const char *done, *failed;                  /* of order.*; may be NULL */
     const struct trace_settings *trace;         /* may be NULL */
     const struct field_list *fields;            /* not NULL */
-    int64_t since_ms; /* leave out older lines, which needs a temporary store; 0: none */
+    int64_t since_ms; /* leave out older lines and refusals, in a temporary store; 0: none */
     const struct clock *clock;
 };
 
@@ -98,6 +98,10 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
 /* Searches for an order or a customer, without the events before `since_ms`. The stories are judged
  * by the last store_take. The caller releases `out`. */
 void store_search(struct store *s, const char *id, int64_t since_ms, struct search *out);
+
+/* For questions, but never for actions: replaces each value of SELECT_ORDER that is no id, but the
+ * number or a part of orders, by the ids of these. They are kept in `arena`. */
+void store_find_ids(struct store *s, struct selection *selection, struct arena *arena);
 
 /* Appends the paths of all files of the journals, with commas. */
 void store_add_paths(const struct store *s, struct strbuf *out);

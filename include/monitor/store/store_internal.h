@@ -438,7 +438,7 @@ void store_suggest(struct store *s, struct search *out);
 void store_common(struct store *s, struct order_numbers *chosen, struct selection_values filters,
                   struct common_values *out);
 void store_common_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
-                              struct common_values *out);
+                              struct selection_values filters, struct common_values *out);
 
 /* ---- store_tallies.c ---- */
 
@@ -487,7 +487,7 @@ void store_services_pack_waiting(struct store *s, const char *service, struct st
 /* Adds the functions numbers_in, status_name, status_is_open, status_ending and status_deadline to
  * SQL. */
 void store_list_add_functions(struct store *s);
-void store_list(void *self, const struct list_query *q, struct order_list *out);
+void store_list(void *self, const struct list_spec *q, struct order_list *out);
 
 /* The columns of a refusal, of the table `refusal_rows r`. */
 #define REFUSAL_COLUMNS                                                                        \

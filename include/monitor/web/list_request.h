@@ -5,21 +5,39 @@
 
 #include "base/err.h"
 #include "monitor/orders/order_list.h"
-#include "monitor/web/httpd.h"
+#include "monitor/web/routes.h"
 
-/* What the arguments of /list and /list.csv ask for; docs/routes.md lists them. */
+/* What the arguments of a route ask for: the filters of their table, and how a list is sorted and
+ * cut. docs/routes.md lists them. */
 
 /* page/list.js has these two, too. */
 #define LIST_PAGE_ROWS 50
 #define LIST_CSV_ROWS  100000
 
-struct list_request {
-    struct list_query query;
-    int offset_s; /* of the times in a CSV file, from UTC */
-    bool has_decimal_comma;
+enum list_purpose {
+    LIST_EITHER, /* of orders, or with the argument `refused` of refusals */
+    LIST_AS_CSV, /* the same in one piece */
+    LIST_OF_ORDERS,
+    LIST_OF_REFUSALS,
+    LIST_TO_ACT_ON, /* refusals */
 };
 
-/* Fills `out`, which borrows from the arguments. It ignores names that it does not know, since the
- * page sends its whole address. Returns 0, or -1 with `e` for a value that makes no sense. */
-int list_request_read(struct list_request *out, const struct httpd_arguments *arguments,
-                      const struct field_list *fields, bool is_csv, struct err *e);
+struct list_request {
+    struct list_spec spec;
+    int offset_s; /* of the times in a CSV file, from UTC */
+    bool has_decimal_comma;
+    struct strbuf ignored; /* the filters that do not apply, with commas */
+    struct selection_reader reader;
+};
+
+/* Fills `out`, which begins zeroed. Call it after the site's `take`.
+ *
+ * A question ignores the names that it does not know, since the page sends its whole address, and
+ * the filters that do not apply. An action refuses both, since it would act on more than was meant.
+ * Returns 0, or -1 with ERR_USAGE. */
+int list_request_read(struct list_request *out, const struct site *site,
+                      const struct httpd_request *r, enum list_purpose purpose, int64_t now_ms,
+                      struct err *e);
+
+void list_request_release(struct list_request *r);
+#define LOCAL_LIST_REQUEST __attribute__((cleanup(list_request_release))) struct list_request

@@ -32,7 +32,7 @@ void plan_release(struct plan *p);
 
 /* Plans to send or dismiss the open refusals of a list. If `ticked` is not NULL, it is a set of
  * keys that narrows the list. The caller has set `kind` and `skips_outdated`. */
-int plan_refusals(struct plan *p, struct store *store, const struct list_query *query,
+int plan_refusals(struct plan *p, struct store *store, const struct selection *selection,
                   const struct hash_table *ticked, const struct figures *now, struct json_writer *w,
                   struct err *e);
 

@@ -30,6 +30,7 @@ struct web_route {
 struct site {
     struct store *store;
     const struct field_list *fields;
+    const struct trace_settings *trace;
     struct login login;
     struct acting *acting; /* NULL: the page is read-only */
     bool shows_messages;   /* monitor.show_message */
@@ -46,4 +47,4 @@ void routes_answer(void *self, const struct httpd_request *r, struct httpd_answe
 
 /* The answers that exist only over HTTP, or have a form of their own there. */
 route_fn routes_health, routes_metrics, routes_order;
-route_fn routes_list, routes_list_csv, routes_overview, routes_acting;
+route_fn routes_list, routes_list_csv, routes_overview, routes_causes, routes_acting;

@@ -623,7 +623,10 @@ static bool has_overdue_after_hole(const struct figures *f)
     struct order_list list;
     bool has_any;
 
-    a->list(a->self, LIST_OLDEST(1, .only_overdue = true, .from_ms = f->coverage.hole_until_ms),
+    a->list(a->self,
+            LIST_OLDEST(1, LIST_WHERE(SELECT_OVERDUE, ""),
+                        LIST_WHERE(SELECT_AFTER, rfc3339_text(&(struct rfc3339_text){0},
+                                                              f->coverage.hole_until_ms))),
             &list);
     has_any = list.rows.count > 0;
     order_list_release(&list);

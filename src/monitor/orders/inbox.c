@@ -210,30 +210,41 @@ static bool is_selected(const struct assumption *a, const struct selection *sele
                          &(struct selectable){.id = a->id,
                                               .record = record_place_text(place, a->record),
                                               .wording = a->why,
+                                              .status = a->status,
+                                              .names = a->names,
+                                              .total = a->total,
+                                              .has_total = isfinite(a->total),
                                               .refused_ms = a->assumed_ms});
 }
 
-void inbox_narrow(struct inbox *box, const struct selection *selection)
+/* The refusals are copied, since similar causes are found again among those of the part. */
+const struct inbox *inbox_select(const struct inbox *all, const struct selection *selection,
+                                 struct inbox *part)
 {
-    size_t kept = 0;
-
     if (!selection_first_option(selection))
-        return;
-    box->selection = *selection;
-    box->dismissed = box->unconfirmed = box->oldest_ms = 0;
-    ARRAY_EACH (r, &box->refusals) {
+        return all;
+    *part = (struct inbox){.is_complete = all->is_complete,
+                           .is_trace = all->is_trace,
+                           .has_several_services = all->has_several_services,
+                           .fields = all->fields,
+                           .find_common = all->find_common,
+                           .store = all->store,
+                           .selection = *selection,
+                           .commands = all->commands};
+    ARRAY_EACH (r, &all->refusals) {
         if (!refusal_is_selected(*r, selection))
             continue;
-        box->dismissed += (*r)->state == REFUSAL_DISMISSED;
-        box->refusals.items[kept++] = *r;
+        part->dismissed += (*r)->state == REFUSAL_DISMISSED;
+        *array_add(&part->refusals) =
+            memcpy(arena_alloc(&part->arena, sizeof(**r)), *r, sizeof(**r));
     }
-    box->refusals.count = kept;
-    ARRAY_EACH (a, &box->assumptions) {
+    ARRAY_EACH (a, &all->assumptions) {
         if (is_selected(a, selection))
-            box->assumptions.items[box->unconfirmed++] = *a;
+            *array_add(&part->assumptions) = *a;
     }
-    box->assumptions.count = (size_t)box->unconfirmed;
-    inbox_sum_up(box);
+    part->unconfirmed = (int64_t)part->assumptions.count;
+    inbox_sum_up(part);
+    return part;
 }
 
 int64_t inbox_count_orders(const struct inbox *s, int64_t since_ms, int journal,
@@ -268,5 +279,6 @@ void inbox_find_common(const struct inbox *box, const struct inbox_cause *c,
 
     out->count = 0;
     if (box->find_common)
-        box->find_common(box->store, c ? c->refusals : all, c ? c->open : box->refusals.count, out);
+        box->find_common(box->store, c ? c->refusals : all, c ? c->open : box->refusals.count,
+                         box->selection.values[SELECT_FIELD], out);
 }

@@ -4,7 +4,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "base/shell_word.h"
 #include "base/utf8.h"
@@ -45,14 +44,26 @@ struct choice {
     size_t count, capacity;
 };
 
-static bool can_print(const struct selection_values *values)
+static bool can_type(const struct filter *f, const char *value)
 {
-    ARRAY_EACH (value, values) {
-        LOCAL_STRBUF printed = {0};
+    LOCAL_STRBUF printed = {0};
 
-        printable_add(&printed, *value, strlen(*value), SIZE_MAX);
-        if (strcmp(strbuf_text(&printed), *value) != 0)
-            return false;
+    if (f->may_be_empty) /* the service, which is also found by its printed name */
+        return true;
+    printable_add(&printed, value, strlen(value), SIZE_MAX);
+    return *value && strcmp(printed.data, value) == 0;
+}
+
+/* Otherwise the command names the positions. So it does instead of repeating a long list. */
+static bool has_options(const struct selection *s)
+{
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
+        const struct filter *f = &filter_table[key];
+
+        ARRAY_EACH (value, &s->values[key]) {
+            if (f->is_sorted || !(f->uses & FOR_ACTIONS) || !can_type(f, *value))
+                return false;
+        }
     }
     return true;
 }
@@ -88,11 +99,12 @@ static void add_options(const struct inbox *s, const struct choice *c, bool name
     struct selection selection = c->selection;
     struct trace_names services = {0};
     struct hash_table causes = {0};
-    int64_t since_ms = s->commands.since_ms;
+    char since[RFC3339_SIZE];
+    const char *after = since;
 
-    if (selection_uses(&selection, SELECT_PLACE) || !can_print(&selection.values[SELECT_ORDER]) ||
-        !can_print(&selection.values[SELECT_CAUSE]) ||
-        !can_print(&selection.values[SELECT_FIELD])) {
+    selection.values[SELECT_OPEN].count = selection.values[SELECT_SHAPE].count = 0;
+    selection.values[SELECT_EXACT_CAUSE].count = 0; /* a cause is safe to print */
+    if (!has_options(&selection)) {
         add_positions(c, out);
         return;
     }
@@ -101,16 +113,18 @@ static void add_options(const struct inbox *s, const struct choice *c, bool name
 
         if (names_services && !trace_names_has(&services, name))
             trace_names_add(&services, name, strlen(name));
-        since_ms = MIN(since_ms, (*r)->refused_ms);
     }
     if (names_services)
         selection.values[SELECT_SERVICE] =
             (struct selection_values){(const char *const *)services.items, services.count};
     else if (!c->items[0]->service && !s->is_trace)
         selection.values[SELECT_SERVICE].count = 0; /* the producer takes "" only in a trace */
-    selection.after_ms = MAX(selection.after_ms, since_ms);
-    if (selection.shape)
-        selection.values[SELECT_EXACT_CAUSE] = causes_of(c, &causes);
+    rfc3339_format(s->commands.since_ms, since);
+    if (s->commands.since_ms > selection_time_ms(&selection, SELECT_AFTER))
+        selection.values[SELECT_AFTER] = (struct selection_values){&after, 1};
+    selection.values[SELECT_EXACT_CAUSE] = selection_uses(&c->selection, SELECT_SHAPE)
+                                               ? causes_of(c, &causes)
+                                               : c->selection.values[SELECT_EXACT_CAUSE];
     selection_add_options(&selection, out);
     hash_table_release(&causes);
     trace_names_release(&services);
@@ -149,10 +163,8 @@ static struct choice choose_cause(const struct inbox *s, const struct inbox_caus
 {
     struct choice c = {.selection = s->selection, .items = cause->refusals, .count = cause->open};
 
-    if (cause->is_shape)
-        c.selection.shape = cause->cause;
-    else
-        c.selection.values[SELECT_EXACT_CAUSE] = (struct selection_values){&cause->cause, 1};
+    c.selection.values[cause->is_shape ? SELECT_SHAPE : SELECT_EXACT_CAUSE] =
+        (struct selection_values){&cause->cause, 1};
     return c;
 }
 

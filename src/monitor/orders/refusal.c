@@ -26,6 +26,7 @@
 #include "monitor/orders/refusal.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -76,7 +77,13 @@ struct selectable refusal_selectable(const struct refusal *r, char letter[DISMIS
                                .wording = r->wording,
                                .error = r->whole_error ? r->whole_error : r->error,
                                .reason = r->reason,
+                               .status = r->status,
                                .names = r->names,
+                               .shown_refuser = refusal_refuser(r),
+                               .shown_error = refusal_error(r),
+                               .total = r->total,
+                               .has_total = isfinite(r->total),
+                               .is_open = refusal_is_open(r),
                                .refused_ms = r->refused_ms};
 }
 
@@ -86,6 +93,14 @@ bool refusal_is_selected(const struct refusal *r, const struct selection *s)
     const struct selectable view = refusal_selectable(r, letter);
 
     return selection_has(s, &view);
+}
+
+void refusal_match(const struct refusal *r, const struct selection *s, struct selection_matches *m)
+{
+    char letter[DISMISSAL_PLACE_SIZE];
+    const struct selectable view = refusal_selectable(r, letter);
+
+    selection_match(m, s, &view);
 }
 
 const char *refusal_position(const struct refusal *r, char out[DISMISSAL_PLACE_SIZE])

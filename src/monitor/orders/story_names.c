@@ -48,6 +48,8 @@ void story_names_share(struct story *s)
             counts[name.kind - NAME_FIELD] += fields.len > before;
         }
     }
+    if (s->customer && s->refusals.count > 0)
+        order_names_add(&fields, NAME_CUSTOMER, s->customer, strlen(s->customer));
     shared = arena_strdup(&s->arena, fields.data);
     ARRAY_EACH (r, &s->refusals)
         (*r)->names = shared;

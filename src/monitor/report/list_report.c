@@ -26,11 +26,6 @@ static bool is_refused_again(const struct refusal *r)
     return r->refused_by || !record_place_text(latest, r->record) || strcmp(latest, r->place) != 0;
 }
 
-static const char *error_of(const struct refusal *r)
-{
-    return *r->error ? r->error : r->wording;
-}
-
 /* ---- JSON ---- */
 
 void list_report_put_refusal(struct json_writer *w, const char *key, const struct refusal *r)
@@ -54,7 +49,7 @@ void list_report_put_refusal(struct json_writer *w, const char *key, const struc
     json_text(w, "service", r->service);
     json_text(w, "refused_by", r->refused_by);
     json_text(w, "cause", r->cause);
-    json_text(w, "error", error_of(r));
+    json_text(w, "error", refusal_error(r));
     json_time(w, "refused", r->refused_ms);
     json_known_time(w, "processed", refusal_is_processed(r) ? r->processed_ms : 0);
     if (r->dismissal) {
@@ -82,41 +77,22 @@ static void put_row(struct json_writer *w, const struct list_row *row,
     json_end_object(w);
 }
 
-/* No option selects by customer or total. So the commands for such a list name its rows, which
- * needs all of them on this page. */
-static struct selection selection_of(const struct order_list *list, const struct list_query *q,
-                                     struct arena *arena)
+/* A command for all refusals is too easy to paste by mistake. */
+static void put_commands(struct json_writer *w, struct selection selection, const struct answers *a)
 {
-    size_t count = list->rows.count == list->count ? list->count : 0;
-    char place[DISMISSAL_PLACE_SIZE];
-    const char **places;
-
-    if (!q->customer && isnan(q->min) && isnan(q->max))
-        return list_query_selection(q);
-    places = arena_alloc(arena, (count + 1) * sizeof(*places));
-    for (size_t i = 0; i < count; i++)
-        places[i] = arena_strdup(arena, refusal_position(list->rows.items[i].refusal, place));
-    return (struct selection){.values[SELECT_PLACE] = selection_sort_places(places, count)};
-}
-
-static void put_commands(struct json_writer *w, const struct order_list *list,
-                         const struct list_query *q, const struct answers *a)
-{
-    struct arena arena = {0};
-    const struct selection selection = selection_of(list, q, &arena);
     LOCAL_STRBUF redrive = {0};
     LOCAL_STRBUF dismiss = {0};
     LOCAL_STRBUF readers = {0};
 
+    selection.values[SELECT_OPEN].count = 0;
     if (selection_first_option(&selection))
         inbox_offer(&a->inbox, &selection, &a->services, &redrive, &dismiss, &readers);
     json_text(w, "redrive", redrive.data);
     json_text(w, "dismiss", dismiss.data);
     json_text(w, "redrive_warning", readers.data);
-    arena_release(&arena);
 }
 
-void list_report_json(const struct order_list *list, const struct list_query *q,
+void list_report_json(const struct order_list *list, const struct list_spec *q, const char *ignored,
                       const struct answers *a, struct strbuf *out)
 {
     struct json_writer w = json_writer_on(out);
@@ -132,12 +108,14 @@ void list_report_json(const struct order_list *list, const struct list_query *q,
         json_end_object(&w);
     }
     json_end_array(&w);
+    if (ignored)
+        json_text(&w, "ignored", ignored);
     if (q->of_refusals)
-        put_commands(&w, list, q, a);
+        put_commands(&w, q->selection, a);
     fields_report_put_common(&w, &list->common);
     json_begin_array(&w, "rows");
     for (size_t i = 0; i < list->rows.count; i++)
-        put_row(&w, &list->rows.items[i], q->fields);
+        put_row(&w, &list->rows.items[i], q->selection.fields);
     json_end_array(&w);
     json_end_object(&w);
     strbuf_addc(out, '\n');
@@ -145,7 +123,7 @@ void list_report_json(const struct order_list *list, const struct list_query *q,
 
 /* ---- CSV ---- */
 
-static void add_titles(const struct list_query *q, int offset_s, struct csv *c)
+static void add_titles(const struct list_spec *q, int offset_s, struct csv *c)
 {
     struct text_buffer time =
         format_text("%s (UTC%c%02d:%02d)", q->of_refusals ? "Refused" : "Since",
@@ -155,8 +133,8 @@ static void add_titles(const struct list_query *q, int offset_s, struct csv *c)
 
     for (size_t i = 0; i < sizeof(titles) / sizeof(*titles); i++)
         csv_text(c, titles[i]);
-    for (size_t i = 0; i < q->fields->count; i++) {
-        const char *name = q->fields->items[i].name;
+    for (size_t i = 0; i < q->selection.fields->count; i++) {
+        const char *name = q->selection.fields->items[i].name;
         LOCAL_STRBUF title = {0};
 
         strbuf_adds(&title, name);
@@ -178,14 +156,7 @@ static const char *state_of_row(const struct list_row *row)
     return row->is_open ? "open" : "done";
 }
 
-static const char *refuser_of(const struct refusal *r)
-{
-    if (r->refused_by)
-        return r->refused_by;
-    return r->service ? r->service : "";
-}
-
-void list_report_csv(const struct order_list *list, const struct list_query *q, int offset_s,
+void list_report_csv(const struct order_list *list, const struct list_spec *q, int offset_s,
                      struct csv *c)
 {
     char value[ORDER_ID_SIZE];
@@ -201,9 +172,9 @@ void list_report_csv(const struct order_list *list, const struct list_query *q, 
         csv_amount(c, row->total);
         csv_text(c, isfinite(row->total) ? row->currency : "");
         csv_text(c, state_of_row(row));
-        csv_text(c, r ? refuser_of(r) : "");
-        csv_text(c, r ? error_of(r) : "");
-        for (size_t i = 0; i < q->fields->count; i++)
+        csv_text(c, r ? refusal_refuser(r) : "");
+        csv_text(c, r ? refusal_error(r) : "");
+        for (size_t i = 0; i < q->selection.fields->count; i++)
             csv_text(c, order_names_find(row->names, NAME_FIELD + (int)i, value) ? value : "");
         csv_end_row(c);
     }

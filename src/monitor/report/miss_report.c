@@ -120,8 +120,13 @@ void miss_report_error(const struct search *s, const char *paths, int (*offset_a
 static void look_up(const struct search *s, const char *id, int64_t since_ms,
                     struct order_list *out)
 {
-    s->answers->list(s->answers->self,
-                     LIST_OLDEST(1, .ids = {id}, .id_count = 1, .from_ms = since_ms), out);
+    struct rfc3339_text time = {0};
+
+    s->answers->list(
+        s->answers->self,
+        LIST_OLDEST(1, LIST_WHERE(SELECT_ORDER, id),
+                    LIST_WHERE(SELECT_AFTER, rfc3339_text(&time, since_ms ? since_ms : INT64_MIN))),
+        out);
 }
 
 static void add_match(const struct search *s, const struct search_match *match,

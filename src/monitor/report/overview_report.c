@@ -189,3 +189,13 @@ void overview_report(const struct answers *a, const struct field_list *fields, s
     json_end_object(&w);
     strbuf_addc(out, '\n');
 }
+
+void overview_report_causes(const struct inbox *inbox, int64_t midnight_ms, struct strbuf *out)
+{
+    struct json_writer w = json_writer_on(out);
+
+    json_begin_object(&w, NULL);
+    put_causes(&w, inbox, midnight_ms);
+    json_end_object(&w);
+    strbuf_addc(out, '\n');
+}

@@ -287,7 +287,7 @@ void refused_list_causes(const struct inbox *s, const struct service_summary *se
         strbuf_adds(out, s->is_trace ? "Refusals are unknown without a dead letter topic"
                                      : "Refusals may be unknown");
     else if (s->open == 0)
-        strbuf_adds(out, selection_first_option(&s->selection)
+        strbuf_adds(out, selection_first_option(&s->selection) || s->commands.since_ms
                              ? "No refusal is open in this selection"
                              : "No refusal is open");
     else

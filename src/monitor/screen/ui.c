@@ -529,8 +529,8 @@ struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum pane
         const struct answers *a = f->activity->answers;
 
         a->list(a->self,
-                LIST_OLDEST((size_t)MAX(cursor, 0) + MORE_ROWS, .only_open = true,
-                            .statuses = {a->orders.statuses[ui->status].name}, .status_count = 1),
+                LIST_OLDEST((size_t)MAX(cursor, 0) + MORE_ROWS, LIST_WHERE(SELECT_OPEN, ""),
+                            LIST_WHERE(SELECT_STATUS, a->orders.statuses[ui->status].name)),
                 &t.orders);
         add_items(&t, t.orders.rows.items, (int)t.orders.rows.count, sizeof(struct list_row));
     } else {

@@ -158,7 +158,7 @@ void store_common(struct store *s, struct order_numbers *chosen, struct selectio
 }
 
 void store_common_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
-                              struct common_values *out)
+                              struct selection_values filters, struct common_values *out)
 {
     struct store *s = self;
     struct order_numbers orders = {0};
@@ -168,7 +168,7 @@ void store_common_of_refusals(void *self, const struct refusal *const *refusals,
         return;
     for (size_t i = 0; i < count; i++)
         *array_add(&orders) = refusals[i]->order_number;
-    store_common(s, &orders, s->answers.inbox.selection.values[SELECT_FIELD], out);
+    store_common(s, &orders, filters, out);
     db_end(&s->db);
     free(orders.items);
 }

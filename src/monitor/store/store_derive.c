@@ -188,6 +188,19 @@ static void remove_order(struct store *s, int64_t order)
     db_run(&s->db, "DELETE FROM order_rows WHERE n = ?", DB_INT(order));
 }
 
+/* A trace may have written its line about an old dead letter just now. The old records stay, since
+ * a service may still have to take them. */
+static void drop_older_refusals(struct story *story, int64_t since_ms)
+{
+    size_t kept = 0;
+
+    ARRAY_EACH (r, &story->refusals) {
+        if ((*r)->refused_ms >= since_ms)
+            story->refusals.items[kept++] = *r;
+    }
+    story->refusals.count = kept;
+}
+
 /* Returns what store_lines_decide does. */
 static int derive_order(struct store *s, struct deriving *d, const struct stored_packs *packs,
                         int64_t order, bool has_row)
@@ -196,6 +209,8 @@ static int derive_order(struct store *s, struct deriving *d, const struct stored
 
     strbuf_reset(&d->names);
     strbuf_reset(&d->past);
+    if (s->options.since_ms)
+        drop_older_refusals(&s->story, s->options.since_ms);
     if (shops > 0) {
         story_names_write(&s->story, &d->names);
         store_tallies_write_past(&s->story, &d->past);

@@ -1,8 +1,10 @@
-/* The lists of orders and of refusals. The query is put together from the conditions that are set;
- * all that users have typed goes in as a parameter. */
+/* The lists of orders and of refusals. Refusals are few, so the table of filters judges each one.
+ * For orders, each filter has a condition in SQL. All that users have typed goes in as a
+ * parameter. */
 
 #include "monitor/store/store_internal.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -78,17 +80,19 @@ void store_list_add_functions(struct store *s)
 
 struct query {
     struct store *store;
-    const struct list_query *list;
+    const struct list_spec *list;
     struct strbuf from; /* and the conditions */
     ARRAY(struct db_value) values;
     struct arena *arena;
+    bool has_statuses;
     bool has_only_failed; /* statuses */
 };
 
-static void add_condition(struct query *q, const char *sql, struct db_value value)
+static void add_numbers(struct query *q, const char *column, const struct strbuf *packed)
 {
-    strbuf_addf(&q->from, " AND %s", sql);
-    *array_add(&q->values) = value;
+    strbuf_addf(&q->from, " AND %s IN (SELECT n FROM numbers_in(?))", column);
+    *array_add(&q->values) =
+        DB_BLOB(arena_strndup(q->arena, packed->data, packed->len), packed->len);
 }
 
 /* The name of a row of the summary means just that row. Otherwise any spelling will do. */
@@ -113,129 +117,171 @@ static void choose_statuses(const struct store *s, const char *name, bool *is_ch
     }
 }
 
-static void add_statuses(struct query *q)
+/* Three filters choose among the statuses, and the index is used best by one list of them. */
+static void add_statuses(struct query *q, const struct selection *s)
 {
-    const struct list_query *list = q->list;
     size_t count = q->store->catalog.statuses.all.count + 1;
-    bool *is_chosen = memset(arena_alloc(q->arena, count), list->status_count == 0, count);
+    bool only_open = selection_uses(s, SELECT_OPEN) || selection_uses(s, SELECT_OVERDUE);
+    bool *is_chosen;
 
-    if (list->status_count == 0 && !list->only_open && !list->only_overdue)
+    if (q->has_statuses)
         return;
-    for (size_t i = 0; i < list->status_count; i++)
-        choose_statuses(q->store, list->statuses[i], is_chosen);
-    q->has_only_failed = true;
-    for (size_t i = 0; i < count; i++)
-        q->has_only_failed &=
-            !is_chosen[i] || status_ending(step_of(q->store, (int64_t)i)) == ENDING_FAILED;
+    q->has_statuses = q->has_only_failed = true;
+    is_chosen = memset(arena_alloc(q->arena, count), !selection_uses(s, SELECT_STATUS), count);
+    ARRAY_EACH (name, &s->values[SELECT_STATUS])
+        choose_statuses(q->store, *name, is_chosen);
     strbuf_adds(&q->from, " AND o.status IN (-1");
-    for (size_t i = 0; i < count; i++)
-        if (is_chosen[i] &&
-            (is_open(q->store, (int64_t)i) || !(list->only_open || list->only_overdue)))
+    for (size_t i = 0; i < count; i++) {
+        if (!is_chosen[i])
+            continue;
+        q->has_only_failed &= status_ending(step_of(q->store, (int64_t)i)) == ENDING_FAILED;
+        if (!only_open || is_open(q->store, (int64_t)i))
             strbuf_addf(&q->from, ", %zu", i);
-    strbuf_adds(&q->from, list->only_overdue ? ") AND since_ms < status_deadline(o.status)" : ")");
+    }
+    strbuf_addc(&q->from, ')');
+    if (selection_uses(s, SELECT_OVERDUE))
+        strbuf_adds(&q->from, " AND since_ms < status_deadline(o.status)");
 }
 
-static void add_waiting(struct query *q)
+static void add_waiting(struct query *q, const struct selection *s)
 {
     LOCAL_STRBUF orders = {0};
 
-    store_services_pack_waiting(q->store, q->list->waits_for, &orders);
-    add_condition(q, "o.n IN (SELECT n FROM numbers_in(?))",
-                  DB_BLOB(arena_strndup(q->arena, orders.data, orders.len), orders.len));
+    ARRAY_EACH (service, &s->values[SELECT_WAITS_FOR])
+        store_services_pack_waiting(q->store, *service, &orders);
+    add_numbers(q, "o.n", &orders);
 }
 
-static void add_ids(struct query *q)
+static void add_ids(struct query *q, const struct selection *s)
 {
-    if (q->list->id_count == 0)
-        return;
-    strbuf_adds(&q->from, " AND o.n IN (SELECT o.n FROM " IDS_WITH_ORDERS " WHERE key IN (NULL");
-    for (size_t i = 0; i < q->list->id_count; i++) {
-        char *key = arena_alloc(q->arena, ORDER_ID_SIZE);
+    LOCAL_STRBUF orders = {0};
 
-        fact_key_of(key, q->list->ids[i]);
-        strbuf_adds(&q->from, ", ?");
-        *array_add(&q->values) = DB_TEXT(key);
+    ARRAY_EACH (id, &s->values[SELECT_ORDER]) {
+        char key[ORDER_ID_SIZE];
+        struct db_rows rows;
+
+        fact_key_of(key, *id);
+        rows = db_select(&q->store->db, "SELECT o.n FROM " IDS_WITH_ORDERS " WHERE key = ?",
+                         DB_TEXT(key));
+        while (db_next(&rows)) {
+            int64_t order = db_int(&rows);
+
+            PACK_NUMBERS(&orders, order);
+        }
     }
-    strbuf_adds(&q->from, "))");
+    add_numbers(q, "o.n", &orders);
 }
 
 /* The rule of field_filter_passes, in SQL. */
-static void add_filters(struct query *q, int field)
+static void add_fields(struct query *q, const struct selection *s)
 {
-    size_t before = q->values.count;
+    for (int field = 0; field < FIELD_LIST_MAX; field++) {
+        size_t before = q->values.count;
 
-    for (size_t i = 0; i < q->list->filter_count; i++) {
-        LOCAL_STRBUF line = {0};
-        const char *value;
+        ARRAY_EACH (filter, &s->values[SELECT_FIELD]) {
+            LOCAL_STRBUF line = {0};
+            const char *value;
 
-        if (field_filter_read(q->list->fields, q->list->filters[i], &value) != field)
-            continue;
-        strbuf_addf(&line, "\n%c%s\n", NAME_FIELD + field, value);
-        strbuf_adds(&q->from, q->values.count > before ? " OR " : " AND (");
-        strbuf_adds(&q->from, "instr(lower(names), lower(?))");
-        *array_add(&q->values) = DB_TEXT(arena_strdup(q->arena, line.data));
+            if (field_filter_read(s->fields, *filter, &value) != field)
+                continue;
+            strbuf_addf(&line, "\n%c%s\n", NAME_FIELD + field, value);
+            strbuf_adds(&q->from, q->values.count > before ? " OR " : " AND (");
+            strbuf_adds(&q->from, "instr(lower(names), lower(?))");
+            *array_add(&q->values) = DB_TEXT(arena_strdup(q->arena, line.data));
+        }
+        strbuf_adds(&q->from, q->values.count > before ? ")" : "");
     }
-    strbuf_adds(&q->from, q->values.count > before ? ")" : "");
 }
 
-static void add_selection(struct query *q)
+static struct db_value as_text(const char *value)
 {
-    struct selection selection = list_query_selection(q->list);
+    return DB_TEXT(value);
+}
+
+static struct db_value as_amount(const char *value)
+{
+    return DB_REAL(strtod(value, NULL));
+}
+
+static struct db_value as_time(const char *value)
+{
+    int64_t ms = 0;
+
+    rfc3339_parse(value, strlen(value), &ms);
+    return DB_INT(ms);
+}
+
+/* Each filter that is FOR_ORDERS has a row: SQL for one value, or else a function. */
+static const struct condition {
+    const char *sql;
+    struct db_value (*parameter)(const char *value);
+    void (*add)(struct query *q, const struct selection *s);
+} conditions[SELECT_KEYS] = {
+    [SELECT_ORDER] = {.add = add_ids},
+    [SELECT_FIELD] = {.add = add_fields},
+    [SELECT_STATUS] = {.add = add_statuses},
+    [SELECT_CUSTOMER] = {"ifnull(customer, '') = ?", as_text},
+    [SELECT_MIN_TOTAL] = {"total >= ?", as_amount},
+    [SELECT_MAX_TOTAL] = {"total <= ?", as_amount},
+    [SELECT_AFTER] = {"since_ms >= ?", as_time},
+    [SELECT_BEFORE] = {"since_ms < ?", as_time},
+    [SELECT_OPEN] = {.add = add_statuses},
+    [SELECT_OVERDUE] = {.add = add_statuses},
+    [SELECT_WAITS_FOR] = {.add = add_waiting},
+};
+
+static void add_any_of(struct query *q, const struct condition *c,
+                       const struct selection_values *values)
+{
+    assert(c->sql);
+    ARRAY_EACH (value, values) {
+        strbuf_addf(&q->from, "%s%s", value == values->items ? " AND (" : " OR ", c->sql);
+        *array_add(&q->values) = c->parameter(*value);
+    }
+    strbuf_addc(&q->from, ')');
+}
+
+static void select_orders(struct query *q, const struct selection *s)
+{
+    strbuf_adds(&q->from, "FROM order_rows o WHERE +o.status NOTNULL");
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
+        if (selection_uses(s, key) && conditions[key].add)
+            conditions[key].add(q, s);
+        else if (selection_uses(s, key))
+            add_any_of(q, &conditions[key], &s->values[key]);
+    }
+}
+
+/* Most refusals are closed, so those are not even loaded if only the open ones are wanted. */
+static void select_refusals(struct query *q, struct selection s)
+{
+    bool only_open = q->list->only_open || selection_uses(&s, SELECT_OPEN);
     LOCAL_STRBUF selected = {0};
     struct arena arena = {0};
     struct db_rows rows;
 
-    if (!selection_first_option(&selection))
+    strbuf_addf(&q->from, "FROM refusal_rows r JOIN order_rows o ON o.n = order_n WHERE %s",
+                only_open ? "state < 2" : "1");
+    s.values[SELECT_OPEN].count = 0;
+    if (!selection_first_option(&s))
         return;
-    selection.trace = q->store->options.trace;
     rows =
         db_select(&q->store->db,
                   "SELECT rowid, " REFUSAL_COLUMNS " FROM refusal_rows r WHERE state < 2 OR NOT ?",
-                  DB_INT(q->list->only_open));
+                  DB_INT(only_open));
     while (db_next(&rows)) {
         int64_t row = db_int(&rows);
 
-        if (refusal_is_selected(store_refusal_load(q->store, &rows, &arena), &selection))
+        if (refusal_is_selected(store_refusal_load(q->store, &rows, &arena), &s))
             PACK_NUMBERS(&selected, row);
         arena_reset(&arena);
     }
     arena_release(&arena);
-    add_condition(q, "r.rowid IN (SELECT n FROM numbers_in(?))",
-                  DB_BLOB(arena_strndup(q->arena, selected.data, selected.len), selected.len));
-}
-
-static void add_conditions(struct query *q)
-{
-    const struct list_query *list = q->list;
-    bool of_refusals = list->of_refusals;
-
-    array_add(&q->values)->kind = DB_NULL;
-    strbuf_adds(&q->from, of_refusals
-                              ? "FROM refusal_rows r JOIN order_rows o ON o.n = order_n WHERE 1"
-                              : "FROM order_rows o WHERE +o.status NOTNULL");
-    (of_refusals ? add_selection : add_ids)(q);
-    if (list->customer)
-        add_condition(q, "ifnull(customer, '') = ?", DB_TEXT(list->customer));
-    if (!of_refusals && list->from_ms)
-        add_condition(q, "since_ms >= ?", DB_INT(list->from_ms));
-    if (!of_refusals && list->to_ms)
-        add_condition(q, "since_ms < ?", DB_INT(list->to_ms));
-    if (!isnan(list->min))
-        add_condition(q, of_refusals ? "r.total >= ?" : "total >= ?", DB_REAL(list->min));
-    if (!isnan(list->max))
-        add_condition(q, of_refusals ? "r.total <= ?" : "total <= ?", DB_REAL(list->max));
-    if (of_refusals && list->only_open)
-        strbuf_adds(&q->from, " AND state < 2");
-    if (!of_refusals)
-        add_statuses(q);
-    if (!of_refusals && list->waits_for)
-        add_waiting(q);
-    for (int field = 0; !of_refusals && field < FIELD_LIST_MAX; field++)
-        add_filters(q, field);
+    add_numbers(q, "r.rowid", &selected);
 }
 
 /* No two rows are equal, or a row could be on two pages and another one on none. */
-static void add_order_by(const struct list_query *list, struct strbuf *sql)
+static void add_order_by(const struct list_spec *list, struct strbuf *sql)
 {
     static const char *const columns[][2] = {
         [SORT_URGENCY] = {"is_refused DESC, since_ms < status_deadline(o.status) DESC,"
@@ -352,30 +398,36 @@ static void take_sums(const struct query *q, struct order_list *out)
 
 static void take_common(const struct query *q, struct order_list *out)
 {
-    const struct list_query *list = q->list;
+    const struct list_spec *list = q->list;
+    const struct selection *s = &list->selection;
     struct order_numbers orders = {0};
     LOCAL_STRBUF sql = {0};
     struct db_rows rows;
 
-    if (list->customer || !(list->of_refusals || list->only_overdue || q->has_only_failed))
+    if (selection_uses(s, SELECT_CUSTOMER) ||
+        !(list->of_refusals || selection_uses(s, SELECT_OVERDUE) || q->has_only_failed))
         return;
     strbuf_addf(&sql, "SELECT o.n %s", q->from.data);
     rows = db_select_once(&q->store->db, sql.data, q->values.items);
     while (db_next(&rows))
         *array_add(&orders) = db_int(&rows);
     db_free(&rows);
-    store_common(q->store, &orders, list_query_selection(list).values[SELECT_FIELD], &out->common);
+    store_common(q->store, &orders, s->values[SELECT_FIELD], &out->common);
     free(orders.items);
 }
 
-void store_list(void *self, const struct list_query *q, struct order_list *out)
+void store_list(void *self, const struct list_spec *q, struct order_list *out)
 {
     struct query query = {.store = self, .list = q, .arena = &out->arena};
 
     *out = (struct order_list){0};
     if (!store_begin(query.store, false))
         return;
-    add_conditions(&query);
+    array_add(&query.values)->kind = DB_NULL;
+    if (q->of_refusals)
+        select_refusals(&query, q->selection);
+    else
+        select_orders(&query, &q->selection);
     if (q->needs_sums)
         take_sums(&query, out);
     if (q->needs_common)

@@ -135,19 +135,24 @@ static int latest_first(const void *left, const void *right)
 
 static void take_unconfirmed(struct store *s, struct inbox *box)
 {
-    struct db_rows rows = db_select(&s->db,
-                                    "SELECT id, facts FROM unconfirmed u JOIN packs USING (line)"
-                                    " JOIN order_rows ON n = u.order_n", );
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT id, names, total, facts FROM unconfirmed u JOIN packs USING (line)"
+                  " JOIN order_rows ON n = u.order_n", );
     struct arena *arena = &box->arena;
 
     while (db_next(&rows)) {
         const char *id = db_keep(&rows, arena);
+        const char *names = db_keep(&rows, arena);
+        double total = db_real(&rows);
         const struct fact *f = store_lines_fact(s, &rows, arena);
 
         if (f && f->detail)
             *array_add(&box->assumptions) =
                 (struct assumption){.id = id,
                                     .status = f->status ? arena_strdup(arena, f->status->name) : "",
+                                    .names = names,
+                                    .total = total,
                                     .record = {arena_strdup(arena, f->log->topic->facts.name),
                                                f->log->partition, f->offset},
                                     .assumed_ms = f->line_ms,

@@ -121,25 +121,41 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
     const char *word = json_doc_text(body, "refusals");
     bool is_all = word && strcmp(word, "all") == 0;
     struct hash_table ticked = {0};
-    struct httpd_arguments arguments;
-    struct list_request request;
+    const struct figures *now = a->site->take(a->site->self);
+    LOCAL_LIST_REQUEST request = {0};
     int rc;
 
-    httpd_arguments(r, &arguments);
-    if (arguments.count ==
-        HTTPD_ARGUMENTS_MAX) /* a condition that was left out would widen the list */
-        return err_set(e, ERR_USAGE, "the address may have at most %d arguments",
-                       HTTPD_ARGUMENTS_MAX - 1);
-    if (list_request_read(&request, &arguments, a->site->fields, false, e) < 0)
+    if (list_request_read(&request, a->site, r, LIST_TO_ACT_ON, now->now_ms, e) < 0)
         return -1;
     p->skips_outdated = !cJSON_IsTrue(json_doc_get(body, "with_outdated"));
     if (is_all || read_keys(json_doc_get(body, "refusals"), &ticked))
-        rc = plan_refusals(p, a->site->store, &request.query, is_all ? NULL : &ticked,
-                           a->site->take(a->site->self), w, e);
+        rc = plan_refusals(p, a->site->store, &request.spec.selection, is_all ? NULL : &ticked, now,
+                           w, e);
     else
         rc = err_set(e, ERR_USAGE, "refusals must be an array of keys, or \"all\"");
     hash_table_release(&ticked);
     return rc;
+}
+
+/* A filter in the wrong place would be left out, and the action would be wider than was meant. */
+static int refuse_misplaced(const struct httpd_request *r, const struct cJSON *body,
+                            bool is_of_order, struct err *e)
+{
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
+        const struct filter *f = &filter_table[key];
+
+        if (!f->argument)
+            continue;
+        if (is_of_order && httpd_argument(r, f->argument))
+            return err_set(e, ERR_USAGE, "%s does not apply to an action on one order",
+                           f->argument);
+        if (cJSON_IsNull(json_doc_get(body, f->option)) || (is_of_order && key == SELECT_ORDER))
+            continue;
+        if (json_doc_get(body, f->argument) || json_doc_get(body, f->option))
+            return err_set(e, ERR_USAGE, "a condition belongs in the address, as in ?%s=VALUE",
+                           f->argument);
+    }
+    return 0;
 }
 
 static int preview(struct acting *a, const struct httpd_request *r, const struct cJSON *body,
@@ -148,6 +164,7 @@ static int preview(struct acting *a, const struct httpd_request *r, const struct
     const char *id = json_doc_text(body, "order");
     struct plan *p = a->plans;
     char random[16];
+    bool is_of_order;
     int rc;
 
     for (size_t i = 0; i < PLANS_MAX; i++)
@@ -155,7 +172,10 @@ static int preview(struct acting *a, const struct httpd_request *r, const struct
     plan_release(p);
     if (read_kind(json_doc_text(body, "action"), &p->kind, e) < 0)
         return -1;
-    if (p->kind == ACTION_SENT || p->kind == ACTION_DISMISSED)
+    is_of_order = p->kind != ACTION_SENT && p->kind != ACTION_DISMISSED;
+    if (refuse_misplaced(r, body, is_of_order, e) < 0)
+        return -1;
+    if (!is_of_order)
         rc = preview_refusals(a, p, r, body, w, e);
     else
         rc = id && *id ? plan_order(p, a->site->store, id, w, e)

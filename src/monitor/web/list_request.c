@@ -1,26 +1,23 @@
 #include "monitor/web/list_request.h"
 
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/rfc3339.h"
-#include "record/field_filter.h"
+#include "base/list.h"
+#include "base/utf8.h"
 
 #define PAGES_MAX       1000000
 #define OFFSET_MAX_MINS 1440
 
-_Static_assert(LIST_NAMES_MAX >= HTTPD_ARGUMENTS_MAX, "each argument may be an id");
+/* The arguments that a page's address has besides its filters. */
+#define NO_CONDITIONS "refused, sort, page, rows, column, utc_offset, decimal_comma, key"
 
-static int read_amount(const struct httpd_pair *a, double *amount, struct err *e)
+static bool is(const struct httpd_pair *a, const char *name)
 {
-    char *end;
-
-    *amount = strtod(a->value, &end);
-    if (end == a->value || *end || !isfinite(*amount))
-        return err_set(e, ERR_USAGE, "%s must be a number, such as 12.50", a->name);
-    return 0;
+    return strcmp(a->name, name) == 0;
 }
+
+/* ---- how the list is shown ---- */
 
 static int read_whole(const struct httpd_pair *a, long min, long max, long *number, struct err *e)
 {
@@ -32,14 +29,7 @@ static int read_whole(const struct httpd_pair *a, long min, long max, long *numb
     return 0;
 }
 
-static int read_time(const struct httpd_pair *a, int64_t *ms, struct err *e)
-{
-    if (rfc3339_parse(a->value, strlen(a->value), ms) < 0)
-        return err_set(e, ERR_USAGE, "%s must be a time, such as 2026-11-22T00:00:00Z", a->name);
-    return 0;
-}
-
-static int read_sort(const char *value, struct list_query *q, struct err *e)
+static int read_sort(const char *value, struct list_spec *q, struct err *e)
 {
     static const char *const names[] = {[SORT_ID] = "id",
                                         [SORT_STATUS] = "status",
@@ -54,63 +44,21 @@ static int read_sort(const char *value, struct list_query *q, struct err *e)
     return err_set(e, ERR_USAGE, "sort must be id, status, customer, since or total");
 }
 
-static int read_filter(const char *filter, struct list_query *q, struct err *e)
+static int read_form(struct list_request *out, const struct httpd_arguments *arguments, bool is_csv,
+                     struct err *e)
 {
-    q->filters[q->filter_count++] = filter;
-    return field_filter_check(q->fields, filter, e) < 0 ? err_wrap(e, "field") : 0;
-}
-
-static bool is(const struct httpd_pair *a, const char *name)
-{
-    return strcmp(a->name, name) == 0;
-}
-
-/* Takes an argument whose value cannot be wrong. */
-static void read_choice(const struct httpd_pair *a, struct list_request *out)
-{
-    struct list_query *q = &out->query;
-
-    q->of_refusals |= is(a, "refused");
-    q->only_open |= is(a, "open");
-    q->only_overdue |= is(a, "overdue");
-    out->has_decimal_comma |= is(a, "decimal_comma");
-    if (is(a, "status"))
-        q->statuses[q->status_count++] = a->value;
-    else if (is(a, "id"))
-        q->ids[q->id_count++] = a->value;
-    else if (is(a, "customer"))
-        q->customer = a->value;
-    else if (is(a, "waits_for"))
-        q->waits_for = a->value;
-    else if (is(a, "cause"))
-        q->causes[q->cause_count++] = a->value;
-    else if (is(a, "like"))
-        q->shape = a->value;
-    else if (is(a, "service"))
-        q->services[q->service_count++] = a->value;
-}
-
-int list_request_read(struct list_request *out, const struct httpd_arguments *arguments,
-                      const struct field_list *fields, bool is_csv, struct err *e)
-{
-    struct list_query *q = &out->query;
+    struct list_spec *q = &out->spec;
     long page = 1;
     long rows = LIST_PAGE_ROWS;
     long offset_mins = 0;
     int rc = 0;
 
-    *out = (struct list_request){
-        .query = {.min = NAN, .max = NAN, .fields = fields, .needs_sums = !is_csv}};
     for (size_t i = 0; i < arguments->count && rc == 0; i++) {
         const struct httpd_pair *a = &arguments->items[i];
 
-        if (is(a, "from") || is(a, "to"))
-            rc = read_time(a, is(a, "to") ? &q->to_ms : &q->from_ms, e);
-        else if (is(a, "min") || is(a, "max"))
-            rc = read_amount(a, is(a, "max") ? &q->max : &q->min, e);
-        else if (is(a, "field"))
-            rc = read_filter(a->value, q, e);
-        else if (is(a, "sort"))
+        q->of_refusals |= is(a, "refused");
+        out->has_decimal_comma |= is(a, "decimal_comma");
+        if (is(a, "sort"))
             rc = read_sort(a->value, q, e);
         else if (is(a, "page"))
             rc = read_whole(a, 1, PAGES_MAX, &page, e);
@@ -118,13 +66,89 @@ int list_request_read(struct list_request *out, const struct httpd_arguments *ar
             rc = read_whole(a, 0, LIST_PAGE_ROWS, &rows, e);
         else if (is(a, "utc_offset"))
             rc = read_whole(a, -OFFSET_MAX_MINS, OFFSET_MAX_MINS, &offset_mins, e);
-        else
-            read_choice(a, out);
     }
     if (rc < 0)
         return -1;
+    q->needs_sums = q->needs_common = !is_csv;
     q->max_rows = is_csv ? LIST_CSV_ROWS : (size_t)rows;
-    q->skip = (size_t)(page - 1) * (is_csv ? 0 : q->max_rows);
+    q->skip = is_csv ? 0 : (size_t)(page - 1) * q->max_rows;
     out->offset_s = (int)offset_mins * 60;
     return 0;
+}
+
+/* ---- which rows it has ---- */
+
+static int refuse_condition(const struct httpd_pair *a, const char *why, struct err *e)
+{
+    LOCAL_STRBUF name = {0};
+
+    printable_add(&name, a->name, strlen(a->name), 100);
+    return err_set(e, ERR_USAGE, "the condition \"%s\" %s, so nothing is selected",
+                   strbuf_text(&name), why);
+}
+
+static int read_filter(struct list_request *out, const struct httpd_pair *a, bool is_action,
+                       struct err *e)
+{
+    enum selection_key key = filter_of_argument(a->name);
+    unsigned use = out->spec.of_refusals ? FOR_REFUSALS : FOR_ORDERS;
+
+    if (key == SELECT_KEYS)
+        return is_action && !list_has(NO_CONDITIONS, a->name)
+                   ? refuse_condition(a, "is not known", e)
+                   : 0;
+    if (filter_table[key].uses & use)
+        return selection_reader_add(&out->reader, key, a->value, e) < 0 ? err_wrap(e, "%s", a->name)
+                                                                        : 0;
+    if (is_action)
+        return refuse_condition(a, "does not apply to refusals", e);
+    if (!list_has(strbuf_text(&out->ignored), a->name))
+        strbuf_addf(&out->ignored, "%s%s", out->ignored.len > 0 ? ", " : "", a->name);
+    return 0;
+}
+
+/* An empty list would look like good news if the journals cannot answer a filter. */
+static int check_journals(const struct site *site, const struct selection *s, struct err *e)
+{
+    if (selection_uses(s, SELECT_REASON) && site->trace->topic_count > 0)
+        return err_set(e, ERR_USAGE, "reason: the journal of a trace has no reasons; use cause");
+    if (!coverage_is_read(&store_status(site->store)->coverage) ||
+        field_gaps_check(&store_answers(site->store)->field_gaps, s, e) == 0)
+        return 0;
+    e->kind = ERR_USAGE;
+    return -1;
+}
+
+int list_request_read(struct list_request *out, const struct site *site,
+                      const struct httpd_request *r, enum list_purpose purpose, int64_t now_ms,
+                      struct err *e)
+{
+    struct selection *s = &out->spec.selection;
+    bool is_action = purpose == LIST_TO_ACT_ON;
+    struct httpd_arguments arguments;
+
+    httpd_arguments(r, &arguments);
+    if (is_action && arguments.count == HTTPD_ARGUMENTS_MAX) /* further conditions were left out */
+        return err_set(e, ERR_USAGE, "the address may have at most %d arguments",
+                       HTTPD_ARGUMENTS_MAX - 1);
+    out->spec.of_refusals = purpose == LIST_OF_REFUSALS || is_action;
+    if ((purpose == LIST_EITHER || purpose == LIST_AS_CSV) &&
+        read_form(out, &arguments, purpose == LIST_AS_CSV, e) < 0)
+        return -1;
+    out->reader = (struct selection_reader){
+        .selection = {.trace = site->trace, .fields = site->fields}, .now_ms = now_ms};
+    for (size_t i = 0; i < arguments.count; i++)
+        if (read_filter(out, &arguments.items[i], is_action, e) < 0)
+            return -1;
+    selection_reader_finish(&out->reader);
+    *s = out->reader.selection;
+    if (!is_action)
+        store_find_ids(site->store, s, &out->reader.arena);
+    return check_journals(site, s, e);
+}
+
+void list_request_release(struct list_request *r)
+{
+    strbuf_release(&r->ignored);
+    selection_reader_release(&r->reader);
 }

@@ -39,18 +39,18 @@ static int check_store(const struct store *store, struct err *e)
                : 0;
 }
 
-static int choose(struct store *store, struct list_query query, const struct hash_table *keys,
-                  struct chosen *out, struct err *e)
+static int choose(struct store *store, const struct selection *selection,
+                  const struct hash_table *keys, struct chosen *out, struct err *e)
 {
     const struct answers *a = store_answers(store);
+    struct list_spec spec = {.of_refusals = true,
+                             .selection = *selection,
+                             .sort = SORT_ID,
+                             .max_rows = keys ? SIZE_MAX : PLAN_REFUSALS_MAX + 1};
     char key[REFUSAL_KEY_SIZE];
 
-    query.of_refusals = query.only_open = true;
-    query.needs_sums = false;
-    query.sort = SORT_ID;
-    query.skip = 0;
-    query.max_rows = keys ? SIZE_MAX : PLAN_REFUSALS_MAX + 1;
-    a->list(a->self, &query, &out->list);
+    spec.selection.values[SELECT_OPEN] = SELECTION_OF("");
+    a->list(a->self, &spec, &out->list);
     ARRAY_EACH (row, &out->list.rows) {
         if (!keys || hash_table_find(keys, refusal_key(row->refusal, key), sizeof(key) - 1))
             *array_add(out) = row->refusal;
@@ -73,7 +73,8 @@ static void forget_replaced_letters(struct chosen *c, struct store *store)
     struct hash_table newest = {0};
     struct order_list open;
 
-    a->list(a->self, LIST_OLDEST(SIZE_MAX, .of_refusals = true, .only_open = true), &open);
+    a->list(a->self, LIST_OLDEST(SIZE_MAX, .of_refusals = true, LIST_WHERE(SELECT_OPEN, "")),
+            &open);
     ARRAY_EACH (row, &open.rows) {
         int64_t *ms = time_at(&newest, row->refusal->dead_letter);
 
@@ -113,7 +114,20 @@ static size_t keep_sendable(struct chosen *c, const struct plan *p, struct store
     return records;
 }
 
-int plan_refusals(struct plan *p, struct store *store, const struct list_query *query,
+static void put_unmatched(struct json_writer *w, const struct order_list *open,
+                          const struct selection *selection)
+{
+    struct selection_matches matches = {0};
+    LOCAL_STRBUF text = {0};
+
+    ARRAY_EACH (row, &open->rows)
+        refusal_match(row->refusal, selection, &matches);
+    selection_write_unmatched(&matches, selection, "", "has no open refusal in this list", &text);
+    json_text(w, "unmatched", text.data);
+    hash_table_release(&matches.values);
+}
+
+int plan_refusals(struct plan *p, struct store *store, const struct selection *selection,
                   const struct hash_table *ticked, const struct figures *now, struct json_writer *w,
                   struct err *e)
 {
@@ -122,7 +136,7 @@ int plan_refusals(struct plan *p, struct store *store, const struct list_query *
     char key[REFUSAL_KEY_SIZE];
     int64_t outdated = 0;
 
-    if (choose(store, *query, ticked, &c, e) < 0)
+    if (choose(store, selection, ticked, &c, e) < 0)
         return -1;
     if ((ticked ? ticked->count : c.count) > PLAN_REFUSALS_MAX)
         return err_set(e, ERR_USAGE,
@@ -133,6 +147,7 @@ int plan_refusals(struct plan *p, struct store *store, const struct list_query *
         outdated += refusal_is_outdated(*r);
     json_int(w, "gone", ticked && ticked->count > c.count ? (int64_t)(ticked->count - c.count) : 0);
     json_int(w, "outdated", outdated);
+    put_unmatched(w, &c.list, selection);
     if (p->kind == ACTION_SENT) {
         json_int(w, "records", (int64_t)keep_sendable(&c, p, store, now->now_ms, &text));
         health_warn_if_stale(now, &text);
@@ -170,7 +185,7 @@ static int act_on_refusals(const struct plan *p, struct store *store, struct sen
     if (p->kind == ACTION_SENT && sender->pid)
         return err_set(e, ERR_IN_USE, "a redrive by %s is still running; wait for its end",
                        sender->request->by);
-    if (choose(store, *LIST_OLDEST(0, .of_refusals = true), &p->refusals, &c, e) < 0)
+    if (choose(store, &(struct selection){0}, &p->refusals, &c, e) < 0)
         return -1;
     if (p->kind == ACTION_SENT)
         task.records = keep_sendable(&c, p, store, what->at_ms, &text);

@@ -74,6 +74,22 @@ void routes_overview(struct site *site, const struct httpd_request *r, struct ht
     overview_report(store_answers(site->store), site->fields, &answer->body);
 }
 
+void routes_causes(struct site *site, const struct httpd_request *r, struct httpd_answer *answer)
+{
+    const struct answers *a = store_answers(site->store);
+    int64_t now_ms = site->take(site->self)->now_ms;
+    LOCAL_LIST_REQUEST request = {0};
+    LOCAL_INBOX_PART part = {0};
+    struct err e = {0};
+
+    answer->type = "application/json";
+    if (list_request_read(&request, site, r, LIST_OF_REFUSALS, now_ms, &e) < 0)
+        httpd_refuse(answer, 400, e.text);
+    else
+        overview_report_causes(inbox_select(&a->inbox, &request.spec.selection, &part),
+                               a->orders.midnight_ms, &answer->body);
+}
+
 /* A CSV file has no place for a note, except in its name. */
 static const char *name_csv(bool of_refusals, const struct coverage *coverage)
 {
@@ -88,26 +104,16 @@ static void answer_list(struct site *site, const struct httpd_request *r, bool i
 {
     const struct answers *a = store_answers(site->store);
     const struct store_status *status = store_status(site->store);
-    struct httpd_arguments arguments;
-    struct list_request request;
-    struct selection selection;
+    int64_t now_ms = site->take(site->self)->now_ms;
+    LOCAL_LIST_REQUEST request = {0};
     struct order_list list;
     struct err e = {0};
 
-    httpd_arguments(r, &arguments);
-    if (list_request_read(&request, &arguments, site->fields, is_csv, &e) < 0) {
+    if (list_request_read(&request, site, r, is_csv ? LIST_AS_CSV : LIST_EITHER, now_ms, &e) < 0) {
         httpd_refuse(answer, 400, e.text);
         return;
     }
-    site->take(site->self);
-    selection = list_query_selection(&request.query);
-    if (coverage_is_read(&status->coverage) &&
-        field_gaps_check(&a->field_gaps, &selection, &e) < 0) {
-        httpd_refuse(answer, 400, e.text);
-        return;
-    }
-    request.query.needs_common = !is_csv;
-    a->list(a->self, &request.query, &list);
+    a->list(a->self, &request.spec, &list);
     if (is_csv && (!coverage_is_read(&status->coverage) || store_must_recover(site->store))) {
         httpd_refuse(answer, 503,
                      status->coverage.lacks_store
@@ -117,11 +123,11 @@ static void answer_list(struct site *site, const struct httpd_request *r, bool i
         struct csv csv = csv_begin(&answer->body, request.has_decimal_comma);
 
         answer->type = "text/csv; charset=utf-8";
-        answer->disposition = name_csv(request.query.of_refusals, &status->coverage);
-        list_report_csv(&list, &request.query, request.offset_s, &csv);
+        answer->disposition = name_csv(request.spec.of_refusals, &status->coverage);
+        list_report_csv(&list, &request.spec, request.offset_s, &csv);
     } else {
         answer->type = "application/json";
-        list_report_json(&list, &request.query, a, &answer->body);
+        list_report_json(&list, &request.spec, request.ignored.data, a, &answer->body);
     }
     order_list_release(&list);
 }

@@ -13,6 +13,15 @@ check() { # ARGUMENT...
   check --first-seed 2 --seeds 1 --orders 120 views steps
 }
 
+# bats test_tags=short
+@test "each filter selects the same on the command line, in routes, CSV and previews, also with --since" {
+  check --seeds 1 --orders 100 filters since
+}
+
+@test "so it does with trackers and a watcher" {
+  check --first-seed 1 --seeds 3 --orders 100 filters since
+}
+
 @test "all views have the oracle's answers on many histories" {
   check --first-seed 4 --seeds 8 --orders 150 views
 }

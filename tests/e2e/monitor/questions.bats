@@ -134,6 +134,19 @@ assert rows == [["id", "customer", "total"], ["d", "\x27=1+1", "1.0"], ["e", "Sm
   [[ $output == *"--exact-cause needs --refused, --dismiss or --reopen" ]]
 }
 
+@test "a dismissal takes only ids, and names each id and position that matches nothing" {
+  event 11:20 10 f paid 3 C3 timeout | jq -c '{order_number: "N7"} + .' >>tracker.events
+  [ "$(monitor --refused --order N7 --json | jq -r .id)" = f ]
+  run -0 --separate-stderr monitor --dismiss --order d --order N7 --order a
+  [ "$stderr" = "monitor: order N7 has no open refusal that matches
+monitor: order a has no open refusal that matches" ]
+  run -0 --separate-stderr monitor --reopen --refusal 'shop-dlq/0 @8' --refusal 'shop-dlq/0 @9'
+  [ "$stderr" = "monitor: position shop-dlq/0 @9 has no dismissed refusal that matches" ]
+  run -2 monitor --dismiss --open
+  run -0 monitor --dismiss --customer 'Smith, "J"' --max-total 2
+  [ "$(monitor --refused --open --json | jq -r .id | xargs)" = "f d" ]
+}
+
 @test "an empty --service selects the refusals whose service is not known" {
   run -1 monitor --dismiss --cause time --service billing
   run -0 monitor --dismiss --cause time --service ''

@@ -45,8 +45,7 @@ static const char *read_args(struct selection_args a)
         selection_add_options(&s, &result);
     else
         strbuf_adds(&result, e.text);
-    free(a.places.items);
-    arena_release(&a.arena);
+    selection_reader_release(&a.reader);
     return strbuf_text(&result);
 }
 
@@ -69,9 +68,18 @@ TEST(ages_and_local_times_are_printed_as_times_in_utc)
                                        "2026-11-22T00:00:00", "2026-11-22T01:00:00+02:00"};
 
     for (size_t i = 0; i < sizeof(same) / sizeof(*same); i++)
-        assert_string_equal(READ(.after = GIVEN(same[i])), " --after 2026-11-21T23:00:00.000Z");
-    assert_string_equal(READ(.after = GIVEN("4h", "3h"), .before = GIVEN("1h", "2h")),
-                        " --after 2026-11-22T06:00:00.000Z --before 2026-11-22T09:00:00.000Z");
+        assert_string_equal(READ(.values[SELECT_AFTER] = GIVEN(same[i])),
+                            " --after 2026-11-21T23:00:00.000Z");
+}
+
+TEST(of_several_limits_the_widest_counts)
+{
+    const char *times[] = {"2026-11-22T09:00:00.000Z", "2026-11-22T10:00:00.000Z"};
+    const struct selection s = {
+        .values = {[SELECT_AFTER] = {times, 2}, [SELECT_BEFORE] = {times, 2}}};
+
+    assert_int_equal(selection_time_ms(&s, SELECT_AFTER), NOW_MS - 3600000);
+    assert_int_equal(selection_time_ms(&s, SELECT_BEFORE), NOW_MS);
 }
 
 TEST(a_time_that_makes_no_sense_is_refused)
@@ -80,8 +88,10 @@ TEST(a_time_that_makes_no_sense_is_refused)
                                       "14:00"};
 
     for (size_t i = 0; i < sizeof(bad) / sizeof(*bad); i++)
-        assert_non_null(strstr(READ(.before = GIVEN(bad[i])), "expected an age"));
-    assert_non_null(strstr(READ(.after = GIVEN("1h"), .before = GIVEN("2h")), "is later than"));
+        assert_non_null(strstr(READ(.values[SELECT_BEFORE] = GIVEN(bad[i])), "expected an age"));
+    assert_non_null(
+        strstr(READ(.values[SELECT_AFTER] = GIVEN("1h"), .values[SELECT_BEFORE] = GIVEN("2h")),
+               "is later than"));
 }
 
 TEST(a_reason_must_be_a_known_one)
@@ -102,6 +112,32 @@ TEST(a_file_of_positions_may_come_from_any_editor)
                                   "0\0@\0"
                                   "1\0"),
                         " --refusal 'x/0 @1'");
+}
+
+TEST(a_table_of_sql_gives_its_dead_letters_or_else_its_records)
+{
+    const char *expected = " --refusal 'a/0 @1' --refusal 'b/2 @3'";
+
+    assert_string_equal(
+        READ_FILE("\xef\xbb\xbf\"dead_letter\"\r\n\"a/0 @1\"\r\n\r\n\"b/2 @3\"\r\n"), expected);
+    assert_string_equal(READ_FILE("\"place\"\n\"a/0 @1\"\n\"b/2 @3\"\n"), expected);
+    assert_string_equal(READ_FILE("\"SO-1, \"\"x\"\"\",\"a/0 @1\"\n\"SO-2\",\"b/2 @3\"\n"),
+                        expected);
+    assert_string_equal(READ_FILE("error;record;dead_letter\nno, sir;c/0 @9;a/0 @1\n;b/2 @3;\n"),
+                        expected);
+    assert_non_null(strstr(READ_FILE("\"c/0 @9\",\"a/0 @1\"\n"), "several positions"));
+    assert_non_null(strstr(READ_FILE("\"dead_letter\"\r\n"), "the list is empty"));
+}
+
+TEST(a_table_of_the_page_must_keep_its_columns_and_its_times)
+{
+#define TITLES "Order;Status;Refused (UTC+01:00);Refused by;Cause\n"
+    assert_string_equal(READ_FILE(TITLES "'007;paid;2026-11-22 11:00:00;billing;no VAT\n"),
+                        " --refusals");
+    assert_non_null(
+        strstr(READ_FILE(TITLES "7;paid;22.11.2026 11:00;billing;no VAT\n"), "must keep its form"));
+    assert_non_null(strstr(READ_FILE("Order;Refused (UTC+01:00)\n7;2026-11-22 11:00:00\n"),
+                           "needs its columns"));
 }
 
 TEST(a_file_that_is_empty_wrong_or_too_long_never_selects_everything)

@@ -40,8 +40,9 @@ export function changed(changes) {
 /**
  * @param {{key: string, is_shape?: boolean, service: ?string}} cause
  * @param {Changes} [which]
+ * @param {URLSearchParams} [list] the list that is narrowed further
  * @returns {string} the address of the refusals with this cause, by default of the open ones
  */
-export function causeAddress({ key, is_shape: isShape, service }, which = { open: true }) {
-  return address({ refused: true, ...which, [isShape ? 'like' : 'cause']: key || true, service: service ?? true });
+export function causeAddress({ key, is_shape: isShape, service }, which = { open: true }, list = new URLSearchParams()) {
+  return address({ refused: true, page: null, ...which, [isShape ? 'like' : 'cause']: key || true, service: service ?? true }, list);
 }

@@ -75,6 +75,7 @@ function previewParts(t, preview) {
   };
   return [
     h('div.effect', null, ...lines(wording(t.wish, preview).effect).map((line) => h('p', null, line))),
+    ...lines(preview.unmatched ?? '').map((line) => h('p.notice', { 'data-key': line }, line)),
     examples.length && h('p.soft.examples', { 'data-key': 'examples' }, [...new Set(examples)].join(', '),
       refusals > examples.length && ` and ${number(refusals - examples.length)} more`),
     gone && h('p.notice', { 'data-key': 'gone' }, `${plural(gone, 'selected refusal has', 'selected refusals have')} changed meanwhile, and will be left out.`),

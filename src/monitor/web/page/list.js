@@ -132,6 +132,7 @@ export function listCard(shop, list, { columns, chips, dateTitle, none, keyOf, t
   return h('div.card.list', { 'data-key': 'list' },
     h('div.chips', null, ...chips),
     rangeForm(shop, dateTitle),
+    list.ignored && h('p.soft.more', null, `This list cannot be narrowed by ${list.ignored}.`),
     columnChoice(shop, list),
     list.common.length && h('div.shared', { 'data-key': 'common' }, h('strong', null, 'What these orders have in common'),
       ...commonLines(list.common, location.search)),

@@ -1,6 +1,6 @@
 // The requests to the monitor. Addresses are relative, so that the page works under any path of a proxy.
 
-/** @import {Confirmed, Customer, List, Preview, Routes, Shop, Similar, Story, Wish} from './types.js' */
+/** @import {Causes, Confirmed, Customer, List, Preview, Routes, Shop, Similar, Story, Wish} from './types.js' */
 
 const PATIENCE_MS = 20000;
 
@@ -45,6 +45,14 @@ export async function askShop() {
  */
 export async function askList(address) {
   return /** @type {List} */ (await ask(`list${address}`));
+}
+
+/**
+ * @param {string} address of a list of refusals
+ * @returns {Promise<Causes>} those of its refusals
+ */
+export async function askCauses(address) {
+  return /** @type {Causes} */ (await ask(`causes${address}`));
 }
 
 /**

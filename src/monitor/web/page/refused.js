@@ -1,14 +1,14 @@
 // Refusals: by cause, and one by one.
 
 /** @import {Child} from './dom.js' */
-/** @import {Cause, List, Refusal, Shop} from './types.js' */
+/** @import {Cause, Causes, List, Refusal, Shop} from './types.js' */
 
 import { listControls } from './acting.js';
 import { address, asked, causeAddress, changed } from './address.js';
 import { h } from './dom.js';
 import { commonLines, fieldColumns } from './fields.js';
 import { csvLink, listCard, sortBy } from './list.js';
-import { askList } from './monitor.js';
+import { askCauses, askList } from './monitor.js';
 import { badge, card, chip, command, countLink, empty, fold, link, orderLink, soft, table, whole } from './parts.js';
 import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
@@ -32,15 +32,16 @@ function whyNone({ report: { coverage, refusals, notes, trace } }, none) {
 
 /**
  * @param {Shop} shop
- * @param {number} max
+ * @param {Causes} all
+ * @param {URLSearchParams} [list] the filters that they were counted with, which the links keep
  * @returns {Child[]} the monitor sends the most frequent cause of today first
  */
-function causesTable(shop, max) {
-  const { overview } = shop;
-  const causes = overview.causes.slice(0, max);
+function causesTable(shop, { causes, cause_count: count }, list = new URLSearchParams()) {
   if (!causes.length) return [empty(whyNone(shop, 'No refusal is open.'))];
-  const open = (/** @type {Cause} */ c) => causeAddress(c);
-  const today = (/** @type {Cause} */ c) => causeAddress(c, { from: overview.midnight });
+  const { midnight } = shop.overview;
+  const from = Date.parse(list.get('from') ?? '') > Date.parse(midnight) ? list.get('from') : midnight;
+  const open = (/** @type {Cause} */ c) => causeAddress(c, { open: true }, list);
+  const today = (/** @type {Cause} */ c) => causeAddress(c, { from }, list);
   return [
     table([
       {
@@ -56,8 +57,7 @@ function causesTable(shop, max) {
       { title: 'Latest', kind: 'number.named', cell: (c) => `${roughly(now() - Date.parse(c.latest))} ago` },
     ], causes, (c) => `${c.service} ${c.key}`),
     causes.some((c) => c.varies) && h('p.soft.more', null, '# stands for a value that varies.'),
-    overview.cause_count > causes.length
-      && h('p.soft.more', null, `and ${plural(overview.cause_count - causes.length, 'more cause')}`)];
+    count > causes.length && h('p.soft.more', null, `and ${plural(count - causes.length, 'more cause')}`)];
 }
 
 /**
@@ -67,7 +67,7 @@ function causesTable(shop, max) {
 export function causesCard(shop) {
   const { open } = shop.report.refusals;
   return card('causes', 'Refusals by cause', open && link(address({ refused: true }), soFar(shop, `${number(open)} open`)),
-    ...causesTable(shop, ON_OVERVIEW));
+    ...causesTable(shop, { ...shop.overview, causes: shop.overview.causes.slice(0, ON_OVERVIEW) }));
 }
 
 /**
@@ -109,18 +109,18 @@ export function refusalState(refusal) {
  */
 export async function refusedView(shop) {
   const query = asked();
-  const list = await askList(location.search);
-  const controls = listControls(shop, list);
   const service = query.get('service');
   const key = query.get('like') ?? query.get('cause');
   const cause = shop.overview.causes.find((c) => c.key === key && (c.service ?? '') === service);
   const isNarrowed = key !== null || query.has('service');
+  const [list, causes] = await Promise.all([askList(location.search), isNarrowed ? null : askCauses(location.search)]);
+  const controls = listControls(shop, list);
   const title = `Refused${service ? ` by ${service}` : ''}${key ? `: ${cause?.cause ?? key}` : ''}`;
   return [
     h('div.title', null, h('h1', null, title),
       h('p', null, (list.count || shop.report.refusals.is_known) && plural(list.count, 'refusal')), csvLink(list)),
     list.dismiss && commands(list),
-    !isNarrowed && shop.overview.causes.length && card('causes', 'By cause', 'today, or still open', ...causesTable(shop, Infinity)),
+    causes?.causes.length && card('causes', 'By cause', 'today, or still open', ...causesTable(shop, causes, query)),
     listCard(shop, list, {
       toolbar: controls.toolbar,
       columns: [

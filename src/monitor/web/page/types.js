@@ -119,7 +119,8 @@
 /**
  * @typedef {{report: Report, overview: Overview, acting: {is_on: boolean, redrive?: ?Redrive}}} Shop what all views share
  * @typedef {{count: number, value: Amount[], rows: Row[], common: Common[], redrive?: ?string, redrive_warning?: ?string,
- *   dismiss?: ?string}} List /list
+ *   dismiss?: ?string, ignored?: string}} List /list
+ * @typedef {{causes: Cause[], cause_count: number}} Causes /causes
  */
 
 /**
@@ -258,6 +259,7 @@
  * @property {number} refusals
  * @property {number} [gone]
  * @property {number} [outdated]
+ * @property {?string} [unmatched] lines about ids that match nothing
  * @property {string[]} [examples]
  * @property {number} [records]
  * @property {string} [text]

@@ -340,7 +340,7 @@ TEST(the_command_for_a_cause_of_an_unknown_service_selects_no_known_one)
 
 TEST(an_order_that_a_service_has_refused_is_not_in_the_list_of_those_that_wait_for_it)
 {
-    struct list_query query = {.waits_for = "stock", .min = NAN, .max = NAN, .max_rows = 9};
+    struct list_spec query = {LIST_WHERE(SELECT_WAITS_FOR, "stock"), .max_rows = 9};
     struct order_list list;
 
     DEAD_LETTER("orders-dlt", RECORD("orders", "1"), .topic = NAMED, .group = "stock");

@@ -570,7 +570,7 @@ static bool is_listed_as_refused(const char *id)
     struct order_list list;
     bool is_refused;
 
-    a->list(a->self, LIST_OLDEST(1, .ids = {id}, .id_count = 1), &list);
+    a->list(a->self, LIST_OLDEST(1, LIST_WHERE(SELECT_ORDER, id)), &list);
     assert_int_equal(list.rows.count, 1);
     is_refused = list.rows.items->refusal != NULL;
     order_list_release(&list);

@@ -33,8 +33,9 @@ static const char *common_of(const char *status, const char *filter)
     struct order_list list;
 
     a->list(a->self,
-            LIST_OLDEST(0, .statuses = {status}, .status_count = 1, .needs_common = true,
-                        .fields = &fields, .filters = {filter}, .filter_count = filter != NULL),
+            LIST_OLDEST(0, LIST_WHERE(SELECT_STATUS, status), .needs_common = true,
+                        .selection.fields = &fields,
+                        .selection.values[SELECT_FIELD] = {&filter, filter != NULL}),
             &list);
     strbuf_reset(&tracked.answer);
     fields_report_common(&list.common, "", &tracked.answer);

@@ -6,10 +6,13 @@
 
 EACH_TEST(tracked_begin, tracked_end)
 
-#define ANY .min = NAN, .max = NAN
+#define WHERE(key, ...)                                               \
+    .selection.values[SELECT_##key] = {(const char *[]){__VA_ARGS__}, \
+                                       sizeof((const char *[]){__VA_ARGS__}) / sizeof(char *)}
+#define TIME(ms) rfc3339_text(&(struct rfc3339_text){0}, ms)
 
 /* Appends the ids of one page, and returns how many rows match. */
-static size_t add_page(struct list_query q, struct strbuf *ids)
+static size_t add_page(struct list_spec q, struct strbuf *ids)
 {
     const struct answers *a = store_answers(tracked.stored.store);
     struct order_list list;
@@ -28,28 +31,28 @@ static size_t add_page(struct list_query q, struct strbuf *ids)
 
 TEST(lists_are_narrowed_and_sorted)
 {
-    static const struct {
-        struct list_query query;
+    const struct {
+        struct list_spec query;
         const char *ids;
     } cases[] = {
-        {{ANY}, "11 9 10 2 1 "},
-        {{ANY, .only_open = true}, "11 9 10 "},
-        {{ANY, .only_overdue = true}, "9 "},
-        {{ANY, .statuses = {"ORDER_DELIVERED"}, .status_count = 1}, "2 1 "},
-        {{ANY, .sort = SORT_ID}, "1 2 9 10 11 "},
-        {{ANY, .sort = SORT_TOTAL}, "2 1 11 9 10 "},
-        {{ANY, .sort = SORT_TOTAL, .is_descending = true}, "9 11 1 2 10 "},
-        {{.min = 5, .max = 7}, "11 1 "},
-        {{ANY, .from_ms = AGO(HOURS(3)), .to_ms = AGO(HOURS(1))}, "9 10 "},
-        {{ANY, .ids = {"10", "2", "3"}, .id_count = 3}, "10 2 "},
-        {{ANY, .customer = "O'Neil"}, "9 "},
-        {{ANY, .waits_for = "mail"}, ""},
-        {{ANY, .of_refusals = true}, "11 2 "},
-        {{ANY, .of_refusals = true, .only_open = true}, "11 "},
-        {{ANY, .of_refusals = true, .causes = {"no VAT"}, .cause_count = 1, .services = {"billing"},
-          .service_count = 1},
-         "2 "},
-        {{ANY, .of_refusals = true, .services = {""}, .service_count = 1}, ""},
+        {{0}, "11 9 10 2 1 "},
+        {{WHERE(OPEN, "")}, "11 9 10 "},
+        {{WHERE(OVERDUE, "")}, "9 "},
+        {{WHERE(STATUS, "ORDER_DELIVERED")}, "2 1 "},
+        {{.sort = SORT_ID}, "1 2 9 10 11 "},
+        {{.sort = SORT_TOTAL}, "2 1 11 9 10 "},
+        {{.sort = SORT_TOTAL, .is_descending = true}, "9 11 1 2 10 "},
+        {{WHERE(MIN_TOTAL, "5"), WHERE(MAX_TOTAL, "7")}, "11 1 "},
+        {{WHERE(AFTER, TIME(AGO(HOURS(3)))), WHERE(BEFORE, TIME(AGO(HOURS(1))))}, "9 10 "},
+        {{WHERE(ORDER, "10", "2", "3")}, "10 2 "},
+        {{WHERE(CUSTOMER, "O'Neil")}, "9 "},
+        {{WHERE(WAITS_FOR, "mail")}, ""},
+        {{.of_refusals = true}, "11 2 "},
+        {{.of_refusals = true, WHERE(OPEN, "")}, "11 "},
+        {{.of_refusals = true, WHERE(EXACT_CAUSE, "no VAT"), WHERE(SERVICE, "billing")}, "2 "},
+        {{.of_refusals = true, WHERE(SERVICE, "")}, ""},
+        {{.of_refusals = true, WHERE(STATUS, "Order.Paid")}, "11 "},
+        {{.of_refusals = true, WHERE(MIN_TOTAL, "7"), WHERE(CUSTOMER, "")}, "11 "},
     };
 
     TRACKED_WITH(.overdue_after = "150m");
@@ -69,22 +72,28 @@ TEST(lists_are_narrowed_and_sorted)
     }
 }
 
-TEST(what_a_user_has_typed_is_no_sql)
+TEST(each_filter_has_a_condition_and_what_a_user_has_typed_is_no_sql)
 {
-    static const char text[] = "') OR 1 OR ('%s";
-    static const struct list_query queries[] = {
-        {ANY, .ids = {text}, .id_count = 1},
-        {ANY, .customer = text},
-        {ANY, .statuses = {text}, .status_count = 1},
-        {ANY, .waits_for = text},
-        {ANY, .of_refusals = true, .causes = {text}, .cause_count = 1},
-        {ANY, .of_refusals = true, .services = {text}, .service_count = 1},
-    };
+    static const struct field_list fields;
 
     EVENT("1", "paid", .error = "no stock");
     tracked_take();
-    for (size_t i = 0; i < sizeof(queries) / sizeof(*queries); i++)
-        assert_int_equal(add_page(queries[i], &tracked.answer), 0);
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
+        const struct filter *f = &filter_table[key];
+        struct list_spec q = {.selection.fields = &fields};
+
+        q.selection.values[key] = SELECTION_OF("') OR 1 OR ('%s");
+        assert_int_equal((f->uses & FOR_REFUSALS) != 0, f->fits || f->fits_all);
+        for (int of_refusals = 0; of_refusals < 2; of_refusals++) {
+            size_t count = 0;
+
+            q.of_refusals = of_refusals;
+            if (f->uses & (of_refusals ? FOR_REFUSALS : FOR_ORDERS))
+                count = add_page(q, &tracked.answer);
+            if (f->operand && !f->read) /* a parser would have refused the text */
+                assert_int_equal(count, 0);
+        }
+    }
 }
 
 TEST(the_pages_together_are_the_whole_list_also_when_many_rows_are_equal)
@@ -94,7 +103,7 @@ TEST(the_pages_together_are_the_whole_list_also_when_many_rows_are_equal)
               AGO(HOURS(i % 7)), .total = format_text("%d", i % 5).text, .error = "no stock");
     tracked_take();
     for (int i = 0; i < 2 * (SORT_TOTAL + 1); i++) {
-        struct list_query q = {ANY, .of_refusals = i % 2, .sort = (enum list_sort)(i / 2)};
+        struct list_spec q = {.of_refusals = i % 2, .sort = (enum list_sort)(i / 2)};
         LOCAL_STRBUF whole = {0};
         LOCAL_STRBUF paged = {0};
 

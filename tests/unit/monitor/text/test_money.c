@@ -62,7 +62,8 @@ TEST(the_value_of_a_cause_has_every_currency)
 TEST(an_order_and_its_sums_keep_three_decimals_in_each_answer)
 {
     static const struct field_list no_fields;
-    const struct list_query *query = LIST_OLDEST(10, .needs_sums = true, .fields = &no_fields);
+    const struct list_spec *query =
+        LIST_OLDEST(10, .needs_sums = true, .selection.fields = &no_fields);
     LOCAL_STRBUF order = {0}, table = {0}, json = {0}, csv_text = {0};
     struct csv csv = csv_begin(&csv_text, true);
     const struct answers *a;
@@ -76,7 +77,7 @@ TEST(an_order_and_its_sums_keep_three_decimals_in_each_answer)
     report_orders(&a->orders, tracked.now_ms, true, &table);
     assert_has(table.data, "\"KWD\":12.345}");
     a->list(a->self, query, &list);
-    list_report_json(&list, query, a, &json);
+    list_report_json(&list, query, NULL, a, &json);
     assert_has(json.data, "\"total\":12.345}");
     assert_has(json.data, "\"total\":12.345,");
     list_report_csv(&list, query, 0, &csv);

@@ -1,0 +1,19 @@
+#pragma once
+
+#include "record/selection.h"
+
+/* The file of --refusals. It has one of three forms:
+ *
+ * - a position on each line;
+ * - a CSV table from `monitor --csv --sql`, with a column `dead_letter` or `record`, or with only
+ *   one position in each row;
+ * - the CSV table of the page's refusals. That has no positions, so it selects by SELECT_ROW.
+ *
+ * Pure. */
+
+/* Changes `text` while it reads. An empty file is an error, because a selection without values has
+ * all refusals. Returns 0, or -1 with ERR_USAGE. */
+int selection_file_read(struct selection_reader *reader, struct strbuf *text, struct err *e);
+
+/* Appends the value of SELECT_ROW for a refusal: all by which a reader of the table knows it. */
+void selection_file_name_row(const struct selectable *r, struct strbuf *out);
