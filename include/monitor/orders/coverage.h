@@ -93,5 +93,10 @@ static inline bool coverage_can_judge(const struct coverage *c)
     return !c->is_partial;
 }
 
+/* Returns a count of the store's for a graph or an alert, or -1 if it would look like a recovery. A
+ * hole may stay for weeks, and alerts must still fire for what is known. So only a zero is left out
+ * then. */
+int64_t coverage_count(const struct coverage *c, int64_t count);
+
 /* Appends a sentence without its full stop about the losses, if there are any. */
 void coverage_add_losses(const struct coverage *c, struct strbuf *out);

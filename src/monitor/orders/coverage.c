@@ -89,6 +89,13 @@ const char *coverage_name(const struct coverage *c)
     return names[c->level];
 }
 
+int64_t coverage_count(const struct coverage *c, int64_t count)
+{
+    if (coverage_is_whole(c))
+        return count;
+    return c->level == COVERAGE_HOLE && !c->is_recent_only && count > 0 ? count : -1;
+}
+
 static void add_count(int64_t count, const char *noun, struct strbuf *out)
 {
     if (count > 0)

@@ -182,9 +182,10 @@ static void check_services(const struct figures *f, struct strbuf *out)
         retrying += f->services->all.items[i].retrying;
     }
     check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
-    check_number(out, "waiting", (double)waiting, 0, ";;;0");
-    check_number(out, "retrying", (double)retrying, 0, ";;;0");
-    check_number(out, "refused", (double)f->services->refused, 0, ";;;0");
+    check_number(out, "waiting", (double)coverage_count(&f->coverage, waiting), 0, ";;;0");
+    check_number(out, "retrying", (double)coverage_count(&f->coverage, retrying), 0, ";;;0");
+    check_number(out, "refused", (double)coverage_count(&f->coverage, f->services->refused), 0,
+                 ";;;0");
 }
 
 static void add_figures(const struct figures *f, struct strbuf *out)

@@ -284,17 +284,6 @@ static void write_logged(struct writer *w)
 
 /* ---- orders ---- */
 
-/* Returns a count that the store has made, or -1 if it would look like a recovery. A hole may stay
- * for weeks, and alerts must still fire for what is known. So only a zero is left out then. */
-static int64_t from_history(const struct writer *w, int64_t count)
-{
-    const struct coverage *c = &w->all->coverage;
-
-    if (coverage_is_whole(c))
-        return count;
-    return c->level == COVERAGE_HOLE && !c->is_recent_only && count > 0 ? count : -1;
-}
-
 /* The open orders by status, and the others by their ending. */
 static void write_orders(struct writer *w)
 {
@@ -308,16 +297,18 @@ static void write_orders(struct writer *w)
     begin(w, "open_orders", "gauge",
           "Orders that have not reached a final status. Labels: status.");
     for (int i = 0; i < count; i++)
-        add_labelled(w, "status", open[i]->name, from_history(w, open[i]->orders));
+        add_labelled(w, "status", open[i]->name,
+                     coverage_count(&w->all->coverage, open[i]->orders));
     begin(w, "overdue_orders", "gauge",
           "Open orders that have stayed in one status for too long. Labels: status.");
     for (int i = 0; i < count; i++)
-        add_labelled(w, "status", open[i]->name, from_history(w, open[i]->overdue));
+        add_labelled(w, "status", open[i]->name,
+                     coverage_count(&w->all->coverage, open[i]->overdue));
     begin(w, "finished_orders", "gauge",
           "Orders in the journals that have finished, by their ending, such as `done` or `failed`. "
           "Labels: ending.");
     for (enum ending e = ENDING_DONE; r && !*r->lacks && e < ENDING_COUNT; e++)
-        add_labelled(w, "ending", ending_name(e), from_history(w, r->endings[e]));
+        add_labelled(w, "ending", ending_name(e), coverage_count(&w->all->coverage, r->endings[e]));
     begin(w, "open_orders_value", "gauge",
           "Sum of the totals of the open orders. Labels: status, currency.");
     if (count == 0)
@@ -403,7 +394,8 @@ static int64_t service_gauge(const struct writer *w, size_t gauge, const struct 
 {
     int64_t value = service_gauges[gauge].value(v);
 
-    return service_gauges[gauge].value == members_of ? value : from_history(w, value);
+    return service_gauges[gauge].value == members_of ? value
+                                                     : coverage_count(&w->all->coverage, value);
 }
 
 /* A trace that has not caught up with Kafka has too small counts, too. */
@@ -427,11 +419,11 @@ static void write_services(struct writer *w)
             v->oldest_waiting_ms ? figures_age(s->known_until_ms, v->oldest_waiting_ms) : 0;
 
         add_label(w, "service", v->name);
-        add_seconds(w, v->knows_progress ? (double)from_history(w, age_ms) : -1);
+        add_seconds(w, v->knows_progress ? (double)coverage_count(&w->all->coverage, age_ms) : -1);
     }
     begin(w, "trace_refused_records", "gauge",
           "All open refusals, including those whose service is unknown.");
-    add_int(w, is_whole ? from_history(w, s->refused) : -1);
+    add_int(w, is_whole ? coverage_count(&w->all->coverage, s->refused) : -1);
     begin(w, "trace_lag_records", "gauge", "Records that the trace itself has not read yet.");
     add_int(w, w->all->state < FLOW_STOPPED ? w->all->lag.messages : -1);
 }
@@ -472,7 +464,8 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     add_seconds(&w, (double)f->event_age_ms);
     write_orders(&w);
     begin(&w, "open_refusals", "gauge", "Refusals that nobody has dealt with yet.");
-    add_int(&w, !f->services || f->totals_complete ? from_history(&w, f->inbox->open) : -1);
+    add_int(&w,
+            !f->services || f->totals_complete ? coverage_count(&f->coverage, f->inbox->open) : -1);
     if (f->services)
         write_services(&w);
     begin(&w, "health", "gauge",
