@@ -197,6 +197,8 @@ class Questions(PageTest):
         self.tab.wait(".list", "This list cannot be narrowed by overdue.")
         self.tab.click(".causes a", "the printer is off")
         self.tab.wait(".title", "the printer is off 1 refusal")
+        self.tab.click(".chips a", "Status: packed")
+        self.tab.wait(".title", "the printer is off 2 refusals")
 
     def test_what_is_the_most_frequent_reason_for_refusals_today(self):
         for n in range(5):

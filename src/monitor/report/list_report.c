@@ -108,6 +108,11 @@ void list_report_json(const struct order_list *list, const struct list_spec *q, 
         json_end_object(&w);
     }
     json_end_array(&w);
+    json_begin_array(&w, "filters");
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++)
+        if (selection_uses(&q->selection, key))
+            json_text(&w, NULL, filter_table[key].argument);
+    json_end_array(&w);
     if (ignored)
         json_text(&w, "ignored", ignored);
     if (q->of_refusals)

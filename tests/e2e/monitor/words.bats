@@ -2,8 +2,8 @@
 # The monitor's command line as people type it: questions as words, journals, options without effect, and the help.
 # Without Kafka.
 
-# bats and the helpers set the variables that shellcheck reports as unset.
-# shellcheck disable=SC2154
+# bats and the helpers set the variables that shellcheck reports as unset; the monitor prints the backticks.
+# shellcheck disable=SC2016,SC2154
 
 bats_require_minimum_version 1.5.0
 load ../../support/common

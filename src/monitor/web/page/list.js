@@ -7,12 +7,15 @@
 import { address, asked, changed } from './address.js';
 import { h } from './dom.js';
 import { columnChoice, commonLines, filterInputs, withFilter } from './fields.js';
-import { empty, link, soft, table } from './parts.js';
-import { now, number } from './words.js';
+import { chip, empty, link, soft, table } from './parts.js';
+import { capital, now, number } from './words.js';
 
 // As in list_request.h.
 const PAGE_ROWS = 50;
 const CSV_ROWS = 100000;
+
+// The filters that each list has controls for.
+const WITH_CONTROLS = ['open', 'from', 'to', 'min', 'max', 'field'];
 
 const MINUTE_MS = 60000;
 
@@ -114,6 +117,17 @@ function pager({ count, rows }) {
 }
 
 /**
+ * An address may have any filter of the monitor, and none may narrow the list unseen.
+ * @param {List} list
+ * @param {string[]} shown the filters that the view shows itself
+ * @returns {Child[]} a chip for each other one, which removes it
+ */
+function otherFilters({ filters }, shown) {
+  return filters.filter((name) => !WITH_CONTROLS.includes(name) && !shown.includes(name))
+    .map((name) => chip(`${capital(name.replaceAll('_', ' '))}: ${asked().getAll(name).join(' or ')}`, true, changed({ [name]: null })));
+}
+
+/**
  * @param {Row} row
  * @returns {string}
  */
@@ -125,12 +139,12 @@ export function rowKey({ id, customer, refusal }) {
  * @param {Shop} shop
  * @param {List} list
  * @param {{columns: Column<Row>[], chips: Child[], dateTitle: string, none: string, keyOf: (row: Row) => string,
- *   toolbar?: Child}} parts
+ *   shownFilters: string[], toolbar?: Child}} parts
  * @returns {Element}
  */
-export function listCard(shop, list, { columns, chips, dateTitle, none, keyOf, toolbar }) {
+export function listCard(shop, list, { columns, chips, dateTitle, none, keyOf, shownFilters, toolbar }) {
   return h('div.card.list', { 'data-key': 'list' },
-    h('div.chips', null, ...chips),
+    h('div.chips', null, ...chips, ...otherFilters(list, shownFilters)),
     rangeForm(shop, dateTitle),
     list.ignored && h('p.soft.more', null, `This list cannot be narrowed by ${list.ignored}.`),
     columnChoice(shop, list),

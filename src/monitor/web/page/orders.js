@@ -80,6 +80,7 @@ export async function ordersView(shop) {
         { title: 'Remark', kind: 'long', cell: remark },
       ],
       chips: chips(shop),
+      shownFilters: ['overdue', 'status', 'customer', 'waits_for'],
       dateTitle: 'In status since',
       none: 'No orders match.',
       keyOf: rowKey,

@@ -143,6 +143,7 @@ export async function refusedView(shop) {
       chips: [
         chip('All', !isNarrowed && !query.has('open'), changed({ open: null, cause: null, like: null, service: null })),
         chip('Open', query.has('open'), changed({ open: !query.has('open') }))],
+      shownFilters: ['cause', 'like', 'service'],
       dateTitle: 'Refused',
       none: location.search === address({ refused: true }) ? whyNone(shop, 'No order has been refused.') : 'No refusals match.',
       keyOf: (r) => `${r.refusal?.record} ${r.refusal?.service}`,

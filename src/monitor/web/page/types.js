@@ -119,7 +119,7 @@
 /**
  * @typedef {{report: Report, overview: Overview, acting: {is_on: boolean, redrive?: ?Redrive}}} Shop what all views share
  * @typedef {{count: number, value: Amount[], rows: Row[], common: Common[], redrive?: ?string, redrive_warning?: ?string,
- *   dismiss?: ?string, ignored?: string}} List /list
+ *   dismiss?: ?string, filters: string[], ignored?: string}} List /list
  * @typedef {{causes: Cause[], cause_count: number}} Causes /causes
  */
 
