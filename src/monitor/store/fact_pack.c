@@ -94,6 +94,16 @@ void fact_pack_add(struct fact_pack *pack, const struct fact *f)
     pack->total = f->total;
 }
 
+/* Reads a number that was packed as its difference from `base`. */
+static int64_t unpack_after(struct unpacker *u, int64_t base)
+{
+    int64_t difference = unpack_number(u);
+    int64_t sum;
+
+    u->is_damaged |= __builtin_add_overflow(base, difference, &sum);
+    return sum;
+}
+
 static bool makes_sense(const struct fact *f)
 {
     bool needs_detail = f->kind == FACT_COPY || fact_is(f, FACT_IS_REFUSAL | FACT_IS_ASSUMED);
@@ -117,10 +127,10 @@ bool fact_pack_next(struct unpacker *u, const struct catalog *catalog, struct fa
     f->journal = (int)unpack_number(u);
     f->offset = unpack_number(u);
     f->status = statuses_at(&catalog->statuses, unpack_number(u));
-    f->line += unpack_number(u);
-    f->record_ms += unpack_number(u);
-    f->line_ms = f->record_ms + unpack_number(u);
-    f->own_ms = f->record_ms + unpack_number(u);
+    f->line = unpack_after(u, f->line);
+    f->record_ms = unpack_after(u, f->record_ms);
+    f->line_ms = unpack_after(u, f->record_ms);
+    f->own_ms = unpack_after(u, f->record_ms);
     unpack_raw(u, &f->value, sizeof(f->value));
     if (parts & NEW_KEY)
         unpack_raw(u, &f->key, sizeof(f->key));
