@@ -211,18 +211,20 @@ static struct db_value as_time(const char *value)
     return DB_INT(ms);
 }
 
-/* Each filter that is FOR_ORDERS has a row: SQL for one value, or else a function. */
+/* Each filter that is FOR_ORDERS has a row: SQL for one value, or else a function. With SQL for
+ * refusals, their list need not load each one to judge it. */
 static const struct condition {
     const char *sql;
     struct db_value (*parameter)(const char *value);
+    const char *sql_for_refusals;
     void (*add)(struct query *q, const struct selection *s);
 } conditions[SELECT_KEYS] = {
     [SELECT_ORDER] = {.add = add_ids},
     [SELECT_FIELD] = {.add = add_fields},
     [SELECT_STATUS] = {.add = add_statuses},
-    [SELECT_CUSTOMER] = {"ifnull(customer, '') = ?", as_text},
-    [SELECT_MIN_TOTAL] = {"total >= ?", as_amount},
-    [SELECT_MAX_TOTAL] = {"total <= ?", as_amount},
+    [SELECT_CUSTOMER] = {"ifnull(customer, '') = ?", as_text, "ifnull(customer, '') = ?"},
+    [SELECT_MIN_TOTAL] = {"total >= ?", as_amount, "r.total >= ?"},
+    [SELECT_MAX_TOTAL] = {"total <= ?", as_amount, "r.total <= ?"},
     [SELECT_AFTER] = {"since_ms >= ?", as_time},
     [SELECT_BEFORE] = {"since_ms < ?", as_time},
     [SELECT_OPEN] = {.add = add_statuses},
@@ -230,13 +232,13 @@ static const struct condition {
     [SELECT_WAITS_FOR] = {.add = add_waiting},
 };
 
-static void add_any_of(struct query *q, const struct condition *c,
-                       const struct selection_values *values)
+static void add_any_of(struct query *q, const char *sql, const struct selection *s,
+                       enum selection_key key)
 {
-    assert(c->sql);
-    ARRAY_EACH (value, values) {
-        strbuf_addf(&q->from, "%s%s", value == values->items ? " AND (" : " OR ", c->sql);
-        *array_add(&q->values) = c->parameter(*value);
+    assert(sql);
+    ARRAY_EACH (value, &s->values[key]) {
+        strbuf_addf(&q->from, "%s%s", value == s->values[key].items ? " AND (" : " OR ", sql);
+        *array_add(&q->values) = conditions[key].parameter(*value);
     }
     strbuf_addc(&q->from, ')');
 }
@@ -248,7 +250,7 @@ static void select_orders(struct query *q, const struct selection *s)
         if (selection_uses(s, key) && conditions[key].add)
             conditions[key].add(q, s);
         else if (selection_uses(s, key))
-            add_any_of(q, &conditions[key], &s->values[key]);
+            add_any_of(q, conditions[key].sql, s, key);
     }
 }
 
@@ -263,6 +265,12 @@ static void select_refusals(struct query *q, struct selection s)
     strbuf_addf(&q->from, "FROM refusal_rows r JOIN order_rows o ON o.n = order_n WHERE %s",
                 only_open ? "state < 2" : "1");
     s.values[SELECT_OPEN].count = 0;
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
+        if (!selection_uses(&s, key) || !conditions[key].sql_for_refusals)
+            continue;
+        add_any_of(q, conditions[key].sql_for_refusals, &s, key);
+        s.values[key].count = 0;
+    }
     if (!selection_first_option(&s))
         return;
     rows =

@@ -39,15 +39,16 @@ void store_find_ids(struct store *s, struct selection *selection, struct arena *
 {
     struct selection_values *values = &selection->values[SELECT_ORDER];
     struct ids ids = {0};
-    size_t size;
+    const char **kept;
 
     if (values->count == 0 || !store_begin(s, false))
         return;
     ARRAY_EACH (typed, values)
         add_ids(s, *typed, &ids, arena);
     db_end(&s->db);
-    size = ids.count * sizeof(*ids.items);
-    *values =
-        (struct selection_values){memcpy(arena_alloc(arena, size), ids.items, size), ids.count};
+    kept = arena_alloc(arena, ids.count * sizeof(*kept));
+    for (size_t i = 0; i < ids.count; i++)
+        kept[i] = ids.items[i];
+    *values = (struct selection_values){kept, ids.count};
     free(ids.items);
 }

@@ -133,7 +133,8 @@ END
 --close needs --order ID|--close --note settled
 --note needs --dismiss or --reopen, or --order ID|--note settled
 END
-  [ ! -e tracker.events.dismissed ] && [ ! -e tracker.events.actions ]
+  [ ! -e tracker.events.dismissed ]
+  [ ! -e tracker.events.actions ]
 }
 
 # bats test_tags=short
@@ -141,7 +142,8 @@ END
   local name example
   echo 'no: settings' >config.yaml
   run -0 monitor --help
-  [ "$(wc -l <<<"$output")" -le 24 ] && [ "$(wc -L <<<"$output")" -le 80 ]
+  [ "$(wc -l <<<"$output")" -le 24 ]
+  [ "$(wc -L <<<"$output")" -le 80 ]
   same help --help
   same "help all" "--help all"
   for words in "refused --help" "--refused -h" "--help refused" "help --refused"; do
