@@ -287,7 +287,7 @@ static struct redrive_history find(const void *self, const struct redrive_traits
     if (!failure)
         return known;
     r = failure->refusal;
-    send = r->resent_ms ? refusal_find_send(r, store_actions(h->store)) : NULL;
+    send = r->resent_ms ? refusal_find_send(r, store_actions(h->store), NULL) : NULL;
     /* Only the latest dead letter of a record stands for its refusal. */
     is_replaced = r->line != failure->line && r->dead_letter.topic;
     known = (struct redrive_history){

@@ -70,6 +70,7 @@ static void start_trace(struct tracing *t)
     trace_init(&t->trace,
                &(struct trace_options){
                    .settings = &cfg->trace,
+                   .redrive_group = cfg->kafka.consumer_group,
                    .journaled = journal_notes(t->files.journal),
                    .cluster = &t->cluster,
                    .journal = &t->journal,

@@ -44,6 +44,10 @@ struct action {
     const char *sent_to; /* the place of the new record */
     bool is_edited, is_from_journal;
 
+    /* Of a send with --to: see actions_sent_for. */
+    const char *group;    /* kafka.consumer_group of the redrive */
+    const char *only_for; /* the service whose retry topic has got the record */
+
     const char *topic; /* of an action about a whole order: one on which it has a record */
     int64_t event_ms;  /* of ACTION_CLOSED: the time of the newest record that the order had then */
 
@@ -92,6 +96,18 @@ const struct action_link *actions_of_order(const struct actions *all, const char
 /* Returns the newest send up to `until_ms` of the dead letter or the refused record at this place,
  * or NULL. A recreated topic has the same places again, so compare the times, too. */
 const struct action *actions_sent(const struct actions *all, const char *place, int64_t until_ms);
+
+/* The same, but only a send that counts for a redrive of this group, and for this service. A send
+ * with --to counts only for the group that has made it, and on a retry topic only for the service
+ * of that topic. NULL for either means any. */
+const struct action *actions_sent_for(const struct actions *all, const char *place,
+                                      const char *group, const char *service);
+
+/* True if the send has written to this topic. */
+bool action_went_to(const struct action *send, const char *topic);
+
+/* True if the send has gone to another topic than that of its record. */
+bool action_is_diverted(const struct action *send);
 
 /* Returns the newest send that has put the record at this place on its own topic again, where all
  * its readers get it; or NULL. */

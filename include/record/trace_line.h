@@ -143,8 +143,9 @@ struct trace_line_topic {
     const char *source;  /* as in struct trace_copy; may be NULL */
     const char *service; /* likewise */
     const char *problem; /* why the topic cannot be read, such as "it does not exist"; or NULL */
-    bool lacks_oldest;   /* this run began on a dead letter topic whose oldest records were gone */
-    bool has_final;      /* from here on as in the settings */
+    const char *redrive_group; /* of a dead letter topic: kafka.consumer_group; may be NULL */
+    bool lacks_oldest; /* this run began on a dead letter topic whose oldest records were gone */
+    bool has_final;    /* from here on as in the settings */
     const char *status;
     const char *const *final, *const *done, *const *failed;
     size_t final_count, done_count, failed_count;

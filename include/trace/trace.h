@@ -28,6 +28,7 @@
 
 struct trace_options {
     const struct trace_settings *settings;
+    const char *redrive_group; /* kafka.consumer_group, which only a redrive uses; may be NULL */
     const struct checkpoint *journaled; /* what the journal has so far; only trace_init reads it */
     const struct cluster *cluster;
     const struct journal_port *journal;

@@ -47,6 +47,7 @@ struct traced_topic {
 
 struct traced_topics {
     const struct trace_settings *settings;
+    const char *redrive_group;   /* set by the caller: see struct trace_options */
     struct checkpoint journaled; /* at the start */
     struct traced_topic **items;
     size_t count;

@@ -81,6 +81,10 @@ void action_write(const struct action *a, struct strbuf *out)
         json_bool(&w, "edited", a->is_edited);
         json_bool(&w, "from_journal", a->is_from_journal);
     }
+    if (a->group)
+        json_text(&w, "group", a->group);
+    if (a->only_for)
+        json_text(&w, "only_for", a->only_for);
     if (a->kind == ACTION_CLOSED)
         json_known_time(&w, "latest_event", a->event_ms);
     json_end_object(&w);
@@ -103,6 +107,8 @@ const struct action *action_copy(const struct action *a, struct arena *arena)
     copy->status = arena_strdup(arena, a->status);
     copy->cause = arena_strdup(arena, a->cause);
     copy->sent_to = arena_strdup(arena, a->sent_to);
+    copy->group = arena_strdup(arena, a->group);
+    copy->only_for = arena_strdup(arena, a->only_for);
     copy->topic = arena_strdup(arena, a->topic);
     return copy;
 }
@@ -131,6 +137,8 @@ static bool read_line(const struct cJSON *line, enum action_kind kind, struct ac
                          .cause = json_doc_text(line, "cause"),
                          .topic = json_doc_text(line, "topic"),
                          .sent_to = json_doc_text(line, "sent_to"),
+                         .group = json_doc_text(line, "group"),
+                         .only_for = json_doc_text(line, "only_for"),
                          .is_edited = cJSON_IsTrue(json_doc_get(line, "edited")),
                          .is_from_journal = cJSON_IsTrue(json_doc_get(line, "from_journal"))};
     read_time(line, "latest_event", &a->event_ms);
@@ -265,16 +273,54 @@ const struct action_link *actions_of_order(const struct actions *all, const char
     return all->lines.count ? find(&all->by_order, key_of(id, key)) : NULL;
 }
 
+static bool is_send_of(const struct action *a, const char *place)
+{
+    return a->kind == ACTION_SENT && (is_same(a->dead_letter, place) || is_same(a->record, place));
+}
+
 const struct action *actions_sent(const struct actions *all, const char *place, int64_t until_ms)
+{
+    for (const struct action_link *l = actions_at(all, place); l; l = l->older)
+        if (is_send_of(l->action, place) && l->action->at_ms <= until_ms)
+            return l->action;
+    return NULL;
+}
+
+static bool may_be_same(const char *a, const char *b)
+{
+    return !a || !b || strcmp(a, b) == 0;
+}
+
+const struct action *actions_sent_for(const struct actions *all, const char *place,
+                                      const char *group, const char *service)
 {
     for (const struct action_link *l = actions_at(all, place); l; l = l->older) {
         const struct action *a = l->action;
 
-        if (a->kind == ACTION_SENT && a->at_ms <= until_ms &&
-            (is_same(a->dead_letter, place) || is_same(a->record, place)))
+        if (is_send_of(a, place) && may_be_same(a->group, group) &&
+            may_be_same(a->only_for, service))
             return a;
     }
     return NULL;
+}
+
+bool action_went_to(const struct action *send, const char *topic)
+{
+    size_t len = strlen(topic);
+
+    return send->sent_to && strncmp(send->sent_to, topic, len) == 0 && send->sent_to[len] == '/';
+}
+
+static bool are_on_one_topic(const char *place, const char *other)
+{
+    return strncmp(place, other, strcspn(other, "/") + 1) == 0;
+}
+
+/* Version 0.6.0 has written no group. */
+bool action_is_diverted(const struct action *send)
+{
+    return send->group ||
+           (send->record && send->sent_to && !are_on_one_topic(send->sent_to, send->record));
 }
 
 const struct action *actions_sent_back(const struct actions *all, const char *place)
@@ -283,7 +329,7 @@ const struct action *actions_sent_back(const struct actions *all, const char *pl
         const struct action *a = l->action;
 
         if (a->kind == ACTION_SENT && a->sent_to && is_same(a->record, place) &&
-            strncmp(a->sent_to, place, strcspn(place, "/") + 1) == 0)
+            are_on_one_topic(a->sent_to, place))
             return a;
     }
     return NULL;

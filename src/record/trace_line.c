@@ -285,6 +285,7 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
         write_if_known(&w, "source", t->source);
         write_if_known(&w, "service", t->service);
         write_if_known(&w, "problem", t->problem);
+        write_if_known(&w, "redrive_group", t->redrive_group);
         if (t->lacks_oldest)
             json_bool(&w, "lacks_oldest", true);
         write_if_known(&w, "status", t->status);
@@ -553,6 +554,7 @@ void trace_line_read_topics(const struct journal_line *line, struct arena *arena
             .source = text_of(topic, "source", arena),
             .service = text_of(topic, "service", arena),
             .problem = text_of(topic, "problem", arena),
+            .redrive_group = text_of(topic, "redrive_group", arena),
             .status = text_of(topic, "status", arena),
             .lacks_oldest = member_of(topic, "lacks_oldest")->kind == JSON_TRUE,
             .sets_no_status = member_of(topic, "sets_status")->kind == JSON_FALSE,

@@ -36,6 +36,7 @@ void trace_init(struct trace *t, const struct trace_options *options)
         .metrics_ms = now_ms,
     };
     traced_topics_init(&t->topics, options->settings, options->journaled, &t->survey);
+    t->topics.redrive_group = options->redrive_group;
     if (options->journaled->groups)
         followed_groups_restore(&t->groups, options->journaled->groups, &t->survey, &t->topics);
 }

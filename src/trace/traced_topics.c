@@ -95,6 +95,8 @@ void traced_topics_write(struct traced_topics *all, struct trace_env *env)
                                             .service = t->service,
                                             .problem = problems[t->problem].text,
                                             .lacks_oldest = t->lacks_oldest};
+        if (t->role == TOPIC_DEAD_LETTER)
+            list[i].redrive_group = all->redrive_group;
         if (set) {
             list[i].status = *set->status ? set->status : NULL;
             list[i].has_final = set->has_final;

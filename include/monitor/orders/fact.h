@@ -155,6 +155,18 @@ bool fact_is_foreign(const struct fact *copy, const struct topics *topics);
 
 #define FACT_SKEW_MS 10000 /* by so much, the clock of a service may be behind that of a producer */
 
+#define FACT_SMALL_SKEW_MS 2000 /* so much is usual, and must not change any result */
+
+/* False if the fact has no status, or only the one that a trace gives all records of its topic. */
+bool fact_has_own_status(const struct fact *f);
+
+/* True if both have a status of their own, and it is the same in some spelling. */
+bool fact_is_same_status(const struct fact *a, const struct fact *b);
+
+/* Returns the `value` of an outcome. */
+uint64_t fact_outcome_value(const char *topic, size_t topic_len, int64_t timestamp_ms,
+                            int64_t size);
+
 /* How well a record fits as the original of a copy; 0: not at all. Of equal fits, the later record
  * is the original. `is_of_order`: the two have the same id. */
 int fact_fit(const struct fact *copy, const struct fact *record, bool is_of_order,

@@ -16,6 +16,7 @@ enum preview_fate {
     PREVIEW_CLOSED,
     PREVIEW_DISMISSED,
     PREVIEW_NO_LETTER, /* there is no dead letter to send */
+    PREVIEW_NO_RECORD, /* see LETTER_NO_RECORD; the original is not available */
     PREVIEW_FATES,
 };
 
@@ -28,6 +29,23 @@ struct preview_topic {
     struct hash_table refused; /* by service: how many of the records it has refused */
 };
 
+/* What people should know about some of the refusals. */
+enum preview_remark {
+    REMARK_OUTDATED, /* whether it is sent or not */
+    REMARK_CORRECTION_WAITS,
+    REMARK_UNCOMPARED,
+    REMARK_DIFFERS,
+    REMARK_MAY_BE_REPLACED, /* it differs, and only Kafka knows whether it still has the original */
+    REMARK_MAY_BE_LEFT,     /* the same for a dead letter that is no record of its topic */
+    REMARK_NO_RECORD,
+    PREVIEW_REMARKS,
+};
+
+struct preview_list {
+    int64_t count;
+    struct strbuf names; /* a line for each of the first ones */
+};
+
 /* It owns all that it points to. A zeroed struct is empty. */
 struct preview {
     int64_t records;               /* to send: each once, however many services have refused it */
@@ -35,10 +53,9 @@ struct preview {
     ARRAY(struct preview_topic) topics;
     bool knows_readers; /* preview_add_reader has got all groups */
 
-    int64_t outdated;             /* whether they are sent or not */
-    struct strbuf outdated_names; /* a line for each of the first ones */
-    int64_t resent_ms;            /* the latest time of those that are PREVIEW_RESENT; or 0 */
-    struct trace_names awaited;   /* the services for which these wait */
+    struct preview_list lists[PREVIEW_REMARKS];
+    int64_t resent_ms;          /* the latest time of those that are PREVIEW_RESENT; or 0 */
+    struct trace_names awaited; /* the services for which these wait */
 
     struct hash_table seen;
     struct arena arena;

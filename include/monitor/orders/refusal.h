@@ -20,6 +20,14 @@ enum refusal_state {
 /* Returns "refused", "sent again", and so on. */
 const char *refusal_state_name(enum refusal_state state);
 
+/* How the dead letter of another program compares with the refused record: see likeness.h. */
+enum letter_likeness {
+    LETTER_EXACT,      /* it has the same value, or no trace has compared the two */
+    LETTER_UNCOMPARED, /* the trace does not have the record */
+    LETTER_DIFFERS,
+    LETTER_NO_RECORD, /* it has another format, order or status, so it is a kind of notice */
+};
+
 struct refusal {
     enum refusal_state state;
     const char *id;         /* NULL: the record has none */
@@ -49,12 +57,16 @@ struct refusal {
     bool is_foreign;    /* the dead letter is not one of our tracker's */
     bool is_by_handler; /* the user's code has refused it */
     bool is_unread;     /* the record is no order in the configured format */
-    const char *order;  /* order_full of the line; NULL: not read, or none */
+    enum letter_likeness likeness;
+    bool lacks_original;         /* it is known that a redrive cannot send the original instead */
+    bool has_waiting_correction; /* which the service will get before a repeat */
+    const char *order;           /* order_full of the line; NULL: not read, or none */
 
     /* A time of 0 means never. */
     int64_t first_ms;               /* the first failure */
     int64_t refused_ms;             /* the latest failure */
     int64_t resent_ms;              /* when a trace saw the record come again after that */
+    bool is_send_unseen;            /* only the file of actions has that time; set in a story */
     int64_t processed_ms;           /* of the event that has closed it */
     int64_t assumed_ms;             /* of a success that is only assumed, which closes nothing */
     int64_t outdated_ms;            /* when the journal first showed that the order has moved on */
@@ -112,8 +124,9 @@ static inline const char *refusal_entry(const struct refusal *r)
 const struct action *refusal_find_dismissal(const struct refusal *r, const struct actions *all);
 
 /* Returns the action that has sent the record again since the latest failure, or NULL. That may
- * have been for the refusal of another service. */
-const struct action *refusal_find_send(const struct refusal *r, const struct actions *all);
+ * have been for the refusal of another service. For `group`, see actions_sent_for. */
+const struct action *refusal_find_send(const struct refusal *r, const struct actions *all,
+                                       const char *group);
 
 /* Writes a name for the latest failure and returns `out`. A record that fails again gets another
  * key, so an old selection on a page does not include it. */

@@ -50,7 +50,7 @@ struct topic_facts {
     int journal;
     int64_t listed_ms;
     enum topic_role role;
-    char source[TOPIC_SIZE], service[256], problem[400];
+    char source[TOPIC_SIZE], service[256], problem[400], redrive_group[256];
     struct topic_rules rules;
     bool has_guessed_endings;
 

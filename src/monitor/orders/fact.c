@@ -134,12 +134,18 @@ static void read_failure(struct fact *f, const struct journal_line *line, struct
         d->other = letter;
 }
 
+uint64_t fact_outcome_value(const char *topic, size_t topic_len, int64_t timestamp_ms, int64_t size)
+{
+    uint64_t seed = stable_hash_number((uint64_t)timestamp_ms) + (uint64_t)size;
+
+    return stable_hash(stable_hash_number(seed), topic, topic_len);
+}
+
 static void read_outcome(struct fact *f, const struct journal_line *line, struct arena *arena)
 {
     int64_t time_ms = f->first_ms ? line->first_timestamp_ms : line->kafka_timestamp_ms;
-    uint64_t seed = stable_hash_number((uint64_t)time_ms) + (uint64_t)line->message_size;
 
-    f->value = stable_hash(stable_hash_number(seed), line->topic.text, line->topic.len);
+    f->value = fact_outcome_value(line->topic.text, line->topic.len, time_ms, line->message_size);
     f->group = copy_value(arena, &line->watched_group);
     f->flags |= line->is_watched ? FACT_IS_WATCHED : 0;
     f->flags |= line->is_replay ? FACT_IS_REPLAY : 0;
@@ -266,6 +272,23 @@ bool fact_is_foreign(const struct fact *copy, const struct topics *topics)
            !(named && (named->facts.has_orders || named->facts.has_copies));
 }
 
+/* A trace gives a record without a status the name of its topic, or the topic's setting. That
+ * setting may have changed since. */
+bool fact_has_own_status(const struct fact *f)
+{
+    const struct topic *topic = f->log->topic;
+
+    return f->status && (f->kind != FACT_RECORD ||
+                         (!fact_is(f, FACT_HAS_TOPICS_STATUS) &&
+                          strcmp(f->status->name, topic->facts.name) != 0 &&
+                          strcmp(f->status->name, topic_rules_of(topic)->status) != 0));
+}
+
+bool fact_is_same_status(const struct fact *a, const struct fact *b)
+{
+    return fact_has_own_status(a) && fact_has_own_status(b) && a->status->key == b->status->key;
+}
+
 /* After a topic was recreated, another record may lie at the named place. That one is younger than
  * the copy, or has another value. */
 static int fit_at_place(const struct fact *copy, const struct fact *record, bool is_of_order)
@@ -295,6 +318,11 @@ int fact_fit(const struct fact *copy, const struct fact *record, bool is_of_orde
     if (record->record_ms > copy->record_ms + FACT_SKEW_MS)
         return 0;
     if (copy->value && record->value == copy->value && (!copy->key || copy->key == record->key))
-        return 3 + is_earlier;
-    return is_of_order ? 1 + is_earlier : 0;
+        return 4 + is_earlier;
+    if (!is_of_order)
+        return 0;
+    if (fact_is_same_status(copy, record) &&
+        record->record_ms <= copy->record_ms + FACT_SMALL_SKEW_MS)
+        return 3;
+    return 1 + is_earlier;
 }

@@ -72,17 +72,27 @@ static void add_record(struct preview *p, const struct refusal *r)
         add_order(p, t, r);
 }
 
-static void add_outdated(struct preview *p, const struct refusal *r)
+static void add_to_list(struct preview_list *list, const struct refusal *r)
 {
     char place[DISMISSAL_PLACE_SIZE];
     LOCAL_STRBUF line = {0};
 
-    if (p->outdated++ >= NAMED_MAX)
+    if (list->count++ >= NAMED_MAX)
         return;
     strbuf_addf(&line, "    %s  %.100s%s%s", refusal_position(r, place), r->id ? r->id : "-",
                 *r->status ? "  " : "", r->status);
-    add_printable(&p->outdated_names, line.data);
-    strbuf_addc(&p->outdated_names, '\n');
+    add_printable(&list->names, line.data);
+    strbuf_addc(&list->names, '\n');
+}
+
+/* For a dead letter that is not exact. */
+static enum preview_remark remark_about_letter(const struct refusal *r)
+{
+    if (r->likeness == LETTER_UNCOMPARED)
+        return REMARK_UNCOMPARED;
+    if (r->lacks_original)
+        return REMARK_DIFFERS;
+    return r->likeness == LETTER_DIFFERS ? REMARK_MAY_BE_REPLACED : REMARK_MAY_BE_LEFT;
 }
 
 void preview_add(struct preview *p, const struct refusal *r, enum preview_fate fate)
@@ -91,7 +101,13 @@ void preview_add(struct preview *p, const struct refusal *r, enum preview_fate f
     if (fate == PREVIEW_SEND)
         add_record(p, r);
     if (fate == PREVIEW_OUTDATED || (fate == PREVIEW_SEND && r->outdated_ms))
-        add_outdated(p, r);
+        add_to_list(&p->lists[REMARK_OUTDATED], r);
+    if (fate == PREVIEW_SEND && r->has_waiting_correction)
+        add_to_list(&p->lists[REMARK_CORRECTION_WAITS], r);
+    if (fate == PREVIEW_SEND && r->likeness != LETTER_EXACT)
+        add_to_list(&p->lists[remark_about_letter(r)], r);
+    if (fate == PREVIEW_NO_RECORD)
+        add_to_list(&p->lists[REMARK_NO_RECORD], r);
     if (fate == PREVIEW_RESENT && r->state == REFUSAL_SENT_AGAIN) {
         p->resent_ms = MAX(p->resent_ms, r->resent_ms);
         add_once(&p->awaited, r->service);
@@ -116,7 +132,9 @@ enum preview_fate preview_fate_of(const struct refusal *r, bool skips_outdated)
         return r->state == REFUSAL_DISMISSED ? PREVIEW_DISMISSED : PREVIEW_RESENT;
     if (skips_outdated && r->outdated_ms)
         return PREVIEW_OUTDATED;
-    return r->dead_letter.topic ? PREVIEW_SEND : PREVIEW_NO_LETTER;
+    if (!r->dead_letter.topic)
+        return PREVIEW_NO_LETTER;
+    return r->likeness == LETTER_NO_RECORD && r->lacks_original ? PREVIEW_NO_RECORD : PREVIEW_SEND;
 }
 
 void preview_make(struct preview *p, const struct refusal *const *refusals, size_t count,
@@ -140,7 +158,8 @@ void preview_release(struct preview *p)
         hash_table_release(&t->refused);
     }
     free(p->topics.items);
-    strbuf_release(&p->outdated_names);
+    for (int i = 0; i < PREVIEW_REMARKS; i++)
+        strbuf_release(&p->lists[i].names);
     trace_names_release(&p->awaited);
     hash_table_release(&p->seen);
     arena_release(&p->arena);
@@ -201,20 +220,62 @@ static void write_resent(const struct preview *p, const char *would_be, int64_t 
     strbuf_addc(out, '\n');
 }
 
+static void write_list(const struct preview_list *list, struct strbuf *out)
+{
+    strbuf_adds(out, strbuf_text(&list->names));
+    if (list->count > NAMED_MAX)
+        strbuf_addf(out, "    and %" PRId64 " more\n", list->count - NAMED_MAX);
+}
+
 static void write_outdated(const struct preview *p, const char *would_be, struct strbuf *out)
 {
+    const struct preview_list *list = &p->lists[REMARK_OUTDATED];
     bool are_left = p->counts[PREVIEW_OUTDATED] > 0;
 
-    strbuf_addf(out, "%s %s%s: the order has moved on since%s\n%s",
-                counted(p->outdated, "outdated event").text, would_be,
+    strbuf_addf(out, "%s %s%s: the order has moved on since%s\n",
+                counted(list->count, "outdated event").text, would_be,
                 are_left ? "left out" : "sent",
-                are_left ? "" : "; --skip-outdated leaves such events out",
-                strbuf_text(&p->outdated_names));
-    if (p->outdated > NAMED_MAX)
-        strbuf_addf(out, "    and %" PRId64 " more\n", p->outdated - NAMED_MAX);
+                are_left ? "" : "; --skip-outdated leaves such events out");
+    write_list(list, out);
     if (are_left)
         strbuf_adds(out, "    such events stay open: send them without --skip-outdated, or dismiss "
                          "them with monitor --dismiss --order ID\n");
+}
+
+static void write_lists(const struct preview *p, const char *would_be, struct strbuf *out)
+{
+    static const struct {
+        const char *noun, *verb, *why;
+    } texts[PREVIEW_REMARKS] = {
+        [REMARK_CORRECTION_WAITS] = {"record", "sent after a correction",
+                                     "a later record with the same status already waits for the "
+                                     "service, which gets the old one last"},
+        [REMARK_UNCOMPARED] = {"dead letter", "sent unchecked",
+                               "the journal does not have the refused record to compare with"},
+        [REMARK_DIFFERS] = {"dead letter", "sent instead of the original",
+                            "the value differs from the refused record, which is gone or cannot be "
+                            "told from others of its order"},
+        [REMARK_MAY_BE_REPLACED] = {"dead letter", "replaced by the original",
+                                    "the value differs. If the redrive cannot get the original any "
+                                    "more, it sends the dead letter"},
+        [REMARK_MAY_BE_LEFT] = {"dead letter", "replaced by the original",
+                                "the format or the status differs. If the redrive cannot get the "
+                                "original any more, it sends nothing"},
+        [REMARK_NO_RECORD] = {"dead letter", "left out",
+                              "the format, order or status differs from the refused record, which "
+                              "is gone or cannot be told from others of its order; --as-is sends "
+                              "such dead letters"},
+    };
+
+    for (int i = 0; i < PREVIEW_REMARKS; i++) {
+        const struct preview_list *list = &p->lists[i];
+
+        if (list->count == 0 || !texts[i].noun)
+            continue;
+        strbuf_addf(out, "%s %s%s: %s\n", counted(list->count, texts[i].noun).text, would_be,
+                    texts[i].verb, texts[i].why);
+        write_list(list, out);
+    }
 }
 
 static void write_remarks(const struct preview *p, const char *would_be, int64_t now_ms,
@@ -238,8 +299,9 @@ static void write_remarks(const struct preview *p, const char *would_be, int64_t
                         remarks[i].why);
     if (p->counts[PREVIEW_RESENT] > 0)
         write_resent(p, would_be, now_ms, out);
-    if (p->outdated > 0)
+    if (p->lists[REMARK_OUTDATED].count > 0)
         write_outdated(p, would_be, out);
+    write_lists(p, would_be, out);
 }
 
 void preview_write_readers(const struct refusal *const *refusals, size_t count,

@@ -33,6 +33,7 @@
 #include "base/json_reader.h"
 #include "base/stable_hash.h"
 #include "base/utf8.h"
+#include "monitor/orders/likeness.h"
 #include "monitor/orders/story_actions.h"
 #include "monitor/orders/story_steps.h"
 #include "record/cause.h"
@@ -120,12 +121,12 @@ const struct action *refusal_find_dismissal(const struct refusal *r, const struc
     return d && d->failed_ms >= r->refused_ms ? d : NULL;
 }
 
-const struct action *refusal_find_send(const struct refusal *r, const struct actions *all)
+const struct action *refusal_find_send(const struct refusal *r, const struct actions *all,
+                                       const char *group)
 {
-    char place[DISMISSAL_PLACE_SIZE];
-    bool has_letter = record_place_text(place, r->dead_letter) != NULL;
-    const struct action *send =
-        actions_sent(all, has_letter ? place : record_place_text(place, r->record), INT64_MAX);
+    char text[DISMISSAL_PLACE_SIZE];
+    const char *place = record_place_text(text, r->dead_letter.topic ? r->dead_letter : r->record);
+    const struct action *send = actions_sent_for(all, place, group, r->service);
 
     if (send && MAX(send->at_ms, send->failed_ms) >= r->refused_ms)
         return send;
@@ -232,6 +233,17 @@ static struct refusal_draft *draft_for(struct story *s, const struct fact *failu
     return d;
 }
 
+/* The offsets of a record and of its repeat know better than the clocks of two services. */
+static bool is_before(const struct fact *failure, const struct fact *other)
+{
+    const struct fact *a = failure->original;
+    const struct fact *b = other->original;
+
+    if (a && b && a != b && a->log == b->log)
+        return a->offset < b->offset;
+    return failed_ms(failure) < failed_ms(other);
+}
+
 static void add_failure(struct story *s, size_t at)
 {
     struct fact *failure = s->facts.items[at];
@@ -239,7 +251,7 @@ static void add_failure(struct story *s, size_t at)
 
     failure->refusal = &d->refusal;
     d->refusal.first_ms = MIN(d->refusal.first_ms, failed_ms(failure));
-    if (failed_ms(failure) < failed_ms(d->latest))
+    if (is_before(failure, d->latest))
         return;
     d->latest = failure;
     d->at = at;
@@ -318,6 +330,7 @@ static void describe(struct story *s, struct refusal_draft *d)
 
         story_add_owner(s, f, &owner);
         r->refused_by = arena_strdup(&s->arena, owner.data);
+        likeness_judge(s, d->at, r);
     } else if (f->first_offset >= 0) {
         first = (struct record_place){first.topic, f->first_partition, f->first_offset};
     } else {
@@ -348,24 +361,12 @@ static bool is_taken(const struct story *s, const struct refusal_draft *d, size_
     return !fact_is(f, FACT_IS_REFUSAL) && may_be_same(f->group, d->refusal.service);
 }
 
-/* A trace gives a record without a status the name of its topic, or the topic's setting. That
- * setting may have changed since. */
-static bool has_own_status(const struct fact *f)
-{
-    const struct topic *topic = f->log->topic;
-
-    return f->status && (f->kind != FACT_RECORD ||
-                         (!fact_is(f, FACT_HAS_TOPICS_STATUS) &&
-                          strcmp(f->status->name, topic->facts.name) != 0 &&
-                          strcmp(f->status->name, topic_rules_of(topic)->status) != 0));
-}
-
 static bool corrects(const struct fact *f, const struct fact *refused,
                      const struct refusal_draft *d)
 {
     if (f->kind == FACT_RECORD && d->latest->source != f->log->topic)
         return false;
-    if (!has_own_status(f) || !refused->status || f->status->key != refused->status->key)
+    if (!fact_has_own_status(f) || !refused->status || f->status->key != refused->status->key)
         return false;
     /* "order.updated" says nothing about where an order is, so two of them are different events. */
     if (!f->status->step && !(f->status->topic && topic_rules_of(f->status->topic)->sets_no_status))
@@ -406,6 +407,20 @@ static void take_repeat(const struct story *s, struct refusal_draft *d, size_t a
     r->state = REFUSAL_PROCESSED;
 }
 
+/* For a traced record that the refusing service has not taken. */
+static bool still_waits(const struct story *s, const struct refusal_draft *d, size_t at)
+{
+    if (s->facts.items[at]->kind != FACT_RECORD || d->latest->kind != FACT_COPY)
+        return false;
+    STORY_EACH_NEAR (i, s, at) {
+        const struct fact *copy = s->facts.items[i];
+
+        if (copy->original == s->facts.items[at] && may_be_same(copy->owner, d->refusal.service))
+            return false;
+    }
+    return story_follows_owner(s, d->latest);
+}
+
 /* Takes an event that came after the refused one. */
 static void take_later(const struct story *s, struct refusal_draft *d, size_t at)
 {
@@ -420,8 +435,10 @@ static void take_later(const struct story *s, struct refusal_draft *d, size_t at
     if (story_is_final(s) && fact_step(f) && f->status->is_final &&
         !fact_is(f, FACT_IS_REFUSAL | FACT_IS_ASSUMED))
         keep_earliest(&r->outdated_ms, f->line_ms);
-    if (!is_taken(s, d, at))
+    if (!is_taken(s, d, at)) {
+        r->has_waiting_correction |= corrects(f, refused, d) && still_waits(s, d, at);
         return;
+    }
     if (fact_is(f, FACT_IS_ASSUMED)) {
         if (corrects(f, refused, d))
             r->assumed_ms = MAX(r->assumed_ms, f->line_ms);
@@ -451,17 +468,28 @@ static void take_retry(const struct story *s, struct refusal_draft *d, size_t at
     r->processed_ms = copy->record_ms;
 }
 
+/* Returns kafka.consumer_group of the tracker that has seen the failure, or NULL. */
+static const char *redrive_group_of(const struct fact *failure)
+{
+    const char *group =
+        failure->kind == FACT_COPY ? failure->log->topic->facts.redrive_group : failure->group;
+
+    return group && *group && !fact_is(failure, FACT_IS_WATCHED) ? group : NULL;
+}
+
 /* The file of actions knows of a send before the journal does. An edit may give an unreadable
  * record its id, so that the new record is in another story; if it fails, it has a refusal
  * there. */
 static void take_send(const struct story *s, struct refusal_draft *d)
 {
     struct refusal *r = &d->refusal;
-    const struct action *send = refusal_find_send(r, &s->catalog->actions);
+    const struct action *send =
+        refusal_find_send(r, &s->catalog->actions, redrive_group_of(d->latest));
 
     if (!send || r->state != REFUSAL_REFUSED || r->resent_ms || r->assumed_ms > r->refused_ms)
         return;
     r->resent_ms = send->at_ms;
+    r->is_send_unseen = true;
     if (send->is_edited && (!s->id || fact_is(d->latest, FACT_IS_UNREAD))) {
         r->state = REFUSAL_CORRECTED;
         r->processed_ms = send->at_ms;

@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define REACH_SHARED 50000 /* facts: the reach of all failures and copies of an order together */
+#define REACH_SHARED   50000 /* facts: the reach of all failures and copies of an order together */
+#define SEEN_WITHIN_MS 1000  /* a trace may get a copy so much sooner than the record itself */
 
 static bool is_letter(const struct fact *f)
 {
@@ -163,30 +164,55 @@ bool story_is_resend(const struct fact *record, const struct fact *letter)
            (record->value == letter->value || (original && record->value == original->value));
 }
 
-/* Some frameworks keep the old origin in the headers of a record that was sent again, so its next
- * copies still name the first record. But a service that has refused a record is done with it. */
-static void correct_old_origin(const struct story *s, size_t at)
+/* Returns a dead letter that the same service has written of the same record before, or NULL. */
+static const struct fact *find_earlier_refusal(const struct story *s, size_t at)
 {
-    struct fact *copy = s->facts.items[at];
-    const struct fact *refusal = NULL;
-    struct fact *again = NULL;
+    const struct fact *copy = s->facts.items[at];
 
     STORY_EACH_IN_REACH (i, s, at) {
         const struct fact *f = s->facts.items[i];
+        bool is_earlier = f->log == copy->log ? f->offset < copy->offset : i < at;
 
-        if (i < at && !refusal && is_letter(f) && f->original == copy->original &&
+        if (is_earlier && is_letter(f) && f->original == copy->original &&
             is_same_name(f->owner, copy->owner))
-            refusal = f;
+            return f;
     }
+    return NULL;
+}
+
+/* The clock of a service may be behind, so its copy may seem older than the repeat that it is of.
+ * But that is not so if the trace or a redrive has had the copy before there was a repeat. */
+static bool may_follow(const struct story *s, const struct fact *copy, const struct fact *repeat)
+{
+    const struct partition_log *log = copy->log;
+    char place[DISMISSAL_PLACE_SIZE];
+
+    if (repeat->record_ms <= copy->record_ms)
+        return true;
+    if (repeat->record_ms > MIN(copy->record_ms + FACT_SKEW_MS, copy->line_ms + SEEN_WITHIN_MS))
+        return false;
+    dismissal_place(place, log->topic->facts.name, log->partition, copy->offset);
+    return !repeat->send || !actions_sent(&s->catalog->actions, place, repeat->send->at_ms);
+}
+
+/* A service that has refused a record is done with it, so its next copies are of a repeat. They
+ * may not say so: they name no place, or the framework has kept the old one in the headers. */
+static void move_to_repeat(const struct story *s, size_t at)
+{
+    struct fact *copy = s->facts.items[at];
+    const struct fact *refusal = find_earlier_refusal(s, at);
+    struct fact *repeat = NULL;
+
     STORY_EACH_IN_REACH (i, s, at) {
         struct fact *f = s->facts.items[i];
 
-        if (refusal && story_is_resend(f, refusal) && f->record_ms <= copy->record_ms &&
-            (!again || f->record_ms >= again->record_ms))
-            again = f;
+        if (!refusal || !story_is_resend(f, refusal) || !may_follow(s, copy, f))
+            continue;
+        if (!repeat || (f->record_ms >= repeat->record_ms && f->record_ms <= copy->record_ms))
+            repeat = f;
     }
-    if (again)
-        copy->original = again;
+    if (repeat)
+        copy->original = repeat;
 }
 
 static void join_resends(const struct story *s, size_t at)
@@ -234,8 +260,14 @@ void story_match_copies(struct story *s)
             continue;
         find_original(s, i);
         copy->owner = owner_of(s->catalog, copy);
-        if (copy->original && fact_names_place(copy, &s->catalog->topics))
-            correct_old_origin(s, i);
+    }
+    for (size_t i = 0; i < s->facts.count; i++) {
+        struct fact *copy = s->facts.items[i];
+
+        if (copy->kind != FACT_COPY)
+            continue;
+        if (copy->original)
+            move_to_repeat(s, i);
         if (!is_letter(copy)) {
             copy->state = state_of_retry(&s->catalog->groups, copy);
             continue;

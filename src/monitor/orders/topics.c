@@ -148,6 +148,8 @@ static void take_listed(struct topic_facts *f, const struct trace_line_topic *li
     utf8_copy(f->source, sizeof(f->source), listed->source ? listed->source : "");
     utf8_copy(f->service, sizeof(f->service), listed->service ? listed->service : "");
     utf8_copy(f->problem, sizeof(f->problem), listed->problem ? listed->problem : "");
+    utf8_copy(f->redrive_group, sizeof(f->redrive_group),
+              listed->redrive_group ? listed->redrive_group : "");
     f->rules.rank = listed->role == TOPIC_ORDERS ? rank : 0;
     utf8_copy(f->rules.status, sizeof(f->rules.status), listed->status ? listed->status : "");
     f->rules.sets_no_status = listed->sets_no_status;

@@ -8,7 +8,14 @@
 
 _Static_assert(REFUSAL_SENT_AGAIN == 1, "the SQL has the numbers of the open states");
 
-enum { IS_FOREIGN = 1, IS_BY_HANDLER = 2, IS_UNREAD = 4 };
+enum {
+    IS_FOREIGN = 1,
+    IS_BY_HANDLER = 2,
+    IS_UNREAD = 4,
+    LACKS_ORIGINAL = 8,
+    HAS_WAITING_CORRECTION = 16,
+    LIKENESS = 32, /* times the enum */
+};
 
 void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
 {
@@ -23,7 +30,8 @@ void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
         DB_TEXT(r->dead_letter.topic), DB_INT(r->dead_letter.partition),
         DB_INT(r->dead_letter.offset), DB_INT(r->line), DB_INT(r->journal),
         DB_INT(r->is_foreign * IS_FOREIGN + r->is_by_handler * IS_BY_HANDLER +
-               r->is_unread * IS_UNREAD),
+               r->is_unread * IS_UNREAD + r->lacks_original * LACKS_ORIGINAL +
+               r->has_waiting_correction * HAS_WAITING_CORRECTION + (int)r->likeness * LIKENESS),
         DB_INT(r->first_ms), DB_INT(r->refused_ms), DB_INT(r->resent_ms), DB_INT(r->processed_ms),
         DB_INT(r->assumed_ms), DB_INT(r->outdated_ms), DB_TEXT(r->whole_error), DB_INT(r->reason),
         DB_TEXT(r->topic), DB_TEXT(r->origin), DB_TEXT(r->names));
@@ -83,6 +91,9 @@ struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct
     r->is_foreign = flags & IS_FOREIGN;
     r->is_by_handler = flags & IS_BY_HANDLER;
     r->is_unread = flags & IS_UNREAD;
+    r->lacks_original = flags & LACKS_ORIGINAL;
+    r->has_waiting_correction = flags & HAS_WAITING_CORRECTION;
+    r->likeness = (enum letter_likeness)((uint64_t)flags / LIKENESS % (LETTER_NO_RECORD + 1));
     r->first_ms = db_int(rows);
     r->refused_ms = db_int(rows);
     r->resent_ms = db_int(rows);

@@ -351,3 +351,100 @@ TEST(an_order_that_a_service_has_refused_is_not_in_the_list_of_those_that_wait_f
     assert_int_equal(list.rows.count, 1);
     order_list_release(&list);
 }
+
+/* ---- clocks that differ ---- */
+
+/* The dead letter names no place, and its writer's clock is behind by `slow_ms`. */
+static void refuse_by_hand(struct shop_record r, int64_t slow_ms)
+{
+    r.ago_ms = slow_ms;
+    DEAD_LETTER("orders-dlt", r, .source = "orders", .error = "no stock");
+    take_all("stock");
+}
+
+TEST(a_repeat_that_is_refused_by_a_slow_clock_stays_open_in_each_round)
+{
+    static const int64_t slow_ms[] = {0, 20, 1500, 9000};
+
+    for (size_t i = 0; i < sizeof(slow_ms) / sizeof(*slow_ms); i++) {
+        shop.now_ms += MINUTES(1);
+        refuse_by_hand(RECORD("orders", "1", "paid"), slow_ms[i]);
+        assert_traced("refused");
+        assert_int_equal(shop_take()->inbox->refusals.items[0]->record.offset, i);
+    }
+    RECORD("orders", "1", "paid");
+    take_all("stock");
+    assert_traced("processed");
+}
+
+TEST(a_dead_letter_that_keeps_the_first_place_is_of_the_repeat_despite_a_slow_clock)
+{
+    struct shop_record first = RECORD("orders", "1", "paid");
+
+    refuse(first);
+    shop.now_ms += MINUTES(1);
+    RECORD("orders", "1", "paid");
+    first.ago_ms = 20;
+    DEAD_LETTER("orders-dlt", first, .topic = NAMED, .group = "stock", .error = "no stock");
+    take_all("stock");
+    assert_traced("refused");
+}
+
+TEST(the_dead_letter_of_a_repeat_is_the_latest_even_if_it_has_the_earlier_time)
+{
+    struct shop_record repeat;
+
+    refuse(RECORD("orders", "1", "paid"));
+    repeat = RECORD("orders", "1", "paid");
+    repeat.ago_ms = 1500;
+    DEAD_LETTER("orders-dlt", repeat, .topic = NAMED, .group = "stock", .error = "no stock");
+    take_all("stock");
+    assert_traced("refused");
+    assert_int_equal(shop_take()->inbox->refusals.items[0]->dead_letter.offset, 1);
+}
+
+TEST(a_second_dead_letter_that_the_trace_had_before_the_repeat_is_not_of_the_repeat)
+{
+    struct shop_record first = RECORD("orders", "1", "paid");
+
+    refuse(first);
+    refuse(first);
+    shop.now_ms += SECONDS(2);
+    RECORD("orders", "1", "paid");
+    take_all("stock");
+    assert_traced("processed");
+}
+
+TEST(a_record_does_not_correct_the_changed_copy_that_a_slow_clock_has_made_of_it)
+{
+    struct shop_record second;
+
+    RECORD("orders", "1", "paid", "Old Lane");
+    shop.now_ms += MINUTES(1);
+    second = RECORD("orders", "1", "paid", "New Road");
+    second.value = "without a street";
+    refuse_by_hand(second, 20);
+    assert_traced("refused");
+}
+
+/* ---- sends with --to ---- */
+
+static void send_to_retry_topic(const char *group, const char *only_for)
+{
+    shop.now_ms += SECONDS(1);
+    stored_journal_act(&shop.stored,
+                       (struct action){ACTION_SENT, shop.now_ms, .id = "1", .record = "orders/0 @0",
+                                       .dead_letter = "orders-dlt/0 @0", .sent_to = "retry/0 @0",
+                                       .group = group, .only_for = only_for});
+}
+
+TEST(a_send_to_another_topic_counts_only_for_its_group_and_the_service_of_that_topic)
+{
+    SHOP_TOPICS({"orders"}, {"orders-dlt", TOPIC_DEAD_LETTER, .redrive_group = "shop"});
+    refuse(RECORD("orders", "1"));
+    send_to_retry_topic("rehearsal", NULL);
+    send_to_retry_topic("shop", "mail");
+    assert_traced("refused");
+    send_to_retry_topic("shop", "stock");
+    assert_traced("sent again");
+}

@@ -1,0 +1,107 @@
+#include "monitor/orders/likeness.h"
+
+#include "monitor/orders/preview.h"
+#include "support/test.h"
+#include "support/traced_shop.h"
+
+EACH_TEST(shop_begin, shop_end)
+
+/* Writes a dead letter that names no place, and returns its refusal. */
+static const struct refusal *refuse(struct shop_record letter)
+{
+    shop.now_ms += MINUTES(1);
+    DEAD_LETTER("dlq", letter, .source = "orders", .group = "stock");
+    GROUP("stock", 1, "orders", AT_END);
+    return shop_take()->inbox->refusals.items[0];
+}
+
+static const char *preview_of(const struct refusal *r)
+{
+    struct preview p;
+
+    preview_make(&p, &r, 1, false, NULL);
+    strbuf_reset(&shop.answer);
+    preview_write(&p, shop.now_ms, &shop.answer);
+    preview_release(&p);
+    return strbuf_text(&shop.answer);
+}
+
+TEST(a_true_copy_needs_no_remark)
+{
+    const struct refusal *r = refuse(RECORD("orders", "A", "paid"));
+
+    assert_int_equal(r->likeness, LETTER_EXACT);
+    assert_lacks(preview_of(r), "dead letter");
+}
+
+TEST(a_changed_copy_is_of_the_record_with_its_status)
+{
+    const struct refusal *r;
+
+    RECORD("orders", "A", "created");
+    RECORD("orders", "A", "paid");
+    RECORD("orders", "A", "packed");
+    r = refuse((struct shop_record){.id = "A", .status = "PAID", .value = "no items"});
+    assert_int_equal(r->record.offset, 1);
+    assert_int_equal(r->likeness, LETTER_DIFFERS);
+    assert_false(r->lacks_original);
+    assert_has(preview_of(r), "1 dead letter would be replaced by the original");
+}
+
+TEST(two_different_records_with_that_status_leave_the_original_unknown)
+{
+    const struct refusal *r;
+
+    RECORD("orders", "A", "paid", "card");
+    RECORD("orders", "A", "paid", "voucher");
+    r = refuse((struct shop_record){.id = "A", .status = "paid", .value = "no items"});
+    assert_int_equal(r->likeness, LETTER_DIFFERS);
+    assert_true(r->lacks_original);
+    assert_has(preview_of(r), "would be sent instead of the original: the value differs");
+}
+
+TEST(a_notice_is_no_record_and_is_left_out_if_it_may_be_about_several)
+{
+    const struct refusal *r;
+
+    RECORD("orders", "A", "created");
+    RECORD("orders", "A", "paid");
+    r = refuse((struct shop_record){.id = "A", .status = "FAILED"});
+    assert_int_equal(r->likeness, LETTER_NO_RECORD);
+    assert_int_equal(preview_fate_of(r, false), PREVIEW_NO_RECORD);
+    assert_has(preview_of(r), "--as-is");
+    assert_lacks(preview_of(r), "would go to");
+}
+
+TEST(a_text_that_is_no_order_is_no_record)
+{
+    const struct refusal *r;
+
+    RECORD("orders", "A", "paid", .key = "A");
+    r = refuse((struct shop_record){.key = "A", .status = "", .value = "Order(id=A)"});
+    assert_int_equal(r->likeness, LETTER_NO_RECORD);
+    assert_false(r->lacks_original);
+}
+
+TEST(without_the_record_nothing_is_claimed)
+{
+    const struct refusal *r = refuse((struct shop_record){.id = "A", .status = "FAILED"});
+
+    assert_int_equal(r->likeness, LETTER_UNCOMPARED);
+    assert_has(preview_of(r), "would be sent unchecked");
+}
+
+TEST(the_preview_warns_of_a_correction_that_waits_but_not_of_one_that_was_refused)
+{
+    struct shop_record correction;
+    const struct inbox *box;
+
+    refuse(RECORD("orders", "A", "paid", "Old Lane"));
+    shop.now_ms += MINUTES(1);
+    correction = RECORD("orders", "A", "paid", "New Road");
+    assert_has(preview_of(shop_take()->inbox->refusals.items[0]), "sent after a correction");
+    refuse(correction);
+    box = shop_take()->inbox;
+    ARRAY_EACH (r, &box->refusals)
+        assert_false((*r)->has_waiting_correction);
+}
