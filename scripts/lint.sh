@@ -77,6 +77,7 @@ check_includes() {
       may("kafka", "config order record port watch")
       may("trace", "config order record port")
       may("discover", "order record port trace")
+      may("redrive", "config order record port journal monitor/orders monitor/read monitor/store")
       may("monitor/text", "order")
       may("monitor/orders", "order record monitor/text")
       may("monitor/health", "order record monitor/text monitor/orders")

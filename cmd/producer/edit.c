@@ -10,10 +10,9 @@
 
 #include "base/disk.h"
 #include "base/shell_word.h"
-#include "base/stable_hash.h"
 #include "base/stop.h"
 #include "base/utf8.h"
-#include "produce/value_edit.h"
+#include "redrive/value_edit.h"
 
 #define CHOICES_MAX     8
 #define ERROR_BYTES     50
@@ -22,57 +21,45 @@
 
 /* ---- the record ---- */
 
-static const char *keep(struct arena *arena, const char *bytes, size_t len)
+static void add_choice(struct edit *edit, const char *place, const char *error)
 {
-    return bytes ? arena_strndup(arena, bytes, len) : NULL;
-}
-
-static void keep_original(struct edit *edit, const struct message *m)
-{
-    struct arena *arena = &edit->arena;
-    struct header *headers = arena_alloc(arena, (m->header_count + 1) * sizeof(*headers));
-
-    for (size_t i = 0; i < m->header_count; i++) {
-        const struct header *h = &m->headers[i];
-
-        headers[i] = (struct header){arena_strdup(arena, h->name),
-                                     keep(arena, h->value, h->value_len), h->value_len};
-    }
-    edit->original = *m;
-    edit->original.topic = arena_strdup(arena, m->topic);
-    edit->original.key = keep(arena, m->key, m->key_len);
-    edit->original.value = arena_strndup(arena, m->value ? m->value : "", m->value_len);
-    edit->original.headers = headers;
-}
-
-void edit_offer(struct edit *edit, const struct message *record, uint64_t identity,
-                const char *place, const char *error)
-{
-    size_t known = edit->records.count;
-
-    edit->identity = identity;
-    identity = identity ? identity : stable_hash(0, place, strlen(place));
-    hash_table_get(&edit->records, &identity, sizeof(identity), 1);
-    *array_add(&edit->places) = arena_strdup(&edit->arena, place);
-    if (known == 0)
-        keep_original(edit, record);
-    if (edit->records.count == known || known >= CHOICES_MAX)
-        return;
     strbuf_adds(&edit->choices, "\n    --refusal ");
     shell_word_add(&edit->choices, place);
     strbuf_adds(&edit->choices, "  ");
     printable_add(&edit->choices, error, strlen(error), ERROR_BYTES);
 }
 
-void edit_offer_letter(struct edit *edit, const struct redrive_record *letter)
+static int keep_original(struct edit *edit, const struct redrive *dry,
+                         const struct redrive_entry *entry, struct err *e)
 {
-    struct arena arena = {0};
-    struct message record;
+    struct message *m = &edit->original;
 
-    redrive_record_build(letter, &arena, &record);
-    edit_offer(edit, &record, redrive_record_identity(letter), letter->traits.place,
-               letter->traits.wording);
-    arena_release(&arena);
+    if (redrive_plan_read(&dry->plan, entry, &edit->arena, m, e) < 0)
+        return -1;
+    m->topic = arena_strdup(&edit->arena, m->topic);
+    m->value = m->value ? m->value : "";
+    edit->identity = entry->record->identity;
+    return 0;
+}
+
+int edit_choose(struct edit *edit, const struct redrive *dry, struct err *e)
+{
+    ARRAY_EACH (each, &dry->plan) {
+        const struct redrive_entry *entry = *each;
+        char text[DISMISSAL_PLACE_SIZE];
+        const char *place = refusal_position(&entry->refusal, text);
+
+        if (!entry->record->sent_by)
+            continue;
+        *array_add(&edit->places) = arena_strdup(&edit->arena, place);
+        if (entry->record->sent_by != entry)
+            continue;
+        if (edit->record_count == 0 && keep_original(edit, dry, entry, e) < 0)
+            return -1;
+        if (edit->record_count++ < CHOICES_MAX)
+            add_choice(edit, place, entry->refusal.wording);
+    }
+    return 0;
 }
 
 /* ---- the editor ---- */
@@ -127,15 +114,15 @@ static int run_editor(const char *path, struct err *e)
 
 static int check_count(const struct edit *edit, struct err *e)
 {
-    if (edit->records.count == 0)
+    if (edit->record_count == 0)
         return err_set(e, ERR_RUNTIME, "no record that can be sent is selected");
-    if (edit->records.count > 1)
+    if (edit->record_count > 1)
         return err_set(e, ERR_USAGE, "%zu records are selected; choose one, as with%s",
-                       edit->records.count, edit->choices.data);
+                       edit->record_count, edit->choices.data);
     return 0;
 }
 
-int edit_run(struct edit *edit, const struct redrive_record_policy *policy, struct err *e)
+int edit_run(struct edit *edit, const struct redrive_letter_policy *policy, struct err *e)
 {
     const struct order_format format = redrive_format_of(policy, edit->original.topic);
     const struct value_edit c = {.format = &format, .original = &edit->original};
@@ -171,7 +158,6 @@ void edit_end(struct edit *edit, bool is_done)
         remove_file(edit);
     if (edit->path.len > 0)
         fprintf(stderr, "producer: your changes are kept in %s\n", edit->path.data);
-    hash_table_release(&edit->records);
     strbuf_release(&edit->choices);
     strbuf_release(&edit->value);
     strbuf_release(&edit->path);

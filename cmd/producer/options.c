@@ -37,6 +37,8 @@ static int check_options(const struct options *o, const struct config *cfg, stru
         {"--dry-run", o->dry_run, REDRIVE, "--redrive"},
         {"--edit", o->edit, REDRIVE, "--redrive"},
         {"--from-journal", o->from_journal, REDRIVE, "--redrive"},
+        {"--as-is", o->as_is, REDRIVE, "--redrive"},
+        {"--send-diverted", o->send_diverted, REDRIVE, "--redrive"},
         {"--note", o->note != NULL, REDRIVE, "--redrive"},
         {"--by", o->by != NULL, REDRIVE, "--redrive"},
         {"--by-typed", o->by_typed, o->by ? REDRIVE : 0, "--by"},
@@ -89,6 +91,38 @@ static struct arg_table brokers_table(void)
 
     arg_table_add(&table, args, sizeof(args) / sizeof(*args));
     return table;
+}
+
+/* These come after the options of the selection. */
+static void add_rare_args(struct options *o, struct arg_table *table)
+{
+    const struct arg args[] = {
+        arg_flag(0, "all-groups", &o->all_groups,
+                 "Also send those of trackers in other groups. For the dead letters of other "
+                 "programs, use --service."),
+        arg_flag(0, "skip-outdated", &o->skip_outdated,
+                 "Skip an event if its order has moved on. That is so if the service has taken a "
+                 "later event of the same order, or the order has reached a final status. A dead "
+                 "letter that no journal has is held back, and the exit status is 1."),
+        arg_int(0, "max-replays", "N", 1, 1000000, &o->max_replays,
+                "Skip an order that N earlier redrives have sent. The default is 3."),
+
+        arg_rare_group("Send what a redrive has left out, with --redrive"),
+        arg_flag(0, "as-is", &o->as_is,
+                 "Also send dead letters that are no such record. These have another format, order "
+                 "or status than the refused record, and its original is not available."),
+        arg_flag(0, "send-diverted", &o->send_diverted,
+                 "Also send what a run with --to has sent. This applies if the progress of that "
+                 "run is gone."),
+
+        arg_rare_group("Send for another person, with --redrive"),
+        arg_wary("by", "NAME", &o->by,
+                 "Record NAME instead of your user name. If the sends cannot be recorded, nothing "
+                 "is sent."),
+        arg_flag(0, "by-typed", &o->by_typed, "Record that nobody has checked the name of --by."),
+    };
+
+    arg_table_add(table, args, sizeof(args) / sizeof(*args));
 }
 
 static enum args_result parse_args(int argc, char **argv, struct options *o, struct config *cfg,
@@ -146,30 +180,13 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
         arg_texts("order", "ID", &o->selecting.values[SELECT_ORDER],
                   "Select those of the order with exactly this id."),
     };
-    const struct arg more_args[] = {
-        arg_flag(0, "all-groups", &o->all_groups,
-                 "Also send those of trackers in other groups. For the dead letters of other "
-                 "programs, use --service."),
-        arg_flag(0, "skip-outdated", &o->skip_outdated,
-                 "Skip an event if its order has moved on. That is so if the service has taken a "
-                 "later event of the same order, or the order has reached a final status. A dead "
-                 "letter that no journal has is held back, and the exit status is 1."),
-        arg_int(0, "max-replays", "N", 1, 1000000, &o->max_replays,
-                "Skip an order that N earlier redrives have sent. The default is 3."),
-
-        arg_rare_group("Send for another person, with --redrive"),
-        arg_wary("by", "NAME", &o->by,
-                 "Record NAME instead of your user name. If the sends cannot be recorded, nothing "
-                 "is sent."),
-        arg_flag(0, "by-typed", &o->by_typed, "Record that nobody has checked the name of --by."),
-    };
     struct arg_program program = producer;
     struct arg_table table = brokers_table();
     enum args_result result;
 
     arg_table_add(&table, args, sizeof(args) / sizeof(*args));
     selection_args_add(&o->selecting, &table);
-    arg_table_add(&table, more_args, sizeof(more_args) / sizeof(*more_args));
+    add_rare_args(o, &table);
     program.args = table.args;
     program.arg_count = table.count;
     result = args_load(&program, argc, argv, kafka_library_version(), cfg, e);

@@ -24,6 +24,7 @@ struct options {
     struct selection_args selecting; /* the caller releases it */
     struct selection selection;      /* from `selecting` */
     bool edit, from_journal;
+    bool as_is, send_diverted;
     const char *note, *by; /* may be NULL */
     bool by_typed;
     const char *to; /* NULL: to the original topics */

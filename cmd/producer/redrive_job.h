@@ -1,37 +1,34 @@
 #pragma once
 
-#include "edit.h"
-#include "history.h"
+#include "kafka/kafka_originals.h"
+#include "kafka/kafka_sink.h"
 #include "options.h"
-#include "outlook.h"
-#include "redrive_report.h"
-#include "send_log.h"
+#include "redrive/history.h"
+#include "redrive/redrive.h"
 
-/* One --redrive. redrive.c prepares it and prints its result:
- *
- *     selection ==> dead letters | the journal's copies ==> preview | Kafka ==> file of actions
- *                   from_letters.c  from_journal.c          outlook.c           send_log.c */
+/* Connects one redrive to Kafka and to the journal, and runs it. The caller sets the first four
+ * members in a zeroed struct. */
 struct redrive_job {
     const struct config *cfg;
     const struct options *options;
     const struct log *log;
     int wake_fd;
-    struct redrive_policy policy;
-    struct history *history;
-    struct send_log *sends;
-    struct edit *edit; /* is offered the records that would be sent; or NULL */
 
-    /* The result. */
-    struct outlook outlook;
-    struct strbuf tables, remarks; /* for standard output, before and after the preview */
-    struct redrive_total total;
-    bool has_total;         /* the job has got far enough to count something */
-    struct strbuf searched; /* where */
-    bool has_matches;
-    bool has_other_groups; /* selected dead letters were left out for their group */
-    bool was_denied;       /* a topic cannot be read, or its progress cannot be stored */
+    struct redrive redrive; /* has the result */
+    struct history *history;
+    struct strbuf group;          /* that has the progress */
+    struct trace_settings topics; /* that a running trace has taken up */
+    struct err unrecorded;        /* why the sends cannot be recorded at all */
+    bool has_warned;              /* about that */
+
+    struct kafka_sink *kafka;
+    struct sink sink;
+    struct dead_letter_topics letters;
+    struct kafka_originals reader;
+    struct originals originals;
 };
 
-/* Each returns the exit status, or -1 with `e`. */
-int redrive_job_send_letters(struct redrive_job *job, struct err *e);
-int redrive_job_send_copies(struct redrive_job *job, struct err *e);
+/* Runs until the redrive is done, or a signal stops it. Returns 0, or -1 with `e`. The caller
+ * releases the job in both cases. */
+int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struct err *e);
+void redrive_job_release(struct redrive_job *job);

@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "base/utf8.h"
 
@@ -16,55 +15,83 @@ static const char *are(int64_t count)
     return count == 1 ? " is" : "s are";
 }
 
-void redrive_report_topics(const struct redrive *r, struct strbuf *out)
+void redrive_report_topics(const struct redrive_tally *t, struct strbuf *out)
 {
-    for (size_t i = 0; i < r->topic_count; i++)
-        if (r->topics[i].failed.count > 0)
-            strbuf_addf(out, "topic %s: %s\n", r->topics[i].name, r->topics[i].why);
+    ARRAY_EACH (topic, &t->topics) {
+        if ((*topic)->failed.count > 0)
+            strbuf_addf(out, "topic %s: %s\n", (*topic)->name, (*topic)->why);
+    }
 }
 
-void redrive_total_add(struct redrive_total *total, const struct redrive *r)
+static int64_t count_unsendable(const struct redrive *r)
 {
-    const int64_t *fates = r->totals;
-    int64_t max = r->policy.max > 0 ? r->policy.max : INT64_MAX;
+    static const enum redrive_fate fates[] = {
+        REDRIVE_NO_VALUE,  REDRIVE_FOREIGN,       REDRIVE_ALTERED,
+        REDRIVE_NO_RECORD, REDRIVE_UNREAD,        REDRIVE_DIVERTED,
+        REDRIVE_UNTRACED,  REDRIVE_OTHER_PROGRAM, REDRIVE_UNJUDGED};
+    int64_t count = 0;
 
-    total->counts.sent += r->policy.is_dry ? MIN(fates[REDRIVE_SEND], max) : r->counts.sent;
-    total->counts.acknowledged += r->counts.acknowledged;
-    total->counts.failed += r->counts.failed;
-    total->over_limit += fates[REDRIVE_OVER_LIMIT];
-    total->unsendable += fates[REDRIVE_NO_VALUE] + fates[REDRIVE_FOREIGN] + fates[REDRIVE_ALTERED] +
-                         fates[REDRIVE_UNTRACED] + fates[REDRIVE_OTHER_PROGRAM] +
-                         fates[REDRIVE_UNJUDGED];
+    for (size_t i = 0; i < sizeof(fates) / sizeof(*fates); i++)
+        count += redrive_total(r, fates[i]);
+    return count;
 }
 
-void redrive_report_total(const struct redrive_total *total, bool is_dry, bool was_stopped,
-                          struct strbuf *out)
+void redrive_report_total(const struct redrive *r, bool was_stopped, struct strbuf *out)
 {
-    const struct redrive_counts *c = &total->counts;
+    const struct redrive_counts c = redrive_counts(r);
 
-    if (is_dry) {
-        strbuf_addf(out, "%" PRId64 " would be sent\n", c->sent);
+    if (r->policy.is_dry) {
+        strbuf_addf(out, "%" PRId64 " would be sent\n", r->outlook.preview.records);
         return;
     }
     strbuf_addf(out,
                 "sent %" PRId64 ", acknowledged %" PRId64 ", over --max-replays %" PRId64
                 ", cannot be sent %" PRId64 ", failed %" PRId64 "%s\n",
-                c->sent, c->acknowledged, total->over_limit, total->unsendable, c->failed,
-                was_stopped ? ", stopped before the end" : "");
+                c.sent, c.acknowledged, redrive_total(r, REDRIVE_OVER_LIMIT), count_unsendable(r),
+                c.failed, was_stopped ? ", stopped before the end" : "");
 }
 
-static void add_names(const struct redrive_list *list, struct strbuf *out)
+/* Appends "3 dead letters are TEXT:" and their names, if any has this fate. */
+static void add_named(const struct redrive_tally *t, enum redrive_fate fate, const char *noun,
+                      const char *text, struct strbuf *out)
 {
-    strbuf_adds(out, strbuf_text(&list->names));
-    if (list->count > REDRIVE_NAMED)
-        strbuf_addf(out, "    and %" PRId64 " more\n", list->count - REDRIVE_NAMED);
+    int64_t count = t->totals[fate];
+
+    if (count == 0)
+        return;
+    strbuf_addf(out, "producer: %" PRId64 " %s%s %s:\n%s", count, noun, are(count), text,
+                strbuf_text(&t->names[fate]));
+    if (count > REDRIVE_NAMED)
+        strbuf_addf(out, "    and %" PRId64 " more\n", count - REDRIVE_NAMED);
 }
 
-void redrive_report_unjudged(const struct redrive *r, const char *journal_problem,
+static void add_unusable(const struct redrive *r, const struct redrive_tally *t, const char *noun,
+                         struct strbuf *out)
+{
+    add_named(t, REDRIVE_ALTERED, noun,
+              "not the original, which cannot be restored with certainty; send the order again "
+              "yourself",
+              out);
+    if (!r->policy.is_dry) /* the preview has them */
+        add_named(t, REDRIVE_NO_RECORD, noun,
+                  "left out: the format, order or status differs from the refused record, which is "
+                  "gone or cannot be told from others of its order; --as-is sends these",
+                  out);
+    add_named(t, REDRIVE_UNREAD, noun,
+              "left to the next run, because the original could not be read", out);
+    if (t->totals[REDRIVE_UNREAD] > 0)
+        strbuf_addf(out, "producer: %s\n", r->unread.text);
+    add_named(t, REDRIVE_DIVERTED, noun,
+              "left out: an earlier run with --to has sent these, and its progress is gone; "
+              "--send-diverted sends them, and monitor --dismiss drops them",
+              out);
+}
+
+void redrive_report_unjudged(const struct redrive_tally *t, const char *journal_problem,
                              struct strbuf *out)
 {
-    int64_t held = r->totals[REDRIVE_UNJUDGED] - r->timeless;
-    int64_t count = r->unjudged + held;
+    int64_t held = t->totals[REDRIVE_UNJUDGED] - t->timeless;
+    int64_t count = t->unjudged + held;
 
     if (count == 0)
         return;
@@ -79,10 +106,11 @@ void redrive_report_unjudged(const struct redrive *r, const char *journal_proble
                     held, are(held));
 }
 
-static void add_foreign(const struct redrive *r, struct strbuf *out)
+static void add_foreign(const struct redrive_source *s, struct strbuf *out)
 {
-    int64_t others = r->totals[REDRIVE_OTHER_PROGRAM];
-    int64_t untraced = r->totals[REDRIVE_UNTRACED];
+    const struct redrive_tally *t = &s->tally;
+    int64_t others = t->totals[REDRIVE_OTHER_PROGRAM];
+    int64_t untraced = t->totals[REDRIVE_UNTRACED];
 
     if (others > 0)
         strbuf_addf(out,
@@ -90,106 +118,147 @@ static void add_foreign(const struct redrive *r, struct strbuf *out)
                     "--service NAME or -c trace.yaml sends them\n",
                     others, are(others));
     if (untraced > 0)
-        strbuf_addf(
-            out, "producer: %" PRId64 " dead letter%s not sent: %s\n", untraced, are(untraced),
-            r->policy.record.trace ? "the original topic is unknown, or not among trace.topics"
-                                   : "the original topic is unknown; set kafka.topic");
-    if (r->ownerless > 0)
+        strbuf_addf(out, "producer: %" PRId64 " dead letter%s not sent: %s\n", untraced,
+                    are(untraced),
+                    s->policy.trace ? "the original topic is unknown, or not among trace.topics"
+                                    : "the original topic is unknown; set kafka.topic");
+    if (t->ownerless > 0)
         strbuf_addf(out,
                     "producer: %" PRId64 " dead letter%s of a service that is not known; a run "
                     "without --service sends them\n",
-                    r->ownerless, are(r->ownerless));
-    if (r->altered.count > 0)
-        strbuf_addf(out,
-                    "producer: %" PRId64
-                    " dead letter%s not the original, which cannot be restored "
-                    "with certainty; send the order again yourself:\n",
-                    r->altered.count, are(r->altered.count));
-    add_names(&r->altered, out);
-    if (r->headerless > 0)
+                    t->ownerless, are(t->ownerless));
+    if (t->headerless > 0)
         strbuf_addf(out,
                     "producer: %" PRId64 " dead letter%s no headers of the original; that matters "
                     "only if your records have headers, which are then not sent again\n",
-                    r->headerless, r->headerless == 1 ? " has" : "s have");
+                    t->headerless, t->headerless == 1 ? " has" : "s have");
 }
 
-static void add_over_limit(const struct redrive *r, struct strbuf *out)
+static void add_guessed_headers(const struct redrive_tally *t, struct strbuf *out)
 {
-    int64_t count = r->totals[REDRIVE_OVER_LIMIT];
-    bool may_differ = count > 1 && r->most_replays > r->policy.record.max_replays;
+    LOCAL_STRBUF names = {0};
+
+    if (t->guessed_headers.count == 0)
+        return;
+    trace_names_join(&t->guessed_headers, &names);
+    strbuf_adds(out, "producer: without the original, these headers are taken for those of the "
+                     "dead letter, and removed: ");
+    printable_add(out, names.data, names.len, SIZE_MAX);
+    strbuf_addc(out, '\n');
+}
+
+static void add_over_limit(const struct redrive_source *s, struct strbuf *out)
+{
+    const struct redrive_tally *t = &s->tally;
+    int64_t count = t->totals[REDRIVE_OVER_LIMIT];
+    bool may_differ = count > 1 && t->most_replays > s->policy.max_replays;
 
     if (count > 0)
         strbuf_addf(out,
                     "producer: %" PRId64 " dead letter%s already sent again %s%" PRId64
                     " time%s; add --max-replays %" PRIu64 " to send %s\n",
                     count, count == 1 ? " was" : "s were", may_differ ? "up to " : "",
-                    r->most_replays, plural(r->most_replays), (uint64_t)r->most_replays + 1,
+                    t->most_replays, plural(t->most_replays), (uint64_t)t->most_replays + 1,
                     count == 1 ? "it" : "them");
 }
 
-void redrive_report_left_out(const struct redrive *r, bool is_quiet, struct strbuf *out)
+void redrive_report_left_out(const struct redrive *r, const struct redrive_source *s, bool is_quiet,
+                             struct strbuf *out)
 {
-    const char *dlq = r->policy.record.dlq_topic;
+    const struct redrive_tally *t = &s->tally;
+    const char *dlq = s->policy.dlq_topic;
 
     /* With `is_quiet` only if nothing was sent: it may be for the wrong group. */
-    if (r->other_groups.count > 0 && (!is_quiet || r->counts.sent == 0))
+    if (t->other_groups.count > 0 && (!is_quiet || t->counts.sent == 0))
         strbuf_addf(
             out,
             "producer: %" PRId64
             " dead letter%s of other consumer groups than %s; --all-groups sends them too\n",
-            r->other_groups.count, are(r->other_groups.count), r->policy.record.group);
+            t->other_groups.count, are(t->other_groups.count), s->policy.group);
     if (!is_quiet)
-        add_over_limit(r, out);
-    if (r->timeless > 0)
+        add_over_limit(s, out);
+    if (t->timeless > 0)
         strbuf_addf(out,
                     "producer: %" PRId64 " dead letter%s held back: neither Kafka nor the journal "
                     "has a time for --after or --before\n",
-                    r->timeless, are(r->timeless));
-    if (r->nameless > 0 && !is_quiet)
+                    t->timeless, are(t->timeless));
+    if (t->nameless > 0 && !is_quiet)
         strbuf_addf(out,
                     "producer: %" PRId64
                     " dead letter%s left out: no order id can be read, and no journal has one\n",
-                    r->nameless, are(r->nameless));
-    add_foreign(r, out);
-    if (r->incomplete.count > 0)
+                    t->nameless, are(t->nameless));
+    add_foreign(s, out);
+    if (!is_quiet)
+        add_guessed_headers(t, out);
+    add_unusable(r, t, "dead letter", out);
+    if (t->incomplete.count > 0)
         strbuf_addf(out,
                     "producer: cannot be sent, since value, headers or key %s %s: %" PRId64
                     ", the first is partition %" PRId32 " offset %" PRId64 "\n",
-                    r->policy.record.takes_foreign ? "are missing in" : "were too large for", dlq,
-                    r->incomplete.count, r->incomplete.partition, r->incomplete.offset);
-    if (r->unsure > 0)
+                    s->policy.takes_foreign ? "are missing in" : "were too large for", dlq,
+                    t->incomplete.count, t->incomplete.partition, t->incomplete.offset);
+    if (t->unsure > 0)
         strbuf_addf(out,
                     "producer: %" PRId64
-                    " dead letter%s left out: an earlier run has sent those of "
-                    "them that it did not leave out, and only its journal and the files beside it "
-                    "tell which\n",
-                    r->unsure, are(r->unsure));
-    if (r->full.count > 0)
+                    " dead letter%s left out: an earlier run has sent some of them, and only the "
+                    "journal of that run and the files beside the journal tell which\n",
+                    t->unsure, are(t->unsure));
+    if (t->full.count > 0)
         strbuf_addf(
             out,
             "producer: %s partition %" PRId32
-            " has too many left-out dead letters to record; it was read only up to offset %" PRId64
+            " has too many left-out dead letters to record; it was sent only up to offset %" PRId64
             "; run again once they can be sent\n",
-            dlq, r->full.partition, r->full.offset);
+            dlq, t->full.partition, t->full.offset);
 }
 
-void redrive_report_failures(const struct redrive *r, struct strbuf *out)
+void redrive_report_failures(const struct redrive_source *s, struct strbuf *out)
 {
-    for (size_t i = 0; i < r->topic_count; i++) {
-        const struct redrive_topic *t = &r->topics[i];
+    ARRAY_EACH (topic, &s->tally.topics) {
+        const struct redrive_place *failed = &(*topic)->failed;
 
-        if (t->failed.count > 0)
-            strbuf_addf(
-                out,
-                "producer: %" PRId64 " dead letter%s not acknowledged: %s partition %" PRId32
-                " offset %" PRId64 ": topic %s: %s\n",
-                t->failed.count, t->failed.count == 1 ? " was" : "s were",
-                r->policy.record.dlq_topic, t->failed.partition, t->failed.offset, t->name, t->why);
+        if (failed->count > 0)
+            strbuf_addf(out,
+                        "producer: %" PRId64
+                        " dead letter%s not acknowledged: %s partition %" PRId32 " offset %" PRId64
+                        ": topic %s: %s\n",
+                        failed->count, failed->count == 1 ? " was" : "s were", s->policy.dlq_topic,
+                        failed->partition, failed->offset, (*topic)->name, (*topic)->why);
     }
-    if (redrive_in_flight(r) > 0)
+}
+
+void redrive_report_copies(const struct redrive *r, struct strbuf *remarks, struct strbuf *out)
+{
+    const struct redrive_tally *t = &r->copies->tally;
+
+    if (r->with_letter > 0)
+        strbuf_addf(remarks,
+                    "%" PRId64 " left out: Kafka still has the dead letter, which a run without "
+                    "--from-journal sends\n",
+                    r->with_letter);
+    if (t->headerless > 0)
+        strbuf_adds(remarks,
+                    "a copy has the key and the value, but lacks the headers of the original\n");
+    add_named(t, REDRIVE_NO_VALUE, "refusal", "without a copy, and cannot be sent", out);
+    add_unusable(r, t, "refusal", out);
+    ARRAY_EACH (topic, &t->topics) {
+        int64_t count = (*topic)->failed.count;
+
+        if (count > 0)
+            strbuf_addf(out, "producer: %" PRId64 " %s not acknowledged: topic %s: %s\n", count,
+                        count == 1 ? "copy was" : "copies were", (*topic)->name, (*topic)->why);
+    }
+}
+
+void redrive_report_end(const struct redrive *r, struct strbuf *out)
+{
+    if (r->in_flight > 0)
         strbuf_addf(out,
                     "producer: %" PRId64
                     " more dead letter%s had no answer in time and may be sent again by the next "
                     "run\n",
-                    redrive_in_flight(r), plural(redrive_in_flight(r)));
+                    r->in_flight, plural(r->in_flight));
+    if (r->is_unsaved)
+        strbuf_adds(out, "producer: stopped, because this redrive must record its sends; what was "
+                         "sent last may be sent again\n");
 }

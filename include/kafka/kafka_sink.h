@@ -26,6 +26,7 @@ struct kafka_sink_options {
                                   its first record, also while Kafka is unavailable */
     const char *queue_kbytes;  /* queue.buffering.max.kbytes unless the user sets it; NULL: 16384 */
     bool leaves_topics;        /* the broker must not create a topic that a record names */
+    bool keeps_partitions;     /* also records without a key go to the partition that they name */
     bool is_demonstration;     /* the orders are made up for our own tracker, which reads zstd */
     bool waits;                /* keep the records until kafka_sink_start */
 };

@@ -44,3 +44,18 @@ struct dead_letters {
      * that is not known: call it again. */
     int (*find_topic)(void *self, const char *name, struct err *e);
 };
+
+enum dead_letters_access {
+    LETTERS_ALLOWED, /* as far as is known */
+    LETTERS_DENIED,  /* the topic cannot be read, or its progress cannot be stored */
+    LETTERS_MISSING, /* the topic does not exist */
+};
+
+/* Opens and closes the dead letter topics of one redrive. Each returns 0, or -1 with `e`. */
+struct dead_letter_topics {
+    void *self;
+    int (*open)(void *self, const char *name, struct dead_letters *out, struct err *e);
+    /* Waits until what was stored is committed, and fails if it is not. */
+    int (*close)(void *self, const struct dead_letters *letters, enum dead_letters_access *access,
+                 struct err *e);
+};

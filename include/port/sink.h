@@ -44,4 +44,6 @@ struct sink {
     size_t (*in_flight)(void *self);
     /* Returns the smallest tag in flight. At least one record must be. */
     uint64_t (*first_tag)(void *self);
+    /* Gives up the records in flight. Each is reported as failed, although Kafka may have it. */
+    void (*drop_all)(void *self);
 };

@@ -58,6 +58,7 @@ struct kafka_sink {
     size_t smaller_bytes;      /* the next batch_bytes, for the refused records */
     const char *next_codec;    /* likewise */
     rd_kafka_resp_err_t fatal; /* error that ended the last producer, until the next is created */
+    bool is_dropping;          /* the records fail when the producer has ended: see drop_all */
     bool is_wanted;            /* the flow wanted to send while there was no producer */
     struct backoff retry;      /* until a record is acknowledged */
     int64_t retry_at_ms;       /* when the next producer may be created */
@@ -328,6 +329,10 @@ static rd_kafka_conf_t *make_conf(struct kafka_sink *s, struct err *e)
         {.name = "linger.ms", .value = options->linger_ms},
         {.name = "topic.metadata.propagation.max.ms", .value = options->topic_wait_ms},
         {.name = "allow.auto.create.topics", .value = options->leaves_topics ? "false" : "true"},
+        /* Otherwise a record without a key would not get to choose_partition. */
+        {.name = "sticky.partitioning.linger.ms",
+         .value = options->keeps_partitions ? "0" : "10",
+         .is_own = options->keeps_partitions},
         /* Records must not expire while the broker is unavailable. */
         {.name = "message.timeout.ms", .value = "0", .is_fixed = true},
         /* The report of success is the acknowledgement. */
@@ -441,6 +446,13 @@ static bool is_ready(const struct kafka_sink *s)
     return s->client.rk && !s->destroy_call;
 }
 
+static void fail_all(struct kafka_sink *s, rd_kafka_resp_err_t err)
+{
+    queue_take_all(&s->refused, &s->in_flight);
+    while (!queue_is_empty(&s->refused))
+        queue_report(s, &s->refused, s->refused.first, err);
+}
+
 static void recreate(struct kafka_sink *s)
 {
     bool is_needed;
@@ -449,12 +461,12 @@ static void recreate(struct kafka_sink *s)
         if (!async_call_is_over(&s->destroy_call, 0))
             return;
         s->client.rk = NULL;
-        if (is_final(s->fatal)) {
-            queue_take_all(&s->refused, &s->in_flight);
-            while (!queue_is_empty(&s->refused))
-                queue_report(s, &s->refused, s->refused.first, s->fatal);
-        }
+        if (is_final(s->fatal))
+            fail_all(s, s->fatal);
     }
+    if (s->is_dropping)
+        fail_all(s, RD_KAFKA_RESP_ERR__PURGE_QUEUE);
+    s->is_dropping = false;
     is_needed = s->is_wanted || !queue_is_empty(&s->in_flight) || !queue_is_empty(&s->refused);
     if (is_needed && clock_now_ms() >= s->retry_at_ms)
         open_next(s);
@@ -470,8 +482,10 @@ static void serve(struct kafka_sink *s)
         return;
     rd_kafka_poll(s->client.rk, 0);
     /* Refused records wait until nothing is in flight, so that none is sent twice. */
-    if (rd_kafka_fatal_error(s->client.rk, NULL, 0) ||
-        (!queue_is_empty(&s->refused) && queue_is_empty(&s->in_flight)))
+    if (s->is_dropping)
+        s->destroy_call = kafka_destroy(s->client.rk, s->client.wake_fd);
+    else if (rd_kafka_fatal_error(s->client.rk, NULL, 0) ||
+             (!queue_is_empty(&s->refused) && queue_is_empty(&s->in_flight)))
         end_producer(s);
 }
 
@@ -548,13 +562,23 @@ static uint64_t first_tag(void *self)
     return first;
 }
 
+/* rd_kafka_purge would leave a gap in the sequence numbers of the idempotent producer. */
+static void drop_all(void *self)
+{
+    struct kafka_sink *s = self;
+
+    s->is_dropping = true;
+    serve(s);
+}
+
 struct sink kafka_sink_port(struct kafka_sink *s)
 {
     return (struct sink){.self = s,
                          .send = send_record,
                          .next_report = next_report,
                          .in_flight = in_flight,
-                         .first_tag = first_tag};
+                         .first_tag = first_tag,
+                         .drop_all = drop_all};
 }
 
 /* ---- life ---- */

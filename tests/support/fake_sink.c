@@ -104,13 +104,23 @@ static uint64_t first_tag(void *self)
     return 0;
 }
 
+static void drop_all(void *self)
+{
+    struct fake_sink *s = self;
+
+    for (size_t i = 0; i < s->count; i++)
+        if (!s->sent[i].is_reported)
+            fake_sink_report(s, i, SINK_ERROR);
+}
+
 struct sink fake_sink_port(struct fake_sink *s)
 {
     return (struct sink){.self = s,
                          .send = send_record,
                          .next_report = next_report,
                          .in_flight = in_flight,
-                         .first_tag = first_tag};
+                         .first_tag = first_tag,
+                         .drop_all = drop_all};
 }
 
 void fake_sink_report(struct fake_sink *s, size_t i, enum sink_status status)

@@ -123,6 +123,12 @@ static inline int64_t fact_first_ms(const struct fact *f)
     return f->first_ms ? f->first_ms : f->record_ms;
 }
 
+/* Of a failed outcome or a dead letter: when the service refused the record. */
+static inline int64_t fact_failed_ms(const struct fact *failure)
+{
+    return failure->kind == FACT_COPY ? failure->record_ms : failure->line_ms;
+}
+
 /* The step of an order that the fact stands for, or NULL. */
 static inline const struct status *fact_step(const struct fact *f)
 {

@@ -47,6 +47,9 @@ void store_share_with(struct store *s, struct trackers *t);
  * with false returns to the whole history. */
 void store_skip_history(struct store *s, bool skips);
 
+/* Returns a number that changes when a journal or a file of actions changes. */
+uint64_t store_signature(const struct store *s);
+
 /* Reads what is new in the journals for about so long. Returns true if more remains. If the file
  * of the store is damaged, it begins again; if that cannot be written, it takes a temporary one. */
 bool store_update(struct store *s, int64_t slice_ms);

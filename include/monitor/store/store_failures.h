@@ -16,11 +16,17 @@ struct store_failures {
     int64_t data_version; /* of the catalog into which they point */
 };
 
-/* Finds the failure whose dead letter is at this place; with `is_record`, that of the record there.
- * It leaves out failures before `since_ms`, and those of another service than `group`, which may be
- * NULL. Returns the fact, which has a refusal, or NULL. It is valid until the next question. */
-const struct fact *store_failures_find(struct store_failures *f, const char *place, bool is_record,
-                                       const char *group, int64_t since_ms);
+struct failure_query {
+    const char *place; /* of the dead letter */
+    bool is_record;    /* it is that of the record instead */
+    const char *group; /* leaves out the failures of other services; may be NULL */
+    int64_t since_ms;  /* leaves out older lines */
+    int64_t failed_ms; /* see fact_failed_ms; 0: any. A recreated topic has each place again. */
+};
+
+/* Returns the newest such fact, which has a refusal, or NULL. It is valid until the next
+ * question. */
+const struct fact *store_failures_find(struct store_failures *f, const struct failure_query *q);
 
 /* Returns the number of the journal that has such a fact: see store_name_journal. */
 int store_failures_journal(const struct store_failures *f, const struct fact *fact);

@@ -153,11 +153,6 @@ static const char *service_of(const struct fact *failure)
     return failure->kind == FACT_COPY ? failure->owner : failure->group;
 }
 
-static int64_t failed_ms(const struct fact *failure)
-{
-    return failure->kind == FACT_COPY ? failure->record_ms : failure->line_ms;
-}
-
 /* The record that has failed; NULL if a trace does not know it. */
 static const struct fact *record_of(const struct fact *failure)
 {
@@ -228,7 +223,7 @@ static struct refusal_draft *draft_for(struct story *s, const struct fact *failu
         return d;
     d = arena_alloc(&s->arena, sizeof(*d));
     *d = (struct refusal_draft){.first = failure, .latest = failure};
-    d->refusal.first_ms = failed_ms(failure);
+    d->refusal.first_ms = fact_failed_ms(failure);
     *array_add(&s->refusals) = &d->refusal;
     return d;
 }
@@ -241,7 +236,7 @@ static bool is_before(const struct fact *failure, const struct fact *other)
 
     if (a && b && a != b && a->log == b->log)
         return a->offset < b->offset;
-    return failed_ms(failure) < failed_ms(other);
+    return fact_failed_ms(failure) < fact_failed_ms(other);
 }
 
 static void add_failure(struct story *s, size_t at)
@@ -250,7 +245,7 @@ static void add_failure(struct story *s, size_t at)
     struct refusal_draft *d = draft_for(s, failure);
 
     failure->refusal = &d->refusal;
-    d->refusal.first_ms = MIN(d->refusal.first_ms, failed_ms(failure));
+    d->refusal.first_ms = MIN(d->refusal.first_ms, fact_failed_ms(failure));
     if (is_before(failure, d->latest))
         return;
     d->latest = failure;
@@ -317,7 +312,7 @@ static void describe(struct story *s, struct refusal_draft *d)
     r->dead_letter = f->kind == FACT_COPY ? place_of(f) : f->detail->other;
     r->line = f->line;
     r->journal = f->journal;
-    r->refused_ms = failed_ms(f);
+    r->refused_ms = fact_failed_ms(f);
     r->is_foreign = f->kind == FACT_COPY || fact_is(f, FACT_IS_WATCHED);
     r->is_by_handler = fact_is(f, FACT_IS_BY_HANDLER);
     r->is_unread = f->kind == FACT_OUTCOME && fact_is(f, FACT_IS_UNREAD);

@@ -276,7 +276,7 @@ void store_save(struct store *s)
     store_catalog_save(s);
 }
 
-static uint64_t signature_of_journals(const struct store *s)
+uint64_t store_signature(const struct store *s)
 {
     uint64_t hash = 0;
 
@@ -314,7 +314,7 @@ static void begin_round(struct store *s)
 
     s->round_ms = clock_mono_ms(s->options.clock);
     s->listed_ms = clock_wall_ms(s->options.clock);
-    s->signature = signature_of_journals(s);
+    s->signature = store_signature(s);
     store_catalog_add_journals(s);
     store_holes_read_states(s);
     store_files_list(s);
@@ -375,7 +375,7 @@ static bool is_due(const struct store *s, int64_t now_ms)
 {
     return s->is_in_round || s->is_caught_up || !coverage_is_read(&s->status.coverage) ||
            !s->round_ms || now_ms - s->round_ms >= ROUND_EVERY_MS ||
-           signature_of_journals(s) != s->signature;
+           store_signature(s) != s->signature;
 }
 
 /* Returns true if more remains. */

@@ -56,8 +56,15 @@ static const struct fact *find_in_story(struct store_failures *f, int64_t id, in
     return NULL;
 }
 
-const struct fact *store_failures_find(struct store_failures *f, const char *place, bool is_record,
-                                       const char *group, int64_t since_ms)
+static bool fits(const struct fact *failure, const struct failure_query *q)
+{
+    const char *service = failure->refusal->service;
+
+    return (!q->group || !service || strcmp(service, q->group) == 0) &&
+           (!q->failed_ms || fact_failed_ms(failure) == q->failed_ms);
+}
+
+const struct fact *store_failures_find(struct store_failures *f, const struct failure_query *q)
 {
     struct store *s = f->store;
     const struct fact *found = NULL;
@@ -68,18 +75,18 @@ const struct fact *store_failures_find(struct store_failures *f, const char *pla
     if (f->data_version != s->data_version || f->long_stories.count >= KEPT_MAX)
         store_failures_release(f);
     f->data_version = s->data_version;
-    rows = db_select(&s->db,
-                     is_record ? "SELECT order_n, line FROM failures JOIN packs USING (line) WHERE"
+    rows =
+        db_select(&s->db,
+                  q->is_record ? "SELECT order_n, line FROM failures JOIN packs USING (line) WHERE"
                                  " record = ? AND line_ms >= ? ORDER BY line DESC"
                                : "SELECT order_n, line FROM failures JOIN packs USING (line) WHERE"
                                  " letter = ? AND line_ms >= ? ORDER BY line DESC",
-                     DB_TEXT(place), DB_INT(since_ms));
+                  DB_TEXT(q->place), DB_INT(q->since_ms));
     while (!found && db_next(&rows)) {
         int64_t order = db_int(&rows);
 
         found = find_in_story(f, order, db_int(&rows));
-        if (found && group && found->refusal->service &&
-            strcmp(found->refusal->service, group) != 0)
+        if (found && !fits(found, q))
             found = NULL;
     }
     return db_end(&s->db) ? found : NULL;

@@ -34,7 +34,8 @@ void too_late_find(struct too_late *late, const char *journal,
         is_marked[i] = redrive_lock_has_mark(marks, journal, refusal_position(refusals[i], place));
     action_file_read(journal, FILE_OF_ACTIONS, &sends, NULL); /* the store reports its errors */
     for (size_t i = 0; i < count; i++) {
-        if (refusals[i]->state == REFUSAL_SENT_AGAIN || refusal_find_send(refusals[i], &sends))
+        /* Only the state tells whether a send with --to counts, or was a rehearsal. */
+        if (refusals[i]->state == REFUSAL_SENT_AGAIN || refusal_find_send(refusals[i], &sends, ""))
             add_name(&late->sent, refusals[i]);
         else if (is_marked[i])
             add_name(&late->on_the_way, refusals[i]);

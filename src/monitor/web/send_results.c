@@ -75,7 +75,8 @@ static const struct action *find_send(const struct send_results *s,
 /* No result is final: a trace may see the commit of a service before its dead letter. */
 static void look_up(struct followed_refusal *f, struct store_failures *failures)
 {
-    const struct fact *failure = store_failures_find(failures, f->dead_letter, false, NULL, 0);
+    const struct fact *failure =
+        store_failures_find(failures, &(struct failure_query){.place = f->dead_letter});
     char key[REFUSAL_KEY_SIZE];
 
     if (!failure)

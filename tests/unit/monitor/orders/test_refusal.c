@@ -237,11 +237,13 @@ TEST(a_redrive_decides_a_long_story_once_for_all_its_dead_letters)
         refuse(RECORD("orders", i % 2 ? "A" : "B"));
     shop_take();
     failures.store = shop.stored.store;
-    first = store_failures_find(&failures, "orders-dlt/0 @0", false, NULL, 0);
+    first = store_failures_find(&failures, &(struct failure_query){"orders-dlt/0 @0"});
     assert_string_equal(
-        store_failures_find(&failures, "orders-dlt/0 @1", false, NULL, 0)->refusal->id, "A");
-    assert_ptr_equal(store_failures_find(&failures, "orders-dlt/0 @2", false, NULL, 0)->refusal,
-                     first->refusal);
+        store_failures_find(&failures, &(struct failure_query){"orders-dlt/0 @1"})->refusal->id,
+        "A");
+    assert_ptr_equal(
+        store_failures_find(&failures, &(struct failure_query){"orders-dlt/0 @2"})->refusal,
+        first->refusal);
     assert_int_equal(failures.long_stories.count, 2);
     store_failures_release(&failures);
 }

@@ -1,0 +1,456 @@
+#include "redrive/history.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/disk.h"
+#include "base/mem.h"
+#include "base/stable_hash.h"
+#include "base/stop.h"
+#include "journal/action_file.h"
+#include "journal/redrive_lock.h"
+#include "monitor/read/staleness.h"
+#include "monitor/store/store_failures.h"
+
+#define SLICE_MS 1000
+#define WAIT_MS  2 /* for a monitor that is writing into the store */
+
+struct history {
+    const struct config *cfg;
+    ARRAY(struct tracker_source) sources;
+    const char **paths;
+    struct trace_names journals; /* the paths, by their numbers */
+    ARRAY(int) locks;
+    struct field_list fields;
+    struct store *store;
+    struct store_failures failures;
+    uint64_t signature, dismissals; /* of the files, before they were last read */
+    int64_t read_ms;    /* 0 if a file is missing, which may have the later events of any order */
+    struct err missing; /* why there is no journal */
+    struct strbuf problem;
+    char letter[DISMISSAL_PLACE_SIZE], original[DISMISSAL_PLACE_SIZE]; /* of the last dead letter */
+};
+
+/* ---- one redrive at a time ---- */
+
+static void unlock_journals(struct history *h)
+{
+    while (h->locks.count > 0)
+        disk_close(&h->locks.items[--h->locks.count]);
+}
+
+/* Takes all locks or none, so that two redrives cannot wait for each other. */
+bool history_lock(struct history *h)
+{
+    if (h->missing.kind != ERR_NONE)
+        return true;
+    ARRAY_EACH (path, &h->journals) {
+        if (!redrive_lock_take(*path, array_add(&h->locks))) {
+            unlock_journals(h);
+            return false;
+        }
+    }
+    return true;
+}
+
+static void mark(void *self, const struct refusal *r, bool is_on_its_way)
+{
+    const struct history *h = self;
+    char place[DISMISSAL_PLACE_SIZE];
+
+    if ((size_t)r->journal < h->locks.count)
+        redrive_lock_mark(h->locks.items[r->journal], h->journals.items[r->journal],
+                          refusal_position(r, place), is_on_its_way);
+}
+
+/* ---- reading ---- */
+
+/* With the same settings and journals as a monitor, this is the store of that monitor. */
+struct history *history_open(const struct config *cfg, const struct arg_list *events)
+{
+    struct history *h = mem_alloc(sizeof(*h));
+    int count = events->count > 0 ? events->count : 1;
+    struct trackers t = {
+        .source_count = count, .events_kept = 1, .logs_kept = 1, .clock = clock_system()};
+
+    h->cfg = cfg;
+    h->paths = mem_alloc_array((size_t)count, sizeof(*h->paths));
+    for (int i = 0; i < count; i++) {
+        h->paths[i] = events->count > 0 ? events->items[i] : cfg->monitor.events_file;
+        *array_add(&h->sources) = (struct tracker_source){.events = h->paths[i], .log = "-"};
+    }
+    t.sources = h->sources.items;
+    field_list_parse(&h->fields, cfg->monitor.fields);
+    h->store = store_new(&(struct store_options){.folder = cfg->monitor.index_folder,
+                                                 .max_mb = cfg->monitor.index_max_mb,
+                                                 .sources = h->paths,
+                                                 .source_count = count,
+                                                 .final_statuses = cfg->order.final_statuses,
+                                                 .done = cfg->order.done,
+                                                 .failed = cfg->order.failed,
+                                                 .overdue_after = cfg->order.overdue_after,
+                                                 .trace = &cfg->trace,
+                                                 .fields = &h->fields,
+                                                 .clock = t.clock});
+    h->failures.store = h->store;
+    trackers_open(&t);
+    trackers_check(&t, "--redrive", &h->missing);
+    for (int i = 0; i < t.count; i++) {
+        const char *path = t.items[i]->activity->events_reader.path;
+
+        store_name_journal(h->store, path, t.items[i]->activity->log.group);
+        if (!trace_names_has(&h->journals, path))
+            trace_names_add(&h->journals, path, strlen(path));
+    }
+    trackers_release(&t);
+    /* Only history_warn_if_stale needs the logs. Without a name, they are next to the journals. */
+    ARRAY_EACH (s, &h->sources)
+        s->log = events->count == 0 ? cfg->monitor.log_file : NULL;
+    return h;
+}
+
+static uint64_t version_of_dismissals(const struct history *h)
+{
+    uint64_t version = 0;
+
+    ARRAY_EACH (path, &h->journals)
+        version = stable_hash_number(version) + action_file_version(*path, FILE_OF_DISMISSALS);
+    return version;
+}
+
+static void catch_up(struct history *h)
+{
+    h->dismissals = version_of_dismissals(h);
+    h->signature = store_signature(h->store);
+    while (stop_count() == 0 && store_update(h->store, SLICE_MS))
+        poll(NULL, 0, store_status(h->store)->is_waiting ? WAIT_MS : 0);
+    store_failures_release(&h->failures);
+    h->read_ms = clock_wall_ms(clock_system());
+    if (store_status(h->store)->coverage.level == COVERAGE_HOLE)
+        h->read_ms = 0;
+}
+
+/* Without all dismissals, a redrive would send what somebody has ruled out. */
+static int check_store(const struct history *h, struct err *e)
+{
+    const struct store_status *status = store_status(h->store);
+
+    *e = status->failure.kind != ERR_NONE ? status->failure : status->dismissals;
+    return e->kind == ERR_NONE ? 0 : -1;
+}
+
+static int update(void *self, bool is_thorough, struct err *e)
+{
+    struct history *h = self;
+
+    if (is_thorough ? store_signature(h->store) == h->signature
+                    : version_of_dismissals(h) == h->dismissals)
+        return 0;
+    catch_up(h);
+    return check_store(h, e) < 0 ? err_wrap(e, "stopped") : 1;
+}
+
+/* Only the journal knows the fields of a dead letter's order. */
+static int check_fields(const struct history *h, const struct selection *selection, struct err *e)
+{
+    if (selection_uses(selection, SELECT_FIELD) && h->missing.kind != ERR_NONE)
+        return err_set(e, ERR_USAGE, "--field: %s; --events names the journal", h->missing.text);
+    return field_gaps_check(&store_answers(h->store)->field_gaps, selection, e);
+}
+
+int history_read(struct history *h, const struct selection *selection, struct err *e)
+{
+    do {
+        int64_t now_ms;
+
+        catch_up(h);
+        now_ms = clock_wall_ms(clock_system());
+        store_take(h->store, STORE_NO_REFUSALS, now_ms, now_ms);
+    } while (stop_count() == 0 && store_must_recover(h->store));
+    if (h->missing.kind == ERR_NONE)
+        h->missing = store_status(h->store)->journals;
+    if (check_store(h, e) < 0 || check_fields(h, selection, e) < 0)
+        return -1;
+    if (!history_is_whole(h))
+        strbuf_adds(
+            &h->problem,
+            "a file of the journal cannot be read or is missing; monitor --refused names it");
+    else if (h->missing.kind != ERR_NONE)
+        strbuf_addf(&h->problem, "%s; --events names the journal", h->missing.text);
+    else
+        strbuf_addf(&h->problem, "%s has no line about them", h->paths[0]);
+    return 0;
+}
+
+void history_free(struct history *h)
+{
+    if (!h)
+        return;
+    store_failures_release(&h->failures);
+    store_free(h->store);
+    unlock_journals(h);
+    free(h->locks.items);
+    free(h->sources.items);
+    free(h->paths);
+    trace_names_release(&h->journals);
+    strbuf_release(&h->problem);
+    free(h);
+}
+
+const char *history_path(const struct history *h)
+{
+    return h->journals.count > 0 ? h->journals.items[0] : h->paths[0];
+}
+
+bool history_is_whole(const struct history *h)
+{
+    return h->read_ms != 0;
+}
+
+static void list_open(void *self, struct order_list *out)
+{
+    struct history *h = self;
+    const struct answers *a = store_answers(h->store);
+    const struct list_query *query = LIST_OLDEST(SIZE_MAX, .of_refusals = true, .only_open = true);
+
+    a->list(a->self, query, out);
+    while (stop_count() == 0 && store_must_recover(h->store)) {
+        order_list_release(out);
+        catch_up(h);
+        a->list(a->self, query, out);
+    }
+}
+
+const char *history_problem(const struct history *h)
+{
+    return strbuf_text(&h->problem);
+}
+
+void history_warn_if_stale(const struct history *h, struct strbuf *out)
+{
+    const struct config *cfg = h->cfg;
+
+    if (h->missing.kind != ERR_NONE)
+        return;
+    staleness_warn(&(struct staleness_question){.sources = h->sources.items,
+                                                .source_count = (int)h->sources.count,
+                                                .silence_ms = cfg->monitor.silence_seconds * 1000,
+                                                .stale_ms = cfg->monitor.stale_seconds * 1000,
+                                                .answers = store_answers(h->store),
+                                                .clock = clock_system()},
+                   out);
+}
+
+void history_add_topics(const struct history *h, struct trace_settings *out)
+{
+    ARRAY_EACH (t, &store_answers(h->store)->services.topics) {
+        struct trace_topic *added;
+
+        if (t->is_dropped || t->role == TOPIC_ORDERS || *t->problem ||
+            trace_settings_find(&h->cfg->trace, t->name))
+            continue;
+        added = trace_settings_add(out, t->name, t->role, "the trace");
+        mem_replace(&added->source, t->source);
+        mem_replace(&added->service, t->service);
+    }
+}
+
+/* ---- what is known about one dead letter ---- */
+
+/* The journal has only a hash of a key. Most keys are an id, and that can be checked. */
+static const char *key_of(const struct fact *original, const char *id)
+{
+    const char *const guesses[] = {id, original->part, original->customer};
+
+    for (size_t i = 0; i < sizeof(guesses) / sizeof(*guesses); i++)
+        if (guesses[i] && stable_hash(0, guesses[i], strlen(guesses[i])) == original->key)
+            return guesses[i];
+    return NULL;
+}
+
+static struct record_place place_of(const struct fact *f)
+{
+    return (struct record_place){f->log->topic->facts.name, f->log->partition, f->offset};
+}
+
+static void take_copy(struct history *h, const struct fact *letter, struct redrive_history *known)
+{
+    const struct fact *original = letter->original;
+
+    known->topic = letter->source ? letter->source->facts.name : NULL;
+    known->letter_hash = letter->value;
+    if (!original)
+        return;
+    known->original =
+        (struct redrive_original){.place = place_of(original), .hash = original->value};
+    known->original_place = record_place_text(h->original, known->original.place);
+    known->has_other_key = original->key && original->key != letter->key;
+    known->key = key_of(original, known->listed.id);
+}
+
+static int32_t latest_epoch(const struct topic *topic, int64_t partition)
+{
+    int32_t epoch = 0;
+
+    ARRAY_EACH (log, &topic->logs) {
+        if ((*log)->partition == partition && (*log)->epoch > epoch)
+            epoch = (*log)->epoch;
+    }
+    return epoch;
+}
+
+/* A record that was sent again keeps the place of its first writing. If the journal lacks the
+ * record, its dead letter may name that place, and otherwise counts with its own. */
+static struct redrive_sequence sequence_of(const struct fact *failure)
+{
+    const struct fact *f = (failure->original ? failure->original : failure)->first;
+    const struct topic *topic = f->log->topic;
+    struct record_place place = place_of(f);
+    int32_t epoch = f->log->epoch;
+    const char *id = failure->refusal->id;
+
+    if (f->first_ms && f->first_offset >= 0) {
+        place = (struct record_place){place.topic, f->first_partition, f->first_offset};
+    } else if (f->kind == FACT_COPY && f->source && f->refusal && f->refusal->origin) {
+        topic = f->source;
+        place = f->detail->other;
+        epoch = latest_epoch(topic, place.partition);
+    }
+    return (struct redrive_sequence){
+        .order = id ? stable_hash(0, id, strlen(id)) : 0,
+        .partition =
+            stable_hash((uint64_t)place.partition, topic->facts.name, strlen(topic->facts.name)),
+        .epoch = epoch,
+        .rank = topic_rules_of(topic)->rank,
+        .offset = place.offset,
+        .ms = fact_first_ms(f)};
+}
+
+static const struct fact *find_failure(struct history *h, const struct redrive_traits *traits,
+                                       int64_t refused_ms)
+{
+    const struct failure_query by_letter = {.place = traits->place,
+                                            .since_ms = traits->timestamp_ms - REDRIVE_SKEW_MS,
+                                            .failed_ms = refused_ms};
+    const struct failure_query by_record = {traits->original_place, true, traits->group,
+                                            by_letter.since_ms, refused_ms};
+
+    for (;;) {
+        const struct fact *found = store_failures_find(&h->failures, &by_letter);
+
+        if (!found && by_record.place)
+            found = store_failures_find(&h->failures, &by_record);
+        if (stop_count() > 0 || !store_must_recover(h->store))
+            return found;
+        catch_up(h);
+    }
+}
+
+static struct redrive_history find(void *self, const struct redrive_traits *traits,
+                                   int64_t refused_ms)
+{
+    struct history *h = self;
+    const struct fact *failure = find_failure(h, traits, refused_ms);
+    struct redrive_history known = {0};
+    const struct refusal *r;
+    bool is_replaced, has_come_again;
+
+    if (!failure)
+        return known;
+    r = failure->refusal;
+    /* Only the latest dead letter of a record counts for its refusal. */
+    is_replaced = r->line != failure->line && r->dead_letter.topic;
+    has_come_again = r->resent_ms && !r->is_send_unseen;
+    known = (struct redrive_history){.read_ms = h->read_ms,
+                                     .listed = refusal_selectable(r, h->letter),
+                                     .refusal = r,
+                                     .journal = store_failures_journal(&h->failures, failure),
+                                     .outdated_ms = r->outdated_ms,
+                                     .is_closed = refusal_is_processed(r),
+                                     .is_refused = r->state == REFUSAL_REFUSED,
+                                     .is_resent = !refusal_is_processed(r) &&
+                                                  (has_come_again || is_replaced),
+                                     .sequence = sequence_of(failure)};
+    if (failure->kind == FACT_COPY)
+        take_copy(h, failure, &known);
+    else if (fact_is(failure, FACT_IS_WATCHED))
+        known.original = (struct redrive_original){place_of(failure), failure->value, true};
+    return known;
+}
+
+static struct scan_value read_line(struct history *h, int64_t number, struct arena *arena)
+{
+    const struct fact_line *line = store_failures_read(&h->failures, number, arena);
+
+    return line ? (struct scan_value){JSON_OBJECT, line->text, line->len} : (struct scan_value){0};
+}
+
+static struct journal_copy read_copy(void *self, const struct refusal *r, struct arena *arena)
+{
+    struct history *h = self;
+    const struct redrive_traits traits = {.place = refusal_position(r, h->letter),
+                                          .timestamp_ms = r->refused_ms};
+    const struct fact *letter = r->refused_by ? find_failure(h, &traits, r->refused_ms) : NULL;
+    const struct fact *original = letter ? letter->original : NULL;
+    int64_t original_line = original && !letter->refusal->lacks_original ? original->line : 0;
+    struct journal_copy copy = {.value_hash = original ? original->value : 0};
+
+    if (!r->refused_by)
+        return (struct journal_copy){.record = read_line(h, r->line, arena)};
+    if (original_line)
+        copy.record = read_line(h, original_line, arena);
+    copy.letter = read_line(h, r->line, arena);
+    return copy;
+}
+
+/* ---- the file of actions ---- */
+
+static int check_file(const char *journal, bool is_dry, struct err *e)
+{
+    LOCAL_STRBUF path = {0};
+
+    if (!is_dry)
+        return action_file_append(journal, FILE_OF_ACTIONS, &(struct strbuf){0}, e);
+    if (access(action_file_path(journal, FILE_OF_ACTIONS, &path), W_OK) == 0 ||
+        (errno == ENOENT && disk_folder_allows(path.data, W_OK)))
+        return 0;
+    return err_set(e, ERR_RUNTIME, "%s: %s", path.data, strerror(errno));
+}
+
+int history_check_actions(const struct history *h, bool is_dry, struct err *e)
+{
+    if (h->missing.kind != ERR_NONE)
+        return err_set(e, ERR_USAGE, "%s; --events names the journal", h->missing.text);
+    *e = store_status(h->store)->actions;
+    if (e->kind != ERR_NONE)
+        return -1;
+    ARRAY_EACH (path, &h->journals) {
+        if (check_file(*path, is_dry, e) < 0)
+            return -1;
+    }
+    return 0;
+}
+
+static int append(void *self, int journal, const struct strbuf *lines, struct err *e)
+{
+    const struct history *h = self;
+
+    return action_file_append(h->journals.items[journal], FILE_OF_ACTIONS, lines, e);
+}
+
+struct redrive_journal history_journal(struct history *h, bool can_record)
+{
+    return (struct redrive_journal){.self = h,
+                                    .dismissals = store_dismissals(h->store),
+                                    .actions = store_actions(h->store),
+                                    .find = find,
+                                    .list_open = list_open,
+                                    .read_copy = read_copy,
+                                    .update = h->missing.kind == ERR_NONE ? update : NULL,
+                                    .mark = mark,
+                                    .append = can_record ? append : NULL};
+}
