@@ -241,8 +241,6 @@ class Routes(unittest.TestCase):
                              set(Path(f"/proc/{child}/cmdline").read_text().split("\0")))
         self.assertEqual(Path(f"/proc/{child}/fd/0").read_text(), "shop-dlq/0 @1\n")
         self.check_refused(self.post("confirm", **self.preview("send", "?id=SO-1")), 409, "still running")
-        self.check_refused(self.post("confirm", **self.preview()), 409, "is sending SO-2")
-        self.check_refused(self.post("confirm", note="x", **self.preview("close", order="SO-2")), 409, "is sending SO-2")
         os.kill(child, 9)
         wait_for(lambda: self.request("GET", f"/acting?key={READER}")[1]["redrive"]["state"] == "failed")
         self.assertEqual((recorded(), os.path.exists("hacked")), ([], False))
@@ -309,6 +307,13 @@ class Routes(unittest.TestCase):
             print(json.dumps({"timestamp": shop.stamp(time.time() + 0.001), "level": "INFO", "event": "tracker.stopped",
                               "message": "tracker stopped"}), file=log)
         wait_for(lambda: "warning: the tracker is stopped" in self.post("preview", action="send", refusals="all")[1]["text"])
+
+    def test_refusals_are_dismissed_and_closed_while_a_redrive_has_them_in_its_list(self):
+        self.listen()
+        self.post("confirm", **self.preview("send"))
+        wait_for(is_redrive_running)
+        self.assertEqual(self.post("confirm", **self.preview(query="?id=SO-1")), (200, {"refusals": 1, "gone": 0}))
+        self.assertEqual(self.post("confirm", note="x", **self.preview("close", order="SO-2")), (200, {"refusals": 1}))
 
     def test_a_second_monitor_sends_only_after_the_child_of_a_killed_one_has_ended(self):
         self.listen()

@@ -25,8 +25,6 @@ struct send_counts {
 void send_results_begin(struct send_results *s, const struct store *store,
                         const struct refusal *const *refusals, size_t count);
 
-bool send_results_has(const struct send_results *s, const struct refusal *r);
-
 /* The redrive has ended, so later sends are those of another one. */
 void send_results_end(struct send_results *s, const struct store *store, int64_t now_ms);
 

@@ -59,8 +59,5 @@ void sender_stop(struct sender *s);
 /* Notices the end of the child. */
 void sender_poll(struct sender *s);
 
-/* True if the running redrive has this refusal in its list. */
-bool sender_has(const struct sender *s, const struct refusal *r);
-
 /* Writes the progress or the result of the latest redrive, or null. */
 void sender_put(struct json_writer *w, const char *key, struct sender *s);

@@ -164,15 +164,6 @@ int plan_refusals(struct plan *p, struct store *store, const struct selection *s
     return 0;
 }
 
-/* The child has read the dismissals at its start, and would send the record all the same. */
-static int check_not_being_sent(const struct sender *sender, const struct refusal *r, struct err *e)
-{
-    if (sender_has(sender, r))
-        return err_set(e, ERR_IN_USE, "a redrive is sending %s; wait for its end",
-                       r->id ? r->id : r->place);
-    return 0;
-}
-
 static int act_on_refusals(const struct plan *p, struct store *store, struct sender *sender,
                            const struct action *what, struct too_late *late, struct json_writer *w,
                            struct err *e)
@@ -193,10 +184,6 @@ static int act_on_refusals(const struct plan *p, struct store *store, struct sen
         return err_set(
             e, ERR_IN_USE,
             "nothing was done: these refusals have been sent or closed since the preview");
-    ARRAY_EACH (r, &c) {
-        if (check_not_being_sent(sender, *r, e) < 0)
-            return -1;
-    }
     json_int(w, "refusals", (int64_t)c.count);
     json_int(w, "gone", p->refusals.count > c.count ? (int64_t)(p->refusals.count - c.count) : 0);
     task.refusals = c.items;
@@ -241,9 +228,8 @@ int plan_order(struct plan *p, struct store *store, const char *id, struct json_
     return 0;
 }
 
-static int act_on_order(const struct plan *p, struct store *store, const struct sender *sender,
-                        const struct action *what, struct too_late *late, struct json_writer *w,
-                        struct err *e)
+static int act_on_order(const struct plan *p, struct store *store, const struct action *what,
+                        struct too_late *late, struct json_writer *w, struct err *e)
 {
     LOCAL_SEARCH found = {0};
     const struct story *order = find_order(p, store, &found, w, e);
@@ -255,10 +241,6 @@ static int act_on_order(const struct plan *p, struct store *store, const struct 
     if (p->kind == ACTION_CLOSED && order->event_count > p->event_count)
         return err_set(e, ERR_IN_USE,
                        "nothing was done: the order has had a new event since the preview");
-    ARRAY_EACH (r, &order->refusals) {
-        if (p->kind == ACTION_CLOSED && check_not_being_sent(sender, *r, e) < 0)
-            return -1;
-    }
     return store_record_order(store, order, *what, late, e);
 }
 
@@ -290,7 +272,7 @@ int plan_carry_out(const struct plan *p, struct store *store, struct sender *sen
                    const struct action *what, struct json_writer *w, struct err *e)
 {
     LOCAL_TOO_LATE late = {0};
-    int rc = *p->order ? act_on_order(p, store, sender, what, &late, w, e)
+    int rc = *p->order ? act_on_order(p, store, what, &late, w, e)
                        : act_on_refusals(p, store, sender, what, &late, w, e);
 
     put_too_late(w, &late);

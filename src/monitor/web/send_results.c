@@ -39,18 +39,6 @@ void send_results_begin(struct send_results *s, const struct store *store,
     }
 }
 
-bool send_results_has(const struct send_results *s, const struct refusal *r)
-{
-    char key[REFUSAL_KEY_SIZE];
-
-    refusal_key(r, key);
-    ARRAY_EACH (f, &s->refusals) {
-        if (strcmp(f->key, key) == 0)
-            return true;
-    }
-    return false;
-}
-
 void send_results_end(struct send_results *s, const struct store *store, int64_t now_ms)
 {
     s->until_ms = MAX(now_ms, store_actions(store)->newest_ms);

@@ -231,11 +231,6 @@ int sender_start(struct sender *s, const struct sender_task *task, struct err *e
     return 0;
 }
 
-bool sender_has(const struct sender *s, const struct refusal *r)
-{
-    return s->pid && send_results_has(&s->results, r);
-}
-
 /* ---- its progress ---- */
 
 static const char *state_of(const struct sender *s)
