@@ -17,6 +17,10 @@ def order_of(record):
     return json.loads(record["payload"])["id"]
 
 
+def place_of(record):
+    return "{topic}/{partition} @{offset}".format_map(record)
+
+
 class ShopTest(unittest.TestCase):
     maxDiff = None
 

@@ -292,6 +292,31 @@ sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c tra
   diff <(redriven_ids | uniq) <(dead_ids)
 }
 
+@test "while Kafka does not answer, a dismissal holds its record back, or says that it is too late" {
+  local broker order
+  own_kafka
+  topics 1
+  export PATH=$ROOT/bin:$PATH ORDER_FORMAT=json ORDER_ID_PATH=id
+  seq -f '{"id":"%.0f"}' 10 29 | producer --input - --interval-ms 0 --quiet
+  fail_all
+  start_in_background run.log "$producer" --redrive --rate 10
+  pid=$started_pid
+  wait_for has_records_in "$KAFKA_TOPIC" 21
+  read -r broker _ <"$KAFKA_DIR/kafka.pid"
+  kill -STOP "$broker"
+  sleep 2 # until each record has had its turn
+  for order in {10..29}; do
+    monitor --dismiss --order "$order" || echo "exit status $?"
+  done >answers 2>&1
+  sleep 2 # the time in which a dismissal must count
+  kill -CONT "$broker"
+  wait "$pid" || fail "$(cat run.log)"
+  ! grep 'exit status' answers || return
+  for order in $(dump "$KAFKA_TOPIC" '%k\n' -o 20); do
+    grep -q "too late for $order" answers || fail "$order: $(cat answers)"
+  done
+}
+
 @test "each round counts, the first failure is remembered, the fourth time it stays" {
   topics 1
   "$producer" -n 5 --interval-ms 0 --quiet

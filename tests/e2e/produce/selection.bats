@@ -37,6 +37,14 @@ check_with_release() { # COMMIT TEST
   check Mishaps
 }
 
+@test "what happens during a redrive counts, and a missing topic that it does not need does not" {
+  check Meanwhile
+}
+
+@test "a send with --to counts only for those whom it can reach" {
+  check Diverted
+}
+
 @test "--edit, --from-journal and --input send the right record to the right topic, once" {
   check Correcting
 }

@@ -15,8 +15,9 @@ import urllib.parse
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
-from refusing_shop import hours_ago, post  # noqa: E402
-from shop_test import ShopTest, content  # noqa: E402
+from ask_monitor import WAIT_SECONDS  # noqa: E402
+from refusing_shop import hours_ago, now_ms, post  # noqa: E402
+from shop_test import ShopTest, content, order_of, place_of  # noqa: E402
 
 CAUSES = ["timeout", "timeout after charging #", "-it's \"$(touch x)\" & <b> for #", "no stock of #\n\tat Stock.take"]
 COUPONS = ["10%", "=a&b", "it's $(touch x)", "Noël *"]
@@ -262,6 +263,125 @@ class Mishaps(ShopTest):
                 self.assert_arrived([])
 
 
+class Meanwhile(ShopTest):
+    def test_a_dismissal_a_closing_and_a_later_event_count_within_two_seconds(self):
+        """A redrive may take the orders in any sequence, so each action concerns several of them."""
+        self.open_shop("billing", partitions=2)
+        fates = {f"SO-{n}": "kept" if n % 10 == 9 else ["dismissed", "closed", "cancelled"][n % 3] for n in range(30)}
+        self.refuse(*fates)
+        self.shop.trace()
+        acted_ms = {}
+
+        def orders(fate):
+            return [order for order in fates if fates[order] == fate]
+
+        with self.running_redrive("--skip-outdated", "--rate", "2") as process:
+            self.shop.wait_for_records(1, process)
+            for order in orders("cancelled"):  # in the other partition, whose offsets the shop can still count
+                self.shop.event(order, "cancelled", now_ms(), partition=1)
+            self.shop.trace()
+            acted_ms["cancelled"] = now_ms()
+            self.monitor("--dismiss", *(f"--order={order}" for order in orders("dismissed")))
+            acted_ms["dismissed"] = now_ms()
+            self.monitor("--close", "--note", "refunded", *(f"--order={order}" for order in orders("closed")))
+            acted_ms["closed"] = now_ms()
+            self.assertEqual(process.wait(WAIT_SECONDS), 0)
+        sent_ms = {order_of(record): record["ts"] for record in self.shop.arrived()}
+        self.assertLessEqual(set(orders("kept")), set(sent_ms))
+        self.assertEqual([(order, fate) for fate, at_ms in acted_ms.items() for order in orders(fate)
+                          if sent_ms.get(order, 0) > at_ms + 2000], [])
+
+        self.monitor("--unclose", *(f"--order={order}" for order in orders("closed")))
+        self.monitor("--reopen", *(f"--order={order}" for order in orders("dismissed")))
+        self.redrive()
+        self.assert_orders_arrived(set(fates) - set(sent_ms))
+
+    def test_a_missing_dead_letter_topic_blocks_no_selection_that_does_not_need_it(self):
+        self.open_shop()
+        for order in "ABC":
+            last = self.shop.refuse(self.shop.event(order, "paid", hours_ago(2)), self.services[0], "no", hours_ago(1))
+        self.shop.trace()
+        self.shop.admin("delete", self.shop.letters[self.services[1]].name)
+        for selection, order in (["--order", "A"], "A"), (["--refusal", last.position], "C"), (["--service", self.services[0]], "B"):
+            self.preview(*selection)
+            self.redrive(*selection)
+            self.assert_orders_arrived([order])
+
+
+class Diverted(ShopTest):
+    ORDERS = ["A", "B", "C"]
+
+    def each_kind_of_shop(self):
+        """Yields once the shop has refused ORDERS."""
+        self.open_tracked_shop()
+        for order in self.ORDERS:
+            self.shop.event(order, "paid", hours_ago(2))
+        self.shop.process()
+        yield "our tracker"
+        self.open_shop("billing")
+        self.refuse(*self.ORDERS)
+        self.shop.trace()
+        yield "a trace"
+
+    def divert(self, *options):
+        """Sends all to another topic. A second run must repeat nothing."""
+        staging = self.shop.create(f"{self.shop.name}-staging")
+        for expected in self.ORDERS, []:
+            self.redrive("--to", staging.name, *options)
+            self.assert_orders_arrived(expected, staging)
+        return staging
+
+    def lose_progress(self):
+        self.shop.admin("delete-group", f"{self.shop.settings['kafka']['consumer_group']}-redrive")
+
+    def test_a_rehearsal_under_another_group_does_not_count_for_the_real_redrive(self):
+        for kind in self.each_kind_of_shop():
+            with self.subTest(kind):
+                everything = ["--all-groups"] if kind == "our tracker" else []
+                self.divert(*everything, "-s", f"kafka.consumer_group={self.shop.name}-rehearsal")
+                for expected in self.ORDERS, []:
+                    self.redrive()
+                    self.assert_orders_arrived(expected)
+
+    def test_without_their_progress_diverted_records_are_named_and_sent_only_on_request(self):
+        for kind in self.each_kind_of_shop():
+            with self.subTest(kind):
+                staging = self.divert()
+                self.redrive()
+                self.lose_progress()
+                self.redrive("--to", staging.name)
+                self.assert_orders_arrived([], staging)
+                self.lose_progress()
+                for _ in range(2):
+                    errors = self.redrive(status=1).stderr
+                    for words in "--send-diverted", *(place_of(row["dead_letter"]) for row in self.listed()):
+                        self.assertIn(words, errors)
+                self.assert_orders_arrived([])
+                self.assertEqual([row["open"] for row in self.listed()], [True] * len(self.ORDERS))
+                for options, expected in (["--send-diverted"], self.ORDERS), (["--send-diverted"], []), ([], []):
+                    self.redrive(*options)
+                    self.assert_orders_arrived(expected)
+
+    def test_a_send_to_the_retry_topic_of_one_service_does_not_count_for_the_other(self):
+        self.open_shop()
+        billing, shipping = self.services
+        retry = self.shop.create(f"{shipping}-retry")
+        self.shop.settings["trace"]["retry_topics"] = {retry.name: {"source": self.shop.name, "service": shipping}}
+        self.shop.save_settings()
+        self.refuse(*self.ORDERS)
+        self.shop.trace()
+        for expected in self.ORDERS, [], []:
+            self.redrive("--to", retry.name)
+            self.assert_orders_arrived(expected, retry)
+            if not expected:  # so one repeat comes before the trace has seen the sends, and one after
+                self.shop.trace()
+        self.redrive("--service", shipping)
+        self.assert_orders_arrived([])
+        for expected in self.ORDERS, []:
+            self.redrive("--service", billing)
+            self.assert_orders_arrived(expected)
+
+
 class Correcting(ShopTest):
     def assert_closed_for_good(self, *options):
         for step in self.shop.send, self.shop.trace:
@@ -299,14 +419,15 @@ class Correcting(ShopTest):
             self.shop.run("kafka-topic", "cut", f"{service}-dlt", "0", end)
         self.assertIn("--from-journal sends", self.redrive("--dry-run").stdout)
         self.redrive("--from-journal", "--edit", "--order", "A", EDITOR="sed -i s/kard/card/")
-        self.assertIn("lacks the headers", self.redrive("--from-journal").stdout)
+        self.redrive("--from-journal")
         self.assertEqual([content(r) for r in self.shop.arrived()],
-                         [("key of A", self.shop.records[0]["payload"].replace("kard", "card"), None),
-                          ("key of B", self.shop.records[1]["payload"], None)])
+                         [("key of A", self.shop.records[0]["payload"].replace("kard", "card"), ["n", "0"]),
+                          content(self.shop.records[1])])
         self.assert_closed_for_good("--order", "A", "--order", "B")
         self.shop.admin("delete", f"{self.services[0]}-dlt")
-        self.redrive("--from-journal")
-        self.assertEqual([r["key"] for r in self.shop.arrived()], ["key of C"])
+        self.shop.run("kafka-topic", "cut", self.shop.name, "0", "3")
+        self.assertIn("lacks the headers", self.redrive("--from-journal").stdout)
+        self.assertEqual([content(r) for r in self.shop.arrived()], [("key of C", self.shop.records[2]["payload"], None)])
 
     def test_input_writes_only_to_a_topic_that_is_named_and_exists(self):
         self.open_shop("billing")
