@@ -10,8 +10,9 @@
 struct health_finding hole_rules_revise(const struct figures *f, int rule,
                                         struct health_finding found);
 
-/* True if a hole may hide an alarm of this rule. */
-bool hole_rules_hides(const struct figures *f, int rule);
+/* True if the verdict is below an earlier one, whose reason was this rule, only because history is
+ * missing. A hole may stay for long, so UNKNOWN does not count: it says what is missing. */
+bool hole_rules_only_seems_better(const struct figures *f, enum level before, int rule);
 
 /* The finding of the rule `reader` while there is a hole. */
 struct health_finding hole_rules_reader(const struct figures *f);

@@ -32,8 +32,10 @@ struct money_entry {
     struct money_entry *below[2]; /* a tree by hash, since a wrong path gives many currencies */
 };
 
+/* NOLINTBEGIN(bugprone-macro-parentheses): `m` is declared here */
 #define MONEY_EACH(m, sum) \
     for (const struct money *m = money_sum_first(sum); m; m = money_sum_next(m))
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* The value of one order; `orders` is 0 if the total is unknown. It borrows the currency. */
 struct money money_of(double total, const char *currency);

@@ -32,7 +32,8 @@ static bool hides_refusals(const struct figures *f)
            (f->services && f->coverage.hole_until_ms > f->now_ms - TRACE_RULES_RECENT_MS);
 }
 
-bool hole_rules_hides(const struct figures *f, int rule)
+/* True if a hole may hide an alarm of this rule. */
+static bool hides_alarm(const struct figures *f, int rule)
 {
     if (!f->coverage.has_hole || f->is_part)
         return false;
@@ -48,7 +49,7 @@ struct health_finding hole_rules_revise(const struct figures *f, int rule,
 {
     struct health_finding unknown;
 
-    if (found.level >= LEVEL_WARN || !hole_rules_hides(f, rule))
+    if (found.level >= LEVEL_WARN || !hides_alarm(f, rule))
         return found;
     unknown = finding_make(LEVEL_UNKNOWN, "unknown, as a journal file cannot be read");
     unknown.is_unjudged = found.is_unjudged;
@@ -64,6 +65,16 @@ struct health_finding hole_rules_reader(const struct figures *f)
         found.is_blind = true;
     }
     for (int rule = 0; rule < HEALTH_RULES; rule++)
-        found.is_blind |= hole_rules_hides(f, rule);
+        found.is_blind |= hides_alarm(f, rule);
     return found;
+}
+
+bool hole_rules_only_seems_better(const struct figures *f, enum level before, int rule)
+{
+    if (f->health.level >= before)
+        return false;
+    if (f->coverage.level == COVERAGE_READING)
+        return true;
+    return f->health.level == LEVEL_WARN && hides_alarm(f, rule) &&
+           f->health.findings[rule].level == LEVEL_UNKNOWN;
 }

@@ -104,24 +104,12 @@ static void begin_attempt(struct notifier *n, int64_t now_ms)
     end_attempt(n, now_ms);
 }
 
-/* A rule that cannot judge has not recovered. A hole may stay for long, so it keeps only a lesser
- * alarm from replacing its rule's: the message that the verdict is UNKNOWN says what is missing. */
-static bool only_seems_better(const struct notifier *n, const struct figures *f)
-{
-    if (f->health.level >= n->herald.announced)
-        return false;
-    if (f->coverage.level == COVERAGE_READING)
-        return true;
-    return f->health.level == LEVEL_WARN && hole_rules_hides(f, n->reason) &&
-           f->health.findings[n->reason].level == LEVEL_UNKNOWN;
-}
-
 /* The verdict is not known before the journal is read to its end. */
 static void take_news(struct notifier *n, const struct figures *f, int64_t now_ms)
 {
     struct announcement news;
 
-    if (f->is_catching_up || only_seems_better(n, f))
+    if (f->is_catching_up || hole_rules_only_seems_better(f, n->herald.announced, n->reason))
         return;
     if (!herald_update(&n->herald, f->health.level, now_ms, &news))
         return;
