@@ -16,6 +16,7 @@
 
 #define REPORT_SLEEP_MS 10              /* a report wakes the caller earlier */
 #define CATCH_UP_US     INT64_C(200000) /* max. time to catch up with the rate */
+#define AHEAD_MS        50              /* with a rate: the records of so long may be in flight */
 #define SILENT_MS       500             /* without a report, after which Kafka may be away */
 
 /* Kafka's own error may blame the cluster, if the user may write to no topic at all. */
@@ -181,13 +182,22 @@ static int take_back(struct redrive *r, struct err *e)
 
 /* ---- one entry ---- */
 
+/* True if a further record would only wait in Kafka's client, where a dismissal cannot reach it. */
+static bool has_enough_in_flight(const struct redrive *r)
+{
+    int64_t rate = r->policy.rate;
+
+    if (!r->policy.letter.journal.update || r->in_flight == 0)
+        return false;
+    return !r->has_answer || is_silent(r) || (rate > 0 && r->in_flight >= rate * AHEAD_MS / 1000);
+}
+
 /* Returns how many milliseconds the next record has to wait. */
 static int pace(const struct redrive *r)
 {
     int64_t wait_ms = (r->due_us - clock_mono_ms(r->ports.clock) * 1000 + 999) / 1000;
-    bool can_ask = r->policy.letter.journal.update != NULL;
 
-    if (r->is_taking_back || (can_ask && r->in_flight > 0 && (!r->has_answer || is_silent(r))))
+    if (r->is_taking_back || has_enough_in_flight(r))
         return REDRIVE_MAX_SLEEP_MS;
     return (int)MIN(MAX(wait_ms, 0), REDRIVE_MAX_SLEEP_MS);
 }

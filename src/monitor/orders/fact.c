@@ -302,7 +302,9 @@ static int fit_at_place(const struct fact *copy, const struct fact *record, bool
         return is_same_value;
     if (is_same_value)
         return 3;
-    return record->record_ms <= copy->record_ms || is_of_order ? 2 : 0;
+    if (record->record_ms <= copy->record_ms || is_of_order)
+        return 2;
+    return record->record_ms <= copy->record_ms + FACT_SMALL_SKEW_MS;
 }
 
 int fact_fit(const struct fact *copy, const struct fact *record, bool is_of_order,

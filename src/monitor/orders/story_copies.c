@@ -195,6 +195,17 @@ static bool may_follow(const struct story *s, const struct fact *copy, const str
     return !repeat->send || !actions_sent(&s->catalog->actions, place, repeat->send->at_ms);
 }
 
+/* A service that has taken a record may refuse the repeat that a redrive has sent for another one.
+ * The redrive runs where the journal is, so its times and those of the lines agree. */
+static bool is_repeat_for_another(const struct story *s, const struct fact *copy,
+                                  const struct fact *f)
+{
+    return f->send && f->log->topic == copy->source && f->value == copy->original->value &&
+           f->record_ms > copy->record_ms && f->record_ms <= copy->line_ms &&
+           f->record_ms <= copy->record_ms + FACT_SMALL_SKEW_MS &&
+           !fact_names_place(copy, &s->catalog->topics);
+}
+
 /* A service that has refused a record is done with it, so its next copies are of a repeat. They
  * may not say so: they name no place, or the framework has kept the old one in the headers. */
 static void move_to_repeat(const struct story *s, size_t at)
@@ -205,8 +216,9 @@ static void move_to_repeat(const struct story *s, size_t at)
 
     STORY_EACH_IN_REACH (i, s, at) {
         struct fact *f = s->facts.items[i];
+        bool is_repeat = refusal ? story_is_resend(f, refusal) : is_repeat_for_another(s, copy, f);
 
-        if (!refusal || !story_is_resend(f, refusal) || !may_follow(s, copy, f))
+        if (!is_repeat || !may_follow(s, copy, f))
             continue;
         if (!repeat || (f->record_ms >= repeat->record_ms && f->record_ms <= copy->record_ms))
             repeat = f;

@@ -155,7 +155,7 @@ END
   seq 0 29999 | sed 's/.*/& {"id":"&"} trace-id=t&/' | cmp - sent
 }
 
-@test "a wrapper is restored if the trace knows the same bytes, and is otherwise named and left" {
+@test "without the original, a wrapper is restored if the trace knows the same bytes, and is otherwise named and left" {
   use_own_trace
   create_topic "$orders" 1
   create_topic "$letters" 1
@@ -166,6 +166,7 @@ END
   printf '%s\n' '{"error":"no stock","payload":"{\"id\":\"1\"}"}' '{"error":"no stock","payload":{"id":"2","n":1.5}}' \
     '{"id":"3"}' | send "$letters"
   drain
+  "$ROOT/build/kafka-topic" cut "$orders" 0 3
   run -1 "$ROOT/bin/producer" --redrive --to "$payments"
   [[ $output == *"1 dead letter is not the original"*"$letters/0 @1  2"*"sent 2, "* ]]
   [ "$(kcat -b "$KAFKA_BROKER" -t "$payments" -C -e -q -f '%k %s,')" = '1 {"id":"1"},3 {"id":"3"},' ]

@@ -138,12 +138,13 @@ ends_behind() { # COUNT
   run --separate-stderr "$producer" --redrive --dry-run
   echo "$output"
   [ "$status" -eq 0 ]
-  table=$output
+  [[ $output == *"warning: the tracker is stopped"* ]]
+  table=$(grep -v ^warning <<<"$output")
   [[ ${lines[-1]} == "$total would be sent" ]]
   validate=$(dead_ids VALIDATE | wc -l)
   [[ $output =~ \ $validate\ +VALIDATE\ +to\ send\ +$KAFKA_TOPIC ]]
   run --separate-stderr "$producer" --redrive --dry-run
-  [ "$output" = "$table" ]
+  [ "$(grep -v ^warning <<<"$output")" = "$table" ]
   script -qec "'$producer' --redrive --dry-run" /dev/null >shown </dev/null # sends nothing, so it prints no progress
   grep -q "^$total would be sent" shown
   ! grep -q acknowledged shown || fail "$(cat shown)"

@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/rng.h"
+#include "base/stable_hash.h"
 #include "support/fake_clock.h"
 #include "support/fake_log.h"
 #include "support/fake_sink.h"
@@ -26,6 +27,7 @@ struct letter {
     bool is_incomplete;
     const char *key; /* NULL: null */
     const char *error;
+    bool is_of_service; /* another program has written it */
 };
 
 struct partition {
@@ -55,6 +57,7 @@ struct fixture {
     size_t finds;
     struct dead_letters port;
     struct dead_letter_topics topics;
+    struct originals originals;
     struct clock clock_port;
     struct fake_sink fake_sink;
     struct sink sink;
@@ -154,7 +157,7 @@ static void read_headers(void *self, struct message *m, struct arena *arena)
 
     snprintf(id, sizeof(id), "%d/%d", (int)m->partition, (int)m->offset);
     n = add_header(f, n, "__dlq.errors.topic", l->topic);
-    n = add_header(f, n, "dlq.id", id);
+    n = add_header(f, n, "dlq.id", l->is_of_service ? NULL : id);
     n = add_header(f, n, "dlq.reason", l->reason);
     n = add_header(f, n, "dlq.replay-count", l->replays);
     n = add_header(f, n, "__dlq.errors.group", l->group);
@@ -278,6 +281,7 @@ static void begin(struct fixture *f)
     redrive_release(&f->redrive);
     redrive_init(&f->redrive, &f->policy,
                  &(struct redrive_ports){.topics = &f->topics,
+                                         .originals = &f->originals,
                                          .sink = f->policy.is_dry ? NULL : &f->sink,
                                          .log = &f->log,
                                          .clock = &f->clock_port});
@@ -558,11 +562,14 @@ TEST(a_topic_that_is_not_there_holds_nothing_up_and_is_tried_by_each_run)
     }
     f->missing = "orders-old";
     for (int i = 0; i < 3; i++) {
+        const struct redrive_topic *missing;
+
         assert_int_equal(run(f), i == 0 ? 1500 : 0);
+        missing = tally(f)->topics.items[tally(f)->topics.count - 1];
         assert_int_equal(tally(f)->counts.failed, 1500);
-        assert_string_equal(tally(f)->topics.items[1]->name, "orders-old");
-        assert_string_equal(tally(f)->topics.items[1]->why, "no such topic");
-        assert_int_equal(tally(f)->topics.items[1]->failed.count, 1500);
+        assert_string_equal(missing->name, "orders-old");
+        assert_string_equal(missing->why, "no such topic");
+        assert_int_equal(missing->failed.count, 1500);
     }
     assert_string_equal(f->partitions[0].text, "v1 next=3000 topic:orders-old=0");
     f->missing = NULL;
@@ -1483,4 +1490,270 @@ TEST(a_disk_that_fills_stops_only_a_run_that_must_record_its_sends)
     assert_false(f->redrive.is_unsaved);
     assert_int_equal(check_sent(f), 3000);
     ledger_release(&l);
+}
+
+/* ---- with a journal that changes ---- */
+
+/* It has a refusal for each offset of partition 0. */
+static struct {
+    struct ledger ledger; /* comes first, for `append` */
+    struct redrive_history known[MAX_LETTERS];
+    struct refusal refusals[MAX_LETTERS];
+    bool has_news, has_dismissal;
+    bool is_marked[MAX_LETTERS];
+    const char *original; /* the value that Kafka has at each place; NULL: none */
+    bool is_kafka_away;
+} journal;
+
+static struct redrive_history find_known(void *self, const struct redrive_traits *traits,
+                                         int64_t refused_ms)
+{
+    (void)self;
+    return find_in(journal.known, traits, refused_ms);
+}
+
+static int update(void *self, bool is_thorough, struct err *e)
+{
+    bool has_news = journal.has_dismissal || (is_thorough && journal.has_news);
+
+    (void)self, (void)e;
+    if (has_news)
+        journal.has_news = journal.has_dismissal = false;
+    return has_news;
+}
+
+static void mark(void *self, const struct refusal *r, bool is_on_its_way)
+{
+    (void)self;
+    journal.is_marked[r->dead_letter.offset] = is_on_its_way;
+}
+
+static struct journal_copy read_no_copy(void *self, const struct refusal *r, struct arena *arena)
+{
+    (void)self, (void)r, (void)arena;
+    return (struct journal_copy){0};
+}
+
+static int read_originals(void *self, const struct originals_request *request, struct err *e)
+{
+    const char *value = journal.original;
+
+    (void)self;
+    if (journal.is_kafka_away)
+        return err_set(e, ERR_RUNTIME, "no answer");
+    for (size_t i = 0; value && i < request->count; i++)
+        request->take(request->ctx, i,
+                      &(struct message){.value = value, .value_len = strlen(value)});
+    return 0;
+}
+
+static void use_journal(struct fixture *f)
+{
+    struct redrive_journal *j = &f->policy.letter.journal;
+
+    use_ledger(f, &journal.ledger);
+    j->find = find_known;
+    j->update = update;
+    j->mark = mark;
+    j->read_copy = read_no_copy;
+    f->originals.read = read_originals;
+}
+
+static int set_up_journal(void **state)
+{
+    set_up(state);
+    memset(&journal, 0, sizeof(journal));
+    journal.ledger.room = SIZE_MAX;
+    use_journal(*state);
+    return 0;
+}
+
+static int tear_down_journal(void **state)
+{
+    ledger_release(&journal.ledger);
+    return tear_down(state);
+}
+
+EACH_TEST(set_up_journal, tear_down_journal)
+
+/* Adds the dead letter of an order's event, which was first written at this offset. */
+static struct redrive_history *add_event(struct fixture *f, const struct letter *letter,
+                                         uint64_t order, int64_t offset)
+{
+    int64_t at = f->partitions[0].end;
+
+    add(f, 0, letter);
+    journal.refusals[at] = (struct refusal){.status = "", .currency = "", .refused_ms = 1};
+    journal.known[at] = (struct redrive_history){.read_ms = 1,
+                                                 .refusal = &journal.refusals[at],
+                                                 .is_refused = true,
+                                                 .sequence = {.order = order, .offset = offset}};
+    return &journal.known[at];
+}
+
+static void dismiss(int64_t offset)
+{
+    journal.refusals[offset].state = REFUSAL_DISMISSED;
+    journal.has_dismissal = true;
+}
+
+TEST(an_event_waits_until_the_earlier_ones_of_its_order_have_arrived)
+{
+    const struct fake_send first = {0};
+    struct fixture *f = *state;
+
+    add_event(f, &process, 1, 0);
+    add_event(f, &process, 2, 12);
+    add_event(f, &process, 2, 10);
+    add_event(f, &process, 3, 5);
+    f->fake_sink = (struct fake_sink){&first, 1, .otherwise.report_later = true};
+    begin(f);
+    turns(f, 5);
+    assert_int_equal(f->fake_sink.count, 3);
+    assert_string_equal(sent_id(f, 1), "0/2");
+    assert_string_equal(sent_id(f, 2), "0/3");
+    f->fake_sink.otherwise.report_later = false;
+    fake_sink_report(&f->fake_sink, 1, SINK_OK);
+    fake_sink_report(&f->fake_sink, 2, SINK_OK);
+    finish(f);
+    assert_string_equal(sent_id(f, 3), "0/1");
+}
+
+TEST(max_takes_the_first_events_of_an_order_and_the_next_run_the_rest)
+{
+    struct fixture *f = *state;
+
+    for (int i = 0; i < 3; i++)
+        add_event(f, &process, 1, 2 - i);
+    f->policy.max = 2;
+    assert_int_equal(run(f), 2);
+    use_journal(f);
+    assert_int_equal(run(f), 1);
+    assert_string_equal(sent_id(f, 0), "0/2");
+    assert_string_equal(sent_id(f, 2), "0/0");
+}
+
+/* Each second dead letter waits for one near the end, so offsets cannot describe the progress. */
+TEST(a_run_that_stops_among_thousands_of_delayed_events_loses_and_repeats_nothing)
+{
+    struct fixture *f = *state;
+
+    for (uint64_t i = 1; i <= 8000; i++)
+        add_event(f, &process, i, 100);
+    for (uint64_t i = 1; i <= 8000; i += 2)
+        add_event(f, &process, i, 99);
+    f->policy.max = 5000;
+    assert_int_equal(run(f), 5000);
+    assert_non_null(strstr(f->partitions[0].text, "unsent:"));
+    use_ledger(f, NULL);
+    f->policy.max = 0;
+    run(f);
+    use_journal(f);
+    run(f);
+    assert_int_equal(check_sent(f), 12000);
+}
+
+TEST(a_dismissal_counts_at_once_and_a_later_event_within_a_second)
+{
+    struct fixture *f = *state;
+
+    for (uint64_t i = 1; i <= 4; i++)
+        add_event(f, &process, i, 0);
+    f->policy.rate = 1;
+    f->policy.skips_outdated = true;
+    begin(f);
+    turns(f, 3);
+    dismiss(1);
+    journal.known[3].outdated_ms = 5;
+    finish(f);
+    assert_int_equal(f->fake_sink.count, 2);
+    assert_string_equal(sent_id(f, 1), "0/2");
+    assert_int_equal(tally(f)->totals[REDRIVE_DISMISSED], 1);
+    assert_int_equal(tally(f)->totals[REDRIVE_OUTDATED], 1);
+    assert_string_equal(f->partitions[0].text, "v1 next=2 left=0");
+}
+
+TEST(while_kafka_is_away_one_record_is_marked_and_can_be_taken_back)
+{
+    const struct fake_send unanswered = {.report_later = true};
+    struct fixture *f = *state;
+
+    for (uint64_t i = 1; i <= 3; i++)
+        add_event(f, &process, i, 0);
+    f->fake_sink = (struct fake_sink){&unanswered, 1};
+    begin(f);
+    for (int i = 0; i < 5; i++, fake_clock_advance(&f->clock, 1000))
+        turn(f);
+    assert_int_equal(f->fake_sink.count, 1);
+    assert_true(journal.is_marked[0] && !journal.is_marked[1]);
+    dismiss(0);
+    dismiss(2);
+    finish(f);
+    assert_int_equal(check_sent(f), 1);
+    assert_int_equal(tally(f)->counts.failed, 0);
+    assert_int_equal(tally(f)->totals[REDRIVE_DISMISSED], 2);
+    assert_false(journal.is_marked[0] || journal.is_marked[1] || journal.is_marked[2]);
+}
+
+/* The dead letter has "value", and the record has had "original". */
+static void add_changed(struct fixture *f, enum letter_likeness likeness)
+{
+    static const struct letter changed = {
+        .is_there = true, .topic = "orders", .is_of_service = true};
+    int64_t at = f->partitions[0].end;
+    struct redrive_history *known = add_event(f, &changed, 1, at);
+
+    f->policy.letter.takes_foreign = true;
+    known->original = (struct redrive_original){{"orders", 4, at}, stable_hash(0, "original", 8)};
+    known->letter_hash = stable_hash(0, "value", 5);
+    journal.refusals[at].likeness = likeness;
+}
+
+TEST(the_original_goes_to_its_partition_in_place_of_a_notice)
+{
+    struct fixture *f = *state;
+
+    add_changed(f, LETTER_NO_RECORD);
+    journal.original = "original";
+    assert_int_equal(run(f), 1);
+    assert_memory_equal(f->fake_sink.sent[0].record.value, "original", 8);
+    assert_int_equal(f->fake_sink.sent[0].record.partition, 4);
+}
+
+TEST(in_a_recreated_topic_a_changed_copy_is_sent_and_a_notice_only_on_request)
+{
+    struct fixture *f = *state;
+
+    add_changed(f, LETTER_DIFFERS);
+    add_changed(f, LETTER_NO_RECORD);
+    journal.original = "another record";
+    assert_int_equal(run(f), 1);
+    assert_memory_equal(f->fake_sink.sent[0].record.value, "value", 5);
+    assert_int_equal(f->redrive.outlook.preview.lists[REMARK_DIFFERS].count, 1);
+    assert_int_equal(tally(f)->totals[REDRIVE_NO_RECORD], 1);
+    f->policy.letter.takes_any_value = true;
+    assert_int_equal(run(f), 1);
+}
+
+TEST(a_changed_copy_waits_for_the_next_run_if_kafka_does_not_answer_for_the_original)
+{
+    struct fixture *f = *state;
+
+    add_changed(f, LETTER_DIFFERS);
+    journal.is_kafka_away = true;
+    assert_int_equal(run(f), 0);
+    assert_int_equal(tally(f)->totals[REDRIVE_UNREAD], 1);
+    journal.is_kafka_away = false;
+    assert_int_equal(run(f), 1);
+}
+
+TEST(the_original_of_another_dead_letter_at_the_same_place_is_not_sent)
+{
+    struct fixture *f = *state;
+
+    add_changed(f, LETTER_DIFFERS);
+    journal.known[0].letter_hash++;
+    journal.original = "original";
+    assert_int_equal(run(f), 1);
+    assert_memory_equal(f->fake_sink.sent[0].record.value, "value", 5);
 }

@@ -450,3 +450,21 @@ TEST(a_send_to_another_topic_counts_only_for_its_group_and_the_service_of_that_t
     send_to_retry_topic("shop", "stock");
     assert_traced("sent again");
 }
+
+TEST(a_service_with_a_slow_clock_may_refuse_the_repeat_that_was_sent_for_another)
+{
+    struct shop_record repeat;
+
+    GROUP("mail", 1, "orders", AT_END);
+    refuse(RECORD("orders", "1", "paid"));
+    shop.now_ms += MINUTES(1);
+    stored_journal_act(&shop.stored,
+                       (struct action){ACTION_SENT, shop.now_ms, .id = "1", .record = "orders/0 @0",
+                                       .dead_letter = "orders-dlt/0 @0", .sent_to = "orders/0 @1"});
+    repeat = RECORD("orders", "1", "paid");
+    repeat.ago_ms = 40;
+    DEAD_LETTER("mail-dlt", repeat, .source = "orders", .service = "mail", .error = "no address");
+    take_all("stock");
+    take_all("mail");
+    assert_traced("processed, refused");
+}
