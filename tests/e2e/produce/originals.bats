@@ -16,7 +16,11 @@ check() { # CLASS...
   TMPDIR=$BATS_TEST_TMPDIR python3 -B "$BATS_TEST_DIRNAME/originals.py" "$@"
 }
 
-@test "on a random history of our tracker, bytes, key, headers, partition and sequence are those of the originals" {
+@test "on random histories of a trace, bytes, key, headers, partition and sequence are those of the originals" {
+  check Traced Recreated
+}
+
+@test "on a random history of our tracker, they are, too" {
   check Tracked
 }
 

@@ -21,6 +21,7 @@ STATUSES = ["created", "paid", "packed", "cancelled"]
 # Some headers of the shop sound like those of a dead letter.
 HEADERS = [("trace", "a,b=c"), ("trace", ""), ("cancel-reason", "out of stock"), ("payment-attempt", "2"),
            ("x-original-order-id", "SO-0")]
+CLOCK_ERRORS_MS = [-40, -20, -1, 0, 1, 20, 40]
 
 # What a service makes of a value when it writes a dead letter.
 COPIES = {
@@ -135,6 +136,70 @@ class Rounds:
         for seed in os.environ.get("SEEDS", self.seeds).split(","):
             with self.subTest(seed=seed):
                 self.play(int(seed))
+
+
+class Traced(Rounds, ShopTest):
+    seeds = "1,2"
+
+    def begin(self):
+        self.open_shop(partitions=PARTITIONS)
+        for service, topic in self.shop.letters.items():
+            self.shop.settings["trace"]["dead_letter_topics"][topic.name]["service"] = service
+        self.shop.save_settings()
+        self.publish()
+        self.lose_originals()
+
+    def lose_originals(self):
+        first = self.shop.orders.ends[0] * 2 // 3
+        self.shop.run("kafka-topic", "cut", self.shop.name, "0", str(first))
+        self.deleted = {event for event, record in self.originals.items() if record["partition"] == 0 and record["offset"] < first}
+
+    def dead_letter(self, record, service):
+        """Without its place, a changed copy is certain only if its order has one event. A text shows no order at all."""
+        rng, value = self.rng, json.loads(record["payload"])
+        copy = rng.choice(["exact", "exact", *COPIES])
+        is_certain = copy == "exact" or (copy != "text" and len(self.steps[value["id"]]) == 1)
+        failure = self.shop.failure_headers(record, service, "no postcode")
+        if is_certain and rng.random() < 0.6:
+            failure = ["x-error-message", "no postcode"]
+        return {"partition": rng.randrange(PARTITIONS), "ts": record["ts"] + rng.choice(CLOCK_ERRORS_MS),
+                "key": rng.choice([record["key"], record["key"], None]), "payload": COPIES[copy](value),
+                "headers": rng.choice([record.get("headers", []), []]) + failure}
+
+    def answer(self, records, share_refused):
+        for event, record in {event_of(record): record for record in records}.items():
+            count = self.rng.choice([1, 1, 2]) if self.rng.random() < share_refused else 0
+            self.open[event] = set(self.rng.sample(self.services, count))
+            for service in filter(self.open[event].__contains__, self.services):
+                self.shop.letters[service].add(self.dead_letter(record, service))
+        self.shop.trace()
+
+    def check_headers(self, event, headers):
+        """Once the original is gone, headers may be missing, but the failure must not show in them."""
+        original = pairs(self.originals[event])
+        if event in self.deleted:
+            self.assertEqual([pair for pair in headers if pair not in original], [], event)
+        else:
+            self.assertEqual(headers, original, event)
+
+
+class Recreated(Traced):
+    """Other orders lie at the offsets of the originals."""
+
+    seeds = "3"
+
+    def lose_originals(self):
+        self.shop.admin("delete", self.shop.name)
+        self.shop.orders = self.shop.create(self.shop.name, PARTITIONS)
+        for record in self.originals.values():
+            self.shop.orders.add(record | {"payload": record["payload"].replace("SO-", "XO-"), "headers": ["tenant", "other"]})
+        self.shop.send()
+        self.deleted = set(self.originals)
+
+    def play(self, seed):
+        self.rng = random.Random(seed)
+        self.begin()
+        self.send_all()
 
 
 class Tracked(Rounds, ShopTest):

@@ -293,6 +293,27 @@ sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c tra
   diff <(redriven_ids | uniq) <(dead_ids)
 }
 
+@test "a record that waits for Kafka is not sent once it is dismissed or its order is closed" {
+  own_kafka
+  topics 3
+  export PATH=$ROOT/bin:$PATH ORDER_FORMAT=json ORDER_ID_PATH=id
+  seq -f '{"id":"%.0f"}' 10 69 | producer --input - --interval-ms 0 --quiet
+  fail_all
+  start_in_background run.log "$producer" --redrive --rate 10
+  pid=$started_pid
+  wait_for ends_behind 61
+  kill_kafka
+  killed_ms=$(date +%s%3N)
+  sleep 2 # the redrive goes on at its rate, and nothing shows which records wait
+  monitor --dismiss --order={1..6}{0..3}
+  monitor --close --note refunded --order={1..6}{4..7}
+  sleep 2 # the time in which that must count
+  resume_kafka
+  wait "$pid" || fail "$(cat run.log)"
+  dump "$KAFKA_TOPIC" '%T %k\n' | awk -v since="$killed_ms" '$1 > since && $2 % 10 < 8' | diff /dev/null -
+  diff <(dump "$KAFKA_TOPIC" '%k\n' | grep '[89]$' | sort) <(printf '%s\n' {1..6}{8,8,9,9})
+}
+
 @test "while Kafka does not answer, a dismissal holds its record back, or says that it is too late" {
   local broker order
   own_kafka
