@@ -127,6 +127,19 @@ void story_add_owner(const struct story *s, const struct fact *copy, struct strb
 
 /* ---- what is it a copy of? ---- */
 
+/* A repeat that a redrive has sent after a changed copy has the same status as the original.
+ * move_to_repeat knows better than the clocks whether the copy is of that repeat. */
+static int fit_in_story(const struct story *s, const struct fact *copy, const struct fact *record)
+{
+    const struct topics *topics = &s->catalog->topics;
+    int fit = fact_fit(copy, record, s->id != NULL, topics);
+    bool is_later_repeat = record->send && record->record_ms > copy->record_ms;
+
+    if (is_later_repeat && record->value != copy->value && !fact_names_place(copy, topics))
+        return MIN(fit, 1);
+    return fit;
+}
+
 static void find_original(const struct story *s, size_t at)
 {
     struct fact *copy = s->facts.items[at];
@@ -134,7 +147,7 @@ static void find_original(const struct story *s, size_t at)
 
     STORY_EACH_IN_REACH (i, s, at) {
         struct fact *record = s->facts.items[i];
-        int fit = fact_fit(copy, record, s->id != NULL, &s->catalog->topics);
+        int fit = fit_in_story(s, copy, record);
 
         if (fit < best ||
             (fit == best && copy->original && record->record_ms < copy->original->record_ms))

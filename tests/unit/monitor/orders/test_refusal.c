@@ -468,3 +468,17 @@ TEST(a_service_with_a_slow_clock_may_refuse_the_repeat_that_was_sent_for_another
     take_all("mail");
     assert_traced("processed, refused");
 }
+
+TEST(a_changed_copy_is_not_of_the_repeat_that_was_sent_for_it_a_moment_later)
+{
+    struct shop_record changed = RECORD("orders", "1", "paid");
+
+    changed.value = "without items";
+    refuse_by_hand(changed, 0);
+    stored_journal_act(&shop.stored,
+                       (struct action){ACTION_SENT, shop.now_ms, .id = "1", .record = "orders/0 @0",
+                                       .dead_letter = "orders-dlt/0 @0", .sent_to = "orders/0 @1"});
+    RECORD("orders", "1", "paid");
+    take_all("stock");
+    assert_traced("processed");
+}
