@@ -113,7 +113,7 @@ static enum args_result parse_args(struct options *o, int argc, char **argv, str
 
     add_questions(&table);
     arg_table_add(&table, &arg_group("Narrow a list or an action, as --order and --overdue do"), 1);
-    selection_args_add_for(&o->selecting, FOR_ORDERS | FOR_REFUSALS, &table);
+    selection_args_add(&o->selecting, FOR_ORDERS | FOR_REFUSALS, &table);
     add_details(&table, o);
     program.args = table.args;
     program.arg_count = table.count;

@@ -177,15 +177,13 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
          "monitor.events_file", .list = &o->events},
 
         arg_group("Choose the dead letters, with --redrive"),
-        arg_texts("order", "ID", &o->selecting.values[SELECT_ORDER],
-                  "Select those of the order with exactly this id."),
     };
     struct arg_program program = producer;
     struct arg_table table = brokers_table();
     enum args_result result;
 
     arg_table_add(&table, args, sizeof(args) / sizeof(*args));
-    selection_args_add(&o->selecting, &table);
+    selection_args_add(&o->selecting, FOR_ACTIONS, &table);
     add_rare_args(o, &table);
     program.args = table.args;
     program.arg_count = table.count;

@@ -17,9 +17,7 @@ struct selection_args {
 
 /* Adds an option for each filter with one of these uses. If the table has that option already, as
  * the monitor has --order for a question, it gets the filter as a second meaning. */
-void selection_args_add_for(struct selection_args *a, unsigned uses, struct arg_table *table);
-
-#define selection_args_add(a, table) selection_args_add_for(a, FOR_ACTIONS, table)
+void selection_args_add(struct selection_args *a, unsigned uses, struct arg_table *table);
 
 /* Returns what the filter with this option applies to; 0 if the option is no filter. */
 unsigned selection_args_uses(const char *option);

@@ -55,7 +55,6 @@ struct selection_values {
 /* It borrows all that it points to. A zeroed struct selects everything. */
 struct selection {
     struct selection_values values[SELECT_KEYS];
-    int64_t after_ms, before_ms;        /* the widest limits of time, for the redrive; 0: none */
     const struct trace_settings *trace; /* says where leading zeros do not count; may be NULL */
     const struct field_list *fields;    /* may be NULL without SELECT_FIELD */
 };

@@ -8,9 +8,9 @@
 struct redrive_outlook {
     struct preview preview;
     bool has_met_any;
-    struct hash_table met;     /* the lines of the refusals that the redrive has met */
-    struct hash_table matched; /* the values of --order and --refusal that have selected one */
-    struct hash_table starts;  /* the first offset of each partition with dead letters */
+    struct hash_table met; /* the lines of the refusals that the redrive has met */
+    struct selection_matches matched;
+    struct hash_table starts; /* the first offset of each partition with dead letters */
 };
 
 /* Notes a selected, open refusal. `line` is the store's number for it, or 0. */

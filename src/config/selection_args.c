@@ -39,7 +39,7 @@ static struct arg *find_option(const struct arg_table *table, const char *name)
     return NULL;
 }
 
-void selection_args_add_for(struct selection_args *a, unsigned uses, struct arg_table *table)
+void selection_args_add(struct selection_args *a, unsigned uses, struct arg_table *table)
 {
     for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
         const struct arg arg = option_of(a, key);

@@ -293,10 +293,11 @@ const struct filter filter_table[SELECT_KEYS] = {
                       "Select the similar causes that are shown as TEXT. The grouping is a guess, "
                       "so the commands that change something do not take it.",
                       FOR_REFUSALS, .fits = has_shape},
-    [SELECT_ORDER] = {"order", "id", "ID",
-                      "Select the order with this id. A list also takes the order's number, but an "
-                      "action takes only the id.",
-                      FOR_ALL, .noun = "order", .fits = is_of_order},
+    [SELECT_ORDER] =
+        {"order", "id", "ID",
+         "Select those of the order with this id. A list also takes the order's number, but an "
+         "action takes only the id.",
+         FOR_ALL, .noun = "order", .fits = is_of_order},
     [SELECT_REASON] = {"reason", "reason", "CODE",
                        "Select those with this reason. CODE is DESERIALIZE, VALIDATE, NULL_VALUE, "
                        "TOO_LARGE, PROCESS, TIMEOUT, or OTHER for any other reason.",

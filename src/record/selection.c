@@ -7,7 +7,7 @@
 #include "base/utf8.h"
 #include "record/selection_file.h"
 
-#define NAMED_MAX 20 /* values of one filter that match nothing */
+#define NAMED_MAX 10 /* values of one filter that match nothing */
 
 static bool is(const char *own, const char *name)
 {
@@ -59,8 +59,6 @@ void selection_reader_finish(struct selection_reader *r)
         r->selection.values[key] =
             (struct selection_values){r->values[key].items, r->values[key].count};
     }
-    r->selection.after_ms = selection_time_ms(&r->selection, SELECT_AFTER);
-    r->selection.before_ms = selection_time_ms(&r->selection, SELECT_BEFORE);
 }
 
 void selection_reader_release(struct selection_reader *r)
@@ -92,9 +90,6 @@ bool selection_key_has(const struct selection *s, enum selection_key key,
 
 bool selection_has(const struct selection *s, const struct selectable *r)
 {
-    if ((s->after_ms && r->refused_ms < s->after_ms) ||
-        (s->before_ms && r->refused_ms >= s->before_ms))
-        return false;
     for (enum selection_key key = 0; key < SELECT_KEYS; key++)
         if (!selection_key_has(s, key, r))
             return false;

@@ -154,11 +154,13 @@ static int update(void *self, bool is_thorough, struct err *e)
     return check_store(h, e) < 0 ? err_wrap(e, "stopped") : 1;
 }
 
-/* Only the journal knows the fields of a dead letter's order. */
-static int check_fields(const struct history *h, const struct selection *selection, struct err *e)
+/* Only the journal knows the order of a dead letter. */
+static int check_filters(const struct history *h, const struct selection *selection, struct err *e)
 {
-    if (selection_uses(selection, SELECT_FIELD) && h->missing.kind != ERR_NONE)
-        return err_set(e, ERR_USAGE, "--field: %s; --events names the journal", h->missing.text);
+    for (enum selection_key key = 0; key < SELECT_KEYS && h->missing.kind != ERR_NONE; key++)
+        if (selection_uses(selection, key) && filter_table[key].needs_journal)
+            return err_set(e, ERR_USAGE, "--%s: %s; --events names the journal",
+                           selection_option_name(key), h->missing.text);
     return field_gaps_check(&store_answers(h->store)->field_gaps, selection, e);
 }
 
@@ -173,7 +175,7 @@ int history_read(struct history *h, const struct selection *selection, struct er
     } while (stop_count() == 0 && store_must_recover(h->store));
     if (h->missing.kind == ERR_NONE)
         h->missing = store_status(h->store)->journals;
-    if (check_store(h, e) < 0 || check_fields(h, selection, e) < 0)
+    if (check_store(h, e) < 0 || check_filters(h, selection, e) < 0)
         return -1;
     if (!history_is_whole(h))
         strbuf_adds(
@@ -215,7 +217,8 @@ static void list_open(void *self, struct order_list *out)
 {
     struct history *h = self;
     const struct answers *a = store_answers(h->store);
-    const struct list_query *query = LIST_OLDEST(SIZE_MAX, .of_refusals = true, .only_open = true);
+    const struct list_spec *query =
+        LIST_OLDEST(SIZE_MAX, .of_refusals = true, LIST_WHERE(SELECT_OPEN, ""));
 
     a->list(a->self, query, out);
     while (stop_count() == 0 && store_must_recover(h->store)) {

@@ -4,13 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#define NAMED_MAX 10
-
 void redrive_outlook_release(struct redrive_outlook *o)
 {
     preview_release(&o->preview);
     hash_table_release(&o->met);
-    hash_table_release(&o->matched);
+    hash_table_release(&o->matched.values);
     hash_table_release(&o->starts);
 }
 
@@ -80,49 +78,24 @@ void redrive_outlook_add_unmet(struct redrive_outlook *o, const struct selection
 
 /* ---- ids and positions that select nothing ---- */
 
-static void note_match(struct redrive_outlook *o, const char *value)
-{
-    if (value)
-        hash_table_get(&o->matched, value, strlen(value), 1);
-}
-
 void redrive_outlook_meet(struct redrive_outlook *o, const struct selection *selection,
                           const struct selectable *r, int64_t line)
 {
     o->has_met_any = true;
     hash_table_get(&o->met, &line, sizeof(line), 1);
-    ARRAY_EACH (id, &selection->values[SELECT_ORDER]) {
-        const struct selection one = {.values[SELECT_ORDER] = {id, 1}, .trace = selection->trace};
-
-        if (selection_has(&one, r))
-            note_match(o, *id);
-    }
-    if (selection_uses(selection, SELECT_PLACE)) {
-        note_match(o, r->dead_letter);
-        note_match(o, r->record);
-    }
-}
-
-static void write_unmatched(const struct redrive_outlook *o, struct selection selection,
-                            enum selection_key key, struct strbuf *out)
-{
-    const struct selection_values values = selection.values[key];
-    size_t count = 0;
-
-    selection.values[key].count = 0;
-    ARRAY_EACH (value, &values) {
-        if (!hash_table_find(&o->matched, *value, strlen(*value)) && count++ < NAMED_MAX)
-            strbuf_addf(out, "producer: %s %s has no dead letter%s, or it was sent again already\n",
-                        key == SELECT_ORDER ? "order" : "position", *value,
-                        selection_first_option(&selection) ? " that matches" : "");
-    }
-    if (count > NAMED_MAX)
-        strbuf_addf(out, "producer: the same holds for %zu more\n", count - NAMED_MAX);
+    selection_match(&o->matched, selection, r);
 }
 
 void redrive_outlook_write_unmatched(const struct redrive_outlook *o,
                                      const struct selection *selection, struct strbuf *out)
 {
-    write_unmatched(o, *selection, SELECT_ORDER, out);
-    write_unmatched(o, *selection, SELECT_PLACE, out);
+    int filters = 0;
+
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++)
+        filters += selection_uses(selection, key);
+    selection_write_unmatched(&o->matched, selection, "producer: ",
+                              filters > 1
+                                  ? "has no dead letter that matches, or it was sent again already"
+                                  : "has no dead letter, or it was sent again already",
+                              out);
 }

@@ -90,7 +90,8 @@ static void leave_unselected(const struct settling *s)
 
 static bool lacks_time(const struct settling *s)
 {
-    return (s->policy->selection.after_ms || s->policy->selection.before_ms) &&
+    return (selection_uses(&s->policy->selection, SELECT_AFTER) ||
+            selection_uses(&s->policy->selection, SELECT_BEFORE)) &&
            !s->letter.history.refusal && s->letter.traits.timestamp_ms <= 0;
 }
 
@@ -103,7 +104,7 @@ static bool leave_unwanted(struct settling *s)
     s->listed = redrive_letter_selectable(&s->source->policy, &s->letter, &policy->selection,
                                           &s->redrive->arena);
     if (lacks_time(s)) /* it may be meant, so it is held back */
-        s->listed.refused_ms = policy->selection.after_ms;
+        s->listed.refused_ms = selection_time_ms(&policy->selection, SELECT_AFTER);
     is_selected = selection_has(&policy->selection, &s->listed) ||
                   (policy->identity && policy->identity == redrive_letter_identity(&s->letter));
     if (s->letter.traits.is_other_group && !policy->takes_all_groups) {

@@ -25,15 +25,12 @@ enum list_sort {
 struct list_spec {
     bool of_refusals;           /* the open ones always come first */
     struct selection selection; /* only with filters that apply to such a list */
-    bool only_open;             /* of refusals; the same as SELECT_OPEN */
     enum list_sort sort;
     bool is_descending;
     size_t skip, max_rows;
     bool needs_sums;   /* `count` and `values` of the list */
     bool needs_common; /* `common`, if the list is one of refused, failed or overdue orders */
 };
-
-#define list_query list_spec /* as the producer names it */
 
 /* The orders that have been in their status for longest. */
 #define LIST_OLDEST(rows, ...) \

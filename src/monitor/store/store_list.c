@@ -257,7 +257,7 @@ static void select_orders(struct query *q, const struct selection *s)
 /* Most refusals are closed, so those are not even loaded if only the open ones are wanted. */
 static void select_refusals(struct query *q, struct selection s)
 {
-    bool only_open = q->list->only_open || selection_uses(&s, SELECT_OPEN);
+    bool only_open = selection_uses(&s, SELECT_OPEN);
     LOCAL_STRBUF selected = {0};
     struct arena arena = {0};
     struct db_rows rows;

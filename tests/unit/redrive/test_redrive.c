@@ -1377,10 +1377,10 @@ TEST(a_dead_letter_without_a_time_is_held_back_from_a_selection_by_time)
     struct fixture *f = *state;
 
     add(f, 0, &process);
-    f->policy.selection.before_ms = 5;
+    f->policy.selection.values[SELECT_BEFORE] = SELECTION_OF("1970-01-01T00:00:00.005Z");
     assert_int_equal(run(f), 0);
     assert_int_equal(tally(f)->timeless, 1);
-    f->policy.selection.before_ms = 0;
+    f->policy.selection.values[SELECT_BEFORE].count = 0;
     assert_int_equal(run(f), 1);
 }
 
