@@ -434,7 +434,7 @@ class Lists(PageTest):
             colleague.wait("#view", shown)
         self.assertEqual(colleague.text(".list td:first-child"), "SO-102 SO-101")
         self.open("orders&min=many")
-        self.tab.wait("#view", "min must be a number")
+        self.tab.wait("#view", "min: expected a number")
 
     def test_focus_marked_text_and_typing_survive_while_rows_come_and_go(self):
         for n in range(1, 5):

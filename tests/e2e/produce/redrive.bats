@@ -601,7 +601,7 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
 @test "wrong use is one line that says what is allowed" {
   run --separate-stderr "$producer" --redrive --reason proces
   [ "$status" -eq 2 ]
-  [ "$stderr" = "producer: --reason proces: unknown reason; allowed: DESERIALIZE, VALIDATE, NULL_VALUE, TOO_LARGE, PROCESS, TIMEOUT, OTHER" ]
+  [ "$stderr" = "producer: --reason \"proces\": unknown reason; allowed: DESERIALIZE, VALIDATE, NULL_VALUE, TOO_LARGE, PROCESS, TIMEOUT, OTHER" ]
   for option in '-n 0' '--input -' '--seed 1' --init '--interval-ms 1' '--invalid-rate 0'; do
     # shellcheck disable=SC2086 # option and value
     run --separate-stderr "$producer" --redrive $option
