@@ -10,13 +10,15 @@
  *
  * Journals of early versions and of other programs leave out offsets without saying so. An extent
  * with such gaps inside proves nothing about its ends. Nor does one of a single offset, except in a
- * trace, which has always accounted for all offsets. */
+ * trace, which has always accounted for all offsets. A line about lost records does not say what
+ * another tracker has processed before them, so it counts as such a gap. */
 
 #include "monitor/store/store_internal.h"
 
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 
 #include "journal/state_file.h"
 
@@ -69,7 +71,7 @@ void store_holes_add_line(struct store *s, const struct store_file *f,
         from = 0;
     }
     x = get_extent(s, f, line, from);
-    x->has_gaps |= from > x->next;
+    x->has_gaps |= from > x->next || line->kind == JOURNAL_GAP;
     x->first = MIN(x->first, from);
     x->next = MAX(x->next, to);
 }
@@ -104,17 +106,21 @@ struct reach {
 struct gaps {
     struct reach before;
     int64_t to;
+    int64_t after_ms; /* when the newest file before a gap begins */
     int64_t until_ms; /* 0: there is none */
 };
 
+/* After a reset, or in a recreated topic, the higher offsets are in the older file. Those between
+ * are still to come. */
 static void add_gap(struct gaps *all, const struct reach *before, int64_t to, int64_t until_ms)
 {
-    if (before->is_vague || to <= before->next)
+    if (before->is_vague || to <= before->next || until_ms < before->file_ms)
         return;
     if (!all->until_ms || to - before->next > all->to - all->before.next) {
         all->before = *before;
         all->to = to;
     }
+    all->after_ms = MAX(all->after_ms, before->file_ms);
     all->until_ms = MAX(all->until_ms, MAX(until_ms, 1));
 }
 
@@ -128,16 +134,25 @@ static int64_t next_file_ms(const struct store *s, int64_t journal, int64_t ms)
     return s->listed_ms;
 }
 
-static void add_gap_at_end(struct gaps *all, const struct reach *last,
-                           const struct checkpoint *state, int64_t last_file_ms)
+/* Returns when the current file of a journal begins, or INT64_MAX if it has no line. */
+static int64_t current_file_ms(const struct store *s, int64_t journal)
 {
-    int64_t until_ms = last_file_ms > last->file_ms ? last_file_ms : INT64_MAX;
+    ARRAY_EACH (f, &s->files) {
+        if (f->file && f->journal == journal && journal_file_is_current(f->file))
+            return f->first_ms;
+    }
+    return INT64_MAX;
+}
 
-    for (size_t i = 0; i < state->entry_count; i++) {
+/* No file can be missing after the current one. */
+static void add_gap_at_end(struct gaps *all, const struct reach *last,
+                           const struct checkpoint *state, int64_t current_ms)
+{
+    for (size_t i = 0; last->file_ms < current_ms && i < state->entry_count; i++) {
         const struct checkpoint_entry *entry = &state->entries[i];
 
         if (entry->partition == last->partition && strcmp(entry->topic, last->topic) == 0)
-            add_gap(all, last, entry->next, until_ms);
+            add_gap(all, last, entry->next, current_ms);
     }
 }
 
@@ -148,12 +163,10 @@ static struct gaps find_gaps(struct store *s, int64_t journal, const struct chec
         "SELECT topic, part, first, next, has_gaps OR (next - first < 2 AND NOT is_trace),"
         " first_ms FROM extents JOIN files ON n = file WHERE journal = ? ORDER BY 1, 2, 3",
         DB_INT(journal));
-    int64_t last_file_ms = 0;
+    int64_t current_ms = current_file_ms(s, journal);
     struct reach reach = {.partition = -1};
     struct gaps all = {0};
 
-    ARRAY_EACH (f, &s->files)
-        last_file_ms = f->journal == journal ? f->first_ms : last_file_ms;
     while (db_next(&rows)) {
         const char *topic = db_text(&rows);
         int64_t partition = db_int(&rows);
@@ -163,7 +176,7 @@ static struct gaps find_gaps(struct store *s, int64_t journal, const struct chec
         int64_t file_ms = db_int(&rows);
 
         if (partition != reach.partition || strcmp(topic, reach.topic) != 0) {
-            add_gap_at_end(&all, &reach, state, last_file_ms);
+            add_gap_at_end(&all, &reach, state, current_ms);
             reach = (struct reach){.partition = partition, .next = first};
             strncpy(reach.topic, topic, sizeof(reach.topic) - 1);
         }
@@ -173,21 +186,34 @@ static struct gaps find_gaps(struct store *s, int64_t journal, const struct chec
         reach.is_vague = is_vague;
         reach.file_ms = file_ms;
     }
-    add_gap_at_end(&all, &reach, state, last_file_ms);
+    add_gap_at_end(&all, &reach, state, current_ms);
     return all;
+}
+
+/* Returns the newest file of a journal that begins at this time or before it, or else `other`. */
+static const char *path_at(const struct store *s, int64_t journal, int64_t ms, const char *other)
+{
+    const char *path = other;
+
+    ARRAY_EACH (f, &s->files) {
+        if (f->file && f->journal == journal && f->first_ms <= ms)
+            path = f->file->path;
+    }
+    return path;
 }
 
 static void add_gaps(struct store *s, size_t number, bool names_them)
 {
     const struct store_journal *j = &s->journals.items[number];
-    struct gaps found = find_gaps(s, store_catalog_journal(s, number), &j->state);
+    int64_t journal = store_catalog_journal(s, number);
+    struct gaps found = find_gaps(s, journal, &j->state);
 
     if (found.until_ms && names_them)
         holes_add(&s->status.holes, found.until_ms,
-                  "%s: a file of this journal is missing, which had %s/%" PRId64 " @%" PRId64
-                  " to @%" PRId64 "; restore it, or delete the older ones",
+                  "%s: the lines of %s/%" PRId64 " @%" PRId64 " to @%" PRId64
+                  " are missing; restore their file, or move %s and all older files away",
                   j->path, found.before.topic, found.before.partition, found.before.next,
-                  found.to - 1);
+                  found.to - 1, path_at(s, journal, found.after_ms, j->path));
     s->status.holes.until_ms = MAX(s->status.holes.until_ms, found.until_ms);
 }
 
@@ -205,6 +231,14 @@ static void find_missing_files(struct store *s)
     s->joined_version = s->status.holes.texts.count == 0 ? version : 0;
 }
 
+/* Whoever copies the files of a running tracker may get a state that is newer than the journal. */
+static bool is_ahead_of_journal(const struct store_journal *j)
+{
+    struct stat st;
+
+    return stat(j->path, &st) == 0 && st.st_size > 0 && st.st_size < j->state.length;
+}
+
 /* A tracker writes its state after the lines. So a state that was read before the listing is never
  * ahead of the listed files, however old it is. */
 void store_holes_read_states(struct store *s)
@@ -214,7 +248,8 @@ void store_holes_read_states(struct store *s)
     s->states_due_ms = s->round_ms + STATE_EVERY_MS;
     ARRAY_EACH (j, &s->journals) {
         checkpoint_release(&j->state);
-        if (state_file_read(j->path, &j->state, NULL) < 0) /* only its owner may have the right */
+        /* Perhaps only its owner has the right to read it. */
+        if (state_file_read(j->path, &j->state, NULL) < 0 || is_ahead_of_journal(j))
             checkpoint_release(&j->state);
     }
 }

@@ -42,7 +42,7 @@ teardown() {
   [[ $output == *'"is_complete":false'* && $stderr == *'1 open refusal is no longer shown'* ]]
   rm -r cache
   run -1 --separate-stderr "$monitor" --sql 'SELECT count(*) FROM refusals' --csv
-  [[ $stderr == *'is missing, which had orders/0 @8 to @9'* && $stderr != *'no longer shown'* ]]
+  [[ $stderr == *'orders/0 @8 to @9 are missing'* && $stderr != *'no longer shown'* ]]
   rm tracker.events.2
   run -0 "$monitor" --check
 }

@@ -420,7 +420,8 @@ TEST(a_file_that_is_missing_in_the_middle_is_a_hole_until_the_older_ones_have_go
                      !has_failed("orders/0 @1100"));
     expect_orders(2 * ORDERS);
     assert_int_equal(take(store)->coverage.level, COVERAGE_HOLE);
-    assert_has(take(store)->coverage.why, "which had orders/0 @600 to @1199");
+    assert_has(take(store)->coverage.why, "orders/0 @600 to @1199 are missing");
+    assert_has(take(store)->coverage.why, "move j/tracker.events.2.gz and all older files away");
     shell("rm j/tracker.events.2.gz");
     assert_true(coverage_is_whole(&take(store)->coverage));
 }
@@ -435,7 +436,52 @@ TEST(the_state_file_shows_a_missing_file_that_no_record_follows)
         0);
     assert_true(coverage_is_whole(&take(store)->coverage));
     shell(": >j/tracker.events");
-    assert_has(take(store)->coverage.why, "which had orders/0 @1200 to @1799");
+    assert_has(take(store)->coverage.why, "orders/0 @1200 to @1799 are missing");
+}
+
+TEST(a_state_file_that_was_copied_later_than_its_journal_proves_no_hole)
+{
+    struct checkpoint_entry entry = {.topic = (char[]){"orders"}, .next = 7 * ORDERS};
+    struct checkpoint later = {.length = 1 << 30, .entries = &entry, .entry_count = 1};
+
+    shell("mv j/tracker.events j/tracker.events.0");
+    append(journal, LINE_START LINE_END("SO-1") "\n");
+    assert_int_equal(state_file_write(journal, &later, &(struct err){0}), 0);
+    assert_true(coverage_is_whole(&take(store)->coverage));
+}
+
+TEST(no_file_can_be_missing_after_the_current_one)
+{
+    struct checkpoint_entry entry = {.topic = (char[]){"orders"}, .next = 6 * ORDERS + 1};
+    struct checkpoint ahead = {.entries = &entry, .entry_count = 1};
+
+    assert_int_equal(state_file_write(journal, &ahead, &(struct err){0}), 0);
+    assert_true(coverage_is_whole(&take(store)->coverage));
+}
+
+/* Replaces the three days by the second, and a new journal that begins with a range of offsets. */
+static void rotate_and_begin_with(const char *event, int from, int to)
+{
+    LOCAL_STRBUF line = {0};
+
+    shell("rm j/tracker.events.2.gz j/tracker.events");
+    strbuf_addf(&line,
+                "{\"timestamp\":\"2026-11-22T18:00:00.000Z\",\"event_type\":\"%s\",\"kafka_topic\":"
+                "\"orders\",\"kafka_partition\":0,\"kafka_offset\":%d,\"from\":%d,\"to\":%d}\n",
+                event, from, from, to);
+    append(journal, line.data);
+}
+
+TEST(offsets_that_begin_again_below_the_oldest_file_make_no_hole)
+{
+    rotate_and_begin_with("journal.replay", 5, 4 * ORDERS);
+    assert_true(coverage_is_whole(&take(store)->coverage));
+}
+
+TEST(records_that_expired_after_another_tracker_had_the_partition_make_no_hole)
+{
+    rotate_and_begin_with("journal.gap", 5 * ORDERS, 6 * ORDERS);
+    assert_true(coverage_is_whole(&take(store)->coverage));
 }
 
 TEST(files_that_leave_out_offsets_anyway_prove_no_hole)
