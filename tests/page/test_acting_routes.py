@@ -347,6 +347,12 @@ class Routes(unittest.TestCase):
         self.assertEqual(preview["examples"], ["SO-2", "SO-3", "SO-4"])
         self.assertIn("1 refusal would be left out: Kafka has no dead letter", preview["text"])
 
+    def test_the_examples_of_a_preview_count_orders_and_not_their_records(self):
+        self.refuse(*[f"SO-{n}" for n in range(4, 13) for _ in range(3)])
+        self.listen()
+        preview = self.post("preview", action="dismiss", refusals="all")[1]
+        self.assertEqual((preview["refusals"], len(set(preview["examples"])), preview["more_examples"]), (30, 10, 2))
+
     def test_nothing_is_done_while_a_file_of_actions_is_damaged(self):
         self.listen()
         body = self.preview("send")

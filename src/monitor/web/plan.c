@@ -32,6 +32,25 @@ static void chosen_release(struct chosen *c)
 }
 #define LOCAL_CHOSEN __attribute__((cleanup(chosen_release))) struct chosen
 
+/* Names each order once, however many refusals it has. A record without an id counts as one. */
+static void put_examples(struct json_writer *w, const struct chosen *c)
+{
+    struct hash_table names = {0};
+
+    json_begin_array(w, "examples");
+    ARRAY_EACH (r, c) {
+        const char *name = (*r)->id ? (*r)->id : (*r)->place;
+        size_t known = names.count;
+
+        hash_table_get(&names, name, strlen(name), 1);
+        if (names.count > known && known < EXAMPLES_MAX)
+            json_text(w, NULL, name);
+    }
+    json_end_array(w);
+    json_int(w, "more_examples", MAX((int64_t)names.count - EXAMPLES_MAX, 0));
+    hash_table_release(&names);
+}
+
 static int check_store(const struct store *store, struct err *e)
 {
     return store_must_recover(store)
@@ -154,13 +173,9 @@ int plan_refusals(struct plan *p, struct store *store, const struct selection *s
         json_text(w, "text", strbuf_text(&text));
     }
     json_int(w, "refusals", (int64_t)c.count);
-    json_begin_array(w, "examples");
-    ARRAY_EACH (r, &c) {
+    put_examples(w, &c);
+    ARRAY_EACH (r, &c)
         hash_table_get(&p->refusals, refusal_key(*r, key), sizeof(key) - 1, 1);
-        if (r - c.items < EXAMPLES_MAX)
-            json_text(w, NULL, (*r)->id ? (*r)->id : (*r)->place);
-    }
-    json_end_array(w);
     return 0;
 }
 

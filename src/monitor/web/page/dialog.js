@@ -68,7 +68,7 @@ function field(title, control) {
  */
 function previewParts(t, preview) {
   const { action } = t.wish;
-  const { examples = [], refusals, gone, outdated } = preview;
+  const { examples = [], more_examples: more, gone, outdated } = preview;
   const toggleOutdated = () => {
     t.wish.with_outdated = !t.wish.with_outdated;
     loadPreview(t);
@@ -76,8 +76,7 @@ function previewParts(t, preview) {
   return [
     h('div.effect', null, ...lines(wording(t.wish, preview).effect).map((line) => h('p', null, line))),
     ...lines(preview.unmatched ?? '').map((line) => h('p.notice', { 'data-key': line }, line)),
-    examples.length && h('p.soft.examples', { 'data-key': 'examples' }, [...new Set(examples)].join(', '),
-      refusals > examples.length && ` and ${number(refusals - examples.length)} more`),
+    examples.length && h('p.soft.examples', { 'data-key': 'examples' }, examples.join(', '), more && ` and ${number(more)} more`),
     gone && h('p.notice', { 'data-key': 'gone' }, `${plural(gone, 'selected refusal has', 'selected refusals have')} changed meanwhile, and will be left out.`),
     action === 'send' && outdated && h('label.choice', null,
       h('input', { type: 'checkbox', checked: t.wish.with_outdated, disabled: t.isBusy, onchange: toggleOutdated }),

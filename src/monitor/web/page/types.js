@@ -260,7 +260,8 @@
  * @property {number} [gone]
  * @property {number} [outdated]
  * @property {?string} [unmatched] lines about ids that match nothing
- * @property {string[]} [examples]
+ * @property {string[]} [examples] the first orders
+ * @property {number} [more_examples] how many orders follow them
  * @property {number} [records]
  * @property {string} [text]
  */
