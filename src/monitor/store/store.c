@@ -79,14 +79,22 @@ static int percent_of(const struct store *s)
     return (int)MAX(READING_SHARE * read / MAX(s->round_bytes, 1), 0);
 }
 
+/* Returns NULL if there is one. A listing takes a state file by itself for a rotation. */
+static const char *why_no_journal(const struct store *s)
+{
+    if (!s->has_no_file || s->journals.count == 0)
+        return NULL;
+    return s->status.journals.kind != ERR_NONE ? s->status.journals.text
+                                               : "all files of the journal are gone";
+}
+
 static void note_progress(struct store *s)
 {
     struct store_status *status = &s->status;
-    bool has_no_journal = s->has_no_file && status->journals.kind != ERR_NONE;
 
     status->coverage = coverage_judge(&(struct coverage_facts){
         .no_store = status->failure.kind != ERR_NONE ? status->failure.text : NULL,
-        .no_journal = has_no_journal ? status->journals.text : NULL,
+        .no_journal = why_no_journal(s),
         .holes = &status->holes,
         .as_of_ms = s->db.error ? 0 : s->as_of_ms,
         .is_far_behind = s->round_bytes > MOMENT_BYTES,

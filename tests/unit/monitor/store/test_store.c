@@ -450,6 +450,16 @@ TEST(a_state_file_that_was_copied_later_than_its_journal_proves_no_hole)
     assert_true(coverage_is_whole(&take(store)->coverage));
 }
 
+TEST(a_journal_of_which_only_the_state_file_is_left_is_missing)
+{
+    assert_int_equal(state_file_write(journal, &(struct checkpoint){0}, &(struct err){0}), 0);
+    take(store);
+    shell("rm j/tracker.events j/tracker.events.[12]*");
+    assert_int_equal(take(store)->coverage.level, COVERAGE_MISSING);
+    shell(": >j/tracker.events");
+    assert_true(coverage_is_whole(&take(store)->coverage));
+}
+
 TEST(no_file_can_be_missing_after_the_current_one)
 {
     struct checkpoint_entry entry = {.topic = (char[]){"orders"}, .next = 6 * ORDERS + 1};
