@@ -2,8 +2,6 @@
 
 #include <stdio.h>
 
-#include "config/value.h"
-
 int check_causes(const struct options *o, struct err *e)
 {
     return options_has(o, "refused") ? 0 : err_set(e, ERR_USAGE, "--by-cause needs --refused");
@@ -13,10 +11,6 @@ int check_report(const struct options *o, struct err *e)
 {
     if (o->size && o->json)
         return err_set(e, ERR_USAGE, "--size needs --once, and no --json");
-    if (o->plain_word)
-        fprintf(stderr,
-                "monitor: %s is taken for a journal; `monitor order ID` searches for an order\n",
-                value_quote(o->plain_word).text);
     if (o->ascii && !o->size)
         fputs("monitor: --ascii has no effect on a report without --size\n", stderr);
     return 0;

@@ -40,6 +40,13 @@ static int record(struct store *store, const struct story *order, const struct a
     return rc < 0 ? -1 : report(order, what->kind, e);
 }
 
+static enum action_kind kind_of(const struct options *o)
+{
+    if (options_has(o, "close"))
+        return ACTION_CLOSED;
+    return options_has(o, "unclose") ? ACTION_UNCLOSED : ACTION_NOTED;
+}
+
 static int act(struct monitor *m, const char *id, const struct action *what, bool only_checks,
                struct err *e)
 {
@@ -64,9 +71,7 @@ int close_run(struct monitor *m, struct err *e)
     const struct arg_list *ids = &o->selecting.values[SELECT_ORDER];
     const struct store_status *status = store_status(m->store);
     LOCAL_STRBUF user = {0};
-    const struct action what = {.kind = o->close     ? ACTION_CLOSED
-                                        : o->unclose ? ACTION_UNCLOSED
-                                                     : ACTION_NOTED,
+    const struct action what = {.kind = kind_of(o),
                                 .at_ms = m->figures.now_ms,
                                 .by = action_file_user(&user),
                                 .note = o->note};

@@ -108,7 +108,7 @@ int dismiss_run(struct monitor *m, struct err *e)
     if (count < 0)
         return -1;
     open += o->reopen ? count : -count;
-    if (o->dismiss)
+    if (!o->reopen)
         add_causes(box, &out);
     strbuf_addf(&out, "%s refusal%s %s, %s open%s\n", format_count(count).text,
                 count == 1 ? "" : "s", o->reopen ? "reopened" : "dismissed",

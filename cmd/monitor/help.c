@@ -40,24 +40,23 @@ static bool is_own_option(const struct question *q, const struct arg *arg)
 /* It must fit on a screen of 24 rows. */
 static void add_overview(const struct arg_program *program, struct strbuf *out)
 {
-    const struct question *page = question_of_option("listen");
     LOCAL_STRBUF more = {0};
 
     usage_add_synopsis(program, out);
     strbuf_adds(out,
                 "Shows where your orders are. Without a question, it shows a live screen.\n\n");
-    strbuf_adds(&more, "`monitor help NAME` has examples and options for each of these, and for");
+    strbuf_adds(&more, "`monitor help NAME` has examples and options for each question, and for");
     EACH_QUESTION (q) {
         if (q->name)
             add_question(q, out);
-        else if (q->option && q != page)
+        else if (q->option)
             strbuf_addf(&more, " --%s,", q->option);
     }
     more.data[more.len - 1] = '.';
     strbuf_adds(&more, " `monitor --help all` lists all options and settings.");
     usage_add_brief("  ID", "Search for this order, customer or name.", QUESTION_COLUMN, out);
     usage_add_brief("  -c FILE", "Read these settings, such as trace.yaml.", QUESTION_COLUMN, out);
-    add_question(page, out);
+    add_question(question_of_option("listen"), out);
     usage_add_brief("  --json", "Print JSON.", QUESTION_COLUMN, out);
     strbuf_addc(out, '\n');
     help_add_text(more.data, 0, out);

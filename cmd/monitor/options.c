@@ -156,10 +156,7 @@ static void take_values(struct options *o)
             arg_list_add(&o->endings, w->value);
     }
     o->note = options_value(o, "note");
-    o->dismiss = options_has(o, "dismiss");
     o->reopen = options_has(o, "reopen");
-    o->close = options_has(o, "close");
-    o->unclose = options_has(o, "unclose");
 }
 
 /* ---- options that the question does not take ---- */
@@ -260,6 +257,7 @@ static int check_options(struct options *o, const struct config *cfg, struct err
     if (sources_choose(o, cfg, e) < 0)
         return -1;
     warn_of_foreign_options(o);
+    words_warn_of_journals(o, cfg);
     return 0;
 }
 

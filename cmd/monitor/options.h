@@ -12,8 +12,7 @@ struct options {
     const struct clock *clock; /* set by the caller */
     struct arg_words words;    /* all that was typed: see words.h */
     const struct question *question;
-    const char
-        *plain_word; /* one that neither names a question nor looks like a journal; or NULL */
+    const char *searched_word; /* as in `monitor 1007`; or NULL */
 
     bool json;
     bool csv;
@@ -21,7 +20,7 @@ struct options {
     bool ascii;
     bool sync;
     bool force;
-    bool dismiss, reopen, close, unclose;
+    bool reopen;
     int64_t watch_seconds;
     int64_t frames;
     const char *note;

@@ -123,7 +123,10 @@ int sources_choose(struct options *o, const struct config *cfg, struct err *e)
         struct tracker_source *s = &o->sources[i];
 
         s->events = events->count ? events->items[i] : cfg->monitor.events_file;
-        s->log = is_one ? log : o->logs.count ? o->logs.items[i] : NULL;
+        if (is_one)
+            s->log = log;
+        else
+            s->log = o->logs.count ? o->logs.items[i] : NULL;
         if (has_no_journal(o, cfg))
             find_journal(s);
         if (check_source(s, e) < 0)

@@ -1,5 +1,6 @@
 #include "words.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -158,13 +159,14 @@ static int take_words(struct options *o, const struct config *cfg, struct err *e
     struct arg_word *w = find_plain(o, cfg);
     const struct question *named = w ? question_named(w->value) : NULL;
 
-    if (named && !find_rival(o, named))
+    /* In `monitor --check check`, the option has chosen, and the word is a journal. */
+    if (named && !find_rival(o, named) && !options_has(o, named->option))
         return take_name(o, w, named, cfg, e);
     if (w && may_search(o, search)) {
         w->option = search->option;
         take_operand(o, w, cfg);
+        o->searched_word = w->value;
     }
-    o->plain_word = w && !named ? w->value : NULL;
     return 0;
 }
 
@@ -183,9 +185,22 @@ int words_choose(struct options *o, const struct config *cfg, struct err *e)
     return o->question ? 0 : refuse_rivals(o, e);
 }
 
+void words_warn_of_journals(const struct options *o, const struct config *cfg)
+{
+    const struct arg_word *w = find_plain(o, cfg);
+
+    if (!w || !o->question->json)
+        return;
+    fprintf(stderr, "monitor: %s is taken for a journal; ", value_quote(w->value).text);
+    if (question_named(w->value) || question_of_option(w->value))
+        fprintf(stderr, "see `monitor help %s`\n", w->value);
+    else
+        fputs("`monitor order ID` searches for an order\n", stderr);
+}
+
 const char *words_near_question(const struct options *o)
 {
-    struct suggestion s = {.asked = o->plain_word};
+    struct suggestion s = {.asked = o->searched_word};
 
     EACH_QUESTION (q) {
         if (s.asked && q->name)

@@ -18,5 +18,9 @@ int words_choose(struct options *o, const struct config *cfg, struct err *e);
 /* True if a word without dashes names a journal, whatever else was typed. `cfg` may be NULL. */
 bool words_is_journal(const char *word, const struct config *cfg);
 
+/* Says on standard error if a word has become a journal only because of the options. A question
+ * that may wait for its journal, as --check and the screen do, stays silent. */
+void words_warn_of_journals(const struct options *o, const struct config *cfg);
+
 /* If the word that is searched for is nearly the name of a question, returns that name. */
 const char *words_near_question(const struct options *o);

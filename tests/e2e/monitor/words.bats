@@ -72,6 +72,9 @@ journals_of() { # ARGUMENT...
   [ "$(journals_of 1007 -s tracker.events_file=1007)" = 1007 ]
   run -3 monitor --check orders
   [[ $output == *"orders not found"* ]]
+  run -3 monitor --check check
+  [[ $output == *"check not found"* ]]
+  [ "$(journals_of report --once)" = report ]
   run -0 --separate-stderr monitor 1007 --json
   jq -e .health <<<"$output"
   [[ $stderr == *'"1007" is taken for a journal; `monitor order ID`'* ]]
@@ -86,6 +89,12 @@ journals_of() { # ARGUMENT...
   [ "$output" = 'monitor: "today": unexpected argument; see monitor help refused' ]
   run -1 monitor refusd
   [[ $output == *'did you mean the question `refused`?'* ]]
+  run -1 monitor --refused 1009
+  [[ $output == *'"1009" is taken for a journal; `monitor order ID`'* ]]
+  run -1 monitor dismiss --order 1009
+  [[ $output == *'"dismiss" is taken for a journal; see `monitor help dismiss`'* ]]
+  run -1 monitor refused --overdue
+  [[ $output == *'"refused" is taken for a journal; see `monitor help refused`'* ]]
   run -1 monitor nobody
   [[ $output != *"did you mean"* ]]
   run -3 --separate-stderr monitor check -c missing.yaml
@@ -152,7 +161,7 @@ END
   run -2 monitor help refusd
   [ "$output" = 'monitor: help "refusd": unknown question (did you mean refused?)' ]
   rm config.yaml
-  for name in $(monitor --help | sed -n 's/^  \([a-z]\+\) .*/\1/p') --listen $(monitor --help | sed -n '/^`/,$p' | grep -oe '--[a-z-]*[,.]'); do
+  for name in $(monitor --help | sed -n 's/^  \([a-z]\+\) .*/\1/p') $(monitor --help | sed -n '/^`/,$p' | grep -oe '--[a-z-]*[,.]'); do
     monitor help "${name%[,.]}" >help.txt
     [ "$(wc -L <help.txt)" -le 80 ]
     sed -n 's/^  \(monitor [^>]*\).*/\1/p' help.txt | sed 's/  .*//' | grep . >>examples.txt
