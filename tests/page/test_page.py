@@ -746,6 +746,16 @@ class Acting(PageTest):
         self.tab.wait("#banners", "3 refusals dismissed")
         self.tab.wait(".title", "1 refusal")
 
+    def test_an_action_has_the_filters_of_its_list_whatever_else_a_shared_address_has(self):
+        for order_id in ("SO-1", "SO-2", "SO-3"):
+            self.event(70, order_id, "paid", "no VAT number")
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR)
+        self.open("refused&id=SO-1&id=SO-2&utm_source=mail")
+        self.tab.click(".toolbar button", "Select all")
+        self.tab.wait(".toolbar", "All open")
+        self.begin_action("Dismiss", self.OPERATOR)
+        self.assertIn("2 refusals will be closed", self.tab.wait("dialog"))
+
     def test_similar_causes_are_one_row_whose_list_and_command_have_just_those(self):
         for city in ("Lyon", "Bonn", "Gent", "Graz", "Pisa"):
             self.event(0, city, "paid", f"no zone for '{city}'")

@@ -5,7 +5,7 @@
 /** @import {Column} from './parts.js' */
 /** @import {List, Redrive, Row, Shop, Story, Wish} from './types.js' */
 
-import { changed } from './address.js';
+import { address, changed } from './address.js';
 import { openDialog } from './dialog.js';
 import { h, redraw } from './dom.js';
 import { fold } from './parts.js';
@@ -65,12 +65,15 @@ function toggle(list, key) {
 
 /**
  * @param {List} list
+ * @param {URLSearchParams} query the address that the list was asked with
  * @returns {Child}
  */
-function toolbar(list) {
+function toolbar(list, query) {
+  // A shared address may have foreign arguments, which the list ignores and an action would refuse.
+  const filters = address(Object.fromEntries(list.filters.map((name) => [name, query.getAll(name)])));
   const hasTicks = ticks.isAll || ticks.keys.size > 0;
   const onTicks = (/** @type {Wish['action']} */ action) => () => act(
-    { action, refusals: ticks.isAll ? 'all' : [...ticks.keys] }, ticks.list);
+    { action, refusals: ticks.isAll ? 'all' : [...ticks.keys] }, filters);
   const tickAll = () => {
     clearTicks();
     ticks.isAll = !hasTicks;
@@ -85,9 +88,10 @@ function toolbar(list) {
 /**
  * @param {Shop} shop
  * @param {List} list of refusals
+ * @param {URLSearchParams} query the address that the list was asked with
  * @returns {{columns: Column<Row>[], toolbar: Child}}
  */
-export function listControls(shop, list) {
+export function listControls(shop, list, query) {
   if (!shop.acting.is_on) return { columns: [], toolbar: null };
   if (ticks.list !== changed({ sort: null })) clearTicks();
   ticks.list = changed({ sort: null });
@@ -98,7 +102,7 @@ export function listControls(shop, list) {
     'aria-label': `Select ${id ?? refusal.record}`,
     onchange: () => toggle(list, refusal.key),
   }));
-  return { columns: [{ title: 'Select', kind: 'tick', cell }], toolbar: toolbar(list) };
+  return { columns: [{ title: 'Select', kind: 'tick', cell }], toolbar: toolbar(list, query) };
 }
 
 /**

@@ -114,7 +114,7 @@ export async function refusedView(shop) {
   const cause = shop.overview.causes.find((c) => c.key === key && (c.service ?? '') === service);
   const isNarrowed = key !== null || query.has('service');
   const [list, causes] = await Promise.all([askList(location.search), isNarrowed ? null : askCauses(location.search)]);
-  const controls = listControls(shop, list);
+  const controls = listControls(shop, list, query);
   const title = `Refused${service ? ` by ${service}` : ''}${key ? `: ${cause?.cause ?? key}` : ''}`;
   return [
     h('div.title', null, h('h1', null, title),
