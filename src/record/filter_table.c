@@ -327,18 +327,19 @@ const struct filter filter_table[SELECT_KEYS] = {
     [SELECT_MIN_TOTAL] =
         {"min-total", "min", "AMOUNT",
          "Select those whose total is at least AMOUNT. The currency does not matter.", FOR_ALL,
-         .needs_journal = true, .read = read_amount, .fits = is_at_least},
+         .needs_journal = true, .is_limit = true, .read = read_amount, .fits = is_at_least},
     [SELECT_MAX_TOTAL] = {"max-total", "max", "AMOUNT",
                           "Select those whose total is at most AMOUNT.", FOR_ALL,
-                          .needs_journal = true, .read = read_amount, .fits = is_at_most},
+                          .needs_journal = true, .is_limit = true, .read = read_amount,
+                          .fits = is_at_most},
     [SELECT_AFTER] =
         {"after", "from", "WHEN",
          "Select those from WHEN on. A refusal has the time of its latest failure, and an order "
          "the time at which it entered its status. WHEN is an age such as `2h`, a local time such "
          "as `2026-12-26 14:00`, or a time with a zone such as `2026-12-26T13:00:00Z`.",
-         FOR_ALL, .read = read_time, .fits_all = is_after},
+         FOR_ALL, .is_limit = true, .read = read_time, .fits_all = is_after},
     [SELECT_BEFORE] = {"before", "to", "WHEN", "Select those from before WHEN.", FOR_ALL,
-                       .read = read_time, .fits_all = is_before},
+                       .is_limit = true, .read = read_time, .fits_all = is_before},
     [SELECT_OPEN] = {"open", "open", NULL, "Select the open orders or refusals.",
                      FOR_ORDERS | FOR_REFUSALS, .fits_all = is_open},
     [SELECT_OVERDUE] = {"overdue", "overdue", NULL, "Select the overdue orders.", FOR_ORDERS},

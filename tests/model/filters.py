@@ -9,6 +9,7 @@ import re
 import shlex
 from collections import Counter
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Callable
 from urllib.parse import urlencode
@@ -22,6 +23,9 @@ ROOT = Path(__file__).resolve().parents[2]
 OVERDUE_MS = 1800_000
 SETTINGS = ["-s", "monitor.fields=Country=country", "-s", "order.overdue_after=30m"]
 OPERATOR_KEY = "the-key-of-this-operator"
+
+# A URL has room for one value of each limit.
+WIDEST = {"after": min, "before": max, "min-total": partial(min, key=float), "max-total": partial(max, key=float)}
 
 Selection = dict[str, list[str]]  # the values, by the option of their filter
 
@@ -151,8 +155,10 @@ class Filters(Comparison):
     def spell(self, selection: Selection, with_numbers: bool = False) -> tuple[list[str], str]:
         pairs = [(option, number_of(value) if option == "order" and with_numbers else value)
                  for option, values in selection.items() for value in values]
+        in_url = [(option, value) for option, value in pairs
+                  if option not in WIDEST or value == WIDEST[option](selection[option])]
         return ([f"--{option}" if option in ("open", "overdue") else f"--{option}={value}" for option, value in pairs],
-                urlencode([(self.arguments[option], value) for option, value in pairs]))
+                urlencode([(self.arguments[option], value) for option, value in in_url]))
 
     def expect(self, where: str, got: list[str], subject: str, selection: Selection) -> None:
         verdicts = {row.name: fits(row, selection) for row in self.rows[subject]}

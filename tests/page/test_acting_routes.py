@@ -215,11 +215,36 @@ class Routes(unittest.TestCase):
                 ("preview?servcie=billing", everything, "is not known"), ("preview?overdue", everything, "does not apply"),
                 ("preview?cause_contains=", everything, "expected a part"), ("preview", everything | {"order": "SO-1"}, "?id="),
                 ("preview", everything | {"service": "billing"}, "?service="),
+                ("preview", everything | {"order": None, "id": "SO-1"}, "?id="),
+                ("preview", everything | {"after": None, "from": "1h"}, "?from="),
+                ("preview?id=SO-1&id=SO-2", {"action": "close", "order": "SO-1"}, "does not apply"),
                 ("preview?status=paid", {"action": "close", "order": "SO-1"}, "does not apply")):
             self.check_refused(self.post(route, **body), 400, text)
         self.assertEqual(self.post("preview?status=nothing&refused&column=Name&sort=id", **everything)[1]["refusals"], 0)
         answer = self.post("preview?id=SO-1&id=S0-2", **everything)[1]
         self.assertEqual((answer["refusals"], answer["unmatched"]), (1, "order S0-2 has no open refusal in this list\n"))
+
+    def test_an_extra_argument_or_member_is_taken_where_the_action_cannot_be_wider_than_was_meant(self):
+        self.listen()
+        key = self.request("GET", f"/list?refused&id=SO-1&key={READER}")[1]["rows"][0]["refusal"]["key"]
+        self.preview(query="?_=1798027200000", refusals="all", id=None)
+        self.preview(refusals=[key], order="SO-1", reason="a test order")
+        self.preview("close", "?id=SO-1", order="SO-1", status="refunded")
+
+    def test_a_limit_that_an_address_repeats_has_its_last_value(self):
+        self.journal.event(time.time(), {"id": "SO-4", "status": "paid", "total": 50}, "no stock")
+        self.listen()
+        for query in ("min=1&min=99", "max=99&max=1", "from=2001-01-01T00:00:00Z&from=2999-01-01T00:00:00Z",
+                      "to=2999-01-01T00:00:00Z&to=2001-01-01T00:00:00Z"):
+            self.assertEqual(self.request("GET", f"/list?{query}&key={READER}")[1]["count"], 0, query)
+            self.assertEqual(self.post(f"preview?{query}", action="dismiss", refusals="all")[1]["refusals"], 0, query)
+
+    def test_ticks_count_in_a_list_that_was_narrowed_by_a_number_but_all_needs_the_id(self):
+        self.journal.event(time.time(), {"id": "SO-4", "status": "paid"}, "no stock", order_number="N4")
+        self.listen()
+        key = self.request("GET", f"/list?refused&id=N4&key={READER}")[1]["rows"][0]["refusal"]["key"]
+        self.assertEqual(self.post("preview?id=N4", action="dismiss", refusals=[key])[1]["examples"], ["SO-4"])
+        self.assertEqual(self.post("preview?id=N4", action="dismiss", refusals="all")[1]["examples"], [])
 
     def test_hostile_texts_stay_text_in_the_files_and_in_csv(self):
         order_id = HOSTILE.split("\n")[0]

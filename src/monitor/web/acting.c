@@ -115,6 +115,21 @@ static bool read_keys(const struct cJSON *list, struct hash_table *keys)
     return true;
 }
 
+/* A filter in the body would be left out, and "all" would be more than was meant. */
+static int refuse_misplaced(const struct cJSON *body, struct err *e)
+{
+    for (const struct cJSON *member = body->child; member; member = member->next) {
+        enum selection_key key = filter_of_argument(member->string);
+
+        if (key == SELECT_KEYS)
+            key = filter_of_option(member->string);
+        if (key != SELECT_KEYS && !cJSON_IsNull(member))
+            return err_set(e, ERR_USAGE, "a condition belongs in the address, as in ?%s=VALUE",
+                           filter_table[key].argument);
+    }
+    return 0;
+}
+
 static int preview_refusals(struct acting *a, struct plan *p, const struct httpd_request *r,
                             const struct cJSON *body, struct json_writer *w, struct err *e)
 {
@@ -125,8 +140,11 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
     LOCAL_LIST_REQUEST request = {0};
     int rc;
 
-    if (list_request_read(&request, a->site, r, LIST_TO_ACT_ON, now->now_ms, e) < 0)
+    if (list_request_read(&request, a->site, r, LIST_TO_ACT_ON, now->now_ms, e) < 0 ||
+        (is_all && refuse_misplaced(body, e) < 0))
         return -1;
+    if (!is_all) /* the ticks are from a list, which also takes an order's number */
+        store_find_ids(a->site->store, &request.spec.selection, &request.reader.arena);
     p->skips_outdated = !cJSON_IsTrue(json_doc_get(body, "with_outdated"));
     if (is_all || read_keys(json_doc_get(body, "refusals"), &ticked))
         rc = plan_refusals(p, a->site->store, &request.spec.selection, is_all ? NULL : &ticked, now,
@@ -137,34 +155,33 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
     return rc;
 }
 
-/* A filter in the wrong place would be left out, and the action would be wider than was meant. */
-static int refuse_misplaced(const struct httpd_request *r, const struct cJSON *body,
-                            bool is_of_order, struct err *e)
+/* An order is named in the body, so a filter in the address can only say the same again. */
+static int preview_order(struct acting *a, struct plan *p, const struct httpd_request *r,
+                         const struct cJSON *body, struct json_writer *w, struct err *e)
 {
-    for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
-        const struct filter *f = &filter_table[key];
+    const char *id = json_doc_text(body, "order");
+    struct httpd_arguments arguments;
 
-        if (!f->argument)
-            continue;
-        if (is_of_order && httpd_argument(r, f->argument))
+    if (!id || !*id)
+        return err_set(e, ERR_USAGE, "order must be the id of an order");
+    httpd_arguments(r, &arguments);
+    for (size_t i = 0; i < arguments.count; i++) {
+        const struct httpd_pair *given = &arguments.items[i];
+        enum selection_key key = filter_of_argument(given->name);
+        bool is_same_order = key == SELECT_ORDER && strcmp(given->value, id) == 0;
+
+        if (key != SELECT_KEYS && !is_same_order)
             return err_set(e, ERR_USAGE, "%s does not apply to an action on one order",
-                           f->argument);
-        if (cJSON_IsNull(json_doc_get(body, f->option)) || (is_of_order && key == SELECT_ORDER))
-            continue;
-        if (json_doc_get(body, f->argument) || json_doc_get(body, f->option))
-            return err_set(e, ERR_USAGE, "a condition belongs in the address, as in ?%s=VALUE",
-                           f->argument);
+                           given->name);
     }
-    return 0;
+    return plan_order(p, a->site->store, id, w, e);
 }
 
 static int preview(struct acting *a, const struct httpd_request *r, const struct cJSON *body,
                    struct json_writer *w, struct err *e)
 {
-    const char *id = json_doc_text(body, "order");
     struct plan *p = a->plans;
     char random[16];
-    bool is_of_order;
     int rc;
 
     for (size_t i = 0; i < PLANS_MAX; i++)
@@ -172,14 +189,10 @@ static int preview(struct acting *a, const struct httpd_request *r, const struct
     plan_release(p);
     if (read_kind(json_doc_text(body, "action"), &p->kind, e) < 0)
         return -1;
-    is_of_order = p->kind != ACTION_SENT && p->kind != ACTION_DISMISSED;
-    if (refuse_misplaced(r, body, is_of_order, e) < 0)
-        return -1;
-    if (!is_of_order)
+    if (p->kind == ACTION_SENT || p->kind == ACTION_DISMISSED)
         rc = preview_refusals(a, p, r, body, w, e);
     else
-        rc = id && *id ? plan_order(p, a->site->store, id, w, e)
-                       : err_set(e, ERR_USAGE, "order must be the id of an order");
+        rc = preview_order(a, p, r, body, w, e);
     if (rc < 0)
         return -1;
     if (getentropy(random, sizeof(random)) < 0)

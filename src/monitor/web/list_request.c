@@ -9,8 +9,8 @@
 #define PAGES_MAX       1000000
 #define OFFSET_MAX_MINS 1440
 
-/* The arguments that a page's address has besides its filters. */
-#define NO_CONDITIONS "refused, sort, page, rows, column, utc_offset, decimal_comma, key"
+/* The arguments that a page's address has besides its filters. Scripts add `_` against caches. */
+#define NO_CONDITIONS "refused, sort, page, rows, column, utc_offset, decimal_comma, key, _"
 
 static bool is(const struct httpd_pair *a, const char *name)
 {
@@ -87,6 +87,14 @@ static int refuse_condition(const struct httpd_pair *a, const char *why, struct 
                    strbuf_text(&name), why);
 }
 
+static int add_value(struct selection_reader *reader, enum selection_key key,
+                     const struct httpd_pair *a, struct err *e)
+{
+    if (filter_table[key].is_limit)
+        reader->values[key].count = 0;
+    return selection_reader_add(reader, key, a->value, e) < 0 ? err_wrap(e, "%s", a->name) : 0;
+}
+
 static int read_filter(struct list_request *out, const struct httpd_pair *a, bool is_action,
                        struct err *e)
 {
@@ -98,8 +106,7 @@ static int read_filter(struct list_request *out, const struct httpd_pair *a, boo
                    ? refuse_condition(a, "is not known", e)
                    : 0;
     if (filter_table[key].uses & use)
-        return selection_reader_add(&out->reader, key, a->value, e) < 0 ? err_wrap(e, "%s", a->name)
-                                                                        : 0;
+        return add_value(&out->reader, key, a, e);
     if (is_action)
         return refuse_condition(a, "does not apply to refusals", e);
     if (!list_has(strbuf_text(&out->ignored), a->name))
