@@ -21,12 +21,14 @@
 
 /* ---- the record ---- */
 
-static void add_choice(struct edit *edit, const char *place, const char *error)
+static void add_choice(struct edit *edit, const char *place, const struct refusal *r)
 {
     strbuf_adds(&edit->choices, "\n    --refusal ");
     shell_word_add(&edit->choices, place);
     strbuf_adds(&edit->choices, "  ");
-    printable_add(&edit->choices, error, strlen(error), ERROR_BYTES);
+    printable_add(&edit->choices, r->status, strlen(r->status), ERROR_BYTES);
+    strbuf_adds(&edit->choices, *r->status ? ": " : "");
+    printable_add(&edit->choices, r->wording, strlen(r->wording), ERROR_BYTES);
 }
 
 static int keep_original(struct edit *edit, const struct redrive *dry,
@@ -57,7 +59,7 @@ int edit_choose(struct edit *edit, const struct redrive *dry, struct err *e)
         if (edit->record_count == 0 && keep_original(edit, dry, entry, e) < 0)
             return -1;
         if (edit->record_count++ < CHOICES_MAX)
-            add_choice(edit, place, entry->refusal.wording);
+            add_choice(edit, place, &entry->refusal);
     }
     return 0;
 }

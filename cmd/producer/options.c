@@ -112,8 +112,8 @@ static void add_rare_args(struct options *o, struct arg_table *table)
                  "Also send dead letters that are no such record. These have another format, order "
                  "or status than the refused record, and its original is not available."),
         arg_flag(0, "send-diverted", &o->send_diverted,
-                 "Also send what a run with --to has sent. This applies if the progress of that "
-                 "run is gone."),
+                 "Also send what a run with --to has sent. That needs the journal, and repairs a "
+                 "run to the wrong topic."),
 
         arg_rare_group("Send for another person, with --redrive"),
         arg_wary("by", "NAME", &o->by,

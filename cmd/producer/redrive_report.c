@@ -252,6 +252,11 @@ void redrive_report_copies(const struct redrive *r, struct strbuf *remarks, stru
 
 void redrive_report_end(const struct redrive *r, struct strbuf *out)
 {
+    if (r->held_events > 0)
+        strbuf_addf(out,
+                    "producer: %" PRId64 " later event%s left to the next run, too, so that each "
+                    "order keeps its sequence\n",
+                    r->held_events, are(r->held_events));
     if (r->in_flight > 0)
         strbuf_addf(out,
                     "producer: %" PRId64

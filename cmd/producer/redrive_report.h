@@ -31,5 +31,5 @@ void redrive_report_failures(const struct redrive_source *s, struct strbuf *out)
 /* The same for --from-journal, which also has `remarks` for standard output. */
 void redrive_report_copies(const struct redrive *r, struct strbuf *remarks, struct strbuf *out);
 
-/* Why the run has ended before its plan, if it has. */
+/* What else of its plan the run has not done, if anything. */
 void redrive_report_end(const struct redrive *r, struct strbuf *out);

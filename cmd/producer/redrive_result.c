@@ -303,6 +303,7 @@ int redrive_result_print(struct redrive_job *job, int rc, struct err *e)
 
     if (rc < 0 && redrive_counts(&job->redrive).sent == 0)
         return -1;
+    redrive_plan_drop_entries(&job->redrive.plan); /* the list needs as much memory */
     if (!job->redrive.policy.from_journal)
         journal->list_open(journal->self, &result.open);
     status = report(&result, rc < 0 ? &later : e);

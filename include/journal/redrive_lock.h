@@ -23,9 +23,7 @@ bool redrive_lock_take(const char *journal, int *fd);
  * of each call grows with the number of marks, so mark only what is about to be sent. */
 void redrive_lock_mark(int fd, const char *journal, const char *place, bool is_on_its_way);
 
-bool redrive_lock_is_marked(const char *journal, const char *place);
-
-/* For many questions: returns a descriptor for redrive_lock_has_mark, which the caller closes, or
- * -1 if no redrive runs. */
+/* Returns a descriptor for redrive_lock_has_mark, which the caller closes, or -1 if no redrive
+ * runs. */
 int redrive_lock_open_marks(const char *journal);
 bool redrive_lock_has_mark(int fd, const char *journal, const char *place);

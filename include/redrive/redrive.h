@@ -77,6 +77,7 @@ struct redrive {
     struct redrive_source *copies; /* the last of them with `from_journal`; else NULL */
     struct redrive_outlook outlook;
     int64_t with_letter;   /* refusals that `from_journal` leaves out: their dead letter exists */
+    int64_t held_events;   /* left to the next run, because an earlier event of their order is */
     struct err unread;     /* why originals could not be read */
     struct err unrecorded; /* why the sends are no longer recorded */
     bool is_unsaved;       /* it has ended for that reason */

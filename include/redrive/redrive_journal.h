@@ -19,6 +19,7 @@ struct redrive_original {
      * only the fact_outcome_value. */
     uint64_t hash;
     bool is_watched;
+    uint64_t key_hash; /* see fact_key_hash; 0: it has no key, or that is not known */
 };
 
 /* When and where an event was first written. */

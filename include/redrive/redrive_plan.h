@@ -83,4 +83,6 @@ void redrive_plan_sort(struct redrive_plan *p);
 int redrive_plan_read(const struct redrive_plan *p, const struct redrive_entry *entry,
                       struct arena *arena, struct message *out, struct err *e);
 
+/* Frees most of the memory. The kept texts and `record_count` stay. */
+void redrive_plan_drop_entries(struct redrive_plan *p);
 void redrive_plan_release(struct redrive_plan *p);

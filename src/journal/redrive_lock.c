@@ -71,13 +71,6 @@ void redrive_lock_mark(int fd, const char *journal, const char *place, bool is_o
     set_lock(fd, mark_byte(journal, place), is_on_its_way ? F_RDLCK : F_UNLCK);
 }
 
-bool redrive_lock_is_marked(const char *journal, const char *place)
-{
-    LOCAL_FD fd = redrive_lock_open_marks(journal);
-
-    return redrive_lock_has_mark(fd, journal, place);
-}
-
 int redrive_lock_open_marks(const char *journal)
 {
     const int fd = open_folder(journal);

@@ -28,7 +28,8 @@ struct history {
     struct field_list fields;
     struct store *store;
     struct store_failures failures;
-    uint64_t signature, dismissals; /* of the files, before they were last read */
+    /* As they were before they were last read: the journals, and each enum action_file. */
+    uint64_t signature, versions[2];
     int64_t read_ms;    /* 0 if a file is missing, which may have the later events of any order */
     struct err missing; /* why there is no journal */
     struct strbuf problem;
@@ -113,18 +114,19 @@ struct history *history_open(const struct config *cfg, const struct arg_list *ev
     return h;
 }
 
-static uint64_t version_of_dismissals(const struct history *h)
+static uint64_t version_of(const struct history *h, enum action_file file)
 {
     uint64_t version = 0;
 
     ARRAY_EACH (path, &h->journals)
-        version = stable_hash_number(version) + action_file_version(*path, FILE_OF_DISMISSALS);
+        version = stable_hash_number(version) + action_file_version(*path, file);
     return version;
 }
 
 static void catch_up(struct history *h)
 {
-    h->dismissals = version_of_dismissals(h);
+    h->versions[FILE_OF_DISMISSALS] = version_of(h, FILE_OF_DISMISSALS);
+    h->versions[FILE_OF_ACTIONS] = version_of(h, FILE_OF_ACTIONS);
     h->signature = store_signature(h->store);
     while (stop_count() == 0 && store_update(h->store, SLICE_MS))
         poll(NULL, 0, store_status(h->store)->is_waiting ? WAIT_MS : 0);
@@ -146,9 +148,12 @@ static int check_store(const struct history *h, struct err *e)
 static int update(void *self, bool is_thorough, struct err *e)
 {
     struct history *h = self;
+    bool has_news = version_of(h, FILE_OF_DISMISSALS) != h->versions[FILE_OF_DISMISSALS];
 
-    if (is_thorough ? store_signature(h->store) == h->signature
-                    : version_of_dismissals(h) == h->dismissals)
+    if (is_thorough)
+        has_news |= version_of(h, FILE_OF_ACTIONS) != h->versions[FILE_OF_ACTIONS] ||
+                    store_signature(h->store) != h->signature;
+    if (!has_news)
         return 0;
     catch_up(h);
     return check_store(h, e) < 0 ? err_wrap(e, "stopped") : 1;
@@ -288,8 +293,8 @@ static void take_copy(struct history *h, const struct fact *letter, struct redri
     known->letter_hash = letter->value;
     if (!original)
         return;
-    known->original =
-        (struct redrive_original){.place = place_of(original), .hash = original->value};
+    known->original = (struct redrive_original){
+        .place = place_of(original), .hash = original->value, .key_hash = original->key};
     known->original_place = record_place_text(h->original, known->original.place);
     known->has_other_key = original->key && original->key != letter->key;
     known->key = key_of(original, known->listed.id);
@@ -381,7 +386,8 @@ static struct redrive_history find(void *self, const struct redrive_traits *trai
     if (failure->kind == FACT_COPY)
         take_copy(h, failure, &known);
     else if (fact_is(failure, FACT_IS_WATCHED))
-        known.original = (struct redrive_original){place_of(failure), failure->value, true};
+        known.original =
+            (struct redrive_original){place_of(failure), failure->value, .is_watched = true};
     return known;
 }
 
@@ -438,11 +444,17 @@ int history_check_actions(const struct history *h, bool is_dry, struct err *e)
     return 0;
 }
 
+/* The redrive knows its own sends, so they alone are no reason to read the files again. */
 static int append(void *self, int journal, const struct strbuf *lines, struct err *e)
 {
-    const struct history *h = self;
+    struct history *h = self;
+    bool has_news = version_of(h, FILE_OF_ACTIONS) != h->versions[FILE_OF_ACTIONS];
 
-    return action_file_append(h->journals.items[journal], FILE_OF_ACTIONS, lines, e);
+    if (action_file_append(h->journals.items[journal], FILE_OF_ACTIONS, lines, e) < 0)
+        return -1;
+    if (!has_news)
+        h->versions[FILE_OF_ACTIONS] = version_of(h, FILE_OF_ACTIONS);
+    return 0;
 }
 
 struct redrive_journal history_journal(struct history *h, bool can_record)

@@ -38,9 +38,12 @@ static void take_original(void *ctx, size_t index, const struct message *m)
 {
     const struct fetching *f = ctx;
     struct redrive_entry *entry = f->entries[index];
+    uint64_t key_hash = entry->original.key_hash;
 
-    /* All tombstones have the same hash, so this one might delete another order. */
-    if (!m->value || !redrive_is_original(&entry->original, m))
+    /* Where the key names the order, many records have the same value, as all tombstones do. */
+    if (key_hash ? key_hash != fact_key_hash(m->key, m->key_len) : !m->value)
+        return;
+    if (!redrive_is_original(&entry->original, m))
         return;
     use_original(f->plan, entry, m);
     entry->may_lack_headers = false;
@@ -135,6 +138,8 @@ static int choose_bytes(struct redrive *r, struct redrive_entry *entry, struct e
     entry->refusal.lacks_original = true; /* unless it has replaced the dead letter by now */
     if (entry->fate != REDRIVE_SEND)
         redrive_leave_out(r, entry, entry->fate);
+    if (entry->fate == REDRIVE_UNREAD)
+        entry->state = ENTRY_HELD;
     return 0;
 }
 

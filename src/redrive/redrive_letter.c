@@ -384,6 +384,11 @@ static const char *origin_of(const struct redrive_letter *r)
     return r->history.original_place ? r->history.original_place : r->traits.original_place;
 }
 
+static bool is_guessed(const struct redrive_letter *r)
+{
+    return r->history.refusal && r->history.refusal->lacks_original;
+}
+
 struct refusal redrive_letter_refusal(const struct redrive_letter_policy *policy,
                                       const struct redrive_letter *r, struct arena *arena)
 {
@@ -402,18 +407,18 @@ struct refusal redrive_letter_refusal(const struct redrive_letter_policy *policy
     refusal.journal = r->history.journal;
     refusal.service = r->service;
     refusal.topic = policy->to ? policy->to : r->topic;
-    refusal.origin = origin_of(r);
+    refusal.origin = is_guessed(r) ? NULL : origin_of(r);
     refusal.dead_letter =
         (struct record_place){policy->dlq_topic, r->original.partition, r->original.offset};
     refusal.likeness = r->likeness;
     return refusal;
 }
 
-/* The value tells apart the records of a recreated topic. */
+/* The value tells apart the records of a recreated topic, and those whose place is a guess. */
 uint64_t redrive_letter_identity(const struct redrive_letter *r)
 {
     const char *place = origin_of(r);
-    uint64_t value = has_hash(&r->history.original)
+    uint64_t value = has_hash(&r->history.original) && !is_guessed(r)
                          ? r->history.original.hash
                          : stable_hash(0, r->original.value, r->original.value_len);
 

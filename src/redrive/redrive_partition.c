@@ -64,7 +64,7 @@ static int64_t find_start(struct redrive_progress *before, const struct dead_let
 }
 
 int redrive_partition_begin(struct redrive_partition *p, struct dead_letter_partition *d,
-                            const struct log *log, struct err *e)
+                            bool reads_all, const struct log *log, struct err *e)
 {
     *p = (struct redrive_partition){.partition = d->partition,
                                     .low = d->low,
@@ -76,7 +76,10 @@ int redrive_partition_begin(struct redrive_partition *p, struct dead_letter_part
     else if (redrive_progress_read(&p->before, d->committed, d->description, d->description_len) <
              0)
         return fail_foreign(d, e);
-    p->next = p->reach = p->cleared = d->start = find_start(&p->before, d, log);
+    d->start = find_start(&p->before, d, log);
+    if (reads_all)
+        d->start = d->low;
+    p->next = p->reach = p->cleared = d->start;
     /* At worst, a range of open offsets is split in two. */
     p->bytes_each = (size_t)snprintf(NULL, 0, ",2+%" PRId64, p->end - p->next);
     return 0;

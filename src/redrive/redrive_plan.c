@@ -185,12 +185,17 @@ int redrive_plan_read(const struct redrive_plan *p, const struct redrive_entry *
     return spool_read(&p->spool, entry->bytes, arena, out, e);
 }
 
-void redrive_plan_release(struct redrive_plan *p)
+void redrive_plan_drop_entries(struct redrive_plan *p)
 {
     free(p->items);
     spool_release(&p->spool);
     hash_table_release(&p->records);
-    hash_table_release(&p->texts);
     arena_release(&p->arena);
-    *p = (struct redrive_plan){0};
+    *p = (struct redrive_plan){.record_count = p->record_count, .texts = p->texts};
+}
+
+void redrive_plan_release(struct redrive_plan *p)
+{
+    redrive_plan_drop_entries(p);
+    hash_table_release(&p->texts);
 }

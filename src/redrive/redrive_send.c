@@ -372,10 +372,12 @@ static int serve_window(struct redrive *r, struct err *e)
 
         if (entry->state != ENTRY_WAITS)
             continue;
-        if (earlier && earlier->state == ENTRY_HELD)
+        if (earlier && earlier->state == ENTRY_HELD) {
             entry->state = ENTRY_HELD;
-        else if (!earlier && (!sent_by || is_over(sent_by)))
+            r->held_events++;
+        } else if (!earlier && (!sent_by || is_over(sent_by))) {
             wait_ms = serve_entry(r, tag, e);
+        }
     }
     return wait_ms;
 }

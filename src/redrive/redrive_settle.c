@@ -254,6 +254,22 @@ static bool settle_selected(struct settling *s)
     return true;
 }
 
+/* Only --send-diverted returns to a dead letter that the progress has as sent. */
+static bool is_wanted_again(struct settling *s)
+{
+    const struct redrive_letter_policy *policy = &s->source->policy;
+    const struct selection *selection = &s->policy->selection;
+    const struct action *send;
+
+    if (!s->policy->sends_diverted)
+        return false;
+    send = redrive_letter_find_send(policy, &s->letter.traits, s->letter.service);
+    if (!send || !action_is_diverted(send))
+        return false;
+    s->listed = redrive_letter_selectable(policy, &s->letter, selection, &s->redrive->arena);
+    return selection_has(selection, &s->listed);
+}
+
 bool redrive_settle(struct redrive *r, struct redrive_source *source, struct redrive_partition *p,
                     const struct message *m)
 {
@@ -263,6 +279,8 @@ bool redrive_settle(struct redrive *r, struct redrive_source *source, struct red
     s.letter.traits.sends = &r->sends;
     switch (redrive_progress_is_open(&p->before, m->offset, &s.letter.traits, NULL)) {
     case REDRIVE_FALSE:
+        if (is_wanted_again(&s))
+            return settle_selected(&s);
         redrive_partition_pass(p, &s.letter.traits);
         break;
     case REDRIVE_UNSURE:

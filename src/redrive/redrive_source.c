@@ -32,7 +32,7 @@ static int add_partition(struct redrive *r, struct redrive_source *s,
             (struct redrive_partition){.partition = d->partition, .next = d->start, .end = d->high};
         return 0;
     }
-    if (redrive_partition_begin(p, d, r->ports.log, &s->error) < 0)
+    if (redrive_partition_begin(p, d, r->policy.sends_diverted, r->ports.log, &s->error) < 0)
         return -1;
     p->sends = redrive_record_sends(r);
     redrive_outlook_add_start(&r->outlook,

@@ -169,6 +169,9 @@ bool fact_has_own_status(const struct fact *f);
 /* True if both have a status of their own, and it is the same in some spelling. */
 bool fact_is_same_status(const struct fact *a, const struct fact *b);
 
+/* Returns the `key` of a traced record. `key` may be NULL. */
+uint64_t fact_key_hash(const char *key, size_t len);
+
 /* Returns the `value` of an outcome. */
 uint64_t fact_outcome_value(const char *topic, size_t topic_len, int64_t timestamp_ms,
                             int64_t size);

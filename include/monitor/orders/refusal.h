@@ -46,7 +46,7 @@ struct refusal {
     const char *whole_error; /* with all its lines; NULL if `error` has all */
     enum record_reason reason;
     const char *topic;          /* of the record; NULL: not known */
-    const char *origin;         /* its place, even if only the dead letter names it; or NULL */
+    const char *origin;         /* its place, if that is certain or named; or NULL */
     const char *wording;        /* its cause with all numbers: see cause_word */
     const char *cause;          /* see cause_make */
     const char *shape;          /* if an inbox shows it together with similar causes; else NULL */

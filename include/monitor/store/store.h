@@ -47,7 +47,7 @@ void store_share_with(struct store *s, struct trackers *t);
  * with false returns to the whole history. */
 void store_skip_history(struct store *s, bool skips);
 
-/* Returns a number that changes when a journal or a file of actions changes. */
+/* Returns a number that changes when a journal grows or is replaced. */
 uint64_t store_signature(const struct store *s);
 
 /* Reads what is new in the journals for about so long. Returns true if more remains. If the file

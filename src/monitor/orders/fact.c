@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/json_writer.h"
 #include "base/stable_hash.h"
 #include "base/utf8.h"
 #include "base/uuid.h"
@@ -139,6 +140,18 @@ uint64_t fact_outcome_value(const char *topic, size_t topic_len, int64_t timesta
     uint64_t seed = stable_hash_number((uint64_t)timestamp_ms) + (uint64_t)size;
 
     return stable_hash(stable_hash_number(seed), topic, topic_len);
+}
+
+/* A line has the key as a JSON string, which is in Base64 unless the key is text. */
+uint64_t fact_key_hash(const char *key, size_t len)
+{
+    LOCAL_STRBUF text = {0};
+    struct json_writer w = json_writer_on(&text);
+
+    if (!key)
+        return 0;
+    json_bytes(&w, NULL, NULL, key, len);
+    return stable_hash(0, text.data + 1, text.len - 2);
 }
 
 static void read_outcome(struct fact *f, const struct journal_line *line, struct arena *arena)
@@ -320,11 +333,10 @@ int fact_fit(const struct fact *copy, const struct fact *record, bool is_of_orde
     if (record->record_ms > copy->record_ms + FACT_SKEW_MS)
         return 0;
     if (copy->value && record->value == copy->value && (!copy->key || copy->key == record->key))
-        return 4 + is_earlier;
+        return 5 + is_earlier;
     if (!is_of_order)
         return 0;
-    if (fact_is_same_status(copy, record) &&
-        record->record_ms <= copy->record_ms + FACT_SMALL_SKEW_MS)
-        return 3;
+    if (fact_is_same_status(copy, record))
+        return 3 + (record->record_ms <= copy->record_ms + FACT_SMALL_SKEW_MS);
     return 1 + is_earlier;
 }

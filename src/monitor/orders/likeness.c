@@ -1,6 +1,9 @@
 #include "monitor/orders/likeness.h"
 
+#include <string.h>
+
 #include "monitor/orders/story_steps.h"
+#include "order/status_words.h"
 
 /* The records that a changed dead letter may be about. */
 struct suspects {
@@ -17,7 +20,8 @@ static void add_suspect(struct suspects *all, const struct fact *letter, const s
 }
 
 /* A dead letter that names no place may be about any earlier record of its order. If it has the
- * status of some of them, it is about one of these. */
+ * status of some of them, it is about one of these. Otherwise a much later record with that status
+ * counts, too, since a clock may be far behind. */
 static struct suspects find_suspects(const struct story *s, size_t at)
 {
     const struct fact *letter = s->facts.items[at];
@@ -29,28 +33,46 @@ static struct suspects find_suspects(const struct story *s, size_t at)
         return all;
     STORY_EACH_IN_REACH (i, s, at) {
         const struct fact *record = s->facts.items[i];
+        bool is_in_time = fact_fit(letter, record, true, &s->catalog->topics) > 0;
+        bool has_status = record->kind == FACT_RECORD && record->log->topic == letter->source &&
+                          fact_is_same_status(letter, record);
 
-        if (fact_fit(letter, record, true, &s->catalog->topics) > 0 &&
-            record->record_ms <= letter->record_ms + FACT_SMALL_SKEW_MS &&
-            (!goes_by_status || fact_is_same_status(letter, record)))
+        if (goes_by_status ? is_in_time && has_status : is_in_time || has_status)
             add_suspect(&all, letter, record);
     }
     return all;
 }
 
-void likeness_judge(const struct story *s, size_t letter, struct refusal *r)
+/* Any other status may be that of a record which the trace has not read yet. */
+static bool sounds_like_notice(const struct status *status)
+{
+    static const char *const words[] = {"fail",   "error",   "exception", "dlq",    "dead",
+                                        "reject", "invalid", "refus",     "poison", "retry"};
+    char label[STATUS_SIZE];
+
+    status_label(status->name, strlen(status->name), label);
+    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+        if (strstr(label, words[i]))
+            return true;
+    return false;
+}
+
+struct likeness likeness_judge(const struct story *s, size_t letter)
 {
     const struct fact *copy = s->facts.items[letter];
     struct suspects suspects;
-    bool has_other_format, has_other_status;
+    bool has_other_format, has_other_status, may_be_of_unread;
 
-    if (!copy->original || copy->value == copy->original->value) {
-        r->likeness = copy->original ? LETTER_EXACT : LETTER_UNCOMPARED;
-        return;
-    }
+    if (!copy->original)
+        return (struct likeness){.letter = LETTER_UNCOMPARED};
+    if (copy->value == copy->original->value)
+        return (struct likeness){.letter = LETTER_EXACT};
     suspects = find_suspects(s, letter);
     has_other_format = fact_is(copy, FACT_IS_UNREAD) && !copy->part && !suspects.is_any_unread;
     has_other_status = fact_has_own_status(copy) && !suspects.may_have_status;
-    r->likeness = has_other_format || has_other_status ? LETTER_NO_RECORD : LETTER_DIFFERS;
-    r->lacks_original = suspects.differ;
+    may_be_of_unread = has_other_status && !fact_names_place(copy, &s->catalog->topics) &&
+                       !sounds_like_notice(copy->status);
+    return (struct likeness){.letter = has_other_format || has_other_status ? LETTER_NO_RECORD
+                                                                            : LETTER_DIFFERS,
+                             .is_original_unsure = suspects.differ || may_be_of_unread};
 }

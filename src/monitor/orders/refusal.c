@@ -205,24 +205,38 @@ static void absorb(struct story *s, struct refusal_draft *d, size_t at)
     memmove(other, other + 1, (--s->refusals.count - at) * sizeof(*other));
 }
 
+/* Two different dead letters may be of two records, although they have the same best guess. */
+static bool is_guessed_alike(const struct story *s, size_t at, const struct refusal_draft *d)
+{
+    const struct fact *failure = s->facts.items[at];
+
+    return failure->original && failure->original == d->latest->original &&
+           failure->value != d->latest->value &&
+           (likeness_judge(s, at).is_original_unsure ||
+            likeness_judge(s, d->at).is_original_unsure);
+}
+
 /* A failure of an unknown service may continue the refusals of several. To choose one of them would
  * be a guess, so it takes the place of all. */
-static struct refusal_draft *draft_for(struct story *s, const struct fact *failure)
+static struct refusal_draft *draft_for(struct story *s, size_t at)
 {
+    const struct fact *failure = s->facts.items[at];
     struct refusal_draft *d = NULL;
 
     for (size_t i = s->refusals.count; i-- > 0 && s->refusals.count - i <= STORY_NEAR;) {
-        if (!belongs_to(failure, (struct refusal_draft *)s->refusals.items[i]))
+        struct refusal_draft *known = (struct refusal_draft *)s->refusals.items[i];
+
+        if (!belongs_to(failure, known) || is_guessed_alike(s, at, known))
             continue;
         if (!d)
-            d = (struct refusal_draft *)s->refusals.items[i];
+            d = known;
         else if (!service_of(failure))
             absorb(s, d, i);
     }
     if (d)
         return d;
     d = arena_alloc(&s->arena, sizeof(*d));
-    *d = (struct refusal_draft){.first = failure, .latest = failure};
+    *d = (struct refusal_draft){.first = failure, .latest = failure, .at = at};
     d->refusal.first_ms = fact_failed_ms(failure);
     *array_add(&s->refusals) = &d->refusal;
     return d;
@@ -242,7 +256,7 @@ static bool is_before(const struct fact *failure, const struct fact *other)
 static void add_failure(struct story *s, size_t at)
 {
     struct fact *failure = s->facts.items[at];
-    struct refusal_draft *d = draft_for(s, failure);
+    struct refusal_draft *d = draft_for(s, at);
 
     failure->refusal = &d->refusal;
     d->refusal.first_ms = MIN(d->refusal.first_ms, fact_failed_ms(failure));
@@ -293,7 +307,8 @@ static void take_origin(struct story *s, struct refusal *r, const struct fact *f
         origin.topic = f->source->facts.name;
     }
     r->topic = origin.topic;
-    r->origin = arena_strdup(&s->arena, record_place_text(place, origin));
+    if (!r->lacks_original) /* a send of this record would count for the others */
+        r->origin = arena_strdup(&s->arena, record_place_text(place, origin));
 }
 
 static void describe(struct story *s, struct refusal_draft *d)
@@ -318,6 +333,12 @@ static void describe(struct story *s, struct refusal_draft *d)
     r->is_unread = f->kind == FACT_OUTCOME && fact_is(f, FACT_IS_UNREAD);
     r->total = f->kind == FACT_COPY ? s->total : f->total;
     r->currency = f->kind == FACT_COPY ? s->currency : f->currency ? f->currency : "";
+    if (f->kind == FACT_COPY) {
+        struct likeness likeness = likeness_judge(s, d->at);
+
+        r->likeness = likeness.letter;
+        r->lacks_original = likeness.is_original_unsure;
+    }
     take_error(s, r, f);
     take_origin(s, r, f);
     if (f->kind == FACT_COPY) {
@@ -325,7 +346,6 @@ static void describe(struct story *s, struct refusal_draft *d)
 
         story_add_owner(s, f, &owner);
         r->refused_by = arena_strdup(&s->arena, owner.data);
-        likeness_judge(s, d->at, r);
     } else if (f->first_offset >= 0) {
         first = (struct record_place){first.topic, f->first_partition, f->first_offset};
     } else {

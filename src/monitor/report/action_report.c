@@ -37,6 +37,8 @@ static void add_row(const struct action *a, int (*offset_at)(int64_t ms), struct
     add_deed(a, &row);
     if (place)
         strbuf_addf(&row, ": %s", place);
+    if (a->sent_to && action_is_diverted(a))
+        strbuf_addf(&row, ", with --to %.*s", (int)strcspn(a->sent_to, "/"), a->sent_to);
     if (a->service)
         strbuf_addf(&row, ", for %s", a->service);
     printable_add(out, row.data, row.len, SIZE_MAX);

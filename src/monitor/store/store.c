@@ -293,6 +293,15 @@ uint64_t store_signature(const struct store *s)
 
         stat(j->path, &st);
         hash = stable_hash_number(hash + st.st_ino) + (uint64_t)st.st_size;
+    }
+    return hash;
+}
+
+static uint64_t signature_of_files(const struct store *s)
+{
+    uint64_t hash = store_signature(s);
+
+    ARRAY_EACH (j, &s->journals) {
         hash = stable_hash_number(hash) + action_file_version(j->path, FILE_OF_DISMISSALS);
         hash = stable_hash_number(hash) + action_file_version(j->path, FILE_OF_ACTIONS);
     }
@@ -322,7 +331,7 @@ static void begin_round(struct store *s)
 
     s->round_ms = clock_mono_ms(s->options.clock);
     s->listed_ms = clock_wall_ms(s->options.clock);
-    s->signature = store_signature(s);
+    s->signature = signature_of_files(s);
     store_catalog_add_journals(s);
     store_holes_read_states(s);
     store_files_list(s);
@@ -383,7 +392,7 @@ static bool is_due(const struct store *s, int64_t now_ms)
 {
     return s->is_in_round || s->is_caught_up || !coverage_is_read(&s->status.coverage) ||
            !s->round_ms || now_ms - s->round_ms >= ROUND_EVERY_MS ||
-           store_signature(s) != s->signature;
+           signature_of_files(s) != s->signature;
 }
 
 /* Returns true if more remains. */

@@ -362,6 +362,17 @@ class Diverted(ShopTest):
                     self.redrive(*options)
                     self.assert_orders_arrived(expected)
 
+    def test_a_run_to_the_wrong_topic_shows_in_the_story_and_can_be_repaired(self):
+        for kind in self.each_kind_of_shop():
+            with self.subTest(kind):
+                staging = self.divert()
+                self.assertIn(f"with --to {staging.name}", self.monitor("--order", "B"))
+                for options, expected in (["--order", "B"], ["B"]), ([], ["A", "C"]), ([], []):
+                    self.redrive("--send-diverted", *options)
+                    self.assert_orders_arrived(expected)
+                    self.redrive()
+                    self.assert_orders_arrived([])
+
     def test_a_send_to_the_retry_topic_of_one_service_does_not_count_for_the_other(self):
         self.open_shop()
         billing, shipping = self.services

@@ -35,6 +35,13 @@ TEST(each_journal_has_one_redrive_at_a_time)
     assert_true(redrive_lock_take(other, &of_other));
 }
 
+static bool is_marked(const char *path, const char *place)
+{
+    LOCAL_FD fd = redrive_lock_open_marks(path);
+
+    return redrive_lock_has_mark(fd, path, place);
+}
+
 TEST(a_mark_is_seen_for_its_journal_and_place_until_it_is_removed)
 {
     LOCAL_FD lock = -1, of_other = -1;
@@ -43,13 +50,13 @@ TEST(a_mark_is_seen_for_its_journal_and_place_until_it_is_removed)
     assert_true(redrive_lock_take(other, &of_other));
     redrive_lock_mark(lock, journal, "dlq/0 @1", true);
     redrive_lock_mark(lock, journal, "dlq/0 @2", true);
-    assert_true(redrive_lock_is_marked(journal, "dlq/0 @1"));
-    assert_false(redrive_lock_is_marked(journal, "dlq/0 @3"));
-    assert_false(redrive_lock_is_marked(other, "dlq/0 @1"));
+    assert_true(is_marked(journal, "dlq/0 @1"));
+    assert_false(is_marked(journal, "dlq/0 @3"));
+    assert_false(is_marked(other, "dlq/0 @1"));
 
     redrive_lock_mark(lock, journal, "dlq/0 @1", false);
-    assert_false(redrive_lock_is_marked(journal, "dlq/0 @1"));
-    assert_true(redrive_lock_is_marked(journal, "dlq/0 @2"));
+    assert_false(is_marked(journal, "dlq/0 @1"));
+    assert_true(is_marked(journal, "dlq/0 @2"));
 }
 
 TEST(marks_end_with_the_redrive)
@@ -62,7 +69,7 @@ TEST(marks_end_with_the_redrive)
     close(lock);
     assert_int_equal(redrive_lock_open_marks(journal), -1);
     assert_true(redrive_lock_take(journal, &next));
-    assert_false(redrive_lock_is_marked(journal, "dlq/0 @1"));
+    assert_false(is_marked(journal, "dlq/0 @1"));
 }
 
 TEST(a_folder_that_cannot_be_locked_stops_no_redrive)
@@ -72,5 +79,5 @@ TEST(a_folder_that_cannot_be_locked_stops_no_redrive)
     assert_true(redrive_lock_take("/no/such/folder/tracker.events", &lock));
     assert_int_equal(lock, -1);
     redrive_lock_mark(lock, journal, "dlq/0 @1", true);
-    assert_false(redrive_lock_is_marked(journal, "dlq/0 @1"));
+    assert_false(is_marked(journal, "dlq/0 @1"));
 }

@@ -1740,11 +1740,24 @@ TEST(a_changed_copy_waits_for_the_next_run_if_kafka_does_not_answer_for_the_orig
     struct fixture *f = *state;
 
     add_changed(f, LETTER_DIFFERS);
+    add_event(f, &process, 1, 1);
     journal.is_kafka_away = true;
     assert_int_equal(run(f), 0);
     assert_int_equal(tally(f)->totals[REDRIVE_UNREAD], 1);
+    assert_int_equal(f->redrive.held_events, 1);
     journal.is_kafka_away = false;
+    assert_int_equal(run(f), 2);
+}
+
+TEST(a_record_with_the_same_value_and_another_key_is_not_the_original)
+{
+    struct fixture *f = *state;
+
+    add_changed(f, LETTER_DIFFERS);
+    journal.known[0].original.key_hash = fact_key_hash("SO-1", 4);
+    journal.original = "original";
     assert_int_equal(run(f), 1);
+    assert_memory_equal(f->fake_sink.sent[0].record.value, "value", 5);
 }
 
 TEST(the_original_of_another_dead_letter_at_the_same_place_is_not_sent)

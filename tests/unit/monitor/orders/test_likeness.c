@@ -1,6 +1,9 @@
 #include "monitor/orders/likeness.h"
 
+#include <string.h>
+
 #include "monitor/orders/preview.h"
+#include "monitor/text/format.h"
 #include "support/test.h"
 #include "support/traced_shop.h"
 
@@ -71,6 +74,57 @@ TEST(a_notice_is_no_record_and_is_left_out_if_it_may_be_about_several)
     assert_int_equal(preview_fate_of(r, false), PREVIEW_NO_RECORD);
     assert_has(preview_of(r), "--as-is");
     assert_lacks(preview_of(r), "would go to");
+}
+
+TEST(a_dead_letter_whose_record_the_trace_may_lack_has_no_sure_original)
+{
+    RECORD("orders", "A", "created");
+    assert_true(refuse((struct shop_record){.id = "A", .status = "paid"})->lacks_original);
+    RECORD("orders", "B", "created");
+    assert_false(refuse((struct shop_record){.id = "B", .status = "FAILED"})->lacks_original);
+}
+
+TEST(a_clock_that_is_behind_never_makes_an_earlier_event_the_sure_original)
+{
+    for (int slow = 3; slow < 40; slow += 9) {
+        const struct text_buffer id = format_text("%d", slow);
+        const struct refusal *r;
+
+        RECORD("orders", id.text, "created");
+        shop.now_ms += MINUTES(5);
+        RECORD("orders", id.text, "paid");
+        r = refuse((struct shop_record){.id = id.text,
+                                        .status = "paid",
+                                        .value = "no items",
+                                        .ago_ms = MINUTES(1) + SECONDS(slow)});
+        assert_true(slow < 10 ? strcmp(r->status, "paid") == 0 : r->lacks_original);
+    }
+}
+
+TEST(two_changed_copies_with_one_best_guess_are_two_refusals)
+{
+    RECORD("orders", "A", "paid", "card");
+    RECORD("orders", "A", "paid", "voucher");
+    refuse((struct shop_record){.id = "A", .status = "paid", .value = "card, no items"});
+    assert_null(refuse((struct shop_record){.id = "A", .status = "paid", .value = "v"})->origin);
+    assert_int_equal(shop_take()->inbox->open, 2);
+}
+
+TEST(the_hash_of_a_key_is_that_of_its_line)
+{
+    static const char *const keys[] = {"A", "a \"b\"\n", "\xff\x01", ""};
+
+    for (size_t i = 0; i < sizeof(keys) / sizeof(*keys); i++) {
+        const struct text_buffer id = format_text("%zu", i);
+        struct search found;
+
+        RECORD("orders", id.text, .key = keys[i]);
+        shop_take();
+        store_search(shop.stored.store, id.text, 0, &found);
+        assert_int_equal(found.orders.items[0].facts.items[0]->key,
+                         fact_key_hash(keys[i], strlen(keys[i])));
+        search_release(&found);
+    }
 }
 
 TEST(a_text_that_is_no_order_is_no_record)
