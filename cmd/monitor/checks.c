@@ -2,6 +2,9 @@
 
 #include <stdio.h>
 
+#include "config/value.h"
+#include "words.h"
+
 int check_causes(const struct options *o, struct err *e)
 {
     return options_has(o, "refused") ? 0 : err_set(e, ERR_USAGE, "--by-cause needs --refused");
@@ -26,8 +29,13 @@ int check_dismissal(const struct options *o, struct err *e)
 
 int check_has_order(const struct options *o, struct err *e)
 {
+    const char *word = words_doubtful_journal(o);
+
     if (options_has(o, "order"))
         return 0;
+    if (word)
+        return err_set(e, ERR_USAGE, "--%s needs --order before %s: an ID alone only searches",
+                       o->question->option, value_quote(word).text);
     return err_set(e, ERR_USAGE, "--%s needs %s--order ID", o->question->option,
                    o->question->operand ? "--dismiss or --reopen, or " : "");
 }

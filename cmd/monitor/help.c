@@ -113,9 +113,10 @@ static void add_all(const struct arg_program *program, const struct arg *args, s
 
 /* ---- which help is meant ---- */
 
+/* The overview lists ID among the questions, as the short form of `order ID`. */
 static const struct question *find_topic(const char *word)
 {
-    const struct question *q = question_named(word);
+    const struct question *q = question_named(strcasecmp(word, "ID") == 0 ? "order" : word);
 
     return q ? q : question_of_option(word + strspn(word, "-"));
 }

@@ -40,7 +40,7 @@ const struct question questions[] = {
         .traits = NEEDS_JOURNALS | FAILS_WITH_HOLE | USES_WHOLE_STORE,
         .text = write_story,
         .json = write_story_lines,
-        .route = {"/order", routes_order, ROUTE_NEEDS_HISTORY},
+        .route = {"/order", routes_order, ROUTE_NEEDS_HISTORY, .operand = "id"},
     },
     {
         .name = "orders",
@@ -54,7 +54,7 @@ const struct question questions[] = {
         .without_journal = NAME_JOURNAL,
         .text = write_orders,
         .json = write_orders_json,
-        .route = {"/list", routes_list, ROUTE_NEEDS_HISTORY},
+        .route = {"/list", routes_list, ROUTE_NEEDS_HISTORY, .filters = FOR_ORDERS | FOR_REFUSALS},
     },
     {
         .name = "overdue",
@@ -67,7 +67,7 @@ const struct question questions[] = {
         .without_journal = NAME_JOURNAL,
         .text = write_overdue,
         .json = write_overdue_json,
-        .route = {"/overdue", serve_lines, ROUTE_NEEDS_HISTORY},
+        .route = {"/overdue", serve_lines, ROUTE_NEEDS_HISTORY, .filters = FOR_ORDERS},
     },
     {
         .name = "refused",
@@ -83,7 +83,7 @@ const struct question questions[] = {
         .traits = NEEDS_JOURNALS | FAILS_WITH_HOLE_OF_TRACKER | PRINTS_ORDERS,
         .text = write_refusals,
         .json = write_refusals_json,
-        .route = {"/refused", serve_lines, ROUTE_NEEDS_HISTORY},
+        .route = {"/refused", serve_lines, ROUTE_NEEDS_HISTORY, .filters = FOR_REFUSALS},
     },
     {
         .option = "by-cause",
@@ -97,7 +97,8 @@ const struct question questions[] = {
         .traits = NEEDS_JOURNALS | NEEDS_DISMISSALS | FAILS_WITH_HOLE,
         .text = write_causes,
         .json = write_causes_json,
-        .route = {"/refused", serve_lines, ROUTE_NEEDS_HISTORY, .by = "cause"},
+        .route = {"/refused", serve_lines, ROUTE_NEEDS_HISTORY, .by = "cause",
+                  .filters = FOR_REFUSALS},
     },
     {
         .name = "services",
@@ -290,9 +291,9 @@ const struct question questions[] = {
     },
 
     /* ---- only routes ---- */
-    {.route = {"/list.csv", routes_list_csv}},
+    {.route = {"/list.csv", routes_list_csv, .filters = FOR_ORDERS | FOR_REFUSALS}},
     {.route = {"/overview", routes_overview}},
-    {.route = {"/causes", routes_causes}},
+    {.route = {"/causes", routes_causes, .filters = FOR_REFUSALS}},
     {.route = {"/acting", routes_acting}},
 };
 

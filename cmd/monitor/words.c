@@ -185,14 +185,22 @@ int words_choose(struct options *o, const struct config *cfg, struct err *e)
     return o->question ? 0 : refuse_rivals(o, e);
 }
 
+const char *words_doubtful_journal(const struct options *o)
+{
+    const struct arg_word *w = find_plain(o, NULL);
+
+    return w ? w->value : NULL;
+}
+
 void words_warn_of_journals(const struct options *o, const struct config *cfg)
 {
     const struct arg_word *w = find_plain(o, cfg);
+    bool is_question = w && (question_named(w->value) || question_of_option(w->value));
 
-    if (!w || !o->question->json)
+    if (!w || (o->question->traits & IS_PLUGIN) || !(is_question || o->question->json))
         return;
     fprintf(stderr, "monitor: %s is taken for a journal; ", value_quote(w->value).text);
-    if (question_named(w->value) || question_of_option(w->value))
+    if (is_question)
         fprintf(stderr, "see `monitor help %s`\n", w->value);
     else
         fputs("`monitor order ID` searches for an order\n", stderr);

@@ -131,9 +131,19 @@ static int check_names(const struct monitor *m, const struct request *r, bool ma
     return 0;
 }
 
+/* ---- missing history ---- */
+
+/* Standard error names the hole, but a text is often read without it, as in a mail from cron. */
+static void close_text(const struct monitor *m, struct reply *out)
+{
+    if (store_status(m->store)->coverage.has_hole)
+        strbuf_adds(out->body, "This covers only the history that could be read.\n");
+}
+
 /* ---- lists of orders ---- */
 
-/* Scripts take each line of a list for an order, so what the orders have in common is a remark. */
+/* Scripts take each line of a list for an order, so what the orders have in common is a remark.
+ * Only an empty list gets a closing line, since it would look like good news. */
 static int list_orders(struct monitor *m, const struct request *r, bool as_json, struct reply *out,
                        struct err *e)
 {
@@ -148,6 +158,8 @@ static int list_orders(struct monitor *m, const struct request *r, bool as_json,
         strbuf_adds(&out->remarks, "monitor: " GUESSED_ENDINGS "\n");
     report_list(&list, m->figures.now_ms, clock_utc_offset, as_json, out->body);
     is_empty = list.rows.count == 0;
+    if (is_empty && !as_json)
+        close_text(m, out);
     order_list_release(&list);
     return check_names(m, r, is_empty, out, e);
 }
@@ -158,6 +170,8 @@ static int show_orders(struct monitor *m, const struct request *r, bool as_json,
     if (selection_first_option(&r->selection))
         return list_orders(m, r, as_json, out, e);
     report_orders(&store_answers(m->store)->orders, m->figures.now_ms, as_json, out->body);
+    if (!as_json)
+        close_text(m, out);
     return 0;
 }
 
@@ -190,20 +204,32 @@ int write_overdue_json(struct monitor *m, const struct request *r, struct reply 
 
 /* ---- refusals ---- */
 
+/* An id, a position or a row that matches nothing is often a typing error, so a remark names it. */
 static const struct inbox *select_refusals(struct monitor *m, const struct request *r,
-                                           struct inbox *part)
+                                           struct inbox *part, struct reply *out)
 {
-    return inbox_select(&store_answers(m->store)->inbox, &r->selection, part);
+    const struct inbox *box = inbox_select(&store_answers(m->store)->inbox, &r->selection, part);
+    struct selection_matches matches = {0};
+
+    if (r->is_from_route || !selection_first_option(&r->selection))
+        return box;
+    ARRAY_EACH (refusal, &box->refusals)
+        refusal_match(*refusal, &r->selection, &matches);
+    selection_write_unmatched(&matches, &r->selection, "monitor: ", "has no refusal that matches",
+                              &out->remarks);
+    hash_table_release(&matches.values);
+    return box;
 }
 
 int write_refusals(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
     LOCAL_INBOX_PART part = {0};
-    const struct inbox *box = select_refusals(m, r, &part);
+    const struct inbox *box = select_refusals(m, r, &part, out);
     struct common_values common;
 
     refused_list(box, 0, clock_utc_offset, false, out->body);
     refused_list_unconfirmed(box, clock_utc_offset, out->body);
+    close_text(m, out);
     inbox_find_common(box, NULL, &common);
     fields_report_common(&common, "In common: ", &out->remarks);
     return check_names(m, r, false, out, e);
@@ -216,7 +242,7 @@ int write_refusals_json(struct monitor *m, const struct request *r, struct reply
     int64_t closed_since_ms = r->is_from_route ? m->figures.now_ms - DAY_MS : 0;
     LOCAL_INBOX_PART part = {0};
 
-    refused_list(select_refusals(m, r, &part), closed_since_ms, NULL, true, out->body);
+    refused_list(select_refusals(m, r, &part, out), closed_since_ms, NULL, true, out->body);
     return check_names(m, r, false, out, e);
 }
 
@@ -225,9 +251,11 @@ static int list_causes(struct monitor *m, const struct request *r, bool as_json,
 {
     LOCAL_INBOX_PART part = {0};
 
-    refused_list_causes(select_refusals(m, r, &part), m->figures.services,
+    refused_list_causes(select_refusals(m, r, &part, out), m->figures.services,
                         health_knows_refusals(&m->figures.health), clock_utc_offset, as_json,
                         out->body);
+    if (!as_json)
+        close_text(m, out);
     return check_names(m, r, false, out, e);
 }
 
@@ -248,6 +276,8 @@ static int list_services(const struct monitor *m, bool as_json, struct reply *ou
     if (!m->figures.services)
         return err_set(e, ERR_RUNTIME, "the journal has no line of a trace");
     services_report(m->figures.services, m->figures.now_ms, as_json, out->body);
+    if (!as_json)
+        close_text(m, out);
     return 0;
 }
 

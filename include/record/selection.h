@@ -98,7 +98,8 @@ struct filter {
     bool may_be_empty;  /* on the command line, too */
     bool needs_journal; /* a dead letter alone cannot be judged by it */
     bool is_sorted;     /* its values, because there may be very many */
-    bool is_limit;      /* in a URL, a later value replaces an earlier one */
+    bool last_in_url;   /* a later value replaces an earlier one there */
+    bool last_option;   /* the same on the command line */
     const char *noun;   /* each value names one such thing, and is expected to match; or NULL */
 
     /* Checks what was typed, and writes the value. Returns 0, or -1 with ERR_USAGE. NULL: any text

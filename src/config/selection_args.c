@@ -101,6 +101,15 @@ static int check_together(const struct selection *s, struct err *e)
     return 0;
 }
 
+static void drop_earlier_value(struct selection_reader *r, enum selection_key key)
+{
+    ARRAY_EACH (value, &r->values[key])
+        fprintf(stderr, "%s: --%s %s has no effect, because only the last one counts\n",
+                program_invocation_short_name, selection_option_name(key),
+                value_quote(*value).text);
+    r->values[key].count = 0;
+}
+
 int selection_args_read(struct selection_args *a, const struct config *cfg, int64_t now_ms,
                         struct selection *out, struct err *e)
 {
@@ -110,6 +119,8 @@ int selection_args_read(struct selection_args *a, const struct config *cfg, int6
         field_list_parse(&a->fields, cfg->monitor.fields);
     for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
         ARRAY_EACH (text, &a->values[key]) {
+            if (filter_table[key].last_option)
+                drop_earlier_value(&a->reader, key);
             if (selection_reader_add(&a->reader, key, *text, e) < 0)
                 return err_wrap(e, "--%s %s", selection_option_name(key), value_quote(*text).text);
         }

@@ -292,7 +292,7 @@ const struct filter filter_table[SELECT_KEYS] = {
     [SELECT_SHAPE] = {"like", "like", "TEXT",
                       "Select the similar causes that are shown as TEXT. The grouping is a guess, "
                       "so the commands that change something do not take it.",
-                      FOR_REFUSALS, .fits = has_shape},
+                      FOR_REFUSALS, .last_in_url = true, .fits = has_shape},
     [SELECT_ORDER] =
         {"order", "id", "ID",
          "Select those of the order with this id. A list also takes the order's number, but an "
@@ -319,31 +319,32 @@ const struct filter filter_table[SELECT_KEYS] = {
                     .fits_all = is_row},
     [SELECT_STATUS] =
         {"status", "status", "NAME",
-         "Select those with this status. A refusal has the status of the refused event.", FOR_ALL,
-         .needs_journal = true, .fits = has_status},
+         "Select those with this status. A refusal has the status of the refused event. If you "
+         "repeat this option, only the last one counts.",
+         FOR_ALL, .needs_journal = true, .last_option = true, .fits = has_status},
     [SELECT_CUSTOMER] = {"customer", "customer", "ID",
                          "Select those of the customer with exactly this id.", FOR_ALL,
-                         .needs_journal = true, .fits = is_of_customer},
+                         .needs_journal = true, .last_in_url = true, .fits = is_of_customer},
     [SELECT_MIN_TOTAL] =
         {"min-total", "min", "AMOUNT",
          "Select those whose total is at least AMOUNT. The currency does not matter.", FOR_ALL,
-         .needs_journal = true, .is_limit = true, .read = read_amount, .fits = is_at_least},
+         .needs_journal = true, .last_in_url = true, .read = read_amount, .fits = is_at_least},
     [SELECT_MAX_TOTAL] = {"max-total", "max", "AMOUNT",
                           "Select those whose total is at most AMOUNT.", FOR_ALL,
-                          .needs_journal = true, .is_limit = true, .read = read_amount,
+                          .needs_journal = true, .last_in_url = true, .read = read_amount,
                           .fits = is_at_most},
     [SELECT_AFTER] =
         {"after", "from", "WHEN",
          "Select those from WHEN on. A refusal has the time of its latest failure, and an order "
          "the time at which it entered its status. WHEN is an age such as `2h`, a local time such "
          "as `2026-12-26 14:00`, or a time with a zone such as `2026-12-26T13:00:00Z`.",
-         FOR_ALL, .is_limit = true, .read = read_time, .fits_all = is_after},
+         FOR_ALL, .last_in_url = true, .read = read_time, .fits_all = is_after},
     [SELECT_BEFORE] = {"before", "to", "WHEN", "Select those from before WHEN.", FOR_ALL,
-                       .is_limit = true, .read = read_time, .fits_all = is_before},
+                       .last_in_url = true, .read = read_time, .fits_all = is_before},
     [SELECT_OPEN] = {"open", "open", NULL, "Select the open orders or refusals.",
                      FOR_ORDERS | FOR_REFUSALS, .fits_all = is_open},
     [SELECT_OVERDUE] = {"overdue", "overdue", NULL, "Select the overdue orders.", FOR_ORDERS},
     [SELECT_WAITS_FOR] = {"waits-for", "waits_for", "SERVICE",
                           "Select the orders that wait for this service. This needs a trace.",
-                          FOR_ORDERS},
+                          FOR_ORDERS, .last_in_url = true},
 };

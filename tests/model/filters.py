@@ -27,6 +27,10 @@ OPERATOR_KEY = "the-key-of-this-operator"
 # A URL has room for one value of each limit.
 WIDEST = {"after": min, "before": max, "min-total": partial(min, key=float), "max-total": partial(max, key=float)}
 
+# Of these only the last value counts. Each way to ask is given the earlier values only where it must drop them.
+LAST_IN_URL = {"customer", "like", "waits-for"}
+LAST_OPTION = {"status"}
+
 Selection = dict[str, list[str]]  # the values, by the option of their filter
 
 
@@ -119,8 +123,12 @@ CONDITIONS: dict[str, tuple[Callable[[Row], object], Callable[[Row, str], bool |
 }
 
 
+def counted(option: str, values: list[str]) -> list[str]:
+    return values[-1:] if option in LAST_IN_URL | LAST_OPTION else values
+
+
 def fits(row: Row, selection: Selection) -> bool | None:
-    answers = [[CONDITIONS[option][1](row, value) for value in values] for option, values in selection.items()]
+    answers = [[CONDITIONS[option][1](row, value) for value in counted(option, values)] for option, values in selection.items()]
     if any(all(answer is False for answer in own) for own in answers):
         return False
     return True if all(True in own for own in answers) else None
@@ -156,7 +164,9 @@ class Filters(Comparison):
         pairs = [(option, number_of(value) if option == "order" and with_numbers else value)
                  for option, values in selection.items() for value in values]
         in_url = [(option, value) for option, value in pairs
-                  if option not in WIDEST or value == WIDEST[option](selection[option])]
+                  if (option not in WIDEST or value == WIDEST[option](selection[option]))
+                  and (option not in LAST_OPTION or value == selection[option][-1])]
+        pairs = [(option, value) for option, value in pairs if option not in LAST_IN_URL or value == selection[option][-1]]
         return ([f"--{option}" if option in ("open", "overdue") else f"--{option}={value}" for option, value in pairs],
                 urlencode([(self.arguments[option], value) for option, value in in_url]))
 
@@ -233,6 +243,16 @@ class Filters(Comparison):
                 if self.can_act and subject == "refused":
                     self.same(f"the preview of {query}", self.preview(query)[0], 400)
 
+    def check_repeats(self) -> None:
+        """A URL takes several statuses, which the command under its list cannot spell as options."""
+        statuses = sorted({r.record.status for r in self.open_refusals({}) if r.record.status})
+        answer = json.loads(self.page.get("/list?refused&open&" + urlencode([("status", s) for s in statuses]))[1])
+        if statuses:
+            words = shlex.split(answer["dismiss"])
+            rows = objects(self.ask("refused", "--open", "--json", *words[words.index("--dismiss") + 1:]))
+            right = sum(len(self.open_refusals({"status": [status]})) for status in statuses)
+            self.same(f"the list of {statuses} and its command", [answer["count"], len(rows)], [right, right])
+
     def check_all(self, mixtures: int) -> None:
         """Each filter is tried alone, and then with others."""
         for subject, check in ("orders", self.check_orders), ("refused", self.check_refusals):
@@ -241,4 +261,5 @@ class Filters(Comparison):
                 if selection := self.choose(subject, chosen):
                     check(selection)
         self.check_file(self.choose("refused", ["min-total"]))
+        self.check_repeats()
         self.check_what_does_not_apply()

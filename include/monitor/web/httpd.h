@@ -59,6 +59,7 @@ struct httpd_answer {
     struct strbuf body;
     struct strbuf location; /* the headers Location and Set-Cookie; none if empty */
     struct strbuf cookie;
+    struct strbuf ignored; /* Ignored-Arguments; none if empty */
 };
 
 /* Answers with a line of plain text, in place of what the answer has. */

@@ -26,7 +26,6 @@ struct list_request {
     struct list_spec spec;
     int offset_s; /* of the times in a CSV file, from UTC */
     bool has_decimal_comma;
-    struct strbuf ignored; /* the filters that do not apply, with commas */
     struct selection_reader reader;
 };
 
@@ -38,6 +37,10 @@ struct list_request {
 int list_request_read(struct list_request *out, const struct site *site,
                       const struct httpd_request *r, enum list_purpose purpose, int64_t now_ms,
                       struct err *e);
+
+/* Appends the names of the request's filters that have no effect on the route, with commas. */
+void list_request_name_ignored(const struct web_route *route, const struct httpd_request *r,
+                               struct strbuf *out);
 
 void list_request_release(struct list_request *r);
 #define LOCAL_LIST_REQUEST __attribute__((cleanup(list_request_release))) struct list_request

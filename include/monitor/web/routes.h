@@ -23,7 +23,9 @@ struct web_route {
     const char *path;
     route_fn *answer;
     enum route_kind kind;
-    const char *by; /* the value of this argument, if two routes have the same path */
+    const char *by;      /* the value of this argument, if two routes have the same path */
+    unsigned filters;    /* see enum filter_use; of two uses, the argument `refused` chooses one */
+    const char *operand; /* an argument that has the name of a filter, but is none here; or NULL */
 };
 
 /* Everything that the answers are made of. */

@@ -60,6 +60,8 @@ static bool has_options(const struct selection *s)
     for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
         const struct filter *f = &filter_table[key];
 
+        if (f->last_option && s->values[key].count > 1)
+            return false;
         ARRAY_EACH (value, &s->values[key]) {
             if (f->is_sorted || !(f->uses & FOR_ACTIONS) || !can_type(f, *value))
                 return false;

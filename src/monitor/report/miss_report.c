@@ -112,6 +112,8 @@ void miss_report_error(const struct search *s, const char *paths, int (*offset_a
         strbuf_addf(out, "%s: %s", out->data[out->len - 1] == '.' ? " Searched" : "; searched",
                     paths);
         add_similar_ids(s, out);
+        if (s->fields->count == 0)
+            strbuf_adds(out, "; to search for a name or another value, set monitor.fields");
     }
 }
 

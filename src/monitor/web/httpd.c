@@ -153,6 +153,7 @@ static enum MHD_Result send_answer(struct MHD_Connection *connection,
          is_refused ? methods : MHD_HTTP_HEADER_ACCEPT},
         {"Content-Disposition", answer->disposition},
         {"History-Coverage", answer->coverage},
+        {"Ignored-Arguments", answer->ignored.data},
         {MHD_HTTP_HEADER_LOCATION, answer->location.data},
         {MHD_HTTP_HEADER_SET_COOKIE, answer->cookie.data},
         /* A browser stores no answer, and loads nothing from elsewhere. */
@@ -233,6 +234,7 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
     strbuf_release(&c->body);
     strbuf_release(&answer.body);
     strbuf_release(&answer.location);
+    strbuf_release(&answer.ignored);
     strbuf_release(&answer.cookie);
     return result;
 }

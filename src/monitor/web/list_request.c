@@ -90,7 +90,7 @@ static int refuse_condition(const struct httpd_pair *a, const char *why, struct 
 static int add_value(struct selection_reader *reader, enum selection_key key,
                      const struct httpd_pair *a, struct err *e)
 {
-    if (filter_table[key].is_limit)
+    if (filter_table[key].last_in_url)
         reader->values[key].count = 0;
     return selection_reader_add(reader, key, a->value, e) < 0 ? err_wrap(e, "%s", a->name) : 0;
 }
@@ -107,11 +107,7 @@ static int read_filter(struct list_request *out, const struct httpd_pair *a, boo
                    : 0;
     if (filter_table[key].uses & use)
         return add_value(&out->reader, key, a, e);
-    if (is_action)
-        return refuse_condition(a, "does not apply to refusals", e);
-    if (!list_has(strbuf_text(&out->ignored), a->name))
-        strbuf_addf(&out->ignored, "%s%s", out->ignored.len > 0 ? ", " : "", a->name);
-    return 0;
+    return is_action ? refuse_condition(a, "does not apply to refusals", e) : 0;
 }
 
 /* An empty list would look like good news if the journals cannot answer a filter. */
@@ -154,8 +150,30 @@ int list_request_read(struct list_request *out, const struct site *site,
     return check_journals(site, s, e);
 }
 
+void list_request_name_ignored(const struct web_route *route, const struct httpd_request *r,
+                               struct strbuf *out)
+{
+    struct httpd_arguments arguments;
+    unsigned use = route->filters;
+    bool of_refusals = false;
+
+    httpd_arguments(r, &arguments);
+    for (const struct httpd_pair *a = arguments.items; a < arguments.items + arguments.count; a++)
+        of_refusals |= is(a, "refused");
+    if (use == (FOR_ORDERS | FOR_REFUSALS))
+        use = of_refusals ? FOR_REFUSALS : FOR_ORDERS;
+    for (const struct httpd_pair *a = arguments.items; a < arguments.items + arguments.count; a++) {
+        enum selection_key key = filter_of_argument(a->name);
+
+        if (key == SELECT_KEYS || (filter_table[key].uses & use) ||
+            (route->operand && is(a, route->operand)))
+            continue;
+        if (!list_has(strbuf_text(out), a->name))
+            strbuf_addf(out, "%s%s", out->len > 0 ? ", " : "", a->name);
+    }
+}
+
 void list_request_release(struct list_request *r)
 {
-    strbuf_release(&r->ignored);
     selection_reader_release(&r->reader);
 }

@@ -127,7 +127,7 @@ static void answer_list(struct site *site, const struct httpd_request *r, bool i
         list_report_csv(&list, &request.spec, request.offset_s, &csv);
     } else {
         answer->type = "application/json";
-        list_report_json(&list, &request.spec, request.ignored.data, a, &answer->body);
+        list_report_json(&list, &request.spec, answer->ignored.data, a, &answer->body);
     }
     order_list_release(&list);
 }
@@ -261,6 +261,8 @@ void routes_answer(void *self, const struct httpd_request *r, struct httpd_answe
     struct site *site = self;
     const struct web_route *route = site->find(r);
 
+    if (route)
+        list_request_name_ignored(route, r, &answer->ignored);
     if (r->body)
         acting_answer_post(site->acting, r, answer);
     else if (route && route->kind == ROUTE_IS_OPEN)

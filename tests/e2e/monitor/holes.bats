@@ -47,6 +47,25 @@ teardown() {
   run -0 "$monitor" --check
 }
 
+@test "a text answer says on standard output that the history has a hole" {
+  local closing='This covers only the history that could be read.' question
+  local questions=(refused 'refused --by-cause' orders overdue 'orders --customer nobody')
+  for question in "${questions[@]}"; do
+    # shellcheck disable=SC2086 # several words
+    run -0 --separate-stderr "$monitor" $question
+    [[ $output != *"$closing"* ]]
+  done
+  rm tracker.events.1
+  for question in "${questions[@]}"; do
+    # shellcheck disable=SC2086
+    run --separate-stderr "$monitor" $question
+    [ "${output##*$'\n'}" = "$closing" ] || fail "$question: $output"
+    # shellcheck disable=SC2086
+    run --separate-stderr "$monitor" $question --json
+    [[ $output != *"$closing"* ]]
+  done
+}
+
 @test "a running monitor sends no recovery when the file of an alarm cannot be read, and marks its answers" {
   chat=$(random_free_port)
   start_in_background chat.out python3 "$ROOT/tests/support/chat_server.py" "$chat"

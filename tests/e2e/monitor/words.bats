@@ -175,6 +175,56 @@ END
   done <examples.txt
 }
 
+@test "of a repeated --status only the last one counts, and the monitor says so" {
+  run -0 --separate-stderr monitor refused --status paid --status sent --json
+  [ -z "$output" ]
+  [[ $stderr == *'monitor: --status "paid" has no effect, because only the last one counts'* ]]
+  run -1 monitor orders --status paid --status sent
+  run -1 monitor --dismiss --status paid --status sent
+}
+
+@test "a list of refusals names each id and position that matches nothing" {
+  printf '%s\n' 'shop-dlq/0 @2' 'shop-dlq/0 @77' >chosen
+  run -0 --separate-stderr monitor refused --refusals chosen
+  [ "$stderr" = 'monitor: position shop-dlq/0 @77 has no refusal that matches' ]
+  run -0 --separate-stderr monitor refused --by-cause --order 1009 --order 1007
+  [ "$stderr" = 'monitor: order 1007 has no refusal that matches' ]
+}
+
+@test "a slip gets advice that fits it" {
+  run -2 monitor 1007 --note called
+  [ "$output" = 'monitor: --note needs --order before "1007": an ID alone only searches' ]
+  same "help ID" "help order"
+  run -1 monitor nobody
+  [[ $output == *'set monitor.fields' ]]
+  run -1 monitor nobody -s monitor.fields=Name=name
+  [[ $output != *'set monitor.fields' ]]
+  start_in_background out monitor refused --listen "127.0.0.1:$(random_free_port)"
+  wait_for grep -q serving out
+  grep -F '"refused" is taken for a journal; see `monitor help refused`' out
+}
+
+@test "a route takes the last customer, and names the filters that it ignores in a header" {
+  local port key=0123456789abcdef0123
+  port=$(random_free_port)
+  get() { curl -sS -D headers -b "order-monitor-$port=$key" "http://127.0.0.1:$port$1"; }
+  ignored() { get "$1" >/dev/null && sed -n 's/^Ignored-Arguments: \(.*\)\r/\1/p' headers; }
+  is_ready() { get /list | jq -e '.count == 3'; }
+  MONITOR_PAGE_KEY=$key start_in_background out monitor --listen "127.0.0.1:$port"
+  wait_for is_ready
+  [ "$(get '/list?customer=muller&customer=Zoe%20Muller' | jq -r '.rows[].id')" = 1007 ]
+  for route in /list /list.csv /overdue; do
+    [ "$(ignored "$route?service=a&status=paid&like=b&service=c&unknown")" = 'service, like' ]
+  done
+  for route in '/refused?' '/refused?by=cause&' '/causes?' '/list.csv?refused&'; do
+    [ "$(ignored "${route}service=a&overdue")" = overdue ]
+  done
+  for route in /services /routes /json /metrics; do
+    [ "$(ignored "$route?status=paid")" = status ]
+  done
+  [ -z "$(ignored '/order?id=1007')" ]
+}
+
 @test "without -c, the screen names the trace in its folder at once" {
   shows() { tmux -S tmux capture-pane -p | grep -q -e "$1"; }
   rm tracker.events
@@ -184,5 +234,6 @@ END
 }
 
 teardown() {
+  end_background
   [ ! -S tmux ] || tmux -S tmux kill-server || :
 }
