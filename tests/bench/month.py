@@ -219,7 +219,7 @@ def compare_with_release(month: Month, released: Path) -> dict[str, list[float]]
     rounds |= {question[:50]: [[month.ask(question, m) for m in monitors] for _ in range(ROUNDS)] for question in questions}
     pairs = {name: [statistics.median(side) for side in zip(*times)] for name, times in rounds.items()}
     print_table("seconds", [RELEASE, "this version"],
-                [(name, old, new, old / 2 if name == "building the store" else 2 * old) for name, (old, new) in pairs.items()])
+                [(name, old, new, 1.3 * old) for name, (old, new) in pairs.items()])
     return pairs
 
 
