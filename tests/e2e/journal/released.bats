@@ -27,14 +27,20 @@ restore_commits() {
   done <commits
 }
 
+# The records have their old times, so Kafka would delete them at its next look for expired ones.
+fill_topic() { # TOPIC
+  "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" config "$1" retention.ms=-1 </dev/null
+  "$ROOT/build/kafka-fill" "$1"
+}
+
 # restore_flow COMMIT SCENE: the same, and Kafka has its topics and commits as they were. The state file names its
 # cluster, its journal and the machine's boot by numbers, which are others here.
 restore_flow() {
   local cluster
   use_files "$1" "$2"
   make_topics 2 2
-  "$ROOT/build/kafka-fill" "$KAFKA_TOPIC" <topic.jsonl
-  [ ! -f dead_letters.jsonl ] || "$ROOT/build/kafka-fill" "$DLQ_TOPIC" <dead_letters.jsonl
+  fill_topic "$KAFKA_TOPIC" <topic.jsonl
+  [ ! -f dead_letters.jsonl ] || fill_topic "$DLQ_TOPIC" <dead_letters.jsonl
   restore_commits
   cluster=$(sed -n 's/^cluster.id=//p' "$running_kafka/data/meta.properties")
   jq -c --arg cluster "$cluster" --arg path "$journal" --arg device "$(stat -c %d tracker.events)" \
@@ -118,7 +124,7 @@ continues_trace() { # RELEASE
   export CONFIG_FILE=trace.yaml KAFKA_CONSUMER_GROUP=$1-trace-group
   for file in *.jsonl; do
     DLQ_TOPIC=none CONFIG_FILE='' create_topic "${file%.jsonl}" 1
-    "$ROOT/build/kafka-fill" "${file%.jsonl}" <"$file"
+    fill_topic "${file%.jsonl}" <"$file"
   done
   restore_commits
   jq -c --arg device "$(stat -c %d trace.events)" --arg inode "$(stat -c %i trace.events)" \
@@ -187,7 +193,7 @@ keeps_ids() {
     use_files "$release" handler
     ! had_short_ids "$release" || export PROCESSOR_SHORT_ID=true
     make_topics 1
-    "$ROOT/build/kafka-fill" "$KAFKA_TOPIC" <topic.jsonl
+    fill_topic "$KAFKA_TOPIC" <topic.jsonl
     echo '{id, result: (if .attempt == 1 and .key == "retry" then "retry" else "ok" end)}' >handler.jq
     PROCESSOR_KIND=command PROCESSOR_COMMAND="tee -a read | jq --unbuffered -c -f handler.jq" drain
     diff <(sort requests) <(sort read)
