@@ -42,13 +42,9 @@ rd_kafka_t *kafka_helper_new(rd_kafka_conf_t *conf, struct err *e)
     return kafka_new(RD_KAFKA_CONSUMER, conf, NULL, e);
 }
 
-rd_kafka_t *kafka_guest_new(const struct config *cfg, const char *group, struct err *e)
-{
-    return kafka_guest_new_isolated(cfg, group, NULL, e);
-}
-
-rd_kafka_t *kafka_guest_new_isolated(const struct config *cfg, const char *group,
-                                     const char *isolation, struct err *e)
+/* Both texts may be NULL. */
+static rd_kafka_t *guest_new(const struct config *cfg, const char *group, const char *isolation,
+                             const char *kbytes_ahead, struct err *e)
 {
     const struct kafka_property role[] = {
         {.name = "group.id", .value = group, .is_own = true},
@@ -59,6 +55,7 @@ rd_kafka_t *kafka_guest_new_isolated(const struct config *cfg, const char *group
         {.name = "auto.offset.reset", .value = "earliest", .is_own = true},
         {.name = "allow.auto.create.topics", .value = "false", .is_own = true},
         {.name = "fetch.wait.max.ms", .value = "100"},
+        {.name = "queued.max.messages.kbytes", .value = kbytes_ahead ? kbytes_ahead : "65536"},
         {.name = "isolation.level",
          .value = isolation ? isolation : "read_committed",
          .is_own = isolation != NULL},
@@ -76,6 +73,22 @@ rd_kafka_t *kafka_guest_new_isolated(const struct config *cfg, const char *group
     if (rk)
         rd_kafka_poll_set_consumer(rk);
     return rk;
+}
+
+rd_kafka_t *kafka_guest_new(const struct config *cfg, const char *group, struct err *e)
+{
+    return guest_new(cfg, group, NULL, NULL, e);
+}
+
+rd_kafka_t *kafka_guest_new_isolated(const struct config *cfg, const char *group,
+                                     const char *isolation, struct err *e)
+{
+    return guest_new(cfg, group, isolation, NULL, e);
+}
+
+rd_kafka_t *kafka_guest_new_small(const struct config *cfg, const char *group, struct err *e)
+{
+    return guest_new(cfg, group, NULL, "8192", e);
 }
 
 /* ---- topics and groups ---- */

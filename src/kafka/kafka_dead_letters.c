@@ -13,10 +13,10 @@
 #include "kafka/kafka_internal.h"
 #include "record/log_event.h"
 
-#define FETCH_KBYTES   "16384" /* fetched ahead, for each partition */
-#define ASK_MS         5000    /* for one request, which is repeated */
-#define EARLIER_MS     3000    /* the same, for the group of an earlier version */
-#define COMMIT_MS      500     /* between two commits: even with a slow broker, one per second */
+#define FETCH_KBYTES   "4096" /* fetched ahead, for each partition */
+#define ASK_MS         5000   /* for one request, which is repeated */
+#define EARLIER_MS     3000   /* the same, for the group of an earlier version */
+#define COMMIT_MS      500    /* between two commits: even with a slow broker, one per second */
 #define TURN_MS        5
 #define TOPIC_PAUSE_MS 500 /* after an error */
 #define GROUP_PAUSE_MS 100 /* the same */

@@ -10,7 +10,7 @@
 #include "kafka/kafka_ask.h"
 #include "kafka/kafka_login.h"
 
-#define POLL_MS      20
+#define POLL_MS      5
 #define CLOSE_MS     1000
 #define JUMP_OFFSETS 20000 /* a jump throws away what was fetched ahead, so it must be worth it */
 
@@ -180,7 +180,7 @@ static int read_originals(void *self, const struct originals_request *request, s
 {
     const struct kafka_originals *o = self;
     struct reading r = {.request = request,
-                        .rk = kafka_guest_new(o->cfg, o->group, e),
+                        .rk = kafka_guest_new_small(o->cfg, o->group, e),
                         .timeout_ms = o->timeout_ms};
     rd_kafka_resp_err_t err;
 
