@@ -165,7 +165,7 @@ END
   printf '%s\n' '1|{"id":"1"}' '2|{"id":"2", "n": 1.50}' '3|{"id":"3"}' | send "$orders" -K '|'
   printf '%s\n' '{"error":"no stock","payload":"{\"id\":\"1\"}"}' '{"error":"no stock","payload":{"id":"2","n":1.5}}' \
     '{"id":"3"}' | send "$letters"
-  drain
+  TRACKER_EVENTS_PAYLOAD=failures drain
   "$ROOT/build/kafka-topic" cut "$orders" 0 3
   run -1 "$ROOT/bin/producer" --redrive --to "$payments"
   [[ $output == *"1 dead letter is not the original"*"$letters/0 @1  2"*"sent 2, "* ]]
