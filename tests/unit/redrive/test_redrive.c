@@ -1680,7 +1680,7 @@ TEST(while_kafka_is_away_one_record_is_marked_and_can_be_taken_back)
 
     for (uint64_t i = 1; i <= 3; i++)
         add_event(f, &process, i, 0);
-    f->fake_sink = (struct fake_sink){&unanswered, 1};
+    f->fake_sink = (struct fake_sink){.steps = &unanswered, .step_count = 1};
     begin(f);
     for (int i = 0; i < 5; i++, fake_clock_advance(&f->clock, 1000))
         turn(f);
@@ -1704,7 +1704,8 @@ static void add_changed(struct fixture *f, enum letter_likeness likeness)
     struct redrive_history *known = add_event(f, &changed, 1, at);
 
     f->policy.letter.takes_foreign = true;
-    known->original = (struct redrive_original){{"orders", 4, at}, stable_hash(0, "original", 8)};
+    known->original = (struct redrive_original){.place = {"orders", 4, at},
+                                                .hash = stable_hash(0, "original", 8)};
     known->letter_hash = stable_hash(0, "value", 5);
     journal.refusals[at].likeness = likeness;
 }

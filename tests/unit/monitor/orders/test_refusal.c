@@ -237,12 +237,14 @@ TEST(a_redrive_decides_a_long_story_once_for_all_its_dead_letters)
         refuse(RECORD("orders", i % 2 ? "A" : "B"));
     shop_take();
     failures.store = shop.stored.store;
-    first = store_failures_find(&failures, &(struct failure_query){"orders-dlt/0 @0"});
+    first = store_failures_find(&failures, &(struct failure_query){.place = "orders-dlt/0 @0"});
     assert_string_equal(
-        store_failures_find(&failures, &(struct failure_query){"orders-dlt/0 @1"})->refusal->id,
+        store_failures_find(&failures, &(struct failure_query){.place = "orders-dlt/0 @1"})
+            ->refusal->id,
         "A");
     assert_ptr_equal(
-        store_failures_find(&failures, &(struct failure_query){"orders-dlt/0 @2"})->refusal,
+        store_failures_find(&failures, &(struct failure_query){.place = "orders-dlt/0 @2"})
+            ->refusal,
         first->refusal);
     assert_int_equal(failures.long_stories.count, 2);
     store_failures_release(&failures);
@@ -442,7 +444,7 @@ static void send_to_retry_topic(const char *group, const char *only_for)
 
 TEST(a_send_to_another_topic_counts_only_for_its_group_and_the_service_of_that_topic)
 {
-    SHOP_TOPICS({"orders"}, {"orders-dlt", TOPIC_DEAD_LETTER, .redrive_group = "shop"});
+    SHOP_TOPICS({.name = "orders"}, {"orders-dlt", TOPIC_DEAD_LETTER, .redrive_group = "shop"});
     refuse(RECORD("orders", "1"));
     send_to_retry_topic("rehearsal", NULL);
     send_to_retry_topic("shop", "mail");

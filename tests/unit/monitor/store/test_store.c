@@ -269,7 +269,9 @@ TEST(a_torn_line_is_read_when_it_is_whole_and_a_broken_one_is_counted)
 static bool has_failed(const char *record)
 {
     struct store_failures failures = {.store = store};
-    bool is_found = store_failures_find(&failures, &(struct failure_query){record, true}) != NULL;
+    bool is_found =
+        store_failures_find(&failures,
+                            &(struct failure_query){.place = record, .is_record = true}) != NULL;
 
     store_failures_release(&failures);
     return is_found;
