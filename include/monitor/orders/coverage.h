@@ -95,7 +95,7 @@ static inline bool coverage_can_judge(const struct coverage *c)
 
 /* Returns a count of the store's for a graph or an alert, or -1 if it would look like a recovery. A
  * hole may stay for weeks, and alerts must still fire for what is known. So only a zero is left out
- * then. */
+ * then. Whoever asks with --no-history wants the counts of the latest orders, and gets them. */
 int64_t coverage_count(const struct coverage *c, int64_t count);
 
 /* Appends a sentence without its full stop about the losses, if there are any. */

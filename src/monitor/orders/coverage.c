@@ -91,9 +91,9 @@ const char *coverage_name(const struct coverage *c)
 
 int64_t coverage_count(const struct coverage *c, int64_t count)
 {
-    if (coverage_is_whole(c))
-        return count;
-    return c->level == COVERAGE_HOLE && !c->is_recent_only && count > 0 ? count : -1;
+    if (c->level == COVERAGE_READING || c->level == COVERAGE_MISSING)
+        return -1;
+    return c->has_hole && count <= 0 ? -1 : count;
 }
 
 static void add_count(int64_t count, const char *noun, struct strbuf *out)

@@ -389,6 +389,14 @@ static const struct {
      stuck_of},
 };
 
+/* A refusal stays open for long, so the latest lines alone say nothing about the number. */
+static int64_t open_refusals_of(const struct figures *f)
+{
+    if (f->coverage.is_recent_only || (f->services && !f->totals_complete))
+        return -1;
+    return coverage_count(&f->coverage, f->inbox->open);
+}
+
 /* Only the members of a group do not depend on the history. */
 static int64_t service_gauge(const struct writer *w, size_t gauge, const struct service *v)
 {
@@ -464,8 +472,7 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     add_seconds(&w, (double)f->event_age_ms);
     write_orders(&w);
     begin(&w, "open_refusals", "gauge", "Refusals that nobody has dealt with yet.");
-    add_int(&w,
-            !f->services || f->totals_complete ? coverage_count(&f->coverage, f->inbox->open) : -1);
+    add_int(&w, open_refusals_of(f));
     if (f->services)
         write_services(&w);
     begin(&w, "health", "gauge",

@@ -45,14 +45,19 @@ write_journal(Path('.'), $1, $2, $MONITOR_NOW)"
   "$monitor" --index
   mv tracker.events tracker.events.1
   grep '"created"' tracker.events.1 | tail -n 40 | sed s/SO-/NEW-/g >tracker.events
-  start_in_background out python3 -u -c 'import sqlite3, sys, time
+  start_in_background out python3 -u -c 'import fcntl, sqlite3, sys, time
+in_use = open(sys.argv[1] + "-lock")
+fcntl.flock(in_use, fcntl.LOCK_SH)
 store = sqlite3.connect(sys.argv[1])
 store.execute("BEGIN IMMEDIATE")
 print("writing")
 time.sleep(120)' cache/*/*.db
   wait_for grep -q writing out
   "$monitor" --json --no-history | jq -e '.orders.open == 40 and .orders.orders == 40 and any(.notes[]; .note == "no_history")'
-  "$monitor" --metrics --no-history | grep '^order_tracker_open_orders{'
+  run -0 "$monitor" --metrics --no-history
+  grep '^order_tracker_open_orders{.* 40$' <<<"$output"
+  grep '^order_tracker_overdue_orders{' <<<"$output"
+  [[ $output != *$'\n'order_tracker_open_refusals* ]]
 }
 
 @test "a damaged file silences the alarm only for the orders that it may have finished" {
