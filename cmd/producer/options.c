@@ -109,8 +109,8 @@ static void add_rare_args(struct options *o, struct arg_table *table)
 
         arg_rare_group("Send what a redrive has left out, with --redrive"),
         arg_flag(0, "as-is", &o->as_is,
-                 "Also send dead letters that are no such record. These have another format, order "
-                 "or status than the refused record, and its original is not available."),
+                 "Also send dead letters of another format, order or status. They are otherwise "
+                 "left out if the refused record itself is not available."),
         arg_flag(0, "send-diverted", &o->send_diverted,
                  "Also send what a run with --to has sent. That needs the journal, and repairs a "
                  "run to the wrong topic."),

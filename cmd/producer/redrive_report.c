@@ -73,10 +73,11 @@ static void add_unusable(const struct redrive *r, const struct redrive_tally *t,
               "yourself",
               out);
     if (!r->policy.is_dry) /* the preview has them */
-        add_named(t, REDRIVE_NO_RECORD, noun,
-                  "left out: the format, order or status differs from the refused record, which is "
-                  "gone or cannot be told from others of its order; --as-is sends these",
-                  out);
+        add_named(
+            t, REDRIVE_NO_RECORD, noun,
+            "left out: the format, order or status differs from the refused record, which is "
+            "gone or cannot be distinguished from other records of the order; --as-is sends these",
+            out);
     add_named(t, REDRIVE_UNREAD, noun,
               "left to the next run, because the original could not be read", out);
     if (t->totals[REDRIVE_UNREAD] > 0)

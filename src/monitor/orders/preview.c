@@ -254,17 +254,18 @@ static void write_lists(const struct preview *p, const char *would_be, struct st
                                "the journal does not have the refused record to compare with"},
         [REMARK_DIFFERS] = {"dead letter", "sent instead of the original",
                             "the value differs from the refused record, which is gone or cannot be "
-                            "told from others of its order"},
+                            "distinguished from other records of the order"},
         [REMARK_MAY_BE_REPLACED] = {"dead letter", "replaced by the original",
                                     "the value differs. If the redrive cannot get the original any "
                                     "more, it sends the dead letter"},
         [REMARK_MAY_BE_LEFT] = {"dead letter", "replaced by the original",
                                 "the format or the status differs. If the redrive cannot get the "
                                 "original any more, it sends nothing"},
-        [REMARK_NO_RECORD] = {"dead letter", "left out",
-                              "the format, order or status differs from the refused record, which "
-                              "is gone or cannot be told from others of its order; --as-is sends "
-                              "such dead letters"},
+        [REMARK_NO_RECORD] =
+            {"dead letter", "left out",
+             "the format, order or status differs from the refused record, which "
+             "is gone or cannot be distinguished from other records of the order; --as-is sends "
+             "such dead letters"},
     };
 
     for (int i = 0; i < PREVIEW_REMARKS; i++) {
