@@ -9,6 +9,9 @@
  * means itself. Returns false if there is none. */
 bool url_read_login_literally(struct strbuf *url);
 
+/* Appends a name or a value of a query, with %XX for all but letters, digits and - . _ ~ */
+void url_add_encoded(struct strbuf *out, const char *text);
+
 #define SECRET_MASK "********"
 
 /* Appends `text` with SECRET_MASK instead of the secrets of each URL in it: user and password, the

@@ -5,6 +5,14 @@
 
 #include "base/regex.h"
 
+#define UNRESERVED "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~"
+
+void url_add_encoded(struct strbuf *out, const char *text)
+{
+    for (const char *p = text; *p; p++)
+        strbuf_addf(out, strchr(UNRESERVED, *p) ? "%c" : "%%%02X", (unsigned char)*p);
+}
+
 bool url_read_login_literally(struct strbuf *url)
 {
     const char *scheme = strstr(strbuf_text(url), "://");

@@ -17,6 +17,9 @@ struct health_finding finding_unjudged(struct health_finding found);
 /* The finding of a rule that needs the whole history, while the store has only a part of it. */
 struct health_finding finding_partial(void);
 
+/* Puts the name of one tracker among several before the text of its finding. */
+void finding_name_tracker(struct health_finding *found, const struct figures *tracker);
+
 /* The parts of a finding for people who do not know the program. The texts are borrowed, and all
  * but `what` may be NULL or "". The page shows times in the reader's time zone, and hides commands
  * from those who cannot run them. So no part has a time of day, and only the remedy has

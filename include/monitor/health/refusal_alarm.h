@@ -14,6 +14,10 @@ const struct inbox_cause *refusal_alarm_cause(const struct figures *f, int64_t s
 struct health_finding refusal_alarm(const struct figures *f, const struct inbox_cause *c,
                                     enum level level, bool is_over);
 
+/* The same without a word about other causes. `c` may also be an entry of similar causes. */
+struct health_finding refusal_alarm_of_cause(const struct figures *f, const struct inbox_cause *c,
+                                             enum level level);
+
 /* For the time when no refusal is new: returns `quiet`, unless one is open for too long. */
 struct health_finding refusal_alarm_overdue(const struct figures *f, struct health_finding quiet);
 

@@ -18,3 +18,9 @@ struct health_finding trace_rules_progress(const struct figures *f);
 
 struct health_finding trace_rules_services(const struct figures *f);
 struct health_finding trace_rules_refusals(const struct figures *f);
+
+/* These two rules name only the worst service and the newest cause. The next functions judge any
+ * other one. Only a service whose level is not OK has a finding. */
+enum level trace_rules_service_level(const struct figures *f, const struct service *v);
+struct health_finding trace_rules_service(const struct figures *f, const struct service *v);
+enum level trace_rules_refusal_level(const struct figures *f, const struct inbox_cause *c);

@@ -33,6 +33,17 @@ struct health_finding finding_partial(void)
     return finding_make(LEVEL_UNKNOWN, "known when the history is read");
 }
 
+void finding_name_tracker(struct health_finding *found, const struct figures *tracker)
+{
+    struct alarm_part text = finding_part("%s", found->text);
+
+    found->tracker = tracker;
+    snprintf(found->text, sizeof(found->text), "%.100s: %.600s", tracker->name, text.text);
+    utf8_trim(found->text);
+    if (found->remedy_at)
+        found->remedy_at += strnlen(tracker->name, 100) + strlen(": ");
+}
+
 /* Orders still arrive while the tracker has ended or cannot write its log. */
 const char *finding_at_least(const struct figures *f)
 {

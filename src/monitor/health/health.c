@@ -1,9 +1,5 @@
 #include "monitor/health/health.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/utf8.h"
 #include "monitor/health/hole_rules.h"
 #include "monitor/health/refusal_alarm.h"
 #include "monitor/health/watch_rules.h"
@@ -33,12 +29,7 @@ static void join_trackers(struct health_finding *found, const struct figures *f,
     if (!worst)
         return;
     *found = worst->health.findings[rule];
-    found->tracker = worst;
-    snprintf(found->text, sizeof(found->text), "%.100s: %.600s", worst->name,
-             worst->health.findings[rule].text);
-    utf8_trim(found->text);
-    if (found->remedy_at)
-        found->remedy_at += strnlen(worst->name, 100) + strlen(": ");
+    finding_name_tracker(found, worst);
 }
 
 #define BIT(rule) (1U << HEALTH_##rule)

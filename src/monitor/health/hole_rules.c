@@ -14,13 +14,20 @@ static bool may_wait_in_hole(const struct service_partition *p, int64_t until_ms
     return p->commit.since_ms < until_ms || p->commit.end > p->commit.offset + 1;
 }
 
+bool hole_rules_may_hide_waiting(const struct figures *f, const struct service *v)
+{
+    ARRAY_EACH (p, &v->partitions) {
+        if (f->coverage.has_hole && may_wait_in_hole(p, f->coverage.hole_until_ms))
+            return true;
+    }
+    return false;
+}
+
 static bool hides_waiting(const struct figures *f)
 {
     ARRAY_EACH (v, &f->services->all) {
-        ARRAY_EACH (p, &v->partitions) {
-            if (may_wait_in_hole(p, f->coverage.hole_until_ms))
-                return true;
-        }
+        if (hole_rules_may_hide_waiting(f, v))
+            return true;
     }
     return false;
 }

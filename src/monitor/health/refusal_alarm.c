@@ -49,9 +49,9 @@ struct text_buffer refusal_alarm_open(const struct figures *f, const struct inbo
 /* --check would replace a | in the command. */
 static bool offers_redrive(const struct figures *f, const struct inbox_cause *c, struct strbuf *out)
 {
-    return !c->refusals[0]->is_foreign && f->activity->log.dlq_lost_ms < c->first_ms &&
-           inbox_add_redrive(f->inbox, c, out) && out->len <= COMMAND_MAX &&
-           !strchr(out->data, '|');
+    return !c->is_shape && !c->refusals[0]->is_foreign &&
+           f->activity->log.dlq_lost_ms < c->first_ms && inbox_add_redrive(f->inbox, c, out) &&
+           out->len <= COMMAND_MAX && !strchr(out->data, '|');
 }
 
 /* A changed format has many causes, so the command names none. */
@@ -80,17 +80,16 @@ static struct alarm_part advise(const struct figures *f, const struct inbox_caus
                         f->inbox->cause_count > 1 ? "--by-cause " : "");
 }
 
-/* Adds the cause and the remedy to an alarm that has the rest. */
+/* Adds the cause and the remedy to an alarm that has the rest. `others` follows the cause. */
 static struct health_finding explain(const struct figures *f, const struct inbox_cause *c,
-                                     struct alarm alarm)
+                                     struct alarm alarm, const char *others)
 {
     const struct refusal *example = c->refusals[0];
     const char *speaker = example->is_by_handler ? "your software says: "
                           : example->is_unread   ? "not an order: "
                                                  : "";
-    struct alarm_part cause = finding_part("%s%s%s%s", speaker, c->text,
-                                           inbox_cause_varies(c) ? " (" CAUSE_LEGEND ")" : "",
-                                           refusal_alarm_open(f, c).text);
+    struct alarm_part cause = finding_part(
+        "%s%s%s%s", speaker, c->text, inbox_cause_varies(c) ? " (" CAUSE_LEGEND ")" : "", others);
     struct alarm_part remedy = advise(f, c);
 
     alarm.service = example->refused_by ? c->service : NULL;
@@ -99,8 +98,8 @@ static struct health_finding explain(const struct figures *f, const struct inbox
     return finding_alarm(f, alarm);
 }
 
-struct health_finding refusal_alarm(const struct figures *f, const struct inbox_cause *c,
-                                    enum level level, bool is_over)
+static struct health_finding describe(const struct figures *f, const struct inbox_cause *c,
+                                      enum level level, bool is_over, const char *others)
 {
     bool is_traced = c->refusals[0]->refused_by != NULL;
     int64_t count = is_traced ? (int64_t)c->open : c->orders;
@@ -119,7 +118,20 @@ struct health_finding refusal_alarm(const struct figures *f, const struct inbox_
                                   .what = what.data,
                                   .since_ms = MIN(c->first_ms, f->now_ms),
                                   .until_ms = is_over ? c->latest_ms : 0,
-                                  .count = count});
+                                  .count = count},
+                   others);
+}
+
+struct health_finding refusal_alarm(const struct figures *f, const struct inbox_cause *c,
+                                    enum level level, bool is_over)
+{
+    return describe(f, c, level, is_over, refusal_alarm_open(f, c).text);
+}
+
+struct health_finding refusal_alarm_of_cause(const struct figures *f, const struct inbox_cause *c,
+                                             enum level level)
+{
+    return describe(f, c, level, false, "");
 }
 
 static bool has_open_between(const struct inbox *s, int64_t from_ms, int64_t to_ms)
@@ -155,5 +167,6 @@ struct health_finding refusal_alarm_overdue(const struct figures *f, struct heal
     what = format_text("%s refusal%s been open for more than %s", format_count(count).text,
                        count == 1 ? " has" : "s have", format_wait(limit_ms).text);
     return explain(f, oldest,
-                   (struct alarm){.level = LEVEL_WARN, .what = what.text, .count = count});
+                   (struct alarm){.level = LEVEL_WARN, .what = what.text, .count = count},
+                   refusal_alarm_open(f, oldest).text);
 }

@@ -85,7 +85,7 @@ static bool has_missed_lately(const struct figures *f, const struct service *v)
     return v->missed > 0 && v->missed_ms > 0 && f->now_ms - v->missed_ms < TRACE_RULES_RECENT_MS;
 }
 
-static enum level level_of(const struct figures *f, const struct service *v)
+enum level trace_rules_service_level(const struct figures *f, const struct service *v)
 {
     if (v->beyond || v->state == GROUP_STUCK)
         return LEVEL_CRIT;
@@ -100,8 +100,9 @@ static const struct service *find_worst(const struct figures *f)
     for (size_t i = 0; i < f->services->all.count; i++) {
         const struct service *v = &f->services->all.items[i];
 
-        if (!worst || level_of(f, v) > level_of(f, worst) ||
-            (level_of(f, v) == level_of(f, worst) && v->waiting_orders > worst->waiting_orders))
+        if (!worst || trace_rules_service_level(f, v) > trace_rules_service_level(f, worst) ||
+            (trace_rules_service_level(f, v) == trace_rules_service_level(f, worst) &&
+             v->waiting_orders > worst->waiting_orders))
             worst = v;
     }
     return worst;
@@ -138,18 +139,19 @@ static void add_others(const struct figures *f, const struct service *worst, str
     for (size_t i = 0; i < f->services->all.count; i++) {
         const struct service *v = &f->services->all.items[i];
 
-        if (v != worst && level_of(f, v) > LEVEL_OK && count++ < OTHERS_NAMED)
+        if (v != worst && trace_rules_service_level(f, v) > LEVEL_OK && count++ < OTHERS_NAMED)
             strbuf_addf(out, "%s%s", count == 1 ? "; also in trouble: " : ", ", v->name);
     }
     if (count > OTHERS_NAMED)
         strbuf_addf(out, " and %d more", count - OTHERS_NAMED);
 }
 
-static struct health_finding judge_service(const struct figures *f, const struct service *v)
+static struct health_finding judge_service(const struct figures *f, const struct service *v,
+                                           bool names_others)
 {
     LOCAL_STRBUF what = {0};
     LOCAL_STRBUF cause = {0};
-    struct alarm alarm = {.level = level_of(f, v), .service = v->name};
+    struct alarm alarm = {.level = trace_rules_service_level(f, v), .service = v->name};
     int64_t since_ms = v->stuck_since_ms;
 
     if (v->beyond) {
@@ -170,11 +172,17 @@ static struct health_finding judge_service(const struct figures *f, const struct
         alarm.count = alarm.waits ? v->waiting_orders : 0;
         add_why_stuck(v, &cause);
     }
-    add_others(f, v, &cause);
+    if (names_others)
+        add_others(f, v, &cause);
     alarm.what = what.data;
     alarm.since_ms = f->now_ms - figures_age(f->now_ms, since_ms);
     alarm.cause = cause.data;
     return finding_alarm(f, alarm);
+}
+
+struct health_finding trace_rules_service(const struct figures *f, const struct service *v)
+{
+    return judge_service(f, v, false);
 }
 
 struct health_finding trace_rules_services(const struct figures *f)
@@ -184,16 +192,16 @@ struct health_finding trace_rules_services(const struct figures *f)
     struct health_finding found;
 
     if (!coverage_can_judge(&f->coverage) ||
-        (f->coverage.is_recent_only && (!worst || level_of(f, worst) == LEVEL_OK)))
+        (f->coverage.is_recent_only && (!worst || trace_rules_service_level(f, worst) == LEVEL_OK)))
         return finding_partial();
     if (!worst)
         return finding_unjudged(finding_make(LEVEL_OK, "no service is known"));
-    if (level_of(f, worst) == LEVEL_OK && f->state >= FLOW_STOPPED)
+    if (trace_rules_service_level(f, worst) == LEVEL_OK && f->state >= FLOW_STOPPED)
         return finding_unjudged(finding_make(LEVEL_OK, "the trace does not run"));
-    if (level_of(f, worst) == LEVEL_OK)
+    if (trace_rules_service_level(f, worst) == LEVEL_OK)
         return finding_make(LEVEL_OK, "none of %zu service%s is stuck", count,
                             plural((int64_t)count));
-    found = judge_service(f, worst);
+    found = judge_service(f, worst, true);
     found.at_once = found.level; /* it has lasted long enough */
     return found;
 }
@@ -228,6 +236,11 @@ static bool is_flood(const struct figures *f, const struct inbox_cause *newest)
                f->settings->dlq_crit * read_in_minute(f, newest->refusals[0]->record.topic);
 }
 
+enum level trace_rules_refusal_level(const struct figures *f, const struct inbox_cause *c)
+{
+    return is_flood(f, c) ? LEVEL_CRIT : LEVEL_WARN;
+}
+
 struct health_finding trace_rules_refusals(const struct figures *f)
 {
     const struct inbox_cause *c = refusal_alarm_cause(f, f->now_ms - TRACE_RULES_RECENT_MS + 1);
@@ -235,7 +248,7 @@ struct health_finding trace_rules_refusals(const struct figures *f)
     if (!coverage_can_judge(&f->coverage))
         return finding_partial();
     if (c)
-        return refusal_alarm(f, c, is_flood(f, c) ? LEVEL_CRIT : LEVEL_WARN, false);
+        return refusal_alarm(f, c, trace_rules_refusal_level(f, c), false);
     if (!service_summary_knows_refusals(f->services))
         return finding_unjudged(finding_make(LEVEL_OK, "the trace reads no dead letter topic"));
     return refusal_alarm_overdue(f, finding_make(LEVEL_OK, "no open refusal of the last 15 min"));

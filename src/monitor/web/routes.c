@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/url.h"
 #include "monitor/health/health.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/openmetrics.h"
@@ -22,8 +23,6 @@
 #include "monitor/web/acting.h"
 #include "monitor/web/list_request.h"
 #include "monitor/web/page_files.h"
-
-#define UNRESERVED "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~"
 
 static int percent_of(const struct site *site)
 {
@@ -209,12 +208,6 @@ static void answer_data(struct site *site, const struct web_route *route,
 
 /* ---- the page ---- */
 
-static void add_encoded(struct strbuf *out, const char *text)
-{
-    for (const char *p = text; *p; p++)
-        strbuf_addf(out, strchr(UNRESERVED, *p) ? "%c" : "%%%02X", (unsigned char)*p);
-}
-
 /* Keeps the key in a cookie and leads to the same address without it, which can be sent to others:
  * they are asked for the key. */
 static void answer_key(const struct site *site, const struct httpd_request *r,
@@ -231,9 +224,9 @@ static void answer_key(const struct site *site, const struct httpd_request *r,
         if (strcasecmp(a->name, "key") == 0)
             continue;
         strbuf_addc(&answer->location, separator);
-        add_encoded(&answer->location, a->name);
+        url_add_encoded(&answer->location, a->name);
         strbuf_adds(&answer->location, *a->value ? "=" : "");
-        add_encoded(&answer->location, a->value);
+        url_add_encoded(&answer->location, a->value);
         separator = '&';
     }
 }

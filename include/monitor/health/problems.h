@@ -1,0 +1,61 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/arena.h"
+#include "base/array.h"
+#include "monitor/health/figures.h"
+
+/* The present problems. A problem is a rule together with its service, status or cause. So each
+ * stuck service is a problem of its own, although the rule's finding names only the worst. Pure.
+ *
+ * To split another rule into problems, add a row to `listers` in problems.c. To make a note a
+ * problem, set `problem` in its row in notes.c. */
+
+/* Where a problem comes from: the number of its rule, or this one for a note. */
+#define PROBLEM_OF_NOTE HEALTH_RULES
+#define PROBLEM_SOURCES (HEALTH_RULES + 1)
+
+/* A source lists so many problems, and one more that stands for all the others. */
+#define PROBLEMS_LISTED 20
+
+struct problem {
+    int source;
+    const char *key;  /* "services/shipping": the same for as long as the problem lasts */
+    const char *name; /* for the message about its end, so without counts: "shipping is stuck" */
+    const char *list; /* the page's address of its orders: "?orders&waits_for=shipping"; or NULL */
+
+    /* Its `level`, `text` and `count`. With LEVEL_OK, it is only a note. With `is_repeat`, it is
+     * not worth a message of its own, but it is not over either. */
+    struct health_finding finding;
+
+    /* From this time of the wall clock on, the source may leave the problem out although it goes
+     * on. 0: never. */
+    int64_t reported_until_ms;
+};
+
+/* A zeroed struct is empty. It owns all texts, which are not safe to print. */
+struct problems {
+    ARRAY(struct problem) all;       /* by source, and the worst of each source first */
+    ARRAY(uint64_t) hidden;          /* the hashes of the keys of problems_hide */
+    bool is_blind[PROBLEM_SOURCES];  /* it cannot judge now, so what it lacks may still go on */
+    int64_t listed[PROBLEM_SOURCES]; /* how many were added, also beyond PROBLEMS_LISTED */
+    struct arena arena;
+};
+
+/* Replaces the list by the problems of the figures, which must have their health. */
+void problems_take(struct problems *list, const struct figures *f);
+void problems_release(struct problems *list);
+
+/* For the sources: adds a copy. Add the worst first, because only PROBLEMS_LISTED are kept. */
+void problems_add(struct problems *list, const struct problem *p);
+
+/* For the sources: the problem with this key is not listed, but it may go on. */
+void problems_hide(struct problems *list, const char *key);
+
+/* Returns the problem, or NULL. */
+const struct problem *problems_find(const struct problems *list, const char *key);
+
+/* For an earlier problem that the list lacks: true if it may go on nevertheless. */
+bool problems_may_hide(const struct problems *list, const struct problem *earlier);
