@@ -20,7 +20,8 @@
 #   --trace            Follow orders through your own services, without writing to Kafka. The first start searches
 #                      for topics with orders, beginning with KAFKA_TOPIC if you give it, and writes the settings to
 #                      trace.yaml. Later starts use that file as it is. See docs/trace.md.
-#   --shop             Start a Kafka, the three services in examples/shop, and a trace of them.
+#   --shop             Start a Kafka, the three services in examples/shop, and a trace of them. The first start
+#                      writes nine days of made-up history.
 #   --watch GROUP      Process nothing, but keep one journal of what all trackers in the consumer group GROUP do.
 #                      The names of its files begin with watch-GROUP. If start.sh has to detect the format of the
 #                      orders, it saves all settings in watch-GROUP.yaml, which then replaces config.yaml. For

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -B
 """A small shop for the trace to look at: ./start.sh --shop runs it. It knows nothing of the trace.
 
     checkout -> shop.orders -+-> payment -> shop.payments -> shipping -> shop.shipments
@@ -13,7 +13,9 @@ Four things go wrong on purpose. The bank sometimes times out, and payment tries
 later. Some addresses have no postcode, and shipping refuses these orders. It asks the customer, so
 it can ship such an order when it is sent again. mail stops for good after its first 35 orders.
 And Sunpay, one of two payment providers, declines all payments for a quarter of an hour, from
-order 1008 on. The customers and the providers are made up.
+order 1008 on.
+
+Before the shop first opens, history.py writes the orders of the last nine days.
 
 Usage: shop.py HOST:PORT [--force]
 
@@ -26,33 +28,29 @@ import signal
 import sys
 import threading
 import time
-import uuid
-from typing import Any, Callable, Dict, List, Optional, Set, Tuple
+from typing import Callable, List, Optional, Set, Tuple
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
-ORDERS, PAYMENTS, SHIPMENTS, MAILS = "shop.orders", "shop.payments", "shop.shipments", "shop.mails"
-RETRIES, DEAD_LETTERS = "shop.orders-retry", "shop.payments-dlq"
+import history
+import records
+from records import DEAD_LETTERS, MAILS, ORDERS, PAYMENTS, RETRIES, SHIPMENTS, TIMEOUT, Json
+
 TOPICS = {ORDERS, PAYMENTS, SHIPMENTS, MAILS, RETRIES, DEAD_LETTERS}
-GROUPS = {"payment", "payment-retry", "shipping", "mail"}
+GROUPS = {"payment": ORDERS, "payment-retry": RETRIES, "shipping": PAYMENTS, "mail": ORDERS}
+RETENTION_DAYS = 30  # Kafka's default of seven days would delete the beginning of the history at once.
 FIRST_ID = 1001
 RETRY_SECONDS = 10
-SECOND_PARCEL_SECONDS = 300
-TIMEOUT = 30
 OUTAGE = range(1008, 1470)
-FIRST_NAMES = ["Zoë", "José", "Anaïs", "Søren", "Inês"]
-FAMILIES = [("Müller", "DE"), ("Lefèvre", "FR"), ("Núñez", "ES"), ("Schäfer", "DE"), ("Côté", "FR"), ("García", "ES"),
-            ("Weiß", "DE"), ("Dvořák", "FR")]
-TOWNS = {"DE": ("Köln", "50667"), "FR": ("Lyon", "69001"), "ES": ("Málaga", "29001")}
 
-Json = Dict[str, Any]
 Headers = List[Tuple[str, str]]
 
 if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["--force"]):
     sys.exit(__doc__)
 client = {"bootstrap.servers": sys.argv[1]}
 producer = Producer(client)
+dice = random.Random()
 closing = threading.Event()
 has_refused = threading.Event()
 has_mailed = threading.Event()
@@ -87,12 +85,9 @@ def give_up(record: Message, topic: str, group: str, error: str) -> None:
 
 
 def charge(order: Json) -> None:
-    paid = {"id": order["orderId"], "amount": order["total"], "currency": order["currency"]}
-    event = {"paymentId": f"P-{uuid.uuid4().hex[:8]}", "status": "paid", "order": paid, "shipTo": order["address"]}
-    event["provider"] = "Sunpay" if order["orderId"] % 4 == 0 else "Northpay"
-    if event["provider"] == "Sunpay" and order["orderId"] in OUTAGE:
-        event.update(status="declined", reason="the provider is unavailable")
-    publish(PAYMENTS, order["orderId"], event)
+    provider = records.provider_of(order["orderId"])
+    why_declined = "the provider is unavailable" if provider == "Sunpay" and order["orderId"] in OUTAGE else None
+    publish(PAYMENTS, order["orderId"], records.payment(dice, order, provider, why_declined))
     if order["orderId"] % 16 == 8:  # by 1016, discovery can see three declined payments
         has_charged.set()
 
@@ -100,7 +95,7 @@ def charge(order: Json) -> None:
 def payment(record: Message) -> None:
     order = json.loads(record.value())
     if order["orderId"] % 9 == 5:
-        give_up(record, RETRIES, "payment", f"the bank did not answer in {random.randint(3000, 3100)} ms")
+        give_up(record, RETRIES, "payment", f"the bank did not answer in {dice.randint(3000, 3100)} ms")
     else:
         charge(order)
 
@@ -113,7 +108,7 @@ def payment_again(record: Message) -> None:
 
 def ship(order_id: int, number: int, seconds: int) -> None:
     """Sends a parcel that arrives after so many seconds, or when the shop closes."""
-    parcel = {"parcelId": f"{order_id}-{number}", "orderId": order_id, "carrier": random.choice(["DHL", "UPS"])}
+    parcel = records.parcel(dice, order_id, number)
 
     def arrive() -> None:
         closing.wait(seconds)
@@ -133,8 +128,8 @@ def shipping(record: Message) -> None:
         return
     if paid["shipTo"]["postcode"] or order_id in asked_for_postcode:
         ship(order_id, 1, 0)
-        if order_id % 10 == 3:
-            ship(order_id, 2, SECOND_PARCEL_SECONDS)
+        if records.has_two_parcels(order_id):
+            ship(order_id, 2, records.SECOND_PARCEL_SECONDS)
     else:
         give_up(record, DEAD_LETTERS, "shipping", f"the address of order {order_id} has no postcode")
         asked_for_postcode.add(order_id)
@@ -143,15 +138,15 @@ def shipping(record: Message) -> None:
 
 def mail(record: Message) -> None:
     order_id = json.loads(record.value())["orderId"]
-    publish(MAILS, order_id, {"orderId": order_id, "status": "sent", "template": "confirmation"})
+    publish(MAILS, order_id, records.mail(order_id))
     if order_id % 10 == 0:
         has_mailed.set()
 
 
-def serve(group: str, topic: str, handle: Callable[[Message], None], limit: Optional[int] = None) -> None:
-    """Consumes a topic until the shop closes, or until it has handled `limit` records."""
+def serve(group: str, handle: Callable[[Message], None], limit: Optional[int] = None) -> None:
+    """Consumes the group's topic until the shop closes, or until it has handled `limit` records."""
     consumer = Consumer({**client, "group.id": group, "auto.offset.reset": "earliest", "enable.auto.commit": False})
-    consumer.subscribe([topic])
+    consumer.subscribe([GROUPS[group]])
     handled = 0
     while not closing.is_set() and handled != limit:
         record = consumer.poll(0.2)
@@ -174,7 +169,7 @@ def check_names(admin: AdminClient) -> None:
     topics = TOPICS & set(admin.list_topics(timeout=TIMEOUT).topics)
     if topics | {MAILS} == TOPICS:  # an earlier version had no mails
         return
-    taken = topics or GROUPS & {group.id for group in admin.list_groups(timeout=TIMEOUT)}
+    taken = topics or set(GROUPS) & {group.id for group in admin.list_groups(timeout=TIMEOUT)}
     if taken:
         sys.exit(
             f"shop.py: this Kafka may be somebody else's: it already has {', '.join(sorted(taken))}.\n"
@@ -183,7 +178,8 @@ def check_names(admin: AdminClient) -> None:
 
 
 def create_topics(admin: AdminClient) -> None:
-    topics = [NewTopic(name, 1, -1) for name in TOPICS]
+    config = {"retention.ms": str(RETENTION_DAYS * 24 * 3600 * 1000), "message.timestamp.type": "CreateTime"}
+    topics = [NewTopic(name, 1, -1, config=config) for name in TOPICS]
     for created in admin.create_topics(topics, operation_timeout=TIMEOUT).values():
         try:
             created.result()
@@ -192,40 +188,35 @@ def create_topics(admin: AdminClient) -> None:
                 raise
 
 
-def count_orders() -> int:
-    """The ids continue after those of an earlier run. A new topic needs a moment to answer."""
-    consumer = Consumer({**client, "group.id": "checkout"})
-    deadline = time.monotonic() + TIMEOUT
+def skip_finished_records(group: str, end: int) -> None:
+    """Lets a service without offsets begin at the end of its topic. The history is finished, and so are the orders of
+    a run so long ago that Kafka has forgotten the group."""
+    consumer = Consumer({**client, "group.id": group})
     try:
-        while True:
-            try:
-                return consumer.get_watermark_offsets(TopicPartition(ORDERS, 0), TIMEOUT)[1]
-            except KafkaException:
-                if time.monotonic() > deadline:
-                    raise
-                time.sleep(0.2)
+        if consumer.committed([TopicPartition(GROUPS[group], 0)], TIMEOUT)[0].offset < 0:
+            consumer.commit(offsets=[TopicPartition(GROUPS[group], 0, end)], asynchronous=False)
     finally:
         consumer.close()
 
 
-def checkout() -> None:
+def prepare() -> int:
+    """Returns the id of the next order. The ids continue after those of an earlier run."""
+    consumer = Consumer({**client, "group.id": "checkout", "enable.auto.commit": False})
+    try:
+        history_end = history.complete(client, consumer)
+        ends = {topic: history.offsets_of(consumer, topic)[1] for topic in set(GROUPS.values())}
+    finally:
+        consumer.close()
+    for group, topic in GROUPS.items():
+        skip_finished_records(group, ends[topic])
+    return FIRST_ID + ends[ORDERS] - history_end
+
+
+def checkout(first: int) -> None:
     """Twenty customers are waiting when the shop opens. Then one comes every two seconds."""
-    first = FIRST_ID + count_orders()
     order_id = first
     while not closing.wait(2 if order_id >= first + 20 else 0.1):
-        number = random.randint(1, 40)
-        surname, country = FAMILIES[number % len(FAMILIES)]
-        city, postcode = TOWNS[country]
-        order = {
-            "orderId": order_id,
-            "customerId": f"C-{number}",
-            "customer": {"name": f"{FIRST_NAMES[number % len(FIRST_NAMES)]} {surname}", "email": f"c{number}@mail.example"},
-            "status": "created",
-            "total": random.randint(500, 20000) / 100,
-            "currency": "EUR",
-            "address": {"city": city, "postcode": None if order_id % 20 == 7 else postcode, "country": country},
-        }
-        publish(ORDERS, order_id, order)
+        publish(ORDERS, order_id, records.order(dice, order_id, dice.randint(1, 40), has_postcode=order_id % 20 != 7))
         order_id += 1
 
 
@@ -242,12 +233,13 @@ def main() -> None:
     if "--force" not in sys.argv:
         check_names(admin)
     create_topics(admin)
+    first_id = prepare()
     threads = [
-        threading.Thread(target=checkout),
-        threading.Thread(target=serve, args=("payment", ORDERS, payment)),
-        threading.Thread(target=serve, args=("payment-retry", RETRIES, payment_again)),
-        threading.Thread(target=serve, args=("shipping", PAYMENTS, shipping)),
-        threading.Thread(target=serve, args=("mail", ORDERS, mail, 35)),
+        threading.Thread(target=checkout, args=(first_id,)),
+        threading.Thread(target=serve, args=("payment", payment)),
+        threading.Thread(target=serve, args=("payment-retry", payment_again)),
+        threading.Thread(target=serve, args=("shipping", shipping)),
+        threading.Thread(target=serve, args=("mail", mail, 35)),
     ]
     for thread in threads:
         thread.start()

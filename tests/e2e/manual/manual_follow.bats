@@ -54,8 +54,9 @@ has_caught_up() { # start.sh waits only 15 s for that
   not_run 'kafka-acls *' "Kafka's tools are not installed; security.bats grants exactly these permissions"
 
   prints './start.sh --shop' '4 topics with orders, 3 services, 1 retry topic, 1 dead letter topic'
+  prints './start.sh --shop' '[0-9]{4} +done +H-2000'
   before '*shop.yaml --order 1007' 'wait_for has_caught_up shop.log'
-  prints '* --order 1007' 'shipping.*has no postcode.*created +shop.orders/0 @6.*refused.*shop.payments-dlq/0 @0'
+  prints '* --order 1007' 'shipping.*has no postcode.*created +shop.orders/0 @[0-9]{4} .*refused.*shop.payments-dlq/0 @0'
   prints '*.yaml --services' 'members +waiting +orders +longest +retrying +refused.*mail.*payment.*shipping.*has no postcode'
   prints '* --by-cause' 'open at shipping: .*has no postcode'
   endless '* --listen *'

@@ -154,3 +154,7 @@ end_offset() {
   [ "$(count_records shop.orders)" -eq 3 ]
   nothing_is_left
 }
+
+@test "the history of the example shop is written once, also if starts are interrupted" {
+  "$BATS_TEST_DIRNAME/shop_history.py"
+}
