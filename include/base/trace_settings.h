@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/array.h"
 #include "base/settings.h"
 #include "base/strbuf.h"
 
@@ -54,13 +55,29 @@ struct lists_change {
     struct trace_topic before, after;
 };
 
+#define CONFIRMED_MAX 100 /* statuses of one topic */
+#define CONFIRMED_ANY "*" /* in place of them: no status of the topic is new */
+
+/* One entry of `confirmed_statuses`. Its topic may have left the settings since. */
+struct confirmed_statuses {
+    char *topic;
+    struct trace_names names;
+};
+
+/* What a confirmation makes of one entry. */
+struct confirmed_change {
+    const char *topic;
+    struct trace_names before, after;
+};
+
 struct trace_settings {
     struct trace_topic *topics; /* of all roles, in the order of the file */
     size_t topic_count;
-    struct trace_names ignore_topics; /* patterns with * and ?: never taken up */
+    struct trace_names ignore_topics; /* patterns with * and ?: never taken up, and never new */
     struct trace_names ignore_groups; /* patterns */
     struct trace_names groups;        /* asked for by name, even if a pattern ignores them */
     bool has_guessed_endings;         /* `endings: guessed` */
+    ARRAY(struct confirmed_statuses) confirmed;
 };
 
 /* Adds a topic of JSON whose texts are all "", and returns it. The next call may move it. */
@@ -69,6 +86,15 @@ struct trace_topic *trace_settings_add(struct trace_settings *s, const char *nam
 
 /* Returns the topic of that name, whatever its role, or NULL. */
 const struct trace_topic *trace_settings_find(const struct trace_settings *s, const char *name);
+
+/* Returns the entry of a topic in `confirmed_statuses`, or NULL. */
+const struct trace_names *trace_settings_find_confirmed(const struct trace_settings *s,
+                                                        const char *topic);
+
+/* Adds the statuses that are not new on a topic to `out`. A topic without an entry often replaces
+ * another one, so it gets the statuses of all entries. Returns false without that setting. */
+bool trace_settings_add_confirmed(const struct trace_settings *s, const char *topic,
+                                  struct trace_names *out);
 
 /* True if `ignore_groups` matches the group and `groups` does not name it. */
 bool trace_settings_ignores(const struct trace_settings *s, const char *group);

@@ -20,10 +20,13 @@
  *       ignore_topics: [orders-retry-requests]
  *       ignore_groups: [console-consumer-*]
  *       groups: [my-streams-app]
+ *       confirmed_statuses:
+ *         orders: [created, cancelled]
  *
  * load.c walks the YAML and calls these functions. Those with `e` fail with ERR_USAGE. */
 
-#define TRACE_SECTION "trace"
+#define TRACE_SECTION   "trace"
+#define TRACE_CONFIRMED "confirmed_statuses"
 
 struct config;
 
@@ -31,7 +34,8 @@ struct config;
 struct trace_part {
     enum topic_role role;      /* topics of this role, */
     struct trace_names *names; /* or, unless this is NULL, a list of names, */
-    bool is_endings;           /* or a text for trace_section_set_endings */
+    bool is_endings;           /* or a text for trace_section_set_endings, */
+    bool is_confirmed;         /* or a list for each topic: see trace_section_add_confirmed */
 };
 
 /* Returns 0 with the part that `key` names, or -1 if it names none. */
@@ -40,6 +44,11 @@ int trace_section_part(struct trace_settings *s, const char *key, struct trace_p
 
 /* Returns 0, or -1 if the text is neither "guessed" nor "confirmed". */
 int trace_section_set_endings(struct trace_settings *s, const char *text, struct err *e);
+
+/* Adds an entry to `confirmed_statuses`. Returns the list to fill, or NULL if the name of the topic
+ * is not allowed or was given before. */
+struct trace_names *trace_section_add_confirmed(struct trace_settings *s, const char *topic,
+                                                struct err *e);
 
 /* Adds a topic. Returns 0, or -1 if the name is not allowed or was given before. */
 int trace_section_add_topic(struct trace_settings *s, const char *name, enum topic_role role,

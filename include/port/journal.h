@@ -45,6 +45,8 @@ struct journal_port {
     void (*note_order)(void *self);
     /* Notes the groups of a trace, as in struct checkpoint. The text is copied. */
     void (*note_groups)(void *self, const char *lines);
+    /* Likewise for `old_topics`. */
+    void (*note_old_topics)(void *self, const char *hashes);
     /* Returns a number that grows whenever the journal has switched to another file. */
     unsigned (*file_number)(void *self);
     /* Returns how long the slowest sync since the last call took, in milliseconds. */

@@ -85,7 +85,8 @@ struct checkpoint {
     /* The processor.kind that has processed orders of the group, "" if unknown. It is
      * CHECKPOINT_SIMULATE only as long as no code has had one. */
     char processor[CHECKPOINT_PROCESSOR_SIZE];
-    char *groups; /* a trace's lines about all its groups, for its next start; or NULL */
+    char *groups;     /* a trace's lines about all its groups, for its next start; or NULL */
+    char *old_topics; /* the topics that are not new to a trace: see trace/new_topics.h; or NULL */
     struct checkpoint_entry *entries; /* sorted by partition and topic */
     size_t entry_count;
 };

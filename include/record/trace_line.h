@@ -137,6 +137,12 @@ int trace_line_read_group(const struct journal_line *line, struct arena *arena,
 
 /* ---- Topics ---- */
 
+/* A topic that the trace does not read, and that Kafka did not have when the trace began. */
+struct trace_new_topic {
+    const char *name;
+    const char *service; /* that reads it; NULL: it is only named like a traced topic */
+};
+
 struct trace_line_topic {
     const char *name;
     enum topic_role role;
@@ -145,12 +151,18 @@ struct trace_line_topic {
     const char *problem; /* why the topic cannot be read, such as "it does not exist"; or NULL */
     const char *redrive_group; /* of a dead letter topic: kafka.consumer_group; may be NULL */
     bool lacks_oldest; /* this run began on a dead letter topic whose oldest records were gone */
-    bool has_final;    /* from here on as in the settings */
+    /* Those that are named like this topic, or that one of its services reads. */
+    const struct trace_new_topic *new_topics;
+    size_t new_topic_count;
+    bool has_final; /* from here on as in the settings */
     const char *status;
     const char *const *final, *const *done, *const *failed;
     size_t final_count, done_count, failed_count;
     bool sets_no_status;
     bool has_guessed_endings;
+    bool has_confirmed; /* as trace_settings_add_confirmed gives them */
+    const char *const *confirmed;
+    size_t confirmed_count;
 };
 
 struct trace_line_topics {

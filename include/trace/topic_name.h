@@ -41,6 +41,10 @@ struct shared_words {
  * topic may have, such as "topic", "dlq" or "v2", do not count. */
 struct shared_words topic_name_shares(const char *name, const char *other);
 
+/* True if the name has all words of `other` that count, as shop.shipment.v2 those of
+ * shop.shipments.v1, or is `other` with a number. */
+bool topic_name_is_like(const char *name, const char *other);
+
 /* True if the name speaks of mails or other reports about orders. */
 bool topic_name_is_of_messages(const char *name);
 

@@ -6,6 +6,7 @@
 #include "base/trace_settings.h"
 #include "order/order_format.h"
 #include "record/checkpoint.h"
+#include "trace/new_topics.h"
 #include "trace/reading.h"
 #include "trace/survey.h"
 
@@ -53,6 +54,7 @@ struct traced_topics {
     size_t count;
     struct trace_names listed; /* the cluster's topics when they were last listed, sorted */
     bool has_listed;
+    struct new_topics new_topics;
     struct arena texts; /* of the topics that were taken up */
     bool has_changed;   /* since traced_topics_write */
 };

@@ -98,6 +98,31 @@ const struct trace_topic *trace_settings_find(const struct trace_settings *s, co
     return NULL;
 }
 
+const struct trace_names *trace_settings_find_confirmed(const struct trace_settings *s,
+                                                        const char *topic)
+{
+    ARRAY_EACH (entry, &s->confirmed)
+        if (strcmp(entry->topic, topic) == 0)
+            return &entry->names;
+    return NULL;
+}
+
+bool trace_settings_add_confirmed(const struct trace_settings *s, const char *topic,
+                                  struct trace_names *out)
+{
+    const struct trace_names *own = trace_settings_find_confirmed(s, topic);
+
+    ARRAY_EACH (entry, &s->confirmed) {
+        const struct trace_names *names = &entry->names;
+        bool counts = own ? names == own : !trace_names_has(names, CONFIRMED_ANY);
+
+        for (size_t i = 0; counts && i < names->count && out->count < CONFIRMED_MAX; i++)
+            if (!trace_names_has(out, names->items[i]))
+                trace_names_add(out, names->items[i], strlen(names->items[i]));
+    }
+    return s->confirmed.count > 0;
+}
+
 bool trace_settings_ignores(const struct trace_settings *s, const char *group)
 {
     return !trace_names_has(&s->groups, group) && trace_names_match(&s->ignore_groups, group);
@@ -121,6 +146,11 @@ void trace_settings_release(struct trace_settings *s)
             free((char *)t->paths[k]);
     }
     free(s->topics);
+    ARRAY_EACH (entry, &s->confirmed) {
+        free(entry->topic);
+        trace_names_release(&entry->names);
+    }
+    free(s->confirmed.items);
     trace_names_release(&s->ignore_topics);
     trace_names_release(&s->ignore_groups);
     trace_names_release(&s->groups);

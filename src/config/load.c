@@ -384,6 +384,19 @@ static int take_topic(struct file *f, const char *name, const yaml_node_t *value
     return descend(f, name, value, take_topic_key);
 }
 
+static int take_confirmed(struct file *f, const char *name, const yaml_node_t *value)
+{
+    struct trace_names *list = trace_section_add_confirmed(&f->cfg->trace, name, f->e);
+
+    if (!list || take_names(f, value, list) < 0)
+        return refuse_trace_key(f, name);
+    if (list->count <= CONFIRMED_MAX)
+        return 0;
+    err_set(f->e, ERR_USAGE, "the list is too long (allowed: up to %d statuses, or '%s' for all)",
+            CONFIRMED_MAX, CONFIRMED_ANY);
+    return refuse_trace_key(f, name);
+}
+
 static int take_trace_key(struct file *f, const char *name, const yaml_node_t *value)
 {
     struct trace_part part;
@@ -404,7 +417,7 @@ static int take_trace_key(struct file *f, const char *name, const yaml_node_t *v
         return refuse_trace_key(f, name);
     }
     f->role = part.role;
-    return descend(f, name, value, take_topic);
+    return descend(f, name, value, part.is_confirmed ? take_confirmed : take_topic);
 }
 
 static int take_trace(struct file *f, const yaml_node_t *section)

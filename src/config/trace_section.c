@@ -19,6 +19,7 @@ enum {
     PART_IGNORE_GROUPS,
     PART_GROUPS,
     PART_ENDINGS,
+    PART_CONFIRMED,
     PART_COUNT
 };
 static const struct {
@@ -33,7 +34,8 @@ static const struct {
                            "a map from the name of each topic to its settings."},
     {"ignore_topics", "A running trace automatically adds a topic whose name looks like that of a "
                       "retry or dead letter topic, such as `orders-dlq`. List the topics that it "
-                      "must not add. The wildcards `*` and `?` are allowed."},
+                      "must not add, and the new topics that the monitor must not report. The "
+                      "wildcards `*` and `?` are allowed."},
     {"ignore_groups", "A list of consumer groups that the trace must not treat as services. The "
                       "wildcards `*` and `?` are allowed."},
     {"groups", "A list of consumer groups to follow even if Kafka does not list them or "
@@ -41,6 +43,11 @@ static const struct {
     {"endings",
      "Whether somebody has checked how the orders end. Discovery writes `guessed`, and the monitor "
      "then says that the endings are guesses. `monitor --confirm` removes the setting."},
+    {TRACE_CONFIRMED,
+     "The statuses that somebody has checked, as a map from the name of each topic to a list of up "
+     "to 100 statuses. `monitor --confirm` writes it. The monitor reports any other status as new, "
+     "and a new word for success finishes no order unless a setting lists it as an ending. A topic "
+     "that is missing here has the statuses of all others, and `['*']` accepts every status."},
 };
 
 enum { ENDINGS_CONFIRMED, ENDINGS_GUESSED };
@@ -165,7 +172,7 @@ int trace_section_part(struct trace_settings *s, const char *key, struct trace_p
         if (strcmp(parts[i].name, key) != 0)
             continue;
         *part = (struct trace_part){i < TOPIC_ROLE_COUNT ? (enum topic_role)i : TOPIC_ORDERS,
-                                    lists[i], i == PART_ENDINGS};
+                                    lists[i], i == PART_ENDINGS, i == PART_CONFIRMED};
         return 0;
     }
     return suggest_refuse(&near, "unknown key", TRACE_SECTION ".", e);
@@ -179,6 +186,22 @@ int trace_section_set_endings(struct trace_settings *s, const char *text, struct
         return -1;
     s->has_guessed_endings = choice == ENDINGS_GUESSED;
     return 0;
+}
+
+struct trace_names *trace_section_add_confirmed(struct trace_settings *s, const char *topic,
+                                                struct err *e)
+{
+    struct confirmed_statuses *entry;
+
+    if (value_check_topic(topic, e) < 0)
+        return NULL;
+    if (trace_settings_find_confirmed(s, topic)) {
+        err_set(e, ERR_USAGE, "given twice");
+        return NULL;
+    }
+    entry = array_add(&s->confirmed);
+    entry->topic = mem_strdup(topic);
+    return &entry->names;
 }
 
 int trace_section_add_topic(struct trace_settings *s, const char *name, enum topic_role role,
@@ -399,6 +422,18 @@ static void print_names(const char *key, const struct trace_names *names, struct
     }
 }
 
+static void print_confirmed(const struct trace_settings *s, struct strbuf *out)
+{
+    strbuf_adds(out, s->confirmed.count > 0 ? "  " TRACE_CONFIRMED ":\n" : "");
+    ARRAY_EACH (entry, &s->confirmed) {
+        strbuf_adds(out, "    ");
+        yaml_string(out, entry->topic);
+        strbuf_adds(out, ": ");
+        trace_section_print_list(&entry->names, out);
+        strbuf_addc(out, '\n');
+    }
+}
+
 void trace_section_print(const struct trace_settings *s, struct strbuf *out)
 {
     if (s->topic_count == 0)
@@ -415,6 +450,7 @@ void trace_section_print(const struct trace_settings *s, struct strbuf *out)
     print_names(parts[PART_IGNORE_TOPICS].name, &s->ignore_topics, out);
     print_names(parts[PART_IGNORE_GROUPS].name, &s->ignore_groups, out);
     print_names(parts[PART_GROUPS].name, &s->groups, out);
+    print_confirmed(s, out);
 }
 
 /* ---- Help ---- */
@@ -446,7 +482,8 @@ void trace_section_help(struct strbuf *out)
 {
     for (int i = 0; i < PART_COUNT; i++) {
         bool has_topics = i < TOPIC_ROLE_COUNT;
-        struct key key = {.type = KEY_MAP, .value = has_topics ? "{}" : "[]"};
+        struct key key = {.type = KEY_MAP,
+                          .value = has_topics || i == PART_CONFIRMED ? "{}" : "[]"};
         LOCAL_STRBUF name = {0};
 
         strbuf_addf(&name, TRACE_SECTION ".%s", parts[i].name);

@@ -156,15 +156,27 @@ static void note_order(void *self)
     save_notes(j);
 }
 
+static void note_text(struct journal *j, char **note, const char *text)
+{
+    pthread_mutex_lock(&j->lock);
+    mem_replace(note, text);
+    j->is_unsaved = true;
+    pthread_cond_signal(&j->changed);
+    pthread_mutex_unlock(&j->lock);
+}
+
 static void note_groups(void *self, const char *lines)
 {
     struct journal *j = self;
 
-    pthread_mutex_lock(&j->lock);
-    mem_replace(&j->written.groups, lines);
-    j->is_unsaved = true;
-    pthread_cond_signal(&j->changed);
-    pthread_mutex_unlock(&j->lock);
+    note_text(j, &j->written.groups, lines);
+}
+
+static void note_old_topics(void *self, const char *hashes)
+{
+    struct journal *j = self;
+
+    note_text(j, &j->written.old_topics, hashes);
 }
 
 static unsigned file_number(void *self)
@@ -195,6 +207,7 @@ struct journal_port journal_port(struct journal *j)
         .note_start = note_start,
         .note_order = note_order,
         .note_groups = note_groups,
+        .note_old_topics = note_old_topics,
         .file_number = file_number,
         .take_fsync_ms_max = take_fsync_ms_max,
     };

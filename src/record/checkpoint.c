@@ -166,6 +166,7 @@ void checkpoint_copy(struct checkpoint *to, const struct checkpoint *from)
     *to = *from;
     to->group = from->group ? mem_strdup(from->group) : NULL;
     to->groups = from->groups ? mem_strdup(from->groups) : NULL;
+    to->old_topics = from->old_topics ? mem_strdup(from->old_topics) : NULL;
     to->entries = mem_alloc_array(from->entry_count, sizeof(*to->entries));
     for (size_t i = 0; i < from->entry_count; i++) {
         to->entries[i] = from->entries[i];
@@ -180,6 +181,7 @@ void checkpoint_release(struct checkpoint *s)
     free(s->entries);
     free(s->group);
     free(s->groups);
+    free(s->old_topics);
     *s = (struct checkpoint){0};
 }
 
@@ -250,6 +252,8 @@ void checkpoint_encode(const struct checkpoint *s, struct strbuf *out)
         json_string(&w, "processor", s->processor);
     if (s->groups && *s->groups)
         json_string(&w, "groups", s->groups);
+    if (s->old_topics)
+        json_string(&w, "old_topics", s->old_topics);
     json_begin_array(&w, "partitions");
     for (size_t i = 0; i < s->entry_count; i++)
         add_entry(&w, &s->entries[i]);
@@ -337,6 +341,8 @@ static int read_state(struct checkpoint *s, const cJSON *doc, struct err *e)
     read_text(doc, "processor", s->processor, sizeof(s->processor));
     s->group = group ? mem_strdup(group) : NULL;
     s->groups = json_doc_text(doc, "groups") ? mem_strdup(json_doc_text(doc, "groups")) : NULL;
+    if (json_doc_text(doc, "old_topics"))
+        s->old_topics = mem_strdup(json_doc_text(doc, "old_topics"));
     s->is_clean = cJSON_IsTrue(json_doc_get(doc, "clean"));
     s->saved_ms = json_doc_integer(json_doc_get(doc, "saved_ms"), 0);
     if (read_u64(doc, "device", &s->device, e) < 0 || read_u64(doc, "inode", &s->inode, e) < 0 ||

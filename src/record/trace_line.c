@@ -271,6 +271,18 @@ static void write_statuses(struct json_writer *w, const char *key, const char *c
     json_end_array(w);
 }
 
+static void write_new_topics(struct json_writer *w, const struct trace_line_topic *t)
+{
+    json_begin_array(w, "new_topics");
+    for (size_t i = 0; i < t->new_topic_count; i++) {
+        json_begin_object(w, NULL);
+        json_text(w, "name", t->new_topics[i].name);
+        write_if_known(w, "service", t->new_topics[i].service);
+        json_end_object(w);
+    }
+    json_end_array(w);
+}
+
 void trace_line_write_topics(const struct trace_line_topics *topics, struct strbuf *out)
 {
     struct json_writer w = begin_line(out, topics->timestamp_ms, TRACE_TOPICS);
@@ -299,6 +311,10 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
             json_string(&w, "endings", "guessed");
         if (t->sets_no_status)
             json_bool(&w, "sets_status", false);
+        if (t->has_confirmed)
+            write_statuses(&w, "confirmed_statuses", t->confirmed, t->confirmed_count);
+        if (t->new_topic_count > 0)
+            write_new_topics(&w, t);
         json_end_object(&w);
     }
     json_end_array(&w);
@@ -532,12 +548,28 @@ static void read_endings(const struct json_node *topic, struct arena *arena,
                          struct trace_line_topic *t)
 {
     const char *endings = text_of(topic, "endings", arena);
+    const struct json_node *confirmed = member_of(topic, "confirmed_statuses");
 
     t->has_final = member_of(topic, "final")->kind == JSON_ARRAY;
     t->final = read_statuses(member_of(topic, "final"), arena, &t->final_count);
     t->done = read_statuses(member_of(topic, "done"), arena, &t->done_count);
     t->failed = read_statuses(member_of(topic, "failed"), arena, &t->failed_count);
     t->has_guessed_endings = endings && strcmp(endings, "guessed") == 0;
+    t->has_confirmed = confirmed->kind == JSON_ARRAY;
+    t->confirmed = read_statuses(confirmed, arena, &t->confirmed_count);
+}
+
+static void read_new_topics(const struct json_node *elements, struct arena *arena,
+                            struct trace_line_topic *t)
+{
+    struct trace_new_topic *list = arena_alloc(arena, (count_of(elements) + 1) * sizeof(*list));
+
+    for (const struct json_node *n = first_of(elements); n; n = n->next) {
+        list[t->new_topic_count] =
+            (struct trace_new_topic){text_of(n, "name", arena), text_of(n, "service", arena)};
+        t->new_topic_count += list[t->new_topic_count].name != NULL;
+    }
+    t->new_topics = list;
 }
 
 void trace_line_read_topics(const struct journal_line *line, struct arena *arena,
@@ -560,6 +592,7 @@ void trace_line_read_topics(const struct journal_line *line, struct arena *arena
             .sets_no_status = member_of(topic, "sets_status")->kind == JSON_FALSE,
         };
         read_endings(topic, arena, &list[topics->count]);
+        read_new_topics(member_of(topic, "new_topics"), arena, &list[topics->count]);
         topics->count += list[topics->count].name != NULL;
     }
 }

@@ -180,6 +180,13 @@ struct shared_words topic_name_shares(const char *name, const char *other)
     return count;
 }
 
+bool topic_name_is_like(const char *name, const char *other)
+{
+    struct shared_words count = topic_name_shares(other, name);
+
+    return (count.shared > 0 && count.others == 0) || find_words(name, name, other, true);
+}
+
 /* The notifications of a bank or a carrier come to the shop, and do say how far an order is. */
 bool topic_name_is_of_messages(const char *name)
 {

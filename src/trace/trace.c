@@ -155,8 +155,14 @@ static void note_groups_answered(struct trace *t)
 
 static void take_topics(struct trace *t)
 {
+    const struct journal_port *j = t->options.journal;
+    struct new_topics *new_topics = &t->topics.new_topics;
+
     t->has_added_topic = traced_topics_take_survey(&t->topics, &t->survey, !t->is_blocked, &t->env);
     t->groups_wait_ms = t->env.now_ms + CHECK_MS;
+    if (new_topics->is_unnoted)
+        j->note_old_topics(j->self, strbuf_text(&new_topics->old_hashes));
+    new_topics->is_unnoted = false;
 }
 
 static void take_groups(struct trace *t)

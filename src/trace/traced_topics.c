@@ -55,6 +55,7 @@ void traced_topics_init(struct traced_topics *all, const struct trace_settings *
 {
     *all = (struct traced_topics){.settings = settings};
     checkpoint_copy(&all->journaled, journaled);
+    new_topics_restore(&all->new_topics, journaled->old_topics);
     for (size_t i = 0; i < settings->topic_count; i++) {
         const struct trace_topic *set = &settings->topics[i];
         struct traced_topic *t = add(all, set->name, set->role, survey);
@@ -77,6 +78,7 @@ void traced_topics_release(struct traced_topics *all)
     free(all->items);
     checkpoint_release(&all->journaled);
     trace_names_release(&all->listed);
+    new_topics_release(&all->new_topics);
     arena_release(&all->texts);
     *all = (struct traced_topics){0};
 }
@@ -84,6 +86,8 @@ void traced_topics_release(struct traced_topics *all)
 void traced_topics_write(struct traced_topics *all, struct trace_env *env)
 {
     struct trace_line_topic *list = mem_alloc_array(all->count, sizeof(*list));
+    struct trace_names *confirmed = mem_alloc_array(all->count, sizeof(*confirmed));
+    struct arena arena = {0};
 
     for (size_t i = 0; i < all->count; i++) {
         const struct traced_topic *t = all->items[i];
@@ -110,12 +114,23 @@ void traced_topics_write(struct traced_topics *all, struct trace_env *env)
                 t->role == TOPIC_ORDERS && all->settings->has_guessed_endings;
             list[i].sets_no_status = !set->sets_status;
         }
+        if (t->role == TOPIC_ORDERS) {
+            list[i].has_confirmed =
+                trace_settings_add_confirmed(all->settings, t->name, &confirmed[i]);
+            list[i].confirmed = (const char *const *)confirmed[i].items;
+            list[i].confirmed_count = confirmed[i].count;
+            new_topics_beside(&all->new_topics, &list[i], &arena);
+        }
         /* Refusals may be hidden behind it. Orders that are hidden have reached no service. */
         if (!list[i].problem && t->is_held && t->role != TOPIC_ORDERS)
             list[i].problem = "an open transaction holds back its newest records";
     }
     trace_line_write_topics(&(struct trace_line_topics){env->wall_ms, list, all->count},
                             &env->lines);
+    for (size_t i = 0; i < all->count; i++)
+        trace_names_release(&confirmed[i]);
+    free(confirmed);
+    arena_release(&arena);
     free(list);
     all->has_changed = false;
 }
@@ -328,6 +343,8 @@ int64_t traced_topics_written_after(const struct traced_topic *t, const struct m
 bool traced_topics_take_survey(struct traced_topics *all, struct survey *survey, bool may_start,
                                struct trace_env *env)
 {
+    bool has_taken_up;
+
     for (size_t i = 0; i < all->count; i++) {
         struct traced_topic *t = all->items[i];
         const struct survey_topic *found = &survey->topics.items[i];
@@ -341,7 +358,9 @@ bool traced_topics_take_survey(struct traced_topics *all, struct survey *survey,
             if (is_tried || t->partitions[k].state != READING_WAITING)
                 reading_place(&t->partitions[k], &found->ranges[k], env);
     }
-    return survey->listed && take_list(all, survey, env);
+    has_taken_up = survey->listed && take_list(all, survey, env);
+    all->has_changed |= new_topics_take_survey(&all->new_topics, survey);
+    return has_taken_up;
 }
 
 bool traced_topics_are_checking(const struct traced_topics *all)

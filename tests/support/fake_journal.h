@@ -36,6 +36,7 @@ struct fake_journal {
     int64_t fsync_ms_max;
     unsigned file_number;
     char *groups;       /* of the last call of note_groups */
+    char *old_topics;   /* likewise */
     bool had_order;     /* note_order was called, */
     int64_t other_next; /* reported as `other_next` for each partition */
     /* Likewise. */

@@ -117,6 +117,7 @@ static void start(bool is_after_crash)
     struct checkpoint found = {.groups = w.journal.groups ? mem_strdup(w.journal.groups) : NULL};
 
     stop();
+    found.old_topics = w.journal.old_topics ? mem_strdup(w.journal.old_topics) : NULL;
     if (is_after_crash)
         each_line(recover_line, &found);
     for (size_t i = 0; i < w.journal.count && !is_after_crash; i++)
@@ -528,10 +529,58 @@ TEST(only_a_name_that_leaves_no_doubt_makes_a_topic_one_of_copies)
         fake_cluster_topic(&w.kafka, names[i], 1);
     run(3 * LIST_MS);
     assert_last_has("trace.topics",
-                    "[{\"name\":\"orders\",\"role\":\"orders\"},"
+                    "{\"name\":\"orders-failed\"}]},"
                     "{\"name\":\"orders-retry-1\",\"role\":\"retry\",\"source\":\"orders\"},"
                     "{\"name\":\"orders.DLT\",\"role\":\"dead_letter\",\"source\":\"orders\"}]");
     assert_int_equal(fake_log_count(&w.log, EVENT_TRACE_TOPIC_FOUND), 3);
+}
+
+TEST(a_new_topic_is_listed_if_it_is_named_like_a_traced_one_or_a_service_reads_it)
+{
+    struct fake_group *mail = service("mail", 0);
+    struct fake_topic *second;
+
+    fake_cluster_topic(&w.kafka, "orders.old", 1);
+    mail->other_commit = (struct cluster_place){"orders.old", 0, 0};
+    run(SOON_MS);
+    assert_null(strstr(last_line("trace.topics"), "new_topics"));
+    second = fake_cluster_topic(&w.kafka, "orders.v2", 1);
+    fake_cluster_topic(&w.kafka, "parcels", 1);
+    fake_cluster_topic(&w.kafka, "weather", 1);
+    fake_cluster_group(&w.kafka, "other")->commit = (struct cluster_place){"weather", 0, 0};
+    run(LIST_MS);
+    assert_last_has("trace.topics", "\"new_topics\":[{\"name\":\"orders.v2\"}]");
+    mail->other_commit.topic = "parcels";
+    second->partition_count = 0;
+    run(LIST_MS);
+    assert_last_has("trace.topics", "\"new_topics\":[{\"name\":\"parcels\",\"service\":\"mail\"}]");
+}
+
+TEST(a_restart_neither_forgets_a_new_topic_nor_misses_one)
+{
+    fake_cluster_topic(&w.kafka, "orders.old", 1);
+    run(SOON_MS);
+    fake_cluster_topic(&w.kafka, "orders.v2", 1);
+    run(LIST_MS);
+    stop();
+    fake_cluster_topic(&w.kafka, "orders3", 1);
+    run(SOON_MS);
+    assert_last_has("trace.topics", "[{\"name\":\"orders.v2\"},{\"name\":\"orders3\"}]");
+    stop();
+    trace_names_split(&w.settings.ignore_topics, "orders3");
+    set_topic("orders.v2", TOPIC_ORDERS);
+    run(SOON_MS);
+    assert_null(strstr(last_line("trace.topics"), "new_topics"));
+}
+
+TEST(a_topic_without_confirmed_statuses_of_its_own_is_listed_with_those_of_the_others)
+{
+    struct confirmed_statuses *entry = array_add(&w.settings.confirmed);
+
+    entry->topic = mem_strdup("former");
+    trace_names_split(&entry->names, "created, paid");
+    run(SOON_MS);
+    assert_last_has("trace.topics", "\"confirmed_statuses\":[\"created\",\"paid\"]");
 }
 
 TEST(a_dead_letter_behind_an_open_transaction_is_waited_for_and_not_forgotten)
