@@ -137,13 +137,27 @@ static void add_restarts(const struct config *cfg, struct strbuf *out)
                          "these settings.\n");
 }
 
-/* The new lines of the settings, and the orders that get another ending by them. */
-static void add_changes(const struct correction *c, struct strbuf *out)
+static struct ending_settings settings_of(const struct config *cfg, const struct correction *c)
 {
+    return (struct ending_settings){.lists = c->lists.changes.items,
+                                    .count = c->lists.changes.count,
+                                    .confirms = c->confirms && cfg->trace.has_guessed_endings,
+                                    .confirmed = c->confirmation.changes.items,
+                                    .confirmed_count = c->confirmation.changes.count};
+}
+
+/* The new lines of the settings, and the orders that get another ending by them. */
+static void add_changes(const struct config *cfg, const struct correction *c, struct strbuf *out)
+{
+    struct ending_settings lines = settings_of(cfg, c);
     int64_t orders = 0;
 
-    ending_settings_print(
-        &(struct ending_settings){c->lists.changes.items, c->lists.changes.count, false}, out);
+    lines.confirms = false; /* that removes a line */
+    ending_settings_print(&lines, out);
+    if (c->moved.rows.count == 0) {
+        strbuf_addc(out, '\n');
+        return;
+    }
     ARRAY_EACH (row, &c->moved.rows)
         orders += (*row)->orders;
     strbuf_addf(out, "\n%s order%s %s %s ending:\n", format_count(orders).text,
@@ -196,7 +210,7 @@ static int refuse(const struct monitor *m, struct correction *c, struct err *e)
         add_similar_orders(m->store, c->wishes[i].id, &c->refusal);
     if (c->needs_force) {
         strbuf_adds(&c->refusal, "\nThe settings would get:\n");
-        add_changes(c, &c->refusal);
+        add_changes(cfg, c, &c->refusal);
         strbuf_adds(&c->refusal, "If all of this is right, add --force.\n");
     }
     if (c->lacks_step && config_is_trace(cfg)) {
@@ -208,32 +222,51 @@ static int refuse(const struct monitor *m, struct correction *c, struct err *e)
     return err_set(e, ERR_RUNTIME, "--ending: nothing was changed");
 }
 
-static int save(const struct monitor *m, const struct correction *c, struct strbuf *out,
+static bool is_empty(const struct ending_settings *change)
+{
+    return change->count == 0 && change->confirmed_count == 0 && !change->confirms;
+}
+
+static void add_by_hand(const struct ending_settings *change, struct strbuf *out)
+{
+    strbuf_adds(out, "Put these lines into the settings yourself, in place of the same keys:\n");
+    ending_settings_print(change, out);
+}
+
+/* If the file cannot be changed, this prints the lines that it needs. */
+static int save(const struct config *cfg, const struct ending_settings *change, struct strbuf *out,
                 struct err *e)
 {
-    const struct config *cfg = m->cfg;
-    const struct ending_settings change = {c->lists.changes.items, c->lists.changes.count,
-                                           options_has(m->options, "confirm") &&
-                                               cfg->trace.has_guessed_endings};
-
-    if (change.count == 0)
-        strbuf_adds(out, "These orders have these endings already.\n");
-    if (change.count == 0 && !change.confirms)
+    if (ending_settings_save(cfg, change, e) == 0)
         return 0;
-    if (ending_settings_save(cfg, &change, e) < 0) {
-        strbuf_adds(out,
-                    "Put these lines into the settings yourself, in place of the same keys:\n");
-        ending_settings_print(&change, out);
-        standard_print(out, e);
-        return -1;
+    add_by_hand(change, out);
+    standard_print(out, e);
+    return -1;
+}
+
+static bool needs_confirming(const struct monitor *m)
+{
+    return m->cfg->trace.has_guessed_endings ||
+           store_answers(m->store)->orders.changes.counts[CHANGE_NEW_STATUS] > 0;
+}
+
+static int grant(const struct monitor *m, const struct correction *c, struct strbuf *out,
+                 struct err *e)
+{
+    const struct ending_settings change = settings_of(m->cfg, c);
+
+    if (c->moved.rows.count == 0)
+        strbuf_adds(out, "These orders have these endings already.\n");
+    if (!is_empty(&change)) {
+        if (save(m->cfg, &change, out, e) < 0)
+            return -1;
+        strbuf_addf(out, "%s now has:\n", m->cfg->file);
+        add_changes(m->cfg, c, out);
+        strbuf_adds(out, strbuf_text(&c->confirmation.remarks));
+        strbuf_adds(out, c->confirms ? "The endings are confirmed.\n" : "");
+        add_restarts(m->cfg, out);
     }
-    if (change.count > 0) {
-        strbuf_addf(out, "%s now has:\n", cfg->file);
-        add_changes(c, out);
-    }
-    strbuf_adds(out, change.confirms ? "The endings are confirmed.\n" : "");
-    add_restarts(cfg, out);
-    if (cfg->trace.has_guessed_endings && !change.confirms) {
+    if (!c->confirms && needs_confirming(m)) {
         strbuf_adds(out, "When all rows of --routes are right:  ");
         add_invocation(m, out);
         strbuf_adds(out, " --confirm\n");
@@ -252,47 +285,64 @@ int endings_correct(struct monitor *m, const struct request *r, struct reply *ou
     (void)r;
     if (store_answers(m->store)->is_traced && !config_is_trace(m->cfg))
         return err_set(e, ERR_USAGE, "--ending " NEEDS_TRACE);
+    c.confirms = options_has(m->options, "confirm") && config_is_trace(m->cfg);
     c.wishes = wishes = arena_alloc(&arena, c.wish_count * sizeof(*wishes));
     for (int i = 0; i < given->count; i++)
         wishes[i].id =
             arena_strndup(&arena, given->items[i], read_wish(given->items[i], &wishes[i].ending));
     store_routes_correct(m->store, &c);
     if (!store_must_recover(m->store) && stop_count() == 0)
-        rc = c.refusal.len > 0 ? refuse(m, &c, e) : save(m, &c, out->body, e);
+        rc = c.refusal.len > 0 ? refuse(m, &c, e) : grant(m, &c, out->body, e);
     correction_release(&c);
     arena_release(&arena);
     return rc;
 }
 
-static int confirm(const struct config *cfg, const struct route_table *table, struct strbuf *out,
-                   struct err *e)
+static int confirm(const struct config *cfg, const struct correction *c,
+                   const struct route_table *table, struct reply *out, struct err *e)
 {
-    if (table->rows.count == 0)
+    const struct ending_settings change = settings_of(cfg, c);
+    /* Such settings are right without the statuses, and may be read-only on purpose. */
+    bool is_optional = !cfg->trace.has_guessed_endings && cfg->trace.confirmed.count == 0;
+    struct err why;
+
+    if (table->rows.count == 0 && cfg->trace.has_guessed_endings)
         return err_set(e, ERR_RUNTIME,
                        "--confirm: no order is on a route yet, so there is nothing to confirm");
-    if (ending_settings_save(cfg, &(struct ending_settings){.confirms = true}, e) < 0)
-        return err_wrap(e, "remove \"endings: guessed\" yourself");
-    route_report_table(table, out);
-    strbuf_addf(out, "\nThese endings are confirmed: %s no longer has \"endings: guessed\".\n",
-                cfg->file);
-    add_restarts(cfg, out);
+    if (table->rows.count == 0 || is_empty(&change)) {
+        strbuf_adds(out->body, "The endings are confirmed already.\n");
+        return 0;
+    }
+    if (is_optional && ending_settings_save(cfg, &change, &why) < 0) {
+        strbuf_adds(out->body, "The endings are confirmed already, but the monitor cannot notice "
+                               "a new status.\n");
+        add_by_hand(&change, out->body);
+        strbuf_addf(&out->remarks, "monitor: %s\n", why.text);
+        return 0;
+    }
+    if (!is_optional && save(cfg, &change, out->body, e) < 0)
+        return -1;
+    route_report_table(table, out->body);
+    strbuf_addf(out->body, "\nThese endings are confirmed. %s now has:\n", cfg->file);
+    add_changes(cfg, c, out->body);
+    strbuf_adds(out->body, strbuf_text(&c->confirmation.remarks));
+    add_restarts(cfg, out->body);
     return 0;
 }
 
 int endings_confirm(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
+    struct correction c = {.confirms = true};
     struct route_table table;
     int rc = 0;
 
     if (!config_is_trace(m->cfg))
         return err_set(e, ERR_USAGE, "--confirm " NEEDS_TRACE "; other settings have no guesses");
-    if (!m->cfg->trace.has_guessed_endings) {
-        strbuf_adds(out->body, "The endings are confirmed already.\n");
-        return 0;
-    }
     take_table(m, r, &table, out);
+    store_routes_correct(m->store, &c);
     if (!store_must_recover(m->store) && stop_count() == 0)
-        rc = confirm(m->cfg, &table, out->body, e);
+        rc = confirm(m->cfg, &c, &table, out, e);
+    correction_release(&c);
     route_table_release(&table);
     return rc;
 }

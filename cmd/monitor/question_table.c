@@ -261,7 +261,8 @@ const struct question questions[] = {
     {
         .option = "confirm",
         .help = "Say that the endings are right. This removes `endings: guessed` from the "
-                "settings file.",
+                "settings file, and writes the statuses that the journal has into "
+                "`trace.confirmed_statuses`.",
         .examples = {{"-c trace.yaml --confirm", "Accept all rows of the routes."}},
         .options = "log",
         .check = endings_check,

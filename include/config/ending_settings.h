@@ -8,6 +8,8 @@ struct ending_settings {
     const struct lists_change *lists;
     size_t count;
     bool confirms; /* remove "endings: guessed" */
+    const struct confirmed_change *confirmed;
+    size_t confirmed_count;
 };
 
 /* Changes the file from which `cfg` was loaded. Returns 0, or -1 with `e`; then the file is as it

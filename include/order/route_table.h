@@ -19,6 +19,7 @@ struct route_step {
     const char *topic;  /* NULL outside a trace */
     const char *status; /* as in the journal */
     bool is_silent;     /* its topic sets no status */
+    bool is_new;        /* since the endings were confirmed */
 
     /* Set by the table. */
     const char *label;
@@ -47,6 +48,7 @@ struct route_table {
     ARRAY(struct route *) rows;   /* the most frequent first */
     int64_t others[ENDING_COUNT]; /* set by the caller: the orders that it has not added */
     bool is_guessed;              /* set by the caller: the settings say "endings: guessed" */
+    bool has_new_statuses;        /* likewise: they have come since the endings were confirmed */
 
     ARRAY(struct route *) sequences;
     struct hash_table by_sequence;

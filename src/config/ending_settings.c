@@ -85,6 +85,12 @@ int ending_settings_save(const struct config *cfg, const struct ending_settings 
 
         rc = c->after.name ? edit_topic(&file.text, c, e) : edit_order(cfg, &file.text, c, e);
     }
+    for (size_t i = 0; rc == 0 && i < change->confirmed_count; i++) {
+        const struct confirmed_change *c = &change->confirmed[i];
+        const char *const path[] = {TRACE_SECTION, TRACE_CONFIRMED, c->topic, NULL};
+
+        rc = yaml_edit_list(&file.text, path, &c->before, &c->after, e);
+    }
     if (rc == 0 && change->confirms)
         rc = yaml_edit_remove(&file.text, (const char *const[]){TRACE_SECTION, "endings", NULL}, e);
     if (rc == 0)
@@ -126,6 +132,13 @@ void ending_settings_print(const struct ending_settings *change, struct strbuf *
         yaml_string(&topics, c->after.name);
         strbuf_adds(&topics, ":\n");
         print_lists(c, "      ", &topics);
+    }
+    for (size_t i = 0; i < change->confirmed_count; i++) {
+        strbuf_adds(&topics, i > 0 ? "    " : "  " TRACE_CONFIRMED ":\n    ");
+        yaml_string(&topics, change->confirmed[i].topic);
+        strbuf_adds(&topics, ": ");
+        trace_section_print_list(&change->confirmed[i].after, &topics);
+        strbuf_addc(&topics, '\n');
     }
     if (topics.len || change->confirms)
         strbuf_addf(out, TRACE_SECTION ":\n%s%s", change->confirms ? "  endings: confirmed\n" : "",

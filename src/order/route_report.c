@@ -92,12 +92,40 @@ void route_report_table(const struct route_table *t, struct strbuf *out)
                         e == ENDING_CLOSED ? "by hand, on any route" : "rarer routes");
 }
 
+/* The rows of a new status are rare at first, so the table may not show them. */
+static void add_new_steps(const struct route_table *t, struct strbuf *out)
+{
+    struct hash_table seen = {0};
+
+    strbuf_adds(out, "There are new statuses since the endings were confirmed.\n");
+    ARRAY_EACH (each, &t->rows) {
+        const struct route *row = *each;
+
+        for (const struct route_step *s = row->steps; s < row->steps + row->step_count; s++) {
+            if (!s->is_new || row->example_count == 0 || seen.count == ROUTE_ROWS_SHOWN ||
+                hash_table_find(&seen, &s->key, sizeof(s->key)))
+                continue;
+            hash_table_get(&seen, &s->key, sizeof(s->key), 1);
+            strbuf_adds(out, "  ");
+            printable_add(out, s->status, strlen(s->status), SIZE_MAX);
+            strbuf_adds(out, " on ");
+            printable_add(out, s->topic, strlen(s->topic), SIZE_MAX);
+            strbuf_addf(out, ", as in the %s order ", ending_name(row->ending));
+            shell_word_add(out, row->examples[0].id);
+            strbuf_addc(out, '\n');
+        }
+    }
+    hash_table_release(&seen);
+}
+
 void route_report_advice(const struct route_table *t, const char *monitor, struct strbuf *out)
 {
     if (t->is_guessed)
         strbuf_adds(out, "These endings are guesses. Look the examples up in your shop.\n");
+    if (t->has_new_statuses)
+        add_new_steps(t, out);
     strbuf_addf(out, "If a row is wrong:  %s --ending ORDER=done, =failed or =open\n", monitor);
-    if (t->is_guessed)
+    if (t->is_guessed || t->has_new_statuses)
         strbuf_addf(out, "If all are right:   %s --confirm\n", monitor);
 }
 
@@ -122,6 +150,7 @@ static void put_route(struct json_writer *w, const struct route *r)
         json_text(w, "status", step->status);
         json_text(w, "label", strbuf_text(&label));
         json_bool(w, "sets_status", !step->is_silent);
+        json_bool(w, "is_new", step->is_new);
         json_end_object(w);
     }
     json_end_array(w);
@@ -133,6 +162,7 @@ void route_report_json(const struct route_table *t, size_t max_rows, struct json
     size_t shown = MIN(t->rows.count, max_rows);
 
     json_bool(w, "is_confirmed", !t->is_guessed);
+    json_bool(w, "has_new_statuses", t->has_new_statuses);
     json_begin_array(w, "routes");
     for (size_t i = 0; i < shown; i++)
         put_route(w, t->rows.items[i]);

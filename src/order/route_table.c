@@ -48,6 +48,7 @@ struct route *route_table_add(struct route_table *t, const struct route_step *st
         sequence->steps[i] = (struct route_step){.topic = arena_strdup(&t->arena, steps[i].topic),
                                                  .status = arena_strdup(&t->arena, steps[i].status),
                                                  .is_silent = steps[i].is_silent,
+                                                 .is_new = steps[i].is_new,
                                                  .label = arena_strdup(&t->arena, labels[i]),
                                                  .key = keys[i]};
     *array_add(&t->sequences) = sequence;

@@ -37,7 +37,7 @@ sys.path.insert(0, str(ROOT / "tests" / "support"))
 from ask_monitor import Monitor, Page, finish  # noqa: E402
 from files import Files  # noqa: E402
 from filters import OPERATOR_KEY, SETTINGS, Filters, add_names, begin_trace_at  # noqa: E402
-from history import NOW_MS, TOPICS, History, stamp  # noqa: E402
+from history import CONFIRMED, NOW_MS, PICKUPS, TOPICS, History, stamp  # noqa: E402
 from mess import make_a_mess  # noqa: E402
 from oracle import Oracle  # noqa: E402
 from views import Comparison, Views  # noqa: E402
@@ -227,8 +227,11 @@ class Trial:
         self.update()
         changes = [{"payments": {**TOPICS["payments"], "final": ["completed"]}}, {"mails": {"id_path": "id"}}, {}]
         for change in changes:
-            self.files.write_settings(TOPICS | change)
+            self.files.write_settings(TOPICS | change, CONFIRMED)
             expect_same(f"with {change}", answers(self.monitor), self.new_answers())
+        for confirmed in {}, CONFIRMED | {"pickups": []}, CONFIRMED | {"pickups": PICKUPS}:
+            self.files.write_settings(TOPICS, confirmed)
+            expect_same(f"with the confirmed statuses {confirmed}", answers(self.monitor), self.new_answers())
         for setting in "order.final_statuses=packed", "order.overdue_after=10m", "monitor.max_orders=1":
             self.files.options += ["-s", setting]
             expect_same(f"with {setting}", answers(self.monitor_with(self.store)), self.new_answers())

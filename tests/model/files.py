@@ -6,7 +6,7 @@ import random
 from pathlib import Path
 from typing import Iterator
 
-from history import COPY_TOPICS, NOW_MS, TOPICS, TRACKER_GROUP, History, stamp
+from history import CONFIRMED, COPY_TOPICS, NOW_MS, TOPICS, TRACKER_GROUP, History, stamp
 
 
 def text_of(lines: list[dict]) -> bytes:
@@ -78,13 +78,13 @@ class Files:
         self.options = [word for journal in self.journals for word in ("--events", str(journal.path.relative_to(folder)))]
         if "trace" in history.lines:
             self.options += ["-c", "trace.yaml"]
-            self.write_settings(TOPICS)
+            self.write_settings(TOPICS, CONFIRMED)
 
-    def write_settings(self, topics: dict) -> None:
+    def write_settings(self, topics: dict, confirmed: dict) -> None:
         copies = {f"{role}_topics": {name: {key: topic[key] for key in topic if key != "role"}
                                      for name, topic in COPY_TOPICS.items() if topic["role"] == role}
                   for role in ("retry", "dead_letter")}
-        (self.folder / "trace.yaml").write_text(json.dumps({"trace": {"topics": topics, **copies}}))
+        (self.folder / "trace.yaml").write_text(json.dumps({"trace": {"topics": topics, "confirmed_statuses": confirmed, **copies}}))
 
     def steps(self) -> Iterator[str]:
         """Changes the files, and says what it did. After the last step they have the whole history."""

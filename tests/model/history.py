@@ -20,7 +20,12 @@ TOPICS = {"orders": {"id_path": "id", "final": ["cancelled"]},
           "payments": {"id_path": "id", "part_path": "payment", "final": []},
           "replies": {"part_path": "key", "final": []},
           "shipments": {"id_path": "id", "part_path": "parcel", "final": ["arrived"]},
+          "pickups": {"id_path": "id"},
           "mails": {"id_path": "id", "sets_status": False}}
+# Some orders end on the topic `pickups`, where the known words decide. Two of its statuses have come since --confirm.
+PICKUPS = ["closed", "finished", "rejected"]
+CONFIRMED = {"pickups": ["closed"], "orders": ["created", "cancelled"], "payments": ["completed"], "replies": ["booked"],
+             "shipments": ["shipped", "arrived"]}
 STEPS = {"created": "orders", "completed": "payments", "shipped": "shipments", "arrived": "shipments"}
 # The monitor would add the topic to a status that a trace has in common with a tracker.
 TRACKED_AS = {"created": "placed", "completed": "charged", "shipped": "packed", "arrived": "delivered", "cancelled": "refunded"}
@@ -101,6 +106,9 @@ class History:
             if status != "created" and self.chance(0.1):
                 status = "cancelled"
             state["is_finished"] = status in ("arrived", "cancelled")
+            if status == "arrived" and kind == "trace" and not parts["shipments"] and self.chance(0.8):
+                self.traced("pickups", {"order_id": id, "order_status": self.rng.choice(PICKUPS)}, self.rng.getrandbits(64), {})
+                return
             for part in parts.get(STEPS.get(status)) or [None]:
                 event = {**(order if status == "created" or self.chance(0.8) else {"order_id": id}),
                          "order_status": status if kind == "trace" else TRACKED_AS[status], **({"order_part": part} if part else {})}

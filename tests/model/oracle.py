@@ -9,10 +9,12 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from history import place, place_of, stamp
+from history import CONFIRMED, place, place_of, stamp
 
-FINAL = ("arrived", "cancelled", "delivered", "refunded")
-FAILURES = ("cancelled", "refunded")
+FAILURES = ("cancelled", "refunded", "rejected")
+# On the topic `pickups`, no setting lists an ending. So a word for success counts only if the owner has confirmed it.
+SUCCESSES = ("arrived", "delivered", *(word for word in ("closed", "finished") if word in CONFIRMED["pickups"]))
+FINAL = SUCCESSES + FAILURES
 
 
 @dataclass(eq=False)

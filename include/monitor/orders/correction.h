@@ -1,5 +1,6 @@
 #pragma once
 
+#include "monitor/orders/confirmation.h"
 #include "monitor/orders/ending_lists.h"
 #include "monitor/orders/route_samples.h"
 
@@ -15,6 +16,7 @@ struct correction {
     const struct ending_wish *wishes;
     size_t wish_count;
     bool is_forced; /* a step may become final although most orders go on from it */
+    bool confirms;  /* the endings are right after that; this needs the settings of a trace */
 
     struct strbuf refusal; /* why nothing must change, in lines that are safe to print; or empty */
     bool lacks_step;       /* it is refused because no step tells two routes apart */
@@ -22,6 +24,7 @@ struct correction {
     struct ending_lists lists;
     bool moves_others;        /* routes that were not named cannot keep their endings */
     struct route_table moved; /* the orders that get another ending; the store counts them */
+    struct confirmation confirmation; /* the store finds it, too */
 };
 
 /* Takes samples with a finished table. Each wish is among them, with SAMPLE_MUST and no orders.

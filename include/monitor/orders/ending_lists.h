@@ -18,6 +18,9 @@ void ending_lists_give_voice(struct ending_lists *l, const struct topic *topic);
 /* Changes the lists so that each status has the ending at its number. */
 void ending_lists_derive(struct ending_lists *l, const enum ending *endings);
 
+/* Adds a name for the status that a list of the settings can hold, in place of other spellings. */
+void ending_lists_add_status(struct trace_names *list, const struct status *status);
+
 /* Gives the catalog its own rules back. `changes` can still be read. */
 void ending_lists_withdraw(struct ending_lists *l);
 

@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/histogram.h"
+#include "monitor/orders/shop_changes.h"
 #include "monitor/orders/story.h"
 #include "monitor/text/money.h"
 
@@ -67,6 +68,7 @@ struct order_summary {
     const char *overdue_after;
     char unknown_limit[64];             /* a status in it that no order has had, or "" */
     char goes_on[700], never_left[500]; /* see contradictions.h; "" if there is nothing to say */
+    struct shop_changes changes;
     int64_t overdue;
     int status_count;
     struct status_summary statuses[STATUS_ROWS];

@@ -2,6 +2,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <string.h>
 
 #include "monitor/orders/topics.h"
 #include "order/ending.h"
@@ -28,8 +29,10 @@ struct status {
     uint64_t key;              /* the same for all spellings */
     uint64_t route_key;        /* the same for all spellings on its topic */
     enum status_kind kind;
-    enum ending ending; /* that it gives an order */
-    bool is_final;      /* that ending is not ENDING_OPEN */
+    enum ending ending;  /* that it gives an order */
+    bool is_final;       /* that ending is not ENDING_OPEN */
+    bool is_unconfirmed; /* its topic has confirmed statuses, and this is none of them */
+    bool is_held;        /* only for that reason, this word for success finishes no order */
 
     /* The first status of the same step. NULL if this one says nothing about where an order is,
      * such as "address.changed", or any on a topic that sets no status. */
@@ -64,6 +67,18 @@ void statuses_judge(struct statuses *s);
 /* Makes the steps again, after the caller has set `ending` of some statuses to see what follows.
  * statuses_judge takes that back. */
 void statuses_join(struct statuses *s);
+
+/* A trace gives a record without a status the name of its topic. True for that name if other
+ * records of the topic have a status: then it is no step that the shop has meant. */
+bool statuses_is_stand_in(const struct statuses *s, const struct status *status);
+
+/* True for a step that the owner has yet to check, because it came after the confirmation. */
+bool statuses_is_new(const struct statuses *s, const struct status *status);
+
+static inline bool status_is_named_as_topic(const struct status *status)
+{
+    return status->topic && strcmp(status->name, status->topic->facts.name) == 0;
+}
 
 static inline bool status_is_on_routes(const struct status *status)
 {

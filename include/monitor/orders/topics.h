@@ -36,6 +36,16 @@ struct topic_rules {
     bool has_final;
     char final[TRACE_LIST_SIZE]; /* a list; it replaces the known words */
     char done[TRACE_LIST_SIZE], failed[TRACE_LIST_SIZE];
+    bool has_confirmed; /* false: no status is new */
+    size_t confirmed_count;
+    uint64_t confirmed[CONFIRMED_MAX]; /* the status_key of each */
+};
+
+#define NEW_TOPICS_MAX 8 /* beside one traced topic; the next ones follow when these are settled */
+
+/* As struct trace_new_topic. */
+struct untraced_topic {
+    char name[TOPIC_SIZE], service[100];
 };
 
 /* What the journals say about a topic. The store saves these bytes as they are. */
@@ -53,6 +63,8 @@ struct topic_facts {
     char source[TOPIC_SIZE], service[256], problem[400], redrive_group[256];
     struct topic_rules rules;
     bool has_guessed_endings;
+    size_t new_topic_count;
+    struct untraced_topic new_topics[NEW_TOPICS_MAX];
 
     /* The newest records, as far as none of them can be read as an order. */
     struct {

@@ -406,6 +406,12 @@ static inline int64_t stored_record_since_ms(const struct stored_record *r)
     return r->is_live ? r->line_ms : r->record_ms;
 }
 
+/* ---- store_sample.c ---- */
+
+/* The `sample` of struct status_sampler, within a transaction. */
+struct status_sample store_sample_statuses(void *store, const struct topic *topic, size_t count,
+                                           bool of_newest);
+
 /* ---- store_match.c ---- */
 
 /* Notes a new line. A guest may belong to another order than its own, and a host may draw

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "monitor/health/change_note.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/watch_rules.h"
 #include "monitor/orders/inbox.h"
@@ -331,6 +332,15 @@ static bool find_overdue_orders(const struct figures *f, struct note *note)
                format_count(orders->overdue).text, orders->overdue == 1 ? " is" : "s are");
 }
 
+static bool find_shop_changed(const struct figures *f, struct note *note)
+{
+    LOCAL_STRBUF text = {0};
+
+    if (f->order_summary && !f->is_part)
+        change_note_add_all(&f->order_summary->changes, &text);
+    return text.len > 0 && say(note, "%s", text.data);
+}
+
 static bool find_early_final(const struct figures *f, struct note *note)
 {
     return f->order_summary && *f->order_summary->goes_on && !*f->order_summary->lacks &&
@@ -494,6 +504,10 @@ const struct note_rule note_rules[NOTE_KINDS] = {
                                  .find = find_unreadable_records,
                                  .needs_history = true,
                                  .is_doubt = true},
+    [NOTE_SHOP_CHANGED] = {.name = "shop_changed",
+                           .find = find_shop_changed,
+                           .needs_history = true,
+                           .is_doubt = true},
     [NOTE_NO_SERVICES] = {.name = "no_services",
                           .find = find_no_services,
                           .needs_history = true,

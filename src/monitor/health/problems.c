@@ -1,10 +1,12 @@
 #include "monitor/health/problems.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/stable_hash.h"
 #include "base/url.h"
+#include "monitor/health/change_note.h"
 #include "monitor/health/health.h"
 #include "monitor/health/hole_rules.h"
 #include "monitor/health/refusal_alarm.h"
@@ -393,6 +395,39 @@ static void list_overdue(struct problems *list, const struct figures *f, int rul
 
 /* ---- notes ---- */
 
+/* The key has only a hash of the status, which may be a customer's if status_path is wrong. */
+static void add_change(struct problems *list, enum change_kind kind, const struct shop_change *c)
+{
+    uint64_t status = change_note_is_flood(c) ? 0 : c->status_key;
+    struct alarm_part key =
+        finding_part("note/shop_changed/%d/%" PRIx64 "/%s", (int)kind, status, c->topic);
+    LOCAL_STRBUF what = {0};
+
+    if (problems_find(list, key.text))
+        return;
+    change_note_add_what(kind, c, &what);
+    problems_add(list, &(struct problem){
+                           .source = PROBLEM_OF_NOTE,
+                           .key = key.text,
+                           .name = what.data,
+                           .list = kind == CHANGE_NEW_STATUS ? "?routes" : NULL,
+                           .finding = finding_make(LEVEL_OK, "The shop has changed: %s; %s",
+                                                   what.data, change_note_repair(kind, c)),
+                       });
+}
+
+/* Each change is a problem of its own. One that is not listed by itself is not over. */
+static void list_changes(struct problems *list, const struct shop_changes *changes)
+{
+    for (enum change_kind kind = 0; kind < CHANGE_KINDS; kind++) {
+        list->is_blind[PROBLEM_OF_NOTE] |= changes->counts[kind] > CHANGES_KEPT;
+        for (size_t i = 0; i < shop_changes_kept(changes, kind); i++) {
+            list->is_blind[PROBLEM_OF_NOTE] |= change_note_is_flood(&changes->kept[kind][i]);
+            add_change(list, kind, &changes->kept[kind][i]);
+        }
+    }
+}
+
 static void list_notes(struct problems *list, const struct figures *f)
 {
     const struct notes *notes = &f->health.notes;
@@ -402,12 +437,13 @@ static void list_notes(struct problems *list, const struct figures *f)
     for (const struct note *n = notes->items; n < notes->items + notes->count; n++) {
         const struct note_rule *rule = &note_rules[n->kind];
 
-        if (!rule->problem)
-            continue;
-        problems_add(list, &(struct problem){.source = PROBLEM_OF_NOTE,
-                                             .key = format_text("note/%s", rule->name).text,
-                                             .name = rule->problem,
-                                             .finding = finding_make(LEVEL_OK, "%s", n->text)});
+        if (n->kind == NOTE_SHOP_CHANGED)
+            list_changes(list, &f->order_summary->changes);
+        else if (rule->problem)
+            problems_add(list, &(struct problem){.source = PROBLEM_OF_NOTE,
+                                                 .key = format_text("note/%s", rule->name).text,
+                                                 .name = rule->problem,
+                                                 .finding = finding_make(LEVEL_OK, "%s", n->text)});
     }
 }
 

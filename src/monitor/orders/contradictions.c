@@ -57,6 +57,14 @@ static void find_goes_on(const struct order_summary *r, const struct statuses *a
     }
 }
 
+/* The note about a changed shop has the right advice for these. */
+static bool is_from_change(const struct statuses *all, const struct status_summary *row)
+{
+    const struct status *step = statuses_at(all, row->number);
+
+    return statuses_is_new(all, step) || statuses_is_stand_in(all, step);
+}
+
 void contradictions_find(struct order_summary *r, const struct statuses *statuses, int64_t now_ms)
 {
     LOCAL_STRBUF goes_on = {0};
@@ -69,7 +77,7 @@ void contradictions_find(struct order_summary *r, const struct statuses *statuse
             find_goes_on(r, statuses, r->shown[i], &goes_on);
         if (!order_summary_is_never_left(r, row, now_ms) || row->steps_before == 0 ||
             row->orders < ENOUGH_ORDERS || row->orders * 10 < row->entered * 9 ||
-            !topic_of(statuses, row))
+            !topic_of(statuses, row) || is_from_change(statuses, row))
             continue;
         strbuf_reset(&never_left); /* the last such step is the likeliest end */
         strbuf_addf(&never_left,

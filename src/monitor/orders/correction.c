@@ -406,5 +406,6 @@ void correction_release(struct correction *c)
     strbuf_release(&c->refusal);
     ending_lists_release(&c->lists);
     route_table_release(&c->moved);
+    confirmation_release(&c->confirmation);
     c->lacks_step = c->needs_force = c->moves_others = false;
 }

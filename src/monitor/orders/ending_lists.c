@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/regex.h"
 #include "base/utf8.h"
 #include "order/status_words.h"
 
@@ -37,13 +38,14 @@ static void remove_status(struct trace_names *list, const struct status *status)
 }
 
 /* The shop's own spelling is the best one, unless a list would take it for something else. */
-static void add_status(struct trace_names *list, const struct status *status)
+void ending_lists_add_status(struct trace_names *list, const struct status *status)
 {
     const char *name = status_without_package(status->name);
     char label[STATUS_SIZE];
 
     status_label(status->name, strlen(status->name), label);
-    if (strpbrk(name, ",;|\t\r\n") || !status_is_listed(name, label))
+    if (strpbrk(name, ",;|") || regex_matches(name, "[[:cntrl:]]", NULL, 0) ||
+        !status_is_listed(name, label))
         name = label;
     remove_status(list, status);
     trace_names_add(list, name, strlen(name));
@@ -133,7 +135,7 @@ static void set_ending(struct ending_lists *l, const struct status *status, enum
     if (ending == ENDING_OPEN)
         take_from_final(l, lists, status);
     else
-        add_status(ending == ENDING_DONE ? &lists->done : &lists->failed, status);
+        ending_lists_add_status(ending == ENDING_DONE ? &lists->done : &lists->failed, status);
     judge_by(l, lists);
 }
 

@@ -23,9 +23,12 @@ static enum ending ending_by_word(bool is_final, const char *label)
     return !is_final ? ENDING_OPEN : status_is_failure(label) ? ENDING_FAILED : ENDING_DONE;
 }
 
-static enum ending ending_of(const struct statuses *s, const struct topic_rules *rules,
-                             const char *label)
+/* Sets `is_held`, too. */
+static enum ending ending_of(const struct statuses *s, struct status *status, const char *label)
 {
+    const struct topic_rules *rules = status->topic ? topic_rules_of(status->topic) : NULL;
+    enum ending guess;
+
     if (rules && status_is_listed(rules->failed, label))
         return ENDING_FAILED;
     if (rules && status_is_listed(rules->done, label))
@@ -38,7 +41,22 @@ static enum ending ending_of(const struct statuses *s, const struct topic_rules 
         return ENDING_DONE;
     if (*s->final_statuses)
         return ending_by_word(status_is_listed(s->final_statuses, label), label);
-    return ending_by_word(status_is_final(label), label);
+
+    /* A payment is "completed" as well as an order, and a wrong guess hides unshipped orders. */
+    guess = ending_by_word(status_is_final(label), label);
+    status->is_held = guess == ENDING_DONE && status->is_unconfirmed;
+    return status->is_held ? ENDING_OPEN : guess;
+}
+
+/* The owner has also checked a status that the settings of its topic give an ending. */
+static bool is_confirmed(const struct topic_rules *rules, uint64_t key, const char *label)
+{
+    if (!rules->has_confirmed)
+        return true;
+    for (size_t i = 0; i < rules->confirmed_count; i++)
+        if (rules->confirmed[i] == key)
+            return true;
+    return status_is_listed(rules->done, label) || status_is_listed(rules->failed, label);
 }
 
 static enum status_kind kind_of(const struct statuses *s, const struct status *status,
@@ -83,11 +101,13 @@ static void judge(struct statuses *s, struct status *status)
     status->key = status_key(label);
     status->route_key = route_step_key(topic ? topic->facts.name : NULL, label);
     status->kind = kind_of(s, status, label);
+    status->is_unconfirmed = topic && !is_confirmed(topic_rules_of(topic), status->key, label);
+    status->is_held = false;
     status->ending = ENDING_OPEN;
     if (status == s->closed)
         status->ending = ENDING_CLOSED;
     else if (status->kind == STATUS_IS_EDIT || status->kind == STATUS_IS_STEP)
-        status->ending = ending_of(s, topic ? topic_rules_of(topic) : NULL, label);
+        status->ending = ending_of(s, status, label);
     join_step(s, status);
 }
 
@@ -135,6 +155,22 @@ void statuses_skip(struct statuses *s)
 
     *array_add(&s->all) = status;
     *status = (struct status){.number = (int)s->all.count, .name = "", .step_name = ""};
+}
+
+bool statuses_is_stand_in(const struct statuses *s, const struct status *status)
+{
+    if (!status_is_named_as_topic(status))
+        return false;
+    ARRAY_EACH (other, &s->all)
+        if ((*other)->topic == status->topic && *other != status)
+            return true;
+    return false;
+}
+
+bool statuses_is_new(const struct statuses *s, const struct status *status)
+{
+    return status->is_unconfirmed && status->step && topic_is_traced(status->topic) &&
+           !statuses_is_stand_in(s, status);
 }
 
 const struct status *statuses_at(const struct statuses *s, int64_t number)

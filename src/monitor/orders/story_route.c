@@ -84,6 +84,7 @@ struct route *story_route_add(const struct story *s, int64_t orders, struct rout
         steps[i].topic = statuses[i]->topic ? statuses[i]->topic->facts.name : NULL;
         steps[i].status = statuses[i]->name;
         steps[i].is_silent = statuses[i]->kind == STATUS_IS_SILENT;
+        steps[i].is_new = statuses_is_new(&s->catalog->statuses, statuses[i]);
     }
     sequence = route_table_add(table, steps, count, story_ending(s), orders);
     route_table_add_example(table, sequence, s->id, s->now.since_ms);

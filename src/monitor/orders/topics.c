@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
+#include "order/status_words.h"
 
 void topics_release(struct topics *t)
 {
@@ -41,6 +42,20 @@ static void set_ending(char out[TRACE_LIST_SIZE], const char *const *names, size
     utf8_copy(out, TRACE_LIST_SIZE, strbuf_text(&list));
 }
 
+static void set_confirmed(struct topic_rules *rules, bool is_set, const char *const *names,
+                          size_t count)
+{
+    rules->has_confirmed = is_set;
+    rules->confirmed_count = MIN(count, CONFIRMED_MAX);
+    for (size_t i = 0; i < rules->confirmed_count; i++) {
+        char label[STATUS_SIZE];
+
+        status_label(names[i], strlen(names[i]), label);
+        rules->confirmed[i] = status_key(label);
+        rules->has_confirmed &= strcmp(names[i], CONFIRMED_ANY) != 0;
+    }
+}
+
 void topic_take_endings(struct topic *topic, const struct trace_topic *set)
 {
     struct topic_rules *rules = &topic->own_rules;
@@ -55,12 +70,18 @@ void topic_take_endings(struct topic *topic, const struct trace_topic *set)
 static void take_settings(struct topic *topic, const struct trace_settings *settings)
 {
     const struct trace_topic *set = trace_settings_find(settings, topic->facts.name);
+    struct trace_names confirmed = {0};
+    bool has_confirmed;
 
     if (!set || set->role != TOPIC_ORDERS)
         return;
     topic->own_rules.rank = (int)(set - settings->topics) + 1;
     utf8_copy(topic->own_rules.status, sizeof(topic->own_rules.status), set->status);
     topic_take_endings(topic, set);
+    has_confirmed = trace_settings_add_confirmed(settings, set->name, &confirmed);
+    set_confirmed(&topic->own_rules, has_confirmed, (const char *const *)confirmed.items,
+                  confirmed.count);
+    trace_names_release(&confirmed);
 }
 
 const struct topic_rules *topic_rules_of(const struct topic *topic)
@@ -141,6 +162,18 @@ void partition_log_move(struct partition_log *log, int64_t from, int64_t to)
 
 /* ---- what the lines say ---- */
 
+static void take_new_topics(struct topic_facts *f, const struct trace_line_topic *listed)
+{
+    f->new_topic_count = MIN(listed->new_topic_count, NEW_TOPICS_MAX);
+    for (size_t i = 0; i < f->new_topic_count; i++) {
+        const struct trace_new_topic *from = &listed->new_topics[i];
+        struct untraced_topic *to = &f->new_topics[i];
+
+        utf8_copy(to->name, sizeof(to->name), from->name);
+        utf8_copy(to->service, sizeof(to->service), from->service ? from->service : "");
+    }
+}
+
 static void take_listed(struct topic_facts *f, const struct trace_line_topic *listed, int rank)
 {
     f->is_dropped = false;
@@ -158,6 +191,8 @@ static void take_listed(struct topic_facts *f, const struct trace_line_topic *li
     set_ending(f->rules.done, listed->done, listed->done_count);
     set_ending(f->rules.failed, listed->failed, listed->failed_count);
     f->has_guessed_endings = listed->has_guessed_endings;
+    set_confirmed(&f->rules, listed->has_confirmed, listed->confirmed, listed->confirmed_count);
+    take_new_topics(f, listed);
 }
 
 void topics_add_list(struct topics *t, const struct trace_line_topics *list, int journal)

@@ -93,6 +93,9 @@ static uint64_t hash_of_rules(const struct store_options *o)
         hash = add_names(hash + t->has_final + 2 * (uint64_t)t->sets_status, &t->final);
         hash = add_names(add_names(hash, &t->done), &t->failed);
     }
+    if (o->trace)
+        ARRAY_EACH (entry, &o->trace->confirmed)
+            hash = add_names(add_text(hash, entry->topic), &entry->names);
     if (o->trace && o->trace->ignore_groups.count > 0)
         hash = add_names(add_names(hash, &o->trace->ignore_groups), &o->trace->groups);
     return hash;

@@ -248,5 +248,7 @@ void store_take_orders(struct store *s, int64_t midnight_ms)
     for (size_t i = 0; i < t.count; i++)
         take_overdue(&t, i);
     contradictions_find(t.summary, &s->catalog.statuses, s->now_ms);
+    shop_changes_find(&t.summary->changes, &s->catalog,
+                      &(struct status_sampler){store_sample_statuses, s});
     free(t.counts);
 }

@@ -59,6 +59,8 @@ static void take_samples(struct store *s, struct route_samples *out)
         DB_INT(TALLY_ROUTES));
 
     out->table.is_guessed = topics_have_guessed_endings(&s->catalog.topics);
+    ARRAY_EACH (status, &s->catalog.statuses.all)
+        out->table.has_new_statuses |= statuses_is_new(&s->catalog.statuses, *status);
     while (db_next(&rows)) {
         int64_t key = db_int(&rows);
         enum ending ending = ending_at(s, db_int(&rows));
@@ -147,6 +149,8 @@ static void correct(struct store *s, struct correction *c, struct route_samples 
     route_table_finish(&samples->table);
     if (correction_find(c, samples, &s->catalog) && c->lists.changes.count > 0)
         count_moved(s, former, &c->moved);
+    if (c->confirms && c->refusal.len == 0)
+        confirmation_find(&c->confirmation, &c->lists);
     ending_lists_withdraw(&c->lists);
     free(former);
 }

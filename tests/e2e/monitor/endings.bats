@@ -45,6 +45,11 @@ END
   sed 's/done: \[depleted\]\(.*\)/done: []\1\n      failed: [depleted]/' before >after
 }
 
+# confirmed FILE: prints what --confirm makes of these settings.
+confirmed() {
+  sed '/endings/d; /^$/i\  confirmed_statuses:\n    orders: [approved, created]\n    stock: [depleted, reserved]' "$1"
+}
+
 ask() {
   monitor -c trace.yaml "$@"
 }
@@ -70,8 +75,43 @@ END
   ask --metrics | grep -Fx 'order_tracker_finished_orders{ending="failed"} 2'
   ask --ending 4=failed | grep already
   ask --confirm | grep -E '2  failed +4 5 +created > depleted'
-  grep -v endings after | cmp - trace.yaml
+  confirmed after | cmp - trace.yaml
   ask --confirm | grep already
+}
+
+@test "a status that comes after the confirmation waits for the owner" {
+  endings() { ask --orders --json | jq -c '.endings | [.open, .done, .failed]'; }
+  notes() { ask --json | jq -r '.notes[] | select(.note == "shop_changed") | .text'; }
+  ask --confirm
+  printf '%s\n' '6 stock:COMPLETED' '7 stock:Cancelled' '8 stock:FINISHED' | lines trace.record |
+    sed 's/offset":/&10/' >>trace.events
+  [ "$(endings)" = '[3,5,1]' ]
+  notes | grep '"COMPLETED" is new on stock.*2 more'
+  run -0 ask --routes
+  [[ $output == *'COMPLETED on stock, as in the open order 6'*--confirm* ]]
+  ask --routes --json | jq -e '.is_confirmed and .has_new_statuses and ([.routes[].steps[] | select(.is_new)] | length) == 3'
+  ask --ending 8=done | grep -e --confirm
+  notes | grep '1 more'
+  ask --confirm | grep 'COMPLETED on stock leaves its orders open'
+  [ "$(endings)" = '[2,6,1]' ]
+  [ -z "$(notes)" ]
+  grep -F 'stock: [depleted, reserved, COMPLETED, Cancelled, FINISHED]' trace.yaml
+  ask --print-config | grep -A1 confirmed_statuses | grep -F 'orders: [approved, created]'
+}
+
+@test "--confirm lists no statuses that come from a wrong path" {
+  seq 100 200 | sed 's/.*/& stock:id&/' | lines trace.record | sed 's/T08:[0-9]*/T09:00/; s/offset":/&10/' >>trace.events
+  ask --ending 4=failed --confirm | grep 'stock has more than 100 statuses'
+  grep -E "stock: \[.\*.\]" trace.yaml
+  ask --confirm | grep already
+}
+
+@test "settings without guesses get their statuses if they can be written, and are confirmed anyway" {
+  sed -i /endings/d trace.yaml
+  run -0 monitor -c <(cat trace.yaml) --confirm
+  [[ $output == *'cannot notice'*'orders: [approved, created]'* && $output == *'no regular file'* ]]
+  ask --confirm
+  confirmed before | cmp - trace.yaml
 }
 
 @test "until they are confirmed, the endings are called guesses, without an alarm" {
@@ -147,6 +187,8 @@ END
     rights=$(stat -c %a:%u:%g etc/real.yaml)
     ask --ending 4=failed
     as_on_windows after | cmp - etc/real.yaml
+    ask --confirm
+    as_on_windows <(confirmed after) | cmp - etc/real.yaml
     [ "$(stat -c %a:%u:%g etc/*)" = "$rights" ]
   done
 }

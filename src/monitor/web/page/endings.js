@@ -1,7 +1,7 @@
 // How orders end: the counts on the overview, and the table of `monitor --routes`.
 
 /** @import {Child} from './dom.js' */
-/** @import {Ending, Routes, Shop} from './types.js' */
+/** @import {Ending, Route, Routes, Shop} from './types.js' */
 
 import { address } from './address.js';
 import { h } from './dom.js';
@@ -36,6 +36,14 @@ export function endingsLine(shop) {
 }
 
 /**
+ * @param {Route} route
+ * @returns {string}
+ */
+function stepsText({ steps }) {
+  return steps.map((s) => (s.is_new ? `${s.label} (new)` : s.label)).join(' › ') || 'no status yet';
+}
+
+/**
  * @param {Routes} answer
  * @returns {Element}
  */
@@ -45,7 +53,7 @@ function routesTable({ routes, others }) {
   return table([
     { title: 'Orders', kind: 'number.named', cell: (r) => number(r.orders) },
     { title: 'Ending', cell: (r) => badge(ENDING_KINDS[r.ending], r.ending) },
-    { title: 'Route', kind: 'long', cell: (r) => (r.examples.length ? r.steps.map((s) => s.label).join(' › ') || 'no status yet'
+    { title: 'Route', kind: 'long', cell: (r) => (r.examples.length ? stepsText(r)
       : soft(r.ending === 'closed' ? 'by hand, on any route' : 'rarer routes')) },
     { title: 'Examples', cell: (r) => r.examples.map((id) => h('div', null, orderLink(id))) },
   ], routes.concat(rest), (r) => `${r.ending} ${r.examples.at(0)}`);
@@ -54,15 +62,17 @@ function routesTable({ routes, others }) {
 /** @returns {Promise<Child[]>} */
 export async function routesView() {
   const answer = await askRoutes(ROWS);
-  const { routes, is_confirmed: isConfirmed, command: monitor } = answer;
+  const { routes, is_confirmed: isConfirmed, has_new_statuses: hasNew, command: monitor } = answer;
+  const needsCheck = !isConfirmed || hasNew;
   return [
     h('div.title', null, h('h1', null, 'How orders end'),
-      !isConfirmed && h('p', null, 'These endings are guesses. Look the examples up in your shop.')),
+      !isConfirmed && h('p', null, 'These endings are guesses. Look the examples up in your shop.'),
+      hasNew && h('p', null, 'There are new statuses since the endings were confirmed. Check the rows that have them.')),
     h('div.card.routes', null, routes.length ? routesTable(answer) : empty('No order is on a route yet.')),
     h('div.card.commands', { 'data-key': 'commands' }, fold('For operators: correct an ending',
       h('p', null, 'If a row is wrong, name one of its orders with done, failed or open:'),
       command(`${monitor} --ending ORDER=failed`),
-      !isConfirmed && h('p', null, 'If all rows are right:'),
-      !isConfirmed && command(`${monitor} --confirm`),
+      needsCheck && h('p', null, 'If all rows are right:'),
+      needsCheck && command(`${monitor} --confirm`),
       h('p', null, 'Then restart the monitor that serves this page.')))];
 }

@@ -67,8 +67,9 @@
 
 /**
  * @typedef {'open'|'done'|'failed'|'closed'} Ending
- * @typedef {{orders: number, ending: Ending, examples: string[], steps: {label: string}[]}} Route
- * @typedef {{is_confirmed: boolean, routes: Route[], others: Record<Ending, number>, command: string}} Routes /routes
+ * @typedef {{orders: number, ending: Ending, examples: string[], steps: {label: string, is_new: boolean}[]}} Route
+ * @typedef {{is_confirmed: boolean, has_new_statuses: boolean, routes: Route[], others: Record<Ending, number>,
+ *   command: string}} Routes /routes
  */
 
 /**

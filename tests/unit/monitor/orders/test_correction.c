@@ -94,10 +94,10 @@ static const char *grant(const struct ending_wish *wishes, size_t count, bool is
     strbuf_adds(&said, strbuf_text(&c.refusal));
     if (!is_refused)
         assert_int_equal(
-            ending_settings_save(
-                &cfg,
-                &(struct ending_settings){c.lists.changes.items, c.lists.changes.count, false},
-                &(struct err){0}),
+            ending_settings_save(&cfg,
+                                 &(struct ending_settings){.lists = c.lists.changes.items,
+                                                           .count = c.lists.changes.count},
+                                 &(struct err){0}),
             0);
     correction_release(&c);
     if (is_refused)

@@ -1,0 +1,18 @@
+#pragma once
+
+#include "base/strbuf.h"
+#include "monitor/orders/shop_changes.h"
+
+/* The words of the note `shop_changed`: what has changed, and how to repair it. They name no order
+ * and no customer. Pure. */
+
+/* True if the topic of a new status has so many that its status_path is probably wrong. */
+bool change_note_is_flood(const struct shop_change *c);
+
+/* What has changed, and what to do about it. Both texts begin with a small letter. */
+void change_note_add_what(enum change_kind kind, const struct shop_change *c, struct strbuf *out);
+const char *change_note_repair(enum change_kind kind, const struct shop_change *c);
+
+/* Appends the first change of each kind with its repair, and how many more there are. Appends
+ * nothing if the shop has not changed. */
+void change_note_add_all(const struct shop_changes *changes, struct strbuf *out);
