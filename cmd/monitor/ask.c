@@ -133,7 +133,8 @@ int ask_write(struct monitor *m, struct strbuf *out, struct err *e)
     const struct question *q = o->question;
     struct request request = {.selection = o->selection,
                               .operand = q->operand ? options_value(o, q->option) : NULL,
-                              .max_rows = SIZE_MAX};
+                              .max_rows = SIZE_MAX,
+                              .since_ms = m->trackers.since_ms};
     struct reply reply = {.body = out};
     struct arena ids = {0};
     writer_fn *write = o->json ? q->json : q->text;

@@ -20,6 +20,7 @@
 #include "monitor/screen/term.h"
 #include "monitor/text/format.h"
 #include "trace_hint.h"
+#include "writers.h"
 
 #define KEY_MS    100  /* shortest time between two frames when keys are pressed */
 #define IDLE_MS   1000 /* longest time between two frames: the screen shows a clock */
@@ -27,6 +28,9 @@
 #define FIRST_MS  100  /* longest wait for data before the first frame */
 #define NOTICE_MS 30000
 #define SHORT_MS  5000 /* for notices that answer a key */
+
+#define INCIDENTS_MS    10000 /* between two searches while they are shown */
+#define INCIDENTS_SHOWN 100   /* the newest ones */
 
 /* The state of the loop: mostly what decides when to draw again. */
 struct loop {
@@ -110,6 +114,25 @@ static void update_story(struct monitor *m)
     m->story_due_ms = began_ms + 10 * (clock_mono_ms(m->clock) - began_ms);
 }
 
+/* ---- the incidents ---- */
+
+static void update_incidents(struct monitor *m)
+{
+    int64_t now_ms = clock_mono_ms(m->clock);
+    LOCAL_STRBUF lines = {0};
+    struct reply reply = {.body = &lines};
+
+    if (!m->ui.shows_incidents || now_ms < m->incidents_due_ms)
+        return;
+    if (coverage_is_read(&m->figures.coverage)) {
+        write_incidents(m, &(struct request){.max_rows = INCIDENTS_SHOWN}, &reply, NULL);
+        m->incidents_due_ms = now_ms + INCIDENTS_MS;
+    } else {
+        strbuf_addf(&lines, "reading history, %d %% done\n", m->figures.coverage.percent);
+    }
+    ui_show_incidents(&m->ui, strbuf_text(&lines));
+}
+
 /* ---- the loop's steps ---- */
 
 /* How many lines have come so far. */
@@ -125,6 +148,7 @@ static void draw(struct monitor *m, struct loop *l)
 
     monitor_take(m);
     update_story(m);
+    update_incidents(m);
     measure_reading(m);
     ui_keep_row(&m->ui, &m->figures);
     screen_init(&s, size.width, size.height, m->ascii);
@@ -254,7 +278,7 @@ static void copy_chosen(struct monitor *m)
     const struct strbuf *what = &description;
 
     read_chosen(m, &description, &line);
-    if (line.len && !description.len && !m->ui.shows_story)
+    if (line.len && !description.len && !m->ui.shows_story && !m->ui.shows_incidents)
         what = &line;
     else if (m->ui.shows_detail)
         what = &m->ui.detail;
@@ -307,6 +331,10 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
         break;
     case UI_STORY:
         show_story(m);
+        break;
+    case UI_INCIDENTS:
+        m->incidents_due_ms = 0;
+        ui_show_incidents(&m->ui, "");
         break;
     case UI_COPY:
         copy_chosen(m);

@@ -80,6 +80,7 @@ static struct figures_settings settings_of(const struct config *cfg, const char 
         .latency_warn_ms = cfg->monitor.latency_warn_ms,
         .latency_crit_ms = cfg->monitor.latency_crit_ms,
         .dlq_crit = cfg->monitor.dlq_crit,
+        .incidents = cfg->monitor.incidents,
         .silence_ms = cfg->monitor.silence_seconds * 1000,
         .stale_ms = cfg->monitor.stale_seconds * 1000,
         .topic = cfg->kafka.topic,
@@ -118,6 +119,8 @@ static void open_journals(struct monitor *m, const char **paths)
                                 .overdue_after = cfg->order.overdue_after,
                                 .trace = &cfg->trace,
                                 .fields = &m->fields,
+                                .calendar = {cfg->order.holidays, clock_utc_offset},
+                                .ignores_incidents = cfg->monitor.incidents == INCIDENTS_IGNORE,
                                 .since_ms = monitor_has_trait(m, USES_WHOLE_STORE) ? 0 : since_ms,
                                 .clock = m->clock});
     name_options(&store_answers(m->store)->inbox, cfg, o, since_ms);

@@ -113,6 +113,20 @@ const struct question questions[] = {
         .route = {"/services", serve_object, ROUTE_NEEDS_HISTORY},
     },
     {
+        .name = "incidents",
+        .option = "incidents",
+        .help = "List the periods in which orders did not flow as usual. These are silences, "
+                "unusually many failures, and series of refusals. The newest is first.",
+        .examples = {{"incidents", "See what has gone wrong, and when."},
+                     {"incidents --since 24h", "See what happened last night."}},
+        .options = READING,
+        .traits = USES_WHOLE_STORE,
+        .without_journal = NAME_JOURNAL,
+        .text = write_incidents,
+        .json = write_incidents_json,
+        .route = {"/incidents", serve_lines, ROUTE_NEEDS_HISTORY, .takes_days = true},
+    },
+    {
         .name = "routes",
         .option = "routes",
         .help = "List the routes that orders take, and their endings. Each route has a few orders "
@@ -294,6 +308,7 @@ const struct question questions[] = {
     /* ---- only routes ---- */
     {.route = {"/list.csv", routes_list_csv, .filters = FOR_ORDERS | FOR_REFUSALS}},
     {.route = {"/overview", routes_overview}},
+    {.route = {"/chart", routes_chart, ROUTE_NEEDS_HISTORY}},
     {.route = {"/causes", routes_causes, .filters = FOR_REFUSALS}},
     {.route = {"/acting", routes_acting}},
 };

@@ -8,6 +8,7 @@
 
 #include "base/stop.h"
 #include "monitor/health/health.h"
+#include "monitor/health/horizon.h"
 #include "monitor/read/merge.h"
 
 #define LIVE_SLICE_MS   60 /* keys and requests wait for so long at most */
@@ -133,6 +134,7 @@ void monitor_take(struct monitor *m)
         snprintf(orders->lacks, sizeof(orders->lacks), "older lines, which are being read");
     figures_take(&m->figures, m->activity, &m->settings, now);
     figures_take_services(&m->figures, answers);
+    store_take_incidents(m->store, horizon_of(&m->figures));
     m->figures.store_given_up = status->lacks_room ? status->warning : NULL;
     health_take(&m->figures);
     m->ui.is_trace = m->figures.services != NULL;

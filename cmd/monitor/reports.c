@@ -48,7 +48,8 @@ static void follow_for(struct monitor *m, int64_t seconds)
  * alarm of something old. */
 static bool needs_history(const struct monitor *m)
 {
-    return m->activity->is_trace || *m->cfg->order.overdue_after || m->settings.refused_warn_ms;
+    return m->activity->is_trace || *m->cfg->order.overdue_after || m->settings.refused_warn_ms ||
+           m->settings.incidents == INCIDENTS_WARN;
 }
 
 /* Returns false if a signal came. */

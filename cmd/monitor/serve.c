@@ -19,6 +19,7 @@
 #define FIRST_MS      500 /* and for so long for the store */
 
 #define KEYS_EVERY_MS 1000
+#define DAY_MS        INT64_C(86400000)
 
 #define NO_PAGE "; outside a terminal, the page needs an access key: set monitor.page_key"
 
@@ -49,12 +50,18 @@ static void serve(struct site *site, const struct httpd_request *r, const char *
     LOCAL_LIST_REQUEST list = {0};
     struct reply reply = {.body = &answer->body};
     struct err e = {0};
+    int days = 0;
 
     monitor_take(m);
     if (q->filters && list_request_read(&list, site, r, purpose, m->figures.now_ms, &e) < 0) {
         httpd_refuse(answer, 400, e.text);
         return;
     }
+    if (q->route.takes_days && list_request_read_days(r, &days, &e) < 0) {
+        httpd_refuse(answer, 400, e.text);
+        return;
+    }
+    request.since_ms = days ? m->figures.now_ms - days * DAY_MS : 0;
     request.selection = list.spec.selection;
     answer->type = type;
     if (q->json(m, &request, &reply, &e) < 0)

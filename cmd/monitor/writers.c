@@ -5,6 +5,7 @@
 #include "monitor.h"
 #include "monitor/health/health.h"
 #include "monitor/report/fields_report.h"
+#include "monitor/report/incidents_report.h"
 #include "monitor/report/miss_report.h"
 #include "monitor/report/openmetrics.h"
 #include "monitor/report/orders_text.h"
@@ -153,6 +154,10 @@ static int list_orders(struct monitor *m, const struct request *r, bool as_json,
 
     a->list(a->self, LIST_OLDEST(r->max_rows, .selection = r->selection, .needs_common = !as_json),
             &list);
+    if (list.lacks_incident) {
+        order_list_release(&list);
+        return err_set(e, ERR_RUNTIME, UNKNOWN_INCIDENT);
+    }
     fields_report_common(&list.common, "In common: ", &out->remarks);
     if (selection_uses(&r->selection, SELECT_OVERDUE) && !as_json && a->orders.has_guessed_endings)
         strbuf_adds(&out->remarks, "monitor: " GUESSED_ENDINGS "\n");
@@ -292,6 +297,32 @@ int write_services_json(struct monitor *m, const struct request *r, struct reply
 {
     (void)r;
     return list_services(m, true, out, e);
+}
+
+/* ---- incidents ---- */
+
+int write_incidents(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    LOCAL_INCIDENTS all = {0};
+
+    (void)e;
+    store_find_incidents(m->store, r->since_ms, r->max_rows, &all);
+    incidents_report_text(&all, m->figures.inbox, m->figures.now_ms, clock_utc_offset, out->body);
+    close_text(m, out);
+    return 0;
+}
+
+int write_incidents_json(struct monitor *m, const struct request *r, struct reply *out,
+                         struct err *e)
+{
+    LOCAL_INCIDENTS all = {0};
+
+    (void)e;
+    store_find_incidents(m->store, r->since_ms, r->max_rows, &all);
+    incidents_report_json(&all, out->body);
+    if (*all.blind)
+        strbuf_addf(&out->remarks, "monitor: %s\n", all.blind);
+    return 0;
 }
 
 /* ---- SQL ---- */

@@ -137,6 +137,16 @@ groups:
           description: "`monitor --check` and /health name the file."
           runbook: "/usr/share/doc/order-monitor/alarms.md#reader"
 
+      - alert: OrderIncident
+        expr: order_tracker_incidents > 0
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "Orders do not flow as usual on {{ $labels.instance }}: {{ $labels.kind }}"
+          description: "`monitor incidents` says since when, and what the orders have in common. If the shop is closed today, set order.holidays."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#incidents"
+
   # The metrics of these alerts exist only for a trace.
   - name: order-trace
     rules:

@@ -23,6 +23,12 @@ struct retry_policy {
     int64_t max_elapsed_ms; /* since the first failure; 0: no limit */
 };
 
+enum incident_alarm {
+    INCIDENTS_NOTE,
+    INCIDENTS_WARN,
+    INCIDENTS_IGNORE,
+};
+
 enum journal_fsync {
     JOURNAL_FSYNC_GROUP,  /* once enough lines wait, or after fsync_interval_ms */
     JOURNAL_FSYNC_ALWAYS, /* after every write */

@@ -38,6 +38,7 @@ enum selection_key {
     SELECT_OPEN,
     SELECT_OVERDUE,
     SELECT_WAITS_FOR,
+    SELECT_INCIDENT,
     SELECT_KEYS,
 };
 

@@ -31,11 +31,12 @@ static const struct {
                  "trace.topics.NAME.time_path, trace.dead_letter_topics, "
                  "trace.dead_letter_topics.NAME.source, trace.dead_letter_topics.NAME.service, "
                  "trace.ignore_groups, trace.groups"},
-    {"monitor", "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
-                "tracker.events_file, tracker.log_file, monitor, trace.topics, trace.endings, "
-                "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
-                "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
-                "trace.ignore_groups, trace.groups"},
+    {"monitor",
+     "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
+     "order.holidays, tracker.events_file, tracker.log_file, monitor, trace.topics, trace.endings, "
+     "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
+     "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
+     "trace.ignore_groups, trace.groups"},
 };
 
 static void add_users(const struct key *key, struct strbuf *out)

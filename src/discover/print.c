@@ -572,6 +572,9 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
                       "and correct any\n# that are wrong. docs/trace.md explains them.\n");
     strbuf_adds(yaml, connection);
     add_fields(yaml, d);
+    add_comment(yaml, 0,
+                "The monitor warns when orders stop coming, or fail far more often than usual.");
+    add_setting(yaml, 0, "monitor.incidents", "warn");
     strbuf_adds(yaml, "trace:\n"
                       "  endings: guessed  # check them with monitor --routes\n"
                       "  topics:\n");

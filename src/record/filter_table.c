@@ -16,6 +16,7 @@
 #include "record/cause_shape.h"
 #include "record/dismissal.h"
 #include "record/field_filter.h"
+#include "record/incident_id.h"
 #include "record/order_names.h"
 #include "record/selection_file.h"
 
@@ -78,6 +79,18 @@ static int read_amount(const struct selection_reader *reader, const char *text,
     strbuf_adds(value, text);
     if (!isfinite(strtod(text, &end)) || end == text || *end)
         return err_set(e, ERR_USAGE, "expected a number, such as 12.50");
+    return 0;
+}
+
+static int read_incident(const struct selection_reader *reader, const char *text,
+                         struct strbuf *value, struct err *e)
+{
+    struct incident_id id;
+
+    (void)reader;
+    strbuf_adds(value, text);
+    if (!incident_id_read(text, &id))
+        return err_set(e, ERR_USAGE, "expected the id of an incident, as in 20261228-1405-3fa2c1");
     return 0;
 }
 
@@ -347,4 +360,8 @@ const struct filter filter_table[SELECT_KEYS] = {
     [SELECT_WAITS_FOR] = {"waits-for", "waits_for", "SERVICE",
                           "Select the orders that wait for this service. This needs a trace.",
                           FOR_ORDERS, .last_in_url = true},
+    [SELECT_INCIDENT] = {"incident", "incident", "ID",
+                         "Select the orders that this incident has hit. `monitor incidents` prints "
+                         "the ids.",
+                         FOR_ORDERS, .last_in_url = true, .read = read_incident},
 };

@@ -31,6 +31,9 @@ WIDEST = {"after": min, "before": max, "min-total": partial(min, key=float), "ma
 LAST_IN_URL = {"customer", "like", "waits-for"}
 LAST_OPTION = {"status"}
 
+# An incident needs weeks of steady orders, so tests/e2e/monitor/incidents.bats asks for its list in each way.
+TESTED_ELSEWHERE = {"incident"}
+
 Selection = dict[str, list[str]]  # the values, by the option of their filter
 
 
@@ -141,14 +144,14 @@ class Filters(Comparison):
         self.can_act = json.loads(page.get("/acting")[1])["is_on"]
         table = (ROOT / "src/record/filter_table.c").read_text()
         self.arguments = dict(re.findall(r'\[SELECT_\w+\] =\s+\{"([^"]+)",\s+"([^"]+)"', table))
-        self.same("the filters that the oracle knows", sorted(CONDITIONS), sorted(self.arguments))
+        self.same("the filters that the oracle knows", sorted([*CONDITIONS, *TESTED_ELSEWHERE]), sorted(self.arguments))
         manual = (ROOT / "docs/routes.md").read_text()
         self.same("the filters that docs/routes.md lacks", [a for a in self.arguments.values() if not re.search(f"`{a}[=`]", manual)], [])
         self.has_reasons = not oracle.groups
 
     def options_of(self, question: str) -> list[str]:
         options = re.findall(r"^ +--([a-z-]+)", self.ask("help", question).split("\nFilters:")[1], re.MULTILINE)
-        return [option for option in options if option in self.arguments and (option != "reason" or self.has_reasons)]
+        return [option for option in options if option in CONDITIONS and (option != "reason" or self.has_reasons)]
 
     def choose(self, subject: str, options: list[str]) -> Selection:
         """The first values all come from one row, so that few selections are empty."""

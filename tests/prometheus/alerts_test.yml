@@ -305,3 +305,23 @@ tests:
             value: 1
           - labels: '{alertname="OrderTraceBehind", severity="ticket"}'
             value: 1
+
+  - name: no order comes for a while
+    interval: 1m
+    input_series:
+      - series: order_tracker_incidents{job="order-tracker", instance="a", kind="silence"}
+        values: 0x9 1x20 0x10
+      - series: order_tracker_incidents{job="order-tracker", instance="a", kind="failures"}
+        values: 0x41
+    promql_expr_test:
+      - expr: count by (alertname, severity, kind) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples: []
+      - expr: count by (alertname, severity, kind) (ALERTS{alertstate="firing"})
+        eval_time: 13m
+        exp_samples:
+          - labels: '{alertname="OrderIncident", severity="page", kind="silence"}'
+            value: 1
+      - expr: count by (alertname, severity, kind) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples: []

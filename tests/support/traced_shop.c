@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/health/horizon.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "monitor/report/search_report.h"
@@ -195,6 +196,7 @@ const struct figures *shop_take(void)
     stored_journal_take(&shop.stored, shop.now_ms);
     figures_take(&shop.figures, shop.activity, &usual_settings, shop.now_ms);
     figures_take_services(&shop.figures, store_answers(shop.stored.store));
+    store_take_incidents(shop.stored.store, horizon_of(&shop.figures));
     health_take(&shop.figures);
     strbuf_reset(&shop.answer);
     return &shop.figures;

@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/settings.h"
 #include "monitor/health/activity.h"
 #include "monitor/health/notes.h"
 #include "monitor/orders/coverage.h"
@@ -31,6 +32,7 @@ enum {
     HEALTH_DLQ,
     HEALTH_LATENCY,
     HEALTH_INTEGRITY,
+    HEALTH_INCIDENTS,
     HEALTH_OVERDUE,
     HEALTH_READER,
     HEALTH_RULES,
@@ -46,9 +48,10 @@ struct figures_settings {
     int64_t latency_crit_ms;
     int64_t refused_warn_ms; /* a refusal is open for so long: WARN; 0: never */
     double dlq_crit;         /* percent of the orders */
-    int64_t silence_ms;      /* no line for so long after a steady flow: WARN */
-    int64_t stale_ms;        /* neither event nor log line for so long: CRIT */
-    const char *topic;       /* as long as the files name none, like the next one */
+    enum incident_alarm incidents;
+    int64_t silence_ms; /* no line for so long after a steady flow: WARN */
+    int64_t stale_ms;   /* neither event nor log line for so long: CRIT */
+    const char *topic;  /* as long as the files name none, like the next one */
     const char *group;
     bool is_topic_set;            /* `topic` is the user's choice, and not the default */
     const char *contact;          /* who helps; NULL: nobody is named */
@@ -197,6 +200,7 @@ struct figures {
     const struct order_summary *order_summary; /* NULL: there are no answers, or this is_part */
     const struct service_summary *services; /* NULL unless it is a trace: figures_take_services */
     const struct inbox *inbox;              /* of all trackers; never NULL */
+    const struct incidents *incidents;      /* NULL like `order_summary` */
     int64_t order_count;
     double mean_items, top_share; /* items per order; share of the most frequent item */
     double skewed;                /* share of orders with a timestamp later than their line's */

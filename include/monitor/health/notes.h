@@ -14,6 +14,7 @@ struct figures;
 /* In the order in which they are shown. */
 enum note_kind {
     NOTE_NOTIFY_FAILS,
+    NOTE_INCIDENT,
     NOTE_EMPTY_TOPIC,
     NOTE_OTHER_TOPIC,
     NOTE_UNREAD_TOPIC,

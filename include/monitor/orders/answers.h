@@ -3,6 +3,7 @@
 #include "monitor/orders/coverage.h"
 #include "monitor/orders/field_gaps.h"
 #include "monitor/orders/inbox.h"
+#include "monitor/orders/incident.h"
 #include "monitor/orders/order_list.h"
 #include "monitor/orders/order_summary.h"
 #include "monitor/orders/service_summary.h"
@@ -15,6 +16,7 @@ struct answers {
     struct inbox inbox;
     struct service_summary services;
     struct field_gaps field_gaps;
+    struct incidents incidents; /* see store_take_incidents */
     bool is_traced; /* a journal has a line of a trace; otherwise there are no services */
 
     /* Makes a list; the caller releases it. */

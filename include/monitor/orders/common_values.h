@@ -6,6 +6,7 @@
 
 #include "base/array.h"
 #include "base/hash_table.h"
+#include "base/strbuf.h"
 #include "record/journal_line.h"
 
 /* What some orders have in common: the values that are far more frequent among them than among
@@ -27,6 +28,7 @@ struct common_values {
         char name[ORDER_ID_SIZE], value[ORDER_ID_SIZE];
         int count, of;          /* among the chosen orders */
         int others, of_others;  /* among the others */
+        bool is_impersonal;     /* it is certainly about many customers, so a chat may get it */
     } items[COMMON_VALUES_MAX]; /* the least likely to be chance first */
     size_t count;
     bool is_sample; /* there are more chosen orders than were counted */
@@ -36,15 +38,19 @@ struct common_values {
 struct common_counts {
     int orders[2]; /* the others, and the chosen ones */
     bool is_chosen;
+    uint64_t customer;
     struct hash_table table;
     ARRAY(struct common_count *) values;
 };
 
 /* Begins the next order, to which common_counts_add gives its values. `name` is borrowed, and its
- * address tells the fields apart. */
-void common_counts_begin(struct common_counts *c, bool is_chosen);
+ * address tells the fields apart. `customer` may be NULL. */
+void common_counts_begin(struct common_counts *c, bool is_chosen, const char *customer);
 void common_counts_add(struct common_counts *c, enum common_kind kind, const char *name,
                        const char *value, size_t len);
 
 /* Judges the counts, and releases them. */
 void common_counts_finish(struct common_counts *c, struct common_values *out);
+
+/* Appends "Provider is Sunpay in 31 of 31, and in 2 % of the others". */
+void common_value_add_text(const struct common_value *v, bool is_sample, struct strbuf *out);

@@ -29,7 +29,7 @@ struct list_spec {
     bool is_descending;
     size_t skip, max_rows;
     bool needs_sums;   /* `count` and `values` of the list */
-    bool needs_common; /* `common`, if the list is one of refused, failed or overdue orders */
+    bool needs_common; /* `common`, if the list is one of orders in trouble */
 };
 
 /* The orders that have been in their status for longest. */
@@ -59,7 +59,10 @@ struct order_list {
     /* Their value. Only of orders, since one order may have several refusals. */
     struct money_sum value;
     struct common_values common;
+    bool lacks_incident; /* the selection names one that is not known */
     struct arena arena;
 };
+
+#define UNKNOWN_INCIDENT "no incident has this id; its orders may have left the history"
 
 void order_list_release(struct order_list *list);

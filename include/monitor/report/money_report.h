@@ -15,3 +15,6 @@ void money_report_put_in(struct json_writer *w, const char *key, double total,
 
 /* Appends "12.50 EUR, 1500 JPY", which is not safe to print. */
 void money_report_text(const struct money_sum *sum, struct strbuf *out);
+
+/* An array with `currency` and `total` for each currency. */
+void money_report_put_sum(struct json_writer *w, const char *key, const struct money_sum *sum);

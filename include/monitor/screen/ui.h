@@ -44,6 +44,7 @@ enum ui_action {
     UI_REDRAW = 'r',
     UI_DETAIL = UI_KEY_ENTER, /* read the chosen line and call ui_show_detail */
     UI_STORY = 'h',           /* search for the order of that line and call ui_show_story */
+    UI_INCIDENTS = 'i',       /* call ui_show_incidents */
     UI_COPY = 'y',            /* put the chosen line on the clipboard */
     UI_SNAPSHOT = 'w',        /* write the screen to a file */
     UI_MOUSE = 'm',           /* turn the mouse wheel on or off */
@@ -85,6 +86,7 @@ struct ui {
     char filter[UI_FILTER_MAX];
     bool shows_detail;
     bool shows_story;     /* the detail is the story of an order */
+    bool shows_incidents; /* it is the list of incidents */
     struct strbuf detail; /* lines of text */
     int detail_scroll;
     char notice[160]; /* shown until `notice_until_ms`, or until Escape sets that to 0 */
@@ -107,6 +109,9 @@ void ui_show_detail(struct ui *ui, const char *lines);
 
 /* Shows the story of an order in the same way. Later calls update it as the search finds more. */
 void ui_show_story(struct ui *ui, const char *lines);
+
+/* Shows the incidents in the same way. Later calls update them. */
+void ui_show_incidents(struct ui *ui, const char *lines);
 
 /* Shows a notice until `until_ms`. */
 void ui_notice(struct ui *ui, int64_t until_ms, const char *fmt, ...)

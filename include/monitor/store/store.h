@@ -25,7 +25,9 @@ struct store_options {
     const char *done, *failed;                  /* of order.*; may be NULL */
     const struct trace_settings *trace;         /* may be NULL */
     const struct field_list *fields;            /* not NULL */
-    int64_t since_ms; /* leave out older lines and refusals, in a temporary store; 0: none */
+    struct calendar calendar;
+    bool ignores_incidents; /* there are no silences and no failures then */
+    int64_t since_ms;       /* leave out older lines and refusals, in a temporary store; 0: none */
     const struct clock *clock;
 };
 
@@ -97,6 +99,15 @@ enum store_scope {
  * `midnight_ms` is when the local day began. If that takes long, they may be a few seconds old. */
 struct answers *store_answers(struct store *s);
 void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t midnight_ms);
+
+/* Call it after store_take. It gives the answers the silences and the failures of the last day,
+ * which may be a few seconds old. Only a sample of the orders describes the ongoing ones. */
+void store_take_incidents(struct store *s, struct horizon horizon);
+
+/* These two reach as far as the last store_take_incidents. The first finds the newest `max`
+ * incidents that had not ended at `since_ms`, and describes them. The caller releases `out`. */
+void store_find_incidents(struct store *s, int64_t since_ms, size_t max, struct incidents *out);
+void store_chart(struct store *s, int days, struct traffic_chart *out);
 
 /* Searches for an order or a customer, without the events before `since_ms`. The stories are judged
  * by the last store_take. The caller releases `out`. */

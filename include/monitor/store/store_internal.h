@@ -155,6 +155,8 @@ struct store {
     /* For questions. */
     struct answers answers;
     int64_t now_ms, taken_ms, good_for_ms;
+    struct horizon horizon;
+    int64_t incidents_due_ms; /* monotonic */
     bool was_overtaken; /* a question has found that another program is building the store again */
     struct db_function functions[4];
     struct line_file *reader; /* of the line that was read last */
@@ -318,6 +320,9 @@ void store_holes_save(struct store *s);
 void store_holes_read_states(struct store *s);
 void store_holes_find(struct store *s);
 
+/* Leaves out the times of missing files, and of records that were lost before they were read. */
+void store_holes_leave_out(struct store *s, struct traffic *t);
+
 /* ---- store_losses.c ---- */
 
 /* What would leave the store with a file. store_losses_note remembers that for a week. */
@@ -454,14 +459,40 @@ enum tally_kind {
     TALLY_ENTERED,  /* the status a; `amount` counts the statuses before */
     TALLY_WAITS,    /* in the status a for c ms, and then in b */
     TALLY_PAIRS,    /* orders that have reached the step a, and b after it or as well if a is b */
-    TALLY_ARRIVALS, /* new orders in the period a */
     TALLY_ROUTES,   /* orders with the story_route_key a, which are in the status b */
     TALLY_MOVING,   /* orders with more than one event */
     TALLY_FIELDS,   /* orders whose store_names_fields is a */
+
+    /* These count in the slot c, and are in the table `slots`. */
+    TALLY_BEGAN,   /* orders whose first step is a */
+    TALLY_REACHED, /* orders that have reached the step a */
+    TALLY_FAILED, /* orders that began with b, and had the failed status a `amount` seconds later */
 };
 
-/* Appends what an order has gone through, for store_tally_past. */
-void store_tallies_write_past(const struct story *story, struct strbuf *past);
+struct tally_change {
+    struct tally_key {
+        int64_t a, b, c;
+        int32_t kind;
+        char currency[12];
+    } key;
+    int64_t count;
+    uint64_t amount;
+};
+
+/* The steps of an order and their times, to the second. */
+#define PAST_STEPS_MAX 16
+struct order_past {
+    int64_t first; /* its first step; 0: it has none */
+    struct {
+        int64_t status, at_ms;
+    } steps[PAST_STEPS_MAX];
+    size_t count;
+};
+
+/* Appends what an order has gone through, for store_tally_past and store_past_read. Returns when
+ * the order began. */
+int64_t store_past_write(const struct story *story, struct strbuf *past);
+void store_past_read(const void *bytes, size_t len, struct order_past *out);
 
 /* `by` is 1 to add an order, and -1 to take it out. */
 void store_tally_past(struct store *s, const void *bytes, size_t len, int by);
@@ -469,6 +500,32 @@ void store_tally_order(struct store *s, int64_t status, double total, const char
 void store_tally_route(struct store *s, int64_t route, int64_t status, int by);
 void store_tally_fields(struct store *s, const char *names, int by);
 void store_tallies_save(struct store *s);
+
+/* ---- store_slots.c ---- */
+
+/* Adds the changes to the table, and sorts them. */
+void store_slots_save(struct store *s, struct tally_change **changes, size_t count);
+
+/* Reads the column `packed` of a day's row. store_slots_next returns false after the last slot. */
+struct slot_reader {
+    struct unpacker bytes;
+    int64_t slot, count, amount;
+};
+struct slot_reader store_slots_open(struct db_rows *rows, int64_t day);
+bool store_slots_next(struct slot_reader *r);
+
+/* Adds up all tallies of a kind in periods of ARRIVAL_PERIOD_MS. */
+void store_slots_count(struct store *s, enum tally_kind kind, int64_t first_period,
+                       int64_t *periods, size_t count);
+
+/* ---- store_traffic.c and store_incidents.c ---- */
+
+/* Up to the horizon. The caller releases `out`. */
+void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out);
+
+/* Packs the numbers of the orders that an incident has hit. Returns false if there is none with
+ * this id. */
+bool store_incidents_pack_orders(struct store *s, const char *id, struct strbuf *out);
 
 /* ---- store_derive.c ---- */
 

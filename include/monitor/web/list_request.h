@@ -42,5 +42,8 @@ int list_request_read(struct list_request *out, const struct site *site,
 void list_request_name_ignored(const struct web_route *route, const struct httpd_request *r,
                                struct strbuf *out);
 
+/* Reads the argument `days`, and leaves `days` as it is without one. Returns 0, or -1 with `e`. */
+int list_request_read_days(const struct httpd_request *r, int *days, struct err *e);
+
 void list_request_release(struct list_request *r);
 #define LOCAL_LIST_REQUEST __attribute__((cleanup(list_request_release))) struct list_request

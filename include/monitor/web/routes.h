@@ -25,6 +25,7 @@ struct web_route {
     enum route_kind kind;
     const char *by;      /* the value of this argument, if two routes have the same path */
     unsigned filters;    /* see enum filter_use; of two uses, the argument `refused` chooses one */
+    bool takes_days;     /* the argument `days` limits its answer to the latest ones */
     const char *operand; /* an argument that has the name of a filter, but is none here; or NULL */
 };
 
@@ -49,4 +50,4 @@ void routes_answer(void *self, const struct httpd_request *r, struct httpd_answe
 
 /* The answers that exist only over HTTP, or have a form of their own there. */
 route_fn routes_health, routes_metrics, routes_order;
-route_fn routes_list, routes_list_csv, routes_overview, routes_causes, routes_acting;
+route_fn routes_list, routes_list_csv, routes_overview, routes_chart, routes_causes, routes_acting;

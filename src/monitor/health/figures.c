@@ -296,6 +296,7 @@ void figures_take(struct figures *f, const struct activity *d,
                           .coverage = d->answers ? d->answers->coverage : nothing_lacks,
                           .inbox = d->answers ? &d->answers->inbox : &no_inbox,
                           .order_summary = d->answers && !is_part ? &d->answers->orders : NULL,
+                          .incidents = d->answers && !is_part ? &d->answers->incidents : NULL,
                           .partitions = f->partitions,
                           .trackers = f->trackers,
                           .tracker_count = f->tracker_count};

@@ -8,6 +8,7 @@
 #include "base/utf8.h"
 #include "monitor/health/change_note.h"
 #include "monitor/health/figures.h"
+#include "monitor/health/incident_alarm.h"
 #include "monitor/health/watch_rules.h"
 #include "monitor/orders/inbox.h"
 
@@ -493,6 +494,7 @@ static bool find_notify_fails(const struct figures *f, struct note *note)
 
 const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_NOTIFY_FAILS] = {.name = "notify_fails", .find = find_notify_fails},
+    [NOTE_INCIDENT] = {.name = "incident", .find = incident_alarm_note, .is_doubt = true},
     [NOTE_EMPTY_TOPIC] = {.name = "empty_topic", .find = find_empty_topic, .is_doubt = true},
     [NOTE_OTHER_TOPIC] = {.name = "other_topic", .find = find_other_topic, .is_doubt = true},
     [NOTE_UNREAD_TOPIC] = {.name = "unread_topic", .find = find_unread_topic, .is_doubt = true},

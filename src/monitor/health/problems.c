@@ -9,6 +9,7 @@
 #include "monitor/health/change_note.h"
 #include "monitor/health/health.h"
 #include "monitor/health/hole_rules.h"
+#include "monitor/health/incident_alarm.h"
 #include "monitor/health/refusal_alarm.h"
 #include "monitor/health/trace_rules.h"
 
@@ -454,6 +455,7 @@ static void list_notes(struct problems *list, const struct figures *f)
 static void (*const listers[HEALTH_RULES])(struct problems *, const struct figures *, int rule) = {
     [HEALTH_SERVICES] = list_services,
     [HEALTH_DLQ] = list_refusals,
+    [HEALTH_INCIDENTS] = incident_alarm_list,
     [HEALTH_OVERDUE] = list_overdue,
 };
 

@@ -8,6 +8,7 @@
 #include "monitor/health/finding.h"
 #include "monitor/health/health.h"
 #include "monitor/health/hole_rules.h"
+#include "monitor/health/incident_alarm.h"
 #include "monitor/health/refusal_alarm.h"
 #include "monitor/health/trace_rules.h"
 #include "monitor/health/watch_rules.h"
@@ -679,6 +680,7 @@ const struct health_rule health_rules[HEALTH_RULES] = {
     [HEALTH_DLQ] = {"dlq", judge_dlq, trace_rules_refusals},
     [HEALTH_LATENCY] = {"latency", judge_latency, NULL},
     [HEALTH_INTEGRITY] = {"integrity", judge_integrity, judge_integrity},
+    [HEALTH_INCIDENTS] = {"incidents", incident_alarm_judge, incident_alarm_judge},
     [HEALTH_OVERDUE] = {"overdue", judge_overdue, judge_overdue},
     [HEALTH_READER] = {"reader", judge_reader, judge_reader},
 };

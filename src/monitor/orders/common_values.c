@@ -7,13 +7,22 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/param.h>
 
+#include "base/list.h"
+#include "base/stable_hash.h"
 #include "base/utf8.h"
 
 #define CHANCE_MAX 0.01
 #define LEAD_MIN   0.25
 #define RARE_FIELD 0.25 /* of the other orders have it, at most */
+#define SEVERAL    1
+#define SHARED_BY  5 /* a field is a category if so many orders share a value, on average */
+
+#define PERSONAL_WORDS                                                                      \
+    "name, mail, phone, mobile, address, street, zip, postal, postcode, customer, client, " \
+    "user, buyer, recipient, contact, account, company, iban, number"
 
 enum { OTHERS, CHOSEN };
 
@@ -21,6 +30,8 @@ enum { OTHERS, CHOSEN };
 struct common_count {
     int orders[2];
     int last_order;
+    int values;        /* of a field: how many different ones the other orders have */
+    uint64_t customer; /* a hash of the one that all these orders have; or SEVERAL, or 0 */
 
     /* Only for one value. */
     const struct common_count *any;
@@ -31,9 +42,10 @@ struct common_count {
 
 /* ---- counting ---- */
 
-void common_counts_begin(struct common_counts *c, bool is_chosen)
+void common_counts_begin(struct common_counts *c, bool is_chosen, const char *customer)
 {
     c->is_chosen = is_chosen;
+    c->customer = customer ? stable_hash(0, customer, strlen(customer)) : 0;
     c->orders[is_chosen]++;
 }
 
@@ -58,9 +70,12 @@ static struct common_count *count_once(struct common_counts *c, const char *name
 void common_counts_add(struct common_counts *c, enum common_kind kind, const char *name,
                        const char *value, size_t len)
 {
-    const struct common_count *any = count_once(c, name, "", 0);
+    struct common_count *any = count_once(c, name, "", 0);
     struct common_count *n = count_once(c, name, value, MIN(len, ORDER_ID_SIZE));
 
+    any->values += !c->is_chosen && n->orders[OTHERS] == 1;
+    if (c->customer)
+        n->customer = !n->customer || n->customer == c->customer ? c->customer : SEVERAL;
     if (n->any || n->orders[OTHERS] + n->orders[CHOSEN] < COMMON_ORDERS_MIN)
         return;
     n->any = any;
@@ -115,6 +130,32 @@ static void judge(const struct common_counts *c, struct common_count *n)
             log_chance(n->orders[CHOSEN], c->orders[CHOSEN], n->orders[OTHERS], of_others);
 }
 
+static bool has_personal_name(const char *name)
+{
+    const char *words = PERSONAL_WORDS;
+    const char *word;
+    size_t len;
+
+    while (list_next(&words, &word, &len))
+        for (const char *at = name; *at; at++)
+            if (strncasecmp(at, word, len) == 0)
+                return true;
+    return false;
+}
+
+/* One customer may have made all the chosen orders, as when stolen cards are tried. The name of the
+ * field matters only where the journals name no customers. */
+static bool is_impersonal(const struct common_count *n)
+{
+    bool is_category = n->any->orders[OTHERS] >= SHARED_BY * MAX(n->any->values, 1);
+
+    if (n->kind == COMMON_PARTITION)
+        return true;
+    if (!is_category || strchr(n->value, '@'))
+        return false;
+    return n->customer ? n->customer == SEVERAL : !has_personal_name(n->name);
+}
+
 static int by_chance(const void *left, const void *right)
 {
     const struct common_count *a = *(struct common_count *const *)left;
@@ -146,8 +187,12 @@ void common_counts_finish(struct common_counts *c, struct common_values *out)
 
         if (n->log_chance > log(CHANCE_MAX / (double)c->values.count) || is_repeat(out, n))
             continue;
-        *v = (struct common_value){n->kind, .count = n->orders[CHOSEN], .of = c->orders[CHOSEN],
-                                   .others = n->orders[OTHERS], .of_others = count_others(c, n)};
+        *v = (struct common_value){n->kind,
+                                   .count = n->orders[CHOSEN],
+                                   .of = c->orders[CHOSEN],
+                                   .others = n->orders[OTHERS],
+                                   .of_others = count_others(c, n),
+                                   .is_impersonal = is_impersonal(n)};
         utf8_copy(v->name, sizeof(v->name), n->name);
         utf8_copy(v->value, sizeof(v->value), n->value);
         out->count++;
@@ -155,4 +200,14 @@ void common_counts_finish(struct common_counts *c, struct common_values *out)
     free(c->values.items);
     hash_table_release(&c->table);
     *c = (struct common_counts){0};
+}
+
+void common_value_add_text(const struct common_value *v, bool is_sample, struct strbuf *out)
+{
+    int percent = (100 * v->others + v->of_others / 2) / v->of_others;
+
+    strbuf_addf(out, "%s%s is %s in %d of %d%s, and in %s%d %% of the others",
+                v->kind == COMMON_PARTITION ? "Partition of " : "", v->name, v->value, v->count,
+                v->of, is_sample ? " sampled" : "", v->others && !percent ? "less than " : "",
+                v->others && !percent ? 1 : percent);
 }

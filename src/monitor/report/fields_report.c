@@ -26,23 +26,13 @@ void fields_report_put(struct json_writer *w, const struct field_list *fields, c
 
 /* ---- what orders have in common ---- */
 
-static void add_sentence(const struct common_value *v, bool is_sample, struct strbuf *out)
-{
-    int percent = (100 * v->others + v->of_others / 2) / v->of_others;
-
-    strbuf_addf(out, "%s%s is %s in %d of %d%s, and in %s%d %% of the others",
-                v->kind == COMMON_PARTITION ? "Partition of " : "", v->name, v->value, v->count,
-                v->of, is_sample ? " sampled" : "", v->others && !percent ? "less than " : "",
-                v->others && !percent ? 1 : percent);
-}
-
 void fields_report_common(const struct common_values *common, const char *title, struct strbuf *out)
 {
     for (size_t i = 0; i < common->count; i++) {
         LOCAL_STRBUF line = {0};
 
         strbuf_addf(&line, "%*s", (int)strlen(title), i == 0 ? title : "");
-        add_sentence(&common->items[i], common->is_sample, &line);
+        common_value_add_text(&common->items[i], common->is_sample, &line);
         printable_add(out, line.data, line.len, SIZE_MAX);
         strbuf_addc(out, '\n');
     }
@@ -54,7 +44,7 @@ void fields_report_put_common(struct json_writer *w, const struct common_values 
     for (const struct common_value *v = common->items; v < common->items + common->count; v++) {
         LOCAL_STRBUF text = {0};
 
-        add_sentence(v, common->is_sample, &text);
+        common_value_add_text(v, common->is_sample, &text);
         json_begin_object(w, NULL);
         json_text(w, "field", v->kind == COMMON_PARTITION ? NULL : v->name);
         json_text(w, "topic", v->kind == COMMON_PARTITION ? v->name : NULL);

@@ -100,14 +100,7 @@ void list_report_json(const struct order_list *list, const struct list_spec *q, 
     json_begin_object(&w, NULL);
     json_int(&w, "count", (int64_t)list->count);
     json_int(&w, "forgotten", 0); /* for programs that know the member */
-    json_begin_array(&w, "value");
-    MONEY_EACH (m, &list->value) {
-        json_begin_object(&w, NULL);
-        json_text(&w, "currency", m->currency);
-        money_report_put(&w, "total", money_total(m));
-        json_end_object(&w);
-    }
-    json_end_array(&w);
+    money_report_put_sum(&w, "value", &list->value);
     json_begin_array(&w, "filters");
     for (enum selection_key key = 0; key < SELECT_KEYS; key++)
         if (selection_uses(&q->selection, key))

@@ -7,6 +7,7 @@
 #include "base/utf8.h"
 #include "base/version.h"
 #include "monitor/health/health.h"
+#include "monitor/health/incident_alarm.h"
 #include "monitor/text/format.h"
 
 struct writer {
@@ -436,6 +437,17 @@ static void write_services(struct writer *w)
     add_int(w, w->all->state < FLOW_STOPPED ? w->all->lag.messages : -1);
 }
 
+/* ---- incidents ---- */
+
+static void write_incidents(struct writer *w)
+{
+    begin(w, "incidents", "gauge",
+          "Incidents that have not ended. The kind is `silence` or `failures`. The value is absent "
+          "while the latest orders are not known. Labels: kind.");
+    for (enum incident_kind kind = INCIDENT_SILENCE; kind <= INCIDENT_FAILURES; kind++)
+        add_labelled(w, "kind", incident_kind_names[kind], incident_alarm_count(w->all, kind));
+}
+
 /* ---- all ---- */
 
 static bool is_running(const struct figures *t)
@@ -473,6 +485,7 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
     write_orders(&w);
     begin(&w, "open_refusals", "gauge", "Refusals that nobody has dealt with yet.");
     add_int(&w, open_refusals_of(f));
+    write_incidents(&w);
     if (f->services)
         write_services(&w);
     begin(&w, "health", "gauge",

@@ -55,6 +55,18 @@ static void put_arrivals(struct json_writer *w, const struct order_summary *r,
     json_end_object(w);
 }
 
+static void put_incidents(struct json_writer *w, const struct incidents *all)
+{
+    json_begin_object(w, "incidents");
+    json_begin_array(w, "ongoing");
+    ARRAY_EACH (i, &all->all)
+        if (i->state == INCIDENT_ONGOING)
+            json_string(w, NULL, incident_id_write(incident_id(i)).text);
+    json_end_array(w);
+    json_text(w, "blind", *all->blind ? all->blind : NULL);
+    json_end_object(w);
+}
+
 /* ---- causes ---- */
 
 /* A cause that has open refusals, or had refusals today. One that was repaired at noon may still be
@@ -185,6 +197,7 @@ void overview_report(const struct answers *a, const struct field_list *fields, s
     put_statuses(&w, r);
     report_put_steps(&w, r, true);
     put_arrivals(&w, r, &a->inbox);
+    put_incidents(&w, &a->incidents);
     put_causes(&w, &a->inbox, r->midnight_ms);
     json_end_object(&w);
     strbuf_addc(out, '\n');

@@ -47,6 +47,7 @@ static const struct {
     {"v", "Orders", CYCLE, "orders by status; Enter lists those of one, the oldest first"},
     {"x", "Refused", ON_LISTS, "the open refusals by cause; Enter says how to send them again"},
     {"a", "Verdict", ON_LISTS, "all alarms and notes in full, and what each rule has found"},
+    {"i", "Incidents", ON_LISTS, "when orders stopped coming, failed or were refused"},
     {"f", "Only refused", ON_LISTS, "only refused events (log: WARN and ERROR); again: all"},
     {"Space", "Pause", RUNNING, "pause the lists; again: resume"},
     {"Tab", "List", ON_LISTS, "the next list; Shift+Tab: the previous one"},
@@ -71,7 +72,7 @@ static unsigned current(const struct view *v)
 
     if (ui->is_typing)
         return ON_FILTER;
-    if (ui->sheet)
+    if (ui->sheet || ui->shows_incidents)
         return ON_HELP;
     if (ui->shows_detail)
         return ON_DETAIL;
@@ -226,6 +227,14 @@ static struct line_look detail_look(const char *line, size_t len)
     return (struct line_look){has_name ? name + 1 : 0, STYLE_DIM, STYLE_TEXT};
 }
 
+/* The first line of an incident has no indent, and that of an ongoing one begins with "since". */
+static struct line_look incident_look(const char *line, size_t len)
+{
+    if (len == 0 || *line == ' ')
+        return (struct line_look){.style = STYLE_TEXT};
+    return (struct line_look){.style = strncmp(line, "since ", 6) == 0 ? STYLE_WARN : STYLE_STRONG};
+}
+
 struct page {
     const char *title;
     const char *text;
@@ -246,6 +255,9 @@ static struct page page_of(const struct view *v, struct strbuf *buffer)
         panel_verdict_text(v, buffer);
         return (struct page){"Verdict", strbuf_text(buffer), verdict_look, ui->sheet_scroll};
     }
+    if (ui->shows_incidents)
+        return (struct page){"Incidents", strbuf_text(&ui->detail), incident_look,
+                             ui->detail_scroll};
     return (struct page){ui->shows_story ? "Order" : "Detail", strbuf_text(&ui->detail),
                          ui->shows_story ? story_look : detail_look, ui->detail_scroll};
 }

@@ -270,8 +270,8 @@ static int step_of(int key, int page)
 
 static enum ui_action action_of(int key)
 {
-    static const int keys[] = {UI_QUIT, UI_REDRAW,   UI_DETAIL, UI_STORY,
-                               UI_COPY, UI_SNAPSHOT, UI_MOUSE,  UI_SKIP_HISTORY};
+    static const int keys[] = {UI_QUIT,     UI_REDRAW, UI_DETAIL,       UI_STORY,    UI_COPY,
+                               UI_SNAPSHOT, UI_MOUSE,  UI_SKIP_HISTORY, UI_INCIDENTS};
 
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
         if (key == keys[i])
@@ -311,7 +311,9 @@ static enum ui_action press_in_detail(struct ui *ui, const struct activity *d, i
     enum ui_action action = action_of(key);
     enum ui_action shown = ui->shows_story ? UI_STORY : UI_DETAIL;
 
-    if (key == 'n' || key == 'N') {
+    if (ui->shows_incidents)
+        shown = UI_INCIDENTS;
+    if ((key == 'n' || key == 'N') && !ui->shows_incidents) {
         move(ui, d, key == 'n' ? 1 : -1);
         ui->shows_story = false; /* the next one begins at its first line */
         return shown;
@@ -319,7 +321,9 @@ static enum ui_action press_in_detail(struct ui *ui, const struct activity *d, i
     if (scroll(&ui->detail_scroll, key, page))
         return UI_NOTHING;
     if (key == UI_KEY_ESCAPE || action == shown)
-        ui->shows_detail = ui->shows_story = false;
+        ui->shows_detail = ui->shows_story = ui->shows_incidents = false;
+    else if (ui->shows_incidents && (action == UI_DETAIL || action == UI_STORY))
+        return UI_NOTHING; /* they would be about a row that is not shown */
     else if (action != UI_MOUSE && action != UI_SKIP_HISTORY)
         return action;
     return UI_NOTHING;
@@ -331,7 +335,16 @@ void ui_show_detail(struct ui *ui, const char *lines)
     strbuf_adds(&ui->detail, lines);
     ui->detail_scroll = 0;
     ui->shows_detail = true;
-    ui->shows_story = false;
+    ui->shows_story = ui->shows_incidents = false;
+}
+
+void ui_show_incidents(struct ui *ui, const char *lines)
+{
+    int scroll_to = ui->shows_incidents ? ui->detail_scroll : 0;
+
+    ui_show_detail(ui, lines);
+    ui->detail_scroll = scroll_to;
+    ui->shows_incidents = true;
 }
 
 void ui_show_story(struct ui *ui, const char *lines)

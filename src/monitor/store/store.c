@@ -140,6 +140,7 @@ void store_free(struct store *s)
     actions_release(&s->catalog.actions);
     order_summary_release(&s->answers.orders);
     inbox_release(&s->answers.inbox);
+    incidents_release(&s->answers.incidents);
     service_summary_release(&s->answers.services);
     free(s->unsaved_extents.items);
     holes_release(&s->status.holes);
@@ -166,7 +167,7 @@ void store_name_journal(struct store *s, const char *path, const char *group)
 
 void store_look_again(struct store *s)
 {
-    s->good_for_ms = 0;
+    s->good_for_ms = s->incidents_due_ms = 0;
     s->round_ms = s->compare_ms = s->states_due_ms = 0;
     s->is_in_round = false;
 }

@@ -62,10 +62,10 @@ static void count_partitions(struct comparison *c, struct unpacker logs)
 /* The others must pass the list's filters too, or the answer would repeat the question. */
 static void count_order(struct comparison *c, int64_t order, bool is_chosen)
 {
-    struct db_rows rows = db_select(
-        &c->store->db,
-        "SELECT names, logs, began_ms FROM order_rows WHERE n = ? AND (? OR status NOTNULL)",
-        DB_INT(order), DB_INT(is_chosen));
+    struct db_rows rows = db_select(&c->store->db,
+                                    "SELECT names, logs, customer, began_ms FROM order_rows WHERE "
+                                    "n = ? AND (? OR status NOTNULL)",
+                                    DB_INT(order), DB_INT(is_chosen));
     const char *names;
     const void *logs;
     size_t len;
@@ -76,7 +76,7 @@ static void count_order(struct comparison *c, int64_t order, bool is_chosen)
     if (!field_filter_passes(c->store->options.fields, c->filters.items, c->filters.count, names))
         return;
     logs = db_blob(&rows, &len);
-    common_counts_begin(&c->counts, is_chosen);
+    common_counts_begin(&c->counts, is_chosen, db_text(&rows));
     count_fields(c, names);
     count_partitions(c, unpack_begin(logs, len));
     if (is_chosen)

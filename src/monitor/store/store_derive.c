@@ -4,7 +4,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "monitor/orders/story_names.h"
 #include "monitor/orders/story_route.h"
@@ -12,20 +11,17 @@
 #define BATCH          200
 #define LOGS_MAX_BYTES 200
 
-/* Packs the logs of the order's records, and returns the time of the first one. */
-static int64_t write_logs(const struct story *story, struct strbuf *logs)
+/* Packs the logs of the order's records. */
+static void write_logs(const struct story *story, struct strbuf *logs)
 {
-    int64_t began_ms = INT64_MAX;
     const struct partition_log *last = NULL;
 
     ARRAY_EACH (f, &story->facts) {
-        began_ms = MIN(began_ms, (*f)->at_ms);
         if ((*f)->kind != FACT_COPY && (*f)->log != last && logs->len < LOGS_MAX_BYTES) {
             last = (*f)->log;
             PACK_NUMBERS(logs, last->number);
         }
     }
-    return began_ms;
 }
 
 /* ---- failures ---- */
@@ -95,7 +91,8 @@ static void save_failures(struct store *s, int64_t order)
 
 /* What the orders of one batch share. */
 struct deriving {
-    struct strbuf past, names; /* of the present order */
+    struct strbuf past, names, logs; /* of the present order */
+    int64_t began_ms;
     struct db_batch rows;
     int64_t last_row; /* the orders after it have no row yet */
 };
@@ -146,8 +143,6 @@ static void save_order(struct store *s, struct deriving *d, int64_t order, bool 
     const struct story *story = &s->story;
     int status = status_number(story->now.step);
     int64_t route = story->exists ? (int64_t)story_route_key(story) : 0;
-    LOCAL_STRBUF logs = {0};
-    int64_t began_ms = write_logs(story, &logs);
     const struct db_value row[] = {{0},
                                    DB_INT(order),
                                    story->exists ? DB_INT(status) : DB_TEXT(NULL),
@@ -161,8 +156,8 @@ static void save_order(struct store *s, struct deriving *d, int64_t order, bool 
                                    DB_BLOB(past->data, past->len),
                                    DB_TEXT(names),
                                    DB_INT(route),
-                                   DB_INT(began_ms),
-                                   DB_BLOB(logs.data, logs.len)};
+                                   DB_INT(d->began_ms),
+                                   DB_BLOB(d->logs.data, d->logs.len)};
     const char *old_names;
 
     /* When the last step of a route becomes final, its orders are stale but keep their rows. */
@@ -209,11 +204,13 @@ static int derive_order(struct store *s, struct deriving *d, const struct stored
 
     strbuf_reset(&d->names);
     strbuf_reset(&d->past);
+    strbuf_reset(&d->logs);
     if (s->options.since_ms)
         drop_older_refusals(&s->story, s->options.since_ms);
     if (shops > 0) {
         story_names_write(&s->story, &d->names);
-        store_tallies_write_past(&s->story, &d->past);
+        write_logs(&s->story, &d->logs);
+        d->began_ms = store_past_write(&s->story, &d->past);
         save_order(s, d, order, has_row);
     } else {
         remove_order(s, order);
@@ -271,6 +268,7 @@ static void derive_batch(struct store *s, const int64_t *ids, size_t count)
     db_batch_end(&s->db, &d.rows);
     db_run(&s->db, "DELETE FROM stale WHERE n < ?", DB_INT(ids[count - 1] + SHOPS_MAX));
     strbuf_release(&d.past);
+    strbuf_release(&d.logs);
     strbuf_release(&d.names);
     arena_release(&arena);
     free(all.items);

@@ -36,6 +36,10 @@ struct extent {
     struct extent_key key;
     int64_t first, next;
     bool has_gaps;
+    int64_t last_ms; /* of its newest record */
+
+    /* If records were lost: of the record before the first loss, and of the line about the last. */
+    int64_t before_loss_ms, loss_ms;
 };
 
 static struct extent *get_extent(struct store *s, const struct store_file *f,
@@ -57,6 +61,13 @@ static struct extent *get_extent(struct store *s, const struct store_file *f,
     return x;
 }
 
+static int64_t record_ms_of(const struct journal_line *line)
+{
+    if (line->kafka_timestamp_ms <= 0)
+        return line->timestamp_ms;
+    return MIN(line->kafka_timestamp_ms, line->timestamp_ms);
+}
+
 void store_holes_add_line(struct store *s, const struct store_file *f,
                           const struct journal_line *line)
 {
@@ -74,6 +85,13 @@ void store_holes_add_line(struct store *s, const struct store_file *f,
     x->has_gaps |= from > x->next || line->kind == JOURNAL_GAP;
     x->first = MIN(x->first, from);
     x->next = MAX(x->next, to);
+    if (is_record)
+        x->last_ms = MAX(x->last_ms, record_ms_of(line));
+    if (line->kind != JOURNAL_GAP)
+        return;
+    if (!x->loss_ms)
+        x->before_loss_ms = x->last_ms;
+    x->loss_ms = line->timestamp_ms;
 }
 
 void store_holes_save(struct store *s)
@@ -82,11 +100,15 @@ void store_holes_save(struct store *s)
         const struct extent *x = *each;
 
         db_run(&s->db,
-               "INSERT INTO extents VALUES (?, ?, ?, ?4, ?5, ?6) ON CONFLICT (file, topic, part)"
+               "INSERT INTO extents VALUES (?, ?, ?, ?4, ?5, ?6, ?7, ?8, ?9)"
+               " ON CONFLICT (file, topic, part)"
                " DO UPDATE SET has_gaps = has_gaps OR ?6 OR ?4 > next, first = min(first, ?4),"
-               " next = max(next, ?5)",
+               " next = max(next, ?5), last_ms = max(last_ms, ?7), loss_ms = max(loss_ms, ?9),"
+               " before_loss_ms = CASE WHEN ?9 AND NOT loss_ms THEN max(last_ms, ?8)"
+               " ELSE before_loss_ms END",
                DB_INT(x->key.file), DB_TEXT(x->key.topic), DB_INT(x->key.partition),
-               DB_INT(x->first), DB_INT(x->next), DB_INT(x->has_gaps));
+               DB_INT(x->first), DB_INT(x->next), DB_INT(x->has_gaps), DB_INT(x->last_ms),
+               DB_INT(x->before_loss_ms), DB_INT(x->loss_ms));
     }
     s->unsaved_extents.count = 0;
     hash_table_release(&s->extents);
@@ -296,4 +318,38 @@ void store_holes_find(struct store *s)
     find_cut_files(s);
     if (!s->skips_history)
         find_missing_files(s);
+}
+
+/* ---- the times that are not covered ---- */
+
+/* Lost records came after the last one that was read, and before their loss was noticed. */
+static void leave_out_losses(struct store *s, struct traffic *t)
+{
+    struct db_rows rows = db_select(
+        &s->db,
+        "SELECT topic, loss_ms, max(before_loss_ms, (SELECT ifnull(max(last_ms), 0) FROM extents"
+        " WHERE topic = x.topic AND part = x.part AND next <= x.first AND last_ms < x.loss_ms))"
+        " FROM extents x WHERE loss_ms", );
+
+    while (db_next(&rows)) {
+        const struct topic *topic = topics_find(&s->catalog.topics, db_text(&rows));
+        int64_t to_ms = db_int(&rows);
+        int64_t from_ms = db_int(&rows);
+
+        if (from_ms > 0 && !(topic && topic->facts.has_copies && !topic->facts.has_orders))
+            traffic_leave_out(t, from_ms, to_ms);
+    }
+}
+
+/* Between two files that follow each other, the pause is short or lies in the night. So all longer
+ * ones up to the end of the holes are left out. */
+void store_holes_leave_out(struct store *s, struct traffic *t)
+{
+    leave_out_losses(s, t);
+    ARRAY_EACH (f, &s->files) {
+        int64_t next_ms = next_file_ms(s, f->journal, f->first_ms);
+
+        if (f->last_ms < s->status.holes.until_ms && next_ms - f->last_ms > SLOT_MS)
+            traffic_leave_out(t, f->last_ms, next_ms);
+    }
 }

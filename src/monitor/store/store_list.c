@@ -86,6 +86,7 @@ struct query {
     struct arena *arena;
     bool has_statuses;
     bool has_only_failed; /* statuses */
+    bool lacks_incident;
 };
 
 static void add_numbers(struct query *q, const char *column, const struct strbuf *packed)
@@ -149,6 +150,15 @@ static void add_waiting(struct query *q, const struct selection *s)
 
     ARRAY_EACH (service, &s->values[SELECT_WAITS_FOR])
         store_services_pack_waiting(q->store, *service, &orders);
+    add_numbers(q, "o.n", &orders);
+}
+
+static void add_incidents(struct query *q, const struct selection *s)
+{
+    LOCAL_STRBUF orders = {0};
+
+    ARRAY_EACH (id, &s->values[SELECT_INCIDENT])
+        q->lacks_incident |= !store_incidents_pack_orders(q->store, *id, &orders);
     add_numbers(q, "o.n", &orders);
 }
 
@@ -230,6 +240,7 @@ static const struct condition {
     [SELECT_OPEN] = {.add = add_statuses},
     [SELECT_OVERDUE] = {.add = add_statuses},
     [SELECT_WAITS_FOR] = {.add = add_waiting},
+    [SELECT_INCIDENT] = {.add = add_incidents},
 };
 
 static void add_any_of(struct query *q, const char *sql, const struct selection *s,
@@ -413,7 +424,8 @@ static void take_common(const struct query *q, struct order_list *out)
     struct db_rows rows;
 
     if (selection_uses(s, SELECT_CUSTOMER) ||
-        !(list->of_refusals || selection_uses(s, SELECT_OVERDUE) || q->has_only_failed))
+        !(list->of_refusals || selection_uses(s, SELECT_OVERDUE) ||
+          selection_uses(s, SELECT_INCIDENT) || q->has_only_failed))
         return;
     strbuf_addf(&sql, "SELECT o.n %s", q->from.data);
     rows = db_select_once(&q->store->db, sql.data, q->values.items);
@@ -436,6 +448,7 @@ void store_list(void *self, const struct list_spec *q, struct order_list *out)
         select_refusals(&query, q->selection);
     else
         select_orders(&query, &q->selection);
+    out->lacks_incident = query.lacks_incident;
     if (q->needs_sums)
         take_sums(&query, out);
     if (q->needs_common)

@@ -163,10 +163,7 @@ static void take_other_tallies(const struct taking *t)
     while (next_tally(&rows, &tally))
         r->steps[counts_of(t, tally.a)->row][counts_of(t, tally.b)->row].later += tally.count;
     r->first_period = t->store->now_ms / ARRIVAL_PERIOD_MS - ARRIVAL_PERIODS + 1;
-    rows = select_tallies(t, TALLY_ARRIVALS);
-    while (next_tally(&rows, &tally))
-        if (tally.a >= r->first_period && tally.a < r->first_period + ARRIVAL_PERIODS)
-            r->arrivals[tally.a - r->first_period] = tally.count;
+    store_slots_count(t->store, TALLY_BEGAN, r->first_period, r->arrivals, ARRIVAL_PERIODS);
     rows = select_tallies(t, TALLY_MOVING);
     r->moving = next_tally(&rows, &tally) ? tally.count : 0;
 }

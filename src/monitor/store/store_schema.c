@@ -4,7 +4,7 @@
 #include "monitor/store/store_internal.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 14
+#define SCHEMA_VERSION 16
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -26,7 +26,7 @@ static const char facts[] =
 
     /* See store_holes.c and store_losses.c. */
     "CREATE TABLE extents (file INT, topic TEXT, part INT, first INT, next INT, has_gaps INT,"
-    " PRIMARY KEY (file, topic, part)) WITHOUT ROWID;"
+    " last_ms INT, before_loss_ms INT, loss_ms INT, PRIMARY KEY (file, topic, part)) WITHOUT ROWID;"
     "CREATE TABLE losses (journal INT, first_ms INT, last_ms INT, gone_ms INT, refusals INT,"
     " waiting INT);"
 
@@ -81,6 +81,8 @@ static const char derived[] =
     "CREATE TABLE words " WORD_INDEX_COLUMNS ";"
     "CREATE TABLE tallies (kind INT, a INT, b INT, c INT, currency TEXT, count INT, amount INT,"
     " PRIMARY KEY (kind, a, b, c, currency)) WITHOUT ROWID;"
+    "CREATE TABLE slots (kind INT, day INT, a INT, b INT, count INT, packed BLOB,"
+    " PRIMARY KEY (kind, day, a, b));"
 
     /* See struct refusal. States below 2 are open. */
     "CREATE TABLE refusal_rows (order_n INT, state INT, id TEXT, part TEXT, status TEXT,"
@@ -90,6 +92,7 @@ static const char derived[] =
     " first_ms INT, refused_ms INT, resent_ms INT, processed_ms INT, assumed_ms INT,"
     " outdated_ms INT, whole_error TEXT, reason INT, topic TEXT, origin TEXT, names TEXT);"
     "CREATE INDEX refusals_by_order ON refusal_rows (order_n);"
+    "CREATE INDEX refusals_by_time ON refusal_rows (refused_ms);"
     "CREATE TABLE unconfirmed (order_n INT, line INT, PRIMARY KEY (order_n, line)) WITHOUT ROWID;"
 
     /* Where a copy gives a record another state at a service than the commit does. */

@@ -5,20 +5,11 @@
 
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/histogram.h"
 
 #define TOTAL_MAX 1e13 /* a larger total is no price, and would not fit into a sum */
-
-struct tally_change {
-    struct tally_key {
-        int64_t a, b, c;
-        int32_t kind;
-        char currency[12];
-    } key;
-    int64_t count;
-    uint64_t amount;
-};
 
 static void tally(struct store *s, struct tally_key key, int by, int64_t amount)
 {
@@ -35,7 +26,9 @@ static void tally(struct store *s, struct tally_key key, int by, int64_t amount)
 /* The column `past` has what an order has gone through. Each entry is two packed numbers: its kind
  * together with a status, and a value. */
 enum past_kind {
-    PAST_ARRIVAL, /* in the period `value` */
+    PAST_BEGINNING, /* with this step, in the second `value` since 1970 */
+    PAST_REACHED,   /* this step, `value` seconds after the beginning */
+    PAST_FAILED,    /* the same for a failed status */
     PAST_SECOND_EVENT,
     PAST_FIRST_CHANGE,
     PAST_CHANGE, /* `value` ms after the change before */
@@ -73,8 +66,15 @@ static void tally_pairs(struct store *s, const struct step_list *list)
     }
 }
 
+static int64_t slot_of(int64_t seconds)
+{
+    return MAX(seconds, 0) * 1000 / SLOT_MS;
+}
+
 void store_tally_past(struct store *s, const void *bytes, size_t len, int by)
 {
+    int64_t first = 0;
+    int64_t began = 0;
     int64_t changes = 0;
     int64_t before = 0;
 
@@ -85,8 +85,17 @@ void store_tally_past(struct store *s, const void *bytes, size_t len, int by)
         int64_t kind = head % PAST_KINDS;
         int64_t status = head / PAST_KINDS;
 
-        if (kind == PAST_ARRIVAL)
-            tally(s, (struct tally_key){value, .kind = TALLY_ARRIVALS}, by, 0);
+        if (kind == PAST_BEGINNING) {
+            first = status;
+            began = value;
+            tally(s, (struct tally_key){first, .c = slot_of(began), .kind = TALLY_BEGAN}, by, 0);
+        }
+        if (kind == PAST_REACHED || kind == PAST_FAILED)
+            tally(s, (struct tally_key){status, .c = slot_of(began + value), .kind = TALLY_REACHED},
+                  by, 0);
+        if (kind == PAST_FAILED)
+            tally(s, (struct tally_key){status, first, slot_of(began), .kind = TALLY_FAILED}, by,
+                  value);
         if (kind == PAST_SECOND_EVENT)
             tally(s, (struct tally_key){.kind = TALLY_MOVING}, by, 0);
         if (kind == PAST_FIRST_CHANGE || kind == PAST_CHANGE)
@@ -103,6 +112,8 @@ void store_tally_past(struct store *s, const void *bytes, size_t len, int by)
 
 void store_tallies_save(struct store *s)
 {
+    size_t slots = 0;
+
     ARRAY_EACH (list, &s->step_lists)
         tally_pairs(s, *list);
     s->step_lists.count = 0;
@@ -112,6 +123,10 @@ void store_tallies_save(struct store *s)
 
         if (c->count == 0 && c->amount == 0)
             continue;
+        if (c->key.kind >= TALLY_BEGAN) {
+            s->changes.items[slots++] = *each;
+            continue;
+        }
         db_run(&s->db,
                "INSERT INTO tallies VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)"
                " ON CONFLICT (kind, a, b, c, currency)"
@@ -123,6 +138,7 @@ void store_tallies_save(struct store *s)
                    "DELETE FROM tallies WHERE kind = ? AND a = ? AND b = ? AND c = ? AND count = 0",
                    DB_INT(c->key.kind), DB_INT(c->key.a), DB_INT(c->key.b), DB_INT(c->key.c));
     }
+    store_slots_save(s, s->changes.items, slots);
     s->changes.count = 0;
     hash_table_release(&s->tallies);
 }
@@ -153,12 +169,48 @@ static void add_entry(struct strbuf *past, enum past_kind kind, const struct sta
     PACK_NUMBERS(past, (int64_t)status_number(step) * PAST_KINDS + kind, value);
 }
 
-void store_tallies_write_past(const struct story *story, struct strbuf *past)
+/* An event that a tracker has refused counts, too: the shop has sent it. */
+static size_t find_steps(const struct story *story, const struct fact *steps[PAST_STEPS_MAX])
+{
+    size_t count = 0;
+
+    ARRAY_EACH (f, &story->facts) {
+        size_t known = 0;
+
+        if (!(*f)->is_step || !fact_step(*f) || fact_is(*f, FACT_IS_TOMBSTONE))
+            continue;
+        while (known < count && fact_step(steps[known]) != fact_step(*f))
+            known++;
+        if (known == count && count < PAST_STEPS_MAX)
+            steps[count++] = *f;
+    }
+    return count;
+}
+
+/* Returns when the order began. Without a step, that is the time of its first line. */
+static int64_t add_steps(const struct story *story, struct strbuf *past)
+{
+    const struct fact *steps[PAST_STEPS_MAX];
+    size_t count = find_steps(story, steps);
+    int64_t began_ms = count > 0 ? steps[0]->at_ms : story->facts.items[0]->at_ms;
+
+    if (story->changes.count == 0 && !story->exists)
+        return began_ms;
+    add_entry(past, PAST_BEGINNING, count > 0 ? fact_step(steps[0]) : NULL, began_ms / 1000);
+    for (size_t i = 0; i < count; i++) {
+        const struct status *step = fact_step(steps[i]);
+
+        add_entry(past, step->ending == ENDING_FAILED ? PAST_FAILED : PAST_REACHED, step,
+                  MAX(steps[i]->at_ms / 1000 - began_ms / 1000, 0));
+    }
+    return began_ms;
+}
+
+int64_t store_past_write(const struct story *story, struct strbuf *past)
 {
     int64_t last_ms = story->changes.count ? story->changes.items[0].since_ms : story->now.since_ms;
+    int64_t began_ms = add_steps(story, past);
 
-    if (story->changes.count > 0 || story->exists)
-        add_entry(past, PAST_ARRIVAL, NULL, last_ms / ARRIVAL_PERIOD_MS);
     if (story->event_count > 1)
         add_entry(past, PAST_SECOND_EVENT, NULL, 0);
     ARRAY_EACH (change, &story->changes) {
@@ -168,4 +220,22 @@ void store_tallies_write_past(const struct story *story, struct strbuf *past)
     }
     ARRAY_EACH (step, &story->steps)
         add_entry(past, PAST_STEP, *step, 0);
+    return began_ms;
+}
+
+void store_past_read(const void *bytes, size_t len, struct order_past *out)
+{
+    struct unpacker past = unpack_begin(bytes, len);
+    int64_t began;
+
+    out->first = unpack_number(&past) / PAST_KINDS;
+    began = unpack_number(&past);
+    for (out->count = 0; unpack_has_more(&past) && out->count < PAST_STEPS_MAX; out->count++) {
+        int64_t head = unpack_number(&past);
+
+        if (head % PAST_KINDS != PAST_REACHED && head % PAST_KINDS != PAST_FAILED)
+            return;
+        out->steps[out->count].status = head / PAST_KINDS;
+        out->steps[out->count].at_ms = 1000 * (began + unpack_number(&past));
+    }
 }

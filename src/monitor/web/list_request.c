@@ -8,6 +8,7 @@
 
 #define PAGES_MAX       1000000
 #define OFFSET_MAX_MINS 1440
+#define DAYS_MAX        400
 
 /* The arguments that a page's address has besides its filters. Scripts add `_` against caches. */
 #define NO_CONDITIONS "refused, sort, page, rows, column, utc_offset, decimal_comma, key, _"
@@ -73,6 +74,19 @@ static int read_form(struct list_request *out, const struct httpd_arguments *arg
     q->max_rows = is_csv ? LIST_CSV_ROWS : (size_t)rows;
     q->skip = is_csv ? 0 : (size_t)(page - 1) * q->max_rows;
     out->offset_s = (int)offset_mins * 60;
+    return 0;
+}
+
+int list_request_read_days(const struct httpd_request *r, int *days, struct err *e)
+{
+    const struct httpd_pair a = {.name = "days", .value = httpd_argument(r, "days")};
+    long number;
+
+    if (!a.value)
+        return 0;
+    if (read_whole(&a, 1, DAYS_MAX, &number, e) < 0)
+        return -1;
+    *days = (int)number;
     return 0;
 }
 

@@ -10,11 +10,13 @@
 
 #include "monitor/web/routes.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "base/url.h"
 #include "monitor/health/health.h"
+#include "monitor/report/incidents_report.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/openmetrics.h"
 #include "monitor/report/overview_report.h"
@@ -73,6 +75,23 @@ void routes_overview(struct site *site, const struct httpd_request *r, struct ht
     overview_report(store_answers(site->store), site->fields, &answer->body);
 }
 
+void routes_chart(struct site *site, const struct httpd_request *r, struct httpd_answer *answer)
+{
+    struct traffic_chart chart;
+    struct err e = {0};
+    int days = 1;
+
+    if (list_request_read_days(r, &days, &e) < 0) {
+        httpd_refuse(answer, 400, e.text);
+        return;
+    }
+    site->take(site->self);
+    store_chart(site->store, days, &chart);
+    answer->type = "application/json";
+    incidents_report_chart(&chart, &answer->body);
+    free(chart.periods.items);
+}
+
 void routes_causes(struct site *site, const struct httpd_request *r, struct httpd_answer *answer)
 {
     const struct answers *a = store_answers(site->store);
@@ -113,7 +132,10 @@ static void answer_list(struct site *site, const struct httpd_request *r, bool i
         return;
     }
     a->list(a->self, &request.spec, &list);
-    if (is_csv && (!coverage_is_read(&status->coverage) || store_must_recover(site->store))) {
+    if (list.lacks_incident && coverage_is_read(&status->coverage)) {
+        httpd_refuse(answer, 404, UNKNOWN_INCIDENT);
+    } else if (is_csv &&
+               (!coverage_is_read(&status->coverage) || store_must_recover(site->store))) {
         httpd_refuse(answer, 503,
                      status->coverage.lacks_store
                          ? status->coverage.why

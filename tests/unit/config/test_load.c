@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/date_list.h"
 #include "base/strbuf.h"
 #include "config/config.h"
 #include "config/key.h"
@@ -515,6 +516,7 @@ TEST(every_key_with_a_variable_takes_it)
                                    key_table[i].check == value_check_duration
                                ? "2h"
                            : key_table[i].check == value_check_fields ? "A=a"
+                           : key_table[i].check == date_list_check    ? "12-25"
                            : key_table[i].check                       ? "http://a"
                                                                       : "a";
 

@@ -78,7 +78,7 @@ TEST(all_checks_pass_when_nothing_is_wrong)
 
     (void)state;
     health_judge(&h, &f);
-    assert_int_equal(h.passed, HEALTH_RULES - 1); /* all but that of a trace */
+    assert_int_equal(h.passed, HEALTH_RULES - 2); /* without services and incidents */
     assert_int_equal(h.level, LEVEL_OK);
 }
 
@@ -775,7 +775,7 @@ TEST(the_worst_rule_decides_and_leads)
     f.lag.messages = -1;
     health_judge(&h, &f);
     assert_int_equal(h.level, LEVEL_CRIT);
-    assert_int_equal(h.passed, HEALTH_RULES - 4);
+    assert_int_equal(h.passed, HEALTH_RULES - 5);
     assert_int_equal(h.ranking[0], HEALTH_LATENCY);
     assert_int_equal(h.ranking[1], HEALTH_INTEGRITY);
     assert_int_equal(h.ranking[2], HEALTH_PROGRESS);

@@ -1,0 +1,171 @@
+#include "monitor/orders/incident.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/stable_hash.h"
+
+#define HOUR_MS     INT64_C(3600000)
+#define DAY_MS      (24 * HOUR_MS)
+#define LEAD_MAX_MS (7 * DAY_MS)
+#define STEP_SHARE  5 /* a step is judged if a fifth of the orders reach it */
+
+const char *const incident_kind_names[] = {"silence", "failures", "refusals"};
+const char *const incident_state_names[] = {"ongoing", "over", "no_longer_reported"};
+
+void incidents_release(struct incidents *all)
+{
+    free(all->all.items);
+    free(all->beginnings.items);
+    arena_release(&all->arena);
+    *all = (struct incidents){0};
+}
+
+/* ---- the steps ---- */
+
+static bool comes_before(const struct order_summary *summary, int row, int other)
+{
+    if (row == INCIDENT_NEW_ORDERS || other == INCIDENT_NEW_ORDERS)
+        return other != INCIDENT_NEW_ORDERS;
+    return summary->steps[row][other].later > summary->steps[other][row].later;
+}
+
+bool incident_step_follows(const struct order_summary *summary, int before, int step)
+{
+    return !summary->statuses[before].is_final &&
+           10 * summary->steps[before][step].count >= MAX(summary->statuses[step].entered, 1);
+}
+
+static bool is_judged(const struct traffic *t, const struct traffic_status *step)
+{
+    int from = MAX(step->orders.from, t->new_orders.from);
+    int to = MAX(step->orders.to, from);
+
+    return STEP_SHARE * series_between(&step->orders, from, to) >=
+           series_between(&t->new_orders, from, to);
+}
+
+static int64_t lead_of(const struct traffic *t, int row)
+{
+    int64_t lead_ms = HOUR_MS;
+
+    for (int before = 0; before < t->summary->status_count; before++) {
+        const struct status_summary *s = &t->summary->statuses[before];
+
+        if (comes_before(t->summary, before, row) && !s->is_final &&
+            STEP_SHARE * t->summary->steps[before][row].later >= t->summary->statuses[row].entered)
+            lead_ms += MAX(s->p95_ms, 0);
+    }
+    return MIN(lead_ms, LEAD_MAX_MS);
+}
+
+/* Gives the incidents from the number `first` on their status. */
+static void name_status(const struct traffic *t, int row, struct incidents *out, size_t first)
+{
+    for (size_t n = first; n < out->all.count; n++) {
+        struct incident *i = &out->all.items[n];
+
+        i->row = row;
+        if (row == INCIDENT_NEW_ORDERS)
+            continue;
+        i->step = t->summary->statuses[row].number;
+        i->status = arena_strdup(&out->arena, t->summary->statuses[row].name);
+        i->label = arena_strdup(&out->arena, t->summary->statuses[row].label);
+    }
+}
+
+/* ---- causes and effects ---- */
+
+/* Failures that come late are an effect themselves, as when a job cancels the unpaid orders. */
+static bool can_silence(const struct traffic *t, const struct incident *cause, int row)
+{
+    if (cause->kind == INCIDENT_SILENCE)
+        return comes_before(t->summary, cause->row, row);
+    return 3 * cause->count >= 2 * cause->of && cause->lead_ms < cause->ended_ms - cause->began_ms;
+}
+
+/* A step cannot be reached while an earlier one is silent or most orders fail, nor until the next
+ * orders have had the time to get there. */
+static void find_silent_step(const struct traffic *t, const struct traffic_status *step,
+                             struct incidents *out)
+{
+    int64_t lead_ms = lead_of(t, step->row);
+    size_t first = out->all.count;
+    struct stretches explained = {0};
+
+    ARRAY_EACH (cause, &out->all)
+        if (can_silence(t, cause, step->row))
+            *array_add(&explained) = (struct stretch){traffic_slot(t, cause->began_ms),
+                                                      traffic_slot(t, cause->ended_ms + lead_ms)};
+    silence_find(t, &step->orders, &explained, out);
+    name_status(t, step->row, out, first);
+    for (size_t n = first; n < out->all.count; n++)
+        out->all.items[n].lead_ms = lead_ms;
+    free(explained.items);
+}
+
+/* Causes are found before their effects. */
+void incidents_find(const struct traffic *t, struct incidents *out)
+{
+    silence_find(t, &t->new_orders, NULL, out);
+    name_status(t, INCIDENT_NEW_ORDERS, out, 0);
+    ARRAY_EACH (failure, &t->failures) {
+        size_t first = out->all.count;
+
+        failure_surge_find(t, failure, out);
+        name_status(t, failure->row, out, first);
+    }
+    for (int i = 0; i < t->summary->shown_count; i++) {
+        ARRAY_EACH (step, &t->steps)
+            if (step->row == t->summary->shown[i] && is_judged(t, step))
+                find_silent_step(t, step, out);
+    }
+    silence_explain(t, out);
+}
+
+/* ---- ids ---- */
+
+static uint64_t add_text(uint64_t hash, const char *text)
+{
+    return stable_hash(hash + 1, text ? text : "", text ? strlen(text) : 0);
+}
+
+struct incident_id incident_id(const struct incident *i)
+{
+    uint64_t hash = add_text(add_text(0, incident_kind_names[i->kind]), i->label);
+
+    hash = add_text(add_text(hash, i->service), i->cause);
+    return (struct incident_id){i->began_ms, (uint32_t)hash & INCIDENT_SUBJECT_MASK};
+}
+
+struct incident *incidents_get(const struct incidents *all, struct incident_id id)
+{
+    struct incident *nearest = NULL;
+    int64_t nearest_ms = DAY_MS;
+
+    ARRAY_EACH (i, &all->all) {
+        int64_t off_ms = MAX(i->began_ms - id.began_ms, id.began_ms - i->ended_ms);
+
+        if (incident_id(i).subject == id.subject && off_ms < nearest_ms) {
+            nearest = i;
+            nearest_ms = off_ms;
+        }
+    }
+    return nearest;
+}
+
+static int by_beginning(const void *left, const void *right)
+{
+    const struct incident *a = left;
+    const struct incident *b = right;
+
+    if (a->began_ms != b->began_ms)
+        return COMPARE(b->began_ms, a->began_ms);
+    return COMPARE(incident_id(a).subject, incident_id(b).subject);
+}
+
+void incidents_sort(struct incidents *all)
+{
+    array_sort(&all->all, by_beginning);
+}

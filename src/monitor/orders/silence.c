@@ -1,0 +1,229 @@
+/* A silence begins when at most a tenth of the usual orders have reached a step in one of the
+ * windows. It ends when a later window has half of the usual. Both need some orders, so the night
+ * neither begins nor ends a silence.
+ *
+ * The usual is cautious in three ways. It is the smaller of two medians, that of this weekday and
+ * that of the last week. Each day gives only three quarters of the window. And it gives its
+ * emptiest such stretch nearby, because a warehouse does not ship at the same minute every day. */
+
+#include "monitor/orders/incident.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <sys/param.h>
+
+#define USUAL_MIN       12
+#define SILENT_SHARE    10 /* a tenth */
+#define END_MIN         6
+#define WEEKS           4
+#define FIRST_MARGIN    HOUR_SLOTS
+#define LATER_MARGIN    (3 * HOUR_SLOTS)
+#define HISTORY_DAYS    8
+#define DAILY_ORDERS    20
+#define UNKNOWN_STRETCH (-1)
+
+struct watch {
+    const struct traffic *traffic;
+    const struct series *orders;
+    struct stretches explained;
+    int margin;
+};
+
+static bool is_judged(const struct watch *w, int from, int to)
+{
+    ARRAY_EACH (s, &w->explained)
+        if (from < s->to && to > s->from)
+            return false;
+    return traffic_knows(w->traffic, w->orders, from, to);
+}
+
+/* ---- what is usual ---- */
+
+static int64_t emptiest_stretch(const struct watch *w, int end, int window, int margin)
+{
+    int length = window * 3 / 4;
+    int64_t least = INT64_MAX;
+
+    if (!traffic_knows(w->traffic, w->orders, end - w->margin - length, end + w->margin))
+        return UNKNOWN_STRETCH;
+    for (int to = end - margin; to <= end + margin && least > 0; to++)
+        least = MIN(least, series_between(w->orders, to - length, to));
+    return least;
+}
+
+static double median_of_days(const struct watch *w, int end, int window, int margin, int every,
+                             int count)
+{
+    double days[7];
+    int known = 0;
+
+    for (int i = 1; i <= count; i++) {
+        int then = traffic_days_before(w->traffic, end, i * every);
+        int64_t orders = emptiest_stretch(w, then, window, margin);
+
+        if (orders != UNKNOWN_STRETCH)
+            days[known++] = (double)orders;
+    }
+    return traffic_median(days, known);
+}
+
+static double usual_orders(const struct watch *w, int end, int window)
+{
+    return fmin(median_of_days(w, end, window, w->margin, 7, WEEKS),
+                median_of_days(w, end, window, w->margin, 1, 7));
+}
+
+/* Nearly all windows are ordinary, and the weekdays without the margin show that quickly. */
+static bool is_silent(const struct watch *w, int end, int window)
+{
+    double needed;
+
+    if (!is_judged(w, end - window, end))
+        return false;
+    needed = (double)MAX(SILENT_SHARE * series_between(w->orders, end - window, end), USUAL_MIN);
+    return median_of_days(w, end, window, 0, 7, WEEKS) >= needed &&
+           usual_orders(w, end, window) >= needed;
+}
+
+static bool has_recovered(const struct watch *w, int end, int window)
+{
+    int64_t count = series_between(w->orders, end - window, end);
+
+    return count >= END_MIN && 2 * (double)count >= usual_orders(w, end, window);
+}
+
+/* ---- the period that is shown ---- */
+
+static bool is_empty(const struct watch *w, int slot)
+{
+    return is_judged(w, slot, slot + 1) && series_between(w->orders, slot, slot + 1) == 0;
+}
+
+/* The window may begin with the last ordinary orders, or long after them. If orders only trickle,
+ * it has no long pause, and its own beginning is the best that is known. */
+static int find_beginning(const struct watch *w, int from, int to, int earliest)
+{
+    int longest = 0;
+    int began = from;
+
+    for (int slot = from, pause = 0; slot < to; slot++) {
+        pause = is_empty(w, slot) ? pause + 1 : 0;
+        if (pause > longest && 2 * pause >= to - from) {
+            longest = pause;
+            began = slot + 1 - pause;
+        }
+    }
+    while (longest > 0 && began > earliest && is_empty(w, began - 1))
+        began--;
+    return began;
+}
+
+/* The window may begin with some orders of the trickle. The flow is back from the slot on which
+ * the rest of the window is furthest above half of its average. */
+static int find_end(const struct watch *w, int from, int to)
+{
+    double half = (double)series_between(w->orders, from, to) / (to - from) / 2;
+    double best = 0;
+    int ended = from;
+
+    for (int slot = from; slot < to; slot++) {
+        double lead = (double)series_between(w->orders, slot, to) - half * (to - slot);
+
+        if (lead > best) {
+            best = lead;
+            ended = slot;
+        }
+    }
+    return ended;
+}
+
+static double usual_in_period(const struct watch *w, int from, int to)
+{
+    double sum = 0;
+
+    for (int end = to; end > from; end -= WINDOW_MAX_SLOTS)
+        sum += usual_orders(w, end, MIN(end - from, WINDOW_MAX_SLOTS));
+    return sum;
+}
+
+/* ---- one silence after the other ---- */
+
+struct silence {
+    int began, noticed, ended;
+    int resumes; /* only the windows from here on count for the next one */
+    double usual;
+    enum incident_state state;
+};
+
+static bool find_next(const struct watch *w, const struct silence *last, struct silence *next)
+{
+    for (int now = last->resumes + 1; now <= w->orders->to; now++) {
+        EACH_WINDOW(window)
+        {
+            if (now - window < last->resumes || !is_silent(w, now, window))
+                continue;
+            *next = (struct silence){.began = find_beginning(w, now - window, now, last->resumes),
+                                     .noticed = now,
+                                     .usual = usual_orders(w, now, window)};
+            return true;
+        }
+    }
+    return false;
+}
+
+static void follow(const struct watch *w, struct silence *s)
+{
+    s->ended = s->resumes = MIN(s->noticed + WEEK_SLOTS, w->orders->to);
+    s->state = s->ended == w->traffic->slots ? INCIDENT_ONGOING : INCIDENT_UNREPORTED;
+    for (int now = s->noticed + 1; now <= s->ended; now++) {
+        EACH_WINDOW(window)
+        {
+            if (now - window < s->noticed || !has_recovered(w, now, window))
+                continue;
+            s->ended = find_end(w, now - window, now);
+            s->resumes = now;
+            s->state = INCIDENT_OVER;
+            return;
+        }
+    }
+}
+
+void silence_find(const struct traffic *t, const struct series *orders,
+                  const struct stretches *explained, struct incidents *out)
+{
+    struct watch w = {.traffic = t, .orders = orders, .margin = FIRST_MARGIN};
+    struct silence s = {.resumes = orders->from};
+
+    if (explained) {
+        w.explained = *explained;
+        w.margin = LATER_MARGIN;
+    }
+    while (find_next(&w, &s, &s)) {
+        follow(&w, &s);
+        *array_add(&out->all) =
+            (struct incident){.kind = INCIDENT_SILENCE,
+                              .state = s.state,
+                              .began_ms = traffic_ms(t, s.began),
+                              .ended_ms = MIN(traffic_ms(t, s.ended), t->until_ms),
+                              .count = series_between(orders, s.began, s.ended),
+                              .usual = fmax(s.usual, usual_in_period(&w, s.began, s.ended))};
+    }
+}
+
+void silence_explain(const struct traffic *t, struct incidents *out)
+{
+    const struct series *orders = &t->new_orders;
+    int slots = t->slots - orders->from - (int)series_between(&t->left_out, orders->from, t->slots);
+    int from = MAX(orders->from, t->slots - WEEKS * WEEK_SLOTS);
+    int64_t count = series_between(orders, from, t->slots);
+
+    if (slots < HISTORY_DAYS * DAY_SLOTS)
+        snprintf(out->blind, sizeof(out->blind),
+                 "A silence cannot be seen yet: that needs %d days of history, and the journals "
+                 "have %d.",
+                 HISTORY_DAYS, slots / DAY_SLOTS);
+    else if (count * DAY_SLOTS < (int64_t)DAILY_ORDERS * (t->slots - from))
+        snprintf(out->blind, sizeof(out->blind),
+                 "A silence cannot be seen with fewer than about %d new orders a day.",
+                 DAILY_ORDERS);
+}
