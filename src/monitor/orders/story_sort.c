@@ -64,6 +64,14 @@ static int compare_lines(const struct fact *a, const struct fact *b)
     return order ? order : COMPARE(a->flags, b->flags);
 }
 
+/* Two trackers with different settings may read one record differently, in the same millisecond. */
+static int compare_statuses(const struct fact *a, const struct fact *b)
+{
+    if (!a->status || !b->status)
+        return COMPARE(!a->status, !b->status);
+    return strcmp(a->status->name, b->status->name);
+}
+
 static int by_first_writing(const void *left, const void *right)
 {
     const struct fact *a = *(const struct fact *const *)left;
@@ -74,6 +82,8 @@ static int by_first_writing(const void *left, const void *right)
         order = COMPARE(a->first_ms != 0, b->first_ms != 0);
     if (!order)
         order = compare_lines(a, b);
+    if (!order)
+        order = compare_statuses(a, b);
     return order ? order : COMPARE(a->line, b->line);
 }
 
