@@ -595,6 +595,18 @@ class State(PageTest):
         self.check_view("routes")
         self.assertIn("--confirm", self.tab.text(".commands"))
 
+    def test_a_new_status_is_a_doubt_and_is_marked_in_the_table_of_routes(self):
+        self.journal.write(self.now - HOUR, "trace.topics", topics=[{"name": "orders", "role": "orders", "confirmed_statuses": ["created"]}])
+        for minutes, status in ((9, "created"), (8, "completed")):
+            self.journal.traced(self.now - minutes * MINUTE, "orders", {"id": "SO-1", "status": status})
+        self.listen()
+        self.open()
+        self.assertNotIn("All is well", self.tab.wait("body", 'The status "completed" is new on orders'))
+        self.open("routes")
+        self.assertRegex(self.tab.wait(".routes tbody"), r"open\s+created › completed \(new\)")
+        self.tab.click(".commands summary")
+        self.assertIn("--confirm", self.tab.text(".commands"))
+
     def test_while_the_monitor_does_not_answer_the_view_stays_and_says_how_old_it_is(self):
         self.small_shop()
         self.listen()
