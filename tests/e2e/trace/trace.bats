@@ -94,7 +94,8 @@ END
   [ "$(facts trace.copy '[.kafka_topic, .order_id, .copy.source]' | head -n 1)" = "[\"$orders.DLT\",\"1\",\"$orders\"]" ]
   problem_is "$payments" null
   wait_for grep -q "trace.topic_found.*$orders-failed" "$log"
-  run ! grep -e "$orders-retry" -e "$orders-failed" "$journal"
+  wait_for grep -q "new_topics.*$orders-failed" "$journal"
+  run ! grep -e "$orders-retry" -e "\"$orders-failed\",\"role\"" "$journal"
 }
 
 @test "only committed records are journaled, and an open transaction is named until it ends" {
