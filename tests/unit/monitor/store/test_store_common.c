@@ -114,3 +114,41 @@ TEST(of_a_long_list_a_sample_is_counted)
     assert_string_equal(common_of("cancelled", NULL),
                         "Provider is 1 in 500 of 500 sampled, and in 0 % of the others\n");
 }
+
+/* Of 230 orders, the last 30 fail and have the same `value` in the field with this number. */
+static bool is_impersonal(int field, int values, bool names_customers)
+{
+    const struct answers *a;
+    struct order_list list;
+    bool result;
+
+    TRACKED_WITH(.fields = &fields);
+    for (int i = 0; i < 230; i++) {
+        bool fails = i >= 200;
+        struct text_buffer value = format_text("%d", fails ? -1 : i % values);
+        struct text_buffer json = format_text("{\"%d\":\"v%s\"}", field, value.text);
+        struct text_buffer id = format_text("SO-%d", i);
+        const char *customer = field == 0 ? id.text : value.text;
+
+        EVENT(id.text, fails ? "cancelled" : "delivered", .json = json.text,
+              .customer = names_customers ? customer : NULL);
+    }
+    a = tracked_take();
+    a->list(a->self, LIST_OLDEST(0, LIST_WHERE(SELECT_STATUS, "cancelled"), .needs_common = true),
+            &list);
+    assert_int_equal(list.common.count, 1);
+    result = list.common.items[0].is_impersonal;
+    order_list_release(&list);
+    return result;
+}
+
+TEST(only_a_value_that_many_customers_share_is_impersonal)
+{
+    enum { PROVIDER, COUNTRY, NAME = 3 };
+
+    assert_true(is_impersonal(PROVIDER, 3, true));
+    assert_true(is_impersonal(PROVIDER, 3, false));
+    assert_false(is_impersonal(PROVIDER, 200, true)); /* nearly each order has its own value */
+    assert_false(is_impersonal(COUNTRY, 3, true));    /* one customer has all these orders */
+    assert_false(is_impersonal(NAME, 3, false));
+}
