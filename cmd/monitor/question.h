@@ -18,7 +18,7 @@ struct options;
 /* What was asked, whether it came from the command line or from a route. */
 struct request {
     struct selection selection;
-    const char *operand; /* the ID of `order`, or the QUERY of `sql` */
+    const char *operand; /* the ID of `order` or of an incident, or the QUERY of `sql` */
     size_t max_rows;
     int64_t since_ms;   /* of --since, or of the argument `days`; 0: all history */
     bool is_from_route; /* nobody reads the remarks, and an empty list is no error */

@@ -124,7 +124,8 @@ const struct question questions[] = {
         .without_journal = NAME_JOURNAL,
         .text = write_incidents,
         .json = write_incidents_json,
-        .route = {"/incidents", serve_lines, ROUTE_NEEDS_HISTORY, .takes_days = true},
+        .route = {"/incidents", serve_lines, ROUTE_NEEDS_HISTORY, .takes_days = true,
+                  .operand = "incident"},
     },
     {
         .name = "routes",

@@ -62,6 +62,7 @@ static void serve(struct site *site, const struct httpd_request *r, const char *
         return;
     }
     request.since_ms = days ? m->figures.now_ms - days * DAY_MS : 0;
+    request.operand = q->route.operand ? httpd_argument(r, q->route.operand) : NULL;
     request.selection = list.spec.selection;
     answer->type = type;
     if (q->json(m, &request, &reply, &e) < 0)

@@ -312,13 +312,32 @@ int write_incidents(struct monitor *m, const struct request *r, struct reply *ou
     return 0;
 }
 
+/* Leaves only the incident with this id in `all`. Returns false if there is none. */
+static bool find_incident(struct monitor *m, const char *text, struct incidents *all)
+{
+    const struct incident *found;
+    struct incident_id id;
+
+    if (!incident_id_read(text, &id))
+        return false;
+    store_find_incidents(m->store, id.began_ms - DAY_MS, SIZE_MAX, all);
+    found = incidents_get(all, id);
+    if (!found)
+        return false;
+    all->all.items[0] = *found;
+    all->all.count = 1;
+    return true;
+}
+
 int write_incidents_json(struct monitor *m, const struct request *r, struct reply *out,
                          struct err *e)
 {
     LOCAL_INCIDENTS all = {0};
 
-    (void)e;
-    store_find_incidents(m->store, r->since_ms, r->max_rows, &all);
+    if (!r->operand)
+        store_find_incidents(m->store, r->since_ms, r->max_rows, &all);
+    else if (!find_incident(m, r->operand, &all))
+        return err_set(e, ERR_RUNTIME, UNKNOWN_INCIDENT);
     incidents_report_json(&all, out->body);
     if (*all.blind)
         strbuf_addf(&out->remarks, "monitor: %s\n", all.blind);

@@ -101,10 +101,12 @@ def write_log(now: float, path: str = "tracker.log", **started: object) -> None:
 
 def new_orders(now: float, days: float, per_day: int) -> Iterator[float]:
     """Most orders come in the shop's afternoon, and the last day is busier than usual. For the shop it is now 16:00,
-    so that a test gets the same orders at any time of the day."""
+    so that a test gets the same orders at any time of the day. With enough history to notice it, the checkout was down
+    for two hours this morning."""
     at = now - days * DAY
     while at < now:
-        yield at
+        if days < 8 or not 6 * HOUR < now - at < 8 * HOUR:
+            yield at
         share = 1 + 0.8 * math.cos(((at - now) / HOUR + 16 - 14.5) * math.pi / 12)
         at += random.expovariate(per_day / DAY * share * (1.3 if now - at < 6 * HOUR else 1))
 

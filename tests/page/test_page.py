@@ -276,7 +276,7 @@ class Questions(PageTest):
         self.listen()
         self.open()
         self.tab.click(".chart summary")
-        self.tab.wait(".chart", "7 in the last 24 hours", f"{clock(start)} 7 3 {clock(start + HOUR)} 0 0")
+        self.tab.wait(".chart", "Last 24 hours 7 0 0", f"{clock(start)} 7 3 {clock(start + HOUR)} 0 0")
         self.assertEqual(self.tab.value("new Set([...document.querySelectorAll('.readout')].map((t) => t.getAttribute('x'))).size"),
                          24, "the numbers of each bar appear above it")
 
@@ -287,7 +287,79 @@ class Questions(PageTest):
         self.event(3, "SO-3", "created")
         self.listen()
         self.open()
-        self.tab.wait(".chart", "3 in the last 24 hours")
+        self.tab.wait(".chart", "Last 24 hours 3 0 2")
+
+
+class Incidents(PageTest):
+    def shop(self, kind, days, declines=(0, 0), silence=(0, 0)):
+        """An order every five minutes. The periods are in minutes ago. Every second order has the provider that declines."""
+        if kind == "trace":
+            self.journal.topics(self.now - days * DAY, {"created": [], "cancelled": [], "delivered": []})
+        for ago in range(days * 24 * 60 - 2, 0, -5):
+            if silence[0] > ago > silence[1]:
+                continue
+            order = {"id": f"SO-{ago}", "total": 10, "currency": "EUR", "provider": HOSTILE if ago % 2 else "Northpay"}
+            end = "cancelled" if ago % 2 and declines[0] > ago > declines[1] else "delivered"
+            for seconds, status in enumerate(("created", end)):
+                at = self.now - ago * MINUTE + seconds
+                if kind == "trace":
+                    self.journal.traced(at, status, order | {"status": status})
+                else:
+                    self.journal.event(at, order | {"status": status})
+        shop.write_log(self.now)
+
+    def requests(self, route):
+        return self.tab.value(f"performance.getEntriesByType('resource').filter((r) => r.name.includes('/{route}')).length")
+
+    def test_a_failing_provider_is_named_and_a_link_opens_its_orders(self):
+        self.shop("trace", 2, declines=(200, 0))
+        self.listen(MONITOR_FIELDS="Provider=provider")
+        self.open()
+        self.tab.wait(".incident", "Since", "ongoing", "new orders were cancelled, usually less than 1 %",
+                      "20 orders, worth 200.00 EUR; 0 recovered", f"Provider is {TEXT}")
+        self.assertRegex(self.tab.text(".sums"), r"Last 24 hours 28\d 20 \((6.9|7) %\) 0$")
+        self.check_view("incident")
+        address = self.tab.value("document.querySelector('.damage a').search")
+        for query in (address[1:], address.removeprefix("?orders&")):
+            self.open(query)
+            self.tab.wait("#view", "Orders of an incident 20 orders worth 200.00 EUR", "ongoing", "were cancelled")
+            self.assertEqual(len(self.download()), 1 + 20)
+        self.check_view("incident-list")
+        self.open("incident=20200101-0000-000000")
+        self.tab.wait("#view", "no incident has this id")
+
+    def test_what_happened_last_night_and_is_it_worse_than_last_week(self):
+        self.shop("tracker", 15, declines=(3 * 24 * 60, 3 * 24 * 60 - 200), silence=(600, 360))
+        self.listen()
+        self.open()
+        self.tab.wait(".incidents", "1 incident in the last 24 hours", "o new order came, usually at least", "worth about")
+        left, width = self.tab.value("['x', 'width'].map((a) => parseFloat(document.querySelector('.band rect').getAttribute(a)))")
+        self.assertAlmostEqual(left / 100 * 24, 24 - 10.5, delta=0.75)
+        self.assertAlmostEqual(width / 100 * 24, 4, delta=0.25)
+        self.tab.value("document.querySelector('.chart .chip[data-key=Week]').focus()")
+        self.tab.call("Input.dispatchKeyEvent", type="keyDown", key="Enter", windowsVirtualKeyCode=13)
+        self.tab.wait(".chart", "New orders per 6 hours", "2 incidents in the last 7 days")
+        self.assertRegex(self.tab.text(".sums"), r"Last 7 days 1,9\d\d 20 \(1 %\) 0 The week before 2,01\d 0 0")
+        self.assertEqual(self.tab.value("[location.search, document.activeElement.innerText]"), ["?period=week", "Week"])
+        self.check_view("week")
+        self.tab.click(".chart .chip", "Month")
+        self.tab.wait(".sums", "Last 30 days 4,272 20")
+        self.assertNotIn("before", self.tab.text(".sums"), "those days are not known")
+
+    def test_the_history_is_asked_for_again_only_after_a_change(self):
+        self.small_shop()
+        self.listen()
+        self.open()
+        self.tab.wait(".incidents", "No incident in the last 24 hours", "silence")
+        self.tab.value("{ const real = performance.now.bind(performance); let ms = 0; performance.now = () => real() + (ms += 2e5); }")
+        turns = self.requests("overview")
+        self.tab.value(f"""new Promise((done) => setInterval(() => performance.getEntriesByName(new URL('overview', location).href)
+            .length > {turns + 4} && done(), 50))""")
+        self.assertLessEqual(self.requests("chart") + self.requests("incidents"), 4, "a quarter of an hour may have begun")
+        for n in range(5):
+            self.event(1, f"R-{n}", "created", "no stock")
+        self.tab.click(".incident.ongoing a", "5 refusals")
+        self.tab.wait(".title", "Refused: no stock 5 refusals")
 
 
 class Company(PageTest):

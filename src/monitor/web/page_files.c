@@ -13,6 +13,7 @@
     ROW(endings)     \
     ROW(fields)      \
     ROW(flow)        \
+    ROW(incidents)   \
     ROW(list)        \
     ROW(message)     \
     ROW(monitor)     \

@@ -1,7 +1,9 @@
 // The address says all that a view shows, so that it can be sent to a colleague:
 //
 //   ./                                  the overview
+//   ?period=week                        with the chart of a week, or of a month
 //   ?orders&status=paid&sort=-total     a list; /list takes the same arguments
+//   ?orders&incident=ID                 messages in chats link to it; `orders` may be left out
 //   ?refused&cause=…&service=…          or like=… for similar causes
 //   ?services
 //   ?routes

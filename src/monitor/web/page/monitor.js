@@ -1,8 +1,11 @@
 // The requests to the monitor. Addresses are relative, so that the page works under any path of a proxy.
 
-/** @import {Causes, Confirmed, Customer, List, Preview, Routes, Shop, Similar, Story, Wish} from './types.js' */
+/** @import {Causes, Chart, Confirmed, Customer, Incident, List, Preview, Routes, Shop, Similar, Story, Wish} from './types.js' */
 
 const PATIENCE_MS = 20000;
+const REST_FACTOR = 150; // After an answer about the history, the monitor gets a rest that is so many times as long,
+const REST_MAX_MS = 120000; // or this one.
+const ONGOING_MS = 60000; // An incident grows or ends although no order changes.
 
 export class NeedsKey extends Error {}
 
@@ -28,6 +31,9 @@ async function ask(path, options = { headers: { accept: 'application/json' } }) 
   if (answer.status === 401) throw new NeedsKey();
   if (answer.headers.get('content-type')?.startsWith('text/plain')) throw new Declined(await answer.text());
   if (options.method && !answer.ok) throw new Error(`a proxy answers ${answer.status}`);
+  if (answer.headers.get('content-type') === 'application/x-ndjson') {
+    return (await answer.text()).split('\n').filter(Boolean).map((line) => JSON.parse(line));
+  }
   const body = await answer.json();
   if (answer.status === 202) throw new NotYet(body.percent);
   return body;
@@ -37,6 +43,51 @@ async function ask(path, options = { headers: { accept: 'application/json' } }) 
 export async function askShop() {
   const [report, overview, acting] = await Promise.all([ask('json'), ask('overview'), ask('acting')]);
   return /** @type {Shop} */ ({ report, overview, acting });
+}
+
+/** @type {Map<string, {answer: unknown, at: number, restMs: number, alarms: string, counts: string}>} */
+const kept = new Map();
+
+/**
+ * Answers that read weeks of history are asked for again only when they may have changed, and after a rest.
+ * @param {Shop} shop
+ * @param {string} path
+ * @returns {Promise<unknown>}
+ */
+async function askSparingly({ report, overview }, path) {
+  const alarms = JSON.stringify([overview.incidents, report.coverage.level]);
+  const counts = JSON.stringify([overview.arrivals, report.orders.statuses.map((s) => s.orders), report.refusals.open]);
+  const last = kept.get(path);
+  const at = performance.now();
+  if (last?.alarms === alarms) {
+    const isOngoing = Array.isArray(last.answer) && last.answer.some((incident) => incident.state === 'ongoing');
+    const mayHaveChanged = last.counts !== counts || (isOngoing && at - last.at >= ONGOING_MS);
+    if (!mayHaveChanged || at - last.at < last.restMs) return last.answer;
+  }
+  const answer = await ask(path);
+  kept.set(path, { answer, at, restMs: Math.min(REST_FACTOR * (performance.now() - at), REST_MAX_MS), alarms, counts });
+  return answer;
+}
+
+/**
+ * @param {Shop} shop
+ * @param {number} incidentDays
+ * @param {number} chartDays
+ * @returns {Promise<{chart: Chart, incidents: Incident[]}>}
+ */
+export async function askHistory(shop, incidentDays, chartDays) {
+  const chart = /** @type {Chart} */ (await askSparingly(shop, `chart?days=${chartDays}`));
+  const incidents = /** @type {Incident[]} */ (await askSparingly(shop, `incidents?days=${incidentDays}`));
+  return { chart, incidents };
+}
+
+/**
+ * @param {Shop} shop
+ * @param {string} id
+ * @returns {Promise<Incident>}
+ */
+export async function askIncident(shop, id) {
+  return /** @type {Incident[]} */ (await askSparingly(shop, `incidents?incident=${encodeURIComponent(id)}`))[0];
 }
 
 /**

@@ -7,8 +7,9 @@ import { address, asked, changed } from './address.js';
 import { h } from './dom.js';
 import { guessedLine } from './endings.js';
 import { commonLines, fieldColumns } from './fields.js';
+import { incidentCard } from './incidents.js';
 import { csvLink, listCard, rowKey, sortBy } from './list.js';
-import { askList } from './monitor.js';
+import { askIncident, askList } from './monitor.js';
 import { badge, card, chip, link, orderLink, soft, table } from './parts.js';
 import { refusalBadges } from './refused.js';
 import { countOverdue } from './state.js';
@@ -35,6 +36,7 @@ function titleOf(shop) {
   const statuses = query.getAll('status').map((status) => statusLabel(shop, status)).join(' or ');
   let title = query.has('open') ? 'Open orders' : 'Orders';
   if (query.has('overdue')) title = 'Overdue orders';
+  if (query.has('incident')) title += ' of an incident';
   if (query.has('customer')) title += ` of ${query.get('customer')}`;
   if (query.has('waits_for')) title += ` that wait for ${query.get('waits_for')}`;
   return statuses ? `${title}: ${statuses}` : title;
@@ -47,9 +49,9 @@ function titleOf(shop) {
 function chips(shop) {
   const query = asked();
   const chosen = query.getAll('status');
-  const isAll = !['open', 'overdue', 'status', 'waits_for', 'customer'].some((name) => query.has(name));
+  const isAll = !['open', 'overdue', 'status', 'waits_for', 'customer', 'incident'].some((name) => query.has(name));
   return [
-    chip('All', isAll, changed({ open: null, overdue: null, status: null, waits_for: null, customer: null })),
+    chip('All', isAll, changed({ open: null, overdue: null, status: null, waits_for: null, customer: null, incident: null })),
     chip('Open', query.has('open'), changed({ open: !query.has('open') })),
     chip('Overdue', query.has('overdue'), changed({ overdue: !query.has('overdue') })),
     shop.report.orders.statuses.length && h('span.gap'),
@@ -62,11 +64,16 @@ function chips(shop) {
  * @returns {Promise<Child[]>}
  */
 export async function ordersView(shop) {
-  const list = await askList(location.search);
+  const id = asked().getAll('incident').at(-1);
+  const [list, incident] = await Promise.all([askList(location.search), id ? askIncident(shop, id) : null]);
+  if (incident?.list === null) {
+    return [h('h1', null, 'Incident'), incidentCard(incident), h('p.soft', null, 'Orders that never came are in no list.')];
+  }
   const { lacks } = shop.report.orders;
   return [
     h('div.title', null, h('h1', null, titleOf(shop)),
       h('p', null, [plural(list.count, 'order'), sum(list.value, CURRENCIES)].filter(Boolean).join(' worth ')), csvLink(list)),
+    incident && incidentCard(incident),
     asked().has('overdue') && guessedLine(shop),
     listCard(shop, list, {
       columns: [
@@ -80,7 +87,7 @@ export async function ordersView(shop) {
         { title: 'Remark', kind: 'long', cell: remark },
       ],
       chips: chips(shop),
-      shownFilters: ['overdue', 'status', 'customer', 'waits_for'],
+      shownFilters: ['overdue', 'status', 'customer', 'waits_for', 'incident'],
       dateTitle: 'In status since',
       none: 'No orders match.',
       keyOf: rowKey,

@@ -37,8 +37,9 @@ let shownAddress = /** @type {?string} */ (null);
  * @returns {Promise<Child[]>}
  */
 async function overview(known) {
+  const [chart, failed, overdue] = await Promise.all([chartCard(known), failedCard(known), overdueCard(known)]);
   return [h('h1.unseen', null, 'Overview'), flowCard(known),
-    h('div.columns', null, chartCard(known), h('div.stack', null, await failedCard(known), causesCard(known), await overdueCard(known))),
+    h('div.columns', null, chart, h('div.stack', null, failed, causesCard(known), overdue)),
     servicesCard(known)];
 }
 
@@ -48,6 +49,7 @@ function viewAsked() {
   const id = query.get('order')?.trim();
   if (query.has('refused')) return { tab: 'Refused', title: 'Refused', make: refusedView };
   if (id) return { tab: 'Orders', title: id, make: (known) => searchView(known, id) };
+  if (query.has('incident')) return { tab: 'Orders', title: 'Incident', make: ordersView };
   if (query.has('orders')) return { tab: 'Orders', title: 'Orders', make: ordersView };
   if (query.has('routes')) return { tab: 'Orders', title: 'How orders end', make: routesView };
   if (query.has('services')) return { tab: 'Services', title: 'Services', make: servicesView };

@@ -95,6 +95,7 @@
  *   that run side by side have the same stage
  * @property {Step[]} steps
  * @property {{from: string, period_ms: number, orders: number[], refused: number[]}} arrivals
+ * @property {{ongoing: string[], blind: ?string}} incidents
  * @property {Cause[]} causes
  * @property {number} cause_count
  */
@@ -122,6 +123,27 @@
  * @typedef {{count: number, value: Amount[], rows: Row[], common: Common[], redrive?: ?string, redrive_warning?: ?string,
  *   dismiss?: ?string, filters: string[], ignored?: string}} List /list
  * @typedef {{causes: Cause[], cause_count: number}} Causes /causes
+ */
+
+/**
+ * @typedef {{from: string, period_seconds: number, orders: number[], failed: number[], refused: number[]}} Chart /chart
+ */
+
+/**
+ * @typedef {object} Incident a line of /incidents
+ * @property {string} id
+ * @property {'silence'|'failures'|'refusals'} kind
+ * @property {'ongoing'|'over'|'no_longer_reported'} state
+ * @property {?string} service
+ * @property {string} began
+ * @property {?string} ended
+ * @property {string} text
+ * @property {?string} list
+ * @property {number} orders
+ * @property {number} recovered
+ * @property {Amount[]} value
+ * @property {Common[]} common
+ * @property {?Amount} estimated_loss
  */
 
 /**

@@ -10,6 +10,7 @@ const UNITS = [[DAY_MS, 'day'], [HOUR_MS, 'h'], [60000, 'min'], [1000, 's']];
 const CLOCK = new Intl.DateTimeFormat([], { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
 const DATE = new Intl.DateTimeFormat([], { day: 'numeric', month: 'short' });
 const DATE_WITH_YEAR = new Intl.DateTimeFormat([], { day: 'numeric', month: 'short', year: 'numeric' });
+const WEEKDAY = new Intl.DateTimeFormat([], { weekday: 'short' });
 
 let monitorAheadMs = 0;
 
@@ -79,6 +80,22 @@ export function age(since) {
  */
 export function clock(when) {
   return CLOCK.format(new Date(when));
+}
+
+/**
+ * @param {number} when
+ * @returns {string} the day and the month
+ */
+export function date(when) {
+  return DATE.format(when);
+}
+
+/**
+ * @param {number} when
+ * @returns {string}
+ */
+export function weekday(when) {
+  return WEEKDAY.format(when);
 }
 
 /**
