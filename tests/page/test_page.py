@@ -609,7 +609,7 @@ class State(PageTest):
                 older.write("\n")
         os.rename("older", "tracker.events.1")
         self.assertNotIn("All is well", self.tab.wait("#state", "Reading the history", "the counts are partial"))
-        self.tab.wait("#view", "1 open order so far", "1 so far in the last 24 hours", "The refusals are being counted")
+        self.tab.wait("#view", "1 open order so far", "The chart appears when", "The refusals are being counted")
         self.search("SO-0")
         self.tab.wait("#view", "Reading the history", "% done")
         os.truncate("tracker.events.1", size)
