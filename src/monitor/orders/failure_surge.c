@@ -58,6 +58,14 @@ static double share_of(struct sample s)
     return (double)(s.failed + 1) / (double)(s.orders + 2);
 }
 
+/* A small sample may have had far fewer failures than are usual. */
+static double highest_likely_share(struct sample s)
+{
+    double share = share_of(s);
+
+    return share + 2 * sqrt(share * (1 - share) / (double)(s.orders + 2));
+}
+
 /* True if `count` or more of `of` are too many for chance, where each has the probability `p`. */
 static bool is_beyond_chance(int64_t count, int64_t of, double p)
 {
@@ -127,6 +135,8 @@ static double exceeded_share(const struct watch *w, int from, int to)
     week = sample_of(w, from - WEEK_SLOTS, from);
     usual = share_of(week);
     if (week.orders < EARLIER_MIN || !is_far_above(window, usual))
+        return 0;
+    if (!is_beyond_chance(window.failed, window.orders, highest_likely_share(week)))
         return 0;
     usual = fmax(usual, share_on_other_days(w, from, to, 1));
     return is_far_above(window, usual) ? usual : 0;

@@ -309,6 +309,23 @@ TEST(a_nightly_job_that_cancels_orders_is_no_incident)
     HEALTHY(AT(12, 3), .cancels_unpaid = true);
 }
 
+TEST(a_history_that_begins_with_few_failures_by_chance_raises_nothing)
+{
+    struct plan p = {
+        .until_ms = AT(18, 12), .cancels_unpaid = true, .orders_kept_from_ms = AT(9, 12)};
+
+    run_seed(p, 17);
+    assert_string_equal(report(), "No incident was found.\n");
+}
+
+TEST(the_renewals_of_the_first_night_are_no_incident_once_they_have_come_again)
+{
+    RUN(AT(1, 22), .renewals = 100, .no_orders = {AT(0, 0), AT(0, 8)});
+    only_incident(INCIDENT_FAILURES, INCIDENT_OVER);
+    RUN(AT(3, 22), .renewals = 100, .no_orders = {AT(0, 0), AT(0, 8)});
+    assert_has(report(), "No incident was found");
+}
+
 TEST(a_trace_that_was_stopped_and_has_caught_up_shows_no_incident)
 {
     HEALTHY(AT(12, 12), .trace_stops = {AT(10, 9), AT(11, 18)});
@@ -363,7 +380,7 @@ TEST(a_silent_step_lists_the_orders_that_wait_for_it)
     assert_string_equal(i->status, "delivered");
     assert_int_equal(i->orders, waiting);
     assert_int_equal(i->recovered, 0);
-    assert_float_equal(money_total(money_sum_first(&i->value)), 10.0 * (double)waiting, 0);
+    assert_int_equal(llround(money_total(money_sum_first(&i->value))), 10 * waiting);
     assert_int_equal(count_listed(incident_id(i)), waiting);
 
     RUN(AT(11, 12), .a_day = 300, .no_shipping = {AT(10, 12), AT(10, 21)});
@@ -406,6 +423,12 @@ TEST(after_a_week_a_silence_is_no_longer_reported_but_not_over)
     assert_null(problems_find(&problems, earlier.key));
     assert_true(problems_may_hide(&problems, &earlier));
     problems_release(&problems);
+}
+
+TEST(a_silence_that_is_no_longer_reported_does_not_begin_again)
+{
+    RUN(AT(33, 20), .a_day = 60, .no_orders = {AT(23, 12), AT(40, 0)});
+    only_incident(INCIDENT_SILENCE, INCIDENT_UNREPORTED);
 }
 
 TEST(the_report_says_when_it_cannot_see_a_silence)
@@ -597,6 +620,24 @@ TEST(five_refusals_of_one_cause_without_a_long_pause_are_an_incident)
 }
 
 /* ---- the chart ---- */
+
+TEST(an_order_whose_beginning_is_missing_is_no_new_order)
+{
+    struct traffic_chart chart;
+    int64_t new_orders = 0;
+
+    RUN(AT(0, 22));
+    for (int i = 0; i < 20; i++) {
+        RECORD("payments", format_text("OLD-%d", i).text, "paid");
+        RECORD("orders", format_text("OLDER-%d", i).text, "cancelled");
+    }
+    shop_take();
+    store_chart(shop.stored.store, 1, &chart);
+    ARRAY_EACH (p, &chart.periods)
+        new_orders += p->orders;
+    assert_int_equal(new_orders, orders);
+    free(chart.periods.items);
+}
 
 TEST(the_chart_has_the_new_the_failed_and_the_refused_orders)
 {

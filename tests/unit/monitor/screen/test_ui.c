@@ -205,6 +205,20 @@ TEST(h_shows_the_story_of_an_order_from_the_lists_and_the_detail)
     assert_false(ui.shows_story);
 }
 
+TEST(i_shows_the_incidents_until_it_is_pressed_again)
+{
+    feed(1, 50);
+    assert_int_equal(ui_press(&ui, activity, 'i', PAGE), UI_INCIDENTS);
+    ui_show_incidents(&ui, "1\n2\n3\n");
+    press("jj");
+    ui_show_incidents(&ui, "1\n2\n3\n4\n");
+    assert_int_equal(ui.detail_scroll, 2);
+    assert_int_equal(ui_press(&ui, activity, 'h', PAGE), UI_NOTHING);
+    press("i");
+    assert_false(ui.shows_detail);
+    assert_false(ui.shows_incidents);
+}
+
 TEST(f_lists_the_failures_from_any_list)
 {
     feed(1, 50);
