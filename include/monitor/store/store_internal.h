@@ -522,6 +522,7 @@ void store_slots_count(struct store *s, enum tally_kind kind, int64_t first_peri
 
 /* Up to the horizon. The caller releases `out`. */
 void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out);
+int64_t store_traffic_until_ms(struct store *s); /* where that traffic ends */
 
 /* Packs the numbers of the orders that an incident has hit. Returns false if there is none with
  * this id. */

@@ -98,7 +98,7 @@ static const char *why_unjudged(const struct store *s)
 
 static void find_in_traffic(struct store *s, int64_t since_ms, struct incidents *out)
 {
-    int64_t until_ms = s->horizon.until_ms;
+    int64_t until_ms = store_traffic_until_ms(s);
     const struct money *usual = money_sum_usual(&s->answers.orders.value);
     struct traffic traffic;
 

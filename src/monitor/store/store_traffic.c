@@ -185,6 +185,15 @@ static void limit_to_horizon(struct traffic *t)
         series_end_at_last(&step->orders);
 }
 
+/* Just after a rotation, the current journal and log may both say nothing about the horizon. */
+int64_t store_traffic_until_ms(struct store *s)
+{
+    if (s->horizon.until_ms > 0)
+        return s->horizon.until_ms;
+    return db_number(&s->db, "SELECT max(began_ms) FROM order_rows WHERE began_ms <= ?",
+                     DB_INT(s->now_ms));
+}
+
 void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out)
 {
     struct loading l = {s, out, .count = s->catalog.statuses.all.count + 1};
@@ -193,7 +202,7 @@ void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out)
     struct db_rows rows;
 
     traffic_init(out, &s->answers.orders, MAX(first_day * DAY_SLOTS * SLOT_MS, since_ms),
-                 s->horizon.until_ms, &s->options.calendar);
+                 store_traffic_until_ms(s), &s->options.calendar);
     l.roles = mem_alloc_array(l.count, sizeof(*l.roles));
     find_beginnings(&l);
     add_series(&l);

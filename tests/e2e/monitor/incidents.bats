@@ -1,0 +1,95 @@
+#!/usr/bin/env bats
+# Each output shows the incidents of a shop, and leads to their orders. Without Kafka; test_incident.c has the rules.
+
+# bats and the helpers set the variables that shellcheck reports as unset.
+# shellcheck disable=SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+load ../../support/lines
+
+KEY=0123456789abcdef0123
+
+setup() {
+  cd "$BATS_TEST_TMPDIR" || return
+  monitor=$ROOT/bin/monitor
+  terminal="incidents-$BATS_TEST_NUMBER-$$"
+  export LC_ALL=C.UTF-8 MONITOR_INDEX_FOLDER=cache MONITOR_FIELDS=Provider=provider
+}
+
+teardown() {
+  tmux -L "$terminal" kill-server 2>/dev/null || :
+  end_background
+}
+
+write_shop() { # tracker|trace
+  rm -rf tracker.events* cache
+  "$ROOT/tests/support/troubled_shop.py" "$1"
+  metrics_line 0 >tracker.log
+}
+
+found() {
+  "$monitor" incidents --json | jq -r '"\(.kind) \(.status) \(.state)"' | paste -sd ,
+}
+
+id_of() { # KIND
+  "$monitor" incidents --json | jq -r --arg kind "$1" 'select(.kind == $kind).id'
+}
+
+ask_page() { # ROUTE
+  curl -fsS -b "order-monitor-$port=$KEY" "http://127.0.0.1:$port$1"
+}
+
+page_has_incidents() {
+  [ "$(ask_page /incidents | jq -r .id)" = "$("$monitor" incidents --json | jq -r .id)" ]
+}
+
+screen_shows() { # TEXT
+  tmux -L "$terminal" capture-pane -p | grep -qF "$1"
+}
+
+# bats test_tags=short
+@test "a tracker and a trace show the same incidents, and the printed commands list their orders" {
+  local writer
+  for writer in tracker trace; do
+    write_shop "$writer"
+    [ "$(found)" = 'silence delivered ongoing,failures declined over' ]
+    run -0 "$monitor" incidents
+    [[ $output == *'18 orders, worth 180.00 EUR; 0 recovered'*'Provider is Sunpay in 18 of 18'* ]]
+    [[ $output == *"monitor orders --incident $(id_of silence)"* ]]
+    "$monitor" orders --incident "$(id_of failures)" --json | jq -r .id | sort | diff - declined
+    "$monitor" orders --incident "$(id_of silence)" --json | jq -r .id | sort | diff - waiting
+  done
+}
+
+@test "the page and the screen show them, too" {
+  write_shop trace
+  port=$(random_free_port)
+  MONITOR_PAGE_KEY=$KEY start_in_background out "$monitor" --listen "127.0.0.1:$port"
+  wait_for page_has_incidents
+  ask_page "/list?incident=$(id_of failures)" | jq -r '.rows[].id' | sort | diff - declined
+  ask_page "/list.csv?incident=$(id_of silence)" | grep -o 'SO-[0-9]*' | sort | diff - waiting
+  run -22 ask_page '/list?incident=20200101-0000-abcdef'
+
+  tmux -L "$terminal" -f /dev/null new-session -d -x 100 -y 24 "$monitor"
+  wait_for screen_shows 'No order was delivered'
+  tmux -L "$terminal" send-keys i
+  wait_for screen_shows 'Provider is Sunpay in 18 of 18'
+}
+
+@test "a journal file that is missing is no silence of the shop" {
+  write_shop trace
+  rm tracker.events.1
+  [[ $(found) != *'silence null'* ]]
+  rm -r cache
+  [[ $(found) != *'silence null'* ]]
+  [[ $(found) == *'silence delivered ongoing'* ]]
+}
+
+@test "the incidents stay when logrotate has just moved the journal and the log away" {
+  write_shop trace
+  mv tracker.events tracker.events.0
+  : >tracker.events
+  : >tracker.log
+  [ "$(found)" = 'silence delivered ongoing,failures declined over' ]
+}
