@@ -42,7 +42,7 @@ from report import table  # noqa: E402
 
 RELEASE = "0a5d9fd4"
 UPDATE = "--sql 'SELECT 1'"  # --index would also check the whole store
-QUESTIONS = ["--services", "--orders", "--routes", "--refused --by-cause", "--order", "--check"]
+QUESTIONS = ["--services", "--orders", "--routes", "--refused --by-cause", "--order", "--check", "--incidents"]
 ROUNDS = 5
 BUILD_ROUNDS = 3
 GROWTH = 10
@@ -104,6 +104,8 @@ class Month:
         expect("--refused", {row["key"]: row["open"] for row in answer("--refused", "--by-cause")}, self.truth["open_by_cause"])
         expect("--services", {row["name"]: row["waiting"] for row in services if row["waiting"]},
                {"mail": self.truth["waiting_for_mail"]})
+        expect("--incidents", [[row["kind"], row["status"]] for row in answer("--incidents") if row["kind"] != "refusals"],
+               self.truth["incidents"])
         expect("--order", [line["order_status"] for line in answer("--order", self.delivered_order())],
                [status for _, _, status in USUAL])
 
@@ -208,7 +210,7 @@ def compare_with_release(month: Month, released: Path) -> dict[str, list[float]]
     """The two monitors take turns, so that a busy moment of the machine hits both."""
     monitors = [month.monitor_of(released, month.folder / "store-of-release"), month.monitor]
     queries = re.findall(r'--sql ("SELECT [^"]+")', (ROOT / "docs" / "monitor.md").read_text())
-    questions = [q for q in QUESTIONS if q != "--routes"] + ["--json", "--overdue", "--refused --json"]
+    questions = [q for q in QUESTIONS if q not in ("--routes", "--incidents")] + ["--json", "--overdue", "--refused --json"]
     questions += ["--sql " + " ".join(query.split()) for query in queries if not re.search(r"\b(fields|actions|ending)\b", query)]
 
     def build(monitor: Monitor) -> float:
@@ -218,8 +220,9 @@ def compare_with_release(month: Month, released: Path) -> dict[str, list[float]]
     rounds = {"building the store": [[build(m) for m in monitors] for _ in range(BUILD_ROUNDS)]}
     rounds |= {question[:50]: [[month.ask(question, m) for m in monitors] for _ in range(ROUNDS)] for question in questions}
     pairs = {name: [statistics.median(side) for side in zip(*times)] for name, times in rounds.items()}
+    limits = {"building the store": 1.15 * pairs["building the store"][0], "--check": pairs["--check"][0] + 0.05}
     print_table("seconds", [RELEASE, "this version"],
-                [(name, old, new, 1.3 * old) for name, (old, new) in pairs.items()])
+                [(name, old, new, limits.get(name, 1.3 * old)) for name, (old, new) in pairs.items()])
     return pairs
 
 
@@ -239,7 +242,8 @@ def compare_busy_journals(month: Month, checkouts: list[Path]) -> None:
 
 def compare_sizes(small: dict[str, float], month: Month) -> dict[str, float]:
     large = month.measure_commands()
-    limits = {"build": 12 * small["build"], "--order": 2 * small["--order"], "peak_mb": MAX_MB}
+    limits = {"build": 12 * small["build"], "--order": 2 * small["--order"], "--incidents": 2 * small["--incidents"],
+              "peak_mb": MAX_MB}
     names = {**{question: f"{question}, s" for question in QUESTIONS}, "build": "building the store, s",
              "store_mb": "size of the store, MB", "peak_mb": "peak memory, MB"}
     print_table("orders a day", [f"{month.orders // GROWTH:,}", f"{month.orders:,}"],

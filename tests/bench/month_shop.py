@@ -7,6 +7,9 @@ There is a journal file for each day, and all but the latest two are compressed.
 five topics, and a service reads each of the first four. The service mail also reads the first topic, and stops two hours
 before the end. Of each thousand orders, shipping refuses four: see FATES. With --values, the lines have the records'
 values, with the fields of FIELDS. Each order that is too heavy is paid with Sunpay, as is a fifth of the others.
+
+A shop of two weeks or more has two incidents. Five days before the end, nine of ten payments are declined for an hour.
+Three days before the end, nothing is shipped for four hours.
 """
 
 import argparse
@@ -33,6 +36,8 @@ FATES = {1: ("the address of # has no postcode", REFUSED),
          2: ("the carrier did not answer for #", REFUSED + [(at + 3600, *rest) for at, *rest in USUAL[2:]]),
          3: ("the address of # has no postcode", REFUSED + [(10800, "orders", "cancelled")]),
          4: ("# is too heavy", REFUSED)}
+DECLINED = [USUAL[0], (600, "payments", "declined")]
+INCIDENTS_NEED_DAYS = 14
 FIELDS = "Name=customer.name, E-mail=customer.email, Country=country, Provider=provider"
 SYLLABLES = ["mü", "lé", "ran", "ko", "ña", "vi", "ber", "sø", "ta", "din"]
 COUNTRIES = ["DE", "FR", "ES", "PL", "NL"]
@@ -100,11 +105,24 @@ class Shop:
                 f'"order_id":"{order}","order_status":"{status}","order_customer":"{customer}",'
                 f'"order_total":{(500 + (mixed >> 40) % 29500) / 100},"order_currency":"EUR"{more},"end":"{partition}/{offset}"}}\n')
 
+    def records_of(self, number: int, ordered: int) -> list[tuple[int, str, str]]:
+        if number % 1000 in FATES:
+            return FATES[number % 1000][1]
+        if self.days < INCIDENTS_NEED_DAYS:
+            return USUAL
+        declines, stop = self.end - 5 * DAY_SECONDS, self.end - 3 * DAY_SECONDS
+        if declines <= ordered < declines + 3600 and number % 10:
+            return DECLINED
+        shipped, resumed = ordered + USUAL[3][0], stop + 4 * 3600
+        if stop <= shipped < resumed:
+            return [*USUAL[:3], (resumed - ordered, "shipments", "shipped"), USUAL[4]]
+        return USUAL
+
     def lines(self, day: int) -> Iterator[str]:
         start = self.began + day * DAY_SECONDS
         for number in range(self.orders):
             ordered = start + number * DAY_SECONDS // self.orders
-            records = FATES[number % 1000][1] if number % 1000 in FATES else USUAL
+            records = self.records_of(number, ordered)
             self.coming += [(ordered + after, topic, status, day, number) for after, topic, status in records]
         self.coming.sort(reverse=True)
         yield line_about(start, "topics", [{"name": topic, "role": "orders"} for _, topic, _ in USUAL]
@@ -125,6 +143,7 @@ class Shop:
         (folder / "trace.yaml").write_text(f"trace:\n  topics:\n{topics}  dead_letter_topics:\n    {DEAD_LETTERS}: {{source: packing}}\n")
         (folder / "truth.json").write_text(json.dumps({
             "end_ms": self.end * 1000, "orders_by_status": Counter(self.statuses.values()),
+            "incidents": [["silence", "shipped"], ["failures", "declined"]] if self.days >= INCIDENTS_NEED_DAYS else [],
             "open_by_cause": Counter(self.open_refusals.values()),
             "waiting_for_mail": sum(self.ends["orders"]) - sum(self.commits["mail"])}))
 

@@ -9,6 +9,7 @@ What must hold:
 
     - The verdict is OK whenever the page is asked, except on the day on which the service mail stops. Then it is CRIT.
     - The customers of a deleted file leave all files of the cache, and the cache stops growing.
+    - Nine days before the end, no order comes for six hours. That is the only incident.
     - The store that was kept answers as a new one does.
 
 Exit status: 0 all of that held, 1 something did not. The files are kept then.
@@ -34,7 +35,9 @@ from ask_monitor import Monitor  # noqa: E402
 
 DAY = 86400
 STEPS = [("orders", "created", 0, "payment"), ("payments", "paid", 40, "shipping"), ("shipments", "delivered", 900, "mail")]
-QUESTIONS = [("--orders", "--json"), ("--services", "--json"), ("--sql", "SELECT * FROM orders ORDER BY id", "--csv")]
+QUESTIONS = [("--orders", "--json"), ("--services", "--json"), ("--incidents", "--json"),
+             ("--sql", "SELECT * FROM orders ORDER BY id", "--csv")]
+OUTAGE_SECONDS = 6 * 3600
 WAIT_SECONDS = 90
 
 
@@ -48,8 +51,8 @@ def line(at, **members):
 
 
 class Shop:
-    def __init__(self, began, orders, rng):
-        self.began, self.orders, self.rng = began, orders, rng
+    def __init__(self, began, orders, rng, outage_day):
+        self.began, self.orders, self.rng, self.outage_day = began, orders, rng, outage_day
         self.ends = {topic: 0 for topic, *_ in STEPS}
         self.commits = dict(self.ends)
 
@@ -62,9 +65,14 @@ class Shop:
         return line(at, event_type="trace.topics", topics=[{"name": topic, "role": "orders"} for topic in self.ends]) + "".join(
             self.group(at, topic, service) for topic, _, _, service in STEPS)
 
+    def time_of(self, day, n):
+        """On the day of the outage, the same number of orders comes in the other hours."""
+        pause = OUTAGE_SECONDS if day == self.outage_day else 0
+        second = n * (DAY - 2000 - pause) // self.orders
+        return self.began + day * DAY + 600 + second + (pause if second > DAY // 4 else 0)
+
     def lines(self, day, stopped):
-        start = self.began + day * DAY + 600
-        records = [(start + n * (DAY - 2000) // self.orders + step[2], n, step) for n in range(self.orders) for step in STEPS]
+        records = [(self.time_of(day, n) + step[2], n, step) for n in range(self.orders) for step in STEPS]
         commits = [(at + self.rng.randrange(1, 6), -1, step) for at, _, step in records if step[3] != stopped]
         for at, n, (topic, status, _, service) in sorted(records + commits):
             offset = self.ends[topic]
@@ -81,7 +89,7 @@ class Shop:
 class Life:
     def __init__(self, options, folder):
         self.options, self.folder, self.rng = options, folder, random.Random(options.seed)
-        self.shop = Shop(int(time.time()) - options.days * DAY, options.orders_a_day, self.rng)
+        self.shop = Shop(int(time.time()) - options.days * DAY, options.orders_a_day, self.rng, options.days - 9)
         self.running = contextlib.ExitStack()
         self.level, self.looks, self.kills, self.sizes = "ok", 0, 0, []
         (folder / "trace.yaml").write_text(json.dumps({"trace": {"topics": {topic: {"id_path": "id"} for topic, *_ in STEPS}},
@@ -148,7 +156,7 @@ class Life:
         """The lines come before the clock moves, or the trace would seem to have been silent all day."""
         evening, level = self.shop.began + (day + 1) * DAY, "crit" if stopped else "ok"
         self.level = level if level == self.level else None
-        self.log(evening + 600, "tracker.metrics", consumer_lag=0)
+        self.log(evening + 600, "tracker.metrics", lag=0)
         self.append("trace.events", "".join(self.shop.lines(day, stopped)))
         self.perhaps_kill()
         orders = min(day + 1, self.options.kept + 1) * self.shop.orders
@@ -180,6 +188,11 @@ class Life:
                     if kept.returncode != 0 or kept.stdout != new.stdout:
                         raise Wrong(f"{options} {question}: {kept.stderr}\nkept: {kept.stdout[:2000]}\nnew:  {new.stdout[:2000]}")
 
+    def check_incidents(self):
+        incidents = [json.loads(text) for text in self.page.get("/incidents")[1].splitlines()]
+        if [(i["kind"], i["status"], i["state"]) for i in incidents] != [("silence", None, "over")]:
+            raise Wrong(f"the incidents are {incidents}")
+
     def live(self):
         days, kept = self.options.days, self.options.kept
         with self.running:
@@ -193,6 +206,7 @@ class Life:
                 self.live_night(day)
                 if day in (kept - 1, days - 4, days - 1):
                     self.compare_with_new_store()
+            self.check_incidents()
         if max(self.sizes) > 1.15 * self.sizes[kept]:
             raise Wrong(f"the store keeps growing: {self.sizes}")
         print(f"{self.looks} verdicts, {self.kills} kills; the store had {self.sizes[kept]} bytes after {kept + 1} days, "
