@@ -35,7 +35,7 @@ static const struct {
      "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
      "order.holidays, tracker.events_file, tracker.log_file, monitor, trace.topics, trace.endings, "
      "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
-     "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
+     "trace.topics.NAME.final, trace.topics.NAME.sets_status, trace.confirmed_statuses, "
      "trace.ignore_groups, trace.groups"},
 };
 

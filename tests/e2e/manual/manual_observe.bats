@@ -40,7 +40,9 @@ END
   prints '*FROM refusals*' 'day +cause +refusals.*address has no postcode +[1-9]'
   prints '*WHERE is_overdue*' 'customer +total +currency.*C-[0-9]+ +[0-9.]+ +EUR'
   prints '*--csv*' 'hour.?,.?events.*:00.?,[1-9]'
-  follow docs/monitor.md 'Find one order' 'Count the orders in each status' 'Find out why an order is stuck' 'Ask your own questions'
+  prints './bin/monitor incidents' 'A silence cannot be seen yet'
+  follow docs/monitor.md 'Find one order' 'Count the orders in each status' 'Find out why an order is stuck' \
+    'Notice when the shop stops selling' 'Ask your own questions'
 }
 
 @test "monitor.md: the screen, the page and the alarms" {
