@@ -211,8 +211,9 @@ function band({ id, began, ended }, bars) {
   const start = bars[0].start;
   const percent = (/** @type {number} */ ms) => (100 * Math.max(ms - start, 0)) / (bars[bars.length - 1].end - start);
   const end = percent(ended ? Date.parse(ended) : now());
-  const width = Math.max(end - percent(Date.parse(began)), 0.7); // Ten minutes stay visible in a month.
-  const place = { x: `${Math.max(end - width, 0)}%`, width: `${width}%` };
+  const left = percent(Date.parse(began));
+  const width = Math.max(end - left, 0.7); // Ten minutes stay visible in a month.
+  const place = { x: `${Math.min(left, 100 - width)}%`, width: `${width}%` };
   return end && h('g.band', { 'data-key': id }, h('rect', { ...place, height: '100%' }), h('rect.mark', { ...place, y: -4, height: 4 }));
 }
 
