@@ -88,6 +88,7 @@ int reports_run(struct monitor *m, struct err *e);
 int live_run(struct monitor *m, struct err *e);
 int serve_run(struct monitor *m, struct err *e);
 int monitor_merge(struct monitor *m, struct err *e);
+int monitor_test_message(struct monitor *m, struct err *e);
 
 /* Calls the writer for the form that the options ask for, and prints its remarks. Returns 0, or -1
  * with `e`. */

@@ -1,8 +1,12 @@
-/* Joins the notifier to the loops of the screen, of --listen and of --watch. */
+/* Joins the notifier to the loops of the screen, of --listen and of --watch, and runs
+ * --test-message. */
 
 #include "monitor.h"
 
 #include <stdio.h>
+
+#include "base/standard.h"
+#include "base/stop.h"
 
 #define TURN_MS 1000
 
@@ -15,7 +19,7 @@ int monitor_begin_notify(struct monitor *m, struct err *e)
     /* Who opens the screen with the settings of a service may not be able to read its secrets. */
     if (!m->has_screen && notifier_check(url, e) < 0)
         return err_wrap(e, "monitor.notify_url");
-    m->notifier = notifier_new(url, m->cfg->monitor.notify_after_seconds * 1000);
+    m->notifier = notifier_new(m->cfg);
     m->settings.notify_error = notifier_error(m->notifier);
     return 0;
 }
@@ -36,4 +40,25 @@ void monitor_notify(struct monitor *m)
         fprintf(stderr, "monitor: monitor.notify_url: %s; trying again\n", error);
     else
         fprintf(stderr, "monitor: monitor.notify_url: the message is delivered\n");
+}
+
+/* The message has the real verdict, because a script behind the webhook may act on it. */
+int monitor_test_message(struct monitor *m, struct err *e)
+{
+    LOCAL_STRBUF answer = {0};
+    struct err refusal = {0};
+    int status;
+
+    if (!*m->cfg->monitor.notify_url)
+        return err_set(e, ERR_USAGE,
+                       "--test-message: set monitor.notify_url to the webhook of your chat");
+    if (!monitor_read_all(m, MONITOR_QUICK_MS))
+        return stop_early_status();
+    if (notifier_test(m->cfg, &m->figures, &answer, &refusal) == 0)
+        return standard_print(&answer, e);
+    status = standard_print(&answer, e);
+    if (status != 0)
+        return status;
+    *e = refusal;
+    return err_wrap(e, "monitor.notify_url");
 }

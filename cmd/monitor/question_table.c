@@ -207,6 +207,15 @@ const struct question questions[] = {
         .run = serve_run,
         .need = NEED_RECENT_FIRST,
     },
+    {
+        .option = "test-message",
+        .help = "Send a test to the chat, and print its answer. The chat is that of "
+                "monitor.notify_url. The exit status is 1 if it does not accept the message.",
+        .examples = {{"--test-message", "Check the webhook of your chat."}},
+        .options = "log",
+        .run = monitor_test_message,
+        .need = NEED_RECENT,
+    },
 
     /* ---- actions: these have no name, so no word that people search for changes anything ---- */
     {

@@ -29,6 +29,14 @@ enum incident_alarm {
     INCIDENTS_IGNORE,
 };
 
+enum chat_format {
+    CHAT_AUTO,
+    CHAT_SLACK, /* and Mattermost */
+    CHAT_TEAMS,
+    CHAT_GOOGLE_CHAT,
+    CHAT_DISCORD,
+};
+
 enum journal_fsync {
     JOURNAL_FSYNC_GROUP,  /* once enough lines wait, or after fsync_interval_ms */
     JOURNAL_FSYNC_ALWAYS, /* after every write */

@@ -38,6 +38,10 @@ int value_check_brokers(const char *text, struct err *e);
  * text that begins with a reference (config/reference.h). */
 int value_check_url(const char *text, struct err *e);
 
+/* Accepts the address of the web page, without login and query, or an empty text. The error does
+ * not quote the text, which may have the page's key. */
+int value_check_page_url(const char *text, struct err *e);
+
 /* Accepts a text for /bin/sh -c, which may have several lines. */
 int value_check_command(const char *text, struct err *e);
 

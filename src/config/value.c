@@ -223,6 +223,22 @@ int value_check_url(const char *text, struct err *e)
                    value_quote(text).text);
 }
 
+#define PAGE_URL_LONGEST 200
+
+/* No chat takes one of these characters for the end of a link. */
+int value_check_page_url(const char *text, struct err *e)
+{
+    static const char form[] =
+        "^https?://([a-z0-9._-]+|\\[[0-9a-f:.]+])(:[0-9]+)?(/[a-z0-9._~%/-]*)?$";
+
+    if (*text == '\0' || (strlen(text) <= PAGE_URL_LONGEST && regex_matches(text, form, NULL, 0)))
+        return 0;
+    return err_set(e, ERR_USAGE,
+                   "is not the address of a page (allowed: https://host/path or http://host/path "
+                   "in at most %d ASCII characters, without a login and without ?key=)",
+                   PAGE_URL_LONGEST);
+}
+
 int value_check_command(const char *text, struct err *e)
 {
     LOCAL_STRBUF line = {0};

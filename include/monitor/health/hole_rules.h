@@ -13,9 +13,5 @@ struct health_finding hole_rules_revise(const struct figures *f, int rule,
 /* True if records that wait for the service may have their lines in a hole. */
 bool hole_rules_may_hide_waiting(const struct figures *f, const struct service *v);
 
-/* True if the verdict is below an earlier one, whose reason was this rule, only because history is
- * missing. A hole may stay for long, so UNKNOWN does not count: it says what is missing. */
-bool hole_rules_only_seems_better(const struct figures *f, enum level before, int rule);
-
 /* The finding of the rule `reader` while there is a hole. */
 struct health_finding hole_rules_reader(const struct figures *f);

@@ -63,9 +63,6 @@ struct note_rule {
     bool is_doubt;      /* the rules may pass for the wrong reason: nobody says "All is well" */
     bool needs_history; /* a part of the history could give it wrongly */
     bool is_on_screen;  /* the screen and --once say it in a place of their own */
-    /* Set for a note that the chat hears of, as in problems.h: what the message about its end calls
-     * it, such as "the shop has changed". */
-    const char *problem;
 };
 extern const struct note_rule note_rules[NOTE_KINDS];
 

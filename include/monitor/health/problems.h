@@ -10,8 +10,7 @@
 /* The present problems. A problem is a rule together with its service, status or cause. So each
  * stuck service is a problem of its own, although the rule's finding names only the worst. Pure.
  *
- * To split another rule into problems, add a row to `listers` in problems.c. To make a note a
- * problem, set `problem` in its row in notes.c. */
+ * To split another rule into problems, add a row to `listers` in problems.c. */
 
 /* Where a problem comes from: the number of its rule, or this one for a note. */
 #define PROBLEM_OF_NOTE HEALTH_RULES

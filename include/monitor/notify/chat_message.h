@@ -1,12 +1,42 @@
 #pragma once
 
-#include "base/strbuf.h"
+#include <stdbool.h>
+
+#include "base/arena.h"
+#include "base/array.h"
 #include "monitor/health/figures.h"
 #include "monitor/notify/herald.h"
 
-/* A change of the verdict as the JSON that incoming webhooks of Slack and Mattermost take. Pure. */
+/* The words of a message, for whichever chat. chat_body.h makes JSON of them. Pure. */
 
-/* Appends the message with the findings of `f`. `host` is the name of this machine. `missed` is the
- * number of earlier messages that could not be delivered, and that this one replaces. */
-void chat_message_write(const struct announcement *a, const struct figures *f, const char *host,
-                        int missed, struct strbuf *out);
+struct chat_line {
+    const char *text;       /* not safe to print */
+    const char *link;       /* a whole URL, or NULL */
+    const char *link_label; /* our own words */
+    bool is_news;           /* the message says how many of these it leaves out */
+};
+
+/* A zeroed struct is empty. It owns all texts, so another thread can use it. */
+struct chat_message {
+    const char *sign;
+    const char *name;              /* "orders on shop-1"; not safe to print */
+    const char *says;              /* what follows the name: our own words only */
+    ARRAY(struct chat_line) lines; /* the most important first */
+    const char *page_url;          /* ends with a slash; or NULL */
+    enum level verdict, previous_verdict;
+    struct arena arena;
+};
+
+struct chat_sender {
+    const char *host;     /* the name of this machine */
+    const char *page_url; /* monitor.page_url */
+};
+
+/* Replaces the message by all that the herald has announced and that is not delivered. */
+void chat_message_of_news(struct chat_message *m, const struct herald *h, const struct figures *f,
+                          struct chat_sender from);
+
+/* Replaces the message by a test. It has the present verdict, and no change of it. */
+void chat_message_of_test(struct chat_message *m, const struct figures *f, struct chat_sender from);
+
+void chat_message_release(struct chat_message *m);

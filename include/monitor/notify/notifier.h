@@ -4,17 +4,20 @@
 #include <stdint.h>
 
 #include "base/err.h"
+#include "base/strbuf.h"
+#include "config/config.h"
 #include "monitor/health/figures.h"
 
-/* Sends the changes of the verdict to monitor.notify_url. No function waits for the network. */
+/* Sends the news about the problems to monitor.notify_url. Only notifier_test waits for the
+ * network. */
 struct notifier;
 
 /* `url` is the value of the setting, which may have references. Returns 0 if messages can be sent
  * there, or -1 with ERR_USAGE. Sends nothing. */
 int notifier_check(const char *url, struct err *e);
 
-/* A change must last for `hold_ms`: see herald.h. */
-struct notifier *notifier_new(const char *url, int64_t hold_ms);
+/* `cfg` must outlive the notifier. */
+struct notifier *notifier_new(const struct config *cfg);
 
 /* Gives a message that is on its way a second to arrive. Accepts NULL. */
 void notifier_free(struct notifier *n);
@@ -26,3 +29,8 @@ bool notifier_turn(struct notifier *n, const struct figures *f, int64_t now_ms);
 /* Why the last attempt has failed, or "" if it has not. The text belongs to `n`, and stays at this
  * address. */
 const char *notifier_error(const struct notifier *n);
+
+/* Sends a test message once. If the chat answers, appends a line with that answer, without the
+ * secrets of the URL. Returns 0 if the chat has accepted the message, or -1 with `e`. */
+int notifier_test(const struct config *cfg, const struct figures *f, struct strbuf *out,
+                  struct err *e);

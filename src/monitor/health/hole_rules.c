@@ -75,13 +75,3 @@ struct health_finding hole_rules_reader(const struct figures *f)
         found.is_blind |= hides_alarm(f, rule);
     return found;
 }
-
-bool hole_rules_only_seems_better(const struct figures *f, enum level before, int rule)
-{
-    if (f->health.level >= before)
-        return false;
-    if (f->coverage.level == COVERAGE_READING)
-        return true;
-    return f->health.level == LEVEL_WARN && hides_alarm(f, rule) &&
-           f->health.findings[rule].level == LEVEL_UNKNOWN;
-}

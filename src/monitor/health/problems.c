@@ -431,21 +431,10 @@ static void list_changes(struct problems *list, const struct shop_changes *chang
 
 static void list_notes(struct problems *list, const struct figures *f)
 {
-    const struct notes *notes = &f->health.notes;
-
     list->is_blind[PROBLEM_OF_NOTE] =
         f->is_catching_up || f->state >= FLOW_STOPPED || lacks_orders(f);
-    for (const struct note *n = notes->items; n < notes->items + notes->count; n++) {
-        const struct note_rule *rule = &note_rules[n->kind];
-
-        if (n->kind == NOTE_SHOP_CHANGED)
-            list_changes(list, &f->order_summary->changes);
-        else if (rule->problem)
-            problems_add(list, &(struct problem){.source = PROBLEM_OF_NOTE,
-                                                 .key = format_text("note/%s", rule->name).text,
-                                                 .name = rule->problem,
-                                                 .finding = finding_make(LEVEL_OK, "%s", n->text)});
-    }
+    if (notes_find(&f->health.notes, NOTE_SHOP_CHANGED))
+        list_changes(list, &f->order_summary->changes);
 }
 
 /* ---- all sources ---- */

@@ -1,138 +1,253 @@
-/* Findings quote what orders and handlers have said, and that must not mention people, or become a
- * link or markup. The two chats need different means for that, so a message has its lines twice:
- *
- *   "blocks"  Slack shows these instead of "text". It does not interpret a block of plain_text.
- *   "text"    Mattermost ignores the blocks and reads this as Markdown. It finds no mention and no
- *             link in code, so the name of the flow and the findings are code.
- *
- * Both chats replace <!channel> and <address|label> even in code, and a backtick would end the
- * code. These three characters are therefore replaced by similar ones. */
-
 #include "monitor/notify/chat_message.h"
 
+#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
-#include "base/json_writer.h"
-#include "base/utf8.h"
+#include "base/strbuf.h"
 #include "monitor/health/health.h"
 
-/* Slack takes 3,000 characters in a block, and Mattermost splits a text at 4,000, also in code. */
-#define DETAILS_MAX    2900
-#define NAME_MAX_BYTES 250
+static const char *const signs[LEVELS] = {"🟢", "⚪", "🟡", "🔴"};
 
-static void add_inert(struct strbuf *out, const char *text, size_t max)
+static const char *plural(int count)
 {
-    LOCAL_STRBUF printable = {0};
-
-    printable_add(&printable, text, strlen(text), max);
-    for (const char *p = strbuf_text(&printable); *p; p++) {
-        if (*p == '<')
-            strbuf_adds(out, "‹");
-        else if (*p == '>')
-            strbuf_adds(out, "›");
-        else
-            strbuf_addc(out, *p == '`' ? '\'' : *p);
-    }
+    return count == 1 ? "" : "s";
 }
 
-/* Appends "orders on shop-1". */
-static void add_flow_name(struct strbuf *out, const struct figures *f, const char *host)
+static struct chat_line *add_line(struct chat_message *m, const char *label, const char *text)
+{
+    LOCAL_STRBUF whole = {0};
+    struct chat_line *line = array_add(&m->lines);
+
+    strbuf_addf(&whole, "%s: %s", label, text);
+    line->text = arena_strdup(&m->arena, whole.data);
+    return line;
+}
+
+/* ---- the headline ---- */
+
+static void begin(struct chat_message *m, const struct figures *f, struct chat_sender from)
 {
     const char *topic = *f->activity->topic ? f->activity->topic : f->settings->topic;
+    struct alarm_part name = finding_part("%s on %s", f->services ? "trace" : topic, from.host);
+    LOCAL_STRBUF url = {0};
 
-    add_inert(out, f->services ? "trace" : topic, NAME_MAX_BYTES);
-    strbuf_adds(out, " on ");
-    add_inert(out, host, NAME_MAX_BYTES);
+    chat_message_release(m);
+    m->name = arena_strdup(&m->arena, name.text);
+    if (!*from.page_url)
+        return;
+    /* The page finds its files and routes relative to its address. */
+    strbuf_adds(&url, from.page_url);
+    if (url.data[url.len - 1] != '/')
+        strbuf_addc(&url, '/');
+    m->page_url = arena_strdup(&m->arena, url.data);
 }
 
-/* Appends what follows the name. These are our own words only. */
-static void add_change(struct strbuf *out, const struct announcement *a, int missed)
+/* An incident may leave the verdict OK, but must not look like good news. */
+static const char *sign_of(const struct herald *h)
 {
-    strbuf_addf(out, " is %s", level_names[a->level]);
-    if (a->previous_ms >= 0)
-        strbuf_addf(out, " after %s of %s", format_wait(a->previous_ms).text,
-                    level_names[a->previous]);
-    strbuf_addc(out, '.');
-    if (a->is_flapping && a->level != LEVEL_OK)
-        strbuf_addf(out, " The verdict changes often, so a better one is sent only after %s.",
-                    format_wait(HERALD_CALM_MS).text);
-    if (missed > 0)
-        strbuf_addf(out, " %d earlier message%s could not be delivered.", missed,
-                    missed == 1 ? "" : "s");
-}
+    enum level level = h->last.level;
 
-/* A line that does not fit is left out. The worst findings come first, and they fit. */
-static void add_line(struct strbuf *out, const char *label, const char *text)
-{
-    LOCAL_STRBUF line = {0};
-
-    strbuf_addf(&line, "%s%s: ", out->len ? "\n" : "", label);
-    add_inert(&line, text, SIZE_MAX);
-    if (out->len + line.len <= DETAILS_MAX)
-        strbuf_add(out, line.data, line.len);
-}
-
-static void add_details(struct strbuf *out, enum level level, const struct figures *f)
-{
-    const struct health *h = &f->health;
-
-    for (int i = 0; i < HEALTH_RULES && level != LEVEL_OK; i++) {
-        int rule = h->ranking[i];
-        const struct health_finding *found = &h->findings[rule];
-
-        if (rule != h->reason && !health_is_cause(h, rule))
-            continue;
-        add_line(out, level_names[found->level], found->text);
-        add_line(out, "See", health_guide(f, rule).text);
+    ARRAY_EACH (e, &h->episodes) {
+        if (h->last.level == LEVEL_OK && e->is_open)
+            level = LEVEL_WARN;
+        if (e->news == NEWS_UNREPORTED)
+            level = MAX(level, LEVEL_UNKNOWN);
     }
-    for (int i = 0; i < h->notes.count; i++)
-        if (note_rules[h->notes.items[i].kind].is_doubt)
-            add_line(out, "Note", h->notes.items[i].text);
-    if (level != LEVEL_OK && f->settings->contact)
-        add_line(out, "Who helps", f->settings->contact);
+    return signs[level];
 }
 
-static void write_block(struct json_writer *w, const char *text)
+static void add_summary(const struct herald *h, struct strbuf *out)
 {
-    json_begin_object(w, NULL);
-    json_string(w, "type", "section");
-    json_begin_object(w, "text");
-    json_string(w, "type", "plain_text");
-    json_string(w, "text", text);
-    json_bool(w, "emoji", false);
-    json_end_object(w);
-    json_end_object(w);
+    int counts[NEWS_NONE + 1] = {0};
+    int began, worse;
+
+    ARRAY_EACH (e, &h->episodes)
+        counts[e->news]++;
+    began = counts[NEWS_BEGAN];
+    worse = counts[NEWS_WORSE] + counts[NEWS_GREW];
+    if (began > 0)
+        strbuf_addf(out, " has %d new problem%s.", began, plural(began));
+    else if (worse > 0)
+        strbuf_addf(out, " has %d problem%s that got worse.", worse, plural(worse));
+    else if (counts[NEWS_OVER] > 0)
+        strbuf_addf(out, " has %d problem%s less.", counts[NEWS_OVER], plural(counts[NEWS_OVER]));
+    else
+        strbuf_adds(out, " has stopped reporting a problem.");
 }
 
-void chat_message_write(const struct announcement *a, const struct figures *f, const char *host,
-                        int missed, struct strbuf *out)
+static void add_headline(const struct herald *h, struct strbuf *out)
 {
-    static const char *const signs[LEVELS] = {"🟢", "⚪", "🟡", "🔴"};
-    struct json_writer w = json_writer_on(out);
-    LOCAL_STRBUF name = {0};
-    LOCAL_STRBUF change = {0};
-    LOCAL_STRBUF details = {0};
-    LOCAL_STRBUF headline = {0};
-    LOCAL_STRBUF markdown = {0};
+    const struct announcement *a = &h->last;
 
-    add_flow_name(&name, f, host);
-    add_change(&change, a, missed);
-    add_details(&details, a->level, f);
-    strbuf_addf(&headline, "%s %s%s", signs[a->level], name.data, change.data);
-    strbuf_addf(&markdown, "%s `%s`%s", signs[a->level], name.data, change.data);
-    if (details.len)
-        strbuf_addf(&markdown, "\n```\n%s\n```", details.data);
+    if (a->level == a->previous) {
+        add_summary(h, out);
+        if (a->level != LEVEL_OK)
+            strbuf_addf(out, " The verdict is still %s.", level_names[a->level]);
+    } else if (a->previous_ms < 0) {
+        strbuf_addf(out, " is %s.", level_names[a->level]);
+    } else {
+        strbuf_addf(out, " is %s after %s of %s.", level_names[a->level],
+                    format_wait(a->previous_ms).text, level_names[a->previous]);
+    }
+    if (a->missed > 0)
+        strbuf_addf(out, " %d earlier message%s could not be delivered.", a->missed,
+                    plural(a->missed));
+}
 
-    json_begin_object(&w, NULL);
-    json_string(&w, "text", markdown.data);
-    json_begin_array(&w, "blocks");
-    write_block(&w, headline.data);
-    if (details.len)
-        write_block(&w, details.data);
-    json_end_array(&w);
-    json_bool(&w, "unfurl_links", false);
-    json_bool(&w, "unfurl_media", false);
-    json_string(&w, "verdict", level_names[a->level]);
-    json_string(&w, "previous_verdict", level_names[a->previous]);
-    json_end_object(&w);
+/* ---- the problems ---- */
+
+static struct text_buffer label_of(const struct episode *e)
+{
+    const char *level = e->level == LEVEL_OK ? "Problem" : level_names[e->level];
+
+    switch (e->news) {
+    case NEWS_BEGAN:
+        if (e->calm_ms)
+            return format_text("%s again (its end must now last %s)", level,
+                               format_wait(e->calm_ms).text);
+        return format_text("%s", level);
+    case NEWS_WORSE:
+        return format_text("Now %s", level);
+    case NEWS_GREW:
+        return format_text("%s, grown tenfold", level);
+    case NEWS_OVER:
+        return format_text("Over");
+    case NEWS_UNREPORTED:
+        return format_text("No longer reported, but it may go on");
+    case NEWS_NONE:
+        break;
+    }
+    return format_text("Still open");
+}
+
+/* The orders of an incident and refused orders may still need care after the end. */
+static bool has_link(const struct episode *e)
+{
+    if (e->news == NEWS_NONE || !*e->list)
+        return false;
+    return e->is_open || e->source == HEALTH_INCIDENTS || e->source == HEALTH_DLQ;
+}
+
+static void add_episode(struct chat_message *m, const struct episode *e)
+{
+    struct chat_line *line = add_line(m, label_of(e).text, e->news < NEWS_OVER ? e->text : e->name);
+    LOCAL_STRBUF link = {0};
+
+    line->is_news = e->news != NEWS_NONE;
+    if (!m->page_url || !has_link(e))
+        return;
+    strbuf_addf(&link, "%s%s", m->page_url, e->list);
+    line->link = arena_strdup(&m->arena, link.data);
+    line->link_label = "Open the list";
+}
+
+/* A chat has room for only a few lines. Each source gets one before any gets its second, so that
+ * twenty causes of refusals do not displace an incident. */
+static int most_important_first(const void *left, const void *right)
+{
+    const struct episode *a = left, *b = right;
+    int a_group = MAX((int)a->news, NEWS_GREW), b_group = MAX((int)b->news, NEWS_GREW);
+
+    if (a_group != b_group)
+        return COMPARE(a_group, b_group);
+    if (a->rank != b->rank)
+        return COMPARE(a->rank, b->rank);
+    if (a->level != b->level)
+        return COMPARE(b->level, a->level);
+    return a->source != b->source ? COMPARE(a->source, b->source) : strcmp(a->key, b->key);
+}
+
+/* Returns true if a problem is open. */
+static bool add_episodes(struct chat_message *m, const struct herald *h, const struct figures *f)
+{
+    ARRAY(struct episode) named = {0}; /* they borrow their texts */
+    bool has_guide[PROBLEM_SOURCES] = {[PROBLEM_OF_NOTE] = true};
+    bool has_open = false;
+
+    ARRAY_EACH (e, &h->episodes) {
+        if (e->is_open || e->news != NEWS_NONE)
+            *array_add(&named) = *e;
+        has_open = has_open || e->is_open;
+    }
+    array_sort(&named, most_important_first);
+    ARRAY_EACH (e, &named) {
+        if (e->news != NEWS_NONE)
+            add_episode(m, e);
+    }
+    ARRAY_EACH (e, &named) {
+        if (e->news < NEWS_OVER && !has_guide[e->source]) {
+            add_line(m, "See", health_guide(f, e->source).text);
+            has_guide[e->source] = true;
+        }
+    }
+    ARRAY_EACH (e, &named) {
+        if (e->news == NEWS_NONE)
+            add_episode(m, e);
+    }
+    free(named.items);
+    return has_open;
+}
+
+static bool has_problem_at(const struct herald *h, enum level level)
+{
+    ARRAY_EACH (e, &h->episodes) {
+        if (e->is_open && e->announced_level >= level)
+            return true;
+    }
+    return false;
+}
+
+/* Names the finding behind a verdict that no problem explains. */
+static void add_reason(struct chat_message *m, const struct herald *h, const struct figures *f)
+{
+    const struct health_finding *worst = &f->health.findings[f->health.ranking[0]];
+
+    if (h->last.level >= LEVEL_WARN && worst->level == h->last.level &&
+        !has_problem_at(h, worst->level))
+        add_line(m, level_names[worst->level], worst->text);
+}
+
+/* The two notes that are problems have had their lines. */
+static void add_notes(struct chat_message *m, const struct notes *notes)
+{
+    for (const struct note *n = notes->items; n < notes->items + notes->count; n++)
+        if (note_rules[n->kind].is_doubt && n->kind != NOTE_INCIDENT &&
+            n->kind != NOTE_SHOP_CHANGED)
+            add_line(m, "Note", n->text);
+}
+
+void chat_message_of_news(struct chat_message *m, const struct herald *h, const struct figures *f,
+                          struct chat_sender from)
+{
+    LOCAL_STRBUF says = {0};
+    bool has_open;
+
+    begin(m, f, from);
+    add_headline(h, &says);
+    m->says = arena_strdup(&m->arena, says.data);
+    m->sign = sign_of(h);
+    m->verdict = h->last.level;
+    m->previous_verdict = h->last.previous;
+    has_open = add_episodes(m, h, f);
+    add_reason(m, h, f);
+    add_notes(m, &f->health.notes);
+    if (f->settings->contact && (has_open || m->verdict != LEVEL_OK))
+        add_line(m, "Who helps", f->settings->contact);
+}
+
+void chat_message_of_test(struct chat_message *m, const struct figures *f, struct chat_sender from)
+{
+    begin(m, f, from);
+    m->says = " sends a test message.";
+    m->sign = "🔔";
+    m->verdict = m->previous_verdict = f->health.level;
+    add_line(m, "Test", "problems and their ends will be reported here");
+}
+
+void chat_message_release(struct chat_message *m)
+{
+    free(m->lines.items);
+    arena_release(&m->arena);
+    *m = (struct chat_message){0};
 }

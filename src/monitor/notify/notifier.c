@@ -5,22 +5,23 @@
  *                          +------------ failed: back off ----------+
  *
  * Each attempt has a thread of its own, and there is one at a time, so messages keep their order.
- * Only the newest message waits: after an outage of the chat, people get the present state and not
- * a flood of old ones. A message is tried until it is delivered or replaced. */
+ * Each attempt writes its message from all news that is not delivered. So after an outage of the
+ * chat, people get one message with the present figures, and not a flood of old ones. */
 
 #include "monitor/notify/notifier.h"
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/async_call.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/url.h"
 #include "base/utf8.h"
 #include "config/reference.h"
-#include "monitor/health/hole_rules.h"
-#include "monitor/notify/chat_message.h"
+#include "monitor/notify/chat_body.h"
 #include "monitor/notify/herald.h"
 #include "monitor/notify/webhook.h"
 
@@ -28,20 +29,24 @@
 #define RETRY_MAX_MS   60000
 #define LAST_WAIT_MS   1000
 
+#define HOST_SIZE          256
+#define SECRET_MIN_BYTES   6
+#define ANSWER_SHOWN_BYTES 2000
+
 /* While `call` runs, only its thread uses this. */
 struct attempt {
     char *url; /* as in the setting */
-    struct strbuf message;
+    enum chat_format format;
+    struct chat_message message;
     struct err error;
     int64_t wait_ms;
 };
 
 struct notifier {
     struct herald herald;
-    int reason; /* the rule that explained the last message */
-    char host[256];
-    struct strbuf waiting; /* the newest message, until it is delivered */
-    int missed;            /* messages that were replaced since the last delivery */
+    struct problems problems;
+    char host[HOST_SIZE];
+    const char *page_url;
     struct async_call *call;
     struct attempt attempt;
     struct backoff backoff;
@@ -63,14 +68,34 @@ int notifier_check(const char *url, struct err *e)
     return resolve(url, &resolved, e);
 }
 
+static int deliver(const struct chat_message *m, enum chat_format setting, const char *url,
+                   struct webhook_answer *answer, struct err *e)
+{
+    enum chat_format format = chat_body_format(setting, url);
+    LOCAL_STRBUF address = {0};
+    LOCAL_STRBUF body = {0};
+
+    strbuf_adds(&address, url);
+    /* Otherwise Discord reports no error for a message that it does not save. */
+    if (format == CHAT_DISCORD && !strstr(url, "wait="))
+        strbuf_addf(&address, "%cwait=true", strchr(url, '?') ? '&' : '?');
+    chat_body_write(m, format, &body);
+    return webhook_post(address.data, body.data, answer, e);
+}
+
+/* ---- the news ---- */
+
 /* References are read for each attempt, so a renewed secret needs no restart. */
 static void post(void *arg)
 {
     struct attempt *a = arg;
+    struct webhook_answer answer = {0};
     LOCAL_STRBUF url = {0};
 
     if (resolve(a->url, &url, &a->error) == 0)
-        webhook_post(url.data, a->message.data, &a->wait_ms, &a->error);
+        deliver(&a->message, a->format, url.data, &answer, &a->error);
+    a->wait_ms = answer.wait_ms;
+    strbuf_release(&answer.body);
 }
 
 static void end_attempt(struct notifier *n, int64_t now_ms)
@@ -80,21 +105,19 @@ static void end_attempt(struct notifier *n, int64_t now_ms)
 
     utf8_copy(n->error, sizeof(n->error), a->error.text);
     if (a->error.kind == ERR_NONE) {
-        strbuf_reset(&n->waiting);
-        n->missed = 0;
+        herald_delivered(&n->herald);
         n->backoff.ms = 0;
         return;
     }
     delay_ms = backoff_next(&n->backoff);
-    n->due_ms = now_ms + (a->wait_ms > delay_ms ? a->wait_ms : delay_ms);
+    n->due_ms = now_ms + MAX(a->wait_ms, delay_ms);
 }
 
-static void begin_attempt(struct notifier *n, int64_t now_ms)
+static void begin_attempt(struct notifier *n, const struct figures *f, int64_t now_ms)
 {
     struct attempt *a = &n->attempt;
 
-    strbuf_reset(&a->message);
-    strbuf_add(&a->message, n->waiting.data, n->waiting.len);
+    chat_message_of_news(&a->message, &n->herald, f, (struct chat_sender){n->host, n->page_url});
     a->error = (struct err){0};
     a->wait_ms = 0;
     n->call = async_call_begin(post, a, -1);
@@ -104,21 +127,6 @@ static void begin_attempt(struct notifier *n, int64_t now_ms)
     end_attempt(n, now_ms);
 }
 
-/* The verdict is not known before the journal is read to its end. */
-static void take_news(struct notifier *n, const struct figures *f, int64_t now_ms)
-{
-    struct announcement news;
-
-    if (f->is_catching_up || hole_rules_only_seems_better(f, n->herald.announced, n->reason))
-        return;
-    if (!herald_update(&n->herald, f->health.level, now_ms, &news))
-        return;
-    n->reason = f->health.reason;
-    n->missed += n->waiting.len > 0;
-    strbuf_reset(&n->waiting);
-    chat_message_write(&news, f, n->host, n->missed, &n->waiting);
-}
-
 bool notifier_turn(struct notifier *n, const struct figures *f, int64_t now_ms)
 {
     char before[sizeof(n->error)];
@@ -126,10 +134,14 @@ bool notifier_turn(struct notifier *n, const struct figures *f, int64_t now_ms)
     memcpy(before, n->error, sizeof(before));
     if (n->call && async_call_is_over(&n->call, 0))
         end_attempt(n, now_ms);
-    if (!n->call) /* only the end of an attempt shows whether its message is missed */
-        take_news(n, f, now_ms);
-    if (!n->call && n->waiting.len && now_ms >= n->due_ms)
-        begin_attempt(n, now_ms);
+    if (!f->is_catching_up) { /* until then, the rules judge the past */
+        problems_take(&n->problems, f);
+        herald_observe(&n->herald, &n->problems, f, now_ms);
+        if (!n->call) /* a delivery must not count for news that its message lacks */
+            herald_announce(&n->herald);
+    }
+    if (!n->call && n->herald.is_waiting && now_ms >= n->due_ms)
+        begin_attempt(n, f, now_ms);
     return strcmp(before, n->error) != 0;
 }
 
@@ -138,14 +150,17 @@ const char *notifier_error(const struct notifier *n)
     return n->error;
 }
 
-struct notifier *notifier_new(const char *url, int64_t hold_ms)
+struct notifier *notifier_new(const struct config *cfg)
 {
     struct notifier *n = mem_alloc_array(1, sizeof(*n));
+    const char *url = cfg->monitor.notify_url;
     struct err e = {0};
 
-    *n = (struct notifier){.herald = {.hold_ms = hold_ms},
-                           .attempt = {.url = mem_strdup(url)},
-                           .backoff = {.first_ms = RETRY_FIRST_MS, .max_ms = RETRY_MAX_MS}};
+    *n =
+        (struct notifier){.herald = {.hold_ms = cfg->monitor.notify_after_seconds * 1000},
+                          .page_url = cfg->monitor.page_url,
+                          .attempt = {.url = mem_strdup(url), .format = cfg->monitor.notify_format},
+                          .backoff = {.first_ms = RETRY_FIRST_MS, .max_ms = RETRY_MAX_MS}};
     gethostname(n->host, sizeof(n->host) - 1);
     if (notifier_check(url, &e) < 0)
         utf8_copy(n->error, sizeof(n->error), e.text);
@@ -156,8 +171,69 @@ void notifier_free(struct notifier *n)
 {
     if (!n || (n->call && !async_call_end(n->call, LAST_WAIT_MS)))
         return;
-    strbuf_release(&n->waiting);
-    strbuf_release(&n->attempt.message);
+    herald_release(&n->herald);
+    problems_release(&n->problems);
+    chat_message_release(&n->attempt.message);
     free(n->attempt.url);
     free(n);
+}
+
+/* ---- the test ---- */
+
+/* Returns the length of the part of `secrets` with which the text begins, or 0. */
+static size_t secret_len(const char *text, const char *secrets)
+{
+    for (const char *p = secrets; *p;) {
+        size_t len = strcspn(p, "/?&=");
+
+        if (len >= SECRET_MIN_BYTES && p[len] != '=' && strncmp(text, p, len) == 0)
+            return len;
+        p += len + (p[len] != '\0');
+    }
+    return 0;
+}
+
+/* A chat's error may repeat the key, which is the end of the URL's path or a value of its query. */
+static void add_masked(struct strbuf *out, const char *text, const char *url)
+{
+    size_t path_len = strcspn(url, "?");
+    const char *secrets = memrchr(url, '/', path_len - 1);
+    LOCAL_STRBUF masked = {0};
+    LOCAL_STRBUF safe = {0};
+
+    for (const char *p = text; *p;) {
+        size_t len = secret_len(p, secrets ? secrets : url);
+
+        if (len > 0)
+            strbuf_adds(&masked, SECRET_MASK);
+        else
+            strbuf_addc(&masked, strchr("\t\r\n", *p) ? ' ' : *p);
+        p += MAX(len, 1);
+    }
+    url_mask_in_text(&safe, strbuf_text(&masked));
+    printable_add(out, strbuf_text(&safe), safe.len, ANSWER_SHOWN_BYTES);
+}
+
+int notifier_test(const struct config *cfg, const struct figures *f, struct strbuf *out,
+                  struct err *e)
+{
+    struct chat_message message = {0};
+    struct webhook_answer answer = {0};
+    char host[HOST_SIZE] = "";
+    LOCAL_STRBUF url = {0};
+    int rc;
+
+    if (resolve(cfg->monitor.notify_url, &url, e) < 0)
+        return -1;
+    gethostname(host, sizeof(host) - 1);
+    chat_message_of_test(&message, f, (struct chat_sender){host, cfg->monitor.page_url});
+    rc = deliver(&message, cfg->monitor.notify_format, url.data, &answer, e);
+    if (answer.status) {
+        strbuf_addf(out, "The chat answers %ld%s", answer.status, answer.body.len ? ": " : "");
+        add_masked(out, strbuf_text(&answer.body), url.data);
+        strbuf_addc(out, '\n');
+    }
+    chat_message_release(&message);
+    strbuf_release(&answer.body);
+    return rc;
 }

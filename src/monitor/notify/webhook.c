@@ -2,6 +2,7 @@
 
 #include <stdbool.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "base/version.h"
 #include "base/web.h"
@@ -9,6 +10,8 @@
 #define CONNECT_MS 5000L
 #define ANSWER_MS  10000L
 #define WAIT_MAX_S 3600
+
+#define BODY_MAX_BYTES 8192
 
 int webhook_check(const char *url, struct err *e)
 {
@@ -23,10 +26,11 @@ int webhook_check(const char *url, struct err *e)
 }
 
 /* NOLINTNEXTLINE(readability-non-const-parameter): libcurl prescribes the type */
-static size_t drop_body(char *bytes, size_t size, size_t count, void *unused)
+static size_t keep_body(char *bytes, size_t size, size_t count, void *arg)
 {
-    (void)bytes;
-    (void)unused;
+    struct strbuf *body = arg;
+
+    strbuf_add(body, bytes, MIN(size * count, BODY_MAX_BYTES - body->len));
     return size * count;
 }
 
@@ -34,12 +38,14 @@ static const char *remedy_of(long status)
 {
     if (status >= 300 && status < 400)
         return "; redirects are not followed, so set the final address";
-    if (status == 400 || status == 401 || status == 403 || status == 404 || status == 410)
+    if (status == 400)
+        return "; check monitor.notify_format, and that the webhook still exists";
+    if (status == 401 || status == 403 || status == 404 || status == 410)
         return "; check that the webhook and its channel still exist";
     return "";
 }
 
-int webhook_post(const char *url, const char *json, int64_t *wait_ms, struct err *e)
+int webhook_post(const char *url, const char *json, struct webhook_answer *answer, struct err *e)
 {
     CURL *easy = web_open(CONNECT_MS, ANSWER_MS, "");
     struct curl_slist *headers = curl_slist_append(NULL, "Content-Type: application/json");
@@ -53,14 +59,16 @@ int webhook_post(const char *url, const char *json, int64_t *wait_ms, struct err
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers);
     curl_easy_setopt(easy, CURLOPT_USERAGENT, "order-tracker-monitor/" SUITE_VERSION);
     curl_easy_setopt(easy, CURLOPT_POSTFIELDS, json);
-    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, drop_body);
+    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, keep_body);
+    curl_easy_setopt(easy, CURLOPT_WRITEDATA, &answer->body);
     code = curl_easy_perform(easy);
     curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &wait_s);
     curl_easy_cleanup(easy);
     curl_slist_free_all(headers);
 
-    *wait_ms = 1000 * (int64_t)(wait_s < 0 ? 0 : wait_s > WAIT_MAX_S ? WAIT_MAX_S : wait_s);
+    answer->status = status;
+    answer->wait_ms = 1000 * (int64_t)MIN(MAX(wait_s, 0), WAIT_MAX_S);
     if (status >= 200 && status < 300) /* it has arrived, even if the answer broke off */
         return 0;
     if (code != CURLE_OK)

@@ -8,9 +8,9 @@ int webhook_check(const char *url, struct err *e)
     return err_set(e, ERR_USAGE, "this build was made without libcurl, and cannot send messages");
 }
 
-int webhook_post(const char *url, const char *json, int64_t *wait_ms, struct err *e)
+int webhook_post(const char *url, const char *json, struct webhook_answer *answer, struct err *e)
 {
     (void)json;
-    *wait_ms = 0;
+    (void)answer;
     return webhook_check(url, e);
 }

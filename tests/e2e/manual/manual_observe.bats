@@ -58,7 +58,8 @@ END
   endless '*--listen*'
   prints '*--listen 9464' 'serving /metrics and /health'
   prints '*page_key*' 'serving /, /metrics and /health'
-  prints '*notify_url*' 'serving'
+  prints '*--test-message*' 'The chat answers 200'
+  prints '*page_url*' 'serving'
   exits './bin/monitor --check' 1
   prints './bin/monitor --check' '^WARN dlq .* See docs/alarms.md#dlq \| rate='
   follow docs/monitor.md 'The screen' 'The page' 'Check from a script' 'Notifications'

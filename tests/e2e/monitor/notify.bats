@@ -69,7 +69,7 @@ start_tracker() {
   [ "$(jq -r '"\(.previous_verdict) \(.verdict)"' messages)" = $'OK CRIT\nCRIT OK' ]
   [ "$(cat requests)" = $'/hooks/sesame application/json\n/hooks/renewed application/json' ]
   [[ $(jq -rs '.[0].text' messages) == *' `orders on '*'` is CRIT.'*'CRIT: '*stopped*'See: '*'alarms.md#freshness'*'Who helps: the night shift'* ]]
-  [[ $(jq -rs '.[1].text' messages) == *'` is OK after '*' of CRIT.' ]]
+  [[ $(jq -rs '.[1].text' messages) == *'` is OK after '*' of CRIT.'*'Over: no new order is recorded'* ]]
 }
 
 @test "what an order's error says stays text: no mention, link or markup" {
@@ -88,7 +88,7 @@ assert message["blocks"][1]["text"]["text"] == code.strip(), message
 END
 }
 
-@test "a failure is shown without the secret, and tried again; only the newest message waits" {
+@test "a failure is shown without the secret, and tried again; one message then has all news" {
   echo 404 >answer
   stop_tracker
   listen
@@ -100,7 +100,7 @@ END
   rm answer
   wait_for grep -q 'the message is delivered' out
   [ "$(jq -r .verdict messages)" = OK ]
-  grep -q '1 earlier message could not be delivered' messages
+  grep -q '1 earlier message could not be delivered.*Over: no new order' messages
   [ "$(grep -c 'answers 404.*; trying again' out)" = 1 ]
   run -1 health_has notify_url
   "$ROOT/bin/monitor" --print-config >>out
@@ -135,4 +135,24 @@ END
   [ "$output" = 'monitor: monitor.notify_url: not a URL (allowed: https://host/path, http://host/path)' ]
   run -2 "$ROOT/bin/monitor" --metrics --watch 1
   run -0 "$ROOT/bin/monitor" --check
+}
+
+@test "--test-message prints the chat's answer without the secret, and fails if the chat refuses" {
+  run -0 "$ROOT/bin/monitor" --test-message -s monitor.notify_format=discord -s monitor.page_url=http://shop.example
+  [ "$output" = 'The chat answers 200: /hooks/********?wait=********' ]
+  [[ $(jq -r .content messages) == *' sends a test message.'*'(http://shop.example/)' ]]
+  echo 404 >answer
+  run -1 --separate-stderr "$ROOT/bin/monitor" --test-message
+  [ "$output" = 'The chat answers 404: /hooks/********' ]
+  [[ $stderr == 'monitor: monitor.notify_url: the server answers 404; '* ]]
+  MONITOR_NOTIFY_URL='' run -2 "$ROOT/bin/monitor" --test-message
+  [[ $output == *'set monitor.notify_url'* ]]
+}
+
+@test "the page's address is refused with a key or a login, which the error does not repeat" {
+  for url in 'http://shop.example/?key=sesame' http://anna:sesame@shop.example/ 'http://shop.example/|sesame>'; do
+    run -2 "$ROOT/bin/monitor" --test-message -s "monitor.page_url=$url"
+    [[ $output == *'is not the address of a page'* && $output != *sesame* ]] || fail "$output"
+  done
+  [ ! -e requests ]
 }

@@ -130,11 +130,8 @@ TEST(a_service_whose_waiting_records_lie_in_the_hole_has_not_recovered)
     assert_has(shop_check(), "UNKNOWN reader");
     assert_has(shop_check(), "2 waiting records are no longer shown");
     assert_lacks(metrics(), "service_stuck{");
-    assert_false(hole_rules_only_seems_better(shop_take(), LEVEL_CRIT, HEALTH_SERVICES));
     DEAD_LETTER("dlt", RECORD("orders", "SO-4"), .topic = NAMED, .error = "no address");
     assert_has(shop_check(), "WARN dlq");
-    assert_true(hole_rules_only_seems_better(shop_take(), LEVEL_CRIT, HEALTH_SERVICES));
-    assert_false(hole_rules_only_seems_better(shop_take(), LEVEL_CRIT, HEALTH_DISK));
 }
 
 TEST(the_oldest_file_makes_no_hole_and_no_loss_of_records_that_were_committed_meanwhile)
