@@ -24,6 +24,31 @@ static const struct {
     {U'ύ', "υ"},  {U'ϋ', "υ"},  {U'ώ', "ω"},  {U'ς', "σ"},  {U'’', ""},   {U'´', ""},  {U'ʼ', ""},
 };
 
+/* Writers leave out the hamza and the dots of a last letter, and the keyboards for Persian and Urdu
+ * have their own codes for some letters. */
+static const struct {
+    uint32_t first, last;
+    uint32_t plain; /* 0: nothing */
+} arabic[] = {
+    {0x60c, 0x60c, ' '},   /* comma */
+    {0x622, 0x623, 0x627}, /* alef with madda, or with hamza above */
+    {0x624, 0x624, 0x648}, /* waw with hamza */
+    {0x625, 0x625, 0x627}, /* alef with hamza below */
+    {0x626, 0x626, 0x64a}, /* yeh with hamza */
+    {0x629, 0x629, 0x647}, /* teh marbuta */
+    {0x640, 0x640, 0},     /* tatweel, which only stretches a word */
+    {0x649, 0x649, 0x64a}, /* alef maksura */
+    {0x64b, 0x65f, 0},     /* vowels and other marks */
+    {0x670, 0x670, 0},     /* alef as a mark */
+    {0x671, 0x673, 0x627}, /* alef with wasla, or with a wavy hamza */
+    {0x6a9, 0x6aa, 0x643}, /* Persian kaf */
+    {0x6be, 0x6be, 0x647}, /* heh of Urdu */
+    {0x6c0, 0x6c3, 0x647}, /* heh of Persian and Urdu */
+    {0x6cc, 0x6cc, 0x64a}, /* Persian yeh */
+    {0x6d2, 0x6d3, 0x64a}, /* yeh of Urdu */
+    {0x6d5, 0x6d5, 0x647}, /* heh as a vowel */
+};
+
 static bool is_digit(uint32_t code)
 {
     return code >= '0' && code <= '9';
@@ -40,7 +65,16 @@ static uint32_t without_accent(uint32_t code)
     return letter == '.' ? utf8_without_accent(code) : (unsigned char)letter;
 }
 
-/* The two functions that add a character write at `end`, and return the new end. */
+/* Returns 0 for a character that is left out. */
+static uint32_t plain_arabic(uint32_t code)
+{
+    for (size_t i = 0; i < sizeof(arabic) / sizeof(*arabic); i++)
+        if (code >= arabic[i].first && code <= arabic[i].last)
+            return arabic[i].plain;
+    return fold_digit(code);
+}
+
+/* The functions that add a character write at `end`, and return the new end. */
 static inline char *add_ascii(const char *begin, char *end, uint32_t code)
 {
     if (is_digit(code) || ((code | 0x20) >= 'a' && (code | 0x20) <= 'z'))
@@ -60,15 +94,31 @@ static char *add_other(const char *begin, char *end, uint32_t code)
     for (size_t i = 0; i < sizeof(spellings) / sizeof(*spellings); i++)
         if (spellings[i].code == code)
             return stpcpy(end, spellings[i].plain);
-    code = without_accent(code);
+    code = code >> 8 == 0x06 ? plain_arabic(code) : without_accent(code);
+    if (code == 0)
+        return end;
     if (code < 0x80)
         return add_ascii(begin, end, code);
-    if (code < 0xc0 || code >> 8 == 0x20 || code == 0x3000 || !printable_is(code))
+    if (code < 0xc0 || code >> 8 == 0x20 || code == 0x3000 || code == U'・' || !printable_is(code))
         return add_ascii(begin, end, ' '); /* signs, dashes and blanks */
     return end + utf8_encode(code, end);
 }
 
-void fold(struct folded *out, const char *text, size_t len)
+static char *add_spelled_out(const char *begin, char *end, uint32_t code)
+{
+    uint32_t small = utf8_lower(code);
+    bool is_umlaut = small == U'ä' || small == U'ö' || small == U'ü' || small == U'ø';
+
+    end = add_other(begin, end, code);
+    if (is_umlaut || (code == 0x308 && end > begin && strchr("aou", end[-1])))
+        *end++ = 'e';
+    else if (small == U'å' || (code == 0x30a && end > begin && end[-1] == 'a'))
+        *end++ = 'a';
+    return end;
+}
+
+static inline void fold_with(struct folded *out, const char *text, size_t len,
+                             char *(*add)(const char *begin, char *end, uint32_t code))
 {
     char *end = out->text;
 
@@ -77,7 +127,7 @@ void fold(struct folded *out, const char *text, size_t len)
 
         used = code < 0x80 ? 1 : utf8_decode(text, len, &code);
         if (used > 1)
-            end = add_other(out->text, end, code);
+            end = add(out->text, end, code);
         else
             end = add_ascii(out->text, end, used ? code : ' ');
         used += used == 0;
@@ -85,6 +135,16 @@ void fold(struct folded *out, const char *text, size_t len)
     end -= end > out->text && end[-1] == ' ';
     *end = '\0';
     out->len = (size_t)(end - out->text);
+}
+
+void fold(struct folded *out, const char *text, size_t len)
+{
+    fold_with(out, text, len, add_other);
+}
+
+void fold_spelled_out(struct folded *out, const char *text, size_t len)
+{
+    fold_with(out, text, len, add_spelled_out);
 }
 
 void fold_compact(struct folded *out, const struct folded *words)

@@ -30,7 +30,7 @@ static void check_matches(const struct typed_text *t, const char *names)
     bool is_part = typed_text_matches(t, names, false, &part);
 
     EXPECT(strspn(typed_text_ending(t), "0123456789") == strlen(typed_text_ending(t)));
-    EXPECT(is_part || !is_whole || t->words.len < TYPED_PART_MIN);
+    EXPECT(is_part || !is_whole || t->words[SPELLING_TYPED].len < TYPED_PART_MIN);
     EXPECT(!is_part || typed_text_matches(t, strbuf_text(&part), false, &again));
 }
 
@@ -55,7 +55,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     check_word(NULL, search_word_of_value(typed).text);
     typed_text_init(&t, typed);
     check_matches(&t, names.data);
-    if (typed_text_respell(&t))
+    if (typed_text_loosen(&t))
         check_matches(&t, names.data);
     free(text);
     return 0;

@@ -3,6 +3,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/utf8.h"
+
 #define DIGITS       "0123456789"
 #define PHONE_DIGITS 7 /* a phone number has at least so many without its country */
 
@@ -16,6 +18,38 @@ static const char *next_word(const char *word)
 {
     word = strchrnul(word, ' ');
     return word + (*word == ' ');
+}
+
+/* Chinese, Japanese and Korean names are written with or without a blank, so a word may begin at
+ * any character. Returns the bytes of such a character at `text`, and otherwise 0. */
+static size_t east_asian_len(const char *text)
+{
+    uint32_t code = 0;
+    size_t len = (unsigned char)*text < 0xe3 ? 0 : utf8_decode(text, strnlen(text, 4), &code);
+    bool is_east_asian = (code >= 0x3000 && code < 0xa000) || (code >= 0xac00 && code < 0xd7b0) ||
+                         (code >= 0xf900 && code < 0xfb00) || (code >= 0xff66 && code < 0xffa0) ||
+                         (code >= 0x20000 && code < 0x40000);
+
+    return is_east_asian ? len : 0;
+}
+
+/* Arabic names such as Abd Allah are written as one word or as two. */
+static bool is_arabic(const char *text)
+{
+    return (unsigned char)*text >= 0xd8 && (unsigned char)*text <= 0xdb;
+}
+
+static bool has_optional_blanks(const char *text)
+{
+    return is_arabic(text) || east_asian_len(text) > 0;
+}
+
+static bool is_ascii(const char *text, size_t len)
+{
+    for (size_t i = 0; i < len; i++)
+        if ((unsigned char)text[i] >= 0x80)
+            return false;
+    return true;
 }
 
 /* A code has no words: it is an e-mail address, or a phone, tracking or other number. */
@@ -72,6 +106,32 @@ struct search_word search_word_of_value(const char *value)
     return search_word(WORD_OF_VALUE, words.text, words.len);
 }
 
+/* Files what only a loose text asks for. */
+static void file_variants(const struct order_name *name, const struct folded *words,
+                          void (*take)(void *self, const char *word), void *self)
+{
+    struct folded spelled;
+    const char *plain = words->text;
+
+    fold_spelled_out(&spelled, name->text, name->len);
+    for (const char *word = spelled.text; *word; word = next_word(word), plain = next_word(plain)) {
+        size_t len = strcspn(word, " ");
+
+        if (len != strcspn(plain, " "))
+            take(self, search_word(WORD_OF_VALUE, word, len).text);
+        if (is_arabic(word) && word[len]) {
+            struct folded rest, joined;
+
+            fold(&rest, word, strlen(word));
+            fold_compact(&joined, &rest);
+            take(self, search_word(WORD_OF_VALUE, joined.text, joined.len).text);
+        }
+    }
+    for (const char *c = words->text; *c; c++)
+        if (east_asian_len(c) > 0)
+            take(self, search_word(WORD_OF_VALUE, c, east_asian_len(c)).text);
+}
+
 static void file_name(const struct order_name *name, void (*take)(void *self, const char *word),
                       void *self)
 {
@@ -95,6 +155,8 @@ static void file_name(const struct order_name *name, void (*take)(void *self, co
     do
         take(self, search_word(WORD_OF_VALUE, word, strlen(word)).text);
     while (*(word = next_word(word)));
+    if (!is_ascii(name->text, name->len))
+        file_variants(name, &words, take, self);
 }
 
 void search_words_each(const char *names, void (*take)(void *self, const char *word), void *self)
@@ -132,27 +194,89 @@ static size_t last_digits(char out[FOLDED_SIZE], const char *text, size_t len)
     return count;
 }
 
+/* People without an ü on their keyboard type ue, and the shop may have stored a plain u. */
+static void shorten(struct folded *out, const struct folded *words)
+{
+    size_t len = 0;
+
+    for (const char *c = words->text; *c; c++)
+        if (*c != 'e' || len == 0 || !strchr("aou", c[-1]))
+            out->text[len++] = *c;
+    out->len = len < TYPED_PART_MIN ? 0 : len;
+    out->text[out->len] = '\0';
+}
+
 void typed_text_init(struct typed_text *t, const char *typed)
 {
-    fold(&t->words, typed, strlen(typed));
-    fold_compact(&t->compact, &t->words);
+    const struct folded *compact = &t->compact[SPELLING_TYPED];
+
+    t->is_loose = false;
+    fold(&t->words[SPELLING_TYPED], typed, strlen(typed));
+    fold_spelled_out(&t->words[SPELLING_LONG], typed, strlen(typed));
+    shorten(&t->words[SPELLING_SHORT], &t->words[SPELLING_TYPED]);
+    for (size_t i = 0; i < SPELLING_COUNT; i++)
+        fold_compact(&t->compact[i], &t->words[i]);
     if (last_digits(t->digits, typed, strlen(typed)) < TYPED_PART_MIN ||
-        strspn(t->compact.text, DIGITS) < t->compact.len)
+        strspn(compact->text, DIGITS) < compact->len)
         *t->digits = '\0';
 }
 
-bool typed_text_respell(struct typed_text *t)
+bool typed_text_loosen(struct typed_text *t)
 {
-    char text[FOLDED_SIZE] = "";
-    size_t len = 0;
+    const char *text = t->words[SPELLING_LONG].text;
 
-    for (const char *c = t->words.text; *c; c++)
-        if (*c != 'e' || len == 0 || !strchr("aou", c[-1]))
-            text[len++] = *c;
-    if (len == t->words.len || len < TYPED_PART_MIN)
-        return false;
-    typed_text_init(t, text);
-    return true;
+    t->is_loose =
+        strstr(text, "ae") || strstr(text, "oe") || strstr(text, "ue") || strstr(text, "aa");
+    for (const char *c = text; *c; c++)
+        t->is_loose |= has_optional_blanks(c);
+    return t->is_loose;
+}
+
+size_t typed_text_spellings(const struct typed_text *t, bool is_whole)
+{
+    if (!t->is_loose)
+        return 1;
+    return is_whole ? SPELLING_COUNT : SPELLING_SHORT;
+}
+
+/* One word of a text, in each of its spellings. */
+struct typed_word {
+    const char *at[SPELLING_COUNT];
+};
+
+static struct typed_word first_typed_word(const struct typed_text *t)
+{
+    struct typed_word word;
+
+    for (size_t i = 0; i < SPELLING_COUNT; i++)
+        word.at[i] = t->words[i].text;
+    return word;
+}
+
+static void next_typed_word(struct typed_word *word)
+{
+    for (size_t i = 0; i < SPELLING_COUNT; i++)
+        word->at[i] = next_word(word->at[i]);
+}
+
+void typed_text_each_choice(const struct typed_text *t, bool is_whole,
+                            void (*take)(void *self, const struct word_choice *choice), void *self)
+{
+    for (struct typed_word w = first_typed_word(t); *w.at[SPELLING_TYPED]; next_typed_word(&w)) {
+        const char *c = w.at[SPELLING_TYPED];
+        struct word_choice choice = {.may_go_on = !is_whole || (t->is_loose && is_arabic(c))};
+
+        if (t->is_loose && east_asian_len(c) > 0) {
+            for (size_t len; (len = east_asian_len(c)) > 0; c += len)
+                take(self, &(struct word_choice){{search_word(WORD_OF_VALUE, c, len)}, .count = 1});
+            continue;
+        }
+        for (size_t i = 0; i < typed_text_spellings(t, is_whole); i++)
+            if (*w.at[i])
+                choice.words[choice.count++] =
+                    search_word(WORD_OF_VALUE, w.at[i], strcspn(w.at[i], " "));
+        take(self, &choice);
+    }
 }
 
 const char *typed_text_ending(const struct typed_text *t)
@@ -195,20 +319,84 @@ static bool matches_code(const struct typed_text *t, const struct order_name *na
         return false;
     fold(&words, name->text, name->len);
     fold_compact(&compact, &words);
-    return strncmp(compact.text, t->compact.text, t->compact.len + is_whole) == 0;
+    for (size_t i = 0; i < typed_text_spellings(t, is_whole); i++)
+        if (t->compact[i].len > 0 &&
+            strncmp(compact.text, t->compact[i].text, t->compact[i].len + is_whole) == 0)
+            return true;
+    return false;
 }
 
-static bool has_word(const struct order_name *name, const char *wanted, bool is_whole)
+struct wanted_word {
+    const char *text;
+    size_t len;
+    bool is_whole, is_loose;
+};
+
+static bool begins_with(const char *text, const struct wanted_word *w)
 {
-    size_t len = strcspn(wanted, " ");
+    for (size_t i = 0; i < w->len; i++, text++) {
+        if (w->is_loose && *text == ' ' && has_optional_blanks(text + 1))
+            text++;
+        if (*text != w->text[i])
+            return false;
+    }
+    return !w->is_whole || *text == ' ' || *text == '\0';
+}
+
+static bool has_word(const struct folded *words, const struct wanted_word *w)
+{
+    bool may_be_inside = w->is_loose && !w->is_whole && east_asian_len(w->text) > 0;
+
+    for (const char *at = words->text; *at; at = may_be_inside ? at + 1 : next_word(at))
+        if (begins_with(at, w))
+            return true;
+    return false;
+}
+
+static bool name_has_word(const struct order_name *name, const struct wanted_word *w)
+{
     struct folded words;
 
-    if (!is_value(name) || is_code(name->text, name->len))
+    if (w->len == 0 || !is_value(name) || is_code(name->text, name->len))
         return false;
     fold(&words, name->text, name->len);
-    for (const char *word = words.text; *word; word = next_word(word))
-        if (strncmp(word, wanted, len) == 0 && (!is_whole || strcspn(word, " ") == len))
+    if (has_word(&words, w))
+        return true;
+    if (!w->is_loose)
+        return false;
+    fold_spelled_out(&words, name->text, name->len);
+    return has_word(&words, w);
+}
+
+static bool find_word(const char *names, const struct wanted_word *w, struct order_name *found)
+{
+    while (order_names_next(&names, found))
+        if (name_has_word(found, w))
             return true;
+    return false;
+}
+
+static bool matches_word(const char *names, const struct wanted_word *w, struct strbuf *matched)
+{
+    struct order_name name, second;
+
+    if (find_word(names, w, &name)) {
+        order_names_add(matched, name.kind, name.text, name.len);
+        return true;
+    }
+    /* An East Asian name without a blank may be in two fields, or stored with its parts swapped. */
+    for (size_t cut = east_asian_len(w->text); w->is_loose && cut > 0 && cut < w->len; cut++) {
+        const struct wanted_word head = {w->text, cut, .is_whole = true, .is_loose = true};
+        const struct wanted_word tail = {w->text + cut, w->len - cut, w->is_whole,
+                                         .is_loose = true};
+
+        if (east_asian_len(tail.text) == 0 || !find_word(names, &head, &name) ||
+            !find_word(names, &tail, &second))
+            continue;
+        order_names_add(matched, name.kind, name.text, name.len);
+        order_names_add(matched, second.kind, second.text, second.len);
+        return true;
+    }
     return false;
 }
 
@@ -216,26 +404,37 @@ static bool has_word(const struct order_name *name, const char *wanted, bool is_
 static bool matches_words(const struct typed_text *t, const char *names, bool is_whole,
                           struct strbuf *matched)
 {
-    for (const char *word = t->words.text; *word; word = next_word(word)) {
-        const char *rest = names;
-        struct order_name name;
+    for (struct typed_word w = first_typed_word(t); *w.at[SPELLING_TYPED]; next_typed_word(&w)) {
+        bool is_found = false;
 
-        do {
-            if (!order_names_next(&rest, &name))
-                return false;
-        } while (!has_word(&name, word, is_whole));
-        order_names_add(matched, name.kind, name.text, name.len);
+        for (size_t i = 0; !is_found && i < typed_text_spellings(t, is_whole); i++)
+            is_found = matches_word(
+                names, &(struct wanted_word){w.at[i], strcspn(w.at[i], " "), is_whole, t->is_loose},
+                matched);
+        if (!is_found)
+            return false;
     }
     return true;
+}
+
+/* The stored name may lack a blank that was typed. */
+static bool matches_joined(const struct typed_text *t, const char *names, bool is_whole,
+                           struct strbuf *matched)
+{
+    const struct folded *joined = &t->compact[SPELLING_TYPED];
+
+    return t->is_loose && has_optional_blanks(joined->text) &&
+           matches_word(names, &(struct wanted_word){joined->text, joined->len, is_whole, true},
+                        matched);
 }
 
 bool typed_text_matches(const struct typed_text *t, const char *names, bool is_whole,
                         struct strbuf *matched)
 {
     strbuf_reset(matched);
-    if (t->words.len < (is_whole ? 1 : TYPED_PART_MIN))
+    if (t->words[SPELLING_TYPED].len < (is_whole ? 1 : TYPED_PART_MIN))
         return false;
-    if (matches_words(t, names, is_whole, matched))
+    if (matches_joined(t, names, is_whole, matched) || matches_words(t, names, is_whole, matched))
         return true;
     strbuf_reset(matched);
     for (struct order_name name; matched->len == 0 && order_names_next(&names, &name);)

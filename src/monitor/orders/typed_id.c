@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/fold.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 
@@ -21,14 +22,17 @@ static size_t read_lower(const char *text, size_t len, uint32_t *code)
     }
     *code = ' ';
     used = utf8_decode(text, len, code);
-    /* Japanese keyboards write wide letters and digits, which begin with \xef. */
-    *code = utf8_lower(*code > 0xff00 && *code < 0xff5f ? *code - 0xfee0 : *code);
+    /* Japanese keyboards write wide letters and digits. */
+    *code = utf8_lower(*code > 0xff00 && *code < 0xff5f ? *code - 0xfee0 : fold_digit(*code));
     return used ? used : 1;
 }
 
-static bool begins_with_digit(const char *text)
+static bool begins_with_digit(const char *text, size_t len)
 {
-    return (*text >= '0' && *text <= '9') || *text == '\xef';
+    uint32_t code;
+
+    read_lower(text, len, &code);
+    return code >= '0' && code <= '9';
 }
 
 static void simple_id_make(struct simple_id *out, const char *id, size_t len)
@@ -40,7 +44,7 @@ static void simple_id_make(struct simple_id *out, const char *id, size_t len)
         uint32_t code;
 
         used = read_lower(id, len, &code);
-        if (code == '0' && is_first && used < len && begins_with_digit(id + used))
+        if (code == '0' && is_first && used < len && begins_with_digit(id + used, len - used))
             continue;
         if ((code >= '0' && code <= '9') || (code >= 'a' && code <= 'z'))
             out->text[n++] = (char)code;

@@ -1,21 +1,36 @@
 #include "monitor/store/store_candidates.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 struct asked_word {
-    struct search_word word;
+    struct search_word spellings[SPELLING_COUNT];
+    size_t count;
     enum word_match match;
     bool narrows;
 };
 
 void store_candidates_ask(struct candidates *c, struct search_word word, enum word_match match)
 {
-    *array_add(&c->asked) = (struct asked_word){word, match, false};
+    *array_add(&c->asked) = (struct asked_word){{word}, 1, match, false};
 }
 
-void store_candidates_narrow(struct candidates *c, struct search_word word, enum word_match match)
+void store_candidates_narrow(struct candidates *c, const struct search_word *words, size_t count,
+                             enum word_match match)
 {
-    *array_add(&c->asked) = (struct asked_word){word, match, true};
+    struct asked_word asked = {.match = match, .narrows = c->asked.count > 0};
+
+    for (size_t i = 0; i < count; i++)
+        if (i == 0 || strcmp(words[i].text, words[0].text) != 0)
+            asked.spellings[asked.count++] = words[i];
+    *array_add(&c->asked) = asked;
+}
+
+static void find(const struct candidates *c, const struct asked_word *asked,
+                 struct order_numbers *out)
+{
+    for (size_t i = 0; i < asked->count; i++)
+        word_index_find(&c->store->db, c->volume, asked->spellings[i].text, asked->match, out);
 }
 
 static void narrow(struct candidates *c, const struct asked_word *asked)
@@ -23,7 +38,7 @@ static void narrow(struct candidates *c, const struct asked_word *asked)
     struct order_numbers found = {0};
     size_t kept = 0;
 
-    word_index_find(&c->store->db, c->volume, asked->word.text, asked->match, &found);
+    find(c, asked, &found);
     order_numbers_sort(&c->waiting);
     ARRAY_EACH (order, &found) {
         if (order_numbers_has(&c->waiting, *order))
@@ -47,7 +62,7 @@ static bool open_next_volume(struct candidates *c)
         return false;
     ARRAY_EACH (asked, &c->asked) {
         if (!asked->narrows)
-            word_index_find(db, c->volume, asked->word.text, asked->match, &c->waiting);
+            find(c, asked, &c->waiting);
         else if (c->waiting.count > 0)
             narrow(c, asked);
     }

@@ -50,22 +50,26 @@ static void find_example(struct store *s, struct similar_ids *out)
 
 /* ---- parts of names ---- */
 
+static void ask_for_choice(void *self, const struct word_choice *choice)
+{
+    store_candidates_narrow(self, choice->words, choice->count,
+                            choice->may_go_on ? WORD_BEGINS : WORD_IS_FIRST);
+}
+
 static void ask_for(struct candidates *c, const struct typed_text *t, bool is_whole)
 {
-    enum word_match match = is_whole ? WORD_IS_FIRST : WORD_BEGINS;
+    enum word_match match = is_whole && !t->is_loose ? WORD_IS_FIRST : WORD_BEGINS;
 
-    for (const char *word = t->words.text; *word; word += *word == ' ') {
-        size_t len = strcspn(word, " ");
+    typed_text_each_choice(t, is_whole, ask_for_choice, c);
+    for (size_t i = 0; i < typed_text_spellings(t, is_whole); i++) {
+        const struct folded *compact = &t->compact[i];
 
-        (word == t->words.text ? store_candidates_ask : store_candidates_narrow)(
-            c, search_word(WORD_OF_VALUE, word, len), match);
-        word += len;
+        if (compact->len != t->words[i].len)
+            store_candidates_ask(c, search_word(WORD_OF_VALUE, compact->text, compact->len), match);
+        if (is_whole && compact->len > 0)
+            store_candidates_ask(c, search_word(WORD_OF_ID, compact->text, compact->len), WORD_IS);
     }
-    if (t->compact.len != t->words.len)
-        store_candidates_ask(c, search_word(WORD_OF_VALUE, t->compact.text, t->compact.len), match);
-    if (is_whole)
-        store_candidates_ask(c, search_word(WORD_OF_ID, t->compact.text, t->compact.len), WORD_IS);
-    else if (*t->digits)
+    if (!is_whole && *t->digits)
         store_candidates_ask(c, search_word_of_id(WORD_BACKWARDS, typed_text_ending(t)), match);
 }
 
@@ -91,7 +95,7 @@ static void add_matches(struct store *s, const struct typed_text *t, bool is_who
     LOCAL_CANDIDATES c = {.store = s};
     LOCAL_STRBUF matched = {0};
 
-    if (t->words.len < (is_whole ? 1 : TYPED_PART_MIN))
+    if (out->has_more_matches || t->words[SPELLING_TYPED].len < (is_whole ? 1 : TYPED_PART_MIN))
         return;
     ask_for(&c, t, is_whole);
     while (!out->has_more_matches && store_candidates_next(&c)) {
@@ -115,17 +119,21 @@ static int best_first(const void *left, const void *right)
     return a->since_ms != b->since_ms ? COMPARE(b->since_ms, a->since_ms) : strcmp(a->id, b->id);
 }
 
-/* Whole words come first, or the Lindbergs would leave no room for Mrs Lin. */
+/* Whole words come first, or the Lindbergs would leave no room for Mrs Lin. For the same reason, the text as it was typed comes before its variants. */
 static void find_matches(struct store *s, struct search *out)
 {
-    struct typed_text typed, respelled;
+    struct typed_text typed, loose;
+    bool has_variants;
 
     typed_text_init(&typed, out->id);
-    respelled = typed;
+    loose = typed;
+    has_variants = typed_text_loosen(&loose);
     add_matches(s, &typed, true, out);
-    if (typed_text_respell(&respelled))
-        add_matches(s, &respelled, true, out);
+    if (has_variants)
+        add_matches(s, &loose, true, out);
     add_matches(s, &typed, false, out);
+    if (has_variants)
+        add_matches(s, &loose, false, out);
     array_sort(&out->matches, best_first);
 }
 

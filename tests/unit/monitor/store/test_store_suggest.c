@@ -70,6 +70,74 @@ TEST(a_part_of_a_value_finds_its_order_and_names_the_field)
             fail_msg("%s finds \"%s\"", cases[i][0], matches_of(cases[i][0]));
 }
 
+TEST(a_name_is_found_in_its_usual_variants_and_in_no_others)
+{
+    static const struct {
+        const char *name, *family, *typed;
+        bool is_found;
+    } cases[] = {
+        {"Michael Schäfer", "", "Michael Schaefer", true},
+        {"Michael", "Schäfer", "Schaef Michael", true},
+        {"Jörg Bauer", "", "Joerg Bauer", true},
+        {"Jörg Grünauer", "", "gruenauer", true},
+        {"Joerg Müller", "", "Jörg Mueller", true},
+        {"Uwe Mueller", "", "MÜLL", true},
+        {"Uwe Mueller", "", "Mu\u0308ller", true},
+        {"Manuel Muller", "", "Manuel Mueller", true},
+        {"Søren Kierkegård", "", "Soeren Kierkegaard", true},
+        {"muller@mail.example", "", "mueller@mail.example", true},
+        {"mueller@mail.example", "", "müller@", true},
+        {"Jolanda", "", "Joel", false},
+        {"Joel", "", "Jol", false},
+        {"أحمد منصور", "", "احمد منصور", true},
+        {"فاطمه مصطفي", "", "فاطمة مصطفى", true},
+        {"علي كريمي", "", "کریمی علی", true},
+        {"محمد عبد الله حداد", "", "حداد عبدالله", true},
+        {"محمد عبد الله حداد", "", "الله", true},
+        {"عبدالله حداد", "", "عبد الله حداد", true},
+        {"علی\u200cرضا", "", "علیرضا", true},
+        {"سامر حداد", "", "داد", false},
+        {"+966505550128", "", "٠٥٠٥٥٥٠١٢٨", true},
+        {"۰۹۱۲ ۵۵۵ ۰۱۲۸", "", "+98 912 5550128", true},
+        {"森川 健太", "", "森川健太", true},
+        {"森川\u3000健太", "", "森川健", true},
+        {"健太", "森川", "森川健太", true},
+        {"健太 森川", "", "森川健太", true},
+        {"石井美咲", "", "石井 美咲", true},
+        {"石井美咲", "", "美咲 石井", true},
+        {"石井美咲", "", "美咲", true},
+        {"石井美咲", "", "井石", false},
+        {"𠮷田 葵", "", "𠮷田葵", true},
+        {"박서준", "", "박 서준", true},
+        {"ジョン・スミス", "", "ジョンスミス", true},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        LOCAL_STRBUF json = {0}, id = {0};
+
+        strbuf_addf(&json, "[\"%s\",\"%s\"]", cases[i].name, cases[i].family);
+        strbuf_addf(&id, "N%zuN", i);
+        EVENT(id.data, "new", .json = json.data);
+        if ((strstr(matches_of(cases[i].typed), id.data) != NULL) != cases[i].is_found)
+            fail_msg("%s for %s finds \"%s\"", cases[i].typed, json.data,
+                     matches_of(cases[i].typed));
+    }
+}
+
+TEST(an_id_may_be_typed_in_arabic_digits)
+{
+    EVENT("SO-0417", "new");
+    assert_string_equal(tracked_search("so-٠٠٤١٧")->similar.items[0].id, "SO-0417");
+}
+
+TEST(a_match_inside_a_name_leaves_room_for_the_names_that_begin_so)
+{
+    EVENT("A", "new", .json = "[\"林太郎\"]");
+    for (int i = 0; i < 2 * SEARCH_MATCHES_MAX; i++)
+        EVENT(format_text("B%d", i).text, "new", .json = "[\"小林葵\"]");
+    assert_has(matches_of("林"), "A: Name; ");
+}
+
 TEST(an_exact_id_wins_and_a_whole_word_comes_before_any_number_of_longer_ones)
 {
     EVENT("A", "new", .json = "[\"Mei Lin\"]");
