@@ -166,7 +166,7 @@ static void add_problem(struct problems *list, const struct figures *f, const st
                         .key = key.text,
                         .name = name.text,
                         .finding = finding_of(f, i, 0),
-                        .reported_until_ms = i->began_ms + WEEK_SLOTS * SLOT_MS};
+                        .reported_until_ms = i->began_ms + (int64_t)WEEK_SLOTS * SLOT_MS};
 
     strbuf_addc(&address, '?');
     p.list = incident_add_address(i, &address) ? address.data : NULL;
