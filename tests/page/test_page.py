@@ -81,7 +81,7 @@ class PageTest(unittest.TestCase):
         with socket.create_server(("127.0.0.1", 0)) as probe:
             self.port = probe.getsockname()[1]
         settings = {"MONITOR_PAGE_KEY": KEY, "MONITOR_INDEX_FOLDER": "-", "MONITOR_STALE_SECONDS": "3600",
-                    "TZ": "Asia/Kolkata"} | settings
+                    "MONITOR_PAGE_URL": f"http://127.0.0.1:{self.port}", "TZ": "Asia/Kolkata"} | settings
         self.monitor = subprocess.Popen([MONITOR, "--listen", f"127.0.0.1:{self.port}", *options], env=os.environ | settings,
                                         stderr=subprocess.PIPE, text=True)
         self.addCleanup(self.stop)
@@ -320,6 +320,8 @@ class Incidents(PageTest):
         self.assertRegex(self.tab.text(".sums"), r"Last 24 hours 28\d 20 \((6.9|7) %\) 0$")
         self.check_view("incident")
         address = self.tab.value("document.querySelector('.damage a').search")
+        self.tab.wait("#state .line", "new orders were cancelled", f"Provider is {TEXT}")
+        self.assertEqual(self.tab.value("document.querySelector('#state .line a').search"), address)
         for query in (address[1:], address.removeprefix("?orders&")):
             self.open(query)
             self.tab.wait("#view", "Orders of an incident 20 orders worth 200.00 EUR", "ongoing", "were cancelled")
@@ -629,6 +631,38 @@ class State(PageTest):
         self.tab.wait("#state .line", "The handler has processed no order")
         self.log("tracker.stopped")
         self.tab.wait("#state .line", "The tracker was stopped")
+
+    def test_two_causes_do_not_take_turns_in_the_banner(self):
+        self.event(5, "SO-1", "paid", "no stock")
+        self.listen()
+        self.open()
+        self.tab.wait("#state .line", "no stock")
+        self.event(4, "SO-2", "paid", "no postcode")
+        self.event(3, "SO-3", "paid", "no postcode")
+        self.tab.wait("#state .line", "no stock")
+        self.tab.click("#state summary", "1 more")
+        self.tab.click("#state li:nth-child(2) a")
+        self.tab.wait(".title", "no postcode", "2 refusals")
+        self.assertIn("no stock", self.tab.text("#state .line"))
+
+    def test_an_alarm_that_has_come_back_stays_in_the_banner_during_its_pauses(self):
+        self.event(0, "SO-1", "created")
+        self.listen()
+        self.open()
+        for event, banner in (("stopped", "was stopped"), ("started", "All is well"), ("stopped", "was stopped"),
+                              ("started", "was stopped and has not run (this comes and goes")):
+            self.log(f"tracker.{event}")
+            self.tab.wait("#state .line", banner)
+
+    def test_a_pause_is_an_end_when_it_is_twice_as_long_as_those_before(self):
+        self.listen()
+        self.open()
+        self.tab.wait("#state")
+        levels = {0: "crit", 20: "warn", 40: "crit", 60: "warn", 125: "warn", 135: "", 210: "warn", 220: "", 370: "", 420: "",
+                  900: "warn", 910: ""}
+        shown = self.tab.value(f"""import('./steady.js?fresh').then(({{steady}}) => {json.dumps(list(levels.items()))}.map(([s, level]) =>
+            steady(level ? [{{key: 'k', what: 'w', level}}] : [], new Date(s * 1000).toISOString()).at(0)?.level ?? '-').join(' '))""")
+        self.assertEqual(shown, "crit warn crit crit warn - warn warn warn - warn -")
 
     def test_times_are_those_of_the_reader_also_behind_the_name_of_a_tracker(self):
         at = self.event(5, "SO-9", "paid", "no stock")

@@ -183,7 +183,8 @@ static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t
     free(all);
 }
 
-void overview_report(const struct answers *a, const struct field_list *fields, struct strbuf *out)
+void overview_report(const struct answers *a, const struct figures *f,
+                     const struct field_list *fields, struct strbuf *out)
 {
     const struct order_summary *r = &a->orders;
     struct json_writer w = json_writer_on(out);
@@ -198,6 +199,7 @@ void overview_report(const struct answers *a, const struct field_list *fields, s
     report_put_steps(&w, r, true);
     put_arrivals(&w, r, &a->inbox);
     put_incidents(&w, &a->incidents);
+    report_put_problems(&w, f);
     put_causes(&w, &a->inbox, r->midnight_ms);
     json_end_object(&w);
     strbuf_addc(out, '\n');

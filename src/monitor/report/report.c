@@ -12,6 +12,7 @@
 #include "base/utf8.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
+#include "monitor/health/problems.h"
 #include "monitor/report/money_report.h"
 #include "monitor/report/orders_text.h"
 #include "monitor/report/refused_list.h"
@@ -236,6 +237,19 @@ static void add_parts(struct json_writer *w, const struct health_finding *found)
     json_text(w, "remedy", *found->remedy ? found->remedy : NULL);
 }
 
+static void add_finding(struct json_writer *w, const struct figures *f, int rule,
+                        const struct health_finding *found)
+{
+    json_string(w, "rule", health_rules[rule].name);
+    add_lower(w, "level", level_names[found->level]);
+    json_text(w, "tracker", found->tracker ? found->tracker->name : NULL);
+    json_text(w, "text", found->text);
+    json_known_time(w, "since", found->since_ms);
+    json_bool(w, "is_repeat", found->is_repeat);
+    add_parts(w, found);
+    json_text(w, "guide", health_guide(f, rule).text);
+}
+
 static void add_reasons(struct json_writer *w, const struct figures *f)
 {
     json_begin_array(w, "reasons");
@@ -246,17 +260,29 @@ static void add_reasons(struct json_writer *w, const struct figures *f)
         if (found->level == LEVEL_OK)
             continue;
         json_begin_object(w, NULL);
-        json_string(w, "rule", health_rules[rule].name);
-        add_lower(w, "level", level_names[found->level]);
-        json_text(w, "tracker", found->tracker ? found->tracker->name : NULL);
-        json_text(w, "text", found->text);
-        json_known_time(w, "since", found->since_ms);
-        json_bool(w, "is_repeat", found->is_repeat);
-        add_parts(w, found);
-        json_text(w, "guide", health_guide(f, rule).text);
+        add_finding(w, f, rule, found);
         json_end_object(w);
     }
     json_end_array(w);
+}
+
+void report_put_problems(struct json_writer *w, const struct figures *f)
+{
+    struct problems list = {0};
+
+    problems_take(&list, f);
+    json_begin_array(w, "problems");
+    ARRAY_EACH (p, &list.all) {
+        if (p->source == PROBLEM_OF_NOTE)
+            continue;
+        json_begin_object(w, NULL);
+        add_finding(w, f, p->source, &p->finding);
+        json_text(w, "key", p->key);
+        json_text(w, "list", p->list);
+        json_end_object(w);
+    }
+    json_end_array(w);
+    problems_release(&list);
 }
 
 static void add_coverage(struct json_writer *w, const struct coverage *c)

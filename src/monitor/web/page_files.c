@@ -25,6 +25,7 @@
     ROW(search)      \
     ROW(services)    \
     ROW(state)       \
+    ROW(steady)      \
     ROW(ticket)      \
     ROW(words)
 

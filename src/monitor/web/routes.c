@@ -69,10 +69,11 @@ void routes_order(struct site *site, const struct httpd_request *r, struct httpd
 
 void routes_overview(struct site *site, const struct httpd_request *r, struct httpd_answer *answer)
 {
+    const struct figures *f = site->take(site->self);
+
     (void)r;
-    site->take(site->self);
     answer->type = "application/json";
-    overview_report(store_answers(site->store), site->fields, &answer->body);
+    overview_report(store_answers(site->store), f, site->fields, &answer->body);
 }
 
 void routes_chart(struct site *site, const struct httpd_request *r, struct httpd_answer *answer)

@@ -96,3 +96,11 @@ rows() { # QUERY
   be_patient
   "$ROOT/tests/page/test_acting_shop.py"
 }
+
+@test "a provider fails: one message names it, its link opens those orders, and a second one reports the end" {
+  command -v chromium >/dev/null || skip "chromium is not installed"
+  has_kafka=yes
+  start_kafka
+  be_patient
+  "$ROOT/tests/page/test_chat_shop.py"
+}

@@ -123,7 +123,7 @@ async function refresh(reusesShop = false) {
     const view = document.hidden && shownAddress !== null ? null : await makeView(known);
     if (mine !== turn) return;
     showHeader(known);
-    showTitle(showState(known.report));
+    showTitle(showState(known));
     show('banners', ...banners(known));
     if (view?.content) show('view', ...view.content);
     if (view?.isFinal) shownAddress = location.search;

@@ -1,11 +1,12 @@
 // The state of the whole: one line for everybody, the operator's details folded below it, and the tab's title and icon.
 
 /** @import {Child} from './dom.js' */
-/** @import {Finding, Level, Report} from './types.js' */
+/** @import {Finding, Level, Problem, Report, Shop} from './types.js' */
 
 import { address } from './address.js';
 import { byId, h, show } from './dom.js';
 import { fold, link, soft } from './parts.js';
+import { steady } from './steady.js';
 import { age, clock, plural, time } from './words.js';
 
 /**
@@ -18,6 +19,8 @@ import { age, clock, plural, time } from './words.js';
  * @property {?string} [remedy]
  * @property {string} [guide] where the manual explains the alarm
  * @property {string} [list] the address of the orders concerned
+ * @property {string} [key] of an alarm: the same for as long as it lasts
+ * @property {boolean} [endsByHand] people end it by dealing with the orders, so its absence is no pause
  */
 
 // The shapes differ, too, for those who cannot tell the colours apart.
@@ -28,6 +31,7 @@ const ICONS = {
   crit: '<rect x="1" y="1" width="14" height="14" rx="3" fill="#d2372c"/><path d="m5 5 6 6m0-6-6 6"/>',
 };
 
+const ABOUT_ORDERS = ['dlq', 'services', 'incidents'];
 const OVERDUE = address({ orders: true, overdue: true });
 const REFUSED = address({ refused: true });
 
@@ -64,11 +68,37 @@ function concernOf(finding) {
     what: tracker ? `${tracker}: ${what}` : what,
     rest: period(finding) + waiting,
     cause,
-    isAboutOrders: ['dlq', 'services'].includes(finding.rule),
+    isAboutOrders: ABOUT_ORDERS.includes(finding.rule),
     remedy,
     guide,
     list: listOf(finding),
+    key: finding.rule,
+    endsByHand: ['dlq', 'overdue'].includes(finding.rule),
   };
+}
+
+/**
+ * The finding of a rule names its newest cause or its worst service, which may be another one each time.
+ * @param {string} rule
+ * @param {Problem[]} problems
+ * @returns {Concern[]} one for each problem of the rule, the worst first, and of those the oldest
+ */
+function concernsOfRule(rule, problems) {
+  const isCritical = (/** @type {Problem} */ p) => Number(p.level === 'crit');
+  return problems.filter((p) => p.rule === rule && !p.is_repeat)
+    .sort((a, b) => isCritical(b) - isCritical(a) || Date.parse(a.since ?? '9999') - Date.parse(b.since ?? '9999'))
+    .map((p) => ({ ...concernOf(p), level: p.level === 'crit' ? 'crit' : 'warn', key: p.key, list: p.list ?? undefined }));
+}
+
+/**
+ * @param {Finding} finding
+ * @param {Problem[]} problems
+ * @returns {Concern[]}
+ */
+function concernsOfFinding(finding, problems) {
+  const split = ABOUT_ORDERS.includes(finding.rule) ? concernsOfRule(finding.rule, problems) : [];
+  if (split.length > 1 || (split.length && finding.rule === 'incidents')) return split;
+  return [{ ...concernOf(finding), key: split.at(0)?.key ?? finding.rule }];
 }
 
 /**
@@ -90,27 +120,31 @@ function servicesBehind({ trace }) {
     rest: `, ${plural(count, 'order waits', 'orders wait')}`,
     remedy: 'give it more members, or make it faster',
     list: address({ orders: true, waits_for: name }),
+    key: `services/${name}`,
   }));
 }
 
 /**
- * @param {Report} report
+ * @param {Shop} shop
  * @returns {Concern[]} all that speaks against "All is well", the worst first
  */
-function concernsOf(report) {
+function concernsOf({ report, overview: { problems } }) {
   // Other rules are unknown, too, as long as there is nothing to judge by. These two say why.
   const explainsUnknown = (/** @type {Finding} */ r) => report.health === 'unknown' && ['freshness', 'reader'].includes(r.rule);
   const findings = report.reasons.filter((r) => !r.is_repeat && (r.level !== 'unknown' || explainsUnknown(r)));
   // What the handler did before the tracker ended matters less than the end, even if the end only repeats that orders wait.
   const ends = ['stopped', 'gone'].includes(report.state) ? report.reasons.filter((r) => r.rule === 'freshness') : [];
-  const concerns = [...new Set([...ends, ...findings])].map(concernOf);
+  const concerns = [...new Set([...ends, ...findings])].flatMap((finding) => concernsOfFinding(finding, problems));
   concerns.push(...servicesBehind(report));
   const { open, is_complete: isComplete } = report.refusals;
   const overdue = countOverdue(report);
+  const incidents = concernsOfRule('incidents', problems);
   for (const { note, text, is_doubt: isDoubt } of report.notes) {
     if (note === 'open_refusals') {
       const what = `${plural(open, 'refusal is', 'refusals are')} open${isComplete ? '' : ' so far'}`;
       concerns.push({ level: 'warn', what, list: REFUSED });
+    } else if (note === 'incident' && incidents.length) {
+      concerns.push(...incidents);
     } else if (isDoubt) {
       concerns.push({ level: 'warn', what: text });
     }
@@ -182,11 +216,12 @@ function showBanner(level, line, ...below) {
 }
 
 /**
- * @param {Report} report
+ * @param {Shop} shop
  * @returns {string} the state in a few words, for the title
  */
-export function showState(report) {
-  const concerns = concernsOf(report);
+export function showState(shop) {
+  const { report } = shop;
+  const concerns = steady(concernsOf(shop), report.at);
   const first = concerns.at(0);
   const isSimulated = report.notes.some((n) => n.note === 'simulated');
   const line = first ? sentence(first, Boolean(first.isAboutOrders))

@@ -41,6 +41,8 @@
  * @property {boolean} is_repeat
  */
 
+/** @typedef {Finding & {key: string, list: ?string}} Problem a rule together with its service, status or cause */
+
 /**
  * @typedef {object} Orders
  * @property {number} orders
@@ -96,6 +98,7 @@
  * @property {Step[]} steps
  * @property {{from: string, period_ms: number, orders: number[], refused: number[]}} arrivals
  * @property {{ongoing: string[], blind: ?string}} incidents
+ * @property {Problem[]} problems
  * @property {Cause[]} causes
  * @property {number} cause_count
  */
