@@ -35,14 +35,15 @@ struct trace_topic {
     const char *paths[ORDER_PATH_COUNT];
     bool total_in_cents;
     enum minor_units minor_units;
-    char *message_type;              /* for Protobuf with a descriptor file */
-    char *status;                    /* of the records that have none at the path */
-    bool ignore_leading_zeros;       /* of an id that has only digits */
-    bool ignore_key;                 /* it does not stand in for an id that a record lacks */
-    bool sets_status;                /* false: its records are no steps of an order */
-    bool has_final;                  /* `final` replaces the known words, even if it is empty */
-    struct trace_names final;        /* the statuses that finish an order on this topic */
-    struct trace_names done, failed; /* these finish it, too, and say how */
+    char *message_type;                 /* for Protobuf with a descriptor file */
+    char *status;                       /* of the records that have none at the path */
+    bool ignore_leading_zeros;          /* of an id that has only digits */
+    bool ignore_key;                    /* it does not stand in for an id that a record lacks */
+    bool sets_status;                   /* false: its records are no steps of an order */
+    bool has_final;                     /* `final` replaces the known words, even if it is empty */
+    struct trace_names final;           /* the statuses that finish an order on this topic */
+    struct trace_names done, failed;    /* these finish it, too, and say how */
+    struct trace_names failed_attempts; /* these fail it only until it gets further */
 
     /* Of the other topics. */
     char *source;  /* the topic with orders whose records are copied to this one */

@@ -156,8 +156,8 @@ struct trace_line_topic {
     size_t new_topic_count;
     bool has_final; /* from here on as in the settings */
     const char *status;
-    const char *const *final, *const *done, *const *failed;
-    size_t final_count, done_count, failed_count;
+    const char *const *final, *const *done, *const *failed, *const *failed_attempts;
+    size_t final_count, done_count, failed_count, failed_attempt_count;
     bool sets_no_status;
     bool has_guessed_endings;
     bool has_confirmed; /* as trace_settings_add_confirmed gives them */

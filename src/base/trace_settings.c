@@ -142,6 +142,7 @@ void trace_settings_release(struct trace_settings *s)
         trace_names_release(&t->final);
         trace_names_release(&t->done);
         trace_names_release(&t->failed);
+        trace_names_release(&t->failed_attempts);
         for (size_t k = 0; k < ORDER_PATH_COUNT; k++)
             free((char *)t->paths[k]);
     }

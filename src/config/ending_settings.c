@@ -8,7 +8,7 @@
 #include "config/trace_section.h"
 #include "config/yaml_edit.h"
 
-#define LISTS 3
+#define LISTS 4
 
 struct changed_list {
     const char *key;
@@ -24,6 +24,9 @@ static size_t find_changed(const struct lists_change *c, struct changed_list out
         out[count++] = (struct changed_list){"done", &c->before.done, &c->after.done};
     if (!trace_names_are_same(&c->before.failed, &c->after.failed))
         out[count++] = (struct changed_list){"failed", &c->before.failed, &c->after.failed};
+    if (!trace_names_are_same(&c->before.failed_attempts, &c->after.failed_attempts))
+        out[count++] = (struct changed_list){"failed_attempts", &c->before.failed_attempts,
+                                             &c->after.failed_attempts};
     if (!trace_names_are_same(&c->before.final, &c->after.final) ||
         c->before.has_final != c->after.has_final)
         out[count++] = (struct changed_list){c->after.name ? "final" : "final_statuses",

@@ -25,6 +25,7 @@ static const struct {
                  "order.final_statuses, order.overdue_after, monitor.fields, monitor.index_folder, "
                  "monitor.index_max_mb, "
                  "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
+                 "trace.topics.NAME.failed_attempts, "
                  "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
                  "tracker.events_file, dlq.enabled, dlq.topic, monitor.events_file, "
                  "trace.topics, trace.topics.NAME.format, trace.topics.NAME.id_path, "
@@ -35,6 +36,7 @@ static const struct {
      "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
      "order.holidays, tracker.events_file, tracker.log_file, monitor, trace.topics, trace.endings, "
      "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
+     "trace.topics.NAME.failed_attempts, "
      "trace.topics.NAME.final, trace.topics.NAME.sets_status, trace.confirmed_statuses, "
      "trace.ignore_groups, trace.groups"},
 };

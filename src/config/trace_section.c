@@ -10,6 +10,7 @@
 #include "config/key.h"
 #include "config/suggest.h"
 #include "config/value.h"
+#include "order/status_words.h"
 
 #define NAME_LONGEST 249
 
@@ -103,9 +104,15 @@ static const struct topic_key {
     {"failed", true, VALUE_LIST, AT(failed),
      "The same as `done`, for the statuses that finish an order as a failure. A status in both "
      "lists is a failure."},
+    {"failed_attempts", true, VALUE_LIST, AT(failed_attempts),
+     "The statuses that fail an order only while it has no step on a later topic, such as a "
+     "declined card. A later topic is one that stands further down in trace.topics. These statuses "
+     "do not change an order that is finished already. `monitor --ending` writes this list. A "
+     "change applies to all history."},
     {"final", true, VALUE_LIST, AT(final),
-     "The only statuses that finish an order on this topic, apart from `done` and `failed`. `[]` "
-     "means that none does, as on a topic of payments. If you leave this setting out, order.done, "
+     "The only statuses that finish an order on this topic, apart from `done`, `failed` and "
+     "`failed_attempts`. `[]` means that none does, as on a topic of payments. If you leave this "
+     "setting out, order.done, "
      "order.failed and order.final_statuses apply. A change applies to all history."},
     {"sets_status", true, VALUE_BOOL, AT(sets_status),
      "Whether the records of this topic are steps of an order. Set it to `false` for a topic such "
@@ -313,12 +320,37 @@ static size_t length_of(const struct trace_names *list)
     return len;
 }
 
+static uint64_t key_of_status(const char *name)
+{
+    char label[STATUS_SIZE];
+
+    status_label(name, strlen(name), label);
+    return status_key(label);
+}
+
+static int check_attempts(const struct trace_topic *t, const char *key,
+                          const struct trace_names *other, struct err *e)
+{
+    for (size_t i = 0; i < t->failed_attempts.count; i++)
+        for (size_t k = 0; k < other->count; k++)
+            if (key_of_status(t->failed_attempts.items[i]) == key_of_status(other->items[k]))
+                return err_set(e, ERR_USAGE,
+                               "%s is under both failed_attempts and %s; remove one of them",
+                               t->failed_attempts.items[i], key);
+    return 0;
+}
+
 static int check_endings(const struct trace_topic *t, struct err *e)
 {
     if (length_of(&t->done) > TRACE_LIST_SIZE || length_of(&t->failed) > TRACE_LIST_SIZE)
         return err_set(e, ERR_USAGE, "done or failed is too long (allowed: up to %d bytes each)",
                        TRACE_LIST_SIZE);
-    return 0;
+    if (length_of(&t->failed_attempts) > TRACE_LIST_SIZE)
+        return err_set(e, ERR_USAGE, "failed_attempts is too long (allowed: up to %d bytes)",
+                       TRACE_LIST_SIZE);
+    if (check_attempts(t, "done", &t->done, e) < 0)
+        return -1;
+    return check_attempts(t, "failed", &t->failed, e);
 }
 
 static int check_source(const struct trace_settings *s, const struct trace_topic *t, struct err *e)

@@ -307,6 +307,8 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
             write_statuses(&w, "done", t->done, t->done_count);
         if (t->failed_count > 0)
             write_statuses(&w, "failed", t->failed, t->failed_count);
+        if (t->failed_attempt_count > 0)
+            write_statuses(&w, "failed_attempts", t->failed_attempts, t->failed_attempt_count);
         if (t->has_guessed_endings)
             json_string(&w, "endings", "guessed");
         if (t->sets_no_status)
@@ -554,6 +556,8 @@ static void read_endings(const struct json_node *topic, struct arena *arena,
     t->final = read_statuses(member_of(topic, "final"), arena, &t->final_count);
     t->done = read_statuses(member_of(topic, "done"), arena, &t->done_count);
     t->failed = read_statuses(member_of(topic, "failed"), arena, &t->failed_count);
+    t->failed_attempts =
+        read_statuses(member_of(topic, "failed_attempts"), arena, &t->failed_attempt_count);
     t->has_guessed_endings = endings && strcmp(endings, "guessed") == 0;
     t->has_confirmed = confirmed->kind == JSON_ARRAY;
     t->confirmed = read_statuses(confirmed, arena, &t->confirmed_count);

@@ -110,6 +110,8 @@ void traced_topics_write(struct traced_topics *all, struct trace_env *env)
             list[i].done_count = set->done.count;
             list[i].failed = (const char *const *)set->failed.items;
             list[i].failed_count = set->failed.count;
+            list[i].failed_attempts = (const char *const *)set->failed_attempts.items;
+            list[i].failed_attempt_count = set->failed_attempts.count;
             list[i].has_guessed_endings =
                 t->role == TOPIC_ORDERS && all->settings->has_guessed_endings;
             list[i].sets_no_status = !set->sets_status;

@@ -225,7 +225,8 @@ class Trial:
     def settings(self) -> None:
         self.files.write_all()
         self.update()
-        changes = [{"payments": {**TOPICS["payments"], "final": ["completed"]}}, {"mails": {"id_path": "id"}}, {}]
+        changes = [{"payments": {**TOPICS["payments"], "final": ["completed"]}}, {"mails": {"id_path": "id"}},
+                   {"payments": {**TOPICS["payments"], "failed": ["declined"], "failed_attempts": []}}, {}]
         for change in changes:
             self.files.write_settings(TOPICS | change, CONFIRMED)
             expect_same(f"with {change}", answers(self.monitor), self.new_answers())

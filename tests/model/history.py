@@ -17,7 +17,7 @@ HOURS = 4
 PARTITIONS = 2
 # What trace.yaml says about the topics with orders. A reply has the id of its payment, and none of an order.
 TOPICS = {"orders": {"id_path": "id", "final": ["cancelled"]},
-          "payments": {"id_path": "id", "part_path": "payment", "final": []},
+          "payments": {"id_path": "id", "part_path": "payment", "final": [], "failed_attempts": ["declined"]},
           "replies": {"part_path": "key", "final": []},
           "shipments": {"id_path": "id", "part_path": "parcel", "final": ["arrived"]},
           "pickups": {"id_path": "id"},
@@ -105,6 +105,12 @@ class History:
         for status in STEPS:
             if status != "created" and self.chance(0.1):
                 status = "cancelled"
+            if kind == "trace" and status != "created" and self.chance(0.12):
+                yield from self.failed_attempt(id)
+                if self.chance(0.3):
+                    return
+                if status == "completed" and self.chance(0.5):
+                    continue  # the customer pays in a way that sends no event
             state["is_finished"] = status in ("arrived", "cancelled")
             if status == "arrived" and kind == "trace" and not parts["shipments"] and self.chance(0.8):
                 self.traced("pickups", {"order_id": id, "order_status": self.rng.choice(PICKUPS)}, self.rng.getrandbits(64), {})
@@ -122,8 +128,15 @@ class History:
                     return
             if state["is_finished"]:
                 break
+        if kind == "trace" and self.chance(0.2):
+            yield from self.failed_attempt(id)
         if kind == "tracker" and self.chance(0.1):
             self.spawned.append(self.tracked(self.record("shop", {}, self.rng.randrange(10 ** 6)), kind, state))
+
+    def failed_attempt(self, id: str) -> Story:
+        self.write("trace", self.record("payments", {"order_id": id, "order_status": "declined"}, self.rng.getrandbits(64))
+                   | {"event_type": "trace.record"})
+        yield self.pause()
 
     def side_effects(self, event: dict) -> Story:
         yield 4

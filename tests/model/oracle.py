@@ -9,9 +9,10 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from history import CONFIRMED, place, place_of, stamp
+from history import CONFIRMED, TOPICS, place, place_of, stamp
 
-FAILURES = ("cancelled", "refunded", "rejected")
+ATTEMPTS = ("declined",)
+FAILURES = ("cancelled", "refunded", "rejected", *ATTEMPTS)
 # On the topic `pickups`, no setting lists an ending. So a word for success counts only if the owner has confirmed it.
 SUCCESSES = ("arrived", "delivered", *(word for word in ("closed", "finished") if word in CONFIRMED["pickups"]))
 FINAL = SUCCESSES + FAILURES
@@ -65,9 +66,18 @@ class Order:
         self.customer, self.total, self.currency = (detail_of(events, f"order_{name}") for name in ("customer", "total", "currency"))
 
 
+def is_overtaken(record: Record, earlier: list[Record]) -> bool:
+    """A failed attempt says nothing about an order that has a step on a later topic, or is finished."""
+    if record.status not in ATTEMPTS:
+        return False
+    later_topics = list(TOPICS)[list(TOPICS).index(record.topic) + 1:]
+    return any(other.topic in later_topics or (other.status in FINAL and other.status not in ATTEMPTS) for other in earlier)
+
+
 def status_of(events: list[Record]) -> tuple[str, str | None]:
     """The manual does not say since when an order with several parcels has its status, so that is None."""
     steps = [record for record in events if not record.has_failed and record.topic != "mails"] or events[:1]
+    steps = [record for at, record in enumerate(steps) if not is_overtaken(record, steps[:at])]
     status = since = None
     for record in steps:
         if record.status != status:

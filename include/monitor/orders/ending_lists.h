@@ -15,8 +15,8 @@ struct ending_lists {
 /* Lets a topic of the settings set the status. */
 void ending_lists_give_voice(struct ending_lists *l, const struct topic *topic);
 
-/* Changes the lists so that each status has the ending at its number. */
-void ending_lists_derive(struct ending_lists *l, const enum ending *endings);
+/* Changes the lists so that each status has the effect at its number. */
+void ending_lists_derive(struct ending_lists *l, const struct status_effect *effects);
 
 /* Adds a name for the status that a list of the settings can hold, in place of other spellings. */
 void ending_lists_add_status(struct trace_names *list, const struct status *status);

@@ -12,8 +12,9 @@ struct ending_plan {
      * own. */
     const struct route_sample *stuck, *rival;
 
-    enum ending *endings; /* by the number of the status; the caller frees it */
-    int64_t lost;         /* orders that should have kept their ending */
+    struct status_effect *effects; /* by the number of the status; the caller frees it */
+    int64_t lost;                  /* orders that should have kept their ending */
+    int changes;                   /* steps that get another ending */
 
     /* A step that becomes final although most orders go on from it; NULL if there is none. */
     struct {
@@ -23,6 +24,9 @@ struct ending_plan {
             *cause; /* it is needed so that this one keeps its ending; or NULL */
     } early;
 };
+
+/* True if `a` is possible and has fewer flaws than `b`. */
+bool ending_plan_is_better(const struct ending_plan *a, const struct ending_plan *b);
 
 /* Both use the statuses for their trials, and leave them as they were. */
 struct ending_plan ending_search(const struct route_samples *samples, struct statuses *statuses);

@@ -31,6 +31,7 @@ struct status {
     enum status_kind kind;
     enum ending ending;  /* that it gives an order */
     bool is_final;       /* that ending is not ENDING_OPEN */
+    bool is_attempt;     /* it fails an order only until that gets further: see story.c */
     bool is_unconfirmed; /* its topic has confirmed statuses, and this is none of them */
     bool is_held;        /* only for that reason, this word for success finishes no order */
 
@@ -39,6 +40,12 @@ struct status {
     const struct status *step;
     const char
         *step_name; /* of a step: its last spelling by the alphabet, which has small letters */
+};
+
+/* What the lists of the settings make of a status. */
+struct status_effect {
+    enum ending ending;
+    bool is_attempt;
 };
 
 /* Begins zeroed, except for the settings of order.*, which are borrowed. */
@@ -64,8 +71,11 @@ const struct status *statuses_at(const struct statuses *s, int64_t number);
 /* Judges all statuses again, after the rules of a topic have changed. */
 void statuses_judge(struct statuses *s);
 
-/* Makes the steps again, after the caller has set `ending` of some statuses to see what follows.
- * statuses_judge takes that back. */
+/* Returns the effect of each status, by its number. The caller frees it. */
+struct status_effect *statuses_effects(const struct statuses *s);
+
+/* Makes the steps again, after the caller has set `ending` or `is_attempt` of some statuses to see
+ * what follows. statuses_judge takes that back. */
 void statuses_join(struct statuses *s);
 
 /* A trace gives a record without a status the name of its topic. True for that name if other
@@ -74,6 +84,15 @@ bool statuses_is_stand_in(const struct statuses *s, const struct status *status)
 
 /* True for a step that the owner has yet to check, because it came after the confirmation. */
 bool statuses_is_new(const struct statuses *s, const struct status *status);
+
+/* True if the settings of its topic list the status with an ending. */
+bool status_is_listed_on_topic(const struct status *status);
+
+/* Two steps have no fixed sequence if at least a tenth of the orders with both swap them. */
+static inline bool status_steps_are_unordered(int64_t both, int64_t swapped)
+{
+    return swapped > 0 && 10 * swapped >= both;
+}
 
 static inline bool status_is_named_as_topic(const struct status *status)
 {

@@ -47,6 +47,7 @@ struct story {
     const char *currency;          /* may be "" */
     bool is_traced;
     size_t event_count;
+    int furthest;                        /* the highest rank of a topic on which it has a step */
     size_t reach;                        /* see STORY_EACH_IN_REACH */
     ARRAY(struct status_change) changes; /* the statuses that it has had */
     ARRAY(const struct status *) steps;  /* all that it has reached, each once, in their order */
@@ -69,6 +70,9 @@ static inline enum ending story_ending(const struct story *s)
 {
     return story_is_final(s) ? s->now.step->ending : ENDING_OPEN;
 }
+
+/* True if the order has had a failed attempt on this topic, and has a step on a later one. */
+bool story_has_bypassed(const struct story *s, const struct topic *topic);
 
 /* Returns the open refusal that has failed last, or NULL. */
 const struct refusal *story_open_refusal(const struct story *s);

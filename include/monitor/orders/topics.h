@@ -35,7 +35,7 @@ struct topic_rules {
     bool sets_no_status;
     bool has_final;
     char final[TRACE_LIST_SIZE]; /* a list; it replaces the known words */
-    char done[TRACE_LIST_SIZE], failed[TRACE_LIST_SIZE];
+    char done[TRACE_LIST_SIZE], failed[TRACE_LIST_SIZE], failed_attempts[TRACE_LIST_SIZE];
     bool has_confirmed; /* false: no status is new */
     size_t confirmed_count;
     uint64_t confirmed[CONFIRMED_MAX]; /* the status_key of each */

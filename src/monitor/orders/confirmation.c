@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/mem.h"
 #include "base/regex.h"
 #include "base/utf8.h"
 #include "order/status_words.h"
@@ -109,13 +108,12 @@ static void remark_on_held(struct confirmation *c, const struct status *status)
 static void keep_endings(struct confirmation *c, struct ending_lists *lists)
 {
     struct catalog *catalog = lists->catalog;
-    enum ending *endings = mem_alloc_array(catalog->statuses.all.count + 1, sizeof(*endings));
+    struct status_effect *effects = statuses_effects(&catalog->statuses);
     ARRAY(struct topic *) lifted = {0};
 
     ARRAY_EACH (each, &catalog->statuses.all) {
         const struct status *s = *each;
 
-        endings[s->number] = s->ending;
         if (s->is_held && s->step == s && s->topic->own_rules.has_confirmed)
             remark_on_held(c, s);
     }
@@ -125,12 +123,12 @@ static void keep_endings(struct confirmation *c, struct ending_lists *lists)
         (*topic)->own_rules.has_confirmed = false;
     }
     statuses_judge(&catalog->statuses);
-    ending_lists_derive(lists, endings);
+    ending_lists_derive(lists, effects);
     ARRAY_EACH (topic, &lifted)
         (*topic)->own_rules.has_confirmed = true;
     statuses_judge(&catalog->statuses);
     free(lifted.items);
-    free(endings);
+    free(effects);
 }
 
 void confirmation_find(struct confirmation *c, struct ending_lists *lists)

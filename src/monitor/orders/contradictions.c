@@ -31,6 +31,22 @@ static bool is_cleanup(const struct status_summary *final, const struct status_s
            topic_rules_of(other)->rank > 1;
 }
 
+static bool is_attempt(const struct statuses *all, const struct status_summary *row)
+{
+    ARRAY_EACH (s, &all->all)
+        if ((*s)->is_attempt && (*s)->step->number == row->number)
+            return true;
+    return false;
+}
+
+/* Of several last steps that come in any sequence, one is final. */
+static bool is_beside(const struct order_summary *r, int final, int next)
+{
+    int64_t swapped = r->steps[next][final].later;
+
+    return status_steps_are_unordered(swapped + r->steps[final][next].later, swapped);
+}
+
 static void find_goes_on(const struct order_summary *r, const struct statuses *all, int final,
                          struct strbuf *out)
 {
@@ -44,7 +60,7 @@ static void find_goes_on(const struct order_summary *r, const struct statuses *a
 
         if (next == row || !other || (next->is_final && other == topic) ||
             (other != topic && is_cleanup(row, next, other)) ||
-            r->steps[final][i].later * 2 <= reached)
+            r->steps[final][i].later * 2 <= reached || is_beside(r, final, i))
             continue;
         strbuf_addf(out,
                     "Most orders go on to \"%s\" after the final status \"%s\". If that does "
@@ -73,7 +89,7 @@ void contradictions_find(struct order_summary *r, const struct statuses *statuse
     for (int i = 0; i < r->shown_count; i++) {
         const struct status_summary *row = &r->statuses[r->shown[i]];
 
-        if (row->is_final && goes_on.len == 0)
+        if (row->is_final && goes_on.len == 0 && !is_attempt(statuses, row))
             find_goes_on(r, statuses, r->shown[i], &goes_on);
         if (!order_summary_is_never_left(r, row, now_ms) || row->steps_before == 0 ||
             row->orders < ENOUGH_ORDERS || row->orders * 10 < row->entered * 9 ||

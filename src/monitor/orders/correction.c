@@ -2,8 +2,8 @@
  *
  *   1. The ending of each named order is wanted for its whole row. The other rows keep theirs,
  *      except that those which end by the same step may have to change with it.
- *   2. ending_search.c finds the steps that must be final. If the result is flawed, it tries again
- *      with the topics that set no status.
+ *   2. ending_search.c finds the steps that must be final, and the failures that are only attempts.
+ *      If the result is flawed, it tries again with the topics that set no status.
  *   3. ending_lists.c turns the result into settings.
  *   4. The named rows are decided once more, by these settings alone. */
 
@@ -111,13 +111,6 @@ static bool is_in_table(const struct route_table *table, const struct topic *top
     return false;
 }
 
-static bool is_better(const struct ending_plan *a, const struct ending_plan *b)
-{
-    if (!a->is_possible || !b->is_possible)
-        return a->is_possible;
-    return a->lost != b->lost ? a->lost < b->lost : !a->early.step && b->early.step;
-}
-
 /* Searches as if the topics with a voice, by their numbers, would set the status. */
 static struct ending_plan search_with(const struct route_samples *samples, struct catalog *catalog,
                                       const bool *has_voice)
@@ -154,19 +147,19 @@ static void try_voices(struct correction *c, const struct route_samples *samples
             continue;
         has_voice[i] = false;
         without = search_with(samples, catalog, has_voice);
-        has_voice[i] = is_better(&best, &without);
-        free(has_voice[i] ? without.endings : best.endings);
+        has_voice[i] = ending_plan_is_better(&best, &without);
+        free(has_voice[i] ? without.effects : best.effects);
         if (!has_voice[i])
             best = without;
     }
-    if (is_better(&best, plan)) {
-        free(plan->endings);
+    if (ending_plan_is_better(&best, plan)) {
+        free(plan->effects);
         *plan = best;
         ARRAY_EACH (topic, &catalog->topics.all)
             if (has_voice[(*topic)->number])
                 ending_lists_give_voice(&c->lists, *topic);
     } else {
-        free(best.endings);
+        free(best.effects);
     }
     free(has_voice);
 }
@@ -239,14 +232,16 @@ static const struct status *final_last_step(const struct story *s)
     return NULL;
 }
 
-static bool is_listed_on_topic(const struct status *status)
+/* The order has got further than this failure, so the failure may stay one for other orders. */
+static bool may_be_attempt(const struct status *failure, const struct story *s)
 {
-    const struct topic_rules *rules = status->topic ? topic_rules_of(status->topic) : NULL;
-    char label[STATUS_SIZE];
+    const struct status_change *before =
+        s->changes.count > 1 ? &s->changes.items[s->changes.count - 2] : NULL;
 
-    status_label(status->name, strlen(status->name), label);
-    return rules &&
-           (status_is_listed(rules->done, label) || status_is_listed(rules->failed, label));
+    if (failure->ending != ENDING_FAILED)
+        return false;
+    return s->furthest > topic_rules_of(failure->topic)->rank ||
+           (before && status_ending(before->step) == ENDING_DONE);
 }
 
 /* A wrong `failed: [paid]` also fails "paid > shipped". When the owner takes it back, keeping that
@@ -256,7 +251,7 @@ static bool take_heirs_along(const struct route_sample *named, struct route_samp
     const struct status *wrong = final_last_step(&named->story);
     bool has_any = false;
 
-    if (!wrong || !is_listed_on_topic(wrong))
+    if (!wrong || !status_is_listed_on_topic(wrong) || may_be_attempt(wrong, &named->story))
         return false;
     ARRAY_EACH (each, &samples->all) {
         const struct story *s = &(*each)->story;
@@ -391,13 +386,13 @@ bool correction_find(struct correction *c, struct route_samples *samples, struct
     if (!plan.is_possible) {
         refuse_impossible(c, samples, plan.stuck, plan.rival);
     } else {
-        ending_lists_derive(&c->lists, plan.endings);
+        ending_lists_derive(&c->lists, plan.effects);
         check_named(c, samples);
         if (c->refusal.len == 0 && plan.early.step && !c->is_forced)
             refuse_early(c, samples, &plan);
     }
     c->moves_others |= plan.lost > 0;
-    free(plan.endings);
+    free(plan.effects);
     return c->refusal.len == 0 || c->needs_force;
 }
 

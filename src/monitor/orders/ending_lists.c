@@ -75,6 +75,7 @@ static void read_lists(const struct ending_lists *l, const struct trace_topic *s
         .name = set->name, .sets_status = set->sets_status, .has_final = set->has_final};
     copy_names(&out->done, &set->done);
     copy_names(&out->failed, &set->failed);
+    copy_names(&out->failed_attempts, &set->failed_attempts);
     copy_names(&out->final, &set->final);
 }
 
@@ -123,19 +124,29 @@ static void take_from_final(const struct ending_lists *l, struct trace_topic *li
         trace_names_split(&lists->final, NO_STATUS);
 }
 
-static void set_ending(struct ending_lists *l, const struct status *status, enum ending ending)
+static bool has_effect(const struct status *status, struct status_effect effect)
+{
+    return status->ending == effect.ending && status->is_attempt == effect.is_attempt;
+}
+
+static void set_effect(struct ending_lists *l, const struct status *status,
+                       struct status_effect effect)
 {
     struct trace_topic *lists = lists_of(l, status->topic);
 
     remove_status(&lists->done, status);
     remove_status(&lists->failed, status);
+    remove_status(&lists->failed_attempts, status);
     judge_by(l, lists);
-    if (status->ending == ending)
+    if (has_effect(status, effect))
         return;
-    if (ending == ENDING_OPEN)
+    if (effect.ending == ENDING_OPEN)
         take_from_final(l, lists, status);
+    else if (effect.is_attempt)
+        ending_lists_add_status(&lists->failed_attempts, status);
     else
-        ending_lists_add_status(ending == ENDING_DONE ? &lists->done : &lists->failed, status);
+        ending_lists_add_status(effect.ending == ENDING_DONE ? &lists->done : &lists->failed,
+                                status);
     judge_by(l, lists);
 }
 
@@ -147,13 +158,13 @@ void ending_lists_give_voice(struct ending_lists *l, const struct topic *topic)
     judge_by(l, lists);
 }
 
-void ending_lists_derive(struct ending_lists *l, const enum ending *endings)
+void ending_lists_derive(struct ending_lists *l, const struct status_effect *effects)
 {
     /* The second pass is for the known words that a new `final` has switched off. */
     for (int pass = 0; pass < 2; pass++)
         ARRAY_EACH (status, &l->catalog->statuses.all)
-            if ((*status)->ending != endings[(*status)->number])
-                set_ending(l, *status, endings[(*status)->number]);
+            if (!has_effect(*status, effects[(*status)->number]))
+                set_effect(l, *status, effects[(*status)->number]);
 }
 
 void ending_lists_withdraw(struct ending_lists *l)
@@ -173,6 +184,7 @@ static void release_lists(struct trace_topic *lists)
 {
     trace_names_release(&lists->done);
     trace_names_release(&lists->failed);
+    trace_names_release(&lists->failed_attempts);
     trace_names_release(&lists->final);
 }
 
@@ -230,6 +242,7 @@ void ending_lists_check(const struct catalog *catalog, struct strbuf *out)
 
         check_list(catalog, *topic, "done", rules->done, out);
         check_list(catalog, *topic, "failed", rules->failed, out);
+        check_list(catalog, *topic, "failed_attempts", rules->failed_attempts, out);
         check_list(catalog, *topic, "final", rules->final, out);
     }
     check_list(catalog, NULL, "done", catalog->statuses.done, out);

@@ -289,6 +289,14 @@ static bool is_expected(const struct order_summary *r, int first, int now, int s
            r->steps[first][step].later > r->steps[step][first].later;
 }
 
+/* After a declined card and a parcel, nobody waits for the payment any more. */
+static bool is_bypassed(const struct story *s, const struct status_summary *row)
+{
+    const struct status *step = statuses_at(&s->catalog->statuses, row->number);
+
+    return step && !step->is_final && story_has_bypassed(s, step->topic);
+}
+
 int order_summary_lacking(const struct order_summary *r, const struct story *s,
                           const struct status_summary *rows[STATUS_ROWS])
 {
@@ -304,7 +312,7 @@ int order_summary_lacking(const struct order_summary *r, const struct story *s,
         int step = r->shown[i];
         const struct status_summary *row = &r->statuses[step];
 
-        if (has[step] || step >= STATUS_ROW_OTHER)
+        if (has[step] || step >= STATUS_ROW_OTHER || is_bypassed(s, row))
             continue;
         if (r->steps[now][step].count > (usual < 0 ? 0 : r->steps[now][usual].count))
             usual = step;

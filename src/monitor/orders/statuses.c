@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/list.h"
+#include "base/mem.h"
 #include "order/route_table.h"
 #include "order/status_words.h"
 
@@ -23,13 +24,14 @@ static enum ending ending_by_word(bool is_final, const char *label)
     return !is_final ? ENDING_OPEN : status_is_failure(label) ? ENDING_FAILED : ENDING_DONE;
 }
 
-/* Sets `is_held`, too. */
+/* Sets `is_attempt` and `is_held`, too. */
 static enum ending ending_of(const struct statuses *s, struct status *status, const char *label)
 {
     const struct topic_rules *rules = status->topic ? topic_rules_of(status->topic) : NULL;
     enum ending guess;
 
-    if (rules && status_is_listed(rules->failed, label))
+    status->is_attempt = rules && status_is_listed(rules->failed_attempts, label);
+    if (status->is_attempt || (rules && status_is_listed(rules->failed, label)))
         return ENDING_FAILED;
     if (rules && status_is_listed(rules->done, label))
         return ENDING_DONE;
@@ -48,6 +50,20 @@ static enum ending ending_of(const struct statuses *s, struct status *status, co
     return status->is_held ? ENDING_OPEN : guess;
 }
 
+static bool has_ending(const struct topic_rules *rules, const char *label)
+{
+    return status_is_listed(rules->done, label) || status_is_listed(rules->failed, label) ||
+           status_is_listed(rules->failed_attempts, label);
+}
+
+bool status_is_listed_on_topic(const struct status *status)
+{
+    char label[STATUS_SIZE];
+
+    status_label(status->name, strlen(status->name), label);
+    return status->topic && has_ending(topic_rules_of(status->topic), label);
+}
+
 /* The owner has also checked a status that the settings of its topic give an ending. */
 static bool is_confirmed(const struct topic_rules *rules, uint64_t key, const char *label)
 {
@@ -56,7 +72,7 @@ static bool is_confirmed(const struct topic_rules *rules, uint64_t key, const ch
     for (size_t i = 0; i < rules->confirmed_count; i++)
         if (rules->confirmed[i] == key)
             return true;
-    return status_is_listed(rules->done, label) || status_is_listed(rules->failed, label);
+    return has_ending(rules, label);
 }
 
 static enum status_kind kind_of(const struct statuses *s, const struct status *status,
@@ -102,13 +118,23 @@ static void judge(struct statuses *s, struct status *status)
     status->route_key = route_step_key(topic ? topic->facts.name : NULL, label);
     status->kind = kind_of(s, status, label);
     status->is_unconfirmed = topic && !is_confirmed(topic_rules_of(topic), status->key, label);
-    status->is_held = false;
+    status->is_attempt = status->is_held = false;
     status->ending = ENDING_OPEN;
     if (status == s->closed)
         status->ending = ENDING_CLOSED;
     else if (status->kind == STATUS_IS_EDIT || status->kind == STATUS_IS_STEP)
         status->ending = ending_of(s, status, label);
     join_step(s, status);
+}
+
+struct status_effect *statuses_effects(const struct statuses *s)
+{
+    struct status_effect *effects = mem_alloc_array(s->all.count + 1, sizeof(*effects));
+
+    ARRAY_EACH (status, &s->all)
+        effects[(*status)->number] =
+            (struct status_effect){(*status)->ending, (*status)->is_attempt};
+    return effects;
 }
 
 void statuses_join(struct statuses *s)

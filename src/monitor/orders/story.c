@@ -4,6 +4,8 @@
  *     refused gives none, unless the order has no other.
  *   - Once the order is finished, only another final status changes that, or an event on the topic
  *     that finished it.
+ *   - A failed attempt fails the order only while that has no step on a later topic, and it leaves
+ *     a finished order as it is.
  *   - If some parts on a topic are finished and others are not, the order has the status of the
  *     part that is furthest behind. A part that is still on an earlier topic counts, too, if
  *     another part has come from there.
@@ -17,6 +19,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/orders/story_actions.h"
 #include "monitor/orders/story_names.h"
@@ -142,16 +145,43 @@ static void note_step(struct story *s, const struct status *step)
         *array_add(&s->steps) = step;
 }
 
+static int rank_of(const struct fact *f)
+{
+    return topic_rules_of(f->log->topic)->rank;
+}
+
+static bool is_at_attempt(const struct story *s)
+{
+    return story_is_final(s) && s->event->status->is_attempt;
+}
+
+/* True for a failed attempt that says nothing about the order. */
+static bool is_overtaken(const struct story *s, const struct fact *f)
+{
+    if (!fact_step(f) || !f->status->is_attempt)
+        return false;
+    return s->furthest > rank_of(f) || (story_is_final(s) && !is_at_attempt(s));
+}
+
+/* True if the order keeps its ending, although an open step follows on another topic. */
+static bool stays_finished(const struct story *s, const struct fact *event)
+{
+    return is_at_attempt(s) ? rank_of(event) <= rank_of(s->event) : story_is_final(s);
+}
+
 static void move_to(struct story *s, const struct fact *event, int64_t since_ms)
 {
     const struct status *step = fact_step(event);
     bool is_elsewhere = s->event && s->event->log->topic != event->log->topic;
 
-    if (s->exists && (!step || (story_is_final(s) && !step->is_final && is_elsewhere)))
+    if (s->exists && (!step || is_overtaken(s, event)))
+        return;
+    if (is_elsewhere && !step->is_final && stays_finished(s, event))
         return;
     if (s->exists && step == s->now.step) {
-        s->event =
-            event->part && !is_elsewhere ? event : s->event; /* the part that is behind now */
+        /* Another part may be behind now, or another topic may give the failure its weight. */
+        if ((event->part && !is_elsewhere) || (is_elsewhere && is_at_attempt(s)))
+            s->event = event;
         return;
     }
     s->now = (struct status_change){step, since_ms, !s->exists};
@@ -175,6 +205,7 @@ static void take_tombstone(struct story *s, const struct fact *f)
         s->event = NULL;
         s->now = (struct status_change){0};
         s->parts.count = 0;
+        s->furthest = 0;
     }
 }
 
@@ -182,10 +213,14 @@ static void take_event(struct story *s, const struct fact *f)
 {
     const struct story_part *part = NULL;
 
-    if (fact_step(f))
+    if (fact_step(f)) {
         note_step(s, fact_step(f));
+        s->furthest = MAX(s->furthest, rank_of(f));
+    }
     if (f->part && f->status)
         note_part(s, f);
+    if (is_overtaken(s, f))
+        return;
     if (f->part && f->status && fact_step(f))
         part = leading_part(s, f->log->topic);
     if (part && !is_finished(part) && part->latest->at_ms < f->at_ms)
@@ -298,6 +333,7 @@ void story_decide(struct story *s)
     s->total = NAN;
     s->currency = "";
     s->event_count = 0;
+    s->furthest = 0;
     s->id = id_of(s);
     story_join_lines(s);
     s->is_traced = false;
@@ -318,6 +354,16 @@ void story_decide(struct story *s)
 }
 
 /* ---- questions ---- */
+
+bool story_has_bypassed(const struct story *s, const struct topic *topic)
+{
+    if (!topic || s->furthest <= topic_rules_of(topic)->rank)
+        return false;
+    ARRAY_EACH (f, &s->facts)
+        if ((*f)->is_step && fact_step(*f) && (*f)->status->is_attempt && (*f)->log->topic == topic)
+            return true;
+    return false;
+}
 
 const struct refusal *story_open_refusal(const struct story *s)
 {

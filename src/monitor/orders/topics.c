@@ -65,6 +65,8 @@ void topic_take_endings(struct topic *topic, const struct trace_topic *set)
     set_final(rules, (const char *const *)set->final.items, set->final.count);
     set_ending(rules->done, (const char *const *)set->done.items, set->done.count);
     set_ending(rules->failed, (const char *const *)set->failed.items, set->failed.count);
+    set_ending(rules->failed_attempts, (const char *const *)set->failed_attempts.items,
+               set->failed_attempts.count);
 }
 
 static void take_settings(struct topic *topic, const struct trace_settings *settings)
@@ -190,6 +192,7 @@ static void take_listed(struct topic_facts *f, const struct trace_line_topic *li
     set_final(&f->rules, listed->final, listed->final_count);
     set_ending(f->rules.done, listed->done, listed->done_count);
     set_ending(f->rules.failed, listed->failed, listed->failed_count);
+    set_ending(f->rules.failed_attempts, listed->failed_attempts, listed->failed_attempt_count);
     f->has_guessed_endings = listed->has_guessed_endings;
     set_confirmed(&f->rules, listed->has_confirmed, listed->confirmed, listed->confirmed_count);
     take_new_topics(f, listed);

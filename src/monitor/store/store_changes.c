@@ -43,8 +43,9 @@ static uint64_t hash_of_topics(const struct catalog *c)
 /* All that the derived rows take from a status. */
 static int64_t meaning_of(const struct status *status)
 {
-    return 8 * (int64_t)status_number(status->step) + (status->ending == ENDING_FAILED ? 4 : 0) +
-           (status->is_final ? 2 : 0) + status_is_on_routes(status);
+    return 16 * (int64_t)status_number(status->step) + (status->is_attempt ? 8 : 0) +
+           (status->ending == ENDING_FAILED ? 4 : 0) + (status->is_final ? 2 : 0) +
+           status_is_on_routes(status);
 }
 
 static uint64_t hash_of_statuses(const struct catalog *c)

@@ -92,6 +92,7 @@ static uint64_t hash_of_rules(const struct store_options *o)
         hash = add_text(add_text(hash, t->name), t->status);
         hash = add_names(hash + t->has_final + 2 * (uint64_t)t->sets_status, &t->final);
         hash = add_names(add_names(hash, &t->done), &t->failed);
+        hash = add_names(hash, &t->failed_attempts);
     }
     if (o->trace)
         ARRAY_EACH (entry, &o->trace->confirmed)

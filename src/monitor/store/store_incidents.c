@@ -180,8 +180,10 @@ static bool has_failed(const struct hits *h, const struct order_past *past)
     return false;
 }
 
-/* True if the order was waiting for the silent step when the silence ended, or is so now. */
-static bool has_waited(const struct hits *h, const struct order_past *past, bool *has_recovered)
+/* True if the order was waiting for the silent step when the silence ended, or is so now. A
+ * failure does not end the wait of an order that has got over it. */
+static bool has_waited(const struct hits *h, const struct order_past *past, bool is_sound,
+                       bool *has_recovered)
 {
     const struct store *s = h->store;
     const struct order_summary *summary = &s->answers.orders;
@@ -194,6 +196,8 @@ static bool has_waited(const struct hits *h, const struct order_past *past, bool
         const struct status *step = statuses_at(&s->catalog.statuses, past->steps[n].status);
         int row = (int)(order_summary_status(summary, step) - summary->statuses);
 
+        if (is_sound && status_ending(step) == ENDING_FAILED)
+            continue;
         if (past->steps[n].at_ms >= end_ms)
             *has_recovered |= row == i->row;
         else if (row == i->row || status_ending(step) != ENDING_OPEN)
@@ -218,13 +222,14 @@ static void hit_by_traffic(struct hits *h, int64_t max_orders)
 
     while (db_next(&rows)) {
         const struct status *now = statuses_at(&h->store->catalog.statuses, db_int(&rows));
-        bool has_recovered = status_ending(now) == ENDING_OPEN || status_ending(now) == ENDING_DONE;
+        bool is_sound = status_ending(now) == ENDING_OPEN || status_ending(now) == ENDING_DONE;
+        bool has_recovered = is_sound;
         size_t len;
         const void *bytes = db_blob(&rows, &len);
         struct order_past past;
 
         store_past_read(bytes, len, &past);
-        if (is_silence ? has_waited(h, &past, &has_recovered) : has_failed(h, &past))
+        if (is_silence ? has_waited(h, &past, is_sound, &has_recovered) : has_failed(h, &past))
             add_hit(h, &rows, has_recovered);
     }
 }

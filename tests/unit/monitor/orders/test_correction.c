@@ -239,17 +239,16 @@ TEST(no_open_order_is_finished_so_that_another_row_can_keep_its_ending)
     orders('C', 3, "o:created s:reserved p:unpaid s:full");
     orders('D', 2, "o:created s:reserved");
     orders('E', 1, "o:created");
-    settings("o: {}, s: {failed: [full]}, p: {done: [paid]}");
-    assert_string_equal(FORCE({"C0", ENDING_OPEN}), "o: {}, s: {failed: []}, p: {done: [paid]}");
+    settings("o: {}, p: {done: [paid]}, s: {failed: [full]}");
+    assert_string_equal(FORCE({"C0", ENDING_OPEN}), "o: {}, p: {done: [paid]}, s: {failed: []}");
 }
 
 TEST(taking_a_mistake_back_also_frees_the_orders_that_went_on_from_that_step)
 {
     orders('A', 5, "o:created p:asked s:answered");
     orders('B', 1, "o:created p:asked");
-    settings("o: {}, p: {}, s: {}");
     for (enum ending wrong = ENDING_DONE; wrong <= ENDING_FAILED; wrong++) {
-        FORCE({"B0", wrong});
+        settings(format_text("o: {}, p: {%s: [asked]}, s: {}", ending_name(wrong)).text);
         assert_int_equal(ending_of("A0"), wrong);
         assert_has(CORRECT({"B0", ENDING_OPEN}), "s: {}");
         assert_int_equal(ending_of("A0"), ENDING_OPEN);
@@ -342,6 +341,174 @@ TEST(a_topic_that_has_left_the_settings_is_not_added_again)
     orders('A', 1, "o:created s:delivered");
     settings("o: {}");
     assert_has(FORCE({"A0", ENDING_OPEN}), "No status on a topic of these settings");
+}
+
+/* ---- failed attempts ---- */
+
+TEST(a_failed_attempt_fails_an_order_only_until_that_gets_further)
+{
+    static const struct {
+        const char *route, *status;
+        enum ending ending;
+    } cases[] = {
+        {"o:created p:declined", "declined", ENDING_FAILED},
+        {"o:created p:declined o:reminded", "declined", ENDING_FAILED},
+        {"o:created p:declined m:sent", "declined", ENDING_FAILED},
+        {"o:created p:declined s:address.changed", "declined", ENDING_FAILED},
+        {"o:created p:declined p:paid", "paid", ENDING_OPEN},
+        {"o:created p:declined s:shipped", "shipped", ENDING_OPEN},
+        {"o:created s:shipped p:declined", "shipped", ENDING_OPEN},
+        {"o:created s:delivered p:declined p:pending", "delivered", ENDING_DONE},
+        {"o:created o:delivered p:declined", "delivered", ENDING_DONE},
+        {"o:created p:declined s:delivered p:refunded", "refunded", ENDING_FAILED},
+        {"o:created o:cancelled p:declined s:released", "cancelled", ENDING_FAILED},
+        {"o:created p:declined o:declined s:released", "declined", ENDING_FAILED},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
+        orders((char)('A' + i), 1, cases[i].route);
+    settings("o: {failed: [declined]}, p: {failed_attempts: [DECLINED]}, s: {}, "
+             "m: {sets_status: false}");
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        assert_int_equal(ending_of(format_text("%c0", (int)('A' + i)).text), cases[i].ending);
+        assert_has(shop_headline(format_text("%c0", (int)('A' + i)).text), cases[i].status);
+    }
+}
+
+TEST(an_unused_payment_that_expires_does_not_take_the_order_back_to_the_other_payment)
+{
+    RECORD("p", "A", "pending", .part = "card", .ago_ms = SECONDS(9));
+    RECORD("p", "A", "paid", .part = "wire", .ago_ms = SECONDS(6));
+    RECORD("s", "A", "shipped", .ago_ms = SECONDS(3));
+    RECORD("p", "A", "expired", .part = "card");
+    settings("p: {failed_attempts: [expired]}, s: {}");
+    assert_has(shop_headline("A"), "shipped");
+}
+
+TEST(without_settings_the_journal_names_the_attempts_and_a_new_list_changes_stored_orders)
+{
+    static const char *const bad[] = {"declined"};
+
+    SHOP_TOPICS({.name = "p", .failed = bad, .failed_count = 1}, {.name = "s"});
+    orders('A', 1, "p:declined s:shipped");
+    assert_int_equal(shop_take()->order_summary->endings[ENDING_FAILED], 1);
+    SHOP_TOPICS({.name = "p", .failed_attempts = bad, .failed_attempt_count = 1}, {.name = "s"});
+    assert_int_equal(shop_take()->order_summary->endings[ENDING_OPEN], 1);
+}
+
+TEST(a_failure_becomes_an_attempt_for_an_order_that_has_gone_on_and_can_become_a_failure_again)
+{
+    orders('A', 9, "o:created p:paid s:shipped s:delivered");
+    orders('B', 5, "o:created p:declined");
+    orders('C', 1, "o:created p:declined s:shipped");
+    orders('D', 1, "o:created p:paid s:shipped");
+    settings("o: {}, p: {failed: [declined]}, s: {}");
+    assert_string_equal(CORRECT({"C0", ENDING_OPEN}),
+                        "o: {}, p: {failed: [], failed_attempts: [declined]}, s: {}");
+    assert_has(CORRECT({"C0", ENDING_FAILED}), "failed_attempts: []}, s: {}");
+    assert_int_equal(ending_of("C0"), ENDING_FAILED);
+}
+
+TEST(a_payment_that_expires_after_the_delivery_becomes_an_attempt_and_a_refund_does_not)
+{
+    orders('A', 5, "o:created p:pending p:expired o:reminded");
+    orders('B', 2, "o:created p:pending s:delivered p:expired");
+    orders('C', 1, "o:created p:pending s:delivered p:expired p:refunded");
+    orders('D', 1, "o:created p:pending p:expired");
+    settings("o: {}, p: {failed: [expired, refunded]}, s: {}");
+    assert_string_equal(CORRECT({"B0", ENDING_DONE}),
+                        "o: {}, p: {failed: [refunded], failed_attempts: [expired]}, s: {}");
+    assert_int_equal(ending_of("A0"), ENDING_FAILED);
+    assert_int_equal(ending_of("C0"), ENDING_FAILED);
+}
+
+TEST(an_attempt_also_helps_where_the_delivery_is_on_the_first_topic)
+{
+    orders('A', 5, "o:created p:expired");
+    orders('B', 2, "o:created o:delivered p:expired");
+    settings("o: {}, p: {failed: [expired]}");
+    assert_string_equal(CORRECT({"B0", ENDING_DONE}),
+                        "o: {}, p: {failed: [], failed_attempts: [expired]}");
+}
+
+TEST(two_failures_of_one_order_become_attempts_together)
+{
+    orders('A', 3, "o:created p:declined");
+    orders('B', 3, "o:created p:expired");
+    orders('C', 1, "o:created p:declined s:shipped p:expired");
+    settings("o: {}, p: {failed: [declined, expired]}, s: {}");
+    assert_string_equal(CORRECT({"C0", ENDING_OPEN}),
+                        "o: {}, p: {failed: [], failed_attempts: [declined, expired]}, s: {}");
+}
+
+TEST(an_open_step_becomes_an_attempt_if_some_orders_get_over_it)
+{
+    orders('A', 3, "o:created p:nsf");
+    orders('B', 1, "o:created p:nsf s:shipped");
+    orders('C', 2, "o:created p:bank_error");
+    orders('D', 9, "o:created p:bank_error s:shipped");
+    settings("o: {}, p: {}, s: {}");
+    assert_string_equal(CORRECT({"A0", ENDING_FAILED}, {"C0", ENDING_FAILED}),
+                        "o: {}, p: {failed_attempts: [nsf, bank_error]}, s: {}");
+}
+
+TEST(an_order_that_has_got_round_a_failed_attempt_does_not_wait_for_that_topic)
+{
+    const struct status_summary *lacking[STATUS_ROWS];
+    struct search found;
+
+    orders('A', 25, "o:created p:paid s:shipped s:delivered");
+    orders('C', 1, "o:created p:declined s:shipped");
+    settings("o: {}, p: {failed_attempts: [declined]}, s: {}");
+    store_search(shop.stored.store, "C0", 0, &found);
+    assert_int_equal(order_summary_lacking(shop_take()->order_summary, found.orders.items, lacking),
+                     1);
+    assert_string_equal(lacking[0]->label, "delivered");
+    search_release(&found);
+}
+
+TEST(it_is_no_contradiction_that_most_orders_go_on_from_an_attempt)
+{
+    orders('A', 25, "o:created p:nsf s:delivered");
+    orders('B', 1, "o:created p:nsf");
+    settings("o: {}, p: {failed: [nsf]}, s: {}");
+    assert_has(shop_take()->order_summary->goes_on, "Most orders go on");
+    settings("o: {}, p: {failed_attempts: [nsf]}, s: {}");
+    assert_string_equal(shop_take()->order_summary->goes_on, "");
+}
+
+/* ---- last steps side by side ---- */
+
+static void orders_with_three_answers(void)
+{
+    orders('A', 4, "o:created p:billed s:booked m:licensed");
+    orders('B', 3, "o:created s:booked m:licensed p:billed");
+    orders('C', 3, "o:created m:licensed p:billed s:booked");
+    orders('D', 1, "o:created");
+}
+
+TEST(last_steps_that_come_in_any_sequence_need_no_force)
+{
+    orders_with_three_answers();
+    settings("o: {}, p: {}, s: {}, m: {}");
+    assert_string_equal(CORRECT({"B0", ENDING_DONE}), "o: {}, p: {}, s: {}, m: {done: [licensed]}");
+    assert_int_equal(ending_of("C0"), ENDING_DONE);
+}
+
+TEST(it_is_no_contradiction_that_the_final_one_of_the_last_steps_often_comes_first)
+{
+    orders('A', 15, "o:created p:billed s:booked");
+    orders('B', 10, "o:created s:booked p:billed");
+    settings("o: {}, p: {done: [billed]}, s: {}");
+    assert_string_equal(shop_take()->order_summary->goes_on, "");
+}
+
+TEST(an_order_that_lacks_some_of_the_last_steps_is_done_only_by_force)
+{
+    orders_with_three_answers();
+    orders('E', 1, "o:created p:billed");
+    settings("o: {}, p: {}, s: {}, m: {}");
+    assert_has(CORRECT({"E0", ENDING_DONE}), "would become final");
 }
 
 /* ---- random flows ---- */

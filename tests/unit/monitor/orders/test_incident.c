@@ -43,6 +43,8 @@ struct plan {
     bool cancels_unpaid; /* a third of the orders, in the night after two days */
     struct period no_orders, no_shipping, declines, trace_stops;
     double declined_share;       /* in `declines`; default: all */
+    bool pays_otherwise;         /* after a decline, which is listed as an attempt */
+    bool tries_again;            /* and then the payment succeeds */
     int64_t orders_kept_from_ms; /* the trace begins at the end, and Kafka has only these records */
     int64_t payments_kept_from_ms;
     const char *holidays;
@@ -116,6 +118,10 @@ static void add_order(int64_t at_ms, double declined_share)
         add(at_ms - at_ms % DAYS(1) + DAYS(3) + HOURS(2), "orders", "cancelled");
     } else if (rng_unit(&rng) < declined_share) {
         add(at_ms + SECONDS(8), "payments", "declined");
+        if (plan.tries_again)
+            add(at_ms + SECONDS(12), "payments", "paid");
+        if (plan.pays_otherwise)
+            add(shipping_ms(at_ms), "shipments", "delivered");
     } else {
         add(at_ms + SECONDS(8), "payments", "paid");
         add(shipping_ms(at_ms), "shipments", "delivered");
@@ -153,7 +159,10 @@ static bool is_deleted(const struct event *e)
 
 static void list_topics(const char *problem_of_shipments)
 {
-    SHOP_TOPICS({.name = "orders"}, {.name = "payments"},
+    SHOP_TOPICS({.name = "orders"},
+                {.name = "payments",
+                 .failed_attempts = (const char *[]){"declined"},
+                 .failed_attempt_count = plan.pays_otherwise},
                 {.name = "shipments", .problem = problem_of_shipments});
 }
 
@@ -517,6 +526,31 @@ TEST(when_all_payments_are_declined_only_that_is_shown)
     assert_int_equal(count_listed(incident_id(i)), declined);
     assert_in_range(lround(100 * i->usual), 3, 6);
     assert_has(alarm_text(), " new orders were declined since ");
+}
+
+TEST(a_surge_of_failed_attempts_is_an_incident_even_if_the_orders_recover)
+{
+    const struct incident *i;
+
+    RUN(AT(10, 23), .declines = {AT(10, 12), AT(10, 16)}, .pays_otherwise = true);
+    i = only_incident(INCIDENT_FAILURES, INCIDENT_OVER);
+    assert_about(i->began_ms, AT(10, 12), 30);
+    assert_int_equal(i->orders, i->count);
+    assert_int_equal(i->recovered, i->count);
+}
+
+TEST(an_order_that_has_got_over_a_failed_attempt_has_waited_for_a_silent_step)
+{
+    const struct incident *i;
+    int64_t waited = 0;
+
+    RUN(AT(11, 12), .a_day = 300, .no_shipping = {AT(10, 12), AT(10, 21)}, .pays_otherwise = true,
+        .tries_again = true);
+    i = only_incident(INCIDENT_SILENCE, INCIDENT_OVER);
+    ARRAY_EACH (e, &events)
+        if (e->at_ms < i->ended_ms)
+            waited += (strcmp(e->status, "paid") == 0) - (strcmp(e->status, "delivered") == 0);
+    assert_int_equal(i->orders, waited);
 }
 
 TEST(failures_need_only_fifty_earlier_orders_and_end_with_the_last_one)
