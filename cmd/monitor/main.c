@@ -116,10 +116,11 @@ static void open_journals(struct monitor *m, const char **paths)
                                 .final_statuses = cfg->order.final_statuses,
                                 .done = cfg->order.done,
                                 .failed = cfg->order.failed,
-                                .overdue_after = cfg->order.overdue_after,
                                 .trace = &cfg->trace,
                                 .fields = &m->fields,
-                                .calendar = {cfg->order.holidays, clock_utc_offset},
+                                .waits = {cfg->order.overdue_after,
+                                          cfg->order.kind_field,
+                                          {cfg->order.holidays, clock_utc_offset}},
                                 .ignores_incidents = cfg->monitor.incidents == INCIDENTS_IGNORE,
                                 .since_ms = monitor_has_trait(m, USES_WHOLE_STORE) ? 0 : since_ms,
                                 .clock = m->clock});

@@ -4,6 +4,7 @@
 
 #include "monitor.h"
 #include "monitor/health/health.h"
+#include "monitor/orders/overdue.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/incidents_report.h"
 #include "monitor/report/miss_report.h"
@@ -143,6 +144,14 @@ static void close_text(const struct monitor *m, struct reply *out)
 
 /* ---- lists of orders ---- */
 
+/* What a list of the overdue orders may lack. */
+static void add_doubts(const struct order_summary *orders, int64_t now_ms, struct strbuf *remarks)
+{
+    overdue_add_unjudged(orders, now_ms, "monitor: ", remarks);
+    if (orders->has_guessed_endings)
+        strbuf_adds(remarks, "monitor: " GUESSED_ENDINGS "\n");
+}
+
 /* Scripts take each line of a list for an order, so what the orders have in common is a remark.
  * Only an empty list gets a closing line, since it would look like good news. */
 static int list_orders(struct monitor *m, const struct request *r, bool as_json, struct reply *out,
@@ -159,8 +168,8 @@ static int list_orders(struct monitor *m, const struct request *r, bool as_json,
         return err_set(e, ERR_RUNTIME, UNKNOWN_INCIDENT);
     }
     fields_report_common(&list.common, "In common: ", &out->remarks);
-    if (selection_uses(&r->selection, SELECT_OVERDUE) && !as_json && a->orders.has_guessed_endings)
-        strbuf_adds(&out->remarks, "monitor: " GUESSED_ENDINGS "\n");
+    if (selection_uses(&r->selection, SELECT_OVERDUE) && !as_json)
+        add_doubts(&a->orders, m->figures.now_ms, &out->remarks);
     report_list(&list, m->figures.now_ms, clock_utc_offset, as_json, out->body);
     is_empty = list.rows.count == 0;
     if (is_empty && !as_json)

@@ -1,7 +1,5 @@
 #include "base/duration.h"
 
-#include <string.h>
-
 int duration_read(const char *text, size_t len, int64_t *ms)
 {
     static const struct {
@@ -27,18 +25,5 @@ int duration_read(const char *text, size_t len, int64_t *ms)
     if (sum == 0)
         return -1;
     *ms = sum;
-    return 0;
-}
-
-int duration_read_named(const char *item, size_t len, size_t *name_len, int64_t *ms)
-{
-    const char *blank = memrchr(item, ' ', len);
-    size_t begin = blank ? (size_t)(blank - item) + 1 : 0;
-
-    if (duration_read(item + begin, len - begin, ms) < 0)
-        return -1;
-    while (begin > 0 && item[begin - 1] == ' ')
-        begin--;
-    *name_len = begin;
     return 0;
 }

@@ -7,12 +7,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/limit_list.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "config/key.h"
 #include "config/reference.h"
 #include "config/trace_section.h"
 #include "config/value.h"
+#include "record/field_filter.h"
 
 /* ---- Life ---- */
 
@@ -303,6 +305,29 @@ static int check_pairs(const struct config *cfg, struct err *e)
 }
 
 /* Checks the settings that need others. */
+static bool has_limit_for_kind(const char *limits)
+{
+    for (struct limit limit; limit_list_next(&limits, &limit);)
+        if (limit.kind_len > 0)
+            return true;
+    return false;
+}
+
+static int check_kind_field(const struct config *cfg, struct err *e)
+{
+    const char *name = cfg->order.kind_field;
+    struct field_list *fields = mem_alloc(sizeof(*fields));
+    bool is_field;
+
+    field_list_parse(fields, cfg->monitor.fields);
+    is_field = field_filter_find(fields, name, strlen(name)) >= 0;
+    free(fields);
+    if (*name && !is_field)
+        return err_set(e, ERR_USAGE, "order.kind_field: %s (from %s) is no name in monitor.fields",
+                       value_quote(name).text, config_origin(cfg, "order.kind_field"));
+    return 0;
+}
+
 static int check_needs(const struct config *cfg, struct err *e)
 {
     const char *command = cfg->processor.command, *url = cfg->processor.url;
@@ -326,6 +351,8 @@ static int check_needs(const struct config *cfg, struct err *e)
          "order.format", "protobuf", "order.registry_url or order.descriptor_file"},
         {*cfg->order.message_type && !*cfg->order.descriptor_file, "order.message_type",
          cfg->order.message_type, "order.descriptor_file"},
+        {has_limit_for_kind(cfg->order.overdue_after) && !*cfg->order.kind_field,
+         "order.overdue_after", cfg->order.overdue_after, "order.kind_field"},
         /* A dropped record is nowhere else. */
         {cfg->tracker.events_payload == LANE_PAYLOAD_NONE && !cfg->dlq.enabled &&
              kind != PROCESSOR_WATCH,
@@ -346,7 +373,7 @@ static int check_needs(const struct config *cfg, struct err *e)
             return err_set(e, ERR_USAGE, "%s: %s (from %s) needs %s, which is not set",
                            rules[i].name, value_quote(rules[i].value).text,
                            config_origin(cfg, rules[i].name), rules[i].needed);
-    return 0;
+    return check_kind_field(cfg, e);
 }
 
 /* Returns the formats that the setting needs, or NULL if this format can use it. */

@@ -22,7 +22,8 @@ static const struct {
                 "order.descriptor_file, order.message_type, tracker, retry, dlq, processor, "
                 "simulate, trace, monitor.fields"},
     {"producer", "app, kafka, order.format, order.id_path, order.time_path, producer, "
-                 "order.final_statuses, order.overdue_after, monitor.fields, monitor.index_folder, "
+                 "order.final_statuses, order.overdue_after, order.kind_field, monitor.fields, "
+                 "monitor.index_folder, "
                  "monitor.index_max_mb, "
                  "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
                  "trace.topics.NAME.failed_attempts, "
@@ -34,6 +35,7 @@ static const struct {
                  "trace.ignore_groups, trace.groups"},
     {"monitor",
      "kafka.topic, kafka.consumer_group, order.final_statuses, order.overdue_after, "
+     "order.kind_field, "
      "order.holidays, tracker.events_file, tracker.log_file, monitor, trace.topics, trace.endings, "
      "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
      "trace.topics.NAME.failed_attempts, "

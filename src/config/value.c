@@ -10,6 +10,7 @@
 #include "base/duration.h"
 #include "base/field_list.h"
 #include "base/json_path.h"
+#include "base/limit_list.h"
 #include "base/list.h"
 #include "base/regex.h"
 #include "base/strbuf.h"
@@ -319,19 +320,20 @@ int value_check_fields(const char *text, struct err *e)
 int value_check_durations(const char *text, struct err *e)
 {
     const char *item;
-    size_t len, name_len;
-    int64_t ms;
+    struct limit limit;
+    size_t len;
 
     if (value_check_names(text, e) < 0)
         return -1;
     for (const char *rest = text; list_next(&rest, &item, &len);) {
         LOCAL_STRBUF shown = {0};
 
-        if (duration_read_named(item, len, &name_len, &ms) == 0)
+        if (limit_read(item, len, &limit))
             continue;
         strbuf_add(&shown, item, len);
         return err_set(e, ERR_USAGE,
-                       "%s does not end with a duration (allowed: 2h, or paid 30m, shipped 1d12h)",
+                       "%s does not end with a duration (allowed: 2h, or paid 30m, shipped 1d12h, "
+                       "packed 3wd, created 5d for invoice)",
                        value_quote(shown.data).text);
     }
     return 0;

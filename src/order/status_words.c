@@ -5,7 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/duration.h"
+#include "base/limit_list.h"
 #include "base/list.h"
 #include "base/stable_hash.h"
 #include "base/utf8.h"
@@ -193,12 +193,11 @@ bool status_is_listed(const char *list, const char *label)
 {
     const char *name;
     char other[STATUS_SIZE];
-    size_t len, name_len;
-    int64_t ms;
+    struct limit limit;
+    size_t len;
 
     while (list_next(&list, &name, &len)) {
-        status_label(name, duration_read_named(name, len, &name_len, &ms) < 0 ? len : name_len,
-                     other);
+        status_label(name, limit_read(name, len, &limit) ? limit.status_len : len, other);
         if (*other && status_is_same(other, label))
             return true;
     }

@@ -86,17 +86,18 @@ struct history *history_open(const struct config *cfg, const struct arg_list *ev
     }
     t.sources = h->sources.items;
     field_list_parse(&h->fields, cfg->monitor.fields);
-    h->store = store_new(&(struct store_options){.folder = cfg->monitor.index_folder,
-                                                 .max_mb = cfg->monitor.index_max_mb,
-                                                 .sources = h->paths,
-                                                 .source_count = count,
-                                                 .final_statuses = cfg->order.final_statuses,
-                                                 .done = cfg->order.done,
-                                                 .failed = cfg->order.failed,
-                                                 .overdue_after = cfg->order.overdue_after,
-                                                 .trace = &cfg->trace,
-                                                 .fields = &h->fields,
-                                                 .clock = t.clock});
+    h->store = store_new(&(struct store_options){
+        .folder = cfg->monitor.index_folder,
+        .max_mb = cfg->monitor.index_max_mb,
+        .sources = h->paths,
+        .source_count = count,
+        .final_statuses = cfg->order.final_statuses,
+        .done = cfg->order.done,
+        .failed = cfg->order.failed,
+        .waits = {.overdue_after = cfg->order.overdue_after, .kind_field = cfg->order.kind_field},
+        .trace = &cfg->trace,
+        .fields = &h->fields,
+        .clock = t.clock});
     h->failures.store = h->store;
     trackers_open(&t);
     trackers_check(&t, "--redrive", &h->missing);

@@ -23,7 +23,7 @@ void stored_journal_open(struct stored_journal *j, const struct store_options *o
     assert_int_equal(close(mkstemp(j->path)), 0);
     o.folder = "-";
     o.final_statuses = o.final_statuses ? o.final_statuses : "";
-    o.overdue_after = o.overdue_after ? o.overdue_after : "";
+    o.waits.overdue_after = o.waits.overdue_after ? o.waits.overdue_after : "";
     o.fields = o.fields ? o.fields : &no_fields;
     /* The store reuses answers that took long, so its clock stands still. */
     time = (struct fake_clock){.wall = clock_wall_ms(clock_system()), .mono = 1000000};

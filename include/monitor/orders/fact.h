@@ -20,6 +20,7 @@ struct catalog {
     struct statuses statuses;
     struct actions dismissals, actions; /* the lines of the two files */
     const struct field_list *fields;    /* borrowed; monitor.fields */
+    int kind_field;                     /* the one that order.kind_field names; -1: none */
 };
 
 enum fact_kind {

@@ -67,7 +67,6 @@ struct incidents {
     bool is_current;            /* the journals are known up to the present */
     char blind[200];            /* why a silence cannot be seen, as a sentence; or "" */
     struct money usual_order;   /* the value of an average order, in the usual currency */
-    ARRAY(int64_t) beginnings;  /* as in struct traffic */
     struct arena arena;
 };
 

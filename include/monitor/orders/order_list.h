@@ -43,12 +43,13 @@ struct list_spec {
 struct list_row {
     const char *id; /* "" for a refused record that has none */
     const char *status, *label, *customer, *currency;
-    const char *names; /* see order_names.h */
-    double total;      /* NAN: unknown */
-    int64_t since_ms;  /* of the status, or of the refusal */
-    int64_t usual_ms;  /* how long orders usually have the status; -1: not known */
-    int64_t limit_ms;  /* after which it is overdue; 0: none */
-    bool is_open, is_overdue;
+    const char *names;     /* see order_names.h */
+    double total;          /* NAN: unknown */
+    int64_t since_ms;      /* of the status, or of the refusal */
+    int64_t usual_ms;      /* how long orders usually have the status; -1: not known */
+    int64_t limit_ms;      /* after which it is overdue; 0: none */
+    bool is_history_short; /* so `usual_ms` is too low */
+    bool is_open, is_overdue, lacks_beginning;
     const struct refusal *refusal; /* in a list of orders the latest open one, or NULL */
 };
 

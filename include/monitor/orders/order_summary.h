@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/histogram.h"
+#include "monitor/orders/peers.h"
 #include "monitor/orders/shop_changes.h"
 #include "monitor/orders/story.h"
 #include "monitor/text/money.h"
@@ -28,20 +29,23 @@ struct status_summary {
     char topic[STATUS_SIZE]; /* in a trace, where its events lie, unless it is final; else "" */
     bool is_final;
     enum ending ending;
-    bool is_last;         /* not final, but most orders never leave it */
-    int64_t limit_ms;     /* who waits longer is overdue; 0: none */
-    int64_t min_limit_ms; /* of an estimated one: the services must have had time to commit */
+    bool is_beginning;    /* orders begin with it */
+    int64_t history_ms;   /* since the first order reached it */
+    int64_t cut_until_ms; /* who came before this time may have begun before the history */
+    int64_t min_limit_ms; /* of an estimate: the services must have had time to commit */
     int column;           /* how many steps come before it, one after the other */
     int stage;            /* the row of the first step that runs side by side with it, or its own */
     int64_t orders;
-    int64_t overdue;
+    int64_t overdue, without_beginning;
+    struct oldest_order longest_overdue;
     int64_t today; /* of `orders`, those that came since midnight */
     int64_t oldest_since_ms;
     char oldest_id[ORDER_ID_SIZE];
     struct money_sum value;
-    int64_t entered;      /* how often an order has entered it, */
-    int64_t steps_before; /* and how many statuses these orders had before */
-    int64_t median_ms, p95_ms;
+    int64_t entered;             /* how often an order has entered it, */
+    int64_t steps_before;        /* and how many statuses these orders had before */
+    struct usual_wait usual;     /* of all kinds */
+    ARRAY(struct peers) peers;   /* the first are those without a kind */
     struct histogram past_waits; /* how long orders were in it before they left, */
     struct histogram waits;      /* and how long the open ones have been */
 };
@@ -64,12 +68,13 @@ struct order_summary {
     int64_t since_ms;           /* time of the earliest line; 0: none */
     bool had_others;            /* other trackers have processed records between its lines */
     char lacks[80];             /* what the journals lack, such as "8 of 12 partitions"; or "" */
-    const char *final_statuses; /* this setting and the next one; may be "" */
-    const char *overdue_after;
-    char unknown_limit[64];             /* a status in it that no order has had, or "" */
+    const char *final_statuses; /* the setting; may be "" */
+    struct wait_rules rules;
+    char unknown_limit[64], unknown_kind[64]; /* in order.overdue_after, but in no order; or "" */
+    int64_t beginnings;                       /* the status_bit of each step that is one */
     char goes_on[700], never_left[500]; /* see contradictions.h; "" if there is nothing to say */
     struct shop_changes changes;
-    int64_t overdue;
+    int64_t overdue, without_beginning;
     int status_count;
     struct status_summary statuses[STATUS_ROWS];
     int shown[STATUS_ROWS]; /* those that orders had, in the order in which they reach them */
@@ -80,9 +85,9 @@ struct order_summary {
     struct arena arena;
 };
 
-/* Makes the summary empty, which begins zeroed. The two settings are those of order.*. */
+/* Makes the summary empty, which begins zeroed. */
 void order_summary_begin(struct order_summary *r, const char *final_statuses,
-                         const char *overdue_after);
+                         const struct wait_rules *rules);
 void order_summary_release(struct order_summary *r);
 
 /* Adds the row of a step, and returns its number. There are at most STATUS_ROW_OTHER. */
@@ -93,7 +98,7 @@ int order_summary_add_status(struct order_summary *r, const struct status *step,
 void order_summary_add_value(struct order_summary *r, int row, bool is_open, struct money value);
 
 /* Computes what depends on all orders, after the last one was counted. */
-void order_summary_finish(struct order_summary *r);
+void order_summary_finish(struct order_summary *r, int64_t now_ms);
 
 /* The row of a step, which may be NULL, and its name: with the topic if another step has it,
  * too. */
@@ -101,7 +106,8 @@ const struct status_summary *order_summary_status(const struct order_summary *r,
                                                   const struct status *step);
 const char *order_summary_name(const struct order_summary *r, const struct status *step);
 
-bool order_summary_is_overdue(const struct order_summary *r, const struct story *s, int64_t now_ms);
+/* The peers of this kind, or else those without a kind. */
+const struct peers *order_summary_peers(const struct status_summary *row, int64_t kind);
 
 /* Finds the steps that an open order waits for: the next ones that it lacks, and that most other
  * orders with its status have reached. Returns how many rows it has written. */
@@ -112,11 +118,3 @@ int order_summary_lacking(const struct order_summary *r, const struct story *s,
  * is a guess for a hint: the orders stay open. */
 bool order_summary_is_never_left(const struct order_summary *r, const struct status_summary *s,
                                  int64_t now_ms);
-
-/* Names the overdue order that has waited longest: "SO-000118, payment received 5 h 12 min ago". */
-void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms, char *out,
-                                   size_t size);
-
-/* Writes "3 orders are overdue: SO-000118, payment received 5 h 12 min ago". */
-void order_summary_first_overdue(const struct order_summary *r, int64_t now_ms, char *out,
-                                 size_t size);

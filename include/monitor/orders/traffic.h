@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/calendar.h"
 #include "monitor/orders/order_summary.h"
 
 /* The traffic of a shop: how many orders began, reached each step and failed in each slot of five
@@ -41,7 +42,6 @@ struct traffic {
     int64_t until_ms; /* it lies in the last slot */
 
     struct series new_orders;
-    ARRAY(int64_t) beginnings; /* the numbers of the statuses with which these begin */
     ARRAY(struct traffic_status) steps, failures;
     struct series left_out; /* 1 for a holiday, and for a time that the journals do not cover */
     int16_t *offsets;       /* of the local clock from UTC, in slots */
@@ -62,12 +62,6 @@ struct chart_period {
 struct traffic_chart {
     int64_t from_ms;
     ARRAY(struct chart_period) periods;
-};
-
-/* How the days of a shop go. */
-struct calendar {
-    const char *holidays;         /* see date_list.h; may be NULL */
-    int (*offset_at)(int64_t ms); /* seconds from UTC to the local time then; NULL: UTC */
 };
 
 /* Begins with the slot of `from_ms`, and leaves out the holidays. */

@@ -21,11 +21,11 @@ struct store_options {
     int64_t max_mb;             /* monitor.index_max_mb */
     const char *const *sources; /* the paths or patterns of the journals, as they were given */
     int source_count;
-    const char *final_statuses, *overdue_after; /* of order.*; not NULL */
-    const char *done, *failed;                  /* of order.*; may be NULL */
-    const struct trace_settings *trace;         /* may be NULL */
-    const struct field_list *fields;            /* not NULL */
-    struct calendar calendar;
+    const char *final_statuses;         /* of order.*; not NULL */
+    const char *done, *failed;          /* of order.*; may be NULL */
+    const struct trace_settings *trace; /* may be NULL */
+    const struct field_list *fields;    /* not NULL */
+    struct wait_rules waits;
     bool ignores_incidents; /* there are no silences and no failures then */
     int64_t since_ms;       /* leave out older lines and refusals, in a temporary store; 0: none */
     const struct clock *clock;

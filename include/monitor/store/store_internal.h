@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/packing.h"
+#include "monitor/orders/overdue.h"
 #include "monitor/orders/shops.h"
 #include "monitor/read/digest.h"
 #include "monitor/read/journal_files.h"
@@ -88,6 +89,11 @@ struct chapter {
     ARRAY(int64_t) mentions[MENTION_KINDS]; /* since they were last saved, by number */
 };
 
+struct known_kinds {
+    int64_t *items;
+    size_t count, capacity;
+};
+
 struct store {
     struct store_options options;
     struct store_status status;
@@ -150,6 +156,7 @@ struct store {
     ARRAY(struct tally_change *) changes;
     struct hash_table steps;
     ARRAY(struct step_list *) step_lists;
+    struct known_kinds kinds;
     struct story story;
 
     /* For questions. */
@@ -162,6 +169,15 @@ struct store {
     struct line_file *reader; /* of the line that was read last */
     int64_t reader_file, reader_offset;
 };
+
+/* The row of the summary that the status with this number has. */
+static inline struct status_summary *store_row_of(struct store *s, int64_t status)
+{
+    struct order_summary *r = &s->answers.orders;
+
+    return &r->statuses[order_summary_status(r, statuses_at(&s->catalog.statuses, status)) -
+                        r->statuses];
+}
 
 static inline bool store_has_time(const struct store *s)
 {
@@ -451,17 +467,33 @@ void store_common(struct store *s, struct order_numbers *chosen, struct selectio
 void store_common_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
                               struct selection_values filters, struct common_values *out);
 
+/* ---- store_kinds.c ---- */
+
+/* Returns the number of the field that order.kind_field names, or -1. */
+int store_kind_field(const struct store_options *o);
+
+/* The second function needs the first one in the same transaction. It returns the kind, or 0 if
+ * there are too many. */
+void store_kinds_load(struct store *s);
+int64_t store_kinds_admit(struct store *s, int64_t kind);
+
+/* Returns a kind in order.overdue_after that no order has, or NULL. */
+const char *store_kinds_unknown(struct store *s, size_t *len);
+
 /* ---- store_tallies.c ---- */
 
 enum tally_kind {
-    TALLY_ORDERS,   /* in the status a, with a total in `currency`; `amount` is in MONEY_UNITS */
-    TALLY_NO_TOTAL, /* in the status a */
-    TALLY_ENTERED,  /* the status a; `amount` counts the statuses before */
-    TALLY_WAITS,    /* in the status a for c ms, and then in b */
-    TALLY_PAIRS,    /* orders that have reached the step a, and b after it or as well if a is b */
-    TALLY_ROUTES,   /* orders with the story_route_key a, which are in the status b */
-    TALLY_MOVING,   /* orders with more than one event */
-    TALLY_FIELDS,   /* orders whose store_names_fields is a */
+    TALLY_ORDERS,     /* in the status a, with a total in `currency`; `amount` is in MONEY_UNITS */
+    TALLY_NO_TOTAL,   /* in the status a */
+    TALLY_ENTERED,    /* the status a; `amount` counts the statuses before */
+    TALLY_WAITS,      /* in the status a for c ms, and then in b */
+    TALLY_PAIRS,      /* orders that have reached the step a, and b after it or as well if a is b */
+    TALLY_ROUTES,     /* orders with the story_route_key a, which are in the status b */
+    TALLY_MOVING,     /* orders with more than one event */
+    TALLY_FIELDS,     /* orders whose store_names_fields is a */
+    TALLY_KINDS,      /* orders in the status a that are of the kind b */
+    TALLY_KIND_WAITS, /* in the status a for c ms, by orders of the kind b */
+    TALLY_AGES, /* orders that were up to b days old at the step a, but older than half a day */
 
     /* These count in the slot c, and are in the table `slots`. */
     TALLY_BEGAN,   /* orders whose first step is a */
@@ -495,7 +527,8 @@ int64_t store_past_write(const struct story *story, struct strbuf *past);
 void store_past_read(const void *bytes, size_t len, struct order_past *out);
 
 /* `by` is 1 to add an order, and -1 to take it out. */
-void store_tally_past(struct store *s, const void *bytes, size_t len, int by);
+void store_tally_past(struct store *s, const void *bytes, size_t len, int64_t kind, int by);
+void store_tally_kind(struct store *s, int64_t status, int64_t kind, int by);
 void store_tally_order(struct store *s, int64_t status, double total, const char *currency, int by);
 void store_tally_route(struct store *s, int64_t route, int64_t status, int by);
 void store_tally_fields(struct store *s, const char *names, int by);
@@ -539,6 +572,12 @@ void store_derive_nothing(struct store *s);
 /* ---- the questions, within a transaction ---- */
 
 void store_take_orders(struct store *s, int64_t midnight_ms);
+
+/* Parts of that. The last two are for each open status, before and after order_summary_finish. */
+void store_take_beginnings(struct store *s);
+void store_take_waits(struct store *s, int64_t status, int64_t orders);
+void store_take_overdue(struct store *s, int64_t status);
+
 void store_take_services(struct store *s, bool with_refusals);
 void store_take_inbox(struct store *s, enum store_scope scope);
 
@@ -548,8 +587,12 @@ int64_t store_services_count_waiting(struct store *s, int64_t file);
 /* Packs the numbers of the orders of which a record waits for the service. */
 void store_services_pack_waiting(struct store *s, const char *service, struct strbuf *out);
 
-/* Adds the functions numbers_in, status_name, status_is_open, status_ending and status_deadline to
- * SQL. */
+/* The enum standing of a row of the table `order_rows o`. */
+#define STANDING   "standing(o.status, o.since_ms, o.order_kind, o.reached)"
+#define IS_OVERDUE "(" STANDING " = 2)"
+_Static_assert(STANDING_OVERDUE == 2, "the SQL has this number");
+
+/* Adds the functions numbers_in, status_name, status_is_open, status_ending and standing to SQL. */
 void store_list_add_functions(struct store *s);
 void store_list(void *self, const struct list_spec *q, struct order_list *out);
 

@@ -47,7 +47,7 @@ static bool hides_alarm(const struct figures *f, int rule)
     if (rule == HEALTH_SERVICES)
         return f->services && hides_waiting(f);
     if (rule == HEALTH_OVERDUE)
-        return f->order_summary && *f->order_summary->overdue_after;
+        return f->order_summary && *f->order_summary->rules.overdue_after;
     return rule == HEALTH_DLQ && hides_refusals(f);
 }
 

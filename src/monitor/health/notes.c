@@ -328,7 +328,7 @@ static bool find_overdue_orders(const struct figures *f, struct note *note)
 {
     const struct order_summary *orders = f->order_summary;
 
-    return orders && orders->overdue > 0 && !*orders->overdue_after && !*orders->lacks &&
+    return orders && orders->overdue > 0 && !*orders->rules.overdue_after && !*orders->lacks &&
            say(note, "%s order%s overdue by an estimate; see monitor --overdue",
                format_count(orders->overdue).text, orders->overdue == 1 ? " is" : "s are");
 }
@@ -446,7 +446,12 @@ static bool find_unknown_status(const struct figures *f, struct note *note)
 {
     const struct order_summary *orders = f->order_summary;
 
-    return orders && *orders->unknown_limit && !*orders->lacks &&
+    if (!orders || *orders->lacks)
+        return false;
+    if (*orders->unknown_kind && !*orders->unknown_limit)
+        return say(note, "order.overdue_after names the kind \"%s\", which no order has had",
+                   orders->unknown_kind);
+    return *orders->unknown_limit &&
            say(note, "order.overdue_after names the status \"%s\", which no order has had",
                orders->unknown_limit);
 }

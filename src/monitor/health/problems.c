@@ -369,8 +369,8 @@ static void add_status(struct problems *list, const struct figures *f, int row)
     struct alarm_part what =
         finding_part("%s order%s overdue in the status %s", format_count(s->overdue).text,
                      s->overdue == 1 ? " is" : "s are", s->label);
-    struct text_buffer cause =
-        format_text("the longest wait is %s", format_wait(f->now_ms - s->oldest_since_ms).text);
+    struct text_buffer cause = format_text(
+        "the longest wait is %s", format_wait(f->now_ms - s->longest_overdue.since_ms).text);
     struct alarm alarm = {
         .level = LEVEL_WARN, .what = what.text, .count = s->overdue, .cause = cause.text};
     LOCAL_STRBUF address = {0};

@@ -12,6 +12,7 @@
 #include "monitor/health/refusal_alarm.h"
 #include "monitor/health/trace_rules.h"
 #include "monitor/health/watch_rules.h"
+#include "monitor/orders/overdue.h"
 #include "monitor/text/format.h"
 
 #define MIN_SAMPLE   20
@@ -580,7 +581,7 @@ static struct health_finding judge_reader(const struct figures *f)
         return found;
     }
     if (f->coverage.lacks_store && (f->services || f->settings->refused_warn_ms ||
-                                    (f->order_summary && *f->order_summary->overdue_after))) {
+                                    (f->order_summary && *f->order_summary->rules.overdue_after))) {
         found = finding_make(LEVEL_UNKNOWN, "some rules cannot judge without a store");
         found.is_blind = true;
         return found;
@@ -637,7 +638,7 @@ static bool has_overdue_after_hole(const struct figures *f)
 /* Only the shop knows which delay is bad: without order.overdue_after there is no alarm. */
 static struct health_finding judge_overdue(const struct figures *f)
 {
-    bool is_set = f->order_summary && *f->order_summary->overdue_after;
+    bool is_set = f->order_summary && *f->order_summary->rules.overdue_after;
     char text[200];
 
     if (!f->order_summary || (!is_set && (!f->order_summary->overdue || *f->order_summary->lacks)))
@@ -655,7 +656,7 @@ static struct health_finding judge_overdue(const struct figures *f)
                             f->order_summary->unknown_limit);
     if (!f->order_summary->overdue)
         return finding_make(LEVEL_OK, "no order is overdue");
-    order_summary_longest_overdue(f->order_summary, f->now_ms, text, sizeof(text));
+    overdue_name_longest(f->order_summary, f->now_ms, text, sizeof(text));
     return finding_alarm(
         f,
         (struct alarm){

@@ -17,7 +17,6 @@ const char *const incident_state_names[] = {"ongoing", "over", "no_longer_report
 void incidents_release(struct incidents *all)
 {
     free(all->all.items);
-    free(all->beginnings.items);
     arena_release(&all->arena);
     *all = (struct incidents){0};
 }
@@ -55,7 +54,7 @@ static int64_t lead_of(const struct traffic *t, int row)
 
         if (comes_before(t->summary, before, row) && !s->is_final &&
             STEP_SHARE * t->summary->steps[before][row].later >= t->summary->statuses[row].entered)
-            lead_ms += MAX(s->p95_ms, 0);
+            lead_ms += MAX(s->usual.sample.p95_ms, 0);
     }
     return MIN(lead_ms, LEAD_MAX_MS);
 }

@@ -1,49 +1,15 @@
 #include "monitor/orders/order_summary.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/duration.h"
-#include "base/list.h"
 #include "base/utf8.h"
-#include "monitor/text/format.h"
 
-#define USUAL_COUNT 20    /* so many orders must have left a status to know how long is usual */
-#define LOADED_MS   10    /* orders that leave a status faster were loaded from a file */
+#define MANY_ORDERS 20
 #define TRACED_MS   30000 /* no estimated limit of a trace is shorter */
 #define HOUR_MS     3600000
-
-/* Reads the next limit of order.overdue_after. */
-static bool next_limit(const char **rest, char label[STATUS_SIZE], int64_t *ms)
-{
-    const char *item;
-    size_t len, name_len;
-
-    while (list_next(rest, &item, &len)) {
-        if (duration_read_named(item, len, &name_len, ms) < 0)
-            continue;
-        status_label(item, name_len, label);
-        return true;
-    }
-    return false;
-}
-
-/* A duration without a name is for all statuses that have none of their own. */
-static int64_t limit_of(const struct order_summary *r, const char *label)
-{
-    const char *rest = r->overdue_after;
-    char name[STATUS_SIZE];
-    int64_t ms, limit_ms = 0;
-
-    while (next_limit(&rest, name, &ms)) {
-        if (*name && status_is_same(name, label))
-            return ms;
-        if (!*name)
-            limit_ms = ms;
-    }
-    return limit_ms;
-}
 
 int order_summary_add_status(struct order_summary *r, const struct status *step,
                              const struct groups *groups)
@@ -57,7 +23,7 @@ int order_summary_add_status(struct order_summary *r, const struct status *step,
     status_label(s->name, strlen(s->name), s->label);
     if (step->topic && !step->is_final)
         utf8_copy(s->topic, sizeof(s->topic), step->topic->facts.name);
-    s->limit_ms = limit_of(r, s->label);
+    array_add(&s->peers);
     s->min_limit_ms = step->topic ? TRACED_MS : 0;
     ARRAY_EACH (g, &groups->all) {
         if (group_still_reads(*g, step->topic))
@@ -76,22 +42,24 @@ void order_summary_add_value(struct order_summary *r, int row, bool is_open, str
 
 void order_summary_release(struct order_summary *r)
 {
+    for (int i = 0; i < STATUS_ROWS; i++)
+        free(r->statuses[i].peers.items);
     arena_release(&r->arena);
 }
 
 void order_summary_begin(struct order_summary *r, const char *final_statuses,
-                         const char *overdue_after)
+                         const struct wait_rules *rules)
 {
     order_summary_release(r);
     memset(r, 0, sizeof(*r));
     r->final_statuses = final_statuses;
-    r->overdue_after = overdue_after;
+    r->rules = *rules;
     for (int i = STATUS_ROW_OTHER; i < STATUS_ROWS; i++) {
         struct status_summary *s = &r->statuses[i];
 
         utf8_copy(s->name, sizeof(s->name), i == STATUS_ROW_NONE ? "no status yet" : "other");
         utf8_copy(s->label, sizeof(s->label), s->name);
-        s->limit_ms = limit_of(r, s->label);
+        array_add(&s->peers);
     }
 }
 
@@ -100,13 +68,14 @@ void order_summary_begin(struct order_summary *r, const char *final_statuses,
 /* A typing error in the setting must not go unnoticed: that order would never be overdue. */
 static void find_unknown_limit(struct order_summary *r)
 {
-    const char *rest = r->overdue_after;
+    const char *rest = r->rules.overdue_after;
     char name[STATUS_SIZE];
-    int64_t ms;
+    struct limit limit;
 
-    while (!*r->unknown_limit && r->orders && next_limit(&rest, name, &ms)) {
+    while (!*r->unknown_limit && r->orders && limit_list_next(&rest, &limit)) {
         int i = 0;
 
+        status_label(limit.text, limit.status_len, name);
         while (i < STATUS_ROWS && *name && !status_is_same(r->statuses[i].label, name))
             i++;
         if (i == STATUS_ROWS)
@@ -114,15 +83,15 @@ static void find_unknown_limit(struct order_summary *r)
     }
 }
 
-/* A limit needs orders that left the status, and most must leave it. */
-static void fill_status(const struct order_summary *r, struct status_summary *s)
+static void fill_status(const struct order_summary *r, struct status_summary *s, int64_t now_ms)
 {
-    s->median_ms = histogram_median(&s->past_waits);
-    s->p95_ms = histogram_quantile(&s->past_waits, 0.95);
-    s->is_last = !s->is_final && histogram_share_staying(&s->past_waits, &s->waits) > 0.5;
-    if (!*r->overdue_after && s->past_waits.count >= USUAL_COUNT && s->p95_ms >= LOADED_MS &&
-        !s->is_last)
-        s->limit_ms = MAX(3 * s->p95_ms, s->min_limit_ms);
+    s->usual = usual_wait_of(&s->past_waits, &s->waits, s->history_ms);
+    s->usual.is_last &= !s->is_final;
+    ARRAY_EACH (p, &s->peers) {
+        if (!p->kind)
+            p->usual = s->usual;
+        peers_find_limit(p, &r->rules, s->label, s->min_limit_ms, now_ms);
+    }
 }
 
 /* In the order in which orders reach them, final ones last. */
@@ -231,11 +200,11 @@ static void find_stages(struct order_summary *r)
     }
 }
 
-void order_summary_finish(struct order_summary *r)
+void order_summary_finish(struct order_summary *r, int64_t now_ms)
 {
     r->open = r->orders - r->done;
     for (int i = 0; i < STATUS_ROWS; i++)
-        fill_status(r, &r->statuses[i]);
+        fill_status(r, &r->statuses[i], now_ms);
     for (int i = 0; i < STATUS_ROW_NONE; i++)
         if (r->statuses[i].entered || r->statuses[i].orders)
             show(r, i);
@@ -265,11 +234,12 @@ const char *order_summary_name(const struct order_summary *r, const struct statu
     return step && s == &r->statuses[STATUS_ROW_OTHER] ? step->step_name : s->name;
 }
 
-bool order_summary_is_overdue(const struct order_summary *r, const struct story *s, int64_t now_ms)
+const struct peers *order_summary_peers(const struct status_summary *row, int64_t kind)
 {
-    int64_t limit_ms = order_summary_status(r, s->now.step)->limit_ms;
-
-    return s->exists && !story_is_final(s) && limit_ms > 0 && now_ms - s->now.since_ms > limit_ms;
+    ARRAY_EACH (p, &row->peers)
+        if (p->kind == kind)
+            return p;
+    return row->peers.items;
 }
 
 static int row_of(const struct order_summary *r, const struct status *step)
@@ -329,41 +299,14 @@ int order_summary_lacking(const struct order_summary *r, const struct story *s,
     return count;
 }
 
-/* ---- words ---- */
+/* ---- one status ---- */
 
 bool order_summary_is_never_left(const struct order_summary *r, const struct status_summary *s,
                                  int64_t now_ms)
 {
     bool are_many =
-        !*r->overdue_after && s->overdue >= USUAL_COUNT && s->overdue * 10 >= s->entered;
+        !*r->rules.overdue_after && s->overdue >= MANY_ORDERS && s->overdue * 10 >= s->entered;
 
-    return (s->is_last || are_many) && s < r->statuses + STATUS_ROW_OTHER &&
-           now_ms - s->oldest_since_ms > HOUR_MS;
-}
-
-void order_summary_longest_overdue(const struct order_summary *r, int64_t now_ms, char *out,
-                                   size_t size)
-{
-    const struct status_summary *first = r->statuses;
-
-    for (const struct status_summary *s = r->statuses; s < r->statuses + STATUS_ROWS; s++)
-        if (s->overdue && (!first->overdue || s->oldest_since_ms < first->oldest_since_ms))
-            first = s;
-    snprintf(out, size, "%s, %s %s ago%s", first->oldest_id, first->label,
-             format_wait(now_ms - first->oldest_since_ms).text,
-             !*r->overdue_after && !*first->topic && order_summary_is_never_left(r, first, now_ms)
-                 ? " (if orders end there, set order.final_statuses)"
-                 : "");
-    utf8_trim(out);
-}
-
-void order_summary_first_overdue(const struct order_summary *r, int64_t now_ms, char *out,
-                                 size_t size)
-{
-    char longest[200];
-
-    order_summary_longest_overdue(r, now_ms, longest, sizeof(longest));
-    snprintf(out, size, "%s order%s overdue: %s", format_count(r->overdue).text,
-             r->overdue == 1 ? " is" : "s are", longest);
-    utf8_trim(out);
+    return (s->usual.is_last || are_many) && s->orders > s->without_beginning &&
+           s < r->statuses + STATUS_ROW_OTHER && now_ms - s->oldest_since_ms > HOUR_MS;
 }

@@ -55,6 +55,16 @@ void story_names_share(struct story *s)
         (*r)->names = shared;
 }
 
+const char *story_kind(const struct story *s, char out[ORDER_ID_SIZE])
+{
+    int field = s->catalog->kind_field;
+
+    for (size_t i = s->facts.count; field >= 0 && i-- > 0;)
+        if (order_names_find(s->facts.items[i]->names, NAME_FIELD + field, out))
+            return out;
+    return NULL;
+}
+
 int story_reason_field(const struct field_list *fields)
 {
     return field_filter_find(fields, "Reason", strlen("Reason"));

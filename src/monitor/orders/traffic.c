@@ -48,7 +48,6 @@ void traffic_init(struct traffic *t, const struct order_summary *summary, int64_
 
 void traffic_release(struct traffic *t)
 {
-    free(t->beginnings.items);
     free(t->steps.items);
     free(t->failures.items);
     arena_release(&t->arena);

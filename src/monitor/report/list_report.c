@@ -72,6 +72,7 @@ static void put_row(struct json_writer *w, const struct list_row *row,
     json_known(w, "limit_ms", row->limit_ms ? row->limit_ms : -1);
     json_bool(w, "is_open", row->is_open);
     json_bool(w, "is_overdue", row->is_overdue);
+    json_bool(w, "lacks_beginning", row->lacks_beginning);
     list_report_put_refusal(w, "refusal", row->refusal);
     fields_report_put(w, fields, row->names);
     json_end_object(w);

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
+#include "monitor/orders/overdue.h"
 #include "monitor/text/format.h"
 #include "monitor/text/money.h"
 #include "monitor/text/screen.h"
@@ -96,7 +97,7 @@ static void put_status(struct screen *s, int y, const struct order_summary *r,
                      orders_text_money(r, &of->value).text);
     if (of->is_final)
         return;
-    screen_put_right(s, 53 + wider, y, 12, STYLE_TEXT, format_wait(of->median_ms).text);
+    screen_put_right(s, 53 + wider, y, 12, STYLE_TEXT, usual_wait_text(&of->usual).text);
     screen_put_right(s, 66 + wider, y, 13, style,
                      format_wait(of->oldest_since_ms ? now_ms - of->oldest_since_ms : -1).text);
     screen_put_right(s, s->width, y, 9, style, format_count(of->overdue).text);
@@ -116,7 +117,7 @@ static void add_never_left(const struct order_summary *r, int64_t now_ms, struct
 
         if (!*s->topic && order_summary_is_never_left(r, s, now_ms)) {
             strbuf_addf(&last, "%s, ", s->label);
-            are_most &= s->is_last;
+            are_most &= s->usual.is_last;
         }
         if (s->is_final && s->ending != ENDING_CLOSED && !status_is_listed(list, s->label))
             strbuf_addf(&final, "%s, ", s->label);
@@ -127,6 +128,20 @@ static void add_never_left(const struct order_summary *r, int64_t now_ms, struct
                     "to: %s%s%s\n",
                     are_most ? "most" : "many", (int)last.len - 2, last.data, last.data,
                     strbuf_text(&final), list);
+}
+
+static void add_short_history(const struct order_summary *r, struct strbuf *out)
+{
+    LOCAL_STRBUF labels = {0};
+
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct status_summary *s = &r->statuses[r->shown[i]];
+
+        if (!s->is_final && wait_history_is_short(s->usual.sample))
+            strbuf_addf(&labels, "%s%s", labels.len ? ", " : "", s->label);
+    }
+    if (labels.len)
+        strbuf_addf(out, "> the history is too short to know the usual wait in: %s\n", labels.data);
 }
 
 static void add_endings(const struct order_summary *r, struct strbuf *out)
@@ -172,6 +187,8 @@ static void add_summary(const struct order_summary *r, int64_t now_ms, struct st
         strbuf_addf(out, "lacks %s\n", r->lacks);
     if (r->done > 0)
         add_endings(r, out);
+    add_short_history(r, out);
+    overdue_add_without_beginning(r, "", out);
     add_never_left(r, now_ms, out);
     if (*r->goes_on)
         strbuf_addf(out, "%s\n", r->goes_on);
@@ -181,7 +198,7 @@ static void add_summary(const struct order_summary *r, int64_t now_ms, struct st
 
 void orders_text(const struct order_summary *r, int64_t now_ms, struct strbuf *out)
 {
-    struct status_summary open = {.orders = r->open, .overdue = r->overdue, .median_ms = -1};
+    struct status_summary open = {.orders = r->open, .overdue = r->overdue, .usual.median_ms = -1};
     LOCAL_STRBUF summary = {0};
     struct screen s = {0};
     int row = 1;
@@ -224,7 +241,10 @@ void orders_text_add_order(const struct list_row *order, int64_t now_ms, int utc
                 format_minute(order->since_ms, utc_offset_s).text,
                 format_wait(now_ms - order->since_ms).text);
     if (order->is_open && order->usual_ms >= 0)
-        strbuf_addf(&line, ", usual %s", format_wait(order->usual_ms).text);
+        strbuf_addf(&line, ", usual %s%s", order->is_history_short ? "over " : "",
+                    format_wait(order->usual_ms).text);
+    if (order->lacks_beginning)
+        strbuf_adds(&line, ", its beginning is no longer known");
     if (order->limit_ms > 0)
         strbuf_addf(&line, ", limit %s", format_wait(order->limit_ms).text);
     strbuf_addc(&line, ')');

@@ -338,6 +338,15 @@ static void add_value(struct json_writer *w, const struct money_sum *sum, const 
         money_report_put(w, json_name(currency, &name), money_total(m));
 }
 
+static int64_t count_without_limit(const struct status_summary *s)
+{
+    int64_t count = 0;
+
+    ARRAY_EACH (p, &s->peers)
+        count += p->limit_ms == 0 ? p->orders : 0;
+    return count;
+}
+
 static void add_status(struct json_writer *w, const struct order_summary *r,
                        const struct status_summary *s)
 {
@@ -358,10 +367,13 @@ static void add_status(struct json_writer *w, const struct order_summary *r,
     json_end_object(w);
     json_int(w, "today", s->today);
     json_int(w, "overdue", s->overdue);
+    json_int(w, "without_limit", count_without_limit(s));
+    json_int(w, "without_beginning", s->without_beginning);
     json_known_time(w, "oldest_since", s->orders ? s->oldest_since_ms : 0);
     json_text(w, "oldest_id", s->is_final ? "" : s->oldest_id);
-    json_known(w, "median_ms", s->median_ms);
-    json_known(w, "p95_ms", s->p95_ms);
+    json_known(w, "median_ms", s->usual.median_ms);
+    json_known(w, "p95_ms", s->usual.sample.p95_ms);
+    json_bool(w, "is_history_short", wait_history_is_short(s->usual.sample));
     json_end_object(w);
 }
 
@@ -378,8 +390,10 @@ void report_put_steps(struct json_writer *w, const struct order_summary *r, bool
         json_text(w, "from", r->statuses[from].name);
         json_text(w, "to", r->statuses[to].name);
         json_int(w, "count", r->steps[from][to].count);
-        if (with_times)
+        if (with_times) {
             json_int(w, "usual_ms", r->steps[from][to].usual_ms);
+            json_bool(w, "is_history_short", wait_history_is_short(r->statuses[from].usual.sample));
+        }
         json_end_object(w);
     }
     json_end_array(w);
@@ -397,6 +411,7 @@ static void add_order_summary(struct json_writer *w, const char *key, const stru
     json_end_object(w);
     json_bool(w, "has_guessed_endings", r->has_guessed_endings);
     json_int(w, "overdue", r->overdue);
+    json_int(w, "without_beginning", r->without_beginning);
     json_int(w, "not_followed", 0); /* for programs that know the member */
     json_text(w, "lacks", *r->lacks ? r->lacks : NULL);
     json_bool(w, "is_complete", r->is_complete);
@@ -497,6 +512,7 @@ static void put_order(const struct list_row *order, int64_t now_ms, struct json_
     json_text(w, "currency", isfinite(order->total) ? order->currency : NULL);
     json_bool(w, "refused", order->refusal != NULL);
     json_bool(w, "is_overdue", order->is_overdue);
+    json_bool(w, "lacks_beginning", order->lacks_beginning);
     json_end_object(w);
 }
 

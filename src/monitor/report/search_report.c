@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/json_writer.h"
+#include "monitor/orders/overdue.h"
 #include "monitor/orders/story_actions.h"
 #include "monitor/report/action_report.h"
 #include "monitor/report/fields_report.h"
@@ -77,15 +78,23 @@ static void put_status(const struct writing *x)
 {
     const struct story *s = x->order.story;
     const struct order_summary *orders = &x->search->answers->orders;
-    const struct status_summary *status = order_summary_status(orders, s->now.step);
-    bool waits = s->exists && !story_is_final(s);
+    const struct peers *peers = overdue_peers(orders, s);
+    enum standing standing = overdue_judge_story(orders, s, x->order.now_ms);
+    bool waits = standing != STANDING_FINISHED;
+    bool has_limit = standing == STANDING_IN_TIME || standing == STANDING_OVERDUE;
+    LOCAL_STRBUF why = {0};
 
     json_text(x->w, "status", s->exists ? order_summary_name(orders, s->now.step) : NULL);
     json_known(x->w, "waits_ms", waits ? x->order.now_ms - s->now.since_ms : -1);
-    json_known(x->w, "usual_ms", waits && !status->is_last ? status->median_ms : -1);
+    json_known(x->w, "usual_ms", waits && !peers->usual.is_last ? peers->usual.median_ms : -1);
+    json_bool(x->w, "is_history_short", waits && wait_history_is_short(peers->usual.sample));
     json_bool(x->w, "is_final", story_is_final(s));
     json_text(x->w, "ending", s->exists ? ending_name(story_ending(s)) : NULL);
-    json_bool(x->w, "is_overdue", order_summary_is_overdue(orders, s, x->order.now_ms));
+    json_bool(x->w, "is_overdue", standing == STANDING_OVERDUE);
+    json_bool(x->w, "lacks_beginning", standing == STANDING_NO_BEGINNING);
+    json_known(x->w, "limit_ms", has_limit ? peers->limit_ms : -1);
+    overdue_explain(orders, s, x->order.now_ms, &why);
+    json_text(x->w, "limit_text", why.data);
     action_report_put(x->w, "closed", story_closing(s));
     json_bool(x->w, "refused", story_open_refusal(s) != NULL);
     list_report_put_refusal(x->w, "refusal", story_open_refusal(s));
@@ -212,8 +221,7 @@ static void put_lacking(const struct writing *x)
     const struct order_summary *orders = &x->search->answers->orders;
     const struct status_summary *now = order_summary_status(orders, s->now.step);
     const struct status_summary *rows[STATUS_ROWS];
-    bool moves = s->exists && !story_is_final(s) && !story_open_refusal(s) && now->p95_ms >= 0 &&
-                 !now->is_last;
+    bool moves = !story_open_refusal(s) && overdue_expects_more(orders, s);
     int count = moves ? order_summary_lacking(orders, s, rows) : 0;
 
     json_begin_array(x->w, "lacks");

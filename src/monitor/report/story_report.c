@@ -7,6 +7,7 @@
 
 #include "base/rfc3339.h"
 #include "base/utf8.h"
+#include "monitor/orders/overdue.h"
 #include "monitor/orders/story_names.h"
 #include "monitor/report/action_report.h"
 #include "monitor/report/trace_story.h"
@@ -315,6 +316,14 @@ static void add_details(const struct search *search, const struct story *s, stru
     add_line(out, &line);
 }
 
+static void add_limit(const struct table *t, const struct story *s, struct strbuf *out)
+{
+    LOCAL_STRBUF line = {0};
+
+    overdue_explain(&t->search->answers->orders, s, t->now_ms, &line);
+    add_line(out, &line);
+}
+
 void story_report_text(const struct search *s, int width, int64_t now_ms,
                        int (*offset_at)(int64_t ms), struct strbuf *out)
 {
@@ -328,6 +337,7 @@ void story_report_text(const struct search *s, int width, int64_t now_ms,
             trace_story_text(&(struct trace_story){story, s->answers, now_ms}, offset_at, out);
         else
             add_table(t, story, width, out);
+        add_limit(&t, story, out);
         action_report_text(story, offset_at, out);
     }
     if (s->related.count > 0) {

@@ -8,6 +8,7 @@
 #include "base/json_reader.h"
 #include "base/utf8.h"
 #include "monitor/orders/holdup.h"
+#include "monitor/orders/overdue.h"
 #include "monitor/orders/search.h"
 #include "monitor/orders/story_actions.h"
 #include "monitor/orders/story_names.h"
@@ -139,12 +140,11 @@ static void add_names(const struct trace_story *t, size_t at, enum service_state
 /* Appends the steps that the order lacks, and how soon they come. */
 static void add_lacking(const struct trace_story *t, struct strbuf *out)
 {
-    const struct status_summary *now =
-        order_summary_status(&t->answers->orders, t->story->now.step);
+    struct wait_sample waits = overdue_peers(&t->answers->orders, t->story)->usual.sample;
     const struct status_summary *rows[STATUS_ROWS];
     int count = order_summary_lacking(&t->answers->orders, t->story, rows);
 
-    if (count == 0 || now->p95_ms < 0 || now->is_last)
+    if (count == 0 || !overdue_expects_more(&t->answers->orders, t->story))
         return;
     for (int i = 0; i < count; i++)
         strbuf_addf(out, "%s%s",
@@ -152,8 +152,9 @@ static void add_lacking(const struct trace_story *t, struct strbuf *out)
                     : i + 1 == count ? " and "
                                      : ", ",
                     status_without_package(rows[i]->name));
-    strbuf_addf(out, " usually follow%s within %s", count == 1 ? "s" : "",
-                format_wait(MAX(now->p95_ms, 1000)).text);
+    strbuf_addf(out, " usually follow%s", count == 1 ? "s" : "");
+    if (!wait_history_is_short(waits))
+        strbuf_addf(out, " within %s", format_wait(MAX(waits.p95_ms, 1000)).text);
 }
 
 static size_t count_parts(const struct story *s, const struct topic *topic)
@@ -165,9 +166,13 @@ static size_t count_parts(const struct story *s, const struct topic *topic)
     return count;
 }
 
-static const char *word_for_end(const struct story *s)
+static const char *word_for_standing(const struct trace_story *t)
 {
-    return story_ending(s) == ENDING_FAILED ? "Failed" : "Done";
+    enum standing standing = overdue_judge_story(&t->answers->orders, t->story, t->now_ms);
+
+    if (standing == STANDING_FINISHED)
+        return story_ending(t->story) == ENDING_FAILED ? "Failed" : "Done";
+    return standing == STANDING_OVERDUE ? "Overdue" : "Last seen";
 }
 
 /* Kafka does not say who writes to a topic, so an order that does not go on has no culprit. */
@@ -182,10 +187,7 @@ static void add_status(const struct trace_story *t, const struct holdup *h, stru
                                         : "Only copies of the order are known");
         return;
     }
-    strbuf_addf(out, "%s: %s",
-                story_is_final(s)                                ? word_for_end(s)
-                : order_summary_is_overdue(orders, s, t->now_ms) ? "Overdue"
-                                                                 : "Last seen",
+    strbuf_addf(out, "%s: %s", word_for_standing(t),
                 status_without_package(order_summary_name(orders, s->now.step)));
     if (!story_is_final(s) && s->event->part && count_parts(s, s->event->log->topic) > 1)
         strbuf_addf(out, " (%s)", s->event->part);
@@ -259,7 +261,7 @@ void trace_story_add_headline(const struct trace_story *t, struct strbuf *out)
     }
     if (is_done)
         strbuf_addf(
-            out, "%s (%s), but ", word_for_end(t->story),
+            out, "%s (%s), but ", word_for_standing(t),
             status_without_package(order_summary_name(&t->answers->orders, t->story->now.step)));
     begin = out->len;
     add_holdup(t, &h, out);

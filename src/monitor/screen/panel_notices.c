@@ -10,6 +10,7 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
+#include "monitor/orders/overdue.h"
 
 #define NOTICES_MAX (HEALTH_RULES + NOTE_KINDS + 4)
 #define TEXT_X      3 /* after the symbol */
@@ -103,7 +104,7 @@ static void collect(struct notices *all, const struct view *v, bool only_answer)
         add_verdict(all, v);
     if (f->order_summary && f->order_summary->overdue > 0 && !*f->order_summary->lacks &&
         !is_reason(v, HEALTH_OVERDUE)) {
-        order_summary_first_overdue(f->order_summary, f->now_ms, text, sizeof(text));
+        overdue_sum_up(f->order_summary, f->now_ms, text, sizeof(text));
         add(all, "i", STYLE_NOTE, "%s; v lists them", text);
     }
 }

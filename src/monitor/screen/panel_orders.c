@@ -51,7 +51,7 @@ static void add_status(struct table *t, const struct view *v, const struct statu
                   overdue < 0 ? "?" : format_count(overdue).text);
         table_add(t, STYLE_TEXT, "%s",
                   format_wait(of->oldest_since_ms ? f->now_ms - of->oldest_since_ms : -1).text);
-        table_add(t, STYLE_TEXT, "%s", has_usual_wait ? format_wait(of->median_ms).text : "");
+        table_add(t, STYLE_TEXT, "%s", has_usual_wait ? usual_wait_text(&of->usual).text : "");
     }
     table_add(t, of->is_final ? STYLE_DIM : STYLE_TEXT, "%s", has_value ? value.text : "");
 }

@@ -410,15 +410,17 @@ void db_set_result(sqlite3_context *context, struct db_value v)
 static void call(sqlite3_context *context, int count, sqlite3_value **arguments)
 {
     const struct db_function *f = sqlite3_user_data(context);
+    int64_t numbers[DB_ARGUMENTS_MAX] = {0};
 
-    (void)count;
-    db_set_result(context, f->call(f->self, sqlite3_value_int64(arguments[0])));
+    for (int i = 0; i < count && i < DB_ARGUMENTS_MAX; i++)
+        numbers[i] = sqlite3_value_int64(arguments[i]);
+    db_set_result(context, f->call(f->self, numbers));
 }
 
 void db_add_function(struct db *db, const struct db_function *f)
 {
     if (!db->error)
-        db_check(db, sqlite3_create_function(db->handle, f->name, 1, SQLITE_UTF8,
+        db_check(db, sqlite3_create_function(db->handle, f->name, f->argument_count, SQLITE_UTF8,
                                              (void *)(uintptr_t)f, call, NULL, NULL));
 }
 

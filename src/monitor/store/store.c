@@ -59,13 +59,14 @@ struct store *store_new(const struct store_options *options)
     s->catalog.statuses.final_statuses = options->final_statuses;
     s->catalog.statuses.done = options->done;
     s->catalog.statuses.failed = options->failed;
-    s->catalog.statuses.overdue_after = options->overdue_after;
+    s->catalog.statuses.overdue_after = options->waits.overdue_after;
     s->catalog.fields = options->fields;
+    s->catalog.kind_field = store_kind_field(options);
     s->answers.list = store_list;
     s->answers.self = s;
     s->status.coverage = s->answers.coverage =
         coverage_judge(&(struct coverage_facts){.holes = &s->status.holes});
-    order_summary_begin(&s->answers.orders, options->final_statuses, options->overdue_after);
+    order_summary_begin(&s->answers.orders, options->final_statuses, &options->waits);
     return s;
 }
 
@@ -132,6 +133,7 @@ void store_free(struct store *s)
     free(s->journal_rows.items);
     free(s->files.items);
     free(s->changes.items);
+    free(s->kinds.items);
     free(s->step_lists.items);
     free(s->unsaved_packs.items);
     free(s->unsaved_records.items);
@@ -475,7 +477,7 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
     if (began_ms - s->taken_ms < s->good_for_ms && is_taken(s))
         return;
     s->now_ms = s->as_of_ms && age_ms > PRESENT_MS ? now_ms - age_ms : now_ms;
-    order_summary_begin(&a->orders, s->options.final_statuses, s->options.overdue_after);
+    order_summary_begin(&a->orders, s->options.final_statuses, &s->options.waits);
     a->orders.midnight_ms = midnight_ms;
     inbox_reset(&a->inbox);
     if (store_begin(s, false)) {

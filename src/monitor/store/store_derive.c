@@ -100,12 +100,13 @@ struct deriving {
 /* Takes out what the order has added. Returns its names, which stay; "" if it had no row. */
 static const char *take_back(struct store *s, int64_t order)
 {
-    struct db_rows rows = db_select(&s->db,
-                                    "SELECT status NOTNULL, status, total, currency, past, names,"
-                                    " has_failures, route FROM order_rows WHERE n = ?",
-                                    DB_INT(order));
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT status NOTNULL, status, order_kind, total, currency, past,"
+                  " names, has_failures, route FROM order_rows WHERE n = ?",
+                  DB_INT(order));
     bool exists;
-    int64_t status;
+    int64_t status, kind;
     double total;
     const char *text;
     const void *past;
@@ -115,12 +116,13 @@ static const char *take_back(struct store *s, int64_t order)
         return "";
     exists = db_int(&rows);
     status = db_int(&rows);
+    kind = db_int(&rows);
     total = db_real(&rows);
     text = db_text(&rows);
     if (exists)
         store_tally_order(s, status, total, text, -1);
     past = db_blob(&rows, &len);
-    store_tally_past(s, past, len, -1);
+    store_tally_past(s, past, len, kind, -1);
     text = db_keep(&rows, &s->story.arena);
     if (db_int(&rows)) {
         db_run(&s->db, "DELETE FROM refusal_rows WHERE order_n = ?", DB_INT(order));
@@ -130,11 +132,12 @@ static const char *take_back(struct store *s, int64_t order)
     if (exists) {
         store_tally_route(s, db_int(&rows), status, -1);
         store_tally_fields(s, text, -1);
+        store_tally_kind(s, status, kind, -1);
     }
     return text ? text : "";
 }
 
-#define ROW_VALUES "(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14)"
+#define ROW_VALUES "(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16)"
 
 static void save_order(struct store *s, struct deriving *d, int64_t order, bool has_row)
 {
@@ -143,6 +146,8 @@ static void save_order(struct store *s, struct deriving *d, int64_t order, bool 
     const struct story *story = &s->story;
     int status = status_number(story->now.step);
     int64_t route = story->exists ? (int64_t)story_route_key(story) : 0;
+    struct order_wait wait = order_wait_of(story);
+    int64_t kind = story->exists ? store_kinds_admit(s, wait.kind) : 0;
     const struct db_value row[] = {{0},
                                    DB_INT(order),
                                    story->exists ? DB_INT(status) : DB_TEXT(NULL),
@@ -157,7 +162,9 @@ static void save_order(struct store *s, struct deriving *d, int64_t order, bool 
                                    DB_TEXT(names),
                                    DB_INT(route),
                                    DB_INT(d->began_ms),
-                                   DB_BLOB(d->logs.data, d->logs.len)};
+                                   DB_BLOB(d->logs.data, d->logs.len),
+                                   DB_INT(kind),
+                                   DB_INT(wait.reached)};
     const char *old_names;
 
     /* When the last step of a route becomes final, its orders are stale but keep their rows. */
@@ -167,11 +174,12 @@ static void save_order(struct store *s, struct deriving *d, int64_t order, bool 
         return;
     old_names = has_row ? take_back(s, order) : "";
     save_failures(s, order);
-    store_tally_past(s, past->data, past->len, 1);
+    store_tally_past(s, past->data, past->len, kind, 1);
     if (story->exists) {
         store_tally_order(s, status, story->total, story->currency, 1);
         store_tally_route(s, route, status, 1);
         store_tally_fields(s, names, 1);
+        store_tally_kind(s, status, kind, 1);
     }
     db_batch_add(&s->db, &d->rows, row + 1, sizeof(row) / sizeof(*row) - 1);
     store_names_replace(s, order, old_names, names);
@@ -291,6 +299,7 @@ bool store_derive(struct store *s)
     int64_t ids[BATCH];
     size_t count;
 
+    store_kinds_load(s);
     do {
         count = find_stale(s, ids);
         if (count > 0)

@@ -81,8 +81,10 @@ static uint64_t add_names(uint64_t hash, const struct trace_names *names)
 
 static uint64_t hash_of_rules(const struct store_options *o)
 {
-    uint64_t hash = add_text(add_text((uint64_t)o->max_mb, o->final_statuses), o->overdue_after);
+    uint64_t hash =
+        add_text(add_text((uint64_t)o->max_mb, o->final_statuses), o->waits.overdue_after);
 
+    hash = stable_hash_number(hash + (uint64_t)store_kind_field(o));
     hash = add_text(add_text(hash, o->done), o->failed);
     for (size_t i = 0; o->trace && i < o->trace->topic_count; i++) {
         const struct trace_topic *t = &o->trace->topics[i];

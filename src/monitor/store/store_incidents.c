@@ -110,8 +110,6 @@ static void find_in_traffic(struct store *s, int64_t since_ms, struct incidents 
     since_ms = MAX(MIN(since_ms, until_ms) - COMPARED_MS, until_ms - HISTORY_MAX_MS);
     store_traffic_load(s, MAX(since_ms, 0), &traffic);
     incidents_find(&traffic, out);
-    ARRAY_EACH (status, &traffic.beginnings)
-        *array_add(&out->beginnings) = *status;
     traffic_release(&traffic);
     out->is_current = s->horizon.is_current;
     if (usual)
@@ -170,13 +168,9 @@ static void hit_by_refusals(struct hits *h)
 
 static bool has_failed(const struct hits *h, const struct order_past *past)
 {
-    bool is_new = false;
-
-    ARRAY_EACH (status, &h->all->beginnings)
-        is_new |= *status == past->first;
     for (size_t n = 0; n < past->count; n++)
         if (past->steps[n].status == h->incident->step)
-            return is_new;
+            return store_row_of(h->store, past->first)->is_beginning;
     return false;
 }
 

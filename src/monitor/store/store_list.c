@@ -19,40 +19,36 @@ static const struct status *step_of(const struct store *s, int64_t status)
     return statuses_at(&s->catalog.statuses, status);
 }
 
-static const struct status_summary *row_of(const struct store *s, int64_t status)
-{
-    return order_summary_status(&s->answers.orders, step_of(s, status));
-}
-
 static bool is_open(const struct store *s, int64_t status)
 {
     return !step_of(s, status) || !step_of(s, status)->is_final;
 }
 
-static struct db_value status_name(void *self, int64_t status)
+static struct db_value status_name(void *self, const int64_t *status)
 {
     const struct store *s = self;
 
-    return DB_TEXT(order_summary_name(&s->answers.orders, step_of(s, status)));
+    return DB_TEXT(order_summary_name(&s->answers.orders, step_of(s, *status)));
 }
 
-static struct db_value status_is_open(void *self, int64_t status)
+static struct db_value status_is_open(void *self, const int64_t *status)
 {
-    return DB_INT(is_open(self, status));
+    return DB_INT(is_open(self, *status));
 }
 
-static struct db_value status_ending_name(void *self, int64_t status)
+static struct db_value status_ending_name(void *self, const int64_t *status)
 {
-    return DB_TEXT(ending_name(status_ending(step_of(self, status))));
+    return DB_TEXT(ending_name(status_ending(step_of(self, *status))));
 }
 
-/* An order that has had the status since before this time is overdue. */
-static struct db_value status_deadline(void *self, int64_t status)
+/* Takes the columns that STANDING names. */
+static struct db_value standing(void *self, const int64_t *columns)
 {
-    const struct store *s = self;
-    int64_t limit_ms = is_open(s, status) ? row_of(s, status)->limit_ms : 0;
+    struct store *s = self;
+    struct order_wait order = {step_of(s, columns[0]), columns[1], columns[2], columns[3]};
 
-    return DB_INT(limit_ms ? s->now_ms - limit_ms : INT64_MIN);
+    return DB_INT(
+        overdue_judge(&s->answers.orders, store_row_of(s, columns[0]), &order, s->now_ms));
 }
 
 static void list_numbers(void *self, const void *bytes, size_t len, struct db_cells *out)
@@ -67,10 +63,10 @@ static void list_numbers(void *self, const void *bytes, size_t len, struct db_ce
 
 void store_list_add_functions(struct store *s)
 {
-    s->functions[0] = (struct db_function){"status_name", status_name, s};
-    s->functions[1] = (struct db_function){"status_is_open", status_is_open, s};
-    s->functions[2] = (struct db_function){"status_deadline", status_deadline, s};
-    s->functions[3] = (struct db_function){"status_ending", status_ending_name, s};
+    s->functions[0] = (struct db_function){"status_name", 1, status_name, s};
+    s->functions[1] = (struct db_function){"status_is_open", 1, status_is_open, s};
+    s->functions[2] = (struct db_function){"standing", 4, standing, s};
+    s->functions[3] = (struct db_function){"status_ending", 1, status_ending_name, s};
     for (size_t i = 0; i < sizeof(s->functions) / sizeof(*s->functions); i++)
         db_add_function(&s->db, &s->functions[i]);
     db_add_table(&s->db, "numbers_in", "n INT", list_numbers, NULL);
@@ -97,7 +93,7 @@ static void add_numbers(struct query *q, const char *column, const struct strbuf
 }
 
 /* The name of a row of the summary means just that row. Otherwise any spelling will do. */
-static void choose_statuses(const struct store *s, const char *name, bool *is_chosen)
+static void choose_statuses(struct store *s, const char *name, bool *is_chosen)
 {
     size_t count = s->catalog.statuses.all.count + 1;
     char label[STATUS_SIZE];
@@ -106,7 +102,7 @@ static void choose_statuses(const struct store *s, const char *name, bool *is_ch
     for (size_t i = 0; i < count; i++) {
         const struct status *step = step_of(s, (int64_t)i);
 
-        if ((!step || step->step == step) && strcmp(row_of(s, (int64_t)i)->name, name) == 0)
+        if ((!step || step->step == step) && strcmp(store_row_of(s, (int64_t)i)->name, name) == 0)
             is_chosen[i] = is_a_row = true;
     }
     status_label(name, strlen(name), label);
@@ -114,7 +110,7 @@ static void choose_statuses(const struct store *s, const char *name, bool *is_ch
         const struct status *step = step_of(s, (int64_t)i);
 
         is_chosen[i] |= (step && step->key == status_key(label)) ||
-                        status_is_same(row_of(s, (int64_t)i)->label, label);
+                        status_is_same(store_row_of(s, (int64_t)i)->label, label);
     }
 }
 
@@ -141,7 +137,7 @@ static void add_statuses(struct query *q, const struct selection *s)
     }
     strbuf_addc(&q->from, ')');
     if (selection_uses(s, SELECT_OVERDUE))
-        strbuf_adds(&q->from, " AND since_ms < status_deadline(o.status)");
+        strbuf_adds(&q->from, " AND " IS_OVERDUE);
 }
 
 static void add_waiting(struct query *q, const struct selection *s)
@@ -303,7 +299,7 @@ static void select_refusals(struct query *q, struct selection s)
 static void add_order_by(const struct list_spec *list, struct strbuf *sql)
 {
     static const char *const columns[][2] = {
-        [SORT_URGENCY] = {"is_refused DESC, since_ms < status_deadline(o.status) DESC,"
+        [SORT_URGENCY] = {"is_refused DESC, " IS_OVERDUE " DESC,"
                           " status_is_open(o.status) DESC,"
                           " since_ms * (2 * status_is_open(o.status) - 1)",
                           "-refused_ms"},
@@ -349,10 +345,12 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
 {
     struct list_row *row = array_add(&out->rows);
     int64_t status = db_int(rows);
-    const struct status_summary *summary = row_of(s, status);
+    const struct status_summary *summary = store_row_of(s, status);
+    const struct peers *peers = order_summary_peers(summary, db_int(rows));
+    enum standing judged = db_int(rows);
     struct db_rows refusals;
 
-    row->status = keep(out, status_name(s, status).data);
+    row->status = keep(out, status_name(s, &status).data);
     row->label = strcmp(row->status, summary->name) ? row->status : keep(out, summary->label);
     row->id = keep(out, db_text(rows));
     row->customer = keep(out, db_text(rows));
@@ -361,9 +359,11 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     row->total = db_real(rows);
     row->since_ms = db_int(rows);
     row->is_open = is_open(s, status);
-    row->usual_ms = summary->median_ms;
-    row->limit_ms = row->is_open ? summary->limit_ms : 0;
-    row->is_overdue = row->since_ms < status_deadline(s, status).integer;
+    row->usual_ms = peers->usual.median_ms;
+    row->is_history_short = wait_history_is_short(peers->usual.sample);
+    row->is_overdue = judged == STANDING_OVERDUE;
+    row->lacks_beginning = judged == STANDING_NO_BEGINNING;
+    row->limit_ms = row->is_open && !row->lacks_beginning ? peers->limit_ms : 0;
     if (!db_int(rows))
         return;
     refusals = db_select(&s->db,
@@ -380,9 +380,10 @@ static void take_rows(const struct query *q, struct order_list *out)
     struct db_rows rows;
 
     strbuf_addf(&sql, "SELECT %s %s",
-                q->list->of_refusals
-                    ? "customer, " REFUSAL_COLUMNS
-                    : "o.status, id, customer, currency, names, total, since_ms, is_refused, n",
+                q->list->of_refusals ? "customer, " REFUSAL_COLUMNS
+                                     : "o.status, order_kind, " STANDING
+                                       ", id, customer, currency, names, total,"
+                                       " since_ms, is_refused, n",
                 q->from.data);
     add_order_by(q->list, &sql);
     rows = db_select_once(&q->store->db, sql.data, q->values.items);

@@ -2,6 +2,7 @@
 
 #include "monitor/store/store_internal.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -170,14 +171,6 @@ static void take_other_tallies(const struct taking *t)
 
 /* ---- the orders in one status ---- */
 
-static int64_t count_between(struct db *db, size_t status, int64_t from_ms, int64_t to_ms)
-{
-    return db_number(db,
-                     "SELECT count(*) FROM order_rows WHERE status = ? AND since_ms >= ?"
-                     " AND since_ms < ?",
-                     DB_INT(status), DB_INT(from_ms), DB_INT(to_ms));
-}
-
 static void take_oldest(const struct taking *t, size_t status, struct status_summary *s)
 {
     struct db_rows rows =
@@ -196,32 +189,33 @@ static void take_oldest(const struct taking *t, size_t status, struct status_sum
     utf8_copy(s->oldest_id, sizeof(s->oldest_id), id);
 }
 
-static void take_orders(const struct taking *t, size_t status, int64_t midnight_ms)
+static bool has_open_orders(const struct counts *c)
 {
-    struct status_summary *s = &t->summary->statuses[t->counts[status].row];
-    struct db_rows rows;
-
-    s->today += count_between(&t->store->db, status, midnight_ms, INT64_MAX);
-    take_oldest(t, status, s);
-    if (s->is_final || s->past_waits.count == 0) /* the waits are only compared with those */
-        return;
-    rows = db_select(&t->store->db, "SELECT since_ms FROM order_rows WHERE status = ?",
-                     DB_INT(status));
-    while (db_next(&rows))
-        histogram_add(&s->waits, t->store->now_ms - db_int(&rows));
+    return c->orders > 0 && !(c->step && c->step->is_final);
 }
 
-static void take_overdue(const struct taking *t, size_t status)
+static void take_orders(const struct taking *t, size_t status, int64_t midnight_ms)
 {
     const struct counts *c = &t->counts[status];
     struct status_summary *s = &t->summary->statuses[c->row];
-    int64_t count;
 
-    if (c->orders == 0 || s->limit_ms == 0 || (c->step && c->step->is_final))
+    s->today += db_number(&t->store->db,
+                          "SELECT count(*) FROM order_rows WHERE status = ? AND since_ms >= ?",
+                          DB_INT(status), DB_INT(midnight_ms));
+    take_oldest(t, status, s);
+    if (has_open_orders(c))
+        store_take_waits(t->store, (int64_t)status, c->orders);
+}
+
+static void find_unknown_kind(struct store *s, struct order_summary *r)
+{
+    size_t len;
+    const char *kind = r->orders > 0 ? store_kinds_unknown(s, &len) : NULL;
+
+    if (!kind)
         return;
-    count = count_between(&t->store->db, status, INT64_MIN, t->store->now_ms - s->limit_ms);
-    s->overdue += count;
-    t->summary->overdue += count;
+    snprintf(r->unknown_kind, sizeof(r->unknown_kind), "%.*s", (int)len, kind);
+    utf8_trim(r->unknown_kind);
 }
 
 void store_take_orders(struct store *s, int64_t midnight_ms)
@@ -238,12 +232,15 @@ void store_take_orders(struct store *s, int64_t midnight_ms)
     take_totals(&t, TALLY_NO_TOTAL);
     take_waits(&t);
     take_other_tallies(&t);
+    store_take_beginnings(s);
     for (size_t i = 0; i < t.count; i++)
         if (t.counts[i].orders > 0)
             take_orders(&t, i, midnight_ms);
-    order_summary_finish(t.summary);
+    order_summary_finish(t.summary, s->now_ms);
     for (size_t i = 0; i < t.count; i++)
-        take_overdue(&t, i);
+        if (has_open_orders(&t.counts[i]))
+            store_take_overdue(s, (int64_t)i);
+    find_unknown_kind(s, t.summary);
     contradictions_find(t.summary, &s->catalog.statuses, s->now_ms);
     shop_changes_find(&t.summary->changes, &s->catalog,
                       &(struct status_sampler){store_sample_statuses, s});

@@ -70,13 +70,14 @@ static const char facts[] =
 
 static const char derived[] =
     /* `status` is NULL if the order does not exist, and 0 if it has no status yet. `past` is what
-     * it has added to the tallies, and `logs` are those of its records. See also order_names.h. */
+     * it has added to the tallies, and `logs` are those of its records. See also order_names.h
+     * and struct order_wait. */
     "CREATE TABLE order_rows (n INTEGER PRIMARY KEY, status INT, since_ms INT, is_refused INT,"
     " total REAL, currency TEXT, id TEXT, customer TEXT, has_failures INT, past BLOB, names TEXT,"
-    " route INT, began_ms INT, logs BLOB);"
+    " route INT, began_ms INT, logs BLOB, order_kind INT, reached INT);"
     "CREATE INDEX orders_by_beginning ON order_rows (began_ms);"
     "CREATE INDEX orders_by_route ON order_rows (route, since_ms);"
-    "CREATE INDEX orders_by_status ON order_rows (status, since_ms);"
+    "CREATE INDEX orders_by_status ON order_rows (status, since_ms, order_kind, reached);"
     "CREATE TABLE moved_words " WORD_INDEX_COLUMNS ";"
     "CREATE TABLE words " WORD_INDEX_COLUMNS ";"
     "CREATE TABLE tallies (kind INT, a INT, b INT, c INT, currency TEXT, count INT, amount INT,"

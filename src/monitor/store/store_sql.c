@@ -16,9 +16,9 @@ _Static_assert(FACT_IS_REFUSAL == 16 && FACT_IS_ASSUMED == 128 && REFUSAL_DISMIS
 // clang-format off
 static const char views[] =
     "CREATE TEMP VIEW orders AS SELECT id, CASE WHEN status THEN status_name(status) END AS status,"
-    " status_is_open(status) AS is_open, since_ms < status_deadline(status) AS is_overdue,"
+    " status_is_open(status) AS is_open, " IS_OVERDUE " AS is_overdue,"
     " is_refused, " TIME("since_ms") " AS since, customer, total, nullif(currency, '') AS currency,"
-    " status_ending(status) AS ending FROM order_rows WHERE order_rows.status NOTNULL;"
+    " status_ending(status) AS ending FROM order_rows o WHERE o.status NOTNULL;"
 
     /* A journal may be there twice. */
     "CREATE TEMP VIEW events AS SELECT DISTINCT o.id AS order_id, f.part, f.status,"

@@ -9,7 +9,8 @@
 
 #include "base/histogram.h"
 
-#define TOTAL_MAX 1e13 /* a larger total is no price, and would not fit into a sum */
+#define DAY_SECONDS 86400
+#define TOTAL_MAX   1e13 /* a larger total is no price, and would not fit into a sum */
 
 static void tally(struct store *s, struct tally_key key, int by, int64_t amount)
 {
@@ -71,7 +72,7 @@ static int64_t slot_of(int64_t seconds)
     return MAX(seconds, 0) * 1000 / SLOT_MS;
 }
 
-void store_tally_past(struct store *s, const void *bytes, size_t len, int by)
+void store_tally_past(struct store *s, const void *bytes, size_t len, int64_t order_kind, int by)
 {
     int64_t first = 0;
     int64_t began = 0;
@@ -93,6 +94,9 @@ void store_tally_past(struct store *s, const void *bytes, size_t len, int by)
         if (kind == PAST_REACHED || kind == PAST_FAILED)
             tally(s, (struct tally_key){status, .c = slot_of(began + value), .kind = TALLY_REACHED},
                   by, 0);
+        if (kind == PAST_REACHED && value > DAY_SECONDS / 2)
+            tally(s, (struct tally_key){status, value / DAY_SECONDS + 1, .kind = TALLY_AGES}, by,
+                  0);
         if (kind == PAST_FAILED)
             tally(s, (struct tally_key){status, first, slot_of(began), .kind = TALLY_FAILED}, by,
                   value);
@@ -102,6 +106,9 @@ void store_tally_past(struct store *s, const void *bytes, size_t len, int by)
             tally(s, (struct tally_key){status, .kind = TALLY_ENTERED}, by, changes++);
         if (kind == PAST_CHANGE)
             tally(s, (struct tally_key){before, status, value, .kind = TALLY_WAITS}, by, 0);
+        if (kind == PAST_CHANGE && order_kind)
+            tally(s, (struct tally_key){before, order_kind, value, .kind = TALLY_KIND_WAITS}, by,
+                  0);
         if (kind == PAST_STEP) {
             note_steps(s, entry, (size_t)(past.end - entry), by);
             return;
@@ -151,6 +158,12 @@ void store_tally_order(struct store *s, int64_t status, double total, const char
     for (size_t i = 0; key.kind == TALLY_ORDERS && currency && i < 11 && currency[i]; i++)
         key.currency[i] = currency[i];
     tally(s, key, by, key.kind == TALLY_ORDERS ? llround(total * MONEY_UNITS) : 0);
+}
+
+void store_tally_kind(struct store *s, int64_t status, int64_t kind, int by)
+{
+    if (kind)
+        tally(s, (struct tally_key){status, kind, .kind = TALLY_KINDS}, by, 0);
 }
 
 void store_tally_route(struct store *s, int64_t route, int64_t status, int by)

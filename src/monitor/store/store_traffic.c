@@ -13,13 +13,10 @@
 
 #include "base/mem.h"
 
-#define SAMPLE_ORDERS  100 /* the latest ones of a status show whether orders begin with it */
 #define UNREADABLE_MIN 10
 
 /* What is known about the status with one number; 0 stands for the orders without any. */
 struct role {
-    int64_t sample_day; /* from which `reached` and `began` are counted */
-    int64_t reached, began;
     bool is_beginning;
     struct traffic_status *counts; /* NULL: it is not judged by itself */
 };
@@ -34,49 +31,6 @@ struct loading {
 static struct role *role_of(const struct loading *l, int64_t status)
 {
     return &l->roles[(uint64_t)status < l->count ? status : 0];
-}
-
-/* ---- which orders are new ---- */
-
-static void take_samples(const struct loading *l)
-{
-    struct db_rows rows = db_select(&l->store->db,
-                                    "SELECT kind, day, a, count FROM slots WHERE kind IN (?, ?)"
-                                    " AND day >= ? ORDER BY kind DESC, day DESC",
-                                    DB_INT(TALLY_BEGAN), DB_INT(TALLY_REACHED),
-                                    DB_INT(l->traffic->first_slot / DAY_SLOTS));
-
-    _Static_assert(TALLY_REACHED > TALLY_BEGAN, "the sample is chosen first");
-    while (db_next(&rows)) {
-        int64_t kind = db_int(&rows);
-        int64_t day = db_int(&rows);
-        struct role *r = role_of(l, db_int(&rows));
-
-        if (kind == TALLY_REACHED && r->reached < SAMPLE_ORDERS) {
-            r->reached += db_int(&rows);
-            r->sample_day = day;
-        } else if (kind == TALLY_BEGAN && day >= r->sample_day) {
-            r->began += db_int(&rows);
-        }
-    }
-}
-
-/* The first known event of an old order may be any. So a status is a beginning only if most of its
- * orders begin with it, and a final one only where orders have a single event. */
-static void find_beginnings(const struct loading *l)
-{
-    const struct order_summary *summary = l->traffic->summary;
-    bool are_single = 2 * summary->moving < summary->orders;
-
-    take_samples(l);
-    for (size_t i = 1; i < l->count; i++) {
-        const struct status *step = statuses_at(&l->store->catalog.statuses, (int64_t)i);
-        struct role *r = &l->roles[i];
-
-        r->is_beginning =
-            step && r->began > 0 && 2 * r->began >= r->reached && (are_single || !step->is_final);
-    }
-    l->roles[0].is_beginning = 2 * summary->statuses[STATUS_ROW_NONE].orders > summary->orders;
 }
 
 /* ---- the series ---- */
@@ -202,9 +156,10 @@ void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out)
     struct db_rows rows;
 
     traffic_init(out, &s->answers.orders, MAX(first_day * DAY_SLOTS * SLOT_MS, since_ms),
-                 store_traffic_until_ms(s), &s->options.calendar);
+                 store_traffic_until_ms(s), &s->options.waits.calendar);
     l.roles = mem_alloc_array(l.count, sizeof(*l.roles));
-    find_beginnings(&l);
+    for (size_t i = 0; i < l.count; i++)
+        l.roles[i].is_beginning = store_row_of(s, (int64_t)i)->is_beginning;
     add_series(&l);
     rows = db_select(&s->db, "SELECT kind, a, b, day, packed FROM slots WHERE day >= ?",
                      DB_INT(out->first_slot / DAY_SLOTS));
@@ -216,8 +171,5 @@ void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out)
     drop_first_step(&l);
     if (s->horizon.is_behind)
         limit_to_horizon(out);
-    for (size_t i = 0; i < l.count; i++)
-        if (l.roles[i].is_beginning)
-            *array_add(&out->beginnings) = (int64_t)i;
     free(l.roles);
 }

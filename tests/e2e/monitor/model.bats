@@ -45,3 +45,7 @@ check() { # ARGUMENT...
 @test "a full disk gives a clear message and no wrong answer" {
   check --first-seed 2 --seeds 1 --orders 1000 full_disk
 }
+
+@test "with two kinds of orders, weekends and rotation, the stuck orders are overdue and the healthy ones are not" {
+  TMPDIR=$BATS_TEST_TMPDIR "$ROOT/tests/model/waits.py"
+}

@@ -247,24 +247,6 @@ TEST(a_list_names_what_is_wrong_in_it)
     }
 }
 
-TEST(a_duration_may_have_a_name_before_it)
-{
-    const char *rest = " payment received  1d12h ,2h";
-    const char *item;
-    size_t len, name_len;
-    int64_t ms;
-
-    assert_true(list_next(&rest, &item, &len));
-    assert_int_equal(duration_read_named(item, len, &name_len, &ms), 0);
-    assert_int_equal(name_len, strlen("payment received"));
-    assert_int_equal(ms, 36 * 3600 * 1000);
-    assert_true(list_next(&rest, &item, &len));
-    assert_int_equal(duration_read_named(item, len, &name_len, &ms), 0);
-    assert_int_equal(name_len, 0);
-    assert_int_equal(ms, 2 * 3600 * 1000);
-    assert_false(list_next(&rest, &item, &len));
-}
-
 TEST(texts_are_one_line_of_utf8)
 {
     assert_int_equal(value_check_text("caf\xc3\xa9 \xf0\x9f\x98\x80", 1, 64, NULL), 0);

@@ -135,6 +135,7 @@ function statusBox(shop, counts, remark) {
     !isFinal && oldest && h('p', null, link(address({ order: oldestId }), `oldest ${age(oldest)}`)),
     overdue && countOverdue(shop.report)
       && badge('warn', `${number(overdue)} overdue`, address({ ...list, overdue: true })),
+    counts.without_beginning && h('p', null, `${number(counts.without_beginning)} without a known beginning`),
     remark);
 }
 
@@ -176,7 +177,8 @@ function readersOf({ report, overview }, { stage }) {
  * @returns {string}
  */
 function usually(step) {
-  return typeof step?.usual_ms === 'number' ? `usually ${roughly(step.usual_ms)}` : '';
+  if (typeof step?.usual_ms !== 'number') return '';
+  return step.is_history_short ? `over ${roughly(step.usual_ms)} (history too short)` : `usually ${roughly(step.usual_ms)}`;
 }
 
 /**

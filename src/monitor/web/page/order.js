@@ -49,7 +49,8 @@ function headline(shop, story) {
   if (story.refusal) return `${refusedAt(story.refusal)}.${stay ? ` ${stay}.` : ''}`;
   if (!stay) return 'It was deleted, or no event of it was accepted.';
   if (story.waits_ms === null) return `${stay}.`;
-  const usual = story.usual_ms === null ? '' : `; the usual wait is ${roughly(story.usual_ms)}`;
+  const isUsual = story.is_history_short ? 'is more than' : 'is';
+  const usual = story.usual_ms === null ? '' : `; the usual wait ${isUsual} ${roughly(story.usual_ms)}`;
   return `${stay}. It has waited ${duration(story.waits_ms)}${usual}.`;
 }
 
@@ -216,7 +217,7 @@ export function orderParts(shop, story, place) {
       story.is_unconfirmed && badge('warn', 'unconfirmed'),
       h('div.buttons', null, ...orderButtons(shop, story), ticketButton(story.id, () => ticketText(shop, story)))),
     h('p.headline', null, headline(shop, story), story.is_unconfirmed && ' Check that your system has this order.',
-      contact && holdups.some(Boolean) && soft(` Who helps: ${contact}`)),
+      story.limit_text && soft(` ${story.limit_text}`), contact && holdups.some(Boolean) && soft(` Who helps: ${contact}`)),
     h('div.columns.story', { 'data-key': `${story.id} ${place}` }, timeline(shop, story),
       h('div.stack', null, partsCard(story), facts(story), refusalsCard(shop, story)))];
 }

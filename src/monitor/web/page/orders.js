@@ -22,8 +22,9 @@ const CURRENCIES = 4; // in the title
  * @param {Row} row
  * @returns {Child[]}
  */
-function remark({ refusal, is_overdue: isOverdue, limit_ms: limitMs }) {
+function remark({ refusal, is_overdue: isOverdue, limit_ms: limitMs, lacks_beginning: lacksBeginning }) {
   if (refusal) return [...refusalBadges(refusal), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.error)];
+  if (lacksBeginning) return [soft('its beginning is no longer known')];
   return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${duration(limitMs ?? 0)}`)] : [];
 }
 

@@ -63,6 +63,7 @@
  * @property {Record<string, number>} value by currency, the usual one first
  * @property {number} today
  * @property {number} overdue
+ * @property {number} without_beginning
  * @property {?string} oldest_since
  * @property {string} oldest_id
  */
@@ -104,7 +105,7 @@
  */
 
 /**
- * @typedef {{from: string, to: string, count: number, usual_ms: ?number}} Step
+ * @typedef {{from: string, to: string, count: number, usual_ms: ?number, is_history_short?: boolean}} Step
  */
 
 /**
@@ -159,6 +160,7 @@
  * @property {?string} currency
  * @property {string} since
  * @property {?number} limit_ms
+ * @property {boolean} lacks_beginning
  * @property {boolean} is_open
  * @property {boolean} is_overdue
  * @property {?Refusal} refusal
@@ -190,6 +192,8 @@
  * @property {?string} since
  * @property {?number} waits_ms
  * @property {?number} usual_ms
+ * @property {boolean} is_history_short
+ * @property {?string} limit_text
  * @property {boolean} is_final
  * @property {?Ending} ending
  * @property {boolean} is_overdue

@@ -902,9 +902,9 @@ TEST(orders_that_wait_too_long_are_named_also_without_an_alarm)
 
     f.order_summary = &order_table;
     order_table.statuses[0] = (struct status_summary){
-        .label = "paid", .overdue = 1, .oldest_id = "SO-7", .oldest_since_ms = f.now_ms - 7200000};
+        .label = "paid", .overdue = 1, .longest_overdue = {"SO-7", f.now_ms - 7200000}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        order_table.overdue_after = cases[i].setting;
+        order_table.rules.overdue_after = cases[i].setting;
         snprintf(order_table.lacks, sizeof(order_table.lacks), "%s", cases[i].lacks);
         health_judge(&h, &f);
         assert_int_equal(h.findings[HEALTH_OVERDUE].level, cases[i].level);

@@ -199,7 +199,7 @@ TEST(a_simulation_and_a_misspelt_status_are_noted)
 {
     struct fixture *f = *state;
 
-    stored_journal_open(&stored, &(struct store_options){.overdue_after = "payed 2h"});
+    stored_journal_open(&stored, &(struct store_options){.waits.overdue_after = "payed 2h"});
     start(f->d, "shop", "simulate");
     record(f->d, "17:04:30", "shop");
     f->d->answers = stored_journal_take(&stored, NOW);
@@ -226,7 +226,7 @@ TEST(the_check_accounts_for_each_rule_that_has_not_passed)
         "few orders so far), overdue (unknown, as these journals lack 2 of 3 partitions) |";
     struct fixture *f = *state;
 
-    stored_journal_open(&stored, &(struct store_options){.overdue_after = "2h"});
+    stored_journal_open(&stored, &(struct store_options){.waits.overdue_after = "2h"});
     start(f->d, "shop", "http");
     metrics(f->d, 0, 3, 1);
     record(f->d, "17:04:30", "shop");

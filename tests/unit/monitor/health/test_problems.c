@@ -122,7 +122,7 @@ TEST(of_hundreds_of_causes_the_largest_are_listed_and_the_others_are_not_over)
 
 TEST(each_overdue_status_is_a_problem_that_names_no_order)
 {
-    shop_read("", &(struct store_options){.overdue_after = "1h"});
+    shop_read("", &(struct store_options){.waits.overdue_after = "1h"});
     RECORD("orders", "SO-1", "created");
     RECORD("orders", "SO-2", "PAYMENT_DUE");
     RECORD("orders", "SO-3", "PAYMENT_DUE");

@@ -190,12 +190,12 @@ static const char *alarm_text(void)
 
 static void plan_events(struct plan p, int seed)
 {
-    struct store_options options = {.calendar = {.holidays = p.holidays}};
+    struct store_options options = {.waits.calendar.holidays = p.holidays};
 
     end(NULL);
     shop_begin(NULL);
     plan = p;
-    options.calendar.offset_at = plan.knows_clock_change ? offset_at : NULL;
+    options.waits.calendar.offset_at = plan.knows_clock_change ? offset_at : NULL;
     shop_read("", &options);
     shop.now_ms = plan.orders_kept_from_ms || plan.payments_kept_from_ms ? plan.until_ms : AT(0, 0);
     list_topics(NULL);

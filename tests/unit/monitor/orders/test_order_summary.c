@@ -2,6 +2,7 @@
 
 #include <locale.h>
 
+#include "monitor/orders/overdue.h"
 #include "monitor/report/report.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
@@ -83,7 +84,7 @@ TEST(an_order_is_new_once_at_its_first_event_even_if_that_is_read_last)
 
 TEST(spellings_are_one_status_and_an_order_without_one_has_a_row)
 {
-    TRACKED_WITH(.overdue_after = "viewed 3d");
+    TRACKED_WITH(.waits.overdue_after = "viewed 3d");
     EVENT("a", "EXPÉDIÉE", .total = "1", .currency = "eur");
     EVENT("b", "expédiée", .total = "1");
     EVENT("c", "EXPEDIEE", .total = "1");
@@ -159,13 +160,13 @@ TEST(a_status_in_which_many_orders_end_gets_a_hint_and_they_stay_overdue)
 
     assert_int_equal(overdue_of(55, MINUTES(1), HOURS(5)), 45);
     assert_has(report(false), "never left");
-    order_summary_first_overdue(take(), tracked.now_ms, alarm, sizeof(alarm));
+    overdue_sum_up(take(), tracked.now_ms, alarm, sizeof(alarm));
     assert_has(alarm, "set order.final_statuses");
 }
 
 TEST(beyond_the_rows_for_statuses_orders_are_still_done_or_overdue)
 {
-    TRACKED_WITH(.overdue_after = "30m");
+    TRACKED_WITH(.waits.overdue_after = "30m");
     for (int i = 0; i < 100; i++)
         EVENT(format_text("%d", i).text, format_text("STEP %d", i).text, AGO(HOURS(1)));
     EVENT("0", "DELIVERED");
@@ -175,10 +176,10 @@ TEST(beyond_the_rows_for_statuses_orders_are_still_done_or_overdue)
 
 TEST(a_limit_for_a_status_that_no_order_had_is_named)
 {
-    TRACKED_WITH(.overdue_after = "payd 2h, shipped 5d, 9d");
+    TRACKED_WITH(.waits.overdue_after = "payd 2h, shipped 5d, 9d");
     EVENT("a", "SHIPPED");
     assert_string_equal(take()->unknown_limit, "payd");
-    TRACKED_WITH(.overdue_after = "paid 2h");
+    TRACKED_WITH(.waits.overdue_after = "paid 2h");
     EVENT("a", "ORDER_PAID");
     assert_string_equal(take()->unknown_limit, "");
 }

@@ -211,11 +211,11 @@ TEST(lines_in_any_order_and_at_any_pace_give_the_same_answers)
 
         rng_seed(&rng, seed);
         make_events(events, &rng);
-        TRACKED_WITH(.overdue_after = "30m, shipped 2h");
+        TRACKED_WITH(.waits.overdue_after = "30m, shipped 2h");
         for (int i = 0; i < RECORDS; i++)
             tracked_write(&events[i]);
         add_answers(&in_order);
-        TRACKED_WITH(.overdue_after = "30m, shipped 2h");
+        TRACKED_WITH(.waits.overdue_after = "30m, shipped 2h");
         for (int64_t left = RECORDS; left > 0;) {
             struct tracked_event *e = &events[rng_range(&rng, 0, left - 1)];
 

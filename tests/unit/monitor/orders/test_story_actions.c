@@ -72,7 +72,7 @@ TEST(an_edit_closes_the_refusal_of_a_record_without_an_id)
 
 TEST(a_closed_order_is_neither_open_nor_overdue_and_its_wait_counts_for_no_step)
 {
-    TRACKED_WITH(.overdue_after = "1h", .final_statuses = "delivered");
+    TRACKED_WITH(.waits.overdue_after = "1h", .final_statuses = "delivered");
     EVENT("A", "paid", AGO(HOURS(2)));
     assert_int_equal(tracked_take()->orders.overdue, 1);
     act(ACTION_CLOSED, "A", "refunded");

@@ -96,7 +96,7 @@ static struct store *new_store(const char *folder, const char *final_statuses)
                                                         .sources = &journal,
                                                         .source_count = 1,
                                                         .final_statuses = final_statuses,
-                                                        .overdue_after = "",
+                                                        .waits.overdue_after = "",
                                                         .fields = &no_fields,
                                                         .clock = &clock_of_test});
 

@@ -55,7 +55,7 @@ TEST(lists_are_narrowed_and_sorted)
         {{.of_refusals = true, WHERE(MIN_TOTAL, "7"), WHERE(CUSTOMER, "")}, "11 "},
     };
 
-    TRACKED_WITH(.overdue_after = "150m");
+    TRACKED_WITH(.waits.overdue_after = "150m");
     EVENT("1", "delivered", AGO(HOURS(5)), .total = "5");
     EVENT("11", "paid", AGO(HOURS(1)), .total = "7", .error = "no stock");
     EVENT("2", "delivered", AGO(HOURS(4)), .error = "no VAT");
