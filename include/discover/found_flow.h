@@ -32,6 +32,9 @@ struct found_step {
     size_t come_home; /* do so on the topic where the search began */
     double position;  /* the usual number of events before it */
     int64_t wait_ms;  /* nearly all that go on do so within this time */
+    int64_t first_ms; /* when the first order reached it */
+    int64_t limit_ms; /* see wait_estimate_ms */
+    bool is_history_short;
 
     const struct found_order *counted_in; /* the order that was counted last */
     ARRAY(int64_t) waits_ms;              /* while counting */

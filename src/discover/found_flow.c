@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "discover/found.h"
+#include "order/wait_estimate.h"
 
 #define STEPS_MAX 300 /* with more, a status path leads to free text */
 
@@ -262,6 +263,7 @@ static void count_event(const struct found_order *o, const struct found_event *e
         next = next ? next : later;
         comes_home |= later->step->topic == start;
     }
+    s->first_ms = s->orders == 0 ? e->time_ms : MIN(s->first_ms, e->time_ms);
     s->orders++;
     s->begin += first == o->begin;
     s->position += (double)(first - o->begin);
@@ -335,9 +337,13 @@ void found_flow_count(struct found_flow *f, const struct found_topic *start, int
     each_last(f, count_event, start);
     ARRAY_EACH (item, &f->steps) {
         struct found_step *s = *item;
+        struct wait_sample waits;
 
         s->position /= (double)MAX(s->orders, 1);
         s->wait_ms = s->go_on > 0 ? percentile(s->waits_ms.items, s->go_on, 95) : life_ms;
+        waits = (struct wait_sample){(int64_t)s->go_on, s->wait_ms, now_ms - s->first_ms};
+        s->limit_ms = wait_estimate_ms(waits);
+        s->is_history_short = wait_history_is_short(waits);
         free(s->waits_ms.items);
         s->waits_ms.items = NULL;
     }

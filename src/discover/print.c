@@ -19,7 +19,6 @@
 #define LIMITS_MAX_BYTES 3500 /* with one more limit, the setting still takes them */
 #define SEEN_TOPICS_MAX  40
 #define SEEN_FIELDS_MAX  6
-#define TIMED_ORDERS     10 /* that have gone on after a step, to propose a limit for it */
 #define DAY_MS           INT64_C(86400000)
 
 static const char *plural(size_t count)
@@ -281,7 +280,7 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
 /* ---- limits ---- */
 
 /* Returns a round limit that leaves twice the time which nearly all orders need. */
-static const char *round_limit(int64_t wait_ms)
+static const char *round_limit(int64_t limit_ms)
 {
     static const char *const limits[] = {"5m", "15m", "30m", "1h", "2h",  "4h",  "12h",
                                          "1d", "2d",  "4d",  "7d", "14d", "30d", "90d"};
@@ -289,14 +288,21 @@ static const char *round_limit(int64_t wait_ms)
     int64_t ms;
 
     while (i + 1 < sizeof(limits) / sizeof(limits[0]) &&
-           duration_read(limits[i], strlen(limits[i]), &ms) == 0 && ms < 2 * wait_ms)
+           duration_read(limits[i], strlen(limits[i]), &ms) == 0 && ms < limit_ms)
         i++;
     return limits[i];
 }
 
 static bool is_timed(const struct found_step *s)
 {
-    return s->ending == ENDING_OPEN && s->go_on >= TIMED_ORDERS && *s->label;
+    return s->ending == ENDING_OPEN && (s->limit_ms > 0 || s->is_history_short) && *s->label;
+}
+
+static bool is_slower(const struct found_step *a, const struct found_step *b)
+{
+    if (a->is_history_short != b->is_history_short)
+        return a->is_history_short;
+    return a->limit_ms > b->limit_ms;
 }
 
 /* A limit is for a status on all topics, so the slowest of them counts. */
@@ -306,29 +312,38 @@ static bool is_slowest(const struct discovery *d, const struct found_step *s)
 
     ARRAY_EACH (o, &d->flow.steps)
         if (is_timed(*o) && status_is_same((*o)->label, s->label) &&
-            (!slowest || (*o)->wait_ms > slowest->wait_ms))
+            (!slowest || is_slower(*o, slowest)))
             slowest = *o;
     return slowest == s;
 }
 
 static void add_limits(struct strbuf *yaml, const struct discovery *d)
 {
-    LOCAL_STRBUF limits = {0};
+    LOCAL_STRBUF limits = {0}, too_slow = {0}, comment = {0};
 
-    ARRAY_EACH (s, &d->flow.steps)
-        if (is_slowest(d, *s) && limits.len < LIMITS_MAX_BYTES)
-            strbuf_addf(&limits, "%s%s %s", limits.len > 0 ? ", " : "", (*s)->label,
-                        round_limit((*s)->wait_ms));
-    if (limits.len == 0)
+    ARRAY_EACH (item, &d->flow.steps) {
+        const struct found_step *s = *item;
+
+        if (!is_slowest(d, s) || limits.len >= LIMITS_MAX_BYTES)
+            continue;
+        if (s->is_history_short)
+            strbuf_addf(&too_slow, "%s%s", too_slow.len > 0 ? ", " : "", s->label);
+        else
+            strbuf_addf(&limits, "%s%s %s", limits.len > 0 ? ", " : "", s->label,
+                        round_limit(s->limit_ms));
+    }
+    if (limits.len == 0 && too_slow.len == 0)
         return;
+    strbuf_adds(&comment, "Overdue orders raise an alarm only if you set limits.");
+    if (too_slow.len > 0)
+        strbuf_addf(&comment, " The history is too short to propose one for: %s.", too_slow.data);
+    if (limits.len > 0)
+        strbuf_adds(&comment, " These leave at least three times as long as 95 of 100 orders "
+                              "needed. To use them, remove the # of the next line.");
     strbuf_addc(yaml, '\n');
-    add_comment(
-        yaml, 0,
-        "Overdue orders raise an alarm only if you set limits. These leave at least twice "
-        "the time that 95 of 100 orders needed. To use them, remove the # of the next line.");
-    strbuf_adds(yaml, "# order.overdue_after: ");
-    yaml_string(yaml, limits.data);
-    strbuf_addc(yaml, '\n');
+    add_comment(yaml, 0, comment.data);
+    if (limits.len > 0)
+        add_setting(yaml, 0, "# order.overdue_after", limits.data);
 }
 
 /* ---- topics of copies ---- */

@@ -8,8 +8,8 @@
 #include "monitor/orders/answers.h"
 
 /* What the page's overview needs beyond --json: the steps between statuses with their usual times,
- * the new orders of the last days, the problems, and the causes of refusals, the most frequent one of today
- * first. Appends one JSON object and a newline. Pure. */
+ * the new orders of the last days, the problems, and the causes of refusals, the most frequent
+ * one of today first. Appends one JSON object and a newline. Pure. */
 void overview_report(const struct answers *a, const struct figures *f,
                      const struct field_list *fields, struct strbuf *out);
 

@@ -23,7 +23,8 @@ struct candidates {
 };
 #define LOCAL_CANDIDATES __attribute__((cleanup(store_candidates_release))) struct candidates
 
-/* The first adds the orders with a word. The second keeps only those of all so far that have one of up to SPELLING_COUNT words; as the first question, it adds them. */
+/* The first adds the orders with a word. The second keeps only those of all so far that have one of
+ * up to SPELLING_COUNT words; as the first question, it adds them. */
 void store_candidates_ask(struct candidates *c, struct search_word word, enum word_match match);
 void store_candidates_narrow(struct candidates *c, const struct search_word *words, size_t count,
                              enum word_match match);

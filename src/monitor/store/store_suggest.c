@@ -119,7 +119,8 @@ static int best_first(const void *left, const void *right)
     return a->since_ms != b->since_ms ? COMPARE(b->since_ms, a->since_ms) : strcmp(a->id, b->id);
 }
 
-/* Whole words come first, or the Lindbergs would leave no room for Mrs Lin. For the same reason, the text as it was typed comes before its variants. */
+/* Whole words come first, or the Lindbergs would leave no room for Mrs Lin. For the same reason,
+ * the text as it was typed comes before its variants. */
 static void find_matches(struct store *s, struct search *out)
 {
     struct typed_text typed, loose;

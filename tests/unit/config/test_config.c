@@ -277,6 +277,11 @@ TEST(settings_that_contradict_each_other_are_refused)
          "monitor.latency_crit_ms: 999 (from test)"},
         {"order.id_path", "payload.id",
          "order.id_path: \"payload.id\" (from test) needs order.format: json, but it is builtin"},
+        {"order.kind_field", "Payment",
+         "order.kind_field: \"Payment\" (from test) is no name in monitor.fields"},
+        {"order.overdue_after", "5d for invoice",
+         "order.overdue_after: \"5d for invoice\" (from test) needs order.kind_field, which is not "
+         "set"},
         {"dlq.topic", "orders",
          "dlq.topic: orders (from test) must differ from kafka.topic: orders (from default)"},
         {"tracker.log_file", "tracker.events",

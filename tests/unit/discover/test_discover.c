@@ -657,6 +657,19 @@ TEST(a_completed_payment_does_not_finish_an_order_that_goes_on)
     assert_says("# order.overdue_after: \"created 5m, completed 30m, shipped 2h\"");
 }
 
+TEST(a_history_that_shows_only_the_fast_parcels_gives_no_limit_for_them)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        add_step("shipments", n, 60 * SECOND_MS, "SHIPPED");
+        if (n < ORDERS / 2)
+            add_step("shipments", n, 100 * MINUTE_MS, "DELIVERED");
+    }
+    run_from(NULL);
+    assert_says("The history is too short to propose one for: shipped.");
+    assert_says("# order.overdue_after: \"created 5m\"\n");
+}
+
 /* As piomin/sample-spring-kafka-microservices: a join in Kafka Streams answers with the time of the
  * later reply, and loses the orders whose replies are far apart. */
 TEST(the_statuses_in_which_orders_stop_are_final_whatever_they_are_called)
