@@ -2,9 +2,13 @@
  * windows. It ends when a later window has half of the usual. Both need some orders, so the night
  * neither begins nor ends a silence.
  *
- * The usual is cautious in three ways. It is the smaller of two medians, that of this weekday and
- * that of the last week. Each day gives only three quarters of the window. And it gives its
- * emptiest such stretch nearby, because a warehouse does not ship at the same minute every day. */
+ * For a beginning, the usual is cautious in three ways. It is the smaller of two medians, that of
+ * this weekday and that of the last week. Each day gives only three quarters of the window. And it
+ * gives its emptiest such stretch nearby, because a warehouse does not ship at the same minute
+ * every day.
+ *
+ * For an end, a low usual would be careless, since a trickle of orders would reach half of it. So
+ * each day gives the whole window, and the days of the silence itself do not count. */
 
 #include "monitor/orders/incident.h"
 
@@ -39,27 +43,33 @@ static bool is_judged(const struct watch *w, int from, int to)
 
 /* ---- what is usual ---- */
 
-static int64_t emptiest_stretch(const struct watch *w, int end, int window, int margin)
+/* What an earlier day gives: its emptiest stretch of this length, up to `margin` earlier or later. */
+struct comparison {
+    int end, length, margin;
+    int latest; /* a day counts only if the window ends by this slot there */
+};
+
+static int64_t emptiest_stretch(const struct watch *w, struct comparison c, int end)
 {
-    int length = window * 3 / 4;
     int64_t least = INT64_MAX;
 
-    if (!traffic_knows(w->traffic, w->orders, end - w->margin - length, end + w->margin))
+    if (!traffic_knows(w->traffic, w->orders, end - w->margin - c.length, end + w->margin))
         return UNKNOWN_STRETCH;
-    for (int to = end - margin; to <= end + margin && least > 0; to++)
-        least = MIN(least, series_between(w->orders, to - length, to));
+    for (int to = end - c.margin; to <= end + c.margin && least > 0; to++)
+        least = MIN(least, series_between(w->orders, to - c.length, to));
     return least;
 }
 
-static double median_of_days(const struct watch *w, int end, int window, int margin, int every,
-                             int count)
+static double median_of_days(const struct watch *w, struct comparison c, int every, int count)
 {
     double days[7];
     int known = 0;
+    int first = 1;
 
-    for (int i = 1; i <= count; i++) {
-        int then = traffic_days_before(w->traffic, end, i * every);
-        int64_t orders = emptiest_stretch(w, then, window, margin);
+    while (c.end - first * every * DAY_SLOTS > c.latest)
+        first++;
+    for (int i = first; i < first + count; i++) {
+        int64_t orders = emptiest_stretch(w, c, traffic_days_before(w->traffic, c.end, i * every));
 
         if (orders != UNKNOWN_STRETCH)
             days[known++] = (double)orders;
@@ -67,29 +77,37 @@ static double median_of_days(const struct watch *w, int end, int window, int mar
     return traffic_median(days, known);
 }
 
-static double usual_orders(const struct watch *w, int end, int window)
+static double usual_orders(const struct watch *w, struct comparison c)
 {
-    return fmin(median_of_days(w, end, window, w->margin, 7, WEEKS),
-                median_of_days(w, end, window, w->margin, 1, 7));
+    return fmin(median_of_days(w, c, 7, WEEKS), median_of_days(w, c, 1, 7));
+}
+
+static struct comparison cautious(const struct watch *w, int from, int to)
+{
+    return (struct comparison){
+        .end = to, .length = (to - from) * 3 / 4, .margin = w->margin, .latest = from};
 }
 
 /* Nearly all windows are ordinary, and the weekdays without the margin show that quickly. */
-static bool is_silent(const struct watch *w, int end, int window)
+static bool is_silent(const struct watch *w, int from, int to)
 {
+    struct comparison quick = cautious(w, from, to);
     double needed;
 
-    if (!is_judged(w, end - window, end))
+    if (!is_judged(w, from, to))
         return false;
-    needed = (double)MAX(SILENT_SHARE * series_between(w->orders, end - window, end), USUAL_MIN);
-    return median_of_days(w, end, window, 0, 7, WEEKS) >= needed &&
-           usual_orders(w, end, window) >= needed;
+    quick.margin = 0;
+    needed = (double)MAX(SILENT_SHARE * series_between(w->orders, from, to), USUAL_MIN);
+    return median_of_days(w, quick, 7, WEEKS) >= needed &&
+           usual_orders(w, cautious(w, from, to)) >= needed;
 }
 
-static bool has_recovered(const struct watch *w, int end, int window)
+static bool has_recovered(const struct watch *w, int began, int from, int to)
 {
-    int64_t count = series_between(w->orders, end - window, end);
+    struct comparison whole = {.end = to, .length = to - from, .latest = began};
+    int64_t count = series_between(w->orders, from, to);
 
-    return count >= END_MIN && 2 * (double)count >= usual_orders(w, end, window);
+    return count >= END_MIN && 2 * (double)count >= usual_orders(w, whole);
 }
 
 /* ---- the period that is shown ---- */
@@ -141,8 +159,12 @@ static double usual_in_period(const struct watch *w, int from, int to)
 {
     double sum = 0;
 
-    for (int end = to; end > from; end -= WINDOW_MAX_SLOTS)
-        sum += usual_orders(w, end, MIN(end - from, WINDOW_MAX_SLOTS));
+    for (int end = to; end > from; end -= WINDOW_MAX_SLOTS) {
+        struct comparison part = cautious(w, MAX(from, end - WINDOW_MAX_SLOTS), end);
+
+        part.latest = from;
+        sum += usual_orders(w, part);
+    }
     return sum;
 }
 
@@ -158,13 +180,12 @@ struct silence {
 static bool find_next(const struct watch *w, const struct silence *last, struct silence *next)
 {
     for (int now = last->resumes + 1; now <= w->orders->to; now++) {
-        EACH_WINDOW(window)
-        {
-            if (now - window < last->resumes || !is_silent(w, now, window))
+        EACH_WINDOW (window) {
+            if (now - window < last->resumes || !is_silent(w, now - window, now))
                 continue;
             *next = (struct silence){.began = find_beginning(w, now - window, now, last->resumes),
                                      .noticed = now,
-                                     .usual = usual_orders(w, now, window)};
+                                     .usual = usual_orders(w, cautious(w, now - window, now))};
             return true;
         }
     }
@@ -176,9 +197,8 @@ static void follow(const struct watch *w, struct silence *s)
     s->ended = s->resumes = MIN(s->noticed + WEEK_SLOTS, w->orders->to);
     s->state = s->ended == w->traffic->slots ? INCIDENT_ONGOING : INCIDENT_UNREPORTED;
     for (int now = s->noticed + 1; now <= s->ended; now++) {
-        EACH_WINDOW(window)
-        {
-            if (now - window < s->noticed || !has_recovered(w, now, window))
+        EACH_WINDOW (window) {
+            if (now - window < s->noticed || !has_recovered(w, s->began, now - window, now))
                 continue;
             s->ended = find_end(w, now - window, now);
             s->resumes = now;

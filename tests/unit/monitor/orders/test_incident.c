@@ -42,6 +42,7 @@ struct plan {
     int clock_change_hours;
     bool cancels_unpaid; /* a third of the orders, in the night after two days */
     struct period no_orders, no_shipping, declines, trace_stops;
+    int trickle;                 /* in `no_orders`, one of so many orders still comes */
     double declined_share;       /* in `declines`; default: all */
     bool pays_otherwise;         /* after a decline, which is listed as an attempt */
     bool tries_again;            /* and then the payment succeeds */
@@ -108,7 +109,7 @@ static int64_t shipping_ms(int64_t paid_ms)
 
 static void add_order(int64_t at_ms, double declined_share)
 {
-    if (is_in(plan.no_orders, at_ms))
+    if (is_in(plan.no_orders, at_ms) && (!plan.trickle || at_ms % plan.trickle != 0))
         return;
     if (is_in(plan.declines, at_ms))
         declined_share = plan.declined_share > 0 ? plan.declined_share : 1;
@@ -375,6 +376,18 @@ TEST(a_silence_is_over_when_the_orders_come_again)
     RUN(AT(10, 20), .no_orders = {AT(10, 10), AT(10, 17)});
     assert_about(only_incident(INCIDENT_SILENCE, INCIDENT_OVER)->ended_ms, AT(10, 17), 30);
     assert_string_equal(alarm_text(), "");
+}
+
+TEST(a_trickle_of_orders_does_not_end_a_silence_at_nightfall_or_in_the_morning)
+{
+    RUN(AT(11, 14), .a_day = 1200, .no_orders = {AT(9, 12), AT(20, 0)}, .trickle = 19);
+    assert_about(only_incident(INCIDENT_SILENCE, INCIDENT_ONGOING)->began_ms, AT(9, 12), 120);
+}
+
+TEST(the_days_of_a_silence_do_not_become_what_is_usual_for_it)
+{
+    RUN(AT(15, 23), .a_day = 300, .no_orders = {AT(10, 0), AT(20, 0)}, .trickle = 23);
+    assert_in_range(llround(only_incident(INCIDENT_SILENCE, INCIDENT_ONGOING)->usual), 900, 1800);
 }
 
 TEST(a_silent_step_lists_the_orders_that_wait_for_it)
