@@ -36,20 +36,17 @@ static struct sample whole_sample(const struct watch *w, int from, int to)
 static struct sample sample_of(const struct watch *w, int from, int to)
 {
     const struct traffic *t = w->traffic;
-    struct sample sum = {0};
+    struct sample first, second;
 
     from = MAX(from, w->from);
     to = MIN(to, t->slots);
-    if (from >= to)
-        return sum;
+    if (from >= to || series_between(&t->left_out, from, to) == to - from)
+        return (struct sample){0};
     if (series_between(&t->left_out, from, to) == 0)
         return whole_sample(w, from, to);
-    if (series_between(&t->left_out, from, to) == to - from)
-        return sum;
-    sum = sample_of(w, from, from + (to - from) / 2);
-    from += (to - from) / 2;
-    return (struct sample){sum.failed + sample_of(w, from, to).failed,
-                           sum.orders + sample_of(w, from, to).orders};
+    first = sample_of(w, from, (from + to) / 2);
+    second = sample_of(w, (from + to) / 2, to);
+    return (struct sample){first.failed + second.failed, first.orders + second.orders};
 }
 
 /* Never 0 or 1, since no sample proves that. */
@@ -156,8 +153,7 @@ struct surge {
 static bool find_next(const struct watch *w, int resumes, struct surge *next)
 {
     for (int now = resumes + 1; now <= w->traffic->slots; now++) {
-        EACH_WINDOW(window)
-        {
+        EACH_WINDOW (window) {
             int from = now - window;
             double usual = from >= resumes ? exceeded_share(w, from, now) : 0;
 
@@ -192,9 +188,9 @@ static bool has_recovered(const struct watch *w, const struct surge *s, int from
 
 static bool is_over_at(const struct watch *w, const struct surge *s, int now)
 {
-    EACH_WINDOW(window)
-    if (now - window >= s->noticed && has_recovered(w, s, now - window, now))
-        return true;
+    EACH_WINDOW (window)
+        if (now - window >= s->noticed && has_recovered(w, s, now - window, now))
+            return true;
     return has_recovered(w, s, s->noticed, now);
 }
 
