@@ -143,17 +143,17 @@ static bool has_personal_name(const char *name)
     return false;
 }
 
-/* One customer may have made all the chosen orders, as when stolen cards are tried. The name of the
- * field matters only where the journals name no customers. */
+/* One customer may have made all the chosen orders, as when stolen cards are tried. A guest has a new
+ * id in each order, so the name of the field matters, too. */
 static bool is_impersonal(const struct common_count *n)
 {
     bool is_category = n->any->orders[OTHERS] >= SHARED_BY * MAX(n->any->values, 1);
 
     if (n->kind == COMMON_PARTITION)
         return true;
-    if (!is_category || strchr(n->value, '@'))
+    if (!is_category || strchr(n->value, '@') || has_personal_name(n->name))
         return false;
-    return n->customer ? n->customer == SEVERAL : !has_personal_name(n->name);
+    return n->customer == 0 || n->customer == SEVERAL;
 }
 
 static int by_chance(const void *left, const void *right)

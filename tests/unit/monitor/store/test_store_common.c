@@ -43,6 +43,8 @@ static const char *common_of(const char *status, const char *filter)
     return strbuf_text(&tracked.answer);
 }
 
+enum { PROVIDER, COUNTRY, NAME = 3 };
+
 /* Of 230 orders, 30 fail. The provider 0 has a fifth of the others, and `share` of these. */
 static const char *random_history(int seed, double share)
 {
@@ -128,7 +130,7 @@ static bool is_impersonal(int field, int values, bool names_customers)
         struct text_buffer value = format_text("%d", fails ? -1 : i % values);
         struct text_buffer json = format_text("{\"%d\":\"v%s\"}", field, value.text);
         struct text_buffer id = format_text("SO-%d", i);
-        const char *customer = field == 0 ? id.text : value.text;
+        const char *customer = field == COUNTRY ? value.text : id.text;
 
         EVENT(id.text, fails ? "cancelled" : "delivered", .json = json.text,
               .customer = names_customers ? customer : NULL);
@@ -144,11 +146,10 @@ static bool is_impersonal(int field, int values, bool names_customers)
 
 TEST(only_a_value_that_many_customers_share_is_impersonal)
 {
-    enum { PROVIDER, COUNTRY, NAME = 3 };
-
     assert_true(is_impersonal(PROVIDER, 3, true));
     assert_true(is_impersonal(PROVIDER, 3, false));
     assert_false(is_impersonal(PROVIDER, 200, true)); /* nearly each order has its own value */
     assert_false(is_impersonal(COUNTRY, 3, true));    /* one customer has all these orders */
     assert_false(is_impersonal(NAME, 3, false));
+    assert_false(is_impersonal(NAME, 3, true)); /* a guest gets a new id with each order */
 }
