@@ -310,14 +310,13 @@ static void write_discord(struct json_writer *w, const struct excerpt *x)
 
 static const struct {
     const char *url; /* a regular expression for its webhooks */
-    size_t room;     /* in bytes, for the headline, the lines and their links */
     void (*write)(struct json_writer *w, const struct excerpt *x);
 } chats[] = {
     /* Discord takes Slack's body at an address of its own. */
-    [CHAT_SLACK] = {"^[^?]*/slack/?(\\?|$)", ROOM, write_slack},
-    [CHAT_TEAMS] = {HOST("(logic\\.azure|api\\.powerplatform)\\.com"), ROOM, write_teams},
-    [CHAT_GOOGLE_CHAT] = {HOST("chat\\.googleapis\\.com"), ROOM, write_google_chat},
-    [CHAT_DISCORD] = {HOST("discord(app)?\\.com"), DISCORD_ROOM, write_discord},
+    [CHAT_SLACK] = {"^[^?]*/slack/?(\\?|$)", write_slack},
+    [CHAT_TEAMS] = {HOST("(logic\\.azure|api\\.powerplatform)\\.com"), write_teams},
+    [CHAT_GOOGLE_CHAT] = {HOST("chat\\.googleapis\\.com"), write_google_chat},
+    [CHAT_DISCORD] = {HOST("discord(app)?\\.com"), write_discord},
 };
 
 enum chat_format chat_body_format(enum chat_format setting, const char *url)
@@ -330,13 +329,24 @@ enum chat_format chat_body_format(enum chat_format setting, const char *url)
     return CHAT_SLACK;
 }
 
-void chat_body_write(const struct chat_message *m, enum chat_format format, struct strbuf *out)
+/* In bytes, for the headline, the lines and their links. Discord refuses a longer text in Slack's
+ * body, too. */
+static size_t room_of(enum chat_format format, const char *url)
+{
+    bool is_discord =
+        format == CHAT_DISCORD || regex_matches(url, chats[CHAT_DISCORD].url, NULL, 0);
+
+    return is_discord ? DISCORD_ROOM : ROOM;
+}
+
+void chat_body_write(const struct chat_message *m, enum chat_format format, const char *url,
+                     struct strbuf *out)
 {
     struct json_writer w = json_writer_on(out);
     struct excerpt x;
 
     assert(format != CHAT_AUTO);
-    take_excerpt(&x, m, chats[format].room);
+    take_excerpt(&x, m, room_of(format, url));
     json_begin_object(&w, NULL);
     chats[format].write(&w, &x);
     json_end_object(&w);

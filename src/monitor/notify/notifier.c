@@ -79,7 +79,7 @@ static int deliver(const struct chat_message *m, enum chat_format setting, const
     /* Otherwise Discord reports no error for a message that it does not save. */
     if (format == CHAT_DISCORD && !strstr(url, "wait="))
         strbuf_addf(&address, "%cwait=true", strchr(url, '?') ? '&' : '?');
-    chat_body_write(m, format, &body);
+    chat_body_write(m, format, url, &body);
     return webhook_post(address.data, body.data, answer, e);
 }
 
