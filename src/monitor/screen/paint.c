@@ -45,7 +45,7 @@ struct layout {
 /* From the largest to the smallest: the first that fits is used. */
 /* clang-format off */
 static const struct layout layouts[] = {
-    {180, 50, {ROW(13, TILE(orders, 1), TILE(flow, 1), TILE(health, 1)),
+    {180, 50, {ROW(14, TILE(orders, 1), TILE(flow, 1), TILE(health, 1)),
                CHART_ROW(9),
                ROW(0, LIST(EVENTS, 3), LIST(LOGS, 2)),
                ROW(9, LIST(REFUSED, 1), LIST(PARTITIONS, 1))}},

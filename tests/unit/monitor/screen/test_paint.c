@@ -30,6 +30,7 @@
 struct stage {
     struct activity *activity;
     struct stored_journal stored; /* not used for a trace: the shop has one */
+    struct figures_settings settings;
     struct figures figures;
     struct figures at_stop;
     struct verdict verdict;
@@ -40,7 +41,8 @@ struct stage {
 
 static void stage_init(struct stage *s)
 {
-    *s = (struct stage){.activity = activity_new(1000, 100), .now_ms = NOW};
+    *s = (struct stage){
+        .activity = activity_new(1000, 100), .settings = usual_settings, .now_ms = NOW};
     stored_journal_open(&s->stored, NULL);
     ui_init(&s->ui);
     s->activity->events_reader.path = "./tracker.events";
@@ -160,7 +162,7 @@ static void paint_text(struct stage *s, int width, int height, bool ascii, struc
 
     if (s->stored.store)
         s->activity->answers = stored_journal_take(&s->stored, s->now_ms);
-    figures_take(&s->figures, s->activity, &usual_settings, s->now_ms);
+    figures_take(&s->figures, s->activity, &s->settings, s->now_ms);
     figures_take_services(&s->figures,
                           store_answers((s->stored.store ? s->stored : shop.stored).store));
     s->ui.is_trace = s->figures.services != NULL;
@@ -303,7 +305,8 @@ TEST(trace)
         shop.now_ms += SECONDS(30);
     }
     shop_take();
-    s = (struct stage){.activity = shop.activity, .now_ms = shop.now_ms};
+    s = (struct stage){
+        .activity = shop.activity, .settings = usual_settings, .now_ms = shop.now_ms};
     ui_init(&s.ui);
     compare(&s, "trace");
     s.activity = NULL;
@@ -595,7 +598,8 @@ TEST(a_trace_without_a_dead_letter_topic_does_not_claim_that_no_refusal_is_open)
     RECORD("orders", "1", "created");
     GROUP("payment", 1, "orders", AT_END);
     shop_take();
-    s = (struct stage){.activity = shop.activity, .now_ms = shop.now_ms};
+    s = (struct stage){
+        .activity = shop.activity, .settings = usual_settings, .now_ms = shop.now_ms};
     ui_init(&s.ui);
     ui_press(&s.ui, s.activity, 'x', 8);
     assert_shows(&s, 80, 24, "refusals are unknown without a dead letter topic");
@@ -739,7 +743,8 @@ TEST(no_order_is_called_overdue_while_lines_are_missing_that_may_move_it_on)
             RECORD("orders", format_text("%d", i).text, "delivered");
     }
     shop_take();
-    s = (struct stage){.activity = shop.activity, .now_ms = shop.now_ms};
+    s = (struct stage){
+        .activity = shop.activity, .settings = usual_settings, .now_ms = shop.now_ms};
     ui_init(&s.ui);
     assert_says(&s, 120, 40, "▲ 1 25 min ");
     strcpy(store_answers(shop.stored.store)->orders.lacks, "the history");
@@ -844,6 +849,20 @@ TEST(the_chart_of_a_few_events_a_second_is_no_saw)
         feed(&s, &r);
     }
     assert_shows(&s, 120, 40, "⠉⠉⠉⠉⠉⠉⠉⠉ │\n│    0 ┤");
+    stage_release(&s);
+}
+
+TEST(the_tile_of_the_verdict_has_room_for_all_rules_of_a_tracker)
+{
+    struct stage s;
+
+    (void)state;
+    stage_init(&s);
+    s.settings.incidents = INCIDENTS_WARN;
+    feed_traffic(&s, 0, 0);
+    for (int rule = 0; rule < HEALTH_RULES; rule++)
+        if (health_rules[rule].judge)
+            assert_shows(&s, 180, 50, format_text(" %-9s  ", health_rules[rule].name).text);
     stage_release(&s);
 }
 
