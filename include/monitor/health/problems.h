@@ -16,7 +16,7 @@
 #define PROBLEM_OF_NOTE HEALTH_RULES
 #define PROBLEM_SOURCES (HEALTH_RULES + 1)
 
-/* A source lists so many problems, and one more that stands for all the others. */
+/* A source lists so many problems. A rule adds one more that stands for all the others. */
 #define PROBLEMS_LISTED 20
 
 struct problem {

@@ -26,11 +26,6 @@ static uint64_t hash_of(const char *key)
     return stable_hash(0, key, strlen(key));
 }
 
-static const char *name_of_source(int source)
-{
-    return source == PROBLEM_OF_NOTE ? "note" : health_rules[source].name;
-}
-
 void problems_hide(struct problems *list, const char *key)
 {
     *array_add(&list->hidden) = hash_of(key);
@@ -67,26 +62,26 @@ void problems_add(struct problems *list, const struct problem *p)
     keep(list, p);
 }
 
-/* Adds the problem that stands for those that were left out. Once there, it lasts until the source
+/* Adds the problem that stands for those that were left out. Once there, it lasts until the rule
  * has no problem, because those that it stood for may be among the remaining ones. */
-static void add_rest(struct problems *list, int source)
+static void add_rest(struct problems *list, int rule)
 {
-    struct text_buffer key = format_text("%s+", name_of_source(source));
+    struct text_buffer key = format_text("%s+", health_rules[rule].name);
     struct text_buffer name =
-        format_text("further problems of the rule %s", name_of_source(source));
-    int64_t count = list->listed[source] - PROBLEMS_LISTED;
-    struct problem rest = {.source = source, .key = key.text, .name = name.text};
+        format_text("further problems of the rule %s", health_rules[rule].name);
+    int64_t count = list->listed[rule] - PROBLEMS_LISTED;
+    struct problem rest = {.source = rule, .key = key.text, .name = name.text};
 
     if (count <= 0) {
-        if (list->listed[source] > 0)
+        if (list->listed[rule] > 0)
             problems_hide(list, key.text);
         return;
     }
     rest.finding = finding_make(list->all.items[list->all.count - 1].finding.level,
-                                "The rule %s finds %s more problem%s", name_of_source(source),
+                                "The rule %s finds %s more problem%s", health_rules[rule].name,
                                 format_count(count).text, count == 1 ? "" : "s");
     rest.finding.count = count;
-    rest.list = source == HEALTH_DLQ ? REFUSED : NULL;
+    rest.list = rule == HEALTH_DLQ ? REFUSED : NULL;
     keep(list, &rest);
 }
 

@@ -71,7 +71,7 @@ static void add_summary(const struct herald *h, struct strbuf *out)
     else if (worse > 0)
         strbuf_addf(out, " has %d problem%s that got worse.", worse, plural(worse));
     else if (counts[NEWS_OVER] > 0)
-        strbuf_addf(out, " has %d problem%s less.", counts[NEWS_OVER], plural(counts[NEWS_OVER]));
+        strbuf_addf(out, " has %d problem%s fewer.", counts[NEWS_OVER], plural(counts[NEWS_OVER]));
     else
         strbuf_adds(out, " has stopped reporting a problem.");
 }
