@@ -143,8 +143,8 @@ static bool has_personal_name(const char *name)
     return false;
 }
 
-/* One customer may have made all the chosen orders, as when stolen cards are tried. A guest has a new
- * id in each order, so the name of the field matters, too. */
+/* One customer may have made all the chosen orders, as when stolen cards are tried. A guest has a
+ * new id in each order, so the name of the field matters, too. */
 static bool is_impersonal(const struct common_count *n)
 {
     bool is_category = n->any->orders[OTHERS] >= SHARED_BY * MAX(n->any->values, 1);

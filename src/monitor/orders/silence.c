@@ -43,7 +43,7 @@ static bool is_judged(const struct watch *w, int from, int to)
 
 /* ---- what is usual ---- */
 
-/* What an earlier day gives: its emptiest stretch of this length, up to `margin` earlier or later. */
+/* What an earlier day gives: its emptiest stretch of this length within the margin. */
 struct comparison {
     int end, length, margin;
     int latest; /* a day counts only if the window ends by this slot there */
