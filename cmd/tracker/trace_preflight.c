@@ -45,6 +45,7 @@ struct sample {
     struct path_survey paths;
     int records; /* without null values */
     int fitting; /* of them, those with an id where the settings say */
+    int lacking; /* and those with neither the id of an order nor that of a part */
 };
 
 static bool has_only_parts(const struct sample *s)
@@ -70,6 +71,7 @@ static void take_record(struct preflight *p, struct sample *s, struct message *m
         s->records++;
         s->fitting += s->format.read(&s->format, m, &arena, &order, NULL) == RECORD_REASON_NONE &&
                       (has_only_parts(s) ? order.part : order.id);
+        s->lacking += order.is_decoded && !order.id && !order.part;
         path_survey_add(&s->paths, &s->format, m, &order, &arena);
     }
     arena_release(&arena);
@@ -115,13 +117,21 @@ static enum cluster_read read_sample(struct preflight *p, const struct cluster_r
 
 static void check_records(struct preflight *p, const struct sample *s, const char *what)
 {
-    bool is_good = s->fitting * 10 >= s->records;
+    enum preflight_state state = PREFLIGHT_OK;
+    const char *advice = "";
 
+    if (s->fitting * 10 < s->records) {
+        state = PREFLIGHT_WRONG;
+        advice = "; tracker --discover proposes settings that fit";
+    } else if (s->lacking * 20 > s->records) { /* fewer may be broken records */
+        state = PREFLIGHT_NOTE;
+        advice = "; if the others have it elsewhere, list both places, as in "
+                 "id_path: order.id, orderId";
+    }
     if (s->records > 0)
-        preflight_say(p->report, is_good ? PREFLIGHT_OK : PREFLIGHT_WRONG, "orders.fit", what,
+        preflight_say(p->report, state, "orders.fit", what,
                       "%d of %d recent records have %s id where the settings say%s", s->fitting,
-                      s->records, has_only_parts(s) ? "a part's" : "an order's",
-                      is_good ? "" : "; tracker --discover proposes settings that fit");
+                      s->records, has_only_parts(s) ? "a part's" : "an order's", advice);
 }
 
 static void check_topic(struct preflight *p, const struct trace_topic *t)

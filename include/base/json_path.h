@@ -11,12 +11,13 @@
 
 #define JSON_PATH_MAX_STEPS 16
 #define JSON_PATH_MAX_BYTES 255
+#define JSON_STEP_EACH      (-2) /* the index of the name "*" */
 
 /* One step down. Its name is at `names + at`. */
 struct json_step {
     uint8_t at;
     uint8_t len;
-    int32_t index; /* the element of an array, -1 if the name is no number */
+    int32_t index; /* the element of an array, negative if the name is no number */
 };
 
 /* A plain value that can be copied. Without steps it is unset. */
@@ -29,3 +30,11 @@ struct json_path {
 /* Returns true with the path, or false if the text is not one: empty, a name that is empty (with
  * dots only), a wrong escape, too long, or too many steps. Pure. */
 bool json_path_parse(struct json_path *path, const char *text);
+
+/* The same, but it also takes [*], for a reader that follows each element of an array. Pure. */
+bool json_path_parse_each(struct json_path *path, const char *text);
+
+/* Takes the next of several paths with commas between them, as in "order.id, orderId". `*rest`
+ * begins as the list. Returns false at its end. `path` has no steps if the element is no path.
+ * Pure. */
+bool json_path_next(const char **rest, struct json_path *path);

@@ -75,3 +75,6 @@ void key_format(const struct key *key, const struct config *cfg, struct strbuf *
 
 /* Returns the value of a KEY_TEXT. */
 const char *key_text(const struct key *key, const struct config *cfg);
+
+/* True for order.id_path and its like. */
+bool key_is_path(const struct key *key);

@@ -45,8 +45,10 @@ int value_check_page_url(const char *text, struct err *e);
 /* Accepts a text for /bin/sh -c, which may have several lines. */
 int value_check_command(const char *text, struct err *e);
 
-/* Accepts an empty text and what json_path_parse accepts. */
+/* Accepts an empty text and a list for json_path_next. That of the status may have more than
+ * paths: see order/status_path.h. */
 int value_check_path(const char *text, struct err *e);
+int value_check_status_path(const char *text, struct err *e);
 
 /* Accepts a list for base/duration.h, or an empty text: of names, or of durations that may have a
  * name before them. */

@@ -58,3 +58,14 @@ struct id_match order_ids_match(const struct order_ids *ids, const char *topic,
 /* Returns a field that more records have than `id`, and that is equal to `id` where a record has
  * both, as the key often is. Returns `id` if there is none. */
 const struct sample_field *order_ids_widen(const struct sample *s, const struct sample_field *id);
+
+/* Returns a field in `arena` that has the values of `id`, and those of `other` in the records that
+ * lack `id`. */
+const struct sample_field *order_ids_join(const struct sample *s, const struct sample_field *id,
+                                          const struct sample_field *other, struct arena *arena);
+
+/* Returns `id`, joined with the fields at which the records that lack it have ids of the same
+ * orders. `ids` must have the values of `id`. */
+const struct sample_field *order_ids_complete(const struct order_ids *ids, const char *topic,
+                                              const struct sample *s, const struct sample_field *id,
+                                              struct arena *arena);

@@ -28,6 +28,9 @@ struct sample_field {
     size_t padded;   /* and of those with an integer that has zeros in front */
     size_t longest;  /* of its texts, in bytes */
     uint32_t *codes; /* one for each record; 0 if it lacks the field */
+    /* Only in a field of order_ids_join, which is not among those of the sample: `path` and its
+     * alternatives, with commas between them. */
+    const char *paths;
 };
 
 struct sample_record {

@@ -25,6 +25,10 @@ struct field_proposal {
     ARRAY(struct proposed_field) fields;
 };
 
+/* True if the name at a JSON Pointer is that of a field which may be proposed for each element of
+ * an array. */
+bool field_proposal_knows(const char *pointer);
+
 /* Adds the fields of one topic that have one of the `uses`. It needs order_choice_set_id. `status`
  * is the path of the field with the status, or NULL. */
 void field_proposal_add(struct field_proposal *p, const struct order_fields *all,

@@ -14,6 +14,7 @@
 #define ORDER_FIELD_KEY     "key"   /* the path of the record's key */
 #define ORDER_FIELD_WHOLE   "value" /* and of its whole value */
 #define ORDER_FIELD_LIST    "list:" /* before the path of an array that is not empty */
+#define ORDER_FIELD_EACH    "each:" /* and before one that has * for the elements of arrays */
 
 /* A place in the orders where texts or numbers were seen. The path of a place with true or false
  * begins with STATUS_PATH_FLAG, and that of an object or null with STATUS_PATH_WHICH. */
@@ -102,6 +103,12 @@ bool order_choice_is_new_state(const struct order_fields *all, const struct orde
 /* Return the paths for the members of struct order_guess with these names. */
 const char *order_choice_old_time(const struct order_fields *all);
 const char *order_choice_row_time(const struct order_fields *all);
+
+/* Returns the field at which orders have their customer, total or currency if they lack `best`, or
+ * NULL. */
+const struct order_field *order_choice_alternative(const struct order_fields *all,
+                                                   enum order_path path,
+                                                   const struct order_field *best);
 
 /* Chooses the field for a path. All but the id need order_choice_set_id first. */
 struct order_choice order_choice_make(const struct order_fields *all, enum order_path path);

@@ -34,6 +34,7 @@ struct order_guess {
     enum order_kind format;
     const char *paths[ORDER_PATH_DETECTED];    /* JSON Pointers, or NULL; the id may be "key" */
     const char *examples[ORDER_PATH_DETECTED]; /* printable values from there */
+    const char *others[ORDER_PATH_DETECTED];   /* where other records have it; or NULL */
     /* As the setting has it, or "". It may lead to a place that has no JSON Pointer. */
     const char *status_path;
     /* The time of the events if many are far older than their records, or NULL. */
@@ -43,6 +44,10 @@ struct order_guess {
     bool may_be_in_cents;    /* nothing says so, but all amounts are whole numbers */
     const char *minor_units; /* the value for that setting, or NULL for the default */
 };
+
+/* Takes the values at several JSON Pointers, which have commas between them, for values at the
+ * first. */
+void order_detect_join(struct order_detect *d, const char *pointers);
 
 /* `id` is the place of the id if the caller knows it, or NULL. */
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess);

@@ -25,10 +25,13 @@ struct order_format {
     enum record_reason (*read)(const struct order_format *f, const struct message *v,
                                struct arena *arena, struct order_facts *facts, struct err *e);
     struct json_path paths[ORDER_PATH_COUNT]; /* without steps if unset */
+    const char *lists[ORDER_PATH_COUNT];      /* of alternatives, as the user wrote it; or NULL */
     const char *status_list;                  /* order.status_path unless it is plain; else NULL */
     const char *id_path;                      /* as the user wrote it */
     const char *part_path;                    /* likewise; NULL if unset */
     bool is_key_the_id;                       /* and no path leads to it */
+    bool has_alternatives;                    /* one of `lists` is set */
+    bool expects_array;                       /* a path begins with the first element of one */
     bool has_list;                            /* the path of the id may lead into one */
     bool ignores_leading_zeros;               /* of the id; set by the caller */
     bool ignores_key;             /* it does not stand in for a missing id; set by the caller */
@@ -50,7 +53,7 @@ const struct json_node *order_object(const struct order_format *f, const struct 
 /* Returns a format without paths for order_object: that of the record's schema, or else JSON. */
 const struct order_format *order_format_of(const struct message *v);
 
-/* `paths` are texts that json_path_parse accepts, "" or NULL. They must outlive the format. */
+/* `paths` are lists for json_path_next, "" or NULL. They must outlive the format. */
 struct order_format order_format_make(enum order_kind kind,
                                       const char *const paths[ORDER_PATH_COUNT]);
 

@@ -7,7 +7,8 @@
 #include "order/order_format.h"
 
 /* The values of monitor.fields that a journal line keeps by themselves, as an object from each path
- * to its value. It is a member of its own, so that nothing sends it as the order. Pure. */
+ * to its value, or to an array of its values if it has [*]. It is a member of its own, so that
+ * nothing sends it as the order. Pure. */
 
 #define KEPT_FIELD_MAX_BYTES 4096 /* a larger value is left out */
 

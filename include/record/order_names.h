@@ -36,6 +36,9 @@ bool order_names_next(const char **rest, struct order_name *out);
 /* Writes the first name of a kind and returns `out`. Returns NULL if there is none. */
 const char *order_names_find(const char *names, int kind, char out[ORDER_ID_SIZE]);
 
+/* Appends all names of a kind, with commas between them. */
+void order_names_join(const char *names, int kind, struct strbuf *out);
+
 /* Writes the name with a NUL, and returns `out`. */
 const char *order_name_copy(const struct order_name *name, char out[ORDER_ID_SIZE]);
 

@@ -17,7 +17,7 @@ static bool add_place(struct field_list *list, size_t field, const char *text)
     struct field_place *place = &list->places[list->place_count];
     LOCAL_STRBUF spelling = {0};
 
-    if (list->place_count == FIELD_PLACES_MAX || !json_path_parse(&place->path, text))
+    if (list->place_count == FIELD_PLACES_MAX || !json_path_parse_each(&place->path, text))
         return false;
     for (const struct json_step *s = place->path.steps; s < place->path.steps + place->path.count;
          s++)
@@ -25,6 +25,9 @@ static bool add_place(struct field_list *list, size_t field, const char *text)
                     place->path.names + s->at);
     utf8_copy(place->spelling, sizeof(place->spelling), strbuf_text(&spelling));
     place->field = field;
+    for (size_t i = 0; i < place->path.count; i++)
+        place->is_list |= place->path.steps[i].index == JSON_STEP_EACH;
+    list->items[field].is_list |= place->is_list;
     list->reads_outside_value |=
         begins_with(place->spelling, "header:") || begins_with(place->spelling, "kafka:key");
     list->place_count++;

@@ -50,3 +50,32 @@ const struct json_node *json_embedded_find(const struct json_node *root,
     }
     return n;
 }
+
+/* Recursive, as deep as the path leads. */
+static size_t find_from(const struct json_node *n, const struct json_path *path, size_t step,
+                        struct arena *arena, const struct json_node **found, size_t max)
+{
+    size_t count = 0;
+
+    if (n && step == path->count) {
+        *found = n;
+        return (n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0;
+    }
+    if (n && n->kind == JSON_STRING) {
+        open_string(n, arena);
+        n = n->child;
+    }
+    if (!n)
+        return 0;
+    if (n->kind != JSON_ARRAY || path->steps[step].index != JSON_STEP_EACH)
+        return find_from(json_tree_step(n, path, step), path, step + 1, arena, found, max);
+    for (n = n->child; n && count < max; n = n->next)
+        count += find_from(n, path, step + 1, arena, found + count, max - count);
+    return count;
+}
+
+size_t json_embedded_find_each(const struct json_node *root, const struct json_path *path,
+                               struct arena *arena, const struct json_node **found, size_t max)
+{
+    return max > 0 ? find_from(root, path, 0, arena, found, max) : 0;
+}

@@ -5,9 +5,11 @@
 
 #define INDEX_MAX_DIGITS 9
 
-/* Returns the element that a name selects in an array, or -1. A short name has a NUL after it. */
+/* Returns the `index` of a step. A short name has a NUL after it. */
 static int32_t index_of(const char *name, size_t len)
 {
+    if (len == 1 && *name == '*')
+        return JSON_STEP_EACH;
     if (len == 0 || len > INDEX_MAX_DIGITS || (len > 1 && name[0] == '0') ||
         strspn(name, "0123456789") != len)
         return -1;
@@ -39,28 +41,32 @@ static bool add_step(struct json_path *path, size_t *used, const char *text, con
     return true;
 }
 
-/* Adds [0] or ['name']. Returns the position after it, or NULL. */
-static const char *add_bracket(struct json_path *path, size_t *used, const char *text)
+/* Adds [0], ['name'] or [*]. Returns the position after it, or NULL. */
+static const char *add_bracket(struct json_path *path, size_t *used, const char *text,
+                               bool takes_each)
 {
     const char *name = text + 1;
     bool is_quoted = *name == '\'' || *name == '"';
     const char *end = is_quoted ? strchr(name + 1, *name) : strchr(name, ']');
+    int32_t index;
 
-    if (!end || end[is_quoted] != ']' || !add_step(path, used, name + is_quoted, end, false) ||
-        (!is_quoted && path->steps[path->count - 1].index < 0))
+    if (!end || end[is_quoted] != ']' || !add_step(path, used, name + is_quoted, end, false))
+        return NULL;
+    index = path->steps[path->count - 1].index;
+    if (!is_quoted && index < 0 && !(takes_each && index == JSON_STEP_EACH))
         return NULL;
     return end + is_quoted + 1;
 }
 
-bool json_path_parse(struct json_path *path, const char *text)
+static bool parse(struct json_path *path, const char *text, size_t len, bool takes_each)
 {
     char copy[JSON_PATH_MAX_BYTES + 1];
-    size_t len, used = 0;
+    size_t used = 0;
     bool is_pointer;
 
     *path = (struct json_path){0};
-    text += strspn(text, " ");
-    len = strlen(text);
+    while (len > 0 && *text == ' ')
+        text++, len--;
     while (len > 0 && text[len - 1] == ' ')
         len--;
     if (len == 0 || len > JSON_PATH_MAX_BYTES)
@@ -80,7 +86,41 @@ bool json_path_parse(struct json_path *path, const char *text)
             text = end;
         }
         while (text && *text == '[' && !is_pointer)
-            text = add_bracket(path, &used, text);
+            text = add_bracket(path, &used, text, takes_each);
     } while (text && *text++ == (is_pointer ? '/' : '.'));
     return text && text[-1] == '\0';
+}
+
+bool json_path_parse(struct json_path *path, const char *text)
+{
+    return parse(path, text, strlen(text), false);
+}
+
+bool json_path_parse_each(struct json_path *path, const char *text)
+{
+    return parse(path, text, strlen(text), true);
+}
+
+/* A comma in ['a,b'] belongs to the name. */
+static const char *find_comma(const char *text)
+{
+    for (; *text && *text != ','; text++) {
+        bool is_quoted = *text == '[' && (text[1] == '\'' || text[1] == '"');
+        const char *end = is_quoted ? strchr(text + 2, text[1]) : NULL;
+
+        text = end ? end : text;
+    }
+    return text;
+}
+
+bool json_path_next(const char **rest, struct json_path *path)
+{
+    const char *end = *rest ? find_comma(*rest) : NULL;
+
+    if (!end)
+        return false;
+    if (!parse(path, *rest, (size_t)(end - *rest), false))
+        path->count = 0;
+    *rest = *end ? end + 1 : NULL;
+    return true;
 }

@@ -379,7 +379,7 @@ static int check_needs(const struct config *cfg, struct err *e)
 /* Returns the formats that the setting needs, or NULL if this format can use it. */
 static const char *formats_for(const struct key *key, enum order_kind format)
 {
-    if (key->check == value_check_path && !order_kind_has_paths(format))
+    if (key_is_path(key) && !order_kind_has_paths(format))
         return "json";
     if (key->check == value_check_url && !order_kind_has_schema(format))
         return "avro or protobuf";

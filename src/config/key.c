@@ -149,3 +149,8 @@ void key_format(const struct key *key, const struct config *cfg, struct strbuf *
         break;
     }
 }
+
+bool key_is_path(const struct key *key)
+{
+    return key->check == value_check_path || key->check == value_check_status_path;
+}

@@ -239,7 +239,8 @@ static int store(const struct topic_key *key, struct trace_topic *t, const char 
     case VALUE_BOOL:
         return value_read_bool(text, place, e);
     case VALUE_PATH:
-        rc = value_check_path(text, e);
+        rc = place == &t->paths[ORDER_PATH_STATUS] ? value_check_status_path(text, e)
+                                                   : value_check_path(text, e);
         break;
     case VALUE_TEXT:
         rc = value_check_text(text, 0, NAME_LONGEST, e);
@@ -376,8 +377,7 @@ static int check_other_sections(const struct config *cfg, struct err *e)
 {
     for (const struct key *key = key_table; key < key_table + key_count; key++) {
         const char *origin = config_origin(cfg, key->name);
-        bool is_of_a_topic = key->check == value_check_path ||
-                             strcmp(key->name, "order.format") == 0 ||
+        bool is_of_a_topic = key_is_path(key) || strcmp(key->name, "order.format") == 0 ||
                              strcmp(key->name, "order.minor_units") == 0 ||
                              strcmp(key->name, "order.total_in_cents") == 0;
         LOCAL_STRBUF value = {0};

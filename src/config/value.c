@@ -249,7 +249,8 @@ int value_check_command(const char *text, struct err *e)
     return value_check_text(strbuf_text(&line), 0, COMMAND_LONGEST, e);
 }
 
-#define CHOICE_LONGEST 16384
+#define CHOICE_LONGEST   16384
+#define ALTERNATIVES_MAX 16
 
 /* A oneof may have more cases than one path has room for. */
 static bool is_choice_of_paths(const char *text)
@@ -270,20 +271,46 @@ static bool is_choice_of_paths(const char *text)
     return true;
 }
 
+static int refuse_path(const char *text, struct err *e)
+{
+    if (strstr(text, "[*]"))
+        return err_set(e, ERR_USAGE,
+                       "%s has [*], which only monitor.fields takes; [0] is the first element",
+                       value_quote(text).text);
+    if (strchr(text, ','))
+        return err_set(e, ERR_USAGE,
+                       "%s is not a list of paths (allowed: up to %d paths with a comma between "
+                       "them, as in order.id, orderId)",
+                       value_quote(text).text, ALTERNATIVES_MAX);
+    return err_set(e, ERR_USAGE,
+                   "%s is not a path (allowed: up to %d names with dots, as payload.order.id, or a "
+                   "JSON Pointer, as /payload/order.id, where ~1 is a slash and ~0 a tilde)",
+                   value_quote(text).text, JSON_PATH_MAX_STEPS);
+}
+
 int value_check_path(const char *text, struct err *e)
+{
+    const char *rest = *text ? text : NULL;
+    struct json_path path;
+
+    if (value_check_text(text, 0, strchr(text, ',') ? LIST_LONGEST : JSON_PATH_MAX_BYTES, e) < 0)
+        return -1;
+    for (int count = 0; json_path_next(&rest, &path); count++)
+        if (path.count == 0 || count == ALTERNATIVES_MAX)
+            return refuse_path(text, e);
+    return 0;
+}
+
+/* Released versions skip an empty element of this list, so their settings may have one. */
+int value_check_status_path(const char *text, struct err *e)
 {
     struct json_path path;
 
     if (is_choice_of_paths(text))
         return 0;
-    if (value_check_text(text, 0, JSON_PATH_MAX_BYTES, e) < 0)
-        return -1;
-    if (*text == '\0' || json_path_parse(&path, text))
-        return 0;
-    return err_set(e, ERR_USAGE,
-                   "%s is not a path (allowed: up to %d names with dots, as payload.order.id, or a "
-                   "JSON Pointer, as /payload/order.id, where ~1 is a slash and ~0 a tilde)",
-                   value_quote(text).text, JSON_PATH_MAX_STEPS);
+    if (json_path_parse(&path, text))
+        return value_check_text(text, 0, JSON_PATH_MAX_BYTES, e);
+    return value_check_path(text, e);
 }
 
 int value_check_names(const char *text, struct err *e)
@@ -313,7 +340,7 @@ int value_check_fields(const char *text, struct err *e)
     return err_set(e, ERR_USAGE,
                    "%s is not a list of fields (allowed: up to %d times NAME=PATH with %d "
                    "different names, as in "
-                   "E-mail=customer.email, Parcel=shipment.code; a name has up to %d bytes)",
+                   "E-mail=customer.email, Parcel=parcels[*].code; a name has up to %d bytes)",
                    value_quote(text).text, FIELD_PLACES_MAX, FIELD_LIST_MAX, FIELD_NAME_SIZE - 1);
 }
 

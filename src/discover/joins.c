@@ -19,6 +19,16 @@
 #include "order/status_places.h"
 #include "trace/topic_name.h"
 
+/* Some kinds of records may have the id at another place. */
+static void complete(struct discovery *d, struct found_topic *t)
+{
+    const struct sample_field *first = t->match.field;
+
+    t->match.field = order_ids_complete(&d->ids, t->name, &t->sample, first, &d->arena);
+    t->match.matched += t->match.field->count - first->count;
+    order_ids_add_field(&d->ids, &t->sample, t->match.field);
+}
+
 static bool join(struct discovery *d, struct found_topic *t)
 {
     t->match = order_ids_match(&d->ids, t->name, &t->sample);
@@ -29,6 +39,7 @@ static bool join(struct discovery *d, struct found_topic *t)
     t->is_traced = true;
     t->role = TOPIC_ORDERS;
     order_ids_add_field(&d->ids, &t->sample, t->match.field);
+    complete(d, t);
     return true;
 }
 
@@ -63,6 +74,7 @@ void discovery_follow_orders(struct discovery *d)
     d->start->role = TOPIC_ORDERS;
     discovery_find_look_alikes(d);
     join_unsuspicious(d);
+    complete(d, d->start); /* only another topic may know the ids at its other places */
     discovery_join_replies(d);
     for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
         if (!t->is_traced && !t->family && discovery_may_have_copies(t))

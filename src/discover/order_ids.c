@@ -7,11 +7,13 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/param.h>
 
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/stable_hash.h"
+#include "base/strbuf.h"
 #include "order/order_detect.h"
 
 #define FIRST_CAPACITY 1024
@@ -21,6 +23,7 @@
 #define ENOUGH_IDS     8     /* to judge by times, or to excuse the older records */
 #define COUNTER_BEGIN  100   /* quantities, ages and young counters all have numbers below this */
 #define REPEATS_MAX    20    /* records for each id; a value that comes more often is a quantity */
+#define PLACES_MAX     6     /* of the id in one topic */
 
 /* Shares of the records, in per cent. */
 #define NAMED_SHARE       10 /* with "orderId": the topic may have other events, or other orders */
@@ -306,4 +309,101 @@ struct id_match order_ids_match(const struct order_ids *ids, const char *topic,
             best = m;
     }
     return best;
+}
+
+/* ---- an id at several places ---- */
+
+const struct sample_field *order_ids_join(const struct sample *s, const struct sample_field *id,
+                                          const struct sample_field *other, struct arena *arena)
+{
+    struct sample_field *both = arena_alloc(arena, sizeof(*both));
+    LOCAL_STRBUF paths = {0};
+
+    strbuf_addf(&paths, "%s,%s", id->paths ? id->paths : id->path, other->path);
+    *both = *id;
+    both->paths = arena_strdup(arena, paths.data);
+    both->padded += other->padded;
+    both->longest = MAX(id->longest, other->longest);
+    both->codes = arena_alloc(arena, s->count * sizeof(*both->codes));
+    for (size_t i = 0; i < s->count; i++) {
+        both->codes[i] = id->codes[i] ? id->codes[i] : other->codes[i];
+        both->count += !id->codes[i] && other->codes[i];
+    }
+    return both;
+}
+
+/* The id of a deleted row is read from "before" anyway. */
+static bool can_be_listed(const struct sample_field *f)
+{
+    return *f->path == '/' && !f->is_wrapped && !strpbrk(f->path, ",[") &&
+           !strstr(f->path, "/before/") && sample_is_named_id(f);
+}
+
+/* Both rideId and ride.id have the name "rideid". */
+static void add_name(struct strbuf *out, const char *path)
+{
+    const char *from = strrchr(path, '/');
+
+    if (from > path && strcasecmp(from, "/id") == 0)
+        from = memrchr(path, '/', (size_t)(from - path));
+    for (; *from; from++)
+        if (!strchr("/_-", *from))
+            strbuf_addc(out, *from);
+}
+
+static bool have_same_name(const struct sample_field *a, const struct sample_field *b)
+{
+    LOCAL_STRBUF x = {0}, y = {0};
+
+    add_name(&x, a->path);
+    add_name(&y, b->path);
+    return strcasecmp(strbuf_text(&x), strbuf_text(&y)) == 0;
+}
+
+/* Returns in how many of the records without `id` the field has the id of an order, or 0 if that
+ * may be chance. Among consecutive integers any counter matches, so they need a name. */
+static size_t count_filled(const struct order_ids *ids, const char *topic, const struct sample *s,
+                           const struct sample_field *id, const struct sample_field *f)
+{
+    struct sample_field rest = {.path = f->path,
+                                .codes = mem_alloc_array(s->count, sizeof(*rest.codes))};
+    struct tally t;
+
+    for (size_t i = 0; i < s->count; i++) {
+        rest.codes[i] = id->codes[i] ? 0 : f->codes[i];
+        rest.count += rest.codes[i] != 0;
+    }
+    t = count_matches(ids, s, &rest);
+    free(rest.codes);
+    if (have_same_name(id, f) || is_named_order(&t, topic, f))
+        return has_share(t.matched, rest.count, NAMED_SHARE) ? t.matched : 0;
+    if (t.distinct < FEW_IDS || !has_share(t.matched, rest.count, UNNAMED_SHARE))
+        return 0;
+    if (!has_share(t.consecutive, t.matched, CONSECUTIVE_SHARE))
+        return t.matched;
+    return order_names_score(ORDER_PATH_ID, f->path) > 0 && keeps_pace(&t) ? t.matched : 0;
+}
+
+const struct sample_field *order_ids_complete(const struct order_ids *ids, const char *topic,
+                                              const struct sample *s, const struct sample_field *id,
+                                              struct arena *arena)
+{
+    for (int places = 1; places < PLACES_MAX && id->count < s->count && can_be_listed(id);
+         places++) {
+        const struct sample_field *best = NULL;
+        size_t most = 0;
+
+        for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
+            size_t filled = can_be_listed(f) ? count_filled(ids, topic, s, id, f) : 0;
+
+            if (filled > most || (best && filled == most && rank_place(f) > rank_place(best))) {
+                best = f;
+                most = filled;
+            }
+        }
+        if (!best)
+            break;
+        id = order_ids_join(s, id, best, arena);
+    }
+    return id;
 }

@@ -5,6 +5,13 @@
 #include "discover/sampling.h"
 #include "discover/stages.h"
 
+static void guess(struct found_topic *t)
+{
+    if (t->match.field->paths)
+        order_detect_join(t->detect, t->match.field->paths);
+    order_detect_guess(t->detect, t->match.field->path, &t->guess);
+}
+
 int discovery_guess_formats(const struct discover_options *o, struct discovery *d, struct err *e)
 {
     struct found_topic *end = d->topics + d->topic_count;
@@ -17,7 +24,7 @@ int discovery_guess_formats(const struct discover_options *o, struct discovery *
         return -1;
     for (struct found_topic *t = d->topics; t < end; t++)
         if (discovery_has_orders(t))
-            order_detect_guess(t->detect, t->match.field->path, &t->guess);
+            guess(t);
     return 0;
 }
 
@@ -48,6 +55,24 @@ static const char *spell(struct discovery *d, const char *pointer)
     return arena_strndup(&d->arena, path.data, path.len);
 }
 
+static const char *spell_all(struct discovery *d, const char *pointers)
+{
+    char *rest = arena_strdup(&d->arena, pointers);
+    LOCAL_STRBUF list = {0};
+
+    for (const char *pointer; (pointer = strsep(&rest, ","));)
+        strbuf_addf(&list, "%s%s", list.len > 0 ? ", " : "", spell(d, pointer));
+    return arena_strdup(&d->arena, list.data);
+}
+
+static const char *spell_both(struct discovery *d, const char *first, const char *second)
+{
+    LOCAL_STRBUF pointers = {0};
+
+    strbuf_addf(&pointers, "%s,%s", first, second);
+    return spell_all(d, pointers.data);
+}
+
 static void set_paths(struct discovery *d, struct found_topic *t, const struct sample_field *number)
 {
     const struct order_guess *g = &t->guess;
@@ -66,8 +91,14 @@ static void set_paths(struct discovery *d, struct found_topic *t, const struct s
 
     for (int i = 0; i < ORDER_PATH_COUNT; i++)
         t->paths[i] = spell(d, order_kind_has_paths(g->format) ? pointers[i] : NULL);
-    if (order_kind_has_paths(g->format))
-        t->paths[ORDER_PATH_STATUS] = g->status_path;
+    if (!order_kind_has_paths(g->format))
+        return;
+    t->paths[ORDER_PATH_STATUS] = g->status_path;
+    if (t->match.field->paths)
+        t->paths[ORDER_PATH_ID] = spell_all(d, t->match.field->paths);
+    for (enum order_path path = 0; path < ORDER_PATH_DETECTED; path++)
+        if (g->others[path])
+            t->paths[path] = spell_both(d, pointers[path], g->others[path]);
 }
 
 static bool is_snapshot(const struct sample *s)

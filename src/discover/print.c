@@ -67,6 +67,7 @@ static void add_place(struct strbuf *out, const struct sample_field *f)
     if (*f->path == '/')
         order_path_add(&path, f->path);
     discovery_add_name(out, *f->path == '/' ? strbuf_text(&path) : "the key");
+    strbuf_adds(out, f->paths ? " or at another place" : "");
 }
 
 const char *discovery_schema_advice(const struct discovery *d, const struct found_topic *t)

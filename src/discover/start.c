@@ -16,6 +16,7 @@
 #define ID_RECORDS     100000
 #define CANDIDATES_MAX 5
 #define JOINS_MAX      2 /* that count for a candidate: customers are in many topics, too */
+#define PLACE_SHARE    5 /* the most frequent place of an id is in one of so many records */
 
 #define LIFE_CYCLE_SCORE 8 /* more than all names of fields give together */
 #define STATUSES_MAX     4 /* of one id that count: a ride has more of them than its payment */
@@ -91,6 +92,22 @@ static size_t unique_percent(const struct sample *s, const struct sample_field *
     return distinct * 100 / f->count;
 }
 
+/* Returns the field with the alternatives that its own topic shows. */
+static const struct sample_field *with_alternatives(struct discovery *d,
+                                                    const struct found_topic *t,
+                                                    const struct sample_field *f)
+{
+    struct order_ids ids = {0};
+
+    if (f->count == t->sample.count || f->count * PLACE_SHARE < t->sample.count ||
+        !sample_is_named_id(f))
+        return f;
+    order_ids_add_field(&ids, &t->sample, f);
+    f = order_ids_complete(&ids, t->name, &t->sample, f, &d->arena);
+    order_ids_release(&ids);
+    return f;
+}
+
 static bool could_be_id(const struct sample *s, const struct sample_field *f)
 {
     for (int path = ORDER_PATH_ID + 1; path < ORDER_PATH_DETECTED; path++)
@@ -145,7 +162,7 @@ static enum id_kind kind_of(const struct sample *s, const struct sample_field *f
 
 /* The search for the id in one topic. */
 struct id_search {
-    const struct discovery *d;
+    struct discovery *d;
     const struct found_topic *topic;
     const struct sample_field *status; /* or NULL */
     bool says_order;                   /* the name of a field does */
@@ -158,7 +175,8 @@ static const struct sample_field *find_by_values(const struct id_search *search,
     const struct sample_field *best = NULL;
     size_t best_points = 0;
 
-    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
+    for (size_t i = 0; i < s->field_count; i++) {
+        const struct sample_field *f = with_alternatives(search->d, search->topic, &s->fields[i]);
         size_t ties, points;
 
         /* An order may have a number for people, and an id that the services use. */
@@ -181,7 +199,7 @@ static const struct sample_field *find_by_values(const struct id_search *search,
 
 /* Returns the field that identifies the orders of a topic, or NULL. `by_name` is the field whose
  * name says so, or NULL. The values may overrule the name: "id" is often the id of an event. */
-static const struct sample_field *choose_id(const struct discovery *d, const struct found_topic *t,
+static const struct sample_field *choose_id(struct discovery *d, const struct found_topic *t,
                                             const struct sample_field *by_name,
                                             const char *status_path)
 {
@@ -190,6 +208,7 @@ static const struct sample_field *choose_id(const struct discovery *d, const str
                                      by_name && order_names_has_order_word(by_name->path)};
     const struct sample_field *best = NULL;
 
+    by_name = by_name ? with_alternatives(d, t, by_name) : NULL;
     if (by_name && kind_of(s, by_name) == ID_OF_THING &&
         (has_life_cycle(s, by_name, search.status) || count_joins(d, t, by_name) > 0))
         best = by_name;
@@ -201,18 +220,21 @@ static const struct sample_field *choose_id(const struct discovery *d, const str
 }
 
 /* Returns how many statuses an id of the topic usually has, or 0 if no id has a life cycle. */
-static int count_statuses(const struct sample *s)
+static int count_statuses(struct discovery *d, const struct found_topic *t)
 {
+    const struct sample *s = &t->sample;
     const struct sample_field *end = s->fields + s->field_count;
     size_t most = 0;
 
-    for (const struct sample_field *status = s->fields; status < end; status++) {
-        if (*status->path == '/' ? !sample_is_named_status(status)
-                                 : unique_percent(s, status, NULL) > 10)
+    for (const struct sample_field *place = s->fields; place < end; place++) {
+        const struct sample_field *f = with_alternatives(d, t, place);
+
+        if (!sample_is_named_id(f) || !could_be_id(s, f) || kind_of(s, f) == ID_OF_TRACE)
             continue;
-        for (const struct sample_field *f = s->fields; f < end; f++)
-            if (sample_is_named_id(f) && has_life_cycle(s, f, status) && could_be_id(s, f) &&
-                kind_of(s, f) != ID_OF_TRACE)
+        for (const struct sample_field *status = s->fields; status < end; status++)
+            if ((*status->path == '/' ? sample_is_named_status(status)
+                                      : unique_percent(s, status, NULL) <= 10) &&
+                has_life_cycle(s, f, status))
                 most = MAX(most, 100 / MAX(unique_percent(s, f, NULL), 1));
     }
     return (int)MIN(most, STATUSES_MAX);
@@ -235,13 +257,13 @@ bool discovery_is_anything_called_order(const struct discovery *d)
 
 /* Rides and loans are orders, too: their ids come again with each new status, on one topic or on
  * topics such as ride-requested and ride-completed. */
-static int score_of(const struct found_topic *t, bool is_by_names)
+static int score_of(struct discovery *d, const struct found_topic *t, bool is_by_names)
 {
     int statuses, score = discovery_start_score(t);
 
     if (is_by_names || t->sample.count == 0 || discovery_may_have_copies(t))
         return score;
-    statuses = count_statuses(&t->sample);
+    statuses = count_statuses(d, t);
     if (statuses > 0)
         return LIFE_CYCLE_SCORE + statuses;
     return score == 0 && status_places_is_outcome(t->name) ? DISCOVERY_WEAK_START : score;
@@ -263,7 +285,7 @@ static bool is_before(const struct found_topic *t, int score, const struct candi
 }
 
 /* Returns how many topics may be the start; the best are first. */
-static size_t find_candidates(const struct discover_options *o, const struct discovery *d,
+static size_t find_candidates(const struct discover_options *o, struct discovery *d,
                               struct candidate best[CANDIDATES_MAX])
 {
     bool is_by_names = discovery_is_anything_called_order(d);
@@ -271,7 +293,7 @@ static size_t find_candidates(const struct discover_options *o, const struct dis
 
     for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
         int score =
-            o->start_topic ? strcmp(t->name, o->start_topic) == 0 : score_of(t, is_by_names);
+            o->start_topic ? strcmp(t->name, o->start_topic) == 0 : score_of(d, t, is_by_names);
         size_t at;
 
         if (score == 0 || (count == CANDIDATES_MAX && !is_before(t, score, &best[count - 1])))
@@ -284,32 +306,54 @@ static size_t find_candidates(const struct discover_options *o, const struct dis
     return count;
 }
 
-static bool is_same_path(const char *a, const char *b)
+static bool is_at(const struct sample_field *f, const struct json_path *path)
 {
-    struct json_path x, y;
+    struct json_path own;
 
-    if (!json_path_parse(&x, a) || !json_path_parse(&y, b) || x.count != y.count)
+    if (*f->path != '/' || f->is_wrapped || !json_path_parse(&own, f->path) ||
+        own.count != path->count)
         return false;
-    for (size_t i = 0; i < x.count; i++)
-        if (x.steps[i].len != y.steps[i].len ||
-            memcmp(x.names + x.steps[i].at, y.names + y.steps[i].at, x.steps[i].len) != 0)
+    for (size_t i = 0; i < own.count; i++)
+        if (own.steps[i].len != path->steps[i].len)
             return false;
-    return true;
+    return strcmp(own.names, path->names) == 0;
 }
 
-static const struct sample_field *find_id(const struct discover_options *o,
-                                          const struct discovery *d, struct found_topic *t)
+static const struct sample_field *find_at(const struct sample *s, const struct json_path *path)
+{
+    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++)
+        if (is_at(f, path))
+            return f;
+    return NULL;
+}
+
+/* As the tracker does, this first takes the commas for a part of a name. */
+static const struct sample_field *find_given_id(struct discovery *d, const struct sample *s,
+                                                const char *paths)
+{
+    struct json_path path;
+    const struct sample_field *id = json_path_parse(&path, paths) ? find_at(s, &path) : NULL;
+
+    if (id)
+        return id;
+    while (json_path_next(&paths, &path)) {
+        const struct sample_field *f = find_at(s, &path);
+
+        if (f)
+            id = id ? order_ids_join(s, id, f, &d->arena) : f;
+    }
+    return id;
+}
+
+static const struct sample_field *find_id(const struct discover_options *o, struct discovery *d,
+                                          struct found_topic *t)
 {
     const struct sample *s = &t->sample;
     const char *by_name;
 
     order_detect_guess(t->detect, NULL, &t->guess);
-    if (o->id_path) {
-        for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++)
-            if (*f->path == '/' && !f->is_wrapped && is_same_path(f->path, o->id_path))
-                return f;
-        return NULL;
-    }
+    if (o->id_path)
+        return find_given_id(d, s, o->id_path);
     by_name = t->guess.format == ORDER_BYTES ? SAMPLE_KEY : t->guess.paths[ORDER_PATH_ID];
     return choose_id(d, t, by_name ? sample_find(s, by_name, false) : NULL,
                      t->guess.paths[ORDER_PATH_STATUS]);
@@ -371,7 +415,7 @@ static void add_id(void *ctx, struct found_topic *t, const struct message *m)
 int discovery_read_ids(const struct discover_options *o, struct discovery *d, struct err *e)
 {
     struct found_topic *t = d->start;
-    const char *path = t->match.field->path;
+    const char *path = t->match.field->paths ? t->match.field->paths : t->match.field->path;
     const char *const paths[ORDER_PATH_COUNT] = {path};
     enum order_kind kind = order_kind_has_schema(t->guess.format) ? t->guess.format : ORDER_JSON;
     struct id_reader r = {

@@ -44,7 +44,13 @@ static const struct kind {
     {"Items", FIELD_LISTS, "items, lineitems, orderitems, orderlines, lines, products, positions",
      ""},
     {"Tracking number", FIELD_FINDS,
-     "trackingnumber, trackingcode, trackingno, trackingid, tracking, sendungsnummer", ""},
+     "trackingnumber, trackingcode, trackingno, trackingid, tracking, sendungsnummer, "
+     "trackingnumbers, trackingcodes, parcelnumber, waybill, waybillnumber, awb",
+     ""},
+    {"Article", FIELD_FINDS,
+     "skus, skuid, skucode, articlenumber, articleno, articleid, artikelnummer, artikelnr, "
+     "itemnumber, productid, productcode, productnumber, ean, gtin, isbn",
+     "sku"},
     {"Country", FIELD_GROUPS, "countrycode, countryiso", "country, land, pays, pais"},
     {"Provider", FIELD_GROUPS, "providername", "provider, psp, gateway, acquirer"},
     {"Carrier", FIELD_GROUPS, "carriername, carriercode, shippingprovider, trackingcompany",
@@ -92,12 +98,17 @@ static const char *name_in(const char *pointer)
     return (*name | 0x20) == 'x' && name[1] == '-' ? name + 2 : name;
 }
 
-/* Returns the index in `kinds`, or KIND_COUNT. */
-static size_t kind_of(const char *pointer)
+/* Returns the index in `kinds`, or KIND_COUNT. The elements of an array have its name. */
+static size_t kind_of(const char *place)
 {
-    const char *parent = memrchr(pointer, '/', (size_t)(strrchr(pointer, '/') - pointer)), *gap;
-    LOCAL_STRBUF name = {0}, both = {0}, words = {0};
+    LOCAL_STRBUF named = {0}, name = {0}, both = {0}, words = {0};
+    const char *pointer, *parent, *gap;
 
+    strbuf_adds(&named, place);
+    while (named.len > 2 && strcmp(named.data + named.len - 2, "/*") == 0)
+        strbuf_cut(&named, named.len - 2);
+    pointer = named.data;
+    parent = memrchr(pointer, '/', (size_t)(strrchr(pointer, '/') - pointer));
     add_words(&name, name_in(pointer), "");
     add_words(&both, parent ? parent : pointer, "");
     add_words(&words, name_in(pointer), " ");
@@ -111,6 +122,13 @@ static size_t kind_of(const char *pointer)
         if (list_has(kinds[i].endings, gap ? gap + 1 : words.data))
             return i;
     return KIND_COUNT;
+}
+
+bool field_proposal_knows(const char *pointer)
+{
+    size_t kind = kind_of(pointer);
+
+    return kind < KIND_COUNT && kinds[kind].use != FIELD_LISTS;
 }
 
 /* ---- what is never proposed ---- */
@@ -264,13 +282,27 @@ static bool is_unknown_group(const struct order_field *f)
 
 /* ---- the proposal ---- */
 
+/* Of an array, each element counts, and not only the first. But if the order's id is in the array,
+ * its other elements are other orders. */
+static bool is_right_element(const struct order_fields *all, const char *pointer, bool is_each)
+{
+    const char *first = all->id ? strstr(all->id->path, "/0/") : NULL;
+    size_t len = first ? (size_t)(first - all->id->path) + 1 : 0;
+
+    if (first && strncmp(pointer, all->id->path, len) == 0 && order_names_is_in_list(all->id->path))
+        return !is_each;
+    return is_each || !order_names_is_in_list(pointer);
+}
+
 static bool is_wanted(const struct order_fields *all, const struct order_field *f, size_t kind,
                       unsigned uses)
 {
     enum field_use use = kind < KIND_COUNT ? kinds[kind].use : FIELD_GROUPS;
+    bool is_each = begins_with_one(f->path, ORDER_FIELD_EACH);
     const char *beginning = use == FIELD_LISTS ? ORDER_FIELD_LIST : "/";
 
-    if (!(uses & use) || strncmp(f->path, beginning, strlen(beginning)) != 0 || f == all->id ||
+    if (!(uses & use) || !(is_each || begins_with_one(f->path, beginning)) || f == all->id ||
+        (use != FIELD_LISTS && !is_right_element(all, strchr(f->path, '/'), is_each)) ||
         strpbrk(f->path, ",;|") || is_secret(f, use) || is_about_something_else(f->path))
         return false;
     if (use != FIELD_GROUPS)
@@ -278,20 +310,35 @@ static bool is_wanted(const struct order_fields *all, const struct order_field *
     return (kind < KIND_COUNT ? f->word_count > 1 : is_unknown_group(f)) && groups_orders(all, f);
 }
 
+/* Appends a path as the setting has it: parcels[*].code. A JSON Pointer keeps its plain *. */
+static void add_path(struct strbuf *out, const char *pointer)
+{
+    LOCAL_STRBUF plain = {0};
+
+    order_path_add(&plain, pointer);
+    for (const char *p = plain.data; *p; p++) {
+        bool is_each = *plain.data != '/' && p[0] == '.' && p[1] == '*' && strchr(".", p[2]);
+
+        strbuf_add(out, is_each ? "[*]" : p, is_each ? 3 : 1);
+        p += is_each;
+    }
+}
+
 static void add_field(struct field_proposal *p, size_t kind, const char *pointer)
 {
     LOCAL_STRBUF path = {0}, words = {0}, name = {0};
     struct proposed_field *added;
 
-    order_path_add(&path, pointer);
+    add_path(&path, pointer);
     ARRAY_EACH (f, &p->fields)
         if (strcmp(f->path, path.data) == 0)
             return;
     add_words(&words, name_in(pointer), " ");
     printable_add(&name, strbuf_text(&words), words.len, FIELD_NAME_SIZE / 2);
-    if (name.len == 0)
+    if (kind == KIND_COUNT && name.len == 0)
         return;
-    *name.data = (char)toupper((unsigned char)*name.data);
+    if (name.len > 0)
+        *name.data = (char)toupper((unsigned char)*name.data);
     added = array_add(&p->fields);
     added->rank = kind;
     added->arrival = p->fields.count;
@@ -303,7 +350,10 @@ static void add_field(struct field_proposal *p, size_t kind, const char *pointer
 static bool is_covered(const struct order_field *f, const struct order_field *by)
 {
     size_t len = strlen(f->path), by_len = strlen(by->path);
+    bool is_each = begins_with_one(f->path, ORDER_FIELD_EACH);
 
+    if (is_each && !begins_with_one(by->path, ORDER_FIELD_EACH))
+        return false;
     for (size_t i = 0; i < ORDER_FIELD_VALUES; i++)
         if (f->values[i] && !by->values[i])
             return false;

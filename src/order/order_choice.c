@@ -15,6 +15,7 @@
  *   status  It should change between the events of one order.
  *   time    It must change between them. */
 
+#define CERTAIN     95 /* of names such as total and customerId, but not amount and userId */
 #define STATE_SCORE 85 /* of the names status and state, but not type */
 #define SIMILAR     12 /* another path whose score is at most this much lower is named too */
 #define TYPE_SCORE  56 /* more than the names type and event have, and less than paymentStatus */
@@ -167,12 +168,17 @@ static double weigh_status(const struct order_fields *all, const struct order_fi
 }
 
 /* Often only the first event of an order has its customer and its total. */
+static bool is_told_once(enum order_path path)
+{
+    return path == ORDER_PATH_CUSTOMER || path == ORDER_PATH_TOTAL || path == ORDER_PATH_CURRENCY;
+}
+
 static bool is_in_first_events(const struct order_fields *all, const struct order_field *f,
                                enum order_path path)
 {
     size_t first = 0;
 
-    if (path != ORDER_PATH_CUSTOMER && path != ORDER_PATH_TOTAL && path != ORDER_PATH_CURRENCY)
+    if (!is_told_once(path))
         return false;
     for (size_t i = 0; all->id && i < count_compared(all); i++)
         first += f->values[i] != 0 && all->previous[i] < 0;
@@ -280,6 +286,39 @@ const struct order_field *order_choice_find_id(const struct order_fields *all)
         if (is_key(all, &all->fields[i]) && &all->fields[i] != key)
             return NULL; /* it is the customer's */
     return id ? id : key && is_key(all, key) && can_be_id(all, key) ? key : NULL;
+}
+
+/* True if some orders begin with `f` in place of `best`, and no record has both. */
+static bool stands_in(const struct order_fields *all, const struct order_field *f,
+                      const struct order_field *best)
+{
+    bool begins = false;
+
+    for (size_t i = 0; i < count_compared(all); i++) {
+        if (f->values[i] && best->values[i])
+            return false;
+        begins |= f->values[i] && all->previous[i] < 0;
+    }
+    return begins;
+}
+
+/* The amount of a refund is no total, so the name must leave no doubt. Both totals must have the
+ * same unit, since the topic has only one. */
+const struct order_field *order_choice_alternative(const struct order_fields *all,
+                                                   enum order_path path,
+                                                   const struct order_field *best)
+{
+    const struct order_field *found = NULL;
+
+    if (!best || !all->id || !is_told_once(path) || strpbrk(best->path, ",["))
+        return NULL;
+    for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++)
+        if (score_by_name(all, f, path) >= CERTAIN && f->usable[path] == f->count &&
+            f->count > (found ? found->count : 0) && !strpbrk(f->path, ",[") &&
+            order_names_is_cents(f->path) == order_names_is_cents(best->path) &&
+            stands_in(all, f, best))
+            found = f;
+    return found;
 }
 
 /* ---- amounts ---- */

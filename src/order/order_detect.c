@@ -20,13 +20,15 @@
 /* Notes every place in the records that has a text or a number, lets order_choice.c choose among
  * them, and writes the result as settings. */
 
-#define FIELDS_MAX  1000
-#define PLACES_MAX  5        /* that are named as possible ids */
-#define EXAMPLE_MAX 60       /* bytes */
-#define OLD_MS      86400000 /* more than a wrong time zone explains */
-#define RECENT_MS   300000
-#define BEFORE_MAX  80 /* bytes of the paths that come before that of the status */
-#define OTHERS_MAX  3  /* other statuses that are named */
+#define FIELDS_MAX    1000
+#define PLACES_MAX    5        /* that are named as possible ids */
+#define EXAMPLE_MAX   60       /* bytes */
+#define OLD_MS        86400000 /* more than a wrong time zone explains */
+#define RECENT_MS     300000
+#define BEFORE_MAX    80 /* bytes of the paths that come before that of the status */
+#define OTHERS_MAX    3  /* other statuses that are named */
+#define ELEMENTS_MAX  2  /* of an array, in which fields are looked for, */
+#define ELEMENT_DEPTH 5  /* and how many steps below it */
 
 /* What a value looks like that is no JSON object. */
 enum { LOOK_SCHEMA, LOOK_TEXT, LOOK_PROTOBUF, LOOK_BINARY, LOOKS_BY_BEGIN };
@@ -293,6 +295,31 @@ bool order_path_is_in_key(const char *pointer)
     return strncmp(pointer, "/" ORDER_PATH_KEY "/", strlen("/" ORDER_PATH_KEY "/")) == 0;
 }
 
+/* Notes what the elements of an array have for monitor.fields. `place` is that of `n`. Recursive,
+ * as deep as a path can lead. */
+static void note_elements(struct order_detect *d, struct strbuf *place, const struct json_node *n,
+                          int depth)
+{
+    size_t outer = place->len, count = 0;
+
+    if (n->kind == JSON_STRING && n->child)
+        n = n->child;
+    if ((n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0 &&
+        field_proposal_knows(place->data) && can_be_set(place)) {
+        LOCAL_STRBUF each = {0};
+
+        strbuf_addf(&each, ORDER_FIELD_EACH "%s", place->data);
+        note_value(d, each.data, n, NULL, NULL);
+    }
+    for (const struct json_node *c = n->child; c && depth < ELEMENT_DEPTH; c = c->next) {
+        if (n->kind == JSON_ARRAY && count++ == ELEMENTS_MAX)
+            break;
+        add_step(place, c->name ? c->name : "*", c->name ? c->name_len : 1);
+        note_elements(d, place, c, depth + 1);
+        strbuf_cut(place, outer);
+    }
+}
+
 /* The value of an object or array is its name. These places leave room for the texts and
  * numbers. */
 static void note_other(void *ctx, const char *pointer, const struct json_node *n,
@@ -303,6 +330,12 @@ static void note_other(void *ctx, const char *pointer, const struct json_node *n
     struct order_detect *d = ctx;
     LOCAL_STRBUF place = {0};
 
+    if (n->kind == JSON_ARRAY && !order_names_is_in_list(pointer) &&
+        !order_names_is_list_of_orders(n->name, n->name_len)) {
+        strbuf_adds(&place, pointer);
+        note_elements(d, &place, n, 0);
+        strbuf_reset(&place);
+    }
     strbuf_adds(&place, is_flag                 ? STATUS_PATH_FLAG
                         : n->kind == JSON_ARRAY ? ORDER_FIELD_LIST
                                                 : STATUS_PATH_WHICH);
@@ -459,6 +492,21 @@ static void guess_status(struct order_detect *d, struct order_guess *guess)
     guess->examples[ORDER_PATH_STATUS] = status ? status->example : NULL;
 }
 
+void order_detect_join(struct order_detect *d, const char *pointers)
+{
+    char *rest = arena_strdup(&d->arena, pointers);
+    struct order_field *first = order_choice_find(&d->seen, strsep(&rest, ","));
+
+    for (const char *pointer; first && (pointer = strsep(&rest, ","));) {
+        const struct order_field *other = order_choice_find(&d->seen, pointer);
+
+        for (size_t i = 0; other && i < ORDER_FIELD_VALUES; i++) {
+            first->count += !first->values[i] && other->values[i];
+            first->values[i] = first->values[i] ? first->values[i] : other->values[i];
+        }
+    }
+}
+
 void order_detect_guess(struct order_detect *d, const char *id, struct order_guess *guess)
 {
     size_t values = d->seen.records - d->nulls;
@@ -478,6 +526,10 @@ void order_detect_guess(struct order_detect *d, const char *id, struct order_gue
     guess->old_time = order_choice_old_time(&d->seen);
     guess->row_time = order_choice_row_time(&d->seen);
     for (int path = 0; path < ORDER_PATH_DETECTED; path++) {
+        const struct order_field *other =
+            order_choice_alternative(&d->seen, (enum order_path)path, found[path]);
+
+        guess->others[path] = other ? other->path : NULL;
         guess->paths[path] = found[path] ? found[path]->path : NULL;
         guess->examples[path] = found[path] ? found[path]->example : NULL;
     }

@@ -149,19 +149,67 @@ static const char *text_at(const struct order_format *f, const struct json_node 
                : arena_strndup(arena, n->text, n->text_len);
 }
 
+static bool has_value(const struct json_node *root, const struct json_path *path,
+                      enum order_path which, struct arena *arena)
+{
+    struct protobuf_money money;
+
+    return find(root, path, arena) ||
+           (which == ORDER_PATH_TOTAL && path->count > 0 &&
+            protobuf_money_read(json_embedded_find(root, path, arena), &money));
+}
+
+/* Without a part, "key" is the name of a member like any other. */
+static bool may_be_key(const struct order_format *f, enum order_path which)
+{
+    return f->part_path && (which == ORDER_PATH_ID || which == ORDER_PATH_PART);
+}
+
+static bool next_alternative(const struct order_format *f, enum order_path which, const char **rest,
+                             struct json_path *path)
+{
+    if (!json_path_next(rest, path))
+        return false;
+    if (may_be_key(f, which) && path->count == 1 && strcmp(path->names, KEY) == 0)
+        json_path_parse(path, ORDER_PATH_KEY);
+    return true;
+}
+
+/* Returns the format for one record: `f`, or a copy in `room` that has of each list the first path
+ * with a value. The whole list is tried first, since a name may have a comma in it. */
+static const struct order_format *choose_paths(const struct order_format *f,
+                                               const struct json_node *root, struct arena *arena,
+                                               struct order_format *room)
+{
+    if (!f->has_alternatives)
+        return f;
+    *room = *f;
+    for (enum order_path which = 0; which < ORDER_PATH_COUNT; which++) {
+        const char *rest = f->lists[which];
+
+        while (rest && !has_value(root, &room->paths[which], which, arena))
+            next_alternative(f, which, &rest, &room->paths[which]);
+    }
+    return room;
+}
+
 /* After a deletion, Debezium's "after" is null, and "before" has what was there. */
 static const char *deleted_id(const char *id_path, const struct json_node *root,
                               struct arena *arena)
 {
-    const char *after = id_path ? strstr(id_path, "after") : NULL;
-    struct order_format before = {0};
-    LOCAL_STRBUF path = {0};
+    const char *rest = id_path, *after;
+    const struct json_node *n = NULL;
+    LOCAL_STRBUF list = {0};
+    struct json_path before;
 
-    if (!after)
-        return NULL;
-    strbuf_addf(&path, "%.*sbefore%s", (int)(after - id_path), id_path, after + strlen("after"));
-    json_path_parse(&before.paths[ORDER_PATH_ID], path.data);
-    return text_at(&before, root, ORDER_PATH_ID, arena);
+    for (; rest && (after = strstr(rest, "after")); rest += strcspn(rest, ",")) {
+        strbuf_addf(&list, "%.*sbefore", (int)(after - rest), rest);
+        rest = after + strlen("after");
+        strbuf_add(&list, rest, strcspn(rest, ","));
+    }
+    for (rest = list.data; !n && json_path_next(&rest, &before);)
+        n = find(root, &before, arena);
+    return n ? id_text(n, arena) : NULL;
 }
 
 static int compare_texts(const void *a, const void *b)
@@ -388,9 +436,11 @@ void order_take_key(const struct order_format *f, const struct message *v, struc
     if (f->reads_key) {
         const struct json_node *root =
             with_key(f, &(struct json_node){.kind = JSON_OBJECT}, v, arena);
+        struct order_format room;
+        const struct order_format *chosen = choose_paths(f, root, arena, &room);
 
-        facts->id = text_at(f, root, ORDER_PATH_ID, arena);
-        facts->part = text_at(f, root, ORDER_PATH_PART, arena);
+        facts->id = text_at(chosen, root, ORDER_PATH_ID, arena);
+        facts->part = text_at(chosen, root, ORDER_PATH_PART, arena);
     }
     if (!facts->id && !facts->part && !f->ignores_key)
         *(f->part_path && !f->is_key_the_id ? &facts->part : &facts->id) = order_key_id(v, arena);
@@ -443,16 +493,6 @@ static void add_facts(const struct order_format *f, const struct message *v,
         add_money(f, root, arena, facts);
 }
 
-/* An array is an order only if a path leads into it. A format without `read` serves the detection,
- * which looks for such paths. */
-static bool expects_array(const struct order_format *f)
-{
-    for (int i = 0; i < ORDER_PATH_COUNT; i++)
-        if (f->paths[i].count > 0 && f->paths[i].steps[0].index == 0)
-            return true;
-    return !f->read;
-}
-
 /* An outbox whose payload column is text sends each order as one string. */
 static void open_whole_string(struct json_tree *tree, struct arena *arena,
                               struct order_facts *facts)
@@ -500,8 +540,9 @@ const struct json_node *order_object(const struct order_format *f, const struct 
         return NULL;
     if (tree.root->kind == JSON_STRING)
         open_whole_string(&tree, arena, facts);
+    /* A format without `read` serves the detection, which looks for paths into an array. */
     if (tree.root->kind == JSON_ARRAY && tree.root->child && !tree.root->child->next &&
-        tree.root->child->kind == JSON_OBJECT && expects_array(f))
+        tree.root->child->kind == JSON_OBJECT && (f->expects_array || !f->read))
         tree.root = array_as_object(tree.root, arena);
     if (tree.root->kind != JSON_OBJECT) {
         err_set(e, ERR_RUNTIME, "expected a JSON object, got %.20s", json_kind_name(tree.root));
@@ -541,6 +582,7 @@ static enum record_reason read_json(const struct order_format *f, const struct m
                                     struct arena *arena, struct order_facts *facts, struct err *e)
 {
     const struct json_node *root;
+    struct order_format room;
 
     *facts = (struct order_facts){.kind = f->kind, .is_json = true, .time_ms = -1};
     if (!v->value) {
@@ -553,6 +595,7 @@ static enum record_reason read_json(const struct order_format *f, const struct m
     root = order_object(f, v, arena, facts, e);
     if (!root)
         return refuse(f, v, arena, facts, RECORD_DESERIALIZE);
+    f = choose_paths(f, root, arena, &room);
     add_facts(f, v, root, arena, facts);
     facts->id = f->is_key_the_id ? order_key_id(v, arena) : text_at(f, root, ORDER_PATH_ID, arena);
     if (facts->id && f->has_list)
@@ -595,28 +638,49 @@ static bool is_set(const char *path)
     return path && *path;
 }
 
-/* Without a part, "key" is the name of a member like any other. */
+/* Notes what a record must provide for this path. */
+static void note_needs(struct order_format *f, enum order_path which, const struct json_path *path)
+{
+    f->reads_headers |= strncmp(path->names, HEADER, strlen(HEADER)) == 0;
+    f->reads_key |= strstr(path->names, ORDER_PATH_KEY) != NULL;
+    f->expects_array |= path->count > 0 && path->steps[0].index == 0;
+    for (size_t i = 0; which == ORDER_PATH_ID && i < path->count; i++)
+        f->has_list |= path->steps[i].index == 0;
+}
+
+/* status_path.c reads the list of the status, which has more than paths. */
+static void set_path(struct order_format *f, enum order_path which, const char *text)
+{
+    struct json_path one;
+
+    json_path_parse(&f->paths[which], text);
+    if (which != ORDER_PATH_STATUS && strchr(text, ',')) {
+        const char *rest = text;
+
+        f->lists[which] = text;
+        f->has_alternatives = true;
+        if (!json_path_parse(&one, text))
+            next_alternative(f, which, &rest, &f->paths[which]);
+    }
+    note_needs(f, which, &f->paths[which]);
+    while (next_alternative(f, which, &text, &one))
+        note_needs(f, which, &one);
+}
+
 static void set_paths(struct order_format *f, const char *const paths[ORDER_PATH_COUNT])
 {
     const char *id = paths[ORDER_PATH_ID], *status = paths[ORDER_PATH_STATUS];
-    const struct json_path *id_steps = &f->paths[ORDER_PATH_ID];
 
     f->part_path = is_set(paths[ORDER_PATH_PART]) ? paths[ORDER_PATH_PART] : NULL;
     f->is_key_the_id = f->part_path ? is_set(id) && strcmp(id, KEY) == 0 : !is_set(id);
-    for (int i = 0; i < ORDER_PATH_COUNT; i++) {
-        bool may_be_key = f->part_path && (i == ORDER_PATH_ID || i == ORDER_PATH_PART);
-
-        if (is_set(paths[i]) && !(may_be_key && strcmp(paths[i], KEY) == 0))
-            json_path_parse(&f->paths[i], paths[i]);
-        f->reads_headers |= strncmp(f->paths[i].names, HEADER, strlen(HEADER)) == 0;
-        f->reads_key |= is_set(paths[i]) && strstr(paths[i], ORDER_PATH_KEY);
-    }
-    for (size_t i = 0; i < id_steps->count; i++)
-        f->has_list |= id_steps->steps[i].index == 0;
+    for (enum order_path which = 0; which < ORDER_PATH_COUNT; which++)
+        if (is_set(paths[which]) && !(may_be_key(f, which) && strcmp(paths[which], KEY) == 0))
+            set_path(f, which, paths[which]);
     if (status && !status_path_is_plain(status)) {
         f->reads_type_names = strstr(status, STATUS_PATH_WHICH) != NULL;
         f->status_list = status;
         f->reads_headers |= strstr(status, HEADER) != NULL;
+        f->reads_key |= strstr(status, ORDER_PATH_KEY) != NULL;
     }
 }
 

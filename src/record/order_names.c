@@ -48,6 +48,15 @@ const char *order_names_find(const char *names, int kind, char out[ORDER_ID_SIZE
     return NULL;
 }
 
+void order_names_join(const char *names, int kind, struct strbuf *out)
+{
+    size_t count = 0;
+
+    for (struct order_name name; order_names_next(&names, &name);)
+        if (name.kind == kind)
+            strbuf_addf(out, "%s%.*s", count++ > 0 ? ", " : "", (int)name.len, name.text);
+}
+
 bool order_name_is(const struct order_name *name, const char *text)
 {
     return strlen(text) == name->len && strncasecmp(name->text, text, name->len) == 0;

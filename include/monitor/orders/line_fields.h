@@ -9,7 +9,8 @@
  * Pure. */
 
 struct line_fields {
-    /* For each place of the list. "" unless the message has a string or a number there. */
+    /* For each place of the list. "" unless the message has a string or a number there. Of
+     * several values, it is the first. */
     char values[FIELD_PLACES_MAX][ORDER_ID_SIZE];
 };
 
@@ -18,6 +19,10 @@ void line_fields_cut(char out[ORDER_ID_SIZE], const char *text);
 
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
                       const struct journal_line *line);
+
+/* Adds all values to the names of an order (record/order_names.h). */
+void line_fields_add_names(struct strbuf *names, const struct field_list *fields,
+                           const struct journal_line *line);
 
 /* Appends the JSON at this place if it is an array or an object. Returns false otherwise. Such a
  * field is shown on the page, but no order is found by it. */

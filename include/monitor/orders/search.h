@@ -75,12 +75,13 @@ struct search_field {
 };
 
 struct search_fields {
-    struct search_field items[FIELD_PLACES_MAX];
+    struct search_field *items;
     size_t count;
 };
 
 /* Lists the latest value at each path of monitor.fields, and a value that two paths of one field
- * share only once. The values are in `arena`. */
+ * share only once. For a path with [*], it lists all that the field has in its latest record. The
+ * values are in `arena`. */
 void search_fields(const struct search *s, const struct story *story, struct arena *arena,
                    struct search_fields *out);
 

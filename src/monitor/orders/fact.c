@@ -94,14 +94,8 @@ static void read_order(struct fact *f, const struct journal_line *line, struct c
     }
     scan_text(&line->order_number, text, sizeof(text));
     order_names_add(&names, NAME_NUMBER, text, strlen(text));
-    if (catalog->fields && catalog->fields->count > 0) {
-        struct line_fields found;
-
-        line_fields_read(&found, catalog->fields, line);
-        for (size_t i = 0; i < catalog->fields->place_count; i++)
-            order_names_add(&names, NAME_FIELD + (int)catalog->fields->places[i].field,
-                            found.values[i], strlen(found.values[i]));
-    }
+    if (catalog->fields && catalog->fields->count > 0)
+        line_fields_add_names(&names, catalog->fields, line);
     f->names = copy_text(arena, strbuf_text(&names));
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/strbuf.h"
 #include "base/utf8.h"
+#include "record/order_names.h"
 
 /* Unlike scan_find, this takes a name with escapes, too. */
 static struct scan_value find_member(const struct scan_value *parent, const char *wanted,
@@ -56,6 +57,8 @@ struct reading {
     const struct field_list *fields;
     struct line_fields *out; /* takes texts and numbers; or NULL */
     struct strbuf *json;     /* otherwise this takes a list or an object */
+    struct strbuf *further;  /* takes the values after a place's first, as names; or NULL */
+    uint8_t counts[FIELD_PLACES_MAX];
 };
 
 void line_fields_cut(char out[ORDER_ID_SIZE], const char *text)
@@ -70,16 +73,35 @@ void line_fields_cut(char out[ORDER_ID_SIZE], const char *text)
 
 static void take_value(struct reading *r, size_t place, const struct scan_value *value)
 {
+    const struct field_place *p = &r->fields->places[place];
     char text[ORDER_ID_SIZE + 4]; /* with room for one character too many */
+    char cut[ORDER_ID_SIZE];
 
     if (r->json && (value->kind == JSON_ARRAY || value->kind == JSON_OBJECT))
         strbuf_add(r->json, value->text, value->len);
     if (!r->out || (value->kind != JSON_STRING && value->kind != JSON_NUMBER) ||
-        *r->out->values[place])
+        r->counts[place] == (p->is_list && r->further ? FIELD_VALUES_MAX : 1))
         return;
     if (scan_text(value, text, sizeof(text)) == strspn(text, " \t\r\n"))
         return;
-    line_fields_cut(r->out->values[place], text);
+    if (r->counts[place]++ == 0) {
+        line_fields_cut(r->out->values[place], text);
+        return;
+    }
+    line_fields_cut(cut, text);
+    order_names_add(r->further, NAME_FIELD + (int)p->field, cut, strlen(cut));
+}
+
+static void take_kept(struct reading *r, size_t place, struct scan_value kept)
+{
+    struct scan_value key;
+    struct scan s;
+
+    if (!r->fields->places[place].is_list || kept.kind != JSON_ARRAY)
+        take_value(r, place, &kept);
+    else if (scan_begin(&s, kept.text, kept.len) == 0)
+        while (scan_next(&s, &key, &kept) == 1)
+            take_value(r, place, &kept);
 }
 
 static size_t first_place(uint64_t places)
@@ -108,12 +130,24 @@ static uint64_t places_through(const struct reading *r, uint64_t places, size_t 
     return through;
 }
 
+/* Returns those of the places whose path takes each element at this depth. */
+static uint64_t places_with_each(const struct reading *r, uint64_t places, size_t depth)
+{
+    uint64_t each = 0;
+
+    for (; places; places &= places - 1)
+        if (r->fields->places[first_place(places)].path.steps[depth].index == JSON_STEP_EACH)
+            each |= UINT64_C(1) << first_place(places);
+    return each;
+}
+
 /* The paths of all these places lead to `value` in `depth` steps. */
 static void walk(struct reading *r, struct scan_value value, uint64_t places, size_t depth)
 {
     LOCAL_STRBUF embedded = {0};
     struct scan_value key;
     struct scan s;
+    uint64_t each;
 
     for (uint64_t rest = places; rest; rest &= rest - 1) {
         if (r->fields->places[first_place(rest)].path.count == depth) {
@@ -125,30 +159,49 @@ static void walk(struct reading *r, struct scan_value value, uint64_t places, si
         value = open_string(&value, &embedded);
     if (!places || value.kind == JSON_NONE || scan_begin(&s, value.text, value.len) < 0)
         return;
+    each = places_with_each(r, places, depth);
     for (int32_t i = 0; places && scan_next(&s, &key, &value) == 1; i++) {
         uint64_t through = places_through(r, places, depth, key, i);
+        uint64_t all = key.kind == JSON_NONE ? through | each : through;
 
-        if (through)
-            walk(r, value, through, depth + 1);
+        if (all)
+            walk(r, value, all, depth + 1);
         places ^= through;
     }
+}
+
+static void read_line(struct reading *r, const struct journal_line *line)
+{
+    const struct field_list *fields = r->fields;
+    LOCAL_STRBUF raw = {0};
+
+    for (size_t i = 0; i < fields->place_count; i++)
+        *r->out->values[i] = '\0';
+    for (size_t i = 0; line->order_fields.kind != JSON_NONE && i < fields->place_count; i++)
+        take_kept(r, i, kept_value(&fields->places[i], line));
+    if (fields->count > 0)
+        walk(r, message_of(line, &raw), (UINT64_C(1) << fields->place_count) - 1, 0);
 }
 
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
                       const struct journal_line *line)
 {
-    struct reading r = {.fields = fields, .out = out};
-    LOCAL_STRBUF raw = {0};
+    read_line(&(struct reading){.fields = fields, .out = out}, line);
+}
 
+void line_fields_add_names(struct strbuf *names, const struct field_list *fields,
+                           const struct journal_line *line)
+{
+    LOCAL_STRBUF further = {0};
+    struct line_fields first;
+    struct order_name name;
+
+    read_line(&(struct reading){.fields = fields, .out = &first, .further = &further}, line);
     for (size_t i = 0; i < fields->place_count; i++)
-        *out->values[i] = '\0';
-    for (size_t i = 0; line->order_fields.kind != JSON_NONE && i < fields->place_count; i++) {
-        struct scan_value kept = kept_value(&fields->places[i], line);
-
-        take_value(&r, i, &kept);
-    }
-    if (fields->count > 0)
-        walk(&r, message_of(line, &raw), (UINT64_C(1) << fields->place_count) - 1, 0);
+        order_names_add(names, NAME_FIELD + (int)fields->places[i].field, first.values[i],
+                        strlen(first.values[i]));
+    for (const char *rest = further.data; order_names_next(&rest, &name);)
+        order_names_add(names, name.kind, name.text, name.len);
 }
 
 bool line_fields_add_json(const struct field_list *fields, size_t place,
@@ -159,6 +212,8 @@ bool line_fields_add_json(const struct field_list *fields, size_t place,
     size_t before = out->len;
     struct scan_value kept = kept_value(&fields->places[place], line);
 
+    if (fields->places[place].is_list)
+        return false;
     if (kept.kind != JSON_NONE)
         take_value(&r, place, &kept);
     else

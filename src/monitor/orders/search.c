@@ -103,21 +103,51 @@ static bool is_listed(const struct search_fields *list, const char *name, const 
     return false;
 }
 
+static void add_field(struct search_fields *out, struct search_field field, struct arena *arena)
+{
+    if (!*field.value || is_listed(out, field.name, field.value))
+        return;
+    field.value = arena_strdup(arena, field.value);
+    out->items[out->count++] = field;
+}
+
+static void add_latest_list(const struct field_list *fields, const struct story *story,
+                            size_t field, struct arena *arena, struct search_fields *out)
+{
+    const char *rest = NULL;
+    char value[ORDER_ID_SIZE];
+    size_t count = 0;
+
+    ARRAY_EACH (f, &story->facts)
+        if (order_names_find((*f)->names, NAME_FIELD + (int)field, value))
+            rest = (*f)->names;
+    for (struct order_name name; order_names_next(&rest, &name);)
+        if (name.kind == NAME_FIELD + (int)field && count++ < FIELD_VALUES_MAX)
+            add_field(out,
+                      (struct search_field){fields->items[field].name,
+                                            order_name_copy(&name, value), false},
+                      arena);
+}
+
 void search_fields(const struct search *s, const struct story *story, struct arena *arena,
                    struct search_fields *out)
 {
+    const struct field_place *places = s->fields->places;
     struct line_fields texts = {0};
+    size_t room = 1;
 
+    for (size_t i = 0; i < s->fields->place_count; i++)
+        room += places[i].is_list ? FIELD_VALUES_MAX + 1 : 1;
+    *out = (struct search_fields){.items = arena_alloc(arena, room * sizeof(*out->items))};
     find_texts(s->fields, story, &texts);
-    out->count = 0;
     for (size_t i = 0; i < s->fields->place_count; i++) {
         LOCAL_STRBUF json = {0};
         bool is_json = !*texts.values[i] && add_json(s->fields, story, i, &json);
-        const char *name = s->fields->items[s->fields->places[i].field].name;
-        const char *value = is_json ? json.data : texts.values[i];
+        const char *name = s->fields->items[places[i].field].name;
 
-        if (*value && !is_listed(out, name, value))
-            out->items[out->count++] =
-                (struct search_field){name, arena_strdup(arena, value), is_json};
+        add_field(out, (struct search_field){name, is_json ? json.data : texts.values[i], is_json},
+                  arena);
+        if (places[i].is_list)
+            add_latest_list(s->fields, story, places[i].field, arena, out);
     }
 }

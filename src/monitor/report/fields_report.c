@@ -94,7 +94,9 @@ static void follow(struct json_writer *w, struct field_state *before,
     struct field_state now = {.from = f};
     char value[ORDER_ID_SIZE];
 
-    if (order_names_find(f->names, NAME_FIELD + (int)field, value))
+    if (fields->items[field].is_list)
+        order_names_join(f->names, NAME_FIELD + (int)field, &now.value);
+    else if (order_names_find(f->names, NAME_FIELD + (int)field, value))
         strbuf_adds(&now.value, value);
     for (size_t i = 0; i < fields->place_count && now.value.len == 0; i++)
         if (fields->places[i].field == field)

@@ -304,9 +304,14 @@ static void add_details(const struct search *search, const struct story *s, stru
     struct search_fields found;
 
     search_fields(search, s, &arena, &found);
-    for (const struct search_field *f = found.items; f < found.items + found.count; f++)
-        if (!f->is_json)
+    for (const struct search_field *f = found.items; f < found.items + found.count; f++) {
+        if (f->is_json)
+            continue;
+        if (f > found.items && f[-1].name == f->name && !f[-1].is_json)
+            strbuf_addf(&line, ", %s", f->value);
+        else
             strbuf_addf(&line, "%s%s %s", line.len ? GAP : "", f->name, f->value);
+    }
     arena_release(&arena);
     add_line(out, &line);
     strbuf_reset(&line);

@@ -122,6 +122,10 @@ TEST(a_mistake_is_named_with_its_line)
          "orders?)"},
         {ORDERS "  groups: {a: b}\n", ":4: trace.groups: a list is expected here"},
         {ORDERS "  groups:\n    - a\n    - [b]\n", ":6: trace.groups: a single value is expected"},
+        {ORDERS "      id_path: a,,b\n", "trace.yaml:4: "},
+        {ORDERS "      total_path: a, b..c\n", "is not a list of paths"},
+        {ORDERS "      part_path: a,\n", "is not a list of paths"},
+        {ORDERS "      id_path: a[*].id\n", "which only monitor.fields takes"},
         {ORDERS "order: {id_path: id}\n", "order.id_path (from trace.yaml:4): in a trace each"},
         {ORDERS "processor: {kind: watch}\n", "processor.kind (from trace.yaml:4): a trace only"},
     };

@@ -1322,3 +1322,44 @@ TEST(fields_are_only_a_comment_if_the_journal_keeps_no_values)
     run_from(NULL);
     assert_says("\n# monitor.fields: ");
 }
+
+/* ---- alternatives ---- */
+
+TEST(an_id_at_several_places_gets_alternatives)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("events", time_of(n), "{'type':'Placed','order':{'orderId':%d,'total':1.5}}", n);
+        add("events", time_of(n) + 1, "{'type':'Paid','orderId':%d,'id':%d}", n, n + 3);
+        add("events", time_of(n) + 2, "{'type':'Packed','orderId':%d}", n);
+        add("events", time_of(n) + 3, "{'type':'Sent','parcel':{'order_id':%d},'id':%d}", n, n + 3);
+        add("payments", time_of(n) + 9, n % 3 ? "{'orderId':%d}" : "{'order':{'id':%d}}", n);
+    }
+    run_from(NULL);
+    assert_says("id_path: \"orderId, order.orderId, parcel.order_id\"");
+    assert_says("id_path: \"orderId, order.id\"");
+    assert_says("total_path: order.total");
+}
+
+TEST(rides_are_found_although_no_place_has_the_id_of_all_records)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("rides", time_of(n), "{'status':'REQUESTED','ride':{'id':'r%d'}}", n);
+        add("rides", time_of(n) + 1, "{'status':'FINISHED','rideId':'r%d'}", n);
+    }
+    run_from(NULL);
+    assert_says("id_path: \"ride.id, rideId\"");
+}
+
+TEST(a_counter_in_other_records_is_no_alternative_but_a_second_customer_is)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n),
+            n % 3 ? "{'orderId':%d,'customerId':%d}" : "{'orderId':%d,'customer':{'id':%d}}", n,
+            any(50));
+        if (n % 4 == 0)
+            add("orders", time_of(n), "{'productId':%d}", any(ORDERS));
+    }
+    run_from(NULL);
+    assert_says("id_path: orderId ");
+    assert_says("customer_path: \"customerId, customer.id\"");
+}

@@ -87,3 +87,12 @@ TEST(a_secret_is_found_inside_of_a_value_and_under_other_names)
                     "'email':'a@b.c','tracking':'4111111111111112'",
                     "E-mail=email, Tracking number=tracking");
 }
+
+TEST(a_value_in_an_array_is_proposed_for_each_element)
+{
+    assert_proposal("'parcels':[{'trackingNumber':'a'}]",
+                    "'parcels':[{'trackingNumber':'b'},{'trackingNumber':'c'}]",
+                    "Tracking number=parcels[*].trackingNumber");
+    assert_proposal("'to':[{'trackingNumbers':['a'],'goods':[{'sku':1}]}]", NULL,
+                    "Tracking number=to[*].trackingNumbers[*], Article=to[*].goods[*].sku");
+}

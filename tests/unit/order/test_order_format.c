@@ -791,3 +791,44 @@ TEST(the_branch_of_an_avro_union_is_a_status_and_no_part_of_the_order)
     assert_string_equal(f->facts.body, "{\"what\":{\"n\":1}}");
     order_schema_release(&schema);
 }
+
+/* ---- alternatives ---- */
+
+TEST(the_first_alternative_with_a_value_counts)
+{
+    static const struct {
+        const char *path, *value, *id;
+    } cases[] = {
+        {"order.id, orderId", "{\"order\":{\"id\":1},\"orderId\":2}", "1"},
+        {"order.id, orderId", "{\"order\":{\"id\":null},\"orderId\":2}", "2"},
+        {"order.id, orderId", "{\"order\":null}", NULL},
+        {"order,/a/b.c,items[0].id", "{\"order\":{},\"items\":[{\"id\":3}]}", "3"},
+        {"id, 0.id", "[{\"id\":4}]", "4"},
+        {"id, kafka:key", "{}", "key-1"},
+        {"after.id, after.no", "{\"after\":null,\"before\":{\"no\":5}}", "5"},
+        {"a,b", "{\"a\":1,\"a,b\":6}", "6"},
+        {"x, ['a,b']", "{\"a,b\":7}", "7"},
+        {"a.a.a.a.a.a.a.a.a.a, b.b.b.b.b.b.b.b.b.b, c", "{\"c\":8}", "8"},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        read_json(f, PATHS(cases[i].path), cases[i].value);
+        assert_text(f->facts.id, cases[i].id);
+    }
+}
+
+TEST(each_path_takes_alternatives)
+{
+    struct fixture *f = *state;
+
+    read_json(f, PATHS("x, i", "x, t", "x, s", "x, c", "x, m", "x, u", "x, key", "x, n"),
+              "{\"i\":1,\"t\":1700000000,\"s\":\"new\",\"c\":2,\"m\":3.5,\"u\":\"EUR\",\"n\":4}");
+    assert_int_equal(f->facts.time_ms, INT64_C(1700000000000));
+    assert_text(f->facts.status, "new");
+    assert_text(f->facts.customer, "2");
+    assert_text(f->facts.total, "3.5");
+    assert_text(f->facts.currency, "EUR");
+    assert_text(f->facts.part, "key-1");
+    assert_text(f->facts.number, "4");
+}

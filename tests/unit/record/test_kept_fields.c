@@ -43,3 +43,10 @@ TEST(a_value_that_is_too_large_is_left_out)
     strbuf_addf(&value, "{\"a\":\"%*s\"}", KEPT_FIELD_MAX_BYTES + 1, "");
     assert_kept("A=a", true, value.data, "");
 }
+
+TEST(the_values_in_the_elements_of_arrays_are_kept_as_one_array)
+{
+    assert_kept("A=a[*].b[*], C=c[*].d", true,
+                "{\"a\":[{\"b\":[1,null],\"x\":0},{},{\"b\":\"[\\\"2\\\"]\"}],\"c\":[]}",
+                "{\"a.*.b.*\":[1,\"2\"]}");
+}

@@ -168,10 +168,12 @@ function partsCard({ parts }) {
 function facts({ number, customer, total, currency, fields }) {
   const fact = (/** @type {string} */ name, /** @type {Child[]} */ ...value) => h('div', null,
     h('dt', null, name), h('dd', null, ...value));
+  const valuesOf = (/** @type {string} */ name) => (fields ?? []).filter((field) => field.name === name)
+    .flatMap((field, i) => (field.is_json ? itemLines(field) : [i > 0 && ', ', orderLink(field.value)]));
   const all = [
     number && fact('Number', number),
     customer && fact('Customer', orderLink(customer)),
-    ...(fields ?? []).map((field) => fact(field.name, ...(field.is_json ? itemLines(field) : [orderLink(field.value)]))),
+    ...[...new Set(fields?.map((field) => field.name))].map((name) => fact(name, ...valuesOf(name))),
     total !== null && fact('Value', money(total, currency))];
   return all.some(Boolean) && card('facts', 'Details', null, h('dl', null, ...all));
 }

@@ -2,6 +2,7 @@
 
 #include "base/strbuf.h"
 #include "monitor/orders/line_fields.h"
+#include "record/order_names.h"
 #include "support/test.h"
 
 #define FIELDS "E-mail = customer.email, Parcel number=$.parcels[1].code, E-mail=header:to"
@@ -68,4 +69,37 @@ TEST(each_field_needs_a_name_and_a_path)
     assert_int_equal(fields.count, 2);
     assert_string_equal(fields.items[0].name, "E-mail");
     assert_string_equal(fields.items[1].name, "Parcel number");
+}
+
+static void assert_values(const char *setting, const char *members, const char *expected)
+{
+    LOCAL_STRBUF text = {0}, names = {0}, values = {0};
+    struct field_list fields;
+    struct journal_line line;
+
+    strbuf_addf(&text,
+                "{\"timestamp\":\"2026-12-20T22:00:00.000Z\",\"event_type\":\"message.received\","
+                "\"kafka_partition\":0,\"kafka_offset\":1,%s}",
+                members);
+    assert_true(field_list_parse(&fields, setting));
+    assert_int_equal(journal_line_parse(&line, text.data, text.len), 0);
+    line_fields_add_names(&names, &fields, &line);
+    order_names_join(names.data, NAME_FIELD, &values);
+    assert_string_equal(strbuf_text(&values), expected);
+}
+
+TEST(a_path_takes_each_element_of_an_array_up_to_the_limit)
+{
+    LOCAL_STRBUF many = {0}, expected = {0};
+
+    assert_values("A=a[*].b[*], B=a.0.c",
+                  "\"order_full\":{\"a\":[{\"b\":[1,2],\"c\":9},7,{\"b\":[{},\"x\",1]}]}",
+                  "1, 2, x");
+    assert_values("A=a[*].b", "\"order_fields\":{\"a.*.b\":[1,\"x\"]}", "1, x");
+    assert_values("A=a.*", "\"order_full\":{\"a\":{\"b\":1,\"*\":2}}", "2");
+    strbuf_adds(&many, "\"order_full\":{\"a\":[");
+    for (int i = 0; i < FIELD_VALUES_MAX; i++)
+        strbuf_addf(&expected, "%s%d", i > 0 ? ", " : "", i);
+    strbuf_addf(&many, "%s,1000]}", expected.data);
+    assert_values("A=a[*]", many.data, expected.data);
 }

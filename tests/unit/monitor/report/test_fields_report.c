@@ -37,7 +37,18 @@ TEST(each_path_of_a_repeated_name_is_searched_and_shown)
     EVENT("A", "paid", .json = "[]");
     assert_in_json("A", both);
     assert_in_json("ship@x", both);
-    assert_non_null(strstr(tracked_text("A", 0), "Mail bill@x   Mail ship@x\n"));
+    assert_non_null(strstr(tracked_text("A", 0), "Mail bill@x, ship@x\n"));
+}
+
+TEST(each_element_of_a_list_finds_its_order_which_shows_the_latest_list)
+{
+    use_fields("Parcel=0[*].code");
+    EVENT("A", "packed", .json = "[[{\"code\":\"p0\"}]]");
+    EVENT("A", "shipped", .json = "[[{\"code\":\"p1\"},{},{\"code\":\"p2\"}]]");
+    EVENT("A", "delivered", .json = "[]");
+    assert_in_json("p0", "\"value\":\"p1\"},{\"name\":\"Parcel\",\"value\":\"p2\"}]");
+    assert_in_json("p2", "\"id\":\"A\"");
+    assert_non_null(strstr(tracked_text("A", 0), "Parcel p1, p2\n"));
 }
 
 TEST(a_listed_order_has_its_object_where_other_orders_have_a_text)
