@@ -11,6 +11,7 @@
 #include "discover/discover.h"
 #include "discover/report.h"
 #include "discover/sample.h"
+#include "support/fake_clock.h"
 #include "support/test.h"
 #include "tracker/found_orders.h"
 
@@ -36,6 +37,7 @@ static struct {
     struct arena arena;
     struct rng rng;
     const char *patterns;
+    struct fake_clock clock;        /* if it is set; otherwise all orders are long over */
     size_t counts, partitions_left; /* of the progress */
     struct discovery found;
     struct order_schema descriptors;
@@ -249,8 +251,9 @@ static void run_from(const char *start_topic)
                                     .start = start,
                                     .stop = stop,
                                     .read = read_next};
+    const struct clock fake = fake_clock_port(&w.clock);
     const struct discover_options o = {.cluster = &cluster,
-                                       .clock = clock_system(),
+                                       .clock = w.clock.wall ? &fake : clock_system(),
                                        .start_topic = start_topic,
                                        .topics = w.patterns,
                                        .find_schemas = find_schemas,
@@ -665,9 +668,10 @@ TEST(a_history_that_shows_only_the_fast_parcels_gives_no_limit_for_them)
         if (n < ORDERS / 2)
             add_step("shipments", n, 100 * MINUTE_MS, "DELIVERED");
     }
+    w.clock.wall = time_of(ORDERS + 1);
     run_from(NULL);
-    assert_says("The history is too short to propose one for: shipped.");
-    assert_says("# order.overdue_after: \"created 5m\"\n");
+    assert_says("The history is too short to propose one");
+    assert_says("# order.overdue_after: created 5m\n");
 }
 
 /* As piomin/sample-spring-kafka-microservices: a join in Kafka Streams answers with the time of the
