@@ -66,12 +66,16 @@ class Order:
         self.customer, self.total, self.currency = (detail_of(events, f"order_{name}") for name in ("customer", "total", "currency"))
 
 
+def is_later(topic: str, other: str) -> bool:
+    return list(TOPICS).index(topic) > list(TOPICS).index(other)
+
+
 def is_overtaken(record: Record, earlier: list[Record]) -> bool:
     """A failed attempt says nothing about an order that has a step on a later topic, or is finished."""
     if record.status not in ATTEMPTS:
         return False
-    later_topics = list(TOPICS)[list(TOPICS).index(record.topic) + 1:]
-    return any(other.topic in later_topics or (other.status in FINAL and other.status not in ATTEMPTS) for other in earlier)
+    return any(is_later(other.topic, record.topic) or (other.status in FINAL and other.status not in ATTEMPTS)
+               for other in earlier)
 
 
 def status_of(events: list[Record]) -> tuple[str, str | None]:
@@ -80,6 +84,8 @@ def status_of(events: list[Record]) -> tuple[str, str | None]:
     steps = [record for at, record in enumerate(steps) if not is_overtaken(record, steps[:at])]
     status = since = None
     for record in steps:
+        if status in ATTEMPTS and record.status not in FINAL and is_later("payments", record.topic):
+            continue  # an earlier topic does not open the order again
         if record.status != status:
             status, since = record.status, stamp(record.first.time)
     parcels = {record.part: record.status for record in steps if record.topic == "shipments"}
