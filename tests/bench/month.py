@@ -9,6 +9,7 @@ unless --released names a built checkout of it, the benchmark builds one from gi
 in their current file, from ten minutes and from a day. --growth adds a shop with ten
 times the orders, which needs 3 GB of disk. With --folder the journals are kept there, and used again by the next run.
 
+The idle page is measured only if chromium is installed.
 Times are CPU times, unless a row says otherwise. Each answer is compared with the truth about the shop. Prints tables
 with the goals and whether they were reached, and writes the figures to build/bench-month.json.
 
@@ -16,6 +17,7 @@ Exit status: 0 all was measured, even if goals were missed, 1 the monitor gave a
 """
 
 import argparse
+import contextlib
 import json
 import os
 import random
@@ -33,8 +35,9 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 sys.dont_write_bytecode = True
-sys.path.append(str(ROOT / "tests" / "support"))
-from ask_monitor import Monitor, NoAnswer  # noqa: E402
+sys.path += [str(ROOT / "tests" / "support"), str(ROOT / "tests" / "page")]
+from ask_monitor import KEY, Monitor, NoAnswer  # noqa: E402
+from browser import Browser, Tab  # noqa: E402
 from busy_journal import BUSY_QUESTIONS, MAX_SECONDS, write_journal  # noqa: E402
 from measure import Failed, own_cpu_seconds  # noqa: E402
 from month_shop import USUAL  # noqa: E402
@@ -49,6 +52,7 @@ GROWTH = 10
 MAX_MB = 200
 SEARCHES_BETWEEN_LOOKS = 50
 PAGE_SECONDS = 3600
+IDLE_SECONDS_PER_DAY = 4  # of the history, so that a short trial is short
 
 
 def expect(what: str, got: object, right: object) -> None:
@@ -163,6 +167,17 @@ class Month:
         self.check_truth()
         return figures
 
+    def measure_idle_page(self) -> float:
+        """Returns the percent of a core that the monitor needs while a browser shows the overview."""
+        with self.monitor.page() as page, contextlib.closing(Browser()) as browser:
+            page.wait_for_history()
+            tab = Tab(browser)
+            tab.open(f"http://127.0.0.1:{page.port}/?key={KEY}")
+            tab.wait(".sums")
+            start, before = time.monotonic(), own_cpu_seconds(page.process)
+            time.sleep(IDLE_SECONDS_PER_DAY * self.days)
+            return 100 * (own_cpu_seconds(page.process) - before) / (time.monotonic() - start)
+
 
 def build_release() -> Path | None:
     """Returns None in a copy of the source code without the history of git."""
@@ -186,6 +201,10 @@ def print_table(title: str, heads: list[str], rows: list[tuple]) -> None:
 
 def compare_with_zcat(month: Month) -> dict[str, float]:
     f = {"zcat": month.zcat(), **month.measure_commands(), **month.measure_corrections(), **month.measure_page()}
+    idle = []
+    if shutil.which("chromium"):
+        f["idle"] = month.measure_idle_page()
+        idle = [("an open page that nobody uses, % of a core", f["idle"], 2)]
     f |= month.measure_deletion()
     print_table(f"{month.days} days with {month.orders:,} orders each", ["figure"], [
         ("zcat of all files, s", f["zcat"], None),
@@ -202,7 +221,8 @@ def compare_with_zcat(month: Month) -> dict[str, float]:
         ("page under searches: the same by the clock, s", f["page_wall"], None),
         ("page under searches: the slowest answer by the clock, s", f["page_wait"], None),
         ("page under searches: peak memory, MB", f["page_mb"], MAX_MB),
-        ("the first question after the page, s", f["after_page"], f["zcat"] / 10)])
+        ("the first question after the page, s", f["after_page"], f["zcat"] / 10),
+        *idle])
     return f
 
 

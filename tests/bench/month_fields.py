@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures what four fields in monitor.fields cost, on the month of month.py with the records' values.
 
-    month_fields.py [--orders-a-day N] [--days N] [--growth] [--folder FOLDER]
+    month_fields.py [--orders-a-day N] [--days N] [--growth] [--released CHECKOUT] [--folder FOLDER]
 
 The options, the output and the exit status are those of month.py. The figures go to build/bench-month-fields.json.
 """
@@ -18,7 +18,7 @@ import tempfile
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from month import GROWTH, HERE, ROOT, ROUNDS, Failed, Monitor, print_table  # noqa: E402
+from month import GROWTH, HERE, RELEASE, ROOT, ROUNDS, Failed, Monitor, build_release, print_table  # noqa: E402
 from month_shop import FIELDS, name_of  # noqa: E402
 
 BUILDS = 3
@@ -84,6 +84,23 @@ def compare_with_zcat(month: Month) -> dict[str, float]:
     return {name: figure for name, figure, _ in rows}
 
 
+def compare_with_release(month: Month, released: Path) -> dict[str, float]:
+    """The two monitors take turns, so that a busy moment of the machine hits both."""
+    def build(checkout: Path, **settings: str) -> float:
+        store = month.folder / "store-of-comparison"
+        shutil.rmtree(store, ignore_errors=True)
+        before = children_seconds()
+        environment = month.monitor.environment | {"MONITOR_INDEX_FOLDER": str(store), "MONITOR_FIELDS": FIELDS} | settings
+        subprocess.run([checkout / "bin" / "monitor", "-c", "trace.yaml", "--index"], cwd=month.folder, env=environment,
+                       capture_output=True, check=True)
+        return children_seconds() - before
+
+    rounds = [(build(released), build(ROOT, ORDER_KIND_FIELD="Provider")) for _ in range(BUILDS)]
+    old, new = map(statistics.median, zip(*rounds))
+    print_table("seconds", [RELEASE, "with a kind"], [("building the store with four fields", old, new, 1.3 * old)])
+    return {"released": old, "with_kind": new}
+
+
 def compare_sizes(small: dict[str, float], month: Month) -> dict[str, float]:
     month.build(FIELDS)
     large = month.searches()
@@ -97,6 +114,7 @@ def main() -> int:
     parser.add_argument("--orders-a-day", type=int, default=10000)
     parser.add_argument("--days", type=int, default=30)
     parser.add_argument("--growth", action="store_true")
+    parser.add_argument("--released", type=Path, metavar="CHECKOUT")
     parser.add_argument("--folder", type=Path)
     options, _ = parser.parse_known_args()  # make bench gives it the options of month.py
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
@@ -104,7 +122,10 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="bench-month.", dir=ROOT / "build") as scratch:
         folder = Path(options.folder or scratch).resolve()
         try:
-            small = compare_with_zcat(Month(folder, options.orders_a_day, options.days))
+            month, released = Month(folder, options.orders_a_day, options.days), options.released or build_release()
+            small = compare_with_zcat(month)
+            if released:
+                small |= compare_with_release(month, released.resolve())
             large = options.growth and compare_sizes(small, Month(folder, options.orders_a_day * GROWTH, options.days))
         except Failed as e:
             print(f"month_fields: {e}", file=sys.stderr)
