@@ -243,6 +243,24 @@ TEST(no_open_order_is_finished_so_that_another_row_can_keep_its_ending)
     assert_string_equal(FORCE({"C0", ENDING_OPEN}), "o: {}, p: {done: [paid]}, s: {failed: []}");
 }
 
+TEST(a_last_step_that_two_endings_share_leaves_them_to_the_steps_before)
+{
+    orders('A', 5, "o:created p:paid s:shipped m:notified");
+    orders('B', 2, "o:created p:declined m:notified");
+    settings("o: {}, p: {failed: [declined]}, s: {}, m: {}");
+    assert_string_equal(FORCE({"A0", ENDING_DONE}),
+                        "o: {}, p: {failed: [declined]}, s: {done: [shipped]}, m: {}");
+}
+
+TEST(a_row_keeps_its_ending_through_an_earlier_step)
+{
+    orders('A', 5, "o:created s:reserved m:released");
+    orders('B', 2, "o:created s:sold_out m:released");
+    settings("o: {}, s: {}, m: {failed: [released]}");
+    assert_string_equal(FORCE({"A0", ENDING_OPEN}),
+                        "o: {}, s: {failed: [sold_out]}, m: {failed: []}");
+}
+
 TEST(taking_a_mistake_back_also_frees_the_orders_that_went_on_from_that_step)
 {
     orders('A', 5, "o:created p:asked s:answered");
@@ -627,4 +645,33 @@ TEST(in_random_flows_every_order_gets_its_ending_unless_no_lists_can_give_it)
     }
     print_message("%d of %d flows were corrected\n", corrected, flows);
     assert_in_range(corrected, flows / 4, flows * 9 / 10);
+}
+
+/* Some lists with attempts say how the orders end, and the owner begins without that list. */
+TEST(in_random_flows_the_attempts_are_found)
+{
+    static const char *const truths[] = {"o: {}, p: {failed_attempts: [held], final: []}, s: "
+                                         "{done: [sent], failed: [returned]}, m: {}",
+                                         "o: {done: [booked]}, p: {failed_attempts: [held]}, s: "
+                                         "{failed_attempts: [returned]}, m: {done: [good]}"};
+    static const char *const ids[ROUTES] = {"A0", "B0", "C0", "D0", "E0", "F0"};
+    int flows = getenv("FLOWS") ? atoi(getenv("FLOWS")) : 60;
+    struct rng rng;
+
+    rng_seed(&rng, 2);
+    for (int i = 0; i < flows; i++) {
+        struct flow f = write_flow(&rng);
+        struct ending_wish wishes[ROUTES];
+
+        settings(truths[i % 2]);
+        for (int r = 0; r < f.count; r++)
+            wishes[r] = (struct ending_wish){ids[r], ending_of(ids[r])};
+        settings("o: {}, p: {failed: [held]}, s: {failed: [returned]}, m: {}");
+        if (*grant(wishes, (size_t)f.count, true) != 'o')
+            fail_msg("flow %d: %s", i, said.data);
+        for (int r = 0; r < f.count; r++)
+            assert_int_equal(ending_of(ids[r]), wishes[r].ending);
+        shop_end(state);
+        shop_begin(state);
+    }
 }
