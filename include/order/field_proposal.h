@@ -3,10 +3,11 @@
 #include "base/array.h"
 #include "base/field_list.h"
 #include "base/strbuf.h"
-#include "order/order_choice.h"
+#include "order/field_risk.h"
 
 /* Proposes monitor.fields: why an order has failed, what identifies a caller, and what has so few
- * values that failures may have it in common. Never a card number, a password or a token. Pure. */
+ * values that failures may have it in common. field_risk.h says which of them are turned on.
+ * Pure. */
 
 enum field_use {
     FIELD_FINDS = 1,  /* a reason, or what a caller knows */
@@ -16,6 +17,7 @@ enum field_use {
 
 struct proposed_field {
     size_t rank, arrival; /* the first ones are proposed if there are too many */
+    enum field_risk risk; /* never FIELD_SECRET */
     char name[FIELD_NAME_SIZE];
     char path[JSON_PATH_MAX_BYTES + 1];
 };
@@ -34,8 +36,12 @@ bool field_proposal_knows(const char *pointer);
 void field_proposal_add(struct field_proposal *p, const struct order_fields *all,
                         const char *status, unsigned uses);
 
-/* Appends the value of the setting, and its names with commas between them. */
+/* Appends the value of the setting with the harmless fields, and its names with commas between
+ * them. */
 void field_proposal_write(const struct field_proposal *p, struct strbuf *setting,
                           struct strbuf *names);
+
+/* Appends a comment that offers the other fields, if there are any. */
+void field_proposal_offer(const struct field_proposal *p, struct strbuf *yaml);
 
 void field_proposal_release(struct field_proposal *p);

@@ -588,6 +588,7 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
                       "and correct any\n# that are wrong. docs/trace.md explains them.\n");
     strbuf_adds(yaml, connection);
     add_fields(yaml, d);
+    field_proposal_offer(&d->fields, yaml);
     add_comment(yaml, 0,
                 "The monitor warns when orders stop coming, or fail far more often than usual.");
     add_setting(yaml, 0, "monitor.incidents", "warn");

@@ -9,84 +9,64 @@
 #include "base/utf8.h"
 #include "order/order_detect.h"
 
-#define NAMES_MAX       12 /* the user needs room for a few more */
-#define PATHS_MAX       36
-#define SETTING_MAX     3000 /* bytes */
-#define FEW_VALUES      12   /* of a field whose name says nothing, */
-#define RECORDS_EACH    5    /* and so many records for each */
-#define WORD_MAX        24   /* bytes of such a value */
-#define TOKEN_MIN       16   /* a longer value with digits may be a token */
-#define CARD_DIGITS_MIN 13
-#define CARD_DIGITS_MAX 19
+#define NAMES_MAX    12 /* the user needs room for a few more */
+#define PATHS_MAX    36
+#define SETTING_MAX  3000 /* bytes */
+#define FEW_VALUES   12   /* of a field whose name says nothing, */
+#define RECORDS_EACH 5    /* and so many records for each */
+#define WORD_MAX     24   /* bytes of such a value */
+#define TOKEN_MIN    16   /* a longer value with digits may be a token */
 
 /* Names are in small letters, without _ and -. A name also counts together with that of its parent,
  * so "customername" is customer_name and customer.name. `endings` are last words of a name. */
 static const struct kind {
     const char *title;
     enum field_use use;
+    enum field_meaning meaning;
     const char *names, *endings;
 } kinds[] = {
-    {"Reason", FIELD_FINDS,
+    {"Reason", FIELD_FINDS, FIELD_MEANS_CONTENT,
      "reasoncode, reasontext, reasonmessage, failuremessage, failurecode, errormessage, errorcode, "
      "declinecode, error",
      "reason, cause, grund, motif, motivo"},
-    {"E-mail", FIELD_FINDS, "emailaddress, mail, courriel, correo", "email"},
-    {"Name", FIELD_FINDS,
+    {"E-mail", FIELD_FINDS, FIELD_MEANS_CONTACT, "emailaddress, mail, courriel, correo", "email"},
+    {"Name", FIELD_FINDS, FIELD_MEANS_CONTACT,
      "customername, buyername, clientname, fullname, customerinfoname, contactname, "
      "billingaddressname, shippingaddressname, billingname, shiptoname, recipientname, kundenname, "
-     "kundename",
+     "kundename, receivername, consigneename, deliveryaddressname, guestname, passengername",
      ""},
-    {"Last name", FIELD_FINDS, "lastname, familyname, customerlastname",
+    {"Last name", FIELD_FINDS, FIELD_MEANS_CONTACT, "lastname, familyname, customerlastname",
      "surname, nachname, apellido, cognome"},
-    {"First name", FIELD_FINDS, "firstname, givenname, customerfirstname", "vorname, prenom"},
-    {"Phone", FIELD_FINDS, "phonenumber, phoneno, mobilenumber, customerphonenumber",
+    {"First name", FIELD_FINDS, FIELD_MEANS_CONTACT, "firstname, givenname, customerfirstname",
+     "vorname, prenom"},
+    {"Phone", FIELD_FINDS, FIELD_MEANS_CONTACT,
+     "phonenumber, phoneno, mobilenumber, customerphonenumber",
      "phone, telephone, mobile, tel, telefon, telefono"},
-    {"Items", FIELD_LISTS, "items, lineitems, orderitems, orderlines, lines, products, positions",
-     ""},
-    {"Tracking number", FIELD_FINDS,
+    {"Items", FIELD_LISTS, FIELD_MEANS_CONTENT,
+     "items, lineitems, orderitems, orderlines, lines, products, positions", ""},
+    {"Tracking number", FIELD_FINDS, FIELD_MEANS_PLAIN,
      "trackingnumber, trackingcode, trackingno, trackingid, tracking, sendungsnummer, "
      "trackingnumbers, trackingcodes, parcelnumber, waybill, waybillnumber, awb",
      ""},
-    {"Article", FIELD_FINDS,
+    {"Article", FIELD_FINDS, FIELD_MEANS_CONTENT,
      "skus, skuid, skucode, articlenumber, articleno, articleid, artikelnummer, artikelnr, "
      "itemnumber, productid, productcode, productnumber, ean, gtin, isbn",
      "sku"},
-    {"Country", FIELD_GROUPS, "countrycode, countryiso", "country, land, pays, pais"},
-    {"Provider", FIELD_GROUPS, "providername", "provider, psp, gateway, acquirer"},
-    {"Carrier", FIELD_GROUPS, "carriername, carriercode, shippingprovider, trackingcompany",
-     "carrier, courier"},
-    {"Channel", FIELD_GROUPS, "", "channel, kanal, canal"},
-    {"Version", FIELD_GROUPS, "", "version"},
-    {"Payment method", FIELD_GROUPS, "paymentmethod, paymenttype", ""},
+    {"Country", FIELD_GROUPS, FIELD_MEANS_PLAIN, "countrycode, countryiso",
+     "country, land, pays, pais"},
+    {"Provider", FIELD_GROUPS, FIELD_MEANS_CONTENT, "providername",
+     "provider, psp, gateway, acquirer"},
+    {"Carrier", FIELD_GROUPS, FIELD_MEANS_PLAIN,
+     "carriername, carriercode, shippingprovider, trackingcompany", "carrier, courier"},
+    {"Channel", FIELD_GROUPS, FIELD_MEANS_PLAIN, "", "channel, kanal, canal"},
+    {"Version", FIELD_GROUPS, FIELD_MEANS_PLAIN, "", "version"},
+    {"Payment method", FIELD_GROUPS, FIELD_MEANS_PLAIN, "paymentmethod, paymenttype", ""},
+    {"Shipping method", FIELD_GROUPS, FIELD_MEANS_PLAIN,
+     "shippingmethod, shippingtype, deliverymethod, deliverytype", ""},
 };
 #define KIND_COUNT (sizeof(kinds) / sizeof(kinds[0]))
 
 /* ---- names ---- */
-
-/* Appends the small letters and digits of a part of a path, with `gap` between its words. */
-static void add_words(struct strbuf *out, const char *text, const char *gap)
-{
-    for (const char *p = text; *p; p++) {
-        unsigned char c = (unsigned char)*p, before = p > text ? (unsigned char)p[-1] : 0;
-
-        if (c < 0x80 && !isalnum(c))
-            continue;
-        if (out->len > 0 && before < 0x80 && (!isalnum(before) || (islower(before) && isupper(c))))
-            strbuf_adds(out, gap);
-        strbuf_addc(out, (char)tolower(c));
-    }
-}
-
-static bool has_word(const char *pointer, const char *list)
-{
-    LOCAL_STRBUF words = {0};
-
-    add_words(&words, pointer, " ");
-    for (char *rest = words.data, *word; (word = strsep(&rest, " "));)
-        if (list_has(list, word))
-            return true;
-    return false;
-}
 
 /* The header X-Tenant is called "Tenant". */
 static const char *name_in(const char *pointer)
@@ -109,9 +89,9 @@ static size_t kind_of(const char *place)
         strbuf_cut(&named, named.len - 2);
     pointer = named.data;
     parent = memrchr(pointer, '/', (size_t)(strrchr(pointer, '/') - pointer));
-    add_words(&name, name_in(pointer), "");
-    add_words(&both, parent ? parent : pointer, "");
-    add_words(&words, name_in(pointer), " ");
+    field_words_add(&name, name_in(pointer), "");
+    field_words_add(&both, parent ? parent : pointer, "");
+    field_words_add(&words, name_in(pointer), " ");
     if (name.len == 0)
         return KIND_COUNT;
     gap = strrchr(words.data, ' ');
@@ -131,101 +111,17 @@ bool field_proposal_knows(const char *pointer)
     return kind < KIND_COUNT && kinds[kind].use != FIELD_LISTS;
 }
 
-/* ---- what is never proposed ---- */
-
-/* The check digit of Luhn. Blanks and hyphens do not count. */
-static bool has_check_digit(const char *text, size_t len)
+static bool begins_with(const char *text, const char *beginning)
 {
-    int digits = 0, sum = 0;
-
-    while (len-- > 0) {
-        int digit = text[len] - '0';
-
-        if (digit >= 0)
-            sum += digits++ % 2 == 0 ? digit : digit * 2 % 10 + digit / 5;
-    }
-    return sum % 10 == 0;
-}
-
-/* From harmless to secret. */
-enum look { LOOKS_PLAIN, LOOKS_LONG_NUMBER, LOOKS_CARD, LOOKS_TOKEN };
-
-/* The date of expiry may follow, so the number can end after any group of digits. */
-static enum look look_of_number(const char *text)
-{
-    size_t len = strspn(text, "0123456789 -"), digits = 0;
-
-    for (size_t i = 0; i < len && digits < CARD_DIGITS_MAX; i++)
-        if (isdigit((unsigned char)text[i]) && ++digits >= CARD_DIGITS_MIN &&
-            !isalnum((unsigned char)text[i + 1]) && strchr("23456", *text) &&
-            has_check_digit(text, i + 1))
-            return LOOKS_CARD;
-    return digits >= CARD_DIGITS_MIN ? LOOKS_LONG_NUMBER : LOOKS_PLAIN;
-}
-
-static bool begins_with_one(const char *text, const char *list)
-{
-    const char *item;
-    size_t len;
-
-    while (list_next(&list, &item, &len))
-        if (strncmp(text, item, len) == 0)
-            return true;
-    return false;
-}
-
-/* A secret may be anywhere in a value, as in the message of an error. */
-static enum look look_of(const char *text)
-{
-    const char *address = strstr(text, "://");
-    bool is_mail = strchr(text, '@') && !strchr(text, ' ');
-    enum look look = LOOKS_PLAIN;
-
-    if ((address && strpbrk(address, "@=")) || strncmp(text, "Basic ", strlen("Basic ")) == 0 ||
-        (!is_mail && begins_with_one(text, "sk_, pk_, pm_")))
-        return LOOKS_TOKEN;
-    for (const char *p = text; *p && !is_mail; p++) {
-        if (p > text && (isalnum((unsigned char)p[-1]) || p[-1] == '+'))
-            continue;
-        if (begins_with_one(p, "tok_, sk_live, sk_test, eyJ, Bearer, password=, token="))
-            return LOOKS_TOKEN;
-        if (isdigit((unsigned char)*p))
-            look = MAX(look, look_of_number(p));
-    }
-    return look;
-}
-
-static bool has_secret_name(const char *pointer)
-{
-    static const char *const pieces[] = {"passw",      "passphrase", "passcode",   "kennwort",
-                                         "motdepasse", "contrase",   "wachtwoord", "secret",
-                                         "token",      "credential", "apikey",     "accesskey",
-                                         "privatekey", "cookie",     "signature",  "cardnum"};
-    LOCAL_STRBUF letters = {0};
-
-    add_words(&letters, pointer, "");
-    for (size_t i = 0; i < sizeof(pieces) / sizeof(pieces[0]); i++)
-        if (strstr(strbuf_text(&letters), pieces[i]))
-            return true;
-    return strcasestr(pointer, "cardn") || has_word(pointer, "pin, pw, pwd, otp, jwt, senha, mdp");
-}
-
-/* One tracking number in ten has the check digit of a card by chance. */
-static bool is_secret(const struct order_field *f, enum field_use use)
-{
-    size_t counts[LOOKS_TOKEN + 1] = {0};
-
-    for (size_t i = 0; i < f->word_count; i++)
-        counts[look_of(f->words[i])]++;
-    return has_secret_name(f->path) || counts[LOOKS_TOKEN] > 0 ||
-           counts[LOOKS_CARD] > (use == FIELD_GROUPS ? 0 : counts[LOOKS_LONG_NUMBER]);
+    return strncmp(text, beginning, strlen(beginning)) == 0;
 }
 
 static bool is_about_something_else(const char *pointer)
 {
     return strstr(pointer, "/source/") || strstr(pointer, "/schema/") ||
            strstr(pointer, "/header:kafka_") ||
-           has_word(pointer, "before, previous, old, seller, merchant, sender, driver, supplier");
+           field_words_have(pointer,
+                            "before, previous, old, seller, merchant, sender, driver, supplier");
 }
 
 /* ---- few values ---- */
@@ -256,7 +152,7 @@ static bool is_plain_word(const char *text)
            !strpbrk(text, "@!$%*=#");
 }
 
-/* Nobody knows what such a field has. So it is proposed only if it is nothing personal, nothing
+/* Nobody knows what such a field has. So it is offered only if it is nothing personal, nothing
  * that the monitor shows anyway, and if its values are plain words. */
 static bool is_unknown_group(const struct order_field *f)
 {
@@ -267,7 +163,7 @@ static bool is_unknown_group(const struct order_field *f)
         "message, description, op, status, state";
 
     if (f->word_count < 2 || f->word_count > FEW_VALUES ||
-        f->count < f->word_count * RECORDS_EACH || has_word(f->path, unwanted) ||
+        f->count < f->word_count * RECORDS_EACH || field_words_have(f->path, unwanted) ||
         order_names_is_in_list(f->path))
         return false;
     for (enum order_path path = 0; path < ORDER_PATH_DETECTED; path++)
@@ -298,12 +194,12 @@ static bool is_wanted(const struct order_fields *all, const struct order_field *
                       unsigned uses)
 {
     enum field_use use = kind < KIND_COUNT ? kinds[kind].use : FIELD_GROUPS;
-    bool is_each = begins_with_one(f->path, ORDER_FIELD_EACH);
+    bool is_each = begins_with(f->path, ORDER_FIELD_EACH);
     const char *beginning = use == FIELD_LISTS ? ORDER_FIELD_LIST : "/";
 
-    if (!(uses & use) || !(is_each || begins_with_one(f->path, beginning)) || f == all->id ||
+    if (!(uses & use) || !(is_each || begins_with(f->path, beginning)) || f == all->id ||
         (use != FIELD_LISTS && !is_right_element(all, strchr(f->path, '/'), is_each)) ||
-        strpbrk(f->path, ",;|") || is_secret(f, use) || is_about_something_else(f->path))
+        strpbrk(f->path, ",;|") || is_about_something_else(f->path))
         return false;
     if (use != FIELD_GROUPS)
         return true;
@@ -324,16 +220,27 @@ static void add_path(struct strbuf *out, const char *pointer)
     }
 }
 
-static void add_field(struct field_proposal *p, size_t kind, const char *pointer)
+struct candidate {
+    const struct order_field *field;
+    size_t kind;
+    enum field_risk risk;
+};
+
+static void add_field(struct field_proposal *p, const struct candidate *c)
 {
+    const char *pointer = strchr(c->field->path, '/');
+    size_t kind = c->kind;
     LOCAL_STRBUF path = {0}, words = {0}, name = {0};
     struct proposed_field *added;
 
     add_path(&path, pointer);
-    ARRAY_EACH (f, &p->fields)
-        if (strcmp(f->path, path.data) == 0)
+    ARRAY_EACH (f, &p->fields) {
+        if (strcmp(f->path, path.data) == 0) {
+            f->risk = MAX(f->risk, c->risk); /* a path counts for all topics */
             return;
-    add_words(&words, name_in(pointer), " ");
+        }
+    }
+    field_words_add(&words, name_in(pointer), " ");
     printable_add(&name, strbuf_text(&words), words.len, FIELD_NAME_SIZE / 2);
     if (kind == KIND_COUNT && name.len == 0)
         return;
@@ -341,23 +248,47 @@ static void add_field(struct field_proposal *p, size_t kind, const char *pointer
         *name.data = (char)toupper((unsigned char)*name.data);
     added = array_add(&p->fields);
     added->rank = kind;
+    added->risk = c->risk;
     added->arrival = p->fields.count;
     utf8_copy(added->name, sizeof(added->name), kind < KIND_COUNT ? kinds[kind].title : name.data);
     utf8_copy(added->path, sizeof(added->path), path.data);
 }
 
-/* A second path of a kind is needed only for records that lack the shorter one. */
-static bool is_covered(const struct order_field *f, const struct order_field *by)
+/* True if each record with `f` has `by`, too; with `is_same`, also the same value there. */
+static bool comes_with(const struct order_field *f, const struct order_field *by, bool is_same)
 {
-    size_t len = strlen(f->path), by_len = strlen(by->path);
-    bool is_each = begins_with_one(f->path, ORDER_FIELD_EACH);
-
-    if (is_each && !begins_with_one(by->path, ORDER_FIELD_EACH))
-        return false;
     for (size_t i = 0; i < ORDER_FIELD_VALUES; i++)
-        if (f->values[i] && !by->values[i])
+        if (f->values[i] && (is_same ? f->values[i] != by->values[i] : !by->values[i]))
             return false;
+    return true;
+}
+
+static bool is_contact(const struct candidate *c)
+{
+    return c->kind < KIND_COUNT && kinds[c->kind].meaning == FIELD_MEANS_CONTACT;
+}
+
+/* A second path of a kind is needed only for records that lack the shorter one. But the recipient
+ * may be another person than the customer, and a list has more than its first value. */
+static bool is_covered(const struct candidate *c, const struct candidate *other)
+{
+    const struct order_field *f = c->field, *by = other->field;
+    size_t len = strlen(f->path), by_len = strlen(by->path);
+
+    if (c->kind == KIND_COUNT || other->kind != c->kind || other->risk > c->risk ||
+        (begins_with(f->path, ORDER_FIELD_EACH) && !begins_with(by->path, ORDER_FIELD_EACH)) ||
+        !comes_with(f, by, is_contact(c)))
+        return false;
     return by->count > f->count || by_len < len || (by_len == len && by < f);
+}
+
+/* Beside the customer's phone, another one whose owner is unknown is hardly the caller's. */
+static bool has_better_contact(const struct candidate *c, const struct candidate *other)
+{
+    return is_contact(c) && other->kind == c->kind && other->risk == FIELD_HARMLESS &&
+           field_risk_owner(strchr(c->field->path, '/')) == FIELD_OF_UNKNOWN &&
+           field_risk_owner(strchr(other->field->path, '/')) == FIELD_OF_PARTY &&
+           comes_with(c->field, other->field, false) && !comes_with(c->field, other->field, true);
 }
 
 static int compare_fields(const void *a, const void *b)
@@ -367,10 +298,13 @@ static int compare_fields(const void *a, const void *b)
     return x->rank != y->rank ? COMPARE(x->rank, y->rank) : COMPARE(x->arrival, y->arrival);
 }
 
-struct candidate {
-    const struct order_field *field;
-    size_t kind;
-};
+static enum field_risk risk_of(const struct order_fields *all, const struct order_field *f,
+                               size_t kind)
+{
+    if (kind == KIND_COUNT)
+        return field_risk_of(all, f, FIELD_MEANS_UNKNOWN, true);
+    return field_risk_of(all, f, kinds[kind].meaning, kinds[kind].use == FIELD_GROUPS);
+}
 
 void field_proposal_add(struct field_proposal *p, const struct order_fields *all,
                         const char *status, unsigned uses)
@@ -382,36 +316,58 @@ void field_proposal_add(struct field_proposal *p, const struct order_fields *all
         size_t kind = pointer ? kind_of(pointer) : KIND_COUNT;
 
         if (pointer && !(status && strcmp(f->path, status) == 0) && is_wanted(all, f, kind, uses))
-            *array_add(&wanted) = (struct candidate){f, kind};
+            *array_add(&wanted) = (struct candidate){f, kind, risk_of(all, f, kind)};
     }
+    ARRAY_EACH (c, &wanted)
+        ARRAY_EACH (other, &wanted)
+            if (c->risk == FIELD_HARMLESS && has_better_contact(c, other))
+                c->risk = FIELD_UNKNOWN;
     ARRAY_EACH (c, &wanted) {
-        bool is_needed = true;
+        bool is_needed = c->risk != FIELD_SECRET;
 
         ARRAY_EACH (other, &wanted)
-            is_needed &= c->kind == KIND_COUNT || other->kind != c->kind ||
-                         !is_covered(c->field, other->field);
+            is_needed &= !is_covered(c, other);
         if (is_needed)
-            add_field(p, c->kind, strchr(c->field->path, '/'));
+            add_field(p, c);
     }
     free(wanted.items);
     array_sort(&p->fields, compare_fields);
 }
 
-void field_proposal_write(const struct field_proposal *p, struct strbuf *setting,
-                          struct strbuf *names)
+static void write_fields(const struct field_proposal *p, bool are_harmless, struct strbuf *setting,
+                         struct strbuf *names)
 {
     size_t name_count = 0, path_count = 0;
 
     ARRAY_EACH (f, &p->fields) {
         bool is_new = !list_has(strbuf_text(names), f->name);
 
-        if (path_count == PATHS_MAX || setting->len > SETTING_MAX ||
-            (is_new && name_count == NAMES_MAX))
+        if ((f->risk == FIELD_HARMLESS) != are_harmless || path_count == PATHS_MAX ||
+            setting->len > SETTING_MAX || (is_new && name_count == NAMES_MAX))
             continue;
         strbuf_addf(setting, "%s%s=%s", path_count++ > 0 ? ", " : "", f->name, f->path);
         if (is_new)
             strbuf_addf(names, "%s%s", name_count++ > 0 ? ", " : "", f->name);
     }
+}
+
+void field_proposal_write(const struct field_proposal *p, struct strbuf *setting,
+                          struct strbuf *names)
+{
+    write_fields(p, true, setting, names);
+}
+
+void field_proposal_offer(const struct field_proposal *p, struct strbuf *yaml)
+{
+    LOCAL_STRBUF offers = {0}, names = {0};
+
+    write_fields(p, false, &offers, &names);
+    if (offers.len == 0)
+        return;
+    strbuf_adds(yaml, "# The records have these values, too. Add those to monitor.fields that the "
+                      "page's users may see:\n#   ");
+    printable_add(yaml, offers.data, offers.len, SIZE_MAX);
+    strbuf_addc(yaml, '\n');
 }
 
 void field_proposal_release(struct field_proposal *p)

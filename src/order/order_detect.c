@@ -725,14 +725,16 @@ static void add_fields(const struct order_detect *d, struct strbuf *yaml)
     field_proposal_add(&proposal, &d->seen, status ? status->path : NULL,
                        FIELD_FINDS | FIELD_GROUPS | FIELD_LISTS);
     field_proposal_write(&proposal, &setting, &titles);
+    if (setting.len > 0) {
+        strbuf_adds(yaml,
+                    "# The monitor's page can show this personal data, and find orders by it:\n"
+                    "# monitor:\n"
+                    "#   fields: ");
+        yaml_string(yaml, setting.data);
+        strbuf_adds(yaml, "\n#   show_message: true\n");
+    }
+    field_proposal_offer(&proposal, yaml);
     field_proposal_release(&proposal);
-    if (setting.len == 0)
-        return;
-    strbuf_adds(yaml, "# The monitor's page can show this personal data, and find orders by it:\n"
-                      "# monitor:\n"
-                      "#   fields: ");
-    yaml_string(yaml, setting.data);
-    strbuf_adds(yaml, "\n#   show_message: true\n");
 }
 
 /* If the records have no id, the settings are a comment. */

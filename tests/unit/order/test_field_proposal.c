@@ -3,12 +3,13 @@
 #include "order/order_detect.h"
 #include "support/test.h"
 
-/* Makes 20 orders that have the members `odd` and `even` in turn, with ' in place of ". */
+/* Makes 20 orders that have the members `odd` and `even` in turn, with ' in place of ". In
+ * `expected`, the fields that are only offered follow after " + ". */
 static void assert_proposal(const char *odd, const char *even, const char *expected)
 {
     struct order_detect *d = order_detect_new();
     struct field_proposal proposal = {0};
-    LOCAL_STRBUF setting = {0}, names = {0};
+    LOCAL_STRBUF setting = {0}, names = {0}, offer = {0};
     struct order_guess guess;
     struct field_list fields;
 
@@ -23,8 +24,13 @@ static void assert_proposal(const char *odd, const char *even, const char *expec
     order_detect_guess(d, NULL, &guess);
     order_detect_propose_fields(d, &guess, FIELD_FINDS | FIELD_GROUPS | FIELD_LISTS, &proposal);
     field_proposal_write(&proposal, &setting, &names);
+    assert_true(field_list_parse(&fields, strbuf_text(&setting)));
+    field_proposal_offer(&proposal, &offer);
+    if (offer.len > 0) {
+        strbuf_cut(&offer, offer.len - 1);
+        strbuf_addf(&setting, " + %s", strrchr(offer.data, '#') + strlen("#   "));
+    }
     assert_string_equal(strbuf_text(&setting), expected);
-    assert_true(field_list_parse(&fields, expected));
     field_proposal_release(&proposal);
     order_detect_free(d);
 }
@@ -47,11 +53,11 @@ TEST(a_reason_gets_a_path_for_each_kind_of_record)
                     "Reason=error.message, Reason=cancelReason");
 }
 
-TEST(a_field_with_few_values_is_proposed_whatever_it_is_called)
+TEST(a_field_with_few_values_is_only_offered_unless_its_name_is_known)
 {
     assert_proposal("'lagerOrt':'Nord','to':{'country':'DE'},'version':1,'currency':'EUR','n':1",
                     "'lagerOrt':'West','to':{'country':'FR'},'version':1,'currency':'CHF','n':2",
-                    "Country=to.country, Lager ort=lagerOrt");
+                    "Country=to.country + Lager ort=lagerOrt");
 }
 
 TEST(cards_passwords_and_tokens_are_never_proposed)
@@ -95,4 +101,23 @@ TEST(a_value_in_an_array_is_proposed_for_each_element)
                     "Tracking number=parcels[*].trackingNumber");
     assert_proposal("'to':[{'trackingNumbers':['a'],'goods':[{'sku':1}]}]", NULL,
                     "Tracking number=to[*].trackingNumbers[*], Article=to[*].goods[*].sku");
+}
+
+TEST(the_contacts_of_customer_and_recipient_are_taken_and_not_those_of_a_branch)
+{
+    assert_proposal("'store':{'phone':1},'customer':{'phone':2},'shipTo':{'phone':3}", NULL,
+                    "Phone=customer.phone, Phone=shipTo.phone + Phone=store.phone");
+    assert_proposal("'shipping':{'carrier':{'email':'a@b.c'}},'shop':{'buyer':{'email':'d@e.f'}}",
+                    NULL, "E-mail=shop.buyer.email + E-mail=shipping.carrier.email");
+    assert_proposal("'kiosk':{'phone':1}", "'kiosk':{'phone':2}", " + Phone=kiosk.phone");
+    assert_proposal("'x':{'phone':1},'recipientPhone':2", NULL,
+                    "Phone=recipientPhone + Phone=x.phone");
+}
+
+TEST(what_may_tell_of_a_patients_health_is_only_offered)
+{
+    assert_proposal("'email':'a@b.c','medication':'Aspirin','goods':[{'sku':1}]",
+                    "'email':'a@b.c','medication':'Insulin','visitReason':'flu'",
+                    "E-mail=email + Reason=visitReason, Article=goods[*].sku, "
+                    "Medication=medication");
 }
