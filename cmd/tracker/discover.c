@@ -333,3 +333,17 @@ int discover_run(const struct config *cfg, const char *topics, struct err *e)
         log_file_close(file);
     return rc;
 }
+
+int discover_print_failure(const char *reason, struct err *e)
+{
+    LOCAL_STRBUF text = {0}, yaml = {0};
+
+    if (isatty(STDOUT_FILENO))
+        return 0;
+    printable_add(&text, reason, strlen(reason), SIZE_MAX);
+    strbuf_adds(&yaml, "# tracker --discover has failed. The next line stops each program that "
+                       "reads this file.\n" TRACE_DISCOVERY_FAILED ": ");
+    yaml_string(&yaml, strbuf_text(&text));
+    strbuf_addc(&yaml, '\n');
+    return standard_print(&yaml, e);
+}

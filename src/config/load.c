@@ -559,8 +559,23 @@ static int take_whole_name(struct file *f, const struct key *key, const yaml_nod
     return rc;
 }
 
+static int refuse_failed_discovery(struct file *f, const yaml_node_t *value)
+{
+    const char *reason = scalar_text(value, f->e);
+    LOCAL_STRBUF shown = {0};
+
+    if (reason) {
+        printable_add(&shown, reason, strlen(reason), SIZE_MAX);
+        err_set(f->e, ERR_USAGE, "run tracker --discover again, because it has failed: %s",
+                strbuf_text(&shown));
+    }
+    return refuse(f);
+}
+
 static int take_section(struct file *f, const char *name, const yaml_node_t *value)
 {
+    if (strcmp(name, TRACE_DISCOVERY_FAILED) == 0)
+        return refuse_failed_discovery(f, value);
     if (strcmp(name, TRACE_SECTION) == 0)
         return take_trace(f, value);
     if (key_find(name))

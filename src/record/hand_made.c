@@ -72,8 +72,16 @@ static int rank_origin(const char *name, const char *last_step, const char *endi
     return before == 0 || (before == 1 && *last_step == 'x');
 }
 
+/* MassTransit calls an error a fault, and its MT-Reason only says so. */
+static bool names_fault(const char *name)
+{
+    return has_word(name, "faultmessage faultstring") && !has_word(name, "default");
+}
+
 static int rank_error(const char *name)
 {
+    if (names_fault(name) && !ending_len(name, CLASS_ENDINGS))
+        return 4;
     if (strcmp(name, "err") == 0 || strcmp(name, "errmsg") == 0)
         return 3;
     if (!has_word(name, ERROR_WORDS) || ending_len(name, NO_ERROR_ENDINGS) ||

@@ -51,8 +51,12 @@ services_are() {
   in_own_folder
   echo '{"level":"INFO","text":"up"}' | send logs
   run -1 --separate-stderr "$ROOT/bin/tracker" --discover
-  [ -z "$output" ]
   [[ $stderr == *"logs: 1 record read, with level, text"*"name it with KAFKA_TOPIC=NAME"* ]]
+  echo "$output" >"$BATS_TEST_TMPDIR/failed.yaml"
+  run -2 "$ROOT/bin/tracker" -c "$BATS_TEST_TMPDIR/failed.yaml" --drain
+  says "failed.yaml:2: run tracker --discover again, because it has failed: found no topic with orders"
+  run -2 --separate-stderr "$ROOT/bin/tracker" --wrong --discover
+  [[ $output == *"discovery_failed: "*--wrong* ]]
   run -1 "$ROOT/bin/tracker" --discover -s kafka.topic=nowhere
   says "nowhere (kafka.topic): it does not exist"
 

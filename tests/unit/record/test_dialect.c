@@ -304,3 +304,18 @@ TEST(bytes_that_spring_could_not_read_are_restored)
 
     assert_order(&s, "orderId", "<order id='1049'/>");
 }
+
+TEST(the_error_of_masstransit_is_its_fault_message)
+{
+    const struct header headers[] = {{"MT-Fault-Message", "blocked", 7},
+                                     {"MT-Fault-MessageType", "Shop.Order", 10},
+                                     {"MT-Fault-ExceptionType", "System.Exception", 16},
+                                     {"MT-Reason", "fault", 5}};
+    struct arena own = {0};
+    struct copy_facts read;
+
+    dialect_read(&(struct message){.headers = headers, .header_count = 4}, &own, &read);
+    assert_string_equal(read.error, "blocked");
+    assert_string_equal(read.exception, "System.Exception");
+    arena_release(&own);
+}
