@@ -84,6 +84,21 @@ const struct sample_field *sample_find_operation(const struct sample *s);
 bool sample_is_named_id(const struct sample_field *f);
 bool sample_is_named_status(const struct sample_field *f);
 
+/* What an id is about, by its name. The first kind is the best for an order. */
+enum id_kind {
+    ID_OF_THING,
+    ID_OF_SAGA,      /* some shops have no other id that all services know */
+    ID_OF_FRAMEWORK, /* such as that of a process in a workflow engine */
+    ID_OF_MESSAGE,
+    ID_OF_TRACE, /* it reaches more topics than the order's id does, but no person knows it */
+};
+
+/* The key is of the best kind that a field with its values has. */
+enum id_kind sample_id_kind(const struct sample *s, const struct sample_field *f);
+
+/* Returns the end of a path that names an id: its last step, or /ride/id if that is only "id". */
+const char *sample_id_name(const char *path);
+
 /* True if some records have both fields, and nearly all of these have one value in both. */
 bool sample_are_equal(const struct sample *s, const struct sample_field *a,
                       const struct sample_field *b);

@@ -35,6 +35,12 @@ int discovery_choose_start(const struct discover_options *o, struct discovery *d
 /* Fills `d->ids` from the start. */
 int discovery_read_ids(const struct discover_options *o, struct discovery *d, struct err *e);
 
+/* ---- known_id.c ---- */
+
+/* If the id of the start is a saga's or a framework's, moves the start to the id that people know,
+ * if there is one. */
+int discovery_prefer_known_id(const struct discover_options *o, struct discovery *d, struct err *e);
+
 /* ---- rivals.c ---- */
 
 /* If the topics come in families, such as prod.orders and dev.orders, moves the start to the family

@@ -82,6 +82,16 @@ const struct order_field *order_choice_find_id(const struct order_fields *all);
 /* True if the name of the total, or a field of a known provider, says that it is in cents. */
 bool order_choice_is_in_cents(const struct order_fields *all, const struct order_field *total);
 
+/* Whether a field that is named like a total has the price of one piece. */
+enum piece_price {
+    PIECE_PRICE_NO,
+    PIECE_PRICE_PERHAPS, /* it is called price, and a quantity stands beside it */
+    PIECE_PRICE_YES,     /* and a product has one price, whatever the quantity is */
+};
+
+enum piece_price order_choice_piece_price(const struct order_fields *all,
+                                          const struct order_field *total);
+
 /* Returns the provider for order.minor_units, or NULL. Others have copied Stripe's "object", but
  * Stripe also writes currencies in small letters. */
 const char *order_choice_provider(const struct order_fields *all);

@@ -39,7 +39,8 @@ struct order_guess {
     const char *status_path;
     /* The time of the events if many are far older than their records, or NULL. */
     const char *old_time;
-    const char *row_time; /* when a row of a database was last changed, or NULL */
+    const char *row_time;         /* when a row of a database was last changed, or NULL */
+    enum piece_price piece_price; /* with PIECE_PRICE_YES, there is no path of the total */
     bool is_in_cents;
     bool may_be_in_cents;    /* nothing says so, but all amounts are whole numbers */
     const char *minor_units; /* the value for that setting, or NULL for the default */
@@ -62,6 +63,9 @@ bool order_detect_is_protobuf(const struct message *v);
 /* The comment for `may_be_in_cents`. */
 #define ORDER_CENTS_HINT \
     "all amounts are whole numbers; if they are cents, add total_in_cents: true"
+
+/* And that for `piece_price`. */
+#define ORDER_PIECE_HINT "the price stands beside a quantity, so it may be that of one piece"
 
 /* Calls `visit` for each text and number in an object of order_object, with its JSON Pointer and
  * its type if that is Avro. What is in arrays belongs to the items of an order and is left out,

@@ -4,6 +4,7 @@
  *   message_types.c  chooses the Protobuf message of each topic from a descriptor file
  *   sampling.c       reads a little of each topic, and more where orders may be
  *   start.c          chooses the topic that looks most like orders, and reads their ids
+ *   known_id.c       prefers the id that people know to that of a saga
  *   rivals.c         keeps other stages, countries and counters out
  *   joins.c          finds the topics that have these ids, with order_ids.c
  *   parts.c          finds payments and parcels, and the replies that have only their ids
@@ -105,6 +106,8 @@ int discover(const struct discover_options *o, struct discovery *d, struct err *
 {
     if (list_topics(o, d, e) < 0 || discovery_choose_message_types(o, d, e) < 0 ||
         sampling_begin(o, d, e) < 0 || discovery_choose_start(o, d, e) < 0)
+        return -1;
+    if (d->start && discovery_prefer_known_id(o, d, e) < 0)
         return -1;
     if (d->start)
         discovery_choose_family(d, o->start_topic != NULL);

@@ -342,11 +342,7 @@ static bool can_be_listed(const struct sample_field *f)
 /* Both rideId and ride.id have the name "rideid". */
 static void add_name(struct strbuf *out, const char *path)
 {
-    const char *from = strrchr(path, '/');
-
-    if (from > path && strcasecmp(from, "/id") == 0)
-        from = memrchr(path, '/', (size_t)(from - path));
-    for (; *from; from++)
+    for (const char *from = sample_id_name(path); *from; from++)
         if (!strchr("/_-", *from))
             strbuf_addc(out, *from);
 }

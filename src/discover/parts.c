@@ -137,8 +137,7 @@ static bool is_outside_row(const struct sample *s, const char *path)
 /* A request for something, as in "return request", is a part. */
 static bool is_call(char *label, const char *noun, const char *parts)
 {
-    if (!list_has("saga, correlation, causation, conversation, request, trace, span, session",
-                  noun))
+    if (!list_has("saga, correlation, request, trace, span, session", noun))
         return false;
     for (const char *word; (word = strsep(&label, " "));)
         if (list_has(parts, word) && strcmp(noun, "request") == 0)
@@ -158,6 +157,9 @@ static enum part_name name_of(const struct found_topic *t, const struct sample_f
         return NAME_ID;
     status_label(f->path, strlen(f->path), label);
     noun = noun_of(label);
+    if (!f->is_wrapped && sample_is_named_id(f) && !is_outside_row(&t->sample, f->path) &&
+        !strstr(f->path, "/0/") && sample_id_kind(&t->sample, f) == ID_OF_FRAMEWORK)
+        return NAME_CALL;
     if (!noun || f->is_wrapped || order_path_is_in_key(f->path) ||
         is_outside_row(&t->sample, f->path) || strstr(f->path, "/0/") ||
         order_names_score(ORDER_PATH_CUSTOMER, f->path) > 0)

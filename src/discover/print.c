@@ -174,8 +174,13 @@ static void add_paths(struct strbuf *yaml, const struct found_topic *t)
         add_evidence(yaml, t, path);
         strbuf_addc(yaml, '\n');
     }
+    if (g->piece_price == PIECE_PRICE_YES)
+        strbuf_adds(yaml, "      # no total_path: the price is that of one piece, whatever the "
+                          "quantity is\n");
     if (!*t->paths[ORDER_PATH_TOTAL])
         return;
+    if (g->piece_price == PIECE_PRICE_PERHAPS)
+        strbuf_adds(yaml, "      # " ORDER_PIECE_HINT "\n");
     if (g->is_in_cents)
         strbuf_adds(yaml, "      total_in_cents: true\n");
     if (g->minor_units)

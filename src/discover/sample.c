@@ -4,15 +4,18 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "base/json_embedded.h"
 #include "base/json_path.h"
 #include "base/json_reader.h"
+#include "base/list.h"
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "base/strbuf.h"
 #include "base/uuid.h"
 #include "order/order_detect.h"
+#include "order/status_words.h"
 #include "record/dialect.h"
 #include "record/hand_made.h"
 
@@ -376,4 +379,60 @@ bool sample_is_named_status(const struct sample_field *f)
     return *f->path == '/' && !f->is_wrapped &&
            (order_names_score(ORDER_PATH_STATUS, f->path) > 0 ||
             order_names_score(ORDER_PATH_STATUS, strrchr(f->path, '/')) > 0);
+}
+
+const char *sample_id_name(const char *path)
+{
+    const char *last = strrchr(path, '/');
+
+    if (!last)
+        return path;
+    return last > path && strcasecmp(last, "/id") == 0 ? memrchr(path, '/', (size_t)(last - path))
+                                                       : last;
+}
+
+/* In event.id or message.id, the first name is often only an envelope. */
+static enum id_kind kind_by_name(const char *path)
+{
+    static const char *const words[] = {
+        [ID_OF_SAGA] = "saga, sagaid, correlation, correlationid",
+        [ID_OF_FRAMEWORK] =
+            "causation, conversation, initiator, process, instance, workflow, run, execution, lra, "
+            "kogitoprocinstanceid, kogitoprocrefid, kogitoprocessinstanceid, idempotency",
+        [ID_OF_MESSAGE] = "message, messageid, event, eventid, command, outbox",
+        [ID_OF_TRACE] = "trace, traceid, traceparent, span, spanid, b3, session",
+    };
+    const char *name = sample_id_name(path);
+    bool has_parent = strchr(name + 1, '/') != NULL;
+    char label[STATUS_SIZE], *rest = label;
+    enum id_kind found = ID_OF_THING;
+
+    if (list_has("/header:id, /header:ce_id, /header:ce-id", path))
+        return ID_OF_MESSAGE;
+    if (order_names_has_order_word(name) && order_names_score(ORDER_PATH_ID, name) > 0)
+        return ID_OF_THING;
+    status_label(name, strlen(name), label);
+    for (const char *word; (word = strsep(&rest, " "));) {
+        if (strcmp(word, "aggregate") == 0) /* axon-message-aggregate-id */
+            return ID_OF_THING;
+        for (enum id_kind kind = ID_OF_SAGA; kind <= ID_OF_TRACE; kind++)
+            if (list_has(words[kind], word) && !(kind == ID_OF_MESSAGE && has_parent))
+                found = MAX(found, kind);
+    }
+    return found;
+}
+
+enum id_kind sample_id_kind(const struct sample *s, const struct sample_field *f)
+{
+    enum id_kind kind = ID_OF_TRACE;
+    bool has_twin = false;
+
+    for (const struct sample_field *o = s->fields;
+         *f->path != '/' && o < s->fields + s->field_count; o++) {
+        if (o == f || !sample_are_equal(s, f, o))
+            continue;
+        has_twin = true;
+        kind = MIN(kind, kind_by_name(o->path));
+    }
+    return has_twin ? kind : kind_by_name(f->path);
 }

@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/hash_table.h"
 #include "base/json_path.h"
-#include "base/list.h"
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "discover/sampling.h"
@@ -116,48 +116,53 @@ static bool could_be_id(const struct sample *s, const struct sample_field *f)
     return !f->is_wrapped && f->count * 10 >= s->count * 9 && !sample_is_customer(s, f);
 }
 
-/* The id of an order comes again with each new status, and seldom twice with the same. */
+/* What the records of one id have shown so far. */
+struct life {
+    uint32_t first; /* status */
+    size_t records;
+    bool begins_again, is_last_old;
+};
+
+/* True if nearly all ids with several records have their first or their last status only once. A
+ * repair may wait for a part twice, but a customer or a vehicle goes through all statuses again. */
+static bool begins_or_ends_once(const struct sample *s, const struct sample_field *f,
+                                const struct sample_field *status)
+{
+    struct hash_table lives = {0}, steps = {0};
+    size_t several = 0, cycling = 0;
+
+    for (size_t i = 0; i < s->count; i++) {
+        const uint32_t step[] = {f->codes[i], status->codes[i]};
+        struct life *life;
+
+        if (!step[0])
+            continue;
+        life = hash_table_get(&lives, step, sizeof(*step), sizeof(*life));
+        cycling -= life->begins_again && life->is_last_old;
+        life->is_last_old = hash_table_find(&steps, step, sizeof(step)) != NULL;
+        hash_table_get(&steps, step, sizeof(step), 1);
+        if (life->records++ == 0)
+            life->first = step[1];
+        else
+            life->begins_again |= step[1] == life->first;
+        several += life->records == 2;
+        cycling += life->begins_again && life->is_last_old;
+    }
+    hash_table_release(&lives);
+    hash_table_release(&steps);
+    return cycling * 10 <= several;
+}
+
+/* The id of an order comes again with each new status. It may have some of them twice. */
 static bool has_life_cycle(const struct sample *s, const struct sample_field *f,
                            const struct sample_field *status)
 {
-    return status && unique_percent(s, f, NULL) <= 75 && unique_percent(s, f, status) >= 95;
-}
+    size_t new_steps;
 
-/* What an id is about. The first kind is the best for an order. */
-enum id_kind {
-    ID_OF_THING,
-    ID_OF_SAGA,  /* some shops have no other id that all services know */
-    ID_OF_TRACE, /* it reaches more topics than the order's id does, but no person knows it */
-};
-
-static enum id_kind kind_by_name(const char *path)
-{
-    char label[STATUS_SIZE], *rest = label;
-
-    status_label(path, strlen(path), label);
-    for (const char *word; (word = strsep(&rest, " "));) {
-        if (list_has("trace, traceid, traceparent, span, spanid, b3, session", word))
-            return ID_OF_TRACE;
-        if (list_has("saga, correlation, correlationid, causation, conversation", word))
-            return ID_OF_SAGA;
-    }
-    return ID_OF_THING;
-}
-
-/* The key is of the best kind that a field with its values has. */
-static enum id_kind kind_of(const struct sample *s, const struct sample_field *f)
-{
-    enum id_kind kind = ID_OF_TRACE;
-    bool has_twin = false;
-
-    for (const struct sample_field *o = s->fields;
-         *f->path != '/' && o < s->fields + s->field_count; o++) {
-        if (o == f || !sample_are_equal(s, f, o))
-            continue;
-        has_twin = true;
-        kind = MIN(kind, kind_by_name(o->path));
-    }
-    return has_twin ? kind : kind_by_name(f->path);
+    if (!status || unique_percent(s, f, NULL) > 75)
+        return false;
+    new_steps = unique_percent(s, f, status);
+    return new_steps >= 95 || (new_steps >= 40 && begins_or_ends_once(s, f, status));
 }
 
 /* The search for the id in one topic. */
@@ -180,7 +185,7 @@ static const struct sample_field *find_by_values(const struct id_search *search,
         size_t ties, points;
 
         /* An order may have a number for people, and an id that the services use. */
-        if (!could_be_id(s, f) || kind_of(s, f) != kind ||
+        if (!could_be_id(s, f) || sample_id_kind(s, f) != kind ||
             (search->says_order && order_names_score(ORDER_PATH_ID, f->path) <= 0))
             continue;
         ties = !search->says_order && has_life_cycle(s, f, search->status);
@@ -209,10 +214,10 @@ static const struct sample_field *choose_id(struct discovery *d, const struct fo
     const struct sample_field *best = NULL;
 
     by_name = by_name ? with_alternatives(d, t, by_name) : NULL;
-    if (by_name && kind_of(s, by_name) == ID_OF_THING &&
+    if (by_name && sample_id_kind(s, by_name) == ID_OF_THING &&
         (has_life_cycle(s, by_name, search.status) || count_joins(d, t, by_name) > 0))
         best = by_name;
-    for (enum id_kind kind = ID_OF_THING; kind <= (by_name ? ID_OF_SAGA : ID_OF_TRACE) && !best;
+    for (enum id_kind kind = ID_OF_THING; kind <= (by_name ? ID_OF_MESSAGE : ID_OF_TRACE) && !best;
          kind++)
         best = find_by_values(&search, kind);
     best = best ? best : by_name;
@@ -229,7 +234,7 @@ static int count_statuses(struct discovery *d, const struct found_topic *t)
     for (const struct sample_field *place = s->fields; place < end; place++) {
         const struct sample_field *f = with_alternatives(d, t, place);
 
-        if (!sample_is_named_id(f) || !could_be_id(s, f) || kind_of(s, f) == ID_OF_TRACE)
+        if (!sample_is_named_id(f) || !could_be_id(s, f) || sample_id_kind(s, f) == ID_OF_TRACE)
             continue;
         for (const struct sample_field *status = s->fields; status < end; status++)
             if ((*status->path == '/' ? sample_is_named_status(status)

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/list.h"
 #include "order/order_detect.h"
 #include "order/status_words.h"
 
@@ -15,10 +16,11 @@
  *   status  It should change between the events of one order.
  *   time    It must change between them. */
 
-#define CERTAIN     95 /* of names such as total and customerId, but not amount and userId */
-#define STATE_SCORE 85 /* of the names status and state, but not type */
-#define SIMILAR     12 /* another path whose score is at most this much lower is named too */
-#define TYPE_SCORE  56 /* more than the names type and event have, and less than paymentStatus */
+#define CERTAIN      95 /* of names such as total and customerId, but not amount and userId */
+#define ENOUGH_PAIRS 5  /* of records, to compare their prices */
+#define STATE_SCORE  85 /* of the names status and state, but not type */
+#define SIMILAR      12 /* another path whose score is at most this much lower is named too */
+#define TYPE_SCORE   56 /* more than the names type and event have, and less than paymentStatus */
 
 struct order_field *order_choice_find(const struct order_fields *all, const char *path)
 {
@@ -341,6 +343,61 @@ bool order_choice_is_in_cents(const struct order_fields *all, const struct order
     for (size_t i = 0; i < sizeof(siblings) / sizeof(siblings[0]); i++)
         is_known |= has_field_named(all, siblings[i]);
     return is_known && !total->has_fraction;
+}
+
+/* Returns the member beside `f` that has one of these labels and several values, or NULL. */
+static const struct order_field *find_sibling(const struct order_fields *all,
+                                              const struct order_field *f, const char *labels)
+{
+    char label[STATUS_SIZE];
+
+    for (const struct order_field *o = all->fields; o < all->fields + all->field_count; o++) {
+        if (!order_choice_are_siblings(f, o) || o->word_count < 2)
+            continue;
+        status_label(strrchr(o->path, '/'), strlen(strrchr(o->path, '/')), label);
+        if (list_has(labels, label))
+            return o;
+    }
+    return NULL;
+}
+
+/* Compares each record with the last one that has the same product in another quantity. */
+static bool ignores_quantity(const struct order_fields *all, const struct order_field *price,
+                             const struct order_field *product, const struct order_field *quantity)
+{
+    size_t pairs = 0, same = 0;
+
+    for (size_t i = 0; i < count_compared(all); i++) {
+        size_t end = price->values[i] && product->values[i] ? i : 0;
+
+        while (end > 0 && (product->values[end - 1] != product->values[i] ||
+                           quantity->values[end - 1] == quantity->values[i]))
+            end--;
+        pairs += end > 0;
+        same += end > 0 && price->values[end - 1] == price->values[i];
+    }
+    return pairs >= ENOUGH_PAIRS && same * 10 >= pairs * 9;
+}
+
+enum piece_price order_choice_piece_price(const struct order_fields *all,
+                                          const struct order_field *total)
+{
+    const char *name = strrchr(total->path, '/');
+    const struct order_field *quantity, *product;
+
+    if (!name || strcasestr(total->path, "total") || order_names_has_order_word(name) ||
+        !(strcasestr(name, "price") || strcasestr(name, "cost")))
+        return PIECE_PRICE_NO;
+    quantity = find_sibling(all, total,
+                            "quantity, qty, count, units, product count, item count, menge, "
+                            "anzahl, cantidad, quantite, quantidade");
+    if (!quantity)
+        return PIECE_PRICE_NO;
+    product = find_sibling(all, total,
+                           "product id, product, product name, product code, sku, item id, item, "
+                           "article id, article");
+    return product && ignores_quantity(all, total, product, quantity) ? PIECE_PRICE_YES
+                                                                      : PIECE_PRICE_PERHAPS;
 }
 
 const char *order_choice_provider(const struct order_fields *all)

@@ -535,6 +535,9 @@ void order_detect_guess(struct order_detect *d, const char *id, struct order_gue
     }
     guess_status(d, guess);
     total = found[ORDER_PATH_TOTAL];
+    guess->piece_price = total ? order_choice_piece_price(&d->seen, total) : PIECE_PRICE_NO;
+    if (guess->piece_price == PIECE_PRICE_YES)
+        guess->paths[ORDER_PATH_TOTAL] = guess->others[ORDER_PATH_TOTAL] = NULL;
     guess->is_in_cents = total && order_choice_is_in_cents(&d->seen, total);
     guess->may_be_in_cents = total && !guess->is_in_cents && !total->has_fraction;
     guess->minor_units = guess->is_in_cents ? order_choice_provider(&d->seen) : NULL;
@@ -623,6 +626,8 @@ static void add_unit(const struct order_detect *d, const struct order_field *tot
 {
     const char *provider = order_choice_provider(&d->seen);
 
+    if (order_choice_piece_price(&d->seen, total) != PIECE_PRICE_NO)
+        strbuf_adds(yaml, "  # " ORDER_PIECE_HINT "\n");
     if (!order_choice_is_in_cents(&d->seen, total)) {
         strbuf_adds(yaml, total->has_fraction ? "" : "  # " ORDER_CENTS_HINT "\n");
         return;

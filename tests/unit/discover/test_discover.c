@@ -1367,3 +1367,76 @@ TEST(a_counter_in_other_records_is_no_alternative_but_a_second_customer_is)
     assert_says("id_path: orderId ");
     assert_says("customer_path: \"customerId, customer.id\"");
 }
+
+/* ---- the id that people know ---- */
+
+#define SAGA "3f2b8c1e-0000-4000-8000-%012d"
+
+static void set_saga_key(struct message *m, int number)
+{
+    char *key = arena_alloc(&w.arena, 40);
+
+    m->key_len = (size_t)snprintf(key, 40, SAGA, number);
+    m->key = key;
+}
+
+TEST(a_booking_is_the_order_and_the_key_of_its_saga_a_part)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        set_saga_key(add("rooms.in", time_of(n), "{'reservationId':'R-%d','type':'REQUEST'}", n),
+                     n);
+        set_saga_key(add("rooms.out", time_of(n) + 5, "{'status':'HELD'}"), n);
+        set_saga_key(add("rooms.out", time_of(n) + 9, "{'status':'BOOKED'}"), n);
+    }
+    assert_flow("rooms.in:/reservationId rooms.out:key");
+    assert_says("part_path: key");
+}
+
+TEST(the_id_of_a_workflow_gives_way_and_ties_the_replies)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("repairs", time_of(n), "{'processInstanceKey':'p%d','repairId':'R-%d'}", n, n);
+        add("tasks", time_of(n) + 5, "{'processInstanceKey':'p%d','status':'BEGUN'}", n);
+        add("tasks", time_of(n) + 9, "{'processInstanceKey':'p%d','status':'DONE'}", n);
+    }
+    assert_flow("repairs:/repairId tasks:/processInstanceKey");
+    assert_says("part_path: processInstanceKey");
+}
+
+TEST(a_sagas_id_stays_if_only_a_later_step_has_another)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("steps", time_of(n), "{'sagaId':'s%d','status':'BEGUN'}", n);
+        add("steps", time_of(n) + 9000, "{'sagaId':'s%d','status':'DONE'}", n);
+        if (n % 4)
+            add("tickets", time_of(n) + 5000, "{'sagaId':'s%d','ticketId':'T-%d'}", n, n);
+    }
+    assert_flow("steps:/sagaId tickets:/sagaId");
+}
+
+TEST(a_status_may_come_twice_but_a_vehicle_that_begins_again_is_no_order)
+{
+    static const char *const statuses[] = {"RECEIVED", "WORKING", "WAITING", "WORKING", "CLOSED"};
+
+    for (int n = 1; n <= ORDERS; n++)
+        for (int i = 0; i < 5; i++)
+            add("repairs", time_of(n) + i, "{'vanId':'V-%d','jobId':'J-%d','status':'%s'}", n / 2,
+                n, statuses[i]);
+    assert_flow("repairs:/jobId");
+}
+
+TEST(a_price_beside_a_quantity_is_doubted_and_left_out_if_it_ignores_the_quantity)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        int product = any(9), count = any(5);
+
+        add("orders", time_of(n), "{'orderId':%d,'productId':%d,'quantity':%d,'price':%d.5}", n,
+            product, count, product);
+        add("bills", time_of(n) + 9, "{'orderId':%d,'productId':%d,'quantity':%d,'price':%d.5}", n,
+            product, count, product * count);
+    }
+    run_from(NULL);
+    assert_string_equal(w.found.start->paths[ORDER_PATH_TOTAL], "");
+    assert_says("# no total_path: the price is that of one piece");
+    assert_says(ORDER_PIECE_HINT);
+}
