@@ -9,6 +9,7 @@
 #include "discover/order_ids.h"
 #include "discover/sample.h"
 #include "order/order_detect.h"
+#include "order/wait_estimate.h"
 #include "port/cluster.h"
 #include "record/trace_line.h"
 
@@ -72,6 +73,25 @@ struct found_group {
 };
 
 /* Begins zeroed. */
+/* A field that may give an order's kind. */
+#define KIND_FIELDS_MAX 16
+struct kind_field {
+    const char *spelling;
+    struct json_path path;
+};
+
+/* How long the orders of one kind have waited in one step. */
+struct kind_wait {
+    const struct found_step *step;
+    const char *kind;
+    int64_t median_ms;
+    struct wait_sample sample;
+};
+struct kind_waits {
+    struct kind_wait *items;
+    size_t count, capacity;
+};
+
 struct discovery {
     struct arena arena;
     struct found_topic *topics; /* sorted by name, without those of Kafka itself */
@@ -87,6 +107,10 @@ struct discovery {
     struct order_ids ids;
     struct found_flow flow;
     struct field_proposal fields;
+    struct kind_field *kind_fields;
+    size_t kind_field_count;
+    const char *kind_name;              /* of the one among them that is chosen; may be NULL */
+    struct kind_waits kind_waits;       /* by that one */
     ARRAY(struct found_topic *) ranked; /* the topics with orders, in the order of the flow */
     bool is_cut; /* orders take longer than the time of which the events were read */
 };

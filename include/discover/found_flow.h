@@ -9,6 +9,7 @@
 #include "order/ending.h"
 #include "order/order_format.h"
 #include "order/status_words.h"
+#include "order/wait_estimate.h"
 
 /* The newest events of the topics that discovery has joined, put together order by order, and the
  * figures that follow from them. It only counts: flow.c and endings.c draw the conclusions.
@@ -33,8 +34,7 @@ struct found_step {
     double position;  /* the usual number of events before it */
     int64_t wait_ms;  /* nearly all that go on do so within this time */
     int64_t first_ms; /* when the first order reached it */
-    int64_t limit_ms; /* see wait_estimate_ms */
-    bool is_history_short;
+    struct wait_sample waits;
 
     const struct found_order *counted_in; /* the order that was counted last */
     ARRAY(int64_t) waits_ms;              /* while counting */
@@ -49,6 +49,9 @@ struct found_event {
     bool is_waiting; /* its topic has services, and none has taken it */
     size_t visit;    /* how many events the order had on this topic before */
     const char *id, *part_id, *customer, *total, *currency;
+    const char **kinds; /* see discovery_read_kinds */
+    bool goes_on;       /* found_flow_count has counted its wait */
+    int64_t wait_ms;
 };
 
 /* The events of one order, the oldest first. */
@@ -70,7 +73,7 @@ void found_flow_release(struct found_flow *f);
 
 /* Adds a record of the topic, with what was read in it. */
 void found_flow_add(struct found_flow *f, struct found_topic *t, const struct message *m,
-                    const struct order_facts *facts, bool is_waiting);
+                    const struct order_facts *facts, bool is_waiting, const char **kinds);
 
 /* Puts the events together as orders. Those with equal times are in no certain order yet. */
 void found_flow_gather(struct found_flow *f);

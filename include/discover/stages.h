@@ -105,6 +105,18 @@ void discovery_choose_paths(struct discovery *d);
 /* Fills `d->fields`, once the topics have their ranks. */
 void discovery_propose_fields(struct discovery *d);
 
+/* ---- kinds.c ---- */
+
+/* The first needs the paths. The second returns a record's value for each of `d->kind_fields`, or
+ * NULL if it has none. The third needs the endings and `d->fields`. */
+void discovery_list_kind_fields(struct discovery *d);
+const char **discovery_read_kinds(struct discovery *d, const struct message *m,
+                                  const struct order_facts *facts, struct arena *scratch);
+void discovery_choose_kind(struct discovery *d, int64_t now_ms);
+
+/* True if the kinds wait for clearly different times in the step. */
+bool discovery_separates_kinds(const struct discovery *d, const struct found_step *step);
+
 /* ---- groups.c ---- */
 
 /* Fills `d->groups`. */

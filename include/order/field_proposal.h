@@ -36,6 +36,9 @@ bool field_proposal_knows(const char *pointer);
 void field_proposal_add(struct field_proposal *p, const struct order_fields *all,
                         const char *status, unsigned uses);
 
+/* Turns one of its fields on, and puts it first, so that there is room for it. */
+void field_proposal_insist(struct field_proposal *p, struct proposed_field *field);
+
 /* Appends the value of the setting with the harmless fields, and its names with commas between
  * them. */
 void field_proposal_write(const struct field_proposal *p, struct strbuf *setting,

@@ -13,6 +13,7 @@
  *   groups.c         asks who reads these topics
  *   flow.c           follows the newest orders through them, with found_flow.c
  *   endings.c        guesses which statuses finish an order
+ *   kinds.c          finds the field that tells slow orders from fast ones
  *
  * print.c then writes the settings, and summary.c what a person should know. All records are read
  * through windows.c. */
@@ -120,11 +121,13 @@ int discover(const struct discover_options *o, struct discovery *d, struct err *
         return -1;
     discovery_choose_paths(d);
     discovery_join_empty_outcomes(d);
+    discovery_list_kind_fields(d);
     if (discovery_list_groups(o, d, e) < 0 || discovery_read_flow(o, d, e) < 0)
         return -1;
     discovery_explain_copies(d);
     discovery_judge_flow(d, clock_wall_ms(o->clock));
     discovery_guess_endings(d);
     discovery_propose_fields(d);
+    discovery_choose_kind(d, clock_wall_ms(o->clock));
     return 0;
 }

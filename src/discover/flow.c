@@ -64,7 +64,8 @@ static void add_to_flow(void *ctx, struct found_topic *t, const struct message *
     if (reader->records++ == 0 || m->timestamp_ms < reader->oldest_ms)
         reader->oldest_ms = m->timestamp_ms;
     if (reader->format.read(&reader->format, m, &r->scratch, &facts, NULL) == RECORD_REASON_NONE) {
-        found_flow_add(&r->d->flow, t, m, &facts, m->offset >= reader->taken[m->partition]);
+        found_flow_add(&r->d->flow, t, m, &facts, m->offset >= reader->taken[m->partition],
+                       discovery_read_kinds(r->d, m, &facts, &r->scratch));
         t->with_several += facts.count > 1;
     }
     arena_reset(&r->scratch);

@@ -15,6 +15,7 @@ void discovery_release(struct discovery *d)
     order_ids_release(&d->ids);
     field_proposal_release(&d->fields);
     found_flow_release(&d->flow);
+    free(d->kind_waits.items);
     free((void *)d->twins.items);
     free((void *)d->ranked.items);
     arena_release(&d->arena);

@@ -5,7 +5,6 @@
 #include <sys/param.h>
 
 #include "discover/found.h"
-#include "order/wait_estimate.h"
 
 #define STEPS_MAX 300 /* with more, a status path leads to free text */
 
@@ -55,7 +54,7 @@ static struct found_step *step_of(struct found_flow *f, struct found_topic *t, c
 }
 
 void found_flow_add(struct found_flow *f, struct found_topic *t, const struct message *m,
-                    const struct order_facts *facts, bool is_waiting)
+                    const struct order_facts *facts, bool is_waiting, const char **kinds)
 {
     struct found_step *step;
 
@@ -67,6 +66,7 @@ void found_flow_add(struct found_flow *f, struct found_topic *t, const struct me
         .part = code_of(facts->part),
         .step = step,
         .is_waiting = is_waiting,
+        .kinds = kinds,
         .time_ms = facts->time_ms > 0 ? MIN(facts->time_ms, m->timestamp_ms) : m->timestamp_ms,
         .partition = m->partition,
         .offset = m->offset,
@@ -251,7 +251,7 @@ static bool leads_on(const struct found_event *e, const struct found_event *late
 }
 
 /* Counts `e`, the last event of the order with its step. */
-static void count_event(const struct found_order *o, const struct found_event *e, const void *start)
+static void count_event(const struct found_order *o, struct found_event *e, const void *start)
 {
     const struct found_event *first = first_with(o, e->step), *next = NULL;
     struct found_step *s = e->step;
@@ -269,21 +269,24 @@ static void count_event(const struct found_order *o, const struct found_event *e
     s->position += (double)(first - o->begin);
     s->go_on += next != NULL;
     s->come_home += comes_home;
-    if (next)
-        *array_add(&s->waits_ms) = next->time_ms - e->time_ms;
+    if (!next)
+        return;
+    e->goes_on = true;
+    e->wait_ms = next->time_ms - e->time_ms;
+    *array_add(&s->waits_ms) = e->wait_ms;
 }
 
 /* Calls `take` for the last event of each order with each step. */
 static void each_last(struct found_flow *f,
-                      void (*take)(const struct found_order *o, const struct found_event *e,
+                      void (*take)(const struct found_order *o, struct found_event *e,
                                    const void *ctx),
                       const void *ctx)
 {
     ARRAY_EACH (s, &f->steps)
         (*s)->counted_in = NULL;
     ARRAY_EACH (o, &f->orders) {
-        for (const struct found_event *next = o->end; next > o->begin; next--) {
-            const struct found_event *e = next - 1;
+        for (struct found_event *next = o->end; next > o->begin; next--) {
+            struct found_event *e = next - 1;
 
             if (!is_step(e) || e->step->counted_in == o || e->time_ms < f->complete_from_ms)
                 continue;
@@ -293,8 +296,7 @@ static void each_last(struct found_flow *f,
     }
 }
 
-static void count_settled(const struct found_order *o, const struct found_event *e,
-                          const void *now_ms)
+static void count_settled(const struct found_order *o, struct found_event *e, const void *now_ms)
 {
     bool goes_on = false;
 
@@ -337,13 +339,10 @@ void found_flow_count(struct found_flow *f, const struct found_topic *start, int
     each_last(f, count_event, start);
     ARRAY_EACH (item, &f->steps) {
         struct found_step *s = *item;
-        struct wait_sample waits;
 
         s->position /= (double)MAX(s->orders, 1);
         s->wait_ms = s->go_on > 0 ? percentile(s->waits_ms.items, s->go_on, 95) : life_ms;
-        waits = (struct wait_sample){(int64_t)s->go_on, s->wait_ms, now_ms - s->first_ms};
-        s->limit_ms = wait_estimate_ms(waits);
-        s->is_history_short = wait_history_is_short(waits);
+        s->waits = (struct wait_sample){(int64_t)s->go_on, s->wait_ms, now_ms - s->first_ms};
         free(s->waits_ms.items);
         s->waits_ms.items = NULL;
     }

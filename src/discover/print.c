@@ -285,7 +285,7 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
 
 /* ---- limits ---- */
 
-/* Returns a round limit that leaves twice the time which nearly all orders need. */
+/* Returns the next round duration. */
 static const char *round_limit(int64_t limit_ms)
 {
     static const char *const limits[] = {"5m", "15m", "30m", "1h", "2h",  "4h",  "12h",
@@ -301,14 +301,15 @@ static const char *round_limit(int64_t limit_ms)
 
 static bool is_timed(const struct found_step *s)
 {
-    return s->ending == ENDING_OPEN && (s->limit_ms > 0 || s->is_history_short) && *s->label;
+    return s->ending == ENDING_OPEN &&
+           (wait_estimate_ms(s->waits) > 0 || wait_history_is_short(s->waits)) && *s->label;
 }
 
 static bool is_slower(const struct found_step *a, const struct found_step *b)
 {
-    if (a->is_history_short != b->is_history_short)
-        return a->is_history_short;
-    return a->limit_ms > b->limit_ms;
+    if (wait_history_is_short(a->waits) != wait_history_is_short(b->waits))
+        return wait_history_is_short(a->waits);
+    return a->wait_ms > b->wait_ms;
 }
 
 /* A limit is for a status on all topics, so the slowest of them counts. */
@@ -323,6 +324,22 @@ static bool is_slowest(const struct discovery *d, const struct found_step *s)
     return slowest == s;
 }
 
+/* Appends to the limits, or to the names of what gets none. `kind` may be NULL. */
+static void add_limit(const struct found_step *s, const char *kind, struct wait_sample waits,
+                      struct strbuf *limits, struct strbuf *too_slow)
+{
+    bool is_short = wait_history_is_short(waits);
+    struct strbuf *list = is_short ? too_slow : limits;
+
+    if ((!is_short && wait_estimate_ms(waits) == 0) || list->len >= LIMITS_MAX_BYTES)
+        return;
+    strbuf_addf(list, "%s%s", list->len > 0 ? ", " : "", s->label);
+    if (!is_short)
+        strbuf_addf(list, " %s", round_limit(wait_estimate_ms(waits)));
+    if (kind)
+        strbuf_addf(list, " for %s", kind);
+}
+
 static void add_limits(struct strbuf *yaml, const struct discovery *d)
 {
     LOCAL_STRBUF limits = {0}, too_slow = {0}, comment = {0};
@@ -330,13 +347,15 @@ static void add_limits(struct strbuf *yaml, const struct discovery *d)
     ARRAY_EACH (item, &d->flow.steps) {
         const struct found_step *s = *item;
 
-        if (!is_slowest(d, s) || limits.len >= LIMITS_MAX_BYTES)
+        if (!is_slowest(d, s))
             continue;
-        if (s->is_history_short)
-            strbuf_addf(&too_slow, "%s%s", too_slow.len > 0 ? ", " : "", s->label);
-        else
-            strbuf_addf(&limits, "%s%s %s", limits.len > 0 ? ", " : "", s->label,
-                        round_limit(s->limit_ms));
+        if (!discovery_separates_kinds(d, s)) {
+            add_limit(s, NULL, s->waits, &limits, &too_slow);
+            continue;
+        }
+        ARRAY_EACH (w, &d->kind_waits)
+            if (w->step == s)
+                add_limit(s, w->kind, w->sample, &limits, &too_slow);
     }
     if (limits.len == 0 && too_slow.len == 0)
         return;
@@ -419,6 +438,16 @@ static void add_fields(struct strbuf *yaml, const struct discovery *d)
                                    : "The monitor and its page show these values, and find orders "
                                      "by them. Remove those that its users must not see.");
     add_setting(yaml, 0, d->keeps_no_values ? "# monitor.fields" : "monitor.fields", setting.data);
+}
+
+static void add_kind(struct strbuf *yaml, const struct discovery *d)
+{
+    if (!d->kind_name)
+        return;
+    add_comment(yaml, 0,
+                "Orders wait for very different times, depending on this field. So each "
+                "is compared with those of its kind.");
+    add_setting(yaml, 0, "order.kind_field", d->kind_name);
 }
 
 static void add_ignored_group(struct strbuf *yaml, const struct found_group *g)
@@ -594,6 +623,7 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
     strbuf_adds(yaml, connection);
     add_fields(yaml, d);
     field_proposal_offer(&d->fields, yaml);
+    add_kind(yaml, d);
     add_comment(yaml, 0,
                 "The monitor warns when orders stop coming, or fail far more often than usual.");
     add_setting(yaml, 0, "monitor.incidents", "warn");

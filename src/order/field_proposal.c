@@ -334,6 +334,16 @@ void field_proposal_add(struct field_proposal *p, const struct order_fields *all
     array_sort(&p->fields, compare_fields);
 }
 
+void field_proposal_insist(struct field_proposal *p, struct proposed_field *field)
+{
+    struct proposed_field first = *field;
+
+    first.risk = FIELD_HARMLESS;
+    memmove(p->fields.items + 1, p->fields.items,
+            (size_t)(field - p->fields.items) * sizeof(*field));
+    p->fields.items[0] = first;
+}
+
 static void write_fields(const struct field_proposal *p, bool are_harmless, struct strbuf *setting,
                          struct strbuf *names)
 {

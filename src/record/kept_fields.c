@@ -4,8 +4,7 @@
 
 #include "base/json_embedded.h"
 
-/* Returns the decoded order with headers and key. A record that was not decoded has only those. */
-static const struct json_node *read_record(const struct message *m, const struct order_facts *order,
+const struct json_node *kept_fields_record(const struct message *m, const struct order_facts *order,
                                            bool with_value, struct arena *arena)
 {
     static const char *const paths[ORDER_PATH_COUNT] = {"0"}; /* the order may be in an array */
@@ -91,7 +90,7 @@ void kept_fields_write(struct json_writer *w, const char *key, const struct fiel
                        bool with_value, const struct message *m, const struct order_facts *order)
 {
     struct arena arena = {0};
-    const struct json_node *root = read_record(m, order, with_value, &arena);
+    const struct json_node *root = kept_fields_record(m, order, with_value, &arena);
     LOCAL_STRBUF object = {0};
 
     for (size_t i = 0; root && i < fields->place_count; i++)

@@ -674,6 +674,39 @@ TEST(a_history_that_shows_only_the_fast_parcels_gives_no_limit_for_them)
     assert_says("# order.overdue_after: created 5m\n");
 }
 
+/* Each fifth order has the second value in the field, and is paid `slow_ms` later. */
+static void add_two_kinds(const char *field, int64_t slow_ms)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n),
+            "{'orderId':%d,'status':'created','total':1.5,'%s':'%s','country':'%s'}", n, field,
+            n % 5 ? "quick" : "by post", n % 3 ? "DE" : "FR");
+        add_step("shipments", n, n % 5 ? 9 * SECOND_MS : slow_ms, "SHIPPED");
+        add_step("shipments", n, slow_ms + 9 * MINUTE_MS, "DELIVERED");
+    }
+    run_from(NULL);
+}
+
+TEST(a_field_that_separates_the_waits_is_the_kind_and_is_turned_on)
+{
+    add_two_kinds("lane", 60 * MINUTE_MS);
+    assert_says("monitor.fields: \"Lane=lane, Country=country\"");
+    assert_says("order.kind_field: Lane\n");
+    assert_says("created 4h for by post, created 5m for quick");
+}
+
+TEST(a_field_that_makes_little_difference_is_no_kind)
+{
+    add_two_kinds("lane", 12 * SECOND_MS);
+    assert_null(w.found.kind_name);
+}
+
+TEST(a_field_that_looks_sensitive_is_no_kind)
+{
+    add_two_kinds("medication", 60 * MINUTE_MS);
+    assert_null(w.found.kind_name);
+}
+
 /* As piomin/sample-spring-kafka-microservices: a join in Kafka Streams answers with the time of the
  * later reply, and loses the orders whose replies are far apart. */
 TEST(the_statuses_in_which_orders_stop_are_final_whatever_they_are_called)
