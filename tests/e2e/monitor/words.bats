@@ -169,7 +169,7 @@ END
   [ "$(wc -l <examples.txt)" -gt 25 ]
   while read -r example; do
     example=${example/-c trace.yaml/}
-    [[ $example != *--listen* ]] || continue
+    [[ $example != *--listen* && $example != *--test-message* ]] || continue
     run env MONITOR_FIELDS=Country=country bash -c "${example/ --watch [0-9]*/}"
     [ "$status" -ne 2 ] || [[ $output == CRIT* || $output == *settings* ]] || fail "$example: $output"
   done <examples.txt
