@@ -42,12 +42,12 @@ struct status_summary {
     int64_t oldest_since_ms;
     char oldest_id[ORDER_ID_SIZE];
     struct money_sum value;
-    int64_t entered;             /* how often an order has entered it, */
-    int64_t steps_before;        /* and how many statuses these orders had before */
-    struct usual_wait usual;     /* of all kinds */
-    ARRAY(struct peers) peers;   /* the first are those without a kind */
-    struct histogram past_waits; /* how long orders were in it before they left, */
-    struct histogram waits;      /* and how long the open ones have been */
+    int64_t entered;              /* how often an order has entered it, */
+    int64_t steps_before;         /* and how many statuses these orders had before */
+    struct usual_wait usual;      /* of all kinds */
+    ARRAY(struct peers) peers;    /* the first are those without a kind */
+    struct histogram *past_waits; /* how long orders were in it before they left, */
+    struct histogram *waits;      /* and how long the open ones have been */
 };
 
 /* What orders did after one status, with regard to another. */

@@ -11,6 +11,16 @@
 #define TRACED_MS   30000 /* no estimated limit of a trace is shorter */
 #define HOUR_MS     3600000
 
+/* The histograms are large, so only the rows in use have them. */
+static void begin_row(struct order_summary *r, struct status_summary *s)
+{
+    size_t size = sizeof(struct histogram);
+
+    s->past_waits = memset(arena_alloc(&r->arena, size), 0, size);
+    s->waits = memset(arena_alloc(&r->arena, size), 0, size);
+    array_add(&s->peers);
+}
+
 int order_summary_add_status(struct order_summary *r, const struct status *step,
                              const struct groups *groups)
 {
@@ -23,7 +33,7 @@ int order_summary_add_status(struct order_summary *r, const struct status *step,
     status_label(s->name, strlen(s->name), s->label);
     if (step->topic && !step->is_final)
         utf8_copy(s->topic, sizeof(s->topic), step->topic->facts.name);
-    array_add(&s->peers);
+    begin_row(r, s);
     s->min_limit_ms = step->topic ? TRACED_MS : 0;
     ARRAY_EACH (g, &groups->all) {
         if (group_still_reads(*g, step->topic))
@@ -59,7 +69,7 @@ void order_summary_begin(struct order_summary *r, const char *final_statuses,
 
         utf8_copy(s->name, sizeof(s->name), i == STATUS_ROW_NONE ? "no status yet" : "other");
         utf8_copy(s->label, sizeof(s->label), s->name);
-        array_add(&s->peers);
+        begin_row(r, s);
     }
 }
 
@@ -85,7 +95,7 @@ static void find_unknown_limit(struct order_summary *r)
 
 static void fill_status(const struct order_summary *r, struct status_summary *s, int64_t now_ms)
 {
-    s->usual = usual_wait_of(&s->past_waits, &s->waits, s->history_ms);
+    s->usual = usual_wait_of(s->past_waits, s->waits, s->history_ms);
     s->usual.is_last &= !s->is_final;
     ARRAY_EACH (p, &s->peers) {
         if (!p->kind)
@@ -204,7 +214,8 @@ void order_summary_finish(struct order_summary *r, int64_t now_ms)
 {
     r->open = r->orders - r->done;
     for (int i = 0; i < STATUS_ROWS; i++)
-        fill_status(r, &r->statuses[i], now_ms);
+        if (r->statuses[i].waits)
+            fill_status(r, &r->statuses[i], now_ms);
     for (int i = 0; i < STATUS_ROW_NONE; i++)
         if (r->statuses[i].entered || r->statuses[i].orders)
             show(r, i);

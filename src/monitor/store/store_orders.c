@@ -148,7 +148,7 @@ static void take_waits(const struct taking *t)
         step = next;
         step->count += tally.count;
         histogram_change(times, tally.c, (int)tally.count);
-        histogram_change(&r->statuses[from].past_waits, tally.c, (int)tally.count);
+        histogram_change(r->statuses[from].past_waits, tally.c, (int)tally.count);
     }
     if (step)
         step->usual_ms = histogram_median(times);

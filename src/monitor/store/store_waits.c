@@ -81,7 +81,7 @@ static void take_present(struct store *s, int64_t status, struct kind_waits *wai
     for (struct db_rows rows = select_open(s, status, INT64_MAX); next_open(&rows, &order);) {
         if (overdue_lacks_beginning(&s->answers.orders, row, &order))
             continue;
-        histogram_add(&row->waits, s->now_ms - order.since_ms);
+        histogram_add(row->waits, s->now_ms - order.since_ms);
         histogram_add(&waits[place_of(row, order.kind)].present, s->now_ms - order.since_ms);
     }
 }
@@ -93,7 +93,7 @@ void store_take_waits(struct store *s, int64_t status, int64_t orders)
 
     add_peers(s, row, status, orders);
     waits = mem_alloc_array(row->peers.count, sizeof(*waits));
-    if (row->past_waits.count > 0) /* the present waits are only compared with those */
+    if (row->past_waits->count > 0) /* the present waits are only compared with those */
         take_present(s, status, waits);
     for (size_t i = 1; i < row->peers.count; i++) {
         struct peers *p = &row->peers.items[i];

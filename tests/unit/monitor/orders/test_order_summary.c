@@ -41,7 +41,7 @@ TEST(an_order_counts_once_in_the_status_of_its_latest_event)
     assert_int_equal(tracked_status("PAID")->oldest_since_ms, AGO(HOURS(2)));
     assert_float_equal(money_total(money_sum_first(&tracked_status("DELIVERED")->value)), 7, 0);
     assert_int_equal(tracked_status("CREATED")->orders, 1);
-    assert_int_equal(tracked_status("CREATED")->past_waits.count, 2);
+    assert_int_equal(tracked_status("CREATED")->usual.sample.orders, 2);
     assert_int_equal(step("CREATED", "PAID")->count, 1);
     assert_has(report(true), "\"oldest_id\":\"a\"");
     assert_lacks(report(true), "\"oldest_id\":\"c\"");

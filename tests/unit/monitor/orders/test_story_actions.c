@@ -78,7 +78,7 @@ TEST(a_closed_order_is_neither_open_nor_overdue_and_its_wait_counts_for_no_step)
     act(ACTION_CLOSED, "A", "refunded");
     assert_int_equal(story_ending(tracked_story("A")), ENDING_CLOSED);
     assert_int_equal(tracked_take()->orders.overdue + tracked_take()->orders.open, 0);
-    assert_int_equal(tracked_status("paid")->past_waits.count, 0);
+    assert_int_equal(tracked_status("paid")->usual.sample.orders, 0);
     act(ACTION_UNCLOSED, "A", NULL);
     assert_int_equal(tracked_take()->orders.overdue, 1);
 }
