@@ -7,7 +7,8 @@
 # Prints one line for each finding, FILE:LINE: WHAT, and how many there are. Installs no package: a tool that is
 # not here is a finding too, with its Debian package.
 # TIDY_STEPS limits how many steps clang's analyzer takes through each function; the default is 75000.
-# With LINT_SINCE=COMMIT, the slow checks shell, cppcheck and tidy leave out the files that are the same in that commit.
+# With LINT_SINCE=COMMIT, the slow checks shell, cppcheck and tidy leave out the files that are the same in that commit,
+# but tidy takes those that include a changed header.
 # Exit status: 0 no findings, 1 findings, 2 wrong usage.
 
 ROOT=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
@@ -42,6 +43,15 @@ changed_files() {
   else
     files "$@"
   fi
+}
+
+# changed_sources: the C files of the programs that have changed, or that include a changed header.
+changed_sources() {
+  # shellcheck disable=SC2046,SC2016 # several flags; awk's own variables
+  files 'src/*.c' 'cmd/*.c' 'scripts/*.c' | xargs $CC -MM -MG "${FLAGS[@]}" $(library_flags) | tr -s ' \\' '\n' | awk '
+    FILENAME != "-" { is_changed[$0] = 1; next }
+    /\.c$/ { source = $0 }
+    $0 in is_changed && !seen[source]++ { print source }' <(changed_files '*.[ch]') -
 }
 
 need() { # COMMAND PACKAGE
@@ -281,7 +291,7 @@ check_tidy() {
   export -f tidy_file
   export CC TIDY_FLAGS TIDY_STEPS=${TIDY_STEPS:-75000}
   # shellcheck disable=SC2016 # for the inner shell
-  changed_files 'src/*.c' 'cmd/*.c' 'scripts/*.c' | xargs -r -P "$(nproc)" -n 1 bash -c 'tidy_file "$1"' _ |
+  changed_sources | xargs -r -P "$(nproc)" -n 1 bash -c 'tidy_file "$1"' _ |
     sed -n "s:^$PWD/::; s/^\([^ ]*:[0-9]*\):[0-9]*: \(warning\|error\): /\1: /p" | sort -u
 }
 
