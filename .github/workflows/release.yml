@@ -1,4 +1,4 @@
-# Attaches the archive and its checksum to the release of a tag such as v0.6.0.
+# Attaches the archive and its checksum to the release of a tag such as v0.7.0.
 name: release
 
 on:

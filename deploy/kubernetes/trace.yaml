@@ -67,7 +67,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: tracker
-          image: order-tracker:0.6.0
+          image: order-tracker:0.7.0
           command: [tracker, --quiet, --config, /etc/order-tracker/trace.yaml]
           env:
             - name: TRACKER_EVENTS_PAYLOAD # customers' data: the page needs none of it
@@ -97,7 +97,7 @@ spec:
               mountPath: /run/secrets/kafka
               readOnly: true
         - name: page
-          image: order-tracker:0.6.0
+          image: order-tracker:0.7.0
           command: [monitor, --config, /etc/order-tracker/trace.yaml, --listen, "0.0.0.0:9464"]
           env:
             - name: TRACKER_EVENTS_FILE
