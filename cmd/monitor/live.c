@@ -108,7 +108,7 @@ static void update_story(struct monitor *m)
     if (coverage_is_read(&status->coverage))
         add_story(m, &lines);
     else
-        strbuf_addf(&lines, "reading history, %d %% done\n", status->coverage.percent);
+        strbuf_addf(&lines, "reading history, %d %%\n", status->coverage.percent);
     holes_report(&status->holes, NULL, &lines);
     ui_show_story(&m->ui, strbuf_text(&lines));
     m->story_due_ms = began_ms + 10 * (clock_mono_ms(m->clock) - began_ms);
@@ -128,7 +128,7 @@ static void update_incidents(struct monitor *m)
         write_incidents(m, &(struct request){.max_rows = INCIDENTS_SHOWN}, &reply, NULL);
         m->incidents_due_ms = now_ms + INCIDENTS_MS;
     } else {
-        strbuf_addf(&lines, "reading history, %d %% done\n", m->figures.coverage.percent);
+        strbuf_addf(&lines, "reading history, %d %%\n", m->figures.coverage.percent);
     }
     ui_show_incidents(&m->ui, strbuf_text(&lines));
 }

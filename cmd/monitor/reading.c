@@ -68,7 +68,7 @@ static void read_store(struct monitor *m, int64_t until_ms)
             poll(NULL, 0, WAIT_MS);
         if (clock_mono_ms(m->clock) < quiet_until_ms || !isatty(STDERR_FILENO))
             continue;
-        fprintf(stderr, "\rmonitor: reading the journals, %d %% done", status->coverage.percent);
+        fprintf(stderr, "\rmonitor: reading the journals, %d %%", status->coverage.percent);
         quiet_until_ms = clock_mono_ms(m->clock) + REPORT_SLICE_MS / 2;
         has_shown = true;
     }

@@ -145,8 +145,8 @@ class Filters(Comparison):
         table = (ROOT / "src/record/filter_table.c").read_text()
         self.arguments = dict(re.findall(r'\[SELECT_\w+\] =\s+\{"([^"]+)",\s+"([^"]+)"', table))
         self.same("the filters that the oracle knows", sorted([*CONDITIONS, *TESTED_ELSEWHERE]), sorted(self.arguments))
-        manual = (ROOT / "docs/routes.md").read_text()
-        self.same("the filters that docs/routes.md lacks", [a for a in self.arguments.values() if not re.search(f"`{a}[=`]", manual)], [])
+        manual = (ROOT / "docs/http.md").read_text()
+        self.same("the filters that docs/http.md lacks", [a for a in self.arguments.values() if not re.search(f"`{a}[=`]", manual)], [])
         self.has_reasons = not oracle.groups
 
     def options_of(self, question: str) -> list[str]:

@@ -6,7 +6,7 @@
 #include "monitor/orders/inbox.h"
 #include "monitor/orders/incident.h"
 
-/* The incidents for people and for programs. docs/routes.md describes the JSON. Pure. */
+/* The incidents for people and for programs. docs/http.md describes the JSON. Pure. */
 
 /* A paragraph for each incident. `commands` knows how the monitor was started. */
 void incidents_report_text(const struct incidents *all, const struct inbox *commands,

@@ -8,7 +8,7 @@
 #include "monitor/web/routes.h"
 
 /* What the arguments of a route ask for: the filters of their table, and how a list is sorted and
- * cut. docs/routes.md lists them. */
+ * cut. docs/http.md lists them. */
 
 /* page/list.js has these two, too. */
 #define LIST_PAGE_ROWS 50

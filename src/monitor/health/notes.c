@@ -484,7 +484,7 @@ static bool find_only_simulated(const struct figures *f, struct note *note)
 static bool find_progress(const struct figures *f, struct note *note)
 {
     return f->coverage.level == COVERAGE_READING && !f->is_part &&
-           say(note, "Reading the history, %d %% done", f->coverage.percent);
+           say(note, "Reading the history, %d %%", f->coverage.percent);
 }
 
 static bool find_notify_fails(const struct figures *f, struct note *note)

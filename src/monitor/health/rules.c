@@ -116,7 +116,7 @@ static struct health_finding judge_signs(const struct figures *f)
         return trace_rules_freshness(f);
     /* The tracker seems to be alive, but its flow broke off without any log line. */
     if (f->silence_ms >= 0 && f->state < FLOW_STUCK && !failed_reader(f))
-        return halt(f, LEVEL_WARN, "No order has been done", f->event_age_ms, NULL,
+        return halt(f, LEVEL_WARN, "No order has been handled", f->event_age_ms, NULL,
                     format_text("before, there were %s/s%s",
                                 format_rate(f->rate_before_silence).text,
                                 f->writer == WRITER_THERE ? ", and the tracker runs" : "")
@@ -146,15 +146,16 @@ static struct health_finding judge_signs(const struct figures *f)
         if (f->log_age_ms < 0 || f->log_reader.state == READER_NONE)
             return finding_make(f->log_reader.state == READER_WAITING ? LEVEL_UNKNOWN : LEVEL_OK,
                                 "whether orders wait is unknown without a log: name it with --log");
-        return halt(f, LEVEL_WARN, "No order has been done", f->event_age_ms, NULL,
+        return halt(f, LEVEL_WARN, "No order has been handled", f->event_age_ms, NULL,
                     "whether some wait is unknown");
     case FLOW_STUCK:
         if (f->activity->is_watched) /* some programs commit every few minutes only */
             return halt(f, age_ms / MINUTE_MS < 5 ? LEVEL_WARN : level,
                         "The group has committed nothing", age_ms, NULL, others_in_group(f).text);
         if (f->errors_60s > 0)
-            return halt(f, level, "No order has been done", age_ms, f->activity->log.error, NULL);
-        return halt(f, level, "No order has been done", age_ms, NULL,
+            return halt(f, level, "No order has been handled", age_ms, f->activity->log.error,
+                        NULL);
+        return halt(f, level, "No order has been handled", age_ms, NULL,
                     finding_part("the log says more: %s", f->log_reader.path).text);
     case FLOW_STOPPED:
     case FLOW_GONE:
@@ -234,7 +235,7 @@ static struct health_finding judge_processor(const struct figures *f)
     if (f->processor.head_ms >= MINUTE_MS) /* with none in progress, it waits for something else */
         return halt(f, LEVEL_WARN,
                     f->processor.in_flight > 0 ? "The handler has not answered for an order"
-                                               : "An order has not been done",
+                                               : "An order has not been handled",
                     f->processor.head_ms, NULL,
                     finding_part("it is %s%sat offset %" PRId64 " of partition %" PRId64 "%s%s",
                                  f->processor.head_order, *f->processor.head_order ? " " : "",
@@ -308,13 +309,13 @@ static struct health_finding judge_progress(const struct figures *f)
         return finding_make(LEVEL_UNKNOWN, "lag not reported%s",
                             f->log_reader.state == READER_NONE ? ": there is no log" : "");
     if (f->lag.is_frozen)
-        return symptom(finding_make(LEVEL_CRIT, "%s%s orders wait, and none is done",
+        return symptom(finding_make(LEVEL_CRIT, "%s%s orders wait, and none is handled",
                                     finding_at_least(f), format_count(f->lag.messages).text));
     if (f->lag.is_outpaced)
         return symptom(
             finding_alarm(f, (struct alarm){
                                  .level = LEVEL_WARN,
-                                 .what = format_text("More orders come than are done: %s wait",
+                                 .what = format_text("More orders come than are handled: %s wait",
                                                      format_count(f->lag.messages).text)
                                              .text,
                                  .count = f->lag.messages,
@@ -485,12 +486,13 @@ static struct health_finding judge_delay(const struct figures *f)
     if (f->activity->is_watched) /* other programs commit every few seconds */
         return finding_make(LEVEL_OK, "orders are committed within %s", format_latency(p99).text);
     if (level == LEVEL_OK)
-        return finding_make(level, "orders are done within %s", format_latency(p99).text);
+        return finding_make(level, "orders are handled within %s", format_latency(p99).text);
     if (is_delay_over(f))
         return finding_make(LEVEL_OK, "the newest orders are in time");
     delay = delays_latest(&f->activity->delays, f->now_ms, 0);
     return halt(f, level, "Orders are delayed", delay.first_ms ? f->now_ms - delay.first_ms : p99,
-                format_text("they are done %s after they were made%s%s", format_latency(p99).text,
+                format_text("they are handled %s after they were made%s%s",
+                            format_latency(p99).text,
                             isfinite(f->processor.handler_ms) ? ", the handler takes " : "",
                             isfinite(f->processor.handler_ms)
                                 ? format_latency(llround(f->processor.handler_ms)).text
@@ -575,8 +577,7 @@ static struct health_finding judge_reader(const struct figures *f)
         return finding_make(LEVEL_WARN, "%.400s is missing, although the log is being written",
                             f->events_reader.path);
     if (f->is_catching_up) {
-        found =
-            finding_make(LEVEL_UNKNOWN, "reading history, %d %% done", (int)(f->read_share * 100));
+        found = finding_make(LEVEL_UNKNOWN, "reading history, %d %%", (int)(f->read_share * 100));
         found.is_blind = true;
         return found;
     }
@@ -602,7 +603,7 @@ static struct health_finding judge_disk(const struct figures *f)
 
     if (blocked->first_ms && f->state < FLOW_STOPPED)
         return halt(f, LEVEL_CRIT,
-                    f->services ? "The trace can record nothing" : "No order can be done",
+                    f->services ? "The trace can record nothing" : "No order can be handled",
                     f->now_ms - blocked->first_ms, blocked->why, NULL);
     if (f->disk_free < 0)
         return finding_make(LEVEL_OK, "each tracker has its own, or no journal yet");

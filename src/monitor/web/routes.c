@@ -202,7 +202,7 @@ static void answer_open(struct site *site, const struct web_route *route,
         return;
     }
     answer->status = 503;
-    strbuf_addf(&answer->body, "%s reading history, %d %% done\n", level_names[LEVEL_UNKNOWN],
+    strbuf_addf(&answer->body, "%s reading history, %d %%\n", level_names[LEVEL_UNKNOWN],
                 percent_of(site));
 }
 

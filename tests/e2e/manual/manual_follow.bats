@@ -55,18 +55,18 @@ has_caught_up() { # start.sh waits only 15 s for that
 
   prints './start.sh --shop' '4 topics with orders, 3 services, 1 retry topic, 1 dead letter topic'
   prints './start.sh --shop' '[0-9]{4} +done +H-2000'
-  before '*shop.yaml --order 1007' 'wait_for has_caught_up shop.log'
-  prints '* --order 1007' 'shipping.*has no postcode.*created +shop.orders/0 @[0-9]{4} .*refused.*shop.payments-dlq/0 @0'
-  prints '*.yaml --services' 'members +waiting +orders +longest +retrying +refused.*mail.*payment.*shipping.*has no postcode'
+  before '*shop.yaml order 1007' 'wait_for has_caught_up shop.log'
+  prints '* order 1007' 'shipping.*has no postcode.*created +shop.orders/0 @[0-9]{4} .*refused.*shop.payments-dlq/0 @0'
+  prints '*.yaml services' 'members +waiting +orders +longest +retrying +refused.*mail.*payment.*shipping.*has no postcode'
   prints '* --by-cause' 'open at shipping: .*has no postcode'
   endless '* --listen *'
 
   before './start.sh --trace --kafka HOST:PORT' 'shop_has_left_nothing; start_own_kafka'
   prints './start.sh --trace --kafka HOST:PORT' '4 topics with orders, 3 services.*see trace.yaml'
-  before '*trace.yaml --services' 'wait_for has_caught_up trace.log'
-  prints '* --order ORDER_ID' 'shipping.*has no postcode'
+  before '*trace.yaml services' 'wait_for has_caught_up trace.log'
+  prints '* order ORDER_ID' 'shipping.*has no postcode'
   prints './start.sh --trace --kafka HOST:PORT' 'may still be reading|stop.sh.*orders +ending.*--ending ORDER'
-  prints '* --routes' 'done .* created > .*delivered'
+  prints '* routes' 'done .* created > .*delivered'
   prints '* --ending *' 'failed: .delivered.*changed (its|their) ending'
   prints '* --preflight' 'ok +topic shop.orders: can be read.*ok +groups: '
   prints ./start.sh 'the settings are those of trace.yaml'
@@ -93,8 +93,8 @@ shop_events() {
   replaces shop-orders guide-json
   replaces order-tracker-trial guide-json-trial
   prints '* --preflight' '14 of the newest 14 records fit'
-  before '* --orders' 'wait_for has_lines tracker.events 14'
-  prints '* --orders' 'created +6 .*paid +4 '
+  before '* orders' 'wait_for has_lines tracker.events 14'
+  prints '* orders' 'created +6 .*paid +4 '
   prints '* --input *' 'sent 2, acknowledged 2, failed 0'
   follow docs/orders.md 'Connect a JSON topic' 'Send orders from a file'
   diff <(blocks yaml "$ROOT/docs/orders.md" | sed '/^```/,$d; s/ *#.*//') <(sed '/^order:/,$!d; /^ *#/d; s/ *#.*//' config.yaml | head -n 8)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The commands of monitor.md and routes.md, on the journal of a made-up shop. The monitor needs no Kafka.
+# The commands of monitor.md and http.md, on the journal of a made-up shop. The monitor needs no Kafka.
 
 # bats and the helpers set the variables, and `replaces` evaluates what is in single quotes.
 # shellcheck disable=SC2016,SC2154
@@ -31,10 +31,10 @@ END
 
 @test "monitor.md: questions about orders" {
   replaces SO-13297 SO-1
-  prints '*--order SO-13297' '^order SO-1 .* paid since .* packed .* refused .*address has no postcode'
-  prints '*--orders' '^status +open +value +usual wait +oldest +overdue'
+  prints '*order SO-13297' '^order SO-1 .* paid since .* packed .* refused .*address has no postcode'
+  prints '*orders' '^status +open +value +usual wait +oldest +overdue'
   export ORDER_OVERDUE_AFTER='paid 4h'
-  prints './bin/monitor --overdue' 'SO-1  paid  since .*, limit 4 h 0 min\) .*refused'
+  prints './bin/monitor overdue' 'SO-1  paid  since .*, limit 4 h 0 min\) .*refused'
   prints '*--note ?asked*' '^order SO-1 has your note'
   prints '*--close*' '^order SO-1 closed, 1 refusal dismissed'
   prints '*FROM refusals*' 'day +cause +refusals.*address has no postcode +[1-9]'
@@ -60,8 +60,8 @@ END
   prints '*page_key*' 'serving /, /metrics and /health'
   prints '*--test-message*' 'The chat answers 200'
   prints '*page_url*' 'serving'
-  exits './bin/monitor --check' 1
-  prints './bin/monitor --check' '^WARN dlq .* See docs/alarms.md#dlq \| rate='
+  exits './bin/monitor check' 1
+  prints './bin/monitor check' '^WARN dlq .* See docs/alarms.md#dlq \| rate='
   follow docs/monitor.md 'The screen' 'The page' 'Check from a script' 'Notifications'
   grep -qx -- '-s Orders: OK you@example.com' mailed
   grep -q '^health: ' mailed
@@ -70,13 +70,13 @@ END
   [ ! -e mailed ]
 }
 
-@test "routes.md" {
+@test "http.md" {
   replaces 9464 "$port"
   keeps_running '*--listen*'
   prints '*--listen*' serving
   before 'curl *' 'wait_for lists_paid_orders'
   prints 'curl *' '"count": [1-9].*"status": "paid"'
-  follow docs/routes.md
+  follow docs/http.md
 }
 
 lists_paid_orders() {

@@ -51,12 +51,12 @@ has_status() { # STATUS
   cd "$checkout"
   export KAFKA_BROKER=$MANUAL_BROKER
   replaces ': tutorial-' ": tutorial-$$-"
-  before './bin/monitor --order 1001' 'has_outcomes 3'
-  prints './bin/monitor --order 1001' '49\.90.*created .*processed.*paid .*processed'
+  before './bin/monitor order 1001' 'has_outcomes 3'
+  prints './bin/monitor order 1001' '49\.90.*created .*processed.*paid .*processed'
   prints '* --by-cause' '1 open at .*: unknown product LAMP-9'
   prints '* --redrive' 'sent 1,'
-  before './bin/monitor --order 1002' 'has_outcomes 4'
-  prints './bin/monitor --order 1002' 'refused .*unknown product LAMP-9.*processed'
+  before './bin/monitor order 1002' 'has_outcomes 4'
+  prints './bin/monitor order 1002' 'refused .*unknown product LAMP-9.*processed'
   before 'jq -r *' 'has_outcomes 5'
   prints 'jq -r *' $'^0\t1001\tcreated\tprocessed\n1\t1001\tpaid\tprocessed\n2\t1002\tcreated\tdead_lettered\n'
   prints 'jq -r *' $'\n3\t1002\tcreated\tprocessed\n4\t1001\tshipped\tprocessed$'

@@ -78,7 +78,7 @@ ask() { # ID: writes the answer to the file `answer`
   MONITOR_PAGE_KEY=$KEY start_in_background out "$ROOT/bin/monitor" --listen "$port" --since 30d
   wait_for connects "127.0.0.1:$port"
   run -0 curl -sS -w '%{http_code}' "http://127.0.0.1:$port/health"
-  [[ $output == "UNKNOWN reading history, "*" % done"?503 ]]
+  [[ $output == "UNKNOWN reading history, "*" %"?503 ]]
   run -0 curl -sS -w '%{http_code}' "http://127.0.0.1:$port/overdue?key=$KEY"
   [[ $output == '{"percent":'*202 ]]
   curl -fsS "http://127.0.0.1:$port/json?key=$KEY" | jq -e '.health == "unknown" and any(.notes[]; .note == "progress")'

@@ -366,7 +366,7 @@ TEST(a_journal_that_cannot_be_written_is_why_orders_wait)
     feed_log(*state, NOW - 1000, "INFO", "periodic metrics",
              "{\"lag\":5331,\"partitions\":[{\"partition\":0,\"offset\":1,\"lag\":5331}]}");
     assert_string_equal(take(*state).health.findings[HEALTH_DISK].text,
-                        "No order can be done since 17:02, 5 331 orders wait: write a: No space "
+                        "No order can be handled since 17:02, 5 331 orders wait: write a: No space "
                         "left on device; make room");
 }
 
@@ -1387,7 +1387,7 @@ TEST(silence_says_how_long_and_what_was_before)
     f = take(*state);
     assert_int_equal(f.silence_ms, 4200);
     assert_string_equal(f.health.findings[HEALTH_FRESHNESS].text,
-                        "No order has been done since 17:04; before, there were 200/s");
+                        "No order has been handled since 17:04; before, there were 200/s");
 }
 
 TEST(what_is_not_read_yet_is_no_silence)
@@ -1429,9 +1429,10 @@ TEST(a_flow_that_ends_while_the_tracker_runs_is_no_silence)
         if ((f.silence_ms >= 0) != cases[i].is_reported)
             fail_msg("%s: %s", cases[i].name, f.health.findings[HEALTH_FRESHNESS].text);
         if (cases[i].is_reported && cases[i].writer == WRITER_THERE)
-            assert_string_equal(f.health.findings[HEALTH_FRESHNESS].text,
-                                "No order has been done since 17:04; before, there were 200/s, and "
-                                "the tracker runs");
+            assert_string_equal(
+                f.health.findings[HEALTH_FRESHNESS].text,
+                "No order has been handled since 17:04; before, there were 200/s, and "
+                "the tracker runs");
         activity_free(d);
     }
 }

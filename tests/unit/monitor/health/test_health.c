@@ -195,7 +195,7 @@ TEST(a_reason_names_the_limit_that_is_broken)
     assert_string_equal(h.findings[HEALTH_SUCCESS].text,
                         "Only 94.00 % of the orders have succeeded in 60 s (minimum 95 %)");
     assert_string_equal(h.findings[HEALTH_LATENCY].text,
-                        "Orders are delayed since 17:04: they are done 10 s after they were made");
+                        "Orders are delayed since 17:04: they are handled 10 s after they were made");
     f.minute.success = 0.79;
     f.latency.p99 = 1001;
     health_judge(&h, &f);
@@ -579,7 +579,7 @@ TEST(a_refused_order_does_not_hide_why_the_others_wait)
     f.event_age_ms = 70000;
     health_judge(&h, &f);
     assert_string_equal(h.findings[h.reason].text,
-                        "No order has been done since 17:03, 6 orders wait: dead letter not "
+                        "No order has been handled since 17:03, 6 orders wait: dead letter not "
                         "delivered: Unknown topic");
 }
 
