@@ -78,6 +78,9 @@ void discovery_join_replies(struct discovery *d);
 /* Sets the `part` of a topic that has its guess, if a field is the id of one. */
 void discovery_find_part(struct found_topic *t);
 
+/* Sets the `part` of a topic in which some records have only the id of a saga. */
+void discovery_find_saga(struct found_topic *t);
+
 /* Returns the field with the number that customers know, or NULL. */
 const struct sample_field *discovery_find_number(const struct found_topic *t, bool is_start);
 

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/hash_table.h"
 #include "base/list.h"
 #include "discover/stages.h"
 #include "trace/topic_name.h"
@@ -309,6 +310,46 @@ void discovery_find_part(struct found_topic *t)
     }
     t->part_count = best.values;
     t->part_orders = best.orders;
+}
+
+/* Returns how many records without the order's id have a value of `f` that another record has
+ * beside such an id. */
+static size_t count_tied(const struct found_topic *t, const struct sample_field *f)
+{
+    const uint32_t *orders = t->match.field->codes;
+    struct hash_table known = {0};
+    size_t tied = 0;
+
+    for (size_t i = 0; i < t->sample.count; i++)
+        if (orders[i] && f->codes[i])
+            hash_table_get(&known, &f->codes[i], sizeof(*f->codes), 1);
+    for (size_t i = 0; i < t->sample.count; i++)
+        tied += !orders[i] && t->sample.records[i].value &&
+                hash_table_find(&known, &f->codes[i], sizeof(*f->codes));
+    hash_table_release(&known);
+    return tied;
+}
+
+void discovery_find_saga(struct found_topic *t)
+{
+    const struct sample *s = &t->sample;
+    size_t most = (s->count - t->match.field->count) / 2;
+
+    if (t->match.field->count * 20 > s->count * 19) /* these are broken records */
+        return;
+    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++) {
+        bool may_be_saga = *f->path != '/' || name_of(t, f) == NAME_CALL;
+        size_t tied = may_be_saga && !sample_is_customer(s, f) ? count_tied(t, f) : 0;
+        struct relation r;
+
+        if (tied <= most)
+            continue;
+        r = relate(t, f, NULL);
+        if (belongs_to_orders(&r)) {
+            t->part = f;
+            most = tied;
+        }
+    }
 }
 
 /* ---- numbers ---- */

@@ -139,6 +139,8 @@ void discovery_choose_paths(struct discovery *d)
         }
         if (!t->part && t != d->start)
             discovery_find_part(t);
+        if (!t->part)
+            discovery_find_saga(t);
         if (!has_number && !t->request)
             own = discovery_find_number(t, false);
         has_number |= own != NULL;

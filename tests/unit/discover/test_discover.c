@@ -1436,6 +1436,18 @@ TEST(the_id_of_a_workflow_gives_way_and_ties_the_replies)
     assert_says("part_path: processInstanceKey");
 }
 
+TEST(a_saga_is_a_part_in_a_topic_that_has_its_replies_too)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("steps", time_of(n), "{'sagaId':'s%d','bookingId':'B-%d','status':'BEGUN'}", n, n);
+        add("steps", time_of(n) + 5, "{'sagaId':'s%d','status':'PAID'}", n);
+        add("steps", time_of(n) + 9, "{'sagaId':'s%d','status':'DONE'}", n);
+    }
+    assert_flow("steps:/bookingId");
+    assert_says("part_path: sagaId");
+    assert_says("None of 200 orders went on after DONE");
+}
+
 TEST(a_sagas_id_stays_if_only_a_later_step_has_another)
 {
     for (int n = 1; n <= ORDERS; n++) {
