@@ -394,11 +394,12 @@ const char *sample_id_name(const char *path)
 /* In event.id or message.id, the first name is often only an envelope. */
 static enum id_kind kind_by_name(const char *path)
 {
+    static const char of_frameworks[] =
+        "causation, conversation, initiator, process, instance, workflow, run, execution, lra, "
+        "kogitoprocinstanceid, kogitoprocrefid, kogitoprocessinstanceid, idempotency";
     static const char *const words[] = {
         [ID_OF_SAGA] = "saga, sagaid, correlation, correlationid",
-        [ID_OF_FRAMEWORK] =
-            "causation, conversation, initiator, process, instance, workflow, run, execution, lra, "
-            "kogitoprocinstanceid, kogitoprocrefid, kogitoprocessinstanceid, idempotency",
+        [ID_OF_FRAMEWORK] = of_frameworks,
         [ID_OF_MESSAGE] = "message, messageid, event, eventid, command, outbox",
         [ID_OF_TRACE] = "trace, traceid, traceparent, span, spanid, b3, session",
     };

@@ -170,23 +170,24 @@ static void walk(struct reading *r, struct scan_value value, uint64_t places, si
     }
 }
 
-static void read_line(struct reading *r, const struct journal_line *line)
+static void read_line(struct line_fields *out, struct strbuf *further,
+                      const struct field_list *fields, const struct journal_line *line)
 {
-    const struct field_list *fields = r->fields;
+    struct reading r = {.fields = fields, .out = out, .further = further};
     LOCAL_STRBUF raw = {0};
 
     for (size_t i = 0; i < fields->place_count; i++)
-        *r->out->values[i] = '\0';
+        *out->values[i] = '\0';
     for (size_t i = 0; line->order_fields.kind != JSON_NONE && i < fields->place_count; i++)
-        take_kept(r, i, kept_value(&fields->places[i], line));
+        take_kept(&r, i, kept_value(&fields->places[i], line));
     if (fields->count > 0)
-        walk(r, message_of(line, &raw), (UINT64_C(1) << fields->place_count) - 1, 0);
+        walk(&r, message_of(line, &raw), (UINT64_C(1) << fields->place_count) - 1, 0);
 }
 
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
                       const struct journal_line *line)
 {
-    read_line(&(struct reading){.fields = fields, .out = out}, line);
+    read_line(out, NULL, fields, line);
 }
 
 void line_fields_add_names(struct strbuf *names, const struct field_list *fields,
@@ -196,7 +197,7 @@ void line_fields_add_names(struct strbuf *names, const struct field_list *fields
     struct line_fields first;
     struct order_name name;
 
-    read_line(&(struct reading){.fields = fields, .out = &first, .further = &further}, line);
+    read_line(&first, &further, fields, line);
     for (size_t i = 0; i < fields->place_count; i++)
         order_names_add(names, NAME_FIELD + (int)fields->places[i].field, first.values[i],
                         strlen(first.values[i]));
