@@ -37,12 +37,13 @@ END
   prints './bin/monitor overdue' 'SO-1  paid  since .*, limit 4 h 0 min\) .*refused'
   prints '*--note ?asked*' '^order SO-1 has your note'
   prints '*--close*' '^order SO-1 closed, 1 refusal dismissed'
+  follow docs/monitor.md 'Find one order' 'Count the orders in each status' 'Find out why an order is stuck'
+
   prints '*FROM refusals*' 'day +cause +refusals.*address has no postcode +[1-9]'
   prints '*WHERE is_overdue*' 'customer +total +currency.*C-[0-9]+ +[0-9.]+ +EUR'
   prints '*--csv*' 'hour.?,.?events.*:00.?,[1-9]'
   prints './bin/monitor incidents' 'A silence cannot be seen yet'
-  follow docs/monitor.md 'Find one order' 'Count the orders in each status' 'Find out why an order is stuck' \
-    'Notice when the shop stops selling' 'Ask your own questions'
+  follow docs/monitor.md 'Notice when the shop stops selling' 'Ask your own questions'
 }
 
 @test "monitor.md: the screen, the page and the alarms" {
