@@ -864,6 +864,18 @@ class Acting(PageTest):
         self.tab.wait("#banners", "3 refusals dismissed")
         self.tab.wait(".title", "1 refusal")
 
+    def test_all_but_one_includes_the_further_pages(self):
+        for n in range(60):
+            self.event(70, f"SO-{n}", "paid", "no stock")
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR)
+        self.open("refused&open")
+        self.tab.click(".toolbar button", "Select all")
+        self.tab.wait(".toolbar", "All open")
+        self.tab.value("document.querySelector('[aria-label=\"Select SO-2\"]').click()")
+        self.tab.wait(".toolbar", "except 1")
+        self.act("Dismiss", "59 refusals will be closed", "")
+        self.tab.wait(".list tbody tr:only-child", "SO-2 ")
+
     def test_an_action_has_the_filters_of_its_list_whatever_else_a_shared_address_has(self):
         for order_id in ("SO-1", "SO-2", "SO-3"):
             self.event(70, order_id, "paid", "no VAT number")

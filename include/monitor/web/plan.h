@@ -21,6 +21,7 @@ struct plan {
     enum action_kind kind;
 
     struct hash_table refusals; /* a set of the results of refusal_key */
+    struct hash_table excepted; /* the same, of those that the operator has left out */
     bool skips_outdated;
     int64_t rate; /* of a send; the confirmation gives it */
 
@@ -31,7 +32,7 @@ struct plan {
 void plan_release(struct plan *p);
 
 /* Plans to send or dismiss the open refusals of a list. If `ticked` is not NULL, it is a set of
- * keys that narrows the list. The caller has set `kind` and `skips_outdated`. */
+ * keys that narrows the list. The caller has set `kind`, `excepted` and `skips_outdated`. */
 int plan_refusals(struct plan *p, struct store *store, const struct selection *selection,
                   const struct hash_table *ticked, const struct figures *now, struct json_writer *w,
                   struct err *e);

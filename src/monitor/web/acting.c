@@ -134,6 +134,7 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
                             const struct cJSON *body, struct json_writer *w, struct err *e)
 {
     const char *word = json_doc_text(body, "refusals");
+    const struct cJSON *except = json_doc_get(body, "except");
     bool is_all = word && strcmp(word, "all") == 0;
     struct hash_table ticked = {0};
     const struct figures *now = a->site->take(a->site->self);
@@ -143,6 +144,8 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
     if (list_request_read(&request, a->site, r, LIST_TO_ACT_ON, now->now_ms, e) < 0 ||
         (is_all && refuse_misplaced(body, e) < 0))
         return -1;
+    if (except && !cJSON_IsNull(except) && !read_keys(except, &p->excepted))
+        return err_set(e, ERR_USAGE, "except must be an array of keys");
     if (!is_all) /* the ticks are from a list, which also takes an order's number */
         store_find_ids(a->site->store, &request.spec.selection, &request.reader.arena);
     p->skips_outdated = !cJSON_IsTrue(json_doc_get(body, "with_outdated"));

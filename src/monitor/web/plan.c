@@ -14,6 +14,7 @@
 void plan_release(struct plan *p)
 {
     hash_table_release(&p->refusals);
+    hash_table_release(&p->excepted);
     *p = (struct plan){0};
 }
 
@@ -75,6 +76,18 @@ static int choose(struct store *store, const struct selection *selection,
             *array_add(out) = row->refusal;
     }
     return check_store(store, e);
+}
+
+static void leave_out(struct chosen *c, const struct hash_table *keys)
+{
+    char key[REFUSAL_KEY_SIZE];
+    size_t kept = 0;
+
+    ARRAY_EACH (r, c) {
+        if (!hash_table_find(keys, refusal_key(*r, key), sizeof(key) - 1))
+            c->items[kept++] = *r;
+    }
+    c->count = kept;
 }
 
 static int64_t *time_at(struct hash_table *times, struct record_place letter)
@@ -162,9 +175,10 @@ int plan_refusals(struct plan *p, struct store *store, const struct selection *s
                        "the page acts on at most %d refusals at a time; narrow the list, or use "
                        "the command line",
                        PLAN_REFUSALS_MAX);
+    json_int(w, "gone", ticked && ticked->count > c.count ? (int64_t)(ticked->count - c.count) : 0);
+    leave_out(&c, &p->excepted);
     ARRAY_EACH (r, &c)
         outdated += refusal_is_outdated(*r);
-    json_int(w, "gone", ticked && ticked->count > c.count ? (int64_t)(ticked->count - c.count) : 0);
     json_int(w, "outdated", outdated);
     put_unmatched(w, &c.list, selection);
     if (p->kind == ACTION_SENT) {

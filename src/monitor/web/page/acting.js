@@ -11,7 +11,7 @@ import { h, redraw } from './dom.js';
 import { fold } from './parts.js';
 import { capital, DAY_MS, HOUR_MS, now, number, time } from './words.js';
 
-/** The ticks belong to one list, on all its pages and however it is sorted. */
+/** The ticks belong to one list, on all its pages and however it is sorted. With `isAll`, the keys are the exceptions. */
 const ticks = { list: '', keys: /** @type {Set<string>} */ (new Set()), isAll: false };
 
 let outcome = { address: '', text: '', warnings: /** @type {string[]} */ ([]) };
@@ -44,23 +44,17 @@ function act(wish, list = '') {
   });
 }
 
-/**
- * @param {List} list
- * @returns {string[]}
- */
-function openKeys({ rows }) {
-  return rows.flatMap(({ refusal }) => (refusal?.is_open ? refusal.key : []));
-}
-
-/**
- * @param {List} list
- * @param {string} key
- */
-function toggle(list, key) {
-  if (ticks.isAll) ticks.keys = new Set(openKeys(list));
-  ticks.isAll = false;
+/** @param {string} key */
+function toggle(key) {
   if (!ticks.keys.delete(key)) ticks.keys.add(key);
   redraw();
+}
+
+/** @returns {string} */
+function ticksText() {
+  const count = number(ticks.keys.size);
+  if (!ticks.isAll) return `${count} selected`;
+  return `All open refusals of this list${ticks.keys.size ? ` except ${count}` : ''}`;
 }
 
 /**
@@ -73,15 +67,15 @@ function toolbar(list, query) {
   const filters = address(Object.fromEntries(list.filters.map((name) => [name, query.getAll(name)])));
   const hasTicks = ticks.isAll || ticks.keys.size > 0;
   const onTicks = (/** @type {Wish['action']} */ action) => () => act(
-    { action, refusals: ticks.isAll ? 'all' : [...ticks.keys] }, filters);
+    ticks.isAll ? { action, refusals: 'all', except: [...ticks.keys] } : { action, refusals: [...ticks.keys] }, filters);
   const tickAll = () => {
     clearTicks();
     ticks.isAll = !hasTicks;
     redraw();
   };
-  return (hasTicks || openKeys(list).length > 0) && h('div.toolbar', { 'data-key': 'toolbar' },
+  return (hasTicks || list.rows.some((row) => row.refusal?.is_open)) && h('div.toolbar', { 'data-key': 'toolbar' },
     h('button', { type: 'button', onclick: tickAll }, hasTicks ? 'Select none' : 'Select all'),
-    h('span.soft', { role: 'status' }, ticks.isAll ? 'All open refusals of this list' : `${number(ticks.keys.size)} selected`),
+    h('span.soft', { role: 'status' }, ticksText()),
     button('Send again …', onTicks('send'), !hasTicks), button('Dismiss …', onTicks('dismiss'), !hasTicks));
 }
 
@@ -95,12 +89,13 @@ export function listControls(shop, list, query) {
   if (!shop.acting.is_on) return { columns: [], toolbar: null };
   if (ticks.list !== changed({ sort: null })) clearTicks();
   ticks.list = changed({ sort: null });
-  for (const { refusal } of list.rows) if (refusal && !refusal.is_open) ticks.keys.delete(refusal.key);
+  // An exception stays, since its refusal may be reopened.
+  for (const { refusal } of list.rows) if (refusal && !refusal.is_open && !ticks.isAll) ticks.keys.delete(refusal.key);
   const cell = (/** @type {Row} */ { id, refusal }) => refusal?.is_open && h('label', null, h('input', {
     type: 'checkbox',
-    checked: ticks.isAll || ticks.keys.has(refusal.key),
+    checked: ticks.isAll !== ticks.keys.has(refusal.key),
     'aria-label': `Select ${id ?? refusal.record}`,
-    onchange: () => toggle(list, refusal.key),
+    onchange: () => toggle(refusal.key),
   }));
   return { columns: [{ title: 'Select', kind: 'tick', cell }], toolbar: toolbar(list, query) };
 }

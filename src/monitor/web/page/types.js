@@ -278,6 +278,7 @@
  * @property {'send'|'dismiss'|'close'|'unclose'|'note'|'stop'} action
  * @property {string} [started] of the redrive to stop, which needs no preview
  * @property {string[]|'all'} [refusals]
+ * @property {string[]} [except]
  * @property {boolean} [with_outdated]
  * @property {string} [order]
  */
