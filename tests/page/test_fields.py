@@ -56,6 +56,7 @@ class Fields(test_page.PageTest):
             self.event(10, f"SO-{n}", "created", name=name)
         self.listen(MONITOR_FIELDS=FIELDS)
         self.open("orders")
+        self.tab.click(".controls summary")
         for n, name in enumerate(ODD):
             self.tab.wait(".title", "6 orders")
             self.tab.fill("[name=value]", name)

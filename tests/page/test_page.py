@@ -167,6 +167,7 @@ class Questions(PageTest):
         self.tab.wait(".facts", "ann@shop.example", "2 × Desk lamp variant_id 12345678901234567890")
         self.tab.click(".timeline summary")
         self.tab.wait(".timeline pre", '"variant_id": 12345678901234567890')
+        self.assertNotIn("show_message", self.tab.text(".history"))
 
     def test_which_orders_are_paid_and_not_shipped_as_a_spreadsheet(self):
         for order_id, statuses in {"=1+1": "paid", "007": "paid packed", "Zoë": "paid packed shipped", "D": ""}.items():
@@ -193,6 +194,7 @@ class Questions(PageTest):
         self.event(0.01, "NEW-2", "paid", "the printer is off")
         self.listen()
         self.open("refused&status=packed&overdue")
+        self.tab.click(".causes summary")
         self.tab.wait(".causes tbody tr:only-child", "the printer is off 1 1")
         self.tab.wait(".list", "This list cannot be narrowed by overdue.")
         self.tab.click(".causes a", "the printer is off")
@@ -244,6 +246,35 @@ class Questions(PageTest):
         self.listen()
         self.open()
         self.tab.wait(".stage > .box .name", "Created Paid Shipped Delivered")
+
+    def test_a_failure_hangs_under_the_step_that_it_mostly_follows_and_no_word_breaks(self):
+        self.journal.topics(self.now - HOUR, {name: [] for name in ("created", "paid", "packed", "shipped", "delivered", "cancelled")})
+        ways = ["created paid packed shipped delivered"] + ["created cancelled"] * 3 + ["created paid cancelled"]
+        for n, way in enumerate(ways):
+            for k, status in enumerate(way.split()):
+                self.journal.traced(self.now - 60 + k, status, {"id": f"SO-{n}", "status": status})
+        self.journal.group(self.now, "shop.warehousemanagement", "paid", 2, 1)
+        self.listen()
+        self.tab.look(1366)
+        self.open()
+        self.tab.wait(".stage > .box .name", "Created Paid Packed Shipped Delivered")
+        self.tab.wait(".stage:first-child .branches", "Cancelled", "also after paid")
+        self.assertEqual(self.tab.value("""[...document.querySelector('.reader').childNodes].filter((n) => n.data)
+            .map((n) => { const r = new Range(); r.selectNode(n); return r.getClientRects().length; })"""), [1, 1])
+
+    def test_the_overdue_list_begins_with_the_longest_marks_notes_and_says_what_is_not_judged(self):
+        self.event(200, "LOST", "paid")
+        self.event(100, "REFUSED", "paid")
+        self.event(99, "REFUSED", "packed", "no stock")
+        self.event(300, "NEW", "created")
+        subprocess.run([MONITOR, "--order", "LOST", "--note", TEXT], env=os.environ | {"MONITOR_INDEX_FOLDER": "-"}, check=True,
+                       capture_output=True)
+        self.listen(ORDER_OVERDUE_AFTER="paid 1h")
+        self.open()
+        self.tab.click(".overdue .head a")
+        self.tab.wait(".unjudged", "Not judged: 1 order in created without a limit.")
+        self.assertEqual(self.ids(), ["LOST", "note", "REFUSED"])
+        self.assertIn(TEXT, self.tab.value("document.querySelector('.noted').title"))
 
     def test_a_service_that_commits_but_does_not_catch_up_is_behind(self):
         self.journal.topics(self.now - 2 * HOUR, {"orders": []})
@@ -380,7 +411,8 @@ class Company(PageTest):
 
     def parallel_order(self, order_id, is_paid_first):
         self.traced(50, "orders", order_id, "CREATED", total=40, currency="EUR")
-        self.traced(49 if is_paid_first else 47, "payments", order_id, "COMPLETED", part=f"PAY-{order_id}")
+        self.traced(49 if is_paid_first else 47, "payments", order_id, "COMPLETED", part=f"PAY-{order_id}", total=40,
+                    currency="EUR")
         self.traced(48, "stock", order_id, "RESERVED")
         self.traced(30, "shipments", order_id, "SHIPPED", part=f"BOX-{order_id}")
         self.traced(10, "shipments", order_id, "DELIVERED", part=f"BOX-{order_id}")
@@ -389,11 +421,14 @@ class Company(PageTest):
         self.begin()
         self.parallel_order("7", True)
         self.traced(29, "shipments", "7", "SHIPPED", part="BOX-7b", number="2026-0007")
-        self.listen()
+        self.listen(MONITOR_FIELDS="Tracking=part")
         self.open("order=BOX-7b")
         self.tab.wait(".title", "Order 7 shipped")
+        self.assertEqual(self.tab.text(".notice, .customer"), "", "the parcel is no customer")
         self.tab.wait(".parts", "PAY-7 completed payments", "BOX-7 delivered shipments", "BOX-7b shipped shipments")
-        self.tab.wait(".timeline", "Completed PAY-7 on payments", "Delivered BOX-7 on shipments")
+        self.tab.wait(".history", "Completed PAY-7, 40.00 EUR", "payments/0 @0", "Delivered BOX-7", "shipments/0 @1",
+                      "monitor.show_message")
+        self.assertEqual(self.tab.text(".timeline").count("EUR"), 1)
         self.tab.wait(".facts", "Number 2026-0007")
         self.check_view("parts")
 
@@ -494,6 +529,7 @@ class Lists(PageTest):
         self.tab.wait(".pager", "51 to 100 of 120")
         self.assertEqual(self.ids()[0], "SO-70")
         yesterday = datetime.fromtimestamp(self.now - DAY, READER).strftime("%Y-%m-%d")
+        self.tab.click(".controls summary")
         for name, value in {"from": yesterday, "to": yesterday, "min": "90", "max": "102.5"}.items():
             self.tab.fill(f".range [name={name}]", value)
         self.tab.click(".range button")
@@ -749,7 +785,7 @@ class Views(PageTest):
                                         ("customer", ".facts a", "Customer C<img")):
             self.tab.click(selector)
             self.tab.wait("h1", heading)
-            self.tab.wait(".causes" if name == "refused" else "#view", TEXT)
+            self.tab.wait("#view", TEXT)
             self.check_view(name)
         for name, typed, heading in (("similar", "<img src=x on", "2 orders"), ("nothing", f"no{TEXT}thing", "Nothing found")):
             self.search(typed)
@@ -864,11 +900,18 @@ class Acting(PageTest):
         self.tab.wait("#banners", "3 refusals dismissed")
         self.tab.wait(".title", "1 refusal")
 
-    def test_all_but_one_includes_the_further_pages(self):
+    def test_the_first_refusals_are_in_sight_and_all_but_one_includes_the_further_pages(self):
         for n in range(60):
-            self.event(70, f"SO-{n}", "paid", "no stock")
-        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR)
+            self.event(70, f"SO-{n}", "paid", f"no {'abcdef'[n % 6] * 5} in stock", email=f"a-customer-{n}@mail.example")
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR, **shop.SETTINGS)
+        self.tab.look(1366)
         self.open("refused&open")
+        self.tab.wait(".rows")
+        right, bottom = self.tab.value("""(({right, bottom}) => [right, bottom])(
+            document.querySelector('.rows tr:nth-child(3) [data-title=State]').getBoundingClientRect())""")
+        self.assertTrue(right < 1366 and bottom < 650, (right, bottom))  # The browser's own bars take the rest of 768.
+        self.tab.call("Input.dispatchKeyEvent", type="keyDown", key="Tab", windowsVirtualKeyCode=9)
+        self.assertEqual(self.tab.value("document.activeElement.ariaLabel"), "Select SO-0")
         self.tab.click(".toolbar button", "Select all")
         self.tab.wait(".toolbar", "All open")
         self.tab.value("document.querySelector('[aria-label=\"Select SO-2\"]').click()")

@@ -7,6 +7,7 @@
 
 #include "monitor/orders/inbox.h"
 #include "monitor/orders/order_summary.h"
+#include "record/action.h"
 
 /* One page of a list of orders or refusals: narrowed, sorted, and counted. The store makes it. */
 
@@ -51,6 +52,7 @@ struct list_row {
     bool is_history_short; /* so `usual_ms` is too low */
     bool is_open, is_overdue, lacks_beginning;
     const struct refusal *refusal; /* in a list of orders the latest open one, or NULL */
+    const struct action *note;     /* the latest note on the order, or NULL */
 };
 
 /* It owns all that it points to. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/json_writer.h"
+#include "monitor/report/action_report.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
 #include "monitor/text/format.h"
@@ -74,6 +75,8 @@ static void put_row(struct json_writer *w, const struct list_row *row,
     json_bool(w, "is_overdue", row->is_overdue);
     json_bool(w, "lacks_beginning", row->lacks_beginning);
     list_report_put_refusal(w, "refusal", row->refusal);
+    if (row->note)
+        action_report_put(w, "noted", row->note);
     fields_report_put(w, fields, row->names);
     json_end_object(w);
 }

@@ -190,6 +190,14 @@ static void put_event(const struct writing *x, size_t at)
         trace_story_put_event(w, &x->order, at);
 }
 
+static void put_amount(struct json_writer *w, const struct fact *f)
+{
+    if (isnan(f->total))
+        return;
+    money_report_put(w, "total", f->total);
+    json_text(w, "currency", f->currency);
+}
+
 static void put_parts(const struct writing *x)
 {
     json_begin_array(x->w, "parts");
@@ -258,6 +266,7 @@ static void put_order(struct writing x, const struct story *s)
             continue;
         json_begin_object(x.w, NULL);
         put_event(&x, i);
+        put_amount(x.w, s->facts.items[i]);
         fields_report_put_event(x.w, &history, s, s->facts.items[i]);
         json_end_object(x.w);
     }

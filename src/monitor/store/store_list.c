@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/orders/story_actions.h"
 #include "order/status_words.h"
 #include "record/field_filter.h"
 
@@ -323,8 +324,33 @@ static const char *keep(struct order_list *out, const char *text)
     return arena_strdup(&out->arena, text ? text : "");
 }
 
+/* Two shops may use one id, so the story decides whose note it is. Few orders have any. */
+static const struct action *latest_note(struct store *s, int64_t order, const char *id,
+                                        struct arena *arena)
+{
+    const struct action_link *link = actions_of_order(store_actions(s), id);
+    struct story_actions actions = {0};
+    const struct action *note = NULL;
+    struct story story = {0};
+
+    while (link && link->action->kind != ACTION_NOTED)
+        link = link->older;
+    if (!link)
+        return NULL;
+    if (store_lines_story(s, order, 0, &story))
+        story_actions(&story, &actions);
+    ARRAY_EACH (a, &actions) {
+        if ((*a)->kind == ACTION_NOTED)
+            note = *a;
+    }
+    free(actions.items);
+    story_release(&story);
+    return action_copy(note, arena);
+}
+
 static void add_refusal(struct store *s, struct db_rows *rows, struct order_list *out)
 {
+    int64_t order = db_int(rows);
     const char *customer = keep(out, db_text(rows));
     const struct refusal *r = store_refusal_load(s, rows, &out->arena);
 
@@ -338,12 +364,14 @@ static void add_refusal(struct store *s, struct db_rows *rows, struct order_list
                                                .since_ms = r->refused_ms,
                                                .usual_ms = -1,
                                                .is_open = refusal_is_open(r),
-                                               .refusal = r};
+                                               .refusal = r,
+                                               .note = latest_note(s, order, r->id, &out->arena)};
 }
 
 static void add_order(struct store *s, struct db_rows *rows, struct order_list *out)
 {
     struct list_row *row = array_add(&out->rows);
+    int64_t order = db_int(rows);
     int64_t status = db_int(rows);
     const struct status_summary *summary = store_row_of(s, status);
     const struct peers *peers = order_summary_peers(summary, db_int(rows));
@@ -364,12 +392,13 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     row->is_overdue = judged == STANDING_OVERDUE;
     row->lacks_beginning = judged == STANDING_NO_BEGINNING;
     row->limit_ms = row->is_open && !row->lacks_beginning ? peers->limit_ms : 0;
+    row->note = latest_note(s, order, row->id, &out->arena);
     if (!db_int(rows))
         return;
     refusals = db_select(&s->db,
                          "SELECT " REFUSAL_COLUMNS " FROM refusal_rows r WHERE order_n = ?"
                          " AND state < 2 ORDER BY refused_ms DESC, rowid DESC LIMIT 1",
-                         DB_INT(db_int(rows)));
+                         DB_INT(order));
     if (db_next(&refusals))
         row->refusal = store_refusal_load(s, &refusals, &out->arena);
 }
@@ -379,11 +408,11 @@ static void take_rows(const struct query *q, struct order_list *out)
     LOCAL_STRBUF sql = {0};
     struct db_rows rows;
 
-    strbuf_addf(&sql, "SELECT %s %s",
+    strbuf_addf(&sql, "SELECT o.n, %s %s",
                 q->list->of_refusals ? "customer, " REFUSAL_COLUMNS
                                      : "o.status, order_kind, " STANDING
                                        ", id, customer, currency, names, total,"
-                                       " since_ms, is_refused, n",
+                                       " since_ms, is_refused",
                 q->from.data);
     add_order_by(q->list, &sql);
     rows = db_select_once(&q->store->db, sql.data, q->values.items);

@@ -128,6 +128,13 @@ static int by_time(const void *a, const void *b)
     return order ? order : strcmp(((const struct story *)a)->key, ((const struct story *)b)->key);
 }
 
+/* A tracking number may be both a part and the value of a field. It has found its order already. */
+static bool repeats_the_order(const struct search *s)
+{
+    return s->field && s->orders.count == 1 && s->related.count == 1 &&
+           strcmp(s->orders.items[0].key, s->related.items[0].key) == 0;
+}
+
 static void find_related(struct store *s, const char *typed, struct search *out)
 {
     struct bearers bearers = {0};
@@ -140,6 +147,10 @@ static void find_related(struct store *s, const char *typed, struct search *out)
         events += story ? story->facts.count : 0;
         if (story && !out->field && bearers.items[i].kind != NAME_CUSTOMER)
             out->field = search_kind_name(out, bearers.items[i].kind);
+    }
+    if (repeats_the_order(out)) {
+        story_release(&out->related.items[--out->related.count]);
+        out->field = NULL;
     }
     array_sort(&out->related, by_time);
     free(bearers.items);

@@ -93,10 +93,10 @@ function update(node, fresh) {
   if (node instanceof Text && fresh instanceof Text) updateText(node, fresh.data);
   if (!(node instanceof Element && fresh instanceof Element)) return;
   for (const name of node.getAttributeNames()) {
-    if (!fresh.hasAttribute(name) && name !== 'open') node.removeAttribute(name); // The reader has opened the fold.
+    if (!fresh.hasAttribute(name) && name !== 'open') node.removeAttribute(name); // The reader opens and closes a fold.
   }
   for (const { name, value } of fresh.attributes) {
-    if (node.getAttribute(name) === value) continue;
+    if (node.getAttribute(name) === value || name === 'open') continue;
     node.setAttribute(name, value);
     if (name === 'value' && node instanceof HTMLInputElement) node.value = value; // Otherwise what was typed stays.
   }

@@ -8,7 +8,7 @@ import { address, asked, changed } from './address.js';
 import { h } from './dom.js';
 import { chip, link, soft } from './parts.js';
 
-const USUAL_COLUMNS = 2; // More leave no room for the cause on a laptop.
+const USUAL_COLUMNS = 2; // More leave no room for the remark on a laptop.
 
 /**
  * @param {{fields?: Field[]}} row
@@ -38,7 +38,9 @@ function shownNames({ overview: { fields } }, { rows, common }) {
   if (asked().has('column')) return fields.filter((name) => asked().getAll('column').includes(name));
   const count = (/** @type {string} */ name) => rows.filter((row) => fieldOf(row, name)).length;
   const usual = fields.filter((name) => count(name) > rows.length / 2).slice(0, USUAL_COLUMNS);
-  return fields.filter((name) => usual.includes(name) || common.at(0)?.field === name);
+  const shared = common.at(0)?.field;
+  if (asked().has('refused')) return shared ? [shared] : usual.slice(0, 1); // Cause, state and service need the room.
+  return fields.filter((name) => usual.includes(name) || name === shared);
 }
 
 /**

@@ -1,7 +1,8 @@
-// The picture of the statuses. The way that most orders take is a row of boxes with arrows between them, which wraps like
-// text, and runs downwards on a phone. Any other status hangs below the box from which orders mostly reach it. Steps that
-// are no arrow, such as those back to an earlier status, are named in the box where they end. Statuses that the
-// monitor puts into one stage, because their services work at the same time, are drawn side by side between the same arrows.
+// The picture of the statuses. The way that most orders take is a row of boxes with arrows between them, which wraps
+// like text, and runs downwards on a phone. A failure, and any other status, hangs below the box from which orders
+// mostly reach it. Steps that are no arrow, such as those back to an earlier status, are named in the box where they
+// end. Statuses that the monitor puts into one stage, because their services work at the same time, are drawn side by
+// side between the same arrows.
 
 /** @import {Child} from './dom.js' */
 /** @import {Service, Shop, Status, Step} from './types.js' */
@@ -15,23 +16,36 @@ import { countOverdue } from './state.js';
 import { age, capital, number, plural, roughly, roughSum, soFar, statusLabel, sum } from './words.js';
 
 const NAMED = 3; // services at an arrow, and other steps in a box
+const WORD_END = /(?<=[-._/ ])|(?<=\p{Ll})(?=\p{Lu})/u; // as in "mail-service", "shop.mail" and "MailService"
+
+// The classes of page.css for the room in the row, with the letters that fit at an arrow and in a box.
+const ROOMS = [{ name: 'tight', arrow: 8, box: 13 }, { name: 'roomy', arrow: 12, box: 13 }];
 
 /**
  * @typedef {object} Box
  * @property {string} stage
  * @property {Status[]} statuses more than one if they run side by side
+ * @property {boolean} isFailure
  * @property {Step[]} into the steps from other stages
  * @property {number} leaving how many steps lead to other stages
- * @property {Step} [arrow] by which orders come from an earlier status
- * @property {Box[]} next the boxes that its arrows lead to, the most frequent one first
+ * @property {Step} [arrow] by which orders mostly come
+ * @property {Box[]} next the boxes that its arrows lead to, the most frequent one first, and failures last
  */
 
 /**
  * Many orders may skip statuses, as downloads skip the shipping. The longer way stays in the row, unless it is rare.
- * @param {Step[]} steps into one status, in the order of the statuses that they come from
+ * A failure is on no way, so only the counts decide.
+ * @param {Box} box
+ * @param {Box[]} boxes all, in the order in which orders reach them
  * @returns {Step|undefined}
  */
-function arrowAmong(steps) {
+function arrowInto(box, boxes) {
+  const stepsFrom = (/** @type {Box[]} */ sources) => sources.flatMap((b) => box.into.filter((s) => s.from === b.stage));
+  const followers = withFollowers(box); // An arrow from one of them would make a circle.
+  if (box.isFailure) return stepsFrom(boxes.filter((b) => !followers.includes(b))).sort((a, b) => b.count - a.count).at(0);
+  const earlier = boxes.slice(0, boxes.indexOf(box)).filter((b) => !followers.includes(b));
+  const usual = stepsFrom(earlier.filter((b) => !b.isFailure));
+  const steps = usual.length ? usual : stepsFrom(earlier);
   const most = Math.max(...steps.map((s) => s.count));
   return steps.filter((s) => s.count >= most / 4).pop();
 }
@@ -69,23 +83,24 @@ function stepsBetweenStages(shop) {
 function connect(shop) {
   const statuses = shop.report.orders.statuses.filter((s) => s.ending !== 'closed'); // That is no step.
   const steps = stepsBetweenStages(shop);
-  /** @type {Map<string, Box>} */
-  const earlier = new Map();
-  for (const stage of new Set(statuses.map((s) => stageName(shop, s.status)))) {
-    const into = steps.filter((s) => s.to === stage);
-    const box = {
+  /** @type {Box[]} */
+  const boxes = [...new Set(statuses.map((s) => stageName(shop, s.status)))].map((stage) => {
+    const own = statuses.filter((s) => stageName(shop, s.status) === stage);
+    return {
       stage,
-      statuses: statuses.filter((s) => stageName(shop, s.status) === stage),
-      into,
+      statuses: own,
+      isFailure: own.every((s) => s.ending === 'failed'),
+      into: steps.filter((s) => s.to === stage),
       leaving: steps.filter((s) => s.from === stage).reduce((all, s) => all + s.count, 0),
-      arrow: arrowAmong([...earlier.keys()].flatMap((from) => into.filter((s) => s.from === from))),
       next: [],
     };
-    if (box.arrow) earlier.get(box.arrow.from)?.next.push(box);
-    earlier.set(stage, box);
+  });
+  for (const box of boxes) {
+    box.arrow = arrowInto(box, boxes);
+    boxes.find((b) => b.stage === box.arrow?.from)?.next.push(box);
   }
-  for (const box of earlier.values()) box.next.sort((a, b) => (b.arrow?.count ?? 0) - (a.arrow?.count ?? 0));
-  return [...earlier.values()].filter((box) => !box.arrow);
+  for (const box of boxes) box.next.sort((a, b) => Number(a.isFailure) - Number(b.isFailure) || (b.arrow?.count ?? 0) - (a.arrow?.count ?? 0));
+  return boxes.filter((box) => !box.arrow);
 }
 
 /**
@@ -98,10 +113,19 @@ function withFollowers(box) {
 
 /**
  * @param {Box} box
+ * @returns {Box|undefined} the one that follows it in the row
+ */
+function successor({ next }) {
+  return next.find((box) => !box.isFailure);
+}
+
+/**
+ * @param {Box} box
  * @returns {Box[]} the way that most orders take from here
  */
 function mainWay(box) {
-  return box.next.length ? [box, ...mainWay(box.next[0])] : [box];
+  const next = successor(box);
+  return next ? [box, ...mainWay(next)] : [box];
 }
 
 /**
@@ -158,7 +182,7 @@ function readerLink(service) {
   const { kind, text } = stateOf(service);
   const isLate = kind === 'warn' || kind === 'crit';
   return h(`a.reader${isLate ? `.${kind}` : ''}`, { href: address({ orders: true, waits_for: service.name }) },
-    service.name, isLate && ` (${text})`);
+    ...service.name.split(WORD_END).flatMap((word) => [word, h('wbr')]), isLate && ` (${text})`);
 }
 
 /**
@@ -218,12 +242,23 @@ function branchOf(shop, box, stage) {
  * @returns {Element}
  */
 function stageOf(shop, box) {
-  const [next, ...others] = box.next;
-  const branches = others.flatMap(withFollowers);
+  const next = successor(box);
+  const branches = box.next.filter((other) => other !== next).flatMap(withFollowers);
   return h('li.stage', { 'data-key': box.stage },
     boxOf(shop, box),
     branches.length && h('ul.branches', null, ...branches.map((branch) => branchOf(shop, branch, box))),
     next && arrowOf(readersOf(shop, box), next.arrow));
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {string} the least room in which no word breaks
+ */
+function roomFor(shop) {
+  const longest = (/** @type {string[]} */ names) => Math.max(...names.flatMap((name) => name.split(WORD_END)).map((w) => w.trim().length));
+  const atArrow = longest((shop.report.trace?.services ?? []).map((s) => s.name));
+  const inBox = longest(shop.report.orders.statuses.map((s) => statusLabel(shop, s.status)));
+  return ROOMS.find((room) => atArrow <= room.arrow && inBox <= room.box)?.name ?? 'wide';
 }
 
 /**
@@ -254,5 +289,5 @@ export function flowCard(shop) {
   }
   const stages = connect(shop).flatMap(mainWay);
   return card('flow', link(address({ orders: true, open: true }), soFar(shop, plural(open, 'open order'))), caveats(shop),
-    h('ol.stages', null, ...stages.map((box) => stageOf(shop, box))), endingsLine(shop), guessedLine(shop));
+    h(`ol.stages.${roomFor(shop)}`, null, ...stages.map((box) => stageOf(shop, box))), endingsLine(shop), guessedLine(shop));
 }

@@ -7,7 +7,7 @@
 import { address, asked, changed } from './address.js';
 import { h } from './dom.js';
 import { columnChoice, commonLines, filterInputs, withFilter } from './fields.js';
-import { chip, empty, link, soft, table } from './parts.js';
+import { badge, chip, empty, link, soft, table } from './parts.js';
 import { capital, now, number } from './words.js';
 
 // As in list_request.h.
@@ -15,7 +15,8 @@ const PAGE_ROWS = 50;
 const CSV_ROWS = 100000;
 
 // The filters that each list has controls for.
-const WITH_CONTROLS = ['open', 'from', 'to', 'min', 'max', 'field'];
+const IN_FORM = ['from', 'to', 'min', 'max', 'field'];
+const WITH_CONTROLS = ['open', ...IN_FORM];
 
 const MINUTE_MS = 60000;
 
@@ -82,8 +83,7 @@ function rangeForm(shop, dateTitle) {
     h('div', null, soft('Value'), amount('min', 'from'), soft('to'), amount('max', 'to')),
     ...filterInputs(shop),
     h('button', null, 'Apply'),
-    ['from', 'to', 'min', 'max', 'field'].some((name) => query.has(name))
-      && link(changed({ from: null, to: null, min: null, max: null, field: null }), 'Clear'));
+    IN_FORM.some((name) => query.has(name)) && link(changed({ from: null, to: null, min: null, max: null, field: null }), 'Clear'));
 }
 
 /**
@@ -143,11 +143,13 @@ export function rowKey({ id, customer, refusal }) {
  * @returns {Element}
  */
 export function listCard(shop, list, { columns, chips, dateTitle, none, keyOf, shownFilters, toolbar }) {
+  const inUse = IN_FORM.flatMap((name) => asked().getAll(name)).length;
   return h('div.card.list', { 'data-key': 'list' },
-    h('div.chips', null, ...chips, ...otherFilters(list, shownFilters)),
-    rangeForm(shop, dateTitle),
+    h('div.controls', null, h('div.chips', null, ...chips, ...otherFilters(list, shownFilters)),
+      h('details', { open: inUse > 0 },
+        h('summary', null, shop.overview.fields.length ? 'Filters and columns' : 'Filters', ' ', inUse && badge('plain', `${inUse} in use`)),
+        rangeForm(shop, dateTitle), columnChoice(shop, list))),
     list.ignored && h('p.soft.more', null, `This list cannot be narrowed by ${list.ignored}.`),
-    columnChoice(shop, list),
     list.common.length && h('div.shared', { 'data-key': 'common' }, h('strong', null, 'What these orders have in common'),
       ...commonLines(list.common, location.search)),
     toolbar,

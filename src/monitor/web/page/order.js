@@ -64,19 +64,31 @@ function visitLine({ name, state, text, error, is_stuck: isStuck, refusal }) {
 }
 
 /**
- * @param {Shop} shop
+ * @param {Story} story
+ * @param {OrderEvent} event
+ * @returns {string} nothing if an event of the order itself only repeats its value
+ */
+function amountOf(story, { total = null, currency, part, topic }) {
+  const isRepeated = !part && topic === story.events[0].topic && total === story.total;
+  return isRepeated ? '' : money(total, currency ?? null);
+}
+
+/**
+ * @param {Story} story
  * @param {OrderEvent} event
  * @param {OrderEvent} [before]
  * @returns {Element}
  */
-function eventItem(shop, event, before) {
+function eventItem(story, event, before) {
   const { refusal, services: visits = [] } = event;
+  const amount = amountOf(story, event);
   const gapMs = before ? Date.parse(event.time) - Date.parse(before.time) : 0;
   const isBad = refusal?.is_open || visits.some((v) => v.refusal?.is_open || v.is_stuck || v.state === 'missed');
   return h(`li${isBad ? '.crit' : ''}`, { 'data-key': `${event.topic} ${event.partition} ${event.offset} ${event.group} ${event.read}` },
     h('p', null, h('strong', null, capital(event.label || (event.taken ? 'taken' : 'event'))), event.part && ' ', whole(event.part),
-      soft(...(shop.report.trace ? [' on ', whole(event.topic), ','] : []), ` ${time(event.time)}`, gapMs >= 1000 && `, ${duration(gapMs)} later`),
-      event.is_repeat && ' ', event.is_repeat && badge('plain', 'repeat')),
+      amount && ', ', whole(amount), soft(`${amount && ','} ${time(event.time)}`, gapMs >= 1000 && `, ${duration(gapMs)} later`),
+      event.is_repeat && ' ', event.is_repeat && badge('plain', 'repeat'),
+      ' ', h('span.place', { title: 'topic/partition @offset' }, `${event.topic}/${event.partition} @${event.offset}`)),
     event.why && h('p.reason', null, soft('Reason: '), event.why),
     ...(event.changes ?? []).map(changeLine),
     refusal && h('p', null, ...refusalBadges(refusal), ' ', refusedAt(refusal),
@@ -143,9 +155,11 @@ function timeline(shop, story) {
   return card('history', 'History', null, h('ol.timeline', null,
     ...(story.dead_letters ?? []).map((letter) => h(`li${letter.refusal?.is_open ? '.crit' : ''}`, null,
       h('p', null, h('strong', null, 'An event that is in no journal'), soft(` ${time(letter.copy.time)}`)), visitLine(letter))),
-    ...events.flatMap((event, i) => [...actionsAt(i), eventItem(shop, event, events[i - 1])]),
+    ...events.flatMap((event, i) => [...actionsAt(i), eventItem(story, event, events[i - 1])]),
     ...actionsAt(-1),
-    ...story.lacks.map((step) => lackingItem(shop, step))));
+    ...story.lacks.map((step) => lackingItem(shop, step))),
+  events.length && events.every((e) => e.message === undefined) && h('p.blind', null,
+    'The messages are shown only if monitor.show_message is set, and the journal has them.'));
 }
 
 /**
@@ -219,7 +233,7 @@ export function orderParts(shop, story, place) {
       story.is_unconfirmed && badge('warn', 'unconfirmed'),
       h('div.buttons', null, ...orderButtons(shop, story), ticketButton(story.id, () => ticketText(shop, story)))),
     h('p.headline', null, headline(shop, story), story.is_unconfirmed && ' Check that your system has this order.',
-      story.limit_text && soft(` ${story.limit_text}`), contact && holdups.some(Boolean) && soft(` Who helps: ${contact}`)),
+      story.limit_text && h('br'), story.limit_text && soft(story.limit_text), contact && holdups.some(Boolean) && soft(` Who helps: ${contact}`)),
     h('div.columns.story', { 'data-key': `${story.id} ${place}` }, timeline(shop, story),
       h('div.stack', null, partsCard(story), facts(story), refusalsCard(shop, story)))];
 }

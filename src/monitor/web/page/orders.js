@@ -10,7 +10,7 @@ import { commonLines, fieldColumns } from './fields.js';
 import { incidentCard } from './incidents.js';
 import { csvLink, listCard, rowKey, sortBy } from './list.js';
 import { askIncident, askList } from './monitor.js';
-import { badge, card, chip, link, orderLink, soft, table } from './parts.js';
+import { badge, card, chip, link, orderCell, orderLink, soft, table } from './parts.js';
 import { refusalBadges } from './refused.js';
 import { countOverdue } from './state.js';
 import { age, capital, duration, money, number, plural, statusLabel, sum, time } from './words.js';
@@ -61,6 +61,25 @@ function chips(shop) {
 }
 
 /**
+ * A short list of overdue orders is no good news if others could not be judged.
+ * @param {Shop} shop
+ * @returns {Child}
+ */
+function unjudgedLine(shop) {
+  const chosen = asked().getAll('status');
+  const { statuses } = shop.report.orders;
+  const listed = statuses.filter((s) => chosen.includes(s.status));
+  const groups = (listed.length ? listed : statuses).flatMap(({ status, without_limit: noLimit, without_beginning: noBeginning }) => {
+    const orders = (/** @type {number} */ count) => link(address({ orders: true, status, sort: 'since' }),
+      `${plural(count, 'order')} in ${statusLabel(shop, status)}`);
+    return [...(noLimit ? [[orders(noLimit), ' without a limit']] : []),
+      ...(noBeginning ? [[orders(noBeginning), ' whose beginning is no longer known']] : [])];
+  });
+  return groups.length && h('p.soft.unjudged', { 'data-key': 'unjudged' }, 'Not judged: ',
+    ...groups.flatMap((group, i) => [i > 0 && '; ', ...group]), '.');
+}
+
+/**
  * @param {Shop} shop
  * @returns {Promise<Child[]>}
  */
@@ -75,10 +94,11 @@ export async function ordersView(shop) {
     h('div.title', null, h('h1', null, titleOf(shop)),
       h('p', null, [plural(list.count, 'order'), sum(list.value, CURRENCIES)].filter(Boolean).join(' worth ')), csvLink(list)),
     incident && incidentCard(incident),
+    asked().has('overdue') && unjudgedLine(shop),
     asked().has('overdue') && guessedLine(shop),
     listCard(shop, list, {
       columns: [
-        { title: 'Order', sort: sortBy('id'), cell: (o) => o.id && orderLink(o.id) },
+        { title: 'Order', sort: sortBy('id'), cell: orderCell },
         { title: 'Status', kind: 'status', sort: sortBy('status'), cell: (o) => statusLabel(shop, o.status) },
         { title: 'Customer', sort: sortBy('customer'), cell: (o) => o.customer && orderLink(o.customer) },
         ...fieldColumns(shop, list),
@@ -102,10 +122,10 @@ export async function ordersView(shop) {
  */
 export async function overdueCard(shop) {
   if (!countOverdue(shop.report)) return null;
-  const overdue = { orders: true, overdue: true };
-  const { count, rows } = await askList(address({ ...overdue, sort: 'since', rows: `${ON_OVERVIEW}` }));
+  const overdue = { orders: true, overdue: true, sort: 'since' };
+  const { count, rows } = await askList(address({ ...overdue, rows: `${ON_OVERVIEW}` }));
   return count && card('overdue', 'Longest overdue', link(address(overdue), `${number(count)} overdue`), table([
-    { title: 'Order', cell: (o) => [o.id && orderLink(o.id), o.refusal && ' ', ...refusalBadges(o.refusal)] },
+    { title: 'Order', cell: (o) => [...orderCell(o), o.refusal && ' ', ...refusalBadges(o.refusal)] },
     { title: 'Status', cell: (o) => statusLabel(shop, o.status) },
     { title: 'Waiting', kind: 'number.named', cell: (o) => age(o.since) },
     { title: 'Limit', kind: 'number.named', cell: (o) => soft(duration(o.limit_ms ?? 0)) },

@@ -148,6 +148,13 @@ function followAddress() {
   return refresh(true);
 }
 
+/** Some twenty controls come before the rows of a list, so Tab begins at its first row. */
+function focusRows() {
+  const rows = document.querySelector('.rows tbody');
+  if (!(rows instanceof HTMLElement) || document.activeElement === searchBox) return;
+  rows.focus({ preventScroll: true });
+}
+
 /**
  * Loading the page again would lose what it shows if the monitor does not answer.
  * @param {string} to
@@ -156,7 +163,10 @@ async function go(to) {
   const before = `${viewAsked().title} ${asked().get('page')}`;
   history.pushState(null, '', to);
   await followAddress();
-  if (before !== `${viewAsked().title} ${asked().get('page')}`) scrollTo(0, 0);
+  if (before !== `${viewAsked().title} ${asked().get('page')}`) {
+    scrollTo(0, 0);
+    focusRows();
+  }
   if (document.activeElement === document.body) byId('view').focus({ preventScroll: true }); // The link is gone.
 }
 
@@ -188,4 +198,4 @@ searchBox.addEventListener('focus', () => setTimeout(() => searchBox.select()));
 window.addEventListener('popstate', followAddress);
 window.addEventListener('redraw', () => refresh(true));
 
-followAddress();
+followAddress().then(() => document.activeElement === document.body && focusRows());

@@ -1,6 +1,7 @@
 // What several views are made of.
 
 /** @import {Child} from './dom.js' */
+/** @import {Row} from './types.js' */
 
 import { address } from './address.js';
 import { h } from './dom.js';
@@ -48,6 +49,15 @@ export function countLink(href, count) {
  */
 export function badge(kind, text, href) {
   return h(`${href ? 'a' : 'span'}.badge.${kind}`, { href }, text);
+}
+
+/**
+ * @param {Row} row
+ * @returns {Child[]} the link to its order, and a mark if that has a note
+ */
+export function orderCell({ id, noted }) {
+  const title = noted && `${noted.by ? `${noted.by}: ` : ''}${noted.note}`;
+  return [id && orderLink(id), noted && ' ', noted && h('span.badge.plain.noted', { title }, 'note')];
 }
 
 /**
@@ -139,6 +149,6 @@ export function table(columns, rows, keyOf) {
     .filter(({ cells }) => cells.some((cell) => cell.some(Boolean)));
   return h('table', null,
     h('thead', null, h('tr', null, ...filled.map(({ column }) => heading(column)))),
-    h('tbody', null, ...rows.map((row, i) => h('tr', { 'data-key': keyOf(row) },
+    h('tbody', { tabindex: -1 }, ...rows.map((row, i) => h('tr', { 'data-key': keyOf(row) },
       ...filled.map(({ column, cells }) => h(`td.${column.kind ?? ''}`, { 'data-title': column.title }, ...cells[i]))))));
 }

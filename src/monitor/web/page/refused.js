@@ -9,7 +9,7 @@ import { h } from './dom.js';
 import { commonLines, fieldColumns } from './fields.js';
 import { csvLink, listCard, sortBy } from './list.js';
 import { askCauses, askList } from './monitor.js';
-import { badge, card, chip, command, countLink, empty, fold, link, orderLink, soft, table, whole } from './parts.js';
+import { badge, card, chip, command, countLink, empty, fold, link, orderCell, orderLink, soft, table, whole } from './parts.js';
 import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
 const ON_OVERVIEW = 5;
@@ -120,25 +120,26 @@ export async function refusedView(shop) {
     h('div.title', null, h('h1', null, title),
       h('p', null, (list.count || shop.report.refusals.is_known) && plural(list.count, 'refusal')), csvLink(list)),
     list.dismiss && commands(list),
-    causes?.causes.length && card('causes', 'By cause', 'today, or still open', ...causesTable(shop, causes, query)),
+    causes?.causes.length && h('div.card.causes.folded', { 'data-key': 'causes' },
+      fold(`${plural(causes.cause_count, 'cause')} today, or still open`, ...causesTable(shop, causes, query))),
     listCard(shop, list, {
       toolbar: controls.toolbar,
       columns: [
         ...controls.columns,
-        { title: 'Order', sort: sortBy('id'), cell: (r) => (r.id ? orderLink(r.id) : whole(r.refusal?.record)) },
+        { title: 'Order', sort: sortBy('id'), cell: (r) => (r.id ? orderCell(r) : whole(r.refusal?.record)) },
+        { title: 'Cause', kind: 'long.why', cell: (r) => r.refusal?.error },
+        { title: 'State', cell: (r) => r.refusal && refusalState(r.refusal) },
+        { title: 'Service', kind: 'named', cell: (r) => whole(r.refusal?.service) || r.refusal?.refused_by },
         {
           title: 'Step',
           kind: 'status',
           sort: sortBy('status'),
           cell: (r) => [statusLabel(shop, r.status), r.refusal?.part && soft(' ', whole(r.refusal.part))],
         },
-        { title: 'Customer', sort: sortBy('customer'), cell: (r) => r.customer && orderLink(r.customer) },
-        ...fieldColumns(shop, list),
         { title: 'Refused', kind: 'time', sort: sortBy('since', true), cell: (r) => time(r.since) },
         { title: 'Value', kind: 'number', sort: sortBy('total', true), cell: (r) => money(r.total, r.currency) },
-        { title: 'Service', kind: 'named', cell: (r) => whole(r.refusal?.service) || r.refusal?.refused_by },
-        { title: 'Cause', kind: 'long', cell: (r) => r.refusal?.error },
-        { title: 'State', cell: (r) => r.refusal && refusalState(r.refusal) },
+        { title: 'Customer', kind: 'named', sort: sortBy('customer'), cell: (r) => r.customer && orderLink(r.customer) },
+        ...fieldColumns(shop, list),
       ],
       chips: [
         chip('All', !isNarrowed && !query.has('open'), changed({ open: null, cause: null, like: null, service: null })),

@@ -134,6 +134,15 @@ function matchParts(shop, { id, matches, has_more_matches: hasMore }, followsOth
 }
 
 /**
+ * @param {string} orderId
+ * @param {Customer} namesake what else the typed text has found
+ * @returns {string}
+ */
+function namesakeText(orderId, { id, field }) {
+  return field ? `Below this order are all orders whose ${field} is ${id}.` : `There is both an order ${orderId} and a customer ${id}.`;
+}
+
+/**
  * The monitor finds exact ids only. If it suggests a single other one, the page shows that order, and says so.
  * @param {Shop} shop
  * @param {string} id
@@ -152,7 +161,7 @@ export async function searchView(shop, id, followsSimilar = true) {
   if (!('status' in answer)) return [...customerParts(shop, answer, 'h1'), ...matchParts(shop, answer, true)];
   const stories = [answer, ...answer.same_id ?? []];
   const customer = answer.same_customer;
-  return [customer && notice(`There is both an order ${answer.id} and a customer ${answer.id}.`),
+  return [customer && notice(namesakeText(answer.id, customer)),
     answer.same_id && notice(`${plural(stories.length, 'order')} have the id ${answer.id}.`),
     ...stories.flatMap((story, i) => orderParts(shop, story, i)), ...(customer ? customerParts(shop, customer, 'h2') : [])];
 }

@@ -63,6 +63,7 @@
  * @property {Record<string, number>} value by currency, the usual one first
  * @property {number} today
  * @property {number} overdue
+ * @property {number} without_limit
  * @property {number} without_beginning
  * @property {?string} oldest_since
  * @property {string} oldest_id
@@ -164,6 +165,7 @@
  * @property {boolean} is_open
  * @property {boolean} is_overdue
  * @property {?Refusal} refusal
+ * @property {Action} [noted] the latest note on the order
  */
 
 /**
@@ -220,6 +222,8 @@
  * @property {string} read
  * @property {string} label of its status
  * @property {string} [part]
+ * @property {?number} [total]
+ * @property {?string} [currency]
  * @property {boolean} is_superseded
  * @property {boolean} is_repeat
  * @property {?Refusal} refusal null in a trace, where each service has its own

@@ -194,8 +194,9 @@ TEST(a_reason_names_the_limit_that_is_broken)
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_SUCCESS].text,
                         "Only 94.00 % of the orders have succeeded in 60 s (minimum 95 %)");
-    assert_string_equal(h.findings[HEALTH_LATENCY].text,
-                        "Orders are delayed since 17:04: they are handled 10 s after they were made");
+    assert_string_equal(
+        h.findings[HEALTH_LATENCY].text,
+        "Orders are delayed since 17:04: they are handled 10 s after they were made");
     f.minute.success = 0.79;
     f.latency.p99 = 1001;
     health_judge(&h, &f);
