@@ -472,6 +472,12 @@ void store_common_of_refusals(void *self, const struct refusal *const *refusals,
 /* Returns the number of the field that order.kind_field names, or -1. */
 int store_kind_field(const struct store_options *o);
 
+/* Of the settings that decide which kind an order gets; 0 without order.kind_field. */
+uint64_t store_kinds_hash(const struct store *s);
+
+/* Takes the kinds from all orders, so that the former ones leave room for the new ones. */
+void store_kinds_forget(struct store *s);
+
 /* The second function needs the first one in the same transaction. It returns the kind, or 0 if
  * there are too many. */
 void store_kinds_load(struct store *s);

@@ -113,6 +113,12 @@ static uint64_t hash_of_services(const struct store *s)
     return sum;
 }
 
+static void make_all_stale(struct store *s)
+{
+    store_doubt(s);
+    db_script(&s->db, "INSERT OR IGNORE INTO stale SELECT n FROM ids ORDER BY n");
+}
+
 void store_changes_find(struct store *s)
 {
     bool has_other_actions;
@@ -121,9 +127,11 @@ void store_changes_find(struct store *s)
         store_chapters_sum_up(s);
     has_other_actions = store_actions_read(s);
     store_catalog_save(s);
-    if (store_set_state(&s->db, "topics", hash_of_topics(&s->catalog))) {
-        store_doubt(s);
-        db_script(&s->db, "INSERT OR IGNORE INTO stale SELECT n FROM ids ORDER BY n");
+    if (store_set_state(&s->db, "topics", hash_of_topics(&s->catalog)))
+        make_all_stale(s);
+    if (store_set_state(&s->db, "kinds", store_kinds_hash(s))) {
+        store_kinds_forget(s);
+        make_all_stale(s);
     }
     if (store_set_state(&s->db, "statuses", hash_of_statuses(&s->catalog)))
         find_changed_statuses(s);

@@ -32,6 +32,23 @@ static bool has_limit(const struct store *s, int64_t kind)
     return false;
 }
 
+uint64_t store_kinds_hash(const struct store *s)
+{
+    const char *rest = s->options.waits.overdue_after;
+    uint64_t sum = (uint64_t)(s->catalog.kind_field + 1);
+
+    for (struct limit limit; limit_list_next(&rest, &limit);)
+        sum += (uint64_t)kind_key(limit.kind, limit.kind_len);
+    return sum;
+}
+
+void store_kinds_forget(struct store *s)
+{
+    db_run(&s->db, "UPDATE order_rows SET order_kind = 0 WHERE order_kind != 0", );
+    db_run(&s->db, "DELETE FROM tallies WHERE kind IN (?, ?)", DB_INT(TALLY_KINDS),
+           DB_INT(TALLY_KIND_WAITS));
+}
+
 void store_kinds_load(struct store *s)
 {
     struct db_rows rows = db_select(

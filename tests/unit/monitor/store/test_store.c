@@ -698,6 +698,49 @@ TEST(monitors_with_different_settings_do_not_undo_the_work_of_each_other)
     assert_int_equal(update(store), 1);
 }
 
+/* Starts again with these settings, and sums up the orders of the only status. */
+static const char *kinds_with(const char *kind_field, const char *overdue_after)
+{
+    static struct field_list fields;
+    const struct order_summary *r;
+
+    assert_true(field_list_parse(&fields, "Mail=mail, Method=method"));
+    store_free(store);
+    store = store_new(&(struct store_options){.folder = "cache",
+                                              .sources = &journal,
+                                              .source_count = 1,
+                                              .final_statuses = "",
+                                              .waits = {overdue_after, kind_field},
+                                              .fields = &fields,
+                                              .clock = &clock_of_test});
+    store_name_journal(store, journal, "");
+    r = &take(store)->orders;
+    strbuf_reset(&answer);
+    strbuf_addf(&answer, "%d kinds, %d overdue", (int)r->statuses[r->shown[0]].peers.count - 1,
+                (int)r->overdue);
+    return answer.data;
+}
+
+TEST(a_kept_store_follows_a_change_of_the_kinds_in_the_settings)
+{
+    FILE *f;
+
+    shell("rm j/*");
+    f = fopen(journal, "ae");
+    for (int i = 0; i < 40; i++)
+        fprintf(f,
+                LINE_START "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":%d,"
+                           "\"deserialized\":true,\"order_id\":\"%d\",\"order_status\":\"new\","
+                           "\"order_full\":{\"mail\":\"m%d\",\"method\":\"card\"}}\n",
+                i, i, i);
+    fclose(f);
+    assert_string_equal(kinds_with("", "9d"), "0 kinds, 0 overdue");
+    assert_string_equal(kinds_with("Mail", "9d"), "32 kinds, 0 overdue");
+    assert_string_equal(kinds_with("Mail", "1s for m39"), "33 kinds, 1 overdue");
+    assert_string_equal(kinds_with("Method", "1s for card"), "1 kinds, 40 overdue");
+    assert_string_equal(kinds_with("", "8d"), "0 kinds, 0 overdue");
+}
+
 TEST(only_the_owner_can_read_the_store_and_only_the_old_index_is_removed)
 {
     shell("umask 077 && d=cache/0123456789abcdef && mkdir -p $d && "
