@@ -18,7 +18,7 @@
 /* Beyond so many, a kind counts as none, unless order.overdue_after names it. */
 #define KINDS_MAX 32
 
-/* A kind is known by a hash of its name, whatever the case of the letters A to Z. 0 is no kind. */
+/* A kind is known by a hash of its name, whatever its case. 0 is no kind. */
 int64_t kind_key(const char *name, size_t len);
 
 /* The settings of order.*. The texts are borrowed, and may be ""; the second also NULL. */

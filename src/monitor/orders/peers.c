@@ -1,21 +1,24 @@
 #include "monitor/orders/peers.h"
 
-#include <ctype.h>
 #include <sys/param.h>
 
 #include "base/stable_hash.h"
+#include "base/utf8.h"
 #include "order/status_words.h"
 
 #define LOADED_MS 10 /* orders that leave a status faster were loaded from a file */
 
 int64_t kind_key(const char *name, size_t len)
 {
-    char lower[ORDER_ID_SIZE];
+    uint64_t hash = 0;
 
-    len = MIN(len, sizeof(lower));
-    for (size_t i = 0; i < len; i++)
-        lower[i] = isascii(name[i]) ? (char)tolower((unsigned char)name[i]) : name[i];
-    return len > 0 ? (int64_t)(stable_hash(0, lower, len) >> 17 | 1) : 0;
+    for (size_t at = 0, used; at < len; at += MAX(used, 1)) {
+        uint32_t code = (unsigned char)name[at];
+
+        used = utf8_decode(name + at, len - at, &code);
+        hash = stable_hash_number(hash + utf8_lower(code));
+    }
+    return len > 0 ? (int64_t)(hash >> 17 | 1) : 0;
 }
 
 struct usual_wait usual_wait_of(const struct histogram *past, const struct histogram *present,

@@ -124,6 +124,14 @@ TEST(the_limit_for_status_and_kind_comes_first_then_the_status_then_the_kind)
     assert_string_equal(tracked_take()->orders.unknown_kind, "");
 }
 
+TEST(the_case_of_a_kind_does_not_matter_in_any_script)
+{
+    begin_with_kinds("1h for überweisung, 1h for КАРТА");
+    create("a", "Überweisung", AGO(DAYS(2)));
+    create("b", "Карта", AGO(DAYS(1)));
+    assert_string_equal(overdue(), "a b");
+}
+
 TEST(a_limit_for_a_kind_that_no_order_has_is_named)
 {
     begin_with_kinds("5d for transfr");
