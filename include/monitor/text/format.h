@@ -25,6 +25,9 @@ struct text_buffer format_latency(int64_t ms);          /* the same, but "34 ms"
 struct text_buffer format_age(int64_t ms);  /* "0s", "11m", "3h", "2d": at most 4 columns */
 struct text_buffer format_wait(int64_t ms); /* of an order: "41 min", "5 h 12 min" */
 
+/* The same for a limit, which would be false without its hours: "2 days 21 h". */
+struct text_buffer format_bound(int64_t ms);
+
 /* The time of day "17:04:31" in a time zone `offset_s` seconds ahead of UTC. */
 struct text_buffer format_time(int64_t ms, int offset_s);
 

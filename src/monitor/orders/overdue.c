@@ -75,7 +75,7 @@ static struct text_buffer limit_text(const struct peers *p)
 
     if (p->setting.is_working_time)
         return format_text("%d working day%s", days, days == 1 ? "" : "s");
-    return format_wait(p->limit_ms);
+    return format_bound(p->limit_ms);
 }
 
 void overdue_explain(const struct order_summary *r, const struct story *s, int64_t now_ms,

@@ -6,6 +6,7 @@
 #include "base/utf8.h"
 #include "order/status_words.h"
 
+#define HOUR_MS   3600000
 #define LOADED_MS 10 /* orders that leave a status faster were loaded from a file */
 
 int64_t kind_key(const char *name, size_t len)
@@ -32,8 +33,13 @@ struct usual_wait usual_wait_of(const struct histogram *past, const struct histo
 
 struct text_buffer usual_wait_text(const struct usual_wait *usual)
 {
-    return format_text("%s%s", wait_history_is_short(usual->sample) ? ">" : "",
-                       format_wait(usual->median_ms).text);
+    int64_t hours = usual->median_ms / HOUR_MS;
+
+    if (!wait_history_is_short(usual->sample))
+        return format_wait(usual->median_ms);
+    if (hours >= 9 && hours < 48) /* ">38 h 44 min" would touch the column before it */
+        return format_text(">%d h", (int)hours);
+    return format_text(">%s", format_wait(usual->median_ms).text);
 }
 
 /* Returns 0 if the limit is for other orders. The status counts more than the kind. */
@@ -104,7 +110,7 @@ void peers_add_reason(const struct peers *p, struct strbuf *out)
         break;
     case LIMIT_ESTIMATED:
         strbuf_addf(out, "it is an estimate, since 95%% of %s orders%s left this status within %s",
-                    format_count(s->orders).text, like, format_wait(MAX(s->p95_ms, 1000)).text);
+                    format_count(s->orders).text, like, format_bound(MAX(s->p95_ms, 1000)).text);
         break;
     case LIMIT_NOT_SET:
         strbuf_adds(out, "order.overdue_after has no limit for it");
@@ -122,7 +128,7 @@ void peers_add_reason(const struct peers *p, struct strbuf *out)
         break;
     case LIMIT_SHORT_HISTORY:
         strbuf_addf(out, "the history of %s is too short for waits of %s",
-                    format_wait(s->history_ms).text, format_wait(s->p95_ms).text);
+                    format_bound(s->history_ms).text, format_bound(s->p95_ms).text);
         break;
     }
 }

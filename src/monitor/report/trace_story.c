@@ -154,7 +154,7 @@ static void add_lacking(const struct trace_story *t, struct strbuf *out)
                     status_without_package(rows[i]->name));
     strbuf_addf(out, " usually follow%s", count == 1 ? "s" : "");
     if (!wait_history_is_short(waits))
-        strbuf_addf(out, " within %s", format_wait(MAX(waits.p95_ms, 1000)).text);
+        strbuf_addf(out, " within %s", format_bound(MAX(waits.p95_ms, 1000)).text);
 }
 
 static size_t count_parts(const struct story *s, const struct topic *topic)

@@ -153,6 +153,17 @@ struct text_buffer format_wait(int64_t ms)
     return format_text("%d days", minutes / 1440);
 }
 
+struct text_buffer format_bound(int64_t ms)
+{
+    int hours = (int)((ms + 1800000) / 3600000);
+
+    if (hours <= 48)
+        return format_wait(ms);
+    if (hours % 24 == 0)
+        return format_text("%d days", hours / 24);
+    return format_text("%d days %d h", hours / 24, hours % 24);
+}
+
 struct text_buffer format_time(int64_t ms, int offset_s)
 {
     return format_moment(ms, TO_SECONDS, ms, offset_s);

@@ -149,6 +149,13 @@ TEST(a_field_with_many_values_gives_few_kinds_but_all_that_have_a_limit)
     assert_int_equal(tracked_status("created")->peers.count, 1 + KINDS_MAX + 1);
 }
 
+TEST(a_limit_of_several_days_keeps_its_hours)
+{
+    TRACKED_WITH(.waits.overdue_after = "2d21h");
+    EVENT("a", "paid");
+    assert_has(tracked_text("a", 0), "The limit is 2 days 21 h:");
+}
+
 TEST(working_days_leave_out_the_weekend_and_the_holidays)
 {
     const int64_t monday_ms = DAYS(20815); /* December 28, 2026 */
@@ -174,6 +181,13 @@ TEST(an_estimate_needs_a_history_of_three_times_the_wait)
     tracked.now_ms += DAYS(9);
     assert_string_equal(overdue(), "waits");
     assert_lacks(table(), ">");
+}
+
+TEST(the_mark_of_a_short_history_stays_in_its_column)
+{
+    deliver(30, "parcel", DAYS(2), HOURS(38) + MINUTES(40));
+    create("waits", "parcel", AGO(DAYS(1)));
+    assert_has(table(), "  >38 h  ");
 }
 
 TEST(the_history_of_a_new_status_begins_with_its_first_order)
