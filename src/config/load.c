@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/date_list.h"
 #include "base/list.h"
 #include "base/mem.h"
 #include "base/strbuf.h"
@@ -249,6 +250,15 @@ static const char *scalar_text(const yaml_node_t *node, struct err *e)
     return text;
 }
 
+/* The same for a setting that has its elements in one text. People try a list of YAML for it. */
+static const char *text_with_commas(const yaml_node_t *node, struct err *e)
+{
+    if (node->type != YAML_SEQUENCE_NODE)
+        return scalar_text(node, e);
+    err_set(e, ERR_USAGE, "write the elements on one line, with commas between them and no [ ]");
+    return NULL;
+}
+
 /* ---- Mappings ---- */
 
 /* Goes to the line of the node. */
@@ -371,7 +381,7 @@ static int take_topic_key(struct file *f, const char *name, const yaml_node_t *v
     else if (list)
         return take_names(f, value, list) < 0 ? refuse_trace_key(f, name) : 0;
     else if (trace_section_set(&f->cfg->trace, name, NULL, f->e) == 0)
-        text = scalar_text(value, f->e);
+        text = strstr(name, "_path") ? text_with_commas(value, f->e) : scalar_text(value, f->e);
     if (!text || trace_section_set(&f->cfg->trace, name, text, f->e) < 0)
         return refuse_trace_key(f, name);
     return 0;
@@ -475,6 +485,12 @@ static int take_list(struct file *f, const char *name, const yaml_node_t *list)
     return config_set(f->cfg, name, strbuf_text(&text), place.text, f->e) < 0 ? refuse(f) : 0;
 }
 
+static bool takes_commas(const struct key *key)
+{
+    return key_is_path(key) || key->check == value_check_durations ||
+           key->check == value_check_fields || key->check == date_list_check;
+}
+
 static int take_key(struct file *f, const char *leaf, const yaml_node_t *value)
 {
     LOCAL_STRBUF name = {0};
@@ -491,7 +507,9 @@ static int take_key(struct file *f, const char *leaf, const yaml_node_t *value)
         err_set(f->e, ERR_USAGE, "no value is given (leave the key out for its default)");
         return refuse_within(f, name.data);
     }
-    if (known && !(text = scalar_text(value, f->e))) {
+    if (known)
+        text = takes_commas(known) ? text_with_commas(value, f->e) : scalar_text(value, f->e);
+    if (known && !text) {
         go_to(f, value);
         return refuse_within(f, name.data);
     }

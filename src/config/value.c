@@ -332,16 +332,27 @@ int value_check_names(const char *text, struct err *e)
 int value_check_fields(const char *text, struct err *e)
 {
     struct field_list list;
+    const char *item;
+    size_t len;
 
     if (value_check_text(text, 0, LIST_LONGEST, e) < 0)
         return -1;
+    for (const char *rest = text; list_next(&rest, &item, &len);) {
+        LOCAL_STRBUF one = {0};
+
+        strbuf_add(&one, item, len);
+        if (!field_list_parse(&list, strbuf_text(&one)))
+            return err_set(e, ERR_USAGE,
+                           "%s is not a field (allowed: NAME=PATH, as in E-mail=customer.email, "
+                           "Parcel=parcels[*].code; a name has up to %d bytes)",
+                           value_quote(one.data).text, FIELD_NAME_SIZE - 1);
+    }
     if (field_list_parse(&list, text))
         return 0;
     return err_set(e, ERR_USAGE,
                    "%s is not a list of fields (allowed: up to %d times NAME=PATH with %d "
-                   "different names, as in "
-                   "E-mail=customer.email, Parcel=parcels[*].code; a name has up to %d bytes)",
-                   value_quote(text).text, FIELD_PLACES_MAX, FIELD_LIST_MAX, FIELD_NAME_SIZE - 1);
+                   "different names, and a comma between them)",
+                   value_quote(text).text, FIELD_PLACES_MAX, FIELD_LIST_MAX);
 }
 
 int value_check_durations(const char *text, struct err *e)
@@ -359,8 +370,8 @@ int value_check_durations(const char *text, struct err *e)
             continue;
         strbuf_add(&shown, item, len);
         return err_set(e, ERR_USAGE,
-                       "%s does not end with a duration (allowed: 2h, or paid 30m, shipped 1d12h, "
-                       "packed 3wd, created 5d for invoice)",
+                       "%s is not a limit (allowed: 2h, or paid 30m, shipped 1d12h, packed 3wd, "
+                       "created 5d for invoice; the units and \"for\" are in lower case)",
                        value_quote(shown.data).text);
     }
     return 0;

@@ -308,6 +308,9 @@ TEST(a_wrong_file_is_refused_with_line_and_key)
                                       "the key out for its default)"},
         {"retry:\n  max_attempts: null\n", "config.yaml:2: retry.max_attempts: no value is given "
                                            "(leave the key out for its default)"},
+        {"order:\n  holidays: [12-24, 12-25]\n",
+         "config.yaml:2: order.holidays: write the elements on one line, with commas between them "
+         "and no [ ]"},
         {"retry:\n  max_attempts: [1, 2]\n",
          "config.yaml:2: retry.max_attempts: a single value is expected here, not a list"},
         {"retry:\n  max_attempts:\n    most: 3\n",

@@ -124,6 +124,7 @@ TEST(a_mistake_is_named_with_its_line)
         {ORDERS "  groups:\n    - a\n    - [b]\n", ":6: trace.groups: a single value is expected"},
         {ORDERS "      id_path: a,,b\n", "trace.yaml:4: "},
         {ORDERS "      total_path: a, b..c\n", "is not a list of paths"},
+        {ORDERS "      id_path: [a, b]\n", "id_path: write the elements on one line"},
         {ORDERS "      part_path: a,\n", "is not a list of paths"},
         {ORDERS "      id_path: a[*].id\n", "which only monitor.fields takes"},
         {ORDERS "order: {id_path: id}\n", "order.id_path (from trace.yaml:4): in a trace each"},
