@@ -51,8 +51,11 @@ bool overdue_expects_more(const struct order_summary *r, const struct story *s);
 void overdue_explain(const struct order_summary *r, const struct story *s, int64_t now_ms,
                      struct strbuf *out);
 
-/* Appends a line for each status and kind whose open orders are not judged, and one about the
- * orders without a beginning. The lines begin with the prefix, and are safe to print. */
+/* Returns true, with a sentence, if a limit is for a status or a kind that no order has had. */
+bool overdue_name_unknown(const struct order_summary *r, char *out, size_t size);
+
+/* Appends that sentence, a line for each status and kind whose open orders are not judged, and one
+ * about the orders without a beginning. The lines begin with the prefix, and are safe to print. */
 void overdue_add_unjudged(const struct order_summary *r, int64_t now_ms, const char *prefix,
                           struct strbuf *out);
 void overdue_add_without_beginning(const struct order_summary *r, const char *prefix,

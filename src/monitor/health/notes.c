@@ -11,6 +11,7 @@
 #include "monitor/health/incident_alarm.h"
 #include "monitor/health/watch_rules.h"
 #include "monitor/orders/inbox.h"
+#include "monitor/orders/overdue.h"
 
 /* Writes the text. Returns true, so that a rule can end with it. */
 __attribute__((format(printf, 2, 3))) static bool say(struct note *note, const char *fmt, ...)
@@ -444,16 +445,8 @@ static bool find_unread_lines(const struct figures *f, struct note *note)
 /* After a typing error in the setting, no order of that status would ever be overdue. */
 static bool find_unknown_status(const struct figures *f, struct note *note)
 {
-    const struct order_summary *orders = f->order_summary;
-
-    if (!orders || *orders->lacks)
-        return false;
-    if (*orders->unknown_kind && !*orders->unknown_limit)
-        return say(note, "order.overdue_after names the kind \"%s\", which no order has had",
-                   orders->unknown_kind);
-    return *orders->unknown_limit &&
-           say(note, "order.overdue_after names the status \"%s\", which no order has had",
-               orders->unknown_limit);
+    return f->order_summary &&
+           overdue_name_unknown(f->order_summary, note->text, sizeof(note->text));
 }
 
 static bool find_simulated(const struct figures *f, struct note *note)

@@ -128,9 +128,25 @@ void overdue_add_without_beginning(const struct order_summary *r, const char *pr
                     prefix, format_count(r->without_beginning).text, is_one ? "" : "s");
 }
 
+bool overdue_name_unknown(const struct order_summary *r, char *out, size_t size)
+{
+    bool is_status = *r->unknown_limit;
+
+    if (*r->lacks || (!is_status && !*r->unknown_kind))
+        return false;
+    snprintf(out, size, "order.overdue_after names the %s \"%s\", which no order has had",
+             is_status ? "status" : "kind", is_status ? r->unknown_limit : r->unknown_kind);
+    utf8_trim(out);
+    return true;
+}
+
 void overdue_add_unjudged(const struct order_summary *r, int64_t now_ms, const char *prefix,
                           struct strbuf *out)
 {
+    char unknown[200];
+
+    if (overdue_name_unknown(r, unknown, sizeof(unknown)))
+        strbuf_addf(out, "%s%s\n", prefix, unknown);
     for (int i = 0; i < r->shown_count; i++) {
         const struct status_summary *row = &r->statuses[r->shown[i]];
 

@@ -134,9 +134,10 @@ TEST(the_case_of_a_kind_does_not_matter_in_any_script)
 
 TEST(a_limit_for_a_kind_that_no_order_has_is_named)
 {
-    begin_with_kinds("5d for transfr");
+    begin_with_kinds("5d for transfr, 30d");
     create("a", "transfer", AGO(DAYS(9)));
-    assert_string_equal(tracked_take()->orders.unknown_kind, "transfr");
+    assert_string_equal(unjudged(),
+                        "order.overdue_after names the kind \"transfr\", which no order has had\n");
 }
 
 TEST(a_field_with_many_values_gives_few_kinds_but_all_that_have_a_limit)
