@@ -3,7 +3,19 @@
 #include <stdio.h>
 
 #include "config/value.h"
+#include "monitor/screen/worklist.h"
 #include "words.h"
+
+int check_screen(const struct options *o, struct err *e)
+{
+    enum worklist_kind kind;
+
+    if (worklist_kind_of(&o->selection, &kind))
+        return 0;
+    return err_set(e, ERR_USAGE,
+                   "some of these filters select only orders, and others only refusals; see "
+                   "monitor help orders");
+}
 
 int check_causes(const struct options *o, struct err *e)
 {

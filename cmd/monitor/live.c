@@ -7,30 +7,26 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/disk.h"
 #include "base/stop.h"
-#include "base/utf8.h"
+#include "browse.h"
 #include "monitor/health/health.h"
-#include "monitor/report/search_report.h"
 #include "monitor/screen/describe.h"
 #include "monitor/screen/paint.h"
 #include "monitor/screen/term.h"
 #include "monitor/text/format.h"
 #include "trace_hint.h"
-#include "writers.h"
 
-#define KEY_MS    100  /* shortest time between two frames when keys are pressed */
+#define KEY_MS    25   /* shortest time between two frames when keys are pressed */
 #define IDLE_MS   1000 /* longest time between two frames: the screen shows a clock */
 #define SPEED_MS  500  /* shortest time over which the reading speed is measured */
 #define FIRST_MS  100  /* longest wait for data before the first frame */
 #define NOTICE_MS 30000
 #define SHORT_MS  5000 /* for notices that answer a key */
-
-#define INCIDENTS_MS    10000 /* between two searches while they are shown */
-#define INCIDENTS_SHOWN 100   /* the newest ones */
 
 /* The state of the loop: mostly what decides when to draw again. */
 struct loop {
@@ -70,69 +66,6 @@ void monitor_screen_text(const struct monitor *m, int width, int height, struct 
     screen_release(&s);
 }
 
-/* ---- the story of an order ---- */
-
-/* If only one id is similar, its story is shown, and the text says that it is another id. */
-static void add_story(struct monitor *m, struct strbuf *lines)
-{
-    struct rect size = term_size();
-    struct search found;
-
-    store_search(m->store, m->story_id, m->trackers.since_ms, &found);
-    if (found.similar.count == 1 && found.matches.count == 0) {
-        char id[ORDER_ID_SIZE];
-
-        memcpy(id, found.similar.items[0].id, sizeof(id));
-        strbuf_adds(lines, "No order ");
-        printable_add(lines, found.id, strlen(found.id), SIZE_MAX);
-        strbuf_adds(lines, " is known. This is the only similar id:\n");
-        search_release(&found);
-        store_search(m->store, id, m->trackers.since_ms, &found);
-    }
-    search_report_text(&found, paint_page_width(size.width, size.height), m->figures.now_ms,
-                       clock_utc_offset, lines);
-    search_release(&found);
-}
-
-/* The story of a customer may take a while to find, so it gets a tenth of the time at most. */
-static void update_story(struct monitor *m)
-{
-    const struct store_status *status = store_status(m->store);
-    int64_t began_ms = clock_mono_ms(m->clock);
-    LOCAL_STRBUF lines = {0};
-
-    if (!m->ui.shows_story)
-        *m->story_id = '\0';
-    if (!*m->story_id || began_ms < m->story_due_ms)
-        return;
-    if (coverage_is_read(&status->coverage))
-        add_story(m, &lines);
-    else
-        strbuf_addf(&lines, "reading history, %d %%\n", status->coverage.percent);
-    holes_report(&status->holes, NULL, &lines);
-    ui_show_story(&m->ui, strbuf_text(&lines));
-    m->story_due_ms = began_ms + 10 * (clock_mono_ms(m->clock) - began_ms);
-}
-
-/* ---- the incidents ---- */
-
-static void update_incidents(struct monitor *m)
-{
-    int64_t now_ms = clock_mono_ms(m->clock);
-    LOCAL_STRBUF lines = {0};
-    struct reply reply = {.body = &lines};
-
-    if (!m->ui.shows_incidents || now_ms < m->incidents_due_ms)
-        return;
-    if (coverage_is_read(&m->figures.coverage)) {
-        write_incidents(m, &(struct request){.max_rows = INCIDENTS_SHOWN}, &reply, NULL);
-        m->incidents_due_ms = now_ms + INCIDENTS_MS;
-    } else {
-        strbuf_addf(&lines, "reading history, %d %%\n", m->figures.coverage.percent);
-    }
-    ui_show_incidents(&m->ui, strbuf_text(&lines));
-}
-
 /* ---- the loop's steps ---- */
 
 /* How many lines have come so far. */
@@ -147,8 +80,7 @@ static void draw(struct monitor *m, struct loop *l)
     struct rect size = term_size();
 
     monitor_take(m);
-    update_story(m);
-    update_incidents(m);
+    browse_update(m, l->has_key);
     measure_reading(m);
     ui_keep_row(&m->ui, &m->figures);
     screen_init(&s, size.width, size.height, m->ascii);
@@ -254,6 +186,8 @@ static const char *find_chosen_order(const struct monitor *m, char id[ORDER_ID_S
                        parsed.kind == JOURNAL_MESSAGE && journal_line_id(&parsed, id)
                    ? NULL
                    : "this row is about no order";
+    if (m->ui.work)
+        return worklist_row(m->ui.work) ? "this row is about no order" : "this list is empty";
     order_id_copy(id, m->ui.filter); /* no row has it, but perhaps an older journal */
     return *id ? NULL : "this list is empty";
 }
@@ -278,10 +212,14 @@ static void copy_chosen(struct monitor *m)
     const struct strbuf *what = &description;
 
     read_chosen(m, &description, &line);
-    if (line.len && !description.len && !m->ui.shows_story && !m->ui.shows_incidents)
+    if (line.len && !description.len && !m->ui.shows_story)
         what = &line;
     else if (m->ui.shows_detail)
         what = &m->ui.detail;
+    else if (m->ui.work && worklist_row(m->ui.work))
+        strbuf_adds(&description, worklist_row(m->ui.work)->id);
+    else if (m->ui.work)
+        worklist_describe(m->ui.work, &m->figures, &description);
     ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS, "%s",
               what->len ? term_copy(what->data, what->len) : "there is nothing to copy");
 }
@@ -312,7 +250,7 @@ static void write_snapshot(struct monitor *m)
 
 static bool act(struct monitor *m, struct loop *l, enum ui_action action)
 {
-    if (action == UI_NOTHING)
+    if (action == UI_NOTHING && !(m->ui.work && m->ui.work->due_ms == 0))
         return true;
     monitor_take(m); /* the figures are valid only until the next line is counted */
     /* The story is that of the row that was last shown, even if this has left the list. */
@@ -332,9 +270,12 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
     case UI_STORY:
         show_story(m);
         break;
-    case UI_INCIDENTS:
-        m->incidents_due_ms = 0;
-        ui_show_incidents(&m->ui, "");
+    case UI_OPEN:
+        if (!ui_open_row(&m->ui, &m->figures))
+            ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS, "there are no orders to list");
+        break;
+    case UI_SEARCH:
+        browse_search(m);
         break;
     case UI_COPY:
         copy_chosen(m);
@@ -353,6 +294,7 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
                                : "the terminal handles the mouse again");
         break;
     }
+    browse_update(m, true); /* the next key may be about a row of the new list */
     return true;
 }
 
@@ -401,8 +343,10 @@ static int run_loop(struct monitor *m)
         m->activity = trackers_activity(&m->trackers);
         notice_files(m, &loop);
         monitor_notify(m);
-        if (!is_due(m, &loop))
+        if (!is_due(m, &loop)) {
+            loop.wait_ms = loop.has_key ? MIN(loop.wait_ms, KEY_MS) : loop.wait_ms;
             continue;
+        }
         draw(m, &loop);
         if (m->options->frames && loop.frames >= m->options->frames)
             break;
@@ -435,11 +379,17 @@ int live_run(struct monitor *m, struct err *e)
     int status;
 
     if (term_open(has_color(m->options->color), &why) < 0) {
+        const char *filter = selection_first_option(&m->options->selection);
+
+        if (filter)
+            return err_set(e, ERR_USAGE, "--%s needs --orders or --refused, since %s", filter,
+                           why.text);
         fprintf(stderr, "monitor: %s: printing one report\n", why.text);
         return reports_run(m, e);
     }
     m->has_screen = true;
     name_trace(m);
+    browse_filters(m);
     status = monitor_begin_notify(m, e) < 0 ? -1 : run_loop(m);
     term_close();
     return status;

@@ -28,7 +28,6 @@ struct monitor {
     int64_t started_ms;           /* monotonic */
     char story_id[ORDER_ID_SIZE]; /* of the order whose story the screen shows; or "" */
     int64_t story_due_ms;         /* monotonic: when to search for it again */
-    int64_t incidents_due_ms;     /* the same for the list of incidents */
     int64_t measured_ms;          /* monotonic: for view.read_rate */
     int64_t measured_bytes;       /* read by then */
     struct notifier *notifier;    /* NULL: nobody gets messages */

@@ -18,6 +18,8 @@
 const struct question questions[] = {
     {
         .options = JUDGING ", color, ascii, sync, frames",
+        .filters = FOR_ORDERS | FOR_REFUSALS,
+        .check = check_screen,
         .text = write_report, /* without a terminal */
         .run = live_run,
         .need = NEED_RECENT_FIRST,

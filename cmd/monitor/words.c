@@ -64,6 +64,16 @@ static const struct question *chosen_by(const struct arg_word *w)
     return w->option ? question_of_option(w->option) : NULL;
 }
 
+/* --order and --overdue are filters, too, but by themselves they ask their own questions. */
+static bool has_question(const struct options *o)
+{
+    ARRAY_EACH (w, &o->words) {
+        if (chosen_by(w))
+            return true;
+    }
+    return false;
+}
+
 /* Returns an option that would choose another question than `q`, and that `q` does not take. */
 static const char *find_rival(const struct options *o, const struct question *q)
 {
@@ -139,6 +149,11 @@ static int take_name(struct options *o, struct arg_word *w, const struct questio
     return 0;
 }
 
+static bool is_of_screen(const char *option)
+{
+    return question_takes(&questions[0], option) && !selection_args_uses(option);
+}
+
 /* With --json, with an option of the screen or with only its log, the word has always been a
  * journal that may appear later. */
 static bool may_search(const struct options *o, const struct question *search)
@@ -147,7 +162,7 @@ static bool may_search(const struct options *o, const struct question *search)
         return false;
     ARRAY_EACH (w, &o->words) {
         if (w->option && !question_takes(search, w->option) &&
-            (chosen_by(w) || question_takes(&questions[0], w->option)))
+            (chosen_by(w) || is_of_screen(w->option)))
             return false;
     }
     return true;
@@ -178,7 +193,7 @@ int words_choose(struct options *o, const struct config *cfg, struct err *e)
         if (w->value && (!w->option || strcmp(w->option, "events") == 0))
             arg_list_add(&o->events, w->value);
     }
-    if (!find_rival(o, &questions[0]))
+    if (!has_question(o))
         o->question = o->json ? question_named("report") : &questions[0];
     else
         o->question = choose_by_options(o);

@@ -23,7 +23,8 @@ enum row_kind {
     ROW_BAD,         /* not a journal line */
 };
 
-#define ROW_TEXT_SIZE 256
+#define ROW_TEXT_SIZE  256
+#define ROW_TOPIC_SIZE 96
 
 struct row {
     int64_t at_ms;
@@ -36,6 +37,7 @@ struct row {
     enum log_level level; /* only of a log line; all members below: only of a journal line */
 
     enum row_kind kind;
+    char topic[ROW_TOPIC_SIZE];
     int32_t partition;
     int64_t offset;
     int attempts;

@@ -21,8 +21,9 @@ struct trace_story {
 void trace_story_add_headline(const struct trace_story *t, struct strbuf *out);
 
 /* Appends the headline and a table with a row for each event and service. `offset_at` is
- * clock_utc_offset. */
-void trace_story_text(const struct trace_story *t, int (*offset_at)(int64_t ms),
+ * clock_utc_offset. If the table is wider than `width` columns, the services are below their event;
+ * 0: any width. */
+void trace_story_text(const struct trace_story *t, int width, int (*offset_at)(int64_t ms),
                       struct strbuf *out);
 
 /* Writes the members `headline`, `holdup`, `service` and `dead_letters` of an order. */

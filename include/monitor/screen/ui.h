@@ -6,6 +6,7 @@
 #include "base/strbuf.h"
 #include "monitor/health/activity.h"
 #include "monitor/health/figures.h"
+#include "monitor/screen/worklist.h"
 
 /* What the user has chosen to see. Keys change it, paint shows it. Pure. */
 
@@ -17,7 +18,7 @@ enum panel {
     PANEL_REFUSED,
     PANEL_PARTITIONS,
     PANEL_TRACKERS,
-    PANEL_ORDERS,   /* the statuses, and below each one its orders */
+    PANEL_ORDERS,   /* the statuses */
     PANEL_SERVICES, /* of a trace */
     PANEL_COUNT,
 };
@@ -37,17 +38,18 @@ enum ui_key {
     UI_KEY_BACK_TAB,
 };
 
-/* What a key makes the caller do. The value is the key. */
+/* What a key makes the caller do. The value is the usual key. */
 enum ui_action {
     UI_NOTHING,
     UI_QUIT = 'q',
     UI_REDRAW = 'r',
-    UI_DETAIL = UI_KEY_ENTER, /* read the chosen line and call ui_show_detail */
-    UI_STORY = 'h',           /* search for the order of that line and call ui_show_story */
-    UI_INCIDENTS = 'i',       /* call ui_show_incidents */
-    UI_COPY = 'y',            /* put the chosen line on the clipboard */
-    UI_SNAPSHOT = 'w',        /* write the screen to a file */
-    UI_MOUSE = 'm',           /* turn the mouse wheel on or off */
+    UI_DETAIL = 'd',        /* read the chosen line and call ui_show_detail */
+    UI_STORY = 'h',         /* search for the order of that line and call ui_show_story */
+    UI_OPEN = UI_KEY_ENTER, /* call ui_open_row */
+    UI_SEARCH = '/',        /* the filter is complete: search for its orders */
+    UI_COPY = 'y',          /* put the chosen line on the clipboard */
+    UI_SNAPSHOT = 'w',      /* write the screen to a file */
+    UI_MOUSE = 'm',         /* turn the mouse wheel on or off */
     UI_SKIP_HISTORY = 'b',
 };
 
@@ -67,6 +69,10 @@ enum ui_sort { UI_SORT_NUMBER, UI_SORT_LAG, UI_SORT_RATE, UI_SORT_FAILED, UI_SOR
 /* A page that covers the lists or the detail until a key closes it. */
 enum ui_sheet { UI_SHEET_NONE, UI_SHEET_HELP, UI_SHEET_VERDICT };
 
+struct ui_row_name {
+    char text[ORDER_ID_SIZE];
+};
+
 struct ui {
     enum panel panel; /* the active list, which gets the keys */
     struct ui_list lists[PANEL_COUNT];
@@ -81,12 +87,12 @@ struct ui {
     int chosen_at;               /* where the cursor was then */
     char example[ORDER_ID_SIZE]; /* of the chosen cause: the order that was refused last */
     int row_count;               /* of the table */
-    int status;                  /* the status whose orders are listed; -1: the statuses are */
-    bool is_typing;              /* the user is entering the filter */
+    ARRAY(struct ui_row_name) shown; /* its rows in the last picture */
+    struct worklist *work;           /* the open list, which covers the others; or NULL */
+    bool is_typing;                  /* the user is entering the filter */
     char filter[UI_FILTER_MAX];
     bool shows_detail;
     bool shows_story;     /* the detail is the story of an order */
-    bool shows_incidents; /* it is the list of incidents */
     struct strbuf detail; /* lines of text */
     int detail_scroll;
     char notice[160]; /* shown until `notice_until_ms`, or until Escape sets that to 0 */
@@ -110,20 +116,21 @@ void ui_show_detail(struct ui *ui, const char *lines);
 /* Shows the story of an order in the same way. Later calls update it as the search finds more. */
 void ui_show_story(struct ui *ui, const char *lines);
 
-/* Shows the incidents in the same way. Later calls update them. */
-void ui_show_incidents(struct ui *ui, const char *lines);
+/* Shows the list, and owns it from now on. */
+void ui_open(struct ui *ui, struct worklist *w);
+
+/* Opens the orders of the chosen status, cause, service or incident, after ui_keep_row. Returns
+ * false if there is no such row, or if it has no list. */
+bool ui_open_row(struct ui *ui, const struct figures *f);
 
 /* Shows a notice until `until_ms`. */
 void ui_notice(struct ui *ui, int64_t until_ms, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* What the rows of a table are about, in their order. Of a long list of orders these are only the
- * first ones, up to MORE_ROWS after the cursor. Valid until the next line is counted. */
+/* What the rows of a table are about, in their order. Valid until the next line is counted. */
 struct ui_table {
     int count;
-    const void *
-        *rows; /* inbox_cause, figure_partition, figures, status_summary, list_row or service */
-    struct order_list orders;
+    const void **rows; /* inbox_cause, figure_partition, figures, status_summary or service */
 };
 struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum panel panel);
 void ui_table_release(struct ui_table *t);

@@ -100,6 +100,7 @@ static void add_gap_row(struct activity *d, const struct journal_line *line, int
     struct row *row = activity_add_row(d, false, line->timestamp_ms, place);
 
     row->kind = line->kind == JOURNAL_REPLAY ? ROW_REPLAY : ROW_GAP;
+    scan_text(&line->topic, row->topic, sizeof(row->topic));
     row->partition = line->partition;
     row->offset = from;
     if (line->is_recreated)
@@ -140,6 +141,7 @@ static void add_message_row(struct activity *d, const struct journal_line *line,
                 : line->is_replay ? ROW_REPLAY
                 : change->is_dup  ? ROW_DUP
                                   : ROW_OK;
+    scan_text(&line->topic, row->topic, sizeof(row->topic));
     row->partition = line->partition;
     row->offset = line->offset;
     row->attempts = (int)line->attempts;

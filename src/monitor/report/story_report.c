@@ -339,7 +339,8 @@ void story_report_text(const struct search *s, int width, int64_t now_ms,
         add_title(&t, story, out);
         add_details(s, story, out);
         if (story_is_traced(story))
-            trace_story_text(&(struct trace_story){story, s->answers, now_ms}, offset_at, out);
+            trace_story_text(&(struct trace_story){story, s->answers, now_ms}, width, offset_at,
+                             out);
         else
             add_table(t, story, width, out);
         add_limit(&t, story, out);

@@ -275,6 +275,7 @@ struct table {
     struct strbuf rows; /* cells for text_align */
     int64_t day;        /* of the last row with a time, in local time */
     int (*offset_at)(int64_t ms);
+    bool is_short; /* the services have rows of their own */
 };
 
 /* Appends a text of strangers and the end of its cell. */
@@ -321,7 +322,15 @@ static void add_event_cells(struct table *table, const struct fact *f)
     add_cell(table, strbuf_text(&text), '\t');
     strbuf_reset(&text);
     add_place(f, &text);
-    add_cell(table, text.data, '\t');
+    add_cell(table, text.data, table->is_short ? '\n' : '\t');
+    strbuf_adds(&table->rows, table->is_short ? "\t" : "");
+}
+
+static void add_service(struct table *table, const char *name, const char *state)
+{
+    add_cell(table, name, table->is_short ? ':' : '\t');
+    strbuf_adds(&table->rows, table->is_short ? " " : "");
+    add_cell(table, state, '\n');
 }
 
 static void add_reason(struct table *table, const struct story *s, const struct fact *f)
@@ -363,9 +372,9 @@ static void add_record(struct table *table, const struct trace_story *t, size_t 
         char error[ERROR_SIZE];
 
         add_state(t, v, at, &text);
-        strbuf_adds(&table->rows, v > views.items ? "\t\t\t" : "");
-        add_cell(table, v->name, '\t');
-        add_cell(table, text.data, '\n');
+        if (v > views.items)
+            strbuf_adds(&table->rows, table->is_short ? "\t" : "\t\t\t");
+        add_service(table, v->name, text.data);
         add_remark(table, why_waiting(t, v, at));
         if (!v->copy || v->copy == shown || v->state == SERVICE_TAKEN)
             continue;
@@ -383,20 +392,17 @@ static void add_record(struct table *table, const struct trace_story *t, size_t 
 static void add_outcome(struct table *table, const struct fact *f)
 {
     add_event_cells(table, f);
-    add_cell(table, f->group ? f->group : "tracker", '\t');
-    add_cell(table, f->text ? story_report_outcome(&f->text->parsed) : "", '\n');
+    add_service(table, f->group ? f->group : "tracker",
+                f->text ? story_report_outcome(&f->text->parsed) : "");
     add_remark(table, f->detail ? f->detail->error : NULL);
 }
 
-void trace_story_text(const struct trace_story *t, int (*offset_at)(int64_t ms), struct strbuf *out)
+/* Returns the width of the widest row. */
+static int add_table(struct table table, const struct trace_story *t, struct strbuf *out)
 {
     const struct story *s = t->story;
-    struct table table = {.day = -1, .offset_at = offset_at};
-    LOCAL_STRBUF headline = {0};
+    int width;
 
-    trace_story_add_headline(t, &headline);
-    printable_add(out, headline.data, headline.len, SIZE_MAX);
-    strbuf_adds(out, "\n\n");
     for (size_t i = s->facts.count - MIN(s->facts.count, SEARCH_EVENTS_MAX); i < s->facts.count;
          i++) {
         if (s->facts.items[i]->kind == FACT_RECORD)
@@ -407,8 +413,27 @@ void trace_story_text(const struct trace_story *t, int (*offset_at)(int64_t ms),
             add_stray(&table, t, s->facts.items[i]);
         add_reason(&table, s, s->facts.items[i]);
     }
-    story_report_align(&table.rows, COLUMN_MAX, out);
+    width = story_report_align(&table.rows, COLUMN_MAX, out);
     strbuf_release(&table.rows);
+    return width;
+}
+
+void trace_story_text(const struct trace_story *t, int width, int (*offset_at)(int64_t ms),
+                      struct strbuf *out)
+{
+    struct table table = {.day = -1, .offset_at = offset_at};
+    LOCAL_STRBUF headline = {0};
+    size_t from;
+
+    trace_story_add_headline(t, &headline);
+    printable_add(out, headline.data, headline.len, SIZE_MAX);
+    strbuf_adds(out, "\n\n");
+    from = out->len;
+    if (add_table(table, t, out) <= width || width == 0)
+        return;
+    strbuf_cut(out, from);
+    table.is_short = true;
+    add_table(table, t, out);
 }
 
 /* ---- for programs ---- */

@@ -100,6 +100,8 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
     struct ui_table t;
     const void *row;
 
+    if (v->ui->work)
+        return NULL;
     if (panel <= PANEL_LOGS || panel == PANEL_ORDERS)
         return ui_chosen_place(v->ui, v->figures->activity);
     t = ui_table(v->ui, v->figures, panel);

@@ -177,7 +177,9 @@ static void paint_layout(struct screen *s, const struct view *v, const struct la
 
 /* ---- the screen ---- */
 
-#define NOTICES_MAX 8 /* rows */
+#define NOTICES_MAX  8  /* rows */
+#define WORK_NOTICES 3  /* above a list in which one works */
+#define TILES_MIN    32 /* rows from which such a list shares the screen with the tiles */
 
 /* What header, notices and keys leave. A window of two rows has no keys. */
 static struct rect area_of(int width, int height, int notices)
@@ -190,6 +192,16 @@ static bool has_page(const struct ui *ui)
     return ui->sheet || ui->shows_detail;
 }
 
+/* A list in which one works gets the whole screen, unless its place is large enough. */
+static bool is_list_alone(int height, const struct ui *ui)
+{
+    bool leads_to_orders =
+        ui->panel == PANEL_ORDERS || ui->panel == PANEL_REFUSED || ui->panel == PANEL_SERVICES;
+    bool is_narrowed = ui->is_typing || *ui->filter || ui->only_failures;
+
+    return ui->work || ui->is_zoomed || ((leads_to_orders || is_narrowed) && height < TILES_MIN);
+}
+
 /* A page has room for the answer to a key only. */
 static int max_notices(int height, const struct ui *ui, const struct layout *layout)
 {
@@ -197,6 +209,8 @@ static int max_notices(int height, const struct ui *ui, const struct layout *lay
 
     if (has_page(ui))
         return 1;
+    if (is_list_alone(height, ui))
+        return MAX(MIN(height - 2 - LIST_MIN, WORK_NOTICES), height > 4);
     if (spare - LIST_MIN < 2) /* in a tiny window, an alarm is worth more than the list */
         return MIN(spare - 3, 2);
     return MIN(spare - LIST_MIN, NOTICES_MAX);
@@ -214,7 +228,9 @@ void paint(struct screen *s, const struct view *v)
         panel_page(s, v, area);
     else if (v->figures->state == FLOW_WAITING)
         panel_waiting(s, v, area);
-    else if (v->ui->is_zoomed)
+    else if (v->ui->work)
+        panel_worklist(s, v, area);
+    else if (is_list_alone(s->height, v->ui))
         panel_list(s, v, area, PANEL_EVENTS, 0);
     else
         paint_layout(s, v, layout, area);
@@ -228,8 +244,12 @@ int paint_page(int width, int height, const struct ui *ui)
     const struct layout_row *row = row_of(layout, ui->panel);
     int rows = MAX(height - 2 - fixed_height(layout, true) - NOTICES_MAX / 2, LIST_MIN);
 
-    if (ui->is_zoomed || has_page(ui))
+    if (has_page(ui) || (ui->is_zoomed && !ui->work))
         rows = height - 2;
+    else if (ui->work) /* its remarks take some rows, too */
+        rows = MAX(height - 2 - 3 * WORK_NOTICES, LIST_MIN);
+    else if (is_list_alone(height, ui))
+        rows = height - 2 - WORK_NOTICES;
     else if (row && row->height)
         rows = row->height;
     rows = MIN(rows, height - 2);

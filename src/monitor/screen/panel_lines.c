@@ -112,7 +112,7 @@ static void add_event(struct table *t, const struct view *v, const struct row *r
                   row->has_latency ? format_latency(row->latency_ms).text : "");
     }
     if (row->partition >= 0)
-        table_add(t, STYLE_DIM, "p%d@%" PRId64, row->partition, row->offset);
+        table_add(t, STYLE_DIM, "%s/%d @%" PRId64, row->topic, row->partition, row->offset);
 }
 
 int panel_lines_put(struct screen *s, const struct view *v, struct rect r, bool is_log,
@@ -128,7 +128,7 @@ int panel_lines_put(struct screen *s, const struct view *v, struct rect r, bool 
         {"CUSTOMER", 0, text_max, COLUMN_OPTIONAL, 4},
         {"REMARK", 11, 0, r.width >= WIDE ? 0 : COLUMN_OPTIONAL, 5},
         {"DONE AFTER", 0, 0, COLUMN_RIGHT | COLUMN_OPTIONAL, 6},
-        {"RECORD", 0, 0, COLUMN_RIGHT, 7},
+        {"RECORD", 0, 40, COLUMN_KEEPS_END, 7},
     };
     static const struct column log_columns[] = {
         {"TIME", 0, 0, 0, 1},

@@ -31,7 +31,8 @@ static void say_hidden(const struct ui *ui, bool is_log, size_t rows, struct str
                 : is_log           ? "WARN or ERROR"
                                    : "refused event");
     if (ui->filter[0])
-        strbuf_addf(out, " with \"%s\"   h searches older ones", ui->filter);
+        strbuf_addf(out, " with \"%s\"%s", ui->filter,
+                    ui->is_typing && !is_log ? "   Enter searches all orders" : "");
     else
         strbuf_addf(out, " among %s %s%s", format_count((int64_t)rows).text, name,
                     rows == 1 ? "" : "s");
@@ -61,8 +62,7 @@ static void put_empty(struct screen *s, const struct view *v, struct rect r, enu
     LOCAL_STRBUF text = {0};
 
     if (panel == PANEL_ORDERS)
-        strbuf_adds(&text,
-                    v->ui->status < 0 ? "no order has a status" : "no open order has this status");
+        strbuf_adds(&text, "no order has a status");
     else if (panel == PANEL_SERVICES)
         strbuf_adds(&text, "no consumer group reads the topics of the trace");
     else if (panel == PANEL_REFUSED)
@@ -141,8 +141,6 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
         strbuf_addf(out, "%s open", format_count(v->figures->inbox->open).text);
     else if (panel == PANEL_SERVICES && v->figures->services)
         strbuf_addf(out, "%zu in all", v->figures->services->all.count);
-    else if (panel == PANEL_ORDERS && l && ui->status >= 0)
-        strbuf_adds(out, l->statuses[ui->status].label);
     else if (panel == PANEL_ORDERS && l && *l->lacks)
         strbuf_addf(out, "lacks %s", l->lacks);
     else if (panel == PANEL_ORDERS && l)

@@ -1,4 +1,4 @@
-/* The orders: their tile, the table of statuses, and the list of the orders in one status. */
+/* The orders: their tile, and the table of statuses. */
 
 #include "monitor/screen/panel_tables.h"
 
@@ -44,7 +44,7 @@ static void add_status(struct table *t, const struct view *v, const struct statu
     table_add(t, of->is_final ? STYLE_DIM : STYLE_STRONG, "%s", format_count(of->orders).text);
     table_skip(t, 1);
     if (of->is_final) {
-        table_add(t, STYLE_DIM, "done");
+        table_add(t, STYLE_DIM, "%s", ending_name(of->ending));
         table_skip(t, 2);
     } else {
         table_add(t, overdue > 0 ? STYLE_WARN : STYLE_DIM, "%s",
@@ -102,47 +102,10 @@ static void put_statuses(struct screen *s, const struct view *v, struct rect r,
     table_release(&t);
 }
 
-/* ---- the lists ---- */
-
-static void add_order(struct table *t, const struct view *v, const struct list_row *order)
-{
-    const struct figures *f = v->figures;
-
-    table_add_row(t);
-    table_add(t, STYLE_TEXT, "%s", order->id);
-    table_add(t, order->is_overdue ? STYLE_WARN : STYLE_TEXT, "%s",
-              format_wait(f->now_ms - order->since_ms).text);
-    table_add(t, STYLE_DIM, "%s", figures_moment(f, order->since_ms, TO_SECONDS).text);
-    table_add(t, STYLE_TEXT, "%s",
-              isfinite(order->total) ? money_text(order->total, order->currency).text : "");
-    table_add(t, STYLE_TEXT, "%s", order->customer);
-    table_add(t, order->refusal ? STYLE_ERROR : STYLE_WARN, "%s",
-              order->refusal      ? "REFUSED"
-              : order->is_overdue ? "overdue"
-                                  : "");
-}
-
 void panel_orders_put(struct screen *s, const struct view *v, struct rect r,
                       const struct table_rows *rows)
 {
-    const struct column columns[] = {
-        {"ORDER", 0, r.width < 100 ? 20 : 40, 0, 0},
-        {"WAITING", 6, 0, COLUMN_RIGHT, 0},
-        {"SINCE", 0, 0, 0, 4},
-        {"VALUE", 0, 20, COLUMN_RIGHT | COLUMN_OPTIONAL, 2},
-        {"CUSTOMER", 0, r.width < 100 ? 14 : 40, COLUMN_OPTIONAL, 3},
-        {"", 7, 0, 0, 1},
-    };
-    struct table t = TABLE_ON(columns);
-
-    if (v->ui->status < 0) {
-        put_statuses(s, v, r, rows, true);
-        return;
-    }
-    for (int i = 0; i < rows->count; i++)
-        add_order(&t, v, rows->items[i]);
-    table_put(&t, s, r, rows->has_titles, rows->cursor);
-    table_release(&t);
+    put_statuses(s, v, r, rows, true);
 }
 
 /* ---- the tile ---- */
@@ -203,7 +166,7 @@ static void add_done_today(const struct order_summary *all, struct strbuf *out)
                     format_count(all->statuses[max].today).text, all->statuses[max].label);
     }
     if (out->len == 0)
-        strbuf_adds(out, "none done today");
+        strbuf_adds(out, "none finished today");
 }
 
 /* The lower edge of the frame says what has no row. */

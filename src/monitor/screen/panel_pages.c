@@ -8,17 +8,22 @@ enum {
     ON_WAITING = 2, /* the page that waits for files */
     ON_DETAIL = 4,
     ON_HELP = 8,
-    ON_PAGE = ON_DETAIL | ON_HELP,
+    ON_STORY = 32768,
+    ON_PAGE = ON_DETAIL | ON_STORY | ON_HELP,
     ON_FILTER = 16, /* the user is entering it */
+    ON_WORK = 4096, /* a list that a key has opened */
+    ON_ROWS = ON_LISTS | ON_WORK,
 
     /* on the lists, but only while */
     SEVERAL = 32,  /* there are several trackers */
     READING = 64,  /* the monitor reads history */
     RUNNING = 128, /* the lists are not paused */
     PAUSED = 256,
-    CYCLE = 1024, /* orders have a life cycle */
-    TRACE = 2048, /* the journal is that of a trace */
-    HELD = 512,   /* the active list is neither paused nor follows the newest row */
+    CYCLE = 1024,    /* orders have a life cycle */
+    TRACE = 2048,    /* the journal is that of a trace */
+    SORTS = 8192,    /* the list can be sorted */
+    DETAILS = 16384, /* Enter leads to orders, so another key has the details */
+    HELD = 512,      /* the active list is neither paused nor follows the newest row */
 };
 
 /* The bar shows as many keys as fit, the most important first. */
@@ -29,23 +34,26 @@ static const struct {
     const char *help; /* NULL: another row has it */
 } key_bar[] = {
     {"Ctrl+C", "Quit", ON_FILTER, NULL},
-    {"Enter", "Keep the filter", ON_FILTER, NULL},
+    {"Enter", "Find orders, and keep the filter", ON_FILTER, NULL},
     {"Esc", "Clear it", ON_FILTER, NULL},
-    {"q", "Quit", ON_LISTS | ON_WAITING | ON_PAGE, "quit, as does Ctrl+C"},
+    {"q", "Quit", ON_ROWS | ON_WAITING | ON_PAGE, "quit, as does Ctrl+C"},
     {"Esc", "Close", ON_PAGE, NULL},
+    {"Esc", "Back", ON_WORK, "back to the row from which you came; or clear the filter"},
     {"r", "Retry now", ON_WAITING, NULL},
-    {"?", "Help", ON_LISTS | ON_WAITING | ON_PAGE, "this page"},
+    {"?", "Help", ON_ROWS | ON_WAITING | ON_PAGE, "this page"},
     {"j k", "Scroll", ON_PAGE, NULL},
     {"b", "Skip history", READING, "stop reading older lines: totals stay minimums (>=)"},
     {"Space", "Resume", PAUSED, NULL},
     {"G", "Follow", HELD, NULL},
-    {"/", "Search", ON_LISTS, "show only rows with this text; Escape clears it"},
-    {"Enter", "Details", ON_LISTS, "show all details of the row under the cursor"},
-    {"h", "This order", ON_LISTS | ON_DETAIL,
-     "the story of this row's order, or of the id typed after /"},
-    {"s", "Services", TRACE, "the services; h shows the order that one of them holds up"},
+    {"/", "Search", ON_LISTS, "show only rows with this text; Enter finds orders in all history"},
+    {"Enter", "Open", ON_ROWS, "the orders of this row, the story of this order, or the details"},
+    {"d", "Details", DETAILS, "the details of a cause, with its commands, or of a service"},
+    {"o", "Sort", SORTS, "sort the orders, the refusals or the partitions in another way"},
+    {"/", "Search", ON_WORK, NULL},
+    {"h", "This order", ON_LISTS | ON_DETAIL, "the story of this row's order"},
+    {"s", "Services", TRACE, "the services; Enter lists the orders that one holds up"},
     {"v", "Orders", CYCLE, "orders by status; Enter lists those of one, the oldest first"},
-    {"x", "Refused", ON_LISTS, "the open refusals by cause; Enter says how to send them again"},
+    {"x", "Refused", ON_ROWS, "the open refusals by cause; Enter lists those of one"},
     {"a", "Verdict", ON_LISTS, "all alarms and notes in full, and what each rule has found"},
     {"i", "Incidents", ON_LISTS, "when orders stopped coming, failed or were refused"},
     {"f", "Only refused", ON_LISTS, "only refused events (log: WARN and ERROR); again: all"},
@@ -53,12 +61,11 @@ static const struct {
     {"Tab", "List", ON_LISTS, "the next list; Shift+Tab: the previous one"},
     {"t", "Trackers", SEVERAL, "the trackers, each with its health"},
     {"j k", "", 0, "move down and up (also arrows, PgDn, PgUp)"},
-    {"g G", "", 0, "g: go to the oldest row; G: go to the newest row and follow"},
-    {"n N", "Next", ON_DETAIL, "next and previous row, within the details too"},
+    {"g G", "", 0, "the oldest row, and the newest; of orders the first and the last"},
+    {"n N", "Next", ON_DETAIL | ON_STORY, "next and previous row, within the details too"},
     {"z", "Zoom", ON_LISTS, "show the list on the whole screen"},
-    {"o", "Sort", ON_LISTS, "change the order of the partitions"},
     {"w", "Write", ON_LISTS | ON_PAGE, "write the screen into a file"},
-    {"y", "Copy", ON_LISTS | ON_DETAIL, "copy the row to the clipboard"},
+    {"y", "Copy", ON_ROWS | ON_DETAIL | ON_STORY, "copy the row to the clipboard"},
     {"r", "Redraw", ON_LISTS, "look for the files again and redraw (also Ctrl+L)"},
     {"m", "Mouse", ON_LISTS, "turn the mouse wheel on or off"},
 };
@@ -72,13 +79,17 @@ static unsigned current(const struct view *v)
 
     if (ui->is_typing)
         return ON_FILTER;
-    if (ui->sheet || ui->shows_incidents)
+    if (ui->sheet)
         return ON_HELP;
     if (ui->shows_detail)
-        return ON_DETAIL;
+        return ui->shows_story ? ON_STORY : ON_DETAIL;
     if (v->figures->state == FLOW_WAITING)
         return ON_WAITING;
-    return ON_LISTS | (ui->is_trace ? TRACE : 0) | (v->figures->tracker_count > 1 ? SEVERAL : 0) |
+    if (ui->work)
+        return ON_WORK | (*worklist_sort_name(ui->work) ? SORTS : 0);
+    return ON_LISTS | (ui->panel == PANEL_PARTITIONS ? SORTS : 0) |
+           (ui->panel == PANEL_REFUSED || ui->panel == PANEL_SERVICES ? DETAILS : 0) |
+           (ui->is_trace ? TRACE : 0) | (v->figures->tracker_count > 1 ? SEVERAL : 0) |
            (order_table && order_table->shown_count > 1 ? CYCLE : 0) |
            (v->figures->activity->history.is_reading ? READING : 0) |
            (ui->is_paused ? PAUSED : RUNNING | (ui->lists[ui->panel].held ? HELD : 0));
@@ -135,7 +146,7 @@ static const char words[] =
     "\n"
     "Lists\n"
     "following    new rows appear at the top; held: not while it has the cursor\n"
-    "p3@123       the record in Kafka: partition 3, offset 123\n"
+    "shop/3 @123  the record in Kafka: topic shop, partition 3, offset 123\n"
     "redelivered  Kafka sent it again. Reprocessed: again, on purpose\n"
     "EVENTS/S     of a partition: in the last 60 s, as is REFUSED\n"
     "BEHIND       age of the event done last, while others wait behind it\n"
@@ -167,7 +178,7 @@ static const char trace_words[] =
     "\n"
     "Lists\n"
     "following    new rows appear at the top; held: not while it has the cursor\n"
-    "p3@123       the record's place in its topic: partition 3, offset 123\n";
+    "shop/3 @123  the record in Kafka: topic shop, partition 3, offset 123\n";
 
 static void add_help(const struct ui *ui, struct strbuf *out)
 {
@@ -227,14 +238,6 @@ static struct line_look detail_look(const char *line, size_t len)
     return (struct line_look){has_name ? name + 1 : 0, STYLE_DIM, STYLE_TEXT};
 }
 
-/* The first line of an incident has no indent, and that of an ongoing one begins with "since". */
-static struct line_look incident_look(const char *line, size_t len)
-{
-    if (len == 0 || *line == ' ')
-        return (struct line_look){.style = STYLE_TEXT};
-    return (struct line_look){.style = strncmp(line, "since ", 6) == 0 ? STYLE_WARN : STYLE_STRONG};
-}
-
 struct page {
     const char *title;
     const char *text;
@@ -255,9 +258,6 @@ static struct page page_of(const struct view *v, struct strbuf *buffer)
         panel_verdict_text(v, buffer);
         return (struct page){"Verdict", strbuf_text(buffer), verdict_look, ui->sheet_scroll};
     }
-    if (ui->shows_incidents)
-        return (struct page){"Incidents", strbuf_text(&ui->detail), incident_look,
-                             ui->detail_scroll};
     return (struct page){ui->shows_story ? "Order" : "Detail", strbuf_text(&ui->detail),
                          ui->shows_story ? story_look : detail_look, ui->detail_scroll};
 }

@@ -15,7 +15,7 @@
 
 void ui_init(struct ui *ui)
 {
-    *ui = (struct ui){.panel = PANEL_EVENTS, .sort = UI_SORT_LAG, .status = -1};
+    *ui = (struct ui){.panel = PANEL_EVENTS, .sort = UI_SORT_LAG};
     for (int i = 0; i < PANEL_COUNT; i++)
         ui->lists[i].cursor = -1;
 }
@@ -27,8 +27,22 @@ static void release(struct ui_list *list)
     *list = (struct ui_list){.cursor = -1};
 }
 
+static void close_worklists(struct ui *ui)
+{
+    while (ui->work)
+        ui->work = worklist_close(ui->work);
+}
+
+void ui_open(struct ui *ui, struct worklist *w)
+{
+    w->parent = ui->work;
+    ui->work = w;
+}
+
 void ui_release(struct ui *ui)
 {
+    close_worklists(ui);
+    free(ui->shown.items);
     for (int i = 0; i < PANEL_COUNT; i++)
         release(&ui->lists[i]);
     strbuf_release(&ui->detail);
@@ -54,19 +68,25 @@ static bool has_table(const struct ui *ui)
 
 /* ---- which lines a list has ---- */
 
+/* True for "@17", "orders/3" and "p3". */
+static bool is_place(const char *text)
+{
+    return strpbrk(text, "@/") || (strchr("pP", text[0]) && text[1] >= '0' && text[1] <= '9');
+}
+
 static bool wants_event(const struct ui *ui, const struct row *row)
 {
-    char head[64], text[ROW_TEXT_SIZE];
+    char head[ROW_TOPIC_SIZE + 128], text[ROW_TEXT_SIZE];
 
     if (ui->only_failures && (row->kind == ROW_OK || row->kind == ROW_REPLAY))
         return false;
     if (!*ui->filter)
         return true;
-    snprintf(head, sizeof(head), "p%1$d @%2$lld p%1$d@%2$lld ", row->partition,
-             (long long)row->offset);
+    snprintf(head, sizeof(head), "p%1$d @%2$lld p%1$d@%2$lld %3$s/%1$d @%2$lld ", row->partition,
+             (long long)row->offset, row->topic);
     /* A mere number is that of an order. "@17" finds an offset. */
     return strcasestr(row_text(row, text), ui->filter) || strcasestr(row->order_id, ui->filter) ||
-           (strpbrk(ui->filter, "pP@") && strcasestr(head, ui->filter));
+           (is_place(ui->filter) && strcasestr(head, ui->filter));
 }
 
 static bool wants_log(const struct ui *ui, const struct row *row)
@@ -113,7 +133,9 @@ static void choose_panel(struct ui *ui, const struct activity *d, enum panel pan
 {
     if (!ui_has_list(d, panel))
         return;
-    ui->status = -1;
+    close_worklists(ui);
+    ui->shown.count = 0;
+    *ui->chosen = '\0';
     if (has_table(ui)) /* only the active table has a cursor */
         ui->lists[ui->panel].cursor = -1;
     ui->panel = panel;
@@ -143,34 +165,6 @@ static void hold(struct ui_list *list, const struct activity *d, bool is_log)
         list->held[list->held_count++] = *row;
 }
 
-/* In the table of statuses, chooses a row of the table as it was last shown. The next picture may
- * already have a new status above it, and ui_keep_row then finds the row by its name. */
-static void choose_status(struct ui *ui, const struct activity *d, int row)
-{
-    const struct order_summary *all;
-
-    if (ui->panel != PANEL_ORDERS || ui->status >= 0 || !d->answers)
-        return;
-    all = &d->answers->orders;
-    if (all->shown_count == 0)
-        return;
-    ui->chosen_at = ui->lists[PANEL_ORDERS].cursor = MIN(row, all->shown_count - 1);
-    utf8_copy(ui->chosen, sizeof(ui->chosen), all->statuses[all->shown[ui->chosen_at]].name);
-}
-
-/* Goes back from the orders of a status to its row. */
-static void close_status(struct ui *ui, const struct activity *d)
-{
-    const struct order_summary *all = &d->answers->orders;
-    int row = 0;
-
-    while (row < all->shown_count && all->shown[row] != ui->status)
-        row++;
-    ui->status = -1;
-    ui->row_count = all->shown_count;
-    choose_status(ui, d, row);
-}
-
 /* Moves the cursor. The first move stops the list, so that new lines do not move the chosen one. */
 static void move(struct ui *ui, const struct activity *d, int step)
 {
@@ -182,7 +176,11 @@ static void move(struct ui *ui, const struct activity *d, int step)
         hold(list, d, ui->panel == PANEL_LOGS);
     rows = has_table(ui) ? ui->row_count : collect(ui, d, ui->panel == PANEL_LOGS, 0, NULL, to + 1);
     list->cursor = MAX(MIN(to, rows - 1), 0);
-    choose_status(ui, d, list->cursor);
+    /* The next picture may have new rows above it, and ui_keep_row then finds it by its name. */
+    if (has_table(ui) && (size_t)list->cursor < ui->shown.count) {
+        ui->chosen_at = list->cursor;
+        memcpy(ui->chosen, ui->shown.items[list->cursor].text, sizeof(ui->chosen));
+    }
 }
 
 /* Chooses no row, and lets the list follow the newest line again, unless it is paused. */
@@ -207,14 +205,14 @@ static void pause_or_resume(struct ui *ui, const struct activity *d)
 }
 
 /* Escape undoes one thing at a time and never quits. */
-static void escape(struct ui *ui, const struct activity *d)
+static void escape(struct ui *ui)
 {
     if (ui->notice_until_ms)
         ui->notice_until_ms = 0;
+    else if (ui->work)
+        ui->work = worklist_close(ui->work);
     else if (ui->filter[0] || ui->only_failures)
         ui->filter[0] = '\0', ui->only_failures = false;
-    else if (ui->status >= 0)
-        close_status(ui, d);
     else if (ui->is_zoomed)
         ui->is_zoomed = false;
     else
@@ -270,8 +268,8 @@ static int step_of(int key, int page)
 
 static enum ui_action action_of(int key)
 {
-    static const int keys[] = {UI_QUIT,     UI_REDRAW, UI_DETAIL,       UI_STORY,    UI_COPY,
-                               UI_SNAPSHOT, UI_MOUSE,  UI_SKIP_HISTORY, UI_INCIDENTS};
+    static const int keys[] = {UI_QUIT,     UI_REDRAW, UI_DETAIL,       UI_STORY, UI_COPY,
+                               UI_SNAPSHOT, UI_MOUSE,  UI_SKIP_HISTORY, UI_OPEN};
 
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
         if (key == keys[i])
@@ -306,24 +304,30 @@ static bool press_in_sheet(struct ui *ui, int key, int page)
     return only_closes;
 }
 
+static void close_detail(struct ui *ui)
+{
+    ui->shows_detail = ui->shows_story = false;
+}
+
 static enum ui_action press_in_detail(struct ui *ui, const struct activity *d, int key, int page)
 {
-    enum ui_action action = action_of(key);
+    enum ui_action action = key == UI_KEY_ENTER ? UI_DETAIL : action_of(key);
     enum ui_action shown = ui->shows_story ? UI_STORY : UI_DETAIL;
 
-    if (ui->shows_incidents)
-        shown = UI_INCIDENTS;
-    if ((key == 'n' || key == 'N') && !ui->shows_incidents) {
-        move(ui, d, key == 'n' ? 1 : -1);
+    if (key == 'n' || key == 'N') {
+        if (ui->work)
+            worklist_move(ui->work, step_of(key, page));
+        else
+            move(ui, d, step_of(key, page));
         ui->shows_story = false; /* the next one begins at its first line */
         return shown;
     }
     if (scroll(&ui->detail_scroll, key, page))
         return UI_NOTHING;
-    if (key == UI_KEY_ESCAPE || action == shown)
-        ui->shows_detail = ui->shows_story = ui->shows_incidents = false;
-    else if (ui->shows_incidents && (action == UI_DETAIL || action == UI_STORY))
-        return UI_NOTHING; /* they would be about a row that is not shown */
+    if (key == UI_KEY_ESCAPE || (action == UI_DETAIL && shown == UI_DETAIL))
+        close_detail(ui);
+    else if (action == shown || (action == UI_DETAIL && ui->work))
+        return UI_NOTHING; /* the story is open already */
     else if (action != UI_MOUSE && action != UI_SKIP_HISTORY)
         return action;
     return UI_NOTHING;
@@ -335,16 +339,7 @@ void ui_show_detail(struct ui *ui, const char *lines)
     strbuf_adds(&ui->detail, lines);
     ui->detail_scroll = 0;
     ui->shows_detail = true;
-    ui->shows_story = ui->shows_incidents = false;
-}
-
-void ui_show_incidents(struct ui *ui, const char *lines)
-{
-    int scroll_to = ui->shows_incidents ? ui->detail_scroll : 0;
-
-    ui_show_detail(ui, lines);
-    ui->detail_scroll = scroll_to;
-    ui->shows_incidents = true;
+    ui->shows_story = false;
 }
 
 void ui_show_story(struct ui *ui, const char *lines)
@@ -383,8 +378,7 @@ static void press_in_lists(struct ui *ui, const struct activity *d, int key, int
     case UI_KEY_HOME:
     case 'G':
     case UI_KEY_END:
-        /* The oldest row is the last one, but the first of the orders that are in a status. */
-        if ((key == 'g' || key == UI_KEY_HOME) == (ui->panel == PANEL_ORDERS && ui->status >= 0))
+        if (key == 'G' || key == UI_KEY_END) /* the newest row is the first one */
             follow(ui);
         else
             move(ui, d, TO_THE_END);
@@ -393,6 +387,7 @@ static void press_in_lists(struct ui *ui, const struct activity *d, int key, int
         pause_or_resume(ui, d);
         break;
     case '/':
+        close_worklists(ui);
         if (ui->panel > PANEL_REFUSED)
             choose_panel(ui, d, PANEL_EVENTS); /* these tables have no filter */
         ui->is_typing = true;
@@ -400,6 +395,7 @@ static void press_in_lists(struct ui *ui, const struct activity *d, int key, int
         begin_filter(ui);
         break;
     case 'f':
+        close_worklists(ui);
         ui->only_failures = ui->panel > PANEL_LOGS || !ui->only_failures;
         if (ui->panel > PANEL_LOGS)
             choose_panel(ui, d, PANEL_EVENTS);
@@ -412,7 +408,7 @@ static void press_in_lists(struct ui *ui, const struct activity *d, int key, int
         ui->sort = (ui->sort + 1) % UI_SORT_COUNT;
         break;
     case UI_KEY_ESCAPE:
-        escape(ui, d);
+        escape(ui);
         break;
     default:
         if (step_of(key, page))
@@ -421,19 +417,45 @@ static void press_in_lists(struct ui *ui, const struct activity *d, int key, int
     }
 }
 
-/* Goes from the statuses to the orders of one, and from there to the story of an order. */
-static enum ui_action open_order(struct ui *ui, const struct activity *d)
+static bool shows_incidents(const struct ui *ui)
 {
-    struct ui_list *list = &ui->lists[PANEL_ORDERS];
-    int row = MAX(list->cursor, 0);
+    return ui->work && ui->work->kind == WORKLIST_INCIDENTS;
+}
 
-    if (ui->status >= 0)
-        return UI_STORY;
-    if (d->answers && row < d->answers->orders.shown_count)
-        ui->status = d->answers->orders.shown[row];
-    ui->row_count = TO_THE_END;
-    list->cursor = -1;
-    return UI_NOTHING;
+static void toggle_incidents(struct ui *ui)
+{
+    bool were_shown = shows_incidents(ui);
+
+    close_detail(ui);
+    if (were_shown)
+        ui->work = worklist_close(ui->work);
+    else
+        ui_open(ui, worklist_new(WORKLIST_INCIDENTS, "", NULL));
+}
+
+static enum ui_action press_in_worklist(struct ui *ui, const struct activity *d, int key, int page)
+{
+    enum ui_action action = action_of(key);
+
+    if (action == UI_OPEN || action == UI_DETAIL || action == UI_STORY)
+        return shows_incidents(ui) ? UI_OPEN : UI_STORY;
+    if (step_of(key, page))
+        worklist_move(ui->work, step_of(key, page));
+    else if (key == 'o')
+        worklist_sort(ui->work);
+    else if (action == UI_NOTHING)
+        press_in_lists(ui, d, key, page);
+    return action;
+}
+
+/* Enter leads to the orders of a row if it stands for some, and otherwise to its details. */
+static enum ui_action enter(struct ui *ui, const struct activity *d)
+{
+    if (ui->panel != PANEL_ORDERS && ui->panel != PANEL_REFUSED && ui->panel != PANEL_SERVICES)
+        return UI_DETAIL;
+    if (ui->lists[ui->panel].cursor < 0)
+        move(ui, d, 1);
+    return UI_OPEN;
 }
 
 enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int page)
@@ -444,7 +466,8 @@ enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int pa
         return UI_QUIT;
     if (ui->is_typing) {
         type(ui, key);
-        return UI_NOTHING;
+        return key == UI_KEY_ENTER && *ui->filter && ui->panel != PANEL_LOGS ? UI_SEARCH
+                                                                             : UI_NOTHING;
     }
     if (ui->sheet && press_in_sheet(ui, key, page))
         return UI_NOTHING;
@@ -453,10 +476,18 @@ enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int pa
         ui->sheet_scroll = 0;
         return UI_NOTHING;
     }
+    if (key == 'i') {
+        toggle_incidents(ui);
+        return UI_NOTHING;
+    }
+    if (key == '/')
+        close_detail(ui);
     if (ui->shows_detail)
         return press_in_detail(ui, d, key, page);
-    if (action == UI_DETAIL && ui->panel == PANEL_ORDERS)
-        return open_order(ui, d);
+    if (ui->work)
+        return press_in_worklist(ui, d, key, page);
+    if (action == UI_OPEN || (action == UI_DETAIL && ui->panel == PANEL_ORDERS))
+        return enter(ui, d);
     if (action == UI_NOTHING)
         press_in_lists(ui, d, key, page);
     return action;
@@ -476,8 +507,6 @@ int ui_rows(const struct ui *ui, const struct activity *d, bool is_log, const st
 }
 
 /* ---- the rows of the tables ---- */
-
-#define MORE_ROWS 1000 /* further down, nobody searches for the row of the cursor */
 
 static double sort_key(const struct figure_partition *p, enum ui_sort sort)
 {
@@ -524,7 +553,6 @@ static void add_causes(struct ui_table *t, const struct inbox *inbox, const char
 
 struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum panel panel)
 {
-    int cursor = ui->lists[panel].cursor;
     struct ui_table t = {0};
 
     if (panel == PANEL_REFUSED) {
@@ -538,14 +566,6 @@ struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum pane
         if (f->services)
             add_items(&t, f->services->all.items, (int)f->services->all.count,
                       sizeof(struct service));
-    } else if (ui->status >= 0) {
-        const struct answers *a = f->activity->answers;
-
-        a->list(a->self,
-                LIST_OLDEST((size_t)MAX(cursor, 0) + MORE_ROWS, LIST_WHERE(SELECT_OPEN, ""),
-                            LIST_WHERE(SELECT_STATUS, a->orders.statuses[ui->status].name)),
-                &t.orders);
-        add_items(&t, t.orders.rows.items, (int)t.orders.rows.count, sizeof(struct list_row));
     } else {
         for (int i = 0; f->order_summary && i < f->order_summary->shown_count; i++)
             add_items(&t, &f->order_summary->statuses[f->order_summary->shown[i]], 1, 0);
@@ -556,7 +576,6 @@ struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum pane
 void ui_table_release(struct ui_table *t)
 {
     free(t->rows);
-    order_list_release(&t->orders);
 }
 
 const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t)
@@ -577,12 +596,12 @@ static void name_row(const struct ui *ui, const void *row, char name[ORDER_ID_SI
         snprintf(name, ORDER_ID_SIZE, "%" PRId64 " %.200s", p->number, p->topic);
     else if (ui->panel == PANEL_REFUSED)
         snprintf(name, ORDER_ID_SIZE, "%.60s %.160s", c->service ? c->service : "", c->cause);
+    else if (ui->panel == PANEL_TRACKERS)
+        utf8_copy(name, ORDER_ID_SIZE, ((const struct figures *)row)->name);
+    else if (ui->panel == PANEL_SERVICES)
+        utf8_copy(name, ORDER_ID_SIZE, ((const struct service *)row)->name);
     else
-        utf8_copy(name, ORDER_ID_SIZE,
-                  ui->panel == PANEL_TRACKERS   ? ((const struct figures *)row)->name
-                  : ui->panel == PANEL_SERVICES ? ((const struct service *)row)->name
-                  : ui->status < 0              ? ((const struct status_summary *)row)->name
-                                                : ((const struct list_row *)row)->id);
+        utf8_copy(name, ORDER_ID_SIZE, ((const struct status_summary *)row)->name);
 }
 
 static void keep_example(struct ui *ui, const struct inbox_cause *c)
@@ -597,13 +616,15 @@ void ui_keep_row(struct ui *ui, const struct figures *f)
     int *cursor = &ui->lists[ui->panel].cursor;
     int was = *cursor; /* a key has moved it if this is another row than before */
     struct ui_table t = {0};
-    char name[ORDER_ID_SIZE];
 
     if (has_table(ui))
         t = ui_table(ui, f, ui->panel);
-    for (int i = 0; i < t.count && was >= 0 && was == ui->chosen_at; i++) {
+    ui->shown.count = 0;
+    for (int i = 0; i < t.count; i++) {
+        char *name = array_add(&ui->shown)->text;
+
         name_row(ui, t.rows[i], name);
-        if (strcmp(name, ui->chosen) == 0)
+        if (was >= 0 && was == ui->chosen_at && strcmp(name, ui->chosen) == 0)
             *cursor = i;
     }
     if (has_table(ui) && *cursor >= t.count)
@@ -613,6 +634,32 @@ void ui_keep_row(struct ui *ui, const struct figures *f)
     ui->chosen_at = *cursor;
     ui->row_count = t.count;
     ui_table_release(&t);
+}
+
+static struct worklist *list_of_row(const struct ui *ui, const struct figures *f)
+{
+    struct ui_table t = ui_table(ui, f, ui->panel);
+    const void *row = ui_table_chosen(ui, &t);
+
+    ui_table_release(&t);
+    if (!row)
+        return NULL;
+    if (ui->panel == PANEL_REFUSED)
+        return worklist_of_cause(row);
+    return ui->panel == PANEL_SERVICES ? worklist_of_service(row) : worklist_of_status(row);
+}
+
+bool ui_open_row(struct ui *ui, const struct figures *f)
+{
+    struct worklist *w = NULL;
+
+    if (!ui->work)
+        w = list_of_row(ui, f);
+    else if (worklist_incident(ui->work))
+        w = worklist_of_incident(worklist_incident(ui->work));
+    if (w)
+        ui_open(ui, w);
+    return w != NULL;
 }
 
 static const char *example_of(const char *service, const struct activity *d)
@@ -628,15 +675,20 @@ bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDE
     const struct row *event;
 
     *id = '\0';
+    if (ui->work) {
+        const struct list_row *row = worklist_row(ui->work);
+
+        if (row || ui->work->kind == WORKLIST_SEARCH)
+            utf8_copy(id, ORDER_ID_SIZE, row ? row->id : ui->work->subject);
+        return *id;
+    }
     if (ui->panel == PANEL_EVENTS && ui_rows(ui, d, false, &event, 1, &(int){0}))
         utf8_copy(id, ORDER_ID_SIZE, event->order_id);
     if (ui->panel == PANEL_REFUSED)
         utf8_copy(id, ORDER_ID_SIZE, ui->example);
     if (ui->panel == PANEL_SERVICES)
         utf8_copy(id, ORDER_ID_SIZE, example_of(ui->chosen, d));
-    if (ui->panel == PANEL_ORDERS && ui->status >= 0) /* it may have left the list by now */
-        utf8_copy(id, ORDER_ID_SIZE, ui->chosen);
-    for (int i = 0; r && ui->panel == PANEL_ORDERS && ui->status < 0 && i < r->shown_count; i++)
+    for (int i = 0; r && ui->panel == PANEL_ORDERS && i < r->shown_count; i++)
         if (strcmp(r->statuses[r->shown[i]].name, ui->chosen) == 0)
             utf8_copy(id, ORDER_ID_SIZE, r->statuses[r->shown[i]].oldest_id);
     return *id;

@@ -74,7 +74,10 @@ screen_shows() { # TEXT
   tmux -L "$terminal" -f /dev/null new-session -d -x 100 -y 24 "$monitor"
   wait_for screen_shows 'No order was delivered'
   tmux -L "$terminal" send-keys i
-  wait_for screen_shows 'Provider is Sunpay in 18 of 18'
+  wait_for screen_shows 'BEGAN'
+  tmux -L "$terminal" send-keys j Enter
+  wait_for screen_shows '18 orders, '
+  screen_shows 'In common: Provider is Sunpay in 18 of 18'
 }
 
 @test "a journal file that is missing is no silence of the shop" {

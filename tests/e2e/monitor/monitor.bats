@@ -194,7 +194,7 @@ screen_shows() { # TEXT
   keys n # the next row, which is older
   wait_for screen_shows "order 00000003-"
   keys Escape / OLD-1 Enter
-  wait_for screen_shows 'no event with "OLD-1"   h searches older ones'
+  wait_for screen_shows 'Search: OLD-1'
   keys h
   wait_for screen_shows "orders/0 @78"
   keys Escape Escape

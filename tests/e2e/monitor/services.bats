@@ -153,7 +153,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   shows() { terminal capture-pane -p | grep -qF -- "$1"; }
   terminal -f /dev/null new-session -d -x 160 -y 40 "$monitor --frames 600"
   wait_for shows "address has no postcode (1)"
-  terminal send-keys s j j j Enter
+  terminal send-keys s j j j d
   wait_for shows "$payments/0: commit 3 since"
   terminal send-keys h
   wait_for shows "Refused by $group-shipping "

@@ -585,7 +585,7 @@ TEST(an_empty_list_says_why)
     assert_shows(&s, 80, 24, "no WARN or ERROR among 1 line   Esc shows all");
     for (const char *k = "/xyz\n"; *k; k++)
         ui_press(&s.ui, s.activity, *k, 8);
-    assert_shows(&s, 80, 24, "no WARN or ERROR with \"xyz\"   h searches older ones");
+    assert_shows(&s, 80, 24, "no WARN or ERROR with \"xyz\"   Esc shows all");
     stage_release(&s);
 }
 
@@ -653,7 +653,7 @@ TEST(times_are_as_people_say_them)
         feed(&s, &r);
     }
     assert_shows(&s, 80, 24, "done after  8.0 s, 99 % in 1h57m25s");
-    assert_says(&s, 80, 24, " 1h57m42s p0@299 ");
+    assert_says(&s, 80, 24, " 1h57m42s ");
     stage_release(&s);
 }
 

@@ -53,12 +53,6 @@ static void feed(int from, int count)
     }
 }
 
-static void press(const char *keys)
-{
-    for (; *keys; keys++)
-        ui_press(&ui, activity, (unsigned char)*keys, PAGE);
-}
-
 static struct figures take(void)
 {
     struct answers *a = stored_journal_take(&stored, NOW);
@@ -73,6 +67,21 @@ static void keep_row(void)
     struct figures f = take();
 
     ui_keep_row(&ui, &f);
+    if (ui.work)
+        worklist_take(ui.work, activity->answers);
+}
+
+static void press(const char *keys)
+{
+    for (; *keys; keys++) {
+        if (ui_press(&ui, activity, (unsigned char)*keys, PAGE) == UI_OPEN) {
+            struct figures f = take();
+
+            ui_keep_row(&ui, &f);
+            assert_true(ui_open_row(&ui, &f));
+            keep_row();
+        }
+    }
 }
 
 static int64_t newest_shown(void)
@@ -201,6 +210,8 @@ TEST(h_shows_the_story_of_an_order_from_the_lists_and_the_detail)
     assert_int_equal(ui_press(&ui, activity, UI_KEY_ENTER, PAGE), UI_DETAIL);
     ui_show_story(&ui, "1\n");
     press("h");
+    assert_true(ui.shows_story);
+    press("\033");
     assert_false(ui.shows_detail);
     assert_false(ui.shows_story);
 }
@@ -208,15 +219,11 @@ TEST(h_shows_the_story_of_an_order_from_the_lists_and_the_detail)
 TEST(i_shows_the_incidents_until_it_is_pressed_again)
 {
     feed(1, 50);
-    assert_int_equal(ui_press(&ui, activity, 'i', PAGE), UI_INCIDENTS);
-    ui_show_incidents(&ui, "1\n2\n3\n");
-    press("jj");
-    ui_show_incidents(&ui, "1\n2\n3\n4\n");
-    assert_int_equal(ui.detail_scroll, 2);
-    assert_int_equal(ui_press(&ui, activity, 'h', PAGE), UI_NOTHING);
     press("i");
-    assert_false(ui.shows_detail);
-    assert_false(ui.shows_incidents);
+    assert_int_equal(ui.work->kind, WORKLIST_INCIDENTS);
+    assert_int_equal(ui_press(&ui, activity, UI_KEY_ENTER, PAGE), UI_OPEN);
+    press("i");
+    assert_null(ui.work);
 }
 
 TEST(f_lists_the_failures_from_any_list)
@@ -277,11 +284,11 @@ TEST(the_cursor_stays_on_its_order_while_others_leave_the_list)
     add_order(3, "SO-3", "PAID");
     add_order(4, "SO-4", "PAID");
     take();
-    press("v\njjj");
+    press("v\njj");
     keep_row();
     add_order(5, "SO-1", "DELIVERED");
     keep_row();
-    assert_int_equal(ui.lists[PANEL_ORDERS].cursor, 1);
+    assert_int_equal(ui.work->cursor, 1);
     assert_true(ui_chosen_order(&ui, activity, id));
     assert_string_equal(id, "SO-3");
     add_order(6, "SO-3", "DELIVERED");
@@ -316,6 +323,86 @@ TEST(the_cursor_stays_on_its_status_when_a_new_one_appears_above_it)
     press("\n\033"); /* into its orders, and back */
     keep_row();
     assert_string_equal(ui.chosen, "PAID");
+}
+
+TEST(a_key_moves_in_the_table_that_was_shown_even_if_the_store_is_further)
+{
+    add_order(1, "SO-1", "PAID");
+    add_order(2, "SO-1", "DELIVERED");
+    take();
+    press("vj");
+    keep_row();
+    add_order(0, "SO-3", "CREATED");
+    add_order(3, "SO-3", "PAID");
+    take();
+    press("j");
+    keep_row();
+    assert_string_equal(ui.chosen, "DELIVERED");
+}
+
+TEST(enter_lists_the_orders_of_a_final_status_and_o_sorts_them)
+{
+    add_order(1, "SO-1", "DELIVERED");
+    add_order(2, "SO-2", "DELIVERED");
+    take();
+    press("v\n");
+    assert_string_equal(worklist_row(ui.work)->id, "SO-2");
+    press("oo");
+    keep_row();
+    assert_string_equal(worklist_sort_name(ui.work), "by id");
+    assert_string_equal(worklist_row(ui.work)->id, "SO-1");
+    assert_int_equal(ui_press(&ui, activity, UI_KEY_ENTER, PAGE), UI_STORY);
+}
+
+TEST(enter_lists_the_refusals_of_a_cause_and_escape_returns_to_it)
+{
+    feed(1, 30);
+    press("x\n");
+    assert_int_equal(ui.work->kind, WORKLIST_REFUSALS);
+    assert_int_equal(worklist_count(ui.work), 3);
+    press("\033");
+    assert_null(ui.work);
+    assert_int_equal(ui.lists[PANEL_REFUSED].cursor, 0);
+    assert_int_equal(ui_press(&ui, activity, 'd', PAGE), UI_DETAIL);
+}
+
+static void search(const char *text)
+{
+    struct search found;
+
+    take();
+    ui_open(&ui, worklist_new(WORKLIST_SEARCH, text, NULL));
+    store_search(stored.store, text, 0, &found);
+    worklist_take_search(ui.work, &found, clock_utc_offset);
+    search_release(&found);
+}
+
+TEST(a_search_lists_what_it_finds_and_nothing_else)
+{
+    add_order(1, "SO-1001", "PAID");
+    add_order(2, "SO-2002", "PAID");
+    press("/SO-2002");
+    assert_int_equal(ui_press(&ui, activity, UI_KEY_ENTER, PAGE), UI_SEARCH);
+    search("SO-2002");
+    assert_int_equal(worklist_count(ui.work), 1);
+    assert_string_equal(worklist_row(ui.work)->id, "SO-2002");
+    search("nobody");
+    assert_int_equal(worklist_count(ui.work), 0);
+    assert_true(ui.work->remarks.len > 0);
+}
+
+TEST(the_filters_of_the_command_line_choose_the_kind_of_list)
+{
+    struct selection s = {.values[SELECT_STATUS] = SELECTION_OF("paid")};
+    enum worklist_kind kind;
+
+    assert_true(worklist_kind_of(&s, &kind));
+    assert_int_equal(kind, WORKLIST_ORDERS);
+    s.values[SELECT_CAUSE] = SELECTION_OF("stock");
+    assert_true(worklist_kind_of(&s, &kind));
+    assert_int_equal(kind, WORKLIST_REFUSALS);
+    s.values[SELECT_WAITS_FOR] = SELECTION_OF("mail");
+    assert_false(worklist_kind_of(&s, &kind));
 }
 
 TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)

@@ -1,0 +1,151 @@
+#include "browse.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/utf8.h"
+#include "monitor/report/search_report.h"
+#include "monitor/screen/paint.h"
+#include "monitor/screen/term.h"
+
+#define LIST_MS         1000  /* between two questions for a list */
+#define INCIDENTS_MS    10000 /* the same for the incidents */
+#define INCIDENTS_SHOWN 100   /* the newest ones */
+
+/* An answer may take a while, so the questions get a twentieth of the time at most. */
+static int64_t next_time(const struct monitor *m, int64_t began_ms, int64_t pause_ms)
+{
+    return began_ms + MAX(20 * (clock_mono_ms(m->clock) - began_ms), pause_ms);
+}
+
+static void add_progress(const struct coverage *coverage, struct strbuf *lines)
+{
+    if (coverage->lacks_store)
+        strbuf_addf(lines, "%s\n", coverage->why);
+    else
+        strbuf_addf(lines, "reading history, %d %%\n", coverage->percent);
+}
+
+/* ---- the story of an order ---- */
+
+/* If only one id is similar, its story is shown, and the text says that it is another id. */
+static void add_story(struct monitor *m, struct strbuf *lines)
+{
+    struct rect size = term_size();
+    struct search found;
+
+    store_search(m->store, m->story_id, m->trackers.since_ms, &found);
+    if (found.similar.count == 1 && found.matches.count == 0) {
+        char id[ORDER_ID_SIZE];
+
+        memcpy(id, found.similar.items[0].id, sizeof(id));
+        strbuf_adds(lines, "No order ");
+        printable_add(lines, found.id, strlen(found.id), SIZE_MAX);
+        strbuf_adds(lines, " is known. This is the only similar id:\n");
+        search_release(&found);
+        store_search(m->store, id, m->trackers.since_ms, &found);
+    }
+    search_report_text(&found, paint_page_width(size.width, size.height), m->figures.now_ms,
+                       clock_utc_offset, lines);
+    search_release(&found);
+}
+
+static void update_story(struct monitor *m)
+{
+    const struct store_status *status = store_status(m->store);
+    int64_t began_ms = clock_mono_ms(m->clock);
+    LOCAL_STRBUF lines = {0};
+
+    if (coverage_is_read(&status->coverage))
+        add_story(m, &lines);
+    else
+        add_progress(&status->coverage, &lines);
+    holes_report(&status->holes, NULL, &lines);
+    ui_show_story(&m->ui, strbuf_text(&lines));
+    m->story_due_ms = next_time(m, began_ms, 0);
+}
+
+/* ---- the lists ---- */
+
+static void take_rows(struct monitor *m, struct worklist *w)
+{
+    struct incidents incidents = {0};
+    struct search found;
+
+    switch (w->kind) {
+    case WORKLIST_ORDERS:
+    case WORKLIST_REFUSALS:
+        store_find_ids(m->store, &w->spec.selection, &w->arena);
+        worklist_take(w, store_answers(m->store));
+        break;
+    case WORKLIST_SEARCH:
+        store_search(m->store, w->subject, m->trackers.since_ms, &found);
+        worklist_take_search(w, &found, clock_utc_offset);
+        search_release(&found);
+        break;
+    case WORKLIST_INCIDENTS:
+        store_find_incidents(m->store, 0, INCIDENTS_SHOWN, &incidents);
+        worklist_take_incidents(w, &incidents);
+        break;
+    }
+}
+
+/* A list of a part of the history would look like good news, so it waits for all of it. */
+static void update_list(struct monitor *m, struct worklist *w)
+{
+    const struct store_status *status = store_status(m->store);
+    int64_t began_ms = clock_mono_ms(m->clock);
+
+    if (!coverage_is_read(&m->figures.coverage)) {
+        strbuf_reset(&w->remarks);
+        add_progress(&status->coverage, &w->remarks);
+        return;
+    }
+    take_rows(m, w);
+    holes_report(&status->holes, NULL, &w->remarks);
+    w->due_ms = next_time(m, began_ms, w->kind == WORKLIST_INCIDENTS ? INCIDENTS_MS : LIST_MS);
+}
+
+void browse_update(struct monitor *m, bool is_urgent)
+{
+    int64_t now_ms = is_urgent ? 0 : clock_mono_ms(m->clock);
+    struct worklist *w = m->ui.work;
+
+    if (!m->ui.shows_story)
+        *m->story_id = '\0';
+    if (*m->story_id && m->story_due_ms <= now_ms)
+        update_story(m);
+    if (w && w->due_ms <= (m->ui.shows_detail ? 0 : now_ms))
+        update_list(m, w);
+}
+
+void browse_filters(struct monitor *m)
+{
+    const struct selection *filters = &m->options->selection;
+    LOCAL_STRBUF options = {0};
+    enum worklist_kind kind;
+
+    selection_add_options(filters, &options);
+    if (options.len > 0 && worklist_kind_of(filters, &kind))
+        ui_open(&m->ui, worklist_new(kind, options.data + 1, filters));
+}
+
+void browse_search(struct monitor *m)
+{
+    struct ui *ui = &m->ui;
+    bool has_rows =
+        ui->panel == PANEL_REFUSED ? ui->row_count > 0 : ui_chosen_place(ui, m->activity) != NULL;
+    struct worklist *w;
+
+    if (has_rows && ui->panel == PANEL_REFUSED)
+        return;
+    w = worklist_new(WORKLIST_SEARCH, ui->filter, NULL);
+    update_list(m, w);
+    if (has_rows && worklist_count(w) == 0) {
+        worklist_close(w);
+        return;
+    }
+    if (!has_rows)
+        *ui->filter = '\0'; /* Escape would lead to an empty list */
+    ui_open(ui, w);
+}

@@ -1,0 +1,66 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "monitor/health/figures.h"
+#include "monitor/orders/search.h"
+
+/* A list that a key has opened, and that covers the screen until Escape. It asks the store what the
+ * page asks: a selection and a sort. It owns the rows of the last answer, so a key is always about
+ * the row that is on the screen. Pure. */
+
+enum worklist_kind { WORKLIST_ORDERS, WORKLIST_REFUSALS, WORKLIST_SEARCH, WORKLIST_INCIDENTS };
+
+struct worklist {
+    struct worklist *parent; /* to which Escape leads; NULL: to the tables */
+    enum worklist_kind kind;
+    const char *subject; /* what the list is about, or the text of a search; not safe to print */
+    const char *hint;    /* a line for the remarks, or NULL */
+    struct list_spec spec;
+    int sort_step; /* how often the sort was changed */
+
+    struct order_list orders; /* or refusals */
+    struct incidents incidents;
+    struct strbuf remarks; /* lines, such as what the orders have in common */
+    int cursor;
+    int64_t due_ms; /* monotonic: when to ask again; 0: before the next key or picture */
+
+    struct arena arena;
+};
+
+/* Copies the subject and the selection, which may be NULL. */
+struct worklist *worklist_new(enum worklist_kind kind, const char *subject,
+                              const struct selection *selection);
+
+/* Frees the list, and returns its parent. */
+struct worklist *worklist_close(struct worklist *w);
+
+/* The lists behind a row, with the filters of the page's links. An incident may have none. */
+struct worklist *worklist_of_status(const struct status_summary *status);
+struct worklist *worklist_of_cause(const struct inbox_cause *cause);
+struct worklist *worklist_of_service(const struct service *service);
+struct worklist *worklist_of_incident(const struct incident *incident);
+
+/* Says which list the filters of a command line ask for. Returns false if they fit none. */
+bool worklist_kind_of(const struct selection *selection, enum worklist_kind *kind);
+
+/* Each replaces the rows, and keeps the cursor on its row. The last one empties `all`. */
+void worklist_take(struct worklist *w, const struct answers *answers);
+void worklist_take_search(struct worklist *w, const struct search *found,
+                          int (*offset_at)(int64_t ms));
+void worklist_take_incidents(struct worklist *w, struct incidents *all);
+
+int worklist_count(const struct worklist *w);
+void worklist_move(struct worklist *w, int step);
+
+/* Chooses the next sort. worklist_sort_name returns "by value", or "" if the list has no sort. */
+void worklist_sort(struct worklist *w);
+const char *worklist_sort_name(const struct worklist *w);
+
+/* What is under the cursor; NULL if the list is empty, or of the other kind. */
+const struct list_row *worklist_row(const struct worklist *w);
+const struct incident *worklist_incident(const struct worklist *w);
+
+/* Appends the lines below the rows: the remarks, or all about the chosen incident. */
+void worklist_describe(const struct worklist *w, const struct figures *f, struct strbuf *out);

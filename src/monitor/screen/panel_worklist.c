@@ -1,0 +1,204 @@
+/* A list of orders, refusals or incidents that covers the screen, with its remarks below it. */
+
+#include "monitor/screen/panel.h"
+
+#include <math.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "monitor/orders/incident_words.h"
+#include "monitor/report/orders_text.h"
+#include "monitor/screen/table.h"
+#include "monitor/text/money.h"
+#include "order/status_words.h"
+#include "record/order_names.h"
+
+#define ROWS_MIN 13 /* that the remarks leave to the rows and their titles */
+
+static void add_total(struct table *t, const struct list_row *row)
+{
+    table_add(t, STYLE_TEXT, "%s",
+              isfinite(row->total) ? money_text(row->total, row->currency).text : "");
+}
+
+static void add_fields(struct table *t, const struct list_row *row)
+{
+    const char *rest = row->names;
+    LOCAL_STRBUF text = {0};
+
+    for (struct order_name name; order_names_next(&rest, &name);)
+        if (name.kind != NAME_ID && name.kind != NAME_CUSTOMER)
+            strbuf_addf(&text, "%s%.*s", text.len ? ", " : "", (int)name.len, name.text);
+    table_add(t, STYLE_TEXT, "%s", strbuf_text(&text));
+}
+
+static void add_order(struct table *t, const struct figures *f, const struct list_row *row)
+{
+    table_add_row(t);
+    table_add(t, STYLE_TEXT, "%s", row->id);
+    table_add(t, STYLE_CHART, "%s", row->label);
+    table_add(t, row->is_overdue ? STYLE_WARN : STYLE_TEXT, "%s",
+              row->is_open ? format_wait(f->now_ms - row->since_ms).text : "");
+    table_add(t, STYLE_DIM, "%s", figures_moment(f, row->since_ms, TO_SECONDS).text);
+    add_total(t, row);
+    table_add(t, STYLE_TEXT, "%s", row->customer);
+    if (row->refusal)
+        table_add(t, STYLE_ERROR, "REFUSED");
+    else
+        table_add(t, STYLE_WARN, "%s", row->is_overdue ? "overdue" : "");
+    add_fields(t, row);
+}
+
+static void add_refusal(struct table *t, const struct figures *f, const struct list_row *row)
+{
+    const struct refusal *r = row->refusal;
+    char label[STATUS_SIZE];
+
+    status_label(r->status, strlen(r->status), label);
+    table_add_row(t);
+    table_add(t, STYLE_TEXT, "%s", *row->id ? row->id : r->place);
+    table_add(t, r->state == REFUSAL_REFUSED ? STYLE_ERROR : STYLE_NOTE, "%s%s",
+              refusal_state_name(r->state), refusal_is_outdated(r) ? ", outdated" : "");
+    table_add(t, STYLE_DIM, "%s ago", format_age(figures_age(f->now_ms, r->refused_ms)).text);
+    table_add(t, STYLE_CHART, "%s", label);
+    add_total(t, row);
+    table_add(t, STYLE_TEXT, "%s", refusal_refuser(r));
+    table_add(t, STYLE_DIM, "%s", r->place);
+    table_add(t, STYLE_TEXT, "%s", refusal_error(r));
+}
+
+static void add_incident(struct table *t, const struct figures *f, const struct incident *i)
+{
+    bool is_ongoing = i->state == INCIDENT_ONGOING;
+    LOCAL_STRBUF what = {0};
+
+    incident_add_text(i, &what);
+    table_add_row(t);
+    table_add(t, STYLE_DIM, "%s", format_minute(i->began_ms, figures_offset(f, i->began_ms)).text);
+    table_add(t, is_ongoing ? STYLE_WARN : STYLE_TEXT, "%s",
+              is_ongoing ? "ongoing" : format_wait(i->ended_ms - i->began_ms).text);
+    table_add(t, STYLE_STRONG, "%s", incident_has_orders(i) ? format_count(i->orders).text : "");
+    table_add(t, is_ongoing ? STYLE_WARN : STYLE_TEXT, "%s", what.data);
+}
+
+static void put_rows(struct screen *s, const struct view *v, struct rect r)
+{
+    const struct worklist *w = v->ui->work;
+    int text_max = r.width < 100 ? 20 : 40;
+    const struct column order_columns[] = {
+        {"ORDER", 0, text_max, 0, 0},
+        {"STATUS", 0, text_max, 0, 1},
+        {"WAITING", 0, 0, COLUMN_RIGHT | COLUMN_OPTIONAL, 3},
+        {"SINCE", 0, 0, 0, 7},
+        {"VALUE", 0, 20, COLUMN_RIGHT | COLUMN_OPTIONAL, 5},
+        {"CUSTOMER", 0, text_max, COLUMN_OPTIONAL, 6},
+        {"", 0, 0, COLUMN_OPTIONAL, 2},
+        {"KNOWN AS", 18, 0, COLUMN_OPTIONAL | COLUMN_STRETCHES, w->kind == WORKLIST_SEARCH ? 2 : 8},
+    };
+    const struct column refusal_columns[] = {
+        {"ORDER", 0, text_max, 0, 0},
+        {"STATE", 10, 0, 0, 0},
+        {"WHEN", 7, 0, COLUMN_RIGHT, 2},
+        {"EVENT", 0, text_max, COLUMN_OPTIONAL, 5},
+        {"VALUE", 0, 20, COLUMN_RIGHT | COLUMN_OPTIONAL, 3},
+        {"SERVICE", 0, text_max, COLUMN_OPTIONAL | COLUMN_KEEPS_END, 4},
+        {"RECORD", 0, 40, COLUMN_KEEPS_END, 6},
+        {"ERROR", 26, 0, COLUMN_STRETCHES, 1},
+    };
+    static const struct column incident_columns[] = {
+        {"BEGAN", 0, 0, 0, 1},
+        {"LASTED", 0, 0, COLUMN_RIGHT, 3},
+        {"ORDERS", 0, 0, COLUMN_RIGHT, 2},
+        {"WHAT", 20, 0, COLUMN_STRETCHES, 0},
+    };
+    struct table t = TABLE_ON(order_columns);
+    bool has_titles = r.height > 2;
+    int room = r.height - has_titles;
+    int first = MAX(w->cursor + 1 - room, 0);
+
+    if (w->kind == WORKLIST_REFUSALS)
+        t = TABLE_ON(refusal_columns);
+    else if (w->kind == WORKLIST_INCIDENTS)
+        t = TABLE_ON(incident_columns);
+    for (int i = first; i < MIN(first + room, worklist_count(w)); i++) {
+        if (w->kind == WORKLIST_INCIDENTS)
+            add_incident(&t, v->figures, &w->incidents.all.items[i]);
+        else if (w->kind == WORKLIST_REFUSALS)
+            add_refusal(&t, v->figures, &w->orders.rows.items[i]);
+        else
+            add_order(&t, v->figures, &w->orders.rows.items[i]);
+    }
+    table_put(&t, s, r, has_titles, w->cursor - first);
+    table_release(&t);
+}
+
+/* As in "3 orders, 12.50 EUR, oldest first". */
+static void add_note(const struct view *v, struct strbuf *out)
+{
+    const struct worklist *w = v->ui->work;
+    const struct order_summary *all = v->figures->order_summary;
+
+    if (w->kind == WORKLIST_INCIDENTS || w->orders.count == 0)
+        return;
+    strbuf_addf(out, "%s %s%s", format_count((int64_t)w->orders.count).text,
+                w->kind == WORKLIST_REFUSALS ? "refusal" : "order",
+                w->orders.count == 1 ? "" : "s");
+    if (all && w->orders.value.count > 0)
+        strbuf_addf(out, ", %s", orders_text_money(all, &w->orders.value).text);
+    strbuf_addf(out, ", %s", worklist_sort_name(w));
+}
+
+/* A long subject is cut, so that the note has room. */
+static struct rect put_frame(struct screen *s, const struct view *v, struct rect r)
+{
+    static const char *const names[] = {[WORKLIST_ORDERS] = "Orders: ",
+                                        [WORKLIST_REFUSALS] = "Refused: ",
+                                        [WORKLIST_SEARCH] = "Search: ",
+                                        [WORKLIST_INCIDENTS] = "Incidents"};
+    const char *subject = v->ui->work->subject;
+    LOCAL_STRBUF title = {0};
+    LOCAL_STRBUF note = {0};
+    size_t len = 0;
+    struct cell c;
+
+    add_note(v, &note);
+    for (int room = MAX(r.width - (int)note.len - 22, 12); subject[len] && room > 0;) {
+        len += text_next(subject + len, strlen(subject + len), s->ascii, &c);
+        room -= c.width;
+    }
+    strbuf_addf(&title, "%s%.*s%s", names[v->ui->work->kind], (int)len, subject,
+                subject[len] ? "…" : "");
+    return panel_frame(s, r, STYLE_TITLE, title.data, strbuf_text(&note));
+}
+
+static struct line_look remark_look(const char *line, size_t len)
+{
+    (void)line;
+    (void)len;
+    return (struct line_look){.style = STYLE_NOTE};
+}
+
+void panel_worklist(struct screen *s, const struct view *v, struct rect r)
+{
+    const struct worklist *w = v->ui->work;
+    LOCAL_STRBUF remarks = {0};
+    int rows;
+
+    r = put_frame(s, v, r);
+    if (r.width <= 0 || r.height <= 0)
+        return;
+    worklist_describe(w, v->figures, &remarks);
+    if (worklist_count(w) == 0) {
+        if (remarks.len == 0)
+            strbuf_addf(&remarks, "no %s is in this list now",
+                        w->kind == WORKLIST_REFUSALS ? "refusal" : "order");
+        panel_text(s, r, remarks.data, 0, NULL);
+        return;
+    }
+    rows = panel_text(s, (struct rect){.width = r.width}, strbuf_text(&remarks), 0, NULL);
+    rows = MAX(MIN(rows, r.height - MIN(ROWS_MIN, worklist_count(w) + 2)), 0);
+    r.height -= rows;
+    put_rows(s, v, r);
+    panel_text(s, (struct rect){r.x, r.y + r.height, r.width, rows}, strbuf_text(&remarks), 0,
+               remark_look);
+}

@@ -1,0 +1,307 @@
+#include "monitor/screen/worklist.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+#include "monitor/orders/incident_words.h"
+#include "monitor/report/fields_report.h"
+#include "monitor/report/incidents_report.h"
+#include "monitor/report/miss_report.h"
+#include "monitor/report/story_report.h"
+
+#define WORKLIST_NAME_SIZE ((size_t)2 * ORDER_ID_SIZE)
+
+#define MORE_ROWS 400 /* after the cursor; further ones are fetched as it moves */
+
+static const struct {
+    enum list_sort sort;
+    bool is_descending;
+    const char *name;
+} sorts[] = {
+    {SORT_URGENCY, false, "most urgent first"},
+    {SORT_SINCE, false, "oldest first"},
+    {SORT_SINCE, true, "newest first"},
+    {SORT_TOTAL, true, "by value"},
+    {SORT_ID, false, "by id"},
+    {SORT_STATUS, false, "by status"},
+    {SORT_CUSTOMER, false, "by customer"},
+};
+
+enum { OLDEST_FIRST = 1, NEWEST_FIRST = 2, SORTS = sizeof(sorts) / sizeof(*sorts) };
+
+/* ---- opening ---- */
+
+static struct selection_values copy_values(struct selection_values from, struct arena *arena)
+{
+    const char **items = arena_alloc(arena, (from.count + 1) * sizeof(*items));
+
+    for (size_t i = 0; i < from.count; i++)
+        items[i] = arena_strdup(arena, from.items[i]);
+    return (struct selection_values){items, from.count};
+}
+
+struct worklist *worklist_new(enum worklist_kind kind, const char *subject,
+                              const struct selection *selection)
+{
+    struct worklist *w = mem_alloc(sizeof(*w));
+
+    w->kind = kind;
+    w->subject = arena_strdup(&w->arena, subject);
+    w->spec = (struct list_spec){
+        .of_refusals = kind == WORKLIST_REFUSALS, .needs_sums = true, .needs_common = true};
+    w->sort_step = w->spec.of_refusals ? NEWEST_FIRST : 0;
+    if (!selection)
+        return w;
+    w->spec.selection = *selection;
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++)
+        w->spec.selection.values[key] = copy_values(selection->values[key], &w->arena);
+    return w;
+}
+
+struct worklist *worklist_close(struct worklist *w)
+{
+    struct worklist *parent = w->parent;
+
+    order_list_release(&w->orders);
+    incidents_release(&w->incidents);
+    strbuf_release(&w->remarks);
+    arena_release(&w->arena);
+    free(w);
+    return parent;
+}
+
+struct worklist *worklist_of_status(const struct status_summary *status)
+{
+    struct selection s = {.values[SELECT_STATUS] = SELECTION_OF(status->name)};
+    struct worklist *w = worklist_new(WORKLIST_ORDERS, status->label, &s);
+
+    w->sort_step = status->is_final ? NEWEST_FIRST : OLDEST_FIRST;
+    return w;
+}
+
+struct worklist *worklist_of_cause(const struct inbox_cause *cause)
+{
+    struct selection s = {.values[SELECT_OPEN] = SELECTION_OF(""),
+                          .values[SELECT_SERVICE] =
+                              SELECTION_OF(cause->service ? cause->service : "")};
+
+    s.values[cause->is_shape ? SELECT_SHAPE : SELECT_EXACT_CAUSE] = SELECTION_OF(cause->cause);
+    return worklist_new(WORKLIST_REFUSALS, cause->text, &s);
+}
+
+/* A few orders wait for any service that works, so its refusals matter more unless it is late. */
+struct worklist *worklist_of_service(const struct service *service)
+{
+    bool is_late = service->state != GROUP_KEEPS_UP || service->is_behind;
+    struct selection waiting = {.values[SELECT_WAITS_FOR] = SELECTION_OF(service->name)};
+    struct selection refused = {.values[SELECT_OPEN] = SELECTION_OF(""),
+                                .values[SELECT_SERVICE] = SELECTION_OF(service->name)};
+    LOCAL_STRBUF subject = {0};
+    struct worklist *w;
+
+    if (service->refused > 0 && !(is_late && service->waiting_orders > 0))
+        return worklist_new(WORKLIST_REFUSALS, service->name, &refused);
+    strbuf_addf(&subject, "waiting for %s", service->name);
+    w = worklist_new(WORKLIST_ORDERS, subject.data, &waiting);
+    if (service->refused > 0)
+        w->hint = "The service has also refused records; x lists them.";
+    return w;
+}
+
+struct worklist *worklist_of_incident(const struct incident *incident)
+{
+    struct incident_selection list;
+    LOCAL_STRBUF subject = {0};
+
+    if (!incident_has_orders(incident))
+        return NULL;
+    incident_select(incident, &list);
+    incident_add_what(incident, &subject);
+    return worklist_new(incident->kind == INCIDENT_REFUSALS ? WORKLIST_REFUSALS : WORKLIST_ORDERS,
+                        subject.data, &list.selection);
+}
+
+bool worklist_kind_of(const struct selection *selection, enum worklist_kind *kind)
+{
+    unsigned uses = FOR_ORDERS | FOR_REFUSALS;
+
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++)
+        if (selection_uses(selection, key))
+            uses &= filter_table[key].uses;
+    *kind = uses & FOR_ORDERS ? WORKLIST_ORDERS : WORKLIST_REFUSALS;
+    return uses != 0;
+}
+
+/* ---- the cursor ---- */
+
+int worklist_count(const struct worklist *w)
+{
+    return (int)(w->kind == WORKLIST_INCIDENTS ? w->incidents.all.count : w->orders.rows.count);
+}
+
+const struct list_row *worklist_row(const struct worklist *w)
+{
+    return (size_t)w->cursor < w->orders.rows.count ? &w->orders.rows.items[w->cursor] : NULL;
+}
+
+const struct incident *worklist_incident(const struct worklist *w)
+{
+    return (size_t)w->cursor < w->incidents.all.count ? &w->incidents.all.items[w->cursor] : NULL;
+}
+
+void worklist_move(struct worklist *w, int step)
+{
+    w->cursor = MAX(MIN(w->cursor + step, worklist_count(w) - 1), 0);
+    if (w->orders.rows.count < w->orders.count && w->cursor + MORE_ROWS / 4 > worklist_count(w))
+        w->due_ms = 0;
+}
+
+/* Two shops may use one id, and two services may refuse one record. */
+static void name_row(const struct worklist *w, int row, char name[WORKLIST_NAME_SIZE])
+{
+    const struct list_row *r;
+
+    *name = '\0';
+    if (row >= worklist_count(w))
+        return;
+    r = &w->orders.rows.items[row];
+    if (w->kind == WORKLIST_REFUSALS)
+        snprintf(name, WORKLIST_NAME_SIZE, "%s\n%s", r->refusal->place,
+                 refusal_refuser(r->refusal));
+    else
+        snprintf(name, WORKLIST_NAME_SIZE, "%s\n%s", r->id, r->customer);
+}
+
+/* If the row has gone, the cursor stays where it is. */
+static void find_row(struct worklist *w, const char *chosen)
+{
+    char name[WORKLIST_NAME_SIZE];
+
+    for (int i = 0; *chosen && i < worklist_count(w); i++) {
+        name_row(w, i, name);
+        if (strcmp(name, chosen) == 0) {
+            w->cursor = i;
+            return;
+        }
+    }
+    w->cursor = MAX(MIN(w->cursor, worklist_count(w) - 1), 0);
+}
+
+void worklist_sort(struct worklist *w)
+{
+    if (w->kind == WORKLIST_INCIDENTS)
+        return;
+    w->sort_step = (w->sort_step + 1) % SORTS;
+    if (w->spec.of_refusals && w->sort_step == 0) /* for refusals, that is the newest first */
+        w->sort_step++;
+    order_list_release(&w->orders);
+    w->orders = (struct order_list){0};
+    w->cursor = 0;
+    w->due_ms = 0;
+}
+
+const char *worklist_sort_name(const struct worklist *w)
+{
+    return w->kind == WORKLIST_INCIDENTS ? "" : sorts[w->sort_step].name;
+}
+
+/* ---- taking the rows ---- */
+
+static void take_rows(struct worklist *w, const struct answers *answers, struct list_spec spec)
+{
+    char chosen[WORKLIST_NAME_SIZE];
+
+    name_row(w, w->cursor, chosen);
+    spec.sort = sorts[w->sort_step].sort;
+    spec.is_descending = sorts[w->sort_step].is_descending;
+    spec.max_rows = (size_t)w->cursor + MORE_ROWS;
+    order_list_release(&w->orders);
+    answers->list(answers->self, &spec, &w->orders);
+    find_row(w, chosen);
+    strbuf_reset(&w->remarks);
+}
+
+void worklist_take(struct worklist *w, const struct answers *answers)
+{
+    struct err gap = {0};
+
+    take_rows(w, answers, w->spec);
+    if (w->orders.lacks_incident)
+        strbuf_adds(&w->remarks, UNKNOWN_INCIDENT "\n");
+    if (field_gaps_check(&answers->field_gaps, &w->spec.selection, &gap) < 0)
+        strbuf_addf(&w->remarks, "%s\n", gap.text);
+    fields_report_common(&w->orders.common, "In common: ", &w->remarks);
+    if (w->hint)
+        strbuf_addf(&w->remarks, "%s\n", w->hint);
+}
+
+/* A row shows the names that have matched, and not all that its order has. */
+static void show_matches(struct worklist *w, const struct search *found)
+{
+    ARRAY_EACH (row, &w->orders.rows) {
+        ARRAY_EACH (match, &found->matches) {
+            if (strcmp(match->id, row->id) == 0)
+                row->names = arena_strdup(&w->orders.arena, match->names);
+        }
+    }
+}
+
+void worklist_take_search(struct worklist *w, const struct search *found,
+                          int (*offset_at)(int64_t ms))
+{
+    ARRAY(const char *) ids = {0};
+    struct list_spec spec = w->spec;
+
+    *array_add(&ids) = found->id; /* without any id, the list would have all orders */
+    ARRAY_EACH (story, &found->orders)
+        *array_add(&ids) = story->id ? story->id : found->id;
+    ARRAY_EACH (story, &found->related)
+        *array_add(&ids) = story->id ? story->id : found->id;
+    ARRAY_EACH (match, &found->matches)
+        *array_add(&ids) = match->id;
+    for (int i = 0; i < found->similar.count; i++)
+        if (!found->similar.items[i].is_customer)
+            *array_add(&ids) = found->similar.items[i].id;
+    spec.selection.values[SELECT_ORDER] = (struct selection_values){ids.items, ids.count};
+    take_rows(w, found->answers, spec);
+    free(ids.items);
+    show_matches(w, found);
+    if (found->orders.count + found->related.count + found->matches.count == 0) {
+        miss_report_text(found, offset_at, &w->remarks);
+        strbuf_addc(&w->remarks, '\n');
+    }
+    if (found->has_more_matches)
+        strbuf_adds(&w->remarks, "More orders match; type more of the name.\n");
+    story_report_cut(found, "", &w->remarks);
+}
+
+void worklist_take_incidents(struct worklist *w, struct incidents *all)
+{
+    const struct incident *old = worklist_incident(w);
+    const struct incident *same = old ? incidents_get(all, incident_id(old)) : NULL;
+
+    if (same)
+        w->cursor = (int)(same - all->all.items);
+    incidents_release(&w->incidents);
+    w->incidents = *all;
+    *all = (struct incidents){0};
+    worklist_move(w, 0);
+    strbuf_reset(&w->remarks);
+}
+
+void worklist_describe(const struct worklist *w, const struct figures *f, struct strbuf *out)
+{
+    struct incidents chosen = w->incidents;
+
+    strbuf_adds(out, strbuf_text(&w->remarks));
+    if (w->kind != WORKLIST_INCIDENTS || (w->remarks.len > 0 && chosen.all.count == 0))
+        return;
+    if (chosen.all.count > 0) {
+        chosen.all.items += w->cursor;
+        chosen.all.count = 1;
+    }
+    incidents_report_text(&chosen, f->inbox, f->now_ms, f->settings->offset_at, out);
+}
