@@ -382,8 +382,7 @@ int live_run(struct monitor *m, struct err *e)
         const char *filter = selection_first_option(&m->options->selection);
 
         if (filter)
-            return err_set(e, ERR_USAGE, "--%s needs --orders or --refused, since %s", filter,
-                           why.text);
+            return options_refuse(filter, e);
         fprintf(stderr, "monitor: %s: printing one report\n", why.text);
         return reports_run(m, e);
     }

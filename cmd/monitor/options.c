@@ -161,7 +161,7 @@ static void take_values(struct options *o)
 
 /* ---- options that the question does not take ---- */
 
-static int refuse_option(const char *option, struct err *e)
+int options_refuse(const char *option, struct err *e)
 {
     LOCAL_STRBUF takers = {0};
     const char *last = NULL;
@@ -186,7 +186,7 @@ static int refuse_foreign_options(const struct options *o, struct err *e)
 {
     ARRAY_EACH (w, &o->words) {
         if (w->option && !question_takes(o->question, w->option) && !is_harmless(o, w->option))
-            return refuse_option(w->option, e);
+            return options_refuse(w->option, e);
     }
     return 0;
 }

@@ -50,6 +50,9 @@ enum args_result options_read(struct options *o, int argc, char **argv, struct c
                               struct err *e);
 void options_release(struct options *o);
 
+/* Says which questions take an option. Returns -1 with ERR_USAGE. */
+int options_refuse(const char *option, struct err *e);
+
 /* How often an option was given. The name of a question counts as its option. */
 int options_count(const struct options *o, const char *option);
 

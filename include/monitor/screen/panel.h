@@ -30,6 +30,9 @@ void panel_flow(struct screen *s, const struct view *v, struct rect r);
 void panel_chart(struct screen *s, const struct view *v, struct rect r);
 void panel_health(struct screen *s, const struct view *v, struct rect r);
 
+/* Puts the rate and the success rate on the lower edge of a frame that covers the tiles. */
+void panel_flow_edge(struct screen *s, const struct view *v, struct rect r);
+
 /* A list. `placed` has a bit for each list with a place of its own. PANEL_EVENTS is the place of
  * all others: it shows the active one, and its title names them. */
 void panel_list(struct screen *s, const struct view *v, struct rect r, enum panel panel,

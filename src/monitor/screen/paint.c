@@ -234,6 +234,8 @@ void paint(struct screen *s, const struct view *v)
         panel_list(s, v, area, PANEL_EVENTS, 0);
     else
         paint_layout(s, v, layout, area);
+    if (v->figures->state != FLOW_WAITING && (has_page(v->ui) || is_list_alone(s->height, v->ui)))
+        panel_flow_edge(s, v, area);
     if (s->height > 2)
         panel_keys(s, v);
 }

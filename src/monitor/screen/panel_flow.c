@@ -21,7 +21,7 @@ static enum style judged(const struct view *v, int rule)
 static void add_rates(struct fields *t, const struct view *v)
 {
     const struct figures *f = v->tiles;
-    struct field *row = fields_add(t, 9, "events");
+    struct field *row = fields_add(t, 10, "messages");
 
     row->style = judged(v, HEALTH_PROGRESS);
     field_add(row, "%s/s", format_rate(f->rate_10s).text);
@@ -33,6 +33,35 @@ static void add_rates(struct fields *t, const struct view *v)
     if (isfinite(f->arriving))
         field_add(row, "%s/s arriving", format_rate(f->arriving).text);
     field_add(row, "%s/s in 15 min", format_rate(f->rate_15m).text);
+}
+
+/* Of the last minute; of the latest records if that had none. */
+static struct text_buffer success_rate(const struct figures *f)
+{
+    return format_percent(f->minute.received > 0 ? f->minute.success : f->success_last);
+}
+
+static void add_success(struct fields *t, const struct view *v)
+{
+    struct field *row = fields_add(t, 9, "success rate");
+
+    row->style = judged(v, HEALTH_SUCCESS);
+    field_add(row, "%s", success_rate(v->tiles).text);
+    if (watch_rules_only_takes(v->tiles))
+        field_add(row, "as far as is known");
+}
+
+void panel_flow_edge(struct screen *s, const struct view *v, struct rect r)
+{
+    LOCAL_STRBUF text = {0};
+
+    if (panel_inside(s, r).x == r.x + 1) /* it has no frame */
+        return;
+    strbuf_addf(&text, " %s messages/s", format_rate(v->figures->rate_10s).text);
+    if (!v->figures->services)
+        strbuf_addf(&text, ", success rate %s", success_rate(v->figures).text);
+    strbuf_addc(&text, ' ');
+    screen_put_right(s, r.x + r.width - 2, r.y + r.height - 1, r.width - 4, STYLE_DIM, text.data);
 }
 
 static void add_handler(struct fields *t, const struct view *v)
@@ -128,6 +157,7 @@ static void add_processing(struct fields *t, const struct view *v)
 {
     struct field *row;
 
+    add_success(t, v);
     add_handler(t, v);
     add_latency(t, v);
     row = fields_add(t, 6, "15 min");

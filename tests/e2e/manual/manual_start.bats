@@ -69,7 +69,8 @@ has_status() { # STATUS
   not_run 'docker *' 'it needs Docker; start_failures.bats checks the names in docker-compose.yaml'
   not_run 'scripts/local_kafka.sh *' 'it needs port 9092; the Kafka of this test was started with this script'
   endless './bin/tracker *'
-  endless './bin/producer *'
+  unset PRODUCER_LIFE_CYCLE # the guide must say it
+  endless '*./bin/producer *'
   before './bin/monitor *' 'wait_for has_status paid'
   endless 'tail -f *'
   prints 'tail -f *' '"event": '

@@ -652,7 +652,7 @@ TEST(times_are_as_people_say_them)
 
         feed(&s, &r);
     }
-    assert_shows(&s, 80, 24, "done after  8.0 s, 99 % in 1h57m25s");
+    assert_says(&s, 90, 24, "done after 8.0 s, 99 % in 1h57m25s");
     assert_says(&s, 80, 24, " 1h57m42s ");
     stage_release(&s);
 }
@@ -712,6 +712,20 @@ TEST(a_refused_order_has_its_id_and_its_reason)
     feed_refused(&s, "orders", "SO-000777");
     assert_says(&s, 80, 24, " SO-000777 REFUSED: no VAT number 3 attempts ");
     assert_says(&s, 120, 40, " SO-000777 REFUSED: no VAT number 3 attempts ");
+    stage_release(&s);
+}
+
+TEST(the_success_rate_is_in_every_view_even_if_nothing_has_failed)
+{
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 0, 0);
+    assert_says(&s, 80, 24, "success rate 100.00 %");
+    for (const char *key = "xvi?"; *key; key++) {
+        ui_press(&s.ui, s.activity, *key, 8);
+        assert_says(&s, 80, 24, "messages/s, success rate 100.00 %");
+    }
     stage_release(&s);
 }
 
