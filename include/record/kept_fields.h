@@ -12,8 +12,8 @@
 
 #define KEPT_FIELD_MAX_BYTES 4096 /* a larger value is left out */
 
-/* Returns the decoded order with headers and key, in which the paths of fields are looked up. A record
- * that was not decoded has only those. */
+/* Returns the decoded order with headers and key, in which the paths of fields are looked up.
+ * A record that was not decoded has only those. */
 const struct json_node *kept_fields_record(const struct message *m, const struct order_facts *order,
                                            bool with_value, struct arena *arena);
 

@@ -35,7 +35,7 @@ static bool has_limit(const struct store *s, int64_t kind)
 uint64_t store_kinds_hash(const struct store *s)
 {
     const char *rest = s->options.waits.overdue_after;
-    uint64_t sum = (uint64_t)(s->catalog.kind_field + 1);
+    uint64_t sum = (uint64_t)s->catalog.kind_field + 1;
 
     for (struct limit limit; limit_list_next(&rest, &limit);)
         sum += (uint64_t)kind_key(limit.kind, limit.kind_len);

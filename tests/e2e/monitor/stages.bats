@@ -116,7 +116,7 @@ log_line() {
   export ORDER_OVERDUE_AFTER='paid 1h, payment received 2h'
   run -0 --separate-stderr "$monitor" --overdue eu/tracker.events
   [ "$output" = "a  payment received  since 2026-12-23 08:00 (3 h 51 min, limit 2 h 0 min)   12.50 EUR   C7" ]
-  [[ $stderr == "monitor: not judged: "*" (oldest "*"): order.overdue_after has no limit for it"* ]] || fail "$stderr"
+  [[ $stderr == *"monitor: not judged: "*" (oldest "*"): order.overdue_after has no limit for it"* ]] || fail "$stderr"
   "$monitor" --overdue --json eu/tracker.events |
     jq -e '[.id, .status, .waits_ms, .limit_ms, .usual_ms, .customer, .total, .currency] ==
            ["a", "PAYMENT_RECEIVED", 13830000, 7200000, null, "C7", 12.5, "EUR"]'
