@@ -159,6 +159,10 @@ class Routes(unittest.TestCase):
         self.assertEqual(self.post("preview", source="127.0.0.2", action="note", order="SO-1")[0], 200)
         wait_for(lambda: self.post("preview", action="note", order="SO-1")[0] == 200)
 
+    def test_exceptions_that_cannot_be_read_select_nothing(self):
+        self.listen()
+        self.assertEqual(self.post("preview", action="dismiss", refusals="all", **{"except": "SO-1"})[0], 400)
+
     def test_a_preview_is_confirmed_once_and_covers_nothing_that_has_changed_since(self):
         self.listen()
         first, second = self.preview(), self.preview()

@@ -19,7 +19,7 @@ const NAMED = 3; // services at an arrow, and other steps in a box
 const WORD_END = /(?<=[-._/ ])|(?<=\p{Ll})(?=\p{Lu})/u; // as in "mail-service", "shop.mail" and "MailService"
 
 // The classes of page.css for the room in the row, with the letters that fit at an arrow and in a box.
-const ROOMS = [{ name: 'tight', arrow: 8, box: 13 }, { name: 'roomy', arrow: 12, box: 13 }];
+const ROOMS = [{ name: 'tight', arrow: 8, box: 13 }, { name: 'roomy', arrow: 13, box: 13 }];
 
 /**
  * @typedef {object} Box
