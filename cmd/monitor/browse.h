@@ -5,8 +5,8 @@
 /* Asks the store for what the screen has opened: a list, or the story of an order. All functions
  * need the figures of monitor_take. */
 
-/* Asks again for what is shown, if that is due. With `is_urgent`, a key is waiting for its answer,
- * so only what has never been asked is due. */
+/* Asks again for what is shown, if that is due. With `is_urgent`, a key may be waiting for its
+ * answer, so only what has never been asked is due. */
 void browse_update(struct monitor *m, bool is_urgent);
 
 /* Opens the list that the filters of the command line select, if there are any. */

@@ -19,25 +19,39 @@
 #include "monitor/screen/paint.h"
 #include "monitor/screen/term.h"
 #include "monitor/text/format.h"
+#include "operate.h"
 #include "trace_hint.h"
 
 #define KEY_MS    25   /* shortest time between two frames when keys are pressed */
 #define IDLE_MS   1000 /* longest time between two frames: the screen shows a clock */
+#define BUSY_MS   500  /* after a key, another one is likely, so no list is asked for again */
 #define SPEED_MS  500  /* shortest time over which the reading speed is measured */
 #define FIRST_MS  100  /* longest wait for data before the first frame */
 #define NOTICE_MS 30000
 #define SHORT_MS  5000 /* for notices that answer a key */
 
+/* A y confirms only after a quiet time since the question was drawn, and before another one. */
+#define ARM_MS   300
+#define ALONE_MS 50
+
+#define PASTE_MS 2000 /* without input, a paste has ended even if its end was lost */
+
+/* A smaller window cannot show what is confirmed. */
+#define DIALOG_WIDTH  40
+#define DIALOG_HEIGHT 10
+
 /* The state of the loop: mostly what decides when to draw again. */
 struct loop {
-    int64_t drawn_ms; /* when the last frame was drawn; monotonic */
-    uint64_t rows;    /* lines counted by then */
-    size_t holes;     /* in the history, that were reported */
-    int left_out;     /* journals reported as left out */
-    int wait_ms;      /* until the next poll of the files; 0: new lines are waiting */
-    bool has_key;     /* a key was pressed since the last frame */
-    bool has_mouse;   /* the mouse wheel moves the cursor */
-    int64_t frames;   /* drawn so far */
+    int64_t drawn_ms;           /* when the last frame was drawn; monotonic */
+    uint64_t rows;              /* lines counted by then */
+    size_t holes;               /* in the history, that were reported */
+    int left_out;               /* journals reported as left out */
+    int wait_ms;                /* until the next poll of the files; 0: new lines are waiting */
+    bool has_key;               /* a key was pressed since the last frame */
+    bool has_mouse;             /* the mouse wheel moves the cursor */
+    int64_t frames;             /* drawn so far */
+    int64_t answered_ms;        /* when the first frame after the latest key was drawn; monotonic */
+    struct operator_desk *desk; /* NULL: the screen is read-only */
 };
 
 /* Measures how fast the part of the journal is read whose progress the screen shows. */
@@ -80,7 +94,7 @@ static void draw(struct monitor *m, struct loop *l)
     struct rect size = term_size();
 
     monitor_take(m);
-    browse_update(m, l->has_key);
+    browse_update(m, l->has_key || clock_mono_ms(m->clock) - l->answered_ms < BUSY_MS);
     measure_reading(m);
     ui_keep_row(&m->ui, &m->figures);
     screen_init(&s, size.width, size.height, m->ascii);
@@ -89,6 +103,7 @@ static void draw(struct monitor *m, struct loop *l)
     screen_release(&s);
     l->drawn_ms = clock_mono_ms(m->clock);
     l->rows = count_rows(m);
+    l->answered_ms = l->has_key ? l->drawn_ms : l->answered_ms;
     l->has_key = false;
     l->frames++;
 }
@@ -260,7 +275,20 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
     case UI_NOTHING:
         break;
     case UI_QUIT:
-        return false;
+        return l->desk && !operate_may_quit(l->desk);
+    case UI_SEND:
+    case UI_DISMISS:
+    case UI_CLOSE:
+    case UI_NOTE:
+    case UI_OUTPUT:
+    case UI_PREVIEW:
+    case UI_CONFIRM:
+        if (l->desk)
+            operate_act(l->desk, action);
+        else
+            ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS,
+                      "this screen is read-only; to act, quit and start the monitor with --act");
+        break;
     case UI_REDRAW:
         term_redraw();
         break;
@@ -298,23 +326,54 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
     return true;
 }
 
+/* Call it when no input is waiting. Only time tells a person's y from one in pasted text, since not
+ * every terminal marks a paste. */
+static void notice_quiet(struct monitor *m, struct loop *l)
+{
+    int64_t quiet_ms = l->has_key ? 0 : clock_mono_ms(m->clock) - l->answered_ms;
+    struct rect size = term_size();
+
+    if (quiet_ms >= PASTE_MS)
+        m->ui.is_pasting = false;
+    if (m->ui.dialog.step != DIALOG_QUESTION || quiet_ms < ARM_MS)
+        return;
+    if (size.width >= DIALOG_WIDTH && size.height >= DIALOG_HEIGHT)
+        dialog_arm(&m->ui.dialog);
+    else
+        dialog_return(&m->ui.dialog, "the window is too small");
+    l->has_key = true;
+}
+
+/* False also if the terminal has gone, or a signal has come. */
+static bool is_key_alone(void)
+{
+    struct pollfd in = {.fd = STDIN_FILENO, .events = POLLIN};
+
+    return poll(&in, 1, ALONE_MS) == 0 && stop_count() == 0;
+}
+
 static bool take_keys(struct monitor *m, struct loop *l)
 {
     int key;
 
     if (m->ui.notice_until_ms <= clock_wall_ms(m->clock))
         m->ui.notice_until_ms = 0; /* expired: Escape has no notice to dismiss */
+    if (m->ui.outcome_until_ms <= clock_wall_ms(m->clock))
+        m->ui.outcome_until_ms = 0;
     while ((key = term_key()) != TERM_NO_KEY) {
         struct rect size = term_size();
         int page = paint_page(size.width, size.height, &m->ui);
 
         l->has_key = true;
+        if (key == TERM_RESIZE || (m->ui.dialog.step == DIALOG_ARMED && !is_key_alone()))
+            dialog_return(&m->ui.dialog, NULL);
         if (key == TERM_RESIZE)
             term_redraw();
         else if (!act(m, l, ui_press(&m->ui, m->activity, key, page)))
             return false;
         paint_limit_detail(size.width, size.height, m->ascii, &m->view, &m->ui);
     }
+    notice_quiet(m, l);
     return true;
 }
 
@@ -332,9 +391,9 @@ static bool wait_for_input(int timeout_ms)
     return ioctl(STDIN_FILENO, FIONREAD, &waiting) == 0 && waiting > 0;
 }
 
-static int run_loop(struct monitor *m)
+static int run_loop(struct monitor *m, struct operator_desk *desk)
 {
-    struct loop loop = {0};
+    struct loop loop = {.desk = desk};
 
     while (stop_count() == 0) {
         if (!wait_for_input(loop.wait_ms) || !take_keys(m, &loop))
@@ -342,6 +401,8 @@ static int run_loop(struct monitor *m)
         loop.wait_ms = monitor_poll(m);
         m->activity = trackers_activity(&m->trackers);
         notice_files(m, &loop);
+        if (desk)
+            operate_poll(desk);
         monitor_notify(m);
         if (!is_due(m, &loop)) {
             loop.wait_ms = loop.has_key ? MIN(loop.wait_ms, KEY_MS) : loop.wait_ms;
@@ -373,23 +434,37 @@ static void name_trace(struct monitor *m)
                   "For the trace in this folder, run monitor -c %s   Esc dismisses", settings);
 }
 
+/* A report would ignore a filter, and could not act. */
+static int run_without_screen(struct monitor *m, const struct err *why, struct err *e)
+{
+    const char *option = m->options->act ? "act" : selection_first_option(&m->options->selection);
+
+    if (option)
+        return options_refuse(option, e);
+    fprintf(stderr, "monitor: %s: printing one report\n", why->text);
+    return reports_run(m, e);
+}
+
 int live_run(struct monitor *m, struct err *e)
 {
+    struct operator_desk *desk = NULL;
     struct err why = {0};
     int status;
 
+    if (m->options->act && !(desk = operate_open(m, e)))
+        return -1;
     if (term_open(has_color(m->options->color), &why) < 0) {
-        const char *filter = selection_first_option(&m->options->selection);
-
-        if (filter)
-            return options_refuse(filter, e);
-        fprintf(stderr, "monitor: %s: printing one report\n", why.text);
-        return reports_run(m, e);
+        operate_close(desk);
+        return run_without_screen(m, &why, e);
     }
     m->has_screen = true;
+    m->ui.can_act = desk != NULL;
+    if (desk)
+        term_mark_pastes();
     name_trace(m);
     browse_filters(m);
-    status = monitor_begin_notify(m, e) < 0 ? -1 : run_loop(m);
+    status = monitor_begin_notify(m, e) < 0 ? -1 : run_loop(m, desk);
     term_close();
+    operate_close(desk);
     return status;
 }

@@ -8,6 +8,7 @@
 #include "base/duration.h"
 #include "base/list.h"
 #include "help.h"
+#include "journal/tracker_paths.h"
 #include "kafka/kafka_conf.h"
 #include "sources.h"
 #include "words.h"
@@ -68,6 +69,9 @@ static void add_details(struct arg_table *t, struct options *o)
                  "too low."),
 
         arg_rare_group("The screen"),
+        arg_flag(0, "act", &o->act,
+                 "Let the screen send again, dismiss, close and note. Each action shows a preview "
+                 "and asks for a confirmation. Without this option, the screen is read-only."),
         arg_text(0, "color", "WHEN", &o->color,
                  "Choose when the screen uses colors: `always`, `never` or `auto`. With `auto`, "
                  "the default, the variable NO_COLOR turns colors off."),
@@ -173,6 +177,8 @@ int options_refuse(const char *option, struct err *e)
             strbuf_addf(&takers, "%s--%s", takers.len > 0 ? ", " : "", last);
         last = q->option;
     }
+    if (!last)
+        return err_set(e, ERR_USAGE, "--%s is only for the screen in a terminal", option);
     return err_set(e, ERR_USAGE, "--%s needs %s%s--%s", option, strbuf_text(&takers),
                    takers.len > 0 ? " or " : "", last);
 }
@@ -244,6 +250,17 @@ static int read_values(struct options *o, struct err *e)
         return err_set(e, ERR_USAGE, "--size %s: expected WIDTHxHEIGHT, as in 120x40", o->size);
     if (o->color && !list_has("always, never, auto", o->color))
         return err_set(e, ERR_USAGE, "--color %s: expected always, never or auto", o->color);
+    return 0;
+}
+
+/* The producer gets one set of settings, so a monitor can act for only one journal. */
+int options_check_acting(const struct options *o, struct err *e)
+{
+    if (o->source_count != 1 || tracker_path_is_pattern(o->sources[0].events))
+        return err_set(e, ERR_USAGE,
+                       "start this monitor for one journal, with the settings of its tracker");
+    if (o->since)
+        return err_set(e, ERR_USAGE, "a preview needs the whole history, so leave out --since");
     return 0;
 }
 

@@ -19,6 +19,7 @@ struct options {
     bool no_history;
     bool ascii;
     bool sync;
+    bool act;
     bool force;
     bool reopen;
     int64_t watch_seconds;
@@ -52,6 +53,9 @@ void options_release(struct options *o);
 
 /* Says which questions take an option. Returns -1 with ERR_USAGE. */
 int options_refuse(const char *option, struct err *e);
+
+/* Checks that the other options let a page or a screen act. Returns 0, or -1 with `e`. */
+int options_check_acting(const struct options *o, struct err *e);
 
 /* How often an option was given. The name of a question counts as its option. */
 int options_count(const struct options *o, const char *option);

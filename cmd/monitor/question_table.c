@@ -17,7 +17,7 @@
 
 const struct question questions[] = {
     {
-        .options = JUDGING ", color, ascii, sync, frames",
+        .options = JUDGING ", color, ascii, sync, frames, act",
         .filters = FOR_ORDERS | FOR_REFUSALS,
         .check = check_screen,
         .text = write_report, /* without a terminal */

@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include "base/stop.h"
-#include "journal/tracker_paths.h"
 #include "monitor/web/acting.h"
 #include "monitor/web/list_request.h"
 #include "monitor/web/routes.h"
@@ -104,19 +103,12 @@ static int choose_key(struct login *login, const char *setting, const struct end
     return 0;
 }
 
-/* The producer gets one set of settings, so the page can act for only one journal. */
 static int begin_acting(const struct monitor *m, struct site *site, struct httpd *h, struct err *e)
 {
     const struct options *o = m->options;
 
-    if (o->source_count != 1 || tracker_path_is_pattern(o->sources[0].events))
-        return err_set(e, ERR_USAGE,
-                       "monitor.operator_key: start this monitor for one journal, with the "
-                       "settings of its tracker");
-    if (o->since)
-        return err_set(
-            e, ERR_USAGE,
-            "monitor.operator_key: a preview needs the whole history, so leave out --since");
+    if (options_check_acting(o, e) < 0)
+        return err_wrap(e, "monitor.operator_key");
     site->acting = acting_open(site, m->cfg, &o->settings, o->sources[0].events, m->clock, e);
     if (!site->acting)
         return -1;

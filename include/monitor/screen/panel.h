@@ -41,6 +41,7 @@ void panel_list(struct screen *s, const struct view *v, struct rect r, enum pane
 /* The list that a key has opened. */
 void panel_worklist(struct screen *s, const struct view *v, struct rect r);
 
+void panel_dialog(struct screen *s, const struct view *v, struct rect r);
 void panel_waiting(struct screen *s, const struct view *v, struct rect r);
 
 /* The help, the verdict or the detail, whichever is open. */

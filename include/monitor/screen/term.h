@@ -31,6 +31,9 @@ void term_redraw(void);
  * TERM_NO_KEY if none was pressed. Does not wait. */
 int term_key(void);
 
+/* Asks the terminal to mark pasted text with UI_KEY_PASTE_BEGIN and UI_KEY_PASTE_END. */
+void term_mark_pastes(void);
+
 /* Makes the mouse wheel act as the arrow keys up and down, or gives it back to the terminal. */
 void term_mouse(bool on);
 

@@ -6,6 +6,7 @@
 #include "base/strbuf.h"
 #include "monitor/health/activity.h"
 #include "monitor/health/figures.h"
+#include "monitor/screen/dialog.h"
 #include "monitor/screen/worklist.h"
 
 /* What the user has chosen to see. Keys change it, paint shows it. Pure. */
@@ -27,6 +28,7 @@ enum panel {
 enum ui_key {
     UI_KEY_TAB = '\t',
     UI_KEY_ENTER = '\n',
+    UI_KEY_CLEAR_LINE = 21, /* Ctrl+U */
     UI_KEY_ESCAPE = 27,
     UI_KEY_BACKSPACE = 127,
     UI_KEY_UP = 0x110000,
@@ -36,6 +38,8 @@ enum ui_key {
     UI_KEY_HOME,
     UI_KEY_END,
     UI_KEY_BACK_TAB,
+    UI_KEY_PASTE_BEGIN, /* the keys between these two are pasted text */
+    UI_KEY_PASTE_END,
 };
 
 /* What a key makes the caller do. The value is the usual key. */
@@ -51,6 +55,15 @@ enum ui_action {
     UI_SNAPSHOT = 'w',      /* write the screen to a file */
     UI_MOUSE = 'm',         /* turn the mouse wheel on or off */
     UI_SKIP_HISTORY = 'b',
+
+    /* These four ask for a preview, and for dialog_show. */
+    UI_SEND = 'S',
+    UI_DISMISS = 'D',
+    UI_CLOSE = 'C',
+    UI_NOTE = '+',
+    UI_OUTPUT = 'O',         /* show what the producer has said */
+    UI_PREVIEW = UI_KEY_TAB, /* see enum dialog_result for these two */
+    UI_CONFIRM = UI_KEY_PASTE_END + 1,
 };
 
 #define UI_FILTER_MAX 64
@@ -97,6 +110,13 @@ struct ui {
     int detail_scroll;
     char notice[160]; /* shown until `notice_until_ms`, or until Escape sets that to 0 */
     int64_t notice_until_ms;
+
+    bool can_act; /* set by the caller */
+    bool is_pasting;
+    struct dialog dialog;
+    char outcome[200]; /* of the latest action, shown until `outcome_until_ms`; may be "" */
+    int64_t outcome_until_ms;
+    bool has_trouble; /* that outcome is a warning */
 };
 
 void ui_init(struct ui *ui);

@@ -24,6 +24,9 @@ struct worklist {
     struct incidents incidents;
     struct strbuf remarks; /* lines, such as what the orders have in common */
     int cursor;
+    struct hash_table marks; /* from a refusal_key to a bool */
+    size_t mark_count;
+    bool marks_all; /* when the next rows are taken */
     int64_t due_ms; /* monotonic: when to ask again; 0: before the next key or picture */
 
     struct arena arena;
@@ -57,6 +60,17 @@ void worklist_move(struct worklist *w, int step);
 /* Chooses the next sort. worklist_sort_name returns "by value", or "" if the list has no sort. */
 void worklist_sort(struct worklist *w);
 const char *worklist_sort_name(const struct worklist *w);
+
+/* Only open refusals can be marked. A mark follows its row, and ends when the refusal is closed or
+ * fails again. worklist_mark changes the cursor's row, and moves on. worklist_mark_all marks all
+ * that the list has now, or none if some are marked. */
+void worklist_mark(struct worklist *w);
+void worklist_mark_all(struct worklist *w);
+void worklist_unmark(struct worklist *w);
+bool worklist_is_marked(const struct worklist *w, const struct list_row *row);
+
+/* Adds the keys of the marked refusals to a set, or without marks that of the cursor's row. */
+void worklist_add_chosen(const struct worklist *w, struct hash_table *keys);
 
 /* What is under the cursor; NULL if the list is empty, or of the other kind. */
 const struct list_row *worklist_row(const struct worklist *w);

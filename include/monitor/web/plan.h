@@ -31,6 +31,10 @@ struct plan {
 
 void plan_release(struct plan *p);
 
+/* Call it before each of the others. A decision must know all that was done before it, also a
+ * moment ago on the command line. */
+int plan_catch_up(struct store *store, const struct clock *clock, struct err *e);
+
 /* Plans to send or dismiss the open refusals of a list. If `ticked` is not NULL, it is a set of
  * keys that narrows the list. The caller has set `kind`, `excepted` and `skips_outdated`. */
 int plan_refusals(struct plan *p, struct store *store, const struct selection *selection,

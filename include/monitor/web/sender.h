@@ -7,8 +7,8 @@
 #include "config/args.h"
 #include "monitor/web/send_results.h"
 
-/* The redrive that the page has started. The monitor does not connect to Kafka, so it runs
- * `producer --redrive` as a child, one at a time. The child alone records the sends, and the
+/* The redrive that the page or the screen has started. The monitor does not connect to Kafka, so it
+ * runs `producer --redrive` as a child, one at a time. The child alone records the sends, and the
  * progress is read from that record. If an operator stops it or the monitor dies, the child gets
  * SIGTERM, waits for the records in flight, and leaves the other refusals open. */
 
@@ -56,8 +56,8 @@ int sender_start(struct sender *s, const struct sender_task *task, struct err *e
 /* Asks the running redrive to end, and does not wait. A second call does nothing. */
 void sender_stop(struct sender *s);
 
-/* Notices the end of the child. */
-void sender_poll(struct sender *s);
+/* Returns true if the child has just ended. */
+bool sender_poll(struct sender *s);
 
 /* Writes the progress or the result of the latest redrive, or null. */
 void sender_put(struct json_writer *w, const char *key, struct sender *s);

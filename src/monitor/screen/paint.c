@@ -189,7 +189,7 @@ static struct rect area_of(int width, int height, int notices)
 
 static bool has_page(const struct ui *ui)
 {
-    return ui->sheet || ui->shows_detail;
+    return ui->sheet || ui->shows_detail || ui->dialog.step != DIALOG_CLOSED;
 }
 
 /* A list in which one works gets the whole screen, unless its place is large enough. */
@@ -224,7 +224,9 @@ void paint(struct screen *s, const struct view *v)
     panel_header(s, v);
     area = area_of(s->width, s->height,
                    panel_notices(s, v, max_notices(s->height, v->ui, layout), has_page(v->ui)));
-    if (has_page(v->ui))
+    if (v->ui->dialog.step != DIALOG_CLOSED)
+        panel_dialog(s, v, area);
+    else if (has_page(v->ui))
         panel_page(s, v, area);
     else if (v->figures->state == FLOW_WAITING)
         panel_waiting(s, v, area);
@@ -268,7 +270,8 @@ int paint_page_width(int width, int height)
 void paint_limit_detail(int width, int height, bool ascii, const struct view *v, struct ui *ui)
 {
     struct screen s = {.width = width, .height = height, .ascii = ascii};
-    int end = panel_page_end(&s, v, area_of(width, height, ui->notice_until_ms != 0));
+    int end =
+        panel_page_end(&s, v, area_of(width, height, ui->notice_until_ms || ui->outcome_until_ms));
     int *scroll = ui->sheet ? &ui->sheet_scroll : &ui->detail_scroll;
 
     if (*scroll > end)

@@ -12,7 +12,7 @@
 #include "base/utf8.h"
 #include "monitor/orders/overdue.h"
 
-#define NOTICES_MAX (HEALTH_RULES + NOTE_KINDS + 4)
+#define NOTICES_MAX (HEALTH_RULES + NOTE_KINDS + 5)
 #define TEXT_X      3 /* after the symbol */
 #define MORE        " … a shows all"
 
@@ -96,6 +96,9 @@ static void collect(struct notices *all, const struct view *v, bool only_answer)
     all->count = 0;
     if (v->ui->notice_until_ms > f->now_ms)
         add(all, "i", STYLE_NOTE, "%s", v->ui->notice);
+    if (*v->ui->outcome && v->ui->outcome_until_ms > f->now_ms && !(only_answer && all->count > 0))
+        add(all, v->ui->has_trouble ? "!" : "i", v->ui->has_trouble ? STYLE_WARN : STYLE_NOTE, "%s",
+            v->ui->outcome);
     if (only_answer)
         return;
     if (f->is_catching_up || f->activity->history.is_reading)

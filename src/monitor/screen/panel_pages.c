@@ -19,11 +19,19 @@ enum {
     READING = 64,  /* the monitor reads history */
     RUNNING = 128, /* the lists are not paused */
     PAUSED = 256,
-    CYCLE = 1024,    /* orders have a life cycle */
-    TRACE = 2048,    /* the journal is that of a trace */
-    SORTS = 8192,    /* the list can be sorted */
-    DETAILS = 16384, /* Enter leads to orders, so another key has the details */
-    HELD = 512,      /* the active list is neither paused nor follows the newest row */
+    CYCLE = 1024,        /* orders have a life cycle */
+    TRACE = 2048,        /* the journal is that of a trace */
+    SORTS = 8192,        /* the list can be sorted */
+    DETAILS = 16384,     /* Enter leads to orders, so another key has the details */
+    MARKS = 1 << 16,     /* refusals can be marked */
+    ACTS = 1 << 17,      /* an order or refusals are shown, and the screen can act */
+    READ_ONLY = 1 << 18, /* or it cannot */
+    ONE_ORDER = 1 << 19, /* an order is shown, and the screen can act */
+    IN_DIALOG = 1 << 20,
+    CAN_GO_ON = 1 << 21,
+    OUTDATED = 1 << 22,
+    ARMED = 1 << 23,
+    HELD = 512, /* the active list is neither paused nor follows the newest row */
 };
 
 /* The bar shows as many keys as fit, the most important first. */
@@ -36,11 +44,21 @@ static const struct {
     {"Ctrl+C", "Quit", ON_FILTER, NULL},
     {"Enter", "Find orders, and keep the filter", ON_FILTER, NULL},
     {"Esc", "Clear it", ON_FILTER, NULL},
+    {"y", "Yes", ARMED, NULL},
+    {"Enter", "Go on", CAN_GO_ON, NULL},
+    {"Esc", "Cancel", IN_DIALOG, NULL},
+    {"Tab", "With or without the outdated records", OUTDATED, NULL},
     {"q", "Quit", ON_ROWS | ON_WAITING | ON_PAGE, "quit, as does Ctrl+C"},
-    {"Esc", "Close", ON_PAGE, NULL},
+    {"Esc", "Back", ON_PAGE, NULL},
     {"Esc", "Back", ON_WORK, "back to the row from which you came; or clear the filter"},
     {"r", "Retry now", ON_WAITING, NULL},
     {"?", "Help", ON_ROWS | ON_WAITING | ON_PAGE, "this page"},
+    {"Space", "Mark", MARKS, NULL},
+    {"S", "Send again", ACTS, NULL},
+    {"D", "Dismiss", ACTS, NULL},
+    {"C", "Close order", ONE_ORDER, NULL},
+    {"+", "Note", ONE_ORDER, NULL},
+    {"S", "Send (needs --act)", READ_ONLY, NULL},
     {"j k", "Scroll", ON_PAGE, NULL},
     {"b", "Skip history", READING, "stop reading older lines: totals stay minimums (>=)"},
     {"Space", "Resume", PAUSED, NULL},
@@ -72,21 +90,41 @@ static const struct {
 
 #define KEYS (sizeof(key_bar) / sizeof(key_bar[0]))
 
+static unsigned in_dialog(const struct dialog *d)
+{
+    if (d->step != DIALOG_NOTE)
+        return IN_DIALOG | (d->step == DIALOG_ARMED ? ARMED : 0);
+    return IN_DIALOG | (d->question.len > 0 ? CAN_GO_ON : 0) | (d->has_outdated ? OUTDATED : 0);
+}
+
+static unsigned in_worklist(const struct ui *ui)
+{
+    unsigned now = ON_WORK | (*worklist_sort_name(ui->work) ? SORTS : 0);
+
+    if (ui->work->kind != WORKLIST_REFUSALS)
+        return now;
+    return now | (ui->can_act ? MARKS | ACTS : READ_ONLY);
+}
+
 static unsigned current(const struct view *v)
 {
     const struct ui *ui = v->ui;
     const struct order_summary *order_table = v->figures->order_summary;
 
+    if (ui->dialog.step != DIALOG_CLOSED)
+        return in_dialog(&ui->dialog);
     if (ui->is_typing)
         return ON_FILTER;
     if (ui->sheet)
         return ON_HELP;
+    if (ui->shows_story)
+        return ON_STORY | (ui->can_act ? ACTS | ONE_ORDER : READ_ONLY);
     if (ui->shows_detail)
-        return ui->shows_story ? ON_STORY : ON_DETAIL;
+        return ON_DETAIL;
     if (v->figures->state == FLOW_WAITING)
         return ON_WAITING;
     if (ui->work)
-        return ON_WORK | (*worklist_sort_name(ui->work) ? SORTS : 0);
+        return in_worklist(ui);
     return ON_LISTS | (ui->panel == PANEL_PARTITIONS ? SORTS : 0) |
            (ui->panel == PANEL_REFUSED || ui->panel == PANEL_SERVICES ? DETAILS : 0) |
            (ui->is_trace ? TRACE : 0) | (v->figures->tracker_count > 1 ? SEVERAL : 0) |
@@ -118,6 +156,16 @@ void panel_keys(struct screen *s, const struct view *v)
 }
 
 /* ---- the help and the detail ---- */
+
+static const char acting_keys[] =
+    "\n"
+    "Keys that need monitor --act\n"
+    "Space        mark a refusal in a list; * marks all, or none\n"
+    "S            send the marked refusals again, or those of this order\n"
+    "D            dismiss them: close them without sending them\n"
+    "C            settle this order by hand, or take that back\n"
+    "+            add a note to this order\n"
+    "O            what the latest redrive has said\n";
 
 static const char words[] =
     "\n"
@@ -188,6 +236,7 @@ static void add_help(const struct ui *ui, struct strbuf *out)
         if (key_bar[i].help && (key_bar[i].when != TRACE || ui->is_trace))
             strbuf_addf(out, "%-11s  %s\n", key_bar[i].key, key_bar[i].help);
     }
+    strbuf_adds(out, acting_keys);
     strbuf_adds(out, ui->is_trace ? trace_words : words);
 }
 

@@ -49,13 +49,18 @@ static void add_order(struct table *t, const struct figures *f, const struct lis
     add_fields(t, row);
 }
 
-static void add_refusal(struct table *t, const struct figures *f, const struct list_row *row)
+static void add_refusal(struct table *t, const struct view *v, const struct list_row *row)
 {
+    const struct figures *f = v->figures;
     const struct refusal *r = row->refusal;
     char label[STATUS_SIZE];
 
     status_label(r->status, strlen(r->status), label);
     table_add_row(t);
+    if (v->ui->can_act && row->is_open)
+        table_add(t, STYLE_KEY, "[%c]", worklist_is_marked(v->ui->work, row) ? 'x' : ' ');
+    else
+        table_skip(t, 1);
     table_add(t, STYLE_TEXT, "%s", *row->id ? row->id : r->place);
     table_add(t, r->state == REFUSAL_REFUSED ? STYLE_ERROR : STYLE_NOTE, "%s%s",
               refusal_state_name(r->state), refusal_is_outdated(r) ? ", outdated" : "");
@@ -96,6 +101,7 @@ static void put_rows(struct screen *s, const struct view *v, struct rect r)
         {"KNOWN AS", 18, 0, COLUMN_OPTIONAL | COLUMN_STRETCHES, w->kind == WORKLIST_SEARCH ? 2 : 8},
     };
     const struct column refusal_columns[] = {
+        {"", 0, 0, COLUMN_OPTIONAL, 0},
         {"ORDER", 0, text_max, 0, 0},
         {"STATE", 10, 0, 0, 0},
         {"WHEN", 7, 0, COLUMN_RIGHT, 2},
@@ -124,7 +130,7 @@ static void put_rows(struct screen *s, const struct view *v, struct rect r)
         if (w->kind == WORKLIST_INCIDENTS)
             add_incident(&t, v->figures, &w->incidents.all.items[i]);
         else if (w->kind == WORKLIST_REFUSALS)
-            add_refusal(&t, v->figures, &w->orders.rows.items[i]);
+            add_refusal(&t, v, &w->orders.rows.items[i]);
         else
             add_order(&t, v->figures, &w->orders.rows.items[i]);
     }
@@ -140,6 +146,8 @@ static void add_note(const struct view *v, struct strbuf *out)
 
     if (w->kind == WORKLIST_INCIDENTS || w->orders.count == 0)
         return;
+    if (w->mark_count > 0)
+        strbuf_addf(out, "%s marked of ", format_count((int64_t)w->mark_count).text);
     strbuf_addf(out, "%s %s%s", format_count((int64_t)w->orders.count).text,
                 w->kind == WORKLIST_REFUSALS ? "refusal" : "order",
                 w->orders.count == 1 ? "" : "s");

@@ -23,7 +23,11 @@ int setupterm(const char *name, int fd, int *status);
  * today's terminals understand the control sequences of xterm. */
 #define USUAL_TERM "xterm-256color"
 
+#define KEY_PASTE_BEGIN (KEY_MAX + 1000) /* beyond those that curses makes for terminfo */
+#define KEY_PASTE_END   (KEY_MAX + 1001)
+
 static bool has_color;
+static bool marks_pastes;
 
 /* For the crash handler. */
 static volatile sig_atomic_t is_guarded; /* the terminal must be restored */
@@ -59,10 +63,19 @@ static const struct {
     int curses;
     int key;
 } keys[] = {
-    {KEY_UP, UI_KEY_UP},           {KEY_DOWN, UI_KEY_DOWN},           {KEY_PPAGE, UI_KEY_PAGE_UP},
-    {KEY_NPAGE, UI_KEY_PAGE_DOWN}, {KEY_HOME, UI_KEY_HOME},           {KEY_END, UI_KEY_END},
-    {KEY_BTAB, UI_KEY_BACK_TAB},   {KEY_BACKSPACE, UI_KEY_BACKSPACE}, {KEY_ENTER, UI_KEY_ENTER},
-    {'\r', UI_KEY_ENTER},          {KEY_RESIZE, TERM_RESIZE},
+    {KEY_UP, UI_KEY_UP},
+    {KEY_DOWN, UI_KEY_DOWN},
+    {KEY_PPAGE, UI_KEY_PAGE_UP},
+    {KEY_NPAGE, UI_KEY_PAGE_DOWN},
+    {KEY_HOME, UI_KEY_HOME},
+    {KEY_END, UI_KEY_END},
+    {KEY_BTAB, UI_KEY_BACK_TAB},
+    {KEY_BACKSPACE, UI_KEY_BACKSPACE},
+    {KEY_ENTER, UI_KEY_ENTER},
+    {'\r', UI_KEY_ENTER},
+    {KEY_RESIZE, TERM_RESIZE},
+    {KEY_PASTE_BEGIN, UI_KEY_PASTE_BEGIN},
+    {KEY_PASTE_END, UI_KEY_PASTE_END},
 };
 
 /* curses prefers COLUMNS and LINES to the real size of the terminal, and would keep to them after a
@@ -92,12 +105,13 @@ static const char *choose_name(const char *name)
 
 /* ---- a crash ---- */
 
-/* Restores the terminal with async-signal-safe calls only. The bytes switch synchronized updates
- * and the mouse off, reset the attributes, leave the alternate screen and show the cursor. */
+/* Restores the terminal with async-signal-safe calls only. The bytes switch synchronized updates,
+ * marked pastes and the mouse off, reset the attributes, leave the alternate screen and show the
+ * cursor. */
 static void on_crash(int signo)
 {
     static const char restore[] =
-        "\033[?2026l\033[?1006l\033[?1000l\033[0m\033[?1049l\033[?25h\r\n";
+        "\033[?2026l\033[?2004l\033[?1006l\033[?1000l\033[0m\033[?1049l\033[?25h\r\n";
 
     if (is_guarded) {
         is_guarded = 0;
@@ -159,8 +173,25 @@ int term_open(bool color, struct err *e)
     return 0;
 }
 
+static void send(const char *text)
+{
+    fflush(stdout);
+    fputs(text, stdout);
+    fflush(stdout);
+}
+
+void term_mark_pastes(void)
+{
+    define_key("\033[200~", KEY_PASTE_BEGIN);
+    define_key("\033[201~", KEY_PASTE_END);
+    send("\033[?2004h");
+    marks_pastes = true;
+}
+
 void term_close(void)
 {
+    if (marks_pastes)
+        send("\033[?2004l");
     endwin();
     is_guarded = 0;
 }
@@ -179,13 +210,6 @@ static void put_cell(int x, int y, const struct cell *c)
         text[i] = (wchar_t)c->codes[i];
     setcchar(&wide, text, looks[c->style].attributes, (short)(has_color ? c->style + 1 : 0), NULL);
     mvadd_wch(y, x, &wide);
-}
-
-static void send(const char *text)
-{
-    fflush(stdout);
-    fputs(text, stdout);
-    fflush(stdout);
 }
 
 void term_draw(const struct screen *s, bool sync)

@@ -42,6 +42,7 @@ void ui_open(struct ui *ui, struct worklist *w)
 void ui_release(struct ui *ui)
 {
     close_worklists(ui);
+    dialog_close(&ui->dialog);
     free(ui->shown.items);
     for (int i = 0; i < PANEL_COUNT; i++)
         release(&ui->lists[i]);
@@ -219,8 +220,6 @@ static void escape(struct ui *ui)
         follow(ui);
 }
 
-#define CLEAR_LINE 21 /* Ctrl+U */
-
 static void type(struct ui *ui, int key)
 {
     size_t len = strlen(ui->filter);
@@ -230,7 +229,7 @@ static void type(struct ui *ui, int key)
         while (len && ((unsigned char)ui->filter[--len] & 0xc0) == 0x80)
             ;
         ui->filter[len] = '\0';
-    } else if (key == UI_KEY_ESCAPE || key == CLEAR_LINE) {
+    } else if (key == UI_KEY_ESCAPE || key == UI_KEY_CLEAR_LINE) {
         ui->filter[0] = '\0';
     } else if (key >= ' ' && key < 256 && len + 1 < sizeof(ui->filter)) {
         ui->filter[len] = (char)key;
@@ -269,7 +268,8 @@ static int step_of(int key, int page)
 static enum ui_action action_of(int key)
 {
     static const int keys[] = {UI_QUIT,     UI_REDRAW, UI_DETAIL,       UI_STORY, UI_COPY,
-                               UI_SNAPSHOT, UI_MOUSE,  UI_SKIP_HISTORY, UI_OPEN};
+                               UI_SNAPSHOT, UI_MOUSE,  UI_SKIP_HISTORY, UI_OPEN,  UI_SEND,
+                               UI_DISMISS,  UI_CLOSE,  UI_NOTE,         UI_OUTPUT};
 
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
         if (key == keys[i])
@@ -436,11 +436,16 @@ static void toggle_incidents(struct ui *ui)
 static enum ui_action press_in_worklist(struct ui *ui, const struct activity *d, int key, int page)
 {
     enum ui_action action = action_of(key);
+    bool has_marks = ui->can_act && ui->work->kind == WORKLIST_REFUSALS;
 
     if (action == UI_OPEN || action == UI_DETAIL || action == UI_STORY)
         return shows_incidents(ui) ? UI_OPEN : UI_STORY;
     if (step_of(key, page))
         worklist_move(ui->work, step_of(key, page));
+    else if (key == ' ' && has_marks)
+        worklist_mark(ui->work);
+    else if (key == '*' && has_marks)
+        worklist_mark_all(ui->work);
     else if (key == 'o')
         worklist_sort(ui->work);
     else if (action == UI_NOTHING)
@@ -458,12 +463,37 @@ static enum ui_action enter(struct ui *ui, const struct activity *d)
     return UI_OPEN;
 }
 
+/* Pasted text is never taken for keys. */
+static void paste(struct ui *ui, int key)
+{
+    ui->is_pasting = key != UI_KEY_PASTE_END;
+    if (ui->dialog.step != DIALOG_CLOSED)
+        dialog_paste(&ui->dialog, key);
+    else if (ui->is_typing && key >= ' ' && key != UI_KEY_BACKSPACE)
+        type(ui, key);
+}
+
+static enum ui_action press_in_dialog(struct ui *ui, int key)
+{
+    static const enum ui_action actions[] = {[DIALOG_NOTHING] = UI_NOTHING,
+                                             [DIALOG_PREVIEW] = UI_PREVIEW,
+                                             [DIALOG_CONFIRM] = UI_CONFIRM};
+
+    return actions[dialog_press(&ui->dialog, key)];
+}
+
 enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int page)
 {
     enum ui_action action = action_of(key);
 
     if (key == 3) /* Ctrl+C always quits */
         return UI_QUIT;
+    if (ui->is_pasting || key == UI_KEY_PASTE_BEGIN) {
+        paste(ui, key);
+        return UI_NOTHING;
+    }
+    if (ui->dialog.step != DIALOG_CLOSED)
+        return press_in_dialog(ui, key);
     if (ui->is_typing) {
         type(ui, key);
         return key == UI_KEY_ENTER && *ui->filter && ui->panel != PANEL_LOGS ? UI_SEARCH

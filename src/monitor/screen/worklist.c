@@ -14,7 +14,8 @@
 
 #define WORKLIST_NAME_SIZE ((size_t)2 * ORDER_ID_SIZE)
 
-#define MORE_ROWS 400 /* after the cursor; further ones are fetched as it moves */
+#define MARKED_ROWS 10001 /* one more than a plan takes, so that it can say so */
+#define MORE_ROWS   400   /* after the cursor; further ones are fetched as it moves */
 
 static const struct {
     enum list_sort sort;
@@ -67,6 +68,7 @@ struct worklist *worklist_close(struct worklist *w)
 
     order_list_release(&w->orders);
     incidents_release(&w->incidents);
+    hash_table_release(&w->marks);
     strbuf_release(&w->remarks);
     arena_release(&w->arena);
     free(w);
@@ -208,6 +210,77 @@ const char *worklist_sort_name(const struct worklist *w)
     return w->kind == WORKLIST_INCIDENTS ? "" : sorts[w->sort_step].name;
 }
 
+/* ---- marks ---- */
+
+static bool can_mark(const struct worklist *w, const struct list_row *row)
+{
+    return row && w->kind == WORKLIST_REFUSALS && row->is_open;
+}
+
+static bool *add_key(struct hash_table *keys, const struct list_row *row)
+{
+    char key[REFUSAL_KEY_SIZE];
+
+    return hash_table_get(keys, refusal_key(row->refusal, key), sizeof(key) - 1, sizeof(bool));
+}
+
+bool worklist_is_marked(const struct worklist *w, const struct list_row *row)
+{
+    char key[REFUSAL_KEY_SIZE];
+    const bool *mark;
+
+    if (w->mark_count == 0 || !can_mark(w, row))
+        return false;
+    mark = hash_table_find(&w->marks, refusal_key(row->refusal, key), sizeof(key) - 1);
+    return mark && *mark;
+}
+
+void worklist_mark(struct worklist *w)
+{
+    if (can_mark(w, worklist_row(w))) {
+        bool *mark = add_key(&w->marks, worklist_row(w));
+
+        *mark = !*mark;
+        w->mark_count = *mark ? w->mark_count + 1 : w->mark_count - 1;
+    }
+    worklist_move(w, 1);
+}
+
+void worklist_unmark(struct worklist *w)
+{
+    hash_table_release(&w->marks);
+    w->mark_count = 0;
+}
+
+void worklist_mark_all(struct worklist *w)
+{
+    w->marks_all = w->mark_count == 0;
+    w->due_ms = 0;
+    worklist_unmark(w);
+}
+
+void worklist_add_chosen(const struct worklist *w, struct hash_table *keys)
+{
+    ARRAY_EACH (row, &w->orders.rows) {
+        if (w->mark_count > 0 ? worklist_is_marked(w, row) : row == worklist_row(w))
+            add_key(keys, row);
+    }
+}
+
+static void renew_marks(struct worklist *w)
+{
+    struct hash_table kept = {0};
+
+    ARRAY_EACH (row, &w->orders.rows) {
+        if (w->marks_all ? can_mark(w, row) : worklist_is_marked(w, row))
+            *add_key(&kept, row) = true;
+    }
+    hash_table_release(&w->marks);
+    w->marks = kept;
+    w->mark_count = kept.count;
+    w->marks_all = false;
+}
+
 /* ---- taking the rows ---- */
 
 static void take_rows(struct worklist *w, const struct answers *answers, struct list_spec spec)
@@ -218,9 +291,12 @@ static void take_rows(struct worklist *w, const struct answers *answers, struct 
     spec.sort = sorts[w->sort_step].sort;
     spec.is_descending = sorts[w->sort_step].is_descending;
     spec.max_rows = (size_t)w->cursor + MORE_ROWS;
+    if (w->mark_count > 0 || w->marks_all)
+        spec.max_rows = MAX(spec.max_rows, MARKED_ROWS);
     order_list_release(&w->orders);
     answers->list(answers->self, &spec, &w->orders);
     find_row(w, chosen);
+    renew_marks(w);
     strbuf_reset(&w->remarks);
 }
 

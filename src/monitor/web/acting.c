@@ -1,6 +1,6 @@
 #include "monitor/web/acting.h"
 
-#include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -15,7 +15,6 @@
 
 #define PLANS_MAX     32 /* a further one replaces the oldest */
 #define PLAN_LASTS_MS 900000
-#define CATCH_UP_MS   5000
 
 struct acting {
     struct site *site;
@@ -57,34 +56,15 @@ void acting_close(struct acting *a)
 
 void acting_poll(struct acting *a)
 {
-    if (a)
-        sender_poll(&a->sender);
+    if (a && sender_poll(&a->sender) && a->sender.status != 0)
+        fprintf(stderr, "monitor: a redrive from the page %s:\n%s",
+                a->sender.is_stopped ? "was stopped" : "has failed",
+                strbuf_text(&a->sender.output));
 }
 
 struct login *acting_login(struct acting *a)
 {
     return a ? &a->operators.login : NULL;
-}
-
-/* A decision must know all that was done before it, also a moment ago on the command line. */
-static int catch_up(struct acting *a, struct err *e)
-{
-    const struct store_status *status = store_status(a->site->store);
-    const struct err *const problems[] = {&status->failure, &status->journals, &status->dismissals,
-                                          &status->actions};
-    int64_t until_ms = clock_mono_ms(a->clock) + CATCH_UP_MS;
-    bool has_more = true;
-
-    while (has_more && coverage_is_read(&status->coverage) && clock_mono_ms(a->clock) < until_ms) {
-        has_more = store_update(a->site->store, CATCH_UP_MS);
-        poll(NULL, 0, status->is_waiting);
-    }
-    for (size_t i = 0; i < sizeof(problems) / sizeof(const struct err *); i++)
-        if (problems[i]->kind != ERR_NONE)
-            return err_set(e, ERR_RUNTIME, "%s", problems[i]->text);
-    return has_more
-               ? err_set(e, ERR_RUNTIME, "the journal is still being read; try again in a moment")
-               : 0;
 }
 
 /* ---- the preview ---- */
@@ -272,7 +252,7 @@ static int stop(struct acting *a, const struct httpd_request *r, const struct cJ
     (void)r;
     if (started && rfc3339_parse(started, strlen(started), &started_ms) < 0)
         return err_set(e, ERR_USAGE, "started must be the time that GET /acting gives");
-    sender_poll(&a->sender);
+    acting_poll(a);
     if (!a->sender.pid || (started && started_ms != a->sender.request->at_ms))
         return err_set(e, ERR_IN_USE, "the redrive is no longer running");
     sender_stop(&a->sender);
@@ -327,7 +307,7 @@ void acting_answer_post(struct acting *a, const struct httpd_request *r,
     json_begin_object(&w, NULL);
     if (!cJSON_IsObject(body))
         err_set(&e, ERR_USAGE, "the body must be a JSON object");
-    else if (!post->needs_store || catch_up(a, &e) == 0)
+    else if (!post->needs_store || plan_catch_up(a->site->store, a->clock, &e) == 0)
         post->answer(a, r, body, &w, &e);
     json_end_object(&w);
     strbuf_addc(&answer->body, '\n');

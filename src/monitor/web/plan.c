@@ -1,5 +1,6 @@
 #include "monitor/web/plan.h"
 
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -10,12 +11,33 @@
 #include "monitor/store/store_record.h"
 
 #define EXAMPLES_MAX 10
+#define CATCH_UP_MS  5000
 
 void plan_release(struct plan *p)
 {
     hash_table_release(&p->refusals);
     hash_table_release(&p->excepted);
     *p = (struct plan){0};
+}
+
+int plan_catch_up(struct store *store, const struct clock *clock, struct err *e)
+{
+    const struct store_status *status = store_status(store);
+    const struct err *const problems[] = {&status->failure, &status->journals, &status->dismissals,
+                                          &status->actions};
+    int64_t until_ms = clock_mono_ms(clock) + CATCH_UP_MS;
+    bool has_more = true;
+
+    while (has_more && coverage_is_read(&status->coverage) && clock_mono_ms(clock) < until_ms) {
+        has_more = store_update(store, CATCH_UP_MS);
+        poll(NULL, 0, status->is_waiting);
+    }
+    for (size_t i = 0; i < sizeof(problems) / sizeof(const struct err *); i++)
+        if (problems[i]->kind != ERR_NONE)
+            return err_set(e, ERR_RUNTIME, "%s", problems[i]->text);
+    return has_more
+               ? err_set(e, ERR_RUNTIME, "the journal is still being read; try again in a moment")
+               : 0;
 }
 
 /* ---- refusals ---- */

@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -100,15 +99,13 @@ void sender_stop(struct sender *s)
     s->is_stopped = true;
 }
 
-void sender_poll(struct sender *s)
+bool sender_poll(struct sender *s)
 {
     if (!reap(s, WNOHANG))
-        return;
-    if (s->status != 0)
-        fprintf(stderr, "monitor: a redrive from the page %s:\n%s",
-                s->is_stopped ? "was stopped" : "has failed", strbuf_text(&s->output));
+        return false;
     store_update(s->store, CATCH_UP_MS); /* the result must count the last sends, too */
     send_results_end(&s->results, s->store, clock_wall_ms(s->clock));
+    return true;
 }
 
 /* ---- opening ---- */

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# What people do about orders: closing and noting on the command line, and acting from the page.
+# What people do about orders: closing and noting on the command line, and acting from the page and the screen.
 
 # bats and the helpers set the variables that shellcheck reports as unset.
 # shellcheck disable=SC2154
@@ -95,6 +95,14 @@ rows() { # QUERY
   start_kafka # the shop's topics have fixed names
   be_patient
   "$ROOT/tests/page/test_acting_shop.py"
+}
+
+@test "in a terminal, with the example shop: a caller is found, and only three confirmed refusals are sent" {
+  command -v tmux >/dev/null || skip "tmux is not installed"
+  has_kafka=yes
+  start_kafka
+  be_patient
+  LC_ALL=C.UTF-8 "$BATS_TEST_DIRNAME/screen_shop.py"
 }
 
 @test "a provider fails: one message names it, its link opens those orders, and a second one reports the end" {

@@ -912,7 +912,7 @@ TEST(the_keys_are_those_of_use)
     s.activity->history.is_reading = true;
     assert_shows(&s, 80, 24, " b Skip history ");
     ui_show_detail(&s.ui, "a: 1\n");
-    assert_shows(&s, 80, 24, "q Quit  Esc Close  ? Help  j k Scroll ");
+    assert_shows(&s, 80, 24, "q Quit  Esc Back  ? Help  j k Scroll ");
     stage_release(&s);
 }
 

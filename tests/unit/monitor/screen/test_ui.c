@@ -43,6 +43,7 @@ static void feed(int from, int count)
         struct place place = {.offset = i * 100, .len = 50};
         int len = snprintf(text, sizeof(text),
                            "{\"timestamp\":\"2026-11-22T17:04:31.402Z\",\"event_type\":\"x\","
+                           "\"kafka_topic\":\"t\","
                            "\"kafka_partition\":0,\"kafka_offset\":%d,\"deserialized\":%s,"
                            "\"error\":\"%s\",\"order_id\":\"id-%d\"}\n",
                            i, i % 10 ? "true" : "false", i % 10 ? "" : "Broken order", i);
@@ -366,6 +367,38 @@ TEST(enter_lists_the_refusals_of_a_cause_and_escape_returns_to_it)
     assert_int_equal(ui_press(&ui, activity, 'd', PAGE), UI_DETAIL);
 }
 
+TEST(marks_stay_on_their_refusals_while_the_list_changes)
+{
+    struct hash_table keys = {0};
+    char key[REFUSAL_KEY_SIZE];
+
+    ui.can_act = true;
+    feed(1, 30);
+    press("x\n  k "); /* marks two, and takes the second one back */
+    assert_int_equal(ui.work->mark_count, 1);
+    feed(1000, 30);
+    press("oo");
+    keep_row();
+    worklist_add_chosen(ui.work, &keys);
+    assert_int_equal(keys.count, 1);
+    ARRAY_EACH (row, &ui.work->orders.rows)
+        assert_int_equal(hash_table_find(&keys, refusal_key(row->refusal, key), sizeof(key) - 1) !=
+                             NULL,
+                         strcmp(row->id, "id-10") == 0);
+    hash_table_release(&keys);
+    press("**");
+    keep_row();
+    feed(2000, 10);
+    keep_row();
+    assert_int_equal(worklist_count(ui.work), 7);
+    assert_int_equal(ui.work->mark_count, 6);
+    stored_journal_act(
+        &stored,
+        (struct action){.kind = ACTION_CLOSED, .at_ms = NOW + 1, .id = "id-10", .note = "settled"});
+    keep_row();
+    assert_int_equal(ui.work->mark_count, 5);
+}
+
 static void search(const char *text)
 {
     struct search found;
@@ -458,6 +491,8 @@ TEST(a_filter_is_typed_and_cleared)
     assert_string_equal(ui.filter, "");
     press("\n/p0 @3\n");
     assert_int_equal(newest_shown(), 39);
+    press("/t/0 @17\n");
+    assert_int_equal(newest_shown(), 17);
     press("\033f");
     assert_int_equal(newest_shown(), 50);
     press("j");

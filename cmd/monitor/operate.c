@@ -1,0 +1,305 @@
+#include "operate.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/utf8.h"
+#include "journal/action_file.h"
+#include "monitor/orders/story_actions.h"
+#include "monitor/store/store_record.h"
+#include "monitor/web/plan.h"
+
+#define NOTICE_MS   5000
+#define OUTCOME_MS  60000 /* for which an outcome that needs no attention is shown */
+#define PROGRESS_MS 250
+
+struct operator_desk {
+    struct monitor *m;
+    struct sender sender;
+    struct plan plan;
+    struct hash_table chosen;  /* the keys of the refusals that the dialog is about, */
+    char order[ORDER_ID_SIZE]; /* or its order */
+    struct strbuf progress;    /* of the redrive, as it was last shown */
+    int64_t progress_due_ms;   /* monotonic */
+    bool has_warned;           /* that quitting stops the redrive */
+};
+
+struct operator_desk *operate_open(struct monitor *m, struct err *e)
+{
+    const struct options *o = m->options;
+    struct operator_desk *d = mem_alloc(sizeof(*d));
+
+    d->m = m;
+    d->sender.clock = m->clock;
+    d->sender.store = m->store;
+    if (options_check_acting(o, e) == 0 &&
+        sender_open(&d->sender, m->cfg, &o->settings, o->sources[0].events, e) == 0 &&
+        store_record_prepare(o->sources[0].events, e) == 0)
+        return d;
+    err_wrap(e, "--act");
+    operate_close(d);
+    return NULL;
+}
+
+void operate_close(struct operator_desk *d)
+{
+    if (!d)
+        return;
+    if (d->sender.pid)
+        fputs("monitor: the redrive is stopped; the refusals that it has not sent stay open\n",
+              stderr);
+    sender_close(&d->sender);
+    plan_release(&d->plan);
+    hash_table_release(&d->chosen);
+    strbuf_release(&d->progress);
+    free(d);
+}
+
+static void notice(const struct operator_desk *d, const char *text)
+{
+    ui_notice(&d->m->ui, clock_wall_ms(d->m->clock) + NOTICE_MS, "%s", text);
+}
+
+static void show_outcome(const struct operator_desk *d, const char *text, bool stays)
+{
+    struct ui *ui = &d->m->ui;
+
+    utf8_copy(ui->outcome, sizeof(ui->outcome), text);
+    ui->outcome_until_ms = stays ? INT64_MAX : clock_wall_ms(d->m->clock) + OUTCOME_MS;
+    ui->has_trouble = stays;
+    d->m->story_due_ms = 0;
+    if (ui->work)
+        ui->work->due_ms = 0;
+}
+
+/* ---- the preview ---- */
+
+static int choose_of_story(struct operator_desk *d, const struct story *order,
+                           enum action_kind *kind, struct err *e)
+{
+    char key[REFUSAL_KEY_SIZE];
+
+    utf8_copy(d->order, sizeof(d->order), order->id);
+    if (*kind == ACTION_CLOSED && story_closing(order))
+        *kind = ACTION_UNCLOSED;
+    if (*kind != ACTION_SENT && *kind != ACTION_DISMISSED)
+        return 0;
+    ARRAY_EACH (r, &order->refusals) {
+        if (refusal_is_open(*r))
+            hash_table_get(&d->chosen, refusal_key(*r, key), sizeof(key) - 1, 1);
+    }
+    return d->chosen.count > 0 ? 0 : err_set(e, ERR_USAGE, "this order has no open refusal");
+}
+
+/* A key is about the open story, or else about the marked rows, or else about the cursor's row. */
+static int choose(struct operator_desk *d, enum action_kind *kind, struct err *e)
+{
+    const struct ui *ui = &d->m->ui;
+    const struct list_row *row = ui->work ? worklist_row(ui->work) : NULL;
+    const char *id = row ? row->id : "";
+    struct search found;
+    int rc;
+
+    hash_table_release(&d->chosen);
+    if (!ui->shows_story && row && ui->work->kind == WORKLIST_REFUSALS &&
+        (*kind == ACTION_SENT || *kind == ACTION_DISMISSED)) {
+        worklist_add_chosen(ui->work, &d->chosen);
+        return 0;
+    }
+    if (ui->shows_story)
+        id = d->m->story_id;
+    if (!*id)
+        return err_set(e, ERR_USAGE, "first open an order, or a list of orders, with Enter");
+    store_search(d->m->store, id, 0, &found);
+    if (found.orders.count == 1 && found.orders.items[0].id)
+        rc = choose_of_story(d, &found.orders.items[0], kind, e);
+    else
+        rc = err_set(e, ERR_USAGE, "this is not the id of exactly one order");
+    search_release(&found);
+    return rc;
+}
+
+static int preview(struct operator_desk *d, enum action_kind kind, struct err *e)
+{
+    struct monitor *m = d->m;
+    LOCAL_STRBUF text = {0};
+    struct json_writer w = json_writer_on(&text);
+    struct cJSON *answer;
+    int rc;
+
+    if (plan_catch_up(m->store, m->clock, e) < 0)
+        return -1;
+    monitor_take(m);
+    plan_release(&d->plan);
+    d->plan.kind = kind;
+    d->plan.skips_outdated = !m->ui.dialog.with_outdated;
+    json_begin_object(&w, NULL);
+    if (kind == ACTION_SENT || kind == ACTION_DISMISSED)
+        rc = plan_refusals(&d->plan, m->store, &(struct selection){0}, &d->chosen, &m->figures, &w,
+                           e);
+    else
+        rc = plan_order(&d->plan, m->store, d->order, &w, e);
+    if (rc < 0)
+        return -1;
+    json_end_object(&w);
+    answer = json_doc_read(text.data, text.len);
+    dialog_show(&m->ui.dialog, kind, d->order, answer);
+    cJSON_Delete(answer);
+    return 0;
+}
+
+static void begin(struct operator_desk *d, enum action_kind kind)
+{
+    struct err e = {0};
+
+    if (choose(d, &kind, &e) < 0 || preview(d, kind, &e) < 0)
+        notice(d, e.text);
+}
+
+/* ---- the confirmation ---- */
+
+static void report(struct operator_desk *d, const struct cJSON *answer)
+{
+    const char *too_late = json_doc_text(json_doc_get(answer, "too_late"), "text");
+    int64_t count = json_doc_integer(json_doc_get(answer, "refusals"), 0);
+    int64_t gone = json_doc_integer(json_doc_get(answer, "gone"), 0);
+    LOCAL_STRBUF text = {0};
+
+    if (d->plan.kind == ACTION_DISMISSED)
+        strbuf_addf(&text, "%s refusal%s dismissed", format_count(count).text,
+                    count == 1 ? "" : "s");
+    else if (d->plan.kind != ACTION_SENT)
+        strbuf_addf(&text, "order %s %s", d->order,
+                    d->plan.kind == ACTION_NOTED ? "has your note"
+                                                 : action_kind_name(d->plan.kind));
+    else
+        strbuf_reset(&d->progress); /* operate_poll shows it, even if it equals the last one */
+    show_outcome(d, strbuf_text(&text), false);
+    if (gone > 0)
+        notice(d, format_text("%s had changed since the preview, and %s left out",
+                              format_count(gone).text, gone == 1 ? "was" : "were")
+                      .text);
+    if (too_late)
+        ui_show_detail(&d->m->ui, too_late);
+}
+
+/* After a failure the dialog stays, so that one can shorten the note or wait for a redrive. */
+static void confirm(struct operator_desk *d)
+{
+    struct monitor *m = d->m;
+    struct dialog *dialog = &m->ui.dialog;
+    LOCAL_STRBUF user = {0};
+    LOCAL_STRBUF text = {0};
+    struct json_writer w = json_writer_on(&text);
+    struct action what = {.kind = d->plan.kind,
+                          .at_ms = clock_wall_ms(m->clock),
+                          .by = action_file_user(&user),
+                          .note = dialog->note.len > 0 ? dialog->note.data : NULL};
+    struct cJSON *answer;
+    struct err e = {0};
+
+    json_begin_object(&w, NULL);
+    if (plan_catch_up(m->store, m->clock, &e) < 0 || action_check(&what, &e) < 0 ||
+        plan_carry_out(&d->plan, m->store, &d->sender, &what, &w, &e) < 0) {
+        dialog_return(dialog, e.text);
+        return;
+    }
+    json_end_object(&w);
+    dialog_close(dialog);
+    if (m->ui.work && !m->ui.shows_story && !*d->plan.order)
+        worklist_unmark(m->ui.work);
+    answer = json_doc_read(text.data, text.len);
+    report(d, answer);
+    cJSON_Delete(answer);
+    plan_release(&d->plan);
+    d->has_warned = false;
+    d->progress_due_ms = 0;
+    store_look_again(m->store);
+    monitor_update_store(m, PROGRESS_MS);
+    monitor_take(m);
+}
+
+/* ---- the redrive ---- */
+
+/* The caller deletes the document. Its member `redrive` is what the page gets. */
+static struct cJSON *read_redrive(struct operator_desk *d)
+{
+    LOCAL_STRBUF text = {0};
+    struct json_writer w = json_writer_on(&text);
+
+    json_begin_object(&w, NULL);
+    sender_put(&w, "redrive", &d->sender);
+    json_end_object(&w);
+    return json_doc_read(text.data, text.len);
+}
+
+static void show_output(struct operator_desk *d)
+{
+    struct cJSON *state = read_redrive(d);
+    const struct cJSON *redrive = json_doc_get(state, "redrive");
+    const char *output = json_doc_text(redrive, d->sender.pid ? "output_so_far" : "output");
+
+    if (output && *output)
+        ui_show_detail(&d->m->ui, output);
+    else
+        notice(d, "no redrive has said anything yet");
+    if (!d->sender.pid)
+        d->m->ui.outcome_until_ms = 0;
+    cJSON_Delete(state);
+}
+
+void operate_poll(struct operator_desk *d)
+{
+    int64_t now_ms = clock_mono_ms(d->m->clock);
+    LOCAL_STRBUF text = {0};
+    struct cJSON *state;
+    bool has_trouble;
+
+    if (!d->sender.request || now_ms < d->progress_due_ms)
+        return;
+    d->progress_due_ms = now_ms + PROGRESS_MS;
+    sender_poll(&d->sender);
+    state = read_redrive(d);
+    has_trouble = dialog_add_progress(json_doc_get(state, "redrive"), &text);
+    cJSON_Delete(state);
+    if (has_trouble)
+        strbuf_adds(&text, "; O says why");
+    if (strcmp(text.data, strbuf_text(&d->progress)) == 0)
+        return;
+    strbuf_reset(&d->progress);
+    strbuf_adds(&d->progress, text.data);
+    show_outcome(d, text.data, has_trouble);
+}
+
+bool operate_may_quit(struct operator_desk *d)
+{
+    if (!d->sender.pid || d->has_warned)
+        return true;
+    d->has_warned = true;
+    notice(d, "a redrive is running; q again stops it, and the other refusals stay open");
+    return false;
+}
+
+void operate_act(struct operator_desk *d, enum ui_action action)
+{
+    struct err e = {0};
+
+    if (action == UI_SEND)
+        begin(d, ACTION_SENT);
+    else if (action == UI_DISMISS)
+        begin(d, ACTION_DISMISSED);
+    else if (action == UI_CLOSE)
+        begin(d, ACTION_CLOSED);
+    else if (action == UI_NOTE)
+        begin(d, ACTION_NOTED);
+    else if (action == UI_OUTPUT)
+        show_output(d);
+    else if (action == UI_CONFIRM)
+        confirm(d);
+    else if (preview(d, d->plan.kind, &e) < 0)
+        dialog_close(&d->m->ui.dialog); /* it would show another plan than the one that is kept */
+    if (e.kind != ERR_NONE)
+        notice(d, e.text);
+}

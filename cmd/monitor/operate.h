@@ -1,0 +1,22 @@
+#pragma once
+
+#include "monitor.h"
+
+/* --act: joins the screen's dialog to the plans and the sender of the page. */
+
+struct operator_desk;
+
+/* Checks what a page that acts checks. Returns NULL with `e` on failure. */
+struct operator_desk *operate_open(struct monitor *m, struct err *e);
+
+/* Stops a running redrive, and waits for it. Accepts NULL. */
+void operate_close(struct operator_desk *d);
+
+/* Does what a key about an action asks for. */
+void operate_act(struct operator_desk *d, enum ui_action action);
+
+/* Follows the redrive, and keeps its line on the screen up to date. */
+void operate_poll(struct operator_desk *d);
+
+/* Returns false, and warns, if quitting would stop a redrive and nobody has been warned yet. */
+bool operate_may_quit(struct operator_desk *d);

@@ -1,0 +1,57 @@
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/json_doc.h"
+#include "base/strbuf.h"
+#include "record/action.h"
+
+/* The dialog of an action. It shows the preview that the page would show, and takes a note:
+ *
+ *   NOTE --Enter--> QUESTION --dialog_arm--> ARMED --y--> DIALOG_CONFIRM
+ *
+ * The caller arms it when the question has been on the screen for a moment without any input. Any
+ * other key leads back, so text that is pasted or typed ahead never gets to the end. Pure. */
+
+enum dialog_step { DIALOG_CLOSED, DIALOG_NOTE, DIALOG_QUESTION, DIALOG_ARMED };
+
+enum dialog_result {
+    DIALOG_NOTHING,
+    DIALOG_PREVIEW, /* `with_outdated` has changed: call dialog_show with a new preview */
+    DIALOG_CONFIRM,
+};
+
+/* A zeroed one is closed. Its texts are not safe to print. */
+struct dialog {
+    enum dialog_step step;
+    enum action_kind kind;
+    struct strbuf text;     /* the lines of the preview */
+    struct strbuf question; /* empty if there is nothing to confirm */
+    struct strbuf note;
+    struct strbuf error;
+    bool has_outdated, with_outdated;
+    int scroll;
+};
+
+/* Shows the answer of plan_refusals, or of plan_order for `order`. It keeps the note. */
+void dialog_show(struct dialog *d, enum action_kind kind, const char *order,
+                 const struct cJSON *preview);
+void dialog_close(struct dialog *d);
+
+const char *dialog_title(const struct dialog *d);
+bool dialog_needs_note(const struct dialog *d);
+
+/* `key` is a character or an enum ui_key. */
+enum dialog_result dialog_press(struct dialog *d, int key);
+
+/* Takes a byte that the terminal has marked as pasted. It can only become part of the note. */
+void dialog_paste(struct dialog *d, int byte);
+
+void dialog_arm(struct dialog *d);
+
+/* Takes the question back, as after a resize. `error` may be NULL. */
+void dialog_return(struct dialog *d, const char *error);
+
+/* Appends a line about a redrive, from what sender_put has written. Returns true if the producer's
+ * output is needed to understand it. */
+bool dialog_add_progress(const struct cJSON *redrive, struct strbuf *out);

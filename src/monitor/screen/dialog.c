@@ -1,0 +1,234 @@
+#include "monitor/screen/dialog.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/utf8.h"
+#include "monitor/screen/ui.h"
+#include "monitor/text/format.h"
+
+#define NOTE_BYTES_MAX ((size_t)4 * ACTION_NOTE_MAX) /* action_check counts the characters */
+
+/* ---- the preview ---- */
+
+static int64_t number_of(const struct cJSON *object, const char *name)
+{
+    return json_doc_integer(json_doc_get(object, name), 0);
+}
+
+static const char *text_of(const struct cJSON *object, const char *name)
+{
+    const char *text = json_doc_text(object, name);
+
+    return text ? text : "";
+}
+
+static struct text_buffer plural(int64_t count, const char *noun)
+{
+    return format_text("%s %s%s", format_count(count).text, noun, count == 1 ? "" : "s");
+}
+
+static void add_id(struct strbuf *out, const char *before, const char *id)
+{
+    strbuf_adds(out, before);
+    printable_add(out, id, strlen(id), SIZE_MAX);
+}
+
+static void describe_refusals(struct dialog *d, const struct cJSON *preview)
+{
+    const struct cJSON *examples = json_doc_get(preview, "examples");
+    int64_t count = number_of(preview, "refusals");
+    int64_t more = number_of(preview, "more_examples");
+    int64_t gone = number_of(preview, "gone");
+
+    if (d->kind == ACTION_SENT)
+        strbuf_adds(&d->text, text_of(preview, "text"));
+    else
+        strbuf_addf(&d->text, "%s will be closed, and no redrive will send %s.\n",
+                    plural(count, "refusal").text, count == 1 ? "it" : "them");
+    for (const struct cJSON *id = examples ? examples->child : NULL; id; id = id->next)
+        add_id(&d->text, id == examples->child ? "\nOrders: " : ", ", id->valuestring);
+    if (more > 0)
+        strbuf_addf(&d->text, " and %s more", format_count(more).text);
+    strbuf_addc(&d->text, '\n');
+    if (gone > 0)
+        strbuf_addf(&d->text, "%s changed meanwhile, and will be left out.\n",
+                    plural(gone, "chosen refusal").text);
+    if (count > 0 && d->kind == ACTION_SENT)
+        strbuf_addf(&d->question, "Send %s again?",
+                    plural(number_of(preview, "records"), "record").text);
+    else if (count > 0)
+        strbuf_addf(&d->question, "Dismiss %s?", plural(count, "refusal").text);
+}
+
+static void describe_order(struct dialog *d, const char *order, int64_t refusals)
+{
+    add_id(&d->text, "Order ", order);
+    if (d->kind == ACTION_NOTED)
+        strbuf_adds(&d->text, " gets a note, which everybody who can see the order can read.\n");
+    else if (d->kind == ACTION_UNCLOSED)
+        strbuf_adds(&d->text, " will have the status of its events again.\n");
+    else
+        strbuf_adds(&d->text, " will count as settled by hand until a newer event arrives. Your "
+                              "services are not told.\n");
+    if (refusals > 0)
+        strbuf_addf(&d->text, "%s will be %s.\n", plural(refusals, "refusal").text,
+                    d->kind == ACTION_CLOSED ? "dismissed" : "reopened");
+    strbuf_addf(&d->question, "%s?", dialog_title(d));
+}
+
+void dialog_show(struct dialog *d, enum action_kind kind, const char *order,
+                 const struct cJSON *preview)
+{
+    d->step = DIALOG_NOTE;
+    d->kind = kind;
+    d->has_outdated = kind == ACTION_SENT && number_of(preview, "outdated") > 0;
+    strbuf_reset(&d->text);
+    strbuf_reset(&d->question);
+    if (kind == ACTION_SENT || kind == ACTION_DISMISSED)
+        describe_refusals(d, preview);
+    else
+        describe_order(d, order, number_of(preview, "refusals"));
+}
+
+void dialog_close(struct dialog *d)
+{
+    strbuf_release(&d->text);
+    strbuf_release(&d->question);
+    strbuf_release(&d->note);
+    strbuf_release(&d->error);
+    *d = (struct dialog){0};
+}
+
+const char *dialog_title(const struct dialog *d)
+{
+    static const char *const titles[] = {[ACTION_SENT] = "Send again",
+                                         [ACTION_DISMISSED] = "Dismiss",
+                                         [ACTION_CLOSED] = "Close the order",
+                                         [ACTION_UNCLOSED] = "Unclose the order",
+                                         [ACTION_NOTED] = "Add a note"};
+
+    return titles[d->kind];
+}
+
+bool dialog_needs_note(const struct dialog *d)
+{
+    return d->kind == ACTION_CLOSED || d->kind == ACTION_NOTED;
+}
+
+/* ---- keys ---- */
+
+void dialog_arm(struct dialog *d)
+{
+    if (d->step == DIALOG_QUESTION)
+        d->step = DIALOG_ARMED;
+}
+
+void dialog_return(struct dialog *d, const char *error)
+{
+    if (d->step == DIALOG_CLOSED)
+        return;
+    d->step = DIALOG_NOTE;
+    strbuf_reset(&d->error);
+    strbuf_adds(&d->error, error ? error : "");
+}
+
+/* A note does not begin with a blank, so one that is not empty says something. */
+static void add_to_note(struct dialog *d, int byte)
+{
+    bool is_text = byte > ' ' && byte < 256 && byte != UI_KEY_BACKSPACE;
+
+    if ((is_text || (byte == ' ' && d->note.len > 0)) && d->note.len < NOTE_BYTES_MAX)
+        strbuf_addc(&d->note, (char)byte);
+}
+
+void dialog_paste(struct dialog *d, int byte)
+{
+    dialog_return(d, NULL);
+    add_to_note(d, byte == UI_KEY_ENTER || byte == UI_KEY_TAB ? ' ' : byte);
+}
+
+static void erase_character(struct strbuf *text)
+{
+    size_t len = text->len;
+
+    while (len > 0 && ((unsigned char)text->data[--len] & 0xc0) == 0x80)
+        ;
+    if (text->len > 0)
+        strbuf_cut(text, len);
+}
+
+static void ask(struct dialog *d)
+{
+    if (d->question.len == 0)
+        return;
+    if (dialog_needs_note(d) && d->note.len == 0)
+        strbuf_adds(&d->error, "this needs a note");
+    else
+        d->step = DIALOG_QUESTION;
+}
+
+static enum dialog_result press_in_note(struct dialog *d, int key)
+{
+    strbuf_reset(&d->error);
+    if (key == UI_KEY_TAB && d->has_outdated) {
+        d->with_outdated = !d->with_outdated;
+        return DIALOG_PREVIEW;
+    }
+    if (key == UI_KEY_ENTER)
+        ask(d);
+    else if (key == UI_KEY_BACKSPACE || key == '\b')
+        erase_character(&d->note);
+    else if (key == UI_KEY_CLEAR_LINE)
+        strbuf_reset(&d->note);
+    else if (key == UI_KEY_UP || key == UI_KEY_DOWN)
+        d->scroll = MAX(d->scroll + (key == UI_KEY_UP ? -1 : 1), 0);
+    else
+        add_to_note(d, key);
+    return DIALOG_NOTHING;
+}
+
+enum dialog_result dialog_press(struct dialog *d, int key)
+{
+    if (key == UI_KEY_ESCAPE)
+        dialog_close(d);
+    else if (d->step == DIALOG_NOTE)
+        return press_in_note(d, key);
+    else if (key != 'y')
+        dialog_return(d, NULL);
+    else if (d->step == DIALOG_ARMED)
+        return DIALOG_CONFIRM;
+    return DIALOG_NOTHING;
+}
+
+/* ---- the outcome ---- */
+
+bool dialog_add_progress(const struct cJSON *redrive, struct strbuf *out)
+{
+    static const char *const results[][2] = {
+        {"processed", "processed"}, {"refused_again", "refused again"}, {"waiting", "waiting"}};
+    bool is_running = strcmp(text_of(redrive, "state"), "running") == 0;
+    bool has_failed = strcmp(text_of(redrive, "state"), "failed") == 0;
+    const char *warning = text_of(redrive, "warning");
+    int64_t sent = number_of(redrive, "sent");
+    int64_t records = number_of(redrive, "records");
+    const char *separator = ": ";
+
+    if (is_running || has_failed)
+        strbuf_adds(out, is_running ? "Sending. " : "The redrive has failed. ");
+    strbuf_adds(out, format_count(sent).text);
+    if (sent < records)
+        strbuf_addf(out, " of %s", format_count(records).text);
+    strbuf_adds(out, " sent");
+    for (size_t i = 0; i < sizeof(results) / sizeof(*results); i++) {
+        int64_t count = number_of(redrive, results[i][0]);
+
+        if (count == 0)
+            continue;
+        strbuf_addf(out, "%s%s %s", separator, format_count(count).text, results[i][1]);
+        separator = ", ";
+    }
+    if (*warning)
+        strbuf_addf(out, "; %s", warning);
+    return has_failed || *warning || (!is_running && sent < records);
+}

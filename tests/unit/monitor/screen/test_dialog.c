@@ -1,0 +1,142 @@
+#include <string.h>
+
+#include "monitor/screen/dialog.h"
+#include "monitor/screen/paint.h"
+#include "support/test.h"
+
+#define THREE                                                                               \
+    "{\"refusals\":3,\"records\":3,\"outdated\":1,\"text\":\"3 records would go to a\\n\"," \
+    "\"examples\":[\"A\",\"B\\n\"]}"
+
+static struct ui ui;
+
+static int set_up(void **state)
+{
+    (void)state;
+    ui_init(&ui);
+    ui.can_act = true;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    (void)state;
+    ui_release(&ui);
+    return 0;
+}
+
+static void show(enum action_kind kind, const char *preview)
+{
+    struct cJSON *doc = json_doc_read(preview, strlen(preview));
+
+    dialog_show(&ui.dialog, kind, "A", doc);
+    cJSON_Delete(doc);
+}
+
+static enum ui_action press(int key)
+{
+    return ui_press(&ui, NULL, key, 5);
+}
+
+/* None of these keys may confirm. */
+static void type(const char *keys)
+{
+    for (; *keys; keys++)
+        assert_int_not_equal(press((unsigned char)*keys), UI_CONFIRM);
+}
+
+EACH_TEST(set_up, tear_down)
+
+TEST(only_a_y_after_the_armed_question_confirms)
+{
+    show(ACTION_SENT, THREE);
+    assert_string_equal(ui.dialog.text.data, "3 records would go to a\n\nOrders: A, B?\n");
+    dialog_arm(&ui.dialog);
+    type("why\nyyy");
+    assert_string_equal(ui.dialog.question.data, "Send 3 records again?");
+    dialog_arm(&ui.dialog);
+    assert_int_equal(press('y'), UI_CONFIRM);
+    assert_string_equal(ui.dialog.note.data, "why");
+}
+
+TEST(any_other_key_takes_the_question_back)
+{
+    show(ACTION_DISMISSED, THREE);
+    type("\n");
+    dialog_arm(&ui.dialog);
+    type("\ny\ny\033");
+    assert_int_equal(ui.dialog.step, DIALOG_CLOSED);
+}
+
+TEST(pasted_text_is_only_ever_a_note)
+{
+    press(UI_KEY_PASTE_BEGIN);
+    for (const char *key = "qSDC+\ny"; *key; key++)
+        assert_int_equal(press(*key), UI_NOTHING);
+    press(UI_KEY_PASTE_END);
+    show(ACTION_SENT, THREE);
+    type("\n");
+    dialog_arm(&ui.dialog);
+    press(UI_KEY_PASTE_BEGIN);
+    type("y\ny\033");
+    press(UI_KEY_PASTE_END);
+    assert_int_equal(ui.dialog.step, DIALOG_NOTE);
+    assert_string_equal(ui.dialog.note.data, "y y");
+}
+
+TEST(a_closing_needs_a_note_and_an_empty_preview_cannot_be_confirmed)
+{
+    show(ACTION_CLOSED, "{}");
+    type("  \n");
+    assert_int_equal(ui.dialog.step, DIALOG_NOTE);
+    type("é\177x\n");
+    assert_int_equal(ui.dialog.step, DIALOG_QUESTION);
+    assert_string_equal(ui.dialog.note.data, "x");
+    show(ACTION_SENT, "{\"refusals\":0,\"gone\":2}");
+    type("\n");
+    assert_int_equal(ui.dialog.step, DIALOG_NOTE);
+}
+
+TEST(tab_asks_for_a_preview_with_the_outdated_records)
+{
+    show(ACTION_SENT, THREE);
+    assert_int_equal(press(UI_KEY_TAB), UI_PREVIEW);
+    assert_true(ui.dialog.with_outdated);
+}
+
+TEST(the_dialog_is_painted_at_any_size)
+{
+    show(ACTION_SENT, THREE);
+    type("a note that is longer than a narrow window\n");
+    for (int size = 0; size < 60 * 20; size++) {
+        struct screen s;
+
+        screen_init(&s, 1 + size % 60, 1 + size / 60, false);
+        panel_dialog(&s, &(struct view){.ui = &ui}, (struct rect){0, 1, s.width, s.height - 2});
+        screen_release(&s);
+    }
+}
+
+TEST(the_progress_says_when_the_output_is_needed)
+{
+    static const struct {
+        const char *state, *text;
+        bool needs_output;
+    } cases[] = {
+        {"{\"state\":\"running\",\"records\":3,\"sent\":1,\"waiting\":1}",
+         "Sending. 1 of 3 sent: 1 waiting", false},
+        {"{\"state\":\"done\",\"records\":3,\"sent\":3,\"processed\":1,\"refused_again\":2}",
+         "3 sent: 1 processed, 2 refused again", false},
+        {"{\"state\":\"done\",\"records\":3,\"sent\":0}", "0 of 3 sent", true},
+        {"{\"state\":\"failed\",\"records\":1}", "The redrive has failed. 0 of 1 sent", true},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct cJSON *doc = json_doc_read(cases[i].state, strlen(cases[i].state));
+        LOCAL_STRBUF text = {0};
+
+        assert_int_equal(dialog_add_progress(doc, &text), cases[i].needs_output);
+        assert_string_equal(text.data, cases[i].text);
+        cJSON_Delete(doc);
+    }
+}
