@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 """Compares the processor time and memory of our monitor with those of goaccess and lnav, for the same journal.
 
-    monitor.py [--seconds N] [--rate LINES_PER_SECOND] [--size BYTES]
+    monitor.py [--seconds N] [--rate LINES_PER_SECOND] [--size BYTES] [--days N] [--orders-a-day N] [--released CHECKOUT]
 
 Each program runs in a terminal of 120x40, in three situations: nothing happens (for N seconds, default 30), 20,000
 lines per second are written (for two thirds of that time), and a journal of 1 GB is opened. Prints a table with the
 goals of our monitor and whether it reached them. Writes all results to build/bench-monitor.json.
+
+The last release runs beside them; unless --released names a built checkout of it, the benchmark builds one from git. Our
+monitor also opens the month of month_shop.py, where the benchmark measures the time from a key to its answer.
 
 Exit status: 0 all was measured, even if goals were missed, 1 our monitor could not be measured.
 """
@@ -18,12 +21,19 @@ import os
 import pty
 import shutil
 import signal
+import statistics
 import struct
+import subprocess
 import sys
 import tempfile
 import termios
 import threading
 import time
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+from month import RELEASE, build_release  # noqa: E402
+from month_shop import FIELDS, name_of  # noqa: E402
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 RESULT = os.path.join(ROOT, "build", "bench-monitor.json")
@@ -32,6 +42,8 @@ ORDER = "8f3a0000-0000-4000-8000-0000000000c1"  # each line has another one
 SETTLE_SECONDS = 3
 OPEN_SECONDS = 120
 REST_SECONDS = 0.2
+KEY_ROUNDS = 5
+KEY_PAUSE_SECONDS = 0.3
 FULL_BYTES = 3000  # sent to the terminal when all panels are drawn
 GOACCESS_FORMAT = '{"timestamp":"%dT%t.%^","event_type":"%U","kafka_topic":"%h",%^'
 CONTENDERS = [
@@ -89,13 +101,14 @@ class Watcher:
 
     running = []
 
-    def __init__(self, command, folder):
+    def __init__(self, command, folder, **environment):
         Watcher.running.append(self)
         self.sent = 0  # bytes sent to the terminal
+        self.latest = b""  # the last of them since the latest key
         self.pid, self.terminal = pty.fork()
         if self.pid == 0:
             os.chdir(folder)
-            os.environ.update(TERM="xterm-256color", LC_ALL="C.UTF-8", HOME=folder, MONITOR_INDEX_FOLDER="store")
+            os.environ.update(TERM="xterm-256color", LC_ALL="C.UTF-8", HOME=folder, MONITOR_INDEX_FOLDER="store", **environment)
             time.sleep(0.1)  # until the size of the terminal is set
             try:
                 os.execvp(command[0], command)
@@ -114,6 +127,19 @@ class Watcher:
             if not block:
                 return
             self.sent += len(block)
+            self.latest = self.latest[-65536:] + block
+
+    def press(self, keys: str, answer: str) -> float:
+        """Returns the seconds until the terminal gets the answer. Ctrl+L has it drawn whole, and not only what differs."""
+        time.sleep(KEY_PAUSE_SECONDS)
+        self.latest = b""
+        start = time.monotonic()
+        os.write(self.terminal, keys.encode() + b"\x0c")
+        while answer.encode() not in self.latest:
+            if time.monotonic() - start > OPEN_SECONDS:
+                raise TimeoutError(f"the screen does not show '{answer}' after {keys!r}")
+            time.sleep(0.002)
+        return time.monotonic() - start
 
     def tasks(self, name):
         folder = f"/proc/{self.pid}/task"
@@ -174,6 +200,7 @@ class Bench:
         self.seconds = options.seconds
         self.rate = options.rate
         self.folder = folder
+        self.shop = [f"--days={options.days}", f"--orders-a-day={options.orders_a_day}"]
         self.big = os.path.join(folder, "big.events")
         self.live = os.path.join(folder, "tracker.events")
         self.log = os.path.join(folder, "tracker.log")
@@ -189,6 +216,7 @@ class Bench:
                     % time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()))
 
     def start(self, command, file):
+        shutil.rmtree(os.path.join(self.folder, "store"), ignore_errors=True)  # no monitor profits from that of another
         return Watcher([{"FILE": file, "LOG": self.log}.get(word, word) for word in command], self.folder)
 
     def new_live(self, age):
@@ -240,6 +268,35 @@ class Bench:
         w.end()
         return result
 
+    def keys(self, command: list[str]) -> dict:
+        """Each figure is that of the slowest key of its kind, whose median is taken."""
+        folder = Path(self.folder) / "month"
+        subprocess.run([Path(__file__).with_name("month_shop.py"), "--values", *self.shop, folder], check=True)
+        end_ms = json.loads((folder / "truth.json").read_text())["end_ms"]
+        settings = {"MONITOR_NOW": str(end_ms), "MONITOR_FIELDS": FIELDS}
+        monitor = [command[0], "-c", "trace.yaml"]
+        lines = subprocess.run([*monitor, "--order", "SO-0-0", "--json"], cwd=folder, check=True, capture_output=True,
+                               env={**os.environ, **settings, "MONITOR_INDEX_FOLDER": "store"}).stdout
+        surname = name_of(int(json.loads(lines.splitlines()[0])["order_customer"][1:])).split()[1]
+        steps = [("key", "v", "USUAL"), ("key", "j", "USUAL"), ("key", "j", "USUAL"),
+                 ("list", "\r", "oldest"), ("list", "o", "newest"), ("key", "j", "newest"),
+                 ("key", "\r", "--act)"), ("key", "\x1b", "newest"), ("key", "x", "CAUSE"),
+                 ("list", "\r", "ERROR"), ("key", "s", "MEMBERS"), ("list", "\r", "Sort"), ("list", "i", "Incidents"),
+                 ("search", "/SO-0-0\r", "KNOWN"), ("search", f"/{surname}\r", "KNOWN"),
+                 ("search", "/Xylander\r", "Search:")]
+        w = Watcher(monitor, str(folder), **settings)
+        w.press("/SO-0-0\r", "KNOWN")
+        w.wait_until_done(0, time.monotonic())
+        rounds = [[w.press(keys, answer) for _, keys, answer in steps] for _ in range(KEY_ROUNDS)]
+        w.end()
+        medians = [[kind, keys, statistics.median(seconds)] for (kind, keys, _), seconds in zip(steps, zip(*rounds))]
+        slowest = {f"month_{kind}_s": max(s for of, _, s in medians if of == kind) for kind in ("key", "list", "search")}
+        w = Watcher([*monitor, "--status", "delivered"], str(folder), **settings)
+        w.press("j", "CUSTOMER")
+        sorts = [w.press("o", "CUSTOMER") for _ in range(KEY_ROUNDS)]
+        w.end()
+        return {**slowest, "month_sort_all_s": statistics.median(sorts), "month_steps": medians}
+
 
 ROWS = [  # figure, title, digits, limit for our monitor
     ("idle_cpu_percent", "idle: % of a core", 2, 0.3),
@@ -252,6 +309,10 @@ ROWS = [  # figure, title, digits, limit for our monitor
     ("open_complete_s", "big journal: read whole after s", 2, 5),
     ("open_cpu_s", "big journal: CPU s", 2, None),
     ("open_peak_mb", "big journal: peak MB", 0, 64),
+    ("month_key_s", "the month: a key is answered after s", 3, 0.1),
+    ("month_list_s", "the month: a list is opened or sorted after s", 3, 0.1),
+    ("month_sort_all_s", "the month: all delivered orders are sorted after s", 3, None),
+    ("month_search_s", "the month: a search is answered after s", 3, 0.3),
 ]
 
 
@@ -260,7 +321,7 @@ def show(value, digits):
 
 
 def print_table(results):
-    names = [name for name, _ in CONTENDERS]
+    names = list(results)
     rows = [["", *names, "goal", "reached"]]
     for figure, title, digits, goal in ROWS:
         ours = results["monitor"].get(figure)
@@ -278,17 +339,19 @@ def print_table(results):
             print(f"{name}: {results[name]['problem']}")
 
 
-def measure(bench):
+def measure(bench, released):
     results = {}
-    for name, command in CONTENDERS:
+    ours, *others = CONTENDERS
+    release = [(RELEASE, [str(released.resolve() / "bin" / "monitor"), *ours[1][1:]])] if released else []
+    for name, command in ours, *release, *others:
         if not shutil.which(command[0]):
             results[name] = {"problem": "not installed"}
             continue
         results[name] = {}
-        for step in (bench.idle, bench.follow, bench.open):
+        for step in (bench.idle, bench.follow, bench.open, *([bench.keys] if name == "monitor" else [])):
             try:
                 results[name].update(step(command))
-            except (OSError, ChildProcessError) as e:
+            except (OSError, subprocess.CalledProcessError) as e:
                 results[name]["problem"] = f"{step.__name__}: {e}"
     return results
 
@@ -298,11 +361,14 @@ def main():
     parser.add_argument("--seconds", type=int, default=30)
     parser.add_argument("--rate", type=int, default=20000)
     parser.add_argument("--size", type=int, default=1 << 30)
+    parser.add_argument("--days", type=int, default=30)
+    parser.add_argument("--orders-a-day", type=int, default=10000)
+    parser.add_argument("--released", type=Path, metavar="CHECKOUT")
     options = parser.parse_args()
     folder = tempfile.mkdtemp(prefix="bench-monitor.")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     try:
-        results = measure(Bench(options, folder))
+        results = measure(Bench(options, folder), options.released or build_release())
     finally:
         for watcher in Watcher.running:
             watcher.kill()
