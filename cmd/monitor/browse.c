@@ -12,10 +12,10 @@
 #define INCIDENTS_MS    10000 /* the same for the incidents */
 #define INCIDENTS_SHOWN 100   /* the newest ones */
 
-/* An answer may take a while, so the questions get a twentieth of the time at most. */
+/* An answer may take a while, and keys wait for it, so it gets 2 % of the time at most. */
 static int64_t next_time(const struct monitor *m, int64_t began_ms, int64_t pause_ms)
 {
-    return began_ms + MAX(20 * (clock_mono_ms(m->clock) - began_ms), pause_ms);
+    return began_ms + MAX(50 * (clock_mono_ms(m->clock) - began_ms), pause_ms);
 }
 
 static void add_progress(const struct coverage *coverage, struct strbuf *lines)

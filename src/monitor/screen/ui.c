@@ -83,8 +83,9 @@ static bool wants_event(const struct ui *ui, const struct row *row)
         return false;
     if (!*ui->filter)
         return true;
-    snprintf(head, sizeof(head), "p%1$d @%2$lld p%1$d@%2$lld %3$s/%1$d @%2$lld ", row->partition,
-             (long long)row->offset, row->topic);
+    snprintf(head, sizeof(head), "p%d @%" PRId64 " p%d@%" PRId64 " %s/%d @%" PRId64 " ",
+             row->partition, row->offset, row->partition, row->offset, row->topic, row->partition,
+             row->offset);
     /* A mere number is that of an order. "@17" finds an offset. */
     return strcasestr(row_text(row, text), ui->filter) || strcasestr(row->order_id, ui->filter) ||
            (is_place(ui->filter) && strcasestr(head, ui->filter));
@@ -353,6 +354,8 @@ void ui_show_story(struct ui *ui, const char *lines)
 
 /* ---- keys in the lists ---- */
 
+static const char list_keys[] = "elxptvs1234567"; /* a letter and a digit for each list */
+
 /* With another filter, fewer rows than the cursor's may be left. */
 static void begin_filter(struct ui *ui)
 {
@@ -362,11 +365,10 @@ static void begin_filter(struct ui *ui)
 
 static void press_in_lists(struct ui *ui, const struct activity *d, int key, int page)
 {
-    static const char lists[] = "elxptvs1234567"; /* a letter and a digit for each list */
-    const char *list = key > 0 && key < 128 ? strchr(lists, key) : NULL;
+    const char *list = key > 0 && key < 128 ? strchr(list_keys, key) : NULL;
 
     if (list) {
-        choose_panel(ui, d, (enum panel)((list - lists) % PANEL_COUNT));
+        choose_panel(ui, d, (enum panel)((list - list_keys) % PANEL_COUNT));
         return;
     }
     switch (key) {
@@ -510,7 +512,7 @@ enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int pa
         toggle_incidents(ui);
         return UI_NOTHING;
     }
-    if (key == '/')
+    if (key == '/' || (ui->work && key > 0 && key < 128 && strchr(list_keys, key)))
         close_detail(ui);
     if (ui->shows_detail)
         return press_in_detail(ui, d, key, page);

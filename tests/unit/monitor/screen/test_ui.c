@@ -353,6 +353,10 @@ TEST(enter_lists_the_orders_of_a_final_status_and_o_sorts_them)
     assert_string_equal(worklist_sort_name(ui.work), "by id");
     assert_string_equal(worklist_row(ui.work)->id, "SO-1");
     assert_int_equal(ui_press(&ui, activity, UI_KEY_ENTER, PAGE), UI_STORY);
+    ui_show_story(&ui, "1\n");
+    press("x"); /* leaves the story and the list */
+    assert_false(ui.shows_detail);
+    assert_int_equal(ui.panel, PANEL_REFUSED);
 }
 
 TEST(enter_lists_the_refusals_of_a_cause_and_escape_returns_to_it)
