@@ -150,3 +150,16 @@ log_line() {
   wait_for screen_shows 'order a'
   tmux -L "$terminal" send-keys q
 }
+
+@test "a filter opens its list on the screen, which says how to act" {
+  shop
+  run -2 "$monitor" --waits-for mail --cause stock
+  [[ $output == *'select only orders'* ]]
+  run -2 "$monitor" --act eu/tracker.events us/tracker.events
+  [[ $output == *'--act: start this monitor for one journal'* ]]
+  tmux -L "$terminal" -f /dev/null new-session -d -x 80 -y 24 "$monitor --customer C7 eu/tracker.events us/tracker.events"
+  wait_for screen_shows '12.50 EUR C7'
+  screen_shows 'Orders: --customer'
+  tmux -L "$terminal" send-keys Enter S
+  wait_for screen_shows 'start the monitor with --act'
+}
