@@ -123,6 +123,19 @@ static void keep_if_older(struct db_rows *rows, struct oldest_order *oldest)
     utf8_copy(oldest->id, sizeof(oldest->id), id);
 }
 
+/* Where all orders of a status are judged alike, its oldest order needs no second search. That is
+ * slow if thousands have the same time. */
+static bool take_oldest_of_all(const struct store *s, const struct status_summary *row,
+                               struct oldest_order *oldest)
+{
+    if (row->peers.count > 1 || row->without_beginning > 0 ||
+        row == &s->answers.orders.statuses[STATUS_ROW_OTHER])
+        return false;
+    oldest->since_ms = row->oldest_since_ms;
+    utf8_copy(oldest->id, sizeof(oldest->id), row->oldest_id);
+    return true;
+}
+
 static void take_longest_overdue(struct store *s, int64_t status, struct status_summary *row)
 {
     struct db_rows rows =
@@ -176,9 +189,9 @@ void store_take_overdue(struct store *s, int64_t status)
     }
     row->overdue += overdue;
     r->overdue += overdue;
-    if (overdue > 0)
+    if (overdue > 0 && !take_oldest_of_all(s, row, &row->longest_overdue))
         take_longest_overdue(s, status, row);
     ARRAY_EACH (p, &row->peers)
-        if (p->limit_ms == 0 && p->orders > 0)
+        if (p->limit_ms == 0 && p->orders > 0 && !take_oldest_of_all(s, row, &p->oldest))
             take_oldest_unjudged(s, status, p);
 }
