@@ -270,13 +270,31 @@ int plan_order(struct plan *p, struct store *store, const char *id, struct json_
                struct err *e)
 {
     LOCAL_SEARCH found = {0};
+    char key[REFUSAL_KEY_SIZE];
     const struct story *order;
 
     utf8_copy(p->order, sizeof(p->order), id);
     if (!(order = find_order(p, store, &found, w, e)))
         return -1;
     p->event_count = order->event_count;
+    ARRAY_EACH (r, &order->refusals) {
+        if (store_record_changes(order, p->kind, *r))
+            hash_table_get(&p->refusals, refusal_key(*r, key), sizeof(key) - 1, 1);
+    }
     return 0;
+}
+
+/* A service's dead letter is no event of the order, so the count of events does not show it. */
+static bool has_unplanned_refusal(const struct plan *p, const struct story *order)
+{
+    char key[REFUSAL_KEY_SIZE];
+
+    ARRAY_EACH (r, &order->refusals) {
+        if (store_record_changes(order, p->kind, *r) &&
+            !hash_table_find(&p->refusals, refusal_key(*r, key), sizeof(key) - 1))
+            return true;
+    }
+    return false;
 }
 
 static int act_on_order(const struct plan *p, struct store *store, const struct action *what,
@@ -292,6 +310,9 @@ static int act_on_order(const struct plan *p, struct store *store, const struct 
     if (p->kind == ACTION_CLOSED && order->event_count > p->event_count)
         return err_set(e, ERR_IN_USE,
                        "nothing was done: the order has had a new event since the preview");
+    if (has_unplanned_refusal(p, order))
+        return err_set(e, ERR_IN_USE,
+                       "nothing was done: the order has a refusal that the preview did not show");
     return store_record_order(store, order, *what, late, e);
 }
 
