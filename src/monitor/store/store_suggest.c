@@ -6,6 +6,8 @@
 #include "base/utf8.h"
 #include "monitor/store/store_candidates.h"
 
+#define REFUSALS_TRIED 2000 /* the newest open ones, if too many orders match */
+
 /* ---- similar ids ---- */
 
 static void add_similar(struct candidates *c, const struct typed_id *typed, enum id_meaning best,
@@ -89,11 +91,52 @@ static bool is_offered(const struct search *s, const char *id)
     return false;
 }
 
+static void add_refused(struct store *s, const struct typed_text *t, bool is_whole,
+                        struct search *out)
+{
+    LOCAL_STRBUF matched = {0};
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT o.since_ms, o.id, o.names FROM refusal_rows r CROSS JOIN order_rows o"
+                  " ON o.n = r.order_n WHERE r.state < 2 AND o.id NOTNULL"
+                  " ORDER BY r.refused_ms DESC LIMIT ?",
+                  DB_INT(REFUSALS_TRIED));
+
+    while (db_next(&rows)) {
+        int64_t since_ms = db_int(&rows);
+        const char *id = db_text(&rows);
+        const char *names = db_text(&rows);
+
+        if (out->matches.count < SEARCH_MATCHES_MAX &&
+            typed_text_matches(t, names, is_whole, &matched) && !is_offered(out, id))
+            *array_add(&out->matches) =
+                (struct search_match){arena_strdup(&out->arena, id),
+                                      arena_strdup(&out->arena, matched.data), since_ms, is_whole};
+    }
+}
+
+/* A caller with a common name asks about the order that is stuck, which may be older than those
+ * of her namesakes. So refused orders take the places of the oldest matches from `first` on. */
+static void prefer_refused(struct store *s, const struct typed_text *t, bool is_whole, size_t first,
+                           struct search *out)
+{
+    struct search_match newest[SEARCH_MATCHES_MAX];
+    size_t count = out->matches.count;
+
+    memcpy(newest, out->matches.items, count * sizeof(*newest));
+    out->matches.count = first;
+    add_refused(s, t, is_whole, out);
+    for (size_t i = first; i < count && out->matches.count < SEARCH_MATCHES_MAX; i++)
+        if (!is_offered(out, newest[i].id))
+            *array_add(&out->matches) = newest[i];
+}
+
 static void add_matches(struct store *s, const struct typed_text *t, bool is_whole,
                         struct search *out)
 {
     LOCAL_CANDIDATES c = {.store = s};
     LOCAL_STRBUF matched = {0};
+    size_t first = out->matches.count;
 
     if (out->has_more_matches || t->words[SPELLING_TYPED].len < (is_whole ? 1 : TYPED_PART_MIN))
         return;
@@ -107,6 +150,8 @@ static void add_matches(struct store *s, const struct typed_text *t, bool is_who
                 arena_strdup(&out->arena, c.id), arena_strdup(&out->arena, matched.data),
                 c.since_ms, is_whole};
     }
+    if (out->has_more_matches)
+        prefer_refused(s, t, is_whole, first, out);
 }
 
 static int best_first(const void *left, const void *right)

@@ -150,6 +150,22 @@ TEST(an_exact_id_wins_and_a_whole_word_comes_before_any_number_of_longer_ones)
     assert_string_equal(tracked_story("lin")->id, "lin");
 }
 
+TEST(a_refused_order_is_found_behind_any_number_of_newer_namesakes)
+{
+    EVENT("A", "new", .json = "[\"Zoë Müller\"]");
+    EVENT("A", "paid", .error = "no postcode");
+    EVENT("A", "packed", .error = "no postcode");
+    EVENT("other", "new", .json = "[\"Eva Berg\"]", .error = "no postcode");
+    for (int i = 0; i < 2 * SEARCH_MATCHES_MAX; i++)
+        EVENT(format_text("B%d", i).text, "new", .json = "[\"Inês Müller\"]");
+    assert_has(matches_of("muller"), "A: Name; ");
+    assert_has(matches_of("muller"), "B99: Name; ");
+    assert_has(matches_of("mull"), "A: Name; ");
+    assert_lacks(matches_of("muller"), "other");
+    assert_int_equal(tracked_search("muller")->matches.count, SEARCH_MATCHES_MAX);
+    assert_true(tracked_search("muller")->has_more_matches);
+}
+
 TEST(an_order_is_still_found_by_a_value_that_has_changed)
 {
     EVENT("A", "new", .json = "[\"Eva Berg\"]");
