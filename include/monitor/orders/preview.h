@@ -53,6 +53,9 @@ struct preview {
     ARRAY(struct preview_topic) topics;
     bool knows_readers; /* preview_add_reader has got all groups */
 
+    const char
+        *outdated_key; /* which a screen has in place of --skip-outdated; borrowed, or NULL */
+
     struct preview_list lists[PREVIEW_REMARKS];
     int64_t resent_ms;          /* the latest time of those that are PREVIEW_RESENT; or 0 */
     struct trace_names awaited; /* the services for which these wait */

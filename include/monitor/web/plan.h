@@ -23,7 +23,8 @@ struct plan {
     struct hash_table refusals; /* a set of the results of refusal_key */
     struct hash_table excepted; /* the same, of those that the operator has left out */
     bool skips_outdated;
-    int64_t rate; /* of a send; the confirmation gives it */
+    const char *outdated_key; /* see struct preview */
+    int64_t rate;             /* of a send; the confirmation gives it */
 
     char order[ORDER_ID_SIZE]; /* if the action is about a whole order */
     size_t event_count;

@@ -232,12 +232,18 @@ static void write_outdated(const struct preview *p, const char *would_be, struct
     const struct preview_list *list = &p->lists[REMARK_OUTDATED];
     bool are_left = p->counts[PREVIEW_OUTDATED] > 0;
 
-    strbuf_addf(out, "%s %s%s: the order has moved on since%s\n",
+    strbuf_addf(out, "%s %s%s: the order has moved on since",
                 counted(list->count, "outdated event").text, would_be,
-                are_left ? "left out" : "sent",
-                are_left ? "" : "; --skip-outdated leaves such events out");
+                are_left ? "left out" : "sent");
+    if (!are_left)
+        strbuf_addf(out, "; %s leaves such events out",
+                    p->outdated_key ? p->outdated_key : "--skip-outdated");
+    strbuf_addc(out, '\n');
     write_list(list, out);
-    if (are_left)
+    if (are_left && p->outdated_key)
+        strbuf_addf(out, "    such events stay open: press %s to send them too, or dismiss them\n",
+                    p->outdated_key);
+    else if (are_left)
         strbuf_adds(out, "    such events stay open: send them without --skip-outdated, or dismiss "
                          "them with monitor --dismiss --order ID\n");
 }

@@ -157,6 +157,7 @@ static size_t keep_sendable(struct chosen *c, const struct plan *p, struct store
 
     forget_replaced_letters(c, store);
     preview_make(&preview, c->items, c->count, p->skips_outdated, &store_answers(store)->services);
+    preview.outdated_key = p->outdated_key;
     preview_write(&preview, now_ms, text);
     records = (size_t)preview.records;
     preview_release(&preview);
@@ -193,10 +194,10 @@ int plan_refusals(struct plan *p, struct store *store, const struct selection *s
     if (choose(store, selection, ticked, &c, e) < 0)
         return -1;
     if ((ticked ? ticked->count : c.count) > PLAN_REFUSALS_MAX)
-        return err_set(e, ERR_USAGE,
-                       "the page acts on at most %d refusals at a time; narrow the list, or use "
-                       "the command line",
-                       PLAN_REFUSALS_MAX);
+        return err_set(
+            e, ERR_USAGE,
+            "one action takes at most %d refusals; narrow the list, or use the command line",
+            PLAN_REFUSALS_MAX);
     json_int(w, "gone", ticked && ticked->count > c.count ? (int64_t)(ticked->count - c.count) : 0);
     leave_out(&c, &p->excepted);
     ARRAY_EACH (r, &c)

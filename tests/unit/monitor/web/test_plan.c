@@ -54,3 +54,30 @@ TEST(a_closing_dismisses_no_refusal_that_its_preview_lacked)
     assert_int_equal(shop_take()->inbox->open, 0);
     plan_release(&p);
 }
+
+static const char *preview_sending(bool skips_outdated, const char *key)
+{
+    const struct figures *now = shop_take();
+    struct plan p = {.kind = ACTION_SENT, .skips_outdated = skips_outdated, .outdated_key = key};
+    struct json_writer w;
+    struct err e = {0};
+
+    strbuf_reset(&shop.answer);
+    w = json_writer_on(&shop.answer);
+    json_begin_object(&w, NULL);
+    assert_int_equal(
+        plan_refusals(&p, shop.stored.store, &(struct selection){0}, NULL, now, &w, &e), 0);
+    plan_release(&p);
+    return strbuf_text(&shop.answer);
+}
+
+TEST(the_preview_of_a_screen_names_its_key_for_outdated_events)
+{
+    refuse(RECORD("orders", "A", "paid"));
+    shop.now_ms += MINUTES(1);
+    RECORD("orders", "A", "cancelled");
+    assert_has(preview_sending(true, "Tab"), "press Tab to send them too");
+    assert_lacks(preview_sending(true, "Tab"), "--skip-outdated");
+    assert_has(preview_sending(false, "Tab"), "since; Tab leaves such events out");
+    assert_has(preview_sending(false, NULL), "since; --skip-outdated leaves such events out");
+}
