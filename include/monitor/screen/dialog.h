@@ -10,8 +10,9 @@
  *
  *   NOTE --Enter--> QUESTION --dialog_arm--> ARMED --y--> DIALOG_CONFIRM
  *
- * The caller arms it when the question has been on the screen for a moment without any input. Any
- * other key leads back, so text that is pasted or typed ahead never gets to the end. Pure. */
+ * The caller arms it when the question has been on the screen for a moment without any input. Enter
+ * then disarms it, and any other key leads back to the note, so text that is pasted or typed ahead
+ * never gets to the end. Pure. */
 
 enum dialog_step { DIALOG_CLOSED, DIALOG_NOTE, DIALOG_QUESTION, DIALOG_ARMED };
 

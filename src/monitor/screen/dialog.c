@@ -194,6 +194,8 @@ enum dialog_result dialog_press(struct dialog *d, int key)
         dialog_close(d);
     else if (d->step == DIALOG_NOTE)
         return press_in_note(d, key);
+    else if (key == UI_KEY_ENTER) /* back in the note, the y that follows would be lost in it */
+        d->step = DIALOG_QUESTION;
     else if (key != 'y')
         dialog_return(d, NULL);
     else if (d->step == DIALOG_ARMED)

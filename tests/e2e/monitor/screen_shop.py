@@ -109,7 +109,7 @@ class ExampleShop(unittest.TestCase):
         press(until=r"\[ \] +506 ")
         self.assertEqual(marked(), chosen)
 
-        paste("S\ny\ny\nyes.", until=r"Note \(optional\): ys\._")  # as in a terminal that does not mark a paste
+        paste("S\ny\ny\nyes.", until=r"Note \(optional\): s\._")  # as in a terminal that does not mark a paste
         press("C-u", "Enter", until="Press y")
         paste("y\ny", "-p", until=r"Note \(optional\): y y_")
         press("C-u", "Enter", until="Press y")

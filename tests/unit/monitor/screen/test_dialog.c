@@ -64,8 +64,19 @@ TEST(any_other_key_takes_the_question_back)
     show(ACTION_DISMISSED, THREE);
     type("\n");
     dialog_arm(&ui.dialog);
-    type("\ny\ny\033");
+    type("ny\ny\033");
     assert_int_equal(ui.dialog.step, DIALOG_CLOSED);
+}
+
+TEST(a_second_enter_keeps_the_question_but_its_wait_begins_again)
+{
+    show(ACTION_SENT, THREE);
+    type("\n");
+    dialog_arm(&ui.dialog);
+    type("\ny");
+    dialog_arm(&ui.dialog);
+    assert_int_equal(press('y'), UI_CONFIRM);
+    assert_int_equal(ui.dialog.note.len, 0);
 }
 
 TEST(pasted_text_is_only_ever_a_note)
