@@ -31,6 +31,10 @@ enum {
     CAN_GO_ON = 1 << 21,
     OUTDATED = 1 << 22,
     ARMED = 1 << 23,
+    FINDS = 1 << 24,       /* the filter that is being entered also searches for orders */
+    ONLY_FILTER = 1 << 25, /* or it does not */
+    INCIDENT = 1 << 26,    /* on the lists, while one goes on */
+    NO_INCIDENT = 1 << 27,
     HELD = 512, /* the active list is neither paused nor follows the newest row */
 };
 
@@ -42,7 +46,8 @@ static const struct {
     const char *help; /* NULL: another row has it */
 } key_bar[] = {
     {"Ctrl+C", "Quit", ON_FILTER, NULL},
-    {"Enter", "Find orders, and keep the filter", ON_FILTER, NULL},
+    {"Enter", "Find orders, and keep the filter", FINDS, NULL},
+    {"Enter", "Keep the filter", ONLY_FILTER, NULL},
     {"Esc", "Clear it", ON_FILTER, NULL},
     {"y", "Yes", ARMED, NULL},
     {"Enter", "Go on", CAN_GO_ON, NULL},
@@ -69,11 +74,12 @@ static const struct {
     {"o", "Sort", SORTS, "sort the orders, the refusals or the partitions in another way"},
     {"/", "Search", ON_WORK, NULL},
     {"h", "This order", ON_LISTS | ON_DETAIL, "the story of this row's order"},
+    {"i", "Incidents", INCIDENT, NULL},
     {"s", "Services", TRACE, "the services; Enter lists the orders that one holds up"},
     {"v", "Orders", CYCLE, "orders by status; Enter lists those of one, the oldest first"},
     {"x", "Refused", ON_ROWS, "the open refusals by cause; Enter lists those of one"},
     {"a", "Verdict", ON_LISTS, "all alarms and notes in full, and what each rule has found"},
-    {"i", "Incidents", ON_LISTS, "when orders stopped coming, failed or were refused"},
+    {"i", "Incidents", NO_INCIDENT, "when orders stopped coming, failed or were refused"},
     {"f", "Only refused", ON_LISTS, "only refused events (log: WARN and ERROR); again: all"},
     {"Space", "Pause", RUNNING, "pause the lists; again: resume"},
     {"Tab", "List", ON_LISTS, "the next list; Shift+Tab: the previous one"},
@@ -99,11 +105,22 @@ static unsigned in_dialog(const struct dialog *d)
 
 static unsigned in_worklist(const struct ui *ui)
 {
+    const struct list_row *row = worklist_row(ui->work);
     unsigned now = ON_WORK | (*worklist_sort_name(ui->work) ? SORTS : 0);
 
-    if (ui->work->kind != WORKLIST_REFUSALS)
-        return now;
-    return now | (ui->can_act ? MARKS | ACTS : READ_ONLY);
+    if (ui->work->kind == WORKLIST_REFUSALS)
+        return now | (ui->can_act ? MARKS | ACTS : READ_ONLY);
+    if (row && row->refusal)
+        return now | (ui->can_act ? ACTS : READ_ONLY);
+    return now;
+}
+
+static bool has_incident(const struct figures *f)
+{
+    for (size_t i = 0; f->incidents && i < f->incidents->all.count; i++)
+        if (f->incidents->all.items[i].state == INCIDENT_ONGOING)
+            return true;
+    return false;
 }
 
 static unsigned current(const struct view *v)
@@ -114,7 +131,7 @@ static unsigned current(const struct view *v)
     if (ui->dialog.step != DIALOG_CLOSED)
         return in_dialog(&ui->dialog);
     if (ui->is_typing)
-        return ON_FILTER;
+        return ON_FILTER | (ui->panel == PANEL_LOGS ? ONLY_FILTER : FINDS);
     if (ui->sheet)
         return ON_HELP;
     if (ui->shows_story)
@@ -125,7 +142,8 @@ static unsigned current(const struct view *v)
         return ON_WAITING;
     if (ui->work)
         return in_worklist(ui);
-    return ON_LISTS | (ui->panel == PANEL_PARTITIONS ? SORTS : 0) |
+    return ON_LISTS | (has_incident(v->figures) ? INCIDENT : NO_INCIDENT) |
+           (ui->panel == PANEL_PARTITIONS ? SORTS : 0) |
            (ui->panel == PANEL_REFUSED || ui->panel == PANEL_SERVICES ? DETAILS : 0) |
            (ui->is_trace ? TRACE : 0) | (v->figures->tracker_count > 1 ? SEVERAL : 0) |
            (order_table && order_table->shown_count > 1 ? CYCLE : 0) |

@@ -897,6 +897,59 @@ TEST(a_page_is_no_longer_than_what_is_seen_of_the_list)
     ui_release(&ui);
 }
 
+TEST(the_bar_offers_to_send_the_refused_order_of_a_list)
+{
+    const struct record_line r = {
+        .timestamp_ms = NOW - 5000,
+        .message = {.topic = "orders", .value = "{}", .value_len = 2},
+        .order = &(struct order_facts){.is_decoded = true, .id = "SO-1", .status = "paid"},
+        .outcome = RECORD_DEAD_LETTERED,
+        .reason = RECORD_PROCESS,
+        .error = "no VAT number"};
+    struct stage s;
+
+    stage_init(&s);
+    open_files(&s);
+    feed(&s, &r);
+    ui_open(&s.ui, worklist_new(WORKLIST_ORDERS, "", NULL));
+    worklist_take(s.ui.work, stored_journal_take(&s.stored, NOW));
+    assert_says(&s, 80, 24, "S Send (needs --act)");
+    s.ui.can_act = true;
+    assert_says(&s, 80, 24, "S Send again D Dismiss Enter Open");
+    stage_release(&s);
+}
+
+TEST(the_bar_promises_no_orders_while_the_log_is_searched)
+{
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 0, 0);
+    ui_press(&s.ui, s.activity, 'l', 8);
+    ui_press(&s.ui, s.activity, '/', 8);
+    assert_says(&s, 80, 24, "Enter Keep the filter");
+    stage_release(&s);
+}
+
+TEST(a_narrow_bar_has_the_key_of_the_incidents_while_one_goes_on)
+{
+    struct incident ongoing = {.state = INCIDENT_ONGOING};
+    LOCAL_STRBUF text = {0};
+    struct screen screen;
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 0, 0);
+    assert_says(&s, 80, 24, "h This order");
+    s.figures.incidents = &(struct incidents){.all = {.items = &ongoing, .count = 1}};
+    screen_init(&screen, 80, 1, false);
+    panel_keys(&screen, &(struct view){.figures = &s.figures, .ui = &s.ui});
+    screen_text(&screen, &text);
+    assert_has(text.data, "h This order  i Incidents");
+    screen_release(&screen);
+    stage_release(&s);
+}
+
 TEST(the_keys_are_those_of_use)
 {
     struct stage s;
