@@ -231,10 +231,8 @@ static void copy_chosen(struct monitor *m)
         what = &line;
     else if (m->ui.shows_detail)
         what = &m->ui.detail;
-    else if (m->ui.work && worklist_row(m->ui.work))
-        strbuf_adds(&description, worklist_row(m->ui.work)->id);
     else if (m->ui.work)
-        worklist_describe(m->ui.work, &m->figures, &description);
+        worklist_copy(m->ui.work, &m->figures, &description);
     ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS, "%s",
               what->len ? term_copy(what->data, what->len) : "there is nothing to copy");
 }

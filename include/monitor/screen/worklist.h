@@ -24,6 +24,7 @@ struct worklist {
     struct incidents incidents;
     struct strbuf remarks; /* lines, such as what the orders have in common */
     int cursor;
+    int goal;                /* the row to which a key has led before it was fetched; 0: none */
     struct hash_table marks; /* from a refusal_key to a bool */
     size_t mark_count;
     bool marks_all; /* when the next rows are taken */
@@ -75,6 +76,9 @@ void worklist_add_chosen(const struct worklist *w, struct hash_table *keys);
 /* What is under the cursor; NULL if the list is empty, or of the other kind. */
 const struct list_row *worklist_row(const struct worklist *w);
 const struct incident *worklist_incident(const struct worklist *w);
+
+/* Appends a text for the clipboard: the id under the cursor, or else the lines below the rows. */
+void worklist_copy(const struct worklist *w, const struct figures *f, struct strbuf *out);
 
 /* Appends the lines below the rows: the remarks, or all about the chosen incident. */
 void worklist_describe(const struct worklist *w, const struct figures *f, struct strbuf *out);

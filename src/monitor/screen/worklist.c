@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/utf8.h"
 #include "monitor/orders/incident_words.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/incidents_report.h"
@@ -16,6 +17,7 @@
 
 #define MARKED_ROWS 10001 /* one more than a plan takes, so that it can say so */
 #define MORE_ROWS   400   /* after the cursor; further ones are fetched as it moves */
+#define JUMP_ROWS   10000 /* that one key fetches at most, since it waits for them */
 
 static const struct {
     enum list_sort sort;
@@ -156,8 +158,12 @@ const struct incident *worklist_incident(const struct worklist *w)
 
 void worklist_move(struct worklist *w, int step)
 {
-    w->cursor = MAX(MIN(w->cursor + step, worklist_count(w) - 1), 0);
-    if (w->orders.rows.count < w->orders.count && w->cursor + MORE_ROWS / 4 > worklist_count(w))
+    bool has_more = w->orders.rows.count < w->orders.count;
+    int to = w->cursor + step;
+
+    w->goal = has_more && to >= worklist_count(w) ? MIN(to, w->cursor + JUMP_ROWS) : 0;
+    w->cursor = MAX(MIN(to, worklist_count(w) - 1), 0);
+    if (has_more && w->cursor + MORE_ROWS / 4 > worklist_count(w))
         w->due_ms = 0;
 }
 
@@ -201,7 +207,7 @@ void worklist_sort(struct worklist *w)
         w->sort_step++;
     order_list_release(&w->orders);
     w->orders = (struct order_list){0};
-    w->cursor = 0;
+    w->cursor = w->goal = 0;
     w->due_ms = 0;
 }
 
@@ -290,12 +296,16 @@ static void take_rows(struct worklist *w, const struct answers *answers, struct 
     name_row(w, w->cursor, chosen);
     spec.sort = sorts[w->sort_step].sort;
     spec.is_descending = sorts[w->sort_step].is_descending;
-    spec.max_rows = (size_t)w->cursor + MORE_ROWS;
+    spec.max_rows = (size_t)MAX(w->cursor, w->goal) + MORE_ROWS;
     if (w->mark_count > 0 || w->marks_all)
         spec.max_rows = MAX(spec.max_rows, MARKED_ROWS);
     order_list_release(&w->orders);
     answers->list(answers->self, &spec, &w->orders);
-    find_row(w, chosen);
+    if (w->goal > 0)
+        w->cursor = MAX(MIN(w->goal, worklist_count(w) - 1), 0);
+    else
+        find_row(w, chosen);
+    w->goal = 0;
     renew_marks(w);
     strbuf_reset(&w->remarks);
 }
@@ -348,6 +358,9 @@ void worklist_take_search(struct worklist *w, const struct search *found,
     if (found->orders.count + found->related.count + found->matches.count == 0) {
         miss_report_text(found, offset_at, &w->remarks);
         strbuf_addc(&w->remarks, '\n');
+    } else if (worklist_count(w) == 0) {
+        strbuf_adds(&w->remarks, "Records match, but their order has no status: it was deleted, or "
+                                 "none could be read. Enter shows them.\n");
     }
     if (found->has_more_matches)
         strbuf_adds(&w->remarks, "More orders match; type more of the name.\n");
@@ -380,4 +393,15 @@ void worklist_describe(const struct worklist *w, const struct figures *f, struct
         chosen.all.count = 1;
     }
     incidents_report_text(&chosen, f->inbox, f->now_ms, f->settings->offset_at, out);
+}
+
+/* The id may be pasted into a shell, where a line break in it would run a command. */
+void worklist_copy(const struct worklist *w, const struct figures *f, struct strbuf *out)
+{
+    const struct list_row *row = worklist_row(w);
+
+    if (row)
+        printable_add(out, row->id, strlen(row->id), SIZE_MAX);
+    else
+        worklist_describe(w, f, out);
 }

@@ -276,6 +276,30 @@ TEST(g_goes_to_the_order_that_has_been_in_its_status_for_longest)
     assert_string_equal(id, "older");
 }
 
+TEST(the_last_row_is_reached_even_if_it_was_not_fetched_yet)
+{
+    feed(1, 6000);
+    press("x\n");
+    assert_true(worklist_count(ui.work) < 600);
+    press("G");
+    keep_row();
+    assert_int_equal(ui.work->cursor, 599);
+    press("k");
+    keep_row();
+    assert_int_equal(ui.work->cursor, 598);
+}
+
+TEST(a_copied_id_has_no_control_character)
+{
+    LOCAL_STRBUF text = {0};
+
+    add_order(1, "SO-1\\u001b[201~\\nls", "PAID");
+    take();
+    press("v\n");
+    worklist_copy(ui.work, NULL, &text);
+    assert_string_equal(strbuf_text(&text), "SO-1?[201~?ls");
+}
+
 TEST(the_cursor_stays_on_its_order_while_others_leave_the_list)
 {
     char id[ORDER_ID_SIZE];
@@ -426,6 +450,17 @@ TEST(a_search_lists_what_it_finds_and_nothing_else)
     search("nobody");
     assert_int_equal(worklist_count(ui.work), 0);
     assert_true(ui.work->remarks.len > 0);
+}
+
+TEST(a_search_leads_to_an_order_that_has_no_status)
+{
+    char id[ORDER_ID_SIZE];
+
+    feed(1, 10);
+    search("id-10"); /* its only record could not be read */
+    assert_non_null(strstr(strbuf_text(&ui.work->remarks), "Enter shows"));
+    assert_true(ui_chosen_order(&ui, activity, id));
+    assert_string_equal(id, "id-10");
 }
 
 TEST(the_filters_of_the_command_line_choose_the_kind_of_list)
