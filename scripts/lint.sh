@@ -47,8 +47,8 @@ changed_files() {
 
 # changed_sources: the C files of the programs that have changed, or that include a changed header.
 changed_sources() {
-  # shellcheck disable=SC2046,SC2016 # several flags; awk's own variables
-  files 'src/*.c' 'cmd/*.c' 'scripts/*.c' | xargs $CC -MM -MG "${FLAGS[@]}" $(library_flags) | tr -s ' \\' '\n' | awk '
+  # shellcheck disable=SC2046,SC2086,SC2016 # several words; awk's own variables
+  files 'src/*.c' 'cmd/*.c' 'scripts/*.c' | xargs $CC -MM -MG "${FLAGS[@]}" $(library_flags) | tr -s ' ' '\n' | awk '
     FILENAME != "-" { is_changed[$0] = 1; next }
     /\.c$/ { source = $0 }
     $0 in is_changed && !seen[source]++ { print source }' <(changed_files '*.[ch]') -

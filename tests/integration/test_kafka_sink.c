@@ -154,6 +154,20 @@ TEST(without_a_hint_a_key_has_its_partition)
     }
 }
 
+/* A record without a key may go to any partition, and partitions are read in any order. */
+static const rd_kafka_message_t *find_reported(const struct mock_records *records,
+                                               const struct sink_report *r)
+{
+    size_t i = 0;
+
+    while (i + 1 < records->count &&
+           (records->list[i]->partition != r->partition || records->list[i]->offset != r->offset))
+        i++;
+    assert_int_equal(records->list[i]->partition, r->partition);
+    assert_int_equal(records->list[i]->offset, r->offset);
+    return records->list[i];
+}
+
 TEST(bytes_nulls_and_headers_arrive_as_they_were)
 {
     static const struct {
@@ -164,6 +178,7 @@ TEST(bytes_nulls_and_headers_arrive_as_they_were)
         {"a", "1", 1}, {"a", "2\0x", 3}, {"empty", "", 0}, {"null", NULL, 0}};
     struct fixture *f = *state;
     struct mock_records records;
+    struct sink_report reports[3];
 
     for (size_t i = 0; i < 3; i++) {
         char value[3];
@@ -180,12 +195,13 @@ TEST(bytes_nulls_and_headers_arrive_as_they_were)
             memcpy(value, cases[i].value, cases[i].value_len);
         send_tagged(f, &o, i);
         memset(value, 'x', sizeof(value)); /* the sink has a copy */
-        assert_int_equal(wait_for_report(f).status, SINK_OK);
+        reports[i] = wait_for_report(f);
+        assert_int_equal(reports[i].status, SINK_OK);
     }
     records = mock_kafka_read(&f->kafka, TOPIC, 3);
     assert_int_equal(records.count, 3);
     for (size_t i = 0; i < 3; i++) {
-        const rd_kafka_message_t *m = records.list[i];
+        const rd_kafka_message_t *m = find_reported(&records, &reports[i]);
         rd_kafka_headers_t *list;
 
         assert_int_equal(m->key != NULL, cases[i].key != NULL);
