@@ -81,10 +81,11 @@ static void take_ages(struct store *s, struct sample *samples)
     }
 }
 
-/* Kafka or logrotate has deleted records, or the question leaves them out. */
+/* Kafka or logrotate has deleted records. A question that leaves out the older lines itself would
+ * otherwise find hardly any order overdue. */
 static bool is_history_cut(struct store *s)
 {
-    return s->options.since_ms || s->skips_history ||
+    return !s->options.since_ms && !s->skips_history &&
            db_number(&s->db, "SELECT 1 FROM extents GROUP BY topic, part HAVING min(first) > 0", );
 }
 
