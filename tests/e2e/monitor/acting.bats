@@ -15,7 +15,9 @@ setup() {
 }
 
 teardown() {
-  [ -z "${has_kafka-}" ] || stop_kafka
+  [ "${has_kafka-}" ] || return 0
+  stop_kafka
+  rm -rf "$KAFKA_DIR" # the next test needs the same topics without their records
 }
 
 event() { # HOURS_AGO ID STATUS [ERROR]
