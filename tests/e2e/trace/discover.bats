@@ -42,6 +42,12 @@ sell() {
   admin commit "$1-billing" "$1.orders" 0 6
 }
 
+# send_earlier SECONDS TOPIC: a limit is proposed only if the history is much longer than the waits.
+send_earlier() {
+  jq -Rc --argjson ts "$(((EPOCHSECONDS - $1) * 1000))" '{partition: 0, ts: $ts, key: null, payload: .}' |
+    "$ROOT/build/kafka-fill" "$2"
+}
+
 # services_are FILE TEXT: name, waiting and refused of each service.
 services_are() {
   [ "$("$ROOT/bin/monitor" -c "$1" --services --json | jq -r '[.services[] | "\(.name) \(.waiting) \(.refused)"] | join(", ")')" = "$2" ]
@@ -122,8 +128,8 @@ services_are() {
 
 @test "the limits that discovery offers load without their #, and --preflight checks every path" {
   in_own_folder
-  seq -f '{"orderId":"hint-%.0f","status":"created","total":1.5}' 20 | send hint.orders
-  seq -f '{"orderId":"hint-%.0f","authorized":true}' 20 | send hint.payments
+  seq -f '{"orderId":"hint-%.0f","status":"created","total":1.5}' 20 | send_earlier 3600 hint.orders
+  seq -f '{"orderId":"hint-%.0f","authorized":true}' 20 | send_earlier 3540 hint.payments
   KAFKA_TOPIC=hint.orders "$ROOT/bin/tracker" --discover >trace.yaml
   sed -i 's/^# order\./order./; s/flag://; s/total_path: total/total_path: totl/' trace.yaml
   run -0 "$ROOT/bin/tracker" -c trace.yaml --print-config
