@@ -341,11 +341,12 @@ void store_holes_leave_out(struct store *s, struct traffic *t);
 
 /* ---- store_losses.c ---- */
 
-/* What would leave the store with a file. store_losses_note remembers that for a week. */
-struct losses store_losses_of(struct store *s, const struct store_file *gone);
+/* True if a file has open refusals or waiting records. store_losses_note remembers them for a
+ * week. */
+bool store_losses_has_any(struct store *s, const struct store_file *gone);
 void store_losses_note(struct store *s, const struct store_file *gone);
 
-/* At the end of a round: forgets the old ones and those of files that are back, and sums up. */
+/* At the end of a round: forgets the old ones and those that are back, and sums up. */
 void store_losses_sum_up(struct store *s);
 
 /* ---- store_lines.c ---- */
@@ -587,8 +588,12 @@ void store_take_overdue(struct store *s, int64_t status);
 void store_take_services(struct store *s, bool with_refusals);
 void store_take_inbox(struct store *s, enum store_scope scope);
 
-/* Counts the records of a file that wait for any service. */
-int64_t store_services_count_waiting(struct store *s, int64_t file);
+/* The records of a log in a file that wait for any service: so many of the offsets [first, next). */
+struct offset_range {
+    int64_t first, next, count;
+};
+struct offset_range store_services_waiting_in(struct store *s, const struct partition_log *log,
+                                              int64_t file);
 
 /* Packs the numbers of the orders of which a record waits for the service. */
 void store_services_pack_waiting(struct store *s, const char *service, struct strbuf *out);

@@ -368,14 +368,11 @@ static bool must_wait(struct store *s, const struct listing *listing)
     bool has_losses = false;
 
     ARRAY_EACH (row, &s->files) {
-        struct losses lost;
-
         if (row->file || !is_gone(s, row))
             continue;
         if (is_replaced(listing, row) || needs_new_start(s, row))
             return false;
-        lost = store_losses_of(s, row);
-        has_losses |= lost.refusals + lost.waiting > 0;
+        has_losses = has_losses || store_losses_has_any(s, row);
     }
     return has_losses;
 }

@@ -4,7 +4,7 @@
 #include "monitor/store/store_internal.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 19
+#define SCHEMA_VERSION 20
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -27,8 +27,11 @@ static const char facts[] =
     /* See store_holes.c and store_losses.c. */
     "CREATE TABLE extents (file INT, topic TEXT, part INT, first INT, next INT, has_gaps INT,"
     " last_ms INT, before_loss_ms INT, loss_ms INT, PRIMARY KEY (file, topic, part)) WITHOUT ROWID;"
-    "CREATE TABLE losses (journal INT, first_ms INT, last_ms INT, gone_ms INT, refusals INT,"
+    "CREATE TABLE losses (file INTEGER PRIMARY KEY, journal INT, first_ms INT, last_ms INT,"
+    " gone_ms INT, newest_file INT);"
+    "CREATE TABLE lost_offsets (file INT, topic TEXT, part INT, first INT, next INT, refusals INT,"
     " waiting INT);"
+    "CREATE INDEX lost_offsets_by_place ON lost_offsets (file, topic, part, next);"
 
     /* The catalog. */
     "CREATE TABLE topics (n INTEGER PRIMARY KEY, name TEXT, facts BLOB);"
@@ -117,7 +120,8 @@ void store_schema_clear(struct db *db)
 {
     struct db_rows rows = db_select(db,
                                     "SELECT name FROM sqlite_master WHERE type = 'table'"
-                                    " AND name NOT IN ('journals', 'losses', 'sqlite_sequence')", );
+                                    " AND name NOT IN ('journals', 'losses', 'lost_offsets',"
+                                    " 'sqlite_sequence')", );
     LOCAL_STRBUF script = {0};
 
     while (db_next(&rows))

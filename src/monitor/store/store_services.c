@@ -96,36 +96,38 @@ void store_services_pack_waiting(struct store *s, const char *service, struct st
     }
 }
 
-static int64_t count_waiting_in(struct store *s, const struct group *g,
-                                const struct partition_log *log, int64_t file)
+static struct offset_range waiting_in(struct store *s, const struct group *g,
+                                      const struct partition_log *log, int64_t file)
 {
     struct waiting w = begin_waiting(s, g, log);
-    int64_t count = 0;
+    struct offset_range range = {0};
 
-    for (const struct stored_record *r; (r = next_waiting(&w));)
-        count += LINE_FILE(r->pack) == file;
+    for (const struct stored_record *r; (r = next_waiting(&w));) {
+        if (LINE_FILE(r->pack) != file)
+            continue;
+        if (range.count++ == 0)
+            range.first = r->offset;
+        range.next = r->offset + 1;
+    }
     store_records_release(&w.records);
-    return count;
+    return range;
 }
 
 /* What waits for the other services also waits for the one that is furthest behind. */
-int64_t store_services_count_waiting(struct store *s, int64_t file)
+struct offset_range store_services_waiting_in(struct store *s, const struct partition_log *log,
+                                              int64_t file)
 {
-    int64_t sum = 0;
+    struct offset_range most = {0};
 
-    ARRAY_EACH (log, &s->catalog.topics.logs) {
-        int64_t most = 0;
+    ARRAY_EACH (g, &s->catalog.groups.all) {
+        struct offset_range range = {0};
 
-        ARRAY_EACH (g, &s->catalog.groups.all) {
-            int64_t count = 0;
-
-            if (topic_is_traced((*log)->topic) && group_still_reads(*g, (*log)->topic))
-                count = count_waiting_in(s, *g, *log, file);
-            most = MAX(most, count);
-        }
-        sum += most;
+        if (topic_is_traced(log->topic) && group_still_reads(*g, log->topic))
+            range = waiting_in(s, *g, log, file);
+        if (range.count > most.count)
+            most = range;
     }
-    return sum;
+    return most;
 }
 
 static struct waiting_record describe(struct store *s, const struct stored_record *r, int64_t order)

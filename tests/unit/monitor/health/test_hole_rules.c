@@ -3,6 +3,7 @@
 #include "monitor/health/hole_rules.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 #include <unistd.h>
 #include <utime.h>
 
@@ -144,4 +145,39 @@ TEST(the_oldest_file_makes_no_hole_and_no_loss_of_records_that_were_committed_me
     unlink(file(1, "").text);
     assert_true(coverage_is_whole(&shop_take()->coverage));
     assert_lacks(shop_check(), "no longer shown");
+}
+
+/* Does what tracker --read-again does, after Kafka has deleted the first records of each topic. */
+static void read_again(int deleted)
+{
+    struct shop_topic *orders = shop_topic("orders");
+
+    assert_int_equal(truncate(shop.stored.path, 0), 0);
+    orders->end[0] = orders->end[1] = shop_topic("dlt")->end[0] = deleted;
+    /* Waiting records are counted only if the commits are recent by the clock of the store. */
+    shop.now_ms = MAX(shop.now_ms, clock_wall_ms(clock_system())) + MINUTES(1);
+    begin_file();
+    for (int i = deleted; i < 4; i++) {
+        DEAD_LETTER("dlt", RECORD("orders", format_text("refused-%d", i).text), .topic = NAMED,
+                    .error = "no address");
+        RECORD("orders", format_text("waiting-%d", i).text, .partition = 1);
+    }
+    GROUP("mail", 1, "orders", AT_END, deleted);
+}
+
+TEST(what_a_new_journal_has_read_again_is_not_lost)
+{
+    read_again(0);
+    assert_int_equal(shop_service("mail")->waiting, 4);
+    read_again(0);
+    assert_has(shop_check(), " refused=4");
+    assert_lacks(shop_check(), "no longer shown");
+}
+
+TEST(what_kafka_has_deleted_before_a_new_journal_could_read_it_again_is_lost)
+{
+    read_again(0);
+    shop_take();
+    read_again(3);
+    assert_has(shop_check(), "3 open refusals and 3 waiting records are no longer shown");
 }
