@@ -109,14 +109,24 @@ def describe_setting(setting: Setting) -> str:
     def as_code(words: str) -> str:
         return re.sub(r"\b(?!to\b|or\b)\w+\*?|-1", r"`\g<0>`", words)
 
+    # The introduction of the page has the rules for these two, so an entry names only what differs.
+    is_allowed_plain = setting.choices or setting.allowed == "true, false"
+    is_variable_plain = setting.variable == setting.name.upper().replace(".", "_")
     facts = {"Default": "empty" if setting.default == '""' else f"`{setting.default}`",
-             "Allowed": as_code(setting.allowed), "Variable": as_code(setting.variable), "Used by": setting.users}
+             "Allowed": "" if is_allowed_plain else as_code(setting.allowed),
+             "Variable": "" if is_variable_plain else as_code(setting.variable), "Used by": setting.users}
     return paragraphs(wrapped(marked_up(setting.meaning)), bullets([marked_up(choice) for choice in setting.choices]),
                       wrapped(" · ".join(f"*{fact}:* {value}" for fact, value in facts.items() if value)))
 
 
 def settings_parts(settings: list[Setting]) -> Parts:
-    return by_section([(s.name, describe_setting(s)) for s in settings])
+    """The keys of a traced topic that only repeat a setting of the section order share one sentence."""
+    repeats = [s for s in settings if re.fullmatch(r"The same as order\.\w+, for this topic\.", s.meaning)]
+    parts = by_section([(s.name, describe_setting(s)) for s in settings if s not in repeats])
+    keys = ", ".join(f"`{s.name.split('.')[-1]}`" for s in repeats)
+    parts["trace"] = paragraphs(wrapped(f"These keys of a topic have the same meanings and defaults as in the section "
+                                        f"[order](#order): {keys}."), parts["trace"])
+    return parts
 
 
 EXAMPLE_HEAD = """\
@@ -148,32 +158,90 @@ def example_file(settings: list[Setting]) -> str:
 # ---- Options
 
 
-def option_groups(help_text: str) -> Parts:
-    """Returns a table for each group of options, by its title."""
-    groups = {}
-    for title, block in re.findall(r"^(\w.*):\n( +-.*\n(?: .*\n)*)", help_text.split("\nSettings ")[0], re.MULTILINE):
-        options = re.findall(r"^ {2,6}(-.*?)(?:  |\n)(.*(?:\n {7}.*)*)", block, re.MULTILINE)
-        groups[title] = table([marked_up(title), "Meaning"],
-                              [[f"`{name}`", marked_up(one_line(text))] for name, text in options])
-    return groups
+Options = dict[str, str]  # the help of each option, by its heading, such as "--max N"
+
+MONITOR_QUESTIONS = "Choose what the monitor does"
+MONITOR_FILTERS = "Narrow a list or an action, as --order and --overdue do"
+REDRIVE_FILTERS = "Choose the dead letters, with --redrive"
+VERDICT_LIMITS = "Limits of the verdict"
 
 
-def questions_table(help_text: str) -> str:
-    """Empty for a program that has no questions."""
-    block = re.search(r"^Questions:\n((?: .*\n)*)", help_text, re.MULTILINE)
-    rows = re.findall(r"^  (\w.*?)  (.*(?:\n {3}.*)*)", block[1], re.MULTILINE) if block else []
-    return table(["Question", "Meaning"], [[f"`{head}`", one_line(text)] for head, text in rows]) if rows else ""
+def option_groups(help_text: str) -> dict[str, Options]:
+    """Returns the groups of options by their titles."""
+    blocks = re.findall(r"^(\w.*):\n( +-.*\n(?: .*\n)*)", help_text.split("\nSettings ")[0], re.MULTILINE)
+    option = re.compile(r"^ {2,6}(-.*?)(?:  |\n)(.*(?:\n {7}.*)*)", re.MULTILINE)
+    return {title: {head: one_line(text) for head, text in option.findall(block)} for title, block in blocks}
 
 
-def options_parts() -> Parts:
-    parts = {}
+def names_of(options: Options) -> set[str]:
+    return {head.split()[0] for head in options}
+
+
+def options_table(title: str, options: Options, settings: list[Setting]) -> str:
+    """An option whose help is that of its setting only links to the setting."""
+    links = {f"{s.meaning} This option sets {s.name}.": f"Sets [`{s.name}`](settings.md#{s.name.replace('.', '')})."
+             for s in settings}
+    return table([marked_up(title), "Meaning"],
+                 [[f"`{head}`", links.get(text) or marked_up(text)] for head, text in options.items()])
+
+
+@dataclasses.dataclass
+class Question:
+    head: str
+    option: str  # asks the same
+    takes: list[str]
+
+
+def read_questions(help_text: str) -> list[Question]:
+    block = help_text.split("\nQuestions:\n")[1].split("\n\n")[0]
+    questions = []
+    for head, text in re.findall(r"^  (\w.*?)  (.*(?:\n {3}.*)*)", block, re.MULTILINE):
+        option, *takes = re.findall(r"`(--[\w-]+)`", one_line(text).split("The same as")[1])
+        questions.append(Question(head, option, takes))
+    return questions
+
+
+def questions_table(questions: list[Question], groups: dict[str, Options]) -> str:
+    """Takes the options that ask these questions out of `groups`, so that each question is described once."""
+    families = {"[filters](#filters)": names_of(groups[MONITOR_FILTERS]) | {"--order", "--overdue"},
+                "the limits of the verdict": names_of(groups[VERDICT_LIMITS])}
+    of_all = [name for name in questions[0].takes if all(name in q.takes for q in questions)]
+    rows = []
+    for q in questions:
+        head = next(head for head in groups[MONITOR_QUESTIONS] if head.split()[0] == q.option)
+        takes = [f"`{name}`" for name in q.takes if name not in set(of_all).union(*families.values())]
+        takes += [family for family, names in families.items() if names.intersection(q.takes)]
+        rows.append([f"`{q.head}`, `{head}`", marked_up(groups[MONITOR_QUESTIONS].pop(head)), ", ".join(takes)])
+    return paragraphs(marked_up(f"Each question has a word and an option. All of them take {' and '.join(of_all)}."),
+                      table(["Question", "Meaning", "Also takes"], rows))
+
+
+def filters_table(questions: list[Question], groups: dict[str, Options], of_redrive: Options) -> str:
+    """Takes the filters out of both arguments, so that the programs share one table."""
+    takes = {q.head: q.takes for q in questions}
+    filters = {"--order ID": of_redrive["--order ID"], **groups.pop(MONITOR_FILTERS)}
+    rows = []
+    for head, text in filters.items():
+        uses = [use for use, question in (("orders", "orders"), ("refusals", "refused"))
+                if head.split()[0] in takes[question]]
+        if of_redrive.pop(head, None):
+            uses.append("actions")
+        rows.append([f"`{head}`", "all" if len(uses) == 3 else ", ".join(uses), marked_up(text)])
+    return table(["Filter", "For", "Meaning"], rows)
+
+
+def options_parts(settings: list[Setting]) -> Parts:
+    helps = {program: output_of(f"bin/{program}", "--help", "all") for program in PROGRAMS}
+    groups = {program: option_groups(text) for program, text in helps.items()}
+    questions = read_questions(helps["monitor"])
+    leads = {"monitor": questions_table(questions, groups["monitor"])}
+    parts = {"filters": filters_table(questions, groups["monitor"], groups["producer"][REDRIVE_FILTERS])}
     for program in PROGRAMS:
-        help_text = output_of(f"bin/{program}", "--help", "all")
-        usage, summary = help_text.split("\n\n")[:2]
-        groups = option_groups(help_text)
-        parts["common"] = groups.pop("Common options")
+        usage, summary = helps[program].split("\n\n")[:2]
+        tables = {title: options_table(title, options, settings) for title, options in groups[program].items()}
+        parts["common"] = tables.pop("Common options")
         parts[program] = paragraphs(f"```text\n{usage}\n```", wrapped(marked_up(one_line(summary))),
-                                    questions_table(help_text), *groups.values())
+                                    leads.get(program, ""), *tables.values())
     for script in ("start.sh", "stop.sh"):
         parts[script] = f"```text\n{output_of(script, '--help')}```"
     return parts
@@ -192,10 +260,8 @@ def describe_event(row: re.Match[str]) -> str:
     message = "".join(re.findall(r'"([^"]*)"', row["message"]))
     comment = one_line(re.sub(r"\n +\* ", " ", row["comment"]))
     meaning, *facts = re.split(r" (?=Remedy: |Metadata: )", comment)
-    literal = textwrap.fill(f"- *Logged as:* {row['level']} `{message}`", WIDTH, subsequent_indent="  ",
-                            break_on_hyphens=False)
     items = bullets([re.sub(r"^\w+:", r"*\g<0>*", fact) for fact in facts])
-    return paragraphs(wrapped(meaning), f"{items}\n{literal}".lstrip())
+    return paragraphs(f"{row['level']} `{message}`", wrapped(meaning), items)
 
 
 def events_parts() -> Parts:
@@ -256,7 +322,7 @@ def main() -> int:
         sys.exit(__doc__)
     settings = read_settings(output_of("bin/tracker", "--help", "all"))
     files = [("config.yaml.example", example_file(settings)), filled("docs/settings.md", settings_parts(settings)),
-             filled("docs/options.md", options_parts()), filled("docs/log-events.md", events_parts()),
+             filled("docs/options.md", options_parts(settings)), filled("docs/log-events.md", events_parts()),
              filled("docs/metrics.md", metrics_parts())]
     outdated = [(path, text) for path, text in files if (ROOT / path).read_text(encoding="utf-8") != text]
     for path, text in outdated:
