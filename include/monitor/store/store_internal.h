@@ -162,6 +162,7 @@ struct store {
     /* For questions. */
     struct answers answers;
     int64_t now_ms, taken_ms, good_for_ms;
+    struct hash_table ties; /* by status: see find_oldest in store_orders.c */
     struct horizon horizon;
     int64_t incidents_due_ms; /* monotonic */
     bool was_overtaken; /* a question has found that another program is building the store again */

@@ -47,6 +47,19 @@ TEST(an_order_counts_once_in_the_status_of_its_latest_event)
     assert_lacks(report(true), "\"oldest_id\":\"c\"");
 }
 
+TEST(the_oldest_of_a_batch_is_its_first_id_while_orders_leave_and_join_it)
+{
+    for (int i = 0; i < 150; i++)
+        EVENT(format_text("b%03d", i).text, "CREATED", AGO(HOURS(3)));
+    assert_string_equal(tracked_status("CREATED")->oldest_id, "b000");
+    assert_string_equal(tracked_status("CREATED")->oldest_id, "b000");
+    EVENT("b000", "PAID");
+    assert_string_equal(tracked_status("CREATED")->oldest_id, "b001");
+    EVENT("b149", "PAID");
+    EVENT("a", "CREATED", AGO(HOURS(3)));
+    assert_string_equal(tracked_status("CREATED")->oldest_id, "a");
+}
+
 TEST(statuses_are_in_the_order_in_which_orders_reach_them)
 {
     static const char *const names[] = {"CREATED", "PAID", "PACKED", "SHIPPED"};
