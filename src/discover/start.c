@@ -245,17 +245,20 @@ static int count_statuses(struct discovery *d, const struct found_topic *t)
     return (int)MIN(most, STATUSES_MAX);
 }
 
+static bool has_order_id(const struct sample *s)
+{
+    for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++)
+        if (order_names_has_order_word(f->path) && order_names_score(ORDER_PATH_ID, f->path) > 0)
+            return true;
+    return false;
+}
+
 bool discovery_is_anything_called_order(const struct discovery *d)
 {
     for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
-        const struct sample *s = &t->sample;
-
-        if (s->count > 0 && order_names_has_order_word(t->name))
+        if ((t->sample.count > 0 && order_names_has_order_word(t->name)) ||
+            has_order_id(&t->sample))
             return true;
-        for (const struct sample_field *f = s->fields; f < s->fields + s->field_count; f++)
-            if (order_names_has_order_word(f->path) &&
-                order_names_score(ORDER_PATH_ID, f->path) > 0)
-                return true;
     }
     return false;
 }
@@ -266,7 +269,12 @@ static int score_of(struct discovery *d, const struct found_topic *t, bool is_by
 {
     int statuses, score = discovery_start_score(t);
 
-    if (is_by_names || t->sample.count == 0 || discovery_may_have_copies(t))
+    if (t->sample.count == 0 || discovery_may_have_copies(t))
+        return score;
+    /* If one topic has all messages of a shop, only a few of them may say "order". */
+    if (is_by_names && score == 0 && has_order_id(&t->sample) && count_statuses(d, t) > 0)
+        return DISCOVERY_WEAK_START + 1;
+    if (is_by_names)
         return score;
     statuses = count_statuses(d, t);
     if (statuses > 0)
