@@ -18,6 +18,7 @@ enum field_use {
 struct proposed_field {
     size_t rank, arrival; /* the first ones are proposed if there are too many */
     enum field_risk risk; /* never FIELD_SECRET */
+    enum field_meaning meaning;
     char name[FIELD_NAME_SIZE];
     char path[JSON_PATH_MAX_BYTES + 1];
 };
@@ -25,6 +26,8 @@ struct proposed_field {
 /* Begins zeroed. */
 struct field_proposal {
     ARRAY(struct proposed_field) fields;
+    bool has_contact;     /* of the customer or the recipient */
+    bool is_about_health; /* the name of a field says so; the caller adds those of the topics */
 };
 
 /* True if the name at a JSON Pointer is that of a field which may be proposed for each element of

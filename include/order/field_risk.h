@@ -22,11 +22,15 @@ enum field_meaning {
     FIELD_MEANS_CONTENT, /* such as an article or a reason, which tells much in a pharmacy */
 };
 
-/* `is_group` says that the field is wanted because it has few values. */
+/* `is_group` says that the field is wanted because it has few values. What other fields say
+ * does not count here. */
 enum field_risk field_risk_of(const struct order_fields *all, const struct order_field *f,
                               enum field_meaning meaning, bool is_group);
 
-/* Whose contact a field has, by its JSON Pointer. */
+/* True if a word in the name of a field or a topic does. */
+bool field_risk_speaks_of_health(const char *name);
+
+/* Whose contact a field has, by its path. */
 enum field_owner {
     FIELD_OF_UNKNOWN,
     FIELD_OF_ORDER, /* it is a member of the order itself */
@@ -34,7 +38,7 @@ enum field_owner {
     FIELD_OF_OTHER, /* a branch, a carrier or the like */
 };
 
-enum field_owner field_risk_owner(const char *pointer);
+enum field_owner field_risk_owner(const struct order_fields *all, const struct order_field *f);
 
 /* Appends the small letters and digits of a part of a path, with `gap` between its words. */
 void field_words_add(struct strbuf *out, const char *text, const char *gap);

@@ -73,6 +73,11 @@ size_t order_choice_count_again(const struct order_fields *all, const struct ord
 /* Counts the events that have another value in this field than the one before them. */
 size_t order_choice_count_changes(const struct order_fields *all, const struct order_field *f);
 
+/* True if enough records with one value of `by` have one value of `f`, although they differ in
+ * `despite`. So a price follows the product despite the quantity. */
+bool order_choice_follows(const struct order_fields *all, const struct order_field *f,
+                          const struct order_field *by, const struct order_field *despite);
+
 /* Takes a field as the id, or none, and finds out what follows from that. */
 void order_choice_set_id(struct order_fields *all, const struct order_field *id);
 

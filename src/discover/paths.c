@@ -155,6 +155,8 @@ void discovery_choose_paths(struct discovery *d)
 /* The channel of a mail is not that of its order. */
 void discovery_propose_fields(struct discovery *d)
 {
+    ARRAY_EACH (t, &d->ranked)
+        d->fields.is_about_health |= field_risk_speaks_of_health((*t)->name);
     ARRAY_EACH (item, &d->ranked) {
         const struct found_topic *t = *item;
 

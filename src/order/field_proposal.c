@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/param.h>
 
 #include "base/list.h"
@@ -16,6 +17,8 @@
 #define RECORDS_EACH 5    /* and so many records for each */
 #define WORD_MAX     24   /* bytes of such a value */
 #define TOKEN_MIN    16   /* a longer value with digits may be a token */
+
+enum { KIND_REASON, KIND_EMAIL, KIND_NAME }; /* the first rows of `kinds` */
 
 /* Names are in small letters, without _ and -. A name also counts together with that of its parent,
  * so "customername" is customer_name and customer.name. `endings` are last words of a name. */
@@ -46,7 +49,7 @@ static const struct kind {
      "items, lineitems, orderitems, orderlines, lines, products, positions", ""},
     {"Tracking number", FIELD_FINDS, FIELD_MEANS_PLAIN,
      "trackingnumber, trackingcode, trackingno, trackingid, tracking, sendungsnummer, "
-     "trackingnumbers, trackingcodes, parcelnumber, waybill, waybillnumber, awb",
+     "trackingnumbers, trackingcodes, tracknumber, parcelnumber, waybill, waybillnumber, awb",
      ""},
     {"Article", FIELD_FINDS, FIELD_MEANS_CONTENT,
      "skus, skuid, skucode, articlenumber, articleno, articleid, artikelnummer, artikelnr, "
@@ -78,6 +81,26 @@ static const char *name_in(const char *pointer)
     return (*name | 0x20) == 'x' && name[1] == '-' ? name + 2 : name;
 }
 
+/* The last two words are a known name in billingLastName and shippingTrackingId. The words before
+ * a contact say whose it is. Before other names they may change the sense, as in adTrackingId. */
+static size_t kind_by_last_words(const char *words)
+{
+    const char *gap = strrchr(words, ' ');
+    const char *last_two = gap ? memrchr(words, ' ', (size_t)(gap - words)) : NULL;
+    bool is_plain = field_words_have(
+        words, "billing, shipping, shipment, delivery, parcel, package, carrier, courier");
+    LOCAL_STRBUF name = {0};
+
+    if (!last_two)
+        return KIND_COUNT;
+    field_words_add(&name, last_two, "");
+    for (size_t i = 0; i < KIND_COUNT; i++)
+        if (list_has(kinds[i].names, name.data) &&
+            (is_plain || kinds[i].meaning == FIELD_MEANS_CONTACT))
+            return i;
+    return KIND_COUNT;
+}
+
 /* Returns the index in `kinds`, or KIND_COUNT. The elements of an array have its name. */
 static size_t kind_of(const char *place)
 {
@@ -101,7 +124,46 @@ static size_t kind_of(const char *place)
     for (size_t i = 0; i < KIND_COUNT; i++)
         if (list_has(kinds[i].endings, gap ? gap + 1 : words.data))
             return i;
-    return KIND_COUNT;
+    return kind_by_last_words(words.data);
+}
+
+static bool is_contact(size_t kind)
+{
+    return kind < KIND_COUNT && kinds[kind].meaning == FIELD_MEANS_CONTACT;
+}
+
+/* delivery.name is the recipient's if it stands beside a phone or a street, and not "Express". */
+static bool is_name_of_party(const struct order_fields *all, const struct order_field *f)
+{
+    if (*f->path != '/' || strcasecmp(strrchr(f->path, '/'), "/name") != 0 ||
+        field_risk_owner(all, f) != FIELD_OF_PARTY)
+        return false;
+    for (const struct order_field *o = all->fields; o < all->fields + all->field_count; o++)
+        if (order_choice_are_siblings(f, o) &&
+            (is_contact(kind_of(o->path)) ||
+             field_words_have(strrchr(o->path, '/'), "street, address, zip")))
+            return true;
+    return false;
+}
+
+/* A cancelReason says why an order has failed, but a visitReason says why somebody has come. */
+static bool is_other_reason(const char *pointer)
+{
+    static const char *const stems[] = {
+        "fail", "error",  "fault", "cancel", "declin", "reject", "refus",    "refund",    "return",
+        "deni", "abort",  "void",  "expir",  "hold",   "delay",  "rollback", "compensat", "root",
+        "stat", "change", "close", "storn",  "ablehn", "fehler", "annul"};
+    LOCAL_STRBUF words = {0};
+    const char *gap;
+
+    field_words_add(&words, name_in(pointer), " ");
+    gap = strrchr(strbuf_text(&words), ' ');
+    if (!gap || !list_has(kinds[KIND_REASON].endings, gap + 1))
+        return false;
+    for (size_t i = 0; i < sizeof(stems) / sizeof(stems[0]); i++)
+        if (strcasestr(pointer, stems[i]))
+            return false;
+    return true;
 }
 
 bool field_proposal_knows(const char *pointer)
@@ -223,6 +285,7 @@ static void add_path(struct strbuf *out, const char *pointer)
 struct candidate {
     const struct order_field *field;
     size_t kind;
+    enum field_meaning meaning;
     enum field_risk risk;
 };
 
@@ -249,6 +312,7 @@ static void add_field(struct field_proposal *p, const struct candidate *c)
     added = array_add(&p->fields);
     added->rank = kind;
     added->risk = c->risk;
+    added->meaning = c->meaning;
     added->arrival = p->fields.count;
     utf8_copy(added->name, sizeof(added->name), kind < KIND_COUNT ? kinds[kind].title : name.data);
     utf8_copy(added->path, sizeof(added->path), path.data);
@@ -263,11 +327,6 @@ static bool comes_with(const struct order_field *f, const struct order_field *by
     return true;
 }
 
-static bool is_contact(const struct candidate *c)
-{
-    return c->kind < KIND_COUNT && kinds[c->kind].meaning == FIELD_MEANS_CONTACT;
-}
-
 /* A second path of a kind is needed only for records that lack the shorter one. But the recipient
  * may be another person than the customer, and a list has more than its first value. */
 static bool is_covered(const struct candidate *c, const struct candidate *other)
@@ -277,18 +336,9 @@ static bool is_covered(const struct candidate *c, const struct candidate *other)
 
     if (c->kind == KIND_COUNT || other->kind != c->kind || other->risk > c->risk ||
         (begins_with(f->path, ORDER_FIELD_EACH) && !begins_with(by->path, ORDER_FIELD_EACH)) ||
-        !comes_with(f, by, is_contact(c)))
+        !comes_with(f, by, is_contact(c->kind)))
         return false;
     return by->count > f->count || by_len < len || (by_len == len && by < f);
-}
-
-/* Beside the customer's phone, another one whose owner is unknown is hardly the caller's. */
-static bool has_better_contact(const struct candidate *c, const struct candidate *other)
-{
-    return is_contact(c) && other->kind == c->kind && other->risk == FIELD_HARMLESS &&
-           field_risk_owner(strchr(c->field->path, '/')) == FIELD_OF_UNKNOWN &&
-           field_risk_owner(strchr(other->field->path, '/')) == FIELD_OF_PARTY &&
-           comes_with(c->field, other->field, false) && !comes_with(c->field, other->field, true);
 }
 
 static int compare_fields(const void *a, const void *b)
@@ -298,30 +348,62 @@ static int compare_fields(const void *a, const void *b)
     return x->rank != y->rank ? COMPARE(x->rank, y->rank) : COMPARE(x->arrival, y->arrival);
 }
 
-static enum field_risk risk_of(const struct order_fields *all, const struct order_field *f,
-                               size_t kind)
+static struct candidate judge(const struct order_fields *all, const struct order_field *f,
+                              size_t kind)
 {
-    if (kind == KIND_COUNT)
-        return field_risk_of(all, f, FIELD_MEANS_UNKNOWN, true);
-    return field_risk_of(all, f, kinds[kind].meaning, kinds[kind].use == FIELD_GROUPS);
+    struct candidate c = {.field = f, .kind = kind, .meaning = FIELD_MEANS_UNKNOWN};
+
+    if (kind < KIND_COUNT && !(kind == KIND_REASON && is_other_reason(f->path)))
+        c.meaning = kinds[kind].meaning;
+    c.risk =
+        field_risk_of(all, f, c.meaning, kind == KIND_COUNT || kinds[kind].use == FIELD_GROUPS);
+    return c;
+}
+
+struct candidates {
+    struct candidate *items;
+    size_t count, capacity;
+};
+
+/* Once the customer or the recipient is known, a contact of an unknown owner is somebody else's. */
+static void doubt_contacts(struct field_proposal *p, const struct order_fields *all,
+                           struct candidates *wanted)
+{
+    ARRAY_EACH (c, wanted)
+        p->has_contact |= is_contact(c->kind) && c->risk == FIELD_HARMLESS &&
+                          field_risk_owner(all, c->field) != FIELD_OF_UNKNOWN;
+    ARRAY_EACH (c, wanted)
+        if (p->has_contact && is_contact(c->kind) &&
+            field_risk_owner(all, c->field) == FIELD_OF_UNKNOWN)
+            c->risk = MAX(c->risk, FIELD_UNKNOWN);
+}
+
+/* The article of a parcel tells as much as the medication of its order, on whichever topic. */
+static void doubt_contents(struct field_proposal *p, const struct order_fields *all)
+{
+    for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++)
+        p->is_about_health |= field_risk_speaks_of_health(f->path);
+    ARRAY_EACH (f, &p->fields)
+        if (p->is_about_health &&
+            (f->meaning == FIELD_MEANS_CONTENT || f->meaning == FIELD_MEANS_UNKNOWN))
+            f->risk = FIELD_SENSITIVE;
 }
 
 void field_proposal_add(struct field_proposal *p, const struct order_fields *all,
                         const char *status, unsigned uses)
 {
-    ARRAY(struct candidate) wanted = {0};
+    struct candidates wanted = {0};
 
     for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++) {
         const char *pointer = strchr(f->path, '/');
         size_t kind = pointer ? kind_of(pointer) : KIND_COUNT;
 
+        if (is_name_of_party(all, f))
+            kind = KIND_NAME;
         if (pointer && !(status && strcmp(f->path, status) == 0) && is_wanted(all, f, kind, uses))
-            *array_add(&wanted) = (struct candidate){f, kind, risk_of(all, f, kind)};
+            *array_add(&wanted) = judge(all, f, kind);
     }
-    ARRAY_EACH (c, &wanted)
-        ARRAY_EACH (other, &wanted)
-            if (c->risk == FIELD_HARMLESS && has_better_contact(c, other))
-                c->risk = FIELD_UNKNOWN;
+    doubt_contacts(p, all, &wanted);
     ARRAY_EACH (c, &wanted) {
         bool is_needed = c->risk != FIELD_SECRET;
 
@@ -331,6 +413,7 @@ void field_proposal_add(struct field_proposal *p, const struct order_fields *all
             add_field(p, c);
     }
     free(wanted.items);
+    doubt_contents(p, all);
     array_sort(&p->fields, compare_fields);
 }
 

@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/param.h>
 
 #include "base/list.h"
@@ -9,25 +10,32 @@
 
 #define CARD_DIGITS_MIN 13
 #define CARD_DIGITS_MAX 19
-#define FEW_CONTACTS    12 /* a company has no more branches, as a rule, */
-#define RECORDS_EACH    5  /* and so many records for each */
+#define ORDERS_EACH     5 /* a branch or a clerk has so many, and the usual customer has not */
 
 static const char health_words[] =
     "patient, patients, medication, medications, medicine, medikament, drug, drugs, prescription, "
     "prescriptions, prescriber, rezept, rx, diagnosis, diagnose, icd, disease, symptom, symptoms, "
-    "therapy, treatment, dose, dosage, medical, health, allergy, allergies, disability, pregnant";
+    "therapy, treatment, dose, dosage, medical, health, allergy, allergies, disability, pregnant, "
+    "pregnancy, pharmacy, apotheke, doctor, physician, clinic, hospital, vaccine, specimen";
 static const char private_words[] =
     "condition, diet, dietary, meal, gender, sex, orientation, religion, ethnicity, race, "
     "nationality, party, union, marital, birth, age, income, salary, credit, debt, risk, fraud, "
     "criminal, insurance, insurer, assistance";
 static const char party_words[] =
-    "customer, buyer, client, purchaser, payer, shopper, user, guest, passenger, rider, applicant, "
-    "recipient, receiver, consignee, billing, bill, shipping, ship, delivery, to, kunde, kunden, "
-    "empfaenger, cliente, destinataire, destinatario";
+    "customer, buyer, client, purchaser, payer, shopper, user, guest, passenger, applicant, "
+    "recipient, receiver, consignee, consumer, subscriber, traveler, traveller, borrower, "
+    "kunde, kunden, empfaenger, cliente, destinataire, destinatario";
+/* These mean the customer or the recipient, but not in a name such as deliveryPerson. */
+static const char role_words[] = "billing, bill, shipping, ship, delivery, to";
 static const char company_words[] =
     "store, shop, branch, filiale, outlet, warehouse, depot, pickup, locker, location, vendor, "
     "restaurant, hotel, pharmacy, carrier, courier, agent, employee, staff, manager, support, "
-    "doctor, emergency, from";
+    "doctor, emergency, from, driver, partner, seller, merchant, supplier";
+/* These say which contact it is, and not whose. */
+static const char neutral_words[] =
+    "contact, contacts, address, addresses, info, information, details, detail, data, profile, "
+    "order, primary, main, default, home, work, cell, mobile, phone, telephone, e, email, mail, "
+    "first, last, full, given, family, name, notification, confirmation, receipt, header, 0";
 
 /* ---- words ---- */
 
@@ -148,42 +156,105 @@ static bool is_secret(const struct order_field *f, bool is_group)
 
 /* ---- contacts ---- */
 
-/* The last word that tells counts: shop.customer.phone is not shipping.carrier.phone. */
-enum field_owner field_risk_owner(const char *pointer)
+/* Returns the owner after one more step of a path. The last word that tells counts, so
+ * shop.customer.phone is not shipping.carrier.phone. An unknown word may name anybody, as in
+ * customer.employer.phone, unless it only describes the customer, as in customerDto. */
+static enum field_owner owner_after(enum field_owner owner, const char *step, bool is_last)
 {
-    bool is_nested = strchr(pointer + 1, '/') && !order_names_is_in_envelope(pointer);
-    enum field_owner owner = is_nested ? FIELD_OF_UNKNOWN : FIELD_OF_ORDER;
     LOCAL_STRBUF words = {0};
+    bool is_party = false;
 
-    field_words_add(&words, pointer, " ");
+    if (strncasecmp(step, "header:x-", strlen("header:x-")) == 0)
+        step += strlen("header:x-");
+    field_words_add(&words, step, " ");
     for (char *rest = words.data, *word; (word = strsep(&rest, " "));) {
+        bool is_kind_of_contact = is_last && !rest;
+
         if (list_has(party_words, word))
+            is_party = true;
+        if (list_has(party_words, word) || list_has(role_words, word))
             owner = FIELD_OF_PARTY;
         else if (list_has(company_words, word))
             owner = FIELD_OF_OTHER;
+        else if (!is_party && !is_kind_of_contact && owner != FIELD_OF_OTHER &&
+                 !list_has(neutral_words, word))
+            owner = FIELD_OF_UNKNOWN;
     }
     return owner;
 }
 
-/* Where the name does not tell, the values do: customers are many, and branches are few. */
-static bool is_callers_contact(const struct order_field *f)
+/* The object that has the order's id is the order, whatever its name is. */
+static const char *path_in_order(const struct order_fields *all, const struct order_field *f)
 {
-    enum field_owner owner = field_risk_owner(strchr(f->path, '/'));
+    const char *pointer = strchr(f->path, '/');
+    const char *end = all->id ? strrchr(all->id->path, '/') : NULL;
+    size_t len = end ? (size_t)(end - all->id->path) : 0;
 
-    if (owner != FIELD_OF_UNKNOWN)
-        return owner != FIELD_OF_OTHER;
-    return f->word_count == 1 || f->word_count > FEW_CONTACTS ||
-           f->count < f->word_count * RECORDS_EACH;
+    return len > 0 && strncmp(pointer, all->id->path, len + 1) == 0 ? pointer + len : pointer;
+}
+
+enum field_owner field_risk_owner(const struct order_fields *all, const struct order_field *f)
+{
+    enum field_owner owner = FIELD_OF_ORDER;
+    LOCAL_STRBUF steps = {0};
+
+    strbuf_adds(&steps, path_in_order(all, f));
+    for (char *rest = steps.data, *step; (step = strsep(&rest, "/"));) {
+        if (!rest || !order_names_is_list_of_orders(step, strlen(step)))
+            owner = owner_after(owner, step, !rest || strcmp(rest, "*") == 0);
+        else if (owner == FIELD_OF_UNKNOWN)
+            owner = FIELD_OF_ORDER;
+    }
+    return owner;
+}
+
+/* A bare "phone" beside an agentId is the agent's if each agent always has the same. */
+static bool follows_other_id(const struct order_fields *all, const struct order_field *f)
+{
+    for (const struct order_field *o = all->fields; o < all->fields + all->field_count; o++)
+        if (*o->path == '/' && field_words_have(o->path, "id") &&
+            field_risk_owner(all, o) == FIELD_OF_OTHER && order_choice_follows(all, f, o, all->id))
+            return true;
+    return false;
+}
+
+/* Customers are many, and branches and clerks are few. */
+static bool has_few_values(const struct order_fields *all, const struct order_field *f)
+{
+    size_t orders = 0, values = 0;
+
+    for (size_t i = 0; i < MIN(all->records, ORDER_FIELD_VALUES); i++) {
+        size_t first = 0;
+
+        if (!f->values[i] || (all->previous[i] >= 0 && f->values[all->previous[i]] == f->values[i]))
+            continue;
+        while (f->values[first] != f->values[i])
+            first++;
+        orders++;
+        values += first == i;
+    }
+    return orders >= values * ORDERS_EACH;
+}
+
+/* Where the name does not tell, the values do, unless all are the same, as in a trial. */
+static bool is_callers_contact(const struct order_fields *all, const struct order_field *f)
+{
+    enum field_owner owner = field_risk_owner(all, f);
+
+    if (owner == FIELD_OF_OTHER)
+        return false;
+    if (owner == FIELD_OF_PARTY || f->word_count == 1)
+        return true;
+    if (all->id && follows_other_id(all, f))
+        return false;
+    return owner == FIELD_OF_ORDER || !has_few_values(all, f);
 }
 
 /* ---- the decision ---- */
 
-static bool are_about_health(const struct order_fields *all)
+bool field_risk_speaks_of_health(const char *name)
 {
-    for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++)
-        if (field_words_have(f->path, health_words))
-            return true;
-    return false;
+    return field_words_have(name, health_words);
 }
 
 enum field_risk field_risk_of(const struct order_fields *all, const struct order_field *f,
@@ -191,18 +262,11 @@ enum field_risk field_risk_of(const struct order_fields *all, const struct order
 {
     if (is_secret(f, is_group))
         return FIELD_SECRET;
-    if (field_words_have(f->path, health_words))
+    if (field_risk_speaks_of_health(f->path))
         return FIELD_SENSITIVE;
-    switch (meaning) {
-    case FIELD_MEANS_PLAIN:
-        return FIELD_HARMLESS;
-    case FIELD_MEANS_CONTACT:
-        return is_callers_contact(f) ? FIELD_HARMLESS : FIELD_UNKNOWN;
-    case FIELD_MEANS_CONTENT:
-        return are_about_health(all) ? FIELD_SENSITIVE : FIELD_HARMLESS;
-    case FIELD_MEANS_UNKNOWN:
-        break;
-    }
-    return field_words_have(f->path, private_words) || are_about_health(all) ? FIELD_SENSITIVE
-                                                                             : FIELD_UNKNOWN;
+    if (meaning == FIELD_MEANS_CONTACT)
+        return is_callers_contact(all, f) ? FIELD_HARMLESS : FIELD_UNKNOWN;
+    if (field_words_have(f->path, private_words))
+        return FIELD_SENSITIVE;
+    return meaning == FIELD_MEANS_UNKNOWN ? FIELD_UNKNOWN : FIELD_HARMLESS;
 }

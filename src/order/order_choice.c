@@ -17,7 +17,7 @@
  *   time    It must change between them. */
 
 #define CERTAIN      95 /* of names such as total and customerId, but not amount and userId */
-#define ENOUGH_PAIRS 5  /* of records, to compare their prices */
+#define ENOUGH_PAIRS 5  /* of records, to compare their values */
 #define STATE_SCORE  85 /* of the names status and state, but not type */
 #define SIMILAR      12 /* another path whose score is at most this much lower is named too */
 #define TYPE_SCORE   56 /* more than the names type and event have, and less than paymentStatus */
@@ -361,20 +361,19 @@ static const struct order_field *find_sibling(const struct order_fields *all,
     return NULL;
 }
 
-/* Compares each record with the last one that has the same product in another quantity. */
-static bool ignores_quantity(const struct order_fields *all, const struct order_field *price,
-                             const struct order_field *product, const struct order_field *quantity)
+bool order_choice_follows(const struct order_fields *all, const struct order_field *f,
+                          const struct order_field *by, const struct order_field *despite)
 {
     size_t pairs = 0, same = 0;
 
     for (size_t i = 0; i < count_compared(all); i++) {
-        size_t end = price->values[i] && product->values[i] ? i : 0;
+        size_t end = f->values[i] && by->values[i] ? i : 0;
 
-        while (end > 0 && (product->values[end - 1] != product->values[i] ||
-                           quantity->values[end - 1] == quantity->values[i]))
+        while (end > 0 && (by->values[end - 1] != by->values[i] ||
+                           despite->values[end - 1] == despite->values[i]))
             end--;
         pairs += end > 0;
-        same += end > 0 && price->values[end - 1] == price->values[i];
+        same += end > 0 && f->values[end - 1] == f->values[i];
     }
     return pairs >= ENOUGH_PAIRS && same * 10 >= pairs * 9;
 }
@@ -383,7 +382,7 @@ enum piece_price order_choice_piece_price(const struct order_fields *all,
                                           const struct order_field *total)
 {
     const char *name = strrchr(total->path, '/');
-    const struct order_field *quantity, *product;
+    const struct order_field *quantity;
 
     if (!name || strcasestr(total->path, "total") || order_names_has_order_word(name) ||
         !(strcasestr(name, "price") || strcasestr(name, "cost")))
@@ -393,11 +392,13 @@ enum piece_price order_choice_piece_price(const struct order_fields *all,
                             "anzahl, cantidad, quantite, quantidade");
     if (!quantity)
         return PIECE_PRICE_NO;
-    product = find_sibling(all, total,
-                           "product id, product, product name, product code, sku, item id, item, "
-                           "article id, article");
-    return product && ignores_quantity(all, total, product, quantity) ? PIECE_PRICE_YES
-                                                                      : PIECE_PRICE_PERHAPS;
+    /* Whatever the product is called, it has one price in all quantities. */
+    for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++)
+        if (f != total && f->word_count > 1 && order_choice_are_siblings(total, f) &&
+            !f->has_fraction && order_names_score(ORDER_PATH_TOTAL, f->path) <= 0 &&
+            order_choice_follows(all, total, f, quantity))
+            return PIECE_PRICE_YES;
+    return PIECE_PRICE_PERHAPS;
 }
 
 const char *order_choice_provider(const struct order_fields *all)

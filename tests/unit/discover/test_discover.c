@@ -1362,6 +1362,58 @@ TEST(fields_are_only_a_comment_if_the_journal_keeps_no_values)
 
 /* ---- alternatives ---- */
 
+static void add_articles_after(const char *name, const char *member)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add(name, time_of(n), "{'orderId':%d,'status':'created','%s':1}", n, member);
+        add("parcels", time_of(n) + 9, "{'orderId':%d,'status':'shipped','sku':'A%d'}", n, n);
+    }
+    run_from(name);
+}
+
+TEST(articles_are_only_offered_if_another_topic_has_a_patient)
+{
+    add_articles_after("orders", "patientId");
+    assert_says("may see:\n#   Article=sku\n");
+}
+
+TEST(articles_are_only_offered_if_the_name_of_a_topic_speaks_of_health)
+{
+    add_articles_after("prescription-orders", "x");
+    assert_says("may see:\n#   Article=sku\n");
+}
+
+TEST(a_phone_in_a_later_topic_needs_a_known_owner)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add("orders", time_of(n), "{'orderId':%d,'status':'created','email':'%d@b.c'}", n, n);
+        add("parcels", time_of(n) + 9, "{'orderId':%d,'runner':{'phone':'+49 %d'}}", n, n);
+    }
+    run_from(NULL);
+    assert_says("may see:\n#   Phone=runner.phone\n");
+}
+
+TEST(the_phones_of_thirty_clerks_are_only_offered)
+{
+    for (int n = 1; n <= ORDERS; n++)
+        add("orders", time_of(n),
+            "{'orderId':%d,'clerk':{'phone':'+49 %d'},'p':{'email':'%d@b.c'}}", n, n % 30, n);
+    run_from(NULL);
+    assert_says("monitor.fields: \"E-mail=p.email\"");
+}
+
+TEST(one_topic_for_all_messages_is_found_although_few_of_them_say_order)
+{
+    static const char *const types[] = {"Placed", "Charge", "Paid", "Ship", "Shipped", "Completed"};
+
+    for (int n = 1; n <= ORDERS; n++)
+        for (int i = 0; i < 6; i++)
+            add("retail", time_of(n) + i, "{'id':'m%d','type':'%s','data':{'%s':'A-%d'}}",
+                n * 6 + i, types[i], i % 5 ? "refId" : "orderId", n);
+    run_from(NULL);
+    assert_says("id_path: \"data.orderId, data.refId\"");
+}
+
 TEST(an_id_at_several_places_gets_alternatives)
 {
     for (int n = 1; n <= ORDERS; n++) {
@@ -1475,7 +1527,7 @@ TEST(a_price_beside_a_quantity_is_doubted_and_left_out_if_it_ignores_the_quantit
     for (int n = 1; n <= ORDERS; n++) {
         int product = any(9), count = any(5);
 
-        add("orders", time_of(n), "{'orderId':%d,'productId':%d,'quantity':%d,'price':%d.5}", n,
+        add("orders", time_of(n), "{'orderId':%d,'flavor':%d,'quantity':%d,'price':%d.5}", n,
             product, count, product);
         add("bills", time_of(n) + 9, "{'orderId':%d,'productId':%d,'quantity':%d,'price':%d.5}", n,
             product, count, product * count);

@@ -121,3 +121,46 @@ TEST(what_may_tell_of_a_patients_health_is_only_offered)
                     "E-mail=email + Reason=visitReason, Article=goods[*].sku, "
                     "Medication=medication");
 }
+
+TEST(a_contact_of_an_unknown_owner_is_only_offered_beside_any_of_the_customer)
+{
+    assert_proposal("'buyer':{'fullName':'Ann'},'createdBy':{'email':'a@b.c'}", NULL,
+                    "Name=buyer.fullName + E-mail=createdBy.email");
+    assert_proposal("'email':'a@b.c','deliveryPerson':{'phone':1},'referrerEmail':'d@e.f'", NULL,
+                    "E-mail=email + E-mail=referrerEmail, Phone=deliveryPerson.phone");
+    assert_proposal("'customerDto':{'email':'a@b.c','employer':{'phone':1}}", NULL,
+                    "E-mail=customerDto.email + Phone=customerDto.employer.phone");
+    assert_proposal("'customerName':'Ann','contactInfo':{'homePhone':1}", NULL,
+                    "Name=customerName, Phone=contactInfo.homePhone");
+}
+
+TEST(a_contact_that_follows_the_id_of_a_driver_or_branch_is_only_offered)
+{
+    assert_proposal("'agentId':1,'phone':11", "'agentId':2,'phone':22", " + Phone=phone");
+    assert_proposal("'storeId':1,'phone':11", "'storeId':1,'phone':22,'x':1", "Phone=phone");
+}
+
+TEST(the_name_beside_a_recipients_phone_or_street_is_taken)
+{
+    assert_proposal("'delivery':{'name':'Ann','phone':1},'shipping':{'name':'Express'}", NULL,
+                    "Name=delivery.name, Phone=delivery.phone");
+    assert_proposal("'to':{'name':'Ann','street':'A'},'from':{'name':'Depot','street':'B'}", NULL,
+                    "Name=to.name");
+}
+
+TEST(a_known_name_of_two_words_may_have_more_before_it)
+{
+    assert_proposal("'billingLastName':'A','buyerPhoneNumber':1,'storePhoneNumber':2,"
+                    "'shipping_tracking_id':'a','adTrackingId':'b'",
+                    NULL,
+                    "Last name=billingLastName, Phone=buyerPhoneNumber, "
+                    "Tracking number=shipping_tracking_id + Phone=storePhoneNumber");
+}
+
+TEST(a_known_last_word_does_not_make_a_private_field_harmless)
+{
+    assert_proposal("'birthCountry':'DE','insuranceProvider':'A','visitReason':'flu'",
+                    "'birthCountry':'TR','insuranceProvider':'B','declineReason':'late'",
+                    "Reason=declineReason + Reason=visitReason, Country=birthCountry, "
+                    "Provider=insuranceProvider");
+}
