@@ -49,6 +49,17 @@ static const struct {
     {0x6d5, 0x6d5, 0x647}, /* heh as a vowel */
 };
 
+/* The narrow katakana of banks and older systems, from U+FF66 on. */
+static const uint32_t narrow_kana[] =
+    U"ヲァィゥェォャュョッーアイウエオカキクケコサシスセソタチツテト"
+    U"ナニヌネノハヒフヘホマミムメモヤユヨラリルレロワン\u3099\u309a";
+
+#define HANGUL_FIRST \
+    0xac00 /* syllables are numbered by first consonant, vowel and last consonant */
+#define HANGUL_COUNT  11172
+#define HANGUL_VOWELS 21
+#define HANGUL_ENDS   28 /* the first is none */
+
 static bool is_digit(uint32_t code)
 {
     return code >= '0' && code <= '9';
@@ -74,6 +85,35 @@ static uint32_t plain_arabic(uint32_t code)
     return fold_digit(code);
 }
 
+/* Forms ask for the reading of a name in hiragana, or in wide or narrow katakana. */
+static uint32_t as_katakana(uint32_t code)
+{
+    if (code - 0xff66 < sizeof(narrow_kana) / sizeof(*narrow_kana) - 1)
+        return narrow_kana[code - 0xff66];
+    return code >= U'ぁ' && code <= U'ゖ' ? code + (U'ァ' - U'ぁ') : code;
+}
+
+/* macOS writes ゴ as コ with a mark, and a Korean syllable letter by letter. Returns the one
+ * character for both, or 0. */
+static uint32_t compose(uint32_t before, uint32_t code)
+{
+    bool is_ha = before >= U'ハ' && before <= U'ホ' && (before - U'ハ') % 3 == 0;
+    bool is_ka = before >= U'カ' && before <= U'チ' && (before - U'カ') % 2 == 0;
+
+    if (code == 0x3099 && before == U'ウ')
+        return U'ヴ';
+    if (code == 0x3099 && (is_ha || is_ka || before == U'ツ' || before == U'テ' || before == U'ト'))
+        return before + 1;
+    if (code == 0x309a && is_ha)
+        return before + 2;
+    if (before >= 0x1100 && before <= 0x1112 && code - 0x1161 < HANGUL_VOWELS)
+        return HANGUL_FIRST + ((before - 0x1100) * HANGUL_VOWELS + code - 0x1161) * HANGUL_ENDS;
+    if (before - HANGUL_FIRST < HANGUL_COUNT && (before - HANGUL_FIRST) % HANGUL_ENDS == 0 &&
+        code - 0x11a8 < HANGUL_ENDS - 1)
+        return before + 1 + code - 0x11a8;
+    return 0;
+}
+
 /* The functions that add a character write at `end`, and return the new end. */
 static inline char *add_ascii(const char *begin, char *end, uint32_t code)
 {
@@ -82,6 +122,18 @@ static inline char *add_ascii(const char *begin, char *end, uint32_t code)
     else if (code != '\'' && end > begin && end[-1] != ' ')
         *end++ = ' ';
     return end;
+}
+
+static char *add_letter(const char *begin, char *end, uint32_t code)
+{
+    const size_t len = 3; /* of each character that takes part in a composition */
+    uint32_t before = 0, both = 0;
+
+    if ((size_t)(end - begin) >= len && utf8_decode(end - len, len, &before) == len)
+        both = compose(before, code);
+    if (both)
+        return end - len + utf8_encode(both, end - len);
+    return end + utf8_encode(code, end);
 }
 
 static char *add_other(const char *begin, char *end, uint32_t code)
@@ -99,9 +151,10 @@ static char *add_other(const char *begin, char *end, uint32_t code)
         return end;
     if (code < 0x80)
         return add_ascii(begin, end, code);
-    if (code < 0xc0 || code >> 8 == 0x20 || code == 0x3000 || code == U'・' || !printable_is(code))
+    if (code < 0xc0 || code >> 8 == 0x20 || code == 0x3000 || code == U'・' || code == U'･' ||
+        !printable_is(code))
         return add_ascii(begin, end, ' '); /* signs, dashes and blanks */
-    return end + utf8_encode(code, end);
+    return add_letter(begin, end, as_katakana(code));
 }
 
 static char *add_spelled_out(const char *begin, char *end, uint32_t code)
