@@ -33,7 +33,8 @@ static int read_date(const char *text, size_t len)
     return date;
 }
 
-/* Only a range of every year may end before it begins, as from 12-24 to 01-01. */
+/* Only a range of every year may end before it begins, as from 12-24 to 01-01. Within one
+ * month, its ends are swapped: 12-26..12-24 would leave one working day in a year. */
 static bool read_range(const char *item, size_t len, int *first, int *last)
 {
     const char *dots = memmem(item, len, "..", 2);
@@ -44,7 +45,9 @@ static bool read_range(const char *item, size_t len, int *first, int *last)
         *last = read_date(dots + 2, len - first_len - 2);
     if (*first < 0 || *last < 0)
         return false;
-    return *first < YEAR ? *last < YEAR : *first <= *last;
+    if (*first < YEAR)
+        return *last < YEAR && (*first <= *last || *first / 100 != *last / 100);
+    return *first <= *last;
 }
 
 int date_list_check(const char *list, struct err *e)

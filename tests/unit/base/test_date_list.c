@@ -31,9 +31,11 @@ TEST(dates_without_a_year_come_every_year_and_may_cross_its_end)
 
 TEST(what_is_no_date_is_named)
 {
-    static const char *const wrong[] = {
-        "2026-02-29",        "25-12",   "25.12.2026", "2026-12-27..2026-12-25", "12-24..2026-12-26",
-        "2026-12-24..12-26", "12-24..", "christmas"};
+    static const char *const wrong[] = {"2026-02-29",        "25-12",
+                                        "25.12.2026",        "2026-12-27..2026-12-25",
+                                        "12-24..2026-12-26", "2026-12-24..12-26",
+                                        "12-24..",           "christmas",
+                                        "12-26..12-24"};
 
     for (size_t i = 0; i < sizeof(wrong) / sizeof(*wrong); i++) {
         struct err e = {0};
