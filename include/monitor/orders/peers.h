@@ -75,6 +75,9 @@ struct peers {
 void peers_find_limit(struct peers *p, const struct wait_rules *rules, const char *label,
                       int64_t min_ms, int64_t now_ms);
 
+/* Returns 0 unless the limit is in working days. `limit_ms` then includes the days off. */
+int peers_working_days(const struct peers *p);
+
 /* Appends where the limit comes from, or why there is none: "only 3 orders have left this status,
  * and an estimate needs 20". */
 void peers_add_reason(const struct peers *p, struct strbuf *out);

@@ -7,8 +7,6 @@
 #include "monitor/orders/story_names.h"
 #include "monitor/text/format.h"
 
-#define DAY_MS INT64_C(86400000)
-
 struct order_wait order_wait_of(const struct story *s)
 {
     struct order_wait order = {.step = s->now.step, .since_ms = s->now.since_ms};
@@ -71,9 +69,9 @@ bool overdue_expects_more(const struct order_summary *r, const struct story *s)
 
 static struct text_buffer limit_text(const struct peers *p)
 {
-    int days = (int)(p->setting.ms / DAY_MS);
+    int days = peers_working_days(p);
 
-    if (p->setting.is_working_time)
+    if (days > 0)
         return format_text("%d working day%s", days, days == 1 ? "" : "s");
     return format_bound(p->limit_ms);
 }

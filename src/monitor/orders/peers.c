@@ -7,6 +7,7 @@
 #include "order/status_words.h"
 
 #define HOUR_MS   3600000
+#define DAY_MS    86400000
 #define LOADED_MS 10 /* orders that leave a status faster were loaded from a file */
 
 int64_t kind_key(const char *name, size_t len)
@@ -97,6 +98,11 @@ void peers_find_limit(struct peers *p, const struct wait_rules *rules, const cha
     p->basis = basis_of_estimate(&p->usual);
     if (p->basis == LIMIT_ESTIMATED)
         p->limit_ms = MAX(wait_estimate_ms(p->usual.sample), min_ms);
+}
+
+int peers_working_days(const struct peers *p)
+{
+    return p->setting.is_working_time ? (int)(p->setting.ms / DAY_MS) : 0;
 }
 
 void peers_add_reason(const struct peers *p, struct strbuf *out)

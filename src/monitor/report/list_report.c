@@ -71,6 +71,7 @@ static void put_row(struct json_writer *w, const struct list_row *row,
     json_text(w, "currency", isfinite(row->total) ? row->currency : NULL);
     json_time(w, "since", row->since_ms);
     json_known(w, "limit_ms", row->limit_ms ? row->limit_ms : -1);
+    json_known(w, "limit_working_days", row->working_days ? row->working_days : -1);
     json_bool(w, "is_open", row->is_open);
     json_bool(w, "is_overdue", row->is_overdue);
     json_bool(w, "lacks_beginning", row->lacks_beginning);

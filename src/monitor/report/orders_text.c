@@ -245,7 +245,10 @@ void orders_text_add_order(const struct list_row *order, int64_t now_ms, int utc
                     format_wait(order->usual_ms).text);
     if (order->lacks_beginning)
         strbuf_adds(&line, ", its beginning is no longer known");
-    if (order->limit_ms > 0)
+    if (order->working_days > 0)
+        strbuf_addf(&line, ", limit %d working day%s", order->working_days,
+                    order->working_days == 1 ? "" : "s");
+    else if (order->limit_ms > 0)
         strbuf_addf(&line, ", limit %s", format_wait(order->limit_ms).text);
     strbuf_addc(&line, ')');
     if (isfinite(order->total))

@@ -392,6 +392,7 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     row->is_overdue = judged == STANDING_OVERDUE;
     row->lacks_beginning = judged == STANDING_NO_BEGINNING;
     row->limit_ms = row->is_open && !row->lacks_beginning ? peers->limit_ms : 0;
+    row->working_days = row->limit_ms > 0 ? peers_working_days(peers) : 0;
     row->note = latest_note(s, order, row->id, &out->arena);
     if (!db_int(rows))
         return;

@@ -20,12 +20,21 @@ const CURRENCIES = 4; // in the title
 
 /**
  * @param {Row} row
+ * @returns {string}
+ */
+function limitOf({ limit_ms: limitMs, limit_working_days: days }) {
+  return days ? plural(days, 'working day') : duration(limitMs ?? 0);
+}
+
+/**
+ * @param {Row} row
  * @returns {Child[]}
  */
-function remark({ refusal, is_overdue: isOverdue, limit_ms: limitMs, lacks_beginning: lacksBeginning }) {
+function remark(row) {
+  const { refusal, is_overdue: isOverdue, lacks_beginning: lacksBeginning } = row;
   if (refusal) return [...refusalBadges(refusal), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.error)];
   if (lacksBeginning) return [soft('its beginning is no longer known')];
-  return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${duration(limitMs ?? 0)}`)] : [];
+  return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${limitOf(row)}`)] : [];
 }
 
 /**
@@ -128,7 +137,7 @@ export async function overdueCard(shop) {
     { title: 'Order', cell: (o) => [...orderCell(o), o.refusal && ' ', ...refusalBadges(o.refusal)] },
     { title: 'Status', cell: (o) => statusLabel(shop, o.status) },
     { title: 'Waiting', kind: 'number.named', cell: (o) => age(o.since) },
-    { title: 'Limit', kind: 'number.named', cell: (o) => soft(duration(o.limit_ms ?? 0)) },
+    { title: 'Limit', kind: 'number.named', cell: (o) => soft(limitOf(o)) },
     { title: 'Value', kind: 'number', cell: (o) => money(o.total, o.currency) },
   ], rows, rowKey));
 }

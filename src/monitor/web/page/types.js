@@ -161,6 +161,7 @@
  * @property {?string} currency
  * @property {string} since
  * @property {?number} limit_ms
+ * @property {?number} limit_working_days
  * @property {boolean} lacks_beginning
  * @property {boolean} is_open
  * @property {boolean} is_overdue

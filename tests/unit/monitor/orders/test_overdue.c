@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "monitor/report/orders_text.h"
 #include "monitor/report/report.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
@@ -167,6 +168,22 @@ TEST(working_days_leave_out_the_weekend_and_the_holidays)
     EVENT("wednesday 11", "paid", monday_ms - DAYS(5) + HOURS(11));
     assert_string_equal(overdue(), "wednesday 9");
     assert_has(tracked_text("wednesday 11", 0), "The limit is 2 working days");
+}
+
+TEST(a_list_gives_a_limit_in_working_days_without_the_days_off)
+{
+    const struct answers *a;
+    LOCAL_STRBUF text = {0};
+    struct order_list list;
+
+    TRACKED_WITH(.waits.overdue_after = "2wd");
+    tracked.now_ms = DAYS(20815) + HOURS(10); /* a Monday */
+    EVENT("a", "paid", tracked.now_ms - DAYS(5));
+    a = tracked_take();
+    a->list(a->self, LIST_OLDEST(1, LIST_WHERE(SELECT_OVERDUE, "")), &list);
+    orders_text_add_order(list.rows.items, tracked.now_ms, 0, &text);
+    order_list_release(&list);
+    assert_has(text.data, "(5 days, limit 2 working days)");
 }
 
 /* ---- a short history ---- */
