@@ -21,12 +21,15 @@ struct stories {
     size_t count, capacity;
 };
 
+enum urgency { URGENCY_REFUSED, URGENCY_OVERDUE, URGENCY_NONE };
+
 /* An order that a part of a name has led to. */
 struct search_match {
     const char *id;
     const char *names; /* those that have matched: see order_names.h */
     int64_t since_ms;
     bool is_whole; /* no word was cut short */
+    enum urgency urgency;
 };
 
 struct search {

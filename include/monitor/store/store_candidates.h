@@ -11,6 +11,7 @@
  *     while (store_candidates_next(&c)) */
 struct candidates {
     struct store *store;
+    const struct order_numbers *among; /* sorted; all other orders are left out. May be NULL. */
 
     /* The present one. Its texts are valid until any other is read. */
     int64_t order, since_ms;

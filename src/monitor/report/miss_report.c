@@ -131,6 +131,13 @@ static void look_up(const struct search *s, const char *id, int64_t since_ms,
         out);
 }
 
+static const char *mark_of(const struct list_row *order)
+{
+    if (order->refusal)
+        return "refused";
+    return order->is_overdue ? "overdue" : "";
+}
+
 static void add_match(const struct search *s, const struct search_match *match,
                       int (*offset_at)(int64_t ms), struct strbuf *rows)
 {
@@ -148,8 +155,11 @@ static void add_match(const struct search *s, const struct search_match *match,
         add_printable(rows, search_kind_name(s, name.kind));
         strbuf_addc(rows, ' ');
         printable_add(rows, name.text, name.len, SIZE_MAX);
-        strbuf_adds(rows, rest[1] ? ", " : "\n");
+        strbuf_adds(rows, rest[1] ? ", " : "\t");
     }
+    ARRAY_EACH (order, &list.rows)
+        strbuf_adds(rows, mark_of(order));
+    strbuf_addc(rows, '\n');
     order_list_release(&list);
 }
 
@@ -178,6 +188,7 @@ static void put_suggested(struct json_writer *w, const struct search *s, const c
         json_time(w, "since", order->since_ms);
         money_report_put(w, "total", order->total);
         json_string(w, "currency", order->currency);
+        json_bool(w, "is_overdue", order->is_overdue);
         list_report_put_refusal(w, "refusal", order->refusal);
         fields_report_put(w, s->fields, order->names);
     }

@@ -74,10 +74,12 @@ bool store_candidates_next(struct candidates *c)
 {
     struct db_rows rows;
 
-    while (c->waiting.count == 0)
-        if (!open_next_volume(c))
-            return false;
-    c->order = c->waiting.items[--c->waiting.count];
+    do {
+        while (c->waiting.count == 0)
+            if (!open_next_volume(c))
+                return false;
+        c->order = c->waiting.items[--c->waiting.count];
+    } while (c->among && !order_numbers_has(c->among, c->order));
     rows = db_select(&c->store->db,
                      "SELECT since_ms, id, names FROM order_rows WHERE n = ? AND id NOTNULL",
                      DB_INT(c->order));

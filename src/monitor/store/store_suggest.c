@@ -6,8 +6,6 @@
 #include "base/utf8.h"
 #include "monitor/store/store_candidates.h"
 
-#define REFUSALS_TRIED 2000 /* the newest open ones, if too many orders match */
-
 /* ---- similar ids ---- */
 
 static void add_similar(struct candidates *c, const struct typed_id *typed, enum id_meaning best,
@@ -91,67 +89,64 @@ static bool is_offered(const struct search *s, const char *id)
     return false;
 }
 
-static void add_refused(struct store *s, const struct typed_text *t, bool is_whole,
-                        struct search *out)
+/* A caller with a common name asks about the order that is stuck, which may be older than those of
+ * all her namesakes. */
+struct stuck_orders {
+    struct order_numbers refused, overdue;
+};
+
+static void find_stuck(struct store *s, struct stuck_orders *out)
 {
-    LOCAL_STRBUF matched = {0};
-    struct db_rows rows =
-        db_select(&s->db,
-                  "SELECT o.since_ms, o.id, o.names FROM refusal_rows r CROSS JOIN order_rows o"
-                  " ON o.n = r.order_n WHERE r.state < 2 AND o.id NOTNULL"
-                  " ORDER BY r.refused_ms DESC LIMIT ?",
-                  DB_INT(REFUSALS_TRIED));
+    struct db_rows rows = db_select(&s->db, "SELECT order_n FROM refusal_rows WHERE state < 2", );
 
-    while (db_next(&rows)) {
-        int64_t since_ms = db_int(&rows);
-        const char *id = db_text(&rows);
-        const char *names = db_text(&rows);
-
-        if (out->matches.count < SEARCH_MATCHES_MAX &&
-            typed_text_matches(t, names, is_whole, &matched) && !is_offered(out, id))
-            *array_add(&out->matches) =
-                (struct search_match){arena_strdup(&out->arena, id),
-                                      arena_strdup(&out->arena, matched.data), since_ms, is_whole};
+    while (db_next(&rows))
+        *array_add(&out->refused) = db_int(&rows);
+    for (int64_t status = 0; status <= (int64_t)s->catalog.statuses.all.count; status++) {
+        if (store_row_of(s, status)->overdue == 0)
+            continue;
+        rows = db_select(&s->db, "SELECT n FROM order_rows o WHERE status = ? AND " IS_OVERDUE,
+                         DB_INT(status));
+        while (db_next(&rows))
+            *array_add(&out->overdue) = db_int(&rows);
     }
+    order_numbers_sort(&out->refused);
+    order_numbers_sort(&out->overdue);
 }
 
-/* A caller with a common name asks about the order that is stuck, which may be older than those
- * of her namesakes. So refused orders take the places of the oldest matches from `first` on. */
-static void prefer_refused(struct store *s, const struct typed_text *t, bool is_whole, size_t first,
-                           struct search *out)
+static void add_matches_among(struct store *s, const struct typed_text *t, struct search_match like,
+                              const struct order_numbers *among, struct search *out)
 {
-    struct search_match newest[SEARCH_MATCHES_MAX];
-    size_t count = out->matches.count;
+    LOCAL_CANDIDATES c = {.store = s, .among = among};
+    LOCAL_STRBUF matched = {0};
 
-    memcpy(newest, out->matches.items, count * sizeof(*newest));
-    out->matches.count = first;
-    add_refused(s, t, is_whole, out);
-    for (size_t i = first; i < count && out->matches.count < SEARCH_MATCHES_MAX; i++)
-        if (!is_offered(out, newest[i].id))
-            *array_add(&out->matches) = newest[i];
+    if (among && among->count == 0)
+        return;
+    ask_for(&c, t, like.is_whole);
+    while (!out->has_more_matches && store_candidates_next(&c)) {
+        if (!typed_text_matches(t, c.names, like.is_whole, &matched) || is_offered(out, c.id))
+            continue;
+        out->has_more_matches = out->matches.count == SEARCH_MATCHES_MAX;
+        if (out->has_more_matches)
+            return;
+        like.id = arena_strdup(&out->arena, c.id);
+        like.names = arena_strdup(&out->arena, matched.data);
+        like.since_ms = c.since_ms;
+        *array_add(&out->matches) = like;
+    }
 }
 
 static void add_matches(struct store *s, const struct typed_text *t, bool is_whole,
-                        struct search *out)
+                        const struct stuck_orders *stuck, struct search *out)
 {
-    LOCAL_CANDIDATES c = {.store = s};
-    LOCAL_STRBUF matched = {0};
-    size_t first = out->matches.count;
+    const struct order_numbers *const among[] = {[URGENCY_REFUSED] = &stuck->refused,
+                                                 [URGENCY_OVERDUE] = &stuck->overdue,
+                                                 [URGENCY_NONE] = NULL};
 
-    if (out->has_more_matches || t->words[SPELLING_TYPED].len < (is_whole ? 1 : TYPED_PART_MIN))
+    if (t->words[SPELLING_TYPED].len < (is_whole ? 1 : TYPED_PART_MIN))
         return;
-    ask_for(&c, t, is_whole);
-    while (!out->has_more_matches && store_candidates_next(&c)) {
-        if (!typed_text_matches(t, c.names, is_whole, &matched) || is_offered(out, c.id))
-            continue;
-        out->has_more_matches = out->matches.count == SEARCH_MATCHES_MAX;
-        if (!out->has_more_matches)
-            *array_add(&out->matches) = (struct search_match){
-                arena_strdup(&out->arena, c.id), arena_strdup(&out->arena, matched.data),
-                c.since_ms, is_whole};
-    }
-    if (out->has_more_matches)
-        prefer_refused(s, t, is_whole, first, out);
+    for (enum urgency u = URGENCY_REFUSED; u <= URGENCY_NONE; u++)
+        add_matches_among(s, t, (struct search_match){.is_whole = is_whole, .urgency = u}, among[u],
+                          out);
 }
 
 static int best_first(const void *left, const void *right)
@@ -161,6 +156,8 @@ static int best_first(const void *left, const void *right)
 
     if (a->is_whole != b->is_whole)
         return b->is_whole - a->is_whole;
+    if (a->urgency != b->urgency)
+        return COMPARE(a->urgency, b->urgency);
     return a->since_ms != b->since_ms ? COMPARE(b->since_ms, a->since_ms) : strcmp(a->id, b->id);
 }
 
@@ -169,18 +166,22 @@ static int best_first(const void *left, const void *right)
 static void find_matches(struct store *s, struct search *out)
 {
     struct typed_text typed, loose;
+    struct stuck_orders stuck = {0};
     bool has_variants;
 
+    find_stuck(s, &stuck);
     typed_text_init(&typed, out->id);
     loose = typed;
     has_variants = typed_text_loosen(&loose);
-    add_matches(s, &typed, true, out);
+    add_matches(s, &typed, true, &stuck, out);
     if (has_variants)
-        add_matches(s, &loose, true, out);
-    add_matches(s, &typed, false, out);
+        add_matches(s, &loose, true, &stuck, out);
+    add_matches(s, &typed, false, &stuck, out);
     if (has_variants)
-        add_matches(s, &loose, false, out);
+        add_matches(s, &loose, false, &stuck, out);
     array_sort(&out->matches, best_first);
+    free(stuck.refused.items);
+    free(stuck.overdue.items);
 }
 
 void store_suggest(struct store *s, struct search *out)

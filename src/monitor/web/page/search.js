@@ -2,7 +2,7 @@
 
 /** @import {Child} from './dom.js' */
 /** @import {Column} from './parts.js' */
-/** @import {Customer, Field, Match, Shop, Similar} from './types.js' */
+/** @import {Customer, Field, Match, Shop, Similar, SimilarId} from './types.js' */
 
 import { address } from './address.js';
 import { h } from './dom.js';
@@ -35,6 +35,14 @@ function remark({ now }) {
   const badges = holdupBadges(now);
   const why = badges.some(Boolean) && (now.headline ?? now.refusal?.error);
   return [...badges, now.is_unconfirmed && badge('warn', 'unconfirmed'), why && soft(` ${why}`)];
+}
+
+/**
+ * @param {Omit<SimilarId, 'is_customer'>} order
+ * @returns {Child[]}
+ */
+function suggestionBadges({ refusal, is_overdue: isOverdue }) {
+  return [...refusalBadges(refusal), isOverdue && badge('warn', 'overdue')];
 }
 
 /**
@@ -97,7 +105,7 @@ function similarParts(shop, { id, text, similar, is_whole: isWhole }) {
     { title: 'Order or customer', cell: (s) => orderLink(s.id) },
     { title: 'Status', cell: (s) => (s.is_customer ? soft('a customer') : s.status && statusLabel(shop, s.status)) },
     { title: 'In status since', kind: 'time.named', cell: (s) => s.since && time(s.since) },
-    { title: 'Remark', cell: (s) => refusalBadges(s.refusal) },
+    { title: 'Remark', cell: suggestionBadges },
   ], similar, (s) => s.id))];
 }
 
@@ -129,7 +137,7 @@ function matchParts(shop, { id, matches, has_more_matches: hasMore }, followsOth
       { title: 'Status', kind: 'status', cell: (m) => m.status && statusLabel(shop, m.status) },
       { title: 'In status since', kind: 'time.named', cell: (m) => m.since && time(m.since) },
       { title: 'Value', kind: 'number', cell: (m) => money(m.total ?? null, m.currency ?? null) },
-      { title: 'Remark', cell: (m) => refusalBadges(m.refusal) },
+      { title: 'Remark', cell: suggestionBadges },
     ], matches, (m) => m.id))];
 }
 

@@ -261,7 +261,8 @@
  * @typedef {{id: string, text: string, is_whole: boolean, similar: SimilarId[], matches: Match[],
  *   has_more_matches: boolean}} Similar
  * @typedef {Omit<SimilarId, 'is_customer'> & Partial<Details> & {matched: Field[]}} Match
- * @typedef {{id: string, is_customer: boolean, status?: string, since?: string, refusal?: ?Refusal}} SimilarId
+ * @typedef {{id: string, is_customer: boolean, status?: string, since?: string, is_overdue?: boolean,
+ *   refusal?: ?Refusal}} SimilarId
  */
 
 /**

@@ -6,10 +6,10 @@
 #include "support/test.h"
 #include "support/tracked_shop.h"
 
+static struct field_list fields;
+
 static int begin(void **state)
 {
-    static struct field_list fields;
-
     tracked_begin(state);
     field_list_parse(&fields, "Name=0, Family=1, E-mail=2, Phone=3");
     TRACKED_WITH(.fields = &fields);
@@ -163,6 +163,27 @@ TEST(a_refused_order_is_found_behind_any_number_of_newer_namesakes)
     assert_has(matches_of("mull"), "A: Name; ");
     assert_lacks(matches_of("muller"), "other");
     assert_int_equal(tracked_search("muller")->matches.count, SEARCH_MATCHES_MAX);
+    assert_true(tracked_search("muller")->has_more_matches);
+}
+
+TEST(refused_and_then_overdue_orders_come_before_any_number_of_newer_namesakes)
+{
+    TRACKED_WITH(.fields = &fields, .waits.overdue_after = "1h");
+    EVENT("refused", "new", AGO(HOURS(4)), .json = "[\"Zoë Müller\"]");
+    EVENT("refused", "delivered", AGO(HOURS(4) - 1), .error = "no postcode");
+    EVENT("late", "new", AGO(HOURS(3)), .json = "[\"Eva Müller\"]");
+    EVENT("other", "new", AGO(HOURS(3)), .json = "[\"Eva Berg\"]");
+    for (int i = 0; i < 2 * SEARCH_MATCHES_MAX; i++)
+        EVENT(format_text("B%d", i).text, "new", .json = "[\"Inês Müller\"]");
+    assert_has(tracked_text("muller", 0), "orders match:\nrefused ");
+    assert_has(matches_of("muller"), "refused: Name; late: Name; B");
+    assert_has(matches_of("mull"), "refused: Name; late: Name; B");
+    assert_lacks(matches_of("muller"), "other");
+    assert_has(tracked_text("muller", 0), "Name Zoë Müller   refused\n");
+    assert_has(tracked_text("muller", 0), "Name Eva Müller   overdue\n");
+    for (int i = 0; i < 2 * SEARCH_MATCHES_MAX; i++)
+        EVENT(format_text("C%d", i).text, "new", AGO(HOURS(2)), .json = "[\"Jan Müller\"]");
+    assert_has(matches_of("muller"), "refused: Name; C");
     assert_true(tracked_search("muller")->has_more_matches);
 }
 
