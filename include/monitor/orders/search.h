@@ -65,6 +65,11 @@ void search_release(struct search *s);
 /* Returns what people call a kind of name, such as "number" or "E-mail". */
 const char *search_kind_name(const struct search *s, int kind);
 
+/* Returns the names of an order that a list of the results should show: those that have matched, or
+ * else all of its `names`, with those first that are the typed text. They are in `arena`. */
+const char *search_shown_names(const struct search *s, const char *id, const char *names,
+                               struct arena *arena);
+
 /* False if the oldest events of one of its `orders` are left out. */
 bool search_shows_all(const struct search *s, const struct story *story);
 

@@ -28,6 +28,23 @@ const char *search_kind_name(const struct search *s, int kind)
     return kind == NAME_CUSTOMER ? "customer" : "id";
 }
 
+const char *search_shown_names(const struct search *s, const char *id, const char *names,
+                               struct arena *arena)
+{
+    LOCAL_STRBUF shown = {0};
+    struct order_name name;
+
+    ARRAY_EACH (match, &s->matches)
+        if (strcmp(match->id, id) == 0)
+            return arena_strdup(arena, match->names);
+    for (const char *rest = names; order_names_next(&rest, &name);)
+        if (order_name_is(&name, s->id))
+            order_names_add(&shown, name.kind, name.text, name.len);
+    for (const char *rest = names; order_names_next(&rest, &name);)
+        order_names_add(&shown, name.kind, name.text, name.len);
+    return arena_strdup(arena, strbuf_text(&shown));
+}
+
 bool search_shows_all(const struct search *s, const struct story *story)
 {
     return story->facts.count <= SEARCH_EVENTS_MAX && (!s->is_large || story->facts.items[0]->text);

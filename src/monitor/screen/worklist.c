@@ -324,17 +324,6 @@ void worklist_take(struct worklist *w, const struct answers *answers)
         strbuf_addf(&w->remarks, "%s\n", w->hint);
 }
 
-/* A row shows the names that have matched, and not all that its order has. */
-static void show_matches(struct worklist *w, const struct search *found)
-{
-    ARRAY_EACH (row, &w->orders.rows) {
-        ARRAY_EACH (match, &found->matches) {
-            if (strcmp(match->id, row->id) == 0)
-                row->names = arena_strdup(&w->orders.arena, match->names);
-        }
-    }
-}
-
 void worklist_take_search(struct worklist *w, const struct search *found,
                           int (*offset_at)(int64_t ms))
 {
@@ -354,7 +343,8 @@ void worklist_take_search(struct worklist *w, const struct search *found,
     spec.selection.values[SELECT_ORDER] = (struct selection_values){ids.items, ids.count};
     take_rows(w, found->answers, spec);
     free(ids.items);
-    show_matches(w, found);
+    ARRAY_EACH (row, &w->orders.rows)
+        row->names = search_shown_names(found, row->id, row->names, &w->orders.arena);
     if (found->orders.count + found->related.count + found->matches.count == 0) {
         miss_report_text(found, offset_at, &w->remarks);
         strbuf_addc(&w->remarks, '\n');

@@ -452,6 +452,24 @@ TEST(a_search_lists_what_it_finds_and_nothing_else)
     assert_true(ui.work->remarks.len > 0);
 }
 
+TEST(the_row_of_a_search_for_a_whole_value_shows_that_value_first)
+{
+    static struct field_list fields;
+
+    assert_true(field_list_parse(&fields, "Carrier=carrier, Name=name"));
+    stored_journal_close(&stored);
+    stored_journal_open(&stored, &(struct store_options){.fields = &fields});
+    stored_journal_add(
+        &stored,
+        "{\"timestamp\":\"2026-11-22T17:04:00.000Z\",\"event_type\":\"message.received\","
+        "\"kafka_partition\":0,\"kafka_offset\":0,\"deserialized\":true,\"order_id\":\"A\","
+        "\"order_status\":\"paid\",\"order_full\":{\"carrier\":\"UPS\",\"name\":\"Eva Berg\"}}\n");
+    search("eva berg");
+    assert_ptr_equal(strstr(worklist_row(ui.work)->names, "Eva Berg"),
+                     worklist_row(ui.work)->names + 2);
+    assert_non_null(strstr(worklist_row(ui.work)->names, "UPS"));
+}
+
 TEST(a_search_leads_to_an_order_that_has_no_status)
 {
     char id[ORDER_ID_SIZE];
