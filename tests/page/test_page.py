@@ -263,7 +263,7 @@ class Questions(PageTest):
             .map((n) => { const r = new Range(); r.selectNode(n); return r.getClientRects().length; })"""), [1, 1])
 
     def test_the_overdue_list_begins_with_the_longest_marks_notes_and_says_what_is_not_judged(self):
-        self.event(200, "LOST", "paid")
+        self.event(200, "LOST", "paid", customer="Eva Berg")
         self.event(100, "REFUSED", "paid")
         self.event(99, "REFUSED", "packed", "no stock")
         self.event(300, "NEW", "created")
@@ -275,6 +275,9 @@ class Questions(PageTest):
         self.tab.wait(".unjudged", "Not judged: 1 order in created without a limit.")
         self.assertEqual(self.ids(), ["LOST", "note", "REFUSED"])
         self.assertIn(TEXT, self.tab.value("document.querySelector('.noted').title"))
+        for typed, title in ("Eva Berg", "Customer Eva Berg"), ("berg", "1 order matches"):
+            self.search(typed)
+            self.tab.wait("#view", title, "LOST note", "overdue")
 
     def test_a_service_that_commits_but_does_not_catch_up_is_behind(self):
         self.journal.topics(self.now - 2 * HOUR, {"orders": []})

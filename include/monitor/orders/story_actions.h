@@ -16,5 +16,8 @@ void story_actions(const struct story *s, struct story_actions *out);
  * if a newer event has arrived. */
 const struct action *story_closing(const struct story *s);
 
+/* Returns the latest note on the order, or NULL. */
+const struct action *story_note(const struct story *s);
+
 /* Fills the members by which a new action names this order. */
 void story_address_action(const struct story *s, struct action *a);

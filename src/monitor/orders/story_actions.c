@@ -122,6 +122,15 @@ const struct action *story_closing(const struct story *s)
     return NULL;
 }
 
+const struct action *story_note(const struct story *s)
+{
+    for (const struct action_link *l = actions_of_order(&s->catalog->actions, s->id); l;
+         l = l->older)
+        if (l->action->kind == ACTION_NOTED && is_about(l->action, s))
+            return l->action;
+    return NULL;
+}
+
 /* The dismissals that a closing brings with it have its time, and say nothing new. */
 static bool is_side_effect(const struct action *dismissal, const struct action_link *others)
 {

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "monitor/report/action_report.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/money_report.h"
@@ -131,11 +132,13 @@ static void look_up(const struct search *s, const char *id, int64_t since_ms,
         out);
 }
 
-static const char *mark_of(const struct list_row *order)
+static void add_marks(const struct list_row *order, struct strbuf *rows)
 {
     if (order->refusal)
-        return "refused";
-    return order->is_overdue ? "overdue" : "";
+        strbuf_adds(rows, "refused");
+    else if (order->is_overdue)
+        strbuf_adds(rows, "overdue");
+    strbuf_adds(rows, order->note ? "\tnote" : "");
 }
 
 static void add_match(const struct search *s, const struct search_match *match,
@@ -158,7 +161,7 @@ static void add_match(const struct search *s, const struct search_match *match,
         strbuf_adds(rows, rest[1] ? ", " : "\t");
     }
     ARRAY_EACH (order, &list.rows)
-        strbuf_adds(rows, mark_of(order));
+        add_marks(order, rows);
     strbuf_addc(rows, '\n');
     order_list_release(&list);
 }
@@ -190,6 +193,8 @@ static void put_suggested(struct json_writer *w, const struct search *s, const c
         json_string(w, "currency", order->currency);
         json_bool(w, "is_overdue", order->is_overdue);
         list_report_put_refusal(w, "refusal", order->refusal);
+        if (order->note)
+            action_report_put(w, "noted", order->note);
         fields_report_put(w, s->fields, order->names);
     }
     order_list_release(&list);

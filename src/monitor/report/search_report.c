@@ -290,6 +290,8 @@ static void put_related(struct writing x)
         x.order.story = s;
         json_begin_object(x.w, NULL);
         json_text(x.w, "id", s->id);
+        if (story_note(s))
+            action_report_put(x.w, "noted", story_note(s));
         json_begin_object(x.w, "now");
         put_status(&x);
         json_end_object(x.w);

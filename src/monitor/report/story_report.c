@@ -8,6 +8,7 @@
 #include "base/rfc3339.h"
 #include "base/utf8.h"
 #include "monitor/orders/overdue.h"
+#include "monitor/orders/story_actions.h"
 #include "monitor/orders/story_names.h"
 #include "monitor/report/action_report.h"
 #include "monitor/report/trace_story.h"
@@ -217,6 +218,8 @@ static void add_row(struct table *t, const struct story *s, const struct fact *f
         add_outcome_cells(t, f);
         add_reason(t, s, f);
     }
+    if (t->is_related && story_note(s))
+        strbuf_adds(begin_remark(t), "note");
     strbuf_addc(&t->rows, '\n');
 }
 

@@ -329,7 +329,6 @@ static const struct action *latest_note(struct store *s, int64_t order, const ch
                                         struct arena *arena)
 {
     const struct action_link *link = actions_of_order(store_actions(s), id);
-    struct story_actions actions = {0};
     const struct action *note = NULL;
     struct story story = {0};
 
@@ -338,12 +337,7 @@ static const struct action *latest_note(struct store *s, int64_t order, const ch
     if (!link)
         return NULL;
     if (store_lines_story(s, order, 0, &story))
-        story_actions(&story, &actions);
-    ARRAY_EACH (a, &actions) {
-        if ((*a)->kind == ACTION_NOTED)
-            note = *a;
-    }
-    free(actions.items);
+        note = story_note(&story);
     story_release(&story);
     return action_copy(note, arena);
 }

@@ -52,7 +52,7 @@ export function badge(kind, text, href) {
 }
 
 /**
- * @param {Row} row
+ * @param {Pick<Row, 'id'|'noted'>} row
  * @returns {Child[]} the link to its order, and a mark if that has a note
  */
 export function orderCell({ id, noted }) {

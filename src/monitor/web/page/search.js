@@ -10,7 +10,7 @@ import { fieldOf } from './fields.js';
 import { itemSummary } from './message.js';
 import { askOrder } from './monitor.js';
 import { holdupBadges, orderParts } from './order.js';
-import { badge, link, orderLink, soft, table } from './parts.js';
+import { badge, link, orderCell, soft, table } from './parts.js';
 import { refusalBadges } from './refused.js';
 import { duration, money, plural, statusLabel, time } from './words.js';
 
@@ -76,7 +76,7 @@ function customerParts(shop, { id, field, events, is_whole: isWhole }, heading) 
       h('p', null, !isWhole && 'More than ', plural(events.length, 'order'), events.length > ROWS_MAX && `, the newest ${ROWS_MAX}`),
       hasList && h('a.button', { href: list }, 'Sort, filter or download')),
     h('div.card.customer', { 'data-key': 'orders' }, table([
-      { title: 'Order', cell: (o) => orderLink(o.id) },
+      { title: 'Order', cell: orderCell },
       { title: 'Status', kind: 'status', cell: (o) => (o.now.status === null ? o.label : statusLabel(shop, o.now.status)) },
       { title: 'In status since', kind: 'time.named', cell: (o) => time(o.now.since ?? o.time) },
       { title: 'Waiting', kind: 'number.named', cell: (o) => o.now.waits_ms !== null && duration(o.now.waits_ms) },
@@ -102,7 +102,7 @@ function similarParts(shop, { id, text, similar, is_whole: isWhole }) {
   const count = [orders && plural(orders, 'order'), customers && plural(customers, 'customer')].filter(Boolean).join(' and ');
   const verb = similar.every((s) => s.id.toLowerCase().startsWith(id.toLowerCase())) ? 'begin with' : `${similar.length > 1 ? 'are' : 'is'} similar to`;
   return [h('h1', null, `${isWhole ? '' : 'At least '}${count} ${verb} ${id}`), h('div.card', null, table([
-    { title: 'Order or customer', cell: (s) => orderLink(s.id) },
+    { title: 'Order or customer', cell: orderCell },
     { title: 'Status', cell: (s) => (s.is_customer ? soft('a customer') : s.status && statusLabel(shop, s.status)) },
     { title: 'In status since', kind: 'time.named', cell: (s) => s.since && time(s.since) },
     { title: 'Remark', cell: suggestionBadges },
@@ -131,7 +131,7 @@ function matchParts(shop, { id, matches, has_more_matches: hasMore }, followsOth
     h('div.title', { 'data-key': 'matching' }, h(followsOthers ? 'h2' : 'h1', null, `${hasMore ? 'More than ' : ''}${count} ${id}`),
       hasMore && h('p', null, 'Type more to see the older ones.')),
     h('div.card.matches', { 'data-key': 'matches' }, table([
-      { title: 'Order', cell: (m) => orderLink(m.id) },
+      { title: 'Order', cell: orderCell },
       { title: 'Found by', cell: matchedNames },
       ...otherFields(shop, matches[0].matched.map((m) => m.name)),
       { title: 'Status', kind: 'status', cell: (m) => m.status && statusLabel(shop, m.status) },

@@ -257,12 +257,12 @@
  * The three answers of /order.
  * @typedef {Stay & Details & History & {same_id?: Story[], same_customer?: Customer}} Story
  * @typedef {{id: string, field?: string, is_whole: boolean, matches: Match[], has_more_matches: boolean,
- *   events: (OrderEvent & Details & {id: string, now: Stay})[]}} Customer
+ *   events: (OrderEvent & Details & {id: string, now: Stay, noted?: Action})[]}} Customer
  * @typedef {{id: string, text: string, is_whole: boolean, similar: SimilarId[], matches: Match[],
  *   has_more_matches: boolean}} Similar
  * @typedef {Omit<SimilarId, 'is_customer'> & Partial<Details> & {matched: Field[]}} Match
  * @typedef {{id: string, is_customer: boolean, status?: string, since?: string, is_overdue?: boolean,
- *   refusal?: ?Refusal}} SimilarId
+ *   refusal?: ?Refusal, noted?: Action}} SimilarId
  */
 
 /**

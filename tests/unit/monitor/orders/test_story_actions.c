@@ -134,6 +134,21 @@ TEST(a_closing_leaves_the_order_of_another_shop_with_the_same_id_alone)
     assert_has(act(ACTION_NOTED, "7", "which?"), "2 orders have the id 7");
 }
 
+TEST(a_search_marks_the_orders_that_have_a_note)
+{
+    static const char *const searches[] = {"Eva Berg", "berg"};
+
+    EVENT("A", "paid", .customer = "Eva Berg");
+    EVENT("B", "paid", .customer = "Eva Berg");
+    act(ACTION_NOTED, "A", "has called");
+    for (size_t i = 0; i < sizeof(searches) / sizeof(*searches); i++) {
+        const char *mark = strstr(tracked_text(searches[i], 0), " note\n");
+
+        assert_non_null(mark);
+        assert_null(strstr(mark + 1, " note\n"));
+    }
+}
+
 TEST(a_note_is_shown_once_for_several_journals_and_cannot_pass_for_an_action)
 {
     EVENT("A", "created");
