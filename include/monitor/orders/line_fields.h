@@ -9,8 +9,8 @@
  * Pure. */
 
 struct line_fields {
-    /* For each place of the list. "" unless the message has a string or a number there. Of
-     * several values, it is the first. */
+    /* For each place of the list. "" unless the message has a string, a number, true or false
+     * there. Of several values, it is the first. */
     char values[FIELD_PLACES_MAX][ORDER_ID_SIZE];
 };
 

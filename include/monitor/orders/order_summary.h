@@ -71,6 +71,7 @@ struct order_summary {
     const char *final_statuses; /* the setting; may be "" */
     struct wait_rules rules;
     char unknown_limit[64], unknown_kind[64]; /* in order.overdue_after, but in no order; or "" */
+    bool has_too_many_kinds;                  /* see KINDS_MAX */
     int64_t beginnings;                       /* the status_bit of each step that is one */
     char goes_on[700], never_left[500]; /* see contradictions.h; "" if there is nothing to say */
     struct shop_changes changes;

@@ -51,8 +51,9 @@ bool overdue_expects_more(const struct order_summary *r, const struct story *s);
 void overdue_explain(const struct order_summary *r, const struct story *s, int64_t now_ms,
                      struct strbuf *out);
 
-/* Returns true, with a sentence, if a limit is for a status or a kind that no order has had. */
-bool overdue_name_unknown(const struct order_summary *r, char *out, size_t size);
+/* Returns true, with a sentence, if a limit is for a status or a kind that no order has had, or if
+ * the field of the kinds has too many values. */
+bool overdue_name_wrong_setting(const struct order_summary *r, char *out, size_t size);
 
 /* Appends that sentence, a line for each status and kind whose open orders are not judged, and one
  * about the orders without a beginning. The lines begin with the prefix, and are safe to print. */

@@ -15,7 +15,7 @@
 /* An order is compared with its peers: the orders of its kind in its status. They share a usual
  * wait and a limit. An order without a kind has all orders of the status as its peers. Pure. */
 
-/* Beyond so many, a kind counts as none, unless order.overdue_after names it. */
+/* A field with more values gives only the kinds that order.overdue_after names. */
 #define KINDS_MAX 32
 
 /* A kind is known by a hash of its name, whatever its case. 0 is no kind. */

@@ -157,6 +157,7 @@ struct store {
     struct hash_table steps;
     ARRAY(struct step_list *) step_lists;
     struct known_kinds kinds;
+    bool has_left_out_kinds;
     struct story story;
 
     /* For questions. */
@@ -480,13 +481,22 @@ uint64_t store_kinds_hash(const struct store *s);
 /* Takes the kinds from all orders, so that the former ones leave room for the new ones. */
 void store_kinds_forget(struct store *s);
 
-/* The second function needs the first one in the same transaction. It returns the kind, or 0 if
- * there are too many. */
+/* The functions after this one need it in the same transaction. */
 void store_kinds_load(struct store *s);
+
+/* Returns the kind, or 0 if there are too many. */
 int64_t store_kinds_admit(struct store *s, int64_t kind);
 
+/* When all orders are derived and the tallies saved: makes orders stale whose kinds were left out,
+ * if there is room now. Returns true if some may be stale. */
+bool store_kinds_refill(struct store *s);
+
+/* If the field has too many values, only the kinds with a limit count. */
+bool store_kinds_are_too_many(const struct store *s);
+bool store_kinds_counts(const struct store *s, int64_t kind);
+
 /* Returns a kind in order.overdue_after that no order has, or NULL. */
-const char *store_kinds_unknown(struct store *s, size_t *len);
+const char *store_kinds_unknown(const struct store *s, size_t *len);
 
 /* ---- store_tallies.c ---- */
 
@@ -589,7 +599,7 @@ void store_take_overdue(struct store *s, int64_t status);
 void store_take_services(struct store *s, bool with_refusals);
 void store_take_inbox(struct store *s, enum store_scope scope);
 
-/* The records of a log in a file that wait for any service: so many of the offsets [first, next). */
+/* The records of a log in a file that wait for any service: `count` of those in [first, next). */
 struct offset_range {
     int64_t first, next, count;
 };

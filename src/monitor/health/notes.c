@@ -446,7 +446,7 @@ static bool find_unread_lines(const struct figures *f, struct note *note)
 static bool find_unknown_status(const struct figures *f, struct note *note)
 {
     return f->order_summary &&
-           overdue_name_unknown(f->order_summary, note->text, sizeof(note->text));
+           overdue_name_wrong_setting(f->order_summary, note->text, sizeof(note->text));
 }
 
 static bool find_simulated(const struct figures *f, struct note *note)

@@ -55,7 +55,7 @@ _Static_assert(FIELD_PLACES_MAX < 64, "a set of places is a number");
 /* Each line of the journals comes through here, so one pass serves all paths. */
 struct reading {
     const struct field_list *fields;
-    struct line_fields *out; /* takes texts and numbers; or NULL */
+    struct line_fields *out; /* takes texts, numbers, true and false; or NULL */
     struct strbuf *json;     /* otherwise this takes a list or an object */
     struct strbuf *further;  /* takes the values after a place's first, as names; or NULL */
     uint8_t counts[FIELD_PLACES_MAX];
@@ -71,6 +71,12 @@ void line_fields_cut(char out[ORDER_ID_SIZE], const char *text)
     memcpy(out + strlen(out), "…", sizeof("…"));
 }
 
+static bool is_single(const struct scan_value *v)
+{
+    return v->kind == JSON_STRING || v->kind == JSON_NUMBER || v->kind == JSON_TRUE ||
+           v->kind == JSON_FALSE;
+}
+
 static void take_value(struct reading *r, size_t place, const struct scan_value *value)
 {
     const struct field_place *p = &r->fields->places[place];
@@ -79,7 +85,7 @@ static void take_value(struct reading *r, size_t place, const struct scan_value 
 
     if (r->json && (value->kind == JSON_ARRAY || value->kind == JSON_OBJECT))
         strbuf_add(r->json, value->text, value->len);
-    if (!r->out || (value->kind != JSON_STRING && value->kind != JSON_NUMBER) ||
+    if (!r->out || !is_single(value) ||
         r->counts[place] == (p->is_list && r->further ? FIELD_VALUES_MAX : 1))
         return;
     if (scan_text(value, text, sizeof(text)) == strspn(text, " \t\r\n"))

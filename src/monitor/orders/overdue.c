@@ -76,6 +76,12 @@ static struct text_buffer limit_text(const struct peers *p)
     return format_bound(p->limit_ms);
 }
 
+/* With order.overdue_after, no limit is estimated, so no order misses its kind. */
+static bool misses_kinds(const struct order_summary *r)
+{
+    return r->has_too_many_kinds && !*r->rules.overdue_after;
+}
+
 void overdue_explain(const struct order_summary *r, const struct story *s, int64_t now_ms,
                      struct strbuf *out)
 {
@@ -98,6 +104,9 @@ void overdue_explain(const struct order_summary *r, const struct story *s, int64
     strbuf_adds(out, ": ");
     peers_add_reason(p, out);
     strbuf_addc(out, '.');
+    if (misses_kinds(r))
+        strbuf_addf(out, " The field %s has more than %d values, so it gives no kinds.",
+                    r->rules.kind_field, KINDS_MAX);
 }
 
 static void add_peers(const struct status_summary *row, const struct peers *p, int64_t now_ms,
@@ -126,10 +135,17 @@ void overdue_add_without_beginning(const struct order_summary *r, const char *pr
                     prefix, format_count(r->without_beginning).text, is_one ? "" : "s");
 }
 
-bool overdue_name_unknown(const struct order_summary *r, char *out, size_t size)
+bool overdue_name_wrong_setting(const struct order_summary *r, char *out, size_t size)
 {
     bool is_status = *r->unknown_limit;
 
+    if (misses_kinds(r)) {
+        snprintf(out, size,
+                 "order.kind_field names the field %s, which has more than %d values, so all "
+                 "orders are compared with each other",
+                 r->rules.kind_field, KINDS_MAX);
+        return true;
+    }
     if (*r->lacks || (!is_status && !*r->unknown_kind))
         return false;
     snprintf(out, size, "order.overdue_after names the %s \"%s\", which no order has had",
@@ -143,7 +159,7 @@ void overdue_add_unjudged(const struct order_summary *r, int64_t now_ms, const c
 {
     char unknown[200];
 
-    if (overdue_name_unknown(r, unknown, sizeof(unknown)))
+    if (overdue_name_wrong_setting(r, unknown, sizeof(unknown)))
         strbuf_addf(out, "%s%s\n", prefix, unknown);
     for (int i = 0; i < r->shown_count; i++) {
         const struct status_summary *row = &r->statuses[r->shown[i]];

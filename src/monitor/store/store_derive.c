@@ -308,7 +308,7 @@ bool store_derive(struct store *s)
     } while (count == BATCH && store_has_time(s));
     word_index_save(&s->db, &s->words);
     store_tallies_save(s);
-    return count < BATCH;
+    return count < BATCH && !store_kinds_refill(s);
 }
 
 void store_derive_nothing(struct store *s)

@@ -263,6 +263,8 @@ void store_take_orders(struct store *s, int64_t midnight_ms)
                                     DB_INT(INT64_MAX));
     t.summary->had_others = db_number(&s->db, "SELECT max(had_others) FROM files", );
     t.summary->has_guessed_endings = topics_have_guessed_endings(&s->catalog.topics);
+    store_kinds_load(s);
+    t.summary->has_too_many_kinds = store_kinds_are_too_many(s);
     take_entered(&t);
     take_totals(&t, TALLY_ORDERS);
     take_totals(&t, TALLY_NO_TOTAL);

@@ -52,9 +52,13 @@ static void add_peers(struct store *s, struct status_summary *row, int64_t statu
     rows = db_select(&s->db, "SELECT b, count FROM tallies WHERE kind = ? AND a = ? AND count > 0",
                      DB_INT(TALLY_KINDS), DB_INT(status));
     while (db_next(&rows)) {
-        struct peers *p = array_add(&row->peers);
+        int64_t kind = db_int(&rows);
+        struct peers *p;
 
-        p->kind = db_int(&rows);
+        if (!store_kinds_counts(s, kind))
+            continue;
+        p = array_add(&row->peers);
+        p->kind = kind;
         p->orders = db_int(&rows);
         row->peers.items[0].orders -= p->orders;
     }
@@ -145,13 +149,19 @@ static void take_longest_overdue(struct store *s, int64_t status, struct status_
         keep_if_older(&rows, &row->longest_overdue);
 }
 
+/* The peers without a kind are the orders that have none of the other kinds. */
 static void take_oldest_unjudged(struct store *s, int64_t status, struct peers *p)
 {
-    bool has_kinds = store_row_of(s, status)->peers.count > 1;
-    struct db_rows rows =
-        db_select(&s->db, WITH_STANDING " AND (order_kind = ?3 OR NOT ?4)" THE_OLDEST,
-                  DB_INT(status), DB_INT(STANDING_NO_LIMIT), DB_INT(p->kind), DB_INT(has_kinds));
+    LOCAL_STRBUF kinds = {0};
+    struct db_rows rows;
 
+    ARRAY_EACH (other, &store_row_of(s, status)->peers)
+        if (other->kind && (other == p || !p->kind))
+            PACK_NUMBERS(&kinds, other->kind);
+    rows = db_select(
+        &s->db, WITH_STANDING " AND (order_kind IN (SELECT n FROM numbers_in(?3))) = ?4" THE_OLDEST,
+        DB_INT(status), DB_INT(STANDING_NO_LIMIT), DB_BLOB(strbuf_text(&kinds), kinds.len),
+        DB_INT(p->kind != 0));
     while (db_next(&rows)) {
         keep_if_older(&rows, &p->oldest);
         if (p->kind)

@@ -141,14 +141,42 @@ TEST(a_limit_for_a_kind_that_no_order_has_is_named)
                         "order.overdue_after names the kind \"transfr\", which no order has had\n");
 }
 
-TEST(a_field_with_many_values_gives_few_kinds_but_all_that_have_a_limit)
+TEST(a_field_with_many_values_gives_only_the_kinds_that_have_a_limit)
 {
     begin_with_kinds("1h for last");
     for (int i = 0; i < 500; i++)
         create(format_text("%d", i).text, format_text("kind %d", i).text, AGO(DAYS(1)));
     create("named", "last", AGO(DAYS(1)));
     assert_string_equal(overdue(), "named");
-    assert_int_equal(tracked_status("created")->peers.count, 1 + KINDS_MAX + 1);
+    assert_int_equal(tracked_status("created")->peers.count, 2);
+    assert_has(unjudged(), "not judged: 500 orders in created (oldest 0, ");
+    assert_lacks(unjudged(), "values");
+}
+
+TEST(with_one_value_too_many_no_kind_has_an_estimate_and_the_user_learns_why)
+{
+    begin_with_kinds("");
+    for (int i = 0; i < KINDS_MAX; i++)
+        create(format_text("%d", i).text, format_text("kind %d", i).text, AGO(DAYS(1)));
+    deliver(1, "kind 0", DAYS(1), HOURS(1));
+    assert_has(tracked_text("0", 0), "no limit for method kind 0:");
+    assert_lacks(unjudged(), "values");
+    create("last", "one more", AGO(HOURS(1)));
+    assert_has(tracked_text("0", 0), "There is no limit: ");
+    assert_has(tracked_text("0", 0),
+               ". The field method has more than 32 values, so it gives no kinds.");
+    assert_has(unjudged(),
+               "order.kind_field names the field method, which has more than 32 values");
+    assert_has(unjudged(), "not judged: 33 orders in created (oldest 0, ");
+}
+
+TEST(true_and_false_are_kinds)
+{
+    begin_with_kinds("1h for true, 5h for false");
+    EVENT("express", "created", AGO(HOURS(2)), .json = "{\"method\":true}");
+    EVENT("slow", "created", AGO(HOURS(2)), .json = "{\"method\":false}");
+    EVENT("too-slow", "created", AGO(HOURS(6)), .json = "{\"method\":false}");
+    assert_string_equal(overdue(), "too-slow express");
 }
 
 TEST(a_limit_of_several_days_keeps_its_hours)

@@ -721,22 +721,42 @@ static const char *kinds_with(const char *kind_field, const char *overdue_after)
     return answer.data;
 }
 
-TEST(a_kept_store_follows_a_change_of_the_kinds_in_the_settings)
+/* Appends orders that each have an e-mail address of their own. */
+static void add_mails(const char *path, int from, int to)
 {
-    FILE *f;
+    FILE *f = fopen(path, "ae");
 
-    shell("rm j/*");
-    f = fopen(journal, "ae");
-    for (int i = 0; i < 40; i++)
+    for (int i = from; i < to; i++)
         fprintf(f,
                 LINE_START "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":%d,"
                            "\"deserialized\":true,\"order_id\":\"%d\",\"order_status\":\"new\","
                            "\"order_full\":{\"mail\":\"m%d\",\"method\":\"card\"}}\n",
                 i, i, i);
     fclose(f);
-    assert_string_equal(kinds_with("", "9d"), "0 kinds, 0 overdue");
+}
+
+TEST(a_kept_store_has_the_kinds_of_a_new_one_when_the_files_with_the_first_values_go)
+{
+    shell("rm j/*");
+    add_mails(journal, 0, 40);
+    assert_string_equal(kinds_with("Mail", "9d"), "0 kinds, 0 overdue");
+    shell("mv j/tracker.events j/tracker.events.2");
+    add_mails("j/tracker.events.1", 40, 80);
+    add_mails(journal, 80, 80 + KINDS_MAX);
+    take(store);
+    shell("rm j/tracker.events.2");
+    assert_string_equal(kinds_with("Mail", "9d"), "0 kinds, 0 overdue");
+    shell("rm j/tracker.events.1");
     assert_string_equal(kinds_with("Mail", "9d"), "32 kinds, 0 overdue");
-    assert_string_equal(kinds_with("Mail", "1s for m39"), "33 kinds, 1 overdue");
+}
+
+TEST(a_kept_store_follows_a_change_of_the_kinds_in_the_settings)
+{
+    shell("rm j/*");
+    add_mails(journal, 0, 40);
+    assert_string_equal(kinds_with("", "9d"), "0 kinds, 0 overdue");
+    assert_string_equal(kinds_with("Mail", "9d"), "0 kinds, 0 overdue");
+    assert_string_equal(kinds_with("Mail", "1s for m39"), "1 kinds, 1 overdue");
     assert_string_equal(kinds_with("Method", "1s for card"), "1 kinds, 40 overdue");
     assert_string_equal(kinds_with("", "8d"), "0 kinds, 0 overdue");
 }
