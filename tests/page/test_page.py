@@ -262,6 +262,16 @@ class Questions(PageTest):
         self.assertEqual(self.tab.value("""[...document.querySelector('.reader').childNodes].filter((n) => n.data)
             .map((n) => { const r = new Range(); r.selectNode(n); return r.getClientRects().length; })"""), [1, 1])
 
+    def test_a_long_german_word_stays_whole_in_the_flow(self):
+        for k, status in enumerate(("bestellt", "zahlungsbestätigungsanforderung", "delivered")):
+            self.event(9 - k, "SO-1", status)
+        self.listen()
+        self.tab.look(1366)
+        self.open()
+        self.tab.wait(".stage > .box .name", "Zahlungsbestätigungsanforderung")
+        self.assertEqual(self.tab.value("""[...document.querySelectorAll('.stage .name')]
+            .map((n) => { const r = new Range(); r.selectNode(n.firstChild); return r.getClientRects().length; })"""), [1, 1, 1])
+
     def test_the_overdue_list_begins_with_the_longest_marks_notes_and_says_what_is_not_judged(self):
         self.event(200, "LOST", "paid", customer="Eva Berg")
         self.event(100, "REFUSED", "paid")

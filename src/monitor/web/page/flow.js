@@ -19,7 +19,7 @@ const NAMED = 3; // services at an arrow, and other steps in a box
 const WORD_END = /(?<=[-._/ ])|(?<=\p{Ll})(?=\p{Lu})/u; // as in "mail-service", "shop.mail" and "MailService"
 
 // The classes of page.css for the room in the row, with the letters that fit at an arrow and in a box.
-const ROOMS = [{ name: 'tight', arrow: 8, box: 13 }, { name: 'roomy', arrow: 13, box: 13 }];
+const ROOMS = [{ name: 'tight', arrow: 8, box: 13 }, { name: 'roomy', arrow: 13, box: 13 }, { name: 'wide', arrow: 19, box: 19 }];
 
 /**
  * @typedef {object} Box
@@ -258,7 +258,7 @@ function roomFor(shop) {
   const longest = (/** @type {string[]} */ names) => Math.max(...names.flatMap((name) => name.split(WORD_END)).map((w) => w.trim().length));
   const atArrow = longest((shop.report.trace?.services ?? []).map((s) => s.name));
   const inBox = longest(shop.report.orders.statuses.map((s) => statusLabel(shop, s.status)));
-  return ROOMS.find((room) => atArrow <= room.arrow && inBox <= room.box)?.name ?? 'wide';
+  return ROOMS.find((room) => atArrow <= room.arrow && inBox <= room.box)?.name ?? 'wide.widest';
 }
 
 /**
