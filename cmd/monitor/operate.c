@@ -135,7 +135,7 @@ static int preview(struct operator_desk *d, enum action_kind kind, struct err *e
     plan_release(&d->plan);
     d->plan.kind = kind;
     d->plan.skips_outdated = !m->ui.dialog.with_outdated;
-    d->plan.outdated_key = "Tab";
+    d->plan.reader = PREVIEW_FOR_SCREEN;
     json_begin_object(&w, NULL);
     if (kind == ACTION_SENT || kind == ACTION_DISMISSED)
         rc = plan_refusals(&d->plan, m->store, &(struct selection){0}, &d->chosen, &m->figures, &w,

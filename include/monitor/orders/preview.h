@@ -46,6 +46,9 @@ struct preview_list {
     struct strbuf names; /* a line for each of the first ones */
 };
 
+/* Each has its own way to send or to leave out the outdated events. */
+enum preview_reader { PREVIEW_FOR_COMMAND, PREVIEW_FOR_SCREEN, PREVIEW_FOR_PAGE };
+
 /* It owns all that it points to. A zeroed struct is empty. */
 struct preview {
     int64_t records;               /* to send: each once, however many services have refused it */
@@ -53,8 +56,7 @@ struct preview {
     ARRAY(struct preview_topic) topics;
     bool knows_readers; /* preview_add_reader has got all groups */
 
-    const char
-        *outdated_key; /* which a screen has in place of --skip-outdated; borrowed, or NULL */
+    enum preview_reader reader;
 
     struct preview_list lists[PREVIEW_REMARKS];
     int64_t resent_ms;          /* the latest time of those that are PREVIEW_RESENT; or 0 */

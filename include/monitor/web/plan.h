@@ -2,6 +2,7 @@
 
 #include "base/uuid.h"
 #include "monitor/health/figures.h"
+#include "monitor/orders/preview.h"
 #include "monitor/store/store.h"
 #include "monitor/web/sender.h"
 
@@ -23,8 +24,8 @@ struct plan {
     struct hash_table refusals; /* a set of the results of refusal_key */
     struct hash_table excepted; /* the same, of those that the operator has left out */
     bool skips_outdated;
-    const char *outdated_key; /* see struct preview */
-    int64_t rate;             /* of a send; the confirmation gives it */
+    enum preview_reader reader;
+    int64_t rate; /* of a send; the confirmation gives it */
 
     char order[ORDER_ID_SIZE]; /* if the action is about a whole order */
     size_t event_count;

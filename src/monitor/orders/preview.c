@@ -229,6 +229,17 @@ static void write_list(const struct preview_list *list, struct strbuf *out)
 
 static void write_outdated(const struct preview *p, const char *would_be, struct strbuf *out)
 {
+    static const struct {
+        const char *to_leave, *to_send;
+    } ways[] = {
+        [PREVIEW_FOR_COMMAND] = {"--skip-outdated leaves such events out",
+                                 "send them without --skip-outdated, or dismiss them with monitor "
+                                 "--dismiss --order ID"},
+        [PREVIEW_FOR_SCREEN] = {"Tab leaves such events out",
+                                "press Tab to send them too, or dismiss them"},
+        [PREVIEW_FOR_PAGE] = {"untick the box below to leave such events out",
+                              "tick the box below to send them too, or dismiss them"},
+    };
     const struct preview_list *list = &p->lists[REMARK_OUTDATED];
     bool are_left = p->counts[PREVIEW_OUTDATED] > 0;
 
@@ -236,16 +247,11 @@ static void write_outdated(const struct preview *p, const char *would_be, struct
                 counted(list->count, "outdated event").text, would_be,
                 are_left ? "left out" : "sent");
     if (!are_left)
-        strbuf_addf(out, "; %s leaves such events out",
-                    p->outdated_key ? p->outdated_key : "--skip-outdated");
+        strbuf_addf(out, "; %s", ways[p->reader].to_leave);
     strbuf_addc(out, '\n');
     write_list(list, out);
-    if (are_left && p->outdated_key)
-        strbuf_addf(out, "    such events stay open: press %s to send them too, or dismiss them\n",
-                    p->outdated_key);
-    else if (are_left)
-        strbuf_adds(out, "    such events stay open: send them without --skip-outdated, or dismiss "
-                         "them with monitor --dismiss --order ID\n");
+    if (are_left)
+        strbuf_addf(out, "    such events stay open: %s\n", ways[p->reader].to_send);
 }
 
 static void write_lists(const struct preview *p, const char *would_be, struct strbuf *out)
@@ -270,8 +276,8 @@ static void write_lists(const struct preview *p, const char *would_be, struct st
         [REMARK_NO_RECORD] =
             {"dead letter", "left out",
              "the format, order or status differs from the refused record, which "
-             "is gone or cannot be distinguished from other records of the order; --as-is sends "
-             "such dead letters"},
+             "is gone or cannot be distinguished from other records of the order; producer "
+             "--redrive --as-is sends such dead letters"},
     };
 
     for (int i = 0; i < PREVIEW_REMARKS; i++) {
@@ -296,7 +302,7 @@ static void write_remarks(const struct preview *p, const char *would_be, int64_t
         {PREVIEW_CLOSED, "closed dead letter",
          ": the service has since taken the record, or a correction of it"},
         {PREVIEW_NO_LETTER, "refusal",
-         ": Kafka has no dead letter; --from-journal sends the journal's copy"},
+         ": Kafka has no dead letter; producer --redrive --from-journal sends the journal's copy"},
     };
 
     for (size_t i = 0; i < sizeof(remarks) / sizeof(*remarks); i++)

@@ -128,6 +128,7 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
         return err_set(e, ERR_USAGE, "except must be an array of keys");
     if (!is_all) /* the ticks are from a list, which also takes an order's number */
         store_find_ids(a->site->store, &request.spec.selection, &request.reader.arena);
+    p->reader = PREVIEW_FOR_PAGE;
     p->skips_outdated = !cJSON_IsTrue(json_doc_get(body, "with_outdated"));
     if (is_all || read_keys(json_doc_get(body, "refusals"), &ticked))
         rc = plan_refusals(p, a->site->store, &request.spec.selection, is_all ? NULL : &ticked, now,

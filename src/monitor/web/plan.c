@@ -157,7 +157,7 @@ static size_t keep_sendable(struct chosen *c, const struct plan *p, struct store
 
     forget_replaced_letters(c, store);
     preview_make(&preview, c->items, c->count, p->skips_outdated, &store_answers(store)->services);
-    preview.outdated_key = p->outdated_key;
+    preview.reader = p->reader;
     preview_write(&preview, now_ms, text);
     records = (size_t)preview.records;
     preview_release(&preview);

@@ -55,10 +55,10 @@ TEST(a_closing_dismisses_no_refusal_that_its_preview_lacked)
     plan_release(&p);
 }
 
-static const char *preview_sending(bool skips_outdated, const char *key)
+static const char *preview_sending(bool skips_outdated, enum preview_reader reader)
 {
     const struct figures *now = shop_take();
-    struct plan p = {.kind = ACTION_SENT, .skips_outdated = skips_outdated, .outdated_key = key};
+    struct plan p = {.kind = ACTION_SENT, .skips_outdated = skips_outdated, .reader = reader};
     struct json_writer w;
     struct err e = {0};
 
@@ -71,13 +71,15 @@ static const char *preview_sending(bool skips_outdated, const char *key)
     return strbuf_text(&shop.answer);
 }
 
-TEST(the_preview_of_a_screen_names_its_key_for_outdated_events)
+TEST(a_preview_names_the_way_that_its_reader_has_to_send_outdated_events)
 {
     refuse(RECORD("orders", "A", "paid"));
     shop.now_ms += MINUTES(1);
     RECORD("orders", "A", "cancelled");
-    assert_has(preview_sending(true, "Tab"), "press Tab to send them too");
-    assert_lacks(preview_sending(true, "Tab"), "--skip-outdated");
-    assert_has(preview_sending(false, "Tab"), "since; Tab leaves such events out");
-    assert_has(preview_sending(false, NULL), "since; --skip-outdated leaves such events out");
+    assert_has(preview_sending(true, PREVIEW_FOR_SCREEN), "press Tab to send them too");
+    assert_lacks(preview_sending(true, PREVIEW_FOR_SCREEN), "--skip-outdated");
+    assert_has(preview_sending(false, PREVIEW_FOR_SCREEN), "since; Tab leaves such events out");
+    assert_has(preview_sending(true, PREVIEW_FOR_PAGE), "tick the box below to send them too");
+    assert_lacks(preview_sending(false, PREVIEW_FOR_PAGE), "--skip-outdated");
+    assert_has(preview_sending(false, PREVIEW_FOR_COMMAND), "since; --skip-outdated leaves");
 }
