@@ -45,6 +45,7 @@ static void add_story(struct monitor *m, struct strbuf *lines)
         search_release(&found);
         store_search(m->store, id, m->trackers.since_ms, &found);
     }
+    m->ui.story_is_refused = found.orders.count == 1 && story_open_refusal(&found.orders.items[0]);
     search_report_text(&found, paint_page_width(size.width, size.height), m->figures.now_ms,
                        clock_utc_offset, lines);
     search_release(&found);
@@ -119,14 +120,26 @@ void browse_update(struct monitor *m, bool is_urgent)
         update_list(m, w);
 }
 
+/* By itself, --order searches as it does without the screen. Returns NULL for other filters. */
+static const char *searched_text(const struct selection *filters)
+{
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++)
+        if (key != SELECT_ORDER && selection_uses(filters, key))
+            return NULL;
+    return filters->values[SELECT_ORDER].count == 1 ? filters->values[SELECT_ORDER].items[0] : NULL;
+}
+
 void browse_filters(struct monitor *m)
 {
     const struct selection *filters = &m->options->selection;
+    const char *searched = searched_text(filters);
     LOCAL_STRBUF options = {0};
     enum worklist_kind kind;
 
     selection_add_options(filters, &options);
-    if (options.len > 0 && worklist_kind_of(filters, &kind))
+    if (searched)
+        ui_open(&m->ui, worklist_new(WORKLIST_SEARCH, searched, NULL));
+    else if (options.len > 0 && worklist_kind_of(filters, &kind))
         ui_open(&m->ui, worklist_new(kind, options.data + 1, filters));
 }
 

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/disk.h"
+#include "base/shell_word.h"
 #include "base/stop.h"
 #include "browse.h"
 #include "monitor/health/health.h"
@@ -29,6 +30,8 @@
 #define FIRST_MS  100  /* longest wait for data before the first frame */
 #define NOTICE_MS 30000
 #define SHORT_MS  5000 /* for notices that answer a key */
+
+#define HINT_ID_MAX 40 /* a longer id might be cut off in a notice */
 
 /* A y confirms only after a quiet time since the question was drawn, and before another one. */
 #define ARM_MS   300
@@ -212,6 +215,7 @@ static void show_story(struct monitor *m)
     const char *why_not = find_chosen_order(m, m->story_id);
 
     m->story_due_ms = 0;
+    m->ui.story_is_refused = false;
     if (why_not)
         *m->story_id = '\0';
     if (!why_not || m->ui.shows_detail)
@@ -261,6 +265,24 @@ static void write_snapshot(struct monitor *m)
         close(fd);
 }
 
+/* With the order's id, the new screen begins where this one is. */
+static void say_how_to_act(struct monitor *m)
+{
+    const struct list_row *row = m->ui.work ? worklist_row(m->ui.work) : NULL;
+    const char *id = row ? row->id : "";
+    LOCAL_STRBUF options = {0};
+
+    if (m->ui.shows_story)
+        id = m->story_id;
+    strbuf_adds(&options, "--act");
+    if (*id && strlen(id) <= HINT_ID_MAX) {
+        strbuf_adds(&options, " --order ");
+        shell_word_add(&options, id);
+    }
+    ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS,
+              "read-only: quit, and start the monitor with %s", options.data);
+}
+
 static bool act(struct monitor *m, struct loop *l, enum ui_action action)
 {
     if (action == UI_NOTHING && !(m->ui.work && m->ui.work->due_ms == 0))
@@ -284,8 +306,11 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
         if (l->desk)
             operate_act(l->desk, action);
         else
-            ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS,
-                      "this screen is read-only; to act, quit and start the monitor with --act");
+            say_how_to_act(m);
+        break;
+    case UI_STRAY_PASTE:
+        ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS,
+                  "pasted text is never taken for keys; to search for it, press / first");
         break;
     case UI_REDRAW:
         term_redraw();

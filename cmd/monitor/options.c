@@ -71,7 +71,8 @@ static void add_details(struct arg_table *t, struct options *o)
         arg_rare_group("The screen"),
         arg_flag(0, "act", &o->act,
                  "Let the screen send again, dismiss, close and note. Each action shows a preview "
-                 "and asks for a confirmation. Without this option, the screen is read-only."),
+                 "and asks for a confirmation. With an ID, --order or --overdue, the screen begins "
+                 "with those orders. Without this option, the screen is read-only."),
         arg_text(0, "color", "WHEN", &o->color,
                  "Choose when the screen uses colors: `always`, `never` or `auto`. With `auto`, "
                  "the default, the variable NO_COLOR turns colors off."),

@@ -151,7 +151,8 @@ static int take_name(struct options *o, struct arg_word *w, const struct questio
 
 static bool is_of_screen(const char *option)
 {
-    return question_takes(&questions[0], option) && !selection_args_uses(option);
+    return question_takes(&questions[0], option) && !selection_args_uses(option) &&
+           strcmp(option, "act") != 0; /* that is younger than the search for a word */
 }
 
 /* With --json, with an option of the screen or with only its log, the word has always been a
@@ -185,6 +186,18 @@ static int take_words(struct options *o, const struct config *cfg, struct err *e
     return 0;
 }
 
+/* --order and --overdue become the screen's filters, also where a word stands for them. */
+static const struct question *choose_screen(struct options *o)
+{
+    struct arg_list *values = o->selecting.values;
+
+    if (options_has(o, "order") && values[SELECT_ORDER].count == 0)
+        arg_list_add(&values[SELECT_ORDER], options_value(o, "order"));
+    if (options_has(o, "overdue") && values[SELECT_OVERDUE].count == 0)
+        arg_list_add(&values[SELECT_OVERDUE], "");
+    return &questions[0];
+}
+
 int words_choose(struct options *o, const struct config *cfg, struct err *e)
 {
     if (take_words(o, cfg, e) < 0)
@@ -195,6 +208,8 @@ int words_choose(struct options *o, const struct config *cfg, struct err *e)
     }
     if (!has_question(o))
         o->question = o->json ? question_named("report") : &questions[0];
+    else if (options_has(o, "act") && !find_rival(o, &questions[0]))
+        o->question = choose_screen(o);
     else
         o->question = choose_by_options(o);
     return o->question ? 0 : refuse_rivals(o, e);

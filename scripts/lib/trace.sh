@@ -136,6 +136,7 @@ tell_how_to_trace() {
   printf '  look    cd %q\n' "$ROOT"
   printf '          %-48s # %s\n' \
     "$monitor" "the live screen; ? lists the keys, q quits" \
+    "$monitor --act" "the same, with keys that send orders again" \
     "$monitor --services" "who holds orders up?" \
     "$monitor --refused" "which orders were refused, and why?" \
     "$monitor --routes" "how do orders end?" \

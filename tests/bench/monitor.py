@@ -280,7 +280,7 @@ class Bench:
         surname = name_of(int(json.loads(lines.splitlines()[0])["order_customer"][1:])).split()[1]
         steps = [("key", "v", "USUAL"), ("key", "j", "USUAL"), ("key", "j", "USUAL"),
                  ("list", "\r", "oldest"), ("list", "o", "newest"), ("key", "j", "newest"),
-                 ("key", "\r", "--act)"), ("key", "\x1b", "newest"), ("key", "x", "CAUSE"),
+                 ("key", "\r", "Scroll"), ("key", "\x1b", "newest"), ("key", "x", "CAUSE"),
                  ("list", "\r", "ERROR"), ("key", "s", "MEMBERS"), ("list", "\r", "Sort"), ("list", "i", "Incidents"),
                  ("search", "/SO-0-0\r", "KNOWN"), ("search", f"/{surname}\r", "KNOWN"),
                  ("search", "/Xylander\r", "Search:")]

@@ -64,6 +64,7 @@ enum ui_action {
     UI_OUTPUT = 'O',         /* show what the producer has said */
     UI_PREVIEW = UI_KEY_TAB, /* see enum dialog_result for these two */
     UI_CONFIRM = UI_KEY_PASTE_END + 1,
+    UI_STRAY_PASTE, /* say that the pasted text has no place to go */
 };
 
 #define UI_FILTER_MAX 64
@@ -105,8 +106,9 @@ struct ui {
     bool is_typing;                  /* the user is entering the filter */
     char filter[UI_FILTER_MAX];
     bool shows_detail;
-    bool shows_story;     /* the detail is the story of an order */
-    struct strbuf detail; /* lines of text */
+    bool shows_story;      /* the detail is the story of an order */
+    bool story_is_refused; /* set by the caller: that order has an open refusal */
+    struct strbuf detail;  /* lines of text */
     int detail_scroll;
     char notice[160]; /* shown until `notice_until_ms`, or until Escape sets that to 0 */
     int64_t notice_until_ms;

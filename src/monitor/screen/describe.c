@@ -71,6 +71,24 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
         strbuf_addf(out, "%zu more: monitor --refused lists all\n", c->open - REFUSALS_MAX);
 }
 
+static void describe_refusal(const struct view *v, const struct refusal *r, struct strbuf *out)
+{
+    const struct record_place *letter = &r->dead_letter;
+
+    strbuf_adds(out, "This record names no order.\n\n");
+    add_line(out, "record: ", r->place);
+    if (*refusal_refuser(r))
+        add_line(out, "service: ", refusal_refuser(r));
+    add_line(out, "state: ", refusal_state_name(r->state));
+    add_time(v, out, "refused", r->refused_ms);
+    add_line(out, "error: ", r->whole_error ? r->whole_error : refusal_error(r));
+    if (letter->topic) {
+        strbuf_adds(out, "dead letter: ");
+        printable_add(out, letter->topic, strlen(letter->topic), SIZE_MAX);
+        strbuf_addf(out, "/%" PRId64 " @%" PRId64 "\n", letter->partition, letter->offset);
+    }
+}
+
 static void describe_partition(const struct view *v, const struct figure_partition *p,
                                struct strbuf *out)
 {
@@ -100,8 +118,13 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
     struct ui_table t;
     const void *row;
 
-    if (v->ui->work)
+    if (v->ui->work) {
+        const struct list_row *listed = worklist_row(v->ui->work);
+
+        if (listed && listed->refusal && !*listed->id)
+            describe_refusal(v, listed->refusal, out);
         return NULL;
+    }
     if (panel <= PANEL_LOGS || panel == PANEL_ORDERS)
         return ui_chosen_place(v->ui, v->figures->activity);
     t = ui_table(v->ui, v->figures, panel);

@@ -35,6 +35,8 @@ enum {
     ONLY_FILTER = 1 << 25, /* or it does not */
     INCIDENT = 1 << 26,    /* on the lists, while one goes on */
     NO_INCIDENT = 1 << 27,
+    REFUSALS = 1 << 28, /* on the lists, while some are open and another list is active */
+    NO_REFUSALS = 1 << 29,
     HELD = 512, /* the active list is neither paused nor follows the newest row */
 };
 
@@ -73,11 +75,12 @@ static const struct {
     {"d", "Details", DETAILS, "the details of a cause, with its commands, or of a service"},
     {"o", "Sort", SORTS, "sort the orders, the refusals or the partitions in another way"},
     {"/", "Search", ON_WORK, NULL},
+    {"x", "Refused", REFUSALS, NULL},
     {"h", "This order", ON_LISTS | ON_DETAIL, "the story of this row's order"},
     {"i", "Incidents", INCIDENT, NULL},
     {"s", "Services", TRACE, "the services; Enter lists the orders that one holds up"},
     {"v", "Orders", CYCLE, "orders by status; Enter lists those of one, the oldest first"},
-    {"x", "Refused", ON_ROWS, "the open refusals by cause; Enter lists those of one"},
+    {"x", "Refused", NO_REFUSALS | ON_WORK, "the open refusals by cause; Enter lists those of one"},
     {"a", "Verdict", ON_LISTS, "all alarms and notes in full, and what each rule has found"},
     {"i", "Incidents", NO_INCIDENT, "when orders stopped coming, failed or were refused"},
     {"f", "Only refused", ON_LISTS, "only refused events (log: WARN and ERROR); again: all"},
@@ -115,6 +118,20 @@ static unsigned in_worklist(const struct ui *ui)
     return now;
 }
 
+static unsigned in_story(const struct ui *ui)
+{
+    unsigned now = ON_STORY | (ui->can_act ? ONE_ORDER : 0);
+
+    if (ui->story_is_refused)
+        return now | (ui->can_act ? ACTS : READ_ONLY);
+    return now;
+}
+
+static bool leads_to_refusals(const struct view *v)
+{
+    return v->ui->panel != PANEL_REFUSED && v->figures->inbox && v->figures->inbox->entry_count > 0;
+}
+
 static bool has_incident(const struct figures *f)
 {
     for (size_t i = 0; f->incidents && i < f->incidents->all.count; i++)
@@ -135,7 +152,7 @@ static unsigned current(const struct view *v)
     if (ui->sheet)
         return ON_HELP;
     if (ui->shows_story)
-        return ON_STORY | (ui->can_act ? ACTS | ONE_ORDER : READ_ONLY);
+        return in_story(ui);
     if (ui->shows_detail)
         return ON_DETAIL;
     if (v->figures->state == FLOW_WAITING)
@@ -143,6 +160,7 @@ static unsigned current(const struct view *v)
     if (ui->work)
         return in_worklist(ui);
     return ON_LISTS | (has_incident(v->figures) ? INCIDENT : NO_INCIDENT) |
+           (leads_to_refusals(v) ? REFUSALS : NO_REFUSALS) |
            (ui->panel == PANEL_PARTITIONS ? SORTS : 0) |
            (ui->panel == PANEL_REFUSED || ui->panel == PANEL_SERVICES ? DETAILS : 0) |
            (ui->is_trace ? TRACE : 0) | (v->figures->tracker_count > 1 ? SEVERAL : 0) |

@@ -278,6 +278,21 @@ static enum ui_action action_of(int key)
     return key == REDRAW ? UI_REDRAW : UI_NOTHING;
 }
 
+static bool shows_incidents(const struct ui *ui)
+{
+    return ui->work && ui->work->kind == WORKLIST_INCIDENTS;
+}
+
+/* What Enter does in a list that a key has opened. A refusal without an id has no story. */
+static enum ui_action opening_of(const struct ui *ui)
+{
+    const struct list_row *row = worklist_row(ui->work);
+
+    if (shows_incidents(ui))
+        return UI_OPEN;
+    return row && row->refusal && !*row->id ? UI_DETAIL : UI_STORY;
+}
+
 /* ---- keys in the sheets and in the detail ---- */
 
 static bool scroll(int *at, int key, int page)
@@ -321,7 +336,7 @@ static enum ui_action press_in_detail(struct ui *ui, const struct activity *d, i
         else
             move(ui, d, step_of(key, page));
         ui->shows_story = false; /* the next one begins at its first line */
-        return shown;
+        return ui->work && !shows_incidents(ui) ? opening_of(ui) : shown;
     }
     if (scroll(&ui->detail_scroll, key, page))
         return UI_NOTHING;
@@ -419,11 +434,6 @@ static void press_in_lists(struct ui *ui, const struct activity *d, int key, int
     }
 }
 
-static bool shows_incidents(const struct ui *ui)
-{
-    return ui->work && ui->work->kind == WORKLIST_INCIDENTS;
-}
-
 static void toggle_incidents(struct ui *ui)
 {
     bool were_shown = shows_incidents(ui);
@@ -441,7 +451,7 @@ static enum ui_action press_in_worklist(struct ui *ui, const struct activity *d,
     bool has_marks = ui->can_act && ui->work->kind == WORKLIST_REFUSALS;
 
     if (action == UI_OPEN || action == UI_DETAIL || action == UI_STORY)
-        return shows_incidents(ui) ? UI_OPEN : UI_STORY;
+        return opening_of(ui);
     if (step_of(key, page))
         worklist_move(ui->work, step_of(key, page));
     else if (key == ' ' && has_marks)
@@ -466,13 +476,16 @@ static enum ui_action enter(struct ui *ui, const struct activity *d)
 }
 
 /* Pasted text is never taken for keys. */
-static void paste(struct ui *ui, int key)
+static enum ui_action paste(struct ui *ui, int key)
 {
     ui->is_pasting = key != UI_KEY_PASTE_END;
     if (ui->dialog.step != DIALOG_CLOSED)
         dialog_paste(&ui->dialog, key);
-    else if (ui->is_typing && key >= ' ' && key != UI_KEY_BACKSPACE)
+    else if (!ui->is_typing)
+        return key == UI_KEY_PASTE_BEGIN ? UI_STRAY_PASTE : UI_NOTHING;
+    else if (key >= ' ' && key != UI_KEY_BACKSPACE)
         type(ui, key);
+    return UI_NOTHING;
 }
 
 static enum ui_action press_in_dialog(struct ui *ui, int key)
@@ -490,10 +503,8 @@ enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int pa
 
     if (key == 3) /* Ctrl+C always quits */
         return UI_QUIT;
-    if (ui->is_pasting || key == UI_KEY_PASTE_BEGIN) {
-        paste(ui, key);
-        return UI_NOTHING;
-    }
+    if (ui->is_pasting || key == UI_KEY_PASTE_BEGIN)
+        return paste(ui, key);
     if (ui->dialog.step != DIALOG_CLOSED)
         return press_in_dialog(ui, key);
     if (ui->is_typing) {

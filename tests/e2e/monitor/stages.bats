@@ -161,5 +161,14 @@ log_line() {
   wait_for screen_shows '12.50 EUR C7'
   screen_shows 'Orders: --customer'
   tmux -L "$terminal" send-keys Enter S
-  wait_for screen_shows 'start the monitor with --act'
+  wait_for screen_shows 'start the monitor with --act --order '
+}
+
+@test "with --act, an id or overdue opens its orders on the screen" {
+  shop
+  tmux -L "$terminal" -f /dev/null new-session -d -x 80 -y 24 \
+    "$monitor --act C7 --events eu/tracker.events; $monitor --act overdue eu/tracker.events"
+  wait_for screen_shows 'Search: C7'
+  tmux -L "$terminal" send-keys q
+  wait_for screen_shows 'Orders: --overdue'
 }

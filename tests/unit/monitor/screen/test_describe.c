@@ -123,6 +123,20 @@ TEST(a_cause_comes_with_its_refusals_and_the_most_frequent_one_is_first)
     strbuf_release(&out);
 }
 
+TEST(enter_describes_a_listed_refusal_that_names_no_order)
+{
+    struct stage *s = *state;
+    LOCAL_STRBUF out = {0};
+
+    feed(s->eu, 0, 1, "not JSON");
+    ui_open(&s->ui, worklist_new(WORKLIST_REFUSALS, "", NULL));
+    worklist_take(s->ui.work, stored_journal_take(&stored, NOW));
+    assert_int_equal(ui_press(&s->ui, s->whole, UI_KEY_ENTER, 5), UI_DETAIL);
+    describe(s, "", &out);
+    assert_non_null(strstr(out.data, "record: orders/0 @1\n"));
+    assert_non_null(strstr(out.data, "not JSON\n"));
+}
+
 TEST(partitions_and_trackers_are_described_whole)
 {
     struct stage *s = *state;

@@ -81,7 +81,7 @@ TEST(a_second_enter_keeps_the_question_but_its_wait_begins_again)
 
 TEST(pasted_text_is_only_ever_a_note)
 {
-    press(UI_KEY_PASTE_BEGIN);
+    assert_int_equal(press(UI_KEY_PASTE_BEGIN), UI_STRAY_PASTE);
     for (const char *key = "qSDC+\ny"; *key; key++)
         assert_int_equal(press(*key), UI_NOTHING);
     press(UI_KEY_PASTE_END);

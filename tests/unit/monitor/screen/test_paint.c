@@ -911,11 +911,26 @@ TEST(the_bar_offers_to_send_the_refused_order_of_a_list)
     stage_init(&s);
     open_files(&s);
     feed(&s, &r);
+    assert_says(&s, 80, 24, "Enter Open x Refused");
     ui_open(&s.ui, worklist_new(WORKLIST_ORDERS, "", NULL));
     worklist_take(s.ui.work, stored_journal_take(&s.stored, NOW));
     assert_says(&s, 80, 24, "S Send (needs --act)");
     s.ui.can_act = true;
     assert_says(&s, 80, 24, "S Send again D Dismiss Enter Open");
+    stage_release(&s);
+}
+
+TEST(the_bar_of_a_story_offers_to_send_only_an_order_that_is_refused)
+{
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 0, 0);
+    s.ui.can_act = true;
+    ui_show_story(&s.ui, "order 1");
+    assert_says(&s, 80, 24, "? Help C Close order");
+    s.ui.story_is_refused = true;
+    assert_says(&s, 80, 24, "? Help S Send again D Dismiss C Close order");
     stage_release(&s);
 }
 
