@@ -134,7 +134,10 @@ void monitor_take(struct monitor *m)
         snprintf(orders->lacks, sizeof(orders->lacks), "older lines, which are being read");
     figures_take(&m->figures, m->activity, &m->settings, now);
     figures_take_services(&m->figures, answers);
-    store_take_incidents(m->store, horizon_of(&m->figures));
+    if (monitor_has_trait(m, SHOWS_NO_VERDICT))
+        store_set_horizon(m->store, horizon_of(&m->figures));
+    else
+        store_take_incidents(m->store, horizon_of(&m->figures));
     m->figures.store_given_up = status->lacks_room ? status->warning : NULL;
     health_take(&m->figures);
     m->ui.is_trace = m->figures.services != NULL;

@@ -104,7 +104,10 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
  * which may be a few seconds old. Only a sample of the orders describes the ongoing ones. */
 void store_take_incidents(struct store *s, struct horizon horizon);
 
-/* These two reach as far as the last store_take_incidents. The first finds the newest `max`
+/* In place of that, for a caller that needs only the functions below. */
+void store_set_horizon(struct store *s, struct horizon horizon);
+
+/* These two reach as far as the last horizon. The first finds the newest `max`
  * incidents that had not ended at `since_ms`, and describes them. The caller releases `out`. */
 void store_find_incidents(struct store *s, int64_t since_ms, size_t max, struct incidents *out);
 void store_chart(struct store *s, int days, struct traffic_chart *out);

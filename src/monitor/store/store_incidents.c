@@ -277,6 +277,11 @@ bool store_incidents_pack_orders(struct store *s, const char *id, struct strbuf 
     return h.incident != NULL;
 }
 
+void store_set_horizon(struct store *s, struct horizon horizon)
+{
+    s->horizon = horizon;
+}
+
 void store_take_incidents(struct store *s, struct horizon horizon)
 {
     struct incidents *all = &s->answers.incidents;
