@@ -29,12 +29,19 @@ extern const char *const incident_state_names[];
 
 #define INCIDENT_NEW_ORDERS (-1)
 
+struct incident_window {
+    int64_t from_ms, to_ms;
+};
+
 /* Its texts are not safe to print. */
 struct incident {
     enum incident_kind kind;
     enum incident_state state;
     int64_t began_ms;
     int64_t ended_ms; /* of an ongoing one: up to which time it is known */
+
+    /* The window that has raised it, and the one that has ended failures; zero if there is none. */
+    struct incident_window raised_by, ended_by;
 
     int row;                     /* of its status in the summary, or INCIDENT_NEW_ORDERS */
     int step;                    /* the number of that status */
@@ -45,6 +52,7 @@ struct incident {
     int64_t count;   /* the orders that came, the orders that failed, or the refusals */
     int64_t of;      /* failures: all new orders of the period */
     double usual;    /* silence: so many orders at least; failures: this share of them */
+    double expected; /* silence: so many orders on an ordinary day */
     int64_t lead_ms; /* silence: nearly all orders reach the step within this time;
                         failures: they come so long after the order's beginning, on average */
 
@@ -74,8 +82,13 @@ void incidents_release(struct incidents *all);
 #define LOCAL_INCIDENTS __attribute__((cleanup(incidents_release))) struct incidents
 
 /* Adds the silences and the failures of this traffic. One that only follows from another is left
- * out. */
-void incidents_find(const struct traffic *t, struct incidents *out);
+ * out.
+ *
+ * A window may raise or end an incident while its last slot still fills, and fall just short of the
+ * rule a minute later. So a running monitor passes what it has found the last time as `earlier`.
+ * Those windows count until they miss the rule by far, as after late records. */
+void incidents_find(const struct traffic *t, const struct incidents *earlier,
+                    struct incidents *out);
 void incidents_sort(struct incidents *all);
 
 /* The id names the kind, the subject and the beginning. That may still move when late records
@@ -88,21 +101,19 @@ bool incident_step_follows(const struct order_summary *summary, int before, int 
 
 /* ---- The rules. Each adds the incidents of one series, without their status. ---- */
 
-struct stretch {
-    int from, to;
-};
-struct stretches {
-    struct stretch *items;
-    size_t count, capacity;
+/* The windows of the earlier incidents of that series. */
+struct earlier_windows {
+    struct stretches raised, ended;
 };
 
 /* No silence begins in the stretches that another incident explains. They are NULL for the new
  * orders, which come more regularly than the later steps. */
 void silence_find(const struct traffic *t, const struct series *orders,
-                  const struct stretches *explained, struct incidents *out);
+                  const struct earlier_windows *earlier, const struct stretches *explained,
+                  struct incidents *out);
 
 /* Says in `blind` why silence_find cannot see a silence of the new orders now, if that is so. */
 void silence_explain(const struct traffic *t, struct incidents *out);
 
 void failure_surge_find(const struct traffic *t, const struct traffic_status *failure,
-                        struct incidents *out);
+                        const struct earlier_windows *earlier, struct incidents *out);

@@ -26,6 +26,25 @@ static inline int64_t series_between(const struct series *s, int from, int to)
     return s->sums[to > 0 ? to : 0] - s->sums[from > 0 ? from : 0];
 }
 
+struct stretch {
+    int from, to;
+};
+struct stretches {
+    struct stretch *items;
+    size_t count, capacity;
+};
+
+static inline bool stretches_have(const struct stretches *all, int from, int to)
+{
+    ARRAY_EACH (s, all)
+        if (s->from == from && s->to == to)
+            return true;
+    return false;
+}
+
+/* True if a stretch of more than a day overlaps [from, to). Shorter ones move no median of days. */
+bool stretches_span_days(const struct stretches *all, int from, int to);
+
 struct traffic_status {
     int row; /* in the summary of the orders */
 

@@ -1,10 +1,12 @@
 /* A surge begins when far more of the new orders of a window have failed than usually do. It ends
  * when later orders are near the usual share again. Chance must explain neither. An order counts in
- * the slot in which it began, so a nightly job that cancels old orders makes no surge. */
+ * the slot in which it began, so a nightly job that cancels old orders makes no surge. The
+ * surges that have ended are no part of what is usual, or one would hide the next for a week. */
 
 #include "monitor/orders/incident.h"
 
 #include <math.h>
+#include <stdlib.h>
 #include <sys/param.h>
 
 #define FAILED_MIN  5
@@ -18,6 +20,8 @@ struct watch {
     const struct traffic *traffic;
     const struct traffic_status *failure;
     int from;
+    const struct earlier_windows *earlier;
+    struct stretches over; /* the surges so far that have ended, the oldest first */
 };
 
 struct sample {
@@ -32,11 +36,15 @@ static struct sample whole_sample(const struct watch *w, int from, int to)
                            series_between(&w->traffic->new_orders, from, to)};
 }
 
+static struct sample sum_of(struct sample a, struct sample b)
+{
+    return (struct sample){a.failed + b.failed, a.orders + b.orders};
+}
+
 /* Only the slots that are known count. */
 static struct sample sample_of(const struct watch *w, int from, int to)
 {
     const struct traffic *t = w->traffic;
-    struct sample first, second;
 
     from = MAX(from, w->from);
     to = MIN(to, t->slots);
@@ -44,9 +52,7 @@ static struct sample sample_of(const struct watch *w, int from, int to)
         return (struct sample){0};
     if (series_between(&t->left_out, from, to) == 0)
         return whole_sample(w, from, to);
-    first = sample_of(w, from, (from + to) / 2);
-    second = sample_of(w, (from + to) / 2, to);
-    return (struct sample){first.failed + second.failed, first.orders + second.orders};
+    return sum_of(sample_of(w, from, (from + to) / 2), sample_of(w, (from + to) / 2, to));
 }
 
 /* Never 0 or 1, since no sample proves that. */
@@ -82,13 +88,34 @@ static bool is_beyond_chance(int64_t count, int64_t of, double p)
     return log_first + log(sum) < log(CHANCE_MAX);
 }
 
+static bool is_above(struct sample s, double share)
+{
+    return (double)s.failed >= (double)s.orders * share;
+}
+
 static bool is_far_above(struct sample s, double usual)
 {
-    return s.failed >= FAILED_MIN && (double)s.failed >= (double)s.orders * (usual + BEGIN_LEAD) &&
+    return s.failed >= FAILED_MIN && is_above(s, usual + BEGIN_LEAD) &&
            is_beyond_chance(s.failed, s.orders, usual);
 }
 
 /* ---- what is usual ---- */
+
+/* The last seven days before a slot that lie in no surge. */
+static struct sample week_before(const struct watch *w, int to)
+{
+    struct sample week = {0};
+    int left = WEEK_SLOTS;
+
+    for (size_t n = w->over.count; n > 0 && to - w->over.items[n - 1].to < left; n--) {
+        const struct stretch *surge = &w->over.items[n - 1];
+
+        week = sum_of(week, sample_of(w, surge->to, to));
+        left -= to - surge->to;
+        to = surge->from;
+    }
+    return sum_of(week, sample_of(w, to - left, to));
+}
 
 /* A nightly job may go by another clock than ours, so it moves by an hour twice a year. Returns a
  * negative share if there was no order. */
@@ -97,6 +124,8 @@ static double share_on_day(const struct watch *w, int from, int to, int days)
     int end = traffic_days_before(w->traffic, to, days);
     double highest = -1;
 
+    if (stretches_span_days(&w->over, end - (to - from), end))
+        return -1;
     for (int shift = -HOUR_SLOTS; shift <= HOUR_SLOTS; shift += HOUR_SLOTS) {
         struct sample s = sample_of(w, end + shift - (to - from), end + shift);
 
@@ -124,18 +153,22 @@ static double share_on_other_days(const struct watch *w, int from, int to, int w
 static double exceeded_share(const struct watch *w, int from, int to)
 {
     struct sample window = sample_of(w, from, to);
+    bool was_raised = stretches_have(&w->earlier->raised, from, to);
+    double lead = was_raised ? END_LEAD : BEGIN_LEAD;
     struct sample week;
     double usual;
 
-    if (window.failed < FAILED_MIN || (double)window.failed < (double)window.orders * BEGIN_LEAD)
+    if (window.failed < FAILED_MIN || (double)window.failed < (double)window.orders * lead)
         return 0;
-    week = sample_of(w, from - WEEK_SLOTS, from);
+    week = week_before(w, from);
     usual = share_of(week);
-    if (week.orders < EARLIER_MIN || !is_far_above(window, usual))
-        return 0;
-    if (!is_beyond_chance(window.failed, window.orders, highest_likely_share(week)))
+    if (week.orders < EARLIER_MIN || !is_above(window, usual + lead))
         return 0;
     usual = fmax(usual, share_on_other_days(w, from, to, 1));
+    if (was_raised)
+        return is_above(window, usual + lead) ? usual : 0;
+    if (!is_beyond_chance(window.failed, window.orders, highest_likely_share(week)))
+        return 0;
     return is_far_above(window, usual) ? usual : 0;
 }
 
@@ -144,6 +177,7 @@ static double exceeded_share(const struct watch *w, int from, int to)
 struct surge {
     int from, noticed; /* the window that has raised it */
     int ended;
+    struct incident_window ended_by;
     int resumes; /* only the windows from here on count for the next one */
     double usual, share;
     int64_t delay_ms;
@@ -172,6 +206,13 @@ static bool find_next(const struct watch *w, int resumes, struct surge *next)
     return false;
 }
 
+/* The window that raises a surge tends to be its worst one. Measured against that, an ordinary hour
+ * of the same fault could pass for its end. */
+static double share_until(const struct watch *w, const struct surge *s, int to)
+{
+    return fmin(s->share, fmax(share_of(sample_of(w, s->from, to)), s->usual + BEGIN_LEAD));
+}
+
 /* An order says nothing before its failure could have come. The last slot may have such orders, so
  * at least half of a window must be older. */
 static bool has_recovered(const struct watch *w, const struct surge *s, int from, int to)
@@ -182,16 +223,20 @@ static bool has_recovered(const struct watch *w, const struct surge *s, int from
 
     if (to > t->slots - young_ms / SLOT_MS || traffic_ms(t, from) > t->until_ms - 2 * young_ms)
         return false;
-    return (double)later.failed < (double)later.orders * (s->usual + END_LEAD) &&
-           is_beyond_chance(later.orders - later.failed, later.orders, 1 - s->share);
+    if (stretches_have(&w->earlier->ended, from, to))
+        return !is_far_above(later, s->usual);
+    return !is_above(later, s->usual + END_LEAD) &&
+           is_beyond_chance(later.orders - later.failed, later.orders, 1 - share_until(w, s, from));
 }
 
-static bool is_over_at(const struct watch *w, const struct surge *s, int now)
+/* Returns the beginning of a window that ends the surge at `now`, or -1. The last one that is tried
+ * has all later orders. */
+static int find_recovery(const struct watch *w, const struct surge *s, int now)
 {
-    EACH_WINDOW (window)
-        if (now - window >= s->noticed && has_recovered(w, s, now - window, now))
-            return true;
-    return has_recovered(w, s, s->noticed, now);
+    for (int window = 2; now - window > s->noticed; window *= 2)
+        if (has_recovered(w, s, now - window, now))
+            return now - window;
+    return has_recovered(w, s, s->noticed, now) ? s->noticed : -1;
 }
 
 static void follow(const struct watch *w, struct surge *s)
@@ -199,9 +244,14 @@ static void follow(const struct watch *w, struct surge *s)
     s->resumes = MIN(s->noticed + WEEK_SLOTS, w->traffic->slots);
     s->state = s->resumes == w->traffic->slots ? INCIDENT_ONGOING : INCIDENT_UNREPORTED;
     for (int now = s->noticed + 1; now <= s->resumes; now++) {
-        if (is_over_at(w, s, now)) {
+        int from = find_recovery(w, s, now);
+
+        if (from >= 0) {
+            s->ended_by =
+                (struct incident_window){traffic_ms(w->traffic, from), traffic_ms(w->traffic, now)};
             s->resumes = now;
             s->state = INCIDENT_OVER;
+            s->share = share_until(w, s, from);
         }
     }
     s->ended = s->resumes;
@@ -210,9 +260,11 @@ static void follow(const struct watch *w, struct surge *s)
 /* On the first night of the history, nothing shows that the nightly renewals are usual. */
 static bool has_turned_out_usual(const struct watch *w, const struct surge *s)
 {
-    return s->state == INCIDENT_OVER && share_on_other_days(w, s->from, s->noticed, 1) < 0 &&
-           !is_far_above(sample_of(w, s->from, s->noticed),
-                         fmax(s->usual, share_on_other_days(w, s->from, s->noticed, -1)));
+    double later = share_on_other_days(w, s->from, s->noticed, -1);
+
+    return s->state == INCIDENT_OVER && later >= 0 &&
+           share_on_other_days(w, s->from, s->noticed, 1) < 0 &&
+           !is_far_above(sample_of(w, s->from, s->noticed), fmax(s->usual, later));
 }
 
 /* How much better the share of the surge explains a stretch than the usual one. */
@@ -239,9 +291,12 @@ static int narrow(const struct watch *w, struct surge *s, int earliest)
 }
 
 void failure_surge_find(const struct traffic *t, const struct traffic_status *failure,
-                        struct incidents *out)
+                        const struct earlier_windows *earlier, struct incidents *out)
 {
-    const struct watch w = {t, failure, MAX(t->new_orders.from, failure->orders.from)};
+    struct watch w = {.traffic = t,
+                      .failure = failure,
+                      .from = MAX(t->new_orders.from, failure->orders.from),
+                      .earlier = earlier};
     struct surge s;
 
     for (int resumes = w.from; find_next(&w, resumes, &s); resumes = s.resumes) {
@@ -258,9 +313,14 @@ void failure_surge_find(const struct traffic *t, const struct traffic_status *fa
                               .state = s.state,
                               .began_ms = traffic_ms(t, began),
                               .ended_ms = MIN(traffic_ms(t, s.ended), t->until_ms),
+                              .raised_by = {traffic_ms(t, s.from), traffic_ms(t, s.noticed)},
+                              .ended_by = s.ended_by,
                               .count = all.failed,
                               .of = all.orders,
                               .usual = s.usual,
                               .lead_ms = s.delay_ms};
+        if (s.state == INCIDENT_OVER)
+            *array_add(&w.over) = (struct stretch){began, s.ended};
     }
+    free(w.over.items);
 }

@@ -74,7 +74,57 @@ static void name_status(const struct traffic *t, int row, struct incidents *out,
     }
 }
 
+/* ---- what was found the last time ---- */
+
+static void add_window(const struct traffic *t, struct incident_window w, struct stretches *out)
+{
+    if (w.to_ms)
+        *array_add(out) = (struct stretch){traffic_slot(t, w.from_ms), traffic_slot(t, w.to_ms)};
+}
+
+static struct earlier_windows windows_of(const struct traffic *t, const struct incidents *earlier,
+                                         int row)
+{
+    int step = row == INCIDENT_NEW_ORDERS ? 0 : t->summary->statuses[row].number;
+    struct earlier_windows windows = {0};
+
+    ARRAY_EACH (i, &earlier->all) {
+        if (i->step == step) {
+            add_window(t, i->raised_by, &windows.raised);
+            add_window(t, i->ended_by, &windows.ended);
+        }
+    }
+    return windows;
+}
+
+static void windows_release(struct earlier_windows *windows)
+{
+    free(windows->raised.items);
+    free(windows->ended.items);
+}
+
 /* ---- causes and effects ---- */
+
+static void find_silent_shop(const struct traffic *t, const struct incidents *earlier,
+                             struct incidents *out)
+{
+    struct earlier_windows windows = windows_of(t, earlier, INCIDENT_NEW_ORDERS);
+
+    silence_find(t, &t->new_orders, &windows, NULL, out);
+    name_status(t, INCIDENT_NEW_ORDERS, out, 0);
+    windows_release(&windows);
+}
+
+static void find_surges(const struct traffic *t, const struct traffic_status *failure,
+                        const struct incidents *earlier, struct incidents *out)
+{
+    struct earlier_windows windows = windows_of(t, earlier, failure->row);
+    size_t first = out->all.count;
+
+    failure_surge_find(t, failure, &windows, out);
+    name_status(t, failure->row, out, first);
+    windows_release(&windows);
+}
 
 /* Failures that come late are an effect themselves, as when a job cancels the unpaid orders. */
 static bool can_silence(const struct traffic *t, const struct incident *cause, int row)
@@ -87,38 +137,35 @@ static bool can_silence(const struct traffic *t, const struct incident *cause, i
 /* A step cannot be reached while an earlier one is silent or most orders fail, nor until the next
  * orders have had the time to get there. */
 static void find_silent_step(const struct traffic *t, const struct traffic_status *step,
-                             struct incidents *out)
+                             const struct incidents *earlier, struct incidents *out)
 {
     int64_t lead_ms = lead_of(t, step->row);
     size_t first = out->all.count;
+    struct earlier_windows windows = windows_of(t, earlier, step->row);
     struct stretches explained = {0};
 
     ARRAY_EACH (cause, &out->all)
         if (can_silence(t, cause, step->row))
             *array_add(&explained) = (struct stretch){traffic_slot(t, cause->began_ms),
                                                       traffic_slot(t, cause->ended_ms + lead_ms)};
-    silence_find(t, &step->orders, &explained, out);
+    silence_find(t, &step->orders, &windows, &explained, out);
     name_status(t, step->row, out, first);
     for (size_t n = first; n < out->all.count; n++)
         out->all.items[n].lead_ms = lead_ms;
     free(explained.items);
+    windows_release(&windows);
 }
 
 /* Causes are found before their effects. */
-void incidents_find(const struct traffic *t, struct incidents *out)
+void incidents_find(const struct traffic *t, const struct incidents *earlier, struct incidents *out)
 {
-    silence_find(t, &t->new_orders, NULL, out);
-    name_status(t, INCIDENT_NEW_ORDERS, out, 0);
-    ARRAY_EACH (failure, &t->failures) {
-        size_t first = out->all.count;
-
-        failure_surge_find(t, failure, out);
-        name_status(t, failure->row, out, first);
-    }
+    find_silent_shop(t, earlier, out);
+    ARRAY_EACH (failure, &t->failures)
+        find_surges(t, failure, earlier, out);
     for (int i = 0; i < t->summary->shown_count; i++) {
         ARRAY_EACH (step, &t->steps)
             if (step->row == t->summary->shown[i] && is_judged(t, step))
-                find_silent_step(t, step, out);
+                find_silent_step(t, step, earlier, out);
     }
     silence_explain(t, out);
 }

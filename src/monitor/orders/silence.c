@@ -8,17 +8,24 @@
  * every day.
  *
  * For an end, a low usual would be careless, since a trickle of orders would reach half of it. So
- * each day gives the whole window, and the days of the silence itself do not count. */
+ * each day gives the whole window, and the days of the silence itself do not count. And if
+ * orders have trickled, the window needs more of them than that trickle brings by chance.
+ *
+ * After a silence of days, the last week is made up of the days before it. The weekdays still count
+ * it, so that they learn when a shop begins to close on weekends. */
 
 #include "monitor/orders/incident.h"
 
 #include <math.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/param.h>
 
 #define USUAL_MIN       12
 #define SILENT_SHARE    10 /* a tenth */
 #define END_MIN         6
+#define TRICKLE_MAX     0.25 /* of the usual; more would ask too much of a small shop */
+#define CHANCE_MAX      1e-6
 #define WEEKS           4
 #define FIRST_MARGIN    HOUR_SLOTS
 #define LATER_MARGIN    (3 * HOUR_SLOTS)
@@ -29,7 +36,9 @@
 struct watch {
     const struct traffic *traffic;
     const struct series *orders;
+    const struct stretches *raised;
     struct stretches explained;
+    struct stretches over; /* the silences so far that have ended */
     int margin;
 };
 
@@ -68,9 +77,14 @@ static double median_of_days(const struct watch *w, struct comparison c, int eve
 
     while (c.end - first * every * DAY_SLOTS > c.latest)
         first++;
-    for (int i = first; i < first + count; i++) {
-        int64_t orders = emptiest_stretch(w, c, traffic_days_before(w->traffic, c.end, i * every));
+    for (int i = first; count > 0; i++) {
+        int end = traffic_days_before(w->traffic, c.end, i * every);
+        int64_t orders;
 
+        if (every == 1 && stretches_span_days(&w->over, end - c.length, end))
+            continue;
+        count--;
+        orders = emptiest_stretch(w, c, end);
         if (orders != UNKNOWN_STRETCH)
             days[known++] = (double)orders;
     }
@@ -88,26 +102,68 @@ static struct comparison cautious(const struct watch *w, int from, int to)
         .end = to, .length = (to - from) * 3 / 4, .margin = w->margin, .latest = from};
 }
 
+static struct comparison whole(const struct watch *w, int from, int to)
+{
+    (void)w;
+    return (struct comparison){.end = to, .length = to - from, .latest = from};
+}
+
+static double usual_in_period(const struct watch *w, int from, int to,
+                              struct comparison (*compare)(const struct watch *, int from, int to))
+{
+    double sum = 0;
+
+    for (int end = to; end > from; end -= WINDOW_MAX_SLOTS) {
+        struct comparison part = compare(w, MAX(from, end - WINDOW_MAX_SLOTS), end);
+
+        part.latest = from;
+        sum += usual_orders(w, part);
+    }
+    return sum;
+}
+
 /* Nearly all windows are ordinary, and the weekdays without the margin show that quickly. */
 static bool is_silent(const struct watch *w, int from, int to)
 {
     struct comparison quick = cautious(w, from, to);
+    int factor = stretches_have(w->raised, from, to) ? 2 : SILENT_SHARE;
     double needed;
 
     if (!is_judged(w, from, to))
         return false;
     quick.margin = 0;
-    needed = (double)MAX(SILENT_SHARE * series_between(w->orders, from, to), USUAL_MIN);
+    needed = (double)MAX(factor * series_between(w->orders, from, to), USUAL_MIN);
     return median_of_days(w, quick, 7, WEEKS) >= needed &&
            usual_orders(w, cautious(w, from, to)) >= needed;
 }
 
+/* The share of the usual orders that has come in this part of a silence. */
+static double trickle_of(const struct watch *w, int from, int to)
+{
+    double count = (double)series_between(w->orders, from, to);
+
+    return fmin(count / fmax(usual_in_period(w, from, to, cautious), 1), TRICKLE_MAX);
+}
+
+/* True if chance hardly brings `count` orders where `mean` are expected, by Chernoff's bound. */
+static bool is_beyond_chance(double count, double mean)
+{
+    return mean <= 0 ||
+           (count > mean && count - mean - count * log(count / mean) < log(CHANCE_MAX));
+}
+
 static bool has_recovered(const struct watch *w, int began, int from, int to)
 {
-    struct comparison whole = {.end = to, .length = to - from, .latest = began};
-    int64_t count = series_between(w->orders, from, to);
+    struct comparison same = whole(w, from, to);
+    double count = (double)series_between(w->orders, from, to);
+    double usual;
 
-    return count >= END_MIN && 2 * (double)count >= usual_orders(w, whole);
+    if (count < END_MIN)
+        return false;
+    same.latest = began;
+    usual = usual_orders(w, same);
+    return 2 * count >= usual &&
+           is_beyond_chance(count, trickle_of(w, began, from) * fmax(usual, count));
 }
 
 /* ---- the period that is shown ---- */
@@ -136,6 +192,26 @@ static int find_beginning(const struct watch *w, int from, int to, int earliest)
     return began;
 }
 
+/* A trickle may have gone on for hours before a window had only a tenth. It has begun in the slot
+ * from which the orders are furthest below half of the usual. */
+static int find_trickle(const struct watch *w, int began, int earliest)
+{
+    double best = END_MIN;
+    int first = began;
+
+    for (int from = began - 1;
+         from >= MAX(earliest, began - WINDOW_MAX_SLOTS) && is_judged(w, from, began); from--) {
+        double lack = usual_orders(w, cautious(w, from, began)) / 2 -
+                      (double)series_between(w->orders, from, began);
+
+        if (lack > best) {
+            best = lack;
+            first = from;
+        }
+    }
+    return first;
+}
+
 /* The window may begin with some orders of the trickle. The flow is back from the slot on which
  * the rest of the window is furthest above half of its average. */
 static int find_end(const struct watch *w, int from, int to)
@@ -155,23 +231,11 @@ static int find_end(const struct watch *w, int from, int to)
     return ended;
 }
 
-static double usual_in_period(const struct watch *w, int from, int to)
-{
-    double sum = 0;
-
-    for (int end = to; end > from; end -= WINDOW_MAX_SLOTS) {
-        struct comparison part = cautious(w, MAX(from, end - WINDOW_MAX_SLOTS), end);
-
-        part.latest = from;
-        sum += usual_orders(w, part);
-    }
-    return sum;
-}
-
 /* ---- one silence after the other ---- */
 
 struct silence {
-    int began, noticed, ended;
+    int from, noticed; /* the window that has raised it */
+    int began, ended;
     int resumes; /* only the windows from here on count for the next one */
     double usual;
     enum incident_state state;
@@ -183,9 +247,12 @@ static bool find_next(const struct watch *w, const struct silence *last, struct 
         EACH_WINDOW (window) {
             if (now - window < last->resumes || !is_silent(w, now - window, now))
                 continue;
-            *next = (struct silence){.began = find_beginning(w, now - window, now, last->resumes),
-                                     .noticed = now,
-                                     .usual = usual_orders(w, cautious(w, now - window, now))};
+            *next = (struct silence){
+                .from = now - window,
+                .began = find_trickle(w, find_beginning(w, now - window, now, last->resumes),
+                                      last->resumes),
+                .noticed = now,
+                .usual = usual_orders(w, cautious(w, now - window, now))};
             return true;
         }
     }
@@ -209,9 +276,11 @@ static void follow(const struct watch *w, struct silence *s)
 }
 
 void silence_find(const struct traffic *t, const struct series *orders,
-                  const struct stretches *explained, struct incidents *out)
+                  const struct earlier_windows *earlier, const struct stretches *explained,
+                  struct incidents *out)
 {
-    struct watch w = {.traffic = t, .orders = orders, .margin = FIRST_MARGIN};
+    struct watch w = {
+        .traffic = t, .orders = orders, .raised = &earlier->raised, .margin = FIRST_MARGIN};
     struct silence s = {.resumes = orders->from};
 
     if (explained) {
@@ -219,15 +288,23 @@ void silence_find(const struct traffic *t, const struct series *orders,
         w.margin = LATER_MARGIN;
     }
     while (find_next(&w, &s, &s)) {
+        double usual;
+
         follow(&w, &s);
-        *array_add(&out->all) =
-            (struct incident){.kind = INCIDENT_SILENCE,
-                              .state = s.state,
-                              .began_ms = traffic_ms(t, s.began),
-                              .ended_ms = MIN(traffic_ms(t, s.ended), t->until_ms),
-                              .count = series_between(orders, s.began, s.ended),
-                              .usual = fmax(s.usual, usual_in_period(&w, s.began, s.ended))};
+        usual = fmax(s.usual, usual_in_period(&w, s.began, s.ended, cautious));
+        *array_add(&out->all) = (struct incident){
+            .kind = INCIDENT_SILENCE,
+            .state = s.state,
+            .began_ms = traffic_ms(t, s.began),
+            .ended_ms = MIN(traffic_ms(t, s.ended), t->until_ms),
+            .raised_by = {traffic_ms(t, s.from), traffic_ms(t, s.noticed)},
+            .count = series_between(orders, s.began, s.ended),
+            .usual = usual,
+            .expected = fmax(usual, usual_in_period(&w, s.began, s.ended, whole))};
+        if (s.state == INCIDENT_OVER)
+            *array_add(&w.over) = (struct stretch){s.began, s.ended};
     }
+    free(w.over.items);
 }
 
 void silence_explain(const struct traffic *t, struct incidents *out)

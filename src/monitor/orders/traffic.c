@@ -115,6 +115,14 @@ int traffic_days_before(const struct traffic *t, int slot, int days)
     return then + t->offsets[slot] - t->offsets[then];
 }
 
+bool stretches_span_days(const struct stretches *all, int from, int to)
+{
+    ARRAY_EACH (s, all)
+        if (s->to - s->from > DAY_SLOTS && from < s->to && to > s->from)
+            return true;
+    return false;
+}
+
 double traffic_median(double *values, int count)
 {
     for (int i = 1; i < count; i++) {

@@ -2,6 +2,7 @@
 
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/json_writer.h"
 #include "base/utf8.h"
@@ -11,12 +12,17 @@
 
 #define INDENT "    "
 
+static int64_t missed_orders(const struct incident *i)
+{
+    return MAX(llround(i->expected) - i->count, 0);
+}
+
 /* Returns what the orders that did not come would have been worth; NAN if that is not known. */
 static double missed_value(const struct incidents *all, const struct incident *i)
 {
     if (incident_has_orders(i) || all->usual_order.orders == 0)
         return NAN;
-    return round((round(i->usual) - (double)i->count) * money_total(&all->usual_order));
+    return round((double)missed_orders(i) * money_total(&all->usual_order));
 }
 
 /* ---- text ---- */
@@ -77,7 +83,10 @@ static void add_details(const struct incidents *all, const struct incident *i,
     LOCAL_STRBUF line = {0};
 
     if (isfinite(missed_value(all, i))) {
-        strbuf_addf(&line, INDENT "With average totals, the missing orders were worth about %s",
+        strbuf_addf(&line,
+                    INDENT
+                    "About %s orders are missing. With average totals, they were worth about %s",
+                    format_count(missed_orders(i)).text,
                     money_text(missed_value(all, i), all->usual_order.currency).text);
         flush_line(&line, out);
     }
@@ -127,6 +136,7 @@ static void put_figures(struct json_writer *w, const struct incidents *all,
         return;
     }
     json_begin_object(w, "estimated_loss");
+    json_int(w, "orders", missed_orders(i));
     json_text(w, "currency", all->usual_order.currency);
     money_report_put(w, "total", missed_value(all, i));
     json_end_object(w);

@@ -109,7 +109,7 @@ static void find_in_traffic(struct store *s, int64_t since_ms, struct incidents 
     }
     since_ms = MAX(MIN(since_ms, until_ms) - COMPARED_MS, until_ms - HISTORY_MAX_MS);
     store_traffic_load(s, MAX(since_ms, 0), &traffic);
-    incidents_find(&traffic, out);
+    incidents_find(&traffic, &s->answers.incidents, out);
     traffic_release(&traffic);
     out->is_current = s->horizon.is_current;
     if (usual)
@@ -285,6 +285,7 @@ void store_set_horizon(struct store *s, struct horizon horizon)
 void store_take_incidents(struct store *s, struct horizon horizon)
 {
     struct incidents *all = &s->answers.incidents;
+    struct incidents found = {0};
     int64_t began_ms = clock_mono_ms(s->options.clock);
     bool can_judge = !why_unjudged(s) && horizon.is_current;
     int64_t pause_ms;
@@ -292,10 +293,13 @@ void store_take_incidents(struct store *s, struct horizon horizon)
     s->horizon = horizon;
     if (began_ms < s->incidents_due_ms && can_judge == all->is_current)
         return;
-    incidents_release(all);
-    if (!store_begin(s, false))
+    if (!store_begin(s, false)) {
+        incidents_release(all);
         return;
-    find_in_traffic(s, s->now_ms - DAY_MS, all);
+    }
+    find_in_traffic(s, s->now_ms - DAY_MS, &found);
+    incidents_release(all);
+    *all = found;
     keep_since(all, s->now_ms - DAY_MS);
     incidents_sort(all);
     ARRAY_EACH (i, &all->all)

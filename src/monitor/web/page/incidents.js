@@ -29,7 +29,9 @@ function period({ began, ended, state }) {
  * @returns {Child[]} what it has cost
  */
 function damage({ kind, list, orders, recovered, value, estimated_loss: loss }, isLinked) {
-  if (list === null) return [loss && `With average totals, the missing orders were worth about ${roughSum([loss])}.`];
+  if (list === null) {
+    return [loss && `About ${number(loss.orders)} orders are missing. With average totals, they were worth about ${roughSum([loss])}.`];
+  }
   const count = plural(orders, kind === 'refusals' ? 'refusal' : 'order');
   if (!orders) return ['No order is affected.'];
   return [isLinked ? link(`?${list}`, count) : count, kind === 'silence' && ' had to wait',

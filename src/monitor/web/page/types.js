@@ -148,7 +148,7 @@
  * @property {number} recovered
  * @property {Amount[]} value
  * @property {Common[]} common
- * @property {?Amount} estimated_loss
+ * @property {?(Amount & {orders: number})} estimated_loss
  */
 
 /**

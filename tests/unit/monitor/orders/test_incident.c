@@ -42,6 +42,7 @@ struct plan {
     int clock_change_hours;
     bool cancels_unpaid; /* a third of the orders, in the night after two days */
     struct period no_orders, no_shipping, declines, trace_stops;
+    struct period no_orders_before, declines_before; /* an earlier outage, which hits all orders */
     int trickle;                 /* in `no_orders`, one of so many orders still comes */
     double declined_share;       /* in `declines`; default: all */
     bool pays_otherwise;         /* after a decline, which is listed as an attempt */
@@ -113,6 +114,10 @@ static void add_order(int64_t at_ms, double declined_share)
         return;
     if (is_in(plan.declines, at_ms))
         declined_share = plan.declined_share > 0 ? plan.declined_share : 1;
+    if (is_in(plan.no_orders_before, at_ms))
+        return;
+    if (is_in(plan.declines_before, at_ms))
+        declined_share = 1;
     orders++;
     add(at_ms, "orders", "created");
     if (plan.cancels_unpaid && rng_unit(&rng) < 0.33) {
@@ -363,7 +368,7 @@ TEST(when_no_order_comes_only_that_is_shown_and_the_night_does_not_end_it)
     assert_about(only_incident(INCIDENT_SILENCE, INCIDENT_ONGOING)->began_ms, AT(10, 12), 30);
     assert_null(found.all.items->status);
     assert_has(report(), ": no new order came, usually at least ");
-    assert_has(report(), "the missing orders were worth about ");
+    assert_has(report(), "they were worth about ");
     assert_has(alarm_text(), "No new order came since ");
     assert_int_equal(shop_take()->health.level, LEVEL_OK);
     openmetrics_write(shop_take(), METRICS_CLASSIC, &shop.answer);
@@ -384,10 +389,40 @@ TEST(a_trickle_of_orders_does_not_end_a_silence_at_nightfall_or_in_the_morning)
     assert_about(only_incident(INCIDENT_SILENCE, INCIDENT_ONGOING)->began_ms, AT(9, 12), 120);
 }
 
+TEST(a_trickle_just_above_a_tenth_is_one_silence_from_its_first_hour_on)
+{
+    for (int seed = 1; seed <= 3; seed++) {
+        run_seed((struct plan){.until_ms = AT(12, 21),
+                               .a_day = 500,
+                               .no_orders = {AT(9, 10), AT(20, 0)},
+                               .trickle = 7},
+                 seed);
+        assert_about(only_incident(INCIDENT_SILENCE, INCIDENT_ONGOING)->began_ms, AT(9, 10), 90);
+    }
+}
+
 TEST(the_days_of_a_silence_do_not_become_what_is_usual_for_it)
 {
     RUN(AT(15, 23), .a_day = 300, .no_orders = {AT(10, 0), AT(20, 0)}, .trickle = 23);
     assert_in_range(llround(only_incident(INCIDENT_SILENCE, INCIDENT_ONGOING)->usual), 900, 1800);
+}
+
+TEST(a_silence_of_days_does_not_hide_the_next_one)
+{
+    RUN(AT(29, 20), .a_day = 100, .no_orders_before = {AT(23, 0), AT(28, 0)},
+        .no_orders = {AT(29, 9), AT(30, 0)});
+    assert_has(alarm_text(), "No new order came since ");
+}
+
+TEST(the_missing_orders_are_those_of_an_ordinary_day)
+{
+    RUN(AT(10, 16), .a_day = 1400, .no_orders = {AT(10, 12), AT(10, 14)});
+    assert_in_range(llround(only_incident(INCIDENT_SILENCE, INCIDENT_OVER)->expected), 160, 240);
+    assert_has(report(),
+               format_text("About %lld orders are missing. With average totals, they were worth "
+                           "about %lld0.00 EUR",
+                           llround(found.all.items->expected), llround(found.all.items->expected))
+                   .text);
 }
 
 TEST(a_silent_step_lists_the_orders_that_wait_for_it)
@@ -588,6 +623,22 @@ TEST(a_day_with_a_fifth_more_failures_is_one_incident)
     only_incident(INCIDENT_FAILURES, INCIDENT_OVER);
 }
 
+TEST(failures_that_begin_with_their_worst_minutes_do_not_end_in_a_better_hour)
+{
+    RUN(AT(2, 21), .a_day = 600, .declines_before = {AT(2, 9), AT(2, 9.25)},
+        .declines = {AT(2, 9), AT(3, 0)}, .declined_share = 0.25);
+    assert_about(only_incident(INCIDENT_FAILURES, INCIDENT_ONGOING)->began_ms, AT(2, 9), 10);
+}
+
+TEST(failures_of_days_neither_hide_the_next_ones_nor_count_as_usual)
+{
+    RUN(AT(8, 20), .declines_before = {AT(3, 0), AT(7, 0)}, .declines = {AT(8, 10), AT(9, 0)},
+        .declined_share = 0.5);
+    assert_has(alarm_text(), " new orders were declined since ");
+    report();
+    assert_in_range(lround(100 * found.all.items->usual), 2, 6);
+}
+
 TEST(orders_that_are_too_young_to_have_failed_end_nothing)
 {
     plan_events((struct plan){.until_ms = AT(3, 21), .declines = {AT(3, 12), AT(4, 0)}}, 1);
@@ -631,6 +682,48 @@ TEST(the_setting_makes_an_incident_a_warning_or_turns_it_off)
     health_take(f);
     assert_int_equal(f->health.level, LEVEL_OK);
     assert_null(notes_find(&f->health.notes, NOTE_INCIDENT));
+}
+
+/* ---- a running monitor ---- */
+
+/* Orders at one time. Returns the alarm a moment later. */
+static const char *sell_at(int64_t at_ms, int count, const char *status)
+{
+    shop.now_ms = at_ms;
+    for (int i = 0; i < count; i++) {
+        struct text_buffer id = format_text("SO-%d", ++orders);
+
+        RECORD("orders", id.text, "created");
+        RECORD("payments", id.text, status);
+    }
+    shop.now_ms += SECONDS(10);
+    return alarm_text();
+}
+
+TEST(the_rest_of_a_slot_takes_back_neither_the_beginning_of_failures_nor_their_end)
+{
+    RUN(AT(2, 22));
+    assert_has(sell_at(AT(2, 23), 6, "declined"), "6 of 6 new orders were declined");
+    assert_has(sell_at(AT(2, 23) + MINUTES(1), 20, "paid"), "6 of 26 new orders were declined");
+    assert_int_equal(only_incident(INCIDENT_FAILURES, INCIDENT_ONGOING)->orders, 6);
+    assert_has(sell_at(AT(2, 23) + MINUTES(5), 30, "declined"), "declined");
+    assert_string_equal(sell_at(AT(2, 23) + MINUTES(20), 60, "paid"), "");
+    assert_string_equal(sell_at(AT(2, 23) + MINUTES(21), 8, "declined"), "");
+}
+
+TEST(the_rest_of_a_slot_does_not_take_back_a_silence_but_the_missing_orders_do)
+{
+    int64_t at_ms = AT(9, 12);
+
+    RUN(at_ms, .a_day = 600);
+    while (!*sell_at(at_ms, 0, NULL))
+        at_ms += SLOT_MS;
+    assert_has(sell_at(at_ms + MINUTES(1), 4, "paid"), "Only 4 new orders came");
+    for (int i = 0; i < 50; i++)
+        RECORD("orders", format_text("LATE-%d", i).text, "created",
+               .ago_ms = i * (shop.now_ms - AT(9, 12)) / 50);
+    shop.now_ms += MINUTES(1);
+    assert_null(strstr(alarm_text(), "new order"));
 }
 
 /* ---- refusals ---- */
