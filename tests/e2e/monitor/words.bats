@@ -209,7 +209,7 @@ END
   port=$(random_free_port)
   get() { curl -sS -D headers -b "order-monitor-$port=$key" "http://127.0.0.1:$port$1"; }
   ignored() { get "$1" >/dev/null && sed -n 's/^Ignored-Arguments: \(.*\)\r/\1/p' headers; }
-  is_ready() { get /list | jq -e '.count == 3'; }
+  is_ready() { [ "$(get /list | jq .count)" = 3 ]; }
   MONITOR_PAGE_KEY=$key start_in_background out monitor --listen "127.0.0.1:$port"
   wait_for is_ready
   [ "$(get '/list?customer=muller&customer=Zoe%20Muller' | jq -r '.rows[].id')" = 1007 ]
