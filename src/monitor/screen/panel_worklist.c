@@ -46,6 +46,7 @@ static void add_order(struct table *t, const struct figures *f, const struct lis
         table_add(t, STYLE_ERROR, "REFUSED");
     else
         table_add(t, STYLE_WARN, "%s", row->is_overdue ? "overdue" : "");
+    table_add(t, STYLE_NOTE, "%s", row->note ? "note" : "");
     add_fields(t, row);
 }
 
@@ -64,6 +65,7 @@ static void add_refusal(struct table *t, const struct view *v, const struct list
     table_add(t, STYLE_TEXT, "%s", *row->id ? row->id : r->place);
     table_add(t, r->state == REFUSAL_REFUSED ? STYLE_ERROR : STYLE_NOTE, "%s%s",
               refusal_state_name(r->state), refusal_is_outdated(r) ? ", outdated" : "");
+    table_add(t, STYLE_NOTE, "%s", row->note ? "note" : "");
     table_add(t, STYLE_DIM, "%s ago", format_age(figures_age(f->now_ms, r->refused_ms)).text);
     table_add(t, STYLE_CHART, "%s", label);
     add_total(t, row);
@@ -98,12 +100,14 @@ static void put_rows(struct screen *s, const struct view *v, struct rect r)
         {"VALUE", 0, 20, COLUMN_RIGHT | COLUMN_OPTIONAL, 5},
         {"CUSTOMER", 0, text_max, COLUMN_OPTIONAL, 6},
         {"", 0, 0, COLUMN_OPTIONAL, 2},
+        {"", 0, 0, COLUMN_OPTIONAL, 4},
         {"KNOWN AS", 18, 0, COLUMN_OPTIONAL | COLUMN_STRETCHES, w->kind == WORKLIST_SEARCH ? 2 : 8},
     };
     const struct column refusal_columns[] = {
         {"", 0, 0, COLUMN_OPTIONAL, 0},
         {"ORDER", 0, text_max, 0, 0},
         {"STATE", 10, 0, 0, 0},
+        {"", 0, 0, COLUMN_OPTIONAL, 2},
         {"WHEN", 7, 0, COLUMN_RIGHT, 2},
         {"EVENT", 0, text_max, COLUMN_OPTIONAL, 5},
         {"VALUE", 0, 20, COLUMN_RIGHT | COLUMN_OPTIONAL, 3},

@@ -897,7 +897,7 @@ TEST(a_page_is_no_longer_than_what_is_seen_of_the_list)
     ui_release(&ui);
 }
 
-TEST(the_bar_offers_to_send_the_refused_order_of_a_list)
+TEST(a_list_offers_to_send_its_refused_order_and_marks_a_note)
 {
     const struct record_line r = {
         .timestamp_ms = NOW - 5000,
@@ -917,6 +917,11 @@ TEST(the_bar_offers_to_send_the_refused_order_of_a_list)
     assert_says(&s, 80, 24, "S Send (needs --act)");
     s.ui.can_act = true;
     assert_says(&s, 80, 24, "S Send again D Dismiss Enter Open");
+    stored_journal_act(
+        &s.stored,
+        (struct action){.kind = ACTION_NOTED, .at_ms = NOW, .id = "SO-1", .note = "called"});
+    worklist_take(s.ui.work, stored_journal_take(&s.stored, NOW));
+    assert_says(&s, 80, 24, "REFUSED note");
     stage_release(&s);
 }
 
