@@ -192,8 +192,12 @@ static bool is_harmless(const struct options *o, const char *option)
 static int refuse_foreign_options(const struct options *o, struct err *e)
 {
     ARRAY_EACH (w, &o->words) {
-        if (w->option && !question_takes(o->question, w->option) && !is_harmless(o, w->option))
-            return options_refuse(w->option, e);
+        if (!w->option || question_takes(o->question, w->option) || is_harmless(o, w->option))
+            continue;
+        if (is_option(w, "act"))
+            return err_set(e, ERR_USAGE,
+                           "--act opens the screen, so it takes an ID or filters, but no question");
+        return options_refuse(w->option, e);
     }
     return 0;
 }

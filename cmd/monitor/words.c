@@ -151,16 +151,17 @@ static int take_name(struct options *o, struct arg_word *w, const struct questio
 
 static bool is_of_screen(const char *option)
 {
-    return question_takes(&questions[0], option) && !selection_args_uses(option) &&
-           strcmp(option, "act") != 0; /* that is younger than the search for a word */
+    return question_takes(&questions[0], option) && !selection_args_uses(option);
 }
 
 /* With --json, with an option of the screen or with only its log, the word has always been a
- * journal that may appear later. */
+ * journal that may appear later. No such script has --act, which is younger than the search. */
 static bool may_search(const struct options *o, const struct question *search)
 {
     if (o->json || options_has(o, "order") || (options_has(o, "log") && !options_has(o, "events")))
         return false;
+    if (options_has(o, "act"))
+        return true;
     ARRAY_EACH (w, &o->words) {
         if (w->option && !question_takes(search, w->option) &&
             (chosen_by(w) || is_of_screen(w->option)))
@@ -186,6 +187,18 @@ static int take_words(struct options *o, const struct config *cfg, struct err *e
     return 0;
 }
 
+/* Beside another filter, --order takes only ids, so a name would give an empty list. */
+static int refuse_filtered_search(const struct options *o, struct err *e)
+{
+    ARRAY_EACH (w, &o->words) {
+        if (w->option && selection_args_uses(w->option) && strcmp(w->option, "order") != 0)
+            return err_set(e, ERR_USAGE,
+                           "%s: a search takes no --%s; filter with --order, --customer or --field",
+                           value_quote(o->searched_word).text, w->option);
+    }
+    return 0;
+}
+
 /* --order and --overdue become the screen's filters, also where a word stands for them. */
 static const struct question *choose_screen(struct options *o)
 {
@@ -201,6 +214,8 @@ static const struct question *choose_screen(struct options *o)
 int words_choose(struct options *o, const struct config *cfg, struct err *e)
 {
     if (take_words(o, cfg, e) < 0)
+        return -1;
+    if (o->searched_word && options_has(o, "act") && refuse_filtered_search(o, e) < 0)
         return -1;
     ARRAY_EACH (w, &o->words) {
         if (w->value && (!w->option || strcmp(w->option, "events") == 0))

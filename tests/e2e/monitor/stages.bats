@@ -167,7 +167,7 @@ log_line() {
 @test "with --act, an id or overdue opens its orders on the screen" {
   shop
   tmux -L "$terminal" -f /dev/null new-session -d -x 80 -y 24 \
-    "$monitor --act C7 --events eu/tracker.events; $monitor --act overdue eu/tracker.events"
+    "$monitor --act C7 --color never --events eu/tracker.events; $monitor --act overdue eu/tracker.events"
   wait_for screen_shows 'Search: C7'
   tmux -L "$terminal" send-keys q
   wait_for screen_shows 'Orders: --overdue'

@@ -138,6 +138,8 @@ END
 --cause needs --refused, --dismiss or --reopen|services --cause stock
 --by-cause needs --refused|--by-cause
 --force needs --ending|--confirm --force
+--act opens the screen, so it takes an ID or filters, but no question|--act refused
+"muller": a search takes no --status; filter with --order, --customer or --field|--act muller --status paid
 --dismiss and --reopen: only one of them at a time|--dismiss --order 1009 --reopen
 --close needs --order ID|--close --note settled
 --note needs --dismiss or --reopen, or --order ID|--note settled
