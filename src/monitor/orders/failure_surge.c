@@ -290,6 +290,13 @@ static int narrow(const struct watch *w, struct surge *s, int earliest)
     return began;
 }
 
+/* The few orders of the first window say little about what is usual in the whole period. */
+static double usual_in_period(const struct watch *w, int from, int to)
+{
+    return fmax(share_of(week_before(w, from)),
+                share_on_other_days(w, from, MIN(to, from + WINDOW_MAX_SLOTS), 1));
+}
+
 void failure_surge_find(const struct traffic *t, const struct traffic_status *failure,
                         const struct earlier_windows *earlier, struct incidents *out)
 {
@@ -317,7 +324,7 @@ void failure_surge_find(const struct traffic *t, const struct traffic_status *fa
                               .ended_by = s.ended_by,
                               .count = all.failed,
                               .of = all.orders,
-                              .usual = s.usual,
+                              .usual = fmin(s.usual, usual_in_period(&w, began, s.ended)),
                               .lead_ms = s.delay_ms};
         if (s.state == INCIDENT_OVER)
             *array_add(&w.over) = (struct stretch){began, s.ended};

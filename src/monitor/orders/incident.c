@@ -9,7 +9,8 @@
 #define HOUR_MS     INT64_C(3600000)
 #define DAY_MS      (24 * HOUR_MS)
 #define LEAD_MAX_MS (7 * DAY_MS)
-#define STEP_SHARE  5 /* a step is judged if a fifth of the orders reach it */
+#define STEP_SHARE  5  /* a step is judged if a fifth of the orders reach it */
+#define EXCESS_MIN  10 /* so many failed orders in a row can silence a step */
 
 const char *const incident_kind_names[] = {"silence", "failures", "refusals"};
 const char *const incident_state_names[] = {"ongoing", "over", "no_longer_reported"};
@@ -126,28 +127,79 @@ static void find_surges(const struct traffic *t, const struct traffic_status *fa
     windows_release(&windows);
 }
 
-/* Failures that come late are an effect themselves, as when a job cancels the unpaid orders. */
-static bool can_silence(const struct traffic *t, const struct incident *cause, int row)
+/* Adds the parts of a surge in which two thirds of the orders have failed, since it may be mild for
+ * hours before all fail. Failures that come late are an effect themselves, as when a job cancels
+ * the unpaid orders. */
+static void add_worst_parts(const struct traffic *t, const struct incident *surge,
+                            const struct series *failed, struct stretches *out)
 {
-    if (cause->kind == INCIDENT_SILENCE)
-        return comes_before(t->summary, cause->row, row);
-    return 3 * cause->count >= 2 * cause->of && cause->lead_ms < cause->ended_ms - cause->began_ms;
+    int end = traffic_slot(t, surge->ended_ms + SLOT_MS - 1);
+    int young = (int)(2 * surge->lead_ms / SLOT_MS); /* these orders may not have failed yet */
+
+    for (int from = traffic_slot(t, surge->began_ms), to = from; from < end; from = to) {
+        int64_t excess = 0;
+        int64_t highest = 0;
+        int peak = from;
+
+        for (; to < end && excess >= 0; to++) {
+            excess += 3 * series_between(failed, to, to + 1) -
+                      2 * series_between(&t->new_orders, to, to + 1);
+            if (excess >= highest) {
+                highest = excess;
+                peak = to + 1;
+            }
+        }
+        if (highest >= EXCESS_MIN && surge->lead_ms < (peak - from) * SLOT_MS)
+            *array_add(out) = (struct stretch){from, MIN(peak + young, end)};
+    }
 }
 
-/* A step cannot be reached while an earlier one is silent or most orders fail, nor until the next
- * orders have had the time to get there. */
+/* A holiday lasts until the next order. With a change of the clock, it may lack an hour. */
+static void add_holidays(const struct traffic *t, struct stretches *out)
+{
+    for (int from = 0; from < t->slots; from++) {
+        int to = from;
+
+        while (to < t->slots && series_between(&t->left_out, to, to + 1) > 0)
+            to++;
+        if (to - from >= DAY_SLOTS - HOUR_SLOTS) {
+            while (to < t->slots && series_between(&t->new_orders, to, to + 1) == 0)
+                to++;
+            *array_add(out) = (struct stretch){from, to};
+        }
+        from = to;
+    }
+}
+
+/* When orders could not set out for the step in this row. The caller frees the items. */
+static struct stretches find_causes(const struct traffic *t, const struct incidents *found, int row)
+{
+    struct stretches causes = {0};
+
+    add_holidays(t, &causes);
+    ARRAY_EACH (i, &found->all) {
+        if (i->kind == INCIDENT_SILENCE && comes_before(t->summary, i->row, row))
+            *array_add(&causes) =
+                (struct stretch){traffic_slot(t, i->began_ms), traffic_slot(t, i->ended_ms)};
+        ARRAY_EACH (failure, &t->failures)
+            if (failure->row == i->row)
+                add_worst_parts(t, i, &failure->orders, &causes);
+    }
+    return causes;
+}
+
+/* A step cannot be reached during one of its causes, nor until the next orders have had the time to
+ * get there. */
 static void find_silent_step(const struct traffic *t, const struct traffic_status *step,
                              const struct incidents *earlier, struct incidents *out)
 {
     int64_t lead_ms = lead_of(t, step->row);
     size_t first = out->all.count;
     struct earlier_windows windows = windows_of(t, earlier, step->row);
-    struct stretches explained = {0};
+    struct stretches explained = find_causes(t, out, step->row);
 
-    ARRAY_EACH (cause, &out->all)
-        if (can_silence(t, cause, step->row))
-            *array_add(&explained) = (struct stretch){traffic_slot(t, cause->began_ms),
-                                                      traffic_slot(t, cause->ended_ms + lead_ms)};
+    ARRAY_EACH (cause, &explained)
+        cause->to += (int)(lead_ms / SLOT_MS);
     silence_find(t, &step->orders, &windows, &explained, out);
     name_status(t, step->row, out, first);
     for (size_t n = first; n < out->all.count; n++)

@@ -36,13 +36,14 @@ struct plan {
     int64_t until_ms;
     int a_day; /* default: 150 */
     bool closes_on_weekends;
-    int batch_hours; /* the warehouse ships so often, and not on Sundays */
+    int batch_hours;    /* the warehouse ships so often, and not on Sundays */
+    int shipping_hours; /* it needs so much longer */
     struct period sale;
     int renewals; /* at 3 o'clock, and 30 % are declined */
     int clock_change_hours;
     bool cancels_unpaid; /* a third of the orders, in the night after two days */
     struct period no_orders, no_shipping, declines, trace_stops;
-    struct period no_orders_before, declines_before; /* an earlier outage, which hits all orders */
+    struct period also_no_orders, also_declines; /* another outage, which hits all orders */
     int trickle;                 /* in `no_orders`, one of so many orders still comes */
     double declined_share;       /* in `declines`; default: all */
     bool pays_otherwise;         /* after a decline, which is listed as an attempt */
@@ -96,7 +97,7 @@ static void add(int64_t at_ms, const char *topic, const char *status)
 
 static int64_t shipping_ms(int64_t paid_ms)
 {
-    int64_t ms = paid_ms + rng_range(&rng, MINUTES(10), MINUTES(40));
+    int64_t ms = paid_ms + HOURS(plan.shipping_hours) + rng_range(&rng, MINUTES(10), MINUTES(40));
     int64_t batch_ms = HOURS(plan.batch_hours);
 
     if (batch_ms) {
@@ -114,9 +115,9 @@ static void add_order(int64_t at_ms, double declined_share)
         return;
     if (is_in(plan.declines, at_ms))
         declined_share = plan.declined_share > 0 ? plan.declined_share : 1;
-    if (is_in(plan.no_orders_before, at_ms))
+    if (is_in(plan.also_no_orders, at_ms))
         return;
-    if (is_in(plan.declines_before, at_ms))
+    if (is_in(plan.also_declines, at_ms))
         declined_share = 1;
     orders++;
     add(at_ms, "orders", "created");
@@ -360,6 +361,12 @@ TEST(a_holiday_is_no_incident)
     only_incident(INCIDENT_SILENCE, INCIDENT_OVER);
 }
 
+TEST(the_steps_that_are_silent_because_of_a_holiday_are_no_incident)
+{
+    HEALTHY(AT(12, 12), .a_day = 300, .shipping_hours = 20, .no_orders = {AT(10, 0), AT(11, 0)},
+            .holidays = "2026-12-03");
+}
+
 /* ---- silences ---- */
 
 TEST(when_no_order_comes_only_that_is_shown_and_the_night_does_not_end_it)
@@ -409,7 +416,7 @@ TEST(the_days_of_a_silence_do_not_become_what_is_usual_for_it)
 
 TEST(a_silence_of_days_does_not_hide_the_next_one)
 {
-    RUN(AT(29, 20), .a_day = 100, .no_orders_before = {AT(23, 0), AT(28, 0)},
+    RUN(AT(29, 20), .a_day = 100, .also_no_orders = {AT(23, 0), AT(28, 0)},
         .no_orders = {AT(29, 9), AT(30, 0)});
     assert_has(alarm_text(), "No new order came since ");
 }
@@ -576,6 +583,19 @@ TEST(when_all_payments_are_declined_only_that_is_shown)
     assert_has(alarm_text(), " new orders were declined since ");
 }
 
+TEST(when_all_payments_are_declined_after_hours_with_some_only_that_is_shown)
+{
+    RUN(AT(10, 21), .a_day = 600, .declines = {AT(10, 8), AT(11, 0)}, .declined_share = 0.3,
+        .also_declines = {AT(10, 18), AT(11, 0)});
+    only_incident(INCIDENT_FAILURES, INCIDENT_ONGOING);
+}
+
+TEST(the_usual_share_that_is_shown_is_that_of_the_whole_period)
+{
+    RUN(AT(3, 21), .a_day = 600, .renewals = 100, .declines = {AT(3, 3), AT(4, 0)});
+    assert_in_range(lround(100 * only_incident(INCIDENT_FAILURES, INCIDENT_ONGOING)->usual), 5, 11);
+}
+
 TEST(a_surge_of_failed_attempts_is_an_incident_even_if_the_orders_recover)
 {
     const struct incident *i;
@@ -625,14 +645,14 @@ TEST(a_day_with_a_fifth_more_failures_is_one_incident)
 
 TEST(failures_that_begin_with_their_worst_minutes_do_not_end_in_a_better_hour)
 {
-    RUN(AT(2, 21), .a_day = 600, .declines_before = {AT(2, 9), AT(2, 9.25)},
+    RUN(AT(2, 21), .a_day = 600, .also_declines = {AT(2, 9), AT(2, 9.25)},
         .declines = {AT(2, 9), AT(3, 0)}, .declined_share = 0.25);
     assert_about(only_incident(INCIDENT_FAILURES, INCIDENT_ONGOING)->began_ms, AT(2, 9), 10);
 }
 
 TEST(failures_of_days_neither_hide_the_next_ones_nor_count_as_usual)
 {
-    RUN(AT(8, 20), .declines_before = {AT(3, 0), AT(7, 0)}, .declines = {AT(8, 10), AT(9, 0)},
+    RUN(AT(8, 20), .also_declines = {AT(3, 0), AT(7, 0)}, .declines = {AT(8, 10), AT(9, 0)},
         .declined_share = 0.5);
     assert_has(alarm_text(), " new orders were declined since ");
     report();
@@ -644,6 +664,21 @@ TEST(orders_that_are_too_young_to_have_failed_end_nothing)
     plan_events((struct plan){.until_ms = AT(3, 21), .declines = {AT(3, 12), AT(4, 0)}}, 1);
     ARRAY_EACH (e, &events)
         e->at_ms += strcmp(e->status, "declined") == 0 ? HOURS(3) : 0;
+    array_sort(&events, by_time);
+    ARRAY_EACH (e, &events)
+        if (e->at_ms < plan.until_ms)
+            write_event(e);
+    only_incident(INCIDENT_FAILURES, INCIDENT_ONGOING);
+}
+
+TEST(orders_that_are_too_young_to_have_failed_silence_no_step)
+{
+    plan_events(
+        (struct plan){.until_ms = AT(10, 18), .a_day = 400, .declines = {AT(10, 10), AT(11, 0)}},
+        1);
+    ARRAY_EACH (e, &events)
+        if (strcmp(e->status, "declined") == 0 && is_in(plan.declines, e->at_ms))
+            e->at_ms += HOURS(3);
     array_sort(&events, by_time);
     ARRAY_EACH (e, &events)
         if (e->at_ms < plan.until_ms)
