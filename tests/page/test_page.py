@@ -394,14 +394,14 @@ class Incidents(PageTest):
 
     def test_the_history_is_asked_for_again_only_after_a_change(self):
         self.small_shop()
-        self.listen()
+        self.listen(MONITOR_NOW=str(int(self.now * 1000)))  # A new quarter of an hour would be a change.
         self.open()
         self.tab.wait(".incidents", "No incident in the last 24 hours", "silence")
         self.tab.value("{ const real = performance.now.bind(performance); let ms = 0; performance.now = () => real() + (ms += 2e5); }")
         turns = self.requests("overview")
         self.tab.value(f"""new Promise((done) => setInterval(() => performance.getEntriesByName(new URL('overview', location).href)
             .length > {turns + 4} && done(), 50))""")
-        self.assertLessEqual(self.requests("chart") + self.requests("incidents"), 4, "a quarter of an hour may have begun")
+        self.assertLessEqual(self.requests("chart") + self.requests("incidents"), 4)
         for n in range(5):
             self.event(1, f"R-{n}", "created", "no stock")
         self.tab.click(".incident.ongoing a", "5 refusals")
