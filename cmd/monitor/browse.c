@@ -120,6 +120,15 @@ void browse_update(struct monitor *m, bool is_urgent)
         update_list(m, w);
 }
 
+const char *browse_chosen_id(const struct monitor *m)
+{
+    const struct list_row *row = m->ui.work ? worklist_row(m->ui.work) : NULL;
+
+    if (m->ui.shows_story)
+        return m->story_id;
+    return row ? row->id : "";
+}
+
 /* By itself, --order searches as it does without the screen. Returns NULL for other filters. */
 static const char *searched_text(const struct selection *filters)
 {

@@ -9,6 +9,9 @@
  * answer, so only what has never been asked is due. */
 void browse_update(struct monitor *m, bool is_urgent);
 
+/* Returns the id of the open story, or else that of the cursor's row in the open list, or "". */
+const char *browse_chosen_id(const struct monitor *m);
+
 /* Opens the list that the filters of the command line select, if there are any. */
 void browse_filters(struct monitor *m);
 

@@ -268,12 +268,9 @@ static void write_snapshot(struct monitor *m)
 /* With the order's id, the new screen begins where this one is. */
 static void say_how_to_act(struct monitor *m)
 {
-    const struct list_row *row = m->ui.work ? worklist_row(m->ui.work) : NULL;
-    const char *id = row ? row->id : "";
+    const char *id = browse_chosen_id(m);
     LOCAL_STRBUF options = {0};
 
-    if (m->ui.shows_story)
-        id = m->story_id;
     strbuf_adds(&options, "--act");
     if (*id && strlen(id) <= HINT_ID_MAX) {
         strbuf_adds(&options, " --order ");

@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
+#include "browse.h"
 #include "journal/action_file.h"
 #include "monitor/orders/story_actions.h"
 #include "monitor/store/store_record.h"
@@ -98,7 +99,7 @@ static int choose(struct operator_desk *d, enum action_kind *kind, struct err *e
 {
     const struct ui *ui = &d->m->ui;
     const struct list_row *row = ui->work ? worklist_row(ui->work) : NULL;
-    const char *id = row ? row->id : "";
+    const char *id = browse_chosen_id(d->m);
     struct search found;
     int rc;
 
@@ -108,8 +109,6 @@ static int choose(struct operator_desk *d, enum action_kind *kind, struct err *e
         worklist_add_chosen(ui->work, &d->chosen);
         return 0;
     }
-    if (ui->shows_story)
-        id = d->m->story_id;
     if (!*id)
         return err_set(e, ERR_USAGE, "first open an order, or a list of orders, with Enter");
     store_search(d->m->store, id, 0, &found);

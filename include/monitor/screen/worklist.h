@@ -77,6 +77,9 @@ void worklist_add_chosen(const struct worklist *w, struct hash_table *keys);
 const struct list_row *worklist_row(const struct worklist *w);
 const struct incident *worklist_incident(const struct worklist *w);
 
+/* The refusal under the cursor if it has no order id, and so no story; otherwise NULL. */
+const struct refusal *worklist_refusal_without_id(const struct worklist *w);
+
 /* Appends a text for the clipboard: the id under the cursor, or else the lines below the rows. */
 void worklist_copy(const struct worklist *w, const struct figures *f, struct strbuf *out);
 

@@ -73,7 +73,7 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
 
 static void describe_refusal(const struct view *v, const struct refusal *r, struct strbuf *out)
 {
-    const struct record_place *letter = &r->dead_letter;
+    char place[DISMISSAL_PLACE_SIZE];
 
     strbuf_adds(out, "This record names no order.\n\n");
     add_line(out, "record: ", r->place);
@@ -82,11 +82,8 @@ static void describe_refusal(const struct view *v, const struct refusal *r, stru
     add_line(out, "state: ", refusal_state_name(r->state));
     add_time(v, out, "refused", r->refused_ms);
     add_line(out, "error: ", r->whole_error ? r->whole_error : refusal_error(r));
-    if (letter->topic) {
-        strbuf_adds(out, "dead letter: ");
-        printable_add(out, letter->topic, strlen(letter->topic), SIZE_MAX);
-        strbuf_addf(out, "/%" PRId64 " @%" PRId64 "\n", letter->partition, letter->offset);
-    }
+    if (record_place_text(place, r->dead_letter))
+        add_line(out, "dead letter: ", place);
 }
 
 static void describe_partition(const struct view *v, const struct figure_partition *p,
@@ -119,10 +116,10 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
     const void *row;
 
     if (v->ui->work) {
-        const struct list_row *listed = worklist_row(v->ui->work);
+        const struct refusal *refusal = worklist_refusal_without_id(v->ui->work);
 
-        if (listed && listed->refusal && !*listed->id)
-            describe_refusal(v, listed->refusal, out);
+        if (refusal)
+            describe_refusal(v, refusal, out);
         return NULL;
     }
     if (panel <= PANEL_LOGS || panel == PANEL_ORDERS)

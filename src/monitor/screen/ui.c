@@ -283,14 +283,12 @@ static bool shows_incidents(const struct ui *ui)
     return ui->work && ui->work->kind == WORKLIST_INCIDENTS;
 }
 
-/* What Enter does in a list that a key has opened. A refusal without an id has no story. */
+/* What Enter does in a list that a key has opened. */
 static enum ui_action opening_of(const struct ui *ui)
 {
-    const struct list_row *row = worklist_row(ui->work);
-
     if (shows_incidents(ui))
         return UI_OPEN;
-    return row && row->refusal && !*row->id ? UI_DETAIL : UI_STORY;
+    return worklist_refusal_without_id(ui->work) ? UI_DETAIL : UI_STORY;
 }
 
 /* ---- keys in the sheets and in the detail ---- */

@@ -156,6 +156,13 @@ const struct incident *worklist_incident(const struct worklist *w)
     return (size_t)w->cursor < w->incidents.all.count ? &w->incidents.all.items[w->cursor] : NULL;
 }
 
+const struct refusal *worklist_refusal_without_id(const struct worklist *w)
+{
+    const struct list_row *row = worklist_row(w);
+
+    return row && !*row->id ? row->refusal : NULL;
+}
+
 void worklist_move(struct worklist *w, int step)
 {
     bool has_more = w->orders.rows.count < w->orders.count;
