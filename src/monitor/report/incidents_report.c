@@ -84,8 +84,8 @@ static void add_details(const struct incidents *all, const struct incident *i,
 
     if (isfinite(missed_value(all, i))) {
         strbuf_addf(&line,
-                    INDENT
-                    "About %s orders are missing. With average totals, they were worth about %s",
+                    INDENT "Compared with an ordinary day, about %s orders are missing. "
+                           "With average totals, they were worth about %s",
                     format_count(missed_orders(i)).text,
                     money_text(missed_value(all, i), all->usual_order.currency).text);
         flush_line(&line, out);

@@ -75,7 +75,7 @@ static void describe_refusal(const struct view *v, const struct refusal *r, stru
 {
     char place[DISMISSAL_PLACE_SIZE];
 
-    strbuf_adds(out, "This record names no order.\n\n");
+    strbuf_adds(out, "No order id could be read from this record.\n\n");
     add_line(out, "record: ", r->place);
     if (*refusal_refuser(r))
         add_line(out, "service: ", refusal_refuser(r));

@@ -30,7 +30,8 @@ function period({ began, ended, state }) {
  */
 function damage({ kind, list, orders, recovered, value, estimated_loss: loss }, isLinked) {
   if (list === null) {
-    return [loss && `About ${number(loss.orders)} orders are missing. With average totals, they were worth about ${roughSum([loss])}.`];
+    return [loss && `Compared with an ordinary day, about ${number(loss.orders)} orders are missing. `
+      + `With average totals, they were worth about ${roughSum([loss])}.`];
   }
   const count = plural(orders, kind === 'refusals' ? 'refusal' : 'order');
   if (!orders) return ['No order is affected.'];

@@ -426,7 +426,8 @@ TEST(the_missing_orders_are_those_of_an_ordinary_day)
     RUN(AT(10, 16), .a_day = 1400, .no_orders = {AT(10, 12), AT(10, 14)});
     assert_in_range(llround(only_incident(INCIDENT_SILENCE, INCIDENT_OVER)->expected), 160, 240);
     assert_has(report(),
-               format_text("About %lld orders are missing. With average totals, they were worth "
+               format_text("Compared with an ordinary day, about %lld orders are missing. "
+                           "With average totals, they were worth "
                            "about %lld0.00 EUR",
                            llround(found.all.items->expected), llround(found.all.items->expected))
                    .text);
