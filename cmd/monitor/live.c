@@ -265,7 +265,7 @@ static void write_snapshot(struct monitor *m)
         close(fd);
 }
 
-/* With the order's id, the new screen begins where this one is. */
+/* The hint has the chosen id, so that the user need not search for the order again. */
 static void say_how_to_act(struct monitor *m)
 {
     const char *id = browse_chosen_id(m);

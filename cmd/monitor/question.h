@@ -47,7 +47,7 @@ enum question_trait {
     IGNORES_LAG = 1 << 7,      /* what still waits in Kafka is not worth a remark */
     PRINTS_ORDERS = 1 << 8,    /* its JSON has each refused order as it came */
     IS_PLUGIN = 1 << 9,        /* its exit status is that of a Nagios plugin, even after an error */
-    SHOWS_NO_VERDICT = 1 << 10, /* so it saves the search for the incidents of the last day */
+    SHOWS_NO_VERDICT = 1 << 10, /* it needs no search for the last day's incidents */
 };
 
 #define QUESTION_EXAMPLES 4

@@ -155,7 +155,7 @@ static bool is_of_screen(const char *option)
 }
 
 /* With --json, with an option of the screen or with only its log, the word has always been a
- * journal that may appear later. No such script has --act, which is younger than the search. */
+ * journal that may appear later. That never held with --act, which is a newer option. */
 static bool may_search(const struct options *o, const struct question *search)
 {
     if (o->json || options_has(o, "order") || (options_has(o, "log") && !options_has(o, "events")))
@@ -187,7 +187,7 @@ static int take_words(struct options *o, const struct config *cfg, struct err *e
     return 0;
 }
 
-/* Beside another filter, --order takes only ids, so a name would give an empty list. */
+/* Together with another filter, --order takes only ids, so a name would give an empty list. */
 static int refuse_filtered_search(const struct options *o, struct err *e)
 {
     ARRAY_EACH (w, &o->words) {
@@ -199,7 +199,7 @@ static int refuse_filtered_search(const struct options *o, struct err *e)
     return 0;
 }
 
-/* --order and --overdue become the screen's filters, also where a word stands for them. */
+/* --order and --overdue become the screen's filters, also if they were given as words. */
 static const struct question *choose_screen(struct options *o)
 {
     struct arg_list *values = o->selecting.values;

@@ -27,7 +27,7 @@ enum field_meaning {
 enum field_risk field_risk_of(const struct order_fields *all, const struct order_field *f,
                               enum field_meaning meaning, bool is_group);
 
-/* True if a word in the name of a field or a topic does. */
+/* True if the name of a field or a topic has a word about health. */
 bool field_risk_speaks_of_health(const char *name);
 
 /* Whose contact a field has, by its path. */

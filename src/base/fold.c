@@ -54,8 +54,8 @@ static const uint32_t narrow_kana[] =
     U"ヲァィゥェォャュョッーアイウエオカキクケコサシスセソタチツテト"
     U"ナニヌネノハヒフヘホマミムメモヤユヨラリルレロワン\u3099\u309a";
 
-#define HANGUL_FIRST \
-    0xac00 /* syllables are numbered by first consonant, vowel and last consonant */
+/* Syllables are numbered by first consonant, vowel and last consonant. */
+#define HANGUL_FIRST  0xac00
 #define HANGUL_COUNT  11172
 #define HANGUL_VOWELS 21
 #define HANGUL_ENDS   28 /* the first is none */

@@ -132,7 +132,8 @@ static bool is_contact(size_t kind)
     return kind < KIND_COUNT && kinds[kind].meaning == FIELD_MEANS_CONTACT;
 }
 
-/* delivery.name is the recipient's if it stands beside a phone or a street, and not "Express". */
+/* delivery.name may be "Express". It is the recipient's name if the same object has a phone or a
+ * street. */
 static bool is_name_of_party(const struct order_fields *all, const struct order_field *f)
 {
     if (*f->path != '/' || strcasecmp(strrchr(f->path, '/'), "/name") != 0 ||

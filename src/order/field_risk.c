@@ -208,7 +208,7 @@ enum field_owner field_risk_owner(const struct order_fields *all, const struct o
     return owner;
 }
 
-/* A bare "phone" beside an agentId is the agent's if each agent always has the same. */
+/* A bare "phone" is the agent's if each agentId always comes with the same phone. */
 static bool follows_other_id(const struct order_fields *all, const struct order_field *f)
 {
     for (const struct order_field *o = all->fields; o < all->fields + all->field_count; o++)

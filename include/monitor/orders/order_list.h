@@ -49,7 +49,7 @@ struct list_row {
     int64_t since_ms;      /* of the status, or of the refusal */
     int64_t usual_ms;      /* how long orders usually have the status; -1: not known */
     int64_t limit_ms;      /* after which it is overdue; 0: none */
-    int working_days;      /* the same as the settings have it; 0: it is no such limit */
+    int working_days;      /* the limit, if it is set in working days; otherwise 0 */
     bool is_history_short; /* so `usual_ms` is too low */
     bool is_open, is_overdue, lacks_beginning;
     const struct refusal *refusal; /* in a list of orders the latest open one, or NULL */

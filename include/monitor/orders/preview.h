@@ -46,7 +46,7 @@ struct preview_list {
     struct strbuf names; /* a line for each of the first ones */
 };
 
-/* Each has its own way to send or to leave out the outdated events. */
+/* Each reader has its own way to send or to leave out the outdated events. */
 enum preview_reader { PREVIEW_FOR_COMMAND, PREVIEW_FOR_SCREEN, PREVIEW_FOR_PAGE };
 
 /* It owns all that it points to. A zeroed struct is empty. */

@@ -42,7 +42,8 @@ static inline bool stretches_have(const struct stretches *all, int from, int to)
     return false;
 }
 
-/* True if a stretch of more than a day overlaps [from, to). Shorter ones move no median of days. */
+/* True if a stretch of more than a day overlaps [from, to). A shorter stretch cannot move the
+ * median of several days. */
 bool stretches_span_days(const struct stretches *all, int from, int to);
 
 struct traffic_status {

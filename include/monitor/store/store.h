@@ -104,7 +104,7 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
  * which may be a few seconds old. Only a sample of the orders describes the ongoing ones. */
 void store_take_incidents(struct store *s, struct horizon horizon);
 
-/* In place of that, for a caller that needs only the functions below. */
+/* Replaces store_take_incidents for a caller that needs only the functions below. */
 void store_set_horizon(struct store *s, struct horizon horizon);
 
 /* These two reach as far as the last horizon. The first finds the newest `max`

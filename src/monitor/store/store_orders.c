@@ -179,9 +179,11 @@ struct tie {
     char id[ORDER_ID_SIZE]; /* the first one */
 };
 
-/* Returns the first id among the orders that have been in the status longest, or NULL. A batch, or
- * a date without a time, gives thousands the same time. The index counts them cheaply, but their
- * ids are in the table, so that search is repeated only when they have changed. */
+/* Returns the first id among the orders that have been in the status longest, or NULL.
+ *
+ * A batch, or a date without a time, gives thousands of orders the same time. Reading all their ids
+ * is slow, so the result is kept while the count and the sum of their row numbers stay the same. If
+ * a change happens to keep both numbers, the id is outdated until the next change. */
 static const char *find_oldest(struct store *s, size_t status, int64_t *since_ms)
 {
     struct db_rows rows =

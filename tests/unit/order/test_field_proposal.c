@@ -122,7 +122,7 @@ TEST(what_may_tell_of_a_patients_health_is_only_offered)
                     "Medication=medication");
 }
 
-TEST(a_contact_of_an_unknown_owner_is_only_offered_beside_any_of_the_customer)
+TEST(a_contact_of_an_unknown_owner_is_only_offered_if_the_customer_has_any)
 {
     assert_proposal("'buyer':{'fullName':'Ann'},'createdBy':{'email':'a@b.c'}", NULL,
                     "Name=buyer.fullName + E-mail=createdBy.email");
@@ -140,7 +140,7 @@ TEST(a_contact_that_follows_the_id_of_a_driver_or_branch_is_only_offered)
     assert_proposal("'storeId':1,'phone':11", "'storeId':1,'phone':22,'x':1", "Phone=phone");
 }
 
-TEST(the_name_beside_a_recipients_phone_or_street_is_taken)
+TEST(the_name_next_to_a_recipients_phone_or_street_is_taken)
 {
     assert_proposal("'delivery':{'name':'Ann','phone':1},'shipping':{'name':'Express'}", NULL,
                     "Name=delivery.name, Phone=delivery.phone");
