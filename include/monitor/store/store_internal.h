@@ -163,7 +163,7 @@ struct store {
     /* For questions. */
     struct answers answers;
     int64_t now_ms, taken_ms, good_for_ms;
-    struct hash_table ties; /* by status: see find_oldest in store_orders.c */
+    struct hash_table oldest; /* by status: see store_oldest.c */
     struct horizon horizon;
     int64_t incidents_due_ms; /* monotonic */
     bool was_overtaken; /* a question has found that another program is building the store again */
@@ -586,6 +586,14 @@ bool store_derive(struct store *s);
 
 /* Removes the derived rows of the stale orders, which stay stale. */
 void store_derive_nothing(struct store *s);
+
+/* ---- store_oldest.c ---- */
+
+/* Returns the id of the order that has been in the status longest, or NULL. */
+const char *store_oldest_find(struct store *s, int64_t status, int64_t *since_ms);
+
+/* To be called for each order whose row is written. `id` may be NULL. */
+void store_oldest_note(struct store *s, int64_t status, int64_t since_ms, const char *id);
 
 /* ---- the questions, within a transaction ---- */
 

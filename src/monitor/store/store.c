@@ -109,7 +109,7 @@ static void close_db(struct store *s)
     store_check_cancel(s);
     store_files_release(s);
     store_catalog_release(s);
-    hash_table_release(&s->ties);
+    hash_table_release(&s->oldest);
     db_close(&s->db);
     disk_close(&s->lock_fd);
     s->lock_fd = -1;
@@ -262,7 +262,7 @@ bool store_begin(struct store *s, bool writes)
     version = db_number(&s->db, "PRAGMA data_version", );
     if (version != s->data_version) {
         store_catalog_load(s);
-        hash_table_release(&s->ties);
+        hash_table_release(&s->oldest);
         s->is_in_round = false;
         if (s->as_of_ms && store_state(&s->db, "is_partial")) {
             s->as_of_ms = 0;
@@ -279,7 +279,7 @@ bool store_begin(struct store *s, bool writes)
 void store_doubt(struct store *s)
 {
     s->as_of_ms = 0;
-    hash_table_release(&s->ties); /* the rows may get other numbers */
+    hash_table_release(&s->oldest); /* the rows may get other numbers */
     store_set_state(&s->db, "is_partial", true);
 }
 

@@ -180,6 +180,7 @@ static void save_order(struct store *s, struct deriving *d, int64_t order, bool 
         store_tally_route(s, route, status, 1);
         store_tally_fields(s, names, 1);
         store_tally_kind(s, status, kind, 1);
+        store_oldest_note(s, status, story->now.since_ms, story->id);
     }
     db_batch_add(&s->db, &d->rows, row + 1, sizeof(row) / sizeof(*row) - 1);
     store_names_replace(s, order, old_names, names);

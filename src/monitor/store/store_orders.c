@@ -171,53 +171,10 @@ static void take_other_tallies(const struct taking *t)
 
 /* ---- the orders in one status ---- */
 
-#define MANY_TIED 100
-
-/* The orders of a status that have its oldest time: `sum` is that of their row numbers. */
-struct tie {
-    int64_t since_ms, count, sum;
-    char id[ORDER_ID_SIZE]; /* the first one */
-};
-
-/* Returns the first id among the orders that have been in the status longest, or NULL.
- *
- * A batch, or a date without a time, gives thousands of orders the same time. Reading all their ids
- * is slow, so the result is kept while the count and the sum of their row numbers stay the same. If
- * a change happens to keep both numbers, the id is outdated until the next change. */
-static const char *find_oldest(struct store *s, size_t status, int64_t *since_ms)
-{
-    struct db_rows rows =
-        db_select(&s->db,
-                  "SELECT since_ms, count(*), sum(n) FROM order_rows WHERE status = ?1 AND"
-                  " since_ms = (SELECT min(since_ms) FROM order_rows WHERE status = ?1)",
-                  DB_INT(status));
-    struct tie *known = hash_table_get(&s->ties, &status, sizeof(status), sizeof(*known));
-    struct tie now = {0};
-    const char *id;
-
-    *since_ms = db_next(&rows) ? db_int(&rows) : 0;
-    if (*since_ms == 0)
-        return NULL;
-    now.since_ms = *since_ms;
-    now.count = db_int(&rows);
-    now.sum = db_int(&rows);
-    if (now.count >= MANY_TIED && now.since_ms == known->since_ms && now.count == known->count &&
-        now.sum == known->sum)
-        return known->id;
-    rows = db_select(&s->db, "SELECT min(id) FROM order_rows WHERE status = ? AND since_ms = ?",
-                     DB_INT(status), DB_INT(now.since_ms));
-    id = db_next(&rows) ? db_text(&rows) : NULL;
-    if (!id)
-        return NULL;
-    utf8_copy(now.id, sizeof(now.id), id);
-    *known = now;
-    return known->id;
-}
-
 static void take_oldest(const struct taking *t, size_t status, struct status_summary *s)
 {
     int64_t since_ms;
-    const char *id = find_oldest(t->store, status, &since_ms);
+    const char *id = store_oldest_find(t->store, (int64_t)status, &since_ms);
 
     if (!id ||
         (*s->oldest_id && (since_ms > s->oldest_since_ms ||

@@ -56,8 +56,23 @@ TEST(the_oldest_of_a_batch_is_its_first_id_while_orders_leave_and_join_it)
     EVENT("b000", "PAID");
     assert_string_equal(tracked_status("CREATED")->oldest_id, "b001");
     EVENT("b149", "PAID");
-    EVENT("a", "CREATED", AGO(HOURS(3)));
+    EVENT("a", "CREATED", AGO(HOURS(3))); /* b001 is still there */
     assert_string_equal(tracked_status("CREATED")->oldest_id, "a");
+}
+
+TEST(the_oldest_of_a_batch_changes_when_as_many_orders_join_it_as_leave_it)
+{
+    EVENT("a", "PAID", AGO(HOURS(3)));
+    EVENT("x", "CREATED", AGO(HOURS(4)));
+    EVENT("y", "CREATED", AGO(HOURS(4)));
+    for (int i = 0; i < 150; i++)
+        EVENT(format_text("b%03d", i).text, "PAID", AGO(HOURS(3)));
+    assert_string_equal(tracked_status("PAID")->oldest_id, "a");
+    EVENT("a", "SHIPPED");
+    EVENT("b000", "SHIPPED");
+    EVENT("x", "PAID", AGO(HOURS(3)));
+    EVENT("y", "PAID", AGO(HOURS(3)));
+    assert_string_equal(tracked_status("PAID")->oldest_id, "b001");
 }
 
 TEST(statuses_are_in_the_order_in_which_orders_reach_them)
