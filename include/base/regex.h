@@ -7,3 +7,13 @@
 /* Returns true if the text matches an extended regular expression. Case is ignored. `parts` gets
  * the whole match and the first groups, `count` in all, as regexec(3) gives them; or it is NULL. */
 bool regex_matches(const char *text, const char *form, regmatch_t *parts, size_t count);
+
+/* A static variable for an expression that is used often: compiling takes far longer than matching.
+ * Set only `form`. */
+struct regex_kept {
+    const char *form;
+    bool is_compiled;
+    regex_t regex;
+};
+
+bool regex_kept_matches(const char *text, struct regex_kept *kept);

@@ -110,14 +110,16 @@ char *tracker_path_name(const char *path)
 
 bool tracker_path_is_other_file(const char *path)
 {
-    static const char form[] =
-        "[.]((state([.]tmp)?|dismissed|actions|pid|gz|xz|bz2|zst|lz4|Z)|torn-[^/]*)$";
+    static struct regex_kept other = {
+        .form = "[.]((state([.]tmp)?|dismissed|actions|pid|gz|xz|bz2|zst|lz4|Z)|torn-[^/]*)$"};
 
-    return regex_matches(path, form, NULL, 0);
+    return regex_kept_matches(path, &other);
 }
 
 bool tracker_path_is_older(const char *path, const char *journal)
 {
+    static struct regex_kept infix = {.form = "^([.][0-9]" DATE "*|[-_][0-9]" DATE "{7,})$"};
+    static struct regex_kept suffix = {.form = "^(~|[._-](old|bak|orig|save|[0-9]" DATE "*))$"};
     size_t stem = stem_len(journal);
     size_t end = strlen(journal) - stem;
     size_t len = strlen(path);
@@ -128,10 +130,9 @@ bool tracker_path_is_older(const char *path, const char *journal)
     if (end > 0 && len > stem + end && strncmp(path, journal, stem) == 0 &&
         strcmp(path + len - end, journal + stem) == 0) {
         strbuf_add(&between, path + stem, len - stem - end);
-        if (regex_matches(between.data, "^([.][0-9]" DATE "*|[-_][0-9]" DATE "{7,})$", NULL, 0))
+        if (regex_kept_matches(between.data, &infix))
             return true;
     }
     return strncmp(path, journal, stem + end) == 0 &&
-           regex_matches(path + stem + end, "^(~|[._-](old|bak|orig|save|[0-9]" DATE "*))$", NULL,
-                         0);
+           regex_kept_matches(path + stem + end, &suffix);
 }
