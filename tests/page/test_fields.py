@@ -51,6 +51,14 @@ class Fields(test_page.PageTest):
         self.tab.wait(".range .chip", TEXT)
         self.check_view("filtered")
 
+    def test_a_list_can_be_asked_without_what_its_orders_have_in_common(self):
+        self.outage("Sunpay")
+        whole, brief = (self.tab.value(f"fetch('list?status=cancelled{more}').then((answer) => answer.json())")
+                        for more in ("", "&no_common"))
+        self.assertEqual(whole["common"][0]["value"], "Sunpay")
+        self.assertEqual(brief["common"], [])
+        self.assertEqual([row["id"] for row in brief["rows"]], [row["id"] for row in whole["rows"]])
+
     def test_odd_values_stay_text_and_select_only_their_orders(self):
         for n, name in enumerate(ODD):
             self.event(10, f"SO-{n}", "created", name=name)

@@ -11,7 +11,8 @@
 #define DAYS_MAX        400
 
 /* The arguments that a page's address has besides its filters. Scripts add `_` against caches. */
-#define NO_CONDITIONS "refused, sort, page, rows, column, utc_offset, decimal_comma, key, _"
+#define NO_CONDITIONS \
+    "refused, sort, page, rows, column, utc_offset, decimal_comma, no_common, key, _"
 
 static bool is(const struct httpd_pair *a, const char *name)
 {
@@ -52,6 +53,7 @@ static int read_form(struct list_request *out, const struct httpd_arguments *arg
     long page = 1;
     long rows = LIST_PAGE_ROWS;
     long offset_mins = 0;
+    bool skips_common = is_csv;
     int rc = 0;
 
     for (size_t i = 0; i < arguments->count && rc == 0; i++) {
@@ -59,6 +61,7 @@ static int read_form(struct list_request *out, const struct httpd_arguments *arg
 
         q->of_refusals |= is(a, "refused");
         out->has_decimal_comma |= is(a, "decimal_comma");
+        skips_common |= is(a, "no_common");
         if (is(a, "sort"))
             rc = read_sort(a->value, q, e);
         else if (is(a, "page"))
@@ -70,7 +73,8 @@ static int read_form(struct list_request *out, const struct httpd_arguments *arg
     }
     if (rc < 0)
         return -1;
-    q->needs_sums = q->needs_common = !is_csv;
+    q->needs_sums = !is_csv;
+    q->needs_common = !skips_common;
     q->max_rows = is_csv ? LIST_CSV_ROWS : (size_t)rows;
     q->skip = is_csv ? 0 : (size_t)(page - 1) * q->max_rows;
     out->offset_s = (int)offset_mins * 60;

@@ -132,7 +132,7 @@ export async function ordersView(shop) {
 export async function overdueCard(shop) {
   if (!countOverdue(shop.report)) return null;
   const overdue = { orders: true, overdue: true, sort: 'since' };
-  const { count, rows } = await askList(address({ ...overdue, rows: `${ON_OVERVIEW}` }));
+  const { count, rows } = await askList(address({ ...overdue, rows: `${ON_OVERVIEW}`, no_common: true }));
   return count && card('overdue', 'Longest overdue', link(address(overdue), `${number(count)} overdue`), table([
     { title: 'Order', cell: (o) => [...orderCell(o), o.refusal && ' ', ...refusalBadges(o.refusal)] },
     { title: 'Status', cell: (o) => statusLabel(shop, o.status) },
