@@ -28,9 +28,15 @@ setup() {
   } >tracker.events
 }
 
+# Other programs change the free space of the disk between two reports.
+without_free_space() {
+  sed -E 's/[0-9.]+ [kMGT]?B free/some free/'
+}
+
 # same WORDS OPTIONS: both command lines print the same, and end with the same status.
 same() {
-  diff <(eval "monitor $1" 2>&1 || echo "status $?") <(eval "monitor $2" 2>&1 || echo "status $?")
+  diff <({ eval "monitor $1" 2>&1 || echo "status $?"; } | without_free_space) \
+    <({ eval "monitor $2" 2>&1 || echo "status $?"; } | without_free_space)
 }
 
 journals_of() { # ARGUMENT...
@@ -109,7 +115,7 @@ journals_of() { # ARGUMENT...
     run -0 --separate-stderr timeout 20 monitor $question $option
     [[ $stderr == *"monitor: ${option% *} has no effect on "* ]] || fail "$question $option: $stderr"
     # shellcheck disable=SC2086
-    [ "$output" = "$(monitor $question)" ]
+    [ "$(without_free_space <<<"$output")" = "$(monitor $question | without_free_space)" ]
   done <<'END'
 --orders --json|--watch 1
 --order 1007 --json|--watch 1
