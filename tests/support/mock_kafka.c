@@ -62,6 +62,16 @@ void mock_kafka_create(struct mock_kafka *m, const char *topic, int partitions)
     assert_int_equal(rd_kafka_mock_topic_create(m->cluster, topic, partitions, 1), 0);
 }
 
+void mock_kafka_set_group_times(struct mock_kafka *m)
+{
+    config_set_property(&m->cfg, "session.timeout.ms", "4000", "test");
+    config_set_property(&m->cfg, "heartbeat.interval.ms", "300", "test");
+    /* Unlike Kafka, the mock cluster ends the session of a member that waits to join, and never
+     * answers it. That happens when this process stalls. The member asks again after this time,
+     * which is five minutes by default. */
+    config_set_property(&m->cfg, "max.poll.interval.ms", "20000", "test");
+}
+
 #define NEVER_MS 3600000
 
 void mock_kafka_delay(struct mock_kafka *m, int16_t api_key, int delay_ms, rd_kafka_resp_err_t err)

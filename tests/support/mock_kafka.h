@@ -51,6 +51,9 @@ void mock_kafka_close(struct mock_kafka *m);
 void mock_kafka_set(struct mock_kafka *m, const char *key, const char *value);
 void mock_kafka_create(struct mock_kafka *m, const char *topic, int partitions);
 
+/* Sets short times for the members of a group. */
+void mock_kafka_set_group_times(struct mock_kafka *m);
+
 /* Answers one future request of this kind with `err`, `delay_ms` late. Several calls apply to one
  * request each, in order. */
 void mock_kafka_delay(struct mock_kafka *m, int16_t api_key, int delay_ms, rd_kafka_resp_err_t err);

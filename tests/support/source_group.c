@@ -130,8 +130,7 @@ int group_set_up(void **state)
 
     mock_kafka_open(&f->kafka);
     mock_kafka_create(&f->kafka, GROUP_TOPIC, GROUP_PARTITIONS);
-    config_set_property(&f->kafka.cfg, "session.timeout.ms", "4000", "test");
-    config_set_property(&f->kafka.cfg, "heartbeat.interval.ms", "300", "test");
+    mock_kafka_set_group_times(&f->kafka);
     config_set_property(&f->kafka.cfg, "fetch.wait.max.ms", "10", "test");
     config_set_property(&f->kafka.cfg, "auto.commit.interval.ms", "100", "test");
     *state = f;
