@@ -48,7 +48,7 @@ enum kafka_admin_result kafka_admin_turn(struct kafka_admin *a, int wait_ms,
 /* Repeats kafka_admin_turn until it returns KAFKA_ADMIN_GOOD, then waits for the leaders of the
  * orders topic to answer too: the broker in kafka.broker may answer and still advertise addresses
  * that cannot be reached. Returns 0, or -1 with the reason in `e` after `timeout_ms`, when a stop
- * is requested, or, with `fails_early`, as soon as Kafka is unavailable. */
+ * is requested, or, with `fails_early`, as soon as Kafka is unavailable and not merely slow. */
 int kafka_admin_reach(struct kafka_admin *a, int64_t timeout_ms, bool fails_early,
                       struct kafka_cluster *cluster, struct err *e);
 

@@ -235,8 +235,10 @@ int kafka_admin_reach(struct kafka_admin *a, int64_t timeout_ms, bool fails_earl
         if (result == KAFKA_ADMIN_GOOD && is_known)
             return 0;
         is_known |= result == KAFKA_ADMIN_GOOD;
-    } while (clock_now_ms() < deadline && stop_count() == 0 &&
-             !(fails_early && result == KAFKA_ADMIN_UNAVAILABLE));
+        if (fails_early && result == KAFKA_ADMIN_UNAVAILABLE &&
+            !kafka_client_may_be_slow(&a->client))
+            break;
+    } while (clock_now_ms() < deadline && stop_count() == 0);
     if (result == KAFKA_ADMIN_GOOD)
         err_set(e, ERR_RUNTIME, "no answer from the brokers that lead the partitions");
     return -1;

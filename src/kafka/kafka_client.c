@@ -96,6 +96,11 @@ void kafka_client_delayed(struct kafka_client *c)
         note_down(c);
 }
 
+bool kafka_client_may_be_slow(const struct kafka_client *c)
+{
+    return c->reason.name && strcmp(c->reason.name, KAFKA_REASON_SILENT) == 0;
+}
+
 static void note_reason(struct kafka_client *c, const char *text)
 {
     int64_t now = clock_now_ms();

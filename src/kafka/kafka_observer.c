@@ -84,7 +84,7 @@ int kafka_observer_reach(struct kafka_observer *o, int64_t timeout_ms, struct er
 
 bool kafka_observer_is_down(const struct kafka_observer *o)
 {
-    return o->reader.client.is_down;
+    return o->reader.client.is_down && !kafka_client_may_be_slow(&o->reader.client);
 }
 
 const char *kafka_observer_cluster_id(const struct kafka_observer *o)

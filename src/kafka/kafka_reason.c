@@ -46,8 +46,9 @@ struct row {
     "it has not expired"
 
 /* Name, reason and remedy that several texts have. */
-#define UNREACHED  "unreachable", "it cannot be reached", CHECK_NETWORK
-#define UNANSWERED "no_answer", "it accepts the connection but does not answer", CHECK_NOT_STUCK
+#define UNREACHED "unreachable", "it cannot be reached", CHECK_NETWORK
+#define UNANSWERED \
+    KAFKA_REASON_SILENT, "it accepts the connection but does not answer", CHECK_NOT_STUCK
 #define CLIENT_REFUSED \
     "client_certificate_rejected", "the broker rejects our client certificate", RENEW_CLIENT
 #define CLIENT_UNKNOWN             \
@@ -81,7 +82,7 @@ static const struct row rows[] = {
     {"no progress in state TRY_CONNECT", WITH_OAUTH | IS_VAGUE, LACKS_TOKEN},
     {"no progress in state", IS_ADDRESS, UNANSWERED},
     {"onnection setup timed out", IS_ADDRESS, UNANSWERED},
-    {"request(s) timed out", IS_VAGUE, "no_answer", "it does not answer", CHECK_NOT_STUCK},
+    {"request(s) timed out", IS_VAGUE, KAFKA_REASON_SILENT, "it does not answer", CHECK_NOT_STUCK},
     {"ApiVersionRequest failed: Local: Timed out", IS_VAGUE, UNANSWERED},
 
     /* From our own check of the broker's certificate, see kafka_client.c. */

@@ -243,6 +243,26 @@ names_it() {
   done
 }
 
+@test "--preflight waits for a busy broker as long as kafka.connect_timeout_ms says" {
+  local file pid pids=() broker
+  broker=$(<"$KAFKA_DIR/kafka.pid")
+  make_topics 1
+  printf 'trace:\n  topics:\n    %s: {id_path: id}\n' "$KAFKA_TOPIC" >trace.yaml
+  kill -STOP "$broker"
+  for file in /dev/null trace.yaml; do
+    start_in_background "${#pids[@]}.out" "$ROOT/bin/tracker" -c "$file" --preflight -s kafka.connect_timeout_ms=300000
+    pids+=("$started_pid")
+  done
+  run "$ROOT/bin/tracker" --preflight -s kafka.connect_timeout_ms=8000
+  kill -CONT "$broker"
+  [[ $status -eq 1 && $output == *"no answer from Kafka"* ]] || fail "$output"
+  for pid in "${pids[@]}"; do
+    wait_for is_gone "$pid"
+  done
+  grep '^ok  *Kafka: ' 0.out
+  grep '^ok  *Kafka: ' 1.out
+}
+
 @test "a missing permission is named with what it is for" {
   local admin=("$ROOT/tests/support/kafka_admin.py" "127.0.0.1:$PORT_PLAIN") guest
   export KAFKA_BROKER=127.0.0.1:$PORT_LOGIN
