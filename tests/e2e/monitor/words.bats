@@ -33,10 +33,15 @@ without_free_space() {
   sed -E 's/[0-9.]+ [kMGT]?B free/some free/'
 }
 
-# same WORDS OPTIONS: both command lines print the same, and end with the same status.
+answer_to() { # COMMAND_LINE
+  { eval "monitor $1" 2>&1 || echo "status $?"; } | without_free_space
+}
+
+# same WORDS OPTIONS: both command lines print the same, and end with the same status. They run one after the other,
+# since a check waits only briefly for another monitor that holds the store.
 same() {
-  diff <({ eval "monitor $1" 2>&1 || echo "status $?"; } | without_free_space) \
-    <({ eval "monitor $2" 2>&1 || echo "status $?"; } | without_free_space)
+  answer_to "$1" >first.out
+  answer_to "$2" | diff first.out -
 }
 
 journals_of() { # ARGUMENT...
