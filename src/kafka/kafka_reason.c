@@ -80,6 +80,8 @@ static const struct row rows[] = {
     {"no progress in state CONNECT", IS_ADDRESS, UNREACHED},
     /* librdkafka does not begin to connect before it has a token. */
     {"no progress in state TRY_CONNECT", WITH_OAUTH | IS_VAGUE, LACKS_TOKEN},
+    /* Otherwise this is the pause between two attempts, and says nothing about the broker. */
+    {"no progress in state TRY_CONNECT", IS_ADDRESS | IS_VAGUE, UNREACHED},
     {"no progress in state", IS_ADDRESS, UNANSWERED},
     {"onnection setup timed out", IS_ADDRESS, UNANSWERED},
     {"request(s) timed out", IS_VAGUE, KAFKA_REASON_SILENT, "it does not answer", CHECK_NOT_STUCK},

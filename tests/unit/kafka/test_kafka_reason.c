@@ -278,6 +278,17 @@ TEST(a_connection_without_progress_has_a_reason)
     assert_string_equal(r.text, "kafka:9092: it accepts the connection but does not answer");
 }
 
+TEST(the_pause_between_two_attempts_does_not_hide_why_the_last_one_failed)
+{
+    static const char pauses[] = "kafka:9092/bootstrap: no progress in state TRY_CONNECT";
+    struct kafka_reason r = {0};
+
+    assert_true(kafka_reason_read(&r, &plain, pauses));
+    kafka_reason_read(&r, &plain, "kafka:9092/bootstrap: Connect failed: Connection refused");
+    assert_false(kafka_reason_read(&r, &plain, pauses));
+    assert_string_equal(r.text, "kafka:9092: the connection is refused");
+}
+
 TEST(a_connection_that_waits_for_a_token_does_not_hide_why_there_is_none)
 {
     static const char waits[] = "kafka:9092/bootstrap: no progress in state TRY_CONNECT";
