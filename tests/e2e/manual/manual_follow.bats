@@ -46,11 +46,11 @@ has_caught_up() { # start.sh waits only 15 s for that
 # bats test_tags=short
 @test "trace.md: the example shop, and then a Kafka of one's own" {
   cd "$checkout"
-  replaces HOST:PORT '$(scripts/local_kafka.sh address "$OWN_KAFKA")'
-  replaces 9464 "$(random_free_port)"
-  replaces ORDER_ID 1007
   replaces 7302 '$(./bin/monitor -c trace.yaml --routes | awk "/ done /{ print \$3; exit }")'
+  replaces ORDER_ID 1007
   replaces ORDER_TOPIC shop.payments
+  replaces 9464 "$(random_free_port)"
+  replaces HOST:PORT '$(scripts/local_kafka.sh address "$OWN_KAFKA")' # last, since a port may contain 7302 or 9464
   not_run 'kafka-acls *' "Kafka's tools are not installed; security.bats grants exactly these permissions"
 
   prints './start.sh --shop' '4 topics with orders, 3 services, 1 retry topic, 1 dead letter topic'
