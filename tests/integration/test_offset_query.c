@@ -145,8 +145,10 @@ TEST(a_leader_that_does_not_answer_holds_up_its_own_partitions_only)
     rd_kafka_mock_broker_set_rtt(cluster, 1, 50); /* far away */
     rd_kafka_mock_broker_set_down(cluster, 2);
     answer = NULL;
-    /* The first query may ask the broker that has just gone for the leaders, and learn nothing. */
-    MOCK_WAIT(answer && answer->count > 0, answer = offset_query_turn(query, NULL));
+    /* A query learns nothing if it asks the broker that has just gone for the leaders, or if this
+     * process stalls until its time is over. */
+    MOCK_WAIT(answer && answer->unknown_count < answer->count,
+              answer = offset_query_turn(query, NULL));
     assert_int_equal(answer->unknown_count, 1);
     for (int32_t p = 0; p < PARTITIONS; p++) {
         assert_int_equal(answer->partitions[p].low, p == 1 ? -1 : 0);
