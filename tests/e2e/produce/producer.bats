@@ -106,7 +106,7 @@ hex() {
     run --separate-stderr timeout "$WAIT_SECONDS" "$ROOT/bin/producer" --interval-ms 0 --input "$file" -s kafka.topic="$KAFKA_TOPIC-$file"
     [ "$status" -eq 0 ]
     [[ $output == "sent 5, acknowledged 5, failed 0"* ]]
-    [ -z "$stderr" ]
+    [ -z "$(grep -v -e "no_answer" -e "Kafka is available again" <<<"$stderr")" ] # a busy broker may be reported
     kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC-$file" -C -e -q -o beginning -f '%k %s\n' >"$file.sent"
   done
   jq -r '"\(.order_id) \(tojson)"' lines | cmp - lines.sent
