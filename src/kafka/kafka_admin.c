@@ -98,7 +98,9 @@ static enum kafka_admin_result ask(struct kafka_admin *a, void (*request)(void *
         a->not_before_ms = clock_now_ms() + PAUSE_MS;
     kafka_client_explain(&a->client, "no answer from Kafka", e);
     /* The first failure proves little: a host name may have several addresses. */
-    return clock_now_ms() - a->up_ms >= SURE_MS ? KAFKA_ADMIN_UNAVAILABLE : KAFKA_ADMIN_WAITING;
+    if (!a->client.is_down || clock_now_ms() - a->up_ms < SURE_MS)
+        return KAFKA_ADMIN_WAITING;
+    return KAFKA_ADMIN_UNAVAILABLE;
 }
 
 static enum kafka_admin_result read_topics(struct kafka_admin *a, int wait_ms,
