@@ -284,9 +284,12 @@ static int reach(struct kafka_observer *observer, int timeout_ms, struct err *wh
 {
     int64_t deadline = clock_now_ms() + timeout_ms;
 
-    while (kafka_observer_reach(observer, REACH_TURN_MS, why) < 0)
-        if (kafka_observer_is_down(observer) || clock_now_ms() >= deadline || stop_count() > 0)
+    while (kafka_observer_reach(observer, REACH_TURN_MS, why) < 0) {
+        if (stop_count() > 0)
+            return err_set(why, ERR_RUNTIME, "stopped before it answered");
+        if (kafka_observer_is_down(observer) || clock_now_ms() >= deadline)
             return -1;
+    }
     return 0;
 }
 

@@ -263,6 +263,24 @@ names_it() {
   grep '^ok  *Kafka: ' 1.out
 }
 
+is_connecting() { # PID of a tracker
+  [ "/proc/$1/exe" -ef "$ROOT/bin/tracker" ] && [ -n "$(find "/proc/$1/fd" -lname 'socket:*')" ]
+}
+
+@test "--preflight does not blame a silent broker when it is stopped" {
+  local file
+  start_servers
+  export KAFKA_BROKER=127.0.0.1:$silent
+  printf 'trace:\n  topics:\n    orders: {id_path: id}\n' >trace.yaml
+  for file in /dev/null trace.yaml; do
+    start_in_background "${file##*/}.out" "$ROOT/bin/tracker" -c "$file" --preflight -s kafka.connect_timeout_ms=300000
+    wait_for is_connecting "$started_pid"
+    kill -TERM "$started_pid"
+    ends_with 1 "$started_pid"
+    grep '^wrong  *Kafka: stopped before it answered' "${file##*/}.out"
+  done
+}
+
 @test "a missing permission is named with what it is for" {
   local admin=("$ROOT/tests/support/kafka_admin.py" "127.0.0.1:$PORT_PLAIN") guest
   export KAFKA_BROKER=127.0.0.1:$PORT_LOGIN
