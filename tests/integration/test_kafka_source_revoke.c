@@ -81,6 +81,8 @@ TEST(a_commit_that_is_not_answered_before_the_release_is_logged)
     struct group *f = *state;
     struct member *m = &f->a;
 
+    /* A cooperative member that is alone keeps its partitions in a rebalance. */
+    config_set_property(&f->kafka.cfg, "partition.assignment.strategy", "range", "test");
     group_write(f, 0, 0, 5);
     member_open(f, m);
     member_join(m);
