@@ -16,4 +16,5 @@ struct regex_kept {
     regex_t regex;
 };
 
+/* Matches as regex_matches does. The first call compiles the expression, which is never freed. */
 bool regex_kept_matches(const char *text, struct regex_kept *kept);

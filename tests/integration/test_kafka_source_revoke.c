@@ -51,8 +51,8 @@ static struct {
 typedef void on_commit(rd_kafka_t *rk, rd_kafka_resp_err_t err,
                        rd_kafka_topic_partition_list_t *offsets, void *opaque);
 
-/* Replaces librdkafka's function, which it calls. The mock cluster can delay an answer only for a
- * fixed time, and holds up the member's heartbeats with it. */
+/* Wraps librdkafka's function to hold an answer back. The mock cluster can delay an answer only for
+ * a fixed time, and that delay also holds up the member's heartbeats. */
 rd_kafka_resp_err_t rd_kafka_commit_queue(rd_kafka_t *rk,
                                           const rd_kafka_topic_partition_list_t *offsets,
                                           rd_kafka_queue_t *queue, on_commit *callback,

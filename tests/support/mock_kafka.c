@@ -67,8 +67,8 @@ void mock_kafka_set_group_times(struct mock_kafka *m)
     config_set_property(&m->cfg, "session.timeout.ms", "4000", "test");
     config_set_property(&m->cfg, "heartbeat.interval.ms", "300", "test");
     /* Unlike Kafka, the mock cluster ends the session of a member that waits to join, and never
-     * answers it. That happens when this process stalls. The member asks again after this time,
-     * which is five minutes by default. */
+     * answers the join. That happens when this process stalls. The member asks again after this
+     * time, which is five minutes by default. */
     config_set_property(&m->cfg, "max.poll.interval.ms", "20000", "test");
 }
 

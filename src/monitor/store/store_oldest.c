@@ -1,7 +1,9 @@
-/* Finds the order that has been in a status longest. Of several, the first id counts.
+/* Finds the order that has been in a status longest. Among orders with the same time, the
+ * first id counts.
  *
  * A batch, or a date without a time, gives thousands of orders the same time. Reading all their ids
- * is slow, so the result is kept until that order leaves, or an earlier id joins it. */
+ * is slow, so the result is kept until that order leaves the status, or until an order with an
+ * earlier id joins the batch. */
 
 #include "monitor/store/store_internal.h"
 
