@@ -279,7 +279,6 @@ bool store_begin(struct store *s, bool writes)
 void store_doubt(struct store *s)
 {
     s->as_of_ms = 0;
-    hash_table_release(&s->oldest); /* the rows may get other numbers */
     store_set_state(&s->db, "is_partial", true);
 }
 
