@@ -33,3 +33,8 @@ struct record_id {
 
 /* The headers of the record must have been read. Pure. */
 struct record_id record_id_of(const struct message *m);
+
+/* True if the record has the headers of a redrive, but another key or value than the record that
+ * was redriven. Kafka Streams and Camel copy the headers of an event into the events that follow
+ * from it. Pure. */
+bool record_id_is_passed_on(const struct message *m);

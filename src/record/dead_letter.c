@@ -15,6 +15,7 @@
 static const char VALUE_OMITTED[] = "dlq.value-omitted";
 static const char HEADERS_OMITTED[] = "dlq.headers-omitted";
 static const char KEY_OMITTED[] = "dlq.key-omitted";
+static const char REPLAY_COUNT[] = "dlq.replay-count";
 static const char YES[] = "true";
 
 static const char *const own_names[] = {
@@ -127,7 +128,7 @@ static void keep_first_failure(struct header_list *own, const struct header *ori
     const struct header *first = header_find(original, count, "dlq.first-failure-ms");
 
     if (!first || first->value_len > NUMBER_MAX_BYTES ||
-        !header_find(original, count, "dlq.replay-count"))
+        !header_find(original, count, REPLAY_COUNT))
         return;
     for (size_t i = 0; i < own->count; i++)
         if (strcmp(own->items[i].name, first->name) == 0)
@@ -157,6 +158,7 @@ void dead_letter_build(const struct message *m, const struct dead_letter_facts *
 {
     struct header_list own = {.arena = arena};
     struct header *all = arena_alloc(arena, (m->header_count + OWN_HEADERS_MAX) * sizeof(*all));
+    bool is_passed_on = record_id_is_passed_on(m); /* then it has never failed before */
 
     *out = *m;
     out->topic = topic;
@@ -166,10 +168,16 @@ void dead_letter_build(const struct message *m, const struct dead_letter_facts *
     add_facts(&own, m, facts);
     if (facts->form == DEAD_LETTER_WHOLE) /* the others cannot be redriven */
         add_text(&own, RECORD_ID_HEADER, record_id_of(m).text);
-    keep_first_failure(&own, m->headers, m->header_count);
-    for (size_t i = 0; i < m->header_count; i++)
-        if (!dead_letter_writes(m->headers[i].name))
+    if (!is_passed_on)
+        keep_first_failure(&own, m->headers, m->header_count);
+    for (size_t i = 0; i < m->header_count; i++) {
+        const char *name = m->headers[i].name;
+
+        if (is_passed_on && strcmp(name, REPLAY_COUNT) == 0)
+            continue;
+        if (!dead_letter_writes(name))
             all[out->header_count++] = m->headers[i];
+    }
     omit_parts(&own, m, facts->form, out);
     memcpy(all + out->header_count, own.items, own.count * sizeof(*own.items));
     out->header_count += own.count;

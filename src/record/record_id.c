@@ -31,23 +31,48 @@ static bool copy_id(struct record_id *id, const char *text, size_t len)
     return strspn(id->text, allowed) == len;
 }
 
-/* Returns true with the id of the first time if the record was redriven. A redrive sends to the
- * same topic: elsewhere, a program has passed its headers on. */
-static bool find_first(struct record_id *id, const struct message *m)
-{
-    const struct header *first = header_find(m->headers, m->header_count, RECORD_ID_HEADER);
-    size_t topic_len = strlen(m->topic);
-
-    return first && header_find(m->headers, m->header_count, "dlq.replay-count") &&
-           copy_id(id, first->value, first->value_len) &&
-           strncmp(id->text, m->topic, topic_len) == 0 && id->text[topic_len] == '/' &&
-           id->text[place_len(id->text)] == '/';
-}
-
 static uint32_t content_hash(const struct message *m)
 {
     return (uint32_t)(stable_hash(stable_hash(0, m->key, m->key_len), m->value, m->value_len) >>
                       32);
+}
+
+/* Copies the id in the header of a redrive. Returns false if there is none, or only a short one. */
+static bool read_first(struct record_id *id, const struct message *m)
+{
+    const struct header *first = header_find(m->headers, m->header_count, RECORD_ID_HEADER);
+
+    if (!first || !header_find(m->headers, m->header_count, "dlq.replay-count"))
+        return false;
+    return copy_id(id, first->value, first->value_len) && id->text[place_len(id->text)] == '/';
+}
+
+static bool fits_content(const struct record_id *id, const struct message *m)
+{
+    char hash[16];
+
+    snprintf(hash, sizeof(hash), "/%08" PRIx32, content_hash(m));
+    return strcmp(strrchr(id->text, '/'), hash) == 0;
+}
+
+bool record_id_is_passed_on(const struct message *m)
+{
+    struct record_id id;
+
+    return read_first(&id, m) && !fits_content(&id, m);
+}
+
+/* Returns true with the id of the first time if the record was redriven. A redrive sends the same
+ * key and value to the same topic. Any other record has only got the headers of a redriven one. */
+static bool find_first(struct record_id *id, const struct message *m)
+{
+    size_t topic_len = strlen(m->topic);
+
+    if (!read_first(id, m))
+        return false;
+    if (strncmp(id->text, m->topic, topic_len) != 0 || id->text[topic_len] != '/')
+        return false;
+    return fits_content(id, m);
 }
 
 struct record_id record_id_of(const struct message *m)

@@ -12,6 +12,7 @@
 #include "support/fake_processor.h"
 #include "support/fake_sink.h"
 #include "support/fake_source.h"
+#include "support/redriven.h"
 #include "support/test.h"
 #include "support/valid_order.h"
 
@@ -260,24 +261,30 @@ TEST(the_mark_of_a_batch_says_whether_code_has_had_an_order)
     checkpoint_release(&saved);
 }
 
+static void take_redriven(struct fixture *f, const char *value)
+{
+    const struct message m = {
+        .key = "key", .key_len = 3, .value = value, .value_len = strlen(value)};
+
+    f->source.headers = redriven_headers(&m, "orders/2/7/1795");
+    f->source.header_count = REDRIVEN_HEADERS;
+    take(f, value);
+}
+
 /* Whether it is processed the second time, or still unreadable. */
 TEST(the_line_of_a_redriven_record_has_the_time_of_the_first_one)
 {
-    static const struct header headers[] = {{"dlq.replay-count", "1", 1},
-                                            {"dlq.first-id", "orders/2/7/1795/6", 17}};
     struct fixture *f = *state;
 
-    f->source.headers = headers;
-    f->source.header_count = 2;
     f->policy.processor = "command";
     f->policy.dlq_topic = NULL;
-    take(f, VALID_ORDER);
+    take_redriven(f, VALID_ORDER);
     assert_int_equal(f->last.first_timestamp_ms, 1795);
-    take(f, "{");
+    take_redriven(f, "{");
     assert_int_equal(f->last.outcome, RECORD_DROPPED);
     assert_int_equal(f->last.first_timestamp_ms, 1795);
     f->policy.processor = NULL; /* simulated */
-    take(f, VALID_ORDER);
+    take_redriven(f, VALID_ORDER);
     assert_int_equal(f->settled, 3);
     assert_int_equal(f->last.first_timestamp_ms, 0);
 }
@@ -446,23 +453,19 @@ static struct fake_answer note_id(void *id, const struct attempt *a)
 /* Its headers are dropped while it waits, to save memory. */
 TEST(a_redriven_record_that_has_waited_keeps_its_id)
 {
-    static const struct header headers[] = {{"dlq.replay-count", "1", 1},
-                                            {"dlq.first-id", "orders/2/7/1795/6", 17}};
     struct fixture *f = *state;
     struct record_id id;
 
-    f->source.headers = headers;
-    f->source.header_count = 2;
     f->env.breaker.allowance = 0;
     f->policy.retry.max_attempts = 1;
     f->policy.processor = "command";
     f->processor.decide = note_id;
     f->processor.decide_ctx = &id;
-    take(f, VALID_ORDER);
+    take_redriven(f, VALID_ORDER);
     assert_int_equal(state_of(f, 0), SLOT_PARKED);
     id.text[0] = '\0';
     sleep_ms(f, f->policy.breaker.pause_ms);
-    assert_string_equal(id.text, "orders/2/7/1795/6");
+    assert_string_equal(id.text, "orders/2/7/1795/4a48f970");
 }
 
 TEST(a_simulation_reads_the_headers_that_a_path_names)

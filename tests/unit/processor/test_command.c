@@ -18,6 +18,7 @@
 #include "processor/worker.h"
 #include "record/record_id.h"
 #include "support/fake_log.h"
+#include "support/redriven.h"
 #include "support/test.h"
 
 #define PATIENCE_MS 3600000 /* by the clock of the command; more than any step takes */
@@ -96,26 +97,26 @@ static int tear_down(void **state)
 static enum attempt_start start_keyed(struct fixture *f, int64_t offset, const char *key,
                                       struct attempt_result *r)
 {
-    char first_id[64];
-    int len = snprintf(first_id, sizeof(first_id), "orders/0/%d/5/6", (int)offset - 10);
-    const struct header headers[] = {{"dlq.replay-count", "1", 1},
-                                     {"dlq.first-id", first_id, (size_t)len}};
     struct message m = {.topic = "orders",
                         .offset = offset,
                         .timestamp_ms = f->timestamp_ms,
                         .key = key,
                         .key_len = key ? strlen(key) : 0,
                         .value = "{}",
-                        .value_len = 2,
-                        .headers = headers,
-                        .header_count = f->is_redriven ? 2 : 0};
+                        .value_len = 2};
     const struct order_facts order = {
         .is_json = true, .is_compact = true, .body = "{}", .body_len = 2};
-    const struct record_id id = record_id_of(&m);
+    struct record_id id;
     const struct attempt a = {
         .tag = (uint64_t)offset + 1, .message = &m, .order = &order, .id = &id, .number = 1};
-    enum attempt_start started = f->port.start(f->port.self, &a, now(), r);
+    enum attempt_start started;
+    char first[64];
 
+    snprintf(first, sizeof(first), "orders/0/%d/5", (int)offset - 10);
+    m.headers = redriven_headers(&m, first);
+    m.header_count = f->is_redriven ? REDRIVEN_HEADERS : 0;
+    id = record_id_of(&m);
+    started = f->port.start(f->port.self, &a, now(), r);
     f->port.flush(f->port.self);
     return started;
 }

@@ -299,6 +299,18 @@ TEST(the_first_failure_stays_for_a_record_that_was_redriven)
     assert_memory_equal(find(&f->out, "dlq.last-failure-ms")->value, "1795367079000", 13);
 }
 
+TEST(a_new_event_does_not_take_over_the_failures_of_the_event_whose_headers_it_has)
+{
+    const struct header original[] = {{"dlq.first-failure-ms", "1111", 4},
+                                      {"dlq.replay-count", "3", 1},
+                                      {"dlq.first-id", "orders/0/4/5/7bb16954", 21}};
+    struct fixture *f = *state;
+
+    build(f, original, 3);
+    assert_memory_equal(find(&f->out, "dlq.first-failure-ms")->value, "1795367071402", 13);
+    assert_null(find(&f->out, "dlq.replay-count"));
+}
+
 TEST(without_a_redrive_an_earlier_first_failure_is_not_believed)
 {
     const struct header original[] = {{"dlq.first-failure-ms", "1111", 4}};

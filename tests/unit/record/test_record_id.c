@@ -64,16 +64,35 @@ TEST(a_redriven_record_has_the_id_of_its_first_time)
 {
     static const struct header headers[] = {TEXT("dlq.replay-count", "2"),
                                             TEXT("dlq.id", "orders/0/9/group"),
-                                            TEXT("dlq.first-id", "orders/0/4/5/6")};
-    struct message m = {.topic = "orders", .headers = headers, .header_count = 3};
+                                            TEXT("dlq.first-id", "orders/0/4/5/7bb16954")};
+    struct message m = message;
 
-    (void)state;
-    assert_id(headers, 3, "orders/0/4/5/6");
+    m.headers = headers;
+    m.header_count = 3;
+    assert_id(headers, 3, "orders/0/4/5/7bb16954");
     assert_int_equal(record_id_of(&m).first_timestamp_ms, 5);
     m.has_short_id = true;
     assert_int_equal(record_id_of(&m).first_timestamp_ms, 5);
     m.header_count = 2;
     assert_int_equal(record_id_of(&m).first_timestamp_ms, 0);
+}
+
+TEST(a_new_event_that_has_only_got_the_headers_of_a_redriven_one_has_an_id_of_its_own)
+{
+    static const struct header headers[] = {TEXT("dlq.replay-count", "1"),
+                                            TEXT("dlq.first-id", "orders/0/4/5/7bb16954")};
+    struct message events[] = {message, message};
+
+    events[0].value = "{\"order_id\":\"a099af4d\"}";
+    events[1].key = "kez";
+    for (struct message *m = events; m < events + 2; m++) {
+        const struct record_id own = record_id_of(m);
+
+        m->headers = headers;
+        m->header_count = 2;
+        assert_string_equal(record_id_of(m).text, own.text);
+        assert_int_equal(record_id_of(m).first_timestamp_ms, 0);
+    }
 }
 
 /* Where the topic was recreated, an order that is done may have the short id of a dead letter. */
@@ -91,7 +110,7 @@ TEST(no_redriven_record_has_an_id_that_another_may_have)
 TEST(a_short_id_says_where_the_record_is_also_if_it_was_redriven)
 {
     static const struct header headers[] = {TEXT("dlq.replay-count", "2"),
-                                            TEXT("dlq.first-id", "orders/0/4/5/6")};
+                                            TEXT("dlq.first-id", "orders/0/4/5/7bb16954")};
     struct message m = message;
 
     (void)state;
@@ -108,7 +127,8 @@ TEST(a_header_that_is_no_id_is_not_believed)
         {TEXT("dlq.replay-count", "1"), TEXT("dlq.first-id", "")},
         {TEXT("dlq.replay-count", "1"), TEXT("dlq.first-id", "a/0/1\r\nx: y")},
         {TEXT("dlq.replay-count", "1"), TEXT("dlq.first-id", "a/0/1\0")},
-        {TEXT("dlq.replay-count", "1"), TEXT("dlq.first-id", "orders.raw/0/4/5/6")}, /* passed on */
+        {TEXT("dlq.replay-count", "1"),
+         TEXT("dlq.first-id", "orders.raw/0/4/5/7bb16954")}, /* passed on */
     };
     static char large[RECORD_ID_SIZE];
     const struct header too_large[] = {TEXT("dlq.replay-count", "1"),

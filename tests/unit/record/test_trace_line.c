@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "support/redriven.h"
 #include "support/test.h"
 
 #define NOON_MS INT64_C(1798286400000) /* 2026-12-26T12:00:00Z */
@@ -160,12 +161,10 @@ TEST(the_key_of_a_record_about_a_part_is_no_order)
 
 TEST(a_redriven_dead_letter_of_a_tracker_names_its_first_place)
 {
-    static const struct header headers[] = {{"dlq.first-id", "orders/1/3/1000/5f0c2a9e", 24},
-                                            {"dlq.replay-count", "1", 1}};
     struct trace_record r = record_with("{}");
 
-    r.message.headers = headers;
-    r.message.header_count = 2;
+    r.message.headers = redriven_headers(&r.message, "orders/1/3/1000");
+    r.message.header_count = REDRIVEN_HEADERS;
     trace_line_write_record(&r, &text);
     parse();
     assert_int_equal(line.first_partition, 1);

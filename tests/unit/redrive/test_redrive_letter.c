@@ -4,6 +4,7 @@
 
 #include "record/dead_letter.h"
 #include "record/record_id.h"
+#include "support/redriven.h"
 #include "support/test.h"
 
 #define TEXT(n, v)                                            \
@@ -149,11 +150,11 @@ TEST(null_stays_null_and_empty_stays_empty)
 /* Each redrive increases the count up to its limit. The time of the first failure stays. */
 TEST(every_round_counts_and_the_first_failure_stays)
 {
-    const struct header first[] = {TEXT("content-type", "x"), TEXT("dlq.first-failure-ms", "11"),
-                                   TEXT("dlq.replay-count", "1"),
-                                   TEXT("dlq.first-id", "orders/0/9/8/7")};
     struct fixture *f = *state;
     struct message m = {.topic = "orders", .value = "v", .value_len = 1};
+    const struct header *redriven = redriven_headers(&m, "orders/0/9/8");
+    const struct header first[] = {TEXT("content-type", "x"), TEXT("dlq.first-failure-ms", "11"),
+                                   redriven[0], redriven[1]};
 
     f->out = (struct message){.headers = first, .header_count = 4};
     for (int round = 2; round <= 3; round++) {
@@ -161,7 +162,7 @@ TEST(every_round_counts_and_the_first_failure_stays)
         build(f, f->out.headers, f->out.header_count);
         assert_int_equal(f->out.header_count, 5);
         assert_header(&f->out, 0, "content-type", "x", 1);
-        assert_header(&f->out, 2, "dlq.first-id", "orders/0/9/8/7", 14);
+        assert_header(&f->out, 2, "dlq.first-id", redriven[1].value, redriven[1].value_len);
         assert_header(&f->out, 3, "dlq.first-failure-ms", "11", 2);
         assert_header(&f->out, 4, "dlq.replay-count", round == 2 ? "2" : "3", 1);
     }
