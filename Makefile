@@ -147,7 +147,7 @@ FUZZ_CFLAGS := -std=c11 -D_GNU_SOURCE -Iinclude -O2 -g -fsanitize=fuzzer-no-link
 	-fno-sanitize=alignment,null,object-size,pointer-overflow -fno-sanitize-recover=all \
 	$(CORE_CFLAGS) $(TEST_CFLAGS) -Itests -MMD -MP
 FUZZ_ROOMS := base/% config/% order/% record/% $(addprefix monitor/,text/% orders/% health/% screen/% report/%) \
-	monitor/store/fact_pack.c processor/http_answer.c
+	$(addprefix actions/,command.c inbox_commands.c preview.c proof.c) monitor/store/fact_pack.c processor/http_answer.c
 FUZZ_OBJECTS := $(patsubst %.c,build/fuzz/%.o,$(filter $(addprefix src/,$(FUZZ_ROOMS)),$(filter-out %/term.c,$(CORE_SOURCES))))
 
 .PHONY: fuzz $(FUZZERS:%=fuzz-%)

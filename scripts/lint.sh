@@ -87,16 +87,17 @@ check_includes() {
       may("kafka", "config order record port watch")
       may("trace", "config order record port")
       may("discover", "order record port trace")
-      may("redrive", "config order record port journal monitor/orders monitor/read monitor/store")
+      may("actions", "config order record journal monitor/text monitor/orders monitor/store")
+      may("redrive", "config order record port journal actions monitor/orders monitor/read monitor/store")
       may("monitor/text", "order")
       may("monitor/orders", "order record monitor/text")
-      may("monitor/health", "order record monitor/text monitor/orders")
+      may("monitor/health", "order record actions monitor/text monitor/orders")
       may("monitor/read", "order record journal monitor/text monitor/orders monitor/health")
       may("monitor/store", "order record journal monitor/orders monitor/read monitor/report")
-      may("monitor/report", "order record monitor/text monitor/orders monitor/health")
-      may("monitor/screen", "order record monitor/text monitor/orders monitor/health monitor/report")
+      may("monitor/report", "order record actions monitor/text monitor/orders monitor/health")
+      may("monitor/screen", "order record actions monitor/text monitor/orders monitor/health monitor/report")
       may("monitor/notify", "config order record monitor/text monitor/orders monitor/health")
-      may("monitor/web", "config order record journal monitor/text monitor/orders monitor/health monitor/store monitor/report")
+      may("monitor/web", "config order record actions journal monitor/text monitor/orders monitor/health monitor/store monitor/report")
       # The only file that may include the library.
       place["yaml.h"] = "include/config/yaml_text.h"
       place["cjson/"] = "include/base/json_doc.h"

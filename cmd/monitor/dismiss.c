@@ -2,15 +2,14 @@
 
 #include "monitor.h"
 
+#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/standard.h"
 #include "base/utf8.h"
 #include "journal/action_file.h"
-#include "monitor/orders/story_actions.h"
-#include "monitor/store/store_record.h"
+#include "actions/plan.h"
 
 /* A text may be a part of more causes than its author has thought of. */
 static void add_causes(const struct inbox *s, struct strbuf *out)
@@ -22,55 +21,32 @@ static void add_causes(const struct inbox *s, struct strbuf *out)
     }
 }
 
-static bool is_of_closed_order(struct store *store, const struct refusal *r)
+static enum action_kind kind_of(const struct options *o)
 {
-    struct search found;
-    bool is_closed = false;
-
-    if (!actions_of_order(store_actions(store), r->id))
-        return false;
-    store_search(store, r->id, 0, &found);
-    ARRAY_EACH (order, &found.orders) {
-        ARRAY_EACH (own, &order->refusals)
-            is_closed |= (*own)->line == r->line && story_closing(order);
-    }
-    search_release(&found);
-    return is_closed;
+    return o->reopen ? ACTION_REOPENED : ACTION_DISMISSED;
 }
 
-/* Returns how many refusals of the inbox it has changed, or -1 with `e`. */
-static int64_t change_all(const struct monitor *m, const struct inbox *box, struct too_late *late,
-                          struct err *e)
+static int change_all(const struct monitor *m, const struct inbox *box, struct plan_result *result,
+                      struct err *e)
 {
     const struct options *o = m->options;
     LOCAL_STRBUF user = {0};
-    const struct action what = {.kind = o->reopen ? ACTION_REOPENED : ACTION_DISMISSED,
-                                .at_ms = m->figures.now_ms,
-                                .by = action_file_user(&user),
-                                .note = o->note};
-    ARRAY(const struct refusal *) chosen = {0};
-    size_t closed = 0;
-    int rc;
+    const struct action what = {
+        .at_ms = m->figures.now_ms, .by = action_file_user(&user), .note = o->note};
+    LOCAL_PLAN plan = {.kind = kind_of(o), .takes_long_note = true};
+    LOCAL_PLAN_PREVIEW preview = {0};
 
-    for (size_t i = box->refusals.count; i-- > 0;) {
-        const struct refusal *r = box->refusals.items[i];
-
-        if (o->reopen && r->dismissal && is_of_closed_order(m->store, r))
-            closed++;
-        else if (o->reopen ? r->dismissal != NULL : refusal_is_open(r))
-            *array_add(&chosen) = r;
-    }
-    if (closed > 0)
-        fprintf(
-            stderr,
-            "monitor: %zu left dismissed, because the order is closed; use --unclose --order ID\n",
-            closed);
-    if (chosen.count == 0)
+    plan_refusals(&plan, m->store, (const struct refusal *const *)box->refusals.items,
+                  box->refusals.count, what.at_ms, &preview);
+    if (preview.of_closed_orders > 0)
+        fprintf(stderr,
+                "monitor: %" PRId64
+                " left dismissed, because the order is closed; use --unclose --order ID\n",
+                preview.of_closed_orders);
+    if (preview.refusals == 0)
         return err_set(e, ERR_RUNTIME, "no %s refusal matches; monitor --refused lists them",
                        o->reopen ? "dismissed" : "open");
-    rc = store_record_refusals(m->store, chosen.items, chosen.count, what, late, e);
-    free(chosen.items);
-    return rc < 0 ? -1 : (int64_t)chosen.count;
+    return plan_carry_out(&plan, m->store, NULL, what, result, e);
 }
 
 static void name_unmatched(const struct options *o, const struct inbox *box)
@@ -79,7 +55,7 @@ static void name_unmatched(const struct options *o, const struct inbox *box)
     LOCAL_STRBUF text = {0};
 
     ARRAY_EACH (r, &box->refusals) {
-        if (o->reopen ? (*r)->dismissal != NULL : refusal_is_open(*r))
+        if (plan_applies(kind_of(o), *r))
             refusal_match(*r, &o->selection, &matches);
     }
     selection_write_unmatched(&matches, &o->selection, "monitor: ",
@@ -98,15 +74,17 @@ int dismiss_run(struct monitor *m, struct err *e)
     const struct inbox *box = inbox_select(all, &o->selection, &part);
     int64_t open = all->open;
     LOCAL_STRBUF out = {0}, warning = {0};
-    LOCAL_TOO_LATE late = {0};
+    LOCAL_PLAN_RESULT result = {0};
     int64_t count;
+    int rc;
 
     name_unmatched(o, box);
-    count = change_all(m, box, &late, e);
-    too_late_write(&late, "monitor: ", &warning);
+    rc = change_all(m, box, &result, e);
+    too_late_write(&result.late, "monitor: ", &warning);
     fputs(strbuf_text(&warning), stderr);
-    if (count < 0)
+    if (rc < 0)
         return -1;
+    count = result.refusals;
     open += o->reopen ? count : -count;
     if (!o->reopen)
         add_causes(box, &out);

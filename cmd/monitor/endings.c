@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "actions/command.h"
 #include "base/shell_word.h"
 #include "base/standard.h"
 #include "base/stop.h"
@@ -27,8 +28,9 @@ static void add_invocation(const struct monitor *m, struct strbuf *out)
 {
     const struct answers *a = store_answers(m->store);
 
-    inbox_add_command(&a->inbox, "monitor", "", out);
-    if (a->is_traced && !config_is_trace(m->cfg) && !m->cfg->named_file)
+    command_print(&m->invocation, "monitor", "", out);
+    if (a->is_traced && !config_is_trace(m->cfg) && !m->cfg->named_file &&
+        !m->cfg->is_file_of_variable)
         strbuf_adds(out, " -c FILE");
 }
 

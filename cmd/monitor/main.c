@@ -60,16 +60,19 @@ static const struct clock *choose_clock(void)
 /* ---- the wiring ---- */
 
 /* The commands that the inbox offers must find the same settings and journals as this monitor. */
-static void name_options(struct inbox *box, const struct config *cfg, const struct options *o,
-                         int64_t since_ms)
+static void name_options(struct invocation *i, const struct config *cfg, const struct options *o)
 {
-    box->commands.since_ms = since_ms;
-    inbox_set_invocation(box, program_invocation_name);
-    if (cfg->named_file)
-        inbox_add_option(box, "-c", cfg->named_file);
-    for (int i = 0; i < o->source_count; i++)
-        if (o->events.count || strcmp(o->sources[i].events, cfg->monitor.events_file) != 0)
-            inbox_add_option(box, "--events", o->sources[i].events);
+    /* The shell into which a command is pasted may have other variables. */
+    bool is_of_variable = strncmp(config_origin(cfg, "monitor.events_file"), "env ", 4) == 0;
+
+    invocation_set_name(i, program_invocation_name);
+    invocation_add_settings(i, cfg, &o->settings);
+    for (int at = 0; at < o->source_count; at++) {
+        const char *journal = o->sources[at].events;
+
+        if (o->events.count || is_of_variable || strcmp(journal, cfg->monitor.events_file) != 0)
+            invocation_add(i, "--events", journal);
+    }
 }
 
 static struct figures_settings settings_of(const struct config *cfg, const char *alarms_guide)
@@ -124,7 +127,8 @@ static void open_journals(struct monitor *m, const char **paths)
                                 .ignores_incidents = cfg->monitor.incidents == INCIDENTS_IGNORE,
                                 .since_ms = monitor_has_trait(m, USES_WHOLE_STORE) ? 0 : since_ms,
                                 .clock = m->clock});
-    name_options(&store_answers(m->store)->inbox, cfg, o, since_ms);
+    name_options(&m->invocation, cfg, o);
+    store_answers(m->store)->inbox.commands = (struct inbox_commands){&m->invocation, since_ms};
     m->trackers = (struct trackers){.sources = o->sources,
                                     .source_count = o->source_count,
                                     .events_kept = (size_t)cfg->monitor.max_recent_events,
@@ -170,6 +174,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     figures_release(&m.at_stop);
     trackers_release(&m.trackers);
     store_free(m.store);
+    invocation_release(&m.invocation);
     free(paths);
     free(alarms_guide);
     return status;

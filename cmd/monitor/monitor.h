@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "actions/command.h"
 #include "monitor/notify/notifier.h"
 #include "monitor/screen/panel.h"
 #include "monitor/store/store.h"
@@ -12,6 +13,7 @@
 struct monitor {
     struct trackers trackers;
     struct field_list fields;
+    struct invocation invocation; /* of the commands that it prints */
     struct store *store;
     enum store_scope scope;    /* of the refusals that are shown */
     struct activity *activity; /* what is shown: the result of trackers_activity */

@@ -8,9 +8,10 @@
 #include "base/utf8.h"
 #include "browse.h"
 #include "journal/action_file.h"
+#include "monitor/health/health.h"
 #include "monitor/orders/story_actions.h"
-#include "monitor/store/store_record.h"
-#include "monitor/web/plan.h"
+#include "actions/action_log.h"
+#include "actions/plan.h"
 
 #define NOTICE_MS   5000
 #define OUTCOME_MS  60000 /* for which an outcome that needs no attention is shown */
@@ -18,7 +19,7 @@
 
 struct operator_desk {
     struct monitor *m;
-    struct sender sender;
+    struct redrive_child child;
     struct plan plan;
     struct hash_table chosen;  /* the keys of the refusals that the dialog is about, */
     char order[ORDER_ID_SIZE]; /* or its order */
@@ -33,11 +34,11 @@ struct operator_desk *operate_open(struct monitor *m, struct err *e)
     struct operator_desk *d = mem_alloc(sizeof(*d));
 
     d->m = m;
-    d->sender.clock = m->clock;
-    d->sender.store = m->store;
+    d->child.clock = m->clock;
+    d->child.store = m->store;
     if (options_check_acting(o, e) == 0 &&
-        sender_open(&d->sender, m->cfg, &o->settings, o->sources[0].events, e) == 0 &&
-        store_record_prepare(o->sources[0].events, e) == 0)
+        redrive_child_open(&d->child, m->cfg, &o->settings, o->sources[0].events, e) == 0 &&
+        action_log_prepare(o->sources[0].events, e) == 0)
         return d;
     err_wrap(e, "--act");
     operate_close(d);
@@ -48,10 +49,10 @@ void operate_close(struct operator_desk *d)
 {
     if (!d)
         return;
-    if (d->sender.pid)
+    if (d->child.pid)
         fputs("monitor: the redrive is stopped; the refusals that it has not sent stay open\n",
               stderr);
-    sender_close(&d->sender);
+    redrive_child_close(&d->child);
     plan_release(&d->plan);
     hash_table_release(&d->chosen);
     strbuf_release(&d->progress);
@@ -123,9 +124,7 @@ static int choose(struct operator_desk *d, enum action_kind *kind, struct err *e
 static int preview(struct operator_desk *d, enum action_kind kind, struct err *e)
 {
     struct monitor *m = d->m;
-    LOCAL_STRBUF text = {0};
-    struct json_writer w = json_writer_on(&text);
-    struct cJSON *answer;
+    LOCAL_PLAN_PREVIEW shown = {0};
     int rc;
 
     if (plan_catch_up(m->store, m->clock, e) < 0)
@@ -135,18 +134,16 @@ static int preview(struct operator_desk *d, enum action_kind kind, struct err *e
     d->plan.kind = kind;
     d->plan.skips_outdated = !m->ui.dialog.with_outdated;
     d->plan.reader = PREVIEW_FOR_SCREEN;
-    json_begin_object(&w, NULL);
+    d->plan.broker = d->child.broker;
     if (kind == ACTION_SENT || kind == ACTION_DISMISSED)
-        rc = plan_refusals(&d->plan, m->store, &(struct selection){0}, &d->chosen, &m->figures, &w,
-                           e);
+        rc = plan_list(&d->plan, m->store, &(struct selection){0}, &d->chosen, m->figures.now_ms,
+                       &shown, e);
     else
-        rc = plan_order(&d->plan, m->store, d->order, &w, e);
+        rc = plan_order(&d->plan, m->store, d->order, &shown, e);
     if (rc < 0)
         return -1;
-    json_end_object(&w);
-    answer = json_doc_read(text.data, text.len);
-    dialog_show(&m->ui.dialog, kind, d->order, answer);
-    cJSON_Delete(answer);
+    health_warn_if_stale(&m->figures, &shown.text);
+    dialog_show(&m->ui.dialog, kind, &shown);
     return 0;
 }
 
@@ -160,12 +157,12 @@ static void begin(struct operator_desk *d, enum action_kind kind)
 
 /* ---- the confirmation ---- */
 
-static void report(struct operator_desk *d, const struct cJSON *answer)
+static void report(struct operator_desk *d, const struct plan_result *result)
 {
-    const char *too_late = json_doc_text(json_doc_get(answer, "too_late"), "text");
-    int64_t count = json_doc_integer(json_doc_get(answer, "refusals"), 0);
-    int64_t gone = json_doc_integer(json_doc_get(answer, "gone"), 0);
+    int64_t count = result->refusals;
+    int64_t gone = result->gone;
     LOCAL_STRBUF text = {0};
+    LOCAL_STRBUF too_late = {0};
 
     if (d->plan.kind == ACTION_DISMISSED)
         strbuf_addf(&text, "%s refusal%s dismissed", format_count(count).text,
@@ -181,8 +178,9 @@ static void report(struct operator_desk *d, const struct cJSON *answer)
         notice(d, format_text("%s had changed since the preview, and %s left out",
                               format_count(gone).text, gone == 1 ? "was" : "were")
                       .text);
-    if (too_late)
-        ui_show_detail(&d->m->ui, too_late);
+    too_late_write(&result->late, "", &too_late);
+    if (too_late.len > 0)
+        ui_show_detail(&d->m->ui, too_late.data);
 }
 
 /* After a failure the dialog stays, so that one can shorten the note or wait for a redrive. */
@@ -191,28 +189,20 @@ static void confirm(struct operator_desk *d)
     struct monitor *m = d->m;
     struct dialog *dialog = &m->ui.dialog;
     LOCAL_STRBUF user = {0};
-    LOCAL_STRBUF text = {0};
-    struct json_writer w = json_writer_on(&text);
-    struct action what = {.kind = d->plan.kind,
-                          .at_ms = clock_wall_ms(m->clock),
-                          .by = action_file_user(&user),
-                          .note = dialog->note.len > 0 ? dialog->note.data : NULL};
-    struct cJSON *answer;
+    const struct action what = {
+        .at_ms = clock_wall_ms(m->clock), .by = action_file_user(&user), .note = dialog->note.data};
+    LOCAL_PLAN_RESULT result = {0};
     struct err e = {0};
 
-    json_begin_object(&w, NULL);
-    if (plan_catch_up(m->store, m->clock, &e) < 0 || action_check(&what, &e) < 0 ||
-        plan_carry_out(&d->plan, m->store, &d->sender, &what, &w, &e) < 0) {
+    if (plan_catch_up(m->store, m->clock, &e) < 0 ||
+        plan_carry_out(&d->plan, m->store, &d->child, what, &result, &e) < 0) {
         dialog_return(dialog, e.text);
         return;
     }
-    json_end_object(&w);
     dialog_close(dialog);
     if (m->ui.work && !m->ui.shows_story && !*d->plan.order)
         worklist_unmark(m->ui.work);
-    answer = json_doc_read(text.data, text.len);
-    report(d, answer);
-    cJSON_Delete(answer);
+    report(d, &result);
     plan_release(&d->plan);
     d->has_warned = false;
     d->progress_due_ms = 0;
@@ -223,47 +213,32 @@ static void confirm(struct operator_desk *d)
 
 /* ---- the redrive ---- */
 
-/* The caller deletes the document. Its member `redrive` is what the page gets. */
-static struct cJSON *read_redrive(struct operator_desk *d)
-{
-    LOCAL_STRBUF text = {0};
-    struct json_writer w = json_writer_on(&text);
-
-    json_begin_object(&w, NULL);
-    sender_put(&w, "redrive", &d->sender);
-    json_end_object(&w);
-    return json_doc_read(text.data, text.len);
-}
-
 static void show_output(struct operator_desk *d)
 {
-    struct cJSON *state = read_redrive(d);
-    const struct cJSON *redrive = json_doc_get(state, "redrive");
-    const char *output = json_doc_text(redrive, d->sender.pid ? "output_so_far" : "output");
+    LOCAL_STRBUF output = {0};
 
-    if (output && *output)
-        ui_show_detail(&d->m->ui, output);
+    redrive_child_add_output(&d->child, &output);
+    if (output.len > 0)
+        ui_show_detail(&d->m->ui, output.data);
     else
         notice(d, "no redrive has said anything yet");
-    if (!d->sender.pid)
+    if (!d->child.pid)
         d->m->ui.outcome_until_ms = 0;
-    cJSON_Delete(state);
 }
 
 void operate_poll(struct operator_desk *d)
 {
     int64_t now_ms = clock_mono_ms(d->m->clock);
     LOCAL_STRBUF text = {0};
-    struct cJSON *state;
+    struct redrive_progress progress;
     bool has_trouble;
 
-    if (!d->sender.request || now_ms < d->progress_due_ms)
+    if (!d->child.request || now_ms < d->progress_due_ms)
         return;
     d->progress_due_ms = now_ms + PROGRESS_MS;
-    sender_poll(&d->sender);
-    state = read_redrive(d);
-    has_trouble = dialog_add_progress(json_doc_get(state, "redrive"), &text);
-    cJSON_Delete(state);
+    redrive_child_poll(&d->child);
+    progress = redrive_child_progress(&d->child);
+    has_trouble = dialog_add_progress(&progress, &text);
     if (has_trouble)
         strbuf_adds(&text, "; O says why");
     if (strcmp(text.data, strbuf_text(&d->progress)) == 0)
@@ -275,7 +250,7 @@ void operate_poll(struct operator_desk *d)
 
 bool operate_may_quit(struct operator_desk *d)
 {
-    if (!d->sender.pid || d->has_warned)
+    if (!d->child.pid || d->has_warned)
         return true;
     d->has_warned = true;
     notice(d, "a redrive is running; q again stops it, and the other refusals stay open");

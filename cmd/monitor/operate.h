@@ -2,7 +2,7 @@
 
 #include "monitor.h"
 
-/* --act: joins the screen's dialog to the plans and the sender of the page. */
+/* --act: joins the screen's dialog to the plans, and to the redrive that a plan starts. */
 
 struct operator_desk;
 

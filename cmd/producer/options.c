@@ -69,7 +69,8 @@ static int check_options(const struct options *o, const struct config *cfg, stru
             e, ERR_USAGE,
             "order.format: only orders of the format builtin can be generated: send your "
             "own with --input FILE, or add -s order.format=builtin");
-    return action_check(&(struct action){.note = o->note, .by = o->by}, e);
+    return action_check(&(struct action){.kind = ACTION_SENT, .note = o->note, .by = o->by},
+                        ACTION_NOTE_MAX, e);
 }
 
 static const struct arg_program producer = {
@@ -109,8 +110,9 @@ static void add_rare_args(struct options *o, struct arg_table *table)
 
         arg_rare_group("Send what a redrive has left out, with --redrive"),
         arg_flag(0, "as-is", &o->as_is,
-                 "Also send dead letters of another format, order or status. They are otherwise "
-                 "left out if the refused record itself is not available."),
+                 "Also send what the journal contradicts. That includes dead letters of another "
+                 "format, order or status, if the refused record itself is not available. Nothing "
+                 "goes to another cluster, and an unproved topic needs --to."),
         arg_flag(0, "send-diverted", &o->send_diverted,
                  "Also send what a run with --to has sent. That needs the journal, and repairs a "
                  "run to the wrong topic."),

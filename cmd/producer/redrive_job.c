@@ -9,6 +9,7 @@
 
 #include "base/rng.h"
 #include "base/stop.h"
+#include "config/secret.h"
 #include "kafka/kafka_dead_letters.h"
 
 #define PROGRESS_MS 200
@@ -217,13 +218,25 @@ static int turn_until_done(struct redrive_job *job, bool shows_progress, struct 
 int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struct err *e)
 {
     bool shows_progress = !job->options->quiet && !policy.is_dry && isatty(STDERR_FILENO);
-    const struct redrive_ports ports = {&job->letters, &job->originals, &job->sink, job->log,
-                                        clock_system()};
+    struct redrive_ports ports = {.topics = &job->letters,
+                                  .originals = &job->originals,
+                                  .sink = &job->sink,
+                                  .log = job->log,
+                                  .clock = clock_system()};
     int rc;
 
     if (open_journal(job, &policy, e) < 0 || (!policy.is_dry && open_sink(job, e) < 0))
         return -1;
     strbuf_addf(&job->group, "%s-redrive", job->cfg->kafka.consumer_group);
+    job->began_ms = clock_wall_ms(ports.clock);
+    secret_mask(&job->broker, job->cfg->kafka.broker, false);
+    policy.broker = strbuf_text(&job->broker);
+    if (policy.letter.journal.update || policy.is_dry) {
+        job->asker =
+            kafka_cluster_facts_open(job->cfg, job->group.data, (int)job->options->timeout_ms);
+        job->cluster = kafka_cluster_facts_port(job->asker);
+        ports.cluster = &job->cluster;
+    }
     job->letters = (struct dead_letter_topics){job, open_letters, close_letters};
     job->reader =
         (struct kafka_originals){job->cfg, job->group.data, (int)job->options->timeout_ms};
@@ -243,7 +256,9 @@ void redrive_job_release(struct redrive_job *job)
 {
     redrive_release(&job->redrive);
     kafka_sink_close(job->kafka);
+    kafka_cluster_facts_close(job->asker);
     history_free(job->history);
+    strbuf_release(&job->broker);
     strbuf_release(&job->group);
     trace_settings_release(&job->topics);
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "kafka/kafka_cluster_facts.h"
 #include "kafka/kafka_originals.h"
 #include "kafka/kafka_sink.h"
 #include "options.h"
@@ -16,6 +17,8 @@ struct redrive_job {
 
     struct redrive redrive; /* has the result */
     struct history *history;
+    int64_t began_ms;             /* wall clock */
+    struct strbuf broker;         /* kafka.broker, without a secret */
     struct strbuf group;          /* that has the progress */
     struct trace_settings topics; /* that a running trace has taken up */
     struct err unrecorded;        /* why the sends cannot be recorded at all */
@@ -26,6 +29,8 @@ struct redrive_job {
     struct dead_letter_topics letters;
     struct kafka_originals reader;
     struct originals originals;
+    struct kafka_cluster_facts *asker; /* NULL if a real run has no journal */
+    struct cluster_facts cluster;
 };
 
 /* Runs until the redrive is done, or a signal stops it. Returns 0, or -1 with `e`. The caller

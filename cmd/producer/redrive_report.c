@@ -26,9 +26,9 @@ void redrive_report_topics(const struct redrive_tally *t, struct strbuf *out)
 static int64_t count_unsendable(const struct redrive *r)
 {
     static const enum redrive_fate fates[] = {
-        REDRIVE_NO_VALUE,  REDRIVE_FOREIGN,       REDRIVE_ALTERED,
-        REDRIVE_NO_RECORD, REDRIVE_UNREAD,        REDRIVE_DIVERTED,
-        REDRIVE_UNTRACED,  REDRIVE_OTHER_PROGRAM, REDRIVE_UNJUDGED};
+        REDRIVE_NO_VALUE, REDRIVE_FOREIGN,  REDRIVE_ALTERED,  REDRIVE_NO_RECORD,
+        REDRIVE_UNREAD,   REDRIVE_DIVERTED, REDRIVE_UNTRACED, REDRIVE_OTHER_PROGRAM,
+        REDRIVE_UNJUDGED, REDRIVE_HELD_BACK};
     int64_t count = 0;
 
     for (size_t i = 0; i < sizeof(fates) / sizeof(*fates); i++)
@@ -253,6 +253,8 @@ void redrive_report_copies(const struct redrive *r, struct strbuf *remarks, stru
 
 void redrive_report_end(const struct redrive *r, struct strbuf *out)
 {
+    if (!r->policy.is_dry) /* the preview has them */
+        preview_write_held_back(&r->outlook.preview, "producer: ", out);
     if (r->held_events > 0)
         strbuf_addf(out,
                     "producer: %" PRId64 " later event%s left to the next run, too, so that each "

@@ -57,6 +57,18 @@ static int add_readers(const struct redrive_job *job, struct preview *p, struct 
     return p->knows_readers ? 0 : -1;
 }
 
+static void warn_of_compaction(const struct redrive_job *job, struct strbuf *out)
+{
+    ARRAY_EACH (each, &job->redrive.sources) {
+        const struct redrive_source *s = *each;
+        const char *topic = s->policy.dlq_topic;
+
+        if (job->asker && s->tally.topics.count > 0 && topic && stop_count() == 0 &&
+            job->cluster.is_compacted(job->cluster.self, topic))
+            strbuf_addf(out, "warning: topic %s: " KAFKA_COMPACTED_LETTERS "\n", topic);
+    }
+}
+
 void redrive_result_add_preview(struct redrive_job *job, struct strbuf *out)
 {
     struct redrive *r = &job->redrive;
@@ -68,7 +80,10 @@ void redrive_result_add_preview(struct redrive_job *job, struct strbuf *out)
 
     if (stop_count() == 0 && p->records > 0 && (is_dry || has_reached_others))
         rc = add_readers(job, p, &e);
+    p->broker = r->policy.broker;
     (is_dry ? preview_write : preview_write_done)(p, clock_wall_ms(clock_system()), out);
+    if (!r->policy.from_journal && r->in_flight == 0)
+        warn_of_compaction(job, out);
     if (is_dry && p->records > 0)
         history_warn_if_stale(job->history, out);
     if (rc < 0)
@@ -159,8 +174,9 @@ static bool is_needed(const struct result *result, const struct redrive_source *
 
 static bool has_failed(const struct redrive *r, const struct redrive_tally *t)
 {
-    static const enum redrive_fate failures[] = {REDRIVE_ALTERED, REDRIVE_NO_RECORD, REDRIVE_UNREAD,
-                                                 REDRIVE_DIVERTED, REDRIVE_UNJUDGED};
+    static const enum redrive_fate failures[] = {REDRIVE_ALTERED,  REDRIVE_NO_RECORD,
+                                                 REDRIVE_UNREAD,   REDRIVE_DIVERTED,
+                                                 REDRIVE_UNJUDGED, REDRIVE_HELD_BACK};
     int64_t count = t->counts.failed + t->full.count;
 
     for (size_t i = 0; i < sizeof(failures) / sizeof(*failures); i++)
@@ -237,6 +253,11 @@ static int print_total(struct result *result, struct err *e)
     const struct redrive_counts c = redrive_counts(r);
     struct strbuf *text = &result->tables;
     bool is_dry = r->policy.is_dry;
+    const struct redrive_unmet run = {.selection = &r->policy.selection,
+                                      .journal = &r->policy.letter.journal,
+                                      .began_ms = result->job->began_ms,
+                                      .is_dry = is_dry,
+                                      .has_read_all = !redrive_result_is_partial(result->job)};
 
     if (!is_dry && (c.failed > 0 || result->was_denied) && c.acknowledged == 0 &&
         c.sent <= c.failed)
@@ -244,7 +265,7 @@ static int print_total(struct result *result, struct err *e)
     if (!result->has_total || (!is_dry && result->job->options->quiet))
         return 0;
     if (!r->policy.from_journal)
-        redrive_outlook_add_unmet(&r->outlook, &r->policy.selection, &result->open, is_dry);
+        redrive_outlook_add_unmet(&r->outlook, &result->open, &run);
     redrive_result_add_preview(result->job, text);
     strbuf_adds(text, strbuf_text(&result->remarks));
     redrive_report_total(r, stop_count() > 0, text);

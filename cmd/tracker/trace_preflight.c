@@ -27,7 +27,8 @@ struct preflight {
     int timeout_ms;
     struct format format;
     struct arena arena;
-    struct trace_names groups; /* that the settings or the copies name */
+    struct trace_names letter_topics; /* that exist */
+    struct trace_names groups;        /* that the settings or the copies name */
 };
 
 static void need_group(struct preflight *p, const char *name)
@@ -146,6 +147,8 @@ static void check_topic(struct preflight *p, const struct trace_topic *t)
     snprintf(what, sizeof(what), "topic %s", t->name);
     need_group(p, t->service);
     p->cluster.find_topic(p->cluster.self, &found, p->timeout_ms);
+    if (found.answer == CLUSTER_OK && t->role == TOPIC_DEAD_LETTER)
+        trace_names_add(&p->letter_topics, t->name, strlen(t->name));
     if (found.answer == CLUSTER_OK)
         range = largest_range(p, &found);
     if (range.answer == CLUSTER_OK)
@@ -268,6 +271,7 @@ static void check_cluster(struct preflight *p)
         format_close(&p->format);
     for (size_t i = 0; i < settings->topic_count && stop_count() == 0; i++)
         check_topic(p, &settings->topics[i]);
+    kafka_preflight_note_compacted(p->cfg, &p->letter_topics, p->report);
     for (size_t i = 0; i < settings->groups.count; i++)
         need_group(p, settings->groups.items[i]);
     if (stop_count() == 0)
@@ -314,6 +318,7 @@ int trace_preflight_run(const struct config *cfg, const struct log *log,
         check_cluster(&p);
     }
     format_close(&p.format);
+    trace_names_release(&p.letter_topics);
     trace_names_release(&p.groups);
     arena_release(&p.arena);
     kafka_observer_close(observer);

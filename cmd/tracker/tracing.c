@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/stop.h"
@@ -31,7 +32,8 @@ struct tracing {
     struct cluster cluster;
     struct journal_port journal;
     struct trace trace;
-    bool is_tracing; /* `trace` was initialized */
+    char cluster_id[CHECKPOINT_CLUSTER_SIZE]; /* as the journal has it */
+    bool is_tracing;                          /* `trace` was initialized */
     bool must_restart;
 };
 
@@ -60,11 +62,23 @@ static bool find_schemas(void *registry, struct message *m)
     return schema_registry_is_ready(registry, m);
 }
 
+/* A redrive compares this id with that of its own broker. Another cluster may take over the address
+ * while the trace runs. */
+static void note_cluster(struct tracing *t)
+{
+    const char *id = kafka_observer_cluster_id(t->observer);
+
+    if (!*id || strcmp(id, t->cluster_id) == 0)
+        return;
+    snprintf(t->cluster_id, sizeof(t->cluster_id), "%s", id);
+    journal_set_cluster(t->files.journal, id);
+}
+
 static void start_trace(struct tracing *t)
 {
     const struct config *cfg = t->cfg;
-    const char *cluster_id = kafka_observer_cluster_id(t->observer);
 
+    note_cluster(t);
     t->cluster = kafka_observer_port(t->observer);
     t->journal = journal_port(t->files.journal);
     trace_init(&t->trace,
@@ -87,7 +101,7 @@ static void start_trace(struct tracing *t)
                });
     t->is_tracing = true;
     log_with(&t->files.log, EVENT_TRACKER_STARTED, NULL, LOG_TEXT("broker", cfg->kafka.broker),
-             LOG_INT("topics", (int64_t)cfg->trace.topic_count), LOG_TEXT("cluster", cluster_id),
+             LOG_INT("topics", (int64_t)cfg->trace.topic_count), LOG_TEXT("cluster", t->cluster_id),
              LOG_TEXT("librdkafka", kafka_library_version()), LOG_TEXT("processor", "trace"));
     console_say(&t->console, "tracker: traces %zu topic%s, broker %s; journal %s, log %s",
                 cfg->trace.topic_count, cfg->trace.topic_count == 1 ? "" : "s", cfg->kafka.broker,
@@ -141,6 +155,8 @@ static int follow(struct tracing *t, struct err *e)
         if (sleep_ms < 0)
             return -1;
         files_check(&t->files);
+        if (sleep_ms > 0)
+            note_cluster(t);
         schema_registry_renew(t->format.registry);
         if (t->trace.is_caught_up && !is_reported) {
             is_reported = true;

@@ -15,6 +15,7 @@ int shell_command_output(const char *command, struct strbuf *out, struct err *e)
  * gets SIGTERM when the calling thread ends. Returns its pid, or -1 with errno. */
 pid_t shell_command_start(const char *command, int in, int out, int error);
 
-/* The same for a program, without a shell. `argv` ends with NULL. */
-pid_t shell_command_start_program(const char *path, const char *const *argv, int in, int out,
-                                  int error);
+/* The same for a program, without a shell. `variables` are added to its environment, as in
+ * "NAME=value". Both arrays end with NULL. */
+pid_t shell_command_start_program(const char *path, const char *const *argv,
+                                  const char *const *variables, int in, int out, int error);

@@ -59,8 +59,17 @@ bool kafka_name_members(const struct rd_kafka_group_list *list, const char *us,
 /* Copies the cluster's id, or "" while it is not known. */
 void kafka_cluster_id(rd_kafka_t *rk, char *id, size_t size);
 
-/* Returns how long Kafka keeps the records of the topic. INT64_MAX: for ever, or this user may not
- * know it (DESCRIBE_CONFIGS). Blocks for some seconds at most. */
+/* When Kafka deletes the records of a topic. */
+struct kafka_cleanup {
+    int64_t retention_ms; /* INT64_MAX: never because of their age */
+    bool compacts;
+};
+
+/* Blocks for some seconds at most. If Kafka does not tell, as without DESCRIBE_CONFIGS, the topic
+ * seems to keep all its records. */
+struct kafka_cleanup kafka_read_cleanup(rd_kafka_t *rk, const char *name);
+
+/* Returns `retention_ms` of kafka.topic, with a client of its own. */
 int64_t kafka_read_retention(const struct config *cfg);
 
 /* The type of a local list that is destroyed when its block ends: LOCAL_LIST *list = ...; */

@@ -27,8 +27,9 @@ int kafka_observer_reach(struct kafka_observer *o, int64_t timeout_ms, struct er
 /* True if the brokers are known to be unavailable, as opposed to slow. */
 bool kafka_observer_is_down(const struct kafka_observer *o);
 
-/* Returns the cluster's id, or "" if it has none. Call it after kafka_observer_reach. */
-const char *kafka_observer_cluster_id(const struct kafka_observer *o);
+/* Returns the id that the cluster has last given, or "" if it has none. Does not wait, so call it
+ * after kafka_observer_reach. */
+const char *kafka_observer_cluster_id(struct kafka_observer *o);
 
 /* Frees; accepts NULL. No question may be in progress. Returns false if librdkafka did not end in
  * time: then the settings and the log must stay (base/async_call.h). */

@@ -36,6 +36,15 @@ void preflight_say(struct preflight_report *r, enum preflight_state state, const
 int kafka_preflight_run(const struct config *cfg, const struct log *log, struct preflight_report *r,
                         struct err *e);
 
+/* The warning about a compacted dead letter topic, after its name. */
+#define KAFKA_COMPACTED_LETTERS                                                   \
+    "it is compacted, so Kafka keeps only the last dead letter of each key; set " \
+    "cleanup.policy=delete, and send the earlier events with producer --redrive --from-journal"
+
+/* Reports a note for each of these dead letter topics that is compacted. */
+void kafka_preflight_note_compacted(const struct config *cfg, const struct trace_names *topics,
+                                    struct preflight_report *r);
+
 /* Appends a line for each permission that a redrive certainly lacks: to commit in `group` what it
  * has read of `dlq_topic`, and to write to `topics`. What cannot be checked gets no line. */
 void kafka_preflight_redrive(const struct config *cfg, const struct log *log, const char *group,

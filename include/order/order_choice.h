@@ -24,6 +24,7 @@ struct order_field {
     size_t seen_in;                  /* the number of the last one */
     size_t usable[ORDER_PATH_COUNT]; /* among them, those whose value can serve for each path */
     size_t keys;                     /* and those where it is the key of the record */
+    size_t keys_around;              /* and those where it is a part of the key */
     bool has_fraction;               /* in a number */
     bool may_be_status;              /* by its name */
     size_t vague;                    /* values such as "updated", which name no status */
@@ -69,6 +70,10 @@ bool order_choice_are_siblings(const struct order_field *a, const struct order_f
  * `changed` is not NULL, only those in which this field is another than before. */
 size_t order_choice_count_again(const struct order_fields *all, const struct order_field *id,
                                 const struct order_field *changed);
+
+/* Counts the records that have the id of an earlier one, but seem to be of another order: the key
+ * differs, and so does the customer. Without customers, each key must have its id inside. */
+size_t order_choice_count_shared_ids(const struct order_fields *all);
 
 /* Counts the events that have another value in this field than the one before them. */
 size_t order_choice_count_changes(const struct order_fields *all, const struct order_field *f);

@@ -44,14 +44,16 @@ struct action {
     const char *sent_to; /* the place of the new record */
     bool is_edited, is_from_journal;
 
-    /* Of a send with --to: see actions_sent_for. */
+    /* Of a send with --to: see action_sends_for. */
     const char *group;    /* kafka.consumer_group of the redrive */
     const char *only_for; /* the service whose retry topic has got the record */
 
     const char *topic; /* of an action about a whole order: one on which it has a record */
     int64_t event_ms;  /* of ACTION_CLOSED: the time of the newest record that the order had then */
 
-    uint64_t hash; /* set by actions_add: of this line and all before it */
+    /* Set by actions_add. */
+    uint64_t hash;             /* of this line and all before it */
+    const char *present_group; /* see struct actions */
 };
 
 /* Returns "dismissed", "sent again", and so on. */
@@ -60,8 +62,12 @@ const char *action_kind_name(enum action_kind kind);
 #define ACTION_NOTE_MAX 2000 /* characters */
 #define ACTION_NAME_MAX 100
 
-/* Checks the note and the name of a new action. Returns 0, or -1 with ERR_USAGE. */
-int action_check(const struct action *a, struct err *e);
+/* True if an action of this kind says nothing without a note. */
+bool action_needs_note(enum action_kind kind);
+
+/* Checks the note and the name of a new action, and removes a blank note. Returns 0, or -1 with
+ * ERR_USAGE. */
+int action_check(struct action *a, size_t note_max, struct err *e);
 
 /* Appends the line and its newline. */
 void action_write(const struct action *a, struct strbuf *out);
@@ -73,6 +79,8 @@ const struct action *action_copy(const struct action *a, struct arena *arena);
 struct actions {
     ARRAY(const struct action *) lines; /* as they were added */
     int64_t newest_ms;
+    /* The consumer group that the tracker of the next file has now. Borrowed; may be NULL. */
+    const char *present_group;
     struct hash_table by_place, by_order;
     struct arena arena;
 };
@@ -97,11 +105,11 @@ const struct action_link *actions_of_order(const struct actions *all, const char
  * or NULL. A recreated topic has the same places again, so compare the times, too. */
 const struct action *actions_sent(const struct actions *all, const char *place, int64_t until_ms);
 
-/* The same, but only a send that counts for a redrive of this group, and for this service. A send
- * with --to counts only for the group that has made it, and on a retry topic only for the service
- * of that topic. NULL for either means any. */
-const struct action *actions_sent_for(const struct actions *all, const char *place,
-                                      const char *group, const char *service);
+/* True for a send of the dead letter or the record at this place that counts for a redrive of this
+ * group, and for this service. A send with --to counts only for the group that has made it, and on
+ * a retry topic only for the service of that topic. NULL for either means any. */
+bool action_sends_for(const struct action *a, const char *place, const char *group,
+                      const char *service);
 
 /* True if the send has written to this topic. */
 bool action_went_to(const struct action *send, const char *topic);
@@ -109,8 +117,9 @@ bool action_went_to(const struct action *send, const char *topic);
 /* True if the send has gone to another topic than that of its record. */
 bool action_is_diverted(const struct action *send);
 
-/* Returns the newest send that has put the record at this place on its own topic again, where all
- * its readers get it; or NULL. */
+/* True for a send that has put the record at this place on its own topic again, where all its
+ * readers get it. actions_sent_back returns the newest one, or NULL. */
+bool action_sends_back(const struct action *a, const char *place);
 const struct action *actions_sent_back(const struct actions *all, const char *place);
 
 /* Returns the newest send that has written a record to this place, or NULL. */

@@ -116,7 +116,8 @@ bool checkpoint_advance(struct checkpoint *s, const char *topic, const struct jo
 void checkpoint_copy(struct checkpoint *to, const struct checkpoint *from);
 
 /* Notes which cluster the partitions belong to; "" means unknown and changes nothing. Returns true
- * if it is another one: then all offsets become -1, and other_next the old `next`. */
+ * if it is another one: then all offsets become -1, and other_next the old `next`. A trace keeps
+ * its offsets, since it checks the last record of each partition itself. */
 bool checkpoint_set_cluster(struct checkpoint *s, const char *cluster_id);
 
 /* Notes which consumer group the partitions belong to. Returns true if it is not the group noted

@@ -48,5 +48,15 @@ bool dialect_read_order(const struct message *copy, const struct copy_facts *fac
                         const struct order_format *format, struct arena *arena,
                         struct message *original, struct order_facts *order);
 
+/* A copy that names no topic need not be of the topic whose format has read it. The first function
+ * says whether `order` lacks something that a record of this format has. The second says whether
+ * the format of another topic has then read more of the same copy. */
+bool dialect_order_is_partial(const struct order_facts *order, const struct order_format *format);
+bool dialect_order_is_fuller(const struct order_facts *other, const struct order_facts *order);
+
+/* True if dialect_read_order could find an original with this stable_hash inside the copy's value,
+ * with whichever format. */
+bool dialect_wraps(const struct message *copy, uint64_t hash);
+
 /* True if a known dialect adds a header of this name when a record fails. */
 bool dialect_is_failure_header(const char *name);

@@ -6,9 +6,11 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "port/cluster_facts.h"
 #include "port/dead_letters.h"
 #include "port/originals.h"
 #include "port/sink.h"
+#include "record/checkpoint.h"
 #include "redrive/redrive_outlook.h"
 #include "redrive/redrive_plan.h"
 
@@ -16,6 +18,7 @@
 
 struct redrive_policy {
     struct redrive_letter_policy letter; /* each source has its own topic, source and service */
+    const char *broker;                  /* kafka.broker, for people */
     bool takes_all_groups;               /* also send dead letters of other consumer groups */
     struct selection selection;
     uint64_t identity;           /* selects all dead letters of one record, too; 0: none */
@@ -35,7 +38,8 @@ struct redrive_policy {
 struct redrive_ports {
     const struct dead_letter_topics *topics;
     const struct originals *originals;
-    const struct sink *sink; /* may be NULL for a dry run */
+    const struct cluster_facts *cluster; /* may be NULL without a journal */
+    const struct sink *sink;             /* may be NULL for a dry run */
     const struct log *log;
     const struct clock *clock;
 };
@@ -76,17 +80,21 @@ struct redrive {
     ARRAY(struct redrive_source *) sources;
     struct redrive_source *copies; /* the last of them with `from_journal`; else NULL */
     struct redrive_outlook outlook;
-    int64_t with_letter;   /* refusals that `from_journal` leaves out: their dead letter exists */
-    int64_t held_events;   /* left to the next run, because an earlier event of their order is */
-    struct err unread;     /* why originals could not be read */
-    struct err unrecorded; /* why the sends are no longer recorded */
-    bool is_unsaved;       /* it has ended for that reason */
+    int64_t with_letter; /* refusals that `from_journal` leaves out: their dead letter exists */
+    int64_t held_events; /* left to the next run, because an earlier event of their order is */
+    struct err other_cluster; /* why the whole run has been refused */
+    struct err unread;        /* why originals could not be read */
+    struct err unrecorded;    /* why the sends are no longer recorded */
+    bool is_unsaved;          /* it has ended for that reason */
 
     /* Planning. */
     struct redrive_plan plan;
     size_t next_source;
-    struct order_list refusals;              /* with `from_journal`: all open ones */
-    struct hash_table sought, found_letters; /* see redrive_copies.c */
+    char cluster_id[CHECKPOINT_CLUSTER_SIZE]; /* of the Kafka that is written to; may be "" */
+    bool knows_cluster;                       /* it has been asked for */
+    struct order_list astray;                 /* see `was_sent_astray` of struct refusal */
+    struct order_list refusals;               /* with `from_journal`: all open ones */
+    struct hash_table sought, found_letters;  /* see redrive_copies.c */
 
     /* Sending. The tag of a record is the place of its entry in the plan. */
     size_t first, end; /* the entries before the first are settled, and it sends none from `end` */

@@ -13,6 +13,10 @@
 void redrive_count(struct redrive *r, struct redrive_source *s, const struct refusal *refusal,
                    uint64_t identity, enum redrive_fate fate, const char *remark);
 
+/* Asks Kafka for its id, the first time that it is called. Returns 0, or -1 if no journal is of
+ * this cluster, or Kafka does not answer: `other_cluster` says so. */
+int redrive_prove_cluster(struct redrive *r);
+
 /* Counts an entry that is not sent. Its dead letter stays open. */
 void redrive_leave_out(struct redrive *r, struct redrive_entry *entry, enum redrive_fate fate);
 
@@ -44,7 +48,8 @@ void redrive_copies_begin(struct redrive *r);
 /* Returns where the search for them begins in a partition, and takes each dead letter there. */
 int64_t redrive_copies_start(const struct redrive *r, const char *topic,
                              const struct dead_letter_partition *d);
-void redrive_copies_take_letter(struct redrive *r, const char *topic, const struct message *m);
+void redrive_copies_take_letter(struct redrive *r, const struct redrive_source *s,
+                                const struct message *m);
 
 /* Adds the refusals without a dead letter to the plan. Returns 0, or -1 with `e`. */
 int redrive_copies_plan(struct redrive *r, struct err *e);
@@ -55,22 +60,29 @@ int redrive_copies_plan(struct redrive *r, struct err *e);
  * by --max. Returns true if it has asked Kafka, which may have taken long, or -1 with `e`. */
 int redrive_fetch(struct redrive *r, struct err *e);
 
-/* ---- check: redrive_check.c ---- */
+/* ---- check: redrive_check.c and redrive_compaction.c ---- */
+
+/* Adds to the evidence of the journal what this run knows. */
+struct evidence redrive_evidence(const struct redrive *r, const struct evidence *of_journal);
 
 struct redrive_verdict {
     enum redrive_fate fate;
     bool stays_open; /* REDRIVE_RESENT: it was sent, but perhaps not so that its service gets it */
+    enum objection objection; /* REDRIVE_HELD_BACK */
 };
 
 /* Decides by the journal and the actions whether a selected, open refusal is to be sent. `id` is
  * that of its order. */
-struct redrive_verdict redrive_check(const struct redrive_policy *policy,
-                                     const struct redrive_letter *letter, const char *id,
-                                     bool is_reset);
+struct redrive_verdict redrive_check(const struct redrive *r, const struct redrive_letter *letter,
+                                     const char *id, bool is_reset);
 
 /* The same for an entry, by what the journal says now. Returns 0, or -1 with `e`. */
 int redrive_check_again(struct redrive *r, struct redrive_entry *entry, struct redrive_verdict *out,
                         struct err *e);
+
+/* Holds back the entries up to `end` that would replace a later record in a compacted topic.
+ * Returns 0, or -1 with `e`. */
+int redrive_check_compaction(struct redrive *r, struct err *e);
 
 /* ---- send: redrive_send.c ---- */
 

@@ -3,14 +3,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "actions/proof.h"
+#include "monitor/orders/copy_match.h"
 #include "monitor/orders/order_list.h"
 #include "redrive/journal_copy.h"
 #include "redrive/redrive_condition.h"
 
 /* What a redrive asks the journal, and what it writes beside it. history.h implements this. */
-
-/* By so much, a dead letter may seem younger than its line in the journal. */
-#define REDRIVE_SKEW_MS 60000
 
 /* The record that another program has refused. */
 struct redrive_original {
@@ -25,10 +24,26 @@ struct redrive_original {
 /* When and where an event was first written. */
 struct redrive_sequence {
     uint64_t order;     /* a hash of its order's id; 0: not known */
-    uint64_t partition; /* a hash of topic and partition */
-    int32_t epoch;
-    int rank; /* of the topic in the settings */
+    uint64_t partition; /* see redrive_partition_hash; 0: not known */
+    int32_t epoch;      /* -1: not known */
+    int rank;           /* of the topic in the settings */
     int64_t offset, ms;
+};
+
+uint64_t redrive_partition_hash(const char *topic, int64_t partition);
+
+/* A record of a compacted topic. */
+struct redrive_keyed {
+    struct redrive_sequence sequence;
+    bool is_traced;
+    uint64_t value;             /* its hash, if it is traced */
+    struct redrive_keyed *next; /* with the same key */
+};
+
+/* What a dead letter says that the journal lacks. Each text may be NULL. */
+struct redrive_clues {
+    struct copy_clues of_letter; /* without its source and its service, whose names follow */
+    const char *id, *source, *service;
 };
 
 /* What the journal says about a dead letter. A zeroed struct says nothing. */
@@ -43,9 +58,12 @@ struct redrive_history {
     bool is_refused;               /* nothing has happened since, and nobody has dismissed it */
     struct redrive_sequence sequence;
     struct redrive_original original;
+    const char *topic;        /* of the record; NULL: not known */
+    struct evidence evidence; /* as far as the journal alone has it */
+    int64_t other_letter_ms;  /* without a refusal: of a line about another dead letter there */
 
     /* Only a trace knows the rest. */
-    const char *topic, *original_place;
+    const char *original_place;
     uint64_t letter_hash; /* of the dead letter's value, or of the value that it wraps */
     bool has_other_key;   /* than the dead letter; */
     const char *key;      /* that key, if it is known */
@@ -55,14 +73,30 @@ struct redrive_history {
 struct redrive_journal {
     void *self;
     const struct actions *dismissals, *actions;
+    const struct trace_names *clusters; /* the id in the state file of each journal; may be "" */
 
-    /* Uses the places, the group and the timestamp of `traits`. `refused_ms` is that of a refusal
-     * that is known already, or 0. The result is valid until the next call of any function. */
+    /* These two look up a dead letter in Kafka, or a refusal of a list. Of `traits`, the places,
+     * the group and the timestamp count. The result is valid until the next call of any
+     * function. */
     struct redrive_history (*find)(void *self, const struct redrive_traits *traits,
-                                   int64_t refused_ms);
+                                   const struct letter_marks *marks);
+    struct redrive_history (*find_refusal)(void *self, const struct refusal *r);
 
-    /* Lists all open refusals. The caller releases `out`. */
+    /* True if a later dead letter has the place of this refusal's. */
+    bool (*is_replaced)(void *self, const struct refusal *r);
+
+    /* These two are for a dead letter that the journal lacks. `match` sets `topic`, the evidence
+     * for it, and `sequence`. */
+    bool (*is_order_closed)(void *self, const char *id);
+    void (*match)(void *self, const struct redrive_clues *clues, struct redrive_history *known);
+
+    /* `by_key` has a pointer to a struct redrive_keyed for some results of fact_key_hash. This
+     * links the records of the topic there, but not those that a redrive has repeated. */
+    void (*find_keyed)(void *self, const char *topic, struct hash_table *by_key);
+
+    /* List all open refusals, or those with `was_sent_astray`. The caller releases `out`. */
     void (*list_open)(void *self, struct order_list *out);
+    void (*list_astray)(void *self, struct order_list *out);
 
     /* Reads the lines about a refusal's record into the arena. */
     struct journal_copy (*read_copy)(void *self, const struct refusal *r, struct arena *arena);

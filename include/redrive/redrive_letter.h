@@ -28,6 +28,7 @@ enum redrive_fate {
     REDRIVE_ALTERED,       /* it is not the original, which cannot be restored with certainty */
     REDRIVE_NO_RECORD,     /* see LETTER_NO_RECORD */
     REDRIVE_UNREAD,        /* it is not the original, and Kafka has not answered for that */
+    REDRIVE_HELD_BACK,     /* the journal contradicts it: see actions/proof.h */
     REDRIVE_UNTRACED,      /* the topic of its record is not known, or not one of the trace */
     REDRIVE_OTHER_PROGRAM, /* our tracker has not written it, and nobody has asked for such ones */
     REDRIVE_FOREIGN,       /* it is no dead letter */
@@ -41,7 +42,7 @@ struct redrive_letter_policy {
     struct order_format format;         /* finds the id, unless the trace has one for the topic */
     const struct trace_settings *trace; /* NULL unless the settings are those of a trace */
     bool takes_foreign;                 /* also send the dead letters of other programs */
-    bool takes_any_value;               /* also send those that are LETTER_NO_RECORD */
+    bool takes_any_value;               /* --as-is */
     /* The topic and the service of a dead letter that names none; both may be NULL. */
     const char *source, *service;
     const char *to; /* send everything to this topic; NULL: to the original ones */
@@ -51,11 +52,13 @@ struct redrive_letter_policy {
 /* Its texts live in the arena, in the policy or in the journal. */
 struct redrive_letter {
     struct redrive_traits traits;
+    struct letter_marks marks;
     struct redrive_history history;
     enum redrive_fate fate; /* as far as the dead letter itself decides it */
     const char *service;    /* NULL: not known */
     const char *topic;      /* to which it would be sent; NULL: not known */
-    int32_t partition;      /* in that topic, -1 if unknown */
+    enum topic_evidence topic_evidence;
+    int32_t partition; /* in that topic, -1 if unknown */
     enum letter_likeness likeness;
     bool knows_original;     /* the record at history.original is certainly the refused one */
     bool is_hand_made;       /* it is in no dialect of a framework */

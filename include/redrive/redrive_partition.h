@@ -50,11 +50,11 @@ struct redrive_partition {
     bool is_full;      /* set by the caller after REDRIVE_ROOM_NONE */
 };
 
-/* Sets d->start to the first dead letter that may be open, or with `reads_all` to the very first.
- * Logs when open ones no longer exist. Returns 0, or -1 with `e` if another program committed to
+/* Sets d->start to the first dead letter that may be open, but not after `latest_start`. Logs
+ * when open ones no longer exist. Returns 0, or -1 with `e` if another program committed to
  * the group. The caller calls redrive_partition_release in both cases. */
 int redrive_partition_begin(struct redrive_partition *p, struct dead_letter_partition *d,
-                            bool reads_all, const struct log *log, struct err *e);
+                            int64_t latest_start, const struct log *log, struct err *e);
 void redrive_partition_release(struct redrive_partition *p);
 
 /* ---- while it is read: one of the next four for each dead letter, in the order of offsets ---- */

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/hash_table.h"
+#include "redrive/failure_count.h"
 #include "redrive/redrive_partition.h"
 #include "redrive/redrive_tally.h"
 #include "redrive/spool.h"
@@ -33,10 +34,10 @@ struct redrive_entry {
     struct redrive_record *record;
     struct redrive_entry *same_record;
 
-    /* By these the journal is asked again: see struct redrive_traits. */
-    const char *original_place, *group;
-    int64_t timestamp_ms;
-    int64_t version; /* of the journal, when it was asked last */
+    /* By these the journal is asked again. */
+    struct letter_marks marks;
+    const char *group; /* see struct redrive_traits */
+    int64_t version;   /* of the journal, when it was asked last */
     bool is_reset, is_judged;
 
     /* What is sent. Until the original is fetched, that is what the dead letter or the copy has. */
@@ -46,8 +47,10 @@ struct redrive_entry {
     const char *own_topic;            /* of the record; NULL: not known */
     int32_t own_partition;            /* -1: not known */
     struct redrive_original original; /* has no topic unless the record is to be fetched */
+    bool is_topic_unproved;           /* only --to lets it be sent */
     bool may_lack_headers;
-    const char *guessed_headers; /* see redrive_letter_add_guessed_headers */
+    struct failure_counts counts; /* of the dead letter, if --max-replays may apply */
+    const char *guessed_headers;  /* see redrive_letter_add_guessed_headers */
 
     struct redrive_sequence sequence;
     int64_t refused_ms;          /* never before that of an earlier dead letter of its partition */
@@ -65,8 +68,8 @@ struct redrive_plan {
     struct arena arena;
 };
 
-/* Adds an entry for this record, and copies all that it needs. It uses the places, the group and
- * the times of the letter's traits, but not its message. */
+/* Adds an entry for this record, and copies all that it needs. It uses the letter's marks, but not
+ * its message. */
 struct redrive_entry *redrive_plan_add(struct redrive_plan *p, struct redrive_source *source,
                                        const struct redrive_letter *letter,
                                        const struct refusal *refusal, const struct message *record,

@@ -5,12 +5,14 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/standard.h"
 
@@ -21,8 +23,33 @@
 /* ---- starting ---- */
 
 /* The program has threads, so the child may only make async-signal-safe calls. */
-pid_t shell_command_start_program(const char *path, const char *const *argv, int in, int out,
-                                  int error)
+static bool is_set_in(const char *const *variables, const char *entry)
+{
+    size_t len = strcspn(entry, "=") + 1;
+
+    for (; *variables; variables++)
+        if (strncmp(*variables, entry, len) == 0)
+            return true;
+    return false;
+}
+
+/* Of two entries with one name, the later one stays. The caller frees the array. */
+static const char **environment_with(const char *const *variables)
+{
+    ARRAY(const char *) all = {0};
+
+    for (char **entry = environ; *entry; entry++)
+        if (!is_set_in(variables, *entry))
+            *array_add(&all) = *entry;
+    for (; *variables; variables++)
+        if (!is_set_in(variables + 1, *variables))
+            *array_add(&all) = *variables;
+    *array_add(&all) = NULL;
+    return all.items;
+}
+
+static pid_t start(const char *path, const char *const *argv, const char *const *environment,
+                   int in, int out, int error)
 {
     pid_t pid = fork();
     sigset_t none;
@@ -45,15 +72,25 @@ pid_t shell_command_start_program(const char *path, const char *const *argv, int
     if (dup2(in, 0) < 0 || dup2(out, 1) < 0 || dup2(error, 2) < 0)
         _exit(126);
     standard_close_others_on_exec();
-    execv(path, (char *const *)(uintptr_t)argv);
+    execve(path, (char *const *)(uintptr_t)argv, (char *const *)(uintptr_t)environment);
     _exit(127);
+}
+
+pid_t shell_command_start_program(const char *path, const char *const *argv,
+                                  const char *const *variables, int in, int out, int error)
+{
+    const char **environment = environment_with(variables);
+    pid_t pid = start(path, argv, environment, in, out, error);
+
+    free(environment);
+    return pid;
 }
 
 pid_t shell_command_start(const char *command, int in, int out, int error)
 {
     const char *const argv[] = {"sh", "-c", command, NULL};
 
-    return shell_command_start_program("/bin/sh", argv, in, out, error);
+    return start("/bin/sh", argv, (const char *const *)environ, in, out, error);
 }
 
 /* ---- reading ---- */

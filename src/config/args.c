@@ -361,6 +361,7 @@ static int load_files(const struct command_line *cl, struct config *cfg, struct 
 
     cfg->file = file;
     cfg->named_file = cl->config_file;
+    cfg->is_file_of_variable = file && !cl->config_file && strcmp(file, DEFAULT_FILE) != 0;
     cfg->is_read_once =
         (file && !is_regular(file)) || (cl->properties_file && !is_regular(cl->properties_file));
     if (file && load_file(cfg, file, e) < 0)

@@ -9,7 +9,7 @@
 
 /* Questions to Kafka. Each blocks until there is an answer, or its time is over. */
 
-#define RETENTION_MS 10000
+#define CLEANUP_MS 10000
 
 int kafka_left_ms(int64_t deadline)
 {
@@ -201,51 +201,62 @@ void kafka_cluster_id(rd_kafka_t *rk, char *id, size_t size)
         rd_kafka_mem_free(rk, found);
 }
 
-/* ---- retention ---- */
+/* ---- when records are deleted ---- */
 
-static int64_t read_settings(const rd_kafka_ConfigResource_t *topic)
+static struct kafka_cleanup read_settings(const rd_kafka_ConfigResource_t *topic)
 {
     size_t count;
     const rd_kafka_ConfigEntry_t **list = rd_kafka_ConfigResource_configs(topic, &count);
-    int64_t ms = -1;
+    struct kafka_cleanup cleanup = {0};
+    bool deletes = true;
 
     for (size_t i = 0; i < count; i++) {
         const char *name = rd_kafka_ConfigEntry_name(list[i]);
         const char *value = rd_kafka_ConfigEntry_value(list[i]);
 
         if (value && strcmp(name, "retention.ms") == 0)
-            ms = strtoll(value, NULL, 10);
-        else if (value && strcmp(name, "cleanup.policy") == 0 && !strstr(value, "delete"))
-            return INT64_MAX;
+            cleanup.retention_ms = strtoll(value, NULL, 10);
+        if (value && strcmp(name, "cleanup.policy") == 0) {
+            deletes = strstr(value, "delete") != NULL;
+            cleanup.compacts = strstr(value, "compact") != NULL;
+        }
     }
-    return ms > 0 ? ms : INT64_MAX;
+    if (!deletes || cleanup.retention_ms <= 0)
+        cleanup.retention_ms = INT64_MAX;
+    return cleanup;
+}
+
+struct kafka_cleanup kafka_read_cleanup(rd_kafka_t *rk, const char *name)
+{
+    rd_kafka_ConfigResource_t *topic = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, name);
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(rk);
+    struct kafka_cleanup cleanup = {.retention_ms = INT64_MAX};
+    const rd_kafka_ConfigResource_t **found;
+    rd_kafka_event_t *answer;
+    size_t count;
+
+    rd_kafka_DescribeConfigs(rk, &topic, 1, NULL, answers);
+    answer = rd_kafka_queue_poll(answers, CLEANUP_MS);
+    if (answer && !rd_kafka_event_error(answer)) {
+        found = rd_kafka_DescribeConfigs_result_resources(
+            rd_kafka_event_DescribeConfigs_result(answer), &count);
+        if (count > 0 && !rd_kafka_ConfigResource_error(found[0]))
+            cleanup = read_settings(found[0]);
+    }
+    rd_kafka_event_destroy(answer);
+    rd_kafka_queue_destroy(answers);
+    rd_kafka_ConfigResource_destroy(topic);
+    return cleanup;
 }
 
 int64_t kafka_read_retention(const struct config *cfg)
 {
     rd_kafka_t *rk = kafka_guest_new(cfg, cfg->kafka.consumer_group, NULL);
-    const rd_kafka_ConfigResource_t **found;
-    rd_kafka_ConfigResource_t *topic;
-    rd_kafka_queue_t *answers;
-    rd_kafka_event_t *answer;
-    int64_t ms = INT64_MAX;
-    size_t count;
+    int64_t ms;
 
     if (!rk)
-        return ms;
-    topic = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, cfg->kafka.topic);
-    answers = rd_kafka_queue_new(rk);
-    rd_kafka_DescribeConfigs(rk, &topic, 1, NULL, answers);
-    answer = rd_kafka_queue_poll(answers, RETENTION_MS);
-    if (answer && !rd_kafka_event_error(answer)) {
-        found = rd_kafka_DescribeConfigs_result_resources(
-            rd_kafka_event_DescribeConfigs_result(answer), &count);
-        if (!rd_kafka_ConfigResource_error(found[0]))
-            ms = read_settings(found[0]);
-    }
-    rd_kafka_event_destroy(answer);
-    rd_kafka_queue_destroy(answers);
-    rd_kafka_ConfigResource_destroy(topic);
+        return INT64_MAX;
+    ms = kafka_read_cleanup(rk, cfg->kafka.topic).retention_ms;
     rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
     return ms;
 }

@@ -78,7 +78,6 @@ int kafka_observer_reach(struct kafka_observer *o, int64_t timeout_ms, struct er
     rd_kafka_metadata_destroy(brokers);
     rd_kafka_poll(client->rk, 0); /* errors from before the answer are out of date */
     kafka_client_good(client);
-    kafka_cluster_id(client->rk, o->cluster_id, sizeof(o->cluster_id));
     return 0;
 }
 
@@ -87,8 +86,9 @@ bool kafka_observer_is_down(const struct kafka_observer *o)
     return o->reader.client.is_down && !kafka_client_may_be_slow(&o->reader.client);
 }
 
-const char *kafka_observer_cluster_id(const struct kafka_observer *o)
+const char *kafka_observer_cluster_id(struct kafka_observer *o)
 {
+    kafka_cluster_id(o->reader.client.rk, o->cluster_id, sizeof(o->cluster_id));
     return o->cluster_id;
 }
 

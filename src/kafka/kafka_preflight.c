@@ -160,6 +160,29 @@ void kafka_preflight_note_similar(const struct config *cfg, struct preflight_rep
     rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
 }
 
+static void note_compacted(rd_kafka_t *rk, const char *name, struct preflight_report *r)
+{
+    LOCAL_STRBUF resource = {0};
+
+    if (stop_count() > 0 || !kafka_read_cleanup(rk, name).compacts)
+        return;
+    strbuf_addf(&resource, "topic %s", name);
+    preflight_say(r, PREFLIGHT_NOTE, "dlq.compacted", resource.data, KAFKA_COMPACTED_LETTERS);
+}
+
+void kafka_preflight_note_compacted(const struct config *cfg, const struct trace_names *topics,
+                                    struct preflight_report *r)
+{
+    rd_kafka_t *rk =
+        topics->count > 0 ? kafka_guest_new(cfg, cfg->kafka.consumer_group, NULL) : NULL;
+
+    if (!rk)
+        return;
+    ARRAY_EACH (name, topics)
+        note_compacted(rk, *name, r);
+    rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+}
+
 static void check_creation(struct preflight *p, struct topic_check *t, const char *resource)
 {
     rd_kafka_resp_err_t err = ask(p, ask_creation, t);
@@ -425,6 +448,8 @@ static void check_all(struct preflight *p)
     check_reading(p, topic, cfg->watched && cfg->dlq.enabled ? letters : NULL, group);
     if (cfg->dlq.enabled)
         check_topic(p, &of_letters, letters);
+    if (of_letters.partitions > 0)
+        note_compacted(p->client.rk, cfg->dlq.topic, p->report);
     if (cfg->dlq.enabled && cfg->processor.kind != PROCESSOR_WATCH)
         check_writing(p, letters);
 }

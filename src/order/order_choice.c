@@ -580,3 +580,28 @@ struct order_choice order_choice_make(const struct order_fields *all, enum order
         return choose_id(all);
     return path == ORDER_PATH_STATUS ? choose_status(all) : choose(all, path);
 }
+
+static bool differs_from_previous(const struct order_fields *all, const struct order_field *f,
+                                  size_t i)
+{
+    return changes_at(all, f, i) && f->values[all->previous[i]] != 0;
+}
+
+size_t order_choice_count_shared_ids(const struct order_fields *all)
+{
+    const struct order_field *key = order_choice_find(all, ORDER_FIELD_KEY);
+    const struct order_field *customer = order_choice_make(all, ORDER_PATH_CUSTOMER).best;
+    size_t count = 0;
+
+    if (!key)
+        return 0;
+    for (size_t i = 0; i < count_compared(all); i++) {
+        if (!differs_from_previous(all, key, i))
+            continue;
+        if (customer)
+            count += differs_from_previous(all, customer, i);
+        else
+            count += all->id->keys_around == all->id->count;
+    }
+    return count;
+}

@@ -177,6 +177,7 @@ static void note_value(struct order_detect *d, const char *place, const struct j
     if (f->operations + 1 == f->count) /* only while all values are such */
         f->operations += status_is_operation(n->text, n->text_len);
     f->keys += key && strlen(key) == n->text_len && memcmp(key, n->text, n->text_len) == 0;
+    f->keys_around += key && memmem(key, strlen(key), n->text, n->text_len);
     f->has_fraction |= f->usable[ORDER_PATH_TOTAL] && memchr(n->text, '.', n->text_len);
     if (d->seen.records <= ORDER_FIELD_VALUES)
         f->values[d->seen.records - 1] = (uint32_t)stable_hash(0, n->text, n->text_len) | 1;
@@ -742,6 +743,20 @@ static void add_fields(const struct order_detect *d, struct strbuf *yaml)
     field_proposal_release(&proposal);
 }
 
+static void warn_of_shared_ids(const struct order_detect *d, struct strbuf *yaml)
+{
+    size_t count = order_choice_count_shared_ids(&d->seen);
+
+    if (count == 0)
+        return;
+    strbuf_addf(yaml,
+                "# Warning: %zu of them may be of another order than an earlier record with the "
+                "same id, since the keys differ.\n"
+                "# The monitor shows such orders as one. If the key names the order, set id_path: "
+                "key\n",
+                count);
+}
+
 /* If the records have no id, the settings are a comment. */
 static enum order_detect_result report_objects(const struct order_detect *d,
                                                const struct schema_settings *schemas,
@@ -762,6 +777,7 @@ static enum order_detect_result report_objects(const struct order_detect *d,
                is_json ? decoded : "JSON objects", yaml);
     for (size_t i = 0; i < LOOK_COUNT; i++)
         add_others(d->looks[i], looks[i].what, yaml);
+    warn_of_shared_ids(d, yaml);
     strbuf_addf(&section, "order:\n  format: %s\n", name);
     for (int i = d->seen.id ? ORDER_PATH_ID : ORDER_PATH_ID + 1; i < ORDER_PATH_DETECTED; i++)
         add_setting(d, (enum order_path)i, &section);

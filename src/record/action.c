@@ -46,9 +46,18 @@ static int check_length(const char *what, const char *text, size_t max, struct e
     return 0;
 }
 
-int action_check(const struct action *a, struct err *e)
+bool action_needs_note(enum action_kind kind)
 {
-    if (check_length("note", a->note, ACTION_NOTE_MAX, e) < 0)
+    return kind == ACTION_CLOSED || kind == ACTION_NOTED;
+}
+
+int action_check(struct action *a, size_t note_max, struct err *e)
+{
+    if (a->note && !a->note[strspn(a->note, " \t\r\n")])
+        a->note = NULL;
+    if (!a->note && action_needs_note(a->kind))
+        return err_set(e, ERR_USAGE, "this needs a note");
+    if (check_length("note", a->note, note_max, e) < 0)
         return -1;
     return check_length("name", a->by, ACTION_NAME_MAX, e);
 }
@@ -110,6 +119,7 @@ const struct action *action_copy(const struct action *a, struct arena *arena)
     copy->group = arena_strdup(arena, a->group);
     copy->only_for = arena_strdup(arena, a->only_for);
     copy->topic = arena_strdup(arena, a->topic);
+    copy->present_group = arena_strdup(arena, a->present_group);
     return copy;
 }
 
@@ -216,6 +226,7 @@ static bool add_line(struct actions *all, enum action_file file, const char *tex
         is_read = read_line(line, (enum action_kind)kind, &a);
         a.hash = stable_hash(all->lines.count ? all->lines.items[all->lines.count - 1]->hash : 0,
                              text, len);
+        a.present_group = all->present_group;
         if (is_read && !is_known(all, &a))
             add_action(all, action_copy(&a, &all->arena));
     }
@@ -291,17 +302,11 @@ static bool may_be_same(const char *a, const char *b)
     return !a || !b || strcmp(a, b) == 0;
 }
 
-const struct action *actions_sent_for(const struct actions *all, const char *place,
-                                      const char *group, const char *service)
+bool action_sends_for(const struct action *a, const char *place, const char *group,
+                      const char *service)
 {
-    for (const struct action_link *l = actions_at(all, place); l; l = l->older) {
-        const struct action *a = l->action;
-
-        if (is_send_of(a, place) && may_be_same(a->group, group) &&
-            may_be_same(a->only_for, service))
-            return a;
-    }
-    return NULL;
+    return is_send_of(a, place) && may_be_same(a->group, group) &&
+           may_be_same(a->only_for, service);
 }
 
 bool action_went_to(const struct action *send, const char *topic)
@@ -323,15 +328,17 @@ bool action_is_diverted(const struct action *send)
            (send->record && send->sent_to && !are_on_one_topic(send->sent_to, send->record));
 }
 
+bool action_sends_back(const struct action *a, const char *place)
+{
+    return a->kind == ACTION_SENT && a->sent_to && is_same(a->record, place) &&
+           are_on_one_topic(a->sent_to, place);
+}
+
 const struct action *actions_sent_back(const struct actions *all, const char *place)
 {
-    for (const struct action_link *l = actions_at(all, place); l; l = l->older) {
-        const struct action *a = l->action;
-
-        if (a->kind == ACTION_SENT && a->sent_to && is_same(a->record, place) &&
-            are_on_one_topic(a->sent_to, place))
-            return a;
-    }
+    for (const struct action_link *l = actions_at(all, place); l; l = l->older)
+        if (action_sends_back(l->action, place))
+            return l->action;
     return NULL;
 }
 

@@ -132,10 +132,11 @@ static int64_t forget(struct checkpoint_entry *p)
 bool checkpoint_set_cluster(struct checkpoint *s, const char *cluster_id)
 {
     bool is_other = *s->cluster_id && strcmp(s->cluster_id, cluster_id) != 0;
+    bool is_trace = s->group && strcmp(s->group, CHECKPOINT_TRACE) == 0;
 
     if (!*cluster_id)
         return false;
-    for (size_t i = 0; is_other && i < s->entry_count; i++) {
+    for (size_t i = 0; is_other && !is_trace && i < s->entry_count; i++) {
         int64_t end = forget(&s->entries[i]);
 
         if (end > 0)

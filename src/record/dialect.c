@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "base/json_reader.h"
+#include "base/stable_hash.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
 #include "order/order_detect.h"
@@ -321,6 +322,30 @@ static bool search_order(const struct json_node *object, int depth,
     return false;
 }
 
+static bool has_member_with(const struct json_node *object, int depth, uint64_t hash)
+{
+    for (const struct json_node *n = object->child; n && depth > 0; n = n->next) {
+        if (stable_hash(0, n->text, n->text_len) == hash)
+            return true;
+        if (n->kind == JSON_OBJECT && has_member_with(n, depth - 1, hash))
+            return true;
+    }
+    return false;
+}
+
+bool dialect_wraps(const struct message *copy, uint64_t hash)
+{
+    struct arena arena = {0};
+    struct json_tree tree;
+    bool wraps = false;
+
+    if (copy->value &&
+        json_tree_read(&tree, copy->value, copy->value_len, JSON_ANY, JSON_MAX_DEPTH, &arena, NULL))
+        wraps = tree.root->kind == JSON_OBJECT && has_member_with(tree.root, SEARCH_DEPTH, hash);
+    arena_release(&arena);
+    return wraps;
+}
+
 /* A report such as {"orderId": 7, "error": "..."} has nothing of the original but the id. */
 static void note_named_id(void *ctx, const char *pointer, const struct json_node *n,
                           const struct avro_node *type)
@@ -373,4 +398,19 @@ bool dialect_read_order(const struct message *copy, const struct copy_facts *fac
                                   .time_ms = -1,
                                   .id = id ? arena_strndup(arena, id->text, id->text_len) : NULL};
     return id != NULL;
+}
+
+bool dialect_order_is_partial(const struct order_facts *order, const struct order_format *format)
+{
+    bool has_status = format->status_list || format->paths[ORDER_PATH_STATUS].count > 0;
+
+    return !order->id || (has_status && !order->status);
+}
+
+/* An id alone is too little, since many a record has a member "id". */
+bool dialect_order_is_fuller(const struct order_facts *other, const struct order_facts *order)
+{
+    if (!other->id || !other->status || order->status)
+        return false;
+    return !order->id || strcmp(order->id, other->id) == 0;
 }

@@ -1,4 +1,4 @@
-#include "redrive/history.h"
+#include "redrive/history_internal.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -13,28 +13,11 @@
 #include "base/stop.h"
 #include "journal/action_file.h"
 #include "journal/redrive_lock.h"
+#include "journal/state_file.h"
 #include "monitor/read/staleness.h"
-#include "monitor/store/store_failures.h"
 
 #define SLICE_MS 1000
 #define WAIT_MS  2 /* for a monitor that is writing into the store */
-
-struct history {
-    const struct config *cfg;
-    ARRAY(struct tracker_source) sources;
-    const char **paths;
-    struct trace_names journals; /* the paths, by their numbers */
-    ARRAY(int) locks;
-    struct field_list fields;
-    struct store *store;
-    struct store_failures failures;
-    /* As they were before they were last read: the journals, and each enum action_file. */
-    uint64_t signature, versions[2];
-    int64_t read_ms;    /* 0 if a file is missing, which may have the later events of any order */
-    struct err missing; /* why there is no journal */
-    struct strbuf problem;
-    char letter[DISMISSAL_PLACE_SIZE], original[DISMISSAL_PLACE_SIZE]; /* of the last dead letter */
-};
 
 /* ---- one redrive at a time ---- */
 
@@ -137,6 +120,14 @@ static void catch_up(struct history *h)
         h->read_ms = 0;
 }
 
+bool history_recovers(struct history *h)
+{
+    if (stop_count() > 0 || !store_must_recover(h->store))
+        return false;
+    catch_up(h);
+    return true;
+}
+
 /* Without all dismissals, a redrive would send what somebody has ruled out. */
 static int check_store(const struct history *h, struct err *e)
 {
@@ -170,6 +161,18 @@ static int check_filters(const struct history *h, const struct selection *select
     return field_gaps_check(&store_answers(h->store)->field_gaps, selection, e);
 }
 
+/* Perhaps only its owner may read a state file. The id is unknown then. */
+static void read_clusters(struct history *h)
+{
+    ARRAY_EACH (path, &h->journals) {
+        struct checkpoint state = {0};
+        const char *id = state_file_read(*path, &state, NULL) > 0 ? state.cluster_id : "";
+
+        trace_names_add(&h->clusters, id, strlen(id));
+        checkpoint_release(&state);
+    }
+}
+
 int history_read(struct history *h, const struct selection *selection, struct err *e)
 {
     do {
@@ -183,6 +186,8 @@ int history_read(struct history *h, const struct selection *selection, struct er
         h->missing = store_status(h->store)->journals;
     if (check_store(h, e) < 0 || check_filters(h, selection, e) < 0)
         return -1;
+    if (h->missing.kind == ERR_NONE)
+        read_clusters(h);
     if (!history_is_whole(h))
         strbuf_adds(
             &h->problem,
@@ -205,6 +210,7 @@ void history_free(struct history *h)
     free(h->sources.items);
     free(h->paths);
     trace_names_release(&h->journals);
+    trace_names_release(&h->clusters);
     strbuf_release(&h->problem);
     free(h);
 }
@@ -227,10 +233,20 @@ static void list_open(void *self, struct order_list *out)
         LIST_OLDEST(SIZE_MAX, .of_refusals = true, LIST_WHERE(SELECT_OPEN, ""));
 
     a->list(a->self, query, out);
-    while (stop_count() == 0 && store_must_recover(h->store)) {
+    while (history_recovers(h)) {
         order_list_release(out);
-        catch_up(h);
         a->list(a->self, query, out);
+    }
+}
+
+static void list_astray(void *self, struct order_list *out)
+{
+    struct history *h = self;
+
+    store_list_sent_astray(h->store, out);
+    while (history_recovers(h)) {
+        order_list_release(out);
+        store_list_sent_astray(h->store, out);
     }
 }
 
@@ -266,155 +282,6 @@ void history_add_topics(const struct history *h, struct trace_settings *out)
         mem_replace(&added->source, t->source);
         mem_replace(&added->service, t->service);
     }
-}
-
-/* ---- what is known about one dead letter ---- */
-
-/* The journal has only a hash of a key. Most keys are an id, and that can be checked. */
-static const char *key_of(const struct fact *original, const char *id)
-{
-    const char *const guesses[] = {id, original->part, original->customer};
-
-    for (size_t i = 0; i < sizeof(guesses) / sizeof(*guesses); i++)
-        if (guesses[i] && stable_hash(0, guesses[i], strlen(guesses[i])) == original->key)
-            return guesses[i];
-    return NULL;
-}
-
-static struct record_place place_of(const struct fact *f)
-{
-    return (struct record_place){f->log->topic->facts.name, f->log->partition, f->offset};
-}
-
-static void take_copy(struct history *h, const struct fact *letter, struct redrive_history *known)
-{
-    const struct fact *original = letter->original;
-
-    known->topic = letter->source ? letter->source->facts.name : NULL;
-    known->letter_hash = letter->value;
-    if (!original)
-        return;
-    known->original = (struct redrive_original){
-        .place = place_of(original), .hash = original->value, .key_hash = original->key};
-    known->original_place = record_place_text(h->original, known->original.place);
-    known->has_other_key = original->key && original->key != letter->key;
-    known->key = key_of(original, known->listed.id);
-}
-
-static int32_t latest_epoch(const struct topic *topic, int64_t partition)
-{
-    int32_t epoch = 0;
-
-    ARRAY_EACH (log, &topic->logs) {
-        if ((*log)->partition == partition && (*log)->epoch > epoch)
-            epoch = (*log)->epoch;
-    }
-    return epoch;
-}
-
-/* A record that was sent again keeps the place of its first writing. If the journal lacks the
- * record, its dead letter may name that place, and otherwise counts with its own. */
-static struct redrive_sequence sequence_of(const struct fact *failure)
-{
-    const struct fact *f = (failure->original ? failure->original : failure)->first;
-    const struct topic *topic = f->log->topic;
-    struct record_place place = place_of(f);
-    int32_t epoch = f->log->epoch;
-    const char *id = failure->refusal->id;
-
-    if (f->first_ms && f->first_offset >= 0) {
-        place = (struct record_place){place.topic, f->first_partition, f->first_offset};
-    } else if (f->kind == FACT_COPY && f->source && f->refusal && f->refusal->origin) {
-        topic = f->source;
-        place = f->detail->other;
-        epoch = latest_epoch(topic, place.partition);
-    }
-    return (struct redrive_sequence){
-        .order = id ? stable_hash(0, id, strlen(id)) : 0,
-        .partition =
-            stable_hash((uint64_t)place.partition, topic->facts.name, strlen(topic->facts.name)),
-        .epoch = epoch,
-        .rank = topic_rules_of(topic)->rank,
-        .offset = place.offset,
-        .ms = fact_first_ms(f)};
-}
-
-static const struct fact *find_failure(struct history *h, const struct redrive_traits *traits,
-                                       int64_t refused_ms)
-{
-    const struct failure_query by_letter = {.place = traits->place,
-                                            .since_ms = traits->timestamp_ms - REDRIVE_SKEW_MS,
-                                            .failed_ms = refused_ms};
-    const struct failure_query by_record = {traits->original_place, true, traits->group,
-                                            by_letter.since_ms, refused_ms};
-
-    for (;;) {
-        const struct fact *found = store_failures_find(&h->failures, &by_letter);
-
-        if (!found && by_record.place)
-            found = store_failures_find(&h->failures, &by_record);
-        if (stop_count() > 0 || !store_must_recover(h->store))
-            return found;
-        catch_up(h);
-    }
-}
-
-static struct redrive_history find(void *self, const struct redrive_traits *traits,
-                                   int64_t refused_ms)
-{
-    struct history *h = self;
-    const struct fact *failure = find_failure(h, traits, refused_ms);
-    struct redrive_history known = {0};
-    const struct refusal *r;
-    bool is_replaced, has_come_again;
-
-    if (!failure)
-        return known;
-    r = failure->refusal;
-    /* Only the latest dead letter of a record counts for its refusal. */
-    is_replaced = r->line != failure->line && r->dead_letter.topic;
-    has_come_again = r->resent_ms && !r->is_send_unseen;
-    known = (struct redrive_history){.read_ms = h->read_ms,
-                                     .listed = refusal_selectable(r, h->letter),
-                                     .refusal = r,
-                                     .journal = store_failures_journal(&h->failures, failure),
-                                     .outdated_ms = r->outdated_ms,
-                                     .is_closed = refusal_is_processed(r),
-                                     .is_refused = r->state == REFUSAL_REFUSED,
-                                     .is_resent = !refusal_is_processed(r) &&
-                                                  (has_come_again || is_replaced),
-                                     .sequence = sequence_of(failure)};
-    if (failure->kind == FACT_COPY)
-        take_copy(h, failure, &known);
-    else if (fact_is(failure, FACT_IS_WATCHED))
-        known.original =
-            (struct redrive_original){place_of(failure), failure->value, .is_watched = true};
-    return known;
-}
-
-static struct scan_value read_line(struct history *h, int64_t number, struct arena *arena)
-{
-    const struct fact_line *line = store_failures_read(&h->failures, number, arena);
-
-    return line ? (struct scan_value){JSON_OBJECT, line->text, line->len} : (struct scan_value){0};
-}
-
-static struct journal_copy read_copy(void *self, const struct refusal *r, struct arena *arena)
-{
-    struct history *h = self;
-    const struct redrive_traits traits = {.place = refusal_position(r, h->letter),
-                                          .timestamp_ms = r->refused_ms};
-    const struct fact *letter = r->refused_by ? find_failure(h, &traits, r->refused_ms) : NULL;
-    const struct fact *original = letter ? letter->original : NULL;
-    int64_t original_line = original && !letter->refusal->lacks_original ? original->line : 0;
-    struct journal_copy copy = {.value_hash = original ? original->value : 0};
-
-    if (!r->refused_by)
-        return (struct journal_copy){.record = read_line(h, r->line, arena)};
-    if (original_line)
-        copy.record = read_line(h, original_line, arena);
-    copy.letter = read_line(h, r->line, arena);
-    return copy;
 }
 
 /* ---- the file of actions ---- */
@@ -460,13 +327,16 @@ static int append(void *self, int journal, const struct strbuf *lines, struct er
 
 struct redrive_journal history_journal(struct history *h, bool can_record)
 {
-    return (struct redrive_journal){.self = h,
-                                    .dismissals = store_dismissals(h->store),
-                                    .actions = store_actions(h->store),
-                                    .find = find,
-                                    .list_open = list_open,
-                                    .read_copy = read_copy,
-                                    .update = h->missing.kind == ERR_NONE ? update : NULL,
-                                    .mark = mark,
-                                    .append = can_record ? append : NULL};
+    struct redrive_journal journal = {.self = h,
+                                      .dismissals = store_dismissals(h->store),
+                                      .actions = store_actions(h->store),
+                                      .clusters = &h->clusters,
+                                      .list_open = list_open,
+                                      .list_astray = list_astray,
+                                      .update = h->missing.kind == ERR_NONE ? update : NULL,
+                                      .mark = mark,
+                                      .append = can_record ? append : NULL};
+
+    history_letters_fill(&journal);
+    return journal;
 }

@@ -5,8 +5,9 @@
  *            refusals whose dead letters are gone (redrive_copies.c). redrive_plan.c sorts them.
  *   fetch    Which bytes? Our own dead letters are exact. For those of other programs it takes the
  *            original from Kafka, else the dead letter, else the journal's copy (redrive_fetch.c).
- *   check    Does anybody still want it? It asks the journal and the dismissals when it plans, and
- *            again just before it sends (redrive_check.c).
+ *   check    Does anybody still want it, and may it be sent? It asks the journal and the dismissals
+ *            when it plans, and again just before it sends (redrive_check.c, actions/proof.c). A
+ *            compacted topic needs the whole plan for that (redrive_compaction.c).
  *   send     To the partition of the original, after the earlier events of the same order have
  *            arrived. With --edit, the value is replaced here (redrive_send.c).
  *   record   When Kafka has acknowledged it: first a line in the file of actions, and then the
@@ -17,6 +18,7 @@
  * arrive at once, and it records nothing. Without a journal, nothing is fetched, sorted or checked
  * again, and only the progress remembers the sends.
  *
+ * Kafka is another cluster:    nothing is sent, and no progress is stored.
  * A dead letter topic fails:   the others continue.
  * Kafka refuses a record:      its dead letter stays open, and the run continues.
  * Kafka does not answer:       the run waits.
@@ -36,6 +38,8 @@ void redrive_init(struct redrive *r, const struct redrive_policy *policy,
     redrive_record_begin(r);
     if (policy->from_journal)
         redrive_copies_begin(r);
+    else if (policy->letter.journal.list_astray && redrive_record_sends(r))
+        policy->letter.journal.list_astray(policy->letter.journal.self, &r->astray);
 }
 
 void redrive_add_source(struct redrive *r, const char *topic, const char *source,
@@ -91,6 +95,39 @@ int64_t redrive_total(const struct redrive *r, enum redrive_fate fate)
 
 /* ---- the run ---- */
 
+static bool knows_any_cluster(const struct trace_names *clusters)
+{
+    ARRAY_EACH (id, clusters) {
+        if (**id)
+            return true;
+    }
+    return false;
+}
+
+int redrive_prove_cluster(struct redrive *r)
+{
+    const struct trace_names *clusters = r->policy.letter.journal.clusters;
+    const struct cluster_facts *kafka = r->ports.cluster;
+    struct err *e = &r->other_cluster;
+
+    if (r->knows_cluster || !clusters || !knows_any_cluster(clusters))
+        return e->kind == ERR_NONE ? 0 : -1;
+    r->knows_cluster = true;
+    if (kafka->read_id(kafka->self, r->cluster_id, sizeof(r->cluster_id), e) < 0)
+        return err_wrap(e, "nothing was sent");
+    ARRAY_EACH (id, clusters) {
+        const struct evidence evidence = {.journal_cluster = *id, .kafka_cluster = r->cluster_id};
+
+        if (proof_objection(&evidence) == OBJECTION_NONE)
+            return 0;
+    }
+    return err_set(e, ERR_RUNTIME,
+                   "nothing was sent: %s. The journal is of the cluster %s, and the broker %s "
+                   "belongs to %s; %s",
+                   objection_reason(OBJECTION_OTHER_CLUSTER), clusters->items[0], r->policy.broker,
+                   r->cluster_id, objection_way_out(OBJECTION_OTHER_CLUSTER));
+}
+
 /* A trace may have many dead letter topics. Only those with something to send stay open. */
 static bool read_sources(struct redrive *r, int *sleep_ms)
 {
@@ -99,6 +136,8 @@ static bool read_sources(struct redrive *r, int *sleep_ms)
 
         if (!redrive_source_read(r, s, sleep_ms))
             return false;
+        if (r->other_cluster.kind != ERR_NONE)
+            return true;
         if (!s->has_entries)
             redrive_source_close(r, s);
     }
@@ -112,12 +151,17 @@ static int prepare(struct redrive *r, int *sleep_ms, struct err *e)
 
     if (!read_sources(r, sleep_ms))
         return 0;
+    if (r->other_cluster.kind != ERR_NONE) {
+        *e = r->other_cluster;
+        return -1;
+    }
     if (r->policy.from_journal && redrive_copies_plan(r, e) < 0)
         return -1;
     redrive_plan_sort(&r->plan);
     has_waited = redrive_fetch(r, e);
-    if (has_waited < 0)
+    if (has_waited < 0 || redrive_check_compaction(r, e) < 0)
         return -1;
+    has_waited |= r->ports.cluster != NULL;
     r->stage = REDRIVE_SENDING;
     r->due_us = clock_mono_ms(r->ports.clock) * 1000;
     *sleep_ms = 0; /* a signal may have come meanwhile, and the caller must look for it first */
@@ -167,6 +211,7 @@ void redrive_release(struct redrive *r)
     redrive_outlook_release(&r->outlook);
     redrive_plan_release(&r->plan);
     order_list_release(&r->refusals);
+    order_list_release(&r->astray);
     hash_table_release(&r->sought);
     hash_table_release(&r->found_letters);
     free(r->sends.items);

@@ -3,6 +3,8 @@
 
 #include "redrive/redrive_internal.h"
 
+#include <string.h>
+
 /* Between two readings of the journal. A dismissal is looked for before each record. */
 #define ASK_EVERY_MS 1000
 
@@ -67,19 +69,11 @@ static struct redrive_verdict judge_sends(const struct redrive_policy *policy,
     if (is_on_retry_topic(&policy->letter, letter))
         return (struct redrive_verdict){REDRIVE_RESENT, .stays_open = true};
     if (is_sent_for_another(&policy->letter, letter))
-        return (struct redrive_verdict){REDRIVE_RESENT, !letter->traits.is_recorded};
+        return (struct redrive_verdict){REDRIVE_RESENT, .stays_open = !letter->traits.is_recorded};
     return (struct redrive_verdict){.fate = REDRIVE_SEND};
 }
 
 /* ---- what people have decided ---- */
-
-static bool is_order_closed(const struct actions *actions, const char *id)
-{
-    for (const struct action_link *l = actions_of_order(actions, id); l; l = l->older)
-        if (l->action->kind == ACTION_CLOSED || l->action->kind == ACTION_UNCLOSED)
-            return l->action->kind == ACTION_CLOSED;
-    return false;
-}
 
 /* That counts also for a dead letter that the journal does not have yet. */
 static bool is_dismissed(const struct redrive_journal *journal, const struct redrive_letter *letter,
@@ -89,7 +83,7 @@ static bool is_dismissed(const struct redrive_journal *journal, const struct red
 
     if (h->refusal && h->refusal->state == REFUSAL_DISMISSED)
         return true;
-    if (!h->refusal && journal->actions && is_order_closed(journal->actions, id))
+    if (!h->refusal && journal->is_order_closed && journal->is_order_closed(journal->self, id))
         return true;
     /* Without a group in the headers, only the journal knows whose dismissal it is. */
     return !h->is_refused && redrive_is_dismissed(&letter->traits, INT64_MAX);
@@ -113,9 +107,9 @@ static enum redrive_fate judge_unsent(const struct redrive_policy *policy,
     return letter->history.outdated_ms ? REDRIVE_OUTDATED : REDRIVE_SEND;
 }
 
-struct redrive_verdict redrive_check(const struct redrive_policy *policy,
-                                     const struct redrive_letter *letter, const char *id,
-                                     bool is_reset)
+static struct redrive_verdict judge_state(const struct redrive_policy *policy,
+                                          const struct redrive_letter *letter, const char *id,
+                                          bool is_reset)
 {
     struct redrive_verdict verdict = {.fate = REDRIVE_SEND};
 
@@ -132,6 +126,53 @@ struct redrive_verdict redrive_check(const struct redrive_policy *policy,
     return verdict;
 }
 
+/* ---- what can be proved ---- */
+
+struct evidence redrive_evidence(const struct redrive *r, const struct evidence *of_journal)
+{
+    struct evidence evidence = *of_journal;
+
+    evidence.kafka_cluster = r->cluster_id;
+    evidence.is_as_is = r->policy.letter.takes_any_value;
+    evidence.names_topic = r->policy.letter.to != NULL;
+    return evidence;
+}
+
+/* The journal has another dead letter at this place. If that line is the older, the topic was
+ * recreated, and the journal merely lacks the new one. But who names a place means the old one. */
+static bool is_other_letter(const struct redrive *r, const struct redrive_letter *letter)
+{
+    int64_t other_ms = letter->history.other_letter_ms;
+
+    if (!other_ms)
+        return false;
+    return other_ms >= letter->traits.timestamp_ms ||
+           selection_uses(&r->policy.selection, SELECT_PLACE);
+}
+
+static bool may_be_sent(enum redrive_fate fate)
+{
+    return fate == REDRIVE_SEND || fate == REDRIVE_UNJUDGED || is_about_bytes(fate);
+}
+
+struct redrive_verdict redrive_check(const struct redrive *r, const struct redrive_letter *letter,
+                                     const char *id, bool is_reset)
+{
+    struct evidence evidence = redrive_evidence(r, &letter->history.evidence);
+    struct redrive_verdict held = {.fate = REDRIVE_HELD_BACK};
+    struct redrive_verdict verdict;
+
+    evidence.topic = letter->topic_evidence;
+    evidence.is_other_letter = is_other_letter(r, letter);
+    held.objection = proof_objection(&evidence);
+    /* After these two, nothing that the journal or the actions say is about this dead letter. */
+    if (may_be_sent(letter->fate) &&
+        (held.objection == OBJECTION_OTHER_CLUSTER || held.objection == OBJECTION_OTHER_LETTER))
+        return held;
+    verdict = judge_state(&r->policy, letter, id, is_reset);
+    return held.objection && may_be_sent(verdict.fate) ? held : verdict;
+}
+
 /* ---- asking again ---- */
 
 static int update(struct redrive *r, struct err *e)
@@ -146,15 +187,24 @@ static int update(struct redrive *r, struct err *e)
     return has_news < 0 ? -1 : 0;
 }
 
+/* The trace may have read the dead letter or its record only since the plan was made. */
+static enum topic_evidence evidence_for(const struct redrive_entry *entry,
+                                        const struct redrive_history *h)
+{
+    if (!h->refusal || !h->topic || !entry->own_topic || strcmp(h->topic, entry->own_topic) == 0)
+        return h->evidence.topic;
+    return TOPIC_IS_UNPROVED;
+}
+
 int redrive_check_again(struct redrive *r, struct redrive_entry *entry, struct redrive_verdict *out,
                         struct err *e)
 {
     const struct redrive_journal *journal = &r->policy.letter.journal;
     char place[DISMISSAL_PLACE_SIZE];
     struct redrive_letter letter = {.traits = {.place = refusal_position(&entry->refusal, place),
-                                               .original_place = entry->original_place,
+                                               .original_place = entry->marks.original_place,
                                                .group = entry->group,
-                                               .timestamp_ms = entry->timestamp_ms,
+                                               .timestamp_ms = entry->marks.written_ms,
                                                .dismissals = journal->dismissals},
                                     .service = entry->refusal.service};
 
@@ -163,9 +213,13 @@ int redrive_check_again(struct redrive *r, struct redrive_entry *entry, struct r
     *out = (struct redrive_verdict){.fate = REDRIVE_SEND};
     if (entry->version == r->version)
         return 0;
-    if (journal->find)
-        letter.history = journal->find(journal->self, &letter.traits, entry->refusal.refused_ms);
-    *out = redrive_check(&r->policy, &letter, entry->refusal.id, entry->is_reset);
+    if (r->policy.from_journal)
+        letter.history = journal->find_refusal(journal->self, &entry->refusal);
+    else if (journal->find)
+        letter.history = journal->find(journal->self, &letter.traits, &entry->marks);
+    letter.topic_evidence = evidence_for(entry, &letter.history);
+    *out = redrive_check(r, &letter, entry->refusal.id, entry->is_reset);
+    entry->refusal.objection = out->objection;
     entry->refusal.outdated_ms = letter.history.outdated_ms;
     if (out->fate == REDRIVE_SEND)
         entry->version = r->version;

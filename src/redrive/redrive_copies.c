@@ -1,8 +1,9 @@
 /* The plan of --from-journal: the open refusals whose dead letters are gone.
  *
  * The first offset of a dead letter topic does not tell which these are, because the topic may be
- * compacted or recreated. So the topics are read: `sought` has the refusals by the places of their
- * dead letters, and `found_letters` gets those places and the places of the records.
+ * compacted or recreated. So the topics are read, and the journal says whose dead letter each one
+ * is. `sought` has the places to look at, and `found_letters` gets the identity_of each refusal
+ * that still has its dead letter.
  *
  * Kafka has no progress for such refusals. Only the file of actions keeps the next run from sending
  * them again. */
@@ -15,10 +16,22 @@
 #include "base/stable_hash.h"
 #include "record/dead_letter.h"
 
-static void add_to(struct hash_table *places, const char *place)
+/* Equal for the refusals of one record by several services. A recreated topic has each place again,
+ * so the order and the status count, too. 0 if the record is not known. */
+static uint64_t record_identity(const struct refusal *r)
 {
-    if (place)
-        hash_table_get(places, place, strlen(place), 1);
+    uint64_t hash = stable_hash(0, r->status, strlen(r->status));
+
+    if (!r->origin)
+        return 0;
+    if (r->id)
+        hash = stable_hash(hash, r->id, strlen(r->id));
+    return stable_hash(hash, r->origin, strlen(r->origin));
+}
+
+static uint64_t identity_of(const struct refusal *r)
+{
+    return r->origin ? record_identity(r) : (uint64_t)r->line;
 }
 
 /* ---- which dead letters exist? ---- */
@@ -43,8 +56,7 @@ void redrive_copies_begin(struct redrive *r)
 
         if (!record_place_text(place, refusal->dead_letter))
             continue;
-        *(const struct refusal **)hash_table_get(&r->sought, place, strlen(place),
-                                                 sizeof(struct refusal *)) = refusal;
+        hash_table_get(&r->sought, place, strlen(place), 1);
         if (!has_source(r, refusal->dead_letter.topic) &&
             refusal_is_selected(refusal, &r->policy.selection))
             redrive_add_source(r, refusal->dead_letter.topic, NULL, NULL);
@@ -66,31 +78,32 @@ int64_t redrive_copies_start(const struct redrive *r, const char *topic,
     return start;
 }
 
-void redrive_copies_take_letter(struct redrive *r, const char *topic, const struct message *m)
+void redrive_copies_take_letter(struct redrive *r, const struct redrive_source *s,
+                                const struct message *m)
 {
     char place[DISMISSAL_PLACE_SIZE];
-    const struct refusal *const *sought;
+    struct redrive_letter letter;
+    uint64_t identity;
 
-    dismissal_place(place, topic, m->partition, m->offset);
-    sought = hash_table_find(&r->sought, place, strlen(place));
-    if (!sought || m->timestamp_ms > (*sought)->refused_ms + REDRIVE_SKEW_MS)
+    dismissal_place(place, s->policy.dlq_topic, m->partition, m->offset);
+    if (!hash_table_find(&r->sought, place, strlen(place)))
         return;
     /* A share group leaves out key and value. */
     if (dead_letter_is_partial(m->headers, m->header_count) || (!m->value && !m->key))
         return;
-    add_to(&r->found_letters, place);
-    add_to(&r->found_letters, (*sought)->origin);
+    redrive_letter_judge(&s->policy, m, &r->arena, &letter);
+    if (!letter.history.refusal)
+        return;
+    identity = identity_of(letter.history.refusal);
+    hash_table_get(&r->found_letters, &identity, sizeof(identity), 1);
 }
 
-/* The dead letter of another service counts, too: it has the headers that the journal lacks. In a
- * recreated topic, the dead letter of a newer refusal may have the same place. */
+/* The dead letter of another service counts, too: it has the headers that the journal lacks. */
 static bool has_letter(const struct redrive *r, const struct refusal *refusal)
 {
-    char text[DISMISSAL_PLACE_SIZE];
-    const char *place =
-        refusal->origin ? refusal->origin : record_place_text(text, refusal->dead_letter);
+    uint64_t identity = identity_of(refusal);
 
-    return place && hash_table_find(&r->found_letters, place, strlen(place));
+    return hash_table_find(&r->found_letters, &identity, sizeof(identity)) != NULL;
 }
 
 /* ---- the plan ---- */
@@ -103,7 +116,7 @@ static int restore(struct redrive *r, const struct refusal *refusal, struct redr
     const struct order_format format = redrive_format_of(&r->policy.letter, refusal->topic);
     struct journal_copy copy;
 
-    if (!refusal->topic)
+    if (!refusal->topic && !r->policy.letter.to)
         return err_set(e, ERR_RUNTIME, "the journal does not say from which topic it is");
     copy = journal->read_copy(journal->self, refusal, &r->arena);
     return journal_copy_restore(&copy, &format, &r->arena, &letter->original, e);
@@ -112,35 +125,41 @@ static int restore(struct redrive *r, const struct refusal *refusal, struct redr
 static void take_refusal(struct redrive *r, const struct refusal *listed)
 {
     const struct redrive_letter_policy *policy = &r->policy.letter;
-    uint64_t identity = listed->origin ? stable_hash(0, listed->origin, strlen(listed->origin)) : 0;
+    uint64_t identity = record_identity(listed);
     char place[DISMISSAL_PLACE_SIZE];
-    struct redrive_letter letter = {.traits = {.place = refusal_position(listed, place),
-                                               .original_place = listed->origin,
-                                               .group = listed->service,
-                                               .timestamp_ms = listed->refused_ms,
-                                               .dismissals = policy->journal.dismissals},
-                                    .service = listed->service,
-                                    .topic = listed->topic,
-                                    .partition = (int32_t)listed->record.partition,
-                                    .may_lack_headers = true};
+    struct redrive_letter letter = {
+        .traits = {.place = refusal_position(listed, place),
+                   .original_place = listed->origin,
+                   .group = listed->service,
+                   .timestamp_ms = listed->refused_ms,
+                   .dismissals = policy->journal.dismissals},
+        .marks = {.written_ms = listed->refused_ms, .original_place = listed->origin},
+        .service = listed->service,
+        .topic = listed->topic,
+        .topic_evidence = listed->topic_evidence,
+        .partition = (int32_t)listed->record.partition,
+        .may_lack_headers = true};
     struct refusal refusal = *listed;
     struct redrive_entry *entry;
-    enum redrive_fate fate;
+    struct redrive_verdict verdict;
     struct err why = {0};
 
     arena_reset(&r->arena);
     if (restore(r, listed, &letter, &why) < 0)
         letter.fate = REDRIVE_NO_VALUE;
-    letter.history = policy->journal.find(policy->journal.self, &letter.traits, listed->refused_ms);
+    letter.history = policy->journal.find_refusal(policy->journal.self, listed);
     letter.traits.journal_ms = letter.history.read_ms;
     redrive_letter_compare(policy, &r->arena, &letter);
     refusal.topic = policy->to ? policy->to : listed->topic;
     refusal.likeness = letter.likeness;
-    fate = redrive_check(&r->policy, &letter, listed->id, false).fate;
-    if (fate != REDRIVE_RESENT && has_letter(r, listed)) {
+    if (policy->to)
+        refusal.topic_evidence = TOPIC_IS_PROVED;
+    verdict = redrive_check(r, &letter, listed->id, false);
+    refusal.objection = verdict.objection;
+    if (verdict.fate != REDRIVE_RESENT && has_letter(r, listed)) {
         r->with_letter++;
-    } else if (fate != REDRIVE_SEND) {
-        redrive_count(r, r->copies, &refusal, identity, fate, *why.text ? why.text : NULL);
+    } else if (verdict.fate != REDRIVE_SEND) {
+        redrive_count(r, r->copies, &refusal, identity, verdict.fate, *why.text ? why.text : NULL);
     } else {
         entry =
             redrive_plan_add(&r->plan, r->copies, &letter, &refusal, &letter.original, identity);
@@ -168,6 +187,10 @@ int redrive_copies_plan(struct redrive *r, struct err *e)
             return err_wrap(e, "nothing was sent, because %s may still have dead letters",
                             (*s)->policy.dlq_topic);
         }
+    }
+    if (r->refusals.rows.count > 0 && redrive_prove_cluster(r) < 0) {
+        *e = r->other_cluster;
+        return -1;
     }
     redrive_add_source(r, NULL, NULL, NULL);
     r->copies = r->sources.items[r->sources.count - 1];

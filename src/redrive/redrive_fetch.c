@@ -63,7 +63,7 @@ static int by_place(const void *left, const void *right)
 }
 
 /* While Kafka may still have the original, a passing fault must not send something else. */
-static void hold_back(struct redrive_entry **entries, size_t count)
+static void leave_unread(struct redrive_entry **entries, size_t count)
 {
     for (size_t i = 0; i < count; i++)
         if (entries[i]->fate != REDRIVE_SEND || entries[i]->refusal.likeness != LETTER_EXACT)
@@ -84,7 +84,7 @@ static void fetch_of_topic(struct redrive *r, struct redrive_entry **entries, si
         places[i] = (struct original_place){(int32_t)place->partition, place->offset};
     }
     if (port->read(port->self, &request, &r->unread) < 0)
-        hold_back(entries, count);
+        leave_unread(entries, count);
     free(places);
 }
 
@@ -129,11 +129,29 @@ static int try_journal(struct redrive *r, struct redrive_entry *entry, struct er
     return 0;
 }
 
+/* The record that would be sent may have lost what lets its service give up. */
+static int check_replays(struct redrive *r, struct redrive_entry *entry, struct err *e)
+{
+    struct redrive_tally *tally = &entry->source->tally;
+    struct message m;
+
+    arena_reset(&r->arena);
+    if (redrive_plan_read(&r->plan, entry, &r->arena, &m, e) < 0)
+        return -1;
+    if (!failure_counts_are_lost(entry->counts, &m))
+        return 0;
+    entry->fate = REDRIVE_OVER_LIMIT;
+    tally->most_replays = MAX(tally->most_replays, entry->refusal.repeats);
+    return 0;
+}
+
 static int choose_bytes(struct redrive *r, struct redrive_entry *entry, struct err *e)
 {
     bool is_exact = entry->fate == REDRIVE_SEND && entry->refusal.likeness == LETTER_EXACT;
 
     if (!is_exact && entry->original.place.topic && try_journal(r, entry, e) < 0)
+        return -1;
+    if (entry->fate == REDRIVE_SEND && entry->counts.count > 0 && check_replays(r, entry, e) < 0)
         return -1;
     entry->refusal.lacks_original = true; /* unless it has replaced the dead letter by now */
     if (entry->fate != REDRIVE_SEND)

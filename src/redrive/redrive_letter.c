@@ -19,6 +19,7 @@
 
 static const char ID[] = "dlq.id";
 static const char FIRST_FAILURE[] = "dlq.first-failure-ms";
+static const char ORIGINAL_TIMESTAMP[] = "dlq.original-timestamp-ms";
 static const char REPLAY_COUNT[] = "dlq.replay-count";
 static const char TYPE_ID[] = "__TypeId__"; /* of Spring */
 
@@ -58,6 +59,11 @@ static const char *place_in(struct arena *arena, const char *topic, int32_t part
 
     dismissal_place(place, topic, partition, offset);
     return place;
+}
+
+uint64_t redrive_partition_hash(const char *topic, int64_t partition)
+{
+    return stable_hash((uint64_t)partition, topic, strlen(topic));
 }
 
 struct order_format redrive_format_of(const struct redrive_letter_policy *policy, const char *topic)
@@ -204,6 +210,9 @@ void redrive_letter_compare(const struct redrive_letter_policy *policy, struct a
         return;
     r->partition = (int32_t)place->partition;
     r->knows_original = !h->refusal->lacks_original;
+    /* Who names the topic of the best guess with --to has confirmed that guess. */
+    if (h->evidence.topic == TOPIC_IS_UNPROVED)
+        r->knows_original &= policy->to && strcmp(policy->to, r->topic) == 0;
     if (is_original(h, r->original.value, r->original.value_len))
         r->likeness = LETTER_EXACT;
     else if (r->likeness == LETTER_DIFFERS && is_of_other_order(policy, r, arena))
@@ -212,29 +221,78 @@ void redrive_letter_compare(const struct redrive_letter_policy *policy, struct a
         r->fate = REDRIVE_NO_RECORD;
 }
 
-/* In a recreated topic, another dead letter may be at the place that the journal knows. The
- * original of the old one must not be sent for it. */
-static bool is_as_journaled(const struct redrive_letter *r, const struct message *m,
-                            const struct copy_facts *facts, const struct order_format *format,
-                            struct arena *arena)
+/* Reads the order in a dead letter as a trace would: see trace/recorder.c. */
+static void read_order(const struct redrive_letter_policy *policy, const struct message *letter,
+                       const struct copy_facts *facts, const char *source, struct arena *arena,
+                       struct message *original, struct order_facts *order)
 {
-    const struct redrive_history *h = &r->history;
-    struct order_facts order;
-    struct message inner;
+    const struct order_format format = redrive_format_of(policy, source);
 
-    if (!has_hash(&h->original) || hash_of(m->value, m->value_len) == h->letter_hash ||
-        is_original(h, r->original.value, r->original.value_len))
-        return true;
-    dialect_read_order(m, facts, format, arena, &inner, &order);
-    return hash_of(inner.value, inner.value_len) == h->letter_hash ||
-           (facts->wrapped && hash_of(facts->wrapped, facts->wrapped_len) == h->letter_hash);
+    dialect_read_order(letter, facts, &format, arena, original, order);
+    if (source && !dialect_order_is_partial(order, &format))
+        return;
+    for (size_t i = 0; i < policy->trace->topic_count; i++) {
+        const struct trace_topic *t = &policy->trace->topics[i];
+        const struct order_format other_format = order_format_of_topic(t);
+        struct message other_original;
+        struct order_facts other;
+
+        if (t->role != TOPIC_ORDERS)
+            continue;
+        dialect_read_order(letter, facts, &other_format, arena, &other_original, &other);
+        if (dialect_order_is_fuller(&other, order) || (!source && !order->id)) {
+            *original = other_original;
+            *order = other;
+        }
+    }
+}
+
+/* Asks the journal about the order of a dead letter that it lacks. */
+static void match_unread(const struct redrive_letter_policy *policy, const struct copy_facts *facts,
+                         const char *source, struct arena *arena, struct redrive_letter *r)
+{
+    struct redrive_clues clues = {.source = source, .service = r->service};
+    struct message original;
+    struct order_facts order;
+
+    read_order(policy, &r->original, facts, source, arena, &original, &order);
+    clues.id = order.id ? order.id : order_key_id(&original, arena);
+    clues.of_letter = (struct copy_clues){
+        .value = hash_of(original.value, original.value_len),
+        .key = fact_key_hash(original.key, original.key_len),
+        .has_id = order.id != NULL,
+        .customer = order.customer,
+        .written_ms = r->traits.timestamp_ms > 0 ? r->traits.timestamp_ms : INT64_MAX / 2,
+        .partition = facts->topic ? -1 : facts->partition,
+        .offset = facts->topic ? -1 : facts->offset};
+    if (order.status)
+        copy_clues_set_status(&clues.of_letter, order.status);
+    policy->journal.match(policy->journal.self, &clues, &r->history);
+}
+
+static void choose_topic(const struct redrive_letter_policy *policy, const struct copy_facts *facts,
+                         struct arena *arena, struct redrive_letter *r)
+{
+    const char *source = source_of(policy, facts->topic ? facts->topic : policy->source);
+    bool is_named = source && facts->topic && strcmp(source, facts->topic) == 0;
+    bool may_match = policy->trace && policy->journal.match && (source || !facts->topic);
+    const struct redrive_history *h = &r->history;
+
+    if (!h->refusal && !is_named && may_match)
+        match_unread(policy, facts, source, arena, r);
+    if (h->topic || h->evidence.topic == TOPIC_IS_UNPROVED) {
+        r->topic = source_of(policy, h->topic);
+        r->topic_evidence = h->evidence.topic;
+    } else {
+        r->topic = source;
+        r->topic_evidence = is_named ? TOPIC_IS_PROVED : TOPIC_IS_GUESSED;
+    }
 }
 
 static void judge_foreign(const struct redrive_letter_policy *policy,
                           const struct copy_facts *facts, struct arena *arena,
                           struct redrive_letter *out)
 {
-    const struct message letter = out->original;
     struct order_format format;
 
     out->traits.topic = facts->topic;
@@ -244,20 +302,17 @@ static void judge_foreign(const struct redrive_letter_policy *policy,
         return;
     }
     out->may_lack_headers = out->is_hand_made || find(&out->original, "__dlq.errors.topic");
-    out->topic = source_of(policy, first_text(out->history.topic, facts->topic, policy->source));
+    choose_topic(policy, facts, arena, out);
     if (out->topic && facts->topic && strcmp(out->topic, facts->topic) == 0)
         out->partition = facts->partition;
     format = redrive_format_of(policy, out->topic);
-    if (!out->topic && (!policy->to || facts->topic))
+    if (!out->topic && out->topic_evidence != TOPIC_IS_UNPROVED && (!policy->to || facts->topic))
         out->fate = REDRIVE_UNTRACED;
     else
         out->fate = restore_value(&format, facts, arena, out);
     if (out->fate == REDRIVE_SEND && !restore_key(facts, out))
         out->fate = REDRIVE_ALTERED;
-    if (is_as_journaled(out, &letter, facts, &format, arena))
-        redrive_letter_compare(policy, arena, out);
-    else
-        out->likeness = LETTER_UNCOMPARED;
+    redrive_letter_compare(policy, arena, out);
 }
 
 /* ---- any dead letter ---- */
@@ -294,10 +349,40 @@ static void read_traits(const struct redrive_letter_policy *policy, const struct
         t->original_place = place_in(arena, facts->topic, facts->partition, facts->offset);
 }
 
-/* A recreated topic has the same places again, so the dead letter must be older than its send. */
+static struct letter_marks read_marks(const struct message *m, const struct copy_facts *facts,
+                                      const struct redrive_traits *t)
+{
+    struct letter_marks marks = {.value = hash_of(m->value, m->value_len),
+                                 .wrapped = hash_of(facts->wrapped, facts->wrapped_len),
+                                 .key = fact_key_hash(m->key, m->key_len),
+                                 .written_ms = m->timestamp_ms,
+                                 .original_place = t->original_place,
+                                 .letter = m};
+
+    if (!t->is_foreign)
+        marks.original_ms = read_number(find(m, ORIGINAL_TIMESTAMP), 0);
+    return marks;
+}
+
+/* Without the journal's word, a dead letter tells where and about when its record was written. */
+static struct redrive_sequence own_sequence(const struct redrive_letter *r,
+                                            const struct copy_facts *facts)
+{
+    struct redrive_sequence sequence = {.epoch = -1, .offset = facts->offset};
+
+    sequence.ms = r->marks.original_ms ? r->marks.original_ms : r->marks.written_ms;
+    if (r->traits.original_place)
+        sequence.partition = redrive_partition_hash(facts->topic, facts->partition);
+    return sequence;
+}
+
+/* A recreated topic has the same places again, so the dead letter must be older than its send. The
+ * journal's copy is sent when the dead letter is gone, and another one may be there by then. */
 static const struct action *unless_older(const struct action *send, const struct redrive_traits *t)
 {
-    return send && t->timestamp_ms <= MAX(send->at_ms, send->failed_ms) ? send : NULL;
+    if (!send || t->timestamp_ms <= send->failed_ms)
+        return send;
+    return !send->is_from_journal && t->timestamp_ms <= send->at_ms ? send : NULL;
 }
 
 const struct action *redrive_letter_find_send(const struct redrive_letter_policy *policy,
@@ -308,7 +393,11 @@ const struct action *redrive_letter_find_send(const struct redrive_letter_policy
 
     if (!all || all->lines.count == 0)
         return NULL;
-    return unless_older(actions_sent_for(all, traits->place, policy->group, service), traits);
+    for (const struct action_link *l = actions_at(all, traits->place); l; l = l->older)
+        if (action_sends_for(l->action, traits->place, policy->group, service) &&
+            unless_older(l->action, traits))
+            return l->action;
+    return NULL;
 }
 
 static bool is_recorded(const struct redrive_letter_policy *policy, const struct redrive_letter *r)
@@ -331,8 +420,11 @@ void redrive_letter_judge(const struct redrive_letter_policy *policy, const stru
                                                    strcmp(facts.dialect, DIALECT_HAND_MADE) == 0,
                                    .original = *m};
     read_traits(policy, m, &facts, arena, &out->traits);
+    out->marks = read_marks(m, &facts, &out->traits);
     if (policy->journal.find)
-        out->history = policy->journal.find(policy->journal.self, &out->traits, 0);
+        out->history = policy->journal.find(policy->journal.self, &out->traits, &out->marks);
+    if (!out->history.refusal)
+        out->history.sequence = own_sequence(out, &facts);
     out->traits.journal_ms = out->history.read_ms;
     out->traits.outdated_ms = out->history.outdated_ms;
     out->service = policy->trace
@@ -386,6 +478,8 @@ static const char *origin_of(const struct redrive_letter *r)
 
 static bool is_guessed(const struct redrive_letter *r)
 {
+    if (r->topic_evidence == TOPIC_IS_UNPROVED)
+        return true;
     return r->history.refusal && r->history.refusal->lacks_original;
 }
 
@@ -411,6 +505,7 @@ struct refusal redrive_letter_refusal(const struct redrive_letter_policy *policy
     refusal.dead_letter =
         (struct record_place){policy->dlq_topic, r->original.partition, r->original.offset};
     refusal.likeness = r->likeness;
+    refusal.topic_evidence = policy->to ? TOPIC_IS_PROVED : r->topic_evidence;
     return refusal;
 }
 

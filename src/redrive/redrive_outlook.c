@@ -9,7 +9,8 @@ void redrive_outlook_release(struct redrive_outlook *o)
     preview_release(&o->preview);
     hash_table_release(&o->met);
     hash_table_release(&o->matched.values);
-    hash_table_release(&o->starts);
+    hash_table_release(&o->seen);
+    hash_table_release(&o->partitions);
 }
 
 /* ---- the dead letters ---- */
@@ -24,6 +25,7 @@ static enum preview_fate fate_in_preview(enum redrive_fate fate)
         {REDRIVE_SEND, PREVIEW_SEND},           {REDRIVE_OUTDATED, PREVIEW_OUTDATED},
         {REDRIVE_RESENT, PREVIEW_RESENT},       {REDRIVE_CLOSED, PREVIEW_CLOSED},
         {REDRIVE_DISMISSED, PREVIEW_DISMISSED}, {REDRIVE_NO_RECORD, PREVIEW_NO_RECORD},
+        {REDRIVE_HELD_BACK, PREVIEW_HELD_BACK},
     };
 
     for (size_t i = 0; i < sizeof(fates) / sizeof(*fates); i++)
@@ -46,32 +48,60 @@ void redrive_outlook_add(struct redrive_outlook *o, const struct refusal *r, uin
 
 /* ---- the refusals that it has not met ---- */
 
-static int64_t *start_of(struct redrive_outlook *o, struct record_place place)
-{
-    char key[DISMISSAL_PLACE_SIZE];
+/* The partition has [low, high), and the run reads it from `start` on. */
+struct offsets {
+    int64_t low, start, high;
+};
 
-    dismissal_place(key, place.topic, (int32_t)place.partition, 0);
-    return hash_table_get(&o->starts, key, strlen(key), sizeof(int64_t));
+void redrive_outlook_add_partition(struct redrive_outlook *o, const char *topic,
+                                   const struct dead_letter_partition *d)
+{
+    uint64_t key = redrive_partition_hash(topic, d->partition);
+    struct offsets *offsets = hash_table_get(&o->partitions, &key, sizeof(key), sizeof(*offsets));
+
+    *offsets = (struct offsets){d->low, d->start, d->high};
 }
 
-void redrive_outlook_add_start(struct redrive_outlook *o, struct record_place start)
+void redrive_outlook_see_letter(struct redrive_outlook *o, int64_t line)
 {
-    *start_of(o, start) = start.offset;
+    hash_table_get(&o->seen, &line, sizeof(line), 1);
 }
 
-void redrive_outlook_add_unmet(struct redrive_outlook *o, const struct selection *selection,
-                               const struct order_list *open, bool is_dry)
+/* Kafka may have deleted it, or compacted or recreated its topic. */
+static bool is_letter_gone(const struct redrive_outlook *o, const struct refusal *r,
+                           const struct redrive_unmet *run)
+{
+    const struct record_place *at = &r->dead_letter;
+    const struct offsets *offsets;
+    uint64_t key;
+
+    if (!at->topic)
+        return true;
+    key = redrive_partition_hash(at->topic, at->partition);
+    offsets = hash_table_find(&o->partitions, &key, sizeof(key));
+    if (!offsets || hash_table_find(&o->seen, &r->line, sizeof(r->line)))
+        return false;
+    if (at->offset < offsets->low)
+        return true;
+    if (r->refused_ms >= run->began_ms) /* the journal has grown during the run */
+        return false;
+    if (at->offset >= offsets->high || (at->offset >= offsets->start && run->has_read_all))
+        return true;
+    return run->journal->is_replaced(run->journal->self, r);
+}
+
+void redrive_outlook_add_unmet(struct redrive_outlook *o, const struct order_list *open,
+                               const struct redrive_unmet *run)
 {
     ARRAY_EACH (row, &open->rows) {
         const struct refusal *r = row->refusal;
 
         if (hash_table_find(&o->met, &r->line, sizeof(r->line)) ||
-            !refusal_is_selected(r, selection))
+            !refusal_is_selected(r, run->selection))
             continue;
-        if (r->state == REFUSAL_SENT_AGAIN && is_dry)
+        if (r->state == REFUSAL_SENT_AGAIN && run->is_dry)
             preview_add(&o->preview, r, PREVIEW_RESENT);
-        else if (r->state == REFUSAL_REFUSED &&
-                 (!r->dead_letter.topic || r->dead_letter.offset < *start_of(o, r->dead_letter)))
+        else if (r->state == REFUSAL_REFUSED && is_letter_gone(o, r, run))
             preview_add(&o->preview, r, PREVIEW_NO_LETTER);
     }
 }

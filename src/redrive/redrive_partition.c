@@ -64,7 +64,7 @@ static int64_t find_start(struct redrive_progress *before, const struct dead_let
 }
 
 int redrive_partition_begin(struct redrive_partition *p, struct dead_letter_partition *d,
-                            bool reads_all, const struct log *log, struct err *e)
+                            int64_t latest_start, const struct log *log, struct err *e)
 {
     *p = (struct redrive_partition){.partition = d->partition,
                                     .low = d->low,
@@ -77,8 +77,7 @@ int redrive_partition_begin(struct redrive_partition *p, struct dead_letter_part
              0)
         return fail_foreign(d, e);
     d->start = find_start(&p->before, d, log);
-    if (reads_all)
-        d->start = d->low;
+    d->start = MAX(MIN(d->start, latest_start), d->low);
     p->next = p->reach = p->cleared = d->start;
     /* At worst, a range of open offsets is split in two. */
     p->bytes_each = (size_t)snprintf(NULL, 0, ",2+%" PRId64, p->end - p->next);

@@ -35,6 +35,8 @@ static struct refusal keep_refusal(struct redrive_plan *p, const struct refusal 
         .line = r->line,
         .journal = r->journal,
         .likeness = r->likeness,
+        .topic_evidence = r->topic_evidence,
+        .repeats = r->repeats,
         .has_waiting_correction = r->has_waiting_correction,
         .refused_ms = r->refused_ms,
         .outdated_ms = r->outdated_ms,
@@ -64,19 +66,24 @@ struct redrive_entry *redrive_plan_add(struct redrive_plan *p, struct redrive_so
     const struct redrive_traits *t = &letter->traits;
     struct redrive_entry *entry = arena_alloc(&p->arena, sizeof(*entry));
 
-    *entry = (struct redrive_entry){.refusal = keep_refusal(p, refusal),
-                                    .source = source,
-                                    .original_place = arena_strdup(&p->arena, t->original_place),
-                                    .group = redrive_plan_keep(p, t->group),
-                                    .timestamp_ms = t->timestamp_ms,
-                                    .is_judged = t->journal_ms != 0,
-                                    .fate = letter->fate,
-                                    .bytes = spool_add(&p->spool, record),
-                                    .own_topic = redrive_plan_keep(p, letter->topic),
-                                    .own_partition = letter->partition,
-                                    .may_lack_headers = letter->may_lack_headers,
-                                    .sequence = letter->history.sequence,
-                                    .turn = p->count};
+    *entry =
+        (struct redrive_entry){.refusal = keep_refusal(p, refusal),
+                               .source = source,
+                               .marks = letter->marks,
+                               .group = redrive_plan_keep(p, t->group),
+                               .is_judged = t->journal_ms != 0,
+                               .fate = letter->fate,
+                               .bytes = spool_add(&p->spool, record),
+                               .own_topic = redrive_plan_keep(p, letter->topic),
+                               .own_partition = letter->partition,
+                               .is_topic_unproved = letter->topic_evidence == TOPIC_IS_UNPROVED,
+                               .may_lack_headers = letter->may_lack_headers,
+                               .sequence = letter->history.sequence,
+                               .turn = p->count};
+    entry->marks.original_place = arena_strdup(&p->arena, letter->marks.original_place);
+    entry->marks.letter = NULL;
+    if (letter->history.letter_hash) /* perhaps only the whole dead letter has shown this one */
+        entry->marks.wrapped = letter->history.letter_hash;
     if (letter->knows_original) {
         entry->original = letter->history.original;
         entry->original.place.topic = entry->own_topic;

@@ -39,17 +39,19 @@ void redrive_record_mark(const struct redrive *r, const struct redrive_record *r
 
 static bool is_diverted(const struct redrive_entry *entry)
 {
-    return !entry->own_topic || strcmp(entry->own_topic, entry->refusal.topic) != 0;
+    if (!entry->own_topic || entry->is_topic_unproved)
+        return true;
+    return strcmp(entry->own_topic, entry->refusal.topic) != 0;
 }
 
 /* The line of a record also counts for its other dead letters, if these name the record. */
 static bool needs_line(const struct redrive *r, const struct redrive_entry *entry)
 {
-    const char *named = entry->original_place;
+    const char *named = entry->marks.original_place;
     const char *origin = entry->refusal.origin;
 
     return entry->record->sent_by == entry || is_diverted(entry) || !named || !origin ||
-           strcmp(named, origin) != 0 || entry->timestamp_ms > r->saved_ms;
+           strcmp(named, origin) != 0 || entry->marks.written_ms > r->saved_ms;
 }
 
 static void write_line(const struct redrive *r, const struct redrive_entry *entry,
@@ -70,7 +72,7 @@ static void write_line(const struct redrive *r, const struct redrive_entry *entr
     a.record = refusal->origin;
     a.dead_letter = record_place_text(letter, refusal->dead_letter);
     /* The clock of the dead letter's writer may be ahead, and the send must cover it. */
-    a.failed_ms = MAX(refusal->refused_ms, entry->timestamp_ms);
+    a.failed_ms = MAX(refusal->refused_ms, entry->marks.written_ms);
     a.sent_to = record_place_text(place, sent_to);
     a.is_edited = r->policy.edited != NULL;
     a.is_from_journal = r->policy.from_journal;

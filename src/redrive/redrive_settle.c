@@ -95,6 +95,29 @@ static bool lacks_time(const struct settling *s)
            !s->letter.history.refusal && s->letter.traits.timestamp_ms <= 0;
 }
 
+/* The monitor lists the open refusals from before a change of kafka.consumer_group under the new
+ * group, and prints the command for them. */
+static bool is_of_other_group(const struct settling *s)
+{
+    const struct redrive_history *h = &s->letter.history;
+    const char *service = h->listed.service;
+
+    if (!s->letter.traits.is_other_group || s->policy->takes_all_groups)
+        return false;
+    if (s->letter.traits.is_foreign || !h->is_refused || h->is_resent || !service)
+        return true;
+    return strcmp(service, s->policy->letter.group) != 0;
+}
+
+/* A rule would also cover the dead letters of a former group, which this run may send. */
+static void leave_other_group(const struct settling *s)
+{
+    if (s->policy->letter.journal.update)
+        leave(s, REDRIVE_IF_OTHER_GROUP);
+    else
+        leave_all(s, REDRIVE_BY_GROUP);
+}
+
 /* Returns true, and leaves the dead letter open, if this run is not asked for it. */
 static bool leave_unwanted(struct settling *s)
 {
@@ -107,8 +130,8 @@ static bool leave_unwanted(struct settling *s)
         s->listed.refused_ms = selection_time_ms(&policy->selection, SELECT_AFTER);
     is_selected = selection_has(&policy->selection, &s->listed) ||
                   (policy->identity && policy->identity == redrive_letter_identity(&s->letter));
-    if (s->letter.traits.is_other_group && !policy->takes_all_groups) {
-        leave_all(s, REDRIVE_BY_GROUP);
+    if (is_of_other_group(s)) {
+        leave_other_group(s);
         if (is_selected)
             redrive_count_at(&s->tally->other_groups, s->partition->partition, s->offset);
         return true;
@@ -161,6 +184,7 @@ static void leave_out(const struct settling *s, struct redrive_verdict verdict)
     case REDRIVE_ALTERED:
     case REDRIVE_NO_RECORD:
     case REDRIVE_UNREAD:
+    case REDRIVE_HELD_BACK:
         leave(s, REDRIVE_IF_GROUP);
         break;
     case REDRIVE_NO_VALUE:
@@ -186,6 +210,18 @@ static bool misses_its_service(const struct settling *s)
            s->partition->sends;
 }
 
+/* Our own dead letters have a header for that, and are over the limit already. */
+static struct failure_counts find_counts(const struct settling *s, const struct message *record)
+{
+    struct message letter = *s->letter.marks.letter;
+
+    if (!s->letter.traits.is_foreign || s->refusal.repeats < s->policy->letter.max_replays)
+        return (struct failure_counts){0};
+    letter.headers = record->headers;
+    letter.header_count = record->header_count;
+    return failure_counts_find(&letter, &s->redrive->plan.arena);
+}
+
 static void add_to_plan(const struct settling *s)
 {
     struct redrive *r = s->redrive;
@@ -200,6 +236,7 @@ static void add_to_plan(const struct settling *s)
     redrive_letter_add_guessed_headers(&s->letter, &guessed);
     entry->guessed_headers = redrive_plan_keep(&r->plan, guessed.data);
     entry->refused_ms = *refused_ms = MAX(*refused_ms, s->letter.traits.timestamp_ms);
+    entry->counts = find_counts(s, &record);
     entry->is_reset = s->partition->is_reset;
     s->source->has_entries = true;
     if (misses_its_service(s)) {
@@ -235,7 +272,8 @@ static bool settle_selected(struct settling *s)
     struct redrive_verdict verdict;
 
     s->refusal = redrive_letter_refusal(&s->source->policy, &s->letter, &r->arena);
-    verdict = redrive_check(s->policy, &s->letter, s->refusal.id, s->partition->is_reset);
+    verdict = redrive_check(r, &s->letter, s->refusal.id, s->partition->is_reset);
+    s->refusal.objection = verdict.objection;
     if (lacks_time(s) && verdict.fate == REDRIVE_SEND)
         verdict.fate = REDRIVE_UNJUDGED;
     if (verdict.fate == REDRIVE_SEND) {
@@ -254,19 +292,31 @@ static bool settle_selected(struct settling *s)
     return true;
 }
 
-/* Only --send-diverted returns to a dead letter that the progress has as sent. */
+/* A run that cannot record its sends would return to such a dead letter each time. */
+static bool was_sent_astray(const struct settling *s)
+{
+    const struct redrive_history *h = &s->letter.history;
+
+    return s->partition->sends && h->is_refused && h->refusal && h->refusal->was_sent_astray;
+}
+
+static bool was_diverted(const struct settling *s)
+{
+    const struct action *send =
+        redrive_letter_find_send(&s->source->policy, &s->letter.traits, s->letter.service);
+
+    return send && action_is_diverted(send);
+}
+
+/* For a dead letter that the progress has as sent. */
 static bool is_wanted_again(struct settling *s)
 {
-    const struct redrive_letter_policy *policy = &s->source->policy;
     const struct selection *selection = &s->policy->selection;
-    const struct action *send;
 
-    if (!s->policy->sends_diverted)
+    if (!was_sent_astray(s) && !(s->policy->sends_diverted && was_diverted(s)))
         return false;
-    send = redrive_letter_find_send(policy, &s->letter.traits, s->letter.service);
-    if (!send || !action_is_diverted(send))
-        return false;
-    s->listed = redrive_letter_selectable(policy, &s->letter, selection, &s->redrive->arena);
+    s->listed =
+        redrive_letter_selectable(&s->source->policy, &s->letter, selection, &s->redrive->arena);
     return selection_has(selection, &s->listed);
 }
 
@@ -277,6 +327,8 @@ bool redrive_settle(struct redrive *r, struct redrive_source *source, struct red
 
     redrive_letter_judge(&source->policy, m, &r->arena, &s.letter);
     s.letter.traits.sends = &r->sends;
+    if (s.letter.history.refusal)
+        redrive_outlook_see_letter(&r->outlook, s.letter.history.refusal->line);
     switch (redrive_progress_is_open(&p->before, m->offset, &s.letter.traits, NULL)) {
     case REDRIVE_FALSE:
         if (is_wanted_again(&s))

@@ -3,6 +3,8 @@
 #include "redrive/redrive_internal.h"
 
 #include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 
@@ -21,6 +23,22 @@ void redrive_source_serve(struct redrive_source *s)
 
 /* ---- the start ---- */
 
+/* Returns the first offset at which the progress may have a dead letter as sent that is not. */
+static int64_t first_doubt(const struct redrive *r, const char *topic, int32_t partition)
+{
+    int64_t first = INT64_MAX;
+
+    if (r->policy.sends_diverted)
+        return 0;
+    ARRAY_EACH (row, &r->astray.rows) {
+        struct record_place at = row->refusal->dead_letter;
+
+        if (at.topic && at.partition == partition && strcmp(at.topic, topic) == 0)
+            first = MIN(first, at.offset);
+    }
+    return first;
+}
+
 static int add_partition(struct redrive *r, struct redrive_source *s,
                          struct dead_letter_partition *d)
 {
@@ -32,11 +50,11 @@ static int add_partition(struct redrive *r, struct redrive_source *s,
             (struct redrive_partition){.partition = d->partition, .next = d->start, .end = d->high};
         return 0;
     }
-    if (redrive_partition_begin(p, d, r->policy.sends_diverted, r->ports.log, &s->error) < 0)
+    if (redrive_partition_begin(p, d, first_doubt(r, s->policy.dlq_topic, d->partition),
+                                r->ports.log, &s->error) < 0)
         return -1;
     p->sends = redrive_record_sends(r);
-    redrive_outlook_add_start(&r->outlook,
-                              (struct record_place){s->policy.dlq_topic, p->partition, p->low});
+    redrive_outlook_add_partition(&r->outlook, s->policy.dlq_topic, d);
     return 0;
 }
 
@@ -56,6 +74,10 @@ static void begin(struct redrive *r, struct redrive_source *s)
 
     if (count == 0)
         return;
+    if (redrive_prove_cluster(r) < 0) {
+        s->error = r->other_cluster;
+        return;
+    }
     for (size_t i = 0; i < count; i++) {
         if (add_partition(r, s, &list[i]) < 0) {
             drop_partitions(s);
@@ -82,7 +104,7 @@ static bool take_held(struct redrive *r, struct redrive_source *s)
     arena_reset(&r->arena);
     s->letters.read_headers(s->letters.self, &s->held, &r->arena);
     if (r->policy.from_journal)
-        redrive_copies_take_letter(r, s->policy.dlq_topic, &s->held);
+        redrive_copies_take_letter(r, s, &s->held);
     else if (!redrive_settle(r, s, s->held_in, &s->held))
         return false;
     redrive_partition_advance(s->held_in, s->held.offset + 1);

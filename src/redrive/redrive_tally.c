@@ -21,6 +21,7 @@ static const char *const fate_names[REDRIVE_FATES] = {
     [REDRIVE_ALTERED] = "not the original",
     [REDRIVE_NO_RECORD] = "not such a record",
     [REDRIVE_UNREAD] = "original not read",
+    [REDRIVE_HELD_BACK] = "held back",
     [REDRIVE_UNTRACED] = "topic unknown",
     [REDRIVE_OTHER_PROGRAM] = "of another program",
     [REDRIVE_FOREIGN] = "not a dead letter",

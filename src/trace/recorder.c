@@ -105,6 +105,24 @@ static enum search read_as_any(struct recorder *rec, const struct traced_topics 
     return result;
 }
 
+/* The copy names no topic, and does not fit its source. Only the formats without a schema are
+ * tried, so that no copy waits for a registry because of a topic that it may not be of. */
+static enum search read_as_other(struct recorder *rec, const struct traced_topics *all,
+                                 struct copy *c)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        const struct traced_topic *t = all->items[i];
+        struct copy other = *c;
+
+        if (t->role != TOPIC_ORDERS || order_kind_has_schema(t->format.kind))
+            continue;
+        read_as(rec, t, &other);
+        if (dialect_order_is_fuller(&other.order, &c->order))
+            *c = other;
+    }
+    return c->order.id ? SEARCH_FOUND : SEARCH_NOT_FOUND;
+}
+
 /* `named` is the traced topic that the copy names as its origin, or NULL. A service that fails on
  * a retry topic may name that. */
 static enum search find_order(struct recorder *rec, const struct traced_topics *all,
@@ -112,10 +130,16 @@ static enum search find_order(struct recorder *rec, const struct traced_topics *
                               struct copy *c)
 {
     const struct traced_topic *source = t->source;
+    enum search result;
 
     if (named && (named->role == TOPIC_ORDERS || named->source))
         source = named->role == TOPIC_ORDERS ? named : named->source;
-    return source ? read_as(rec, source, c) : read_as_any(rec, all, c);
+    if (!source)
+        return read_as_any(rec, all, c);
+    result = read_as(rec, source, c);
+    if (result == SEARCH_WAITS || named || !dialect_order_is_partial(&c->order, &source->format))
+        return result;
+    return read_as_other(rec, all, c);
 }
 
 static struct trace_copy describe(const struct traced_topic *t, const struct copy_facts *facts)

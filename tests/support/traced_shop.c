@@ -127,6 +127,7 @@ static int64_t write_record(const char *topic, const struct shop_record *r,
                     .key_len = r->key ? strlen(r->key) : 0,
                     .value = r->value ? r->value : value.text},
         .epoch = t->epoch,
+        .skipped = r->skipped,
         .order = &order,
         .error = r->error,
     };
@@ -145,8 +146,9 @@ static int64_t write_record(const char *topic, const struct shop_record *r,
 struct shop_record shop_record(struct shop_record r)
 {
     r.status = r.status ? r.status : r.topic;
+    shop_topic(r.topic)->end[r.partition] += r.skipped;
     r.offset = write_record(r.topic, &r, NULL);
-    r.ago_ms = 0;
+    r.ago_ms = r.skipped = 0;
     return r;
 }
 

@@ -56,8 +56,9 @@ struct shop_record {
     bool is_tombstone;
     const char *error; /* why the trace cannot read it */
     int32_t partition;
-    int64_t ago_ms; /* how old the record is when the trace reads it */
-    int64_t offset; /* set by shop_record */
+    int64_t ago_ms;  /* how old the record is when the trace reads it */
+    int64_t skipped; /* offsets before it that have no record */
+    int64_t offset;  /* set by shop_record */
 };
 
 #define RECORD(...) shop_record((struct shop_record){.topic = __VA_ARGS__})

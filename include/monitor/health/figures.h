@@ -78,6 +78,7 @@ struct health_finding {
     /* The parts of `text`, as in struct alarm of finding.h; "" or 0 where it has none. */
     char what[FINDING_PART_SIZE], cause[FINDING_PART_SIZE], remedy[FINDING_PART_SIZE];
     size_t remedy_at; /* where `text` has the "; " before the remedy; 0: nowhere */
+    char chat_remedy[FINDING_PART_SIZE];
     char service[256];
     int64_t until_ms, count;
     bool waits, is_minimum;

@@ -35,10 +35,16 @@ struct alarm {
     const char *service; /* of a trace */
     const char *cause;
     const char *remedy;
+    /* What a chat gets instead, if the remedy has a command with the text of an order. A chat
+     * replaces some characters, and so would break the quoting of that command. */
+    const char *chat_remedy;
 };
 
 /* Makes a finding with the text "WHAT since 14:05, 12 orders wait: CAUSE; REMEDY". */
 struct health_finding finding_alarm(const struct figures *f, struct alarm alarm);
+
+/* Appends the text of a finding as a chat may have it. */
+void finding_add_for_chat(const struct health_finding *found, struct strbuf *out);
 
 /* Like printf, for a part of an alarm. */
 struct alarm_part {

@@ -53,6 +53,20 @@ struct record_place {
     int64_t partition, offset;
 };
 
+/* How certain the topic of a refused record is: see copy_match.c. */
+enum topic_evidence {
+    TOPIC_IS_PROVED,   /* the dead letter names it, or the journal has the record there */
+    TOPIC_IS_GUESSED,  /* the journal has no record of the order, so a `source` stands in */
+    TOPIC_IS_UNPROVED, /* the journal has records of the order, but they do not tell */
+};
+
+/* What a trace has read at the place that a dead letter names. */
+enum place_evidence {
+    PLACE_IS_UNKNOWN, /* it lies before the history, after it, or in a gap or a hole */
+    PLACE_IS_EMPTY,   /* it lies between two records, and has none */
+    PLACE_HAS_RECORD,
+};
+
 /* What the line of a copy, a refusal or an assumed success adds. A missing text is NULL. */
 struct fact_detail {
     const char *error; /* or why the success is assumed */
@@ -102,9 +116,11 @@ struct fact {
     const struct action *send;  /* by which a person has sent this record again; or NULL */
     struct fact *original;      /* of a copy; NULL: not known */
     const struct topic *source; /* of a copy: the topic of its original; NULL: not known */
-    const char *owner;          /* of a copy: the service that made it; NULL: not known */
-    enum service_state state;   /* of a copy: resent, refused, retrying, missed or taken */
-    struct refusal *refusal;    /* to which a dead letter or a failed outcome belongs */
+    enum topic_evidence source_evidence;
+    bool names_original;      /* of a copy: it names the place at which its original was found */
+    const char *owner;        /* of a copy: the service that made it; NULL: not known */
+    enum service_state state; /* of a copy: resent, refused, retrying, missed or taken */
+    struct refusal *refusal;  /* to which a dead letter or a failed outcome belongs */
 };
 
 static inline bool fact_is(const struct fact *f, enum fact_flag flag)
@@ -116,6 +132,11 @@ static inline bool fact_is(const struct fact *f, enum fact_flag flag)
 static inline bool fact_is_repeat(const struct fact *f)
 {
     return f->send || f->first_ms || f->first->log != f->log || f->first->offset != f->offset;
+}
+
+static inline struct record_place fact_place(const struct fact *f)
+{
+    return (struct record_place){f->log->topic->facts.name, f->log->partition, f->offset};
 }
 
 /* When the record was first written. */
@@ -151,7 +172,12 @@ bool fact_is_counter(const char *id);
 /* True if the two are about one record, or one is about a redrive of the other. */
 bool fact_is_same_record(const struct fact *a, const struct fact *b);
 
-/* Returns the topic with orders whose record a copy is of, or NULL if that is not known. */
+/* True if the fact has another key and another customer than these. Two stores may both have an
+ * order 1005. */
+bool fact_is_of_other_buyer(const struct fact *f, uint64_t key, const char *customer);
+
+/* Returns the topic with orders that a copy names, or else the one that the settings or the name of
+ * its topic suggest, or NULL. */
 const struct topic *fact_source(const struct fact *copy, const struct topics *topics);
 
 /* True if a copy names the partition and the offset of its original in that topic. */
@@ -170,14 +196,9 @@ bool fact_has_own_status(const struct fact *f);
 /* True if both have a status of their own, and it is the same in some spelling. */
 bool fact_is_same_status(const struct fact *a, const struct fact *b);
 
-/* Returns the `key` of a traced record. `key` may be NULL. */
+/* Returns the `key` of a record. `key` may be NULL. */
 uint64_t fact_key_hash(const char *key, size_t len);
 
 /* Returns the `value` of an outcome. */
 uint64_t fact_outcome_value(const char *topic, size_t topic_len, int64_t timestamp_ms,
                             int64_t size);
-
-/* How well a record fits as the original of a copy; 0: not at all. Of equal fits, the later record
- * is the original. `is_of_order`: the two have the same id. */
-int fact_fit(const struct fact *copy, const struct fact *record, bool is_of_order,
-             const struct topics *topics);

@@ -69,15 +69,14 @@ struct inbox {
 
     struct selection selection; /* set by inbox_select */
     struct inbox_commands {
-        struct strbuf folder, options;
-        int64_t since_ms; /* the inbox lacks older refusals; 0: it lacks none */
+        const struct invocation *invocation; /* borrowed; may be NULL */
+        int64_t since_ms;                    /* the inbox lacks older refusals; 0: it lacks none */
     } commands;
     struct arena arena;
 };
 
 /* Empties the inbox, but keeps what its commands need. */
 void inbox_reset(struct inbox *box);
-void inbox_release(struct inbox *box);
 
 /* Sorts the refusals, and groups the open ones. */
 void inbox_sum_up(struct inbox *s);
@@ -100,32 +99,3 @@ bool inbox_cause_varies(const struct inbox_cause *c);
  * all. `unprocessed` gets those of them with a refusal that is open or dismissed. */
 int64_t inbox_count_orders(const struct inbox *s, int64_t since_ms, int journal,
                            int64_t *unprocessed);
-
-/* ---- The commands: inbox_commands.c ---- */
-
-/* From now on, the commands have this option, such as the -c with which the monitor was started. */
-void inbox_add_option(struct inbox *box, const char *name, const char *value);
-
-/* Takes the name by which the monitor was started. After ./bin/monitor, as in a checkout, the
- * commands begin with ./bin/ too. An installed program has no path or an absolute one, and then the
- * commands have none. */
-void inbox_set_invocation(struct inbox *box, const char *name);
-
-/* Appends a program with the folder and the options of all commands, and then `arguments`. */
-void inbox_add_command(const struct inbox *s, const char *program, const char *arguments,
-                       struct strbuf *out);
-
-/* Append the commands for a cause, quoted for a shell and safe to print:
- *
- *     producer --redrive --exact-cause 'unknown product #' --skip-outdated
- *     monitor --dismiss --exact-cause 'unknown product #'
- *
- * The first returns false and appends nothing if no refusal of the cause has a dead letter. */
-bool inbox_add_redrive(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
-void inbox_add_dismiss(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
-
-/* Appends both commands for any selection, and lines about the other groups that the redrive
- * reaches. It appends nothing if no selected refusal is open. */
-void inbox_offer(const struct inbox *s, const struct selection *selection,
-                 const struct service_summary *services, struct strbuf *redrive,
-                 struct strbuf *dismiss, struct strbuf *readers);

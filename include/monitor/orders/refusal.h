@@ -28,6 +28,18 @@ enum letter_likeness {
     LETTER_NO_RECORD, /* it has another format, order or status, so it is a kind of notice */
 };
 
+/* Why a redrive holds a refused record back: see actions/proof.h. */
+enum objection {
+    OBJECTION_NONE,
+    OBJECTION_OTHER_CLUSTER,
+    OBJECTION_OTHER_LETTER,
+    OBJECTION_UNPROVED_TOPIC,
+    OBJECTION_EMPTY_PLACE,
+    OBJECTION_OTHER_RECORD,
+    OBJECTION_REPLACES_LATER,
+    OBJECTIONS,
+};
+
 struct refusal {
     enum refusal_state state;
     const char *id;         /* NULL: the record has none */
@@ -45,7 +57,8 @@ struct refusal {
     const char *error;
     const char *whole_error; /* with all its lines; NULL if `error` has all */
     enum record_reason reason;
-    const char *topic;          /* of the record; NULL: not known */
+    const char *topic; /* of the record; NULL: not known */
+    enum topic_evidence topic_evidence;
     const char *origin;         /* its place, if that is certain or named; or NULL */
     const char *wording;        /* its cause with all numbers: see cause_word */
     const char *cause;          /* see cause_make */
@@ -60,11 +73,16 @@ struct refusal {
     enum letter_likeness likeness;
     bool lacks_original;         /* it is known that a redrive cannot send the original instead */
     bool has_waiting_correction; /* which the service will get before a repeat */
+    bool was_sent_astray;        /* a redrive without --to has sent it to another topic */
+    bool is_order_closed;        /* see story_closing */
+    int repeats;                 /* how often the record was sent again; set in a story */
+    enum objection objection;    /* set by a redrive or a plan, in a copy of the refusal */
     const char *order;           /* order_full of the line; NULL: not read, or none */
 
     /* A time of 0 means never. */
     int64_t first_ms;               /* the first failure */
     int64_t refused_ms;             /* the latest failure */
+    int64_t written_ms;             /* of the record that has failed then; set in a story */
     int64_t resent_ms;              /* when a trace saw the record come again after that */
     bool is_send_unseen;            /* only the file of actions has that time; set in a story */
     int64_t processed_ms;           /* of the event that has closed it */
@@ -120,13 +138,21 @@ static inline const char *refusal_entry(const struct refusal *r)
     return r->shape ? r->shape : r->cause;
 }
 
+/* ---- what people have done about it: refusal_actions.c ---- */
+
 /* Returns the dismissal that covers the latest failure, or NULL. */
 const struct action *refusal_find_dismissal(const struct refusal *r, const struct actions *all);
 
 /* Returns the action that has sent the record again since the latest failure, or NULL. That may
- * have been for the refusal of another service. For `group`, see actions_sent_for. */
+ * have been for the refusal of another service. For `group`, see action_sends_for. */
 const struct action *refusal_find_send(const struct refusal *r, const struct actions *all,
                                        const char *group);
+
+/* True if the latest send has gone to another topic than that of the record, although nobody has
+ * asked for that with --to. Such a send does not count. */
+bool refusal_was_sent_astray(const struct refusal *r, const struct actions *all);
+
+/* ---- names ---- */
 
 /* Writes a name for the latest failure and returns `out`. A record that fails again gets another
  * key, so an old selection on a page does not include it. */
@@ -135,3 +161,6 @@ const char *refusal_key(const struct refusal *r, char out[REFUSAL_KEY_SIZE]);
 
 /* Writes "orders/0 @17" and returns `out`; returns NULL if the place is not known. */
 const char *record_place_text(char out[DISMISSAL_PLACE_SIZE], struct record_place place);
+
+/* The reverse. The topic of the result is in `topic`, or NULL if `text` is NULL or no place. */
+struct record_place record_place_read(const char *text, char topic[DISMISSAL_PLACE_SIZE]);

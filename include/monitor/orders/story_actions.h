@@ -13,7 +13,8 @@ struct story_actions {
 void story_actions(const struct story *s, struct story_actions *out);
 
 /* Returns the action that has closed the order, or NULL if there is none, if it was taken back, or
- * if a newer event has arrived. */
+ * if a newer event has arrived. Nothing else decides whether an order is closed. The story may have
+ * only its id and its catalog. */
 const struct action *story_closing(const struct story *s);
 
 /* Returns the latest note on the order, or NULL. */

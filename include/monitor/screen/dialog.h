@@ -2,7 +2,7 @@
 
 #include <stdbool.h>
 
-#include "base/json_doc.h"
+#include "actions/plan.h"
 #include "base/strbuf.h"
 #include "record/action.h"
 
@@ -34,13 +34,11 @@ struct dialog {
     int scroll;
 };
 
-/* Shows the answer of plan_refusals, or of plan_order for `order`. It keeps the note. */
-void dialog_show(struct dialog *d, enum action_kind kind, const char *order,
-                 const struct cJSON *preview);
+/* Shows the preview of a plan. It keeps the note. */
+void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_preview *preview);
 void dialog_close(struct dialog *d);
 
 const char *dialog_title(const struct dialog *d);
-bool dialog_needs_note(const struct dialog *d);
 
 /* `key` is a character or an enum ui_key. */
 enum dialog_result dialog_press(struct dialog *d, int key);
@@ -53,6 +51,6 @@ void dialog_arm(struct dialog *d);
 /* Takes the question back, as after a resize. `error` may be NULL. */
 void dialog_return(struct dialog *d, const char *error);
 
-/* Appends a line about a redrive, from what sender_put has written. Returns true if the producer's
+/* Appends a line about a redrive. Returns true if the producer's
  * output is needed to understand it. */
-bool dialog_add_progress(const struct cJSON *redrive, struct strbuf *out);
+bool dialog_add_progress(const struct redrive_progress *redrive, struct strbuf *out);

@@ -40,6 +40,11 @@ void store_free(struct store *s);
 /* Names a journal, and its consumer group or "". Call it again when the group becomes known. The
  * journals are numbered from 0 as they are named. */
 void store_name_journal(struct store *s, const char *path, const char *group);
+size_t store_journal_count(const struct store *s);
+const char *store_journal_path(const struct store *s, size_t number);
+
+/* The facts and refusals of a story have the row of their journal. Returns its number. */
+int store_journal_of_row(const struct store *s, int row);
 
 /* From now on, the trackers count the lines that the store reads, or has read before, and need not
  * read them themselves. `t` is borrowed. */
@@ -119,6 +124,9 @@ void store_search(struct store *s, const char *id, int64_t since_ms, struct sear
 /* For questions, but never for actions: replaces each value of SELECT_ORDER that is no id, but the
  * number or a part of orders, by the ids of these. They are kept in `arena`. */
 void store_find_ids(struct store *s, struct selection *selection, struct arena *arena);
+
+/* Lists the open refusals that have `was_sent_astray`. The caller releases `out`. */
+void store_list_sent_astray(struct store *s, struct order_list *out);
 
 /* Appends the paths of all files of the journals, with commas. */
 void store_add_paths(const struct store *s, struct strbuf *out);

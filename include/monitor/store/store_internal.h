@@ -63,7 +63,8 @@ struct stored_record {
     int64_t order; /* 0 for a guest, whose order may change: see store_records_order */
     int64_t pack;  /* the row of `packs` that has its fact */
     int64_t record_ms, line_ms;
-    bool is_live; /* FACT_IS_LIVE */
+    int64_t skipped; /* so many offsets right before it hold no record */
+    bool is_live;    /* FACT_IS_LIVE */
 };
 
 /* The next row of that table for one log. */
@@ -399,7 +400,8 @@ void store_lines_add_table(struct store *s);
 
 /* ---- store_records.c ---- */
 
-void store_records_add(struct store *s, const struct fact *f, int64_t pack, int64_t order);
+void store_records_add(struct store *s, const struct fact *f, int64_t skipped, int64_t pack,
+                       int64_t order);
 void store_records_save(struct store *s);
 
 /* Goes through the records of a log with offsets in [from, to):
@@ -632,7 +634,8 @@ void store_list(void *self, const struct list_spec *q, struct order_list *out);
     "r.error, r.wording, r.cause, r.record_topic, r.record_partition, r.record_offset, "       \
     "r.letter_topic, r.letter_partition, r.letter_offset, r.line, r.journal, r.flags, "        \
     "r.first_ms, r.refused_ms, r.resent_ms, r.processed_ms, r.assumed_ms, r.outdated_ms, "     \
-    "r.whole_error, r.reason, r.topic, r.origin, r.names, r.order_n"
+    "r.whole_error, r.reason, r.topic, r.origin, r.names, r.order_n, r.dismissed_ms, "         \
+    "r.dismissed_by, r.dismissal_note"
 
 void store_refusal_save(struct store *s, int64_t order, const struct refusal *r);
 struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct arena *arena);

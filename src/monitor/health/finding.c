@@ -94,6 +94,7 @@ static void keep_parts(struct health_finding *found, const struct alarm *a)
     utf8_copy(found->cause, sizeof(found->cause), a->cause ? a->cause : "");
     utf8_copy(found->remedy, sizeof(found->remedy), a->remedy);
     utf8_copy(found->service, sizeof(found->service), a->service ? a->service : "");
+    utf8_copy(found->chat_remedy, sizeof(found->chat_remedy), a->chat_remedy ? a->chat_remedy : "");
     found->until_ms = a->until_ms;
     found->count = a->count;
     found->waits = a->waits;
@@ -131,4 +132,14 @@ struct health_finding finding_alarm(const struct figures *f, struct alarm alarm)
     }
     utf8_copy(found.text, sizeof(found.text), text.data);
     return found;
+}
+
+void finding_add_for_chat(const struct health_finding *found, struct strbuf *out)
+{
+    if (!*found->chat_remedy) {
+        strbuf_adds(out, found->text);
+        return;
+    }
+    strbuf_add(out, found->text, strnlen(found->text, found->remedy_at));
+    strbuf_addf(out, "; %s", found->chat_remedy);
 }

@@ -3,10 +3,12 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "actions/inbox_commands.h"
 #include "monitor/health/finding.h"
 #include "record/cause.h"
 
 #define COMMAND_MAX 200 /* bytes; a longer one may not fit into the finding */
+#define PLACES_MAX  10  /* more refusals never fit into such a command */
 
 #define DETECT "if their format has changed, tracker --detect proposes settings"
 
@@ -46,12 +48,17 @@ struct text_buffer refusal_alarm_open(const struct figures *f, const struct inbo
                                     : " with other causes");
 }
 
-/* --check would replace a | in the command. */
-static bool offers_redrive(const struct figures *f, const struct inbox_cause *c, struct strbuf *out)
+static bool offers_redrive(const struct figures *f, const struct inbox_cause *c, bool is_for_chat,
+                           struct strbuf *out)
 {
-    return !c->is_shape && !c->refusals[0]->is_foreign &&
-           f->activity->log.dlq_lost_ms < c->first_ms && inbox_add_redrive(f->inbox, c, out) &&
-           out->len <= COMMAND_MAX && !strchr(out->data, '|');
+    if (c->is_shape || c->refusals[0]->is_foreign || f->activity->log.dlq_lost_ms >= c->first_ms)
+        return false;
+    if (is_for_chat && (c->open > PLACES_MAX || !inbox_add_redrive_by_places(f->inbox, c, out)))
+        return false;
+    if (!is_for_chat && !inbox_add_redrive(f->inbox, c, out))
+        return false;
+    /* --check would replace a | in the command. */
+    return out->len <= COMMAND_MAX && !strchr(out->data, '|');
 }
 
 /* A changed format has many causes, so the command names none. */
@@ -59,15 +66,16 @@ static struct alarm_part advise_on_format(const struct figures *f)
 {
     LOCAL_STRBUF command = {0};
 
-    inbox_add_command(f->inbox, "producer", "--redrive --skip-outdated", &command);
+    command_print(f->inbox->commands.invocation, "producer", "--redrive --skip-outdated", &command);
     return finding_part(DETECT ", and %s sends them again", command.data);
 }
 
-static struct alarm_part advise(const struct figures *f, const struct inbox_cause *c)
+static struct alarm_part advise(const struct figures *f, const struct inbox_cause *c,
+                                bool is_for_chat)
 {
     const struct refusal *example = c->refusals[0];
     LOCAL_STRBUF command = {0};
-    bool can_resend = offers_redrive(f, c, &command);
+    bool can_resend = offers_redrive(f, c, is_for_chat, &command);
     bool runs_command = strcmp(f->activity->log.kind, "command") == 0;
 
     if (example->is_by_handler && can_resend)
@@ -90,11 +98,14 @@ static struct health_finding explain(const struct figures *f, const struct inbox
                                                  : "";
     struct alarm_part cause = finding_part(
         "%s%s%s%s", speaker, c->text, inbox_cause_varies(c) ? " (" CAUSE_LEGEND ")" : "", others);
-    struct alarm_part remedy = advise(f, c);
+    struct alarm_part remedy = advise(f, c, false);
+    struct alarm_part chat_remedy = advise(f, c, true);
 
     alarm.service = example->refused_by ? c->service : NULL;
     alarm.cause = cause.text;
     alarm.remedy = remedy.text;
+    if (example->is_by_handler)
+        alarm.chat_remedy = chat_remedy.text;
     return finding_alarm(f, alarm);
 }
 

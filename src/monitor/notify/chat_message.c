@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "base/strbuf.h"
+#include "monitor/health/finding.h"
 #include "monitor/health/health.h"
 
 static const char *const signs[LEVELS] = {"🟢", "⚪", "🟡", "🔴"};
@@ -202,10 +203,14 @@ static bool has_problem_at(const struct herald *h, enum level level)
 static void add_reason(struct chat_message *m, const struct herald *h, const struct figures *f)
 {
     const struct health_finding *worst = &f->health.findings[f->health.ranking[0]];
+    LOCAL_STRBUF text = {0};
 
-    if (h->last.level >= LEVEL_WARN && worst->level == h->last.level &&
-        !has_problem_at(h, worst->level))
-        add_line(m, level_names[worst->level], worst->text);
+    if (h->last.level < LEVEL_WARN || worst->level != h->last.level)
+        return;
+    if (has_problem_at(h, worst->level))
+        return;
+    finding_add_for_chat(worst, &text);
+    add_line(m, level_names[worst->level], strbuf_text(&text));
 }
 
 /* The two notes that are problems have had their lines. */

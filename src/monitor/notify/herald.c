@@ -25,6 +25,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "monitor/health/finding.h"
 
 #define HOUR_MS     (INT64_C(60) * 60 * 1000)
 #define DAY_MS      (24 * HOUR_MS)
@@ -85,6 +86,7 @@ static void count_time(struct herald *h, struct episode *e, int64_t passed_ms)
 static void see_listed(struct herald *h, const struct problem *p, int rank)
 {
     struct episode *e = episode_of(h, p);
+    LOCAL_STRBUF text = {0};
 
     if (e->has_ended && !e->is_open && !p->finding.is_repeat)
         e->calm_ms = MIN(MAX(MAX(e->calm_ms, HERALD_CALM_MS), 2 * e->gone_ms), CALM_MAX_MS);
@@ -97,7 +99,8 @@ static void see_listed(struct herald *h, const struct problem *p, int rank)
     e->count = p->finding.count;
     e->reported_until_ms = p->reported_until_ms;
     mem_replace(&e->name, p->name);
-    mem_replace(&e->text, p->finding.text);
+    finding_add_for_chat(&p->finding, &text);
+    mem_replace(&e->text, strbuf_text(&text));
     mem_replace(&e->list, p->list ? p->list : "");
 
     /* A fall is no news, but a rise after a long one is. */

@@ -4,6 +4,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/param.h>
 
 #include "base/json_writer.h"
@@ -223,7 +224,7 @@ void fact_read(struct fact *f, char key[ORDER_ID_SIZE], const struct journal_lin
     if (f->kind == FACT_RECORD && f->log->topic->facts.listed_ms &&
         f->line_ms - f->log->topic->facts.listed_ms > STARTING_MS)
         f->flags |= FACT_IS_LIVE;
-    if (f->kind != FACT_OUTCOME && line->key.kind == JSON_STRING)
+    if (line->key.kind == JSON_STRING)
         f->key = stable_hash(0, line->key.text, line->key.len);
     if (f->kind == FACT_OUTCOME)
         read_outcome(f, line, arena);
@@ -248,6 +249,14 @@ bool fact_is_same_record(const struct fact *a, const struct fact *b)
     if (a->kind == FACT_OUTCOME && b->kind == FACT_OUTCOME)
         return a->value == b->value && (is_same_place || a_offset < 0 || b_offset < 0);
     return is_same_place && fact_first_ms(a) == fact_first_ms(b);
+}
+
+/* A customer may be an e-mail address, so the case does not matter. */
+bool fact_is_of_other_buyer(const struct fact *f, uint64_t key, const char *customer)
+{
+    if (!f->key || !key || !f->customer || !customer)
+        return false;
+    return f->key != key && strcasecmp(f->customer, customer) != 0;
 }
 
 /* A copy of a copy names a retry topic, and so says nothing about the place of the original. */
@@ -294,43 +303,4 @@ bool fact_has_own_status(const struct fact *f)
 bool fact_is_same_status(const struct fact *a, const struct fact *b)
 {
     return fact_has_own_status(a) && fact_has_own_status(b) && a->status->key == b->status->key;
-}
-
-/* After a topic was recreated, another record may lie at the named place. That one is younger than
- * the copy, or has another value. */
-static int fit_at_place(const struct fact *copy, const struct fact *record, bool is_of_order)
-{
-    bool is_same_value = record->value && record->value == copy->value;
-
-    if (record->log->partition != copy->detail->other.partition ||
-        record->offset != copy->detail->other.offset)
-        return 0;
-    if (record->record_ms > copy->record_ms + FACT_SKEW_MS)
-        return is_same_value;
-    if (is_same_value)
-        return 3;
-    if (record->record_ms <= copy->record_ms || is_of_order)
-        return 2;
-    return record->record_ms <= copy->record_ms + FACT_SMALL_SKEW_MS;
-}
-
-int fact_fit(const struct fact *copy, const struct fact *record, bool is_of_order,
-             const struct topics *topics)
-{
-    const struct topic *source = fact_source(copy, topics);
-    int is_earlier = record->record_ms <= copy->record_ms;
-
-    if (record->kind != FACT_RECORD || (source && record->log->topic != source))
-        return 0;
-    if (fact_names_place(copy, topics))
-        return fit_at_place(copy, record, is_of_order);
-    if (record->record_ms > copy->record_ms + FACT_SKEW_MS)
-        return 0;
-    if (copy->value && record->value == copy->value && (!copy->key || copy->key == record->key))
-        return 5 + is_earlier;
-    if (!is_of_order)
-        return 0;
-    if (fact_is_same_status(copy, record))
-        return 3 + (record->record_ms <= copy->record_ms + FACT_SMALL_SKEW_MS);
-    return 1 + is_earlier;
 }

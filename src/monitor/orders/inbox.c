@@ -17,13 +17,6 @@ void inbox_reset(struct inbox *box)
     *box = (struct inbox){.commands = box->commands};
 }
 
-void inbox_release(struct inbox *box)
-{
-    inbox_reset(box);
-    strbuf_release(&box->commands.folder);
-    strbuf_release(&box->commands.options);
-}
-
 /* ---- sorting ---- */
 
 static int compare_texts(const char *a, const char *b)

@@ -1,9 +1,7 @@
 #include "monitor/orders/likeness.h"
 
-#include <string.h>
-
+#include "monitor/orders/copy_match.h"
 #include "monitor/orders/story_steps.h"
-#include "order/status_words.h"
 
 /* The records that a changed dead letter may be about. */
 struct suspects {
@@ -19,7 +17,7 @@ static void add_suspect(struct suspects *all, const struct fact *letter, const s
     all->differ |= record->value != letter->original->value;
 }
 
-/* A dead letter that names no place may be about any earlier record of its order. If it has the
+/* A dead letter that names no place may be about any earlier record of its topic. If it has the
  * status of some of them, it is about one of these. Otherwise a much later record with that status
  * counts, too, since a clock may be far behind. */
 static struct suspects find_suspects(const struct story *s, size_t at)
@@ -29,32 +27,20 @@ static struct suspects find_suspects(const struct story *s, size_t at)
     struct suspects all = {0};
 
     add_suspect(&all, letter, letter->original);
-    if (fact_names_place(letter, &s->catalog->topics))
+    if (letter->names_original)
         return all;
     STORY_EACH_IN_REACH (i, s, at) {
         const struct fact *record = s->facts.items[i];
-        bool is_in_time = fact_fit(letter, record, true, &s->catalog->topics) > 0;
-        bool has_status = record->kind == FACT_RECORD && record->log->topic == letter->source &&
-                          fact_is_same_status(letter, record);
+        bool is_in_time = record->record_ms <= letter->record_ms + FACT_SKEW_MS;
+        bool has_status = fact_is_same_status(letter, record);
 
+        if (record->kind != FACT_RECORD || record->log->topic != letter->source ||
+            fact_is_of_other_buyer(record, letter->key, letter->customer))
+            continue;
         if (goes_by_status ? is_in_time && has_status : is_in_time || has_status)
             add_suspect(&all, letter, record);
     }
     return all;
-}
-
-/* Any other status may be that of a record which the trace has not read yet. */
-static bool sounds_like_notice(const struct status *status)
-{
-    static const char *const words[] = {"fail",   "error",   "exception", "dlq",    "dead",
-                                        "reject", "invalid", "refus",     "poison", "retry"};
-    char label[STATUS_SIZE];
-
-    status_label(status->name, strlen(status->name), label);
-    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
-        if (strstr(label, words[i]))
-            return true;
-    return false;
 }
 
 struct likeness likeness_judge(const struct story *s, size_t letter)
@@ -70,8 +56,9 @@ struct likeness likeness_judge(const struct story *s, size_t letter)
     suspects = find_suspects(s, letter);
     has_other_format = fact_is(copy, FACT_IS_UNREAD) && !copy->part && !suspects.is_any_unread;
     has_other_status = fact_has_own_status(copy) && !suspects.may_have_status;
-    may_be_of_unread = has_other_status && !fact_names_place(copy, &s->catalog->topics) &&
-                       !sounds_like_notice(copy->status);
+    /* Any status but that of a notice may be that of a record which the trace has not read yet. */
+    may_be_of_unread =
+        has_other_status && !copy->names_original && !copy_status_is_notice(copy->status->name);
     return (struct likeness){.letter = has_other_format || has_other_status ? LETTER_NO_RECORD
                                                                             : LETTER_DIFFERS,
                              .is_original_unsure = suspects.differ || may_be_of_unread};

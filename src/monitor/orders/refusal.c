@@ -67,6 +67,16 @@ const char *record_place_text(char out[DISMISSAL_PLACE_SIZE], struct record_plac
     return out;
 }
 
+struct record_place record_place_read(const char *text, char topic[DISMISSAL_PLACE_SIZE])
+{
+    struct record_place place = {.topic = topic};
+
+    if (text && sscanf(text, "%249[^/]/%10" SCNd64 " @%18" SCNd64, topic, &place.partition,
+                       &place.offset) == 3)
+        return place;
+    return (struct record_place){NULL, -1, -1};
+}
+
 struct selectable refusal_selectable(const struct refusal *r, char letter[DISMISSAL_PLACE_SIZE])
 {
     return (struct selectable){.id = r->id,
@@ -107,31 +117,6 @@ void refusal_match(const struct refusal *r, const struct selection *s, struct se
 const char *refusal_position(const struct refusal *r, char out[DISMISSAL_PLACE_SIZE])
 {
     return record_place_text(out, r->dead_letter) ? out : r->place;
-}
-
-const struct action *refusal_find_dismissal(const struct refusal *r, const struct actions *all)
-{
-    char place[DISMISSAL_PLACE_SIZE];
-    const struct action *d = NULL;
-
-    if (record_place_text(place, r->dead_letter))
-        d = dismissals_of_dead_letter(all, place, INT64_MAX);
-    else if (record_place_text(place, r->record))
-        d = dismissals_of_record(all, place, r->service, INT64_MAX);
-    return d && d->failed_ms >= r->refused_ms ? d : NULL;
-}
-
-const struct action *refusal_find_send(const struct refusal *r, const struct actions *all,
-                                       const char *group)
-{
-    char text[DISMISSAL_PLACE_SIZE];
-    const char *place = record_place_text(text, r->dead_letter.topic ? r->dead_letter : r->record);
-    const struct action *send = actions_sent_for(all, place, group, r->service);
-
-    if (send && MAX(send->at_ms, send->failed_ms) >= r->refused_ms)
-        return send;
-    send = actions_sent_back(all, r->origin);
-    return send && send->at_ms >= r->refused_ms ? send : NULL;
 }
 
 const char *refusal_key(const struct refusal *r, char out[REFUSAL_KEY_SIZE])
@@ -270,8 +255,7 @@ static void add_failure(struct story *s, size_t at)
 
 static struct record_place place_of(const struct fact *f)
 {
-    return f ? (struct record_place){f->log->topic->facts.name, f->log->partition, f->offset}
-             : (struct record_place){NULL, -1, -1};
+    return f ? fact_place(f) : (struct record_place){NULL, -1, -1};
 }
 
 static void take_error(struct story *s, struct refusal *r, const struct fact *f)
@@ -307,7 +291,9 @@ static void take_origin(struct story *s, struct refusal *r, const struct fact *f
         origin.topic = f->source->facts.name;
     }
     r->topic = origin.topic;
-    if (!r->lacks_original) /* a send of this record would count for the others */
+    r->topic_evidence = f->source_evidence;
+    /* A send of a guessed record would count for the other dead letters of that record. */
+    if (!r->lacks_original && r->topic_evidence != TOPIC_IS_UNPROVED)
         r->origin = arena_strdup(&s->arena, record_place_text(place, origin));
 }
 
@@ -328,6 +314,7 @@ static void describe(struct story *s, struct refusal_draft *d)
     r->line = f->line;
     r->journal = f->journal;
     r->refused_ms = fact_failed_ms(f);
+    r->written_ms = record->record_ms;
     r->is_foreign = f->kind == FACT_COPY || fact_is(f, FACT_IS_WATCHED);
     r->is_by_handler = fact_is(f, FACT_IS_BY_HANDLER);
     r->is_unread = f->kind == FACT_OUTCOME && fact_is(f, FACT_IS_UNREAD);
@@ -399,14 +386,27 @@ static bool corrects_time(const struct fact *f, const struct fact *refused,
            corrects(f, refused, d);
 }
 
+/* A tracker writes the lines of a partition in the order of the offsets, many in one
+ * millisecond. */
+static bool follows_failure(const struct fact *f, const struct refusal_draft *d)
+{
+    const struct fact *failure = d->latest;
+
+    if (f->kind != FACT_OUTCOME)
+        return failure->kind == FACT_COPY && story_is_resend(f, failure);
+    if (f->line_ms != d->refusal.refused_ms)
+        return f->line_ms > d->refusal.refused_ms;
+    return f->log == failure->log && f->offset > failure->offset;
+}
+
 /* Takes a fact about the refused record itself. */
 static void take_repeat(const struct story *s, struct refusal_draft *d, size_t at)
 {
     const struct fact *f = s->facts.items[at];
     struct refusal *r = &d->refusal;
 
-    if (f->kind == FACT_OUTCOME ? f->line_ms <= r->refused_ms
-                                : d->latest->kind != FACT_COPY || !story_is_resend(f, d->latest))
+    r->repeats += fact_is_repeat(f);
+    if (!follows_failure(f, d))
         return;
     if (f->kind == FACT_RECORD)
         keep_earliest(&r->resent_ms, f->record_ms);
@@ -446,6 +446,8 @@ static void take_later(const struct story *s, struct refusal_draft *d, size_t at
     /* The second payment of an order does not take the place of the first. */
     if (f->part && refused->part && f->log->topic == refused->log->topic &&
         strcmp(f->part, refused->part) != 0)
+        return;
+    if (fact_is_of_other_buyer(f, refused->key, refused->customer))
         return;
     if (story_is_final(s) && fact_step(f) && f->status->is_final &&
         !fact_is(f, FACT_IS_REFUSAL | FACT_IS_ASSUMED))
@@ -501,6 +503,7 @@ static void take_send(const struct story *s, struct refusal_draft *d)
     const struct action *send =
         refusal_find_send(r, &s->catalog->actions, redrive_group_of(d->latest));
 
+    r->was_sent_astray = !send && refusal_was_sent_astray(r, &s->catalog->actions);
     if (!send || r->state != REFUSAL_REFUSED || r->resent_ms || r->assumed_ms > r->refused_ms)
         return;
     r->resent_ms = send->at_ms;
@@ -514,6 +517,7 @@ static void take_send(const struct story *s, struct refusal_draft *d)
 static void follow(const struct story *s, struct refusal_draft *d)
 {
     const struct fact *refused = record_of(d->first) ? record_of(d->first)->first : d->first;
+    const struct action *closing = story_closing(s);
     struct refusal *r = &d->refusal;
     bool is_later = d->at > s->reach;
 
@@ -541,13 +545,14 @@ static void follow(const struct story *s, struct refusal_draft *d)
         r->processed_ms = r->resent_ms;
     }
     take_send(s, d);
+    r->is_order_closed = closing != NULL;
     if (r->state != REFUSAL_REFUSED) {
         r->processed_ms = MAX(r->processed_ms, r->refused_ms + 1);
         return;
     }
     r->dismissal = refusal_find_dismissal(r, &s->catalog->dismissals);
     if (!r->dismissal)
-        r->dismissal = story_closing(s);
+        r->dismissal = closing;
     r->state = r->dismissal ? REFUSAL_DISMISSED : r->resent_ms ? REFUSAL_SENT_AGAIN : r->state;
 }
 

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "monitor/orders/story_steps.h"
 
@@ -9,11 +10,6 @@
 #define SEND_TAKES_MS 3600000
 
 /* ---- records that were sent again ---- */
-
-static struct record_place place_of(const struct fact *f)
-{
-    return (struct record_place){f->log->topic->facts.name, f->log->partition, f->offset};
-}
 
 static bool is_at(struct record_place place, const char *named)
 {
@@ -25,8 +21,8 @@ static bool is_at(struct record_place place, const char *named)
 bool story_send_is_of(const struct action *send, const struct fact *f)
 {
     if (f->kind == FACT_COPY)
-        return is_at(place_of(f), send->dead_letter);
-    return is_at(place_of(f), send->record) ||
+        return is_at(fact_place(f), send->dead_letter);
+    return is_at(fact_place(f), send->record) ||
            (f->detail && is_at(f->detail->other, send->dead_letter));
 }
 
@@ -34,9 +30,14 @@ static const struct action *send_of(const struct story *s, const struct fact *f)
 {
     char place[DISMISSAL_PLACE_SIZE];
     const struct action *send =
-        actions_sent_to(&s->catalog->actions, record_place_text(place, place_of(f)));
+        actions_sent_to(&s->catalog->actions, record_place_text(place, fact_place(f)));
 
-    return send && llabs(send->at_ms - f->record_ms) < SEND_TAKES_MS ? send : NULL;
+    if (!send || llabs(send->at_ms - f->record_ms) >= SEND_TAKES_MS)
+        return NULL;
+    /* An edit may have given an unreadable record its id. */
+    if (!send->is_edited && send->id && s->id && strcasecmp(send->id, s->id) != 0)
+        return NULL;
+    return send;
 }
 
 void story_join_sends(struct story *s)
@@ -79,7 +80,7 @@ static bool is_about(const struct action *a, const struct story *s)
         if ((*f)->kind != FACT_OUTCOME || is_on(a->topic, topic) || is_on(a->record, topic))
             return true;
     }
-    return !a->topic && !a->record;
+    return s->facts.count == 0 || (!a->topic && !a->record);
 }
 
 static int64_t newest_event_ms(const struct story *s)

@@ -1,14 +1,20 @@
 /* The copies of an order in a trace: the records on retry and dead letter topics.
  *
- * The original of a copy is the record that fits best (fact_fit). The copy belongs to the group in
- * its headers; otherwise to the service that the settings or the name of its topic give; otherwise
- * to the only service that has committed beyond the original. If several have, the copy has no
- * owner, and each of them is a suspect. */
+ * copy_match.c finds the original of a copy. The copy belongs to the first of these:
+ *
+ *   - the group in its headers
+ *   - the service that the settings or the name of its topic give
+ *   - the only reader of the original's topic that also reads the retry topic of its record
+ *   - the only service that has committed beyond the original
+ *
+ * If several have committed, the copy has no owner, and each of them is a suspect. */
 
 #include "monitor/orders/story_steps.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+#include "monitor/orders/copy_match.h"
 
 #define REACH_SHARED   50000 /* facts: the reach of all failures and copies of an order together */
 #define SEEN_WITHIN_MS 1000  /* a trace may get a copy so much sooner than the record itself */
@@ -95,13 +101,48 @@ static const char *service_behind(const struct catalog *c, const struct fact *co
     return longest || named ? longest : copy->group;
 }
 
-static const char *owner_of(const struct catalog *c, const struct fact *copy)
+/* Returns the only group that reads both a retry copy and the topic of its original, or NULL. */
+static const char *only_reader_of(const struct groups *groups, const struct fact *retry)
 {
-    const char *owner = copy->group ? service_behind(c, copy) : NULL;
+    const char *found = NULL;
+
+    ARRAY_EACH (g, &groups->all) {
+        if (!group_reads(*g, retry->source) || !group_reads(*g, retry->log->topic))
+            continue;
+        if (found)
+            return NULL;
+        found = (*g)->name;
+    }
+    return found;
+}
+
+/* A record that has not been on the retry topic may have been refused by any of its readers. */
+static const char *retry_reader(const struct story *s, size_t at)
+{
+    const struct fact *copy = s->facts.items[at];
+
+    if (!is_letter(copy))
+        return only_reader_of(&s->catalog->groups, copy);
+    STORY_EACH_NEAR (i, s, at) {
+        const struct fact *retry = s->facts.items[i];
+
+        if (retry->kind == FACT_COPY && !is_letter(retry) && retry->source == copy->source &&
+            retry->record_ms <= copy->record_ms + FACT_SMALL_SKEW_MS)
+            return only_reader_of(&s->catalog->groups, retry);
+    }
+    return NULL;
+}
+
+static const char *owner_of(const struct story *s, size_t at)
+{
+    const struct fact *copy = s->facts.items[at];
+    const char *owner = copy->group ? service_behind(s->catalog, copy) : NULL;
 
     if (!owner)
         owner = copy->detail->service;
-    return owner ? owner : only_suspect(&c->groups, copy);
+    if (!owner)
+        owner = retry_reader(s, at);
+    return owner ? owner : only_suspect(&s->catalog->groups, copy);
 }
 
 static int by_text(const void *a, const void *b)
@@ -127,43 +168,29 @@ void story_add_owner(const struct story *s, const struct fact *copy, struct strb
 
 /* ---- what is it a copy of? ---- */
 
-/* A repeat that a redrive has sent after a changed copy has the same status as the original.
- * move_to_repeat knows better than the clocks whether the copy is of that repeat. */
-static int fit_in_story(const struct story *s, const struct fact *copy, const struct fact *record)
-{
-    const struct topics *topics = &s->catalog->topics;
-    int fit = fact_fit(copy, record, s->id != NULL, topics);
-    bool is_later_repeat = record->send && record->record_ms > copy->record_ms;
-
-    if (is_later_repeat && record->value != copy->value && !fact_names_place(copy, topics))
-        return MIN(fit, 1);
-    return fit;
-}
-
 static void find_original(const struct story *s, size_t at)
 {
     struct fact *copy = s->facts.items[at];
-    int best = 1;
+    const struct copy_clues clues = copy_clues_of(copy, s->catalog);
+    const struct copy_match match =
+        copy_match_find(s, at - MIN(at, s->reach), MIN(s->facts.count, at + s->reach + 1), &clues);
 
-    STORY_EACH_IN_REACH (i, s, at) {
-        struct fact *record = s->facts.items[i];
-        int fit = fit_in_story(s, copy, record);
-
-        if (fit < best ||
-            (fit == best && copy->original && record->record_ms < copy->original->record_ms))
-            continue;
-        best = fit;
-        copy->original = record;
-    }
-    copy->source =
-        copy->original ? copy->original->log->topic : fact_source(copy, &s->catalog->topics);
+    copy->original = match.original;
+    copy->source = match.topic;
+    copy->source_evidence = match.evidence;
+    copy->names_original = match.fit & FITS_PLACE;
 }
 
 bool story_is_resend(const struct fact *record, const struct fact *letter)
 {
     const struct fact *original = letter->original;
 
-    if (record->kind != FACT_RECORD || record->log->topic != letter->source || record == original)
+    if (record->kind != FACT_RECORD || record == original)
+        return false;
+    if (!letter->source) /* a person has chosen the topic, with --to */
+        return record->send && action_is_diverted(record->send) &&
+               story_send_is_of(record->send, letter);
+    if (record->log->topic != letter->source)
         return false;
     if (original && (record->log == original->log ? record->offset < original->offset
                                                   : record->record_ms <= original->record_ms))
@@ -278,14 +305,12 @@ static size_t reach_of(const struct story *s)
 void story_match_copies(struct story *s)
 {
     s->reach = reach_of(s);
-    for (size_t i = 0; i < s->facts.count; i++) {
-        struct fact *copy = s->facts.items[i];
-
-        if (copy->kind != FACT_COPY)
-            continue;
-        find_original(s, i);
-        copy->owner = owner_of(s->catalog, copy);
-    }
+    for (size_t i = 0; i < s->facts.count; i++)
+        if (s->facts.items[i]->kind == FACT_COPY)
+            find_original(s, i);
+    for (size_t i = 0; i < s->facts.count; i++)
+        if (s->facts.items[i]->kind == FACT_COPY)
+            s->facts.items[i]->owner = owner_of(s, i);
     for (size_t i = 0; i < s->facts.count; i++) {
         struct fact *copy = s->facts.items[i];
 

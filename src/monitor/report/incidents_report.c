@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "actions/command.h"
 #include "base/json_writer.h"
 #include "base/utf8.h"
 #include "monitor/orders/incident_words.h"
@@ -64,8 +65,8 @@ static void add_command(const struct incident *i, const struct inbox *commands, 
 
     incident_select(i, &list);
     strbuf_adds(out, INDENT);
-    inbox_add_command(commands, "monitor", i->kind == INCIDENT_REFUSALS ? "refused" : "orders",
-                      out);
+    command_print(commands->commands.invocation, "monitor",
+                  i->kind == INCIDENT_REFUSALS ? "refused" : "orders", out);
     selection_add_options(&list.selection, out);
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/inbox_commands.h"
 #include "base/json_writer.h"
 #include "monitor/report/action_report.h"
 #include "monitor/report/fields_report.h"

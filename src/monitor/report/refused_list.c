@@ -5,8 +5,9 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "actions/inbox_commands.h"
 #include "base/utf8.h"
-#include "monitor/orders/preview.h"
+#include "actions/preview.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
 #include "monitor/report/report.h"

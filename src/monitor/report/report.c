@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/command.h"
 #include "base/json_writer.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
@@ -535,7 +536,7 @@ void report_routes(const struct route_table *table, size_t max_rows, const struc
     LOCAL_STRBUF text = {0}, command = {0};
     struct json_writer w = json_writer_on(&text);
 
-    inbox_add_command(box, "monitor", "", &command);
+    command_print(box->commands.invocation, "monitor", "", &command);
     json_begin_object(&w, NULL);
     route_report_json(table, max_rows, &w);
     json_text_n(&w, "command", command.data, command.len);

@@ -4,9 +4,10 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "actions/inbox_commands.h"
 #include "base/json_reader.h"
 #include "base/utf8.h"
-#include "monitor/orders/preview.h"
+#include "actions/preview.h"
 #include "monitor/health/figures.h"
 #include "monitor/report/report.h"
 #include "monitor/screen/panel_trace.h"

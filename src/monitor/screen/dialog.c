@@ -11,18 +11,6 @@
 
 /* ---- the preview ---- */
 
-static int64_t number_of(const struct cJSON *object, const char *name)
-{
-    return json_doc_integer(json_doc_get(object, name), 0);
-}
-
-static const char *text_of(const struct cJSON *object, const char *name)
-{
-    const char *text = json_doc_text(object, name);
-
-    return text ? text : "";
-}
-
 static struct text_buffer plural(int64_t count, const char *noun)
 {
     return format_text("%s %s%s", format_count(count).text, noun, count == 1 ? "" : "s");
@@ -34,29 +22,25 @@ static void add_id(struct strbuf *out, const char *before, const char *id)
     printable_add(out, id, strlen(id), SIZE_MAX);
 }
 
-static void describe_refusals(struct dialog *d, const struct cJSON *preview)
+static void describe_refusals(struct dialog *d, const struct plan_preview *preview)
 {
-    const struct cJSON *examples = json_doc_get(preview, "examples");
-    int64_t count = number_of(preview, "refusals");
-    int64_t more = number_of(preview, "more_examples");
-    int64_t gone = number_of(preview, "gone");
+    int64_t count = preview->refusals;
 
     if (d->kind == ACTION_SENT)
-        strbuf_adds(&d->text, text_of(preview, "text"));
+        strbuf_adds(&d->text, strbuf_text(&preview->text));
     else
         strbuf_addf(&d->text, "%s will be closed, and no redrive will send %s.\n",
                     plural(count, "refusal").text, count == 1 ? "it" : "them");
-    for (const struct cJSON *id = examples ? examples->child : NULL; id; id = id->next)
-        add_id(&d->text, id == examples->child ? "\nOrders: " : ", ", id->valuestring);
-    if (more > 0)
-        strbuf_addf(&d->text, " and %s more", format_count(more).text);
+    ARRAY_EACH (id, &preview->examples)
+        add_id(&d->text, id == preview->examples.items ? "\nOrders: " : ", ", *id);
+    if (preview->more_examples > 0)
+        strbuf_addf(&d->text, " and %s more", format_count(preview->more_examples).text);
     strbuf_addc(&d->text, '\n');
-    if (gone > 0)
+    if (preview->gone > 0)
         strbuf_addf(&d->text, "%s changed meanwhile, and will be left out.\n",
-                    plural(gone, "chosen refusal").text);
+                    plural(preview->gone, "chosen refusal").text);
     if (count > 0 && d->kind == ACTION_SENT)
-        strbuf_addf(&d->question, "Send %s again?",
-                    plural(number_of(preview, "records"), "record").text);
+        strbuf_addf(&d->question, "Send %s again?", plural(preview->records, "record").text);
     else if (count > 0)
         strbuf_addf(&d->question, "Dismiss %s?", plural(count, "refusal").text);
 }
@@ -77,18 +61,17 @@ static void describe_order(struct dialog *d, const char *order, int64_t refusals
     strbuf_addf(&d->question, "%s?", dialog_title(d));
 }
 
-void dialog_show(struct dialog *d, enum action_kind kind, const char *order,
-                 const struct cJSON *preview)
+void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_preview *preview)
 {
     d->step = DIALOG_NOTE;
     d->kind = kind;
-    d->has_outdated = kind == ACTION_SENT && number_of(preview, "outdated") > 0;
+    d->has_outdated = kind == ACTION_SENT && preview->outdated > 0;
     strbuf_reset(&d->text);
     strbuf_reset(&d->question);
     if (kind == ACTION_SENT || kind == ACTION_DISMISSED)
         describe_refusals(d, preview);
     else
-        describe_order(d, order, number_of(preview, "refusals"));
+        describe_order(d, preview->examples.items[0], preview->refusals);
 }
 
 void dialog_close(struct dialog *d)
@@ -109,11 +92,6 @@ const char *dialog_title(const struct dialog *d)
                                          [ACTION_NOTED] = "Add a note"};
 
     return titles[d->kind];
-}
-
-bool dialog_needs_note(const struct dialog *d)
-{
-    return d->kind == ACTION_CLOSED || d->kind == ACTION_NOTED;
 }
 
 /* ---- keys ---- */
@@ -162,7 +140,7 @@ static void ask(struct dialog *d)
 {
     if (d->question.len == 0)
         return;
-    if (dialog_needs_note(d) && d->note.len == 0)
+    if (action_needs_note(d->kind) && d->note.len == 0)
         strbuf_adds(&d->error, "this needs a note");
     else
         d->step = DIALOG_QUESTION;
@@ -205,32 +183,34 @@ enum dialog_result dialog_press(struct dialog *d, int key)
 
 /* ---- the outcome ---- */
 
-bool dialog_add_progress(const struct cJSON *redrive, struct strbuf *out)
+bool dialog_add_progress(const struct redrive_progress *redrive, struct strbuf *out)
 {
-    static const char *const results[][2] = {
-        {"processed", "processed"}, {"refused_again", "refused again"}, {"waiting", "waiting"}};
-    bool is_running = strcmp(text_of(redrive, "state"), "running") == 0;
-    bool has_failed = strcmp(text_of(redrive, "state"), "failed") == 0;
-    const char *warning = text_of(redrive, "warning");
-    int64_t sent = number_of(redrive, "sent");
-    int64_t records = number_of(redrive, "records");
+    static const struct {
+        enum send_result result;
+        const char *name;
+    } results[] = {{SEND_PROCESSED, "processed"},
+                   {SEND_REFUSED_AGAIN, "refused again"},
+                   {SEND_WAITING, "waiting"}};
+    bool has_unsent = redrive->counts.sent < redrive->records;
     const char *separator = ": ";
 
-    if (is_running || has_failed)
-        strbuf_adds(out, is_running ? "Sending. " : "The redrive has failed. ");
-    strbuf_adds(out, format_count(sent).text);
-    if (sent < records)
-        strbuf_addf(out, " of %s", format_count(records).text);
+    if (redrive->is_running)
+        strbuf_adds(out, "Sending. ");
+    if (redrive->has_failed)
+        strbuf_adds(out, "The redrive has failed. ");
+    strbuf_adds(out, format_count(redrive->counts.sent).text);
+    if (has_unsent)
+        strbuf_addf(out, " of %s", format_count(redrive->records).text);
     strbuf_adds(out, " sent");
     for (size_t i = 0; i < sizeof(results) / sizeof(*results); i++) {
-        int64_t count = number_of(redrive, results[i][0]);
+        int64_t count = redrive->counts.results[results[i].result];
 
         if (count == 0)
             continue;
-        strbuf_addf(out, "%s%s %s", separator, format_count(count).text, results[i][1]);
+        strbuf_addf(out, "%s%s %s", separator, format_count(count).text, results[i].name);
         separator = ", ";
     }
-    if (*warning)
-        strbuf_addf(out, "; %s", warning);
-    return has_failed || *warning || (!is_running && sent < records);
+    if (*redrive->warning)
+        strbuf_addf(out, "; %s", redrive->warning);
+    return redrive->has_failed || *redrive->warning || (!redrive->is_running && has_unsent);
 }

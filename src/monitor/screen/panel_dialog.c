@@ -11,7 +11,7 @@
 static void put_note(struct screen *s, const struct dialog *d, struct rect r)
 {
     int x = screen_put(s, r.x, r.y, r.width, STYLE_DIM,
-                       dialog_needs_note(d) ? "Note: " : "Note (optional): ");
+                       action_needs_note(d->kind) ? "Note: " : "Note (optional): ");
     const char *text = strbuf_text(&d->note);
     size_t len = d->note.len;
     struct cell c;

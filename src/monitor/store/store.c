@@ -142,13 +142,30 @@ void store_free(struct store *s)
     actions_release(&s->catalog.dismissals);
     actions_release(&s->catalog.actions);
     order_summary_release(&s->answers.orders);
-    inbox_release(&s->answers.inbox);
+    inbox_reset(&s->answers.inbox);
     incidents_release(&s->answers.incidents);
     service_summary_release(&s->answers.services);
     free(s->unsaved_extents.items);
     holes_release(&s->status.holes);
     free(s->path);
     free(s);
+}
+
+size_t store_journal_count(const struct store *s)
+{
+    return s->journals.count;
+}
+
+const char *store_journal_path(const struct store *s, size_t number)
+{
+    return s->journals.items[number].path;
+}
+
+int store_journal_of_row(const struct store *s, int row)
+{
+    size_t at = (size_t)row - 1;
+
+    return at < s->journal_rows.count ? s->journal_rows.items[at].number : 0;
 }
 
 void store_name_journal(struct store *s, const char *path, const char *group)

@@ -3,6 +3,9 @@
 
 #include "monitor/store/store_internal.h"
 
+#include <string.h>
+
+#include "base/stable_hash.h"
 #include "journal/action_file.h"
 
 const struct actions *store_dismissals(const struct store *s)
@@ -15,14 +18,25 @@ const struct actions *store_actions(const struct store *s)
     return &s->catalog.actions;
 }
 
+/* Returns the consumer group that the tracker of a journal has now, or NULL. */
+static const char *group_of(struct store *s, const struct store_journal *j)
+{
+    size_t row = (size_t)store_catalog_journal(s, (size_t)(j - s->journals.items)) - 1;
+
+    return row < s->journal_rows.count ? s->journal_rows.items[row].group : NULL;
+}
+
 static void read_files(struct store *s, enum action_file file, struct actions *all,
                        struct err *problem)
 {
     bool has_changed = false;
 
     ARRAY_EACH (j, &s->journals) {
+        const char *group = group_of(s, j);
         uint64_t version = action_file_version(j->path, file);
 
+        if (version && group) /* each line is given the group */
+            version = stable_hash(version, group, strlen(group));
         has_changed |= version != j->versions[file];
         j->versions[file] = version;
     }
@@ -31,8 +45,11 @@ static void read_files(struct store *s, enum action_file file, struct actions *a
     *problem = (struct err){0};
     s->good_for_ms = 0;
     actions_release(all);
-    ARRAY_EACH (j, &s->journals)
+    ARRAY_EACH (j, &s->journals) {
+        all->present_group = group_of(s, j);
         action_file_read(j->path, file, all, problem);
+    }
+    all->present_group = NULL;
 }
 
 /* Returns false if the line names no order of the store. */

@@ -82,16 +82,17 @@ static struct unsaved_pack *shared_pack(struct store *s, struct recent_order *o,
 
 static void add_failure(struct store *s, const struct fact *f)
 {
-    struct record_place own = {f->log->topic->facts.name, f->log->partition, f->offset};
+    struct record_place own = fact_place(f);
     struct record_place named = f->detail->other;
     char letter[DISMISSAL_PLACE_SIZE];
     char record[DISMISSAL_PLACE_SIZE];
     bool is_copy = f->kind == FACT_COPY;
 
     named.topic = named.topic ? named.topic : f->detail->source;
-    db_run(&s->db, "INSERT INTO failures VALUES (?, ?, ?, ?)", DB_INT(f->line), DB_INT(f->line_ms),
-           DB_TEXT(record_place_text(letter, is_copy ? own : named)),
-           DB_TEXT(record_place_text(record, is_copy ? named : own)));
+    db_run(&s->db, "INSERT INTO failures VALUES (?, ?, ?, ?, ?, ?)", DB_INT(f->line),
+           DB_INT(f->line_ms), DB_TEXT(record_place_text(letter, is_copy ? own : named)),
+           DB_TEXT(record_place_text(record, is_copy ? named : own)), DB_INT(f->kind),
+           DB_INT(f->value));
 }
 
 void store_lines_add(struct store *s, const struct store_file *file, int64_t offset,
@@ -112,7 +113,7 @@ void store_lines_add(struct store *s, const struct store_file *file, int64_t off
                                            : add_pack(s, order->n, f.line);
     fact_pack_add(&pack->facts, &f);
     if (f.kind == FACT_RECORD)
-        store_records_add(s, &f, pack->line, role == MATCH_GUEST ? 0 : order->n);
+        store_records_add(s, &f, line->skipped, pack->line, role == MATCH_GUEST ? 0 : order->n);
     if (fact_is(&f, FACT_IS_REFUSAL))
         add_failure(s, &f);
     store_chapter_add_fact(s, &f, line);

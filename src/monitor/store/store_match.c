@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "base/stable_hash.h"
+#include "monitor/orders/copy_match.h"
 
 static uint64_t clue_of_numbers(uint64_t a, int64_t b)
 {
@@ -77,17 +78,25 @@ static bool has_only_part(const struct fact *f, const char *key)
     return f->kind != FACT_COPY && f->part && *key == ' ';
 }
 
+/* A place without a topic may be in any topic, so such a copy needs both clues. */
+static void note_copy(struct store *s, const struct fact *copy, const char *key)
+{
+    const struct record_place *named = &copy->detail->other;
+
+    if (!fact_names_place(copy, &s->catalog.topics)) {
+        add_guest(s, copy->value, copy, key);
+        return;
+    }
+    add_guest(s, clue_of_numbers((uint64_t)named->partition, named->offset), copy, key);
+    if (!named->topic)
+        leave_clue(s, copy->value, false, copy);
+}
+
 /* Returns true if the line is a guest. */
 static bool note_guest(struct store *s, const struct fact *f, const char *key)
 {
     if (f->kind == FACT_COPY) {
-        const struct record_place *named = &f->detail->other;
-
-        add_guest(s,
-                  fact_names_place(f, &s->catalog.topics)
-                      ? clue_of_numbers((uint64_t)named->partition, named->offset)
-                      : f->value,
-                  f, key);
+        note_copy(s, f, key);
     } else if (has_only_part(f, key)) {
         add_guest(s, clue_of_part(f->part), f, key);
     } else if (fact_is(f, FACT_IS_REFUSAL) && fact_is(f, FACT_IS_UNREAD)) {
@@ -136,7 +145,8 @@ void store_match_note_order(struct store *s, const char *key)
 
 struct choice {
     const struct fact *guest;
-    int64_t own; /* the order that the guest names itself */
+    int64_t own;             /* the order that the guest names itself */
+    struct copy_clues clues; /* of a copy */
     int64_t order;
     int fit;
     int64_t tie; /* of equal fits, the greater one wins */
@@ -144,16 +154,39 @@ struct choice {
 
 static void offer(struct choice *c, int64_t order, int fit, int64_t tie)
 {
-    if (fit > c->fit || (fit > 0 && fit == c->fit && tie > c->tie))
-        *c = (struct choice){c->guest, c->own, order, fit, tie};
+    if (fit == 0 || fit < c->fit || (fit == c->fit && tie <= c->tie))
+        return;
+    c->order = order;
+    c->fit = fit;
+    c->tie = tie;
 }
 
-static void offer_fact(struct store *s, struct choice *c, int64_t order, const struct fact *f)
+static void offer_record(struct choice *c, int64_t order, const struct fact *record)
+{
+    const struct copy_clues *clues = &c->clues;
+    unsigned fit = copy_fit(clues, record, order == c->own);
+    bool is_earlier = record->record_ms <= clues->written_ms;
+
+    /* The copy was read in the format of its source, so there its id is right. Where the id is in a
+     * header, all orders may have the same value. */
+    if (order != c->own && clues->has_id && record->log->topic == clues->source &&
+        !(fit & FITS_PLACE))
+        return;
+    if (fit)
+        offer(c, order, 2 * (int)fit + is_earlier, record->record_ms);
+}
+
+static bool has_found_value(const struct choice *c)
+{
+    return c->fit >= 2 * FITS_VALUE;
+}
+
+static void offer_fact(struct choice *c, int64_t order, const struct fact *f)
 {
     const struct fact *guest = c->guest;
 
     if (guest->kind == FACT_COPY)
-        offer(c, order, fact_fit(guest, f, order == c->own, &s->catalog.topics), f->record_ms);
+        offer_record(c, order, f);
     else if (guest->part && f->part && strcmp(guest->part, f->part) == 0)
         offer(c, order, 1 + (f->log->topic == guest->log->topic),
               -llabs(f->record_ms - guest->record_ms));
@@ -169,7 +202,7 @@ static void offer_rows(struct store *s, struct choice *c, struct db_rows rows)
         struct pack_reader pack = store_lines_open(s, &rows, &s->story.arena);
 
         for (const struct fact *f; (f = store_lines_next(&pack));)
-            offer_fact(s, c, order, f);
+            offer_fact(c, order, f);
     }
 }
 
@@ -193,21 +226,27 @@ static void offer_named_record(struct store *s, struct choice *c, const struct p
             db_select(&s->db, "SELECT order_n, facts FROM packs WHERE line = ?", DB_INT(r->pack)));
 }
 
-static void offer_originals(struct store *s, struct choice *c)
+static void offer_named_place(struct store *s, struct choice *c)
+{
+    ARRAY_EACH (log, &c->clues.source->logs) {
+        if ((*log)->partition == c->clues.partition)
+            offer_named_record(s, c, *log);
+    }
+}
+
+static void offer_own_order(struct store *s, struct choice *c)
+{
+    offer_rows(s, c,
+               db_select(&s->db,
+                         "SELECT order_n, facts FROM packs WHERE order_n = ?"
+                         " ORDER BY line DESC LIMIT ?",
+                         DB_INT(c->own), DB_INT(STORY_NEAR)));
+}
+
+static void offer_same_values(struct store *s, struct choice *c)
 {
     const struct fact *copy = c->guest;
-    const struct topic *source = fact_source(copy, &s->catalog.topics);
 
-    if (fact_names_place(copy, &s->catalog.topics)) {
-        ARRAY_EACH (log, &source->logs) {
-            if ((*log)->partition == copy->detail->other.partition)
-                offer_named_record(s, c, *log);
-        }
-        return;
-    }
-    /* Without a known source, its id may have been read by the format of another topic. */
-    if (!copy->value || (source && !fact_is(copy, FACT_IS_UNREAD)))
-        return;
     /* Few shops have such copies, so the others do without this table. */
     if (store_set_state(&s->db, "has_values", true))
         index_values(s, 0, INT64_MAX);
@@ -217,6 +256,25 @@ static void offer_originals(struct store *s, struct choice *c)
                          "SELECT order_n, facts FROM by_value CROSS JOIN packs USING (line)"
                          " WHERE value = ? AND record_ms <= ? ORDER BY record_ms DESC LIMIT 20",
                          DB_INT(copy->value), DB_INT(copy->record_ms + FACT_SKEW_MS)));
+}
+
+/* Unless a copy names its topic, its id may have been read in the format of another one. */
+static void offer_originals(struct store *s, struct choice *c)
+{
+    const struct copy_clues *clues = &c->clues;
+
+    c->clues = copy_clues_of(c->guest, &s->catalog);
+    if (clues->named && clues->offset >= 0) {
+        offer_named_place(s, c);
+        return;
+    }
+    if (clues->named && clues->has_id)
+        return;
+    offer_own_order(s, c);
+    if (clues->value && !has_found_value(c))
+        offer_same_values(s, c);
+    if (!c->order && clues->source && clues->offset >= 0)
+        offer_named_place(s, c);
 }
 
 /* Guests must not keep an id alive after the last line that names it has gone. */

@@ -8,6 +8,7 @@
 #include "monitor/store/store_internal.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #define SPAN_OFFSETS    256
 #define ROW_BYTES_USUAL 3000
@@ -24,10 +25,16 @@ static void save_row(struct store *s, struct unsaved_records *row)
     *row = (struct unsaved_records){0};
 }
 
-void store_records_add(struct store *s, const struct fact *f, int64_t pack, int64_t order)
+void store_records_add(struct store *s, const struct fact *f, int64_t skipped, int64_t pack,
+                       int64_t order)
 {
-    struct stored_record r = {f->offset,    order,      pack,
-                              f->record_ms, f->line_ms, fact_is(f, FACT_IS_LIVE)};
+    struct stored_record r = {.offset = f->offset,
+                              .order = order,
+                              .pack = pack,
+                              .record_ms = f->record_ms,
+                              .line_ms = f->line_ms,
+                              .skipped = MIN(MAX(skipped, 0), INT64_MAX / 2),
+                              .is_live = fact_is(f, FACT_IS_LIVE)};
     struct unsaved_records *row;
 
     while (s->unsaved_records.count <= (size_t)f->log->number)
@@ -41,7 +48,7 @@ void store_records_add(struct store *s, const struct fact *f, int64_t pack, int6
     }
     PACK_NUMBERS(&row->bytes, r.offset - row->last.offset, r.order - row->last.order,
                  r.pack - row->last.pack, r.record_ms - row->last.record_ms,
-                 r.line_ms - r.record_ms, r.is_live);
+                 r.line_ms - r.record_ms, 2 * r.skipped + r.is_live);
     row->last = r;
 }
 
@@ -69,12 +76,16 @@ static void load_row(struct record_cursor *c, struct db_rows *rows)
     struct stored_record r = {0};
 
     while (unpack_has_more(&u)) {
+        int64_t both;
+
         r.offset += unpack_number(&u);
         r.order += unpack_number(&u);
         r.pack += unpack_number(&u);
         r.record_ms += unpack_number(&u);
         r.line_ms = r.record_ms + unpack_number(&u);
-        r.is_live = unpack_number(&u);
+        both = unpack_number(&u);
+        r.skipped = both / 2;
+        r.is_live = both % 2;
         if (r.offset >= c->from && r.offset < c->to)
             *array_add(&c->loaded) = r;
     }

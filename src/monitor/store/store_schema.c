@@ -4,7 +4,7 @@
 #include "monitor/store/store_internal.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 21
+#define SCHEMA_VERSION 22
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -55,8 +55,9 @@ static const char facts[] =
     "CREATE TABLE records (line INTEGER PRIMARY KEY, log INT, span INT, packed BLOB);"
     "CREATE INDEX records_by_span ON records (log, span);"
 
-    /* A redrive finds a failure by one of the two places. */
-    "CREATE TABLE failures (line INTEGER PRIMARY KEY, line_ms INT, letter TEXT, record TEXT);"
+    /* A redrive finds a failure by one of the two places. `kind` and `value` are the fact's. */
+    "CREATE TABLE failures (line INTEGER PRIMARY KEY, line_ms INT, letter TEXT, record TEXT,"
+    " kind INT, value INT);"
     "CREATE INDEX failures_by_letter ON failures (letter) WHERE letter NOT NULL;"
     "CREATE INDEX failures_by_record ON failures (record) WHERE record NOT NULL;"
 
@@ -94,7 +95,8 @@ static const char derived[] =
     " wording TEXT, cause TEXT, record_topic TEXT, record_partition INT, record_offset INT,"
     " letter_topic TEXT, letter_partition INT, letter_offset INT, line INT, journal INT, flags INT,"
     " first_ms INT, refused_ms INT, resent_ms INT, processed_ms INT, assumed_ms INT,"
-    " outdated_ms INT, whole_error TEXT, reason INT, topic TEXT, origin TEXT, names TEXT);"
+    " outdated_ms INT, whole_error TEXT, reason INT, topic TEXT, origin TEXT, names TEXT,"
+    " dismissed_ms INT, dismissed_by TEXT, dismissal_note TEXT);"
     "CREATE INDEX refusals_by_order ON refusal_rows (order_n);"
     "CREATE INDEX refusals_by_time ON refusal_rows (refused_ms);"
     "CREATE TABLE unconfirmed (order_n INT, line INT, PRIMARY KEY (order_n, line)) WITHOUT ROWID;"

@@ -8,10 +8,11 @@
 #include "base/json_doc.h"
 #include "base/mem.h"
 #include "base/rfc3339.h"
-#include "monitor/store/store_record.h"
+#include "actions/action_log.h"
+#include "monitor/health/health.h"
 #include "monitor/web/list_request.h"
 #include "monitor/web/operators.h"
-#include "monitor/web/plan.h"
+#include "actions/plan.h"
 
 #define PLANS_MAX     32 /* a further one replaces the oldest */
 #define PLAN_LASTS_MS 900000
@@ -20,7 +21,7 @@ struct acting {
     struct site *site;
     const struct clock *clock;
     struct operators operators;
-    struct sender sender;
+    struct redrive_child child;
     struct plan plans[PLANS_MAX];
 };
 
@@ -31,11 +32,11 @@ struct acting *acting_open(struct site *site, const struct config *cfg,
     struct acting *a = mem_alloc(sizeof(*a));
 
     a->site = site;
-    a->clock = a->sender.clock = clock;
-    a->sender.store = site->store;
+    a->clock = a->child.clock = clock;
+    a->child.store = site->store;
     if (operators_init(&a->operators, cfg, &site->login, e) == 0) {
-        if (sender_open(&a->sender, cfg, own_settings, journal, e) == 0 &&
-            store_record_prepare(journal, e) == 0)
+        if (redrive_child_open(&a->child, cfg, own_settings, journal, e) == 0 &&
+            action_log_prepare(journal, e) == 0)
             return a;
         err_wrap(e, "monitor.operator_key is set, but the page cannot act");
     }
@@ -47,7 +48,7 @@ void acting_close(struct acting *a)
 {
     if (!a)
         return;
-    sender_close(&a->sender);
+    redrive_child_close(&a->child);
     operators_release(&a->operators);
     for (size_t i = 0; i < PLANS_MAX; i++)
         plan_release(&a->plans[i]);
@@ -56,10 +57,9 @@ void acting_close(struct acting *a)
 
 void acting_poll(struct acting *a)
 {
-    if (a && sender_poll(&a->sender) && a->sender.status != 0)
+    if (a && redrive_child_poll(&a->child) && a->child.status != 0)
         fprintf(stderr, "monitor: a redrive from the page %s:\n%s",
-                a->sender.is_stopped ? "was stopped" : "has failed",
-                strbuf_text(&a->sender.output));
+                a->child.is_stopped ? "was stopped" : "has failed", strbuf_text(&a->child.output));
 }
 
 struct login *acting_login(struct acting *a)
@@ -110,6 +110,24 @@ static int refuse_misplaced(const struct cJSON *body, struct err *e)
     return 0;
 }
 
+static void put_preview(struct json_writer *w, const struct plan *p,
+                        const struct plan_preview *preview)
+{
+    json_int(w, "gone", preview->gone);
+    json_int(w, "outdated", preview->outdated);
+    json_text(w, "unmatched", preview->unmatched.data);
+    if (p->kind == ACTION_SENT) {
+        json_int(w, "records", preview->records);
+        json_text(w, "text", strbuf_text(&preview->text));
+    }
+    json_int(w, "refusals", preview->refusals);
+    json_begin_array(w, "examples");
+    ARRAY_EACH (name, &preview->examples)
+        json_text(w, NULL, *name);
+    json_end_array(w);
+    json_int(w, "more_examples", preview->more_examples);
+}
+
 static int preview_refusals(struct acting *a, struct plan *p, const struct httpd_request *r,
                             const struct cJSON *body, struct json_writer *w, struct err *e)
 {
@@ -119,6 +137,7 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
     struct hash_table ticked = {0};
     const struct figures *now = a->site->take(a->site->self);
     LOCAL_LIST_REQUEST request = {0};
+    LOCAL_PLAN_PREVIEW preview = {0};
     int rc;
 
     if (list_request_read(&request, a->site, r, LIST_TO_ACT_ON, now->now_ms, e) < 0 ||
@@ -129,13 +148,16 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
     if (!is_all) /* the ticks are from a list, which also takes an order's number */
         store_find_ids(a->site->store, &request.spec.selection, &request.reader.arena);
     p->reader = PREVIEW_FOR_PAGE;
+    p->broker = a->child.broker;
     p->skips_outdated = !cJSON_IsTrue(json_doc_get(body, "with_outdated"));
     if (is_all || read_keys(json_doc_get(body, "refusals"), &ticked))
-        rc = plan_refusals(p, a->site->store, &request.spec.selection, is_all ? NULL : &ticked, now,
-                           w, e);
+        rc = plan_list(p, a->site->store, &request.spec.selection, is_all ? NULL : &ticked,
+                       now->now_ms, &preview, e);
     else
         rc = err_set(e, ERR_USAGE, "refusals must be an array of keys, or \"all\"");
     hash_table_release(&ticked);
+    health_warn_if_stale(now, &preview.text);
+    put_preview(w, p, &preview);
     return rc;
 }
 
@@ -145,6 +167,7 @@ static int preview_order(struct acting *a, struct plan *p, const struct httpd_re
 {
     const char *id = json_doc_text(body, "order");
     struct httpd_arguments arguments;
+    LOCAL_PLAN_PREVIEW preview = {0};
 
     if (!id || !*id)
         return err_set(e, ERR_USAGE, "order must be the id of an order");
@@ -158,7 +181,10 @@ static int preview_order(struct acting *a, struct plan *p, const struct httpd_re
             return err_set(e, ERR_USAGE, "%s does not apply to an action on one order",
                            given->name);
     }
-    return plan_order(p, a->site->store, id, w, e);
+    if (plan_order(p, a->site->store, id, &preview, e) < 0)
+        return -1;
+    json_int(w, "refusals", preview.refusals);
+    return 0;
 }
 
 static int preview(struct acting *a, const struct httpd_request *r, const struct cJSON *body,
@@ -211,9 +237,36 @@ static int read_rate(const struct cJSON *body, int64_t *rate, struct err *e)
     const struct cJSON *given = json_doc_get(body, "rate");
 
     *rate = json_doc_integer(given, 0);
-    if (given && !cJSON_IsNull(given) && (*rate < 1 || *rate > SENDER_RATE_MAX))
-        return err_set(e, ERR_USAGE, "rate must be a whole number from 1 to %d", SENDER_RATE_MAX);
+    if (given && !cJSON_IsNull(given) && (*rate < 1 || *rate > REDRIVE_CHILD_RATE_MAX))
+        return err_set(e, ERR_USAGE, "rate must be a whole number from 1 to %d",
+                       REDRIVE_CHILD_RATE_MAX);
     return 0;
+}
+
+static void put_names(struct json_writer *w, const char *key, const struct late_names *names)
+{
+    json_begin_array(w, key);
+    ARRAY_EACH (name, names)
+        json_text(w, NULL, *name);
+    json_end_array(w);
+}
+
+static void put_result(struct json_writer *w, const struct plan *p,
+                       const struct plan_result *result)
+{
+    LOCAL_STRBUF too_late = {0};
+
+    json_int(w, "refusals", result->refusals);
+    if (!*p->order)
+        json_int(w, "gone", result->gone);
+    too_late_write(&result->late, "", &too_late);
+    if (too_late.len == 0)
+        return;
+    json_begin_object(w, "too_late");
+    put_names(w, "sent", &result->late.sent);
+    put_names(w, "on_the_way", &result->late.on_the_way);
+    json_text(w, "text", too_late.data);
+    json_end_object(w);
 }
 
 /* After a failure the plan stays, so that the operator can shorten a note or wait for a redrive. */
@@ -225,7 +278,8 @@ static int confirm(struct acting *a, const struct httpd_request *r, const struct
     struct action what = {.at_ms = clock_wall_ms(a->clock),
                           .by = name ? name : text_of(body, "name"),
                           .is_name_typed = !name,
-                          .note = text_of(body, "note")};
+                          .note = json_doc_text(body, "note")};
+    LOCAL_PLAN_RESULT result = {0};
 
     if (!p)
         return err_set(
@@ -233,15 +287,54 @@ static int confirm(struct acting *a, const struct httpd_request *r, const struct
             "this preview was confirmed already, or has expired; look at the list again");
     if (!what.by)
         return err_set(e, ERR_USAGE, "this needs your name");
-    what.kind = p->kind;
-    if (action_check(&what, e) < 0 || read_rate(body, &p->rate, e) < 0 ||
-        plan_carry_out(p, a->site->store, &a->sender, &what, w, e) < 0)
+    if (read_rate(body, &p->rate, e) < 0 ||
+        plan_carry_out(p, a->site->store, &a->child, what, &result, e) < 0)
         return -1;
+    put_result(w, p, &result);
     plan_release(p);
     return 0;
 }
 
-/* ---- stopping ---- */
+/* ---- the redrive ---- */
+
+static const char *state_of(const struct redrive_progress *progress)
+{
+    if (progress->is_running)
+        return "running";
+    return progress->has_failed ? "failed" : "done";
+}
+
+static void put_redrive(struct json_writer *w, struct redrive_child *child)
+{
+    struct redrive_progress progress;
+    LOCAL_STRBUF output = {0};
+
+    if (!child->request) {
+        json_null(w, "redrive");
+        return;
+    }
+    progress = redrive_child_progress(child);
+    redrive_child_add_output(child, &output);
+    json_begin_object(w, "redrive");
+    json_string(w, "state", state_of(&progress));
+    json_bool(w, "is_stopped", child->is_stopped);
+    json_time(w, "started", child->request->at_ms);
+    json_text(w, "by", child->request->by);
+    json_text(w, "note", child->request->note);
+    if (child->rate)
+        json_int(w, "rate", child->rate);
+    json_int(w, "records", progress.records);
+    json_int(w, "sent", progress.counts.sent);
+    json_int(w, "processed", progress.counts.results[SEND_PROCESSED]);
+    json_int(w, "refused_again", progress.counts.results[SEND_REFUSED_AGAIN]);
+    json_int(w, "waiting", progress.counts.results[SEND_WAITING]);
+    json_text(w, "output", progress.is_running ? "" : strbuf_text(&output));
+    if (progress.is_running)
+        json_text(w, "output_so_far", strbuf_text(&output));
+    if (*progress.warning)
+        json_text(w, "warning", progress.warning);
+    json_end_object(w);
+}
 
 /* A page that shows an earlier redrive must not stop that of a colleague. */
 static int stop(struct acting *a, const struct httpd_request *r, const struct cJSON *body,
@@ -254,10 +347,10 @@ static int stop(struct acting *a, const struct httpd_request *r, const struct cJ
     if (started && rfc3339_parse(started, strlen(started), &started_ms) < 0)
         return err_set(e, ERR_USAGE, "started must be the time that GET /acting gives");
     acting_poll(a);
-    if (!a->sender.pid || (started && started_ms != a->sender.request->at_ms))
+    if (!a->child.pid || (started && started_ms != a->child.request->at_ms))
         return err_set(e, ERR_IN_USE, "the redrive is no longer running");
-    sender_stop(&a->sender);
-    sender_put(w, "redrive", &a->sender);
+    redrive_child_stop(&a->child);
+    put_redrive(w, &a->child);
     return 0;
 }
 
@@ -325,7 +418,7 @@ void acting_answer_state(struct acting *a, struct httpd_answer *answer)
     json_begin_object(&w, NULL);
     json_bool(&w, "is_on", a != NULL);
     if (a)
-        sender_put(&w, "redrive", &a->sender);
+        put_redrive(&w, &a->child);
     json_end_object(&w);
     strbuf_addc(&answer->body, '\n');
 }

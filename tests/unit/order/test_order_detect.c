@@ -711,3 +711,31 @@ TEST(a_proposal_can_be_read_as_settings)
     }
     strbuf_release(&yaml);
 }
+
+/* Each number comes twice. The first key and the first customer begin with "de". */
+static bool warns_of_shared_ids(const char *second_key, const char *second_customer)
+{
+    struct order_detect *d = order_detect_new();
+    LOCAL_STRBUF yaml = {0};
+
+    for (int i = 0; i < 20; i++) {
+        LOCAL_STRBUF key = {0}, value = {0};
+
+        strbuf_addf(&key, "%s-%d", i < 10 ? "de" : second_key, 1000 + i % 10);
+        strbuf_addf(&value, "{\"orderId\":%d,\"at\":%d,\"customerId\":\"%s-%d\"}", 1000 + i % 10, i,
+                    i < 10 ? "de" : second_customer, i % 10);
+        order_detect_add(d, &(struct message){.key = key.data,
+                                              .key_len = key.len,
+                                              .value = value.data,
+                                              .value_len = value.len});
+    }
+    report(d, &yaml);
+    return strstr(yaml.data, "# Warning: 10 of them may be of another order") != NULL;
+}
+
+TEST(a_number_with_two_keys_and_two_customers_gets_a_warning)
+{
+    assert_true(warns_of_shared_ids("fr", "fr"));
+    assert_false(warns_of_shared_ids("fr", "de"));
+    assert_false(warns_of_shared_ids("de", "fr"));
+}

@@ -67,8 +67,8 @@ TEST(the_limit_of_a_note_counts_characters)
 
     for (int i = 0; i < ACTION_NOTE_MAX; i++)
         strbuf_adds(&note, "é");
-    assert_int_equal(action_check(&(struct action){.note = note.data}, &e), 0);
+    assert_int_equal(action_check(&(struct action){.note = note.data}, ACTION_NOTE_MAX, &e), 0);
     strbuf_addc(&note, 'x');
-    assert_int_equal(action_check(&(struct action){.note = note.data}, &e), -1);
+    assert_int_equal(action_check(&(struct action){.note = note.data}, ACTION_NOTE_MAX, &e), -1);
     assert_string_equal(e.text, "the note has 2001 characters, and may have at most 2000");
 }

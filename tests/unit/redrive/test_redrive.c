@@ -1217,11 +1217,11 @@ TEST(an_exact_cause_selects_no_longer_one_and_leaves_the_others_open)
 
 /* The journal of these tests has an entry for each offset of partition 0. */
 static struct redrive_history find_in(void *entries, const struct redrive_traits *traits,
-                                      int64_t refused_ms)
+                                      const struct letter_marks *marks)
 {
     long offset = strtol(strchr(traits->place, '@') + 1, NULL, 10);
 
-    (void)refused_ms;
+    (void)marks;
     return ((const struct redrive_history *)entries)[offset];
 }
 
@@ -1506,10 +1506,10 @@ static struct {
 } journal;
 
 static struct redrive_history find_known(void *self, const struct redrive_traits *traits,
-                                         int64_t refused_ms)
+                                         const struct letter_marks *marks)
 {
     (void)self;
-    return find_in(journal.known, traits, refused_ms);
+    return find_in(journal.known, traits, marks);
 }
 
 static int update(void *self, bool is_thorough, struct err *e)
@@ -1761,13 +1761,25 @@ TEST(a_record_with_the_same_value_and_another_key_is_not_the_original)
     assert_memory_equal(f->fake_sink.sent[0].record.value, "value", 5);
 }
 
-TEST(the_original_of_another_dead_letter_at_the_same_place_is_not_sent)
+TEST(what_the_journal_contradicts_stays_open_until_it_is_sent_as_it_is)
 {
     struct fixture *f = *state;
 
-    add_changed(f, LETTER_DIFFERS);
-    journal.known[0].letter_hash++;
-    journal.original = "original";
+    add_event(f, &process, 1, 0)->evidence.place = PLACE_IS_EMPTY;
+    add_event(f, &process, 2, 1);
     assert_int_equal(run(f), 1);
-    assert_memory_equal(f->fake_sink.sent[0].record.value, "value", 5);
+    assert_string_equal(sent_id(f, 0), "0/1");
+    assert_int_equal(tally(f)->totals[REDRIVE_HELD_BACK], 1);
+    f->policy.letter.takes_any_value = true;
+    assert_int_equal(run(f), 1);
+    assert_string_equal(sent_id(f, 1), "0/0");
+}
+
+TEST(a_dead_letter_is_not_sent_if_the_journal_knows_another_one_at_its_place)
+{
+    struct fixture *f = *state;
+
+    *add_event(f, &process, 1, 0) = (struct redrive_history){.other_letter_ms = 7};
+    assert_int_equal(run(f), 0);
+    assert_int_equal(f->redrive.outlook.preview.held_back[OBJECTION_OTHER_LETTER].count, 1);
 }

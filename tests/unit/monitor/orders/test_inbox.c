@@ -1,5 +1,7 @@
 #include "monitor/orders/inbox.h"
 
+#include "actions/inbox_commands.h"
+#include "monitor/health/finding.h"
 #include "monitor/health/refusal_alarm.h"
 #include "monitor/report/refused_list.h"
 #include "support/test.h"
@@ -104,10 +106,31 @@ TEST(the_numbers_in_an_alarm_add_up_to_the_open_refusals)
 
 TEST(a_command_keeps_the_text_of_a_handler_as_text)
 {
-    inbox_add_option(box(), "-c", "my shop.yaml");
+    struct invocation invocation = {0};
+
+    invocation_add(&invocation, "-c", "my shop.yaml");
+    box()->commands.invocation = &invocation;
     EVENT("A", "paid", .error = "-it's $(gone)\x1b");
     assert_has(causes(), "producer -c 'my shop.yaml' --redrive --exact-cause='-it'\\''s $(gone)");
     assert_lacks(causes(), "\x1b");
+    invocation_release(&invocation);
+}
+
+TEST(the_command_for_a_chat_has_no_text_of_an_order)
+{
+    struct activity *d = activity_new(1, 1);
+    struct figures f = {.activity = d, .settings = &usual_settings};
+    struct health_finding found;
+    LOCAL_STRBUF text = {0};
+
+    EVENT("A", "paid", .error = "unknown variant `$(touch x)`");
+    f.inbox = &tracked_take()->inbox;
+    f.now_ms = tracked.now_ms;
+    found = refusal_alarm(&f, f.inbox->causes, LEVEL_WARN, false);
+    finding_add_for_chat(&found, &text);
+    assert_has(found.remedy, "--exact-cause");
+    assert_has(text.data, "producer --redrive --refusal 'orders-dlq/0 @0' --skip-outdated sends");
+    activity_free(d);
 }
 
 TEST(a_command_names_the_service_if_there_are_several)
@@ -120,16 +143,20 @@ TEST(a_command_names_the_service_if_there_are_several)
 
 TEST(commands_have_the_folder_of_a_checkout_but_not_that_of_an_installed_monitor)
 {
+    struct invocation invocation = {0};
+
+    box()->commands.invocation = &invocation;
     EVENT("A", "paid", .error = "no stock");
-    inbox_set_invocation(box(), "./bin/monitor");
+    invocation_set_name(&invocation, "./bin/monitor");
     assert_has(causes(), "send again  ./bin/producer --redrive ");
     assert_has(causes(), "dismiss     ./bin/monitor --dismiss ");
-    inbox_set_invocation(box(), "my shop/bin/monitor");
+    invocation_set_name(&invocation, "my shop/bin/monitor");
     assert_has(causes(), "send again  'my shop/bin/'producer --redrive ");
-    inbox_set_invocation(box(), "/usr/bin/monitor");
+    invocation_set_name(&invocation, "/usr/bin/monitor");
     assert_has(causes(), "send again  producer --redrive ");
-    inbox_set_invocation(box(), "monitor");
+    invocation_set_name(&invocation, "monitor");
     assert_has(causes(), "send again  producer --redrive ");
+    invocation_release(&invocation);
 }
 
 /* ---- one by one ---- */

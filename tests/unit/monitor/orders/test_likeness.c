@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "monitor/orders/preview.h"
+#include "actions/preview.h"
 #include "monitor/text/format.h"
 #include "support/test.h"
 #include "support/traced_shop.h"

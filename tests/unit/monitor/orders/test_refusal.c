@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "actions/inbox_commands.h"
 #include "monitor/store/store_failures.h"
 #include "monitor/text/format.h"
 #include "support/test.h"

@@ -1,6 +1,6 @@
 #include "monitor/orders/story_actions.h"
 
-#include "monitor/store/store_record.h"
+#include "actions/action_log.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
 
@@ -14,11 +14,11 @@ static const char *act(enum action_kind kind, const char *id, const char *note)
     const struct story *order;
 
     e = (struct err){0};
-    order = store_record_check(tracked_search(id), kind, &e);
+    order = action_log_check(tracked_search(id), kind, &e);
     if (order)
-        store_record_order(tracked.stored.store, order,
-                           (struct action){kind, tracked.now_ms, .by = "anna", .note = note}, &late,
-                           &e);
+        action_log_order(tracked.stored.store, order,
+                         (struct action){kind, tracked.now_ms, .by = "anna", .note = note}, &late,
+                         &e);
     tracked.now_ms += 1000;
     return e.text;
 }

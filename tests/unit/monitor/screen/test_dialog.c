@@ -4,9 +4,7 @@
 #include "monitor/screen/paint.h"
 #include "support/test.h"
 
-#define THREE                                                                               \
-    "{\"refusals\":3,\"records\":3,\"outdated\":1,\"text\":\"3 records would go to a\\n\"," \
-    "\"examples\":[\"A\",\"B\\n\"]}"
+#define THREE ((struct plan_preview){.refusals = 3, .records = 3, .outdated = 1})
 
 static struct ui ui;
 
@@ -25,12 +23,13 @@ static int tear_down(void **state)
     return 0;
 }
 
-static void show(enum action_kind kind, const char *preview)
+static void show(enum action_kind kind, struct plan_preview preview)
 {
-    struct cJSON *doc = json_doc_read(preview, strlen(preview));
-
-    dialog_show(&ui.dialog, kind, "A", doc);
-    cJSON_Delete(doc);
+    strbuf_adds(&preview.text, "3 records would go to a\n");
+    trace_names_add(&preview.examples, "A", 1);
+    trace_names_add(&preview.examples, "B\n", 2);
+    dialog_show(&ui.dialog, kind, &preview);
+    plan_preview_release(&preview);
 }
 
 static enum ui_action press(int key)
@@ -97,13 +96,13 @@ TEST(pasted_text_is_only_ever_a_note)
 
 TEST(a_closing_needs_a_note_and_an_empty_preview_cannot_be_confirmed)
 {
-    show(ACTION_CLOSED, "{}");
+    show(ACTION_CLOSED, (struct plan_preview){0});
     type("  \n");
     assert_int_equal(ui.dialog.step, DIALOG_NOTE);
     type("é\177x\n");
     assert_int_equal(ui.dialog.step, DIALOG_QUESTION);
     assert_string_equal(ui.dialog.note.data, "x");
-    show(ACTION_SENT, "{\"refusals\":0,\"gone\":2}");
+    show(ACTION_SENT, (struct plan_preview){.gone = 2});
     type("\n");
     assert_int_equal(ui.dialog.step, DIALOG_NOTE);
 }
@@ -131,23 +130,24 @@ TEST(the_dialog_is_painted_at_any_size)
 TEST(the_progress_says_when_the_output_is_needed)
 {
     static const struct {
-        const char *state, *text;
+        struct redrive_progress progress;
+        const char *text;
         bool needs_output;
     } cases[] = {
-        {"{\"state\":\"running\",\"records\":3,\"sent\":1,\"waiting\":1}",
-         "Sending. 1 of 3 sent: 1 waiting", false},
-        {"{\"state\":\"done\",\"records\":3,\"sent\":3,\"processed\":1,\"refused_again\":2}",
-         "3 sent: 1 processed, 2 refused again", false},
-        {"{\"state\":\"done\",\"records\":3,\"sent\":0}", "0 of 3 sent", true},
-        {"{\"state\":\"failed\",\"records\":1}", "The redrive has failed. 0 of 1 sent", true},
+        {{.is_running = true, .records = 3, .counts = {1, {[SEND_WAITING] = 1}, 0}},
+         "Sending. 1 of 3 sent: 1 waiting",
+         false},
+        {{.records = 3, .counts = {3, {[SEND_PROCESSED] = 1, [SEND_REFUSED_AGAIN] = 2}, 0}},
+         "3 sent: 1 processed, 2 refused again",
+         false},
+        {{.records = 3}, "0 of 3 sent", true},
+        {{.has_failed = true, .records = 1}, "The redrive has failed. 0 of 1 sent", true},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-        struct cJSON *doc = json_doc_read(cases[i].state, strlen(cases[i].state));
         LOCAL_STRBUF text = {0};
 
-        assert_int_equal(dialog_add_progress(doc, &text), cases[i].needs_output);
+        assert_int_equal(dialog_add_progress(&cases[i].progress, &text), cases[i].needs_output);
         assert_string_equal(text.data, cases[i].text);
-        cJSON_Delete(doc);
     }
 }

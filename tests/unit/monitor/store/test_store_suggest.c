@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "monitor/store/store_record.h"
+#include "actions/action_log.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
 
@@ -229,8 +229,8 @@ TEST(an_action_takes_neither_a_number_nor_a_part_for_the_id)
     struct err e = {0};
 
     EVENT("A", "new", .number = "N-7", .part = "P-1");
-    assert_non_null(store_record_check(tracked_search("A"), ACTION_CLOSED, &e));
-    assert_null(store_record_check(tracked_search("n-7"), ACTION_CLOSED, &e));
-    assert_null(store_record_check(tracked_search("P-1"), ACTION_CLOSED, &e));
+    assert_non_null(action_log_check(tracked_search("A"), ACTION_CLOSED, &e));
+    assert_null(action_log_check(tracked_search("n-7"), ACTION_CLOSED, &e));
+    assert_null(action_log_check(tracked_search("P-1"), ACTION_CLOSED, &e));
     assert_non_null(strstr(e.text, "order A"));
 }

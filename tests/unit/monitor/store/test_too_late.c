@@ -1,6 +1,6 @@
 #include "base/disk.h"
 #include "journal/redrive_lock.h"
-#include "monitor/store/too_late.h"
+#include "actions/too_late.h"
 #include "support/stored_journal.h"
 #include "support/test.h"
 

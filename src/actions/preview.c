@@ -1,4 +1,4 @@
-#include "monitor/orders/preview.h"
+#include "actions/preview.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -104,6 +104,10 @@ void preview_add(struct preview *p, const struct refusal *r, enum preview_fate f
         add_to_list(&p->lists[REMARK_OUTDATED], r);
     if (fate == PREVIEW_SEND && r->has_waiting_correction)
         add_to_list(&p->lists[REMARK_CORRECTION_WAITS], r);
+    if (fate == PREVIEW_SEND && r->topic_evidence == TOPIC_IS_GUESSED)
+        add_to_list(&p->lists[REMARK_GUESSED_TOPIC], r);
+    if (fate == PREVIEW_HELD_BACK)
+        add_to_list(&p->held_back[r->objection], r);
     if (fate == PREVIEW_SEND && r->likeness != LETTER_EXACT)
         add_to_list(&p->lists[remark_about_letter(r)], r);
     if (fate == PREVIEW_NO_RECORD)
@@ -134,6 +138,8 @@ enum preview_fate preview_fate_of(const struct refusal *r, bool skips_outdated)
         return PREVIEW_OUTDATED;
     if (!r->dead_letter.topic)
         return PREVIEW_NO_LETTER;
+    if (r->objection)
+        return PREVIEW_HELD_BACK;
     return r->likeness == LETTER_NO_RECORD && r->lacks_original ? PREVIEW_NO_RECORD : PREVIEW_SEND;
 }
 
@@ -160,6 +166,8 @@ void preview_release(struct preview *p)
     free(p->topics.items);
     for (int i = 0; i < PREVIEW_REMARKS; i++)
         strbuf_release(&p->lists[i].names);
+    for (int i = 0; i < OBJECTIONS; i++)
+        strbuf_release(&p->held_back[i].names);
     trace_names_release(&p->awaited);
     hash_table_release(&p->seen);
     arena_release(&p->arena);
@@ -262,6 +270,9 @@ static void write_lists(const struct preview *p, const char *would_be, struct st
         [REMARK_CORRECTION_WAITS] = {"record", "sent after a correction",
                                      "a later record with the same status already waits for the "
                                      "service, which gets the old one last"},
+        [REMARK_GUESSED_TOPIC] = {"dead letter", "sent to a topic that is a guess",
+                                  "the dead letter names no topic, and no journal has a record of "
+                                  "its order, so the settings or a name stand in"},
         [REMARK_UNCOMPARED] = {"dead letter", "sent unchecked",
                                "the journal does not have the refused record to compare with"},
         [REMARK_DIFFERS] = {"dead letter", "sent instead of the original",
@@ -317,6 +328,26 @@ static void write_remarks(const struct preview *p, const char *would_be, int64_t
     write_lists(p, would_be, out);
 }
 
+static void write_held_back(const struct preview *p, const char *prefix, const char *would_be,
+                            struct strbuf *out)
+{
+    for (enum objection o = 0; o < OBJECTIONS; o++) {
+        const struct preview_list *list = &p->held_back[o];
+
+        if (list->count == 0)
+            continue;
+        strbuf_addf(out, "%s%s %sheld back: %s\n", prefix, counted(list->count, "refusal").text,
+                    would_be, objection_reason(o));
+        write_list(list, out);
+        strbuf_addf(out, "    such refusals stay open: %s\n", objection_way_out(o));
+    }
+}
+
+void preview_write_held_back(const struct preview *p, const char *prefix, struct strbuf *out)
+{
+    write_held_back(p, prefix, "", out);
+}
+
 void preview_write_readers(const struct refusal *const *refusals, size_t count,
                            const struct service_summary *services, const char *indent,
                            struct strbuf *out)
@@ -331,12 +362,18 @@ void preview_write_readers(const struct refusal *const *refusals, size_t count,
 
 void preview_write(const struct preview *p, int64_t now_ms, struct strbuf *out)
 {
+    if (p->topics.count > 0 && p->broker) {
+        strbuf_adds(out, "the broker is ");
+        add_printable(out, p->broker);
+        strbuf_addc(out, '\n');
+    }
     ARRAY_EACH (t, &p->topics) {
         write_records(t, out);
         write_readers(t, "    ", "would also get", out);
         if (!p->knows_readers)
             strbuf_adds(out, "    any other group that reads this topic would get them, too\n");
     }
+    write_held_back(p, "", "would be ", out);
     write_remarks(p, "would be ", now_ms, out);
 }
 

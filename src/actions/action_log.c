@@ -1,10 +1,9 @@
-#include "monitor/store/store_record.h"
+#include "actions/action_log.h"
 
 #include <stdlib.h>
 
 #include "journal/action_file.h"
 #include "monitor/orders/story_actions.h"
-#include "monitor/store/store_internal.h"
 
 static void add_line(const struct refusal *r, struct action a, struct strbuf *out)
 {
@@ -49,24 +48,24 @@ static int check_file(const char *journal, enum action_file file, struct err *e)
     return action_file_append(journal, file, &(struct strbuf){0}, e);
 }
 
-int store_record_prepare(const char *journal, struct err *e)
+int action_log_prepare(const char *journal, struct err *e)
 {
     if (check_file(journal, FILE_OF_ACTIONS, e) < 0)
         return -1;
     return check_file(journal, FILE_OF_DISMISSALS, e);
 }
 
-int store_record_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
-                          struct action what, struct too_late *late, struct err *e)
+int action_log_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
+                        struct action what, struct too_late *late, struct err *e)
 {
     what.at_ms = actions_next_ms(store_dismissals(s), what.at_ms);
-    for (size_t journal = 0; journal < s->journals.count; journal++) {
+    for (size_t journal = 0; journal < store_journal_count(s); journal++) {
         struct of_journal own = {0};
 
         for (size_t i = 0; i < count; i++)
             if ((size_t)refusals[i]->journal == journal)
                 *array_add(&own) = refusals[i];
-        if (change(s->journals.items[journal].path, &own, &what, late, e) < 0)
+        if (change(store_journal_path(s, journal), &own, &what, late, e) < 0)
             return -1;
     }
     return 0;
@@ -74,31 +73,31 @@ int store_record_refusals(struct store *s, const struct refusal *const *refusals
 
 /* ---- a whole order ---- */
 
-const struct story *store_record_check(const struct search *found, enum action_kind kind,
-                                       struct err *e)
+const struct story *action_log_check(const struct search *found, enum action_kind kind,
+                                     struct err *e)
 {
     const struct story *order = found->orders.items;
 
     if (found->orders.count == 0 || !order->id)
-        err_set(e, ERR_RUNTIME, "no journal has an order %s", found->id);
+        err_set(e, ERR_IN_USE, "no journal has an order %s", found->id);
     else if (found->is_other_id)
-        err_set(e, ERR_RUNTIME, "%s is the number or a part of order %s; an action needs the id",
+        err_set(e, ERR_IN_USE, "%s is the number or a part of order %s; an action needs the id",
                 found->id, order->id);
     else if (found->orders.count > 1)
-        err_set(e, ERR_RUNTIME,
+        err_set(e, ERR_IN_USE,
                 "%zu orders have the id %s; start the monitor with the journal of one of them",
                 found->orders.count, found->id);
     else if (kind == ACTION_CLOSED && story_closing(order))
-        err_set(e, ERR_RUNTIME, "order %s is closed already", order->id);
+        err_set(e, ERR_IN_USE, "order %s is closed already", order->id);
     else if (kind == ACTION_UNCLOSED && !story_closing(order))
-        err_set(e, ERR_RUNTIME, "order %s is not closed", order->id);
+        err_set(e, ERR_IN_USE, "order %s is not closed", order->id);
     else
         return order;
     return NULL;
 }
 
 /* What somebody had dismissed before the order was closed stays dismissed. */
-bool store_record_changes(const struct story *order, enum action_kind kind, const struct refusal *r)
+bool action_log_changes(const struct story *order, enum action_kind kind, const struct refusal *r)
 {
     if (kind == ACTION_UNCLOSED)
         return r->dismissal && r->dismissal->at_ms == story_closing(order)->at_ms;
@@ -108,7 +107,7 @@ bool store_record_changes(const struct story *order, enum action_kind kind, cons
 /* A story numbers the journals by their rows. */
 static bool is_journal(const struct store *s, int row, size_t journal)
 {
-    return (size_t)s->journal_rows.items[row - 1].number == journal;
+    return (size_t)store_journal_of_row(s, row) == journal;
 }
 
 /* A closing dismisses with lines of its own, so that it outlasts a newer event, and so that
@@ -117,7 +116,7 @@ static bool is_journal(const struct store *s, int row, size_t journal)
 static int record_in(const struct store *s, size_t journal, const struct story *order,
                      const struct action *what, struct too_late *late, struct err *e)
 {
-    const char *path = s->journals.items[journal].path;
+    const char *path = store_journal_path(s, journal);
     struct of_journal own = {0};
     struct action each = *what;
     LOCAL_STRBUF line = {0};
@@ -126,7 +125,7 @@ static int record_in(const struct store *s, size_t journal, const struct story *
         return -1;
     each.kind = what->kind == ACTION_CLOSED ? ACTION_DISMISSED : ACTION_REOPENED;
     ARRAY_EACH (r, &order->refusals) {
-        if (is_journal(s, (*r)->journal, journal) && store_record_changes(order, what->kind, *r))
+        if (is_journal(s, (*r)->journal, journal) && action_log_changes(order, what->kind, *r))
             *array_add(&own) = *r;
     }
     if (change(path, &own, &each, late, e) < 0)
@@ -136,15 +135,13 @@ static int record_in(const struct store *s, size_t journal, const struct story *
 }
 
 /* Each journal that has the order gets the line, since a redrive may read only one of them. */
-int store_record_order(struct store *s, const struct story *order, struct action what,
-                       struct too_late *late, struct err *e)
+int action_log_order(struct store *s, const struct story *order, struct action what,
+                     struct too_late *late, struct err *e)
 {
-    if (action_check(&what, e) < 0)
-        return -1;
     what.at_ms =
         actions_next_ms(store_actions(s), actions_next_ms(store_dismissals(s), what.at_ms));
     story_address_action(order, &what);
-    for (size_t journal = 0; journal < s->journals.count; journal++) {
+    for (size_t journal = 0; journal < store_journal_count(s); journal++) {
         bool has_order = false;
 
         ARRAY_EACH (f, &order->facts)

@@ -1,9 +1,10 @@
-#include "monitor/web/sender.h"
+#include "actions/redrive_child.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -13,37 +14,29 @@
 #include <unistd.h>
 
 #include "base/disk.h"
-#include "base/shell_command.h"
+#include "base/mem.h"
 #include "journal/redrive_lock.h"
 #include "monitor/text/format.h"
 
-#define OUTPUT_MAX  16384 /* bytes that the page shows; the summary is at the end */
-#define SILENCE_MS  10000 /* without an acknowledged record, although one is due each second */
-#define CATCH_UP_MS 5000
+#define OUTPUT_MAX   16384     /* bytes that the page shows; the summary is at the end */
+#define SETTINGS_MAX (1 << 20) /* bytes of --print-config */
+#define SILENCE_MS   10000     /* without an acknowledged record, although one is due each second */
+#define CATCH_UP_MS  5000
 
 /* ---- the child ---- */
 
 /* Its input and output are files in memory. With pipes, a child that outlives the monitor could
  * read half a list, in which the offset 17 has become 1. */
-static int start(struct sender *s, const char *const *options, size_t count,
+static int start(struct redrive_child *s, const char *const *options, size_t count,
                  const struct strbuf *input, struct err *e)
 {
     LOCAL_FD in = memfd_create("refusals", MFD_CLOEXEC);
-    ARRAY(const char *) argv = {0};
     pid_t pid = -1;
 
-    *array_add(&argv) = s->program;
-    ARRAY_EACH (word, &s->settings)
-        *array_add(&argv) = *word;
-    for (size_t i = 0; i < count; i++)
-        if (options[i])
-            *array_add(&argv) = options[i];
-    *array_add(&argv) = NULL;
     s->output_fd = memfd_create("output", MFD_CLOEXEC);
     if (in >= 0 && s->output_fd >= 0 &&
         disk_write(in, strbuf_text(input), input->len) == input->len && lseek(in, 0, SEEK_SET) == 0)
-        pid = shell_command_start_program(s->program, argv.items, in, s->output_fd, s->output_fd);
-    free(argv.items);
+        pid = command_start(&s->invocation, s->program, options, count, in, s->output_fd);
     if (pid < 0) {
         disk_close(&s->output_fd);
         return err_set(e, ERR_RUNTIME, "%s cannot be started: %s", s->program, strerror(errno));
@@ -55,17 +48,17 @@ static int start(struct sender *s, const char *const *options, size_t count,
 }
 
 /* The child shares the position in this file, so nothing here may seek. */
-static void read_output(const struct sender *s, struct strbuf *out)
+static void read_output(const struct redrive_child *s, off_t max_bytes, struct strbuf *out)
 {
     struct stat st;
 
     if (fstat(s->output_fd, &st) < 0 ||
-        disk_read_range(s->output_fd, MAX(st.st_size - OUTPUT_MAX, 0), st.st_size, out) < 0)
+        disk_read_range(s->output_fd, MAX(st.st_size - max_bytes, 0), st.st_size, out) < 0)
         strbuf_addf(out, "the output of the producer cannot be read: %s\n", strerror(errno));
 }
 
 /* Returns true if the child has just ended. */
-static bool reap(struct sender *s, int flags)
+static bool reap(struct redrive_child *s, int flags)
 {
     pid_t ended;
 
@@ -75,7 +68,7 @@ static bool reap(struct sender *s, int flags)
     if (ended == 0)
         return false;
     s->pid = 0;
-    read_output(s, &s->output);
+    read_output(s, s->broker ? OUTPUT_MAX : SETTINGS_MAX, &s->output);
     close(s->output_fd);
     if (s->is_stopped && WIFSIGNALED(s->status) && WTERMSIG(s->status) == SIGTERM)
         strbuf_adds(&s->output, "the producer was stopped before it began to send\n");
@@ -91,7 +84,7 @@ static bool reap(struct sender *s, int flags)
 }
 
 /* A second signal would end the child before it has recorded its sends. */
-void sender_stop(struct sender *s)
+void redrive_child_stop(struct redrive_child *s)
 {
     if (!s->pid || s->is_stopped)
         return;
@@ -99,7 +92,7 @@ void sender_stop(struct sender *s)
     s->is_stopped = true;
 }
 
-bool sender_poll(struct sender *s)
+bool redrive_child_poll(struct redrive_child *s)
 {
     if (!reap(s, WNOHANG))
         return false;
@@ -111,7 +104,7 @@ bool sender_poll(struct sender *s)
 /* ---- opening ---- */
 
 /* Not by PATH: other packages have programs of that name, and it must be of this version. */
-static int find_program(struct sender *s, struct err *e)
+static int find_program(struct redrive_child *s, struct err *e)
 {
     char own[PATH_MAX] = "";
     const char *slash =
@@ -128,38 +121,50 @@ static int find_program(struct sender *s, struct err *e)
     return 0;
 }
 
-int sender_open(struct sender *s, const struct config *cfg, const struct arg_list *own_settings,
-                const char *journal, struct err *e)
+/* Asks the producer itself, which may have other settings than the monitor. */
+static int read_broker(struct redrive_child *s, struct err *e)
 {
-    static const char *const check[] = {"--print-config"};
+    static const char *const options[] = {"--print-config", "--porcelain"};
+    LOCAL_STRBUF broker = {0};
 
-    s->journal = journal;
-    if (*cfg->monitor.producer_settings) {
-        *array_add(&s->settings) = "-c";
-        *array_add(&s->settings) = cfg->monitor.producer_settings;
-    } else if (cfg->is_read_once) {
-        return err_set(e, ERR_USAGE,
-                       "the producer cannot read settings that came through a pipe; name a file in "
-                       "monitor.producer_settings");
-    } else {
-        for (int i = 0; i < own_settings->count; i++)
-            *array_add(&s->settings) = own_settings->items[i];
-    }
-    signal(SIGCHLD, SIG_DFL); /* if our parent has it ignored, the exit status would be lost */
-    if (find_program(s, e) < 0 || start(s, check, 1, &(struct strbuf){0}, e) < 0)
+    if (start(s, options, 2, &(struct strbuf){0}, e) < 0)
         return -1;
     reap(s, 0);
     if (s->status != 0)
         return err_set(e, ERR_USAGE, "%.*s", (int)s->output.len - 1, s->output.data);
+    for (char *rest = s->output.data, *line; (line = strsep(&rest, "\n"));)
+        if (strncmp(line, "kafka.broker\t", strlen("kafka.broker\t")) == 0)
+            strbuf_adds(&broker, strrchr(line, '\t') + 1);
+    s->broker = mem_strdup(strbuf_text(&broker));
+    strbuf_reset(&s->output);
     return 0;
 }
 
-void sender_close(struct sender *s)
+int redrive_child_open(struct redrive_child *s, const struct config *cfg,
+                       const struct arg_list *own_settings, const char *journal, struct err *e)
 {
-    sender_stop(s);
+    s->journal = journal;
+    if (*cfg->monitor.producer_settings)
+        invocation_add(&s->invocation, "-c", cfg->monitor.producer_settings);
+    else if (cfg->is_read_once)
+        return err_set(e, ERR_USAGE,
+                       "the producer cannot read settings that came through a pipe; name a file in "
+                       "monitor.producer_settings");
+    else
+        invocation_add_settings(&s->invocation, cfg, own_settings);
+    signal(SIGCHLD, SIG_DFL); /* if our parent has it ignored, the exit status would be lost */
+    if (find_program(s, e) < 0)
+        return -1;
+    return read_broker(s, e);
+}
+
+void redrive_child_close(struct redrive_child *s)
+{
+    redrive_child_stop(s);
     reap(s, 0);
     free(s->program);
-    free(s->settings.items);
+    free(s->broker);
+    invocation_release(&s->invocation);
     send_results_release(&s->results);
     strbuf_release(&s->output);
     arena_release(&s->arena);
@@ -168,7 +173,7 @@ void sender_close(struct sender *s)
 /* ---- a redrive ---- */
 
 /* Name and value are one word, so no value can pass for an option. NULL without a value. */
-static const char *option(struct sender *s, const char *name, const char *value)
+static const char *option(struct redrive_child *s, const char *name, const char *value)
 {
     LOCAL_STRBUF word = {0};
 
@@ -177,7 +182,7 @@ static const char *option(struct sender *s, const char *name, const char *value)
     return arena_strdup(&s->arena, word.data);
 }
 
-static int start_redrive(struct sender *s, const struct sender_task *task,
+static int start_redrive(struct redrive_child *s, const struct redrive_task *task,
                          const struct strbuf *list, struct err *e)
 {
     /* A watcher may have had its dead letter topic as a variable. */
@@ -206,7 +211,7 @@ static bool is_other_running(const char *journal)
     return !redrive_lock_take(journal, &lock);
 }
 
-int sender_start(struct sender *s, const struct sender_task *task, struct err *e)
+int redrive_child_start(struct redrive_child *s, const struct redrive_task *task, struct err *e)
 {
     LOCAL_STRBUF list = {0};
 
@@ -230,52 +235,27 @@ int sender_start(struct sender *s, const struct sender_task *task, struct err *e
 
 /* ---- its progress ---- */
 
-static const char *state_of(const struct sender *s)
+struct redrive_progress redrive_child_progress(struct redrive_child *s)
 {
-    if (s->pid)
-        return "running";
-    return s->status == 0 ? "done" : "failed";
+    struct redrive_progress progress = {.is_running = s->pid != 0,
+                                        .has_failed = !s->pid && s->status != 0,
+                                        .records = s->records,
+                                        .counts =
+                                            send_results_count(&s->results, s->store, s->clock)};
+    int64_t last_sign_ms = MAX(progress.counts.latest_ms, s->request->at_ms);
+    int64_t silence_ms = clock_wall_ms(s->clock) - last_sign_ms;
+
+    /* The monitor cannot see Kafka, so it says only what it knows. The producer says why. */
+    if (progress.is_running && silence_ms >= SILENCE_MS)
+        snprintf(progress.warning, sizeof(progress.warning),
+                 "Kafka has acknowledged no record for %.40s", format_duration(silence_ms).text);
+    return progress;
 }
 
-/* The monitor cannot see Kafka, so it says only what it knows. The producer's output says why. */
-static void put_signs_of_life(struct json_writer *w, const struct sender *s, int64_t sent_ms)
+void redrive_child_add_output(const struct redrive_child *s, struct strbuf *out)
 {
-    int64_t silence_ms = clock_wall_ms(s->clock) - MAX(sent_ms, s->request->at_ms);
-    LOCAL_STRBUF output = {0};
-
-    read_output(s, &output);
-    json_text(w, "output_so_far", strbuf_text(&output));
-    if (silence_ms >= SILENCE_MS)
-        json_text(
-            w, "warning",
-            format_text("Kafka has acknowledged no record for %s", format_duration(silence_ms).text)
-                .text);
-}
-
-void sender_put(struct json_writer *w, const char *key, struct sender *s)
-{
-    struct send_counts counts;
-
-    if (!s->request) {
-        json_null(w, key);
-        return;
-    }
-    counts = send_results_count(&s->results, s->store, s->clock);
-    json_begin_object(w, key);
-    json_string(w, "state", state_of(s));
-    json_bool(w, "is_stopped", s->is_stopped);
-    json_time(w, "started", s->request->at_ms);
-    json_text(w, "by", s->request->by);
-    json_text(w, "note", s->request->note);
-    if (s->rate)
-        json_int(w, "rate", s->rate);
-    json_int(w, "records", (int64_t)s->records);
-    json_int(w, "sent", counts.sent);
-    json_int(w, "processed", counts.results[SEND_PROCESSED]);
-    json_int(w, "refused_again", counts.results[SEND_REFUSED_AGAIN]);
-    json_int(w, "waiting", counts.results[SEND_WAITING]);
-    json_text(w, "output", strbuf_text(&s->output));
     if (s->pid)
-        put_signs_of_life(w, s, counts.latest_ms);
-    json_end_object(w);
+        read_output(s, OUTPUT_MAX, out);
+    else
+        strbuf_adds(out, strbuf_text(&s->output));
 }

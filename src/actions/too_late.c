@@ -1,4 +1,4 @@
-#include "monitor/store/too_late.h"
+#include "actions/too_late.h"
 
 #include <stdlib.h>
 #include <string.h>

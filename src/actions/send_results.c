@@ -1,4 +1,4 @@
-#include "monitor/web/send_results.h"
+#include "actions/send_results.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "actions/proof.h"
 #include "monitor/orders/inbox.h"
 #include "monitor/orders/service_summary.h"
 
@@ -17,6 +18,7 @@ enum preview_fate {
     PREVIEW_DISMISSED,
     PREVIEW_NO_LETTER, /* there is no dead letter to send */
     PREVIEW_NO_RECORD, /* see LETTER_NO_RECORD; the original is not available */
+    PREVIEW_HELD_BACK, /* the refusal has an objection */
     PREVIEW_FATES,
 };
 
@@ -33,6 +35,7 @@ struct preview_topic {
 enum preview_remark {
     REMARK_OUTDATED, /* whether it is sent or not */
     REMARK_CORRECTION_WAITS,
+    REMARK_GUESSED_TOPIC,
     REMARK_UNCOMPARED,
     REMARK_DIFFERS,
     REMARK_MAY_BE_REPLACED, /* it differs, and only Kafka knows whether it still has the original */
@@ -57,8 +60,10 @@ struct preview {
     bool knows_readers; /* preview_add_reader has got all groups */
 
     enum preview_reader reader;
+    const char *broker; /* borrowed; that would get the records */
 
     struct preview_list lists[PREVIEW_REMARKS];
+    struct preview_list held_back[OBJECTIONS];
     int64_t resent_ms;          /* the latest time of those that are PREVIEW_RESENT; or 0 */
     struct trace_names awaited; /* the services for which these wait */
 
@@ -80,8 +85,10 @@ void preview_add_reader(struct preview *p, const char *topic, const char *group)
 /* Appends lines for people, which are safe to print. */
 void preview_write(const struct preview *p, int64_t now_ms, struct strbuf *out);
 
-/* The same after a redrive, which says itself how many records Kafka has taken. */
+/* The same after a redrive, which says itself how many records Kafka has taken. What was held back
+ * is an error then, so the second function has it, each reason after `prefix`. */
 void preview_write_done(const struct preview *p, int64_t now_ms, struct strbuf *out);
+void preview_write_held_back(const struct preview *p, const char *prefix, struct strbuf *out);
 
 /* For a printed command: appends only the lines about the other groups, each after `indent`. */
 void preview_write_readers(const struct refusal *const *refusals, size_t count,

@@ -1,39 +1,13 @@
-/* The commands that the inbox prints. Each has the options of the selection that was listed. */
-
-#include "monitor/orders/inbox.h"
+#include "actions/inbox_commands.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/shell_word.h"
 #include "base/utf8.h"
-#include "monitor/orders/preview.h"
+#include "actions/preview.h"
 
 #define PLAIN_NAME "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
-
-void inbox_add_option(struct inbox *box, const char *name, const char *value)
-{
-    strbuf_addf(&box->commands.options, " %s%c", name, *value == '-' && name[1] == '-' ? '=' : ' ');
-    shell_word_add(&box->commands.options, value);
-}
-
-void inbox_set_invocation(struct inbox *box, const char *name)
-{
-    const char *slash = strrchr(name, '/');
-
-    strbuf_reset(&box->commands.folder);
-    if (slash && *name != '/')
-        strbuf_add(&box->commands.folder, name, (size_t)(slash + 1 - name));
-}
-
-void inbox_add_command(const struct inbox *s, const char *program, const char *arguments,
-                       struct strbuf *out)
-{
-    if (s->commands.folder.len > 0)
-        shell_word_add(out, s->commands.folder.data);
-    strbuf_addf(out, "%s%s%s%s", program, strbuf_text(&s->commands.options), *arguments ? " " : "",
-                arguments);
-}
 
 /* ---- a command for some refusals ---- */
 
@@ -42,6 +16,7 @@ struct choice {
     struct selection selection;
     const struct refusal **items;
     size_t count, capacity;
+    bool is_by_places;
 };
 
 static bool can_type(const struct filter *f, const char *value)
@@ -106,7 +81,7 @@ static void add_options(const struct inbox *s, const struct choice *c, bool name
 
     selection.values[SELECT_OPEN].count = selection.values[SELECT_SHAPE].count = 0;
     selection.values[SELECT_EXACT_CAUSE].count = 0; /* a cause is safe to print */
-    if (!has_options(&selection)) {
+    if (c->is_by_places || !has_options(&selection)) {
         add_positions(c, out);
         return;
     }
@@ -141,7 +116,7 @@ static bool add_redrive(const struct inbox *s, const struct choice *c, struct st
         r = c->items[i]->dead_letter.topic ? c->items[i] : NULL;
     if (!r)
         return false;
-    inbox_add_command(s, "producer", "--redrive", out);
+    command_print(s->commands.invocation, "producer", "--redrive", out);
     if (r->is_foreign && !s->is_trace) { /* a watcher may have had it as a variable */
         strbuf_adds(out, " -s dlq.topic=");
         strbuf_add(out, r->dead_letter.topic, strspn(r->dead_letter.topic, PLAIN_NAME));
@@ -155,7 +130,7 @@ static bool add_redrive(const struct inbox *s, const struct choice *c, struct st
 
 static void add_dismiss(const struct inbox *s, const struct choice *c, struct strbuf *out)
 {
-    inbox_add_command(s, "monitor", "--dismiss", out);
+    command_print(s->commands.invocation, "monitor", "--dismiss", out);
     add_options(s, c, s->has_several_services, out);
 }
 
@@ -174,6 +149,15 @@ bool inbox_add_redrive(const struct inbox *s, const struct inbox_cause *c, struc
 {
     const struct choice choice = choose_cause(s, c);
 
+    return add_redrive(s, &choice, out);
+}
+
+bool inbox_add_redrive_by_places(const struct inbox *s, const struct inbox_cause *c,
+                                 struct strbuf *out)
+{
+    struct choice choice = choose_cause(s, c);
+
+    choice.is_by_places = true;
     return add_redrive(s, &choice, out);
 }
 

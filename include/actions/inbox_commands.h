@@ -1,0 +1,25 @@
+#pragma once
+
+#include "actions/command.h"
+#include "monitor/orders/inbox.h"
+
+/* The commands that the inbox prints. Each has the options of the selection that was listed. */
+
+/* Append the commands for a cause, quoted for a shell and safe to print:
+ *
+ *     producer --redrive --exact-cause 'unknown product #' --skip-outdated
+ *     monitor --dismiss --exact-cause 'unknown product #'
+ *
+ * The first returns false and appends nothing if no refusal of the cause has a dead letter. */
+bool inbox_add_redrive(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
+void inbox_add_dismiss(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
+
+/* The same redrive without any text of an order: it names the position of each refusal. */
+bool inbox_add_redrive_by_places(const struct inbox *s, const struct inbox_cause *c,
+                                 struct strbuf *out);
+
+/* Appends both commands for any selection, and lines about the other groups that the redrive
+ * reaches. It appends nothing if no selected refusal is open. */
+void inbox_offer(const struct inbox *s, const struct selection *selection,
+                 const struct service_summary *services, struct strbuf *redrive,
+                 struct strbuf *dismiss, struct strbuf *readers);

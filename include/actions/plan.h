@@ -1,0 +1,88 @@
+#pragma once
+
+#include "actions/preview.h"
+#include "actions/redrive_child.h"
+#include "actions/too_late.h"
+#include "base/uuid.h"
+#include "monitor/store/store.h"
+
+/* Command line, screen and page act through a plan, which is what a preview has shown. Carrying it
+ * out can only do less than that: a refusal that has arrived since is not in the plan, and one that
+ * has been closed, sent or refused again is left out.
+ *
+ * The functions return 0, or -1 with `e`: ERR_USAGE for a request that is wrong, and ERR_IN_USE for
+ * one that does not fit the present state. */
+
+#define PLAN_REFUSALS_MAX 10000
+
+/* A zeroed struct is no plan. The caller sets `kind`, and for a send the next three. */
+struct plan {
+    enum action_kind kind;
+    bool skips_outdated;
+    enum preview_reader reader;
+    const char *broker;         /* borrowed */
+    int64_t rate;               /* of a send; the confirmation gives it */
+    struct hash_table excepted; /* the keys of the refusals that the operator has left out */
+    bool takes_long_note;       /* as --dismiss and --reopen promise */
+
+    struct hash_table refusals; /* a set of the results of refusal_key */
+    char order[ORDER_ID_SIZE];  /* if the action is about a whole order */
+    size_t event_count;
+
+    /* The page keeps a plan between two requests. */
+    char token[UUID_SIZE];
+    int64_t made_ms; /* monotonic */
+};
+
+/* What a plan would do. It begins zeroed, and its texts are not safe to print. */
+struct plan_preview {
+    int64_t refusals; /* that it would send, dismiss or reopen */
+    int64_t records;  /* of a send: fewer if several services have refused one record */
+    int64_t gone;     /* ticked refusals that are no longer open */
+    int64_t outdated;
+    int64_t of_closed_orders;    /* which cannot be reopened one by one */
+    struct trace_names examples; /* the first orders */
+    int64_t more_examples;
+    struct strbuf text;      /* of a send: see preview_write */
+    struct strbuf unmatched; /* a line for each value of the selection that selects nothing */
+};
+
+/* What it has done. It begins zeroed. */
+struct plan_result {
+    int64_t refusals;
+    int64_t gone; /* planned refusals that had changed since the preview */
+    struct too_late late;
+};
+
+void plan_release(struct plan *p);
+void plan_preview_release(struct plan_preview *preview);
+void plan_result_release(struct plan_result *result);
+#define LOCAL_PLAN         __attribute__((cleanup(plan_release))) struct plan
+#define LOCAL_PLAN_PREVIEW __attribute__((cleanup(plan_preview_release))) struct plan_preview
+#define LOCAL_PLAN_RESULT  __attribute__((cleanup(plan_result_release))) struct plan_result
+
+/* A running monitor calls it before each of the others. A decision must know all that was done
+ * before it, also a moment ago on the command line. */
+int plan_catch_up(struct store *store, const struct clock *clock, struct err *e);
+
+/* True if an action of this kind is about such a refusal: a dismissed one, or else an open one. */
+bool plan_applies(enum action_kind kind, const struct refusal *r);
+
+/* Plans to send, dismiss or reopen those of the refusals to which that applies. */
+void plan_refusals(struct plan *p, struct store *store, const struct refusal *const *refusals,
+                   size_t count, int64_t now_ms, struct plan_preview *out);
+
+/* The same for the open refusals of a list, which may have PLAN_REFUSALS_MAX. If `ticked` is not
+ * NULL, it is a set of keys that narrows the list. */
+int plan_list(struct plan *p, struct store *store, const struct selection *selection,
+              const struct hash_table *ticked, int64_t now_ms, struct plan_preview *out,
+              struct err *e);
+
+/* Plans to close, unclose or note an order. */
+int plan_order(struct plan *p, struct store *store, const char *id, struct plan_preview *out,
+               struct err *e);
+
+/* The caller sets the present time, the name and the note of `what`. A blank note counts as none.
+ * Only a send needs `child`. `out->late` is valid after a failure, too. */
+int plan_carry_out(const struct plan *p, struct store *store, struct redrive_child *child,
+                   struct action what, struct plan_result *out, struct err *e);

@@ -1,0 +1,330 @@
+#include "actions/plan.h"
+
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/utf8.h"
+#include "actions/action_log.h"
+#include "monitor/store/store_failures.h"
+
+#define EXAMPLES_MAX 10
+#define CATCH_UP_MS  5000
+
+void plan_release(struct plan *p)
+{
+    hash_table_release(&p->refusals);
+    hash_table_release(&p->excepted);
+    *p = (struct plan){0};
+}
+
+void plan_preview_release(struct plan_preview *preview)
+{
+    trace_names_release(&preview->examples);
+    strbuf_release(&preview->text);
+    strbuf_release(&preview->unmatched);
+}
+
+void plan_result_release(struct plan_result *result)
+{
+    too_late_release(&result->late);
+}
+
+int plan_catch_up(struct store *store, const struct clock *clock, struct err *e)
+{
+    const struct store_status *status = store_status(store);
+    const struct err *const problems[] = {&status->failure, &status->journals, &status->dismissals,
+                                          &status->actions};
+    int64_t until_ms = clock_mono_ms(clock) + CATCH_UP_MS;
+    bool has_more = true;
+
+    while (has_more && coverage_is_read(&status->coverage) && clock_mono_ms(clock) < until_ms) {
+        has_more = store_update(store, CATCH_UP_MS);
+        poll(NULL, 0, status->is_waiting);
+    }
+    for (size_t i = 0; i < sizeof(problems) / sizeof(const struct err *); i++)
+        if (problems[i]->kind != ERR_NONE)
+            return err_set(e, ERR_RUNTIME, "%s", problems[i]->text);
+    return has_more
+               ? err_set(e, ERR_RUNTIME, "the journal is still being read; try again in a moment")
+               : 0;
+}
+
+static int check_store(const struct store *store, struct err *e)
+{
+    if (store_must_recover(store))
+        return err_set(e, ERR_RUNTIME, "the store is being built again; try again in a moment");
+    return 0;
+}
+
+/* ---- choosing refusals ---- */
+
+struct chosen {
+    const struct refusal **items;
+    size_t count, capacity;
+    struct order_list list; /* owns them, unless the caller of the plan does */
+};
+
+static void chosen_release(struct chosen *c)
+{
+    order_list_release(&c->list);
+    free(c->items);
+}
+#define LOCAL_CHOSEN __attribute__((cleanup(chosen_release))) struct chosen
+
+static bool has_key(const struct hash_table *keys, const struct refusal *r)
+{
+    char key[REFUSAL_KEY_SIZE];
+
+    return hash_table_find(keys, refusal_key(r, key), sizeof(key) - 1) != NULL;
+}
+
+static void add_key(struct hash_table *keys, const struct refusal *r)
+{
+    char key[REFUSAL_KEY_SIZE];
+
+    hash_table_get(keys, refusal_key(r, key), sizeof(key) - 1, 1);
+}
+
+bool plan_applies(enum action_kind kind, const struct refusal *r)
+{
+    return kind == ACTION_REOPENED ? r->dismissal != NULL : refusal_is_open(r);
+}
+
+/* With `keys`, it takes only the refusals that have one of them. */
+static int choose(struct store *store, enum action_kind kind, struct list_spec spec,
+                  const struct hash_table *keys, struct chosen *out, struct err *e)
+{
+    const struct answers *a = store_answers(store);
+
+    spec.of_refusals = true;
+    spec.max_rows = keys ? SIZE_MAX : PLAN_REFUSALS_MAX + 1;
+    if (kind != ACTION_REOPENED)
+        spec.selection.values[SELECT_OPEN] = SELECTION_OF("");
+    a->list(a->self, &spec, &out->list);
+    ARRAY_EACH (row, &out->list.rows) {
+        if (plan_applies(kind, row->refusal) && (!keys || has_key(keys, row->refusal)))
+            *array_add(out) = row->refusal;
+    }
+    return check_store(store, e);
+}
+
+/* Returns a copy with what the journal alone has against sending it. The redrive also asks
+ * Kafka. */
+static const struct refusal *prove(const struct refusal *r, struct store_failures *failures,
+                                   struct arena *arena)
+{
+    struct refusal *copy = arena_alloc(arena, sizeof(*copy));
+    const struct evidence evidence = {.topic = r->topic_evidence,
+                                      .place = store_failures_place_of(failures, r)};
+
+    *copy = *r;
+    copy->objection = proof_objection(&evidence);
+    if (store_failures_is_replaced(failures, r))
+        copy->dead_letter.topic = NULL;
+    return copy;
+}
+
+/* Leaves only the refusals that a redrive would send, and returns how many records they are. */
+static int64_t keep_sendable(struct chosen *c, const struct plan *p, struct store *store,
+                             int64_t now_ms, struct strbuf *text)
+{
+    struct store_failures failures = {.store = store};
+    struct preview preview;
+    size_t kept = 0;
+    int64_t records;
+
+    ARRAY_EACH (r, c)
+        *r = prove(*r, &failures, &c->list.arena);
+    store_failures_release(&failures);
+
+    preview_make(&preview, c->items, c->count, p->skips_outdated, &store_answers(store)->services);
+    preview.reader = p->reader;
+    preview.broker = p->broker;
+    preview_write(&preview, now_ms, text);
+    records = preview.records;
+    preview_release(&preview);
+
+    ARRAY_EACH (r, c) {
+        if (preview_fate_of(*r, p->skips_outdated) == PREVIEW_SEND)
+            c->items[kept++] = *r;
+    }
+    c->count = kept;
+    return records;
+}
+
+/* ---- the preview of refusals ---- */
+
+/* Names each order once, however many refusals it has. A record without an id counts as one. */
+static void name_examples(const struct chosen *c, struct plan_preview *out)
+{
+    struct hash_table names = {0};
+
+    ARRAY_EACH (r, c) {
+        const char *name = (*r)->id ? (*r)->id : (*r)->place;
+        size_t known = names.count;
+
+        hash_table_get(&names, name, strlen(name), 1);
+        if (names.count > known && known < EXAMPLES_MAX)
+            trace_names_add(&out->examples, name, strlen(name));
+    }
+    out->more_examples = (int64_t)(names.count - out->examples.count);
+    hash_table_release(&names);
+}
+
+void plan_refusals(struct plan *p, struct store *store, const struct refusal *const *refusals,
+                   size_t count, int64_t now_ms, struct plan_preview *out)
+{
+    LOCAL_CHOSEN c = {0};
+
+    for (size_t i = 0; i < count; i++) {
+        const struct refusal *r = refusals[i];
+
+        if (!plan_applies(p->kind, r) || has_key(&p->excepted, r))
+            continue;
+        if (p->kind == ACTION_REOPENED && r->is_order_closed) {
+            out->of_closed_orders++;
+            continue;
+        }
+        out->outdated += refusal_is_outdated(r);
+        *array_add(&c) = r;
+    }
+    if (p->kind == ACTION_SENT)
+        out->records = keep_sendable(&c, p, store, now_ms, &out->text);
+    out->refusals = (int64_t)c.count;
+    name_examples(&c, out);
+    ARRAY_EACH (r, &c)
+        add_key(&p->refusals, *r);
+}
+
+static void name_unmatched(const struct order_list *open, const struct selection *selection,
+                           struct strbuf *out)
+{
+    struct selection_matches matches = {0};
+
+    ARRAY_EACH (row, &open->rows)
+        refusal_match(row->refusal, selection, &matches);
+    selection_write_unmatched(&matches, selection, "", "has no open refusal in this list", out);
+    hash_table_release(&matches.values);
+}
+
+int plan_list(struct plan *p, struct store *store, const struct selection *selection,
+              const struct hash_table *ticked, int64_t now_ms, struct plan_preview *out,
+              struct err *e)
+{
+    const struct list_spec spec = {.selection = *selection, .sort = SORT_ID};
+    LOCAL_CHOSEN c = {0};
+
+    if (choose(store, p->kind, spec, ticked, &c, e) < 0)
+        return -1;
+    if ((ticked ? ticked->count : c.count) > PLAN_REFUSALS_MAX)
+        return err_set(
+            e, ERR_USAGE,
+            "one action takes at most %d refusals; narrow the list, or use the command line",
+            PLAN_REFUSALS_MAX);
+    if (ticked && ticked->count > c.count)
+        out->gone = (int64_t)(ticked->count - c.count);
+    name_unmatched(&c.list, selection, &out->unmatched);
+    plan_refusals(p, store, c.items, c.count, now_ms, out);
+    return check_store(store, e);
+}
+
+/* ---- the preview of a whole order ---- */
+
+#define LOCAL_SEARCH __attribute__((cleanup(search_release))) struct search
+
+static const struct story *find_order(struct store *store, const char *id, enum action_kind kind,
+                                      struct search *found, struct err *e)
+{
+    store_search(store, id, 0, found);
+    if (check_store(store, e) < 0)
+        return NULL;
+    return action_log_check(found, kind, e);
+}
+
+int plan_order(struct plan *p, struct store *store, const char *id, struct plan_preview *out,
+               struct err *e)
+{
+    LOCAL_SEARCH found = {0};
+    const struct story *order = find_order(store, id, p->kind, &found, e);
+
+    if (!order)
+        return -1;
+    utf8_copy(p->order, sizeof(p->order), id);
+    p->event_count = order->event_count;
+    trace_names_add(&out->examples, order->id, strlen(order->id));
+    ARRAY_EACH (r, &order->refusals) {
+        if (!action_log_changes(order, p->kind, *r))
+            continue;
+        add_key(&p->refusals, *r);
+        out->refusals++;
+    }
+    return 0;
+}
+
+/* ---- carrying it out ---- */
+
+static int act_on_refusals(const struct plan *p, struct store *store, struct redrive_child *child,
+                           const struct action *what, struct plan_result *out, struct err *e)
+{
+    struct redrive_task task = {
+        .skips_outdated = p->skips_outdated, .rate = p->rate, .request = what};
+    LOCAL_CHOSEN c = {0};
+    LOCAL_STRBUF text = {0};
+
+    if (p->kind == ACTION_SENT && child->pid)
+        return err_set(e, ERR_IN_USE, "a redrive by %s is still running; wait for its end",
+                       child->request->by);
+    if (choose(store, p->kind, (struct list_spec){.sort = SORT_SINCE}, &p->refusals, &c, e) < 0)
+        return -1;
+    if (p->kind == ACTION_SENT)
+        task.records = keep_sendable(&c, p, store, what->at_ms, &text);
+    if (c.count == 0)
+        return err_set(
+            e, ERR_IN_USE,
+            "nothing was done: these refusals have been sent or closed since the preview");
+    out->refusals = (int64_t)c.count;
+    if (p->refusals.count > c.count)
+        out->gone = (int64_t)(p->refusals.count - c.count);
+    if (p->kind != ACTION_SENT)
+        return action_log_refusals(store, c.items, c.count, *what, &out->late, e);
+    task.refusals = c.items;
+    task.count = c.count;
+    return redrive_child_start(child, &task, e);
+}
+
+static int act_on_order(const struct plan *p, struct store *store, const struct action *what,
+                        struct plan_result *out, struct err *e)
+{
+    LOCAL_SEARCH found = {0};
+    const struct story *order = find_order(store, p->order, p->kind, &found, e);
+
+    if (!order)
+        return -1;
+    if (p->kind == ACTION_CLOSED && order->event_count > p->event_count)
+        return err_set(e, ERR_IN_USE,
+                       "nothing was done: the order has had a new event since the preview");
+    /* A service's dead letter is no event of the order, so the count of events does not show it. */
+    ARRAY_EACH (r, &order->refusals) {
+        if (!action_log_changes(order, p->kind, *r))
+            continue;
+        if (!has_key(&p->refusals, *r))
+            return err_set(
+                e, ERR_IN_USE,
+                "nothing was done: the order has a refusal that the preview did not show");
+        out->refusals++;
+    }
+    return action_log_order(store, order, *what, &out->late, e);
+}
+
+int plan_carry_out(const struct plan *p, struct store *store, struct redrive_child *child,
+                   struct action what, struct plan_result *out, struct err *e)
+{
+    what.kind = p->kind;
+    if (action_check(&what, p->takes_long_note ? SIZE_MAX : ACTION_NOTE_MAX, e) < 0)
+        return -1;
+    if (*p->order)
+        return act_on_order(p, store, &what, out, e);
+    return act_on_refusals(p, store, child, &what, out, e);
+}

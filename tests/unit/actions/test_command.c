@@ -1,0 +1,53 @@
+#include "actions/command.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "support/test.h"
+
+#define COUNT(words) (sizeof(words) / sizeof(*(words)))
+
+static const char *settings[] = {
+    "-s", "tracker.events_file=my outlet.events",
+    "-X", "sasl.password=tiger",
+    "-X", "sasl.username=anna",
+    "-s", "monitor.operator_key=the-key-of-the-operators",
+    "-s", "order.registry_url=https://anna:lion@registry.example",
+    "-X", "ssl.key.password=${file:key}",
+};
+
+TEST(a_printed_command_has_the_settings_but_no_secret)
+{
+    struct invocation i = {0};
+    LOCAL_STRBUF text = {0};
+
+    invocation_add_settings(&i, &(struct config){.file = "a.yaml", .is_file_of_variable = true},
+                            &(struct arg_list){settings, COUNT(settings)});
+    invocation_add(&i, "--events", "-x");
+    command_print(&i, "producer", "--redrive", &text);
+    assert_string_equal(
+        text.data,
+        "producer -c a.yaml -s tracker.events_file='my outlet.events' -X sasl.username=anna "
+        "-X ssl.key.password='${file:key}' --events=-x --redrive");
+    invocation_release(&i);
+}
+
+TEST(a_started_program_has_the_secrets_in_its_environment)
+{
+    struct invocation i = {0};
+    int output = memfd_create("output", MFD_CLOEXEC);
+    char text[100] = "";
+    int status;
+
+    setenv("KAFKA_PROPERTIES_SASL_PASSWORD", "former", 1);
+    invocation_add(&i, "-c", "echo $KAFKA_PROPERTIES_SASL_PASSWORD $ORDER_REGISTRY_URL $*");
+    invocation_add_settings(&i, &(struct config){0}, &(struct arg_list){settings + 2, 8});
+    assert_true(waitpid(command_start(&i, "/bin/sh", NULL, 0, output, output), &status, 0) > 0);
+    assert_true(pread(output, text, sizeof(text) - 1, 0) > 0);
+    assert_string_equal(text, "tiger https://anna:lion@registry.example sasl.username=anna\n");
+    close(output);
+    invocation_release(&i);
+}

@@ -1,0 +1,44 @@
+#include "actions/proof.h"
+
+#include "support/test.h"
+
+#define OTHER_CLUSTER .journal_cluster = "shop", .kafka_cluster = "staging"
+
+TEST(what_the_journal_contradicts_is_an_objection_and_what_it_cannot_know_is_none)
+{
+    static const struct {
+        struct evidence evidence;
+        enum objection objection;
+    } cases[] = {
+        {{0}, OBJECTION_NONE},
+        {{.journal_cluster = "shop", .kafka_cluster = "shop"}, OBJECTION_NONE},
+        {{.journal_cluster = "", .kafka_cluster = "staging"}, OBJECTION_NONE},
+        {{.journal_cluster = "shop", .kafka_cluster = ""}, OBJECTION_NONE},
+        {{OTHER_CLUSTER}, OBJECTION_OTHER_CLUSTER},
+        {{OTHER_CLUSTER, .is_as_is = true, .names_topic = true}, OBJECTION_OTHER_CLUSTER},
+        {{.is_other_letter = true}, OBJECTION_OTHER_LETTER},
+        {{.is_other_letter = true, .is_as_is = true}, OBJECTION_NONE},
+        {{.topic = TOPIC_IS_GUESSED}, OBJECTION_NONE},
+        {{.topic = TOPIC_IS_UNPROVED}, OBJECTION_UNPROVED_TOPIC},
+        {{.topic = TOPIC_IS_UNPROVED, .is_as_is = true}, OBJECTION_UNPROVED_TOPIC},
+        {{.topic = TOPIC_IS_UNPROVED, .names_topic = true}, OBJECTION_NONE},
+        {{.place = PLACE_IS_EMPTY}, OBJECTION_EMPTY_PLACE},
+        {{.place = PLACE_IS_EMPTY, .names_topic = true}, OBJECTION_EMPTY_PLACE},
+        {{.place = PLACE_IS_EMPTY, .is_as_is = true}, OBJECTION_NONE},
+        {{.place = PLACE_HAS_RECORD}, OBJECTION_OTHER_RECORD},
+        {{.replaces_later = true}, OBJECTION_REPLACES_LATER},
+        {{.replaces_later = true, .is_as_is = true}, OBJECTION_NONE},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
+        if (proof_objection(&cases[i].evidence) != cases[i].objection)
+            fail_msg("case %zu has the objection %d", i, proof_objection(&cases[i].evidence));
+}
+
+TEST(each_objection_has_a_reason_and_a_way_out)
+{
+    for (enum objection o = OBJECTION_NONE + 1; o < OBJECTIONS; o++) {
+        assert_non_null(objection_reason(o));
+        assert_non_null(objection_way_out(o));
+    }
+}
