@@ -1,11 +1,12 @@
 /* Writes the records that `kcat -C -J` has printed, one per line of standard input:
- *   kafka-fill TOPIC <records
+ *   kafka-fill TOPIC [--abort] <records
  * Partition, timestamp, key, headers and value are those of the line, so that offsets and
  * timestamps of files that were made with these records are right again. Writes to
- * $KAFKA_BROKER. */
+ * $KAFKA_BROKER. With --abort, the records are in a transaction that is rolled back. */
 
 #include <cjson/cJSON.h>
 #include <librdkafka/rdkafka.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,13 +25,14 @@ static void on_delivery(rd_kafka_t *rk, const rd_kafka_message_t *m, void *opaqu
 }
 
 /* One partition after the other has its records in their order: the producer is idempotent. */
-static rd_kafka_t *open_producer(rd_kafka_resp_err_t *failure)
+static rd_kafka_t *open_producer(const char *transaction, rd_kafka_resp_err_t *failure)
 {
     const char *broker = getenv("KAFKA_BROKER");
     rd_kafka_conf_t *conf = rd_kafka_conf_new();
 
     if (!broker || rd_kafka_conf_set(conf, "bootstrap.servers", broker, NULL, 0) ||
         rd_kafka_conf_set(conf, "enable.idempotence", "true", NULL, 0) ||
+        (transaction && rd_kafka_conf_set(conf, "transactional.id", transaction, NULL, 0)) ||
         rd_kafka_conf_set(conf, "log_level", "2", NULL, 0)) {
         rd_kafka_conf_destroy(conf);
         return NULL;
@@ -74,12 +76,15 @@ static rd_kafka_resp_err_t send_record(rd_kafka_t *rk, const char *topic, const 
 int main(int argc, char **argv)
 {
     rd_kafka_resp_err_t failure = RD_KAFKA_RESP_ERR_NO_ERROR;
-    rd_kafka_t *rk = argc == 2 ? open_producer(&failure) : NULL;
+    bool aborts = argc == 3 && strcmp(argv[2], "--abort") == 0;
+    rd_kafka_t *rk = argc == 2 + aborts ? open_producer(aborts ? argv[1] : NULL, &failure) : NULL;
     char *line = NULL;
     size_t cap = 0;
 
     if (!rk)
-        return fail("usage: KAFKA_BROKER=HOST:PORT kafka-fill TOPIC <records");
+        return fail("usage: KAFKA_BROKER=HOST:PORT kafka-fill TOPIC [--abort] <records");
+    if (aborts && (rd_kafka_init_transactions(rk, 60000) || rd_kafka_begin_transaction(rk)))
+        return fail("the transaction cannot begin");
     while (!failure && getline(&line, &cap, stdin) > 0) {
         cJSON *record = cJSON_Parse(line);
 
@@ -88,6 +93,8 @@ int main(int argc, char **argv)
     }
     if (rd_kafka_flush(rk, 60000) && !failure)
         failure = RD_KAFKA_RESP_ERR__TIMED_OUT;
+    if (aborts && rd_kafka_abort_transaction(rk, 60000))
+        failure = RD_KAFKA_RESP_ERR__STATE;
     free(line);
     rd_kafka_destroy(rk);
     return failure ? fail(rd_kafka_err2str(failure)) : 0;
