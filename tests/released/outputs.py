@@ -71,6 +71,10 @@ SCENES = {
     # The trace has read all its records within seconds, and five of its eight refusals are older than this.
     "0a5d9fd4/trace with --since": (["-c", "trace.yaml", "--since", "2436s"], [
         "--refused --json", "--refused --by-cause --json", "--services --json", "--overdue --json", "/refused"]),
+    "0f41cf98/stopped": ([], REPORTS + about_orders("o-3")),
+    "0f41cf98/crashed": ([], REPORTS),
+    "0f41cf98/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
+    "0f41cf98/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
 }
 
 
